@@ -18,6 +18,8 @@ export interface ProcessEntry extends Program {
   readonly tty: string;
   /** Real user id. */
   readonly uid: number;
+  /** It is in a PID namespace below that of this host. */
+  readonly inContainer: boolean;
 }
 
 /** What a process runs. */
@@ -49,11 +51,23 @@ export function readProcess(
     if (stat === null) return "denied";
     if (!runsProgram(stat)) return null;
     const { name, group, tty } = stat;
-    return { ...program, pid, name, group, tty: ttyName(tty), uid: parseUid(readFileSync(file("status"), "utf8")) };
+    const status = readFileSync(file("status"), "utf8");
+    const inContainer = /^NSpid:\t\d+\t\d/m.test(status);
+    return { ...program, pid, name, group, tty: ttyName(tty), uid: parseUid(status), inContainer };
   } catch (error) {
     if (isGone(error)) return null;
     if (isDenied(error)) return "denied";
     throw error;
+  }
+}
+
+/** The systemd service or scope that a process runs in; "" if there is none, or the process is gone. */
+export function readUnit(proc: string, pid: number): string {
+  try {
+    const path = /^(?:0:|\d+:name=systemd):(.*)$/m.exec(readFileSync(join(proc, String(pid), "cgroup"), "utf8"))?.[1];
+    return path?.split("/").findLast((part) => /\.(service|scope)$/.test(part)) ?? "";
+  } catch {
+    return "";
   }
 }
 

@@ -4,6 +4,7 @@
  */
 import { basename } from "node:path";
 import { DENIED, type ProcessEntry } from "./process-entry.ts";
+import { KERNEL_NAME } from "./process-match.ts";
 
 export interface SeenProcess {
   readonly pid: number;
@@ -16,12 +17,12 @@ export interface SeenProcess {
   readonly contains: Readonly<Record<string, boolean>>;
   readonly user: string;
   readonly tty: string;
+  /** Only with `named`: its systemd service or scope, or "". */
+  readonly unit?: string;
 }
 
 /** The longest path in Linux. A longer value is left out, never cut. */
 const LONGEST_VALUE = 4096;
-/** The kernel keeps this many characters of a program's name. */
-const KERNEL_NAME = 15;
 
 /** `options` and `texts`: by the name that expressions use, e.g. `config: --defaults-file`. */
 export function seenProcess(

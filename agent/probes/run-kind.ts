@@ -2,7 +2,8 @@
 import { existsSync } from "node:fs";
 import { commandOf } from "../../shared/definition/probe-command.ts";
 import type { ByProbeKind } from "../../shared/definition/probe-kind.ts";
-import { type HttpRequest, httpRequestOf } from "../../shared/definition/schema/probe-schema.ts";
+import { httpRequestOf } from "../../shared/definition/schema/probe-schema.ts";
+import { expandFields } from "../../shared/definition/template.ts";
 import { commandProbe } from "./kinds/command.ts";
 import { fileProbe } from "./kinds/file.ts";
 import { fileOwnershipProbe } from "./kinds/file-ownership.ts";
@@ -39,9 +40,8 @@ export const RUN_BY_KIND: ByProbeKind<ProbeContext, Promise<ProbeAnswer>> = {
     return tcpProbe(targets, expand("{address}"), within, listeners, signal);
   },
   http: (probe, { expand, signal }) => {
-    const written = Object.entries(httpRequestOf(probe)) as [keyof HttpRequest, string][];
-    const request = Object.fromEntries(written.map(([key, template]) => [key, expand(template)]));
-    return httpProbe(request as HttpRequest, probe.within, signal);
+    const { url, ...fields } = httpRequestOf(probe);
+    return httpProbe({ ...expandFields(fields, expand), url: expand(url) }, probe.within, signal);
   },
   file: ({ file, within }, { expand, signal }) => fileProbe(expand(file), within, signal),
   lines: async ({ lines: { file, find, user }, within }, context) => {
@@ -57,8 +57,9 @@ export const RUN_BY_KIND: ByProbeKind<ProbeContext, Promise<ProbeAnswer>> = {
   processes: ({ processes, within }, context) => {
     const { expand, dependencies, signal } = context;
     const scan = {
-      root: expand(processes.under),
-      user: userOf(processes.user, context),
+      root: processes.under === undefined ? undefined : expand(processes.under),
+      named: processes.named?.map((name) => expand(name)).filter((name) => name !== ""),
+      user: processes.user === undefined ? null : userOf(processes.user, context),
       host: dependencies.rehearsal?.sysroot,
       withinMs: within,
     };

@@ -51,6 +51,8 @@ const NAME = /^[A-Za-z0-9_][A-Za-z0-9._:@/-]*$/;
 
 /** What to write instead; null if the value is valid. */
 function whatIsWrong(declaration: OptionDefinition, value: unknown): string | null {
+  const mayBeUnset = declaration.default === "" && (declaration.type === "path" || declaration.type === "text");
+  if (mayBeUnset && value === "") return null;
   switch (declaration.type) {
     case "path":
       return isText(value, PATH) && !value.split("/").includes("..") ? null : "write an absolute path without `..`";

@@ -38,7 +38,7 @@ export function templateContext(
   const context: Record<string, string> = {};
   for (const [option, value] of Object.entries(values)) {
     if (typeof value === "object") continue;
-    const isPath = definition.options[option]?.type === "path";
+    const isPath = definition.options[option]?.type === "path" && value !== "";
     context[option] = isPath ? `${extras.sysroot ?? ""}${value}` : String(value);
   }
   context.node = node.node;
@@ -68,6 +68,15 @@ export function resolveTemplate(template: string, context: TemplateContext): str
   });
   if (text.includes("\0")) throw new MusterError("bad-parameter", `"${template}" would hold a zero byte`);
   return text;
+}
+
+/** Expands each field. One that expands to "" is left out, as that is the value of an option that is not set. */
+export function expandFields<K extends string>(
+  fields: Readonly<Partial<Record<K, string | undefined>>> | undefined,
+  expand: (template: string) => string,
+): { [Key in K]?: string } & Record<string, string> {
+  const expanded = Object.entries<string | undefined>(fields ?? {}).map(([key, text]) => [key, expand(text ?? "")]);
+  return Object.fromEntries(expanded.filter(([, value]) => value !== ""));
 }
 
 /** The action's parameters; each must match its pattern completely. Throws MusterError("bad-parameter") with every problem. */

@@ -1,5 +1,5 @@
 /**
- * The processes probe: lists the processes that run from a product's root, and what else its user runs. It reports "none" only if no
+ * The processes probe: lists the processes that run from a product's root or have one of its names, and what else its user runs. It reports "none" only if no
  * process was hidden: permission denied is unknown, not down.
  */
 import { existsSync, readdirSync, realpathSync } from "node:fs";
@@ -9,8 +9,8 @@ import type { AccountLookup } from "../../host/accounts.ts";
 import { firstOf, type More } from "../capped-list.ts";
 import { type ProbeAnswer, seen, unknown } from "../probe-answer.ts";
 import type { ProbeDependencies } from "../probe-dependencies.ts";
-import { type ProcessEntry, type Program, readProcess } from "../process-entry.ts";
-import { matchProcess } from "../process-match.ts";
+import { type ProcessEntry, type Program, readProcess, readUnit } from "../process-entry.ts";
+import { isNamed, matchProcess } from "../process-match.ts";
 import { type SeenProcess, seenProcess } from "../process-summary.ts";
 
 export interface ProcessesValue {
@@ -29,8 +29,10 @@ const PASSES = 3;
 const OTHERS_SHOWN = 100;
 
 export interface ProcessScan {
-  readonly root: string;
-  /** Null in a rehearsal, where everything runs as the agent's own user. */
+  readonly root?: string | undefined;
+  /** Programs that count wherever they are installed and whoever runs them. */
+  readonly named?: readonly string[] | undefined;
+  /** Null without a root, and in a rehearsal, where everything runs as the agent's own user. */
   readonly user: string | null;
   /** In a rehearsal, the file tree of the simulated host; processes from elsewhere do not count. */
   readonly host?: string | undefined;
@@ -49,17 +51,19 @@ export async function processesProbe(
   signal: AbortSignal,
 ): Promise<ProbeAnswer> {
   const deadline = AbortSignal.any([signal, AbortSignal.timeout(scan.withinMs)]);
-  const roots = withRealPath(scan.root);
+  const roots = scan.root === undefined ? [] : withRealPath(scan.root);
   if (roots === null) return no(`${scan.root} cannot be read by the agent`);
   const account = scan.user === null ? null : await dependencies.accounts.byName(scan.user, deadline);
   if (account?.kind === "unknown") return no(account.reason);
   const uid = productUid(account);
   const survey: Survey = { processes: [], others: [], undecided: [], denied: !isVisible(dependencies.proc, 1) };
-  const { user, host } = scan;
+  const { user, host, named } = scan;
   // In a rehearsal only processes of the simulated host are reported, and each of its many hosts scans all of them.
   const isWanted = (program: Program) =>
-    user !== null || matchProcess(program, host === undefined ? roots : [...roots, host]) !== "outside";
-  if (!(await visitAll(dependencies, deadline, isWanted, (entry) => sort(entry, roots, survey))))
+    user !== null ||
+    (named !== undefined && host === undefined) ||
+    matchProcess(program, host === undefined ? roots : [...roots, host]) !== "outside";
+  if (!(await visitAll(dependencies, deadline, isWanted, (entry) => sort(entry, roots, scan, survey))))
     return no(`the processes could not be read within ${scan.withinMs} ms`);
 
   const doubtful = survey.undecided.find((entry) => entry.uid === uid);
@@ -67,10 +71,12 @@ export async function processesProbe(
     return no(
       `process ${doubtful.pid} (${doubtful.name}) may be of ${scan.root}: the agent may not see what it executes`,
     );
-  if (survey.denied && !seesAllOf(uid))
+  if (survey.denied && !seesAllOf(named === undefined ? uid : null))
     return no("other users' processes are hidden from the agent (proc is mounted with hidepid): run it as root");
-  const describe = (entry: ProcessEntry) =>
-    seenProcess(entry, dependencies.accounts.nameOf(entry.uid), scan.options ?? {}, scan.texts);
+  const describe = (entry: ProcessEntry) => ({
+    ...seenProcess(entry, dependencies.accounts.nameOf(entry.uid), scan.options ?? {}, scan.texts),
+    ...(named === undefined ? {} : { unit: readUnit(dependencies.proc, entry.pid) }),
+  });
   const others = survey.others.filter((entry) => isTold(entry, scan, uid));
   const value: ProcessesValue = {
     visible: survey.denied || survey.undecided.length > 0 ? "partial" : "all",
@@ -94,11 +100,22 @@ interface Survey {
   denied: boolean;
 }
 
-function sort(entry: ProcessEntry | "denied", roots: readonly string[], survey: Survey): void {
+function sort(
+  entry: ProcessEntry | "denied",
+  roots: readonly string[],
+  { named, host }: ProcessScan,
+  survey: Survey,
+): void {
   if (entry === "denied") {
     survey.denied = true;
     return;
   }
+  const isHere = host === undefined ? !entry.inContainer : matchProcess(entry, [host]) === "under";
+  if (named !== undefined && isHere && isNamed(entry, named)) {
+    survey.processes.push(entry);
+    return;
+  }
+  if (roots.length === 0) return;
   switch (matchProcess(entry, roots)) {
     case "under":
       survey.processes.push(entry);

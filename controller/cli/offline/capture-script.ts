@@ -104,7 +104,8 @@ const CALL_BY_KIND: ByProbeKind<CallContext, string> = {
   },
   file: ({ file }, { name, within, expand }) => `file ${words(name, within, expand(file))}`,
   lines: needsAgent,
-  processes: ({ processes: { user, under, arguments: options } }, { name, expand }) => {
+  processes: ({ processes: { user = "", under = "", named, arguments: options } }, { name, expand }) => {
+    if (named) return leftOut(name, "a check of this kind needs an agent");
     const written = Object.entries(options).map(([key, option]) => `${key}=${option}`);
     return `processes ${words(name, expand(user), expand(under), ...written)}`;
   },

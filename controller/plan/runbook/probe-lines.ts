@@ -64,10 +64,19 @@ function shellLine(probe: ProbeOf<Exclude<ProbeKind, "run" | "sql">>, fill: (tem
   if ("http" in probe) return curl(httpRequestOf(probe), word);
   if ("file" in probe) return `sudo sha256sum ${word(probe.file)}`;
   if ("lines" in probe) return `sudo grep -aF ${word(probe.lines.find)} ${word(probe.lines.file)} | tail -n 1`;
-  if ("processes" in probe) return `pgrep -u ${word(probe.processes.user)} -af ${word(probe.processes.under)}`;
+  if ("processes" in probe) return pgrep(probe, word);
   if ("owned" in probe)
     return `sudo find ${probe.owned.under.map(word).join(" ")} -maxdepth 2 -not -user ${word(probe.owned.user)}`;
   return ports(probe.tcp.map(fill));
+}
+
+function pgrep(
+  { processes: { under, user = "", named } }: ProbeOf<"processes">,
+  word: (template: string) => string,
+): string {
+  const byRoot = under === undefined ? [] : [`pgrep -u ${word(user)} -af ${word(under)}`];
+  const byName = named === undefined ? [] : [`ps -o pid,user,unit,comm -C ${word(named.join(","))}`];
+  return [...byRoot, ...byName].join("; ");
 }
 
 /** curl asks for the password itself. */

@@ -1,6 +1,7 @@
 /** The commands that change a node. */
 import { z } from "zod";
 import { durationSchema } from "../duration.ts";
+import { environmentKeys } from "./environment-schema.ts";
 import { expression, name, parameterName, template } from "./parts.ts";
 
 const parameterSchema = z.strictObject({ pattern: z.string(), why: z.string() });
@@ -11,6 +12,7 @@ export const actionSchema = z.strictObject({
   user: template.optional(),
   /** Run in a login session of that user: PAM limits, profile. */
   login: z.boolean().default(false),
+  ...environmentKeys,
   parameters: z.record(parameterName, parameterSchema).default({}),
   /** CEL over the node's values, by parameter. Evaluated right before the command with new readings, and recorded with it. */
   given: z.record(parameterName, expression).default({}),

@@ -12,7 +12,11 @@ const anyOption = {
   decidedBy: z.literal("host").optional(),
 };
 export const optionSchema = z.discriminatedUnion("type", [
-  z.strictObject({ type: z.literal("path"), default: z.string().startsWith("/"), ...anyOption }),
+  z.strictObject({
+    type: z.literal("path"),
+    default: z.string().regex(/^(\/|$)/, 'write an absolute path, or "" for not set'),
+    ...anyOption,
+  }),
   z.strictObject({ type: z.literal("user"), default: z.string(), ...anyOption }),
   z.strictObject({ type: z.literal("port"), default: z.int().min(1).max(65535), ...anyOption }),
   z.strictObject({ type: z.literal("number"), default: z.number(), min: z.number().default(0), ...anyOption }),

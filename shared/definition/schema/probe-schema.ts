@@ -4,6 +4,7 @@
 import { z } from "zod";
 import { durationSchema } from "../duration.ts";
 import { NAMES_A_SECRET } from "../secret-names.ts";
+import { environmentKeys } from "./environment-schema.ts";
 import { expression, name, template } from "./parts.ts";
 
 const whichNodes = {
@@ -37,6 +38,14 @@ const commandProbe = z.strictObject({
   run: z.array(template).min(1),
   user: template.optional(),
   login: z.boolean().default(false),
+  ...environmentKeys,
+  /**
+   * For a command that opens a stopped node's data, such as a crash recovery: what it does, for the operator. It runs only for a start, in a
+   * unit of its own, and never beside another command of the node.
+   */
+  intrusive: z.string().min(1).optional(),
+  /** With `intrusive`: the folders of the data; a file stands for its folder. The result is reused until something directly in them changes. */
+  keptUntilChanged: z.array(template).min(1).optional(),
   /** The parser for the output: one of shared/parsers or the product's own. */
   format: name,
   /** Hard deadline: past it the probe is killed and yields unknown. */
@@ -53,7 +62,16 @@ const tcpProbe = z.strictObject({
   tcp: z.array(template).min(1),
   within: durationSchema.prefault("3s"),
 });
-/** A secret is sent only over TLS, once the server has proved with a certificate of `authority` who it is. */
+const tlsSettings = z.strictObject({
+  /** File with the certificates that are trusted. */
+  authority: template.optional(),
+  /** Files with the client's certificate and its key. */
+  certificate: template.optional(),
+  key: template.optional(),
+  /** The name in the server's certificate, if it is not the address that is connected to. */
+  serverName: template.optional(),
+});
+/** A secret is sent only over TLS, once the server has proved with a certificate of `authority` (else of the system) who it is. */
 const httpRequest = z
   .strictObject({
     url: template,
@@ -61,10 +79,7 @@ const httpRequest = z
     user: template.optional(),
     passwordFile: template.optional(),
     tokenFile: template.optional(),
-    /** File with the certificates that are trusted; the system's if left out. */
-    authority: template.optional(),
-    /** The name in the server's certificate, if it is not the one in `url`. */
-    serverName: template.optional(),
+    ...tlsSettings.shape,
   })
   .refine(({ user, passwordFile }) => (user === undefined) === (passwordFile === undefined), {
     error: "write `user` and `passwordFile` together",
@@ -72,7 +87,7 @@ const httpRequest = z
   .refine(({ user, tokenFile }) => user === undefined || tokenFile === undefined, {
     error: "write either `user` or `tokenFile`",
   })
-  .refine(({ url, passwordFile, tokenFile }) => url.startsWith("https:") || !(passwordFile ?? tokenFile), {
+  .refine(({ url, passwordFile, tokenFile }) => /^(https:|\{\w+\}:\/\/)/.test(url) || !(passwordFile ?? tokenFile), {
     error: "a secret is sent only to an https address",
     path: ["url"],
   });
@@ -104,22 +119,32 @@ const linesProbe = z.strictObject({
 });
 const processProbe = z.strictObject({
   ...whichNodes,
-  processes: z.strictObject({
-    under: template,
-    user: template,
-    /** Options of the processes' command lines, by the name that expressions use: `arguments.NAME`. */
-    arguments: z
-      .record(
-        z.string().regex(/^[a-z][A-Za-z0-9]*$/),
-        z
-          .string()
-          .regex(/^--?[A-Za-z0-9][A-Za-z0-9_.-]*$/, "write an option such as --defaults-file")
-          .refine((option) => !NAMES_A_SECRET.test(option), "its value would be published, and it names a secret"),
-      )
-      .default({}),
-    /** Texts that may stand in a process's command line, by the name that expressions use: `contains.NAME` is true or false. */
-    contains: z.record(z.string().regex(/^[a-z][A-Za-z0-9]*$/), z.string().min(1)).default({}),
-  }),
+  processes: z
+    .strictObject({
+      under: template.optional(),
+      user: template.optional(),
+      /** Names of programs, without folder: their processes count whoever started them, except in other containers. */
+      named: z.array(template).min(1).optional(),
+      /** Options of the processes' command lines, by the name that expressions use: `arguments.NAME`. */
+      arguments: z
+        .record(
+          z.string().regex(/^[a-z][A-Za-z0-9]*$/),
+          z
+            .string()
+            .regex(/^--?[A-Za-z0-9][A-Za-z0-9_.-]*$/, "write an option such as --defaults-file")
+            .refine((option) => !NAMES_A_SECRET.test(option), "its value would be published, and it names a secret"),
+        )
+        .default({}),
+      /** Texts that may stand in a process's command line, by the name that expressions use: `contains.NAME` is true or false. */
+      contains: z.record(z.string().regex(/^[a-z][A-Za-z0-9]*$/), z.string().min(1)).default({}),
+    })
+    .refine(
+      ({ under, user, named }) =>
+        under === undefined ? named !== undefined && user === undefined : user !== undefined,
+      {
+        error: "write `under` with `user`, or `named`, or all three",
+      },
+    ),
   within: durationSchema.prefault("5s"),
 });
 /** Whether the top levels of these folders belong to the user. */
@@ -142,6 +167,8 @@ const sqlProbe = z.strictObject({
     /** The user that the server runs as. The password is sent only to a process of this user, or of root or the agent's own. */
     servedBy: template.optional(),
     database: template.optional(),
+    /** TLS is used if `authority` is set, and the server is always verified. */
+    tls: tlsSettings.optional(),
     /** By the name that expressions use for its rows. Constant text: nothing is inserted into a statement. */
     ask: z
       .record(
@@ -179,6 +206,7 @@ export type ProbeOf<K extends ProbeKind> = z.infer<(typeof probeSchemas)[K]>;
 export type ProbeDefinition = ProbeOf<ProbeKind>;
 export type CommandProbe = ProbeOf<"run">;
 export type SqlQuestion = ProbeOf<"sql">["sql"];
+export type TlsSettings = z.infer<typeof tlsSettings>;
 export type HttpRequest = z.infer<typeof httpRequest>;
 
 export const httpRequestOf = ({ http }: ProbeOf<"http">): HttpRequest =>

@@ -1,2 +1,2 @@
 /** The host in the template of an address, without its port. */
-export const serverIn = (url: string): string => /^https?:\/\/([^/:]*)/.exec(url)?.[1] ?? "";
+export const serverIn = (url: string): string => /^[^/:]*:\/\/([^/:]*)/.exec(url)?.[1] ?? "";

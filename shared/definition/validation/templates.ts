@@ -48,8 +48,8 @@ function* ofSentences({ rules, conditions }: DefinitionFile): Generator<Omit<Wri
 }
 
 function* ofActions({ actions }: DefinitionFile): Generator<Written> {
-  for (const [name, { run, user, parameters }] of Object.entries(actions))
-    yield* texts(["actions", name], { run, user }, Object.keys(parameters));
+  for (const [name, { run, user, env, secrets, parameters }] of Object.entries(actions))
+    yield* texts(["actions", name], { run, user, env, secrets }, Object.keys(parameters));
 }
 
 function* ofProbes({ probes }: DefinitionFile): Generator<Written> {
@@ -73,7 +73,10 @@ function* byHand({ probes, conditions, rules, bindings, byHand: values }: Defini
 
 /** Everything in which the agent fills in placeholders. An sql statement is constant text without any. */
 export function templatesOf(probe: ProbeDefinition): object {
-  if ("run" in probe) return { run: probe.run, user: probe.user };
+  if ("run" in probe) {
+    const { run, user, env, secrets, keptUntilChanged } = probe;
+    return { run, user, env, secrets, keptUntilChanged };
+  }
   if ("sql" in probe) return { sql: { ...probe.sql, ask: undefined } };
   const {
     on: _on,
