@@ -16,7 +16,7 @@
 #
 # environment: LAB_DIR (state; made by hold and removed by it), LAB_PREFIX (names namespaces and control groups, at most 8
 # characters), LAB_NET (first three numbers of a network, e.g. 10.77.0), LAB_BINDS (folders bound read-only into each node),
-# LAB_IMAGE (laid over the machine's root in each node; made by image.sh), LAB_DOMAIN (nodes are also known as NODE.DOMAIN).
+# LAB_IMAGE (laid over its base, in place of the machine's root; made by image.sh), LAB_DOMAIN (nodes are also known as NODE.DOMAIN).
 # Nothing here collides with another lab whose prefix, directory and network differ.
 set -euo pipefail
 
@@ -30,7 +30,10 @@ MASKED="systemd-sysctl.service systemd-modules-load.service systemd-udevd.servic
   systemd-binfmt.service systemd-machine-id-commit.service getty.target console-getty.service apt-daily.timer
   apt-daily-upgrade.timer e2scrub_all.timer fstrim.timer dpkg-db-backup.timer dev-hugepages.mount dev-mqueue.mount
   sys-kernel-debug.mount sys-kernel-tracing.mount sys-kernel-config.mount sys-fs-fuse-connections.mount
-  proc-sys-fs-binfmt_misc.automount"
+  proc-sys-fs-binfmt_misc.automount systemd-udev-load-credentials.service systemd-pstore.service systemd-random-seed.service
+  systemd-hibernate-clear.service systemd-repart.service modprobe@.service getty-static.service"
+# Whatever units a release brings, none can set the machine's clock, load modules or make device files.
+DROPPED=-sys_time,-wake_alarm,-sys_module,-sys_rawio,-mknod
 NODE_PATH_ENV=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 
 main() {
@@ -56,7 +59,7 @@ main() {
 possible() {
   local tool
   [ "$(id -u)" = 0 ] || impossible "it needs root"
-  for tool in unshare nsenter ip setsid pivot_root pgrep; do
+  for tool in unshare nsenter ip setsid setpriv pivot_root pgrep; do
     command -v "$tool" >/dev/null || impossible "$tool is not installed"
   done
   [ -x /lib/systemd/systemd ] || impossible "systemd is not installed"
@@ -110,7 +113,7 @@ boot_all() { # NODE...
 mount_image() {
   mkdir "$LAB_DIR/.image"
   mount -t overlay "$LAB_PREFIX-image" "$LAB_DIR/.image" \
-    -o "ro,lowerdir=/,upperdir=$LAB_IMAGE/upper,workdir=$LAB_IMAGE/work"
+    -o "ro,lowerdir=$(cat "$LAB_IMAGE/base"),upperdir=$LAB_IMAGE/upper,workdir=$LAB_IMAGE/work"
 }
 lower_root() { if [ -n "${LAB_IMAGE:-}" ]; then echo "$LAB_DIR/.image"; else echo /; fi; }
 
@@ -217,7 +220,7 @@ inside() { # NODE
   cd /
   umount -l /run/.old
   rmdir /run/.old
-  exec env -i container=lab PATH="$NODE_PATH_ENV" LANG=C.UTF-8 \
+  exec setpriv --bounding-set "$DROPPED" env -i container=lab PATH="$NODE_PATH_ENV" LANG=C.UTF-8 \
     /lib/systemd/systemd --system --unit=multi-user.target --log-target=journal --show-status=0
 }
 
@@ -266,7 +269,7 @@ await() { # SECONDS CONDITION...: polls, since nothing here could wake us
   shift
   until "$@"; do
     [ "$SECONDS" -lt "$deadline" ] || return 1
-    sleep 0.02
+    sleep 0.05
   done
 }
 

@@ -8,6 +8,7 @@ import { patroni } from "./patroni/database.ts";
 import { rabbitmq } from "./rabbitmq/database.ts";
 import { singlestore } from "./singlestore/cluster.ts";
 import { clusterOf } from "./three-nodes/cluster.ts";
+import type { Variant } from "./variant.ts";
 
 /** A product's cluster that `npm run lab` can boot on this machine. */
 export interface LabCluster {
@@ -15,10 +16,14 @@ export interface LabCluster {
   readonly nodes: readonly string[];
   readonly domain: string;
   readonly image: Image;
+  /** What `--tls` and `--server` can select; nothing if left out. */
+  readonly offers?: { readonly tls: boolean; readonly servers: readonly string[] };
+  /** Probes that cannot return a value on this cluster, each with the reason. All others must. */
+  readonly unusedProbes?: Readonly<Record<string, string>>;
   /** Turns booted hosts into a working database. */
-  start(hosts: Hosts): Promise<void>;
+  start(hosts: Hosts, variant: Variant): Promise<void>;
   /** Installs or updates Muster from a clone, and applies the cluster file. */
-  installMuster(hosts: Hosts, clone: string): Promise<void>;
+  installMuster(hosts: Hosts, clone: string, variant: Variant): Promise<void>;
   /** The folder of its tests. */
   readonly tests: string;
   /** The host with the command line, and a first command to type there. */
@@ -26,12 +31,12 @@ export interface LabCluster {
   readonly tryThis: readonly string[];
 }
 
-export const clusters: Readonly<Record<string, LabCluster>> = {
+export const listClusters = (variant: Variant): Readonly<Record<string, LabCluster>> => ({
   atscale,
   ocient,
   singlestore,
-  patroni: clusterOf(patroni),
-  galera: clusterOf(galera),
-  rabbitmq: clusterOf(rabbitmq),
-  etcd: clusterOf(etcd),
-};
+  patroni: clusterOf(patroni, variant),
+  galera: clusterOf(galera, variant),
+  rabbitmq: clusterOf(rabbitmq, variant),
+  etcd: clusterOf(etcd, variant),
+});

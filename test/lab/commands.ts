@@ -2,24 +2,25 @@
  * The commands of `npm run lab`. All refer to the cluster that `up` left running.
  */
 import { execa } from "execa";
-import { clusters, type LabCluster } from "./clusters.ts";
+import { type LabCluster, listClusters } from "./clusters.ts";
 import { type Boot, DRILLED, drillAll } from "./drill/all.ts";
 import { type Hosts, hostsAt, type Place, REPOSITORY } from "./hosts.ts";
 import { ensureImage } from "./image.ts";
 import { bootHosts, bootToStay, type Lab, labPossible, takeDown } from "./lab.ts";
 import { forget, recall, remember } from "./running.ts";
+import { DEFAULT_VARIANT, formatFlags, type Variant } from "./variant.ts";
 
 /** The commands that a person would otherwise type. */
 export class Refused extends Error {}
 
-export async function up(name: string | undefined, clone: string): Promise<void> {
-  const cluster = named(name);
+export async function up(name: string | undefined, clone: string, variant: Variant = DEFAULT_VARIANT): Promise<void> {
+  const cluster = named(name, variant);
   const other = recall();
   if (other) throw new Refused(`${other.cluster} is up already. To take it down: npm run lab -- down`);
-  const place = await bootToStay(await wanted(cluster));
+  const place = await bootToStay(await wanted(cluster, variant));
   // Recorded before anything on it can fail, so that a running cluster can be inspected and taken down.
-  remember({ cluster: name ?? "", place });
-  await furnish(cluster, hostsAt(place), clone);
+  remember({ cluster: name ?? "", variant, place });
+  await furnish(cluster, hostsAt(place), clone, variant);
   console.log(howToReach(cluster, place));
 }
 
@@ -74,22 +75,31 @@ function placeOf(host: string | undefined): Place {
   return place;
 }
 
-export async function test(name: string | undefined, files: readonly string[], clone: string): Promise<number> {
-  const cluster = named(name);
+export async function test(
+  name: string | undefined,
+  files: readonly string[],
+  clone: string,
+  asked?: Variant,
+): Promise<number> {
   const running = recall();
-  if (running !== null && running.cluster === name) {
+  const isUp = running !== null && running.cluster === name;
+  const variant = asked ?? (isUp ? running.variant : DEFAULT_VARIANT);
+  const cluster = named(name, variant);
+  if (isUp) {
+    if (formatFlags(variant) !== formatFlags(running.variant))
+      throw new Refused(`${name} is up with ${formatFlags(running.variant)}. To take it down: npm run lab -- down`);
     say("on the cluster that is up");
-    await cluster.installMuster(hostsAt(running.place), clone);
-    return await runTests(cluster, running.place, files);
+    await cluster.installMuster(hostsAt(running.place), clone, variant);
+    return await runTests(cluster, running.place, files, variant);
   }
-  await using lab = await bootNew(cluster, clone);
-  return await runTests(cluster, lab.place, files);
+  await using lab = await bootNew(cluster, clone, variant);
+  return await runTests(cluster, lab.place, files, variant);
 }
 
-async function bootNew(cluster: LabCluster, clone: string): Promise<Lab> {
-  const lab = await bootHosts(await wanted(cluster));
+async function bootNew(cluster: LabCluster, clone: string, variant: Variant): Promise<Lab> {
+  const lab = await bootHosts(await wanted(cluster, variant));
   try {
-    await furnish(cluster, lab, clone);
+    await furnish(cluster, lab, clone, variant);
     return lab;
   } catch (error) {
     await lab.down();
@@ -107,7 +117,7 @@ export async function tryAll(names: readonly string[], seed: number, clone: stri
   const drilled = DRILLED.filter(({ product }) => names.length === 0 || names.includes(product));
   const running = recall();
   const boot: Boot = async (product) => {
-    if (running?.cluster !== product) return await bootNew(named(product), clone);
+    if (running?.cluster !== product) return await bootNew(named(product, DEFAULT_VARIANT), clone, DEFAULT_VARIANT);
     say("on the cluster that is up");
     return {
       ...hostsAt(running.place),
@@ -120,36 +130,46 @@ export async function tryAll(names: readonly string[], seed: number, clone: stri
 }
 
 /** One file after the other, each once: they share the cluster, and each takes minutes. */
-async function runTests(cluster: LabCluster, place: Place, files: readonly string[]): Promise<number> {
+async function runTests(
+  cluster: LabCluster,
+  place: Place,
+  files: readonly string[],
+  variant: Variant,
+): Promise<number> {
   const which = files.length > 0 ? files : [cluster.tests];
   const { exitCode } = await execa("vitest", ["run", "--no-file-parallelism", "--retry=0", ...which], {
     cwd: REPOSITORY,
-    env: { MUSTER_LAB: JSON.stringify(place) },
+    env: { MUSTER_LAB: JSON.stringify(place), MUSTER_LAB_VARIANT: JSON.stringify(variant) },
     stdio: "inherit",
     reject: false,
   });
   return exitCode ?? 1;
 }
 
-function named(name: string | undefined): LabCluster {
+function named(name: string | undefined, variant: Variant): LabCluster {
+  const clusters = listClusters(variant);
   const cluster = name !== undefined && Object.hasOwn(clusters, name) ? clusters[name] : undefined;
   if (!cluster) throw new Refused(`Which cluster? One of: ${Object.keys(clusters).join(", ")}`);
+  const { tls = false, servers = [] } = cluster.offers ?? {};
+  if (variant.tls && !tls) throw new Refused(`${name} has no variant with --tls`);
+  if (variant.server !== undefined && !servers.includes(variant.server))
+    throw new Refused(`${name} has no --server ${variant.server}. It offers: ${servers.join(", ") || "none"}`);
   const possible = labPossible();
   if (!possible.possible) throw new Refused(`This machine cannot boot hosts: ${possible.why}`);
   return cluster;
 }
 
-async function wanted({ nodes, domain, image }: LabCluster) {
-  const folder = await ensureImage(image, say);
+async function wanted({ nodes, domain, image }: LabCluster, { release }: Variant) {
+  const folder = await ensureImage(image, release, say);
   say(`booting ${nodes.join(", ")}`);
   return { nodes, domain, image: folder };
 }
 
-async function furnish(cluster: LabCluster, hosts: Hosts, clone: string): Promise<void> {
+async function furnish(cluster: LabCluster, hosts: Hosts, clone: string, variant: Variant): Promise<void> {
   say("starting the database by the vendor's commands");
-  await cluster.start(hosts);
+  await cluster.start(hosts, variant);
   say(`installing Muster from ${clone}`);
-  await cluster.installMuster(hosts, clone);
+  await cluster.installMuster(hosts, clone, variant);
 }
 
 function say(line: string): void {

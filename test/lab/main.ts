@@ -4,9 +4,10 @@
 import { randomInt } from "node:crypto";
 import { resolve } from "node:path";
 import { parseArgs } from "node:util";
-import { clusters } from "./clusters.ts";
+import { listClusters } from "./clusters.ts";
 import { down, enter, isOutage, Refused, suffer, test, tryAll, up } from "./commands.ts";
 import { REPOSITORY } from "./hosts.ts";
+import { DEFAULT_VARIANT, OWN_RELEASE, type Release, SUITES, type Variant } from "./variant.ts";
 
 const HELP = `Clusters of real databases on this machine: each host boots its own systemd.
 
@@ -19,11 +20,14 @@ const HELP = `Clusters of real databases on this machine: each host boots its ow
   npm run lab -- drill CLUSTER...         the same for some of them
   npm run lab -- test CLUSTER [FILE...]   the tests that need it; on the one that is up, else on one of their own
 
+  --release 12|13   the hosts' Debian release; one that is not this machine's needs debootstrap
+  --tls             the database requires TLS and logins
+  --server VERSION  a server from conda-forge in place of Debian's; needs micromamba
   --seed N          draws the same power cuts again
   --muster CLONE    install Muster from another clone, in which npm ci has run
 
 CLUSTER is one of:
-${Object.entries(clusters)
+${Object.entries(listClusters(DEFAULT_VARIANT))
   .map(([name, { says }]) => `  ${name.padEnd(10)} ${says}`)
   .join("\n")}
 
@@ -44,15 +48,27 @@ async function main(): Promise<number> {
   const { values, positionals } = read(words);
   const [verb, name, ...files] = positionals;
   const clone = resolve(values.muster ?? REPOSITORY);
+  const variant = parseVariant(values);
+  if (variant && verb !== "up" && !(verb === "test" && name))
+    throw new Refused("--release, --tls and --server apply only to: up CLUSTER, test CLUSTER");
   if (values.help || verb === undefined) console.log(HELP);
   else if (verb === "down") await down();
   else if (isOutage(verb)) await suffer(verb, name);
-  else if (verb === "up") await up(name, clone);
+  else if (verb === "up") await up(name, clone, variant);
   else if (verb === "drill" || (verb === "test" && name === undefined))
     return await tryAll(positionals.slice(1), seedOf(values.seed), clone);
-  else if (verb === "test") return await test(name, files, clone);
+  else if (verb === "test") return await test(name, files, clone, variant);
   else throw new Refused(`There is no "${verb}".\n\n${HELP}`);
   return 0;
+}
+
+/** Undefined if no flag selects one. */
+function parseVariant(flags: { release?: string; tls?: boolean; server?: string }): Variant | undefined {
+  const { release, tls = false, server } = flags;
+  if (release === undefined && server === undefined && !tls) return undefined;
+  if (release !== undefined && !Object.hasOwn(SUITES, release))
+    throw new Refused(`--release is ${Object.keys(SUITES).join(" or ")}, not "${release}"`);
+  return { release: Number(release ?? OWN_RELEASE) as Release, tls, ...(server === undefined ? {} : { server }) };
 }
 
 function seedOf(text: string | undefined): number {
@@ -65,6 +81,9 @@ function read(words: readonly string[]) {
   try {
     const options = {
       muster: { type: "string" },
+      release: { type: "string" },
+      tls: { type: "boolean" },
+      server: { type: "string" },
       seed: { type: "string" },
       help: { type: "boolean", short: "h" },
     } as const;

@@ -5,11 +5,13 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node
 import { dirname, join } from "node:path";
 import type { Place } from "./hosts.ts";
 import { REPOSITORY } from "./hosts.ts";
+import { DEFAULT_VARIANT, type Variant } from "./variant.ts";
 
 const FILE = join(REPOSITORY, ".tools/lab/running.json");
 
 interface Running {
   readonly cluster: string;
+  readonly variant: Variant;
   readonly place: Place;
 }
 
@@ -21,7 +23,7 @@ export function remember(running: Running): void {
 /** Null if nothing is up, also after this machine was restarted. */
 export function recall(): Running | null {
   if (!existsSync(FILE)) return null;
-  const running: Running = JSON.parse(readFileSync(FILE, "utf8"));
+  const running: Running = { variant: DEFAULT_VARIANT, ...JSON.parse(readFileSync(FILE, "utf8")) };
   return existsSync(running.place.directory) ? running : null;
 }
 

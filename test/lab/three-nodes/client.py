@@ -5,7 +5,7 @@ import sys
 import time
 
 WRITE_WITHIN_SECONDS = 3
-PAUSE_SECONDS = 0.05
+PAUSE_SECONDS = 0.1
 
 
 def write_all_the_time(connect):
@@ -21,7 +21,7 @@ def write_all_the_time(connect):
                     print(f"{host}: {error!r}", flush=True)
                 finally:
                     signal.alarm(0)
-                time.sleep(0.2)
+                time.sleep(0.5)
 
 
 def write_until_it_fails(host, connect, acknowledged):

@@ -5,22 +5,26 @@ import { fileURLToPath } from "node:url";
 import type { LabCluster } from "../clusters.ts";
 import type { Hosts } from "../hosts.ts";
 import { installMuster } from "../install-muster.ts";
-import { ADMIN, CLIENT, type Database } from "./database.ts";
+import type { Variant } from "../variant.ts";
+import { ADMIN, CLIENT, type Database, type DatabaseOf, selectDatabase } from "./database.ts";
 
 /** One line per acknowledged write: time, number, host. */
 export const ACKNOWLEDGED = "/root/acknowledged";
 const CLIENT_PROGRAM = fileURLToPath(new URL("client.py", import.meta.url));
 
-export function clusterOf(database: Database): LabCluster {
-  const { cluster, nodes, packages, prepare, product, says } = database;
+export function clusterOf(of: DatabaseOf, variant: Variant): LabCluster {
+  const database = selectDatabase(of, variant);
+  const { cluster, conda = [], nodes, packages, prepare, product, says, servers = [], unusedProbes = {} } = database;
   return {
     says,
+    offers: { tls: true, servers },
+    unusedProbes,
     nodes: [...nodes, ADMIN, CLIENT],
     domain: "corp.example",
-    image: { name: product, packages: [...packages, "nats-server", "dbus"], script: prepare ?? "", reads: [] },
+    image: { name: product, packages: [...packages, "nats-server", "dbus"], conda, script: prepare ?? "", reads: [] },
     start: async (hosts) => {
       await database.create(hosts);
-      await startClient(hosts, database);
+      await startClient(hosts, database, variant);
     },
     installMuster: async (hosts, clone) =>
       installMuster(hosts, clone, { admin: ADMIN, members: nodes, cluster, file: await database.clusterFile(hosts) }),
@@ -30,9 +34,15 @@ export function clusterOf(database: Database): LabCluster {
   };
 }
 
-async function startClient(hosts: Hosts, { nodes, writer }: Database): Promise<void> {
+async function startClient(hosts: Hosts, { nodes, writer }: Database, { tls }: Variant): Promise<void> {
   await hosts.copy(CLIENT_PROGRAM, CLIENT, "/root/client.py");
   await hosts.copy(writer, CLIENT, "/root/writer.py");
   const words = ["python3", "/root/writer.py", nodes.map(hosts.address).join(","), ACKNOWLEDGED];
-  await hosts.run(CLIENT, ["systemd-run", "--unit=writer", "--property=Restart=always", ...words]);
+  await hosts.run(CLIENT, [
+    "systemd-run",
+    "--unit=writer",
+    "--property=Restart=always",
+    ...(tls ? ["--setenv=LAB_TLS=1"] : []),
+    ...words,
+  ]);
 }

@@ -2,11 +2,17 @@
  * What differs between the lab's databases of three equal nodes: each comes from Debian's packages, and takes writes while one node is away.
  */
 import type { Hosts } from "../hosts.ts";
+import type { Variant } from "../variant.ts";
 
 /** Runs the controller and NATS. */
 export const ADMIN = "db-admin";
 /** Writes into the database all the time, and notes each write that was acknowledged. */
 export const CLIENT = "app";
+
+/** A product's database for each variant. */
+export type DatabaseOf = Database | ((variant: Variant) => Database);
+export const selectDatabase = (of: DatabaseOf, variant: Variant): Database =>
+  typeof of === "function" ? of(variant) : of;
 
 export interface Database {
   /** The name of Muster's bundled definition, and of the lab's cluster. */
@@ -15,11 +21,15 @@ export interface Database {
   readonly says: string;
   readonly nodes: readonly string[];
   readonly packages: readonly string[];
+  /** The values that `--server` may have. */
+  readonly servers?: readonly string[];
+  /** Packages of conda-forge for /opt/conda: see image.ts. */
+  readonly conda?: readonly string[];
   /** A program for the image: see image.ts. */
   readonly prepare?: string;
   /** The unit that Muster stops and starts. */
   readonly unit: string;
-  /** The client's program; see client.py. */
+  /** The client's program; see client.py. With `--tls` its environment has LAB_TLS=1. */
   readonly writer: string;
   /** Configures the hosts and starts the database for the first time, as its own manual says. */
   create(hosts: Hosts): Promise<void>;
@@ -33,6 +43,15 @@ export interface Database {
   inStep(hosts: Hosts): Promise<boolean>;
   /** The numbers of all writes that it holds. */
   held(hosts: Hosts): Promise<ReadonlySet<string>>;
+  /** The server's name and version as a host reports it, such as `etcd 3.5.16`. */
+  readVersion?(hosts: Hosts): Promise<string>;
+  /**
+   * Starts the server on a host of the stopped cluster outside its unit, as a person might. Resolves, once the process exists, to a function
+   * that ends it cleanly.
+   */
+  startOutsideUnit?(hosts: Hosts, host: string): Promise<() => Promise<unknown>>;
+  /** Probes that cannot return a value in this variant, each with the reason. All others must. */
+  readonly unusedProbes?: Readonly<Record<string, string>>;
   /** Who leads; left out where Muster has nothing to do with it. */
   leader?(hosts: Hosts): Promise<string>;
 }

@@ -5,7 +5,8 @@
 import { afterAll, afterEach, beforeEach, expect, test } from "vitest";
 import { type Trial, trialOf } from "../report/results.ts";
 import { until } from "../until.ts";
-import { ADMIN, type Database } from "./database.ts";
+import { readVariant } from "../variant.ts";
+import { ADMIN, type DatabaseOf, selectDatabase } from "./database.ts";
 import { judge, untilItWrites, type Verdict } from "./judge.ts";
 import { report } from "./report.ts";
 import { losePowerOf, muster, planOfStart, restore, sharedCluster, untilItRests } from "./shared-cluster.ts";
@@ -15,7 +16,8 @@ const MINUTE = 60_000;
 const limit = { timeout: 20 * MINUTE };
 const RUN_WITHIN_MS = 12 * MINUTE;
 
-export function testProcedures(database: Database): void {
+export function testProcedures(of: DatabaseOf): void {
+  const database = selectDatabase(of, readVariant());
   const { cluster, nodes, unit } = database;
   const hosts = sharedCluster(database);
 

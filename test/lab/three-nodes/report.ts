@@ -2,7 +2,6 @@
  * Keeps what a product's tests did and found, and shows it in docs/lab.md.
  */
 import { VERSION } from "../../../shared/version.ts";
-import { showInDocs } from "../report/in-docs.ts";
 import { keepResults, type Trial } from "../report/results.ts";
 import type { Database } from "./database.ts";
 import type { Verdict } from "./judge.ts";
@@ -20,5 +19,4 @@ export function report({ product, says }: Database, trials: readonly Trial[], ve
     version: VERSION,
     minutes: Math.round(performance.now() / 60_000),
   });
-  showInDocs();
 }

@@ -1,0 +1,33 @@
+/**
+ * The versions and settings with which a product's cluster runs.
+ */
+import { existsSync, readFileSync } from "node:fs";
+
+export const SUITES = { 12: "bookworm", 13: "trixie" } as const;
+export type Release = keyof typeof SUITES;
+
+export interface Variant {
+  /** The hosts' Debian release. */
+  readonly release: Release;
+  /** The database accepts only TLS, and only with a login. */
+  readonly tls: boolean;
+  /** A server version from conda-forge in place of Debian's. */
+  readonly server?: string;
+}
+
+/** Hosts of this release use this machine's root as their base. Any system other than Debian 13 stands in for Debian 12. */
+export const OWN_RELEASE: Release =
+  existsSync("/etc/debian_version") && readFileSync("/etc/debian_version", "utf8").startsWith("13.") ? 13 : 12;
+
+export const DEFAULT_VARIANT: Variant = { release: OWN_RELEASE, tls: false };
+
+/** The flags of `npm run lab` that select the variant. */
+export function formatFlags({ release, tls, server }: Variant): string {
+  return `--release ${release}${server ? ` --server ${server}` : ""}${tls ? " --tls" : ""}`;
+}
+
+/** In a test file: the variant of the cluster under test. */
+export function readVariant(): Variant {
+  const text = process.env.MUSTER_LAB_VARIANT;
+  return text ? JSON.parse(text) : DEFAULT_VARIANT;
+}
