@@ -39,7 +39,7 @@ const nodeSchema = z.strictObject({
 export async function probeOnce(
   file: string,
   node: string,
-  { pinnedOptions, runner }: Pick<AgentConfig, "pinnedOptions" | "runner">,
+  { host, pinnedOptions, runner }: Pick<AgentConfig, "host" | "pinnedOptions" | "runner">,
   signal: AbortSignal,
   print: (line: string) => void,
 ): Promise<void> {
@@ -48,6 +48,7 @@ export async function probeOnce(
   const ref: NodeRef = { ...nodeSchema.parse(parseJson(node)), product, digest };
   const dependencies: ProbeDependencies = {
     definitions: new Map([[product, definition]]),
+    host,
     pinnedOptions,
     rehearsal: undefined,
     accounts: systemAccounts(),

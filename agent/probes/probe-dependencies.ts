@@ -9,6 +9,8 @@ import type { Listeners } from "./listening-ports.ts";
 import type { ProbeCache } from "./probe-cache.ts";
 
 export interface ProbeDependencies extends HostDefinitions {
+  /** The name of this host in cluster files. */
+  readonly host: string;
   /** Options that this host pins, by product. */
   readonly pinnedOptions: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
   /** Set in rehearsals: paths are below `sysroot`, ports at `address`, and everything runs as the agent's own user. */

@@ -12,7 +12,7 @@ import type { NodeRef } from "../node-ref.ts";
 import { optionsHere } from "../options-here.ts";
 import { noneReady, ROLL_CALL, rollCall } from "./kinds/roll-call.ts";
 import { type ProbeAnswer, seen, unknown } from "./probe-answer.ts";
-import { givenBy, type ReadProbe, whileResting, whyNotProbed } from "./probe-conditions.ts";
+import { givenBy, type ProbeInputs, type ReadProbe, whileResting, whyNotProbed } from "./probe-conditions.ts";
 import type { ProbeDependencies } from "./probe-dependencies.ts";
 import { type Expand, RUN_BY_KIND } from "./run-kind.ts";
 
@@ -71,11 +71,20 @@ async function runKind(
     dependencies.cache.recent(keyOf(node, other), () =>
       runKind(definition, node, other, plain, dependencies, signal, onBeat),
     );
-  const resting = onBeat ? await whileResting(node, probe, readProbe) : null;
+  const inputs: ProbeInputs = {
+    node,
+    host: dependencies.host,
+    get options() {
+      return optionsHere(node, definition, dependencies);
+    },
+    probes: Object.keys(definition.probes),
+    readProbe,
+  };
+  const resting = onBeat ? await whileResting(probe, inputs) : null;
   if (resting !== null) return resting;
-  const unasked = await whyNotProbed(node, probe, readProbe);
+  const unasked = await whyNotProbed(probe, inputs);
   if (unasked !== null) return { yields: { result: "unknown", reason: unasked, notAsked: true } };
-  const given = await givenBy(node, probe, readProbe);
+  const given = await givenBy(probe, inputs);
   if (typeof given === "string") return no(given);
   const expand: Expand = (template, parameters = {}) => plain(template, { ...given, ...parameters });
   return byKind(RUN_BY_KIND, probe, { key: nameOf(node, name), expand, dependencies, signal });

@@ -184,6 +184,7 @@ function probeDependencies({
   return {
     definitions: definitions.definitions,
     held,
+    host: config.host,
     pinnedOptions: config.pinnedOptions,
     rehearsal: config.rehearsal,
     accounts: systemAccounts(),

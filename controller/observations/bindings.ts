@@ -118,7 +118,11 @@ function readListing(
   if (!reading.seen) return { is: "unseen", by: by.name, reason: reading.reason };
   const scope = listingScope(binding, by, reading.value);
   const rows = rowsOf(binding, by, readObservation);
-  if (!rows) return { is: "unseen", by: by.name, reason: `the listing of ${by.name} has no rows, or too many` };
+  if (!rows) {
+    const failed = evaluate(binding.rows, scope);
+    const reason = failed.known ? `the listing of ${by.name} has no rows, or too many` : `${by.name}: ${failed.reason}`;
+    return { is: "unseen", by: by.name, reason };
+  }
   const bearing = rows.filter((row) => truth(binding.is, { ...scope, row }));
   const [row] = bearing;
   if (!row) return { is: "none", by: by.name };

@@ -13,6 +13,7 @@ import {
 } from "../../shared/definition/conditions/condition.ts";
 import type { Scope } from "../../shared/definition/conditions/expression.ts";
 import { variableOf } from "../../shared/definition/conditions/probe-variable.ts";
+import { describeNode, type ScopeAt } from "../../shared/definition/conditions/scope.ts";
 import type { ConditionDefinition, Definition } from "../../shared/definition/schema.ts";
 import { memoizeLast } from "../../shared/memoize-last.ts";
 import { candidates } from "./bindings.ts";
@@ -66,17 +67,8 @@ export function nodeScope(
   withRow = true,
 ): Scope {
   const { cluster, definition, node, baseline, about, marks = {} } = question;
-  const scope: Record<string, unknown> = {
-    node: {
-      name: node.name,
-      host: node.host,
-      roles: node.roles,
-      id: node.id,
-      port: node.port,
-      member: node.member,
-      mayBear: candidateBindings(node, cluster, definition),
-      ...about,
-    },
+  const scope: ScopeAt<"node"> = {
+    node: { ...describeNode(node), mayBear: candidateBindings(node, cluster, definition), without: [], ...about },
     option: cluster.options,
     declared: cluster.nodes,
     baseline,

@@ -14,6 +14,7 @@ import { contradictions } from "./validation/contradictions.ts";
 import { badExpressions } from "./validation/expressions.ts";
 import { openToClusters } from "./validation/host-decided.ts";
 import { badOptions } from "./validation/options.ts";
+import { findProbeCycles } from "./validation/probe-cycles.ts";
 import { badRechecks } from "./validation/rechecks.ts";
 import { badReferences } from "./validation/references.ts";
 import { badTemplates } from "./validation/templates.ts";
@@ -32,8 +33,9 @@ export function readDefinition(file: string, text: string): Definition {
     unfit.length > 0 ? document : { ...document, value: withValues(document.value, document.value.values) };
   // Without its values no expression is complete.
   const expressions = unfit.length > 0 ? unfit : [...badRechecks(filled), ...badExpressions(filled)];
+  const cycles = expressions.length > 0 ? [] : findProbeCycles(filled);
   const names = [...badReferences(filled), ...contradictions(filled), ...openToClusters(filled)];
-  const problems = [...names, ...badOptions(filled), ...badTemplates(filled), ...expressions];
+  const problems = [...names, ...badOptions(filled), ...badTemplates(filled), ...expressions, ...cycles];
   if (problems.length > 0) throw new InputError(problems.toSorted((a, b) => a.line - b.line));
   return { ...filled.value, digest: digestOf(text), file };
 }

@@ -4,7 +4,8 @@ import { dirname, join, resolve } from "node:path";
 import { type Definitions, loadCluster } from "../../../shared/cluster/load-cluster.ts";
 import { missingKeys } from "../../../shared/cluster/missing-keys.ts";
 import { toBePinned } from "../../../shared/definition/host-options.ts";
-import { readDefinition } from "../../../shared/definition/load-definition.ts";
+import { readDefinition, writtenDefinition } from "../../../shared/definition/load-definition.ts";
+import { findUnreadable } from "../../../shared/definition/validation/expressions.ts";
 import { parseYaml } from "../../../shared/document/parse-yaml.ts";
 import { readText } from "../../../shared/document/read-text.ts";
 import { InputError } from "../../../shared/errors.ts";
@@ -32,9 +33,11 @@ export interface Checked {
 export function checkFile(file: string): Checked {
   const text = readText(file);
   if (isDefinition(text)) {
-    const { product, digest, procedures, roles } = readDefinition(file, text);
+    const definition = readDefinition(file, text);
+    const { product, digest, procedures, roles } = definition;
+    const warnings = findUnreadable({ ...writtenDefinition(file, text), value: definition });
     const says = `valid definition of ${product}@${digest}: ${Object.keys(procedures).join(", ")} for ${Object.keys(roles).join(", ")}`;
-    return { file, kind: "product", name: product, digest, says, warnings: [] };
+    return { file, kind: "product", name: product, digest, says, warnings };
   }
   const definitions = knownProducts(file);
   const { cluster, definition } = loadCluster(file, definitions);

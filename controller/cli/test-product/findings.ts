@@ -1,4 +1,5 @@
 /** What a definition makes of the answers of one node's probes. Pure. */
+import { describeUnmet } from "../../../shared/definition/conditions/condition.ts";
 import { type Evaluated, evaluate, freeNames, type Scope } from "../../../shared/definition/conditions/expression.ts";
 import type { ConditionDefinition } from "../../../shared/definition/schema.ts";
 import { listingScope } from "../../observations/listed-rows.ts";
@@ -62,8 +63,8 @@ export function findingsOf(subject: Subject, probed: ReadonlyMap<string, Probed>
     values: mapped(definition.values, (source) => told(source)),
     conditions: mapped(definition.conditions, (condition, name) => {
       const { holds, evidence } = evaluateState(snapshot, node, name).verdict;
-      // A clause without a text for people stands for itself, and is listed anyway.
-      const texts = evidence.filter((text) => !condition.all.some(({ that }) => that === text));
+      // A clause without a text for people is listed anyway.
+      const texts = evidence.filter((text) => text !== describeUnmet(condition));
       return { holds, evidence: texts, clauses: clausesOf(name, condition) };
     }),
     bindings: mapped(definition.bindings, (binding) => {
@@ -98,7 +99,7 @@ const readsOthers = (source: string) => ["peers", "bearer"].some((name) => freeN
 function toldBy(result: Evaluated, probed: ReadonlyMap<string, Probed>): Told {
   if (result.known) return { value: result.value };
   const missing = [...probed].find(([probe]) => probe.replaceAll("-", "_") === result.absent)?.[1].yields;
-  return { unknown: missing?.result === "unknown" ? missing.reason : result.reason };
+  return { unknown: missing?.result === "unknown" ? missing.reason : (result.error ?? result.reason) };
 }
 
 function readerOf({ node }: Subject, probed: ReadonlyMap<string, Probed>): ObservationReader {

@@ -43,7 +43,7 @@ export function evaluateCondition(
   const inVain = blockedOrHopeless(condition, roles, scope);
   if (inVain) return inVain;
   const no: string[] = [];
-  let failed: string | null = null;
+  let failed = false;
   const unknown: string[] = [];
   const yes: string[] = [];
   const forgiven: string[] = [];
@@ -58,18 +58,21 @@ export function evaluateCondition(
       held += 1;
       yes.push(...present(text(clause.says, scope)));
     } else if (result.value === false) {
-      failed = clause.that;
+      failed = true;
       // A sentence about what is there may come out empty where nothing is: then another clause tells.
-      no.push(...present(text(clause.else, scope) ?? clause.that));
+      no.push(...present(text(clause.else, scope)));
     } else unknown.push(`${clause.that} is not true or false`);
   }
-  if (failed !== null) return { holds: "no", evidence: no.length > 0 ? no : [failed] };
+  if (failed) return { holds: "no", evidence: no.length > 0 ? no : [describeUnmet(condition)] };
   if (unknown.length > 0) return { holds: "unknown", evidence: [...new Set(unknown)] };
   if (held === 0) return { holds: "unknown", evidence: [...new Set(forgiven)] };
   const forMs = holdFor(condition, scope);
   if (forMs === null) return { holds: "unknown", evidence: ["the time it must hold is unknown"] };
   return { holds: "yes", evidence: [...yes, ...unasked], unasked, same: fingerprint(condition, scope), forMs };
 }
+
+/** The evidence where no clause has a text for what it found. */
+export const describeUnmet = ({ says }: ConditionDefinition): string => `not the case: ${says}`;
 
 /** What an unknown clause means for the condition. */
 function withoutAnswer(
@@ -104,11 +107,11 @@ function blockedOrHopeless(
   };
   const blocked = condition.blocked.filter((c) => applies(c, roles)).find(holds);
   if (blocked) {
-    const evidence = [text(blocked.says, scope) ?? blocked.that];
+    const evidence = [text(blocked.says, scope) ?? describeUnmet(condition)];
     return { holds: "hopeless", evidence, passesWhen: withOptions(blocked.passesWhen, scope.option) };
   }
   const hopeless = condition.hopeless.filter((c) => applies(c, roles)).find(holds);
-  return hopeless ? { holds: "hopeless", evidence: [text(hopeless.says, scope) ?? hopeless.that] } : null;
+  return hopeless ? { holds: "hopeless", evidence: [text(hopeless.says, scope) ?? describeUnmet(condition)] } : null;
 }
 
 /** Values that show whether a node that does not meet the condition yet is making progress. Null if unknown. */

@@ -6,14 +6,15 @@ import { Environment, type ParseResult } from "@marcbachmann/cel-js";
 import { formatDuration } from "../../duration-text.ts";
 import { LIMITS } from "../../limits.ts";
 import { parseDuration } from "../duration.ts";
+import { explainAbsence, explainFailure } from "./explain-failure.ts";
 import { COMPREHENSIONS, requiredVariables } from "./required-variables.ts";
 import { beginCounting, counted, countingRows, visitedTooMany } from "./visited-rows.ts";
 
 export type Scope = Readonly<Record<string, unknown>>;
 export type Evaluated =
   | { readonly known: true; readonly value: unknown }
-  /** `absent`: the name that has no value; left out if the expression failed for another reason. */
-  | { readonly known: false; readonly reason: string; readonly absent?: string };
+  /** `absent`: the name that has no value; left out if the expression failed for another reason. `error`: the library's own message, for authors of definitions. */
+  | { readonly known: false; readonly reason: string; readonly absent?: string; readonly error?: string };
 
 const environment = new Environment({
   unlistedVariablesAreDyn: true,
@@ -43,7 +44,7 @@ export function evaluate(source: string, scope: Scope): Evaluated {
   const plainly = readPath(source, scope);
   if (plainly !== undefined) return { known: true, value: plainly };
   const absent = absentFrom(source, scope);
-  if (absent !== null) return { known: false, reason: `Unknown variable: ${absent}`, absent };
+  if (absent !== null) return { known: false, reason: explainAbsence(absent), absent };
   // Unknown is common, and nobody reads the stack of its error: creating it costs more than the evaluation.
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = 0;
@@ -52,7 +53,7 @@ export function evaluate(source: string, scope: Scope): Evaluated {
     const value = plain(runnable(source)(scope as Record<string, unknown>));
     return visitedTooMany() ? TOO_MANY_ROWS : { known: true, value };
   } catch (error) {
-    return visitedTooMany() ? TOO_MANY_ROWS : failure(error);
+    return visitedTooMany() ? TOO_MANY_ROWS : failure(error, source);
   } finally {
     Error.stackTraceLimit = stackTraceLimit;
   }
@@ -60,10 +61,12 @@ export function evaluate(source: string, scope: Scope): Evaluated {
 
 const ABSENT = /^Unknown variable: (\w+)/;
 
-function failure(error: unknown): Evaluated {
-  const reason = firstLine(error);
-  const absent = ABSENT.exec(reason)?.[1];
-  return { known: false, reason, ...(absent === undefined ? {} : { absent }) };
+function failure(thrown: unknown, source: string): Evaluated {
+  const error = firstLine(thrown);
+  if (thrown instanceof Undecided) return { known: false, reason: error };
+  const absent = ABSENT.exec(error)?.[1];
+  if (absent !== undefined) return { known: false, reason: explainAbsence(absent), absent };
+  return { known: false, reason: explainFailure(error, compiled.has(source) ? freeNames(source) : []), error };
 }
 
 const TOO_MANY_ROWS: Evaluated = {

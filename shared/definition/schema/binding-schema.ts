@@ -14,6 +14,8 @@ export const furthestSchema = z.strictObject({
   by: expression,
   /** True if the last of these numbers is a lower bound: the node crashed and reports its last checkpoint, so it may have come further. */
   atLeast: expression.optional(),
+  /** True if the node is known to hold no data of any cluster, as after a replaced disk. It is refused as the first. */
+  empty: expression.optional(),
   /** For people: what is compared. */
   says: expression,
   /**

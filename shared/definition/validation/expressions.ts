@@ -9,15 +9,11 @@ import { freeNames, syntaxError } from "../conditions/expression.ts";
 import { fieldsRead } from "../conditions/fields-read.ts";
 import { valuesUsed } from "../conditions/named-values.ts";
 import { variableOf } from "../conditions/probe-variable.ts";
+import { type Place, READABLE, TYPE_NAMES } from "../conditions/scope.ts";
 import type { DefinitionFile } from "../schema.ts";
 
-/** Names that an expression may read besides the probes. */
-const SCOPE = ["node", "declared", "option", "baseline", "mark", "row", "bearer", "peers", "self"];
-/** Names of types. */
-const TYPES = ["int", "double", "string", "bool", "type", "null_type", "list", "map"];
-
 export function badExpressions(document: ReadDocument<DefinitionFile>): Problem[] {
-  const everywhere = [...Object.keys(document.value.probes).map(variableOf), ...SCOPE];
+  const everywhere = [...Object.keys(document.value.probes).map(variableOf), ...READABLE.value.names];
   return [...written(document.value)].flatMap(({ path, source, reads }) => {
     const at = { file: document.file, line: document.lineOf([...path]) };
     const wrong = syntaxError(source);
@@ -28,7 +24,7 @@ export function badExpressions(document: ReadDocument<DefinitionFile>): Problem[
         : [{ ...at, message: `invalid CEL: ${wrong}`, fix: "correct the expression" }];
     }
     const known = reads ?? everywhere;
-    const unread = [...freeNames(source)].filter((name) => !known.includes(name) && !TYPES.includes(name));
+    const unread = [...freeNames(source)].filter((name) => !known.includes(name) && !TYPE_NAMES.includes(name));
     return [
       ...unread.map((name) => ({
         ...at,
@@ -40,6 +36,33 @@ export function badExpressions(document: ReadDocument<DefinitionFile>): Problem[
       ...undeclaredOptions(source, document.value).map((problem) => ({ ...at, ...problem })),
     ];
   });
+}
+
+/**
+ * Names and fields that never have a value where they stand. They are warnings: the rest of such a definition works, and it must keep
+ * loading.
+ */
+export function findUnreadable(document: ReadDocument<DefinitionFile>): string[] {
+  const probes = Object.keys(document.value.probes).map(variableOf);
+  return [...written(document.value)].flatMap(({ path, source }) => {
+    const { names, nodeFields } = READABLE[findPlace(path)];
+    const known = new Set([...probes, ...TYPE_NAMES, ...names, ...nodeFields.map((field) => `node.${field}`)]);
+    const fields = freeNames(source).has("node") ? [...fieldsRead(source, "node")] : [];
+    return [...freeNames(source), ...fields.map((field) => `node.${field}`)]
+      .filter((name) => !known.has(name))
+      .map(
+        (name) =>
+          `line ${document.lineOf([...path])} reads ${name}, which never has a value there. It can read probes, ${names.join(", ")}; of node: ${nodeFields.join(", ")}`,
+      );
+  });
+}
+
+function findPlace([section, , key, , part]: readonly PropertyKey[]): Place {
+  if (section === "values") return "value";
+  if (section === "probes") return "probe";
+  if (section === "rules" || section === "notes") return "rule";
+  if (section === "bindings" && key !== "furthest") return "listedRow";
+  return section === "procedures" && part === "held" ? "held" : "node";
 }
 
 function undeclaredOptions(source: string, { options }: DefinitionFile): Pick<Problem, "message" | "fix">[] {
@@ -77,22 +100,21 @@ function* written(d: DefinitionFile): Generator<Written> {
   }
   yield* all(["values"], d.values);
   for (const [name, { is }] of Object.entries(d.byHand)) yield* one(["byHand", name, "is"], is);
+  const onAgent = [...Object.keys(d.probes).map(variableOf), ...READABLE.probe.names];
   for (const [name, probe] of Object.entries(d.probes)) {
     const { askIf, rests, given } = probe;
-    yield* one(["probes", name, "askIf", "that"], askIf?.that, ofProbe(askIf?.probe));
-    yield* all(["probes", name, "rests"], { while: rests?.while, is: rests?.is }, ofProbe(rests?.probe));
-    for (const [key, { probe, is }] of Object.entries(given))
-      yield* one(["probes", name, "given", key, "is"], is, ofProbe(probe));
+    yield* one(["probes", name, "askIf", "that"], askIf?.that, onAgent);
+    yield* all(["probes", name, "rests"], { while: rests?.while, is: rests?.is }, onAgent);
+    for (const [key, { is }] of Object.entries(given)) yield* one(["probes", name, "given", key, "is"], is, onAgent);
   }
   yield* ofConditions(d);
   yield* all(["baseline"], d.baseline);
   yield* all(["discover"], d.discover);
   for (const [name, { probe, rows, is, identity, detail, row, about, furthest }] of Object.entries(d.bindings)) {
-    const listing = [variableOf(probe), "node"];
-    yield* all(["bindings", name], { rows, identity, about }, listing);
-    yield* all(["bindings", name], { is, detail, row }, [...listing, "row"]);
-    const { of, by, atLeast, says } = furthest ?? {};
-    yield* all(["bindings", name, "furthest"], { of, by, atLeast, says });
+    yield* all(["bindings", name], { rows, identity, about }, [variableOf(probe), ...READABLE.listing.names]);
+    yield* all(["bindings", name], { is, detail, row }, [variableOf(probe), ...READABLE.listedRow.names]);
+    const { of, by, atLeast, says, empty } = furthest ?? {};
+    yield* all(["bindings", name, "furthest"], { of, by, atLeast, says, empty });
   }
   for (const [name, note] of Object.entries(d.notes)) yield* one(["notes", name, "says"], note.says);
   for (const [name, { passes, agree, says }] of Object.entries(d.rules))
@@ -125,9 +147,6 @@ function* ofConditions(d: DefinitionFile): Generator<Written> {
     yield* all([...at, "steady"], { same: condition.steady.same, forSeconds: condition.steady.forSeconds });
   }
 }
-
-/** What an agent knows when it decides whether and how to run a probe. */
-const ofProbe = (probe: string | undefined) => [variableOf(probe ?? ""), "node"];
 
 function* all(
   path: readonly PropertyKey[],

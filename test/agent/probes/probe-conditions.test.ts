@@ -46,8 +46,33 @@ test("where the question itself cannot be answered, its error is told", async ()
   const postgres = { ...toy?.probes.postgres, askIf: { probe: "services", that: "services.active" } };
   const definitions = new Map([["toy", { ...toy, probes: { ...toy?.probes, postgres } }]]);
   const { yields } = await runProbe(node(), "postgres", { ...at, definitions } as ProbeDependencies, calm());
-  expect(yields).toMatchObject({ result: "unknown", reason: expect.stringContaining("No such key: active") });
+  expect(yields).toMatchObject({ result: "unknown", reason: expect.stringContaining('"active" is missing') });
   expect(ran()).toEqual(["status"]);
+});
+
+test("an agent's expressions read the node's host, the options and several probes", async () => {
+  const says = (text: string) => ({ run: ["/bin/echo", text], format: "properties" });
+  const probes = {
+    one: says("n=1"),
+    two: says("n=2"),
+    broken: { run: ["/bin/false"], format: "json" },
+    asked: {
+      ...says("where={where}"),
+      askIf: { probe: "one", that: 'one.n == "1" && two.n == "2"' },
+      given: { where: { probe: "one", is: 'option.folder + "/" + node.host.split(".")[0]' } },
+    },
+    unasked: { ...says("n=3"), askIf: { probe: "one", that: 'one.n == "1" && broken.ok' } },
+  };
+  const options = { folder: { type: "path", default: "/data", why: "." } };
+  const at = ports({ definitions: new Map([["toy", definition({ probes, options })]]), rehearsal: {} });
+  expect((await runProbe(node(), "asked", at, calm())).yields).toEqual({
+    result: "seen",
+    value: { where: "/data/db-1" },
+  });
+  expect((await runProbe(node(), "unasked", at, calm())).yields).toMatchObject({
+    notAsked: true,
+    reason: expect.stringContaining("broken is unknown"),
+  });
 });
 
 test("a resting probe does not run periodically but yields the definition's value, and runs on request", async () => {

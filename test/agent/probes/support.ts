@@ -28,6 +28,7 @@ export function script(path: string, body: string, mode = 0o755): string {
 export function ports(over: Partial<ProbeDependencies> = {}): ProbeDependencies {
   return {
     definitions: new Map(),
+    host: "db-1.corp.example",
     pinnedOptions: {},
     rehearsal: undefined,
     accounts: systemAccounts(),

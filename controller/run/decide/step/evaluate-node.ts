@@ -73,7 +73,7 @@ export function readExpression(
 ): ExpressionReading {
   const node = findNode(run.cluster, name);
   if (!node) return { known: false, reason: `there is no node ${name}`, probeRequest: null };
-  const question = conditionInput(run, input, node, floor);
+  const question = { ...conditionInput(run, input, node, floor), about: leftOut(skippedIn(run), run.plan.without) };
   const probes = probesReadBy(input.definition, node, [expression]);
   const readings = probes.map((probe) => ({ probe, reading: question.readObservation(name, probe) }));
   const result = evaluate(expression, { ...nodeScope(question, readings), ...about });

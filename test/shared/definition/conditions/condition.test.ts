@@ -18,10 +18,10 @@ test("a clause whose sentence comes out empty leaves no gap among the others", (
   expect(saidOfNothing(...clauses)).toEqual({ holds: "no", evidence: ["no supervisor answers"] });
 });
 
-test("where no clause says anything, the one that does not hold is shown itself", () => {
+test("where no clause says anything, the condition is named, not its expression", () => {
   expect(saidOfNothing({ that: "size(services) == 9", else: running })).toEqual({
     holds: "no",
-    evidence: ["size(services) == 9"],
+    evidence: ["not the case: up"],
   });
 });
 
@@ -33,7 +33,7 @@ test("an expression's own error is told, not that another probe did not run", ()
       ? { reason: "not asked in the state that saved shows", forgiven: false, cannotAsk: false }
       : null;
   const told = (saved: object) => evaluateCondition(condition, [], { saved }, unseen).evidence;
-  expect(told({})).toEqual(["No such key: active"]);
+  expect(told({})).toEqual([expect.stringMatching(/^unexpected output of .*"active" is missing/)]);
   expect(told({ active: "inactive" })).toEqual(["not asked in the state that saved shows"]);
 });
 
