@@ -1,5 +1,5 @@
 /** Writes one event into the stream. Events are created, never updated, so two writers cannot both take a number. */
-import type { Bus } from "../../shared/bus/bus.ts";
+import type { Bus, StoredMessage } from "../../shared/bus/bus.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { journalSubject } from "../../shared/subjects.ts";
 import type { Entry } from "./journal-entry.ts";
@@ -39,16 +39,21 @@ export async function writeEvent(
     }
     // After a conflict or a missing acknowledgement, only the stored event tells who wrote it.
     const stored = await readBody(bus, subject);
-    if (stored === null) throw doubt ?? new MusterError("bus-away", `NATS refused ${subject} and does not show it`);
-    return stored === entry.body ? "written" : "stale";
+    if (stored !== null) return stored === entry.body ? "written" : "stale";
+    doubt ??= new MusterError("bus-away", `NATS refused ${subject} and does not show it`);
+    throw doubt;
   }, retryOptions);
 }
 
 /** The body of the stored event, null if there is none. */
 export async function readBody(bus: Bus, subject: string): Promise<string | null> {
+  const message = await readMessage(bus, subject);
+  return message && Buffer.from(message.bytes).toString();
+}
+
+export async function readMessage(bus: Bus, subject: string): Promise<StoredMessage | null> {
   try {
-    const message = await bus.last(JOURNAL_STREAM, subject);
-    return message && Buffer.from(message.bytes).toString();
+    return await bus.last(JOURNAL_STREAM, subject);
   } catch (error) {
     if (error instanceof MusterError && error.code === "no-stream") throw lost("the stream is gone");
     throw error;

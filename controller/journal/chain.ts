@@ -30,3 +30,8 @@ export function numberOf(log: string): { readonly series: string; readonly numbe
   const rest = log.slice(series.length + 1);
   return { series, number: /^\d{1,15}$/.test(rest) ? Number(rest) : null };
 }
+
+export function isRunLog(log: string): boolean {
+  const { series, number } = numberOf(log);
+  return number !== null && series !== "order";
+}

@@ -25,6 +25,8 @@ export interface StoredEvent extends Entry {
   readonly log: string;
 }
 
+export type DecodedEvent = StoredEvent & ReturnType<typeof decodeBody>;
+
 export interface JournalEvent {
   readonly log: string;
   readonly n: number;

@@ -16,10 +16,3 @@ export function parseLines(text: string): Entry[] {
 }
 
 export const formatLines = (entries: readonly Entry[]): string => entries.map(encodeLine).join("");
-
-/** The number of a file's last event, 0 if it has none. Does not read the events. */
-export function lastNumber(text: string): number {
-  const end = text.lastIndexOf("\n");
-  const line = text.slice(text.lastIndexOf("\n", end - 1) + 1, end);
-  return end < 1 ? 0 : Number(/^\{"n":(\d{1,15}),/.exec(line)?.[1] ?? 0);
-}

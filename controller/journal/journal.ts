@@ -11,11 +11,10 @@ import { MusterError } from "../../shared/errors.ts";
 import { LIMITS } from "../../shared/limits.ts";
 import type { Logger } from "../../shared/log.ts";
 import { ALL_JOURNAL, clusterSubject, journalSubject, logSubject } from "../../shared/subjects.ts";
-import { mustStillHold, readBody, writeEvent } from "./append-event.ts";
+import { readBody, writeEvent } from "./append-event.ts";
 import { type DurationCounts, Durations } from "./append-times.ts";
 import { chainEntries, hashOf, logBefore } from "./chain.ts";
 import { contiguousEvents } from "./contiguous-events.ts";
-import { hashBefore } from "./hash-before.ts";
 import {
   checkLogName,
   decodeBody,
@@ -26,14 +25,16 @@ import {
 } from "./journal-entry.ts";
 import { type JournalFiles, openFiles } from "./journal-files.ts";
 import { type IdFile, idFile, journalId } from "./journal-id.ts";
-import { lastNumber, parseLines } from "./journal-lines.ts";
-import { readEvents } from "./read-events.ts";
+import { parseLines } from "./journal-lines.ts";
+import { maskOrphans } from "./mask-orphans.ts";
+import { readEvents, readEventsFrom } from "./read-events.ts";
 import { type Recovered, recover } from "./recover.ts";
 import { isUnavailable, type RetryOptions, retryWhileUnavailable } from "./retry-while-unavailable.ts";
 import { fileEndedRuns } from "./snapshots/file-ended-runs.ts";
 import { type ReadJournal, readOn } from "./snapshots/read-journal.ts";
 import { headIn, SNAPSHOT_VERSION, type Snapshot } from "./snapshots/snapshot.ts";
 import { storeSnapshot } from "./snapshots/stored-snapshots.ts";
+import { StreamGuard } from "./stream-guard.ts";
 import { ensureStreams, JOURNAL_STREAM } from "./streams.ts";
 
 export interface JournalOptions {
@@ -74,10 +75,10 @@ export interface Journal {
    */
   append(log: string, n: number, ...events: readonly object[]): Promise<"written" | "stale">;
   /**
-   * Checks that the stream still holds this log as it was written here, and restores what it has lost. `stale`: another
+   * Checks that the stream still holds every log as it is known here, and restores what it has lost. `stale`: another
    * controller wrote in its place. Waits while NATS is away.
    */
-  secure(log: string): Promise<"whole" | "stale">;
+  secure(): Promise<"whole" | "stale">;
   /** Call it when a run has ended: closes its file, and forgets the cluster's run before it. */
   finish(run: string): void;
   /** The events of one log, in order. */
@@ -106,7 +107,7 @@ export interface WholeJournal {
   /** The runs that were open at the snapshot: the events of each until then. */
   readonly open: readonly (readonly unknown[])[];
   /** Those that the snapshot does not cover: in stream order, and in order within each log. */
-  readonly events: readonly JournalEvent[];
+  readonly events: readonly (JournalEvent & Entry)[];
   /** The last event of all. Null if there is none. */
   readonly until: Snapshot["until"] | null;
   /** Events after a gap. */
@@ -132,6 +133,14 @@ function mustFit(log: string, body: string): void {
   throw new MusterError("bad-input", `the next event of ${log} would have ${bytes} bytes, more than the ${most}`);
 }
 
+interface Leading {
+  readonly epoch: number;
+  readonly retryOptions: RetryOptions;
+  /** The last event in the file of each log. */
+  readonly heads: Map<string, Entry>;
+  readonly guard: StreamGuard;
+}
+
 class StoredJournal implements Journal {
   readonly id: string;
   readonly #bus: Bus;
@@ -142,11 +151,8 @@ class StoredJournal implements Journal {
   readonly #appended = new Durations();
   /** Random per process, so that another controller's event is never taken for an own one. */
   readonly #instance = randomUUID();
-  #leading: { epoch: number; patience: RetryOptions; heads: Map<string, number> } | null = null;
-  /**
-   * The last event written by this process, by log. If the stream has another event of that number, another controller
-   * took over.
-   */
+  #leading: Leading | null = null;
+  /** The last event written by this process, by log. */
   readonly #written = new Map<string, Entry>();
 
   /** What `begin` has read, until `all` needs it. */
@@ -167,10 +173,10 @@ class StoredJournal implements Journal {
     const over = signal ? AbortSignal.any([this.#shutdown.signal, signal]) : this.#shutdown.signal;
     const retryOptions = { ...this.#shutdown, signal: over };
     const sources = { bus: this.#bus, files: this.#files, journalId: this.id, log: this.#log };
-    const { report, heads, read, snapshot } = await recover(sources, retryOptions);
+    const { report, heads, read, watermark } = await recover(sources, retryOptions);
     this.#read = read;
-    this.#unfiled = snapshot;
-    this.#leading = { epoch, patience: retryOptions, heads };
+    this.#unfiled = read.snapshot;
+    this.#leading = { epoch, retryOptions, heads, guard: new StreamGuard(sources, watermark, retryOptions) };
     return report;
   }
 
@@ -187,52 +193,64 @@ class StoredJournal implements Journal {
 
   async #append(log: string, n: number, events: readonly object[]): Promise<"written" | "stale"> {
     checkLogName(log);
-    if (!this.#leading) throw new MusterError("internal", "append before begin");
-    const { epoch, patience: retryOptions, heads } = this.#leading;
-    const head = heads.get(log) ?? 0;
+    const leading = this.#leading;
+    if (!leading) throw new MusterError("internal", "append before begin");
+    const { epoch, retryOptions, heads } = leading;
+    const head = heads.get(log)?.n ?? 0;
     if (n < 1) throw new RangeError(`invalid event number ${n} for ${log}`);
-    const by = { instance: this.#instance, epoch };
-    const fresh: Entry[] = await this.#late(log, head, n, retryOptions);
-    if ((await this.#mend(log, n - 1, fresh, retryOptions)) === "stale") return "stale";
-    const known = [fresh.at(-1), this.#written.get(log)];
-    const newest = (name: string) => this.#written.get(name);
-    const sources = { bus: this.#bus, files: this.#files, log: this.#log, known, newest };
-    const entries = chainEntries(by, events, n, await hashBefore(sources, log, n, retryOptions));
+    if (n <= head) return "stale";
+    this.#read = null;
+    const unfiled = await this.#late(log, head, n, retryOptions);
+    const commit = () => this.#commit(leading, log, unfiled.splice(0));
+    if ((await commit()) === "stale") return "stale";
+    const earlier = n === 1 ? logBefore(log) : null;
+    if (earlier !== null && (await this.#fileEnd(leading, earlier)) === "stale") return "stale";
+    const before = heads.get(earlier ?? log);
+    const entries = chainEntries({ instance: this.#instance, epoch }, events, n, before ? hashOf(before.body) : null);
     for (const { body } of entries) mustFit(log, body);
     let outcome: "written" | "stale" = "written";
     // One at a time: if a later event were created while an earlier one is refused, it would end up in another
     // controller's log.
     for (const entry of entries) {
-      outcome = await writeEvent(
-        this.#bus,
-        { log, entry, journalId: this.id, mend: () => this.#mend(log, entry.n - 1, fresh, retryOptions, entry) },
-        retryOptions,
-      );
+      outcome = await writeEvent(this.#bus, { log, entry, journalId: this.id, mend: commit }, retryOptions);
       if (outcome === "stale") break;
-      if (entry.n > head) fresh.push(entry);
+      unfiled.push(entry);
+      this.#written.set(log, entry);
     }
-    const last = fresh.at(-1);
-    if (!last) return outcome;
-    const behind = Array.from({ length: last.n - n + 1 }, (_, i) => n - 1 + i);
-    const [gap] = await Promise.all([this.#lacks(log, behind, retryOptions), this.#files.append(log, fresh)]);
-    heads.set(log, last.n);
-    this.#written.set(log, last);
-    // The stream may have lost its tail between the check above and the creation of these events.
-    if (gap && (await this.#recreate(log, last.n, [], retryOptions)) === "stale") return "stale";
+    return (await commit()) === "stale" ? "stale" : outcome;
+  }
+
+  /** Appends events that the stream has acknowledged to their file. Meanwhile checks that it has lost neither them nor earlier ones. */
+  async #commit({ heads, guard }: Leading, log: string, entries: readonly Entry[]): Promise<"whole" | "stale"> {
+    const last = entries.at(-1);
+    if (!last) return await guard.secure();
+    const filed = this.#files.append(log, entries);
+    guard.addEvents(
+      entries.map(({ n, body }) => ({ log, n, body })),
+      filed,
+    );
+    const [outcome] = await Promise.all([guard.secure(), filed]);
+    heads.set(log, last);
     return outcome;
   }
 
-  async secure(log: string): Promise<"whole" | "stale"> {
+  /** Files what the previous leader added late to a log whose last event is about to be named. */
+  async #fileEnd(leading: Leading, log: string): Promise<"whole" | "stale"> {
+    const read = () => readEventsFrom(this.#bus, log, (leading.heads.get(log)?.n ?? 0) + 1);
+    const late = await retryWhileUnavailable(read, leading.retryOptions);
+    return late.length === 0 ? "whole" : await this.#commit(leading, log, late);
+  }
+
+  async secure(): Promise<"whole" | "stale"> {
     if (!this.#leading) throw new MusterError("internal", "secure before begin");
-    const { patience: retryOptions, heads } = this.#leading;
-    return await this.#mend(checkLogName(log), heads.get(log) ?? 0, [], retryOptions);
+    return await this.#leading.guard.secure();
   }
 
   finish(run: string): void {
     this.#files
       .release(run)
       .catch((error: unknown) => this.#log.warn({ run, err: error }, "cannot close the file of a run"));
-    // Its own end is compared once more with the stream, when the next run begins.
+    // Its own end is still needed: the next run names its hash.
     const before = logBefore(run);
     if (before === null) return;
     this.#leading?.heads.delete(before);
@@ -254,70 +272,6 @@ class StoredJournal implements Journal {
     return late;
   }
 
-  /**
-   * The stream acknowledges before it is on disk, so it may have lost its tail. Restores what this log lacks from the
-   * file and from the events just written, so that no later event follows a gap. `stale` also if event `last` is not the
-   * one whose hash `next` names.
-   */
-  async #mend(
-    log: string,
-    last: number,
-    fresh: readonly Entry[],
-    retryOptions: RetryOptions,
-    next: Entry | null = null,
-  ): Promise<"whole" | "stale"> {
-    if (last === 0) return "whole";
-    const stored = await retryWhileUnavailable(() => readBody(this.#bus, journalSubject(log, last)), retryOptions);
-    if (stored === null) return await this.#recreate(log, last, fresh, retryOptions);
-    const own = this.#written.get(log);
-    const named = next && decodeBody(next.body).after;
-    const isOther = (own?.n === last && stored !== own.body) || (named && hashOf(stored) !== named);
-    return isOther ? "stale" : "whole";
-  }
-
-  /** Whether any of these events is missing in the stream. */
-  async #lacks(log: string, numbers: readonly number[], retryOptions: RetryOptions): Promise<boolean> {
-    const held = (n: number) =>
-      retryWhileUnavailable(() => this.#bus.last(JOURNAL_STREAM, journalSubject(log, n)), retryOptions);
-    const found = await Promise.all(numbers.filter((n) => n > 0).map(held));
-    return found.includes(null);
-  }
-
-  /**
-   * The stream lost its tail, so events of other logs may be lost too. Restores those first, because this log may
-   * depend on them (a run begins when the previous one has ended).
-   */
-  async #recreate(
-    log: string,
-    last: number,
-    fresh: readonly Entry[],
-    retryOptions: RetryOptions,
-  ): Promise<"whole" | "stale"> {
-    await retryWhileUnavailable(() => mustStillHold(this.#bus, this.id), retryOptions);
-    const texts = await this.#files.readAll();
-    const filed = (name: string) => parseLines(texts.get(name) ?? "");
-    for (const [name, text] of texts) {
-      const head = lastNumber(text);
-      if (name === log || !(await this.#lacks(name, [head], retryOptions))) continue;
-      if ((await this.#again(name, filed(name).slice(0, head), retryOptions)) === "stale") return "stale";
-    }
-    const own = filed(log);
-    return await this.#again(log, [...own, ...fresh.filter(({ n }) => n > own.length)].slice(0, last), retryOptions);
-  }
-
-  async #again(log: string, entries: readonly Entry[], retryOptions: RetryOptions): Promise<"whole" | "stale"> {
-    const last = entries.at(-1)?.n ?? 0;
-    this.#log.error({ log, last }, "the stream has lost events that it had acknowledged: they are created again");
-    for (const entry of entries) {
-      const stored = await retryWhileUnavailable(() => readBody(this.#bus, journalSubject(log, entry.n)), retryOptions);
-      // Another controller continued after the loss: later events in this file are no longer part of the log.
-      if (stored !== null && stored !== entry.body) return "stale";
-      if (stored !== null) continue;
-      if ((await writeEvent(this.#bus, { log, entry, journalId: this.id }, retryOptions)) === "stale") return "stale";
-    }
-    return "whole";
-  }
-
   async read(log: string): Promise<JournalEvent[]> {
     return await this.#events(logSubject(checkLogName(log)));
   }
@@ -325,26 +279,46 @@ class StoredJournal implements Journal {
   async recount(log: string): Promise<unknown[]> {
     try {
       const found = await readEvents(this.#bus, logSubject(checkLogName(log)), this.#log);
-      return contiguousEvents(found).events.map(({ event }) => event);
+      return maskOrphans(contiguousEvents(found).events).map(({ event }) => event);
     } catch (error) {
       const filed = isUnavailable(error) ? parseLines((await this.#files.readAll()).get(log) ?? "") : [];
       if (filed.length === 0) throw error;
-      return filed.map(({ body }) => decodeBody(body).event);
+      return maskOrphans(filed.map((one) => ({ log, ...one, ...decodeBody(one.body) }))).map(({ event }) => event);
     }
   }
 
   async recountAfter(log: string, n: number): Promise<unknown[]> {
-    const events: unknown[] = [];
-    for (;;) {
-      const body = await readBody(this.#bus, journalSubject(checkLogName(log), n + events.length + 1));
-      if (body === null) return events;
-      events.push(decodeBody(body).event);
-    }
+    // From event N on, to see whether the next one is an orphan.
+    const found = await readEventsFrom(this.#bus, checkLogName(log), Math.max(1, n));
+    return maskOrphans(found).flatMap((one) => (one.n > n ? [one.event] : []));
   }
 
   async all(): Promise<WholeJournal> {
     const known = this.#read;
     this.#read = null;
+    return known && this.#leading ? await this.#readToLead(this.#leading, known) : await this.#readWhole(null);
+  }
+
+  /** A leader must know exactly what its files hold: no less after another loss, no more after late writes of the previous leader. */
+  async #readToLead(leading: Leading, known: ReadJournal): Promise<WholeJournal> {
+    const { guard, heads } = leading;
+    for (;;) {
+      const { losses } = guard;
+      const whole = await this.#readWhole(losses === 0 ? known : null);
+      const late = whole.events.filter(({ log, n }) => n > (heads.get(log)?.n ?? 0));
+      const outcomes = [await guard.secure()];
+      if (guard.losses === losses)
+        for (const [log, entries] of Map.groupBy(late, (one) => one.log)) {
+          const skipped = await this.#late(log, heads.get(log)?.n ?? 0, entries[0]?.n ?? 0, leading.retryOptions);
+          outcomes.push(await this.#commit(leading, log, [...skipped, ...entries]));
+        }
+      if (outcomes.includes("stale"))
+        throw new MusterError("lease-lost", "another controller wrote in place of events that NATS lost");
+      if (guard.losses === losses) return whole;
+    }
+  }
+
+  async #readWhole(known: ReadJournal | null): Promise<WholeJournal> {
     const read = () => readOn(this.#bus, this.id, known, this.#log);
     const { snapshot, open, events: found } = await retryWhileUnavailable(read, this.#shutdown);
     const last = found.at(-1);
@@ -355,7 +329,8 @@ class StoredJournal implements Journal {
     const inOrder = contiguousEvents([...earlier, ...found], (log) => (snapshot ? headIn(snapshot, log) : 0));
     this.#reportGaps(inOrder.leftOut);
     const waiting = inOrder.leftOut.map(({ log, n, sequence, body }) => ({ log, n, sequence, body }));
-    return { snapshot, open, events: inOrder.events, until, waiting };
+    const events = maskOrphans(inOrder.events, open.flat());
+    return { snapshot, open: open.map((run) => maskOrphans(run).map(({ event }) => event)), events, until, waiting };
   }
 
   async keep({ until, waiting }: WholeJournal, folded: Parameters<Journal["keep"]>[1]): Promise<void> {
@@ -390,7 +365,7 @@ class StoredJournal implements Journal {
     const found = await retryWhileUnavailable(() => readEvents(this.#bus, subject, this.#log), this.#shutdown);
     const { events, leftOut } = contiguousEvents(found);
     this.#reportGaps(leftOut);
-    return events.map(({ body: _, ...event }) => event);
+    return maskOrphans(events).map(({ body: _, ...event }) => event);
   }
 
   #reportGaps(leftOut: readonly JournalEvent[]): void {

@@ -1,7 +1,9 @@
 /** Reads events from the stream. */
 import type { Bus } from "../../shared/bus/bus.ts";
 import type { Logger } from "../../shared/log.ts";
-import { decodeBody, type Entry, type JournalEvent, parseSubject } from "./journal-entry.ts";
+import { journalSubject } from "../../shared/subjects.ts";
+import { readBody } from "./append-event.ts";
+import { type DecodedEvent, decodeBody, type Entry, type JournalEvent, parseSubject } from "./journal-entry.ts";
 import { JOURNAL_STREAM } from "./streams.ts";
 
 /** Events under a subject, in stream order, from sequence number `first` on. Anything that Muster did not write is logged and skipped. */
@@ -18,4 +20,14 @@ export async function readEvents(bus: Bus, subject: string, log: Logger, first =
     }
   }
   return events;
+}
+
+/** The events of a log from number `first` to the first gap, read one by one. */
+export async function readEventsFrom(bus: Bus, log: string, first: number): Promise<DecodedEvent[]> {
+  const events: DecodedEvent[] = [];
+  for (let n = first; ; n += 1) {
+    const body = await readBody(bus, journalSubject(log, n));
+    if (body === null) return events;
+    events.push({ log, n, body, ...decodeBody(body) });
+  }
 }

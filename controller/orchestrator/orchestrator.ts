@@ -85,6 +85,7 @@ export class Orchestrator implements OrchestratorApi {
     while (!signal.aborted) {
       this.orders.turn();
       try {
+        if (leadership.mayIssue()) await store.secure();
         if (leadership.mayIssue()) await bindings.record();
         if (leadership.mayIssue()) await store.keepSnapshot();
       } catch (error) {

@@ -6,7 +6,6 @@
 
 import { MusterError } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/log.ts";
-import { logBefore } from "../journal/chain.ts";
 import type { Journal, WholeJournal } from "../journal/journal.ts";
 import { copyOnce } from "../run/edit-maps.ts";
 import type { Run } from "../run/model/run.ts";
@@ -75,6 +74,11 @@ export class EventStore {
     await this.#keep(read, state);
   }
 
+  /** Restores what the stream has lost while nothing was written. The next leader may not have this controller's files. */
+  async secure(): Promise<void> {
+    if ((await this.#dependencies.journal.secure()) === "stale") this.#lost("in place of events that NATS lost");
+  }
+
   get #needsSnapshot(): boolean {
     return this.#uncovered >= (this.#dependencies.snapshotEvery ?? SNAPSHOT_EVERY);
   }
@@ -128,10 +132,6 @@ export class EventStore {
 
   async #write(log: string, event: object): Promise<void> {
     const n = this.#head(log) + 1;
-    // A run begins when the previous one has ended. The next leader may not have these files, so that end must be in
-    // the stream first.
-    const before = n === 1 ? logBefore(log) : null;
-    if (before !== null && (await this.#dependencies.journal.secure(before)) === "stale") this.#lost(before);
     if ((await this.#dependencies.journal.append(log, n, event)) === "stale") this.#lost(`event ${n} of ${log}`);
     this.took(log, event);
   }

@@ -156,7 +156,11 @@ function applyRunEvent(state: StoredState, log: string, event: RunEvent, evolved
     }
   }
   const name = run.cluster.name;
-  state.facts.set(name, learnFromRun(state.facts.get(name) ?? noFacts, run, event));
+  // After a loss, the end of a run may be stored behind the next run, whose debts it must not replace.
+  const known = state.facts.get(name) ?? noFacts;
+  const facts = learnFromRun(known, run, event);
+  const isNewest = numberOf(log).number === state.newest.get(name);
+  state.facts.set(name, isNewest ? facts : { ...facts, debts: known.debts });
   if (run.life.is !== "ended") return;
   state.runs.delete(log);
   const outline = outlineOf(run);

@@ -11,6 +11,8 @@ export interface BusMessage {
 /** A stored message. `sequence` is its position in the stream, from 1. */
 export interface StoredMessage extends BusMessage {
   readonly sequence: number;
+  /** The server's timestamp, given by `last`. Tells a message from a copy that got its sequence number after a loss. */
+  readonly storedAt?: string;
 }
 
 export interface StreamShape {

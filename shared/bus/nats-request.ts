@@ -17,8 +17,9 @@ export async function lastMessage(nc: NatsConnection, stream: string, subject: s
       subject: at,
       data,
       seq,
+      timestamp,
     } = await natsRequest(nc, ({ streams }) => streams.getMessage(stream, { last_by_subj: subject }));
-    return { subject: at, bytes: data, sequence: seq };
+    return { subject: at, bytes: data, sequence: seq, storedAt: timestamp };
   } catch (error) {
     if (isNoMessage(error)) return null;
     throw busError(error, `reading ${subject} of ${stream}`);

@@ -22,7 +22,7 @@ export class MemoryNats {
 
 export interface Faults {
   /** Awaited before the effect; throwing means that it did not happen. */
-  readonly before?: (operation: string, subject: string) => Promise<void> | void;
+  before?: (operation: string, subject: string) => Promise<void> | void;
   /** Awaited after the effect; throwing means that the acknowledgement is lost. */
   readonly after?: (operation: string, subject: string) => Promise<void> | void;
 }
@@ -128,7 +128,7 @@ class MemoryBus implements Bus {
     if (!stream) throw away();
     if (stream.shape.perSubject) stream.messages = stream.messages.filter((message) => message.subject !== subject);
     stream.last += 1;
-    stream.messages.push({ subject, bytes, sequence: stream.last });
+    stream.messages.push({ subject, bytes, sequence: stream.last, storedAt: String(process.hrtime.bigint()) });
   }
 }
 

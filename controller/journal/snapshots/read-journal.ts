@@ -3,7 +3,7 @@ import type { Bus } from "../../../shared/bus/bus.ts";
 import type { Logger } from "../../../shared/log.ts";
 import { ALL_JOURNAL } from "../../../shared/subjects.ts";
 import { hashOf } from "../chain.ts";
-import type { Entry, JournalEvent } from "../journal-entry.ts";
+import type { DecodedEvent, Entry, JournalEvent } from "../journal-entry.ts";
 import { readEvents } from "../read-events.ts";
 import { isUnavailable } from "../retry-while-unavailable.ts";
 import { openRuns } from "./open-runs.ts";
@@ -14,7 +14,7 @@ export interface ReadJournal {
   /** Null: `events` are all of the stream. */
   readonly snapshot: Snapshot | null;
   /** The runs that were open at the snapshot: the events of each until then. */
-  readonly open: readonly (readonly unknown[])[];
+  readonly open: readonly (readonly DecodedEvent[])[];
   /** Those that the snapshot does not cover, in stream order. */
   readonly events: readonly (JournalEvent & Entry)[];
 }

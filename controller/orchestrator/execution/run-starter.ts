@@ -123,6 +123,13 @@ export class RunStarter {
   /** Continues a run that the previous leader left open. */
   async takeOver(run: Run, lease: Lease): Promise<void> {
     const { name, store, held, executors } = this.#dependencies;
+    const newest = `${run.cluster.name}.${store.state.newest.get(run.cluster.name)}`;
+    if (run.id !== newest) {
+      // A run begins only when the one before has ended, so this one must not be continued.
+      const verdict = `NATS lost the end of this run, so its result is unknown; ${newest} began after it`;
+      await this.#write(lease, run.id, { type: "run-ended", how: "aborted", verdict });
+      return;
+    }
     await this.#write(lease, run.id, { type: "epoch-began", epoch: lease.epoch, controller: name });
     const { product } = run.cluster;
     const [installed] = held.digests(product);

@@ -111,13 +111,13 @@ test("the end of a log is verified: restored if the stream lost it, stale if ano
   await journal.begin(1);
   for (const n of [1, 2, 3]) await journal.append(RUN, n, event(n));
   loseTail(2);
-  expect(await journal.secure(RUN)).toBe("whole");
+  expect(await journal.secure()).toBe("whole");
   expect(await events(journal)).toEqual([event(1), event(2), event(3)]);
   loseTail(2);
   const other = await open(scene.nats.bus(), "c2");
   await other.begin(2);
   await other.append(RUN, 2, { type: "another" });
-  expect(await journal.secure(RUN)).toBe("stale");
+  expect(await journal.secure()).toBe("stale");
 });
 
 test("events appended together are in the stream and in the file in their order, and the next one follows them", async () => {

@@ -88,12 +88,11 @@ test("if the recovery has to start over, a replaced event of another log is repo
   const journal = await open();
   await journal.begin(1);
   await journal.append("bi-prod.1", 1, event(1));
-  loseTail(1);
+  await journal.append(RUN, 1, event(1));
+  loseTail(2);
   const old = await open(scene.nats.bus(), "c2");
   await old.begin(2);
   await old.append("bi-prod.1", 1, { type: "other" });
-  await journal.append(RUN, 1, event(1));
-  loseTail(1);
   let late = true;
   const before = async (operation: string, subject: string) => {
     if (!late || operation !== "create" || !subject.includes(RUN)) return;
@@ -127,7 +126,7 @@ test("after the recovery all events are those of the stream, also if it changed 
   const other = await open(scene.nats.bus(), "c5");
   await other.begin(5);
   await other.append(RUN, 3, { type: "other" }, { type: "another" });
-  expect(await all(third)).toEqual([event(1), event(2), { type: "other" }, { type: "another" }]);
+  await expect(all(third)).rejects.toMatchObject({ code: "lease-lost" });
   expect(await all(third)).toEqual([event(1), event(2), { type: "other" }, { type: "another" }]);
 });
 

@@ -117,6 +117,6 @@ test("the end of a cluster's last run is in the stream before the next run begin
   const stream = scene.nats.streams.get(JOURNAL_STREAM);
   const all = stream?.messages.length ?? 0;
   scene.loseTail(1);
-  expect(await next.journal.secure("bi.2")).toBe("whole");
+  expect(await next.journal.secure()).toBe("whole");
   expect(stream?.messages.length).toBe(all);
 });

@@ -43,6 +43,7 @@ export class SimNats {
   readonly observations = new Map<string, Observation>();
   readonly beats = new Map<string, AgentBeat>();
   readonly #streams = new Map<string, Stream>();
+  #stored = 0;
 
   ensure(name: string, perSubject: boolean): void {
     if (!this.#streams.has(name)) this.#streams.set(name, { perSubject, messages: [], bySubject: new Map(), last: 0 });
@@ -70,7 +71,8 @@ export class SimNats {
   put(stream: string, subject: string, bytes: Uint8Array): void {
     const held = this.#of(stream);
     held.last += 1;
-    const message = { subject, bytes, sequence: held.last };
+    this.#stored += 1;
+    const message = { subject, bytes, sequence: held.last, storedAt: String(this.#stored) };
     held.bySubject.set(subject, message);
     if (!held.perSubject) held.messages.push(message);
   }

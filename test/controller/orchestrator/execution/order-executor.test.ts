@@ -65,7 +65,6 @@ class Life {
     this.#world = world;
     this.#left = left;
     const journal = {
-      secure: async () => "whole" as const,
       newest: () => null,
       finish: () => undefined,
       append: async (log: string, n: number, event: object) => {
