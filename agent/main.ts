@@ -43,6 +43,10 @@ program
     "the password; sent only to a process of root or of --served-by, never in clear text",
   )
   .option("--served-by <user>", "the user that the server runs as")
+  .option("--tls-ca <file>", "use TLS, and trust this CA")
+  .option("--tls-cert <file>", "the client certificate")
+  .option("--tls-key <file>", "its key")
+  .option("--tls-server-name <name>", "the name in the server's certificate, if it is not the address")
   .action(guarded(NAME, sql));
 program
   .command("probe <definition> <node>")

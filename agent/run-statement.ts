@@ -5,12 +5,19 @@
 import type { SqlQuestion } from "../shared/definition/schema/probe-schema.ts";
 import { systemAccounts } from "./host/accounts.ts";
 import { mayServe } from "./probes/kinds/secret.ts";
-import { CONNECT } from "./probes/kinds/sql.ts";
+import { CONNECT, sqlQuestion } from "./probes/kinds/sql.ts";
+import { explainTlsFailure } from "./probes/kinds/tls.ts";
 
 /** For reaching the server. The statement itself takes as long as it takes. */
 const CONNECT_WITHIN_MS = 30_000;
 
-export type SqlStatement = Omit<SqlQuestion, "ask"> & { readonly statement: string };
+export type SqlStatement = Omit<SqlQuestion, "ask" | "tls"> & {
+  readonly statement: string;
+  readonly tlsCa?: string;
+  readonly tlsCert?: string;
+  readonly tlsKey?: string;
+  readonly tlsServerName?: string;
+};
 
 /** Rejects with the error of the server or the system. */
 export async function runStatement({ statement, ...server }: SqlStatement): Promise<string> {
@@ -19,8 +26,20 @@ export async function runStatement({ statement, ...server }: SqlStatement): Prom
   const timer = setTimeout(() => late.abort(new Error("no answer from the server")), CONNECT_WITHIN_MS);
   const accounts = systemAccounts();
   const trusts = (uid: number) => mayServe(uid, server.servedBy, accounts, late.signal);
-  const connection = await connect({ question: { ...server, ask: {} }, mayServe: trusts }, late.signal);
-  clearTimeout(timer);
+  const tls = {
+    authority: server.tlsCa,
+    certificate: server.tlsCert,
+    key: server.tlsKey,
+    serverName: server.tlsServerName,
+  };
+  // As in a probe, an empty value means not set.
+  const question = sqlQuestion({ ...server, tls, ask: {} }, (value) => value);
+  const connection = await connect({ question, mayServe: trusts }, late.signal)
+    .catch((error: unknown) => {
+      const cause = explainTlsFailure(error);
+      throw cause === null ? error : new Error(cause);
+    })
+    .finally(() => clearTimeout(timer));
   try {
     const rows = await connection.query(statement);
     return rows === null ? "done" : `done, ${rows.length} rows`;

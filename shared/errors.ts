@@ -104,6 +104,14 @@ const catalogue = {
     remedy: "Check the disk that holds the agent's state on the host; nothing was started.",
   },
   "ledger-full": { status: status.RESOURCE_EXHAUSTED, remedy: "Free disk space on the host." },
+  "no-secret": {
+    status: status.FAILED_PRECONDITION,
+    remedy: "Write the secret into that file on the host, as one line, then retry the step.",
+  },
+  "node-busy": {
+    status: status.FAILED_PRECONDITION,
+    remedy: "Nothing was started. Retry the step when the probe has ended.",
+  },
   "too-late": {
     status: status.ABORTED,
     remedy: "The host or its disk was suspended; nothing was started. Check the host, then retry the step.",

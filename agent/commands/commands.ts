@@ -13,6 +13,7 @@ import type { Command, Ended } from "./command-outcome.ts";
 import { commandStatus } from "./command-status.ts";
 import type { findExecutable } from "./execution/executable.ts";
 import { launchSpec } from "./execution/launch-spec.ts";
+import { listSecretFiles } from "./execution/masked-output.ts";
 import { interpret, monitorCommand, type RunningCommand, writeEnding } from "./execution/monitor.ts";
 import { Output, type OutputFile } from "./execution/output.ts";
 import type { Runner } from "./execution/runner.ts";
@@ -158,7 +159,12 @@ export class Commands {
   watch(id: string, offset: number, signal: AbortSignal): AsyncIterable<CommandUpdate> {
     this.#known(id);
     const output = this.#open.get(id)?.output ?? this.#output(id);
-    const watched = { output, changes: () => this.#open.get(id)?.changes ?? null, status: () => this.#known(id) };
+    const watched = {
+      output,
+      secretFiles: listSecretFiles(this.#dependencies.rules),
+      changes: () => this.#open.get(id)?.changes ?? null,
+      status: () => this.#known(id),
+    };
     return untilEither(signal, this.#stopping.signal, (until) => watch(watched, offset, until));
   }
 

@@ -2,6 +2,7 @@
  * Resolves a request against the agent's own definition to the command that would run. Rejects whatever the definition does not contain:
  * agents run no other commands.
  */
+import { type CommandEnvironment, expandEnvironment } from "../../shared/definition/command-environment.ts";
 import type { ActionDefinition, Definition } from "../../shared/definition/schema.ts";
 import { checkParameters, resolveTemplate, templateContext } from "../../shared/definition/template.ts";
 import { MusterError } from "../../shared/errors.ts";
@@ -24,7 +25,7 @@ export interface HostRules extends HostDefinitions {
   readonly rehearsal?: { readonly sysroot?: string | undefined; readonly address?: string | undefined } | undefined;
 }
 
-export interface ResolvedCommand {
+export interface ResolvedCommand extends CommandEnvironment {
   readonly argv: readonly [string, ...string[]];
   /** The user to run as; null for the agent's own. */
   readonly user: string | null;
@@ -55,6 +56,7 @@ export function resolveCommand(request: CommandRequest, rules: HostRules): Resol
     user: action.user === undefined ? null : resolveTemplate(action.user, context),
     login: action.login,
     ends: action.ends,
+    ...expandEnvironment(action, (template) => resolveTemplate(template, context)),
   };
 }
 

@@ -2,8 +2,10 @@
  * Streams a command's output and ending.
  */
 
+import { readSpellings } from "../host/command-secrets.ts";
 import type { ChangeSignal } from "./change-signal.ts";
 import type { Command } from "./command-outcome.ts";
+import { readMasked } from "./execution/masked-output.ts";
 import type { OutputFile } from "./execution/output.ts";
 
 export interface CommandUpdate {
@@ -15,6 +17,7 @@ export interface CommandUpdate {
 
 interface WatchedCommand {
   readonly output: OutputFile;
+  readonly secretFiles: readonly string[];
   /** Null once it has ended. */
   changes(): ChangeSignal | null;
   status(): Command;
@@ -26,13 +29,14 @@ export async function* watch(
   offset: number,
   signal: AbortSignal,
 ): AsyncGenerator<CommandUpdate> {
+  const secrets = watched.secretFiles.length > 0 ? await readSpellings(watched.secretFiles) : [];
   let at = offset;
   let lastSent = "";
   while (!signal.aborted) {
     const next = watched.changes()?.next(signal);
     // Read the status before the output: if the command has ended, the output read afterwards is complete.
     const command = watched.status();
-    const { offset: from, bytes } = watched.output.read(at);
+    const { offset: from, bytes } = readMasked(watched.output, at, secrets, command.is.outcome !== "running");
     if (bytes.length > 0) {
       at = from + bytes.length;
       yield { offset: from, output: bytes, command: { ...command, is: { outcome: "running" }, endedMs: 0 } };

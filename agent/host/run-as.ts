@@ -1,6 +1,7 @@
 /**
  * Which user a command of a definition runs as on this host, and how.
  */
+import { addVariables, type CommandEnvironment } from "../../shared/definition/command-environment.ts";
 import type { Account, AccountLookup, Accounts } from "./accounts.ts";
 
 export type RunAs =
@@ -36,22 +37,31 @@ export async function runAs(
 
 export type Argv = readonly [string, ...string[]];
 
-/** What to run so that this argv runs as that user; the same argv if nothing has to be switched. */
-export function argvAs(who: Exclude<RunAs, { kind: "cannot" }>, login: boolean, argv: Argv): Argv {
+/** What to run so that this argv runs as that user; the same argv if nothing has to be switched or set. The caller adds the secrets. */
+export function argvAs(
+  who: Exclude<RunAs, { kind: "cannot" }>,
+  login: boolean,
+  command: Argv,
+  environment: CommandEnvironment = {},
+): Argv {
+  const argv = addVariables(command, environment);
+  const kept = Object.keys(environment.secrets ?? {});
   switch (who.kind) {
     case "self":
       return login ? ownLoginArgv(argv) : argv;
     case "switch":
-      return login ? loginArgv(who.account.name, argv) : switchedArgv(who.account, argv);
+      return login ? loginArgv(who.account.name, argv, kept) : switchedArgv(who.account, argv);
   }
 }
 
 /**
  * Runs the command in a login session of the account (PAM limits, profile). The wrapper is constant; argv is passed as positional
  * parameters. `--session-command` instead of `-c` keeps the caller's session and process group, so that a kill reaches all of it.
+ * `kept`: variables that the session inherits.
  */
-export function loginArgv(user: string, argv: readonly string[]): Argv {
-  return ["runuser", "--login", "--session-command", 'exec "$@"', "--", user, "muster", ...argv];
+export function loginArgv(user: string, argv: readonly string[], kept: readonly string[] = []): Argv {
+  const keep = kept.length === 0 ? [] : [`--whitelist-environment=${kept.join(",")}`];
+  return ["runuser", "--login", ...keep, "--session-command", 'exec "$@"', "--", user, "muster", ...argv];
 }
 
 /** A login shell of the agent's own user, for its profile; argv is passed as positional parameters. */

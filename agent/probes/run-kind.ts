@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { commandOf } from "../../shared/definition/probe-command.ts";
 import type { ByProbeKind } from "../../shared/definition/probe-kind.ts";
-import { httpRequestOf } from "../../shared/definition/schema/probe-schema.ts";
+import { expectsAccess, httpRequestOf } from "../../shared/definition/schema/probe-schema.ts";
 import { expandFields } from "../../shared/definition/template.ts";
 import { commandProbe } from "./kinds/command.ts";
 import { fileProbe } from "./kinds/file.ts";
@@ -40,8 +40,13 @@ export const RUN_BY_KIND: ByProbeKind<ProbeContext, Promise<ProbeAnswer>> = {
     return tcpProbe(targets, expand("{address}"), within, listeners, signal);
   },
   http: (probe, { expand, signal }) => {
-    const { url, ...fields } = httpRequestOf(probe);
-    return httpProbe({ ...expandFields(fields, expand), url: expand(url) }, probe.within, signal);
+    const { url, keys, ...fields } = httpRequestOf(probe);
+    return httpProbe(
+      { ...expandFields(fields, expand), url: expand(url), keys },
+      probe.within,
+      signal,
+      expectsAccess(httpRequestOf(probe)),
+    );
   },
   file: ({ file, within }, { expand, signal }) => fileProbe(expand(file), within, signal),
   lines: async ({ lines: { file, find, user }, within }, context) => {
@@ -63,7 +68,8 @@ export const RUN_BY_KIND: ByProbeKind<ProbeContext, Promise<ProbeAnswer>> = {
       host: dependencies.rehearsal?.sysroot,
       withinMs: within,
     };
-    return processesProbe({ ...scan, options: processes.arguments, texts: processes.contains }, dependencies, signal);
+    const texts = Object.fromEntries(Object.entries(processes.contains).map(([name, text]) => [name, expand(text)]));
+    return processesProbe({ ...scan, options: processes.arguments, texts }, dependencies, signal);
   },
   owned: ({ owned, within }, context) => {
     const under = owned.under.map((template) => context.expand(template));
@@ -72,7 +78,7 @@ export const RUN_BY_KIND: ByProbeKind<ProbeContext, Promise<ProbeAnswer>> = {
   },
   sql: async ({ sql, within }, context) => {
     const { accounts, rehearsal, listeners } = context.dependencies;
-    const question = sqlQuestion(rehearsal ? { ...sql, address: "{address}" } : sql, context.expand);
+    const question = sqlQuestion(rehearsal ? { ...sql, address: "{address}", tls: undefined } : sql, context.expand);
     const elsewhere = whyNoSocket(question, listeners);
     if (elsewhere !== null) return { yields: cannotAsk(elsewhere) };
     const servedBy = rehearsal ? undefined : question.servedBy;

@@ -45,8 +45,8 @@ function keysRead(definition: Definition, node: ClusterNode): Map<Key, string> {
     if (!probe.on || probe.on.some((role) => node.roles.includes(role)))
       add(`probe ${name}`, templatesOf(probe), { ...definition.options, ...probe.given });
   // The roll call fills in every action on every node.
-  for (const [name, { run, user, parameters }] of Object.entries(definition.actions))
-    add(`action ${name}`, [run, user], { ...definition.options, ...parameters });
+  for (const [name, { run, user, env, parameters }] of Object.entries(definition.actions))
+    add(`action ${name}`, [run, user, env], { ...definition.options, ...parameters });
   return keys;
 }
 

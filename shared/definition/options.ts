@@ -35,12 +35,15 @@ export function resolveOptions(
   const values: Record<string, OptionValue> = {};
   for (const [option, declaration] of declared) {
     const value = Object.hasOwn(given, option) ? given[option] : declaration.default;
-    const fix = whatIsWrong(declaration, value);
+    const fix = value === "" && mayBeUnset(declaration) ? null : whatIsWrong(declaration, value);
     if (fix) problems.push({ option, message: `option ${option} is ${show(value)}`, fix });
     else values[option] = value as OptionValue;
   }
   return problems.length > 0 ? { ok: false, problems } : { ok: true, values };
 }
+
+const mayBeUnset = (option: OptionDefinition): boolean =>
+  option.default === "" && (option.type === "path" || option.type === "text");
 
 /** Absolute, without `..`, because definitions append file names to it. */
 const PATH = /^\/[A-Za-z0-9._/-]+$/;
@@ -51,8 +54,6 @@ const NAME = /^[A-Za-z0-9_][A-Za-z0-9._:@/-]*$/;
 
 /** What to write instead; null if the value is valid. */
 function whatIsWrong(declaration: OptionDefinition, value: unknown): string | null {
-  const mayBeUnset = declaration.default === "" && (declaration.type === "path" || declaration.type === "text");
-  if (mayBeUnset && value === "") return null;
   switch (declaration.type) {
     case "path":
       return isText(value, PATH) && !value.split("/").includes("..") ? null : "write an absolute path without `..`";

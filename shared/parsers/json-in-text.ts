@@ -33,7 +33,7 @@ export function jsonInText(untrusted: string): JsonInText {
 }
 
 function nextBegin(text: string, from: number): number | null {
-  const begin = /\[(?=\s*\{)|\{(?=\s*")|(?:\[(?=\s*\])|\{(?=\s*\}))(?<=^[ \t]*.)/gm;
+  const begin = /\[(?=\s*\{\s*(?:["}]|$))|\{(?=\s*")|(?:\[(?=\s*\])|\{(?=\s*\}))(?<=^[ \t]*.)/gm;
   begin.lastIndex = from;
   return begin.exec(text)?.index ?? null;
 }

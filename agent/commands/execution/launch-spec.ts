@@ -2,8 +2,10 @@
  * Turns a resolved command into what the runner starts: finds the program and switches the user. Checked before anything starts, so that a
  * missing program or user is reported as such.
  */
+import { addSecrets, addVariables } from "../../../shared/definition/command-environment.ts";
 import type { ErrorCode } from "../../../shared/errors.ts";
 import type { Accounts } from "../../host/accounts.ts";
+import { whyNoSecrets } from "../../host/command-secrets.ts";
 import { type Argv, argvAs, runAs } from "../../host/run-as.ts";
 import { isRoot, whyUnsafeForRoot } from "../../host/unsafe-for-root.ts";
 import type { Intent } from "../ledger/record.ts";
@@ -43,10 +45,14 @@ export async function launchSpec(
   const unsafe = who.kind === "self" ? whyUnsafe(found) : null;
   if (unsafe !== null) return { ok: false, code: "unsafe-program", reason: unsafe };
   const argv: Argv = [found, ...rest];
-  if (who.kind === "switch" && !login && dependencies.runner === "systemd")
-    return { ok: true, argv, user: who.account.name };
-  const wrapped = argvAs(who, login, argv);
-  return wrapped === argv ? { ok: true, argv, user: null } : viaPath(wrapped, find, whyUnsafe);
+  const unreadable = command.secrets ? await whyNoSecrets(command) : null;
+  if (unreadable !== null) return { ok: false, code: "no-secret", reason: unreadable };
+  if (who.kind === "switch" && !login && dependencies.runner === "systemd" && !command.secrets)
+    return { ok: true, argv: addVariables(argv, command), user: who.account.name };
+  const wrapped = argvAs(who, login, argv, command);
+  const spec: LaunchSpec =
+    who.kind === "self" && !login ? { ok: true, argv: wrapped, user: null } : await viaPath(wrapped, find, whyUnsafe);
+  return spec.ok ? { ...spec, argv: addSecrets(spec.argv, command) } : spec;
 }
 
 /** systemd needs the full path of the wrapper. */

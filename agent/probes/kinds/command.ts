@@ -2,6 +2,7 @@
  * The command probe: runs a vendor's listing and parses its output with a parser from shared/parsers.
  */
 
+import { addSecrets, expandEnvironment } from "../../../shared/definition/command-environment.ts";
 import type { CommandProbe } from "../../../shared/definition/schema.ts";
 import { formatDuration, spelled } from "../../../shared/duration-text.ts";
 import { LIMITS } from "../../../shared/limits.ts";
@@ -10,8 +11,9 @@ import { parsers } from "../../../shared/parsers/registry.ts";
 import { withoutSecrets } from "../../../shared/parsers/without-secrets.ts";
 import type { RawOutput, Yield } from "../../../shared/state/observation.ts";
 import { type Ending, runBounded } from "../../host/bounded-command.ts";
+import { blankSecrets, readSpellings, whyNoSecrets } from "../../host/command-secrets.ts";
 import { inCommandPath, whyNotExecutable } from "../../host/may-execute.ts";
-import { argvAs, runAs } from "../../host/run-as.ts";
+import { type Argv, argvAs, runAs } from "../../host/run-as.ts";
 import { isRoot, whyUnsafeForRoot } from "../../host/unsafe-for-root.ts";
 import { cannotAsk, type ProbeAnswer, unknown } from "../probe-answer.ts";
 import type { ProbeDependencies } from "../probe-dependencies.ts";
@@ -27,7 +29,27 @@ export async function commandProbe(
   const stuck = dependencies.unkillable.pid(key);
   if (stuck !== null)
     return no(`process ${stuck} of an earlier check was killed but still exists: it waits for a disk or a network`);
-  const argv = probe.run.map(expand);
+  const command = await prepareCommand(probe, expand, dependencies, signal);
+  if ("yields" in command) return command;
+  const ending = await runBounded({ argv: command.argv, withinMs: probe.within }, dependencies.processGroups, signal);
+  if (ending.kind === "overdue" && !ending.gone) dependencies.unkillable.note(key, ending.pid);
+  return command.read(ending);
+}
+
+export interface PreparedCommand {
+  /** To be started as the agent's user. */
+  readonly argv: Argv;
+  read(ending: Ending): ProbeAnswer;
+}
+
+/** The probe's answer instead, if its command cannot run on this host. */
+export async function prepareCommand(
+  probe: CommandProbe,
+  expand: (template: string) => string,
+  dependencies: ProbeDependencies,
+  signal: AbortSignal,
+): Promise<PreparedCommand | ProbeAnswer> {
+  const argv = probe.run.map((template) => expand(template));
   const user = probe.user === undefined ? null : expand(probe.user);
   const who = await runAs(user, dependencies.rehearsal !== undefined, dependencies.accounts, signal);
   if (who.kind === "cannot") return { yields: (who.found.kind === "unknown" ? unknown : cannotAsk)(who.reason) };
@@ -37,24 +59,44 @@ export async function commandProbe(
   // Checked beforehand, because a wrapper's own exit status would say less.
   const miss = who.kind === "switch" && !login ? whyNotExecutable(file, who.account) : null;
   if (miss !== null) return { yields: cannotAsk(miss) };
-  const [program, ...args] = argvAs(who, login, [file, ...rest]);
+  const environment = expandEnvironment(probe, expand);
+  const unreadable = await whyNoSecrets(environment);
+  if (unreadable !== null) return { yields: cannotAsk(unreadable) };
+  const secrets = await readSpellings(Object.values(environment.secrets ?? {}));
+  const [program, ...args] = argvAs(who, login, [file, ...rest], environment);
   // The file that is checked is the one that runs, whatever appears in the command path meanwhile.
   const started = inCommandPath(program);
   if (isRoot && dependencies.rehearsal === undefined) {
     const unsafe = whyUnsafeForRoot(started) ?? (who.kind === "self" ? whyUnsafeForRoot(file) : null);
     if (unsafe !== null) return { yields: cannotAsk(unsafe) };
   }
-  const command = { argv: [started, ...args] as const, withinMs: probe.within };
-  const ending = await runBounded(command, dependencies.processGroups, signal);
-  if (ending.kind === "overdue" && !ending.gone) dependencies.unkillable.note(key, ending.pid);
-  if (program !== file && ending.kind === "exited" && WRAPPER_FAILED.includes(ending.raw.exit)) {
+  const isWrapped = program !== file || environment.secrets !== undefined;
+  const read = (ending: Ending): ProbeAnswer => {
+    if (!isWrapped || ending.kind !== "exited" || !WRAPPER_FAILED.includes(ending.raw.exit))
+      return interpret(ending, probe, program, user);
     const because = ending.raw.exit === NOT_FOUND ? cannotAsk : unknown;
     return {
       yields: because(`${file} was not run: ${withoutSecrets(ending.raw.stderr.trim()).slice(0, 200)}`),
       raw: ending.raw,
     };
-  }
-  return interpret(ending, probe, program, user);
+  };
+  return { argv: addSecrets([started, ...args], environment), read: (ending) => readBlanked(ending, secrets, read) };
+}
+
+/** A shorter secret may be a name or a number in a listing by chance, and blanking it would change what the probe sees. */
+const DISTINCT_SECRET = 12;
+
+function readBlanked(ending: Ending, secrets: readonly string[], read: PreparedCommand["read"]): ProbeAnswer {
+  if (secrets.length === 0 || !("raw" in ending)) return read(ending);
+  const distinct = secrets.filter((secret) => secret.length >= DISTINCT_SECRET);
+  const { exit, stdout, stderr } = ending.raw;
+  const raw = { exit, stdout: blankSecrets(stdout, distinct), stderr: blankSecrets(stderr, secrets) };
+  const { yields } = read({ ...ending, raw });
+  if (yields.result === "seen") return { yields, raw };
+  return {
+    yields: { ...yields, reason: blankSecrets(yields.reason, secrets) },
+    raw: { ...raw, stdout: blankSecrets(stdout, secrets) },
+  };
 }
 
 /** Exit statuses of env and shells for a program that cannot be executed. */

@@ -1,7 +1,6 @@
 /**
  * The http probe: one GET. A refused connection is a result (nothing listens); a timeout is unknown.
  */
-import { readFile } from "node:fs/promises";
 import type { IncomingMessage } from "node:http";
 import type { RequestOptions } from "node:https";
 import type { ConnectionOptions, TLSSocket } from "node:tls";
@@ -9,8 +8,9 @@ import type { HttpRequest } from "../../../shared/definition/schema/probe-schema
 import { formatDuration } from "../../../shared/duration-text.ts";
 import { LIMITS } from "../../../shared/limits.ts";
 import { beginsLikeJson, type HttpBody, httpBody } from "../../../shared/state/http-body.ts";
-import { noAnswer, type ProbeAnswer, seen, unknown } from "../probe-answer.ts";
+import { CannotAsk, cannotAsk, noAnswer, type ProbeAnswer, seen, unknown } from "../probe-answer.ts";
 import { readSecret } from "./secret.ts";
+import { explainTlsFailure, NEEDS_CERTIFICATE, readTlsOptions } from "./tls.ts";
 
 /** Invalid UTF-8 in the body becomes U+FFFD. */
 export interface HttpValue extends HttpBody {
@@ -19,29 +19,74 @@ export interface HttpValue extends HttpBody {
   readonly reachable: "yes" | "refused";
 }
 
-export async function httpProbe(request: HttpRequest, withinMs: number, signal: AbortSignal): Promise<ProbeAnswer> {
+/** `expectsAccess`: a status that refuses the request is unknown instead of a value. */
+export async function httpProbe(
+  request: HttpRequest,
+  withinMs: number,
+  signal: AbortSignal,
+  expectsAccess = false,
+): Promise<ProbeAnswer> {
   const { url } = request;
   const deadline = AbortSignal.any([signal, AbortSignal.timeout(withinMs)]);
   try {
     const response = await ask(request, deadline);
     const answer = httpBody(await beginning(response));
-    return { yields: seen({ status: response.statusCode ?? null, ...answer, reachable: "yes" } satisfies HttpValue) };
+    const refusal = explainRefusal(response.statusCode, answer.body ?? "", expectsAccess);
+    if (refusal !== null) return { yields: cannotAsk(`${url}: ${refusal}`) };
+    return {
+      yields: seen({
+        status: response.statusCode ?? null,
+        ...selectKeys(answer, request.keys),
+        reachable: "yes",
+      } satisfies HttpValue),
+    };
   } catch (error) {
     if (deadline.aborted) return { yields: unknown(`no answer from ${url} within ${formatDuration(withinMs)}`) };
     const code = (error as NodeJS.ErrnoException).code;
     if (code === "ECONNREFUSED")
       return { yields: seen({ status: null, ...httpBody(""), reachable: "refused" } satisfies HttpValue) };
+    const cause = explainTlsFailure(error);
+    if (cause !== null) return { yields: cannotAsk(`${url}: ${cause}`) };
+    // A server that is starting or stopping does this too.
+    if (code === "ECONNRESET" || code === "EPIPE" || code === "HPE_INVALID_CONSTANT") {
+      const remedy = isHttps(url)
+        ? `check that it speaks TLS, and ${NEEDS_CERTIFICATE}`
+        : `it may require TLS: ${NEEDS_HTTPS}`;
+      return { yields: unknown(`${url}: no HTTP answer (${code}). If that lasts, ${remedy}`) };
+    }
     return { yields: noAnswer(error, `${url}: ${code ?? (error instanceof Error ? error.message : String(error))}`) };
   }
 }
 
+function selectKeys(answer: HttpBody, keys: HttpRequest["keys"]): HttpBody {
+  if (keys === undefined) return answer;
+  const { json } = answer;
+  if (typeof json !== "object" || json === null || Array.isArray(json)) return { json: null };
+  return { json: Object.fromEntries(Object.entries(json).filter(([key]) => keys.includes(key))) };
+}
+
+const NEEDS_HTTPS = "use https (scheme) with the CA of its certificate (tlsCa)";
+const isHttps = (url: string): boolean => url.startsWith("https:");
+const hostOf = (url: URL): string => url.hostname.replace(/^\[(.*)\]$/, "$1");
+
+/** The bodies are those of Go, nginx, Apache and Tomcat. */
+function explainRefusal(status: number | undefined, body: string, expectsAccess: boolean): string | null {
+  if (status === 400 && /to (an )?HTTPS (server|port)|SSL-enabled server|requires TLS/i.test(body))
+    return `it requires TLS: ${NEEDS_HTTPS}`;
+  if (status === 400 && /SSL certificate/i.test(body))
+    return `it requires a valid client certificate: ${NEEDS_CERTIFICATE}`;
+  if (!expectsAccess) return null;
+  if (status === 401)
+    return "it requires a valid login (HTTP 401): check the user and the file of its password or token";
+  if (status === 403) return `it denies access (HTTP 403): allow this user and address there, or ${NEEDS_CERTIFICATE}`;
+  return null;
+}
+
 async function ask(request: HttpRequest, signal: AbortSignal): Promise<IncomingMessage> {
-  const { url, authority, serverName, passwordFile, tokenFile } = request;
-  const tls: ConnectionOptions = {
-    ...(authority === undefined ? {} : { ca: await readFile(authority) }),
-    ...(serverName === undefined ? {} : { servername: serverName }),
-  };
+  const { url, passwordFile, tokenFile } = request;
+  const tls = isHttps(url) ? await readTlsOptions(request, hostOf(new URL(url))) : {};
   if ((passwordFile ?? tokenFile) === undefined) return await get(url, { ...tls, agent: false }, signal);
+  if (!isHttps(url)) throw new CannotAsk(`a secret is never sent in clear text: ${NEEDS_HTTPS}`);
   const authorization = await authorizationOf(request);
   const socket = await provenServer(new URL(url), tls, signal);
   return await get(url, { createConnection: () => socket, headers: { authorization } }, signal);
@@ -50,8 +95,7 @@ async function ask(request: HttpRequest, signal: AbortSignal): Promise<IncomingM
 /** Resolves once the server has shown a certificate that is trusted. Nothing has been sent to it before. */
 async function provenServer(url: URL, options: ConnectionOptions, signal: AbortSignal): Promise<TLSSocket> {
   const { connect } = process.getBuiltinModule("node:tls");
-  const host = url.hostname.replace(/^\[(.*)\]$/, "$1");
-  const socket = connect({ host, port: Number(url.port || 443), ...options });
+  const socket = connect({ host: hostOf(url), port: Number(url.port || 443), ...options });
   const abandon = () => socket.destroy(new Error("no answer in time"));
   signal.addEventListener("abort", abandon, { once: true });
   if (signal.aborted) abandon();
@@ -63,6 +107,7 @@ async function provenServer(url: URL, options: ConnectionOptions, signal: AbortS
 
 async function authorizationOf({ user, passwordFile, tokenFile }: HttpRequest): Promise<string> {
   if (tokenFile !== undefined) return `Bearer ${await readSecret(tokenFile, "token")}`;
+  if (user === undefined) throw new CannotAsk("a password file is set, and no user: set both");
   const password = await readSecret(passwordFile ?? "", "password");
   return `Basic ${Buffer.from(`${user}:${password}`).toString("base64")}`;
 }
@@ -71,7 +116,7 @@ function get(url: string, options: RequestOptions, signal: AbortSignal): Promise
   const headers = { "user-agent": "muster-agent", connection: "close", ...options.headers };
   return new Promise((resolve, reject) => {
     // An import of these modules would also load the browser-like client behind `fetch`, with 5 MB.
-    const { get: request } = process.getBuiltinModule(url.startsWith("https:") ? "node:https" : "node:http");
+    const { get: request } = process.getBuiltinModule(isHttps(url) ? "node:https" : "node:http");
     // Each request has a connection of its own, which is closed. Redirects are reported, not followed.
     request(url, { ...options, signal, headers }, resolve).on("error", reject);
   });

@@ -1,17 +1,20 @@
 /**
- * Connects to a server with the MySQL protocol. A server can ask for the password itself, or encrypted with a key of its own; it never gets
- * it in clear text.
+ * Connects to a server with the MySQL protocol. A server can ask for the password itself, or encrypted with a key of its own; it gets the
+ * password itself only over verified TLS.
  */
 import { connect, type Socket } from "node:net";
 import type { Connection, QueryError } from "mysql2";
 import { CannotAsk } from "../probe-answer.ts";
 import { checkServer, readSecret } from "./secret.ts";
 import { portOf, Refused, type SqlConnection, type SqlServer } from "./sql-connection.ts";
+import { NEEDS_CERTIFICATE, readTlsFiles } from "./tls.ts";
 
 export async function connectMysql({ question, mayServe }: SqlServer, signal: AbortSignal): Promise<SqlConnection> {
-  const { address, passwordFile, servedBy, user, database } = question;
+  const { address, passwordFile, servedBy, user, database, tls } = question;
   const port = portOf(question);
   const password = passwordFile === undefined ? undefined : await readSecret(passwordFile, "password");
+  const files = tls?.authority === undefined ? null : await readTlsFiles(tls);
+  const host = tls?.serverName ?? address;
   const { createConnection } = await import("mysql2");
   // A socket that is created with an aborted signal connects all the same.
   signal.throwIfAborted();
@@ -19,12 +22,15 @@ export async function connectMysql({ question, mayServe }: SqlServer, signal: Ab
   try {
     await greeting(socket);
     if (password) await checkServer(socket, servedBy, mayServe, "password");
+    // mysql2 does not pass an IP address on to TLS, which then takes the name to verify from the socket, or else "localhost".
+    Object.assign(socket, { _host: host });
     const connection = createConnection({
       stream: socket,
       user,
       ...(password === undefined ? {} : { password }),
       ...(database === undefined ? {} : { database }),
-      enableCleartextPlugin: false,
+      ...(files === null ? {} : { host, ssl: { ...files, rejectUnauthorized: true, verifyIdentity: true } }),
+      enableCleartextPlugin: files !== null,
       supportBigNumbers: true,
       dateStrings: true,
       jsonStrings: true,
@@ -32,9 +38,14 @@ export async function connectMysql({ question, mayServe }: SqlServer, signal: Ab
     });
     // The caller gets this error as well; without a listener it would end the agent.
     connection.on("error", () => {});
-    await loggedIn(connection);
+    await loggedIn(
+      connection,
+      files === null
+        ? "if it requires TLS, set the CA of its certificate (tlsCa)"
+        : `if it requires X509, ${NEEDS_CERTIFICATE}`,
+    );
     return {
-      socket,
+      socket: (connection as Connection & { stream: Socket }).stream,
       query: (statement) => query(connection, statement),
       quoted: (name) => `\`${name.replaceAll("`", "``")}\``,
       destroy: () => connection.destroy(),
@@ -52,15 +63,18 @@ function greeting(socket: Socket): Promise<void> {
   });
 }
 
-function loggedIn(connection: Connection): Promise<void> {
+/** `remedy`: a server gives the same error for a wrong password and for a connection that lacks TLS or a certificate. */
+function loggedIn(connection: Connection, remedy: string): Promise<void> {
   return new Promise((resolve, reject) => {
     connection.connect((error: QueryError | null) => {
-      if (error) reject(LOGIN_REFUSED.has(error.errno ?? 0) ? new CannotAsk(error.message) : error);
+      if (error?.errno === ACCESS_DENIED) reject(new CannotAsk(`${error.message}. Check the password; ${remedy}`));
+      else if (error) reject(LOGIN_REFUSED.has(error.errno ?? 0) ? new CannotAsk(error.message) : error);
       else resolve();
     });
   });
 }
 
+const ACCESS_DENIED = 1045;
 /** For this user, password, host or database: errors 1044, 1045, 1049, 1130 and 1698 of MySQL and MariaDB. */
 const LOGIN_REFUSED: ReadonlySet<number> = new Set([1044, 1045, 1049, 1130, 1698]);
 

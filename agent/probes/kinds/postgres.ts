@@ -1,14 +1,16 @@
 /**
- * Connects to a server with PostgreSQL's protocol. The password is read when the server asks for it, and is never sent in clear text.
+ * Connects to a server with PostgreSQL's protocol. The password is read when the server asks for it, and is sent as it is only over verified TLS.
  */
 import { Socket } from "node:net";
 import { CannotAsk } from "../probe-answer.ts";
 import { checkServer, readSecret } from "./secret.ts";
 import { portOf, Refused, type SqlConnection, type SqlServer } from "./sql-connection.ts";
+import { readTlsOptions } from "./tls.ts";
 
 /** The part of the package `pg` that is used here. */
 interface Client {
   readonly connection: {
+    readonly stream: Socket;
     removeAllListeners(event: string): void;
     on(event: string, listener: () => void): void;
   };
@@ -21,8 +23,10 @@ interface Client {
 const ANY_DATABASE = "postgres";
 
 export async function connectPostgres({ question, mayServe }: SqlServer, signal: AbortSignal): Promise<SqlConnection> {
-  const { address: host, passwordFile, servedBy, user, database = ANY_DATABASE } = question;
+  const { address: host, passwordFile, servedBy, user, tls, database = ANY_DATABASE } = question;
   const port = portOf(question);
+  // PostgreSQL has no TLS on its Unix socket.
+  const ssl = tls?.authority === undefined || host.startsWith("/") ? false : await readTlsOptions(tls, host);
   const { default: PgClient } = await import("pg/lib/client.js");
   signal.throwIfAborted();
   const socket = new Socket({ signal });
@@ -34,7 +38,7 @@ export async function connectPostgres({ question, mayServe }: SqlServer, signal:
     return secret;
   };
   const client: Client = new PgClient({
-    ...{ host, port, user, database, password, ssl: false, stream: () => socket },
+    ...{ host, port, user, database, password, ssl, stream: () => socket },
     types: { getTypeParser: (type: number) => (NUMBERS.has(type) ? Number : type === BOOLEAN ? isTrue : String) },
   });
   // The caller gets this error as well; without a listener it would end the agent.
@@ -42,6 +46,7 @@ export async function connectPostgres({ question, mayServe }: SqlServer, signal:
   try {
     const connected = client.connect();
     const clearText = new Promise<never>((_, reject) => {
+      if (ssl) return;
       client.connection.removeAllListeners(ASKS_FOR_CLEAR_TEXT);
       client.connection.on(ASKS_FOR_CLEAR_TEXT, () =>
         reject(new CannotAsk("it asks for the password in clear text, so it is not sent")),
@@ -54,7 +59,7 @@ export async function connectPostgres({ question, mayServe }: SqlServer, signal:
     throw LOGIN_REFUSED.test(code) ? new CannotAsk(message) : error;
   }
   return {
-    socket,
+    socket: client.connection.stream,
     query: (statement) => query(client, socket, statement),
     quoted: (name) => `"${name.replaceAll('"', '""')}"`,
     destroy: () => socket.destroy(),

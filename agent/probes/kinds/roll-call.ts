@@ -1,7 +1,10 @@
 /**
  * The probe that every product has: whether this host is ready to run commands. It runs nothing.
  */
+
+import { expandEnvironment } from "../../../shared/definition/command-environment.ts";
 import type { ActionDefinition, Definition } from "../../../shared/definition/schema.ts";
+import { whyNoSecrets } from "../../host/command-secrets.ts";
 import { whyNotExecutable } from "../../host/may-execute.ts";
 import { type RunAs, runAs } from "../../host/run-as.ts";
 import { isRoot, whyUnsafeForRoot } from "../../host/unsafe-for-root.ts";
@@ -47,6 +50,7 @@ export async function rollCall(
       who.kind === "cannot"
         ? who.reason
         : (whyNotRun(argv[0] ?? "", who, dependencies.rehearsal !== undefined) ??
+          (await whyNoSecrets(expandEnvironment({ secrets: action.secrets }, expand))) ??
           (room ? null : "the ledger has no room for another command: free disk space"));
     actions[name] = { ok: miss === null, reason: miss ?? "", argv };
   }

@@ -6,11 +6,9 @@ import { constants } from "node:fs";
 import { open } from "node:fs/promises";
 import type { Socket } from "node:net";
 import type { Accounts } from "../../host/accounts.ts";
+import { SECRET_BYTES } from "../../host/command-secrets.ts";
 import { peerUser } from "../../host/peer-user.ts";
 import { CannotAsk } from "../probe-answer.ts";
-
-/** A secret is one line; anything longer is another kind of file. */
-const SECRET_BYTES = 4096;
 
 /** The file's first content, without its line end. Throws if it cannot be read. `what`: "password", for the error. */
 export async function readSecret(file: string, what: string): Promise<string> {

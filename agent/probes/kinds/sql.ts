@@ -2,11 +2,13 @@
  * The sql probe: runs the definition's statements one after the other on one connection.
  */
 import type { SqlQuestion } from "../../../shared/definition/schema/probe-schema.ts";
+import { expandFields } from "../../../shared/definition/template.ts";
 import { formatDuration } from "../../../shared/duration-text.ts";
 import { LIMITS } from "../../../shared/limits.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
-import { noAnswer, type ProbeAnswer, seen, unknown } from "../probe-answer.ts";
+import { cannotAsk, noAnswer, type ProbeAnswer, seen, unknown } from "../probe-answer.ts";
 import { type Connect, Refused, type SqlConnection, type SqlServer } from "./sql-connection.ts";
+import { explainTlsFailure } from "./tls.ts";
 
 /** A row by its column names in lower case. */
 export type SqlRow = Readonly<Record<string, string | number | boolean | null>>;
@@ -15,16 +17,15 @@ export type SqlValue = Readonly<Record<string, readonly SqlRow[] | Readonly<Reco
 
 /** The probe with every template filled in for the node. */
 export function sqlQuestion(question: SqlQuestion, expand: (template: string) => string): SqlQuestion {
-  const { protocol, address, port, user, passwordFile, servedBy, database, ask } = question;
+  const { protocol, address, port, user, passwordFile, servedBy, database, tls, ask } = question;
   return {
     protocol,
     address: expand(address),
     port: expand(port),
     user: expand(user),
     ask,
-    ...(passwordFile === undefined ? {} : { passwordFile: expand(passwordFile) }),
-    ...(servedBy === undefined ? {} : { servedBy: expand(servedBy) }),
-    ...(database === undefined ? {} : { database: expand(database) }),
+    ...expandFields({ passwordFile, servedBy, database }, expand),
+    ...(tls === undefined ? {} : { tls: expandFields(tls, expand) }),
   };
 }
 
@@ -48,6 +49,8 @@ export async function sqlProbe(server: SqlServer, withinMs: number, signal: Abor
     return { yields: seen(await Promise.race([answers(connection, question), late.promise])) };
   } catch (error) {
     if (error instanceof TooLate) return no(`${where} did not answer within ${formatDuration(withinMs)}`);
+    const cause = explainTlsFailure(error);
+    if (cause !== null) return { yields: cannotAsk(`${where}: ${cause}`) };
     return { yields: noAnswer(error, `${where}: ${reasonOf(error)}`) };
   } finally {
     deadline.removeEventListener("abort", tooLate);
@@ -138,7 +141,7 @@ function cellOf(cell: unknown): string | number | boolean | null {
 /** The server's message or the system's error code; never the password. */
 function reasonOf(error: unknown): string {
   const { message, code } = error as NodeJS.ErrnoException;
-  return sanitize(message || code || "it gave no reason").slice(0, 200);
+  return sanitize(message || code || "it gave no reason").slice(0, 300);
 }
 
 const no = (reason: string): ProbeAnswer => ({ yields: unknown(reason) });

@@ -80,6 +80,8 @@ const httpRequest = z
     passwordFile: template.optional(),
     tokenFile: template.optional(),
     ...tlsSettings.shape,
+    /** Publishes only these keys of a JSON object, and no body: for answers that also hold secrets. */
+    keys: z.array(z.string().min(1)).min(1).optional(),
   })
   .refine(({ user, passwordFile }) => (user === undefined) === (passwordFile === undefined), {
     error: "write `user` and `passwordFile` together",
@@ -211,3 +213,10 @@ export type HttpRequest = z.infer<typeof httpRequest>;
 
 export const httpRequestOf = ({ http }: ProbeOf<"http">): HttpRequest =>
   typeof http === "string" ? { url: http } : http;
+
+/**
+ * Whether the definition provides for TLS or a login that a site may require. Then a status that refuses the request says nothing about
+ * the service. For any other probe it is a value: 401 may be all that it expects.
+ */
+export const expectsAccess = ({ url, certificate, passwordFile, tokenFile }: HttpRequest): boolean =>
+  /^\{\w+\}:\/\//.test(url) || (certificate ?? passwordFile ?? tokenFile) !== undefined;

@@ -4,12 +4,15 @@
 import type { ReadDocument } from "../../document/read.ts";
 import type { Problem } from "../../errors.ts";
 import { httpRequestOf } from "../schema/probe-schema.ts";
-import type { DefinitionFile } from "../schema.ts";
+import type { ActionDefinition, DefinitionFile, ProbeDefinition } from "../schema.ts";
 import { placeholders } from "../template.ts";
+import { listGuardedTemplates } from "./guarded-templates.ts";
 import { serverIn } from "./server-in.ts";
 
 export function contradictions({ file, lineOf, value }: ReadDocument<DefinitionFile>): Problem[] {
-  return [...found(value)].map(({ path, message, fix }) => ({ file, line: lineOf(path), message, fix }));
+  return [...found(value), ...findFilledByNodes(value), ...findIncompleteIntrusive(value)].map(
+    ({ path, message, fix }) => ({ file, line: lineOf(path), message, fix }),
+  );
 }
 
 interface Found {
@@ -20,6 +23,37 @@ interface Found {
 
 /** What a cluster file says of a node. */
 const DECLARED = ["node", "member", "id"];
+
+function* findFilledByNodes(definition: DefinitionFile): Generator<Found> {
+  const fix = "use an option with decidedBy: host";
+  for (const { path, template, reason, anyType } of listGuardedTemplates(definition))
+    for (const name of placeholders(template)) {
+      const isOwn = name === "address" || (name !== "port" && Object.hasOwn(definition.options, name));
+      if (DECLARED.includes(name) || (anyType && !isOwn))
+        yield { path, message: `{${name}} ${reason}, and the host does not decide it`, fix };
+    }
+  for (const section of ["actions", "probes"] as const)
+    for (const [name, command] of Object.entries<ActionDefinition | ProbeDefinition>(definition[section])) {
+      if (!("run" in command) || command.secrets === undefined) continue;
+      const steering = [command.run[0] ?? "", ...command.run.map(serverIn), ...Object.values(command.env ?? {})];
+      const declared = steering.flatMap(placeholders).find((part) => DECLARED.includes(part));
+      if (declared === undefined) continue;
+      yield {
+        path: [section, name],
+        message: `${name} would send its secret wherever a cluster file says: {${declared}}`,
+        fix,
+      };
+    }
+}
+
+function* findIncompleteIntrusive({ probes }: DefinitionFile): Generator<Found> {
+  for (const [name, probe] of Object.entries(probes)) {
+    if (!("run" in probe) || !(probe.intrusive ?? probe.keptUntilChanged)) continue;
+    if (probe.intrusive && probe.keptUntilChanged && probe.askIf) continue;
+    const message = `the probe ${name} must say what it does, when that is safe, and which data it reads`;
+    yield { path: ["probes", name], message, fix: "write `intrusive`, `askIf` and `keptUntilChanged` together" };
+  }
+}
 
 function* found({ actions, probes, procedures }: DefinitionFile): Generator<Found> {
   for (const [name, probe] of Object.entries(probes)) {

@@ -6,6 +6,7 @@ import type { Problem } from "../../errors.ts";
 import { httpRequestOf } from "../schema/probe-schema.ts";
 import type { DefinitionFile, ProbeDefinition } from "../schema.ts";
 import { placeholders } from "../template.ts";
+import { listGuardedTemplates } from "./guarded-templates.ts";
 import { serverIn } from "./server-in.ts";
 
 export function openToClusters({ file, lineOf, value }: ReadDocument<DefinitionFile>): Problem[] {
@@ -29,6 +30,8 @@ type Reason = [option: string, reason: string];
 function* reasonsOf({ options, actions, probes }: DefinitionFile): Generator<Reason> {
   for (const [name, { type }] of Object.entries(options)) if (type === "user") yield [name, "names a user"];
   for (const probe of Object.values(probes)) yield* ofProbe(probe);
+  for (const { template, reason, anyType } of listGuardedTemplates({ actions, probes }))
+    yield* each(template, reason).filter(([name]) => anyType || ["path", "text"].includes(options[name]?.type ?? ""));
   for (const command of [...Object.values(actions), ...Object.values(probes)])
     if ("run" in command && command.user === undefined)
       yield* each(command.run[0], "names a program that runs as the agent's user");
