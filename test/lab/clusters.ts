@@ -24,6 +24,8 @@ export interface LabCluster {
   start(hosts: Hosts, variant: Variant): Promise<void>;
   /** Installs or updates Muster from a clone, and applies the cluster file. */
   installMuster(hosts: Hosts, clone: string, variant: Variant): Promise<void>;
+  /** The server's name and version as a host reports it. */
+  readonly readVersion?: ((hosts: Hosts) => Promise<string>) | undefined;
   /** The folder of its tests. */
   readonly tests: string;
   /** The host with the command line, and a first command to type there. */

@@ -4,10 +4,12 @@
 import { execa } from "execa";
 import { type LabCluster, listClusters } from "./clusters.ts";
 import { type Boot, DRILLED, drillAll } from "./drill/all.ts";
-import { type Hosts, hostsAt, type Place, REPOSITORY } from "./hosts.ts";
+import { type Hosts, hostsAt, type Place } from "./hosts.ts";
 import { ensureImage } from "./image.ts";
 import { bootHosts, bootToStay, type Lab, labPossible, takeDown } from "./lab.ts";
+import { readSubject, runTests, type Selection } from "./run-tests.ts";
 import { forget, recall, remember } from "./running.ts";
+import { restartAgents } from "./silent-probes.ts";
 import { DEFAULT_VARIANT, formatFlags, type Variant } from "./variant.ts";
 
 /** The commands that a person would otherwise type. */
@@ -77,7 +79,7 @@ function placeOf(host: string | undefined): Place {
 
 export async function test(
   name: string | undefined,
-  files: readonly string[],
+  selection: Selection,
   clone: string,
   asked?: Variant,
 ): Promise<number> {
@@ -85,15 +87,19 @@ export async function test(
   const isUp = running !== null && running.cluster === name;
   const variant = asked ?? (isUp ? running.variant : DEFAULT_VARIANT);
   const cluster = named(name, variant);
+  const subject = await readSubject(name ?? "", clone);
   if (isUp) {
     if (formatFlags(variant) !== formatFlags(running.variant))
       throw new Refused(`${name} is up with ${formatFlags(running.variant)}. To take it down: npm run lab -- down`);
     say("on the cluster that is up");
-    await cluster.installMuster(hostsAt(running.place), clone, variant);
-    return await runTests(cluster, running.place, files, variant);
+    const hosts = hostsAt(running.place);
+    for (const host of hosts.nodes) if ((await hosts.exec(host, ["true"])).exitCode !== 0) await hosts.start(host);
+    await restartAgents(hosts);
+    await cluster.installMuster(hosts, clone, variant);
+    return await runTests(subject, cluster, variant, running.place, selection);
   }
   await using lab = await bootNew(cluster, clone, variant);
-  return await runTests(cluster, lab.place, files, variant);
+  return await runTests(subject, cluster, variant, lab.place, selection);
 }
 
 async function bootNew(cluster: LabCluster, clone: string, variant: Variant): Promise<Lab> {
@@ -127,23 +133,6 @@ export async function tryAll(names: readonly string[], seed: number, clone: stri
     };
   };
   return (await drillAll(drilled, seed, clone, boot, say)) ? 0 : 1;
-}
-
-/** One file after the other, each once: they share the cluster, and each takes minutes. */
-async function runTests(
-  cluster: LabCluster,
-  place: Place,
-  files: readonly string[],
-  variant: Variant,
-): Promise<number> {
-  const which = files.length > 0 ? files : [cluster.tests];
-  const { exitCode } = await execa("vitest", ["run", "--no-file-parallelism", "--retry=0", ...which], {
-    cwd: REPOSITORY,
-    env: { MUSTER_LAB: JSON.stringify(place), MUSTER_LAB_VARIANT: JSON.stringify(variant) },
-    stdio: "inherit",
-    reject: false,
-  });
-  return exitCode ?? 1;
 }
 
 function named(name: string | undefined, variant: Variant): LabCluster {

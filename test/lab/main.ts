@@ -7,6 +7,7 @@ import { parseArgs } from "node:util";
 import { listClusters } from "./clusters.ts";
 import { down, enter, isOutage, Refused, suffer, test, tryAll, up } from "./commands.ts";
 import { REPOSITORY } from "./hosts.ts";
+import { showInDocs } from "./report/in-docs.ts";
 import { DEFAULT_VARIANT, OWN_RELEASE, type Release, SUITES, type Variant } from "./variant.ts";
 
 const HELP = `Clusters of real databases on this machine: each host boots its own systemd.
@@ -19,10 +20,12 @@ const HELP = `Clusters of real databases on this machine: each host boots its ow
   npm run lab -- test                     every procedure of AtScale, Ocient and SingleStore, with power cuts; an hour at most
   npm run lab -- drill CLUSTER...         the same for some of them
   npm run lab -- test CLUSTER [FILE...]   the tests that need it; on the one that is up, else on one of their own
+  npm run lab -- report                   write the saved results into docs/lab.md
 
   --release 12|13   the hosts' Debian release; one that is not this machine's needs debootstrap
   --tls             the database requires TLS and logins
   --server VERSION  a server from conda-forge in place of Debian's; needs micromamba
+  --only PATTERN    only the tests with such a title
   --seed N          draws the same power cuts again
   --muster CLONE    install Muster from another clone, in which npm ci has run
 
@@ -53,11 +56,12 @@ async function main(): Promise<number> {
     throw new Refused("--release, --tls and --server apply only to: up CLUSTER, test CLUSTER");
   if (values.help || verb === undefined) console.log(HELP);
   else if (verb === "down") await down();
+  else if (verb === "report") showInDocs();
   else if (isOutage(verb)) await suffer(verb, name);
   else if (verb === "up") await up(name, clone, variant);
   else if (verb === "drill" || (verb === "test" && name === undefined))
     return await tryAll(positionals.slice(1), seedOf(values.seed), clone);
-  else if (verb === "test") return await test(name, files, clone, variant);
+  else if (verb === "test") return await test(name, { files, only: values.only }, clone, variant);
   else throw new Refused(`There is no "${verb}".\n\n${HELP}`);
   return 0;
 }
@@ -84,6 +88,7 @@ function read(words: readonly string[]) {
       release: { type: "string" },
       tls: { type: "boolean" },
       server: { type: "string" },
+      only: { type: "string" },
       seed: { type: "string" },
       help: { type: "boolean", short: "h" },
     } as const;

@@ -1,5 +1,5 @@
 /**
- * Writes every product's kept results into docs/lab.md. By itself: `node test/lab/report/in-docs.ts`.
+ * Writes every product's kept results into docs/lab.md.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -8,7 +8,8 @@ import { BUNDLED_PRODUCTS } from "../../../shared/config/parts.ts";
 import { loadDefinition } from "../../../shared/definition/load-definition.ts";
 import { REPOSITORY } from "../hosts.ts";
 import { keptResults, type Results } from "./results.ts";
-import { overviewOf, sectionOf } from "./table.ts";
+import { overviewOf, sectionOf, summary } from "./table.ts";
+import { formatVariantTable, loadVariantResults } from "./variant-results.ts";
 
 const PAGE = join(REPOSITORY, "docs/lab.md");
 const BEGIN = "<!-- results: written by npm run lab -- test -->";
@@ -22,7 +23,13 @@ export function showInDocs(): void {
   const [before, after] = [page.indexOf(BEGIN), page.indexOf(END)];
   if (before < 0 || after < before) throw new Error(`${PAGE} lacks the lines between which results stand`);
   const all = keptResults();
-  const results = [BEGIN, overviewOf(all), ...all.map(written)].join("\n\n");
+  const results = [
+    BEGIN,
+    formatVariantTable(loadVariantResults()),
+    "### Drills",
+    overviewOf(all),
+    ...all.map(summary),
+  ].join("\n\n");
   writeFileSync(PAGE, `${page.slice(0, before)}${results}\n\n${page.slice(after)}`);
   // Aligns the columns, and the records as `npm run check` wants them.
   execaSync("biome", ["format", "--write", PAGE, join(REPOSITORY, "test/lab/report/results")], {
@@ -30,5 +37,3 @@ export function showInDocs(): void {
     localDir: REPOSITORY,
   });
 }
-
-if (import.meta.main) showInDocs();

@@ -25,7 +25,7 @@ export function sectionOf(definition: Pick<Definition, "procedures" | "title">, 
   return [`### ${definition.title}`, summary(results), table(rowsOf(definition, results))].join("\n\n");
 }
 
-function summary({
+export function summary({
   again,
   cutShort,
   database,

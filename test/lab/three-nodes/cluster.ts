@@ -28,6 +28,7 @@ export function clusterOf(of: DatabaseOf, variant: Variant): LabCluster {
     },
     installMuster: async (hosts, clone) =>
       installMuster(hosts, clone, { admin: ADMIN, members: nodes, cluster, file: await database.clusterFile(hosts) }),
+    readVersion: database.readVersion,
     tests: `test/lab/${product}`,
     tryThis: [`muster status ${cluster}`, `muster plan roll ${cluster}`],
     admin: ADMIN,

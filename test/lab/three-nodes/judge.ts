@@ -15,6 +15,7 @@ export interface Verdict {
   /** How many writes the database has acknowledged since it was created. */
   readonly acknowledged: number;
   readonly missing: readonly string[];
+  readonly commands: readonly string[];
   /** Commands that a host began twice. */
   readonly twice: readonly string[];
 }
@@ -23,10 +24,12 @@ export async function judge(hosts: Hosts, database: Database): Promise<Verdict> 
   // Read the notes first: what was written meanwhile is then only in the database.
   const notes = await acknowledged(hosts);
   const held = await until("the database can be read", READ_WITHIN_MS, () => database.held(hosts).catch(() => null));
+  const commands = await listCommands(hosts, database.nodes);
   return {
+    commands,
     acknowledged: notes.length,
     missing: notes.filter((number) => !held.has(number)),
-    twice: (await Promise.all(database.nodes.map((host) => begunTwice(hosts, host)))).flat(),
+    twice: commands.filter((id, index) => commands.indexOf(id) !== index).map((id) => `${id} ran twice`),
   };
 }
 
@@ -35,11 +38,16 @@ async function acknowledged(hosts: Hosts): Promise<string[]> {
   return notes.split("\n").map((line) => line.split(" ")[1] ?? "");
 }
 
-/** Each command is a unit of systemd that has the command's id for a name, and systemd logs its start. */
-async function begunTwice(hosts: Hosts, host: string): Promise<string[]> {
-  const log = await hosts.run(host, ["journalctl", "--output=cat", "--identifier=systemd", "--no-pager"], LONG);
-  const begun = [...log.matchAll(/^Starting muster-(\S+:\S+)\.service/gm)].map(([, id = ""]) => id);
-  return begun.filter((id, index) => begun.indexOf(id) !== index).map((id) => `${host}: ${id} ran twice`);
+/** systemd's id of the message "Starting UNIT", whose wording differs between versions. */
+const UNIT_STARTING = "MESSAGE_ID=7d4958e842da4a758f6c1cdc7b36dcc5";
+
+/** `HOST: ID` for each start of a command. Each is a unit of systemd that has the command's id for a name. */
+export async function listCommands(hosts: Hosts, nodes: readonly string[]): Promise<string[]> {
+  const listOn = async (host: string) => {
+    const log = await hosts.run(host, ["journalctl", "--output=cat", "--output-fields=UNIT", UNIT_STARTING], LONG);
+    return [...log.matchAll(/^muster-(\S+:\S+)\.service$/gm)].map(([, id]) => `${host}: ${id}`);
+  };
+  return (await Promise.all(nodes.map(listOn))).flat();
 }
 
 const LONG = { deadlineMs: READ_WITHIN_MS };

@@ -2,14 +2,12 @@
  * What every database of three nodes must live through while a client writes all the time: each procedure, a loss of all power, and the loss of
  * a host in the middle of a roll.
  */
-import { afterAll, afterEach, beforeEach, expect, test } from "vitest";
-import { type Trial, trialOf } from "../report/results.ts";
+import { afterEach, beforeEach, expect, test } from "vitest";
 import { until } from "../until.ts";
 import { readVariant } from "../variant.ts";
 import { ADMIN, type DatabaseOf, selectDatabase } from "./database.ts";
-import { judge, untilItWrites, type Verdict } from "./judge.ts";
-import { report } from "./report.ts";
-import { losePowerOf, muster, planOfStart, restore, sharedCluster, untilItRests } from "./shared-cluster.ts";
+import { judge, listCommands, untilItWrites } from "./judge.ts";
+import { muster, planOfStart, restore, sharedCluster, untilItRests } from "./shared-cluster.ts";
 
 const MINUTE = 60_000;
 /** Against hanging: each takes one or two minutes. */
@@ -21,44 +19,52 @@ export function testProcedures(of: DatabaseOf): void {
   const { cluster, nodes, unit } = database;
   const hosts = sharedCluster(database);
 
-  const trials: Trial[] = [];
-  const verdicts: Verdict[] = [];
-
-  /** The state in which the last run rests; noted for the report. */
-  const rested = async (seen: Partial<Trial> = {}) => {
-    const ended = await untilItRests(hosts, database);
-    trials.push(trialOf(ended, seen));
-    return ended.state;
-  };
-  const run = async (verb: string, besides = "") => {
+  const rested = async () => (await untilItRests(hosts, database)).state;
+  const run = async (verb: string) => {
     const { exitCode, stdout, stderr } = await muster(hosts, `${verb} ${cluster} --yes`, RUN_WITHIN_MS);
     expect({ verb, exitCode, said: exitCode === 0 ? "" : stdout + stderr }).toEqual({ verb, exitCode: 0, said: "" });
-    expect(await rested({ besides })).toBe("done");
     expect(await database.inStep(hosts)).toBe(verb !== "stop");
   };
   const processOn = (host = "") => hosts.run(host, ["systemctl", "show", unit, "--property=MainPID", "--value"]);
   const processes = () => Promise.all(nodes.map(processOn));
 
-  beforeEach(() => restore(hosts, database), 10 * MINUTE);
-
-  // Whatever was done: nothing that the client was promised may be missing, and nothing may have run twice.
-  afterEach(async () => {
-    await untilItWrites(hosts);
-    const verdict = await judge(hosts, database);
-    verdicts.push(verdict);
-    const harm = [...verdict.missing.map((number) => `write ${number} is missing`), ...verdict.twice];
-    const last = trials.pop();
-    if (last) trials.push({ ...last, harm });
-    expect(harm).toEqual([]);
+  let earlierCommands: readonly string[] = [];
+  beforeEach(async () => {
+    await restore(hosts, database);
+    earlierCommands = await listCommands(hosts, nodes);
   }, 10 * MINUTE);
 
-  afterAll(() => report(database, trials, verdicts));
+  // Whatever was done: nothing that the client was promised may be missing, and nothing may have run twice.
+  afterEach(async ({ task }) => {
+    if (task.result?.state === "fail") await restore(hosts, database);
+    await untilItWrites(hosts);
+    const { acknowledged, commands, missing, twice } = await judge(hosts, database);
+    Object.assign(task.meta, { writes: { acknowledged, missing: missing.length } });
+    expect({ missing, twice }).toEqual({ missing: [], twice: [] });
+    const begun = commands.filter((command) => !earlierCommands.includes(command));
+    expect(begun, "the judge found no command of this test in the hosts' logs").not.toEqual([]);
+  }, 10 * MINUTE);
 
-  test("a stop leaves nothing running, and a start brings every node back", limit, async () => {
-    await run("stop");
-    expect(await processes()).toEqual(["0", "0", "0"]);
-    await run("start");
-  });
+  test(
+    "a stop leaves nothing running, a server outside its unit is not stopped, and a start brings all back",
+    limit,
+    async () => {
+      await run("stop");
+      expect(await processes()).toEqual(["0", "0", "0"]);
+      const [host = ""] = nodes;
+      const readState = async () => (await planOfStart(hosts, database)).nodes.find(({ node }) => node === host)?.isNow;
+      const end = await database.startOutsideUnit?.(hosts, host);
+      if (!end) throw new Error(`${database.product} lacks startOutsideUnit`);
+      try {
+        expect(await processOn(host)).toBe("0");
+        expect(await readState()).toBeOneOf(["partial", "moving", "unknown", "up"]);
+      } finally {
+        await end();
+      }
+      await until(`${host} is stopped again`, 3 * MINUTE, async () => (await readState()) === "stopped");
+      await run("start");
+    },
+  );
 
   test("a restart gives every node a new process, and leaves the lead where it was", limit, async () => {
     const [leader, before] = [await database.leader?.(hosts), await processes()];
@@ -83,13 +89,13 @@ export function testProcedures(of: DatabaseOf): void {
     );
     const others = nodes.filter((node) => node !== host);
     const before = await Promise.all(others.map(processOn));
-    const fault = await losePowerOf(hosts, database, host);
+    await hosts.crash(host);
     await untilItWrites(hosts);
     expect(await Promise.all(others.map(processOn))).toEqual(before);
     await hosts.start(host);
     // A command that the loss interrupted is a person's to repeat.
-    if ((await untilItRests(hosts, database)).state === "paused") await muster(hosts, `retry ${cluster} ${host}`);
-    expect(await rested({ fault })).toBe("done");
+    if ((await rested()) === "paused") await muster(hosts, `retry ${cluster} ${host}`);
+    expect(await rested()).toBe("done");
     expect((await Promise.all(others.map(processOn))).filter((pid, index) => pid === before[index])).toEqual([]);
     expect(await database.inStep(hosts)).toBe(true);
   });
@@ -100,6 +106,6 @@ export function testProcedures(of: DatabaseOf): void {
     await database.losePower(hosts);
     await Promise.all([ADMIN, ...nodes].map((host) => hosts.start(host)));
     expect((await planOfStart(hosts, database)).refused).toEqual([]);
-    await run("start", "After every host had lost its power");
+    await run("start");
   });
 }

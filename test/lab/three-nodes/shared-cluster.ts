@@ -5,7 +5,6 @@ import type { PlanDocument } from "../../../controller/cli/output/plan/plan-docu
 import type { RunDocument } from "../../../controller/cli/output/run/run-document.ts";
 import { type Finished, type Hosts, hostsAt, type Place } from "../hosts.ts";
 import { muster as onAdmin } from "../install-muster.ts";
-import type { Fault } from "../report/results.ts";
 import { until } from "../until.ts";
 import { ADMIN, type Database } from "./database.ts";
 
@@ -38,23 +37,18 @@ export async function untilItRests(hosts: Hosts, { cluster }: Database): Promise
     const { stdout, stderr } = await muster(hosts, `explain ${cluster} -o json`);
     if (!stdout) throw new Error(`muster explain: ${stderr}`);
     const run: RunDocument = JSON.parse(stdout);
-    return run.state === "running" ? null : run;
+    if (run.state !== "running") return run;
+    // Waits in one process, which costs far less than starting the command line again and again.
+    await muster(hosts, `watch ${cluster}`, RESTS_WITHIN_MS);
+    return null;
   });
 }
 
 /** Once all agents are heard: right after a boot they are not. */
 export async function planOfStart(hosts: Hosts, { cluster }: Database): Promise<PlanDocument> {
   return await until("every agent answers", SEEN_WITHIN_MS, async () => {
-    const { stdout } = await muster(hosts, `plan start ${cluster} -o json`);
+    const { stdout } = await muster(hosts, `plan start ${cluster} -o json`, RESTS_WITHIN_MS);
     const plan: PlanDocument | null = stdout ? JSON.parse(stdout) : null;
     return plan?.refused.some(({ rule }) => rule === "agent-silent") ? null : plan;
   });
-}
-
-/** Takes a host's power in the middle of a run. */
-export async function losePowerOf(hosts: Hosts, { cluster }: Database, host: string): Promise<Fault> {
-  await hosts.crash(host);
-  const run: RunDocument = JSON.parse((await muster(hosts, `explain ${cluster} -o json`)).stdout);
-  const { name = "", action = "" } = run.phases.find(({ endedMs }) => endedMs === 0) ?? {};
-  return { blow: "power", phase: { name, action }, host };
 }
