@@ -23,6 +23,7 @@ import type { ProbeDependencies } from "../probes/probe-dependencies.ts";
 import { probeNames, runProbe } from "../probes/run-probe.ts";
 import { NodeWatch, type NodeWatchDependencies } from "../watch/node-watch.ts";
 import { announcer } from "./announce.ts";
+import { logFirstValues } from "./first-values.ts";
 import { healthText } from "./health-text.ts";
 import { Heartbeat } from "./heartbeat.ts";
 import type { HostFacts } from "./host-facts.ts";
@@ -105,11 +106,17 @@ export function createReporting(options: ReportingOptions): Reporting {
     },
     nodes.beatMs,
   );
+  const noteAnswer = logFirstValues(log);
   const observer = new Observer({
     host: config.host,
     instance,
     wall: clock.wall,
-    probe: (node, name, until, onBeat) => runProbe(node, name, probes, until, onBeat),
+    probe: async (node, name, until, onBeat) => {
+      const answer = await runProbe(node, name, probes, until, onBeat);
+      // A resting probe yields a value without running.
+      if (!(onBeat && nodeDefinition(node, probes)?.probes[name]?.rests)) noteAnswer(node, name, answer);
+      return answer;
+    },
     probesOf: (node) => probeNames(nodeDefinition(node, probes), node),
     onBeat: (node, name) => nodeDefinition(node, probes)?.probes[name]?.beats !== false,
     runsCommand: (node, name) => runsCommand(nodeDefinition(node, probes), name),
