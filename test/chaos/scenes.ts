@@ -55,6 +55,8 @@ nodes:
       "rest-lat": "stop lat",
       "cancel-query": "cancel",
       "kill-query": "kill-query",
+      "cancel-unquoted": "cancel-unquoted",
+      "kill-unquoted": "kill-unquoted",
     },
   },
   singlestore: {

@@ -14,6 +14,8 @@ const nodeSchema = z.object({
   address: addressSchema,
   /** Nodes of one host share its file tree, which has the name of the first. Default: the node's own name. */
   host: z.string().min(1).optional(),
+  /** The host in the toolbox's list, unless it is just the node's name. */
+  member: z.string().optional(),
   /** MemSQL id, complete or its first digits; derived from the node's name if left out. */
   id: z
     .string()
@@ -79,7 +81,8 @@ function nodesOf({ dir, nodes, seed }: FullWorldConfig): Record<string, NodeSetu
     const { roles, address, port } = written;
     const id = wholeId(written.id ?? "", name, seed);
     const host = firsts.get(written.host ?? name) ?? name;
-    return [name, { role: roles[0] ?? "leaf", id, config: settingsPath(dir, host, id), host, address, port }];
+    const registeredAs = written.member !== undefined && written.member !== name ? written.member : (written.host ?? name);
+    return [name, { role: roles[0] ?? "leaf", id, config: settingsPath(dir, host, id), host, registeredAs, address, port }];
   });
   return Object.fromEntries(entries);
 }

@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { sysroot } from "../simulator/files.ts";
 import type { Program } from "./world/step.ts";
 
-export type CommandName = "memsqlctl" | "sdb-admin" | "systemctl";
-export const COMMAND_NAMES: readonly CommandName[] = ["memsqlctl", "sdb-admin", "systemctl"];
+export type CommandName = "memsqlctl" | "sdb-admin" | "memsql-admin" | "systemctl";
+export const COMMAND_NAMES: readonly CommandName[] = ["memsqlctl", "sdb-admin", "memsql-admin", "systemctl"];
 
 export const commandPath = (dir: string, host: string, command: CommandName) =>
   join(sysroot(dir, host), "usr/bin", command);

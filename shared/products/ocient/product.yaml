@@ -61,6 +61,14 @@ options:
       decidedBy: host,
       why: "its configuration, with user and password, so that neither stands in argv",
     }
+  dsnParameters:
+    {
+      type: text,
+      pattern: "(&tls=(on|unverified|off))?(&handshake=(gcm|cbc))?",
+      default: "",
+      decidedBy: host,
+      why: "appended to pyocient's address; &tls=on verifies the server, which pyocient does not by default",
+    }
   database: { type: text, pattern: "[A-Za-z0-9_]+", default: system, why: "any database answers the sys tables" }
   sqlPort: { type: port, default: 4050, why: "SQL nodes listen here" }
   parityWidth:
@@ -102,6 +110,7 @@ options:
 
 values:
   latLeft: 'lat_processes.processes.filter(p, p.name == "java")'
+  unitDown: rolehostd.active in ["inactive", "failed"] && rolehostd.mainPid == 0
 
 actions:
   start-rolehostd:
@@ -166,33 +175,26 @@ actions:
     expected: 10m
     source: "[inferred]"
   cancel-query:
-    run:
-      [
-        "{pyocient}",
-        -c,
-        "{pyocientConfig}",
-        -f,
-        json,
-        "ocient://{address}:{sqlPort}/{database}?force=true",
-        "CANCEL '{query}'",
-      ]
-    parameters: { query: { pattern: "[0-9A-Fa-f-]{1,64}", why: "the query's id, as in sys.queries" } }
+    run: ["{pyocient}", -c, "{pyocientConfig}", -f, json, &dsn "ocient://{address}:{sqlPort}/{database}?force=true{dsnParameters}", "CANCEL '{query}'"]
+    parameters: &query { query: { pattern: "[0-9A-Fa-f-]{1,64}", why: "the query's id, as in sys.queries" } }
     expected: 1m
     source: "docs.ocient.com/query-management"
   kill-query:
-    run:
-      [
-        "{pyocient}",
-        -c,
-        "{pyocientConfig}",
-        -f,
-        json,
-        "ocient://{address}:{sqlPort}/{database}?force=true",
-        "KILL '{query}'",
-      ]
-    parameters: { query: { pattern: "[0-9A-Fa-f-]{1,64}", why: "the query's id, as in sys.queries" } }
+    run: ["{pyocient}", -c, "{pyocientConfig}", -f, json, *dsn, "KILL '{query}'"]
+    parameters: *query
     expected: 1m
     source: "docs.ocient.com/query-management"
+  # Before version 25 the id has no quotes. Each of these follows its quoted form only if the query is still listed.
+  cancel-unquoted:
+    run: ["{pyocient}", -c, "{pyocientConfig}", -f, json, *dsn, "CANCEL {query}"]
+    parameters: *query
+    expected: 1m
+    source: "[inferred]"
+  kill-unquoted:
+    run: ["{pyocient}", -c, "{pyocientConfig}", -f, json, *dsn, "KILL {query}"]
+    parameters: *query
+    expected: 1m
+    source: "[inferred]"
 
 # Values that Muster reads itself but a person has to find and type.
 byHand:
@@ -243,7 +245,7 @@ probes:
         "{pyocientConfig}",
         -f,
         json,
-        "ocient://{address}:{sqlPort}/{database}?force=true",
+        *dsn,
         "SELECT * FROM sys.queries",
       ]
     format: pyocient-queries
@@ -258,7 +260,7 @@ probes:
         "{pyocientConfig}",
         -f,
         json,
-        "ocient://{address}:{sqlPort}/{database}?force=true",
+        *dsn,
         "SELECT status, count(*) AS n FROM sys.segment_groups GROUP BY status",
       ]
     format: pyocient-rows
@@ -272,13 +274,15 @@ conditions:
       log: a line that was written since this start. An administrator has none before a majority of them runs
       port: a line, the port listens
     all:
-      - that: rolehostd.active == "active" && rolehostd.mainPid > 0
+      - &runs
+        that: rolehostd.active == "active" && rolehostd.mainPid > 0
         says: '"rolehostd up, pid " + string(int(rolehostd.mainPid))'
         else: '"rolehostd is " + rolehostd.active + " (" + rolehostd.sub + ")"'
         source: "U1-U3"
       # After a start by Muster, a log line written since then shows that the node is ready; after any other start, the line's age does. A
       # node that an earlier run saw ready stays ready as long as its process is the same.
-      - that: >-
+      - &logged
+        that: >-
           has(mark.logSize)
           ? log.exists && log.lastAt != null && (log.file != mark.logFile || log.lastAt >= mark.logSize)
           : has(baseline.process) && baseline.process == string(int(rolehostd.mainPid)) + "@" + unit.ExecMainStartTimestampMonotonic
@@ -287,17 +291,32 @@ conditions:
         says: 'has(mark.logSize) ? "ready line in its log" : has(baseline.process) && baseline.process == string(int(rolehostd.mainPid)) + "@" + unit.ExecMainStartTimestampMonotonic ? "seen ready by Muster, the same process since" : "running since before the first check"'
         else: 'has(mark.logSize) ? "not ready yet: may be waiting for a majority of administrators" : "started without Muster less than " + option.readyLogGrace + " ago"'
         source: "the log page's last line of a start"
-      - that: 'port.ports.exists(p, p.state == "open") ? true : port.ports.exists(p, p.state == "unknown") ? unknown("the SQL port gave no answer") : false'
+      - &listens
+        that: 'port.ports.exists(p, p.state == "open") ? true : port.ports.exists(p, p.state == "unknown") ? unknown("the SQL port gave no answer") : false'
         on: [sql]
         says: '"SQL port open"'
         else: '"SQL port shut"'
-    hopeless:
+    hopeless: &failed
       - that: rolehostd.active == "failed" && has(mark.logSize)
         says: '"rolehostd failed (" + rolehostd.result + ")"'
       - that: rolehostd.loaded == "not-found"
         says: '"this host has no unit " + option.rolehostdUnit'
     steady: { looks: 2, same: rolehostd.mainPid }
     keeps: { process: 'string(int(rolehostd.mainPid)) + "@" + unit.ExecMainStartTimestampMonotonic' }
+
+  # "Up" in status and plans. A start cannot wait for this node by node: no query completes before the Foundation nodes run.
+  serving:
+    says: rolehostd ready, and a SQL node answers queries
+    all:
+      - *runs
+      - *logged
+      - *listens
+      - that: size(queries.queries) >= 0
+        on: [sql]
+        unknown: pass
+      - that: "!@unitDown || age.number == null"
+        else: 'option.rolehostdProcess + " runs outside its unit: end it with SIGTERM"'
+    hopeless: *failed
 
   starting:
     says: rolehostd is starting
@@ -325,12 +344,19 @@ conditions:
     byHand:
       rolehostd: ActiveState=inactive or failed, and MainPID=0. After a SIGKILL failed is right
       lat: ActiveState=inactive or failed, and MainPID=0
+      age: nothing
       port: nothing
     all:
       # After the documented SIGKILL, "failed" is the expected state of a stopped unit.
-      - that: rolehostd.active in ["inactive", "failed"] && rolehostd.mainPid == 0
+      - that: "@unitDown"
         says: 'rolehostd.result == "timeout" ? "rolehostd stopped, FORCED: systemd killed it at its quiesce limit" : "rolehostd stopped"'
         else: '"rolehostd is " + rolehostd.active + " (" + rolehostd.sub + "), pid " + string(int(rolehostd.mainPid))'
+      # ps finds it by name, whoever started it.
+      - that: age.number == null
+        else: '@unitDown ? option.rolehostdProcess + " runs outside its unit: end it with SIGTERM" : ""'
+      - that: size(@latLeft) == 0
+        on: [loader]
+        else: 'lat.mainPid == 0 ? "LAT runs outside its unit: " + @latLeft.map(p, "pid " + string(p.pid)).join(", ") : ""'
       - that: lat.loaded == "not-found" || (lat.active in ["inactive", "failed"] && lat.mainPid == 0)
         on: [loader]
         says: '"LAT stopped"'
@@ -396,7 +422,7 @@ conditions:
       - that: lat.loaded == "not-found" || (lat.active in ["inactive", "failed"] && lat.mainPid == 0)
         says: 'lat.loaded == "not-found" ? "no LAT on this host" : "LAT stopped"'
         else: '"LAT is " + lat.active'
-      - that: lat.loaded == "not-found" || size(@latLeft) == 0
+      - that: size(@latLeft) == 0
         else: '"the LAT unit stopped, but processes are left: " + @latLeft.map(p, "pid " + string(p.pid) + " " + p.name).join(", ")'
     steady: { looks: 2 }
 
@@ -406,7 +432,7 @@ conditions:
     byHand: { queries: no query but your own }
     all:
       - that: >-
-          rolehostd.active in ["inactive", "failed"] && rolehostd.mainPid == 0
+          @unitDown
           ? true
           : size(queries.queries.filter(q, (q.sql == null || !q.sql.contains("sys.")))) == 0
         says: 'rolehostd.active in ["inactive", "failed"] ? "no query: it does not run" : "no query runs"'
@@ -427,7 +453,7 @@ conditions:
       - that: size(queries.queries) >= 0
         says: '"SQL answers"'
 
-standing: { up: ready, stopped: stopped, goingUp: starting, goingDown: quiescing }
+standing: { up: serving, stopped: stopped, goingUp: starting, goingDown: quiescing }
 
 requirements:
   administrators-ready:
@@ -541,6 +567,15 @@ rules:
     passesWhen: the option rolehostdUnit names the unit
     byHand: LoadState=loaded
     overridable: false
+    source: "[inferred]"
+  stray-process:
+    verbs: [start, stop, restart, roll, quiesce]
+    on: all
+    passes: "!@unitDown || age.number == null"
+    unknown: pass
+    says: '"runs " + option.rolehostdProcess + " outside its unit: systemctl would not stop it, and would start a second one"'
+    passesWhen: that process has ended; `ps -C {rolehostdProcess}` shows it, and SIGTERM quiesces it
+    byHand: no process while the unit is inactive or failed
     source: "[inferred]"
   reboots-another:
     verbs: [roll]
@@ -758,7 +793,9 @@ procedures:
             segments.rows.filter(r, r.status == "REBUILDING").map(r, string(int(r.n)) +
             " segments REBUILDING: a Foundation node waits for its rebuild, which Muster does not touch")
           option: onHeld
-          remedies: { cancel: [cancel-query], kill: [cancel-query, kill-query] }
+          remedies:
+            cancel: [cancel-query, cancel-unquoted]
+            kill: [cancel-query, cancel-unquoted, kill-query, kill-unquoted]
           parameter: query
           asksBefore: "{askBefore}"
         why: "loading has stopped; one at a time, since two at once can freeze"

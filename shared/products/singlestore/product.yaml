@@ -62,6 +62,13 @@ options:
       default: SNAPSHOT DATABASE,
       why: "older versions know the short one",
     }
+  snapshotFlag:
+    {
+      type: text,
+      pattern: "--row-timeout=[0-9]+[smh]|--yes",
+      default: "--row-timeout=24h",
+      why: "query gives up after a minute without a row, and a snapshot answers only at its end; --yes for a tool without that flag",
+    }
   recoveredStates:
     {
       type: names,
@@ -110,15 +117,24 @@ options:
     }
 
 values:
-  # The rows of this node in its host's list: by MemSQL ID, of which tables show the first digits, else by port, else the only row.
+  # The rows of this host. memsqlctl lists no others and names no host; the toolbox lists the whole cluster, in which ports repeat.
+  local: >-
+    nodes.nodes.filter(n, n.host == null || n.host in ["127.0.0.1", "localhost"] ||
+    [node.host, node.member].exists(h, h != null &&
+    ((n.host + ".").lowerAscii().startsWith(h.lowerAscii() + ".") || h.lowerAscii().startsWith(n.host.lowerAscii() + "."))))
+  # The rows of this node: by MemSQL ID, of which tables show the first digits, else by host and port. A host that is listed by its address
+  # may be this one, unless `member` says otherwise.
   listed: >-
     node.id != null
     ? nodes.nodes.filter(n, n.id.lowerAscii().startsWith(node.id.lowerAscii()) || node.id.lowerAscii().startsWith(n.id.lowerAscii()))
-    : node.port != null ? nodes.nodes.filter(n, n.port == node.port) : nodes.nodes
+    : [@local].map(own, size(own) > 0 || node.member != null ? own : nodes.nodes.filter(n, n.host.matches("^[0-9.]+$|:")))[0]
+    .filter(n, node.port == null || n.port == node.port)
   # Mapping a list with one element evaluates that element only once.
   me: >-
     [@listed].map(rows, size(rows) == 1 ? rows[0]
-    : unknown(size(rows) == 0 ? "its host lists no such node" : "its host lists several nodes: declare its id or port"))[0]
+    : unknown((size(rows) == 0 ? "list-nodes shows no such node" : "list-nodes shows several nodes that it could be") +
+    ": declare its id, or its port and, as member, its host as listed"))[0]
+  found: 'size(@local) > 0 || size(nodes.nodes) == 0 ? @local : unknown("the toolbox lists no host of this name")'
   lastError: >-
     errors.lastAt == null ? "" : "The newest error in its memsql.log: " + (has(errors.line) ? errors.line : errors.shown)
   running: >-
@@ -144,9 +160,10 @@ values:
   planned: 'peers.filter(p, "leaf" in p.node.roles && !(p.node.name in node.without))'
   shown: "peers.filter(p, has(p.cluster))[0].cluster.leaves"
   away: >-
-    @shown.filter(l, !@planned.exists(p, p.numbers.numbers.exists(n, n.number == string(l.nodeid) &&
-    (p.node.id != null ? n.id.lowerAscii().startsWith(p.node.id.lowerAscii()) || p.node.id.lowerAscii().startsWith(n.id.lowerAscii())
-    : p.node.port != null ? n.port == p.node.port : size(p.numbers.numbers) == 1))))
+    [@planned.map(p, [p.node].map(node, [p.nodes].map(nodes, @me.id)[0]).map(id, p.numbers.numbers.filter(n, n.id == id)[0].number)[0])]
+    .map(kept, @shown.filter(l, !(string(l.nodeid) in kept)))[0]
+  offline: >-
+    cluster.databases.filter(d, d.summary.lowerAscii() == "offline" && (!has(baseline.healthy) || d.database_name in baseline.healthy))
 
 actions:
   start-node:
@@ -167,7 +184,7 @@ actions:
     source: D1-D2
   # No probe can show that a snapshot was taken: each is one command, and its exit code decides.
   snapshot:
-    run: ["{queryTool}", query, --memsql-id, "{memsqlId}", --json, -e, "{snapshotStatement} `{database}`"]
+    run: ["{queryTool}", query, --memsql-id, "{memsqlId}", "{snapshotFlag}", --json, -e, "{snapshotStatement} `{database}`"]
     user: "{user}"
     when: snapshot
     parameters:
@@ -178,7 +195,7 @@ actions:
     expected: 1h
     source: T
   sync-replicas:
-    run: ["{queryTool}", query, --memsql-id, "{memsqlId}", --json, -e, "_SYNC_SNAPSHOT `{database}`"]
+    run: ["{queryTool}", query, --memsql-id, "{memsqlId}", "{snapshotFlag}", --json, -e, "_SYNC_SNAPSHOT `{database}`"]
     user: "{user}"
     when: snapshot
     parameters:
@@ -444,6 +461,7 @@ conditions:
     byHand:
       nodes: its Process State is Running, it is connectable, and the Recovery State of an aggregator is Online
       databases: every database that was online before the stop is online or replicating
+      cluster.databases: no database that was healthy before the stop is offline
     all:
       - that: "@running"
         else: '"stopped"'
@@ -460,8 +478,16 @@ conditions:
           : databases.databases.all(d, d.state in @online)
         on: [leaf]
         says: 'string(size(databases.databases.filter(d, d.state in @online))) + " databases online"'
-        else: 'databases.databases.filter(d, !(d.state in @online)).map(d, d.name + " " + d.state).join(", ")'
+        else: >-
+          (databases.databases.filter(d, !(d.state in @online)).map(d, d.name + " " + d.state) +
+          (has(baseline.databases) ? baseline.databases : []).filter(n, !databases.databases.exists(d, d.name == n))
+          .map(n, n + " is missing since the stop")).join(", ")
         source: "7"
+      - that: size(@offline) == 0
+        on: [master-aggregator]
+        unknown: pass
+        else: '"cannot serve " + @offline.map(d, d.database_name).join(", ") + " (offline): SHOW LEAVES names the leaves to bring back"'
+        source: "13"
     blocked: *lost
     hopeless:
       - that: '@me.recovery == "recovery_failed"'
@@ -569,6 +595,15 @@ rules:
     byHand: the role that it has here, or Unknown while it is stopped
     overridable: false
     source: "1; promoting an aggregator is the operator's own decision [inferred]"
+  stray-process:
+    verbs: [start]
+    on: all
+    passes: "@running || size(@programs) == 0"
+    unknown: pass
+    says: '"is listed as stopped, but " + @programs.map(p, p.name + " runs as pid " + string(p.pid)).join(" and ")'
+    passesWhen: those processes have ended; if they were started by hand, send SIGTERM to memsqld_safe, then to memsqld
+    byHand: no memsqld and no memsqld_safe of a node that is listed as Stopped
+    source: "[inferred]"
   ma-redundancy:
     verbs: [stop, restart]
     on: { roles: [master-aggregator] }
@@ -676,14 +711,14 @@ notes:
 
 discover:
   master-aggregator: >-
-    nodes.nodes.exists(n, n.role == "master") ? true :
-    nodes.nodes.exists(n, n.role == "unknown") ? unknown("a stopped node does not tell its role") : false
+    @found.exists(n, n.role == "master") ? true :
+    @found.exists(n, n.role == "unknown") ? unknown("a stopped node does not tell its role") : false
   child-aggregator: >-
-    nodes.nodes.exists(n, n.role == "aggregator") ? true :
-    nodes.nodes.exists(n, n.role == "unknown") ? unknown("a stopped node does not tell its role") : false
+    @found.exists(n, n.role == "aggregator") ? true :
+    @found.exists(n, n.role == "unknown") ? unknown("a stopped node does not tell its role") : false
   leaf: >-
-    nodes.nodes.exists(n, n.role == "leaf") ? true :
-    nodes.nodes.exists(n, n.role == "unknown") ? unknown("a stopped node does not tell its role") : false
+    @found.exists(n, n.role == "leaf") ? true :
+    @found.exists(n, n.role == "unknown") ? unknown("a stopped node does not tell its role") : false
 
 procedures:
   stop:
@@ -819,5 +854,5 @@ procedures:
   restart: { parts: [stop, start] }
   roll:
     {
-      refused: "The vendor takes leaves offline one availability group at a time, at redundancy 2: DETACH LEAF, stop-node, start-node, ATTACH LEAF, then RESTORE REDUNDANCY and REBALANCE PARTITIONS. Muster moves no partitions: do it by hand as the vendor's page says (docs.singlestore.com, taking leaves offline without cluster downtime), or use restart",
+      refused: "Muster does not roll SingleStore. Use the vendor's rolling restart, during which the workload continues: sdb-admin restart-node --all --online (7.5 and newer, redundancy 2). With an outage: muster restart",
     }

@@ -39,6 +39,5 @@ async function startFirstTime(hosts: Hosts): Promise<void> {
   });
 }
 
-const TOOLS = `ln -s "$1/usr/bin/memsqlctl" "$1/usr/bin/sdb-admin" /usr/bin/
-ln -s "$1/usr/bin/sdb-admin" /usr/bin/memsql-admin
+const TOOLS = `ln -s "$1/usr/bin/memsqlctl" "$1/usr/bin/sdb-admin" "$1/usr/bin/memsql-admin" /usr/bin/
 systemctl enable --quiet --now host`;

@@ -31,6 +31,7 @@ function inWords(world: World, { command, argv }: Request): string {
   const asked = command === "pyocient" ? parsePyocient(argv) : null;
   for (const text of asked?.kind === "sql" ? asked.statements : []) {
     const statement = parseStatement(text);
+    if (statement.kind === "end-query" && !statement.quoted) return `${statement.how}-unquoted ${statement.id}`;
     if (statement.kind === "end-query") return `${statement.how === "kill" ? "kill-query" : "cancel"} ${statement.id}`;
     if (statement.kind === "pipeline") return `${statement.how}-pipeline ${statement.name}`;
   }

@@ -6,7 +6,7 @@ export type Statement =
   | { readonly kind: "one" }
   | { readonly kind: "select"; readonly table: string; readonly select: Select }
   /** CANCEL and KILL. */
-  | { readonly kind: "end-query"; readonly how: "cancel" | "kill"; readonly id: string }
+  | { readonly kind: "end-query"; readonly how: "cancel" | "kill"; readonly id: string; readonly quoted: boolean }
   | { readonly kind: "pipeline"; readonly how: "start" | "stop"; readonly name: string }
   | { readonly kind: "unknown"; readonly text: string };
 
@@ -28,8 +28,8 @@ export type Row = Readonly<Record<string, string | number>>;
 
 export function parseStatement(text: string): Statement {
   if (/^select\s+1(\s+as\s+\w+)?$/i.test(text)) return { kind: "one" };
-  const ends = /^(cancel|kill)\s+'([^']*)'$/i.exec(text);
-  if (ends) return { kind: "end-query", how: lower(ends[1]) === "kill" ? "kill" : "cancel", id: ends[2] ?? "" };
+  const ends = /^(cancel|kill)\s+('?)([^']*)\2$/i.exec(text);
+  if (ends) return { kind: "end-query", how: lower(ends[1]) === "kill" ? "kill" : "cancel", id: ends[3] ?? "", quoted: ends[2] !== "" };
   const pipeline = /^(start|stop)\s+pipeline\s+"?(\w+)"?$/i.exec(text);
   if (pipeline)
     return { kind: "pipeline", how: lower(pipeline[1]) === "stop" ? "stop" : "start", name: pipeline[2] ?? "" };

@@ -14,9 +14,14 @@ export interface ToolCall {
   readonly role: string | null;
   readonly property: string | null;
   readonly sql: string | null;
+  /** How long `query` waits for each row. */
+  readonly rowTimeout: string;
 }
 
-const VALUED: Readonly<Record<string, "id" | "role" | "property" | "sql" | "ignored">> = {
+/** The toolbox reaches every host of the cluster. memsql-admin is its older name. */
+export const isToolbox = (program: string): boolean => program === "sdb-admin" || program === "memsql-admin";
+
+const VALUED: Readonly<Record<string, "id" | "role" | "property" | "sql" | "rowTimeout" | "ignored">> = {
   "--memsql-id": "id",
   "--role": "role",
   "-r": "role",
@@ -24,6 +29,7 @@ const VALUED: Readonly<Record<string, "id" | "role" | "property" | "sql" | "igno
   "--sql": "sql",
   "-e": "sql",
   "--execute": "sql",
+  "--row-timeout": "rowTimeout",
   "--timeout": "ignored",
   "--parallelism": "ignored",
   "--ssh-max-sessions": "ignored",
@@ -49,6 +55,7 @@ export function parseTool(argv: readonly string[]): ToolCall | { readonly unknow
     role: null as string | null,
     property: null as string | null,
     sql: null as string | null,
+    rowTimeout: "1m",
   };
   const seen = new Set<string>();
   const words: string[] = [];
@@ -78,6 +85,7 @@ export function parseTool(argv: readonly string[]): ToolCall | { readonly unknow
     role: values.role,
     property: values.property,
     sql: values.sql,
+    rowTimeout: values.rowTimeout,
   };
 }
 

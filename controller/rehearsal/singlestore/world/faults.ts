@@ -15,6 +15,8 @@ export const faults: Readonly<Record<string, string>> = {
   "crash-loop": "memsqld ends by itself every few seconds, and memsqld_safe starts it again",
   "not-connectable": "the node's process runs and takes no connection",
   "snapshot-fails": "SNAPSHOT DATABASE fails: no space left on the node's device",
+  "slow-snapshot=": "each snapshot through the node, the master, takes this many seconds longer",
+  "listed-by-address": "the toolbox knows the node's host by its address, not by its name",
   autostart: "memsql.service is enabled: after a boot the host's nodes start by themselves",
   "autostart-race": "the same, and the host has just booted: its stopped nodes start by themselves, in no order",
   "consensus-enabled":

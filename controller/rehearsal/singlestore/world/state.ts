@@ -41,6 +41,8 @@ export interface NodeSetup {
   readonly config: string;
   /** The host's first declared node: its file tree has that name. */
   readonly host: string;
+  /** The name under which the toolbox knows the host; its address if left out. */
+  readonly registeredAs?: string;
   readonly address: string;
   readonly port: number;
 }

@@ -1,8 +1,9 @@
 /**
  * memsqlctl (the nodes of one host) and sdb-admin (all of them).
  */
+import { parseDuration } from "../../../../shared/definition/duration.ts";
 import type { Request } from "../../simulator/model.ts";
-import { parseTool, type ToolCall } from "./argv.ts";
+import { isToolbox, parseTool, type ToolCall } from "./argv.ts";
 import { done } from "./callers.ts";
 import { clusterHasFault, hasFault, isDead } from "./faults.ts";
 import { judgeStart, judgeStop } from "./judge.ts";
@@ -37,7 +38,7 @@ export function targetsOf(
   { node: host, command }: Pick<Request, "node" | "command">,
   tool: ToolCall,
 ): string[] {
-  const mine = command === "sdb-admin" ? nodeIds(world.setup) : nodesOn(world.setup, host);
+  const mine = isToolbox(command) ? nodeIds(world.setup) : nodesOn(world.setup, host);
   if (tool.all) return mine;
   if (tool.role !== null) return mine.filter((node) => roleNow(world, node).toLowerCase() === tool.role?.toLowerCase());
   return mine.filter((node) =>
@@ -62,7 +63,7 @@ export function beginTool(scene: Scene, call: Call, asked: ReturnType<typeof par
     case "query":
       if (call.targets.length !== 1) refuse(scene, call, "no node with that MemSQL ID");
       else if (asked.verb === "describe-node") schedule(scene, LISTING_MS, { kind: "answer", call: call.id });
-      else beginSql(scene, call.id, call.targets[0] ?? "", asked.sql ?? "");
+      else beginSql(scene, call.id, call.targets[0] ?? "", asked.sql ?? "", parseDuration(asked.rowTimeout));
       break;
     case "start-node":
     case "stop-node":
@@ -164,7 +165,7 @@ function settleEarly(scene: Scene, call: Call): void {
 function ask(scene: Scene, call: Call, asked: ToolCall): void {
   const what = asked.verb === "start-node" ? "Start" : "Stop";
   const lines = call.targets.map((node) => `  · ${what} node with MemSQL ID ${scene.world.setup.nodes[node]?.id}`);
-  const who = call.program === "sdb-admin" ? "Toolbox" : "memsqlctl";
+  const who = isToolbox(call.program) ? "Toolbox" : "memsqlctl";
   const text = [`${who} will perform the following actions:`, ...lines, "", "Would you like to continue? [y/N]: "].join(
     "\n",
   );
@@ -178,7 +179,7 @@ function setAutostart(scene: Scene, call: Call, asked: ToolCall): void {
     ask(scene, call, asked);
     return;
   }
-  const hosts = call.program === "sdb-admin" ? Object.keys(world.hosts) : [call.node];
+  const hosts = isToolbox(call.program) ? Object.keys(world.hosts) : [call.node];
   for (const host of hosts) world.hosts[host] = { autostart: asked.verb === "enable-nodes-autostart" };
   const word = asked.verb === "enable-nodes-autostart" ? "enabled" : "disabled";
   schedule(scene, REFUSAL_MS, {

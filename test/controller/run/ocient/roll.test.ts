@@ -179,7 +179,9 @@ describe("a quiesce", () => {
     expect(scene.begun().map((command) => command.replace(/[0-9a-f-]{36}/, "ID"))).toEqual([
       "f-1 quiesce rolehostd",
       "s-1 cancel ID",
+      "s-1 cancel-unquoted ID",
       "s-1 kill-query ID",
+      "s-1 kill-unquoted ID",
     ]);
   });
 

@@ -32,12 +32,6 @@ describe("a stop is refused", () => {
     const scene = singlestoreScene({ text: WH_PAIR, faults: ["m1:consensus-enabled"] });
     expect(await refusedBy(scene, "stop", { overrides: ["ma-redundancy"] })).toContain("ma-redundancy");
   });
-
-  test("where the toolbox alone cannot say which node is meant: its id or port must be declared", async () => {
-    const scene = singlestoreScene({ text: `${WH_PAIR}options: { nodeTool: /usr/bin/sdb-admin }\n` });
-    const { refused } = await scene.fleet.plan("stop");
-    expect(refused.map(({ message }) => message).join("; ")).toContain("declare its id or port");
-  });
 });
 
 describe("without a leaf", () => {

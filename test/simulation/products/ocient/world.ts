@@ -81,6 +81,10 @@ export class OcientWorld extends AnyWorld<OcientNode> implements ProductWorld {
       case "stop-lat":
       case "rest-lat":
         return await this.#stopLat(node);
+      case "cancel-unquoted":
+      case "kill-unquoted":
+        await this.pass(50, 300);
+        return 65; // a syntax error since version 25
       case "cancel-query":
       case "kill-query":
         return await this.#end(node, action.slice(0, action.indexOf("-")), argv.join(" "));

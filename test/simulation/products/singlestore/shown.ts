@@ -17,7 +17,7 @@ export function listed(node: SingleStoreNode) {
   return {
     id: node.id,
     role: runs ? role : "unknown",
-    host: node.host,
+    host: null,
     port: node.port,
     process: runs ? "running" : "stopped",
     connectable: runs ? node.connectable && !node.faults.has("no-connections") : false,

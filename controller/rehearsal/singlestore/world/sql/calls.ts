@@ -2,7 +2,7 @@
  * SQL on a node, through its port or `memsqlctl query`.
  */
 import { between } from "../../../simulator/world/chance.ts";
-import { hasFault, isDead } from "../faults.ts";
+import { faultOf, hasFault, isDead } from "../faults.ts";
 import { bytesOf, emit, endCall, nodeOf, type Scene, schedule } from "../scene.ts";
 import type { Call } from "../state.ts";
 import { QUERY_MS, SNAPSHOT_MS } from "../timings.ts";
@@ -10,15 +10,18 @@ import { failed, type SqlAnswer } from "./answer.ts";
 import { sqlCommand, tidy } from "./command.ts";
 import { answerStatement } from "./statement.ts";
 
-export function beginSql(scene: Scene, id: string, node: string, sql: string): void {
+export function beginSql(scene: Scene, id: string, node: string, sql: string, rowTimeoutMs = Number.POSITIVE_INFINITY): void {
   const { world } = scene;
   // Dead or silent: never replies.
   if (isDead(world, node) || hasFault(world, node, "sql-silent")) return;
   const { command } = sqlCommand(sql);
   const isSnapshot = command.startsWith("snapshot ") || command.startsWith("sync-snapshot ");
   const n = world.calls[id]?.n ?? 0;
-  const afterMs = isSnapshot ? between(world.setup.seed, SNAPSHOT_MS, command, n) : QUERY_MS;
-  schedule(scene, afterMs, { kind: "sql", call: id, node, sql: tidy(sql) });
+  const slowerMs = 1_000 * (faultOf(world, node, "slow-snapshot")?.value ?? 0);
+  const afterMs = isSnapshot ? between(world.setup.seed, SNAPSHOT_MS, command, n) + slowerMs : QUERY_MS;
+  const err = "✘ failed to run query: timed out waiting for a row\n";
+  if (afterMs > rowTimeoutMs) schedule(scene, rowTimeoutMs, { kind: "end", call: id, exit: 1, out: "", err });
+  else schedule(scene, afterMs, { kind: "sql", call: id, node, sql: tidy(sql) });
 }
 
 export function answerSql(scene: Scene, due: { call: string; node: string; sql: string }): void {

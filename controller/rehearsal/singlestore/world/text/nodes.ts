@@ -1,7 +1,7 @@
 /**
  * list-nodes: as JSON, as the table of today's sdb-admin, and as the narrow table of old memsqlctl.
  */
-import type { ToolCall } from "../argv.ts";
+import { isToolbox, type ToolCall } from "../argv.ts";
 import { VERSION } from "../begin.ts";
 import { hasFault, isDead } from "../faults.ts";
 import { isRecovering } from "../recovery.ts";
@@ -22,19 +22,24 @@ export interface ListedNode {
 }
 
 export function printNodes(world: World, call: Pick<Call, "node" | "program">, asked: ToolCall): string {
-  const whole = call.program === "sdb-admin";
+  const whole = isToolbox(call.program);
   const nodes = whole ? nodeIds(world.setup) : nodesOn(world.setup, call.node);
   const wanted = nodes.filter(
     (node) => asked.role === null || listed(world, node).role.toLowerCase() === asked.role.toLowerCase(),
   );
   if (asked.json) {
-    const host = (node: string) => (whole ? { host: world.setup.nodes[node]?.address } : {});
+    const host = (node: string) => (whole ? { host: printHost(world, node) } : {});
     return `${JSON.stringify({ nodes: wanted.map((node) => ({ ...listed(world, node), ...host(node) })) })}\n`;
   }
   if (asked.quiet) return wanted.map((node) => `${listed(world, node).memsqlId}\n`).join("");
   if (wanted.length === 0) return "No nodes found\n";
   const old = nodesOn(world.setup, call.node).some((node) => hasFault(world, node, "old-table"));
   return old ? narrowTable(world, wanted) : wideTable(world, wanted);
+}
+
+function printHost(world: World, name: string): string {
+  const { address = "", registeredAs = address } = world.setup.nodes[name] ?? {};
+  return hasFault(world, name, "listed-by-address") ? address : registeredAs;
 }
 
 /** A stopped node shows no role, because the tool learns it by connecting. */
@@ -89,7 +94,7 @@ function wideTable(world: World, nodes: readonly string[]): string {
     } = listed(world, name);
     const words = state.replace(/(?<=[a-z])(?=[A-Z])/g, " ");
     const group = isLeaf(world.setup, name) ? String(groupOf(world.setup, name)) : "";
-    const host = world.setup.nodes[name]?.address ?? "";
+    const host = printHost(world, name);
     const truth = isConnectable ? "True" : "False";
     return [memsqlId.slice(0, 10), role, host, String(port), processState, truth, version, words, group, bindAddress];
   });

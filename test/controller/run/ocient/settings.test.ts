@@ -1,0 +1,38 @@
+/** Ocient in other versions and states than the usual ones, with a virtual clock. Judged by the simulated system's own records. */
+import { expect, test } from "vitest";
+import { OC_SMALL } from "../../../scenarios/ocient-clusters.ts";
+import { clean, done } from "../../../support/virtual-judge.ts";
+import { ocientScene } from "../../../support/virtual-ocient.ts";
+
+test("before version 25 a query is cancelled by its id without quotes, and not killed", async () => {
+  const scene = ocientScene({ text: OC_SMALL, faults: ["f-1:query-holds", "s-1:unquoted-ids"] });
+  await done(scene, "quiesce", { nodes: ["f-1"], set: { onHeld: "kill" } });
+  expect(scene.begun().map((command) => command.split(" ")[1])).toEqual(["quiesce", "cancel", "cancel-unquoted"]);
+  expect(scene.hosts.world.queries).toEqual([]);
+  clean(scene);
+});
+
+test.each(["start", "stop"])("a rolehostd outside its unit is not stopped, and refuses a %s", async (verb) => {
+  const { fleet } = ocientScene({ text: OC_SMALL, start: "stopped", faults: ["f-1:outside-unit"] });
+  const { nodes, refused } = await fleet.plan(verb);
+  expect(nodes.filter(({ isNow }) => isNow !== "stopped")).toMatchObject([
+    { node: "f-1", evidence: expect.stringContaining("runs outside its unit") },
+  ]);
+  expect(refused).toMatchObject([{ rule: "stray-process", passesWhen: expect.stringContaining("ps -C rolehostd") }]);
+});
+
+test("a process that outlives its unit holds up the stop", async () => {
+  const scene = ocientScene({ text: OC_SMALL, faults: ["l-1:outside-unit"] });
+  await scene.fleet.start("stop");
+  expect((await scene.fleet.settled()).life).toMatchObject({ is: "paused", reason: expect.stringContaining("outside its unit") });
+  expect(scene.begun().filter((command) => !command.startsWith("l-1"))).toEqual([]);
+});
+
+test("a SQL node with an open port that answers no query is not up, and can still be stopped", async () => {
+  const { fleet } = ocientScene({ text: OC_SMALL, faults: ["s-2:pyocient-io"] });
+  const { nodes, refused } = await fleet.plan("stop");
+  expect(nodes.filter(({ isNow }) => isNow !== "up")).toMatchObject([
+    { node: "s-2", evidence: expect.stringContaining("closed by the peer") },
+  ]);
+  expect(refused).toEqual([]);
+});
