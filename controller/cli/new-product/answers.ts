@@ -3,6 +3,7 @@ import { placeholders } from "../../../shared/definition/template.ts";
 import type { Problem } from "../../../shared/errors.ts";
 import { type Argv, pathOf, wordsOf } from "./command-words.ts";
 import { type ClusterType, hasNoUnit, isAddress, QUESTIONS, TYPES, type Typed } from "./questions.ts";
+import { NODE_VALUES } from "./search-text.ts";
 
 /** A question to a node, and the text that a good answer holds; empty: any will do. */
 export interface Sign {
@@ -23,7 +24,7 @@ export interface Answers {
   readonly type: ClusterType;
   readonly nodes: readonly NodeAnswer[];
   readonly service:
-    | { readonly unit: string }
+    | { readonly unit: string; readonly program: string }
     | {
         readonly start: Argv;
         readonly stop: Argv;
@@ -73,7 +74,7 @@ export function answersOf(product: string, typed: Typed): Answers | readonly Pro
     nodes: nodesOf(text("nodes")),
     service: hasNoUnit(typed)
       ? { start: argv("start"), stop: argv("stop"), processes: text("processes"), user: user ?? "root" }
-      : { unit: text("unit") },
+      : { unit: text("unit"), program: text("program") || product },
     port: Number(text("port")),
     well: sign("well", "wellSays"),
     leads: type === "peers" ? null : sign("role", "leaderSays"),
@@ -111,13 +112,23 @@ export function whatIsWrong(key: string, text: string): Wrong | null {
       return /^[a-z_][a-z0-9_-]*$/.test(text) ? null : { message: `"${text}" is no user`, fix: "write a user's name" };
     case "leaderSays":
       // Any answer would do, and every node would lead.
-      return text === "" ? { message: "it is empty", fix: "write what only the leader answers" } : null;
+      return text === "" ? { message: "it is empty", fix: "write what only the leader answers" } : checkSearch(text);
+    case "wellSays":
+    case "copySays":
+      return checkSearch(text);
+    case "program":
+      return /^[\w.{}-]+$/.test(text)
+        ? unfilled(text)
+        : { message: `"${text}" is not a program's name`, fix: "write it as ps shows it, without a folder" };
     case "keeper":
     case "start":
     case "stop":
+      if (isAddress(text))
+        return { message: "it is an address", fix: "write a command, such as curl with that address" };
+      return wrongCommand(text, key === "keeper");
     case "well":
     case "role":
-      return wrongCommand(text, key === "well" || key === "keeper");
+      return wrongCommand(text, key === "well");
     default:
       return null;
   }
@@ -142,6 +153,15 @@ function unfilled(text: string): Wrong | null {
   return unknown === undefined
     ? null
     : { message: `nothing fills {${unknown}}`, fix: `one of: ${FILLED.map((name) => `{${name}}`).join(", ")}` };
+}
+
+/** Refuses what is evidently meant as a placeholder and would be searched for literally. */
+function checkSearch(text: string): Wrong | null {
+  const meant =
+    text.match(/\{ *(node\b[\w.]*|member|id|port|address|ip|(host|node)?_?name|host|unit|user) *\}/gi) ?? [];
+  const unknown = meant.find((placeholder) => !NODE_VALUES.has(placeholder));
+  if (unknown === undefined) return null;
+  return { message: `nothing fills ${unknown} in an answer`, fix: `one of: ${[...NODE_VALUES.keys()].join(", ")}` };
 }
 
 const HOST = /^[A-Za-z0-9]([A-Za-z0-9._-]{0,98}[A-Za-z0-9])?(:\d{1,5})?$/;

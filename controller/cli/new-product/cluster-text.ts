@@ -6,11 +6,12 @@ export function clusterText(answers: Answers, cluster: string): string {
   const { product, nodes, port } = answers;
   // Every node needs what a command of the definition reads.
   const reads = (name: string) => JSON.stringify(answers).includes(`{${name}}`);
+  const searchesPort = [answers.well?.shows, answers.leads?.shows, answers.copyShows].join().includes("{port}");
   const keys = ({ name, host, id, port: own }: NodeAnswer, i: number) => [
     "roles: [member]",
     ...(host === null ? [] : [`host: ${flow(host)}`]),
     ...(id !== null || reads("id") ? [`id: "${id ?? i + 1}"`] : []),
-    ...(own === null ? [] : [`port: ${own}`]),
+    ...(own === null && !searchesPort ? [] : [`port: ${own ?? port}`]),
     ...(reads("member") ? [`member: ${flow(name)}`] : []),
   ];
   return `# The nodes of one ${product} cluster.

@@ -49,7 +49,10 @@ function inStepText({ leads, copyShows }: Answers): string {
 const replacedText = ({ service }: Answers) => {
   const [down, says] =
     "unit" in service
-      ? ['unit.active in ["inactive", "failed"] && unit.mainPid == 0 && @shut', "unit down, port shut"]
+      ? [
+          'unit.active in ["inactive", "failed"] && unit.mainPid == 0 && size(@servers) == 0 && @shut',
+          "unit down, port shut",
+        ]
       : ['"@running == 0 && @shut"', "nothing runs, port shut"];
   return `  # A roll waits for this once the leader is stopped: an old leader that is back too early takes writes, and they are lost.
   replaced:
@@ -94,10 +97,28 @@ const unitConditions = `  # \`underway\` of the start: the unit runs, and the re
       - that: unit.active in ["inactive", "failed"] && unit.mainPid == 0
         says: '"unit down"'
         else: '"the unit is " + unit.active + " (" + unit.sub + ")"'
+      - that: size(@servers) == 0
+        else: '@servers.map(p, p.name + " runs as pid " + string(int(p.pid))).join(", ")'
 ${PORTS_SHUT}
 
 # What \`muster status\` and plans call a node. A unit that runs and is not well is neither up nor starting: people must see that.
-standing: { up: up, stopped: stopped, goingUp: starting, goingDown: stopping }`;
+standing: { up: up, stopped: stopped, goingUp: starting, goingDown: stopping }
+
+rules:
+  stray-process:
+    verbs: [start, stop, restart, roll]
+    on: all
+    passes: '!(unit.active in ["inactive", "failed"]) || size(@servers) == 0 && @shut'
+    unknown: pass
+    says: '"runs outside its unit: " + (size(@servers) > 0 ? "pid " + string(int(@servers[0].pid)) : "its port is open")'
+    passesWhen: that process was shut down by hand; systemctl would not stop it, and would start a second one
+
+notes:
+  unknown-program:
+    verbs: [stop, restart, roll]
+    on: all
+    once: true
+    says: 'unit.active == "active" && size(@servers) == 0 ? ["runs no program that the probe processes names: correct the name, or only an open port shows a server outside its unit"] : []'`;
 
 const processConditions = `  # \`underway\` of the start: something runs, and the rest is a matter of time. A second command would do nothing good.
   coming-up: { says: something runs, all: [{ that: "@running > 0" }] }

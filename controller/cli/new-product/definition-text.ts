@@ -91,7 +91,8 @@ function probesText(answers: Answers): string {
     "# What an agent looks at on its own host. Probes only read. One that fails, or is late, is unknown: neither up nor down.",
     "probes:",
     "unit" in service
-      ? `  unit: { unit: ${flow(unitOf(answers))} }`
+      ? `  unit: { unit: ${flow(unitOf(answers))} }
+  processes: { processes: { named: [${flow(service.program)}] } } # its server's name in ps, whoever started it`
       : isFolder(service.processes)
         ? '  processes: { processes: { under: "{folder}", user: "{user}" } }'
         : `  processes: { run: [/usr/bin/pgrep, -f, -c, ${flow(service.processes)}], format: number, within: 5s } # how many there are`,
@@ -113,11 +114,19 @@ function valuesText({ leads, service, keeper }: Answers): string {
     "values:",
     `  open: 'ports.ports.exists(p, p.state == "unknown") ? unknown("a port gave no answer") : ports.ports.all(p, p.state == "open")'`,
     `  shut: 'ports.ports.exists(p, p.state == "open") ? false : ports.ports.all(p, p.state == "closed") || unknown("a port gave no answer")'`,
-    ...("unit" in service ? [] : [`  running: ${counted}`]),
+    ...("unit" in service ? [writeServers(service.unit)] : [`  running: ${counted}`]),
     ...(keeper ? [NAMED] : []),
     // A leader that is not named any more is about to be made a copy.
     ...(leads ? [`  leads: ${flow(`${sees("role", leads)}${keeper ? " && node.name in @named" : ""}`)}`] : []),
   ].join("\n");
+}
+
+/** Other instances of a unit such as redis@{id} are other nodes. */
+function writeServers(unit: string): string {
+  const instances = unit.replace(/\.service$/, "").replace(/@.*/, "@{id}");
+  if (!instances.includes("{")) return "  servers: processes.processes";
+  const pattern = `^${instances.replaceAll(/\{\w+\}/g, ".+")}[.]service$`;
+  return `  servers: 'processes.processes.filter(p, p.unit == unit.unit || !p.unit.matches("${pattern}"))' # not those of other instances`;
 }
 
 /** Compared with the whole cluster file, so that a name that fits no node never reads as "another one leads". */

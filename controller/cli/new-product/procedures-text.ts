@@ -90,7 +90,7 @@ const STOP: Readonly<Record<ClusterType, string>> = {
         do: stop
         within: 10m
         remembers: leader # the next start begins with it
-        why: "the last to go has every write"`,
+        why: "it takes writes until it stops: the copies may lack the last ones"`,
   peers: `      - phase: Nodes
         on: all
         do: stop
@@ -111,7 +111,7 @@ const START: Readonly<Record<ClusterType, string>> = {
         on: { is: leader }
         do: start
         within: 10m
-        why: "it has every write: the others copy from it"
+        why: "first, because the others copy from it"
       - phase: Copies
         on: { isNot: leader }
         do: start

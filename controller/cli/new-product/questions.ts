@@ -55,6 +55,14 @@ export const QUESTIONS: readonly Question[] = [
     otherwise: (product) => product,
   },
   {
+    key: "program",
+    flag: "--program <name>",
+    does: "where it has a unit: its server's name in ps, to find one that runs outside the unit",
+    asks: "What is its server called in ps? While one runs outside the unit, the node is not stopped.",
+    otherwise: (product) => product,
+    applies: (typed) => !hasNoUnit(typed),
+  },
+  {
     key: "start",
     flag: "--start <command>",
     does: "where it has no unit: starts a node",
@@ -109,8 +117,8 @@ ${PORT}`,
   {
     key: "leaderSays",
     flag: "--leader-says <text>",
-    does: "what that answers on the node that leads",
-    asks: "Which text is in its answer on the node that leads, and on no other?",
+    does: "what that answers on the node that leads; {node} is that node's name",
+    asks: "Which text is in its answer on the node that leads, and on no other? {node} stands for its name.",
     applies: leads,
   },
   {

@@ -1,5 +1,6 @@
 /** Pieces of YAML and CEL that hold what somebody typed. Pure. */
 import type { Answers, Sign } from "./answers.ts";
+import { writeSearch } from "./search-text.ts";
 
 /** A value on one line; texts of one plain word need no quotes. */
 export function flow(value: unknown): string {
@@ -25,7 +26,7 @@ export const isFolder = (processes: string): boolean => /^\/[\w./-]+$/.test(proc
 
 /** An expression that is true if the probe's answer holds the text. */
 export function sees(probe: string, { ask, shows }: Sign): string {
-  if (shows !== "") return `${probe}.${"http" in ask ? "body" : "text"}.contains(${JSON.stringify(shows)})`;
+  if (shows !== "") return writeSearch(`${probe}.${"http" in ask ? "body" : "text"}`, shows);
   return "http" in ask ? `${probe}.status == 200` : `size(${probe}.text) >= 0`;
 }
 

@@ -114,7 +114,9 @@ test("what remembers the leader is asked while every node is stopped", async () 
       ? { seen: true, ageMs: 0, id: "1", value: { active: "inactive", mainPid: 0 } }
       : probe === "ports"
         ? { seen: true, ageMs: 0, id: "1", value: { ports: [{ port: 7000, state: "closed" }] } }
-        : { seen: false, why: "unknown", reason: "Could not connect" };
+        : probe === "processes"
+          ? { seen: true, ageMs: 0, id: "1", value: { processes: [] } }
+          : { seen: false, why: "unknown", reason: "Could not connect" };
   const { refused } = plan({
     ...{ cluster, definition, verb: "start", readObservation: silent, probing: "live" },
     ...{ facts: { ...noFacts, bindings: { leader: seen } }, options: { overrides: [], without: [], leader: null } },
@@ -160,6 +162,61 @@ test.each<[string, Typed]>([
   expect(replaced("shop-1\n7000", false, [old])).toBe("yes");
 });
 
+async function generate(flags: Typed): Promise<ReturnType<typeof loadCluster>> {
+  const files = writeProduct(await answered({ port: "7000", ...flags }), folder());
+  return loadCluster(files.cluster, new Map([["shop", loadDefinition(files.definition)]]));
+}
+
+test.each([
+  ["{node}", "es-10\n", "es-10"],
+  ["{node}", "es-1.corp.example", "es-1"],
+  ['{"leader":"db@{member}"}', '{"leader":"db@es-1"}', "es-1"],
+  ["{node}@open", "es-1@open", "es-1"],
+  ["leader={id}", "leader=3", "old-es-1"],
+  ["{node}:{port}", "old-es-1:7000", "old-es-1"],
+  [":{port}", "localhost:700", "es-10"],
+])("--leader-says %s: where all answer %j, %s leads", async (leaderSays, body, node) => {
+  const role = "http://127.0.0.1:{port}/master";
+  const { cluster, definition } = await generate({
+    type: "quorum",
+    nodes: "es-1,es-10:700,old-es-1",
+    role,
+    leaderSays,
+  });
+  const leader = resolveBinding(cluster, definition, "leader", (id) => ({ seen: true, ageMs: 0, id, value: { body } }));
+  expect(leader).toMatchObject({ is: "seen", node });
+});
+
+test.each(["leaderSays", "copySays", "wellSays", "program", "unit"])(
+  "%s refuses a placeholder that nothing fills",
+  async (key) => {
+    const flags = { type: "primary", port: "7000", ...LEADS, well: LEADS.role, [key]: "{host}" };
+    await expect(answered(flags)).rejects.toThrow("nothing fills {host}");
+  },
+);
+
+test.each([
+  ["session-4.scope", "partial"],
+  ["shop@1.service", "partial"],
+  ["shop@2.service", "stopped"],
+])("with its unit failed and a server in %s, a node is %s", async (unit, isNow) => {
+  const values: Record<string, unknown> = {
+    unit: { unit: "shop@1.service", active: "failed", sub: "failed", mainPid: 0 },
+    ports: { ports: [{ port: 7000, state: "closed" }] },
+    processes: { processes: [{ pid: 7, name: "shop", unit }] },
+  };
+  const { nodes, refused } = plan({
+    ...(await generate({ type: "peers", nodes: "a", unit: "shop@{id}" })),
+    ...{ verb: "start", probing: "live", facts: noFacts, options: { overrides: [], without: [], leader: null } },
+    readObservation: (id, probe) =>
+      probe in values
+        ? { seen: true, ageMs: 0, id, value: values[probe] }
+        : { seen: false, why: "unknown", reason: "" },
+  });
+  expect(nodes).toMatchObject([{ isNow }]);
+  expect(refused.some(({ rule }) => rule === "stray-process")).toBe(isNow === "partial");
+});
+
 test("without a terminal, missing answers are named as flags, all at once", async () => {
   await expect(complete("shop", { type: "primary" }, nobody)).rejects.toMatchObject({
     fix: "add --port <port> --role <probe> --leader-says <text>",
@@ -177,7 +234,7 @@ test("on a terminal each question that applies is asked, and giving up writes no
         return lines.shift() ?? null;
       },
     }) as unknown as Terminal;
-  const typed = await complete("shop", {}, answering("peers", "", "", "", "70000", "7000", ""));
+  const typed = await complete("shop", {}, answering("peers", "", "", "", "", "70000", "7000", ""));
   expect(typed).toMatchObject({ type: "peers", nodes: "shop-1,shop-2,shop-3", unit: "shop", port: "7000", well: "" });
   // What cannot be used is asked again.
   expect(asked.filter((question) => question.includes("Which port"))).toHaveLength(3);
