@@ -48,7 +48,7 @@ const read = memoizeLast((definitions: Definitions, file: string, text: string, 
   const document = inspectDocument(file, text, clusterFileSchema, LIMITS.clusterFile);
   const loose = partialCluster(document.raw);
   const definition = loose.product === null ? undefined : definitions.get(loose.product);
-  const options = definition ? resolveOptions(definition, loose.options) : null;
+  const options = definition ? resolveOptions(definition, readOptions(definition, document, loose)) : null;
   const problems = [...document.problems];
   if (document.raw !== null) {
     problems.push(...hostProblems(file, document, loose), ...productProblems(file, document, loose, definitions));
@@ -80,6 +80,18 @@ const read = memoizeLast((definitions: Definitions, file: string, text: string, 
   };
   return { cluster, definition: withFeatureFlags(definition, options.values) };
 });
+
+/** Only numbers and ports are read as numbers: every other option keeps its written text. */
+function readOptions(
+  definition: Definition,
+  document: Inspected<ClusterFile>,
+  { options }: PartialCluster,
+): Record<string, unknown> {
+  if (Object.keys(options).length === 0) return {};
+  const written = partialCluster(document.readWritten?.()).options;
+  const isNumeric = (name: string): boolean => ["number", "port"].includes(definition.options[name]?.type ?? "");
+  return Object.fromEntries(Object.keys(options).map((name) => [name, (isNumeric(name) ? options : written)[name]]));
+}
 
 function approvalOf({ approval }: ClusterFile): Pick<Cluster, "approval"> {
   const named = approval === true ? PROCEDURES : approval || [];

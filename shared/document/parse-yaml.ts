@@ -34,6 +34,7 @@ export function parseYaml(text: string, most: DocumentLimits, { lines, schema = 
     }
   }
   if (document === null) throw new TypeError("the YAML library returned no document");
+  if (excess.length === 0) keepKeysAsWritten(document);
   document.errors = excess.length > 0 ? excess : [...document.errors, ...badKeys(document)];
   return document;
 }
@@ -68,6 +69,15 @@ function* tokensOf(
       return beyond(parser.offset, `it is nested more than ${LIMITS.nesting} levels deep`);
   }
   yield* parser.end();
+}
+
+/** A key is a name: the node 007 is not the node 7. */
+function keepKeysAsWritten(document: Document): void {
+  visit(document, {
+    Pair: (_, { key }) => {
+      if (isScalar(key) && typeof key.value === "number") key.value = key.source;
+    },
+  });
 }
 
 /** Keys that are twice in their map, and keys that are lists or maps themselves. */

@@ -10,6 +10,7 @@ import { type LineOf, lineFinder } from "./line-finder.ts";
 import { oneOf } from "./nearest.ts";
 import { dataOf, parseYaml } from "./parse-yaml.ts";
 import { readText } from "./read-text.ts";
+import { findMisreadText, readAsWritten, restoreText } from "./written-text.ts";
 
 /** A valid document, with a way to find the line of any part of it. */
 export interface ReadDocument<T> {
@@ -26,6 +27,8 @@ export interface Inspected<T> {
   readonly value: T | null;
   /** The plain data, for checks beyond the schema; null if the YAML itself is invalid. */
   readonly raw: unknown;
+  /** The same with every number as the text that is written, for values whose type the schema does not know. */
+  readonly readWritten?: () => unknown;
   lineOf(path: readonly PropertyKey[]): number;
 }
 
@@ -62,11 +65,17 @@ export function inspectDocument<T>(
   if (!read.ok)
     return { problems: [{ file, line: 1, ...TOO_MANY_ALIASES }, ...problems], value: null, raw: null, lineOf };
   const raw = read.data;
-  const result = schema.safeParse(raw, { reportInput: true });
-  if (result.success) return { problems, value: result.data, raw, lineOf };
+  const readWritten = (): unknown => readAsWritten(document);
+  let result = schema.safeParse(raw, { reportInput: true });
+  const misread = findMisreadText(result.error?.issues ?? []);
+  if (misread.length > 0) {
+    restoreText(raw, readWritten(), misread);
+    result = schema.safeParse(raw, { reportInput: true });
+  }
+  if (result.success) return { problems, value: result.data, raw, readWritten, lineOf };
   const issues = result.error.issues.slice(0, LIMITS.problems);
   const wrong = issues.flatMap((issue) => explain(issue, file, lineOf, schema));
-  return { problems: [...problems, ...wrong], value: null, raw, lineOf };
+  return { problems: [...problems, ...wrong], value: null, raw, readWritten, lineOf };
 }
 
 /** Reads the file as well; an unreadable file is reported like other invalid input. */
@@ -147,7 +156,7 @@ function describe(input: unknown): string {
   if (input === null) return "empty";
   if (Array.isArray(input)) return "a list";
   if (typeof input === "object") return "a map";
-  return JSON.stringify(input);
+  return typeof input === "number" ? String(input) : JSON.stringify(input);
 }
 
 const article = (expected: string) =>

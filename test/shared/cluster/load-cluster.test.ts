@@ -97,3 +97,21 @@ test.each([
   }
   expect(fixes.join("\n")).toContain(`did you mean ${right}? `);
 });
+
+test.each(["91E7012345", "0123456789", "12e3", "0x1F", "1234567890123456789012345678901234567890"])(
+  "%s, which YAML takes for a number, stays as written wherever text is meant",
+  (text) => {
+    const file = `
+cluster: 007
+product: singlestore
+nodes:
+  m: { roles: [master-aggregator], host: &host ${text}, id: A }
+  ${text}: { roles: [leaf], host: *host, id: ${text}, member: 1.10, port: 3307 }
+options: { sqlUser: ${text}, recoveredStates: [${text}], redundancy: 2 }`;
+    expect(readCluster("c.yaml", file, definitions).cluster).toMatchObject({
+      name: "007",
+      nodes: [{ host: text }, { name: text, host: text, id: text, member: "1.10", port: 3307 }],
+      options: { sqlUser: text, recoveredStates: [text], redundancy: 2 },
+    });
+  },
+);
