@@ -81,8 +81,12 @@ function nodesOf({ dir, nodes, seed }: FullWorldConfig): Record<string, NodeSetu
     const { roles, address, port } = written;
     const id = wholeId(written.id ?? "", name, seed);
     const host = firsts.get(written.host ?? name) ?? name;
-    const registeredAs = written.member !== undefined && written.member !== name ? written.member : (written.host ?? name);
-    return [name, { role: roles[0] ?? "leaf", id, config: settingsPath(dir, host, id), host, registeredAs, address, port }];
+    const registeredAs =
+      written.member !== undefined && written.member !== name ? written.member : (written.host ?? name);
+    return [
+      name,
+      { role: roles[0] ?? "leaf", id, config: settingsPath(dir, host, id), host, registeredAs, address, port },
+    ];
   });
   return Object.fromEntries(entries);
 }

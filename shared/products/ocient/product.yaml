@@ -69,6 +69,7 @@ options:
       decidedBy: host,
       why: "appended to pyocient's address; &tls=on verifies the server, which pyocient does not by default",
     }
+  tlsCa: { type: path, default: "", decidedBy: host, why: "the CA that Python trusts with &tls=on [inferred]" }
   database: { type: text, pattern: "[A-Za-z0-9_]+", default: system, why: "any database answers the sys tables" }
   sqlPort: { type: port, default: 4050, why: "SQL nodes listen here" }
   parityWidth:
@@ -175,23 +176,36 @@ actions:
     expected: 10m
     source: "[inferred]"
   cancel-query:
-    run: ["{pyocient}", -c, "{pyocientConfig}", -f, json, &dsn "ocient://{address}:{sqlPort}/{database}?force=true{dsnParameters}", "CANCEL '{query}'"]
+    run:
+      [
+        "{pyocient}",
+        -c,
+        "{pyocientConfig}",
+        -f,
+        json,
+        &dsn "ocient://{address}:{sqlPort}/{database}?force=true{dsnParameters}",
+        "CANCEL '{query}'",
+      ]
+    env: &trust { SSL_CERT_FILE: "{tlsCa}" }
     parameters: &query { query: { pattern: "[0-9A-Fa-f-]{1,64}", why: "the query's id, as in sys.queries" } }
     expected: 1m
     source: "docs.ocient.com/query-management"
   kill-query:
     run: ["{pyocient}", -c, "{pyocientConfig}", -f, json, *dsn, "KILL '{query}'"]
+    env: *trust
     parameters: *query
     expected: 1m
     source: "docs.ocient.com/query-management"
   # Before version 25 the id has no quotes. Each of these follows its quoted form only if the query is still listed.
   cancel-unquoted:
     run: ["{pyocient}", -c, "{pyocientConfig}", -f, json, *dsn, "CANCEL {query}"]
+    env: *trust
     parameters: *query
     expected: 1m
     source: "[inferred]"
   kill-unquoted:
     run: ["{pyocient}", -c, "{pyocientConfig}", -f, json, *dsn, "KILL {query}"]
+    env: *trust
     parameters: *query
     expected: 1m
     source: "[inferred]"
@@ -238,16 +252,8 @@ probes:
   queries:
     on: [sql]
     askIf: { probe: rolehostd, that: 'rolehostd.active == "active"' }
-    run:
-      [
-        "{pyocient}",
-        -c,
-        "{pyocientConfig}",
-        -f,
-        json,
-        *dsn,
-        "SELECT * FROM sys.queries",
-      ]
+    run: ["{pyocient}", -c, "{pyocientConfig}", -f, json, *dsn, "SELECT * FROM sys.queries"]
+    env: *trust
     format: pyocient-queries
     within: 15s
   segments:
@@ -263,6 +269,7 @@ probes:
         *dsn,
         "SELECT status, count(*) AS n FROM sys.segment_groups GROUP BY status",
       ]
+    env: *trust
     format: pyocient-rows
     within: 15s
 
@@ -298,7 +305,7 @@ conditions:
         else: '"SQL port shut"'
     hopeless: &failed
       - that: rolehostd.active == "failed" && has(mark.logSize)
-        says: '"rolehostd failed (" + rolehostd.result + ")"'
+        says: '"rolehostd failed (" + rolehostd.result + "): see " + option.log + " and journalctl -u " + option.rolehostdUnit'
       - that: rolehostd.loaded == "not-found"
         says: '"this host has no unit " + option.rolehostdUnit'
     steady: { looks: 2, same: rolehostd.mainPid }

@@ -55,6 +55,11 @@ options:
       decidedBy: host,
       why: "the SQL user's password, on one line; an empty file means no password",
     }
+  tlsCa: { type: path, default: "", decidedBy: host, why: "if set, SQL uses TLS and trusts this CA; for REQUIRE SSL" }
+  tlsCert: { type: path, default: "", decidedBy: host, why: "the client certificate, for REQUIRE X509" }
+  tlsKey: { type: path, default: "", decidedBy: host, why: "the key of tlsCert" }
+  tlsServerName:
+    { type: text, pattern: "[A-Za-z0-9.-]+", default: "", decidedBy: host, why: "the name in the node's certificate" }
   snapshotStatement:
     {
       type: choice,
@@ -184,7 +189,17 @@ actions:
     source: D1-D2
   # No probe can show that a snapshot was taken: each is one command, and its exit code decides.
   snapshot:
-    run: ["{queryTool}", query, --memsql-id, "{memsqlId}", "{snapshotFlag}", --json, -e, "{snapshotStatement} `{database}`"]
+    run:
+      [
+        "{queryTool}",
+        query,
+        --memsql-id,
+        "{memsqlId}",
+        "{snapshotFlag}",
+        --json,
+        -e,
+        "{snapshotStatement} `{database}`",
+      ]
     user: "{user}"
     when: snapshot
     parameters:
@@ -250,7 +265,14 @@ probes:
     user: "{user}"
     format: path
     within: 15s
-  processes: { processes: { under: "{installRoot}", user: "{user}", arguments: { config: "--defaults-file" } } }
+  processes:
+    processes:
+      {
+        under: "{installRoot}",
+        user: "{user}",
+        named: [memsqld, memsqld_safe],
+        arguments: { config: "--defaults-file" },
+      }
   # From the node itself, so it also works if the master is down.
   databases:
     given: { memsqlId: { probe: nodes, is: "@me.id" } }
@@ -270,6 +292,7 @@ probes:
       user: "{sqlUser}"
       passwordFile: "{passwordFile}"
       servedBy: "{user}"
+      tls: &tls { authority: "{tlsCa}", certificate: "{tlsCert}", key: "{tlsKey}", serverName: "{tlsServerName}" }
       ask:
         lmv: "SELECT * FROM information_schema.LMV_RECOVERY_STATUS"
         databases: SHOW DATABASES EXTENDED
@@ -293,6 +316,7 @@ probes:
       user: "{sqlUser}"
       passwordFile: "{passwordFile}"
       servedBy: "{user}"
+      tls: *tls
       ask:
         leaves: SHOW LEAVES
         aggregators: SHOW AGGREGATORS
@@ -318,6 +342,7 @@ probes:
       user: "{sqlUser}"
       passwordFile: "{passwordFile}"
       servedBy: "{user}"
+      tls: *tls
       ask: { status: SHOW CLUSTER STATUS }
     within: 30s
   needs:
@@ -331,6 +356,7 @@ probes:
       user: "{sqlUser}"
       passwordFile: "{passwordFile}"
       servedBy: "{user}"
+      tls: *tls
       ask:
         consensus: "SHOW VARIABLES LIKE 'consensus_enabled'"
         redundancy: "SHOW VARIABLES LIKE 'redundancy_level'"

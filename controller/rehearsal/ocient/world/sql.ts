@@ -29,7 +29,13 @@ export type Row = Readonly<Record<string, string | number>>;
 export function parseStatement(text: string): Statement {
   if (/^select\s+1(\s+as\s+\w+)?$/i.test(text)) return { kind: "one" };
   const ends = /^(cancel|kill)\s+('?)([^']*)\2$/i.exec(text);
-  if (ends) return { kind: "end-query", how: lower(ends[1]) === "kill" ? "kill" : "cancel", id: ends[3] ?? "", quoted: ends[2] !== "" };
+  if (ends)
+    return {
+      kind: "end-query",
+      how: lower(ends[1]) === "kill" ? "kill" : "cancel",
+      id: ends[3] ?? "",
+      quoted: ends[2] !== "",
+    };
   const pipeline = /^(start|stop)\s+pipeline\s+"?(\w+)"?$/i.exec(text);
   if (pipeline)
     return { kind: "pipeline", how: lower(pipeline[1]) === "stop" ? "stop" : "start", name: pipeline[2] ?? "" };

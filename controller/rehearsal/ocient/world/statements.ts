@@ -145,7 +145,8 @@ function perform(scene: Scene, call: Call, statement: Statement): Result {
     case "select":
       return select(world, call, statement);
     case "end-query": {
-      if (statement.quoted === hasFault(world, call.node, "unquoted-ids")) return { error: `Syntax error at or near "${statement.id}"` };
+      if (statement.quoted === hasFault(world, call.node, "unquoted-ids"))
+        return { error: `Syntax error at or near "${statement.id}"` };
       // Already finished: the vendor's status has that name.
       const query = world.queries.find(({ id }) => id === statement.id);
       if (!query) return { error: `ID_NOT_FOUND: no query ${statement.id}` };

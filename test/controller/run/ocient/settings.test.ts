@@ -24,7 +24,10 @@ test.each(["start", "stop"])("a rolehostd outside its unit is not stopped, and r
 test("a process that outlives its unit holds up the stop", async () => {
   const scene = ocientScene({ text: OC_SMALL, faults: ["l-1:outside-unit"] });
   await scene.fleet.start("stop");
-  expect((await scene.fleet.settled()).life).toMatchObject({ is: "paused", reason: expect.stringContaining("outside its unit") });
+  expect((await scene.fleet.settled()).life).toMatchObject({
+    is: "paused",
+    reason: expect.stringContaining("outside its unit"),
+  });
   expect(scene.begun().filter((command) => !command.startsWith("l-1"))).toEqual([]);
 });
 

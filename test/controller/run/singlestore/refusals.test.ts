@@ -108,7 +108,7 @@ test("a roll is refused, naming the vendor's procedure", async () => {
   const scene = singlestoreScene({ text: WH_PAIR });
   const { refused } = await scene.fleet.plan("roll");
   expect(refused.map(({ rule }) => rule)).toEqual(["no-procedure"]);
-  expect(refused[0]?.message).toMatch(/DETACH LEAF.*ATTACH LEAF/);
+  expect(refused[0]?.message).toMatch(/sdb-admin restart-node --all --online/);
 });
 
 test("a start after hosts booted by themselves in no order accepts running nodes and starts only the rest", async () => {

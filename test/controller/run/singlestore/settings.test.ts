@@ -63,7 +63,3 @@ test("a leaf whose memsqld outlives stop-node is not started again, and its mast
   expect(nodes.map(({ isNow }) => isNow)).toEqual(["partial", "partial"]);
   expect(nodes[0]?.evidence).toContain("cannot serve sales, hr (offline)");
 });
-
-test("a roll is refused with the vendor's own command", async () => {
-  expect(await listRefusals(singlestoreScene({ text: WH_ONE }), "roll")).toContain("sdb-admin restart-node --all --online");
-});

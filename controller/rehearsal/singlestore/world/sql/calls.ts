@@ -10,7 +10,13 @@ import { failed, type SqlAnswer } from "./answer.ts";
 import { sqlCommand, tidy } from "./command.ts";
 import { answerStatement } from "./statement.ts";
 
-export function beginSql(scene: Scene, id: string, node: string, sql: string, rowTimeoutMs = Number.POSITIVE_INFINITY): void {
+export function beginSql(
+  scene: Scene,
+  id: string,
+  node: string,
+  sql: string,
+  rowTimeoutMs = Number.POSITIVE_INFINITY,
+): void {
   const { world } = scene;
   // Dead or silent: never replies.
   if (isDead(world, node) || hasFault(world, node, "sql-silent")) return;

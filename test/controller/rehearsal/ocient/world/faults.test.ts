@@ -154,6 +154,15 @@ const EFFECTS: Record<string, (virtual: VirtualWorld) => void> = {
     expect(isReady(v.world, "fnd1")).toBe(false);
     expect(v.harms).toHaveLength(harms);
   },
+  "fnd1:outside-unit": (v) => {
+    quiesce(v, "fnd1");
+    expect(v.run("fnd1", "ps", "-o", "etimes=", "-C", "rolehostd").exit).toBe(0);
+  },
+  "adm:unquoted-ids": (v) => {
+    v.fault("fnd1:query-holds");
+    const id = v.world.queries[0]?.id;
+    expect([`KILL '${id}'`, `KILL ${id}`].map((sql) => v.sql("adm", sql).exit)).toEqual([65, 0]);
+  },
   "fnd1:failed-unit": (v) => {
     expect(v.show("fnd1")).toMatchObject({ ActiveState: "failed", Result: "exit-code", ExecMainStatus: "1" });
     expect(v.show("fnd1").StateChangeTimestamp).toBe("Sat 2026-11-21 18:00:00 UTC");
