@@ -78,9 +78,9 @@ export function resolveBinding(
 function spokenListing(cluster: Cluster, binding: BindingDefinition, by: string, readObservation: ObservationReader) {
   const reading = readObservation(by, binding.probe);
   const node = findNode(cluster, by);
-  const scope = reading.seen && node ? listingScope(binding, node, reading.value) : {};
+  const scope = reading.seen && node ? listingScope(cluster, binding, node, reading.value) : {};
   const rows: Record<string, string> = {};
-  for (const row of (node && rowsOf(binding, node, readObservation)) ?? []) {
+  for (const row of (node && rowsOf(cluster, binding, node, readObservation)) ?? []) {
     const matched = matchRow(cluster, row, binding.match).node;
     const says = text(binding.row, { ...scope, row });
     if (matched && says !== null) rows[matched.name] = says;
@@ -93,7 +93,7 @@ export function unknownMembers(cluster: Cluster, definition: Definition, readObs
   const found = new Set<string>();
   for (const binding of Object.values(definition.bindings)) {
     for (const node of candidates(cluster, binding)) {
-      for (const row of rowsOf(binding, node, readObservation) ?? []) {
+      for (const row of rowsOf(cluster, binding, node, readObservation) ?? []) {
         const matched = matchRow(cluster, row, binding.match);
         if (!matched.node) found.add(`${node.name} lists ${matched.reason}`);
       }
@@ -116,8 +116,8 @@ function readListing(
 ): Listing {
   const reading = readObservation(by.name, binding.probe);
   if (!reading.seen) return { is: "unseen", by: by.name, reason: reading.reason };
-  const scope = listingScope(binding, by, reading.value);
-  const rows = rowsOf(binding, by, readObservation);
+  const scope = listingScope(cluster, binding, by, reading.value);
+  const rows = rowsOf(cluster, binding, by, readObservation);
   if (!rows) {
     const failed = evaluate(binding.rows, scope);
     const reason = failed.known ? `the listing of ${by.name} has no rows, or too many` : `${by.name}: ${failed.reason}`;
@@ -139,13 +139,14 @@ function readListing(
 }
 
 function rowsOf(
+  cluster: Cluster,
   binding: BindingDefinition,
   by: ClusterNode,
   readObservation: ObservationReader,
 ): readonly Row[] | null {
   const reading = readObservation(by.name, binding.probe);
   if (!reading.seen) return null;
-  return listedRows(binding, listingScope(binding, by, reading.value));
+  return listedRows(binding, listingScope(cluster, binding, by, reading.value));
 }
 
 function truth(expression: string, scope: Record<string, unknown>): boolean {

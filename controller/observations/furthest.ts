@@ -9,7 +9,7 @@ import type { Definition, FurthestDefinition } from "../../shared/definition/sch
 import { sanitize } from "../../shared/parsers/sanitize.ts";
 import { candidates } from "./bindings.ts";
 import { nodeScope } from "./node-evaluation.ts";
-import type { ObservationReader, Reading } from "./observation-reader.ts";
+import { hasEnded, type ObservationReader, type Reading } from "./observation-reader.ts";
 
 export interface Copy {
   readonly node: string;
@@ -26,8 +26,27 @@ export interface Copy {
 export interface Copies {
   /** Most recent first, as far as it can be compared. */
   readonly read: readonly Copy[];
-  /** `look`: the probe has no observation that is fresh enough. */
-  readonly unread: readonly { readonly node: string; readonly reason: string; readonly look: boolean }[];
+  readonly unread: readonly UnreadCopy[];
+}
+
+/** A copy that cannot be compared with the others. */
+interface UnreadCopy {
+  readonly node: string;
+  readonly is: "unread" | "empty" | "left-out" | "outdated";
+  readonly reason: string;
+  /** A probe has no observation that is fresh enough. */
+  readonly look: boolean;
+}
+
+/** By node, for display. */
+export function describeCopies({ read, unread }: Copies): Record<string, string> {
+  return Object.fromEntries([
+    ...read.map(({ node, says }) => [node, says]),
+    ...unread.map(({ node, is, reason }) => [
+      node,
+      `${is === "empty" || is === "outdated" ? is : "not read"}: ${reason}`,
+    ]),
+  ]);
 }
 
 /**
@@ -44,20 +63,20 @@ export function copiesOf(
   const binding = definition.bindings[name];
   if (!binding?.furthest) return null;
   const read: Copy[] = [];
-  const unread: Copies["unread"][number][] = [];
+  const unread: UnreadCopy[] = [];
   for (const node of candidates(cluster, binding)) {
     const copy = without.includes(node.name)
-      ? { reason: "it is left out", look: false }
+      ? { is: "left-out" as const, reason: "it is left out", look: false }
       : readCopy(cluster, definition, binding.furthest, node, readObservation);
     if ("reason" in copy) unread.push({ node: node.name, ...copy });
     else read.push(copy);
   }
-  return { read: read.toSorted((a, b) => compare(b.by, a.by)), unread };
+  return { read: read.toSorted((a, b) => comparePositions(b.by, a.by)), unread };
 }
 
 /** The probes that show how recent a copy is. */
-export function probesOfCopies({ probes }: Definition, { of, by, atLeast, says }: FurthestDefinition): string[] {
-  const names = new Set([of, by, atLeast, says].flatMap((source) => (source ? [...freeNames(source)] : [])));
+export function probesOfCopies({ probes }: Definition, { of, by, atLeast, says, empty }: FurthestDefinition): string[] {
+  const names = new Set([of, by, atLeast, says, empty].flatMap((source) => (source ? [...freeNames(source)] : [])));
   return Object.keys(probes).filter((probe) => names.has(variableOf(probe)));
 }
 
@@ -67,7 +86,10 @@ export type Furthest =
 
 export function furthest({ read, unread }: Copies): Furthest {
   const [missing] = unread;
-  if (missing) return undecided(`the copy of ${missing.node} cannot be read: ${missing.reason}`);
+  if (missing)
+    return undecided(
+      `the copy of ${missing.node} ${missing.is === "outdated" ? "was rolled back" : "cannot be read"}: ${missing.reason}`,
+    );
   const [first] = read;
   const other = read.find(({ of }) => of !== first?.of);
   if (first && other) return undecided(`${first.node} and ${other.node} do not hold copies of the same`);
@@ -95,14 +117,14 @@ export function betterThan({ read }: Copies, node: string): Copy | null {
 /** Whether one copy lacks data that the other has. */
 function lacks(mine: Copy, theirs: Copy): "yes" | "no" | "unknown" {
   const last = Math.max(mine.by.length, theirs.by.length) - 1;
-  const before = compare(mine.by.slice(0, last), theirs.by.slice(0, last));
+  const before = comparePositions(mine.by.slice(0, last), theirs.by.slice(0, last));
   if (before !== 0) return before > 0 ? "no" : "yes";
   const ahead = (mine.by[last] ?? 0) - (theirs.by[last] ?? 0);
   if (ahead >= 0) return theirs.atLeast ? "unknown" : "no";
   return mine.atLeast ? "unknown" : "yes";
 }
 
-function compare(a: readonly number[], b: readonly number[]): number {
+export function comparePositions(a: readonly number[], b: readonly number[]): number {
   for (const [i, value] of a.entries()) {
     const other = b[i] ?? 0;
     if (value !== other) return value - other;
@@ -116,8 +138,8 @@ function readCopy(
   declared: FurthestDefinition,
   node: ClusterNode,
   readObservation: ObservationReader,
-): Copy | { readonly reason: string; readonly look: boolean } {
-  const { of, by, atLeast, says } = declared;
+): Copy | Omit<UnreadCopy, "node"> {
+  const { of, by, atLeast, says, empty } = declared;
   const readings = probesOfCopies(definition, declared).map((probe) => ({
     probe,
     reading: readObservation(node.name, probe),
@@ -125,13 +147,18 @@ function readCopy(
   const scope = nodeScope({ cluster, definition, node, readObservation, baseline: {} }, readings, false);
   const read = (source: string | undefined, otherwise: unknown) =>
     source === undefined ? { known: true as const, value: otherwise } : evaluate(source, scope);
+  const isEmpty = read(empty, false);
+  if (isEmpty.known && isEmpty.value === true)
+    return { is: "empty", reason: "it holds no data of any cluster", look: false };
+  if (!isEmpty.known && readings.some(({ reading }) => !reading.seen && reading.why === "stale"))
+    return why(readings, isEmpty);
   const values = [read(of, null), read(by, []), read(atLeast, false), read(says, "")];
   const failed = values.find((value) => !value.known);
   if (failed && !failed.known) return why(readings, failed);
   const [whose, far, open, said] = values.map((value) => (value.known ? value.value : null));
   const numbers = Array.isArray(far) ? far.map(Number) : [];
   if (numbers.length === 0 || numbers.some(Number.isNaN))
-    return { reason: "its position is not a list of numbers", look: false };
+    return { is: "unread", reason: "its position is not a list of numbers", look: false };
   return {
     node: node.name,
     of: whose === null ? null : String(whose),
@@ -142,12 +169,15 @@ function readCopy(
 }
 
 /** A missing observation explains more than the name of its missing value. Any other error is the reason itself. */
-function why(readings: readonly { readonly reading: Reading }[], { reason, absent }: Evaluated & { known: false }) {
-  const missing = readings.find(({ reading }) => !reading.seen)?.reading;
-  if (!missing || missing.seen) return { reason, look: false };
+function why(
+  readings: readonly { readonly probe: string; readonly reading: Reading }[],
+  { reason, absent }: Evaluated & { known: false },
+): Omit<UnreadCopy, "node"> {
+  const missing = readings.find(({ probe }) => variableOf(probe) === absent)?.reading;
   return {
-    reason: absent === undefined ? reason : missing.reason,
-    look: missing.why === "stale" || missing.why === "not-looked",
+    is: "unread",
+    reason: missing && !missing.seen ? missing.reason : reason,
+    look: readings.some(({ reading }) => !hasEnded(reading)),
   };
 }
 

@@ -46,7 +46,7 @@ export function plan(request: PlanRequest): Plan {
     cluster: cluster.name,
     product: cluster.product,
     verb,
-    warnings: planWarnings(request, nodes, phases, bound.bindings, refused),
+    warnings: [...bound.warnings, ...planWarnings(request, nodes, phases, bound.bindings, refused)],
     notes: [
       ...notes,
       ...bound.notes,

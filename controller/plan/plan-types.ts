@@ -6,6 +6,7 @@ import type { Cluster } from "../../shared/cluster/cluster.ts";
 import type { PhaseKind } from "../../shared/definition/procedures.ts";
 import type { Definition, HeldDefinition, SelectorDefinition } from "../../shared/definition/schema.ts";
 import type { Baseline } from "../observations/condition-input.ts";
+import type { Copy } from "../observations/furthest.ts";
 import type { ObservationReader } from "../observations/observation-reader.ts";
 
 export type Part = "stop" | "start" | "roll";
@@ -34,6 +35,8 @@ export interface BindingFact {
   /** `confirmed-at-stop`: recorded by a finished stop, and no node has been up since. */
   readonly standing: "seen" | "confirmed-at-stop";
   readonly run: string | null;
+  /** The copies as a stop left them. Kept until a node is seen bound again. */
+  readonly copies?: readonly Copy[];
 }
 
 export interface Facts {
@@ -152,6 +155,8 @@ export interface PlannedBinding {
   readonly rows?: Readonly<Record<string, string>>;
   /** What else the listing says, for display. */
   readonly about?: string;
+  /** For a start: what each copy must still show right before the first command. */
+  readonly copies?: readonly Copy[];
 }
 
 export interface PlannedNode {

@@ -8,7 +8,7 @@ import type { Run, Step } from "./model/run.ts";
 import type { RefusedNow } from "./model/run-events.ts";
 import { listed } from "./model/truncate-evidence.ts";
 import type { OperatorRequest } from "./operator-request.ts";
-import { whyNotSkippable } from "./skippable.ts";
+import { findFirstPhase, whyNotSkippable } from "./skippable.ts";
 
 export interface Choice {
   readonly does: string;
@@ -38,7 +38,11 @@ export function choicesOf(run: Run, definition: Definition): Choice[] {
 
 function ownChoices(run: Run, { rule, node, refusal }: Paused, definition: Definition): Choice[] {
   if (refusal)
-    return [goOnOnce(run, refusal), ...(refusal.override ? [regardless(run, refusal.override)] : []), abort(run)];
+    return [
+      goOnOnce(run, refusal),
+      ...(refusal.override ? [regardless(run, refusal.override, refusal.risk)] : []),
+      abort(run),
+    ];
   if (rule === "roles-changed") return [acceptRoles(run), abort(run)];
   const remedies = remediesOf(run);
   if (rule === "asked" || rule === "resume-gap" || rule === "changed") return [goOn(run), ...remedies, abort(run)];
@@ -90,12 +94,12 @@ const goOnOnce = (run: Run, { passesWhen }: RefusedNow): Choice => ({
   follows: "it is checked again first; if it still does not hold, the run pauses again",
 });
 
-const regardless = (run: Run, override: string): Choice => ({
+const regardless = (run: Run, override: string, risk?: string): Choice => ({
   does: "continue anyway, for the rest of the run",
   command: `muster resume ${run.id} --accept ${override}`,
   asks: "resume",
   accept: [override],
-  follows: "the rule is not checked any more; recorded with your name",
+  follows: `${risk ?? "the rule is not checked any more"}; recorded with your name`,
 });
 
 const waive = (run: Run, rule: string): Choice => ({
@@ -127,7 +131,7 @@ const skip = (run: Run, node: string): Choice => ({
   command: `muster skip ${run.id} ${node} --reason "..."`,
   asks: "skip",
   node,
-  follows: `${node} is not checked any more, and the run ends with it not verified`,
+  follows: `${node} is not checked any more, and the run ends with it not verified${findFirstPhase(run, node) ? `. If another node takes the lead, the last writes of ${node} are lost` : ""}`,
 });
 
 /** Hosts that a pause waits for. Dead ones never answer. */

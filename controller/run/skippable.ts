@@ -5,7 +5,7 @@
  * starts. Pure.
  */
 import type { Definition } from "../../shared/definition/schema.ts";
-import { currentPhase, type Run } from "./model/run.ts";
+import { currentPhase, type Run, type RunPhase } from "./model/run.ts";
 import { skippedIn } from "./model/skipped-nodes.ts";
 
 /** The phase or role that would have too few nodes left. Null if the node can be skipped. */
@@ -17,8 +17,19 @@ export function whyNotSkippable(run: Run, node: string, definition: Definition):
     return members.length === 1 && members[0] === node;
   });
   if (emptied) return emptied.plan.name;
-  return part === "start" && !isStarted(run, node) ? roleWithTooFew(run, node, definition) : null;
+  if (part !== "start" || isStarted(run, node)) return null;
+  // If the first node was never started, an older copy would lead. That takes a new plan, which compares the copies.
+  const first = findFirstPhase(run, node);
+  const step = first?.steps.get(node);
+  const wasLaunched = step?.is === "ended" && step.ended.outcome === "exited" && step.ended.code === 0;
+  return first && !wasLaunched ? first.plan.name : roleWithTooFew(run, node, definition);
 }
+
+/** The unfinished phase that starts this node as the bound one, ahead of the other copies. */
+export const findFirstPhase = ({ phases }: Run, node: string): RunPhase | undefined =>
+  phases.find(({ state, plan: { part, on, nodes, hook } }) => {
+    return part === "start" && state !== "done" && !hook && on !== "all" && on.is !== undefined && nodes.includes(node);
+  });
 
 /** Whether its start is verified: what remains are checks. */
 function isStarted(run: Run, node: string): boolean {

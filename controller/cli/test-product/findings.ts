@@ -71,7 +71,7 @@ export function findingsOf(subject: Subject, probed: ReadonlyMap<string, Probed>
       const answer = probed.get(binding.probe)?.yields;
       const rows =
         answer?.result === "seen"
-          ? told(binding.rows, listingScope(binding, node, answer.value))
+          ? told(binding.rows, listingScope(cluster, binding, node, answer.value))
           : { unknown: answer?.reason ?? "not probed" };
       const { by } = binding.furthest ?? {};
       return { rows, furthest: by === undefined ? null : told(by) };

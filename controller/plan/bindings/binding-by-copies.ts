@@ -2,8 +2,11 @@
  * Chooses the bound node that starts first, by the copies of the data on disk. They beat what is remembered, and a
  * person cannot choose an older copy without being told. Pure.
  */
+
+import { type ClusterNode, nodeNamed } from "../../../shared/cluster/cluster.ts";
 import { candidates, type ObservedBinding } from "../../observations/bindings.ts";
-import { type Copies, copiesOf, furthest } from "../../observations/furthest.ts";
+import { type Copies, copiesOf, describeCopies, furthest } from "../../observations/furthest.ts";
+import { findRollback, rankWithRecord } from "../../observations/recorded-copies.ts";
 import { type ClusterSnapshot, evaluateState, goalOf } from "../node-states.ts";
 import type { BindingFact, Part, PlannedBinding, PlanRequest } from "../plan-types.ts";
 import { accept, fromFact, type Outcome, refuse, remembered, unseen } from "./binding-outcome.ts";
@@ -12,10 +15,12 @@ import {
   anotherDatabase,
   behind,
   contradicted,
+  refuseRunning,
   unconfirmed,
   unknownBinding,
   when,
 } from "./binding-refusals.ts";
+import { type CopyEvidence, hasPassedRecord, listCopies, refuseDefect, warnOfLoss } from "./first-copy.ts";
 
 interface Question {
   readonly request: PlanRequest;
@@ -23,26 +28,82 @@ interface Question {
   readonly seen: Exclude<ObservedBinding, { is: "seen" }>;
   readonly fact: BindingFact | undefined;
   readonly copies: Copies;
+  /** What the cluster's data are a copy of, if that is known. */
+  readonly identity: string | null;
 }
 
-/** Null if the copies do not tell yet who is bound: the plan begins with a stop of nodes that run. Also if none could be read. */
+/** Null if the copies do not tell yet who is bound: the plan begins with a stop of nodes that run. */
 export function copiesToGoBy(
   request: PlanRequest,
   snapshot: ClusterSnapshot,
   name: string,
   parts: readonly Part[],
-): Copies | null {
-  const { cluster, definition, options } = request;
+): CopyEvidence | null {
+  const { cluster, definition, options, facts } = request;
   const binding = definition.bindings[name];
-  if (!binding?.furthest) return null;
-  const isStopped = (node: (typeof cluster.nodes)[number]) =>
-    evaluateState(snapshot, node, goalOf(definition, "stop")).verdict.holds === "yes";
+  if (!binding?.furthest || request.probing === "none") return null;
   if (!binding.furthest.whileRunning) {
     if (!parts.includes("start")) return null;
-    if (parts[0] !== "start" && !candidates(cluster, binding).every(isStopped)) return null;
+    if (parts[0] !== "start" && !candidates(cluster, binding).every((node) => isStopped(snapshot, node))) return null;
   }
   const copies = copiesOf(cluster, definition, name, request.readObservation, options.without);
-  return copies && copies.read.length > 0 ? copies : null;
+  const fact = facts.bindings[name];
+  const recorded = fact?.copies ?? [];
+  const identity = recorded.find(({ node }) => node === fact?.node)?.of ?? fact?.identity ?? null;
+  return copies && { name, copies: rankWithRecord(copies, recorded), recorded, identity };
+}
+
+export const isStopped = (snapshot: ClusterSnapshot, node: ClusterNode): boolean =>
+  evaluateState(snapshot, node, goalOf(snapshot.definition, "stop")).verdict.holds === "yes";
+
+/** For a start: checks the copy that all others will follow, whoever or whatever chose it. */
+export function checkCopies(
+  chosen: Outcome,
+  evidence: CopyEvidence,
+  request: PlanRequest,
+  snapshot: ClusterSnapshot,
+): Outcome {
+  if (chosen.bound?.standing !== "seen") return checkFirstCopy(chosen, evidence, request);
+  const isDown = (node: string) => isStopped(snapshot, nodeNamed(snapshot.cluster, node));
+  const joining = refuseRunning(evidence.name, chosen.bound.node, evidence.copies, isDown);
+  return joining ? { ...chosen, refused: [...chosen.refused, joining] } : chosen;
+}
+
+function checkFirstCopy(chosen: Outcome, evidence: CopyEvidence, { facts, options }: PlanRequest): Outcome {
+  const { name, copies, recorded } = evidence;
+  const fact = facts.bindings[name];
+  const last = fact && (fact.standing === "confirmed-at-stop" || fact.copies) ? fact.node : null;
+  // Only a person gives up the writes of the node that stopped last.
+  const isLastLost =
+    options.leader === null &&
+    last !== null &&
+    !hasPassedRecord(evidence, chosen.bound?.node ?? "") &&
+    refuseDefect(evidence, last) !== null;
+  const outcome =
+    fact && isLastLost && chosen.bound?.node !== last
+      ? { ...accept(shown(fromFact(fact), copies)), refused: behind(name, fact.node, copies) }
+      : chosen;
+  if (!outcome.bound)
+    return copies.read.length > 0
+      ? outcome
+      : { ...outcome, warnings: [`No copy could be read. ${listCopies(copies)}.`] };
+  const { node } = outcome.bound;
+  // That has a refusal of its own.
+  if (options.without.includes(node)) return outcome;
+  const defect = refuseDefect(evidence, node);
+  const mine = copies.read.find((copy) => copy.node === node);
+  // A copy that was rolled back stays known as such.
+  const current = copies.read.filter((copy) => findRollback(copy, recorded) === null);
+  const expected = [...current, ...recorded.filter((copy) => !current.some((one) => one.node === copy.node))];
+  const bound: PlannedBinding = {
+    ...outcome.bound,
+    ...(mine?.of ? { identity: mine.of } : {}),
+    ...(defect ? { about: "", detail: describeCopies(copies)[node] ?? "" } : {}),
+    ...(expected.length > 0 ? { copies: expected } : {}),
+  };
+  if (!defect) return { ...outcome, bound, warnings: warnOfLoss(evidence, node, last) };
+  const others = outcome.refused.filter(({ rule }) => rule !== `${name}-identity`);
+  return { bound, refused: [defect, ...others], notes: [] };
 }
 
 export function byCopies(question: Question): Outcome {
@@ -64,11 +125,10 @@ export function byCopies(question: Question): Outcome {
   return refuse(fact ? unconfirmed(name, fact, copies, request.wallMs) : unknownBinding(name, copies));
 }
 
-function decided({ request, name, fact, copies }: Question, node: string): Outcome {
+function decided({ request, name, fact, copies, identity: known }: Question, node: string): Outcome {
   const copy = copies.read.find((one) => one.node === node);
   const identity = copy?.of ?? null;
-  if (fact?.identity && identity && fact.identity !== identity)
-    return refuse(anotherDatabase(name, node, identity, fact.identity));
+  if (known && identity && known !== identity) return refuse(anotherDatabase(name, node, identity, known));
   if (fact?.node === node) {
     const standing = fact.standing === "confirmed-at-stop" ? fact.standing : "furthest";
     return accept(shown({ ...fromFact(fact), identity, standing }, copies, "the copies on the disks agree"));
@@ -80,10 +140,7 @@ function decided({ request, name, fact, copies }: Question, node: string): Outco
 }
 
 /** Adds what each copy shows, for display. */
-function shown(bound: PlannedBinding, { read, unread }: Copies, about = ""): PlannedBinding {
-  const rows = Object.fromEntries([
-    ...read.map(({ node, says }) => [node, says]),
-    ...unread.map(({ node, reason }) => [node, `not read: ${reason}`]),
-  ]);
-  return { ...bound, detail: read.find(({ node }) => node === bound.node)?.says ?? bound.detail, rows, about };
+function shown(bound: PlannedBinding, copies: Copies, about = ""): PlannedBinding {
+  const detail = copies.read.find(({ node }) => node === bound.node)?.says ?? bound.detail;
+  return { ...bound, detail, rows: describeCopies(copies), about };
 }

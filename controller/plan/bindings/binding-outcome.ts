@@ -5,6 +5,8 @@ export interface Outcome {
   readonly bound: PlannedBinding | null;
   readonly refused: readonly Refusal[];
   readonly notes: readonly string[];
+  /** What a start with this node may lose. */
+  readonly warnings?: readonly string[];
 }
 
 export const accept = (bound: PlannedBinding): Outcome => ({ bound, refused: [], notes: [] });

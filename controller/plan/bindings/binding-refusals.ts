@@ -1,9 +1,10 @@
 /** Refusals about bindings. Each first says what is safe, and which node the copies on disk suggest. */
 import { inOneUnit } from "../../../shared/duration-text.ts";
 import type { ObservedBinding } from "../../observations/bindings.ts";
-import { betterThan, type Copies, differentCopy, furthest } from "../../observations/furthest.ts";
+import { betterThan, type Copies, describeCopies, differentCopy, furthest } from "../../observations/furthest.ts";
 import type { ObservationReader } from "../../observations/observation-reader.ts";
 import type { BindingFact, Refusal } from "../plan-types.ts";
+import { listCopies } from "./first-copy.ts";
 
 /** `advised`: the node to name, if it is known. */
 export function contradicted(
@@ -68,7 +69,7 @@ export function unconfirmed(
     rule: `${name}-unconfirmed`,
     message: `${recorded}, and ${copies ? `the copies on disk do not settle it: ${undecidedBy(copies)}` : unsettled}`,
     passesWhen: copies
-      ? namesLast(name, advised)
+      ? namesLast(name, advised, copies)
       : `${answers}you have compared the nodes' own files and name the newest: from an older one, what is newer elsewhere is lost`,
     override: `--leader ${advised ?? "NODE"}`,
   };
@@ -98,15 +99,34 @@ export function unknownBinding(name: string, copies: Copies): Refusal {
   return {
     rule: `${name}-unknown`,
     message: `the last ${name} is unknown, and the copies on disk do not settle it: ${undecidedBy(copies)}`,
-    passesWhen: namesLast(name, advised),
+    passesWhen: namesLast(name, advised, copies),
     override: `--leader ${advised ?? "NODE"}`,
   };
 }
 
-const namesLast = (name: string, advised: string | null) =>
-  advised === null
-    ? `every copy can be read, or you name the last ${name}`
-    : `you name the last ${name}; of the copies that can be read, that of ${advised} is the newest`;
+function namesLast(name: string, advised: string | null, { read, unread }: Copies): string {
+  if (advised !== null)
+    return `you name the last ${name}; of the copies that can be read, that of ${advised} is the newest`;
+  const [top] = read;
+  if (!top || read.some(({ of }) => of !== top.of))
+    return `all hold copies of one database, or you name the last ${name}`;
+  const missing = unread.map(({ node }) => node).join(", ");
+  return `every copy can be read. If the data of ${missing} are lost for good, use --leader ${top.node}, the newest copy that is left; writes that only ${missing} had are then lost`;
+}
+
+/** The bound node runs, perhaps started by hand. Stopped nodes that join it give up whatever it lacks. */
+export function refuseRunning(
+  name: string,
+  node: string,
+  copies: Copies,
+  isStopped: (node: string) => boolean,
+): Refusal | null {
+  const read = copies.read.filter((copy) => copy.node === node || isStopped(copy.node));
+  const [refusal] = behind(name, node, { ...copies, read });
+  if (!refusal) return null;
+  const passesWhen = `the cluster runs on the right copy. If that of ${node} is not, stop the cluster and plan the start again; if it is, leave the other node out or move its data aside`;
+  return { ...refusal, message: `${node} runs, but ${refusal.message}`, passesWhen };
+}
 
 /** Why this node must not be bound first, as far as the copies show. */
 export function behind(name: string, node: string, copies: Copies): Refusal[] {
@@ -127,10 +147,11 @@ export function behind(name: string, node: string, copies: Copies): Refusal[] {
   return [
     {
       rule: `${name}-identity`,
-      message: `${other.node} holds a copy of another database (${other.of}) than ${node}`,
-      passesWhen: "all hold copies of one database",
+      message: `${other.node} holds a copy of another database (${other.of}) than ${node}. ${listCopies(copies)}`,
+      passesWhen:
+        "all hold copies of one database: on the node that has the wrong one, mount the right volume, or move its data aside so that it gets a new copy",
       override: `${name}-identity:${other.node}`,
-      risk: "may lose what only one of them holds",
+      risk: `may lose all that ${other.node} holds: it may be replaced with the data of ${node}`,
     },
   ];
 }
@@ -153,7 +174,10 @@ export function advisedOf(copies: Copies, fact: BindingFact | undefined): string
 
 function undecidedBy(copies: Copies): string {
   const far = furthest(copies);
-  return [far.is === "undecided" ? far.reason : "", ...copies.read.map(({ node, says }) => `${node} ${says}`)]
+  return [
+    far.is === "undecided" ? far.reason : "",
+    ...Object.entries(describeCopies({ ...copies, unread: copies.unread.slice(1) })).map((row) => row.join(" ")),
+  ]
     .filter((part) => part !== "")
     .join("; ");
 }

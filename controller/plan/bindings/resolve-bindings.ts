@@ -3,18 +3,20 @@
  * binding that stays unknown refuses the plan.
  */
 import { candidates, type ObservedBinding, resolveBinding } from "../../observations/bindings.ts";
-import { type ClusterSnapshot, evaluateState, goalOf } from "../node-states.ts";
+import type { ClusterSnapshot } from "../node-states.ts";
 import { type BoundNodes, bindingOf } from "../phases/select.ts";
 import type { BindingFact, Part, PlannedBinding, PlanRequest, Refusal } from "../plan-types.ts";
-import { byCopies, copiesToGoBy } from "./binding-by-copies.ts";
+import { byCopies, checkCopies, copiesToGoBy, isStopped } from "./binding-by-copies.ts";
 import { accept, fromFact, type Outcome, refuse, remembered, unseen } from "./binding-outcome.ts";
 import { contradicted, notACandidate, silentProbe, unconfirmed } from "./binding-refusals.ts";
+import { type CopyEvidence, findSurvivor, listCopies } from "./first-copy.ts";
 
 export interface ResolvedBindings {
   readonly boundNodes: BoundNodes;
   readonly bindings: Readonly<Record<string, PlannedBinding>>;
   readonly refused: readonly Refusal[];
   readonly notes: readonly string[];
+  readonly warnings: readonly string[];
 }
 
 export function resolveBindings(
@@ -26,26 +28,37 @@ export function resolveBindings(
   const bindings: Record<string, PlannedBinding> = {};
   const refused: Refusal[] = [];
   const notes: string[] = [];
+  const warnings: string[] = [];
   for (const name of bindingsUsed(request, parts)) {
-    const outcome = resolveOne(request, snapshot, name, parts);
+    const evidence = copiesToGoBy(request, snapshot, name, parts);
+    const chosen = resolveOne(request, snapshot, name, parts, evidence);
+    const outcome = evidence && parts.includes("start") ? checkCopies(chosen, evidence, request, snapshot) : chosen;
+    warnings.push(...(outcome.warnings ?? []));
+    if (!evidence && parts[0] === "start" && outcome.bound)
+      warnings.push(...warnOfOtherFirst(request, name, outcome.bound));
     refused.push(...outcome.refused);
     notes.push(...outcome.notes);
     if (!outcome.bound) continue;
-    if (parts.includes("start")) refused.push(...leftOut(request, name, outcome.bound));
+    if (parts.includes("start")) refused.push(...leftOut(request, name, outcome.bound, evidence));
     boundNodes[name] = outcome.bound.node;
     bindings[name] = outcome.bound;
   }
-  return { boundNodes, bindings, refused, notes };
+  return { boundNodes, bindings, refused, notes, warnings };
 }
 
-function resolveOne(request: PlanRequest, snapshot: ClusterSnapshot, name: string, parts: readonly Part[]): Outcome {
+function resolveOne(
+  request: PlanRequest,
+  snapshot: ClusterSnapshot,
+  name: string,
+  parts: readonly Part[],
+  evidence: CopyEvidence | null,
+): Outcome {
   const { cluster, definition, options } = request;
   const binding = definition.bindings[name];
   if (!binding) return { bound: null, refused: [], notes: [] };
   const able = candidates(cluster, binding);
   const seen = resolveBinding(cluster, definition, name, request.readObservation);
   const fact = request.facts.bindings[name];
-  const copies = copiesToGoBy(request, snapshot, name, parts);
   const misnamed = options.leader !== null && !able.some((node) => node.name === options.leader);
   if (misnamed)
     return refuse(
@@ -58,15 +71,13 @@ function resolveOne(request: PlanRequest, snapshot: ClusterSnapshot, name: strin
   if (seen.is === "seen") return seenNow(name, seen, fact, options.leader);
   const [only] = able;
   if (only && able.length === 1) return accept({ ...unseen, node: only.name, standing: "only" });
-  if (copies) return byCopies({ request, name, seen, fact, copies });
+  if (evidence && evidence.copies.read.length > 0) return byCopies({ ...evidence, request, seen, fact });
   if (options.leader !== null) {
     const given = accept({ ...unseen, node: options.leader, standing: "given", ...remembered(fact, options.leader) });
     return seen.is === "unknown" ? given : { ...given, refused: [contradicted(name, seen, true)] };
   }
   if (parts[0] === "stop") {
-    const running = able.filter(
-      (node) => evaluateState(snapshot, node, goalOf(definition, "stop")).verdict.holds !== "yes",
-    );
+    const running = able.filter((node) => !isStopped(snapshot, node));
     if (request.probing === "none" || running.length > 0) return refuse(contradicted(name, seen, false));
     // No node is bound and none will be stopped. A restart that begins here is a start, and needs what a start needs.
     if (!parts.includes("start")) return fact ? accept(fromFact(fact)) : { bound: null, refused: [], notes: [] };
@@ -103,7 +114,8 @@ function seenNow(
       rule: `${name}-identity`,
       message: `what ${seen.node} leads is ${seen.identity}; remembered is ${fact.identity}: this is another database`,
       passesWhen: "the remembered one is what runs here",
-      override: null,
+      override: `${name}-identity:${seen.node}`,
+      risk: "takes this database as the cluster's from now on: a node that joins it may lose its own data",
     });
   }
   return { bound, refused, notes: [] };
@@ -113,18 +125,31 @@ function seenNow(
  * Without the node that was bound, the first one to start takes its place. That must not be an old copy unless a person
  * names it.
  */
-function leftOut({ options, cluster, definition }: PlanRequest, name: string, bound: PlannedBinding): Refusal[] {
+function leftOut(
+  { options, cluster, definition }: PlanRequest,
+  name: string,
+  bound: PlannedBinding,
+  evidence: CopyEvidence | null,
+): Refusal[] {
   const binding = definition.bindings[name];
   const others = binding ? candidates(cluster, binding).filter((node) => !options.without.includes(node.name)) : [];
   if (bound.standing === "seen" || others.length === 0 || !options.without.includes(bound.node)) return [];
   return [
     {
       rule: `${name}-left-out`,
-      message: `${bound.node} was ${name} and is left out; a copy that may lack its last writes would take its place`,
+      message: `${bound.node} was ${name} and is left out; a copy that may lack its last writes would take its place${evidence ? `. ${listCopies(evidence.copies)}` : ""}`,
       passesWhen: `--leader names another, or ${bound.node} is not left out`,
-      override: `--leader NODE`,
+      override: `--leader ${(evidence && findSurvivor(evidence)?.node) ?? "NODE"}`,
+      risk: `loses the last writes, which only ${bound.node} has`,
     },
   ];
+}
+
+/** For a product whose copies cannot be compared. */
+function warnOfOtherFirst({ facts }: PlanRequest, name: string, { node, standing }: PlannedBinding): string[] {
+  const fact = facts.bindings[name];
+  if (standing !== "given" || fact?.standing !== "confirmed-at-stop" || fact.node === node) return [];
+  return [`The last writes are lost: ${fact.node} took writes after ${node} had stopped.`];
 }
 
 function bindingsUsed({ definition, verb }: PlanRequest, parts: readonly Part[]): string[] {

@@ -23,7 +23,7 @@ export function applyOverrides(
         ? undefined
         : overrides.find((o) => o === refusal.override || o === refusal.override?.split(":")[0]);
     if (used === undefined) refused.push(refusal);
-    else overridden.push(`${used}: ${refusal.message}`);
+    else overridden.push(`${used}: ${refusal.message}${refusal.risk ? `. This ${refusal.risk}` : ""}`);
   }
   return { refused, overridden };
 }

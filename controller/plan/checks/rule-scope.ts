@@ -85,7 +85,7 @@ const rowsListed = memoizeLast((request: PlanRequest): ReadonlyMap<string, Row> 
     for (const observer of request.cluster.nodes) {
       const reading = request.readObservation(observer.name, binding.probe);
       if (!reading.seen) continue;
-      for (const row of listedRows(binding, listingScope(binding, observer, reading.value)) ?? []) {
+      for (const row of listedRows(binding, listingScope(request.cluster, binding, observer, reading.value)) ?? []) {
         const about = matchRow(request.cluster, row, binding.match).node?.name;
         if (about !== undefined && !found.has(about)) found.set(about, row);
       }

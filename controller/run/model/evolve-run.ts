@@ -79,6 +79,7 @@ export function evolve(run: Run, event: RunEvent, edit: EditMap = copyAlways): R
       return {
         ...next,
         floor: event.token,
+        remembered: recordCopies(run, event),
         phases: withPhase(run, event.phase, (phase) => ({ ...phase, state: "done", endedAtMs: event.atMs })),
       };
     case "remembered":
@@ -123,6 +124,12 @@ export function evolve(run: Run, event: RunEvent, edit: EditMap = copyAlways): R
       // Of a newer version. A controller does not lead then, and shows the run without it.
       return next;
   }
+}
+
+function recordCopies(run: Run, { phase, copies }: Extract<RunEvent, { type: "phase-ended" }>): Run["remembered"] {
+  const binding = run.phases[phase]?.plan.remembers ?? "";
+  const known = run.remembered[binding];
+  return known && copies ? { ...run.remembered, [binding]: { ...known, copies } } : run.remembered;
 }
 
 function achieve(run: Run, phase: number, node: string, edit: EditMap): Run {

@@ -48,6 +48,12 @@ export function learnFromRun(known: Facts, run: Run, event: RunEvent): Facts {
       const { binding, node, identity, detail } = event.bound;
       return withBinding(facts, { binding, node, identity, detail, atMs: event.atMs, standing: "seen", run: run.id });
     }
+    case "phase-ended": {
+      // At once, since a restart or an aborted stop never confirms it.
+      const binding = run.phases[event.phase]?.plan.remembers ?? "";
+      const last = run.remembered[binding];
+      return last && event.copies ? withBinding(facts, { binding, ...last, standing: "seen", run: run.id }) : facts;
+    }
     case "step-seen": {
       if (!event.keeps) return facts;
       const kept = { ...facts.baseline[event.node], ...event.keeps };
@@ -63,8 +69,8 @@ export function learnFromRun(known: Facts, run: Run, event: RunEvent): Facts {
 
 /** The stop has finished: confirms the bindings that it last observed. */
 function confirm(facts: Facts, run: Run): Facts {
-  return Object.entries(run.remembered).reduce((known, [binding, { node, identity, detail, atMs }]) => {
-    return withBinding(known, { binding, node, identity, detail, atMs, standing: "confirmed-at-stop", run: run.id });
+  return Object.entries(run.remembered).reduce((known, [binding, last]) => {
+    return withBinding(known, { binding, ...last, standing: "confirmed-at-stop", run: run.id });
   }, facts);
 }
 

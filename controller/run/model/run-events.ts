@@ -5,6 +5,7 @@
  */
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import type { GivenApproval } from "../../approvals/approval-events.ts";
+import type { Copy } from "../../observations/furthest.ts";
 import type { JournalledPlan } from "../../plan/journalled-plan.ts";
 import type { Debt, PlanOptions } from "../../plan/plan-types.ts";
 
@@ -25,6 +26,8 @@ export interface RefusedNow {
   readonly passesWhen: string;
   /** The value for `resume --accept`: RULE or RULE:NODE. Null if it cannot be overridden. */
   readonly override: string | null;
+  /** What may happen if it is overridden. */
+  readonly risk?: string;
 }
 
 /** How a command ended. Never guessed: after `interrupted` it certainly does not run, after `unknown` it may. */
@@ -122,7 +125,13 @@ export type RunEventBody =
       readonly keeps?: Readonly<Record<string, unknown>>;
     }
   /** The gate was observed open. The next phase needs observations requested after this. */
-  | { readonly type: "phase-ended"; readonly phase: number; readonly token: number }
+  | {
+      readonly type: "phase-ended";
+      readonly phase: number;
+      readonly token: number;
+      /** Of a phase that remembers a binding: the copies of the data as the stop left them. */
+      readonly copies?: readonly Copy[];
+    }
   | {
       readonly type: "remembered";
       readonly binding: string;

@@ -1,6 +1,8 @@
 /** The state of a run, folded from its events. Contains nothing else. */
+
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import type { GivenApproval } from "../../approvals/approval-events.ts";
+import type { Copy } from "../../observations/furthest.ts";
 import type { Override } from "../../plan/checks/overrides.ts";
 import type { Debt, Plan, PlannedPhase, PlanOptions } from "../../plan/plan-types.ts";
 import type { Ended, Holder, OfOrder, RefusedNow } from "./run-events.ts";
@@ -152,7 +154,9 @@ export interface Run {
   readonly bound: Readonly<Record<string, BoundNow>>;
   /** What was observed instead of `bound` at a pause. */
   readonly seenInstead: ({ readonly binding: string } & BoundNow) | null;
-  readonly remembered: Readonly<Record<string, BoundNow & { readonly atMs: number }>>;
+  readonly remembered: Readonly<
+    Record<string, BoundNow & { readonly atMs: number; readonly copies?: readonly Copy[] }>
+  >;
   readonly debts: readonly Debt[];
   /** By host: who declared it dead, and why. */
   readonly deadHosts: ReadonlyMap<string, DeadHost>;

@@ -22,9 +22,9 @@ export const READABLE = {
   /** `askIf`, `rests` and `given` of a probe, which the agent evaluates. */
   probe: { names: ["node", "option"], nodeFields: DECLARED_FIELDS },
   /** A binding's `rows`, `identity` and `about`. */
-  listing: { names: ["node"], nodeFields: DECLARED_FIELDS },
+  listing: { names: ["node", "declared", "option"], nodeFields: DECLARED_FIELDS },
   /** A binding's `is`, `detail` and `row`. */
-  listedRow: { names: ["node", "row"], nodeFields: DECLARED_FIELDS },
+  listedRow: { names: ["node", "declared", "option", "row"], nodeFields: DECLARED_FIELDS },
   /** Conditions, and whatever else the controller evaluates for one node. */
   node: { names: CONTROLLER_NAMES, nodeFields: CONTROLLER_FIELDS },
   /** Rules and notes. */

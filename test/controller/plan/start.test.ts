@@ -56,11 +56,13 @@ describe("start", () => {
     expect(made.phases.find((phase) => phase.name === "Leader")?.already).toEqual(["bi-03"]);
   });
 
-  test("another database than the remembered one refuses and nothing overrides it", () => {
+  test("another database than the remembered one refuses, and its override says what may be lost", () => {
     const world = upWorld({ ...listing(leader("bi-02"), replica("bi-03")), systemId: "9999999999999999999" });
     world["bi-04"] = stoppedNode("query-engine");
     const made = planned("start", world, { facts: confirmed });
-    expect(made.refused).toMatchObject([{ rule: "leader-identity", override: null }]);
+    expect(made.refused).toMatchObject([
+      { rule: "leader-identity", override: "leader-identity:bi-02", risk: expect.stringContaining("may lose") },
+    ]);
   });
 
   test("a node that is up too early refuses", () => {

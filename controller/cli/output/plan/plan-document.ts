@@ -15,6 +15,8 @@ export interface PlanDocument {
     readonly passesWhen: string;
     /** The literal flag, null if nothing overrides the refusal. */
     readonly override: string | null;
+    /** What the override may cost; left out if nothing is said. */
+    readonly risk?: string;
   }[];
   readonly phases: readonly {
     readonly name: string;
@@ -42,11 +44,12 @@ export function planDocument(plan: PlanMessage): PlanDocument {
     product: plan.product,
     verb: plan.verb,
     warnings: plan.warnings,
-    refused: plan.refused.map(({ rule, message, passesWhen, override }) => ({
+    refused: plan.refused.map(({ rule, message, passesWhen, override, risk }) => ({
       rule,
       message,
       passesWhen,
       override: override === "" ? null : override,
+      ...(risk ? { risk } : {}),
     })),
     phases: plan.phases.map((phase) => ({
       name: phase.name,

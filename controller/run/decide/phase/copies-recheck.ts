@@ -1,53 +1,153 @@
 /**
- * Checks the copies of the data again right before a start begins with the bound node, if no listing names it. Somebody
- * may have continued with another copy since the plan. Pure.
+ * Reads the copies of the data during a run: a stop records them once the last node is down, and a start checks them again right before
+ * the first node's command. A disk may have been replaced, or another copy used, since the plan. Pure.
  */
-import { candidates } from "../../../observations/bindings.ts";
-import { betterThan, copiesOf, furthest, probesOfCopies } from "../../../observations/furthest.ts";
+import { betterThan, type Copies, copiesOf, furthest, probesOfCopies } from "../../../observations/furthest.ts";
 import type { ObservationReader } from "../../../observations/observation-reader.ts";
+import { rankWithRecord } from "../../../observations/recorded-copies.ts";
+import { refuseRunning } from "../../../plan/bindings/binding-refusals.ts";
+import { type CopyEvidence, refuseDefect } from "../../../plan/bindings/first-copy.ts";
+import type { Refusal } from "../../../plan/plan-types.ts";
 import type { BoundNow, Run, RunPhase } from "../../model/run.ts";
-import type { DecisionInput, Effect } from "../decision.ts";
+import { skippedIn } from "../../model/skipped-nodes.ts";
+import { shortList } from "../../model/truncate-evidence.ts";
+import { isOverridden } from "../../preconditions/requirements-precondition.ts";
+import { currentObservations } from "../current-observations.ts";
+import { scaledDeadline } from "../deadlines.ts";
+import type { Decision, DecisionInput, Effect } from "../decision.ts";
+import { isStopped } from "../is-stopped.ts";
+import { pause } from "../pause-run.ts";
+import { watching } from "../timers.ts";
 
-export interface CopiesNow {
-  /** Nodes whose copies are still to be read, and the probes that read them. */
-  readonly waiting: readonly string[];
-  readonly probeRequests: readonly Effect[];
-  /** The node to bind instead of the expected one. Null if the expected one is right. */
-  readonly instead: BoundNow | null;
-  /** The copies decide, and confirm the expected node. */
-  readonly agree: boolean;
+/** For all copies to be reported: an agent that restarts is back well within this time. */
+const COPIES_WITHIN_MS = 60_000;
+/** For a probe that has failed: long enough to time out once and be requested again. */
+const RETRY_WITHIN_MS = 25_000;
+/** A stop may be racing a battery: it goes on without the record after one probe's usual deadline. */
+const RECORD_WITHIN_MS = 10_000;
+
+/** Ends a phase. If it stopped the bound node, the event records every copy that can be read. */
+export function endPhase(run: Run, input: DecisionInput, phase: RunPhase, index: number): Decision {
+  const { remembers: binding, name, gate, part } = phase.plan;
+  const records = binding !== null && part === "stop" && run.remembered[binding] !== undefined;
+  const copies = records ? readCopies(run, input, binding, "stop") : null;
+  const waiting = listAwaited(copies);
+  if (records && waiting.length > 0) {
+    const timers = watching(input.timers, `copies/${index}`, input.now);
+    const sentence = `Recording each copy's position for the next start: waiting for ${shortList(waiting)}.`;
+    if (input.now - timers.sinceMs <= scaledDeadline(RECORD_WITHIN_MS, input.speed))
+      return { sentence, timers, effects: requestCopies(run, input, binding, waiting, "stop") };
+  }
+  const recorded = copies && copies.read.length > 0 ? { copies: copies.read } : {};
+  return {
+    sentence: `${name}: every node was seen ${gate.condition}.`,
+    timers: input.timers,
+    effects: [{ do: "append", event: { type: "phase-ended", phase: index, ...recorded } }],
+  };
 }
 
-export function copiesNow(
+/** Before each command of the first node, also after a pause or for a retry. Null if the command may run. */
+export function checkCopiesBeforeCommand(run: Run, input: DecisionInput, phase: RunPhase): Decision | null {
+  const binding = findFirstBinding(phase);
+  // A hook after the start finds the node running, and its copy in use.
+  const started = binding === null ? undefined : run.achieved.get(run.bound[binding]?.node ?? "");
+  if (binding === null || (started?.part === "start" && !started.hook)) return null;
+  return checkCopies(run, input, phase, false);
+}
+
+/** Null if the start may go on with the planned node. `running`: a listing shows it bound, so somebody else has started it. */
+export function checkCopies(run: Run, input: DecisionInput, phase: RunPhase, running: boolean): Decision | null {
+  const binding = findFirstBinding(phase);
+  const expected = binding === null ? undefined : run.bound[binding];
+  // If it ran already when the plan was made, the plan has compared it with the stopped copies.
+  if (binding === null || !expected || (running && phase.plan.nodes.length === 0)) return null;
+  const evidence = gatherEvidence(run, input, binding);
+  if (!evidence) return null;
+  const found = running
+    ? refuseRunning(binding, expected.node, evidence.copies, (node) => isStopped(run, input, node))
+    : refuseDefect(evidence, expected.node, `abort and run muster start ${run.cluster.name}`);
+  const refusal = found && !isOverridden(run, found.rule, found.override?.split(":")[1] ?? null) ? found : null;
+  const failed = evidence.copies.unread.filter(({ node, is }) => refusal && node === expected.node && is === "unread");
+  const awaited = listAwaited(evidence.copies);
+  const withinMs = awaited.length > 0 ? COPIES_WITHIN_MS : RETRY_WITHIN_MS;
+  const waiting = [...new Set([...awaited, ...failed.map(({ node }) => node)])];
+  const heldBackMs = input.timers.heldBackMs ?? input.now;
+  if (waiting.length > 0 && input.now - heldBackMs <= scaledDeadline(withinMs, input.speed)) {
+    const why = failed.flatMap(({ look, reason }) => (look ? [] : [` (${reason})`])).join("");
+    const sentence = `Checking again which copy is the newest, right before ${phase.plan.name}: waiting for ${shortList(waiting)}${why}.`;
+    return {
+      sentence,
+      timers: { ...input.timers, heldBackMs },
+      effects: requestCopies(run, input, binding, waiting, "start"),
+    };
+  }
+  if (refusal) return pauseFor(input, refusal, expected.node);
+  const instead = running || isChosen(run, binding) ? null : betterThan(evidence.copies, expected.node);
+  if (!instead) return null;
+  const now: BoundNow = { node: instead.node, identity: instead.of, detail: instead.says };
+  const reason = `the planned ${binding} is not the newest copy: planned ${describeBound(expected)}, but ${describeBound(now)} is ahead`;
+  return pause(input, "roles-changed", reason, now.node, { binding, ...now });
+}
+
+/** Whether the copies alone show that the phase begins with the right node. */
+export function copiesConfirm(run: Run, input: DecisionInput, phase: RunPhase): boolean {
+  const binding = findFirstBinding(phase);
+  const evidence = binding === null ? null : gatherEvidence(run, input, binding);
+  if (!evidence) return false;
+  const far = furthest(evidence.copies);
+  return far.is === "decided" && far.nodes.includes(run.bound[evidence.name]?.node ?? "");
+}
+
+export const describeBound = ({ node, detail }: BoundNow): string => (detail === "" ? node : `${node} ${detail}`);
+
+const findFirstBinding = ({ plan: { on, part } }: RunPhase): string | null =>
+  part === "start" && on !== "all" ? (on.is ?? null) : null;
+
+function gatherEvidence(run: Run, input: DecisionInput, name: string): CopyEvidence | null {
+  const copies = readCopies(run, input, name, "start");
+  if (!copies) return null;
+  const recorded = run.remembered[name]?.copies ?? run.plan.bindings[name]?.copies ?? [];
+  const expected = run.bound[name];
+  const identity = expected?.identity ?? recorded.find(({ node }) => node === expected?.node)?.of ?? null;
+  return { name, copies: rankWithRecord(copies, recorded), recorded, identity };
+}
+
+/** A stop never runs a probe that opens the data. */
+function isAsked({ definition }: DecisionInput, probe: string, part: "stop" | "start"): boolean {
+  const declared = definition.probes[probe];
+  return part === "start" || !(declared && "intrusive" in declared && declared.intrusive);
+}
+
+function readCopies(run: Run, input: DecisionInput, binding: string, part: "stop" | "start"): Copies | null {
+  const current = currentObservations(run, input);
+  const read: ObservationReader = (node, probe) =>
+    isAsked(input, probe, part) ? current(node, probe) : { seen: false, why: "not-asked", reason: "not run in a stop" };
+  return copiesOf(run.cluster, input.definition, binding, read, [...run.plan.without, ...skippedIn(run)]);
+}
+
+function requestCopies(
   run: Run,
   input: DecisionInput,
   binding: string,
-  phase: RunPhase,
-  expected: BoundNow,
-  readObservation: ObservationReader,
-): CopiesNow {
-  const { on } = phase.plan;
-  const declared = input.definition.bindings[binding];
-  const first = on !== "all" && on.is === binding;
-  const { without } = run.plan;
-  const copies = first ? copiesOf(run.cluster, input.definition, binding, readObservation, without) : null;
-  if (!declared?.furthest || !copies || isChosen(run, binding)) return nothing;
-  const probes = probesOfCopies(input.definition, declared.furthest);
-  const waiting = copies.unread.filter(({ look }) => look).map(({ node }) => node);
-  const probeRequests = candidates(run.cluster, declared)
-    .filter(({ name }) => waiting.includes(name))
-    .map(({ name }): Effect => ({ do: "probe", node: name, probes, floor: run.floor }));
-  const far = furthest(copies);
-  const decided = far.is === "decided" ? far.nodes : [];
-  const better = decided.includes(expected.node)
-    ? null
-    : (betterThan(copies, expected.node) ?? copies.read.find(({ node }) => node === decided[0]) ?? null);
-  const instead = better && { node: better.node, identity: better.of, detail: better.says };
-  return { waiting, probeRequests, instead, agree: decided.includes(expected.node) };
+  nodes: readonly string[],
+  part: "stop" | "start",
+): Effect[] {
+  const declared = input.definition.bindings[binding]?.furthest;
+  const probes = (declared ? probesOfCopies(input.definition, declared) : []).filter((p) => isAsked(input, p, part));
+  return nodes.map((node) => ({ do: "probe", node, probes, floor: run.floor }));
 }
 
-const nothing: CopiesNow = { waiting: [], probeRequests: [], instead: null, agree: false };
+const listAwaited = (copies: Copies | null): string[] =>
+  (copies?.unread ?? []).filter(({ look }) => look).map(({ node }) => node);
+
+function pauseFor(
+  input: DecisionInput,
+  { rule, message, passesWhen, override, risk }: Refusal,
+  node: string,
+): Decision {
+  return pause(input, rule, message, node, null, { passesWhen, override, ...(risk === undefined ? {} : { risk }) });
+}
 
 /** A person chose an older copy by name. */
-const isChosen = ({ overrides }: Run, binding: string) =>
+const isChosen = ({ overrides }: Run, binding: string): boolean =>
   overrides.some(({ rule, wasNeeded }) => wasNeeded && rule === `${binding}-behind`);

@@ -12,6 +12,7 @@ import type { Decision, DecisionInput, Effect } from "../decision.ts";
 import { pause } from "../pause-run.ts";
 import { decideStep, type StepDecision, sentenceOf } from "../step/node-step.ts";
 import { type Timers, waitingEach, watching } from "../timers.ts";
+import { checkCopiesBeforeCommand, endPhase } from "./copies-recheck.ts";
 import { withFollowUp } from "./follow-up.ts";
 import { phaseQuorum, waitForQuorum } from "./phase-quorum.ts";
 
@@ -24,14 +25,7 @@ export function advancePhase(run: Run, input: DecisionInput, index: number): Dec
   const unfinished = [...phase.steps].filter(([, step]) => !isOver(step));
   const left = [...run.open.values()].filter((command) => command.phase === index);
   if (unfinished.length === 0 && left.length > 0) return waitForLeft(input, index, left);
-  if (unfinished.length === 0) {
-    const sentence = `${phase.plan.name}: every node was seen ${phase.plan.gate.condition}.`;
-    return {
-      sentence,
-      timers: input.timers,
-      effects: [{ do: "append", event: { type: "phase-ended", phase: index } }],
-    };
-  }
+  if (unfinished.length === 0) return endPhase(run, input, phase, index);
   // Checks change nothing, so all nodes are checked in parallel.
   const serial = phase.plan.mode === "serial" && phase.plan.kind === "act";
   const active = serial ? unfinished.slice(0, 1) : unfinished;
@@ -119,7 +113,9 @@ function heldBack(run: Run, input: DecisionInput, phase: RunPhase, acted: readon
   const byRole = checkRoles(run, input, phase) ?? checkRules(run, input, phase);
   if (byRole) return byRole;
   const at = { ...input, timers: { ...input.timers, rulesSinceMs: null } };
-  return checkRequirements(run, at, phase, acted) ?? recheckAchieved(run, at);
+  return (
+    checkRequirements(run, at, phase, acted) ?? recheckAchieved(run, at) ?? checkCopiesBeforeCommand(run, at, phase)
+  );
 }
 
 /** More nodes than this are summarized: each has a line of its own next to the sentence. */

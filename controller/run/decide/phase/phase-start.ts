@@ -14,7 +14,7 @@ import { isStopped } from "../is-stopped.ts";
 import { pause, type SeenInstead } from "../pause-run.ts";
 import { evaluateNode } from "../step/evaluate-node.ts";
 import { watching } from "../timers.ts";
-import { copiesNow } from "./copies-recheck.ts";
+import { checkCopies, copiesConfirm, describeBound } from "./copies-recheck.ts";
 import { phaseItems } from "./phase-items.ts";
 
 /** Long enough for a listing that times out once and is requested again. */
@@ -39,10 +39,10 @@ export function startPhase(run: Run, input: DecisionInput, index: number): Decis
   }
   if (seen.is === "seen") {
     if (expected && differs(expected, seen)) {
-      const reason = `the ${binding} has changed: planned ${describe(expected)}, now ${describe(seen)}`;
+      const reason = `the ${binding} has changed: planned ${describeBound(expected)}, now ${describeBound(seen)}`;
       return pause(at, "roles-changed", reason, seen.node, { binding, ...now(seen) });
     }
-    return begun(run, at, phase, index, { binding, ...now(seen), seen: true });
+    return checkCopies(run, at, phase, true) ?? begun(run, at, phase, index, { binding, ...now(seen), seen: true });
   }
   // In a start nothing is bound yet: the remembered node stands unless an observation contradicts it. In a stop that was planned without a
   // listing none is waited for.
@@ -51,7 +51,7 @@ export function startPhase(run: Run, input: DecisionInput, index: number): Decis
       ? seen.is === "unknown" || seen.is === "absent"
       : seen.is === "unknown" && isUnlisted(run, binding);
   if (expected && stands) {
-    return startUnseen(run, at, index, { binding, ...expected }, readObservation, waited <= rolesWithinMs);
+    return startUnseen(run, at, index, { binding, ...expected });
   }
   const left =
     waited > rolesWithinMs && seen.is === "unknown" && expected ? lastCandidate(run, input, binding, phase) : null;
@@ -76,28 +76,14 @@ export function startPhase(run: Run, input: DecisionInput, index: number): Decis
   };
 }
 
-/** No listing names the bound node: the planned one stands, unless another copy is more recent. */
-function startUnseen(
-  run: Run,
-  input: DecisionInput,
-  index: number,
-  expected: SeenInstead,
-  readObservation: ObservationReader,
-  mayWait: boolean,
-): Decision {
+/** No listing names the bound node: the planned one stands, unless the copies speak against it. */
+function startUnseen(run: Run, input: DecisionInput, index: number, expected: SeenInstead): Decision {
   const phase = run.phases[index];
   if (!phase) throw new TypeError(`run ${run.id} has no phase ${index}`);
   const { binding } = expected;
-  const copies = copiesNow(run, input, binding, phase, expected, readObservation);
-  if (copies.waiting.length > 0 && mayWait) {
-    const sentence = `Checking again which copy is the newest, right before ${phase.plan.name}: waiting for ${shortList(copies.waiting)}.`;
-    return { sentence, timers: input.timers, effects: copies.probeRequests };
-  }
-  if (copies.instead) {
-    const reason = `the planned ${binding} is not the newest copy: planned ${describe(expected)}, but ${describe(copies.instead)} is ahead`;
-    return pause(input, "roles-changed", reason, copies.instead.node, { binding, ...copies.instead });
-  }
-  if (isUnconfirmed(run, binding) && !copies.agree) {
+  const heldBack = checkCopies(run, input, phase, false);
+  if (heldBack) return heldBack;
+  if (isUnconfirmed(run, binding) && !copiesConfirm(run, input, phase)) {
     const { verb, cluster } = run.plan;
     const why = `the last ${binding} is unknown: it was ${expected.node} when the ${verb} was planned, and every candidate had stopped before this was checked again`;
     const reason = `${why}. Abort; the plan of muster start ${cluster} compares their copies`;
@@ -214,4 +200,3 @@ export const differs = (expected: BoundNow, seen: { node: string; identity: stri
   (expected.identity !== null && seen.identity !== null && expected.identity !== seen.identity);
 
 const now = ({ node, identity, detail }: BoundNow): BoundNow => ({ node, identity, detail });
-const describe = (bound: BoundNow) => [bound.node, bound.detail].filter((part) => part !== "").join(" ");

@@ -6,7 +6,7 @@ import { describe, expect, test } from "vitest";
 import { planView } from "../../../../controller/api/messages/plan-message.ts";
 import { refusedBlock } from "../../../../controller/cli/output/plan/refusal-lines.ts";
 import { noFacts, type Plan } from "../../../../controller/plan/plan-types.ts";
-import { atscale, clusterOf, SYSTEM_ID, stoppedWorld, Unseen } from "../../../support/atscale-sight.ts";
+import { atscale, clusterOf, SYSTEM_ID, stoppedWorld, Unseen, upWorld } from "../../../support/atscale-sight.ts";
 import { fact, options, orderOf, planned, rules } from "../planned.ts";
 
 const control = (timeline: number, state: string, position: number, systemId = SYSTEM_ID) => ({
@@ -76,8 +76,8 @@ describe("after a power loss", () => {
     const [refused] = planned("start", world, remembered("seen")).refused;
     expect(refused).toMatchObject({ rule: "leader-unconfirmed", override: "--leader NODE" });
     expect(refused?.message).toContain("the copy of bi-02 cannot be read: pg_controldata: Permission denied");
-    expect(planned("start", world, { options: options({ leader: "bi-02" }) }).refused).toEqual([]);
-    expect(planned("start", world, remembered("confirmed-at-stop")).refused).toEqual([]);
+    expect(rules(planned("start", world, { options: options({ leader: "bi-02" }) }))).toEqual(["leader-unread"]);
+    expect(rules(planned("start", world, remembered("confirmed-at-stop")))).toEqual(["leader-unread"]);
   });
 
   test("copies of different databases are never compared", () => {
@@ -111,4 +111,86 @@ test("a restart of a stopped cluster uses the disks like a start, and a stop doe
   const world = disks(control(3, "in production", 0x9000), control(4, "in production", 0x5000));
   expect(planned("restart", world).bindings.leader?.node).toBe("bi-03");
   expect(planned("stop", world).refused).toEqual([]);
+});
+
+describe("after a stop that recorded the copies", () => {
+  const leader = control(3, "shut down", 0x9000);
+  const replica = control(3, "shut down in recovery", 0x8000);
+  const missing = new Unseen("global/pg_control: No such file or directory", "unknown");
+  const copies = planned("start", disks(leader, replica)).bindings.leader?.copies ?? [];
+  const facts = { ...noFacts, bindings: { leader: { ...fact("confirmed-at-stop"), copies } } };
+  const start = (first: unknown, second: unknown, flags = {}) =>
+    planned("start", disks(first, second), { facts, options: options(flags) });
+
+  test("intact disks need no flag and get no warning, and neither does a replica's new disk", () => {
+    for (const made of [start(leader, replica), start(leader, missing)])
+      expect(made).toMatchObject({ refused: [], warnings: [], bindings: { leader: { node: "bi-02" } } });
+  });
+
+  describe.each([
+    ["a missing data folder", missing, "leader-unread"],
+    ["a new database", control(1, "shut down", 0x1000, "42"), "leader-foreign"],
+    ["a snapshot of an earlier timeline", control(2, "shut down", 0x3000), "leader-outdated"],
+    ["a snapshot taken while it led", control(3, "in production", 0x4000), "leader-outdated"],
+  ])("the leader with %s", (_, disk, rule) => {
+    test.each([null, "bi-02"])("is refused with every copy and the way forward (--leader %s)", (named) => {
+      const [refused] = start(disk, replica, { leader: named }).refused;
+      expect(refused).toMatchObject({ rule, override: `${rule}:bi-02`, risk: expect.stringContaining("lose") });
+      expect(refused?.message).toMatch(/Copies: .*bi-03 TL 3 at 0\/8000/);
+      expect(refused?.message).toMatch(/Copies: .*bi-02 /);
+      expect(refused?.passesWhen).toMatch(/volume is mounted.*--leader bi-03/);
+    });
+
+    test("gives way to the replica that a person names, with the word that its last writes are lost", () => {
+      const made = start(disk, replica, { leader: "bi-03" });
+      expect(rules(made)).toEqual(rule === "leader-foreign" ? ["leader-identity"] : []);
+      expect(made.warnings[0]).toMatch(/^The last writes are lost: bi-02/);
+    });
+
+    test("starts first only with overrides, and the plan says what they lose", () => {
+      const overrides = start(disk, replica).refused.map(({ override }) => override);
+      const made = start(disk, replica, { overrides });
+      expect(made).toMatchObject({ refused: [], bindings: { leader: { node: "bi-02" } } });
+      expect(made.overridden[0]).toMatch(/This (may lose every row|loses every write)/);
+    });
+  });
+
+  test("a snapshot that is still newer than the replica is not given up for it", () => {
+    const snapshot = control(3, "in production", 0x8800);
+    expect(start(snapshot, replica).refused[0]?.passesWhen).not.toContain("--leader");
+    expect(rules(start(snapshot, replica, { leader: "bi-03" }))).toEqual(["leader-behind"]);
+  });
+
+  test("all hosts restored from snapshots, or no volume mounted, are noticed too", () => {
+    const old = start(control(2, "shut down", 0x3000), control(2, "shut down in recovery", 0x2000));
+    expect(rules(old)).toEqual(["leader-outdated"]);
+    expect(rules(start(missing, missing))).toEqual(["leader-unread"]);
+  });
+
+  test("a leader that has run as a standby since, or a replica that has led since, is no rollback", () => {
+    expect(start(control(3, "in archive recovery", 0x9000), replica).refused).toEqual([]);
+    expect(start(leader, control(4, "shut down", 0xa000))).toMatchObject({ refused: [], warnings: [] });
+  });
+
+  test("leaving the leader out names the replica, and says what is lost", () => {
+    const { refused } = start(leader, replica, { without: ["bi-02"] });
+    expect(refused).toMatchObject([{ rule: "leader-left-out", override: "--leader bi-03" }]);
+    const made = start(leader, replica, { without: ["bi-02"], leader: "bi-03" });
+    expect(made.refused).toEqual([]);
+    expect(made.warnings[0]).toMatch(/^The last writes are lost: bi-02/);
+  });
+});
+
+test("where no copy was ever readable, the remembered leader starts, and the plan says that nothing was read", () => {
+  const denied = new Unseen("Permission denied", "unknown");
+  const made = planned("start", disks(denied, denied), remembered("confirmed-at-stop"));
+  expect(made.refused).toEqual([]);
+  expect(made.warnings[0]).toMatch(/^No copy could be read.*Permission denied/);
+});
+
+test("a stopped node does not join a leader that somebody started from an older copy", () => {
+  const world = upWorld();
+  world["bi-02"] = { ...world["bi-02"], controldata: control(3, "in production", 0x5000) };
+  world["bi-03"] = { ...stoppedWorld()["bi-03"], controldata: control(7, "shut down", 0x9000) };
+  expect(rules(planned("start", world))).toContain("leader-behind");
 });

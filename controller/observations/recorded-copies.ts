@@ -1,0 +1,31 @@
+/** Compares the copies on the disks with what was recorded of them, to find a replaced disk or a restored snapshot. Pure. */
+import { type Copies, type Copy, comparePositions } from "./furthest.ts";
+
+/** The record that this copy has fallen behind. Null if it has not, or if nothing was recorded of it. */
+export function findRollback(copy: Copy, recorded: readonly Copy[]): Copy | null {
+  const before = recorded.find(({ node, of }) => node === copy.node && of === copy.of);
+  // Another definition may count differently.
+  if (!before || before.by.length !== copy.by.length || comparePositions(copy.by, before.by) >= 0) return null;
+  // With `atLeast` the last number is the position. If that has not gone back, the node has only run in another role since.
+  const keptPosition = (copy.atLeast || before.atLeast) && (copy.by.at(-1) ?? 0) >= (before.by.at(-1) ?? 0);
+  return keptPosition ? null : before;
+}
+
+/**
+ * A snapshot of a leader still says that it leads, and would rank above replicas that have newer data. So a copy that was rolled back
+ * keeps its rank only if none of its numbers is lower than those of the copies below it. Otherwise it is not compared.
+ */
+export function rankWithRecord({ read, unread }: Copies, recorded: readonly Copy[]): Copies {
+  const misranked = read.filter(
+    (copy, rank) =>
+      findRollback(copy, recorded) !== null &&
+      read.slice(rank + 1).some(({ of, by }) => of === copy.of && by.some((value, i) => value > (copy.by[i] ?? 0))),
+  );
+  return {
+    read: read.filter((copy) => !misranked.includes(copy)),
+    unread: [
+      ...unread,
+      ...misranked.map(({ node, says }) => ({ node, is: "outdated" as const, reason: says, look: false })),
+    ],
+  };
+}

@@ -1,0 +1,115 @@
+/**
+ * Whether a node's copy may be the one that a cluster starts from, and what is lost if it is. The others replace their data with it, so
+ * a copy that was not read never passes while another one can be read. For the plan, and again right before the command. Pure.
+ */
+import { type Copies, type Copy, comparePositions, describeCopies } from "../../observations/furthest.ts";
+import { findRollback } from "../../observations/recorded-copies.ts";
+import type { Refusal } from "../plan-types.ts";
+
+export interface CopyEvidence {
+  /** The binding's name. */
+  readonly name: string;
+  readonly copies: Copies;
+  /** The copies as the last stop, or the plan, read them. */
+  readonly recorded: readonly Copy[];
+  /** What the cluster's data are a copy of, if that is known. */
+  readonly identity: string | null;
+}
+
+interface Defect {
+  readonly kind: "unread" | "foreign" | "outdated";
+  /** Follows "the copy of NODE". */
+  readonly says: string;
+}
+
+function findDefect({ copies, recorded, identity }: CopyEvidence, node: string): Defect | null {
+  const before = recorded.find((one) => one.node === node);
+  const outdated: Defect = { kind: "outdated", says: `is older than it was when last read (${before?.says})` };
+  const copy = copies.read.find((one) => one.node === node);
+  if (!copy) {
+    const is = copies.unread.find((one) => one.node === node)?.is;
+    if (is === "outdated") return outdated;
+    return { kind: "unread", says: is === "empty" ? "is empty" : is === "left-out" ? "is left out" : "cannot be read" };
+  }
+  if (identity !== null && copy.of !== null && copy.of !== identity)
+    return { kind: "foreign", says: `belongs to another cluster (${copy.of}, not ${identity})` };
+  return findRollback(copy, recorded) ? outdated : null;
+}
+
+/** The newest copy of the cluster's data that can be read. Null if there is none, or if it is unknown which data are the cluster's. */
+export function findSurvivor({ copies, identity }: CopyEvidence): Copy | null {
+  const own = copies.read.filter(({ of }) => identity === null || of === null || of === identity);
+  return own.every(({ of }) => of === own[0]?.of) ? (own[0] ?? null) : null;
+}
+
+/** Null if nothing is wrong with the node's own copy. `how`: what comes before the flags that start from another one. */
+export function refuseDefect(evidence: CopyEvidence, node: string, how = "use"): Refusal | null {
+  const { name, copies } = evidence;
+  const defect = findDefect(evidence, node);
+  if (!defect || isTolerated(evidence, node, defect)) return null;
+  const others = [...copies.read, ...copies.unread].flatMap((one) => (one.node === node ? [] : [one.node]));
+  const replaced = `may lose every row${others.length > 0 ? `: the data on ${others.join(", ")} may be replaced with those of ${node}` : ""}`;
+  return {
+    rule: `${name}-${defect.kind}`,
+    message: `${node} must not start first: its copy ${defect.says}. ${listCopies(copies)}`,
+    passesWhen: `${describeRepair(node)}${describeFallback(evidence, node, how)}`,
+    override: `${name}-${defect.kind}:${node}`,
+    risk: defect.kind === "outdated" ? `loses every write that is newer than the copy of ${node}` : replaced,
+  };
+}
+
+/**
+ * Some sites let Muster read no copy at all, and a cluster may be rebuilt on purpose. There is then no better copy to protect, and the plan
+ * warns instead.
+ */
+function isTolerated({ copies, recorded, identity }: CopyEvidence, node: string, { kind }: Defect): boolean {
+  if (kind === "outdated") return false;
+  if (kind === "foreign") return copies.unread.length === 0 && copies.read.every(({ of }) => of !== identity);
+  if (copies.read.length > 0 || recorded.some((one) => one.node === node)) return false;
+  const empty = copies.unread.filter(({ is }) => is === "empty");
+  return empty.length === copies.unread.length || !empty.some((one) => one.node === node);
+}
+
+const describeRepair = (node: string): string =>
+  `the latest data of ${node} can be read again: check that the right volume is mounted, and start no node by hand`;
+
+function describeFallback(evidence: CopyEvidence, node: string, how: string): string {
+  const survivor = findSurvivor(evidence);
+  if (!survivor) return ". If they are lost for good, compare the copies and your backups yourself";
+  if (survivor.node === node) return ". If they are lost for good, no other copy that can be read is newer";
+  const lost = new Set([node, ...evidence.copies.unread.map((one) => one.node)]);
+  return `. If they are lost for good, ${how} --leader ${survivor.node}, the newest copy that is left; writes that only ${[...lost].join(" or ")} had are then lost`;
+}
+
+/** Whether the cluster has run on with this node's copy since the record, so that the record is obsolete. */
+export function hasPassedRecord({ copies, recorded }: CopyEvidence, node: string): boolean {
+  const copy = copies.read.find((one) => one.node === node);
+  if (!copy || recorded.length === 0) return false;
+  return recorded.every(({ of, by }) => of === copy.of && comparePositions(copy.by, by) > 0);
+}
+
+/** What a start from this node may lose. `last`: the node that is known to have stopped last. */
+export function warnOfLoss(evidence: CopyEvidence, node: string, last: string | null): string[] {
+  const { copies } = evidence;
+  const lost = last === null || last === node ? null : findDefect(evidence, last);
+  const lastWrites =
+    lost && !hasPassedRecord(evidence, node)
+      ? [`The last writes are lost: ${last} took writes after ${node} had stopped, and its copy ${lost.says}.`]
+      : [];
+  if (copies.read.length === 0)
+    return [
+      ...lastWrites,
+      `No copy could be read, so it is unknown whether ${node} has the newest data, or any. ${listCopies(copies)}.`,
+    ];
+  const own = findDefect(evidence, node);
+  if (own?.kind === "foreign") return [`The copy of ${node} ${own.says}.`];
+  if (lastWrites.length > 0 || last === node) return lastWrites;
+  return copies.unread
+    .filter((one) => one.node !== node)
+    .map((one) => `Writes that only ${one.node} has are lost: its copy ${findDefect(evidence, one.node)?.says}.`);
+}
+
+export const listCopies = (copies: Copies): string =>
+  `Copies: ${Object.entries(describeCopies(copies))
+    .map(([node, says]) => `${node} ${says}`)
+    .join("; ")}`;
