@@ -72,7 +72,7 @@ function valuesOf(request: PlanRequest, snapshot: ClusterSnapshot, node: Cluster
     reading: request.readObservation(node.name, probe),
   }));
   const about = { without: request.options.without };
-  return nodeScope({ ...snapshot, node, baseline: {}, about }, readings);
+  return nodeScope({ ...snapshot, node, baseline: snapshot.baseline[node.name] ?? {}, about }, readings);
 }
 
 const rowElsewhere = (request: PlanRequest, node: ClusterNode): Row | null =>
