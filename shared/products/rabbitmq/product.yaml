@@ -1,4 +1,4 @@
-# RabbitMQ 3.8 or newer, as Debian's package runs it: one unit on each host, and a node named rabbit@HOST with the host's short name.
+# RabbitMQ 3.8 to 4.2, with Mnesia or Khepri and one unit on each host: docs/products/rabbitmq.md.
 # Quorum queues and streams keep every message through a roll. Classic queues live on one node and are away with it; mirrors are not checked.
 product: rabbitmq
 title: RabbitMQ
@@ -20,8 +20,9 @@ options:
       decidedBy: host,
       why: "RABBITMQ_MNESIA_BASE: has a folder for each node",
     }
-  port: { type: port, default: 5672, why: "AMQP" }
+  port: { type: port, default: 5672, why: "AMQP; 5671 where clients must use TLS" }
   clusterPort: { type: port, default: 25672, why: "members speak to each other here" }
+  otherUnits: { type: names, default: [], why: "units of other RabbitMQ nodes on the same hosts" }
   othersWithin: { type: duration, default: 10m, why: "so long a roll waits before each member for the others to be up" }
 
 actions:
@@ -45,38 +46,128 @@ actions:
 probes:
   unit: { unit: "{unit}" }
   ports: { tcp: ["{port}", "{clusterPort}"] }
+  # The command line tools are Erlang VMs too: only a server boots the application.
+  processes: { processes: { named: [beam.smp, beam, epmd], contains: { server: "-s rabbit boot" } } }
   cluster:
-    askIf: { probe: unit, that: 'unit.active == "active"' }
+    # Without a running server and epmd, rabbitmqctl would create a cookie and start epmd.
+    askIf: { probe: unit, that: 'unit.active == "active" && size(@servers) > 0 && @hasEpmd' }
     run: ["{ctl}", -q, cluster_status, --formatter, json]
+    env:
+      ERL_CRASH_DUMP_SECONDS: "0" # no erl_crash.dump
+      ERL_AFLAGS: "+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none" # no busy-waiting thread on every core
     user: "{user}"
-    format: json
+    format: rabbitmq-status
     within: 30s
+    byHand: { run: ["{ctl}", cluster_status], user: "{user}" }
+  # The data folders, each named after its node. Others, such as lost+found, are not entered.
+  folders:
+    beats: false
+    run: [/usr/bin/find, -L, "{data}", -mindepth, "1", -maxdepth, "2", "(", -name, rabbit_serial, -o, -name, force_load, ")",
+        -printf, '%T@ %P\n', -o, "!", -name, "*@*", -prune]
+    env: { LC_ALL: C }
+    user: "{user}"
+    format: rabbitmq-folders
+  flags:
+    beats: false
+    given: { folder: { probe: folders, is: "@folderName" } }
+    lines: { file: "{data}/{folder}-feature_flags", find: khepri_db, user: "{user}" }
+  # Mnesia's members. Khepri maintains neither this file nor the next.
+  members:
+    beats: false
+    given: { folder: { probe: folders, is: "@folderName" } }
+    lines: { file: "{data}/{folder}/cluster_nodes.config", find: "[", user: "{user}" }
   # Which nodes ran when this one went down: [rabbit@mq-2,rabbit@mq-3]. It waits for one of them at its next start.
   left:
     beats: false
-    given: { short: { probe: unit, is: 'node.host.split(".")[0]' } }
-    lines: { file: "{data}/rabbit@{short}/nodes_running_at_shutdown", find: "rabbit@", user: "{user}" }
+    given: { folder: { probe: folders, is: "@folderName" } }
+    lines: { file: "{data}/{folder}/nodes_running_at_shutdown", find: "[", user: "{user}" }
 
 values:
   short: node.host.split(".")[0]
+  # A pattern for this node's Erlang name: its `member`, or else any name at its host.
+  ownName: '(node.member != null && node.member.contains("@") ? node.member : "@" + @short) + "([^A-Za-z0-9_-]|$)"'
+  servers: >-
+    processes.processes.filter(p, p.contains.server && !option.otherUnits.exists(u, p.unit == u || p.unit == u + ".service"))
+  stray: 'unit.active in ["inactive", "failed"] && size(@servers) > 0'
+  strayText: >-
+    "runs outside its unit (pid " + @servers.map(p, string(int(p.pid))).join(", ") + "): end it with rabbitmqctl shutdown"
+  hasEpmd: processes.processes.exists(p, p.name == "epmd")
+  listed: cluster.running_nodes.exists(n, n.matches(@ownName))
+  clustered: >-
+    2 * size(declared.filter(d, cluster.members.exists(n,
+    d.member == n || (n + ".").contains("@" + d.host.split(".")[0] + ".")))) > size(declared)
+  running: 'string(size(cluster.running_nodes)) + " of " + string(size(cluster.members)) + " nodes"'
+  alarms: cluster.alarms.filter(a, a.node.matches(@ownName)).map(a, a.resource)
+  portOpen: ports.ports.exists(p, p.port == option.port && p.state == "open")
+  amqpPorts: >-
+    cluster.listeners[cluster.running_nodes.filter(n, n.matches(@ownName))[0]]
+    .filter(l, l.protocol.startsWith("amqp")).map(l, int(l.port))
+  ownFolders: folders.nodes.filter(f, f.name.matches(@ownName))
+  folderName: 'size(@ownFolders) > 0 ? @ownFolders[0].name : "rabbit@" + @short'
+  noData: >-
+    "has no data in " + option.data +
+    (size(folders.nodes) == 0 ? "" : " under its name (found: " + folders.nodes.map(f, f.name).join(", ") + ")")
+  planned: peers.filter(p, !(p.node.name in node.without))
+
+baseline:
+  booted: "@ownFolders[0].booted"
 
 conditions:
   up:
     says: takes clients, in one cluster with the others that run
     byHand:
       unit: the unit is active
-      cluster: this node is among the running nodes, and there are no partitions
+      cluster: this node and a majority of the members run; it has no alarm and is not under maintenance; there are no partitions
       ports: port {port} is open
     all:
       - that: unit.active == "active" && unit.mainPid > 0
         says: '"unit up, pid " + string(int(unit.mainPid))'
         else: '"the unit is " + unit.active + " (" + unit.sub + ")"'
-      - that: 'cluster.running_nodes.exists(n, n.split("@")[1].split(".")[0] == @short) && size(cluster.partitions) == 0'
-        says: 'string(size(cluster.running_nodes)) + " nodes run"'
-        else: '"it sees " + cluster.running_nodes.join(", ") + (size(cluster.partitions) == 0 ? "" : " and a partition")'
-      - that: 'ports.ports.exists(p, p.port == option.port && p.state == "open")'
+      - that: "!@stray"
+        else: '"RabbitMQ " + @strayText'
+      - that: >-
+          unit.active != "active" || @hasEpmd ? true :
+          unknown("epmd does not run, so rabbitmqctl cannot find the node. RabbitMQ restarts epmd within a minute")
+      - that: cluster.appRunning
+        else: >-
+          "RabbitMQ is stopped inside its Erlang VM. After stop_app, run rabbitmqctl start_app; " +
+          "with pause_minority it returns once it reaches a majority"
+      - that: "!cluster.appRunning || @listed"
+        else: >-
+          "none of the running nodes (" + cluster.running_nodes.join(", ") + ") has its name: set member in the cluster file"
+      # With Khepri only this count shows a partition. Mnesia can run as half of a pair, or without the nodes that were left out.
+      - that: >-
+          2 * size(cluster.running_nodes) > size(cluster.members) || !cluster.khepri &&
+          (size(cluster.members) <= 2 || size(cluster.running_nodes) + size(node.without) >= size(cluster.members))
+        says: '@running + " run"'
+        else: >-
+          "it reaches only " + @running + ", no majority: start " +
+          cluster.members.filter(n, !(n in cluster.running_nodes)).join(", ") + " or repair the network"
+      - that: size(cluster.partitions) == 0
+        else: >-
+          "Mnesia reports a network partition: repair the network, then restart the nodes of one side, " +
+          "which loses what only that side has (rabbitmq.com/docs/partitions)"
+      - that: size(@alarms) == 0
+        else: >-
+          "its " + @alarms.join(" and ") + " alarm blocks all publishers: consume messages, free " + @alarms.join(" and ") +
+          " or change the limit"
+      - that: "@portOpen"
         says: '"takes clients"'
-        else: '"no client port yet"'
+        else: '"port " + string(int(option.port)) + " is not open"'
+    blocked:
+      - that: "@listed && !@clustered"
+        says: >-
+          "it runs as a cluster of its own (" + cluster.members.join(", ") + "), as after a replaced disk or a reset"
+        passesWhen: >-
+          it is stopped and gets its volume back, or joins the others: see "Replace a disk" in docs/products/rabbitmq.md.
+          Joining erases the node that joins, so check first which one has the data
+      - that: cluster.maintenance_status.exists(n, n.matches(@ownName) && cluster.maintenance_status[n].contains("marked"))
+        says: '"it is in maintenance mode and takes no clients until rabbitmq-upgrade revive"'
+        passesWhen: "{upgrade} revive has run on it"
+      - that: "!@portOpen && size(@amqpPorts) > 0 && !(int(option.port) in @amqpPorts)"
+        says: >-
+          "it listens on " + @amqpPorts.map(p, string(p)).join(", ") + ", but the option port is " + string(int(option.port))
+        passesWhen: the option port in the cluster file names its AMQP listener
     hopeless:
       - that: unit.loaded == "not-found"
         says: '"this host has no unit " + option.unit'
@@ -87,11 +178,14 @@ conditions:
   stopping: { says: its unit is stopping, all: [{ that: unit.active == "deactivating" }] }
 
   stopped:
-    says: unit down, ports shut
+    says: unit down, 0 processes, ports shut
     all:
       - that: unit.active in ["inactive", "failed"] && unit.mainPid == 0
         says: '"unit down"'
         else: '"the unit is " + unit.active + " (" + unit.sub + ")"'
+      - that: size(@servers) == 0
+        says: '"0 processes"'
+        else: '"RabbitMQ " + (@stray ? @strayText : "runs")'
       - that: >-
           ports.ports.exists(p, p.state == "open") ? false :
           ports.ports.exists(p, p.state == "unknown") ? unknown("a port gave no answer") : true
@@ -131,17 +225,89 @@ requirements:
     passesWhen: one of the others is up
 
 rules:
-  # Nobody needs to name the member that was stopped last: all start together, and wait for it themselves. Only without it they would wait in vain.
+  outside-unit:
+    verbs: [stop, start, restart, roll]
+    on: all
+    passes: "!@stray"
+    says: "@strayText"
+    passesWhen: that process has ended. If it is another node, name its unit in the option otherUnits
+    byHand: no beam.smp of RabbitMQ runs while the unit is down
+
+  # It passes if no member has data and none ever had: the note `blank` tells of that.
+  no-data:
+    verbs: [start, restart, roll]
+    on: all
+    passes: >-
+      size(@ownFolders) > 0 || unit.active == "active" ||
+      !has(baseline.booted) && size(folders.nodes) == 0 && peers.all(p, !has(p.folders) || size(p.folders.nodes) == 0)
+    says: '@noData + ": it would start empty, and may take clients as a cluster of its own"'
+    passesWhen: >-
+      its volume is mounted, and `member` names its folder. If the disk is lost, start the others with --without, and follow
+      "Replace a disk" in docs/products/rabbitmq.md. An override starts it without its users, queues and messages
+    byHand: the node's own folder is listed
+    recheck: true
+  old-data:
+    verbs: [start, restart, roll]
+    on: all
+    passes: '!has(baseline.booted) || unit.active == "active" || size(@ownFolders) == 0 || @ownFolders[0].booted >= baseline.booted'
+    says: '"has a data folder that is older than at the last stop, as after a restored snapshot"'
+    passesWhen: >-
+      its current volume is back. Otherwise start the others with --without, and follow "Replace a disk" in
+      docs/products/rabbitmq.md. With an override the others may take over its old definitions and lose newer queues
+    byHand: the host was not restored from a snapshot
+    recheck: true
+  own-cluster:
+    verbs: [start]
+    on: all
+    passes: >-
+      size(declared) == 1 || unit.active == "active" || flags.lastAt != null || members.lastAt == null ||
+      members.line.split("]")[0].contains(",")
+    says: '"has the data of a cluster of its own, as after a new installation: it would not join the others"'
+    passesWhen: >-
+      its volume is mounted. If the disk is lost, start the others with --without, and follow "Replace a disk" in
+      docs/products/rabbitmq.md. With an override it takes clients apart from the others
+    byHand: khepri_db is among the feature flags, or cluster_nodes.config names the other members
+
+  # Only Mnesia is known to start without a majority. A capture without `flags` shows Mnesia by a list of several nodes.
+  start-majority:
+    verbs: [start]
+    on: all
+    about: left-out
+    passes: >-
+      2 * size(@planned) > size(declared) || peers.exists(p,
+      has(p.flags) ? p.flags.exists && p.flags.lastAt == null : has(p.left) && p.left.line != null && p.left.line.contains(","))
+    says: >-
+      "is left out, so only " + string(size(@planned)) + " of " + string(size(declared)) + " members start. " +
+      "With Khepri (the default since 4.2) a node needs a majority to boot, and gives up after 5 minutes"
+    passesWhen: a majority of the members is in the plan, no matter which stopped last. Override it if those left out are running
+    source: "rabbitmq.com/docs/metadata-store/clustering"
+  # With Mnesia all start together and wait for the member that stopped last. Without it they would wait in vain.
   awaited:
     verbs: [start]
     on: all
     about: left-out
     passes: >-
-      peers.exists(p, p.unit.active == "active") ||
-      peers.exists(p, !(p.node.name in node.without) && !p.left.line.matches("@" + @short + "[^A-Za-z0-9_-]"))
-    says: '"is left out, and was still running when each of the others stopped: they wait for it, and give up after some minutes"'
-    passesWhen: it is started with the others. Its messages and queues may be newer than theirs
+      @planned.exists(p, p.unit.active == "active" || has(p.flags) && p.flags.lastAt != null ||
+      has(p.folders) && p.folders.nodes.exists(f, f.forced) ||
+      (has(p.left) ? p.left.line != null && !p.left.line.matches(@ownName) :
+      unknown("nodes_running_at_shutdown of " + p.node.name + " was not read")))
+    says: >-
+      @planned.all(p, p.left.line == null) ? "is left out, and none of the others has a record of who stopped last in " + option.data :
+      "is left out, and was still running when each of the others stopped: they wait for it, and give up after some minutes. " +
+      "Last of them to stop: " + @planned.filter(p, p.left.line != null &&
+      @planned.all(q, q.left.line == null || size(q.left.line.split(",")) >= size(p.left.line.split(",")))).map(p, p.node.name).join(" or ")
+    passesWhen: >-
+      it is started with the others. Its messages and queues may be newer than theirs. Only if its disk is lost for good:
+      {ctl} force_boot on the last of the others to stop, which gives up what changed after that
     source: "rabbitmq.com/docs/clustering#restarting"
+
+notes:
+  blank:
+    verbs: [stop, start, restart, roll]
+    on: all
+    says: >-
+      size(@ownFolders) > 0 ? [] : [@noData + (unit.active == "active" ? "" : ", so it starts empty unless its data is elsewhere") +
+      ". Pin the option data in agent.yaml if RABBITMQ_MNESIA_BASE differs"]
 
 discover: { member: unit.loaded == "loaded" }
 
@@ -172,7 +338,7 @@ procedures:
         do: start
         mode: parallel # one by one, the first would wait for ever if it was not stopped last, or needs a majority
         within: 15m
-        why: "they wait for the one that was stopped last, and take what is newest from it"
+        why: "with Mnesia they wait for the one that was stopped last, with Khepri for a majority"
   restart: { parts: [stop, start] }
   roll:
     each: { on: all }

@@ -2,42 +2,50 @@
  * RabbitMQ on three hosts. The client writes into a quorum queue.
  */
 import { fileURLToPath } from "node:url";
+import { installCertificates } from "../certificates.ts";
 import type { Hosts } from "../hosts.ts";
 import { CLIENT, type Database } from "../three-nodes/database.ts";
 import { untilItWrites } from "../three-nodes/judge.ts";
 import { until } from "../until.ts";
+import type { Variant } from "../variant.ts";
+import { buildConfiguration, NODES } from "./configuration.ts";
 
-const NODES = ["mq-1", "mq-2", "mq-3"];
 const CLUSTER = "orders";
-const LONG = { deadlineMs: 180_000 };
+const UNIT = "rabbitmq-server";
 const UP_WITHIN_MS = 5 * 60_000;
-const READER = fileURLToPath(new URL("reader.py", import.meta.url));
+export const LONG = { deadlineMs: UP_WITHIN_MS };
 
-export const rabbitmq: Database = {
+const locate = (file: string): string => fileURLToPath(new URL(file, import.meta.url));
+
+export const rabbitmq = (variant: Variant): Database => ({
   product: "rabbitmq",
   cluster: CLUSTER,
   says: "RabbitMQ with a quorum queue, and a client that writes all the time",
   nodes: NODES,
-  packages: ["rabbitmq-server", "python3-pika"],
-  unit: "rabbitmq-server",
-  writer: fileURLToPath(new URL("writer.py", import.meta.url)),
-  clusterFile: async () =>
-    `cluster: ${CLUSTER}\nproduct: rabbitmq\nnodes:\n${NODES.map((host) => `  ${host}: { roles: [member] }\n`).join("")}`,
+  servers: ["4.2"],
+  ...(variant.server
+    ? { packages: ["python3-pika"], conda: [`rabbitmq-server=${variant.server}`], prepare: locate("prepare-conda.sh") }
+    : { packages: ["rabbitmq-server", "python3-pika"] }),
+  unit: UNIT,
+  writer: locate("writer.py"),
+  clusterFile: async () => `cluster: ${CLUSTER}
+product: rabbitmq
+${variant.tls ? "options: { port: 5671 }" : ""}
+nodes:
+${NODES.map((host) => `  ${host}: { roles: [member] }\n`).join("")}`,
 
   async create(hosts) {
-    await Promise.all(
-      NODES.map(async (host) => {
-        await hosts.write(host, "/etc/rabbitmq/rabbitmq.conf", CONFIGURATION);
-        await hosts.write(host, "/var/lib/rabbitmq/.erlang.cookie", "of-the-lab", "400");
-        await hosts.run(host, ["chown", "-R", "rabbitmq:", "/var/lib/rabbitmq"]);
-      }),
-    );
+    if (variant.tls) await installCertificates(hosts, { group: "rabbitmq" });
+    for (const host of NODES) {
+      for (const [file, content] of Object.entries(buildConfiguration(host, variant)))
+        await hosts.write(host, `/etc/rabbitmq/${file}`, content);
+      await hosts.write(host, "/var/lib/rabbitmq/.erlang.cookie", "of-the-lab", "400");
+      await hosts.run(host, ["chown", "-R", "rabbitmq:", "/var/lib/rabbitmq"]);
+    }
     // The first alone: two new nodes that do not see each other would become two clusters.
     await start(hosts, "mq-1");
     await start(hosts, "mq-2", "mq-3");
-    await hosts.run("mq-1", ["rabbitmqctl", "add_user", "app", "app"], LONG);
-    await hosts.run("mq-1", ["rabbitmqctl", "set_permissions", "app", ".*", ".*", ".*"], LONG);
-    await hosts.copy(READER, CLIENT, "/root/reader.py");
+    for (const file of ["broker.py", "reader.py"]) await hosts.copy(locate(file), CLIENT, `/root/${file}`);
   },
 
   revive: async (hosts) => start(hosts, ...NODES),
@@ -48,23 +56,47 @@ export const rabbitmq: Database = {
     await Promise.all(["mq-2", "mq-3"].map((host) => hosts.crash(host)));
   },
 
-  async inStep(hosts) {
-    const words = ["rabbitmqctl", "-q", "cluster_status", "--formatter", "json"];
-    const seen = await Promise.all(NODES.map((host) => hosts.exec(host, words, LONG)));
-    return seen.every(({ exitCode, stdout }) => exitCode === 0 && JSON.parse(stdout).running_nodes.length === 3);
-  },
+  inStep: areAllRunning,
 
   async held(hosts) {
     const words = ["python3", "/root/reader.py", hosts.address("mq-1"), "/root/received"];
-    return new Set((await hosts.run(CLIENT, words, LONG)).split("\n"));
+    return new Set((await hosts.run(CLIENT, ["env", `LAB_TLS=${Number(variant.tls)}`, ...words], LONG)).split("\n"));
   },
-};
+
+  readVersion: async (hosts) => `RabbitMQ ${await hosts.run("mq-1", ["rabbitmqctl", "version"], LONG)}`,
+
+  async startOutsideUnit(hosts, host) {
+    await hosts.run(host, [
+      "systemd-run",
+      "--unit=by-hand",
+      "--collect",
+      "--uid=rabbitmq",
+      "/usr/sbin/rabbitmq-server",
+    ]);
+    await until("the server's process exists", UP_WITHIN_MS, async () => {
+      return (await hosts.run(host, ["systemctl", "status", "--full", "by-hand"])).includes("beam.smp");
+    });
+    // A node that waits for its peers does not react to SIGTERM.
+    return async () => {
+      await hosts.run(host, ["systemctl", "kill", "--signal=KILL", "by-hand"]);
+      await hosts.exec(host, ["systemctl", "stop", "by-hand"], LONG);
+    };
+  },
+});
+
+/** Each rabbitmqctl costs a second of CPU time, so it asks one node, and only once all units are up. */
+async function areAllRunning(hosts: Hosts): Promise<boolean> {
+  for (const host of NODES) if ((await hosts.exec(host, ["systemctl", "is-active", UNIT])).exitCode !== 0) return false;
+  const { exitCode, stdout } = await hosts.exec(
+    "mq-1",
+    ["rabbitmqctl", "-q", "cluster_status", "--formatter=json"],
+    LONG,
+  );
+  return exitCode === 0 && JSON.parse(stdout).running_nodes.length === NODES.length;
+}
 
 /** All at once: each may wait for another one. */
 async function start(hosts: Hosts, ...nodes: readonly string[]): Promise<void> {
-  await Promise.all(nodes.map((host) => hosts.run(host, ["systemctl", "start", "rabbitmq-server"], LONG)));
-  if (nodes.length > 1) await until("all nodes run", UP_WITHIN_MS, () => rabbitmq.inStep(hosts));
+  await Promise.all(nodes.map((host) => hosts.run(host, ["systemctl", "start", UNIT], LONG)));
+  if (nodes.length > 1) await until("all nodes run", UP_WITHIN_MS, () => areAllRunning(hosts));
 }
-
-const CONFIGURATION = `cluster_formation.peer_discovery_backend = classic_config
-${NODES.map((host, index) => `cluster_formation.classic_config.nodes.${index + 1} = rabbit@${host}\n`).join("")}`;

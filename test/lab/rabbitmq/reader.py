@@ -3,15 +3,14 @@
 import sys
 import time
 
-import pika
+from broker import open_connection
 
 SILENT_SECONDS = 10
 
 
 def main(host, notes):
     now = time.time_ns()
-    login = pika.PlainCredentials("app", "app")
-    with pika.BlockingConnection(pika.ConnectionParameters(host, credentials=login)) as connection:
+    with open_connection(host) as connection:
         channel = connection.channel()
         with open(notes, "a") as received:
             for delivery, _, body in channel.consume("writes", inactivity_timeout=SILENT_SECONDS):

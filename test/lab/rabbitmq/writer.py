@@ -1,10 +1,9 @@
-import pika
+from broker import open_connection
 from client import write_all_the_time
 
 
 def connect(host):
-    login = pika.PlainCredentials("app", "app")
-    channel = pika.BlockingConnection(pika.ConnectionParameters(host, credentials=login)).channel()
+    channel = open_connection(host).channel()
     channel.queue_declare("writes", durable=True, arguments={"x-queue-type": "quorum"})
     # Each publish then returns only once a majority has the message.
     channel.confirm_delivery()

@@ -3,9 +3,15 @@
  * gives up after five minutes.
  */
 import { expect, test } from "vitest";
+import { readStatus } from "../../../shared/products/rabbitmq/parsers/status.ts";
 import { unitsScene, VirtualUnits } from "../../support/virtual-units.ts";
+import { print } from "./support.ts";
 
 const GIVES_UP_MS = 5 * 60_000;
+const PROCESSES = [
+  { pid: 100, name: "beam.smp", contains: { server: true } },
+  { pid: 90, name: "epmd", contains: { server: false } },
+];
 
 class RabbitMq extends VirtualUnits {
   /** By node: who ran when it went down. */
@@ -40,8 +46,17 @@ class RabbitMq extends VirtualUnits {
   protected show(probe: string, node: string): unknown {
     const names = (list: readonly string[]) => list.map((name) => `rabbit@${name}`);
     if (probe === "ports") return this.ports(node, 5672, 25672);
-    if (probe === "cluster") return this.isUp(node) ? { running_nodes: names(this.up()), partitions: {} } : undefined;
-    if (probe === "left") return { exists: true, line: `[${names(this.saw[node] ?? this.up()).join(",")}].` };
+    if (probe === "processes") return { processes: this.isUp(node) ? PROCESSES : [] };
+    if (probe === "cluster" && this.isUp(node)) {
+      const status = readStatus(print({ disk_nodes: names(this.names), running_nodes: names(this.up()) }));
+      return status.ok ? status.value : undefined;
+    }
+    // How an agent reads these from files: disks.test.ts.
+    const list = (nodes: readonly string[]) => ({ exists: true, lastAt: 0, line: `[${names(nodes).join(",")}].` });
+    if (probe === "folders") return { nodes: [{ name: `rabbit@${node}`, booted: 1, forced: false }] };
+    if (probe === "flags") return { exists: true, lastAt: null };
+    if (probe === "members") return list(this.names);
+    if (probe === "left") return list(this.saw[node] ?? this.up());
     return undefined;
   }
 }
@@ -75,6 +90,14 @@ test("a start without the member that was stopped last is refused, and one witho
   await fleet.start("start", { without: ["n1"] });
   expect((await fleet.settled()).life).toMatchObject(DONE);
   expect(hosts.up()).toEqual(["n2", "n3"]);
+});
+
+test("the member that was stopped last can start alone", async () => {
+  const { fleet, hosts } = scene();
+  for (const node of ["n1", "n2", "n3"]) hosts.loses(node);
+  await fleet.start("start", { without: ["n1", "n2"] });
+  expect((await fleet.settled()).life).toMatchObject(DONE);
+  expect(hosts.up()).toEqual(["n3"]);
 });
 
 test("a roll waits for the copies of every queue before each stop", async () => {

@@ -1,0 +1,16 @@
+"""Connects to a node with the client's login; with LAB_TLS=1 over TLS, with the client's certificate."""
+
+import os
+import ssl
+
+import pika
+
+
+def open_connection(host):
+    tls = None
+    if os.environ.get("LAB_TLS") == "1":
+        context = ssl.create_default_context(cafile="/etc/lab-tls/ca.pem")
+        context.load_cert_chain("/etc/lab-tls/client.pem", "/etc/lab-tls/client.key")
+        tls = pika.SSLOptions(context, host)
+    login = pika.PlainCredentials("app", "app")
+    return pika.BlockingConnection(pika.ConnectionParameters(host, credentials=login, ssl_options=tls))

@@ -1,0 +1,47 @@
+/**
+ * The files in /etc/rabbitmq. With `--tls` clients and nodes need certificates, and the nodes have long names with another prefix.
+ */
+import { TLS } from "../certificates.ts";
+import type { Variant } from "../variant.ts";
+
+export const NODES = ["mq-1", "mq-2", "mq-3"];
+
+export const nameNode = (host: string, { tls }: Variant): string =>
+  tls ? `broker@${host}.corp.example` : `rabbit@${host}`;
+
+/** All hosts share this machine's cores. */
+const ONE_SCHEDULER = "+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none";
+const DISTRIBUTION_TLS = "-proto_dist inet_tls -ssl_dist_optfile /etc/rabbitmq/inter-node.config";
+const CERTIFICATES = `{cacertfile, "${TLS.ca}"}, {certfile, "${TLS.serverCert}"}, {keyfile, "${TLS.serverKey}"}, {verify, verify_peer}`;
+const CLIENT_TLS = `listeners.tcp = none
+listeners.ssl.default = 5671
+ssl_options.cacertfile = ${TLS.ca}
+ssl_options.certfile = ${TLS.serverCert}
+ssl_options.keyfile = ${TLS.serverKey}
+ssl_options.verify = verify_peer
+ssl_options.fail_if_no_peer_cert = true
+`;
+
+/** Contents by file name. */
+export function buildConfiguration(host: string, variant: Variant): Record<string, string> {
+  const { tls } = variant;
+  const flags = tls ? `${ONE_SCHEDULER} ${DISTRIBUTION_TLS}` : ONE_SCHEDULER;
+  const peers = NODES.map((peer, i) => `cluster_formation.classic_config.nodes.${i + 1} = ${nameNode(peer, variant)}`);
+  return {
+    "rabbitmq-env.conf": `NODENAME=${nameNode(host, variant)}
+USE_LONGNAME=${tls}
+SCHEDULER_BIND_TYPE=u
+SERVER_ADDITIONAL_ERL_ARGS="${flags}"
+CTL_ERL_ARGS="${flags}"
+`,
+    "rabbitmq.conf": `default_user = app
+default_pass = app
+raft.wal_max_size_bytes = 16000000
+cluster_formation.peer_discovery_backend = classic_config
+${peers.join("\n")}
+${tls ? CLIENT_TLS : ""}`,
+    ...(tls && {
+      "inter-node.config": `[{server, [${CERTIFICATES}, {fail_if_no_peer_cert, true}]}, {client, [${CERTIFICATES}]}].\n`,
+    }),
+  };
+}

@@ -1,0 +1,104 @@
+/**
+ * Real nodes that run but cannot serve, and a replaced disk. Each test ends by following Muster's advice.
+ */
+import { afterEach, beforeEach, expect, test } from "vitest";
+import type { PlanDocument } from "../../../controller/cli/output/plan/plan-document.ts";
+import { judge, untilItWrites } from "../three-nodes/judge.ts";
+import { muster, restore, sharedCluster } from "../three-nodes/shared-cluster.ts";
+import { until } from "../until.ts";
+import { readVariant } from "../variant.ts";
+import { nameNode } from "./configuration.ts";
+import { LONG, rabbitmq } from "./database.ts";
+
+const LIMIT = { timeout: 20 * 60_000 };
+const variant = readVariant();
+const usesKhepri = variant.server === "4.2";
+const database = rabbitmq(variant);
+const hosts = sharedCluster(database);
+
+const runOn = (host: string, line: string) => hosts.run(host, ["sh", "-ec", line], LONG);
+
+async function makePlan(verb: string, flags = ""): Promise<PlanDocument> {
+  return JSON.parse((await muster(hosts, `plan ${verb} orders ${flags} -o json`, LONG.deadlineMs)).stdout);
+}
+
+const listRefusals = async (flags = "") => (await makePlan("start", flags)).refused.map(({ rule }) => rule);
+
+async function runMuster(line: string): Promise<void> {
+  const { exitCode, stdout, stderr } = await muster(hosts, `${line} --yes`, LIMIT.timeout);
+  expect(exitCode, stdout + stderr).toBe(0);
+}
+
+/** The roll is refused at every attempt, also while the cause is not known yet. */
+async function expectNotUp(cause: string): Promise<void> {
+  await until(`a refusal names the cause: ${cause}`, LONG.deadlineMs, async () => {
+    const { refused } = await makePlan("roll");
+    expect(refused.map(({ rule }) => rule)).toContain("others-up");
+    return refused.some(({ message }) => message.includes(cause));
+  });
+  expect((await muster(hosts, "status orders --check")).exitCode).not.toBe(0);
+}
+
+beforeEach(() => restore(hosts, database), LIMIT.timeout);
+
+afterEach(async () => {
+  await untilItWrites(hosts);
+  expect(await judge(hosts, database)).toMatchObject({ missing: [], twice: [] });
+}, LIMIT.timeout);
+
+test("a node in maintenance mode, with an alarm or after stop_app is not up", LIMIT, async () => {
+  for (const [fault, cause, remedy] of [
+    ["rabbitmq-upgrade drain", "mq-3: it is in maintenance mode", "rabbitmq-upgrade revive"],
+    ["rabbitmqctl set_disk_free_limit 900000GB", "mq-3: its disk alarm", "rabbitmqctl set_disk_free_limit 50MB"],
+    ["rabbitmqctl stop_app", "rabbitmqctl start_app", "rabbitmqctl start_app"],
+  ] as const) {
+    await runOn("mq-3", fault);
+    await expectNotUp(cause).finally(() => runOn("mq-3", remedy));
+  }
+});
+
+test("a node that is cut off from its peers is not up, and a roll is refused", LIMIT, async () => {
+  // Its agent and the client still reach it.
+  const changeRoutes = async (verb: string) => {
+    for (const peer of ["mq-1", "mq-2"]) await runOn("mq-3", `ip route ${verb} blackhole ${hosts.address(peer)}`);
+  };
+  await changeRoutes("add");
+  await expectNotUp("mq-3: it reaches only 1 of 3 nodes").finally(() => changeRoutes("del"));
+  if (usesKhepri) return;
+  await expectNotUp("Mnesia reports a network partition");
+  await runOn("mq-3", "systemctl restart rabbitmq-server");
+});
+
+test(
+  "the node that stopped last loses its disk: it is not started, and the advice keeps every write",
+  LIMIT,
+  async () => {
+    const replaced = nameNode("mq-3", variant);
+    await runMuster("stop orders");
+    expect(await listRefusals("--without mq-1,mq-2")).toEqual(usesKhepri ? ["start-majority", "start-majority"] : []);
+    await runOn("mq-3", "rm -r /var/lib/rabbitmq/mnesia/*");
+    expect(await listRefusals()).toEqual(["no-data"]);
+    if (!usesKhepri) {
+      const { refused } = await makePlan("start", "--without mq-3");
+      expect(refused).toMatchObject([{ rule: "awaited", message: expect.stringMatching(/to stop: mq-2$/) }]);
+      await runOn("mq-2", "rabbitmqctl force_boot");
+    }
+    await runMuster("start orders --without mq-3");
+    await runOn("mq-1", `rabbitmqctl forget_cluster_node ${replaced}`);
+
+    // Without peer discovery it comes up alone. The client must not write to it then, so it gets no login.
+    await runOn("mq-3", "sed -i.kept '/^cluster_formation/d; /^default_/d' /etc/rabbitmq/rabbitmq.conf");
+    await runOn(
+      "mq-3",
+      "systemctl start rabbitmq-server; mv /etc/rabbitmq/rabbitmq.conf.kept /etc/rabbitmq/rabbitmq.conf",
+    );
+    await expectNotUp("mq-3: it runs as a cluster of its own");
+    await runOn(
+      "mq-3",
+      `rabbitmqctl stop_app; rabbitmqctl join_cluster ${nameNode("mq-1", variant)}; rabbitmqctl start_app`,
+    );
+    await runOn("mq-1", `rabbitmq-queues grow ${replaced} all`);
+    await runOn("mq-1", "rabbitmq-upgrade await_online_quorum_plus_one");
+    expect((await makePlan("roll")).refused).toEqual([]);
+  },
+);
