@@ -1,10 +1,4 @@
-# MariaDB 10.4 or newer with Galera 4, as Debian's packages run it: one unit on each host. `wsrep_node_name` is the host's name, as by default,
-# or `member` in the cluster file. Each agent logs in at 127.0.0.1, so MariaDB listens there too (bind-address = 0.0.0.0), as a user that may see
-# who belongs to the cluster:
-#   CREATE USER muster@localhost IDENTIFIED BY '...'; GRANT SELECT ON mysql.wsrep_cluster_members TO muster@localhost;
-#
-# Debian starts the unit at boot. After a loss of power its members then wait without end for every member of their last component, and do not end at
-# SIGTERM either. Where a host may stay away, leave the start to Muster, which compares the copies: systemctl disable mariadb
+# MariaDB 10.4 or newer with Galera 4, one systemd unit on each host. What to prepare: docs/products/galera.md
 product: galera
 title: MariaDB Galera
 source: mariadb.com/docs/galera-cluster
@@ -29,20 +23,26 @@ options:
   galeraPort: { type: port, default: 4567, why: "members speak to each other here" }
   sqlUser: { type: text, pattern: "[A-Za-z0-9_]+", default: muster, why: "reads the state of the cluster" }
   passwordFile: { type: path, default: /etc/muster/galera.password, decidedBy: host, why: "its password" }
+  tlsCa: { type: path, default: "", decidedBy: host, why: "the CA of the server's certificate; if set, SQL uses TLS" }
+  tlsCert: { type: path, default: "", decidedBy: host, why: "the client certificate, for a login with REQUIRE X509" }
+  tlsKey: { type: path, default: "", decidedBy: host, why: "its key" }
+  tlsServerName:
+    { type: text, pattern: "[A-Za-z0-9.:-]*", default: "", decidedBy: host, why: "the name in the server's certificate" }
+  otherUnits: { type: names, default: [], why: "services on these hosts that run an unrelated mariadbd or mysqld" }
   othersWithin:
     { type: duration, default: 10m, why: "so long a roll waits before each member for the others to be Synced" }
 
 actions:
   # A member that is started so takes writes without any other: with a second one beside it, each half would lose the other's rows.
   bootstrap:
-    run: ["{newCluster}"]
+    run: ["{newCluster}", "{unit}"]
     goal: up
     underway: coming-up
     requires: [nobody-serves]
     expected: 15m
     source: "Getting Started with MariaDB Galera Cluster: Bootstrapping a New Cluster"
   # Galera refuses to start a cluster from a member that did not leave last. After a loss of power no member has the mark, and Muster has compared
-  # all of them. After a clean stop the last one has it, and gets no command.
+  # all of them. After a clean stop the last one has it and gets no command, unless an arbitrator stayed.
   vouch:
     run: [/usr/bin/sed, -i, "s/^safe_to_bootstrap: 0/safe_to_bootstrap: 1/", "{state}"]
     user: "{user}"
@@ -64,53 +64,107 @@ actions:
 probes:
   unit: { unit: "{unit}" }
   ports: { tcp: ["{port}", "{galeraPort}"] }
-  saved: { run: [/usr/bin/cat, "{state}"], user: "{user}", format: fields, within: 5s }
-  # After a crash grastate.dat says -1, and the data themselves tell, as they do at each start of the unit. Never beside a running server.
+  processes: { processes: { named: [mariadbd, mysqld] } }
+  saved: { run: [/usr/bin/cat, "{state}"], user: "{user}", format: grastate, within: 5s }
+  # After a crash grastate.dat says -1, and only InnoDB has the position. Not without grastate.dat: the server would create a database in an
+  # empty mount point. The option is "loose" because the script also passes it to my_print_defaults.
   recovered:
     beats: false
-    askIf: { probe: unit, that: 'unit.active in ["inactive", "failed"]' }
-    run: ["{recovery}"]
+    intrusive: runs InnoDB crash recovery to read its position
+    keptUntilChanged: ["{state}"]
+    askIf: { probe: saved, that: 'saved.seqno == "-1" && @down && size(@open) == 0 && size(@servers) == 0' }
+    run: ["{recovery}", --loose-skip-networking]
     user: "{user}"
-    format: properties
-    within: 2m
+    format: galera-recovery
+    within: 30m
   wsrep:
     sql:
       port: "{port}"
       user: "{sqlUser}"
       passwordFile: "{passwordFile}"
       servedBy: "{user}"
+      tls: { authority: "{tlsCa}", certificate: "{tlsCert}", key: "{tlsKey}", serverName: "{tlsServerName}" }
       ask:
-        status: "SHOW GLOBAL STATUS WHERE Variable_name IN ('wsrep_local_state_comment', 'wsrep_cluster_status', 'wsrep_cluster_size', 'wsrep_last_committed')"
-        members: "SELECT node_name AS name FROM mysql.wsrep_cluster_members WHERE node_name <> 'garb' ORDER BY node_name"
+        status: "SHOW GLOBAL STATUS WHERE Variable_name IN ('wsrep_local_state_comment', 'wsrep_cluster_status', 'wsrep_cluster_size', 'wsrep_last_committed', 'wsrep_ready')"
+        variables: "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('wsrep_on', 'wsrep_reject_queries', 'wsrep_desync')"
+        members: "SELECT node_name AS name, node_incoming_address AS address FROM mysql.wsrep_cluster_members ORDER BY node_name"
     within: 10s
 
 values:
-  state: 'wsrep.status.filter(r, r.variable_name == "wsrep_local_state_comment")[0].value'
-  component: 'wsrep.status.filter(r, r.variable_name == "wsrep_cluster_status")[0].value'
-  size: 'wsrep.status.filter(r, r.variable_name == "wsrep_cluster_size")[0].value'
-  committed: 'wsrep.status.filter(r, r.variable_name == "wsrep_last_committed")[0].value'
-  # Without its id a copy was being made, or its tables changed, when the power went: then nobody knows what it holds.
+  down: unit.active in ["inactive", "failed"]
+  open: ports.ports.filter(p, p.state == "open").map(p, string(int(p.port)))
+  # Every server process but those of other instances. mariadb@bootstrap is no other instance: it runs on the same data.
+  servers: >-
+    processes.processes.filter(p, !has(p.unit) || p.unit == unit.unit || p.unit.endsWith("@bootstrap.service") ||
+      !(p.unit.matches("^(mariadb|mysqld?)(@.+)?[.]service$") || option.otherUnits.exists(u, p.unit == u + ".service")))
+  pids: '@servers.map(p, p.name + " (pid " + string(int(p.pid)) + ")").join(", ")'
+
+  status: 'has(wsrep.status) ? wsrep.status : unknown("SHOW STATUS failed: " + wsrep.failed.status)'
+  # Older captures have no variables.
+  variables: >-
+    has(wsrep.variables) ? wsrep.variables :
+    has(wsrep.failed) && has(wsrep.failed.variables) ? unknown("SHOW VARIABLES failed: " + wsrep.failed.variables) : []
+  # Each is "" if its row is missing, as some are without replication.
+  state: '@status.filter(r, r.variable_name == "wsrep_local_state_comment").map(r, r.value).join("")'
+  component: '@status.filter(r, r.variable_name == "wsrep_cluster_status").map(r, r.value).join("")'
+  size: '@status.filter(r, r.variable_name == "wsrep_cluster_size").map(r, r.value).join("")'
+  committed: '@status.filter(r, r.variable_name == "wsrep_last_committed").map(r, r.value).join("")'
+  ready: '@status.filter(r, r.variable_name == "wsrep_ready").map(r, r.value).join("")'
+  standalone: '@state == "" || @variables.exists(r, r.variable_name == "wsrep_on" && r.value == "OFF")'
+  rejects: '@variables.exists(r, r.variable_name == "wsrep_reject_queries" && r.value != "NONE")'
+  desynced: '@variables.exists(r, r.variable_name == "wsrep_desync" && r.value == "ON")'
+  serves: '@component == "Primary" && @ready != "OFF" && !@rejects && !@standalone'
+
+  # Outside the primary component the table still answers, with the members of the last one.
+  listed: '@component == "Primary" ? wsrep.members : unknown("it is not in the primary component")'
+  # An arbitrator has no client address. Neither has a server that listens only on loopback, so a declared node is never one.
+  arbitrators: >-
+    @listed.filter(m, (!has(m.address) || m.address == "") && !declared.exists(n,
+      (has(n.member) && n.member != null ? [n.member] : [n.name, n.host]).exists(name,
+        name.lowerAscii().split(".")[0] == m.name.lowerAscii().split(".")[0]))).map(m, m.name)
+  # The one-element list evaluates the arbitrators once, not for each row.
+  members: "[@arbitrators].map(names, wsrep.members.filter(m, !(m.name in names)))[0]"
+
+  nameless: saved.uuid.startsWith("00000000-0000-0000-")
   position: >-
-    saved.uuid.startsWith("00000000-") ? unknown("grastate.dat names no cluster: this copy may be incomplete") :
-    unit.active == "active" ? double(@committed) :
+    @nameless ? unknown("grastate.dat names no cluster: the copy is new, inconsistent, or was interrupted in a state transfer or schema change") :
+    unit.active == "active" ? (@committed in ["", "-1"] ? unknown("it runs without replication, and reports no seqno") : double(@committed)) :
     saved.seqno != "-1" ? double(saved.seqno) :
-    recovered["--wsrep_start_position"].startsWith(saved.uuid + ":") ? double(recovered["--wsrep_start_position"].split(":")[1]) :
-    unknown("its data are of another cluster than grastate.dat says")
+    !@down ? unknown("its unit is " + unit.active + ", so its seqno cannot be recovered") :
+    recovered.uuid == saved.uuid && recovered.seqno >= 0.0 ? recovered.seqno :
+    unknown("its data hold no position in the cluster that grastate.dat names")
 
 conditions:
   up:
     says: Synced in the primary component, or a donor there
     byHand:
       unit: the unit is active
-      wsrep.status: wsrep_local_state_comment is Synced or Donor/Desynced, and wsrep_cluster_status is Primary
+      wsrep.status: wsrep_local_state_comment is Synced or Donor/Desynced, wsrep_cluster_status is Primary, and wsrep_ready is ON
+      wsrep.variables: wsrep_on is ON, and wsrep_reject_queries is NONE
     all:
       - that: unit.active == "active" && unit.mainPid > 0
         says: '"unit up, pid " + string(int(unit.mainPid))'
         else: '"the unit is " + unit.active + " (" + unit.sub + ")"'
-      # A donor serves, and is no less up than before.
-      - that: '@state in ["Synced", "Donor/Desynced"] && @component == "Primary"'
-        says: '@state + ", cluster of " + string(@size)'
-        else: '"it is " + @state + ", component " + @component'
+      - that: "!@down || size(@servers) == 0"
+        else: '@pids + " runs without it: end that process"'
+      # A donor serves, also while it catches up afterwards as Joined. A joiner is not ready before it is Synced.
+      - that: '@serves && (@state in ["Synced", "Donor/Desynced"] || @state == "Joined" && @ready == "ON")'
+        says: '@state + ", cluster of " + @size'
+        else: >-
+          "it is " + @state + ", component " + @component + (
+          @component == "non-Primary" ? ": it has no quorum and refuses queries. Reconnect it to the others; if no member is Primary, muster restart" :
+          @component == "Disconnected" ? ": it has left the cluster. MariaDB's log says why; restart its unit to rejoin" :
+          @ready == "OFF" ? ": wsrep_ready is OFF, so it refuses queries until it is Synced" : "")
+    blocked:
+      - that: unit.active == "active" && @standalone
+        says: '"it runs without replication (wsrep_on is OFF, or no wsrep_provider)"'
+        passesWhen: wsrep_on is ON, wsrep_provider is set, and {unit} was restarted. Rows written there meanwhile are on no other member, so save them first
+      - that: unit.active == "active" && @state == "Inconsistent"
+        says: '"it is Inconsistent: it could not apply a write, and left the cluster"'
+        passesWhen: it has a new copy. Save what you need of its data; then, while another member is Primary, systemctl restart {unit}
+      - that: unit.active == "active" && @rejects
+        says: '"it rejects queries (wsrep_reject_queries)"'
+        passesWhen: SET GLOBAL wsrep_reject_queries = NONE was run there
     hopeless:
       - that: unit.loaded == "not-found"
         says: '"this host has no unit " + option.unit'
@@ -121,30 +175,32 @@ conditions:
     says: Synced
     all:
       - { that: unit.active == "active", else: '"its unit is " + unit.active' }
-      - { that: '@state == "Synced" && @component == "Primary"', says: '"Synced"', else: '"it is " + @state' }
+      - that: '@state == "Synced" && @serves'
+        says: '"Synced"'
+        else: >-
+          @standalone ? "it runs without replication" :
+          @rejects ? "it rejects queries until SET GLOBAL wsrep_reject_queries = NONE" :
+          @desynced ? "it is desynced, as for a backup, until SET GLOBAL wsrep_desync = OFF" :
+          "it is " + @state + ", component " + @component + (@ready == "OFF" ? ", wsrep_ready OFF" : "")
 
   coming-up: { says: its unit runs, all: [{ that: 'unit.active in ["active", "activating"]' }] }
   starting: { says: its unit is starting, all: [{ that: unit.active == "activating" }] }
   stopping: { says: its unit is stopping, all: [{ that: unit.active == "deactivating" }] }
 
-  # Not by its ports: they are open for a moment while galera_recovery reads the data.
-  serving:
-    says: MariaDB runs
-    all:
-      - that: '!(unit.active in ["inactive", "failed"])'
-        says: '"the unit is " + unit.active'
-
   stopped:
-    says: unit down, ports shut
+    says: unit down, no process, ports shut
     all:
       - that: unit.active in ["inactive", "failed"] && unit.mainPid == 0
         says: '"unit down"'
         else: '"the unit is " + unit.active + " (" + unit.sub + ")"'
+      - that: size(@servers) == 0
+        says: '"no process"'
+        else: '@pids + " still runs"'
       - that: >-
           ports.ports.exists(p, p.state == "open") ? false :
           ports.ports.exists(p, p.state == "unknown") ? unknown("a port gave no answer") : true
         says: '"ports shut"'
-        else: '"port " + ports.ports.filter(p, p.state == "open").map(p, string(int(p.port))).join(", ") + " still open"'
+        else: '"port " + @open.join(", ") + " still open"'
     steady: { looks: 2 }
 
   vouched: { says: marked safe_to_bootstrap, all: [{ that: saved.safe_to_bootstrap == "1" }] }
@@ -158,21 +214,23 @@ bindings:
     title: First
     among: [member]
     probe: wsrep
-    rows: wsrep.members
+    rows: "@members"
     match: [name]
-    is: row.name == wsrep.members[0].name
+    is: row.name == @members[0].name
     furthest:
       of: saved.uuid
       by: '[@position, saved.safe_to_bootstrap == "1" ? 1.0 : 0.0]'
-      says: '"seqno " + string(int(@position)) + (saved.safe_to_bootstrap == "1" ? ", left last" : "")'
+      says: '"seqno " + string(int(@position)) + (saved.safe_to_bootstrap == "1" ? ", safe_to_bootstrap" : "")'
+      # grastate.dat alone does not show it: after a crash in a schema change it names no cluster, on what may be the newest copy.
+      empty: '@nameless && recovered.uuid == saved.uuid'
       whileRunning: true
       byHand: no higher seqno; where grastate.dat says -1, the number behind the colon that galera_recovery prints counts
 
 requirements:
   nobody-serves:
     of: { roles: [member] }
-    show: serving
-    enough: none
+    show: stopped
+    enough: planned
     says: no member running
     passesWhen: every member is stopped (muster stop). Who runs without a primary component takes no writes, and hides how far it came
   others-synced:
@@ -198,7 +256,7 @@ rules:
   two-clusters:
     verbs: [stop, restart, roll]
     on: all
-    agree: wsrep.members.map(m, m.name).join(", ")
+    agree: '@listed.map(m, m.name).join(", ")'
     unknown: pass # a member that is down, or has no primary component, does not tell
     says: '"is in a cluster of " + wsrep.members.map(m, m.name).join(", ")'
     passesWhen: all members list the same ones; of two clusters that both take writes, one loses its rows
@@ -211,6 +269,24 @@ rules:
     unknown: pass # a silent host does not tell
     says: '"is starting by itself, and waits for every other member of its last component, without end"'
     passesWhen: it is up, or stopped. It ignores SIGTERM, so where a host stays away, on this one systemctl stop --no-block {unit} and then systemctl kill -s KILL {unit}
+  # The unit has SendSIGKILL=no, so it leaves its server running after a timeout.
+  runs-outside-unit:
+    verbs: [start, stop, restart, roll]
+    on: all
+    about: every
+    passes: "!@down || size(@open) == 0 && size(@servers) == 0"
+    unknown: pass # it does not count as stopped then
+    overridable: false
+    says: '"still runs " + (size(@open) > 0 ? "a server on port " + @open.join(", ") : @pids) + ", although its unit is " + unit.active'
+    passesWhen: that process has ended. Try mariadb-admin shutdown there. One that a failed unit left waiting for the cluster needs systemctl kill -s KILL {unit}
+  # Both histories have the same uuid, so Galera would add the newer writes on top of different ones without noticing.
+  may-have-diverged:
+    verbs: [start]
+    on: all
+    passes: '!@down || @nameless || saved.safe_to_bootstrap == "0" || !peers.exists(p, has(p.unit) && p.unit.active == "active")'
+    unknown: pass # without grastate.dat it takes a full copy
+    says: '"is marked safe_to_bootstrap, but other members run without it: it may hold writes that they lack"'
+    passesWhen: you have backed up its data folder and then removed {state} there. It joins with a full copy, and its own last writes are only in that backup
   left-out-runs:
     verbs: [start]
     on: all
@@ -219,6 +295,26 @@ rules:
     unknown: pass # a silent host does not tell
     says: '"is left out, so nobody checks it: if it still takes writes, the others become a second cluster beside it"'
     passesWhen: it is not left out, or you know that it is off
+
+notes:
+  arbitrators:
+    verbs: [stop, restart]
+    on: all
+    once: true
+    says: >-
+      @arbitrators.map(name, "lists " + name + ", taken for an arbitrator: it is not declared and shows no client address. If it holds data, declare it first. " +
+        "Muster does not manage garbd, which does not rejoin by itself: stop it now, and start it when the members are up again")
+  members-unread:
+    verbs: [stop, restart, roll]
+    on: all
+    once: true
+    says: >-
+      @serves && has(wsrep.failed.members) ? ["cannot list the members (" + wsrep.failed.members + "): GRANT SELECT ON mysql.wsrep_cluster_members TO " + option.sqlUser + "@localhost"] : []
+  interrupted:
+    verbs: [start]
+    on: all
+    says: >-
+      @nameless && recovered.uuid != saved.uuid ? ["has data up to " + recovered["--wsrep_start_position"] + ", which may be inconsistent. Joining replaces them: back them up if no other copy is as new"] : []
 
 discover: { member: unit.loaded == "loaded" }
 
@@ -235,7 +331,7 @@ procedures:
         on: { isNot: first }
         do: stop
         within: 15m
-        why: "one by one, so that who is left has every write"
+        why: "one by one, so that those left keep the quorum"
       - phase: Last
         on: { is: first }
         do: stop
@@ -255,7 +351,7 @@ procedures:
         do: bootstrap
         before: vouch
         within: 15m
-        why: "it has every write; the others take theirs from it"
+        why: "the others take their data from it"
       - phase: Join
         on: { isNot: first }
         do: start

@@ -1,114 +1,108 @@
 /**
- * MariaDB with Galera on three hosts.
+ * MariaDB with Galera on three hosts. With TLS, clients and members need certificates. Debian 13 runs in GTID mode.
  */
 import { fileURLToPath } from "node:url";
+import { installCertificates, TLS } from "../certificates.ts";
 import type { Hosts } from "../hosts.ts";
-import { CLIENT, type Database } from "../three-nodes/database.ts";
+import type { Database } from "../three-nodes/database.ts";
 import { untilItWrites } from "../three-nodes/judge.ts";
 import { until } from "../until.ts";
+import type { Variant } from "../variant.ts";
+import { CLUSTER, formatConfiguration, formatUsers, NODES, usesGtid } from "./configuration.ts";
 
-const NODES = ["gal-1", "gal-2", "gal-3"];
-const CLUSTER = "shop";
-const LONG = { deadlineMs: 180_000 };
-const UP_WITHIN_MS = 5 * 60_000;
+export const DATA = "/var/lib/mysql";
+export const LONG = { deadlineMs: 5 * 60_000 };
 
-export const galera: Database = {
-  product: "galera",
-  cluster: CLUSTER,
-  says: "MariaDB with Galera, and a client that writes all the time",
-  nodes: NODES,
-  packages: ["mariadb-server", "galera-4", "python3-pymysql"],
-  unit: "mariadb",
-  writer: fileURLToPath(new URL("writer.py", import.meta.url)),
-  clusterFile: async () =>
-    `cluster: ${CLUSTER}\nproduct: galera\nnodes:\n${NODES.map((host) => `  ${host}: { roles: [member] }\n`).join("")}`,
+export function galera(variant: Variant): Database {
+  return {
+    product: "galera",
+    cluster: CLUSTER,
+    says: `MariaDB with Galera${usesGtid(variant) ? " in GTID mode" : ""}, and a client that writes all the time`,
+    nodes: NODES,
+    packages: ["mariadb-server", "galera-4", "galera-arbitrator-4", "python3-pymysql"],
+    unit: "mariadb",
+    writer: fileURLToPath(new URL("writer.py", import.meta.url)),
+    clusterFile: async () =>
+      `cluster: ${CLUSTER}\nproduct: galera\nnodes:\n${NODES.map((host) => `  ${host}: { roles: [member] }\n`).join("")}`,
 
-  async create(hosts) {
-    await Promise.all(
-      NODES.map(async (host) => {
-        await hosts.write(host, "/etc/mysql/mariadb.conf.d/60-galera.cnf", configuration(hosts));
+    async create(hosts) {
+      if (variant.tls) await installCertificates(hosts, { group: "mysql" });
+      for (const host of NODES) {
+        await hosts.write(host, "/etc/mysql/mariadb.conf.d/60-galera.cnf", formatConfiguration(hosts, variant));
         await hosts.write(host, "/etc/muster/galera.password", "looks-only\n", "600");
-      }),
-    );
-    await startFrom(hosts, "gal-1");
-    await hosts.run("gal-1", ["mariadb"], { input: USERS });
-  },
+        if (variant.tls) await hosts.write(host, "/etc/muster/agent.yaml", PINNED);
+      }
+      await startFrom(hosts, "gal-1");
+      await query(hosts, "gal-1", formatUsers(variant));
+    },
 
-  async revive(hosts) {
-    await Promise.all(NODES.map((host) => hosts.run(host, ["systemctl", "stop", "mariadb"], LONG)));
-    const far = await Promise.all(NODES.map((host) => seqno(hosts, host)));
-    const newest = NODES[far.indexOf(Math.max(...far))] ?? "gal-1";
-    const vouch = "s/^safe_to_bootstrap: 0/safe_to_bootstrap: 1/";
-    await hosts.run(newest, ["sed", "-i", vouch, "/var/lib/mysql/grastate.dat"]);
-    await startFrom(hosts, newest);
-  },
+    async revive(hosts) {
+      await Promise.all(NODES.map((host) => hosts.run(host, ["systemctl", "stop", "mariadb"], LONG)));
+      const far = await Promise.all(NODES.map((host) => recoverSeqno(hosts, host)));
+      const newest = NODES[far.indexOf(Math.max(...far))] ?? "gal-1";
+      await hosts.run(newest, ["sed", "-i", "s/^safe_to_bootstrap: 0/safe_to_bootstrap: 1/", `${DATA}/grastate.dat`]);
+      await startFrom(hosts, newest);
+    },
 
-  // The last one writes alone for a while.
-  async losePower(hosts) {
-    await hosts.crash("gal-1");
-    await untilItWrites(hosts);
-    await hosts.run("gal-2", ["systemctl", "stop", "mariadb"], LONG);
-    await hosts.crash("gal-2");
-    await untilItWrites(hosts);
-    await hosts.crash("gal-3");
-  },
+    // The last one writes alone for a while.
+    async losePower(hosts) {
+      await hosts.crash("gal-1");
+      await untilItWrites(hosts);
+      await hosts.run("gal-2", ["systemctl", "stop", "mariadb"], LONG);
+      await hosts.crash("gal-2");
+      await untilItWrites(hosts);
+      await hosts.crash("gal-3");
+    },
 
-  async inStep(hosts) {
-    const seen = await Promise.all(NODES.map((host) => hosts.exec(host, ["mariadb", "-N", "-e", STATUS])));
-    return seen.every(({ stdout }) => stdout.split(/\s+/).join(" ").trim() === IN_STEP);
-  },
+    inStep: isInStep,
 
-  async held(hosts) {
-    for (const host of NODES) {
-      const words = [
-        "mariadb",
-        `-h${hosts.address(host)}`,
-        "-uapp",
-        "-papp",
-        "-N",
-        "-e",
-        "select number from shop.writes",
-      ];
-      const { exitCode, stdout } = await hosts.exec(CLIENT, words, LONG);
-      if (exitCode === 0) return new Set(stdout.split("\n"));
-    }
-    throw new Error("no node answers the client");
-  },
-};
+    // Only what every member has: Galera does not notice by itself if their rows differ.
+    async held(hosts) {
+      const [first = new Set<string>(), ...others] = await Promise.all(NODES.map((host) => readRows(hosts, host)));
+      return new Set([...first].filter((number) => others.every((rows) => rows.has(number))));
+    },
 
-const STATUS =
-  "show status where variable_name in ('wsrep_cluster_size', 'wsrep_cluster_status', 'wsrep_local_state_comment')";
-const IN_STEP = "wsrep_local_state_comment Synced wsrep_cluster_size 3 wsrep_cluster_status Primary";
+    readVersion: async (hosts) =>
+      `MariaDB ${/Ver ([\d.]+)/.exec(await hosts.run("gal-1", ["mariadbd", "--version"]))?.[1]}`,
+
+    // As for resetting a password: no port shows it.
+    async startOutsideUnit(hosts, host) {
+      const server = ["/usr/sbin/mariadbd", "--user=mysql", "--wsrep-on=OFF", "--skip-networking"];
+      await hosts.run(host, ["install", "-d", "-o", "mysql", "/run/mysqld"]);
+      await hosts.run(host, ["systemd-run", "--collect", "--unit=by-hand", ...server]);
+      await until("the server answers", LONG.deadlineMs, () => query(hosts, host, "select 1").catch(() => null));
+      return () => hosts.run(host, ["systemctl", "stop", "by-hand"], LONG);
+    },
+  };
+}
+
+const PINNED = `pinnedOptions:
+  galera: { tlsCa: ${TLS.ca}, tlsCert: ${TLS.clientCert}, tlsKey: ${TLS.clientKey} }
+`;
+
+/** As root, over the host's socket. */
+export const query = (hosts: Hosts, host: string, input: string): Promise<string> =>
+  hosts.run(host, ["mariadb", "-N", "--skip-ssl"], { input, ...LONG });
+
+export async function readRows(hosts: Hosts, host: string): Promise<Set<string>> {
+  return new Set((await query(hosts, host, "set wsrep_sync_wait = 1; select number from shop.writes")).split("\n"));
+}
+
+const IN_STEP = ["wsrep_local_state_comment\tSynced", "wsrep_cluster_size\t3", "wsrep_cluster_status\tPrimary"];
+
+async function isInStep(hosts: Hosts): Promise<boolean> {
+  const seen = await Promise.all(NODES.map((host) => query(hosts, host, "show status like 'wsrep%'").catch(() => "")));
+  return seen.every((status) => IN_STEP.every((line) => status.split("\n").includes(line)));
+}
 
 async function startFrom(hosts: Hosts, first: string): Promise<void> {
   await hosts.run(first, ["galera_new_cluster"], LONG);
   for (const host of NODES) if (host !== first) await hosts.run(host, ["systemctl", "start", "mariadb"], LONG);
-  await until("all nodes are Synced", UP_WITHIN_MS, () => galera.inStep(hosts));
+  await until("all nodes are Synced", LONG.deadlineMs, () => isInStep(hosts));
 }
 
-/** As galera_recovery says, which a start of the unit asks too. */
-async function seqno(hosts: Hosts, host: string): Promise<number> {
-  const said = await hosts.run(host, ["su", "-s", "/bin/sh", "mysql", "-c", "galera_recovery"], LONG);
-  return Number(said.split(":")[1]);
+/** As galera_recovery says, which a start of the unit asks too; -1 without data. */
+export async function recoverSeqno(hosts: Hosts, host: string): Promise<number> {
+  const { stdout } = await hosts.exec(host, ["su", "-s", "/bin/sh", "mysql", "-c", "galera_recovery"], LONG);
+  return Number.parseInt(stdout.split(":")[1] ?? "-1", 10);
 }
-
-const configuration = (hosts: Hosts) => `[galera]
-wsrep_on = ON
-wsrep_provider = /usr/lib/galera/libgalera_smm.so
-wsrep_cluster_name = ${CLUSTER}
-wsrep_cluster_address = gcomm://${NODES.map(hosts.address).join(",")}
-binlog_format = row
-default_storage_engine = InnoDB
-innodb_autoinc_lock_mode = 2
-bind-address = 0.0.0.0
-`;
-
-/** The second as the comment in Muster's definition says. */
-const USERS = `
-create database shop;
-create table shop.writes (number bigint primary key);
-create user app@'%' identified by 'app';
-grant all on shop.* to app@'%';
-create user muster@localhost identified by 'looks-only';
-grant select on mysql.wsrep_cluster_members to muster@localhost;
-`;

@@ -1,9 +1,13 @@
+import os
+
 import pymysql
 from client import write_all_the_time
 
+TLS = {"ca": "/etc/lab-tls/ca.pem"} if os.environ.get("LAB_TLS") else None
+
 
 def connect(host):
-    connection = pymysql.connect(host=host, user="app", password="app", database="shop", autocommit=True)
+    connection = pymysql.connect(host=host, user="app", password="app", database="shop", autocommit=True, ssl=TLS)
     cursor = connection.cursor()
     return lambda number: cursor.execute("insert into writes (number) values (%s)", (number,))
 
