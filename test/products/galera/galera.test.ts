@@ -58,10 +58,12 @@ class Galera extends VirtualUnits {
     switch (probe) {
       case "ports":
         return this.ports(node, 3306, 4567);
+      case "processes":
+        return { processes: isUp ? [{ pid: 100, name: "mariadbd" }] : [] };
       case "saved":
         return this.#saved(node);
       case "recovered":
-        return isUp ? undefined : { "--wsrep_start_position": `${this.ID}:${this.seqno[node]}` };
+        return isUp || this.left[node] !== "crashed" ? undefined : { uuid: this.ID, seqno: this.seqno[node] };
       case "wsrep":
         return isUp ? this.#status(node) : undefined;
       default:
@@ -84,7 +86,6 @@ class Galera extends VirtualUnits {
       wsrep_last_committed: String(this.seqno[node]),
     };
     const rows = Object.entries(status).map(([variable_name, value]) => ({ variable_name, value }));
-    if (this.component !== "Primary") return { status: rows, failed: { members: "WSREP has not yet prepared node" } };
     return { status: rows, members: this.up().map((name) => ({ name })), failed: {} };
   }
 }
@@ -167,7 +168,7 @@ describe("after a loss of power", () => {
   });
 });
 
-describe("a cluster that has lost its quorum lists nobody", () => {
+describe("a cluster that has lost its quorum", () => {
   const split = () => {
     const { fleet, hosts } = scene();
     hosts.component = "non-Primary";
