@@ -27,7 +27,13 @@ options:
   tlsCert: { type: path, default: "", decidedBy: host, why: "the client certificate, for a login with REQUIRE X509" }
   tlsKey: { type: path, default: "", decidedBy: host, why: "its key" }
   tlsServerName:
-    { type: text, pattern: "[A-Za-z0-9.:-]*", default: "", decidedBy: host, why: "the name in the server's certificate" }
+    {
+      type: text,
+      pattern: "[A-Za-z0-9.:-]*",
+      default: "",
+      decidedBy: host,
+      why: "the name in the server's certificate",
+    }
   otherUnits: { type: names, default: [], why: "services on these hosts that run an unrelated mariadbd or mysqld" }
   othersWithin:
     { type: duration, default: 10m, why: "so long a roll waits before each member for the others to be Synced" }
@@ -85,7 +91,7 @@ probes:
       servedBy: "{user}"
       tls: { authority: "{tlsCa}", certificate: "{tlsCert}", key: "{tlsKey}", serverName: "{tlsServerName}" }
       ask:
-        status: "SHOW GLOBAL STATUS WHERE Variable_name IN ('wsrep_local_state_comment', 'wsrep_cluster_status', 'wsrep_cluster_size', 'wsrep_last_committed', 'wsrep_ready')"
+        status: "SHOW GLOBAL STATUS WHERE Variable_name IN ('wsrep_local_state_comment', 'wsrep_cluster_status', 'wsrep_cluster_size', 'wsrep_last_committed', 'wsrep_ready', 'wsrep_cluster_state_uuid')"
         variables: "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('wsrep_on', 'wsrep_reject_queries', 'wsrep_desync')"
         members: "SELECT node_name AS name, node_incoming_address AS address FROM mysql.wsrep_cluster_members ORDER BY node_name"
     within: 10s
@@ -217,12 +223,13 @@ bindings:
     rows: "@members"
     match: [name]
     is: row.name == @members[0].name
+    identity: wsrep.status.filter(r, r.variable_name == "wsrep_cluster_state_uuid")[0].value
     furthest:
       of: saved.uuid
       by: '[@position, saved.safe_to_bootstrap == "1" ? 1.0 : 0.0]'
       says: '"seqno " + string(int(@position)) + (saved.safe_to_bootstrap == "1" ? ", safe_to_bootstrap" : "")'
       # grastate.dat alone does not show it: after a crash in a schema change it names no cluster, on what may be the newest copy.
-      empty: '@nameless && recovered.uuid == saved.uuid'
+      empty: "@nameless && recovered.uuid == saved.uuid"
       whileRunning: true
       byHand: no higher seqno; where grastate.dat says -1, the number behind the colon that galera_recovery prints counts
 

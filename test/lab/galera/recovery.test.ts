@@ -28,7 +28,8 @@ beforeAll(async () => {
 afterAll(async () => {
   await runShell(HOST, `rm ${SETTINGS}`);
   await restore(hosts, database);
-  for (const host of NODES) await query(hosts, host, "set wsrep_on = 0, sql_log_bin = 0; drop table if exists shop.ballast");
+  for (const host of NODES)
+    await query(hosts, host, "set wsrep_on = 0, sql_log_bin = 0; drop table if exists shop.ballast");
   await runShell(HOST, "systemctl restart mariadb");
 }, WITHIN_MS);
 
@@ -43,7 +44,11 @@ test("only a start recovers a position: once, outside the agent's limits, and wi
   await until("all are seen stopped", LONG.deadlineMs, async () => /stopped 0\/3/.test(await runMuster("status shop")));
   expect(await Promise.all(NODES.map(listFiles))).toEqual(before);
 
-  await until("the plan passes", LONG.deadlineMs, async () => (await planOfStart(hosts, database)).refused.length === 0);
+  await until(
+    "the plan passes",
+    LONG.deadlineMs,
+    async () => (await planOfStart(hosts, database)).refused.length === 0,
+  );
   expect(await runMuster("plan start shop")).toContain("crash recovery");
   const noted = await runShell(HOST, "systemctl stop watch; cat /root/servers");
   const samples = [...noted.matchAll(/^(\d+) (\d+) (\d+) (0::.*)$/gm)];

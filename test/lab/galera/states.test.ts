@@ -22,7 +22,10 @@ test.for([
   await query(hosts, "gal-3", `set global ${fault}`);
   try {
     await until("it refuses a client", LONG.deadlineMs, () =>
-      query(hosts, "gal-3", "select max(number) from shop.writes").then(() => false, () => true),
+      query(hosts, "gal-3", "select max(number) from shop.writes").then(
+        () => false,
+        () => true,
+      ),
     );
     expect(await runMuster("plan roll shop", REFUSED)).toContain("others-synced");
     expect(await runMuster("status shop")).toMatch(new RegExp(`2/3.*${cause}`));

@@ -3,7 +3,23 @@ import { expect, test } from "vitest";
 import { seen, unknown } from "../../../agent/probes/probe-answer.ts";
 import { whyNotProbed } from "../../../agent/probes/probe-conditions.ts";
 import { captureReader } from "../../../controller/plan/capture-reader.ts";
-import { captureCrashed, captureRunning, captureStopped, definition, fail, formatRefusals, type Outputs, planFrom, print, printPorts, printProcesses, printState, printUnit, UUID, ZERO } from "./captured.ts";
+import {
+  captureCrashed,
+  captureRunning,
+  captureStopped,
+  definition,
+  fail,
+  formatRefusals,
+  type Outputs,
+  planFrom,
+  print,
+  printPorts,
+  printProcesses,
+  printState,
+  printUnit,
+  UUID,
+  ZERO,
+} from "./captured.ts";
 
 const SURVIVORS = [captureCrashed(`${UUID}:451`), captureCrashed(`${UUID}:450`)];
 const EMPTY = { ...captureCrashed(`${ZERO}:-1`), saved: printState(-1, 1, ZERO) };

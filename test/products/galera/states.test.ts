@@ -1,6 +1,16 @@
 /** When a Galera member counts as up, as stopped, and as a member at all. */
 import { expect, test } from "vitest";
-import { type Answers, captureRunning, captureStopped, formatRefusals, MEMBERS, planFrom, printPorts, printProcesses, printUnit } from "./captured.ts";
+import {
+  type Answers,
+  captureRunning,
+  captureStopped,
+  formatRefusals,
+  MEMBERS,
+  planFrom,
+  printPorts,
+  printProcesses,
+  printUnit,
+} from "./captured.ts";
 
 const NO_QUORUM = { local_state_comment: "Initialized", cluster_status: "non-Primary", ready: "OFF" };
 
