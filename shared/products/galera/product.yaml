@@ -238,7 +238,7 @@ requirements:
     of: { roles: [member] }
     show: stopped
     enough: planned
-    says: no member running
+    says: every member stopped
     passesWhen: every member is stopped (muster stop). Who runs without a primary component takes no writes, and hides how far it came
   others-synced:
     of: { roles: [member] }
