@@ -36,8 +36,11 @@ import { ClosedRuns } from "./commands/ledger/closed-runs.ts";
 import { systemDisk } from "./commands/ledger/disk.ts";
 import { Ledger } from "./commands/ledger/ledger.ts";
 import { lockState } from "./commands/ledger/state-lock.ts";
+import { NodeGuard } from "./commands/node-guard.ts";
 import { systemAccounts } from "./host/accounts.ts";
 import { killOrphanedProbes, recordedProbeGroups } from "./probes/execution/orphaned-probes.ts";
+import { IntrusiveJobs, JOB_ID_PREFIX } from "./probes/intrusive/intrusive-jobs.ts";
+import { JobFiles } from "./probes/intrusive/job-files.ts";
 import { newInstance } from "./report/instance-id.ts";
 import { KnownNodes, nodesFile } from "./report/known-nodes.ts";
 import { createReporting, type Reporting } from "./report/reporting.ts";
@@ -98,11 +101,23 @@ async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady 
   const ledger = await Ledger.open(systemDisk, `${config.state}/ledger`);
   const fence = await Fence.open(systemDisk, config.state);
   const closed = await ClosedRuns.open(systemDisk, config.state);
-  const runner = await pickRunner(config, ledger, instance.boot);
+  const files = new JobFiles(`${config.state}/intrusive`);
+  const recordPath = (id: string) => (id.startsWith(JOB_ID_PREFIX) ? files.track(id) : ledger.path(id));
+  const runner = await pickRunner(config, recordPath, instance.boot);
+  const guard = new NodeGuard();
+  const intrusive = await IntrusiveJobs.open({
+    files,
+    runner,
+    guard,
+    boot: instance.boot,
+    clock: systemClock,
+    log,
+    signal,
+  });
   const { pinnedOptions, rehearsal } = config;
   const rules = { definitions: products.definitions, held, pinnedOptions, rehearsal };
   const common = { ledger, closed, fence, runner, rules, log, outputs, disk: systemDisk, clock: systemClock };
-  const commands = await Commands.open({ ...common, accounts: systemAccounts(), boot: instance.boot });
+  const commands = await Commands.open({ ...common, guard, accounts: systemAccounts(), boot: instance.boot });
   void sweep(outputs, ledger, systemClock, log, signal);
 
   let reporting: Reporting | null = null;
@@ -149,6 +164,7 @@ async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady 
     clock: compressedClock(config.rehearsal?.speed ?? 1),
     ledgerRoom: () => ledger.room > 0,
     processGroups: recordedProbeGroups(probesFile, kernelBoot),
+    intrusive,
     following: () => fence.followed ?? { journal: "", epoch: 0 },
   });
   log.info({ address: served.address, runner: runner.name, room: ledger.room }, "ready");
@@ -181,14 +197,13 @@ function bootIdFile({ rehearsal }: AgentConfig): string {
  * `auto`: according to how this host was booted. Never changes at run time, because the other runner could not tell what became of a
  * command.
  */
-async function pickRunner(config: AgentConfig, ledger: Ledger, boot: string): Promise<Runner> {
+async function pickRunner(config: AgentConfig, recordPath: (id: string) => string, boot: string): Promise<Runner> {
   const booted = existsSync("/run/systemd/system");
   const systemd = config.runner === "systemd" || (config.runner === "auto" && booted && !config.rehearsal);
   if (systemd) {
     const { systemdManager } = await import("./systemd/dbus.ts");
     return systemdRunner({ manager: systemdManager(), clock: systemClock, boot, processesIn: processesInControlGroup });
   }
-  const recordPath = (id: string) => ledger.path(id);
   return detachedRunner({ disk: systemDisk, clock: systemClock, processes: systemProcessTable, boot, recordPath });
 }
 

@@ -26,6 +26,8 @@ export interface ProbeRequest {
   readonly once: boolean;
   /** Probe these nodes as at a heartbeat: probes that load the product do not run, and resting ones rest. */
   readonly light?: boolean;
+  /** Intrusive probes may run. */
+  readonly forStart?: boolean;
 }
 
 /** The agent's instance, so that the caller knows whose observations to wait for. */

@@ -23,6 +23,7 @@ import type { ClosedRuns } from "./ledger/closed-runs.ts";
 import type { Disk } from "./ledger/disk.ts";
 import type { Ledger } from "./ledger/ledger.ts";
 import type { Ending, Intent } from "./ledger/record.ts";
+import type { NodeGuard } from "./node-guard.ts";
 import { PauseMonitor, tookTooLong } from "./pause-monitor.ts";
 import { type CommandRequest, type HostRules, resolveCommand } from "./resolve-command.ts";
 import { type CommandUpdate, watch } from "./watch-command.ts";
@@ -40,6 +41,8 @@ export interface CommandsDependencies {
   readonly boot: string;
   /** Existing folder for the output files. */
   readonly outputs: string;
+  /** Left out where no intrusive probe can run. */
+  readonly guard?: NodeGuard;
   /** Services of the host; replaced in simulations. */
   readonly host?: HostDependencies;
 }
@@ -80,7 +83,7 @@ export class Commands {
           { cmd: record.intent.id, ended, unclear: open.unclear?.reason },
           "command still open after a restart",
         );
-        if (ended && (await writeEnding(open, ended, dependencies))) commands.#open.delete(record.intent.id);
+        if (ended && (await writeEnding(open, ended, dependencies))) commands.#untrack(record.intent);
         else commands.#monitor(open);
       }),
     );
@@ -102,7 +105,14 @@ export class Commands {
       if (this.#dependencies.closed.has(runOf(request.id)))
         return refusedVoid(unheard(request.id), `the run ${runOf(request.id)} is closed on this host`);
       this.#pauseMonitor.assertAwake();
-      return this.#begin(token, request, askedMs);
+      const { guard } = this.#dependencies;
+      guard?.assertUnblocked(request.node);
+      guard?.beginCommand(request.node, request.id);
+      try {
+        return await this.#begin(token, request, askedMs);
+      } finally {
+        if (!this.#open.has(request.id)) guard?.endCommand(request.node, request.id);
+      }
     });
   }
 
@@ -242,7 +252,7 @@ export class Commands {
     const started = late ?? (await runner.start({ intent, argv: spec.argv, user: spec.user, output }));
     switch (started.started) {
       case "no":
-        this.#open.delete(intent.id);
+        this.#untrack(intent);
         return this.#refuse(intent, { outcome: "refused", code: started.code, reason: started.reason });
       case "unclear":
         open.unclear = { reason: started.reason, unwritten: false };
@@ -270,7 +280,13 @@ export class Commands {
   #track(intent: Intent): RunningCommand {
     const open = { intent, output: this.#output(intent.id), changes: new ChangeSignal(), unclear: null };
     this.#open.set(intent.id, open);
+    this.#dependencies.guard?.beginCommand(intent, intent.id);
     return open;
+  }
+
+  #untrack(intent: Intent): void {
+    this.#open.delete(intent.id);
+    this.#dependencies.guard?.endCommand(intent, intent.id);
   }
 
   #monitor(open: RunningCommand): void {
@@ -282,7 +298,7 @@ export class Commands {
         this.#following.delete(following);
         const told = this.tell(open.intent.id);
         if (!told || told.endedMs === 0) return;
-        this.#open.delete(open.intent.id);
+        this.#untrack(open.intent);
         log.info({ cmd: open.intent.id, is: told.is }, "command ended");
       });
     this.#following.add(following);

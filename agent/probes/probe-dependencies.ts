@@ -5,6 +5,7 @@ import type { Accounts } from "../host/accounts.ts";
 import type { ProbeProcessGroups } from "../host/probe-process-groups.ts";
 import type { HostDefinitions } from "../node-definition.ts";
 import type { UnkillableProcesses } from "./execution/unkillable-processes.ts";
+import type { IntrusiveJobs } from "./intrusive/intrusive-jobs.ts";
 import type { Listeners } from "./listening-ports.ts";
 import type { ProbeCache } from "./probe-cache.ts";
 
@@ -21,6 +22,8 @@ export interface ProbeDependencies extends HostDefinitions {
   /** Process groups of the commands that probes are running now. */
   readonly processGroups: ProbeProcessGroups;
   readonly unkillable: UnkillableProcesses;
+  /** Left out where intrusive probes must not run. */
+  readonly intrusive?: IntrusiveJobs | undefined;
   readonly cache: ProbeCache;
   /** Listening sockets of this host, on any address. */
   readonly listeners: () => Listeners;

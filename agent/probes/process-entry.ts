@@ -12,6 +12,7 @@ export type Link = string | typeof DENIED;
 export interface ProcessEntry extends Program {
   readonly pid: number;
   readonly group: number;
+  readonly session: number;
   /** The kernel's name for it, at most 15 bytes. */
   readonly name: string;
   /** As ps prints it; `?` if there is none. */
@@ -50,10 +51,10 @@ export function readProcess(
     const stat = parseProcStat(readFileSync(file("stat"), "utf8"));
     if (stat === null) return "denied";
     if (!runsProgram(stat)) return null;
-    const { name, group, tty } = stat;
+    const { name, group, session, tty } = stat;
     const status = readFileSync(file("status"), "utf8");
     const inContainer = /^NSpid:\t\d+\t\d/m.test(status);
-    return { ...program, pid, name, group, tty: ttyName(tty), uid: parseUid(status), inContainer };
+    return { ...program, pid, name, group, session, tty: ttyName(tty), uid: parseUid(status), inContainer };
   } catch (error) {
     if (isGone(error)) return null;
     if (isDenied(error)) return "denied";

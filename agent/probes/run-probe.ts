@@ -1,8 +1,9 @@
 /**
  * Runs one probe of one node. Any failure yields unknown with a reason, never a rejection or a guess.
- * A probe must never change anything on its host.
+ * A probe must never change anything on its host, unless its definition declares it intrusive.
  */
 import { isEnabled } from "../../shared/definition/feature-flags.ts";
+import { isIntrusive } from "../../shared/definition/intrusive-probe.ts";
 import { byKind } from "../../shared/definition/probe-kind.ts";
 import type { Definition, ProbeDefinition } from "../../shared/definition/schema.ts";
 import { resolveTemplate, templateContext } from "../../shared/definition/template.ts";
@@ -10,19 +11,21 @@ import { MusterError } from "../../shared/errors.ts";
 import { nodeDefinition } from "../node-definition.ts";
 import type { NodeRef } from "../node-ref.ts";
 import { optionsHere } from "../options-here.ts";
+import { answerIntrusive } from "./intrusive/answer-intrusive.ts";
 import { noneReady, ROLL_CALL, rollCall } from "./kinds/roll-call.ts";
 import { type ProbeAnswer, seen, unknown } from "./probe-answer.ts";
 import { givenBy, type ProbeInputs, type ReadProbe, whileResting, whyNotProbed } from "./probe-conditions.ts";
 import type { ProbeDependencies } from "./probe-dependencies.ts";
 import { type Expand, RUN_BY_KIND } from "./run-kind.ts";
 
-/** `onBeat`: periodic, nobody requested it, so a resting probe is not run. */
+/** `onBeat`: periodic, nobody requested it, so a resting probe is not run. `forStart`: an intrusive probe may run. */
 export async function runProbe(
   node: NodeRef,
   name: string,
   dependencies: ProbeDependencies,
   signal: AbortSignal,
   onBeat = false,
+  forStart = false,
 ): Promise<ProbeAnswer> {
   const definition = nodeDefinition(node, dependencies);
   if (!definition) return no(`this host has no definition of the product ${node.product}`);
@@ -30,7 +33,7 @@ export async function runProbe(
     const expand = expander(definition, node, dependencies);
     return await dependencies.cache.keep(
       keyOf(node, name),
-      runKind(definition, node, name, expand, dependencies, signal, onBeat),
+      runKind(definition, node, name, expand, dependencies, signal, onBeat, forStart),
     );
   } catch (error) {
     // The agent answers: a plan must not take it as silent.
@@ -60,6 +63,7 @@ async function runKind(
   dependencies: ProbeDependencies,
   signal: AbortSignal,
   onBeat: boolean,
+  forStart = false,
 ): Promise<ProbeAnswer> {
   if (name === ROLL_CALL) return rollCall(definition, plain, dependencies, signal);
   const declared = Object.hasOwn(definition.probes, name) ? definition.probes[name] : undefined;
@@ -67,10 +71,10 @@ async function runKind(
   if (!probe) return no(`${node.product} has no probe ${name}`);
   if (!probeNames(definition, node).includes(name))
     return no(`the probe ${name} is not for ${node.roles.join(", ") || "a node without roles"}`);
-  const readProbe: ReadProbe = (other) =>
-    dependencies.cache.recent(keyOf(node, other), () =>
-      runKind(definition, node, other, plain, dependencies, signal, onBeat),
-    );
+  const readProbe: ReadProbe = (other) => {
+    const run = () => runKind(definition, node, other, plain, dependencies, signal, onBeat);
+    return isIntrusive(probe) ? run() : dependencies.cache.recent(keyOf(node, other), run);
+  };
   const inputs: ProbeInputs = {
     node,
     host: dependencies.host,
@@ -82,12 +86,20 @@ async function runKind(
   };
   const resting = onBeat ? await whileResting(probe, inputs) : null;
   if (resting !== null) return resting;
+  const admit = () => admitProbe(probe, inputs, plain);
+  if (isIntrusive(probe)) return answerIntrusive({ node, name, probe, mayRun: forStart, admit }, dependencies, signal);
+  const expand = await admit();
+  if (typeof expand !== "function") return expand;
+  return byKind(RUN_BY_KIND, probe, { key: nameOf(node, name), expand, dependencies, signal });
+}
+
+/** How to expand the probe's templates; or its answer, if it must not run now. */
+async function admitProbe(probe: ProbeDefinition, inputs: ProbeInputs, plain: Expand): Promise<Expand | ProbeAnswer> {
   const unasked = await whyNotProbed(probe, inputs);
   if (unasked !== null) return { yields: { result: "unknown", reason: unasked, notAsked: true } };
   const given = await givenBy(probe, inputs);
   if (typeof given === "string") return no(given);
-  const expand: Expand = (template, parameters = {}) => plain(template, { ...given, ...parameters });
-  return byKind(RUN_BY_KIND, probe, { key: nameOf(node, name), expand, dependencies, signal });
+  return (template, parameters = {}) => plain(template, { ...given, ...parameters });
 }
 
 const nameOf = ({ cluster, node }: NodeRef, probe: string) => `${cluster}/${node}/${probe}`;

@@ -19,7 +19,13 @@ export interface ObserverDependencies {
   /** Wall time for people, in milliseconds since 1970. */
   readonly wall: () => number;
   /** Runs one probe; must not reject. `onBeat`: periodic, nobody requested it. */
-  readonly probe: (node: NodeRef, probe: string, signal: AbortSignal, onBeat: boolean) => Promise<ProbeAnswer>;
+  readonly probe: (
+    node: NodeRef,
+    probe: string,
+    signal: AbortSignal,
+    onBeat: boolean,
+    forStart: boolean,
+  ) => Promise<ProbeAnswer>;
   /** The probes that apply to a node. */
   readonly probesOf: (node: NodeRef) => readonly string[];
   /** Whether a probe also runs periodically; all do if left out. */
@@ -63,7 +69,8 @@ export class Observer implements ProbeService {
         continue;
       }
       const names = probes.length > 0 ? probes : this.#dependencies.probesOf(node);
-      for (const probe of names) this.#queue.request({ node, probe, raw: request.raw });
+      for (const probe of names)
+        this.#queue.request({ node, probe, raw: request.raw, forStart: request.forStart === true });
     }
     return { ...this.#dependencies.instance, token: this.#asked.token };
   }
@@ -99,7 +106,7 @@ export class Observer implements ProbeService {
     await this.#queue.stop();
   }
 
-  async #probe({ node, probe, raw }: ProbeJob, onBeat: boolean): Promise<void> {
+  async #probe({ node, probe, raw, forStart = false }: ProbeJob, onBeat: boolean): Promise<void> {
     const { host, instance, wall, digestOf, send } = this.#dependencies;
     const { cluster, node: name } = node;
     const { token, asker } = this.#asked;
@@ -108,7 +115,7 @@ export class Observer implements ProbeService {
     const atMs = wall();
     // The duration of a probe is real time, even in a rehearsal.
     const began = systemClock.now();
-    const answer = await this.#dependencies.probe(node, probe, this.#ended.signal, onBeat);
+    const answer = await this.#dependencies.probe(node, probe, this.#ended.signal, onBeat, forStart);
     if (this.#ended.signal.aborted) return;
     const tookMs = Math.round(systemClock.now() - began);
     const printed = raw ? rawOf(answer) : undefined;

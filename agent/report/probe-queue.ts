@@ -14,6 +14,8 @@ export interface ProbeJob {
   readonly probe: string;
   /** Also publish the raw output. */
   readonly raw: boolean;
+  /** An intrusive probe may run. */
+  readonly forStart?: boolean;
 }
 
 interface Slot {
@@ -100,8 +102,9 @@ export class ProbeQueue {
 
 const key = (job: ProbeJob) => `${job.node.cluster}/${job.node.node}/${job.probe}`;
 
-/** The node as last requested; raw if either request wants it. */
+/** The node as last requested; raw, or for a start, if either request wants it. */
 const merged = (earlier: ProbeJob | null, later: ProbeJob): ProbeJob => ({
   ...later,
   raw: later.raw || (earlier?.raw ?? false),
+  ...(earlier?.forStart ? { forStart: true } : {}),
 });

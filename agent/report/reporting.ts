@@ -56,6 +56,7 @@ export interface ReportingOptions {
   readonly version?: string;
   /** File for the process groups of running probes; kept only in memory if left out. */
   readonly processGroups?: ProbeProcessGroups;
+  readonly intrusive?: ProbeDependencies["intrusive"];
   /** Journal and epoch that this agent follows now. */
   readonly following?: () => ControllerEpoch;
   /** Null or left out on a host without systemd. */
@@ -111,8 +112,8 @@ export function createReporting(options: ReportingOptions): Reporting {
     host: config.host,
     instance,
     wall: clock.wall,
-    probe: async (node, name, until, onBeat) => {
-      const answer = await runProbe(node, name, probes, until, onBeat);
+    probe: async (node, name, until, onBeat, forStart) => {
+      const answer = await runProbe(node, name, probes, until, onBeat, forStart);
       // A resting probe yields a value without running.
       if (!(onBeat && nodeDefinition(node, probes)?.probes[name]?.rests)) noteAnswer(node, name, answer);
       return answer;
@@ -187,6 +188,7 @@ function probeDependencies({
   ledgerRoom,
   runner,
   processGroups,
+  intrusive,
 }: ReportingOptions): ProbeDependencies {
   return {
     definitions: definitions.definitions,
@@ -196,6 +198,7 @@ function probeDependencies({
     rehearsal: config.rehearsal,
     accounts: systemAccounts(),
     processGroups: processGroups ?? new ProbeProcessGroups(),
+    intrusive,
     unkillable: new UnkillableProcesses(),
     cache: new ProbeCache(systemClock),
     listeners: () => readListeners("/proc"),

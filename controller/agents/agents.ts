@@ -36,6 +36,8 @@ export interface ProbeRequest {
   readonly once: boolean;
   /** Probe as at a heartbeat: nothing that loads the product or a host that was taken down. */
   readonly light?: boolean;
+  /** Intrusive probes may run. */
+  readonly forStart?: boolean;
   /** Nobody waits for the answer. */
   readonly routine?: boolean;
 }

@@ -37,9 +37,12 @@ export interface ProbeMode {
   readonly once: boolean;
   /** Nobody waits for the answer. */
   readonly routine?: boolean;
+  /** Intrusive probes may run. */
+  readonly forStart?: boolean;
 }
 
-const USUAL: ProbeMode = { raw: false, once: false };
+export const USUAL: ProbeMode = { raw: false, once: false };
+export const FOR_START: ProbeMode = { ...USUAL, forStart: true };
 export const ROUTINE: ProbeMode = { ...USUAL, routine: true };
 
 interface PendingProbe {

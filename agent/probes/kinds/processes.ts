@@ -43,7 +43,7 @@ export interface ProcessScan {
   readonly texts?: Readonly<Record<string, string>>;
 }
 
-export type ScanDependencies = Pick<ProbeDependencies, "accounts" | "processGroups" | "proc">;
+export type ScanDependencies = Pick<ProbeDependencies, "accounts" | "processGroups" | "proc" | "intrusive">;
 
 export async function processesProbe(
   scan: ProcessScan,
@@ -130,11 +130,12 @@ function sort(
 
 /** False if the deadline came first. Leaves out the agent itself and the commands of running probes. */
 async function visitAll(
-  { proc, processGroups }: Pick<ScanDependencies, "proc" | "processGroups">,
+  { proc, processGroups, intrusive }: ScanDependencies,
   deadline: AbortSignal,
   isWanted: (program: Program) => boolean,
   visit: (entry: ProcessEntry | "denied") => void,
 ): Promise<boolean> {
+  const isProbe = ({ group, session }: ProcessEntry) => processGroups.has(group) || intrusive?.ownsSession(session);
   const visited = new Set([process.pid]);
   for (let pass = 0; pass < PASSES; pass += 1) {
     const fresh = pids(proc).filter((pid) => !visited.has(pid));
@@ -144,7 +145,7 @@ async function visitAll(
       if (deadline.aborted) return false;
       visited.add(pid);
       const entry = readProcess(proc, pid, isWanted);
-      if (entry === "denied" || (entry !== null && !processGroups.has(entry.group))) visit(entry);
+      if (entry === "denied" || (entry !== null && !isProbe(entry))) visit(entry);
     }
   }
   return true;

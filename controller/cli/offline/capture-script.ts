@@ -4,6 +4,7 @@
  */
 import { readFileSync } from "node:fs";
 import type { Cluster, ClusterNode } from "../../../shared/cluster/cluster.ts";
+import { isIntrusive } from "../../../shared/definition/intrusive-probe.ts";
 import { commandOf } from "../../../shared/definition/probe-command.ts";
 import { type ByProbeKind, byKind } from "../../../shared/definition/probe-kind.ts";
 import { httpRequestOf, type ProbeOf } from "../../../shared/definition/schema/probe-schema.ts";
@@ -59,12 +60,14 @@ const inProbeOrder = ({ probes }: Definition, names: readonly string[]) => [
   ...names.filter((name) => probes[name]?.askIf !== undefined),
 ];
 
-const secondsOf = (probe: ProbeDefinition | undefined) => Math.ceil((probe?.within ?? 0) / 1000);
+const secondsOf = (probe: ProbeDefinition | undefined) =>
+  isIntrusive(probe) ? 0 : Math.ceil((probe?.within ?? 0) / 1000);
 
 /** One probe as a call to a function of on-host.sh. */
 function probeLine(cluster: Cluster, definition: Definition, node: ClusterNode, name: string): string {
   const probe = definition.probes[name];
   if (!probe) return leftOut(name, "there is no such probe");
+  if (isIntrusive(probe)) return leftOut(name, `it ${probe.intrusive}, and a capture changes nothing`);
   const context = templateContext(definition, cluster.options, {
     node: node.name,
     member: node.member,

@@ -9,7 +9,7 @@ import { trace } from "../../../shared/trace.ts";
 import type { Agents } from "../../agents/agents.ts";
 import { execute, settle } from "../../agents/command-delivery.ts";
 import { nodeMessage } from "../../agents/node-message.ts";
-import { type ProbeScheduler, RUN_HEARTBEAT_MS } from "../../agents/probe-scheduler.ts";
+import { FOR_START, type ProbeScheduler, RUN_HEARTBEAT_MS, USUAL } from "../../agents/probe-scheduler.ts";
 import type { ObservationStore } from "../../observations/observation-store.ts";
 import { maxObservationAge } from "../../run/decide/deadlines.ts";
 import { decide } from "../../run/decide/decide-run.ts";
@@ -147,7 +147,8 @@ export class RunExecutor {
     this.#say(decision.sentence);
     this.#requests.answer();
     const wanted = decision.effects.filter((effect) => effect.do === "probe");
-    const dueMs = probeScheduler.request(run.cluster, this.definition, wanted, RUN_HEARTBEAT_MS);
+    const mode = currentPhase(run)?.phase.plan.part === "start" ? FOR_START : USUAL;
+    const dueMs = probeScheduler.request(run.cluster, this.definition, wanted, RUN_HEARTBEAT_MS, mode);
     this.#alarm.set(clock.now() + Math.min(dueMs, Math.max(TICK_MS, TICK_FLOOR_MS * speed)));
     for (const { id, node } of decision.effects.filter((effect) => effect.do === "settle"))
       this.#deliveries.deliver(id, this.#hostOf(node), (delivery) => settle(delivery));

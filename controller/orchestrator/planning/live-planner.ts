@@ -2,14 +2,21 @@
 import { type Clock, systemClock } from "../../../shared/clock.ts";
 import type { Cluster, ClusterNode } from "../../../shared/cluster/cluster.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
-import { type ProbeScheduler, RUN_HEARTBEAT_MS } from "../../agents/probe-scheduler.ts";
+import {
+  FOR_START,
+  type ProbeMode,
+  type ProbeScheduler,
+  RUN_HEARTBEAT_MS,
+  USUAL,
+} from "../../agents/probe-scheduler.ts";
 import { resolveBinding } from "../../observations/bindings.ts";
 import { ROLL_CALL_PROBE } from "../../observations/node-evaluation.ts";
 import { hasEnded, type ObservationReader } from "../../observations/observation-reader.ts";
 import { freshObservations, type ObservationStore } from "../../observations/observation-store.ts";
 import { measures, withTrend } from "../../plan/checks/trend.ts";
 import { plan } from "../../plan/create-plan.ts";
-import { evaluateState, goalOf, nodeStateNow } from "../../plan/node-states.ts";
+import { listPendingProbes, type PendingProbe, refusePending } from "../../plan/intrusive-probes.ts";
+import { type ClusterSnapshot, evaluateState, goalOf, nodeStateNow } from "../../plan/node-states.ts";
 import { partsOf } from "../../plan/phases/phases.ts";
 import type { Facts, Plan, PlannedNode, PlanOptions } from "../../plan/plan-types.ts";
 import { probesOf } from "../../plan/required-probes.ts";
@@ -30,6 +37,8 @@ const AGAIN_MS = 1_000;
  * long enough to see megabytes move. Real time.
  */
 const TREND_MS = 5_000;
+/** How long a plan waits for intrusive probes: with one more round of probes, less than a client waits. Real time. */
+const INTRUSIVE_WITHIN_MS = 40_000;
 /** No age limit: a plan uses only observations made for it, and the slowest may take long. */
 const PLAN_FRESH_MS = Number.POSITIVE_INFINITY;
 
@@ -55,13 +64,21 @@ export async function livePlan(
 ): Promise<Plan> {
   const { now, signal, technical = systemClock } = dependencies;
   const began = now();
-  const probeAll = () => probeAllNodes(dependencies, cluster, definition, facts, options);
+  const beganReally = technical.now();
+  let mode = USUAL;
+  const probeAll = () => probeAllNodes(dependencies, cluster, definition, facts, options, mode);
   const wallMs = dependencies.wall?.();
   const about = { cluster, definition, verb, facts, options, ...(wallMs === undefined ? {} : { wallMs }) };
   const made = (readObservation: ObservationReader) => plan({ ...about, readObservation, probing: "live" });
   for (;;) {
     const readObservation = await probeAll();
-    if (signal.aborted || now() - began >= planDeadlines(cluster, definition, verb, readObservation)) {
+    const awaited = listAwaited({ cluster, definition, readObservation, baseline: facts.baseline }, verb, options);
+    if (awaited.length > 0) {
+      // Any other refusal would advise on copies that are only about to be read.
+      if (signal.aborted || (mode === FOR_START && technical.now() - beganReally >= INTRUSIVE_WITHIN_MS))
+        return { ...made(readObservation), refused: awaited.map(refusePending) };
+      mode = FOR_START;
+    } else if (signal.aborted || now() - began >= planDeadlines(cluster, definition, verb, readObservation)) {
       const first = made(readObservation);
       if (!measures(first) || signal.aborted) return first;
       const probedMs = now();
@@ -70,6 +87,15 @@ export async function livePlan(
     }
     await technical.sleep(AGAIN_MS);
   }
+}
+
+/** Only a start waits for intrusive probes. While a node is up, the others join it, and none needs to be started. */
+function listAwaited(snapshot: ClusterSnapshot, verb: string, { without }: PlanOptions): PendingProbe[] {
+  const { cluster, definition, readObservation } = snapshot;
+  const pending = listPendingProbes(cluster, definition, readObservation, without);
+  if (pending.length === 0 || !partsOf(definition, verb).includes("start")) return [];
+  const serves = cluster.nodes.some((node) => nodeStateNow(snapshot, node).isNow === "up");
+  return pending.filter(({ running }) => running || !serves);
 }
 
 /** The current state of every node, from new observations, without a plan. */
@@ -110,6 +136,7 @@ async function probeAllNodes(
   definition: Definition,
   facts: Facts,
   options: PlanOptions,
+  mode: ProbeMode = USUAL,
 ): Promise<ObservationReader> {
   const floor = nextToken();
   const nodes = cluster.nodes.filter((node) => !options.without.includes(node.name));
@@ -126,7 +153,7 @@ async function probeAllNodes(
       digest: definition.digest,
     });
   const began = technical.now();
-  probeScheduler.request(cluster, definition, wanted, RUN_HEARTBEAT_MS);
+  probeScheduler.request(cluster, definition, wanted, RUN_HEARTBEAT_MS, mode);
   const unanswered = (among: readonly ClusterNode[]) => {
     const read = readObservation();
     return among.filter((node) => !answered(cluster, definition, node, read, facts));

@@ -1,6 +1,7 @@
 /** Warnings: what a person must know before confirming, although it refuses nothing. */
 
 import { isEnabledHere } from "../../../shared/definition/feature-flags.ts";
+import { warnOfIntrusive } from "../intrusive-probes.ts";
 import { partsOf } from "../phases/phases.ts";
 import type { PlannedBinding, PlannedNode, PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
 import { probesOf } from "../required-probes.ts";
@@ -17,6 +18,7 @@ export function planWarnings(
     ...withoutWarnings(request),
     ...(request.probing === "none" ? nothingChecked(phases) : []),
     ...(request.probing === "capture" ? notCaptured(request) : []),
+    ...(request.probing === "live" ? warnOfIntrusive(request) : []),
     ...given(bindings),
     // A refused plan may lack phases because nobody knows their order.
     ...(refused.length === 0 ? nothingToDo(nodes, phases) : []),

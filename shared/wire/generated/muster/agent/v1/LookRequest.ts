@@ -28,6 +28,10 @@ export interface LookRequest {
    * Probe these nodes as at a heartbeat, for somebody who only looks: probes that load the product do not run, and resting ones rest.
    */
   'light'?: (boolean);
+  /**
+   * The request is for a start, so intrusive probes may run. Otherwise they answer only with a result that still holds.
+   */
+  'forStart'?: (boolean);
 }
 
 export interface LookRequest__Output {
@@ -53,4 +57,8 @@ export interface LookRequest__Output {
    * Probe these nodes as at a heartbeat, for somebody who only looks: probes that load the product do not run, and resting ones rest.
    */
   'light': (boolean);
+  /**
+   * The request is for a start, so intrusive probes may run. Otherwise they answer only with a result that still holds.
+   */
+  'forStart': (boolean);
 }

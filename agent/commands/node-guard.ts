@@ -1,0 +1,56 @@
+/** Keeps the commands of a node and its intrusive probes apart. Nothing here waits, so a check and the claim that follows it are atomic. */
+import { MusterError } from "../../shared/errors.ts";
+
+export interface NodeName {
+  readonly cluster: string;
+  readonly node: string;
+}
+
+interface Activity {
+  readonly commands: Set<string>;
+  /** Why no command may start, by the id of the probe's job. */
+  readonly probes: Map<string, string>;
+  begun: number;
+}
+
+export class NodeGuard {
+  readonly #nodes = new Map<string, Activity>();
+
+  /** Throws MusterError("node-busy"). A command does not wait: the observations behind it would be outdated. */
+  assertUnblocked(node: NodeName): void {
+    const [reason] = this.#of(node).probes.values();
+    if (reason !== undefined) throw new MusterError("node-busy", reason);
+  }
+
+  beginCommand(node: NodeName, id: string): void {
+    this.#of(node).commands.add(id);
+    this.#of(node).begun += 1;
+  }
+
+  endCommand(node: NodeName, id: string): void {
+    this.#of(node).commands.delete(id);
+  }
+
+  block(node: NodeName, id: string, reason: string): void {
+    this.#of(node).probes.set(id, reason);
+    this.#of(node).begun += 1;
+  }
+
+  unblock(node: NodeName, id: string): void {
+    this.#of(node).probes.delete(id);
+  }
+
+  /** Returns a check that nothing has run on the node from now until it is called. */
+  watchIdle(node: NodeName): () => boolean {
+    const { commands, probes, begun } = this.#of(node);
+    const wasIdle = commands.size === 0 && probes.size === 0;
+    return () => wasIdle && this.#of(node).begun === begun;
+  }
+
+  #of({ cluster, node }: NodeName): Activity {
+    const key = `${cluster}/${node}`;
+    const activity = this.#nodes.get(key) ?? { commands: new Set(), probes: new Map(), begun: 0 };
+    this.#nodes.set(key, activity);
+    return activity;
+  }
+}

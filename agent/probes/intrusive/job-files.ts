@@ -1,0 +1,85 @@
+/** The folder of one execution of an intrusive probe. Nothing in it is synced: after a reboot it neither runs nor counts. */
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { z } from "zod";
+import { parseJson } from "../../../shared/document/parse-json.ts";
+import { type ProcStat, parseProcStat } from "../../../shared/proc-stat.ts";
+import type { RawOutput } from "../../../shared/state/observation.ts";
+import { commandSlug } from "../../commands/command-id.ts";
+import { intentSchema, RECORD_BYTES } from "../../commands/ledger/record.ts";
+
+/** `intent.action` is the probe's name, `does` its `intrusive`; `lastFailure` is of the attempt before, or empty. */
+const jobSchema = z.object({ intent: intentSchema, does: z.string(), withinMs: z.number(), lastFailure: z.string() });
+export type Job = z.infer<typeof jobSchema>;
+
+export interface JobResult {
+  /** Null if the job was ended from outside, or its disk was full. */
+  readonly raw: RawOutput | null;
+  /** Of the data, right after the command; empty if they could not be listed. */
+  readonly fingerprint: string;
+}
+
+export class JobFiles {
+  readonly #root: string;
+
+  constructor(root: string) {
+    this.#root = root;
+  }
+
+  folder(id: string): string {
+    return `${this.#root}/${commandSlug(id)}`;
+  }
+
+  /** Takes the place of a ledger record for the detached runner. */
+  track(id: string): string {
+    return `${this.folder(id)}/track`;
+  }
+
+  /** The jobs of this boot. Deletes the others, and any without a whole record, which never started. */
+  load(boot: string): Job[] {
+    if (!existsSync(this.#root)) return [];
+    return readdirSync(this.#root).flatMap((id) => {
+      const job = parseJob(this.#read(id, "job.json"));
+      if (job?.intent.boot === boot) return [job];
+      this.remove(id);
+      return [];
+    });
+  }
+
+  create(job: Job): void {
+    const { id } = job.intent;
+    mkdirSync(this.folder(id), { recursive: true, mode: 0o700 });
+    writeFileSync(this.track(id), Buffer.alloc(RECORD_BYTES));
+    writeFileSync(`${this.folder(id)}/job.json`, JSON.stringify(job));
+  }
+
+  /** Of a process of the job; written before its command starts. */
+  readStat(id: string): ProcStat | null {
+    return parseProcStat(this.#read(id, "stat"));
+  }
+
+  readResult(id: string): JobResult {
+    const exit = Number.parseInt(this.#read(id, "exit"), 10);
+    const raw = { exit, stdout: this.#read(id, "stdout"), stderr: this.#read(id, "stderr") };
+    return { raw: Number.isNaN(exit) ? null : raw, fingerprint: this.#read(id, "data") };
+  }
+
+  remove(id: string): void {
+    rmSync(this.folder(id), { recursive: true, force: true });
+  }
+
+  #read(id: string, name: string): string {
+    try {
+      return readFileSync(`${this.folder(id)}/${name}`, "utf8");
+    } catch {
+      return "";
+    }
+  }
+}
+
+function parseJob(text: string): Job | null {
+  try {
+    return jobSchema.parse(parseJson(text));
+  } catch {
+    return null;
+  }
+}

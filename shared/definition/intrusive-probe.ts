@@ -1,0 +1,11 @@
+/** What agents and controllers must agree on about probes that open a stopped node's data. */
+import type { CommandProbe, ProbeDefinition } from "./schema.ts";
+
+export type IntrusiveProbe = CommandProbe & { readonly intrusive: string };
+
+export const isIntrusive = (probe: ProbeDefinition | undefined): probe is IntrusiveProbe =>
+  probe !== undefined && "run" in probe && probe.intrusive !== undefined;
+
+/** How the reason of such a probe begins while its result is still to come. Controllers of other versions read these: they never change. */
+export const NOT_RUN_YET = "not run yet: ";
+export const STILL_RUNNING = "still running: ";
