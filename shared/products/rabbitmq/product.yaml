@@ -62,8 +62,30 @@ probes:
   # The data folders, each named after its node. Others, such as lost+found, are not entered.
   folders:
     beats: false
-    run: [/usr/bin/find, -L, "{data}", -mindepth, "1", -maxdepth, "2", "(", -name, rabbit_serial, -o, -name, force_load, ")",
-        -printf, '%T@ %P\n', -o, "!", -name, "*@*", -prune]
+    run:
+      [
+        /usr/bin/find,
+        -L,
+        "{data}",
+        -mindepth,
+        "1",
+        -maxdepth,
+        "2",
+        "(",
+        -name,
+        rabbit_serial,
+        -o,
+        -name,
+        force_load,
+        ")",
+        -printf,
+        '%T@ %P\n',
+        -o,
+        "!",
+        -name,
+        "*@*",
+        -prune,
+      ]
     env: { LC_ALL: C }
     user: "{user}"
     format: rabbitmq-folders
