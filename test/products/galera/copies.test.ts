@@ -80,7 +80,7 @@ test.each<[string, Outputs, boolean]>([
   const { recovered } = definition.probes;
   if (!recovered) throw new Error("no probe recovered");
   const reason = await whyNotProbed(recovered, {
-    node: { node: "n", roles: ["member"], keys: { id: undefined, port: undefined, member: undefined } },
+    node: { node: "n", roles: ["member"], keys: { id: null, port: null, member: null } },
     host: "n",
     options: { otherUnits: [] },
     probes: Object.keys(definition.probes),
