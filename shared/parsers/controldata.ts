@@ -22,6 +22,8 @@ export interface ControlData {
 }
 
 export function readControldata(raw: RawOutput): ParseResult<ControlData> {
+  const damage = findDamage(raw);
+  if (damage !== null) return { ok: false, reason: damage };
   const fields = new Map<string, string>();
   for (const line of sanitizeLines(raw.stdout)) {
     const colon = line.indexOf(":");
@@ -38,6 +40,22 @@ export function readControldata(raw: RawOutput): ParseResult<ControlData> {
   const furthest = recovery !== null && recovery.position > checkpoint.position ? recovery : checkpoint;
   return { ok: true, value: { systemId, state, ...furthest } };
 }
+
+/** Why the control file tells nothing, with the remedy. After a wrong checksum pg_controldata still prints every field and exits 0. */
+function findDamage({ stdout, stderr }: RawOutput): string | null {
+  const said = [stderr, stdout].flatMap(sanitizeLines).join("\n");
+  if (/calculated CRC checksum does not match|possible byte ordering mismatch/i.test(said))
+    return "its control file is damaged, or pg_controldata is of another PostgreSQL version than the data";
+  const [, folder, cause = ""] = UNREADABLE.exec(said) ?? [];
+  if (folder === undefined) return null;
+  if (cause.startsWith("No such file"))
+    return `the data folder ${folder} is missing or empty (no global/pg_control): check the path, and that its volume is mounted`;
+  if (cause.startsWith("Permission denied"))
+    return `the data folder ${folder} cannot be opened (Permission denied): check its owner, and that its volume is mounted`;
+  return `the control file in ${folder} is damaged: ${cause}`;
+}
+
+const UNREADABLE = /could not (?:open|read) file "([^"\n]{1,1024})\/global\/pg_control"(?: for reading)?: (.{0,200})/;
 
 type End = Pick<ControlData, "timeline" | "location" | "position">;
 

@@ -21,7 +21,8 @@ export interface PatroniMember {
 export function memberOf(row: Row): PatroniMember {
   const text = (column: string) => row.get(column) ?? "";
   return {
-    member: text("member"),
+    // `patronictl topology` draws its tree in front of the names.
+    member: text("member").replace(/^\+\s+/, ""),
     host: text("host"),
     role:
       ROLES.get(
@@ -31,7 +32,7 @@ export function memberOf(row: Row): PatroniMember {
       ) ?? "unknown",
     state: text("state"),
     timeline: timelineOf(text("tl")),
-    lagMb: lagOf(LAG_COLUMNS.map(text)),
+    lagMb: readLag(row),
   };
 }
 
@@ -54,9 +55,13 @@ function timelineOf(cell: string): number | null {
   return /^\d{1,15}$/.test(cell) ? Number(cell) : null;
 }
 
-/** Any word in a lag cell means "unknown", whatever the number in the other cell says. */
-function lagOf(cells: readonly string[]): number | null | "unknown" {
-  const filled = cells.filter((cell) => cell !== "");
+/**
+ * Any word in a lag cell means "unknown", whatever the number in the other cell says. Patroni 4.1 also writes that word as the position, and
+ * leaves its lag blank. A replay lag alone is enough, because it includes what was not received; a receive lag alone is not.
+ */
+function readLag(row: Row): number | null | "unknown" {
+  const filled = LAG_COLUMNS.map((column) => row.get(column) ?? "").filter((cell) => cell !== "");
+  if (row.get("replay lsn") === "unknown" || (row.get("receive lag") && !row.get("replay lag"))) return "unknown";
   if (filled.length === 0) return null;
   if (!filled.every((cell) => /^\d{1,15}(?:\.\d+)?$/.test(cell))) return "unknown";
   return Math.max(...filled.map(Number));

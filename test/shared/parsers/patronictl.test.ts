@@ -113,7 +113,7 @@ describe("a generated member list", () => {
           .map((line) => (s.coloured ? `\u001b[1;32m${line}\u001b[0m\u001b[K` : line));
         const lag = (m: (typeof s.members)[number]) => {
           const cells = (s.twoLags ? [m.receive, m.replay] : [m.receive]).filter((c) => c !== "");
-          if (cells.includes("unknown")) return "unknown";
+          if (cells.includes("unknown") || (s.twoLags && m.receive !== "" && m.replay === "")) return "unknown";
           return cells.length === 0 ? null : Math.max(...cells.map(Number));
         };
         expect(read(out(dressed.join(s.crlf ? "\r\n" : "\n")))).toEqual({
@@ -199,6 +199,7 @@ describe("patronictl list", () => {
     ["unknown received", "unknown", "2", "unknown"],
     ["unknown replayed", "2", "unknown", "unknown"],
     ["one cell empty", "", "7", 7],
+    ["a blank replay lag is not 0", "0", "", "unknown"],
     ["both empty", "", "", null],
     ["neither a number nor unknown", "2", "n/a", "unknown"],
   ])("from 4.1 on there are two lags: %s", (_, receive, replay, lagMb) => {
