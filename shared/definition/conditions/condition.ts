@@ -167,9 +167,9 @@ export function readsName(condition: ConditionDefinition, name: string): boolean
 /** Cached, because every evaluation needs it and definitions do not change. */
 const readers = new WeakMap<ConditionDefinition, ReadonlyMap<string, boolean>>();
 
-/** Expressions whose values change while the node makes progress. */
+/** Expressions whose values change while the node makes progress. `while` is the last one. */
 export const progressExpressions = ({ stalls }: ConditionDefinition): readonly string[] =>
-  typeof stalls?.same === "string" ? [stalls.same] : (stalls?.same ?? []);
+  [stalls?.same ?? [], stalls?.while ?? []].flat();
 
 function annotationExpressions(condition: ConditionDefinition) {
   const { steady, progress, untold, remarks, flaps, keeps } = condition;

@@ -71,9 +71,15 @@ export const conditionSchema = z.strictObject({
   lastError: expression.optional(),
   /**
    * The run pauses after this long without progress. For conditions without a deadline. `same` stays the same without progress; of several,
-   * the known ones are enough.
+   * the known ones are enough. `while`: only the time counts in which this holds.
    */
-  stalls: z.strictObject({ after: timeSchema, same: z.union([expression, z.array(expression).min(1)]) }).optional(),
+  stalls: z
+    .strictObject({
+      after: timeSchema,
+      same: z.union([expression, z.array(expression).min(1)]),
+      while: expression.optional(),
+    })
+    .optional(),
   /** A value (e.g. a process id) that must not change more often than this during the wait: more makes waiting pointless. */
   flaps: z.strictObject({ of: expression, most: z.int().min(0) }).optional(),
 });

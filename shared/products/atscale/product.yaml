@@ -22,13 +22,22 @@ options:
     }
   designCenterPort: { type: port, default: 10500, why: "Design Center and its API" }
   enginePort: { type: port, default: 10502, why: "the engine's HTTP port, which answers /ping" }
+  scheme: { type: choice, of: [http, https], default: http, why: "https where atscale.yaml enables TLS" }
+  tlsCa: { type: path, default: "", decidedBy: host, why: "CA of the engine's certificate; not set: the system's" }
+  tlsCert: { type: path, default: "", decidedBy: host, why: "client certificate, where the engine's port requires one" }
+  tlsKey: { type: path, default: "", decidedBy: host, why: "key of the client certificate" }
+  tlsServerName:
+    { type: text, pattern: "[A-Za-z0-9.-]+", default: "", decidedBy: host, why: "a name in the server's certificate" }
   postgresPort: { type: port, default: 10520, why: "Postgres under Patroni" }
   postgresData:
     { type: path, default: /opt/atscale/data/postgres, why: "data directory for pg_controldata; not public [inferred]" }
   postgresSocket:
     { type: path, default: /tmp, why: "folder of Postgres's socket, where a copy tells whether it receives [inferred]" }
   postgresUser:
-    { type: text, pattern: "[A-Za-z0-9_]+", default: postgres, why: "may log in there without a password [inferred]" }
+    { type: text, pattern: "[A-Za-z0-9_]+", default: postgres, why: "may log in there [inferred]" }
+  passwordFile: { type: path, default: "", decidedBy: host, why: "holds its password, if the socket requires one" }
+  electionWithin:
+    { type: duration, default: 2m, why: "how long Patroni may take to elect a leader; more than its ttl and loop_wait" }
   lagLimitMb: { type: number, default: 16, why: "one WAL segment; a replica further behind is a stale copy [inferred]" }
   keyServices:
     type: names-by-role
@@ -113,6 +122,8 @@ probes:
       address: "{postgresSocket}"
       port: "{postgresPort}"
       user: "{postgresUser}"
+      passwordFile: "{passwordFile}"
+      servedBy: "{user}"
       ask:
         # A status that this user may not see is null.
         copy: >-
@@ -123,7 +134,7 @@ probes:
   config: { file: "{root}/conf/atscale.yaml", beats: false }
   controldata:
     on: [engine, database]
-    beats: false # read by the plan of a start alone
+    beats: false
     run: ["{root}/current/bin/database/pg_controldata", "{postgresData}"]
     user: "{user}"
     format: controldata
@@ -132,9 +143,21 @@ probes:
   ports: { tcp: ["{designCenterPort}", "{enginePort}", "{postgresPort}"] }
   # Only the top levels; Postgres takes care of its own folders.
   owned: { owned: { under: ["{root}/log", "{root}/data"], user: "{user}" }, beats: false } # as config
-  ping: { on: [engine, query-engine], http: "http://{address}:{enginePort}/ping" }
+  ping:
+    on: [engine, query-engine]
+    http:
+      url: "{scheme}://{address}:{enginePort}/ping"
+      authority: "{tlsCa}"
+      certificate: "{tlsCert}"
+      key: "{tlsKey}"
+      serverName: "{tlsServerName}"
   balancer:
     { on: [query-engine], when: balancer, run: ["{balancerProgram}", status, "{node}"], format: json, within: 10s }
+
+values:
+  unelected: >-
+    row.state in ["running", "in archive recovery"] && !postgres.members.exists(m, m.role in ["leader", "standby_leader"])
+  patronictl: 'option.root + "/current/bin/database/patronictl -c " + option.root + "/conf/patroni.yml"'
 
 conditions:
   stopped:
@@ -221,16 +244,19 @@ conditions:
       - that: ping.status == 200 && ping.body.contains("OK")
         on: [engine, query-engine]
         says: '"ping OK"'
-        else: '"no OK from /ping"'
+        else: >-
+          "no OK from /ping" + (ping.status != null && option.scheme == "http" && ping.status >= 300 && ping.status <= 400
+          ? " (HTTP " + string(int(ping.status)) + "): if the engine uses TLS, set the option scheme to https" : "")
         source: "the engine listens well after its service says RUNNING [inferred]"
       - that: >-
           !("leader" in node.mayBear) ? true :
-          row.role in ["leader", "standby_leader"] ? row.state == "running" :
+          row.role == "leader" ? row.state == "running" :
+          row.role == "standby_leader" ? row.state in ["running", "streaming", "in archive recovery"] :
           row.state in ["running", "streaming"] && type(row.lagMb) != string && row.lagMb != null && row.lagMb <= option.lagLimitMb &&
-          postgres.members.exists(m, m.role in ["leader", "standby_leader"] && m.timeline == row.timeline)
+          row.timeline != null && postgres.members.exists(m, m.role in ["leader", "standby_leader"] && m.timeline == row.timeline)
         on: [database, engine]
         says: 'row.role + " " + row.state + " TL " + string(row.timeline)'
-        else: '"Postgres is " + row.role + " " + row.state'
+        else: '"Postgres is " + row.role + " " + row.state + (@unelected ? " and Patroni has elected no leader" : "")'
         source: "roles as in postgres_nodes, S1"
       # Where it refuses the login, the listing decides as it did before: a site must not wait for good because Muster may not log in. One that
       # does not answer yet is waited for.
@@ -253,6 +279,12 @@ conditions:
       - that: services.services.exists(s, s.state == "FATAL" && (!has(baseline.services) || s.name in baseline.services))
         says: 'services.services.filter(s, s.state == "FATAL").map(s, s.name + " FATAL, " + s.detail).join("; ")'
     steady: { looks: 3, same: 'services.services.filter(s, s.state == "RUNNING").map(s, s.pid)' }
+    # Patroni never promotes a replica by itself that may lack commits. One whose lag still falls is waited for.
+    stalls: { after: "{electionWithin}", while: "@unelected", same: row.lagMb }
+    lastError: >-
+      !@unelected ? "" : postgres.paused ? "Patroni elects no leader in maintenance mode: " + @patronictl + " resume" :
+      "Patroni does not promote a replica that lags or was not synchronous. If no newer copy survives, give up the writes it lacks: " +
+      @patronictl + " failover " + postgres.cluster + " --candidate " + row.member + " --force"
 
   drained:
     says: out of the load balancer
@@ -461,7 +493,7 @@ procedures:
         on: { roles: [engine, database], is: leader }
         do: start
         within: 15m
-        why: "the copy that led has every write; a stale copy must not lead"
+        why: "the first copy that is up leads; a stale copy must not lead"
         source: "restart order"
       - phase: Database replicas
         on: { roles: [database], isNot: leader }

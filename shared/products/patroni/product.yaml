@@ -1,4 +1,4 @@
-# Patroni 3 or newer with PostgreSQL, as Debian's packages run it: one unit on each host.
+# Patroni 2 to 4 with PostgreSQL, as Debian's packages run it: one unit on each host.
 # Its store (etcd, Consul) is no part of it: where Muster starts that too, name its cluster under `needs` in the cluster file.
 # Each agent asks its own member at 127.0.0.1: let Patroni's REST API listen there too, e.g. restapi.listen: 0.0.0.0:8008
 product: patroni
@@ -22,6 +22,20 @@ options:
   data: { type: path, default: /var/lib/postgresql/15/main, why: "`data_dir` of Patroni's configuration" }
   lagLimitBytes: { type: number, default: 1048576, why: "maximum_lag_on_failover: a copy further behind never leads" }
   othersWithin: { type: duration, default: 10m, why: "so long a roll waits before each node for the others to follow" }
+  electionWithin:
+    { type: duration, default: 1m, why: "how long Patroni may take to change the leader; more than its ttl and loop_wait" }
+  scheme: { type: choice, of: [http, https], default: http, why: "https where restapi.certfile is set" }
+  tlsCa: { type: path, default: "", decidedBy: host, why: "CA of the REST API's certificate; not set: the system's" }
+  tlsCert: { type: path, default: "", decidedBy: host, why: "client certificate, where restapi.verify_client is required" }
+  tlsKey: { type: path, default: "", decidedBy: host, why: "key of the client certificate" }
+  tlsServerName:
+    { type: text, pattern: "[A-Za-z0-9.-]+", default: "", decidedBy: host, why: "a name in the server's certificate" }
+  restUser:
+    { type: text, pattern: "[A-Za-z0-9._-]+", default: "", why: "REST API login of patronictl, if `config` has none" }
+  restPasswordFile: { type: path, default: "", decidedBy: host, why: "holds the password of restUser" }
+  postgresUser:
+    { type: text, pattern: "[A-Za-z0-9._-]+", default: "", why: "PostgreSQL login with pg_monitor; not set: `user`" }
+  passwordFile: { type: path, default: "", decidedBy: host, why: "holds its password, if the socket requires one" }
 
 actions:
   start:
@@ -38,10 +52,25 @@ actions:
   # are lost. The leader ends only after it has sent everything to the copies that receive.
   hand-over:
     run:
-      ["{patronictl}", -c, "{config}", switchover, "{scope}", --leader, "{member}", --candidate, "{candidate}", --force]
+      - "{patronictl}"
+      - -c
+      - "{config}"
+      - switchover
+      - "{scope}"
+      - --{leaderFlag}
+      - "{member}"
+      - --candidate
+      - "{candidate}"
+      - --force
     user: "{user}"
-    parameters: { candidate: { pattern: "[A-Za-z0-9._-]+", why: "the next leader" } }
-    given: { candidate: "@ready.filter(c, @ready.all(other, c.behind <= other.behind))[0].name" }
+    env: { PATRONI_RESTAPI_USERNAME: "{restUser}" }
+    secrets: { PATRONI_RESTAPI_PASSWORD: "{restPasswordFile}" }
+    parameters:
+      candidate: { pattern: "[A-Za-z0-9._-]+", why: "the next leader" }
+      leaderFlag: { pattern: "leader|master", why: "Patroni 2 knows only --master, and Patroni 4 no longer does" }
+    given:
+      candidate: "@preferred.filter(c, @preferred.all(other, c.behind <= other.behind))[0].name"
+      leaderFlag: "@leaderFlag"
     goal: follows
     expected: 2m
     source: "patronictl switchover"
@@ -49,14 +78,39 @@ actions:
 probes:
   unit: { unit: "{unit}" }
   ports: { tcp: ["{restPort}", "{postgresPort}"] }
-  patroni: { http: "http://{address}:{restPort}/patroni" }
-  cluster: { http: "http://{address}:{restPort}/cluster" }
-  processes: { processes: { under: "{programs}", user: "{user}" } }
+  # GET needs no login, even with restapi.authentication.
+  patroni:
+    http:
+      url: "{scheme}://{address}:{restPort}/patroni"
+      authority: "{tlsCa}"
+      certificate: "{tlsCert}"
+      key: "{tlsKey}"
+      serverName: "{tlsServerName}"
+  cluster:
+    http:
+      url: "{scheme}://{address}:{restPort}/cluster"
+      authority: "{tlsCa}"
+      certificate: "{tlsCert}"
+      key: "{tlsKey}"
+      serverName: "{tlsServerName}"
+  settings:
+    beats: false # read by a roll alone
+    http:
+      url: "{scheme}://{address}:{restPort}/config"
+      authority: "{tlsCa}"
+      certificate: "{tlsCert}"
+      key: "{tlsKey}"
+      serverName: "{tlsServerName}"
+      keys: [synchronous_mode, synchronous_mode_strict] # the rest may hold passwords
+  processes: { processes: { under: "{programs}", user: "{user}", contains: { backgroundWriter: background writer } } }
+  # Whoever started them, from whatever path. A Patroni that waits for its store has no open port yet, and starts PostgreSQL later.
+  servers:
+    processes: { named: [patroni, postgres, postmaster], contains: { config: "{config}" }, arguments: { data: -D } }
   # What Patroni does not tell: whether a copy receives, and on the leader, who does and how much each has not written down yet.
   postgres:
     run:
       - "{programs}/psql"
-      - -AtXq
+      - -AtXqw
       - --host={socket}
       - --port={postgresPort}
       - --dbname=postgres
@@ -65,27 +119,67 @@ probes:
         select json_build_object(
         'recovery', pg_is_in_recovery(),
         'receiving', exists(select from pg_stat_wal_receiver where status = 'streaming'),
-        'copies', (select coalesce(json_agg(json_build_object('name', application_name, 'behind',
-        case when pg_is_in_recovery() then 0 else pg_wal_lsn_diff(pg_current_wal_lsn(), flush_lsn) end)), '[]')
-        from pg_stat_replication where state = 'streaming'))
+        'monitors', pg_has_role('pg_read_all_stats', 'usage'),
+        'data', (select setting from pg_settings where name = 'data_directory'),
+        'commitsWait', current_setting('synchronous_standby_names') <> '' and
+        not exists(select from pg_stat_replication where sync_state in ('sync', 'quorum')),
+        'copies', (select coalesce(json_agg(json_build_object('name', application_name, 'behind', pg_wal_lsn_diff(
+        case when pg_is_in_recovery() then greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())
+        else pg_current_wal_lsn() end, flush_lsn))), '[]')
+        from pg_stat_replication where state = 'streaming' and flush_lsn is not null))
     user: "{user}"
+    env: { PGUSER: "{postgresUser}" }
+    secrets: { PGPASSWORD: "{passwordFile}" }
     format: json
     within: 10s
   controldata:
-    beats: false # read by the plan of a start alone
+    beats: false
     run: ["{programs}/pg_controldata", "{data}"]
     user: "{user}"
     format: controldata
     within: 10s
 
 values:
-  members: 'cluster.json == null ? unknown("Patroni does not answer") : cluster.json.members'
+  members: >-
+    cluster.json != null ? cluster.json.members :
+    unknown(cluster.status == null ? "Patroni does not answer" : "Patroni lists no members: check its store (etcd, Consul)")
+  leaders: '@members.filter(m, m.role in ["leader", "standby_leader"])'
+  leaderFlag: 'patroni.json.patroni.version.matches("^[12][.]") ? "master" : "leader"'
   # With synchronous copies Patroni hands over to one of them alone.
-  synchronous: '@members.exists(m, m.role == "sync_standby")'
+  synchronous: '@members.exists(m, m.role in ["sync_standby", "quorum_standby"])'
+  synchronousMode: >-
+    has(settings.json.synchronous_mode) && settings.json.synchronous_mode != null &&
+    string(settings.json.synchronous_mode).lowerAscii() in ["true", "on", "yes", "1", "quorum"]
+  # The tag nofailover overrules failover_priority, also where it is false.
   able: >-
-    @members.filter(m, m.role == (@synchronous ? "sync_standby" : "replica") && m.state in ["running", "streaming"] &&
-    !(has(m.tags) && has(m.tags.nofailover) && m.tags.nofailover))
-  ready: '@able.size() == 0 ? unknown("no copy may lead") : postgres.copies.filter(c, @able.exists(m, m.name == c.name))'
+    @members.filter(m, m.role in (@synchronous ? ["sync_standby", "quorum_standby"] : ["replica"]) &&
+    m.state in ["running", "streaming"] && (!has(m.tags) ||
+    (has(m.tags.nofailover) ? m.tags.nofailover == false : !has(m.tags.failover_priority) || double(m.tags.failover_priority) > 0.0)))
+    .map(m, {"name": m.name, "priority": has(m.tags) && has(m.tags.failover_priority) ? double(m.tags.failover_priority) : 1.0})
+  ready: >-
+    @able.size() == 0 ? unknown("no copy may lead") :
+    postgres.copies.filter(c, @able.exists(m, m.name == c.name))
+    .map(c, {"name": c.name, "behind": c.behind, "priority": @able.filter(m, m.name == c.name)[0].priority})
+  preferred: >-
+    [@ready].map(all, all.size() == 0 ? unknown("no copy that may lead streams from the leader") :
+    all.filter(c, all.all(other, c.priority >= other.priority)))[0]
+  lagKnown: has(row.lag) && row.lag != null && type(row.lag) != string
+  timeline: 'has(row.timeline) ? "TL " + string(int(row.timeline)) : "TL unknown"'
+  # It replays whole files from the WAL archive, so it is always behind.
+  noStream: has(row.tags) && has(row.tags.nostream) && string(row.tags.nostream).lowerAscii() in ["true", "on", "yes", "1"]
+  # A cascading replica serves reads while a roll restarts the member that it streams from.
+  upstreamStopped: >-
+    has(row.tags) && has(row.tags.replicatefrom) &&
+    @members.exists(m, m.name == row.tags.replicatefrom && m.state in ["stopping", "stopped", "starting"])
+  unelected: >-
+    patroni.json != null && patroni.json.state == "running" && patroni.json.role == "replica" &&
+    has(patroni.json.cluster_unlocked) && patroni.json.cluster_unlocked
+  unitDown: unit.active in ["inactive", "failed"] && unit.mainPid == 0
+  ownServers: 'servers.processes.filter(p, p.name in ["postgres", "postmaster"] ? p.arguments.data == option.data : p.contains.config)'
+  ownPatronis: '@ownServers.filter(p, !(p.name in ["postgres", "postmaster"]))'
+
+byHand:
+  leaderFlag: { what: "word leader, with Patroni 2 master", is: "@leaderFlag", declared: leader }
 
 conditions:
   up:
@@ -100,25 +194,71 @@ conditions:
         says: '"unit up, pid " + string(int(unit.mainPid))'
         else: '"the unit is " + unit.active + " (" + unit.sub + ")"'
       - that: patroni.json != null && patroni.json.state == "running"
-        else: 'patroni.json == null ? "Patroni does not answer" : "PostgreSQL is " + patroni.json.state'
+        else: >-
+          patroni.json == null ? "Patroni does not answer" :
+          patroni.json.state == "stopped" && !has(patroni.json.database_system_identifier)
+          ? "its data folder is missing or empty: mount its volume, or let Patroni copy it from a running leader"
+          : "PostgreSQL is " + patroni.json.state
+      - that: "!@unelected || has(patroni.json.failsafe_mode_is_active)"
+        else: '"Patroni sees no leader: none is elected, or its store (etcd, Consul) does not answer"'
+      # From Patroni 3.0.4 the state of a replica or a standby leader says where its WAL comes from.
       - that: >-
-          row.role in ["leader", "standby_leader"] ? row.state == "running" :
-          row.state in ["running", "streaming"] && type(row.lag) != string && row.lag <= option.lagLimitBytes &&
-          @members.exists(m, m.role in ["leader", "standby_leader"] && m.timeline == row.timeline)
-        says: 'row.role + " TL " + string(int(row.timeline))'
-        else: '"it is a " + row.role + ", " + row.state + ", and not in step with a leader"'
-      - that: '!postgres.recovery || postgres.receiving || row.role == "standby_leader"'
-        says: 'postgres.recovery ? "receives every write" : "takes writes"'
-        else: '"it receives nothing from the leader"'
+          row.role == "leader" ? row.state == "running" :
+          row.role == "standby_leader" ? row.state in ["running", "streaming", "in archive recovery"] :
+          @noStream ? row.state == "in archive recovery" && @leaders.size() > 0 :
+          @upstreamStopped ? row.state in ["running", "streaming", "in archive recovery"] && @leaders.size() > 0 :
+          row.state in ["running", "streaming"] && @lagKnown && row.lag <= option.lagLimitBytes &&
+          has(row.timeline) && @leaders.exists(m, has(m.timeline) && m.timeline == row.timeline)
+        says: 'row.role + " " + @timeline'
+        else: >-
+          "it is a " + row.role + ", " + row.state + (
+          row.role in ["leader", "standby_leader"] || @leaders.size() == 0 ? "" :
+          @noStream ? ", with the tag nostream: it needs a restore_command" :
+          !@lagKnown ? ", with an unknown lag" :
+          row.lag > option.lagLimitBytes ? ", " + string(int(row.lag)) + " bytes behind" :
+          ", on " + @timeline + " and not in step with the leader")
+      - that: >-
+          row.role == "leader" ? !postgres.recovery :
+          postgres.recovery && (postgres.receiving || row.role == "standby_leader" || @noStream || @upstreamStopped)
+        says: >-
+          !postgres.recovery ? (has(postgres.commitsWait) && postgres.commitsWait ? "commits wait for a synchronous replica" : "takes writes") :
+          postgres.receiving ? "receives every write" :
+          row.state == "in archive recovery" ? "replays the WAL archive" : "serves reads and receives nothing"
+        else: >-
+          row.role == "leader" ? "PostgreSQL is not promoted yet" :
+          !postgres.recovery ? "PostgreSQL takes writes without the leader lock" : "it receives nothing from the leader"
         source: "Patroni lists a copy as running, lag 0, that has no replication slot yet"
     blocked:
       - that: 'has(cluster.json.pause) && cluster.json.pause && patroni.json.state != "running"'
         says: '"Patroni is in maintenance mode, and will not start PostgreSQL"'
         passesWhen: "Patroni is resumed: as {user} on a member, {patronictl} -c {config} resume {scope}"
+      - that: has(postgres.monitors) && !postgres.monitors
+        says: '"the PostgreSQL login may not see the state of replication"'
+        passesWhen: "the login has the role pg_monitor: on the leader, GRANT pg_monitor TO that user"
+      - &outside-its-unit
+        that: "@unitDown && @ownPatronis.size() > 0"
+        says: '"Patroni runs outside its unit, pid " + string(int(@ownPatronis[0].pid))'
+        passesWhen: "that Patroni has ended: kill PID shuts its PostgreSQL down cleanly. On the leader it causes a failover while replicas run"
     hopeless:
       - that: unit.loaded == "not-found"
         says: '"this host has no unit " + option.unit'
+      - that: unit.active == "failed"
+        says: '"the unit has failed"'
     steady: { looks: 2, same: unit.mainPid }
+    flaps: { of: unit.restarts, most: 3 }
+    # Patroni never promotes a replica by itself that may lack commits. One that still replays WAL is waited for.
+    stalls: { after: "{electionWithin}", while: "@unelected", same: patroni.json.xlog.replayed_location }
+    lastError: >-
+      !@unelected ? "See journalctl -u " + option.unit + " there. \"system ID mismatch\" means that " + option.data +
+      " holds another database: mount the right volume, or move the folder aside, and Patroni copies it from the leader" :
+      has(cluster.json.pause) && cluster.json.pause
+      ? "Patroni elects no leader in maintenance mode: " + option.patronictl + " -c " + option.config + " resume " + option.scope :
+      has(row.tags) && (has(row.tags.nofailover) ? row.tags.nofailover != false : has(row.tags.failover_priority) && double(row.tags.failover_priority) <= 0.0)
+      ? "Its tag nofailover or failover_priority forbids it to lead. If no newer copy survives, remove the tag from " + option.config + " and reload the unit" :
+      "Patroni does not promote a replica that " +
+      (@lagKnown && row.lag > option.lagLimitBytes ? "is " + string(int(row.lag)) + " bytes behind" : "lags or was not synchronous") +
+      ". If no newer copy survives, give up the writes it lacks: " +
+      option.patronictl + " -c " + option.config + " failover " + option.scope + " --candidate " + row.name + " --force"
 
   coming-up: { says: its unit runs, all: [{ that: 'unit.active in ["active", "activating"]' }] }
   starting: { says: its unit is starting, all: [{ that: unit.active == "activating" }] }
@@ -127,18 +267,26 @@ conditions:
   stopped:
     says: unit down, 0 processes, ports shut
     all:
-      - that: unit.active in ["inactive", "failed"] && unit.mainPid == 0
+      - that: "@unitDown"
         says: '"unit down"'
         else: '"the unit is " + unit.active + " (" + unit.sub + ")"'
       - that: size(processes.processes) == 0
         says: '"0 processes"'
         else: 'string(size(processes.processes)) + " processes of PostgreSQL left"'
         source: "KillMode=process: PostgreSQL may outlive a Patroni that was killed"
+      - that: "@ownServers.size() == 0"
+        else: '@ownServers.map(p, p.name + " still runs as pid " + string(int(p.pid))).join(", ")'
       - that: >-
           ports.ports.exists(p, p.state == "open") ? false :
           ports.ports.exists(p, p.state == "unknown") ? unknown("a port gave no answer") : true
         says: '"ports shut"'
         else: '"port " + ports.ports.filter(p, p.state == "open").map(p, string(int(p.port))).join(", ") + " still open"'
+    blocked:
+      - *outside-its-unit
+      # A PostgreSQL that is shutting down has no background writer any more.
+      - that: "@unitDown && processes.processes.exists(p, has(p.contains) && p.contains.backgroundWriter)"
+        says: '"PostgreSQL runs without Patroni"'
+        passesWhen: "it is shut down, which loses no commit: as {user} on that host, {programs}/pg_ctl stop -D {data} -m fast"
     steady: { looks: 2 }
 
   leads:
@@ -151,12 +299,28 @@ conditions:
     says: another one leads, and this one receives what it writes
     state: following another leader
     all:
-      - that: row.role in ["replica", "sync_standby"] && postgres.recovery
+      - that: row.role in ["replica", "sync_standby", "quorum_standby"] && postgres.recovery
         says: '"follows"'
         else: '"it is " + row.role + ", " + row.state'
-      - that: postgres.receiving
-        says: '"receives every write"'
-        else: '"it receives nothing from the new leader yet"'
+      - that: (postgres.receiving || @noStream) && @leaders.size() > 0
+        says: 'postgres.receiving ? "receives every write" : "replays the WAL archive"'
+        else: '"it receives nothing from a new leader"'
+    stalls: { after: "{electionWithin}", while: 'row.role in ["leader", "standby_leader"]', same: row.role }
+    lastError: >-
+      !(row.role in ["leader", "standby_leader"]) ? "" :
+      "The switchover failed; patronictl exits 0 even then. Check that it may log in at the REST API (" + option.config +
+      ", or restUser and restPasswordFile), and see journalctl -u " + option.unit + " on the leader. Then retry"
+
+  has-successor:
+    says: a replica that may lead streams from it
+    all:
+      - that: "@able.size() > 0 && @ready.size() > 0"
+        else: >-
+          @able.size() > 0 ? "no replica that may lead streams from it" :
+          "every " + (@synchronous ? "synchronous " : "") + "replica is down, or has the tag nofailover, nostream or failover_priority 0"
+      # A replica becomes synchronous some seconds after it streams again. Until then Patroni refuses the switchover.
+      - that: "!@synchronousMode || @synchronous"
+        else: '"synchronous_mode is on and no replica is synchronous"'
 
 standing: { up: up, stopped: stopped, goingUp: starting, goingDown: stopping }
 
@@ -170,7 +334,7 @@ bindings:
     is: row.role in ["leader", "standby_leader"]
     others: replica
     disagreesFor: 60s # twice the ttl of Patroni's keys, 30 s
-    detail: '"TL " + string(int(row.timeline))'
+    detail: "@timeline"
     row: 'row.role + " " + row.state'
     about: 'has(cluster.json.pause) && cluster.json.pause ? "MAINTENANCE MODE ON" : "maintenance off"'
     # A takeover begins a new timeline, so the copy that led on the newest one has all data, even if it crashed. Positions decide only between
@@ -185,15 +349,16 @@ bindings:
       byHand: the same system identifier, and no newer timeline; on the same timeline a state with the word recovery. Else this copy led last, stop here
 
 requirements:
+  # The store needs a majority. PostgreSQL does not.
   member-floor:
     of: { roles: [member] }
     show: up
-    enough: majority
+    enough: 1
     self: down
     waits: "{othersWithin}"
     overridable: true
-    says: a majority of the declared members up without it
-    passesWhen: enough other members are up
+    says: another member up
+    passesWhen: another member is up
   others-follow:
     of: { roles: [member] }
     show: up
@@ -203,6 +368,13 @@ requirements:
     overridable: true
     says: every other member up
     passesWhen: every other member leads, or receives what the leader writes
+  successor:
+    of: { is: leader }
+    show: has-successor
+    enough: all
+    waits: "{othersWithin}"
+    says: a replica that can take over
+    passesWhen: a replica streams from the leader, its tags let it lead, and in synchronous mode it is synchronous (no tag nosync)
   somebody-leads:
     of: { roles: [member] }
     show: leads
@@ -225,10 +397,39 @@ rules:
   replica-lag:
     verbs: [stop, restart]
     on: { isNot: leader }
-    passes: type(row.lag) != string && row.lag <= option.lagLimitBytes
+    passes: "@noStream || @lagKnown && row.lag <= option.lagLimitBytes"
     falls: { value: row.lag, to: option.lagLimitBytes }
-    says: 'type(row.lag) == string ? "has an unknown lag" : "is " + string(int(row.lag)) + " bytes behind"'
+    says: '!@lagKnown ? "has an unknown lag" : "is " + string(int(row.lag)) + " bytes behind"'
     passesWhen: its lag is known and within the limit
+  # patronictl would address another cluster in the same store.
+  other-scope:
+    verbs: [roll]
+    on: { is: leader }
+    passes: "!has(patroni.json.patroni) || patroni.json.patroni.scope == option.scope"
+    says: '"is in the scope " + patroni.json.patroni.scope + ", not " + option.scope'
+    passesWhen: the option scope in the cluster file is that of Patroni's configuration
+    overridable: false
+  synchronous-strict:
+    verbs: [roll]
+    on: { isNot: leader }
+    passes: >-
+      !@synchronousMode || !has(settings.json.synchronous_mode_strict) ||
+      !(string(settings.json.synchronous_mode_strict).lowerAscii() in ["true", "on", "yes", "1"]) ||
+      @members.exists(m, m.name != row.name && (m.role in ["sync_standby", "quorum_standby", "standby_leader"] || m.role == "replica" &&
+      !(has(m.tags) && (["nosync", "nostream", "replicatefrom"].exists(tag, tag in m.tags && m.tags[tag] != false) ||
+      has(m.tags.sync_priority) && double(m.tags.sync_priority) <= 0.0))))
+    unknown: pass # a member that is down holds up no commit by being restarted
+    says: '"is the only replica that can be synchronous: with synchronous_mode_strict every commit waits while it is down"'
+    passesWhen: another replica can be synchronous
+
+notes:
+  other-paths:
+    verbs: [stop, restart, roll]
+    on: all
+    says: >-
+      (has(postgres.data) && postgres.data != null && postgres.data != option.data
+      ? ["keeps its data in " + postgres.data + ": set the option data, or a start reads " + option.data] : []) +
+      (size(processes.processes) == 0 ? ["runs no PostgreSQL from " + option.programs + ": set the option programs"] : [])
 
 discover: { member: unit.loaded == "loaded" }
 
@@ -253,7 +454,7 @@ procedures:
         do: stop
         within: 5m
         remembers: leader
-        why: "the last to go has every write"
+        why: "it takes writes until it stops, so its copy ends as the newest"
   start:
     adopts: true
     phases:
@@ -268,7 +469,7 @@ procedures:
         on: { is: leader }
         do: start
         within: 10m
-        why: "it has every write; an older copy must not lead"
+        why: "the first one up leads and the others follow it; an older copy must not lead"
       - phase: Replicas
         on: { isNot: leader }
         do: start
@@ -290,9 +491,9 @@ procedures:
       - phase: Hand over
         on: { is: leader }
         do: hand-over
-        requires: [member-floor, others-follow]
+        requires: [member-floor, others-follow, successor]
         within: 5m
-        why: "a copy that has every write takes over in seconds; after a stop the others would wait for an election"
+        why: "a replica that streams takes over in seconds; after a stop the others would wait for an election"
       - phase: Stop
         on: all
         do: stop

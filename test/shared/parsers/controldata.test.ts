@@ -41,3 +41,25 @@ test("without the recovery's lines the checkpoint counts; without the checkpoint
   expect(read(whole.replace(/^Min.*\n/gm, ""))).toMatchObject({ value: { location: "0/5000028" } });
   expect(read(whole.replace(/^Latest checkpoint location.*\n/m, ""))).toMatchObject({ ok: false });
 });
+
+test("a control file with a wrong checksum is not read, although all fields are printed", () => {
+  const stdout = printed("shut down", "0/5000028", 3, "0/0", 0);
+  const warning = "alculated CRC checksum does not match value stored in";
+  const damaged = { ok: false, reason: expect.stringContaining("damaged") };
+  expect(read(`WARNING: C${warning} file.\n\n${stdout}`)).toEqual(damaged);
+  expect(readControldata({ exit: 0, stdout, stderr: `pg_controldata: warning: c${warning} control file` })).toEqual(
+    damaged,
+  );
+});
+
+test.each([
+  [
+    'open file "/srv/pg/global/pg_control" for reading: No such file or directory',
+    /\/srv\/pg is missing or empty.*mounted/,
+  ],
+  ['open file "/srv/pg/global/pg_control" for reading: Permission denied', /cannot be opened.*owner/],
+  ['read file "/srv/pg/global/pg_control": read 0 of 296', /damaged: read 0 of 296/],
+])("the cause is named: could not %s", (error, reason) => {
+  const raw = { exit: 1, stdout: "", stderr: `pg_controldata: error: could not ${error}\n` };
+  expect(readControldata(raw)).toEqual({ ok: false, reason: expect.stringMatching(reason) });
+});

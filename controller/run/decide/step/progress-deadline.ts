@@ -32,7 +32,8 @@ export function checkProgress(
   const kept = { ...timers, movements: edit(timers.movements).set(node, fresh) };
   if (flaps && fresh.flaps > flaps.most)
     return { timers: kept, pauses: { rule: "hopeless", says: `it restarted ${fresh.flaps} times` } };
-  const afterMs = stalls ? timeMs(stalls.after, run.cluster.options) : null;
+  const applies = stalls?.while === undefined || evaluation.movement.still.at(-1) === "true";
+  const afterMs = stalls && applies ? timeMs(stalls.after, run.cluster.options) : null;
   if (afterMs !== null && now - fresh.sinceMs > scaledDeadline(afterMs, speed))
     return { timers: kept, pauses: { rule: "stalled", says: `${stillness(fresh)} for ${formatDuration(afterMs)}` } };
   return { timers: kept, pauses: null };

@@ -1,0 +1,153 @@
+/** Patroni's definition on clusters other than three plain members. The values follow Patroni's REST API; test/lab/patroni runs real ones. */
+import { describe, expect, test } from "vitest";
+import { plan } from "../../../controller/plan/create-plan.ts";
+import { evaluateState, readNow } from "../../../controller/plan/node-states.ts";
+import { noFacts } from "../../../controller/plan/plan-types.ts";
+import { readCluster } from "../../../shared/cluster/load-cluster.ts";
+import { loadDefinition } from "../../../shared/definition/load-definition.ts";
+import { sightOf } from "../../support/atscale-sight.ts";
+import { options, orderOf, rules } from "./planned.ts";
+
+const definition = loadDefinition(new URL("../../../shared/products/patroni/product.yaml", import.meta.url).pathname);
+const { candidate, leaderFlag } = definition.actions["hand-over"]?.given ?? {};
+
+type Row = Readonly<Record<string, unknown>>;
+const LEADER: Row = { role: "leader", state: "running", timeline: 5 };
+const REPLICA: Row = { role: "replica", state: "streaming", timeline: 5, lag: 0 };
+const answer = (json: object) => ({ status: 200, json });
+const tag = (tags: object): Row => ({ ...REPLICA, tags });
+
+/** The members are pg-1, pg-2 and so on. `probes` replace those of every node. */
+function observe(rows: readonly Row[], probes: object = {}) {
+  const members = rows.map((row, i): Row => ({ name: `pg-${i + 1}`, host: `10.0.0.${i + 1}`, ...row }));
+  const nodes = members.map(({ name }) => `  ${name}: { roles: [member], member: ${name} }`).join("\n");
+  const { cluster } = readCluster(
+    "pg.yaml",
+    `cluster: pg\nproduct: patroni\nnodes:\n${nodes}`,
+    new Map([["patroni", definition]]),
+  );
+  const copies = members.filter(({ state }) => state === "streaming").map(({ name }) => ({ name, behind: 0 }));
+  const probeMember = ({ role, state }: Row) => ({
+    unit: { loaded: "loaded", active: "active", sub: "running", mainPid: 7 },
+    patroni: answer({ state: "running", role: role === "leader" ? "primary" : "replica" }),
+    cluster: answer({ members }),
+    settings: answer({}),
+    postgres: { recovery: role !== "leader", receiving: state === "streaming", copies },
+    ...probes,
+  });
+  const readObservation = sightOf(Object.fromEntries(members.map((member) => [member.name, probeMember(member)])));
+  const snapshot = { cluster, definition, readObservation, baseline: {} };
+  return {
+    plan: (verb: string) => plan({ ...snapshot, verb, probing: "capture", facts: noFacts, options: options() }),
+    judge: (condition: string) => cluster.nodes.map((node) => evaluateState(snapshot, node, condition).verdict),
+    read: (expression = "") => readNow(snapshot, "pg-1", expression),
+  };
+}
+
+describe("a roll", () => {
+  test.each(["running", "streaming", "in archive recovery"])("takes a standby leader that is %s last", (state) => {
+    const made = observe([{ ...LEADER, role: "standby_leader", state }, REPLICA, REPLICA]).plan("roll");
+    expect(rules(made)).toEqual([]);
+    expect(orderOf(made).at(-1)).toContain("pg-1");
+  });
+
+  test("of a pair needs the other member, and no majority", () => {
+    expect(rules(observe([LEADER, REPLICA]).plan("roll"))).toEqual([]);
+    expect(rules(observe([LEADER, { ...REPLICA, state: "stopped" }]).plan("roll"))).toContain("member-floor");
+    expect(rules(observe([LEADER]).plan("roll"))).toContain("member-floor");
+  });
+
+  test("with quorum commit hands over to a quorum standby, which counts as following", () => {
+    const seen = observe([LEADER, tag({ nosync: true }), { ...REPLICA, role: "quorum_standby" }]);
+    expect(seen.read(candidate)).toBe("pg-3");
+    expect(seen.judge("follows").map(({ holds }) => holds)).toEqual(["no", "yes", "yes"]);
+  });
+
+  test.each([
+    [{ failover_priority: 0 }, {}, "pg-3"],
+    [{}, { failover_priority: "2" }, "pg-3"],
+    [{ failover_priority: 9, nofailover: true }, {}, "pg-3"],
+    [{ failover_priority: 0, nofailover: false }, { nofailover: "true" }, "pg-2"],
+  ])("with the tags %j and %j hands over to %s", (second, third, next) => {
+    expect(observe([LEADER, tag(second), tag(third)]).read(candidate)).toBe(next);
+  });
+
+  test("is refused before its first step if no replica can take over", () => {
+    expect(rules(observe([LEADER, tag({ nofailover: true })]).plan("roll"))).toEqual(["successor"]);
+    const settings = answer({ synchronous_mode: "on" });
+    expect(rules(observe([LEADER, REPLICA], { settings }).plan("roll"))).toEqual(["successor"]);
+  });
+
+  test("is refused if strict mode would hold up every commit", () => {
+    const settings = answer({ synchronous_mode: true, synchronous_mode_strict: true });
+    const roll = (third: Row) =>
+      observe([LEADER, { ...REPLICA, role: "sync_standby" }, third], { settings }).plan("roll");
+    expect(rules(roll(tag({ nosync: true })))).toEqual(["synchronous-strict"]);
+    expect(rules(roll(REPLICA))).toEqual([]);
+  });
+
+  test.each([
+    ["2.1.7", "master"],
+    ["3.0.2", "leader"],
+    ["4.1.0", "leader"],
+  ])("of Patroni %s uses --%s, and only in the declared scope", (version, flag) => {
+    const patroni = answer({ state: "running", role: "replica", patroni: { version, scope: "shop" } });
+    const seen = observe([LEADER, REPLICA], { patroni });
+    expect(seen.read(leaderFlag)).toBe(flag);
+    expect(rules(seen.plan("roll"))).toEqual(["other-scope"]);
+  });
+});
+
+describe("up", () => {
+  const { lag: _lag, ...withoutLag } = REPLICA;
+  const archive = { state: "in archive recovery", lag: 9_000_000 };
+
+  test.each([
+    [withoutLag, "no", "unknown lag"],
+    [{ ...REPLICA, lag: "unknown" }, "no", "unknown lag"],
+    [{ ...REPLICA, ...archive }, "no", "9000000 bytes behind"],
+    [{ ...tag({ nostream: true }), ...archive }, "yes", "replays the WAL archive"],
+    [{ ...tag({ nostream: true }), state: "running" }, "no", "restore_command"],
+    [{ ...tag({ replicatefrom: "pg-3" }), state: "running" }, "yes", "receives nothing"],
+    [{ ...tag({ replicatefrom: "pg-1" }), state: "running" }, "no", "receives nothing"],
+  ])("of %j is %s", (row, holds, evidence) => {
+    const verdict = observe([LEADER, row, { ...REPLICA, state: "stopped" }]).judge("up")[1];
+    expect([verdict?.holds, verdict?.evidence.join()]).toEqual([holds, expect.stringContaining(evidence)]);
+  });
+
+  test("needs PostgreSQL to have the role that Patroni lists", () => {
+    const judge = (recovery: boolean) =>
+      observe([LEADER, REPLICA], { postgres: { recovery, receiving: recovery } })
+        .judge("up")
+        .map(({ holds }) => holds);
+    expect([judge(true), judge(false)]).toEqual([
+      ["no", "yes"],
+      ["yes", "no"],
+    ]);
+  });
+
+  test.each([
+    [{ lag: 5_000_000 }, /5000000 bytes behind.*failover main --candidate pg-1 --force$/],
+    [{}, /not synchronous.*failover main/],
+    [{ tags: { nofailover: true } }, /remove the tag/],
+  ])("names why a replica with %j is not promoted, and the remedy", (row, advice) => {
+    const patroni = answer({ state: "running", role: "replica", cluster_unlocked: true });
+    const seen = observe([{ ...REPLICA, state: "running", ...row }], { patroni });
+    expect(seen.read(definition.conditions.up?.lastError)).toMatch(advice);
+  });
+});
+
+test.each([
+  ["patroni", true, null, "hopeless"],
+  ["patroni", false, null, "yes"],
+  ["postgres", false, "/var/lib/postgresql/15/main", "no"],
+  ["postgres", false, "/srv/another", "yes"],
+])("stopped, beside %s outside the unit (its configuration: %s, data: %s), is %s", (name, config, data, holds) => {
+  const [verdict] = observe([REPLICA], {
+    unit: { loaded: "loaded", active: "failed", sub: "failed", mainPid: 0 },
+    ports: { ports: [{ port: 5432, state: "closed" }] },
+    processes: { processes: [] },
+    servers: { processes: [{ pid: 9, name, contains: { config }, arguments: { data } }] },
+  }).judge("stopped");
+  expect(verdict?.holds).toBe(holds);
+});
