@@ -33,8 +33,7 @@ options:
     { type: path, default: /opt/atscale/data/postgres, why: "data directory for pg_controldata; not public [inferred]" }
   postgresSocket:
     { type: path, default: /tmp, why: "folder of Postgres's socket, where a copy tells whether it receives [inferred]" }
-  postgresUser:
-    { type: text, pattern: "[A-Za-z0-9_]+", default: postgres, why: "may log in there [inferred]" }
+  postgresUser: { type: text, pattern: "[A-Za-z0-9_]+", default: postgres, why: "may log in there [inferred]" }
   passwordFile: { type: path, default: "", decidedBy: host, why: "holds its password, if the socket requires one" }
   electionWithin:
     { type: duration, default: 2m, why: "how long Patroni may take to elect a leader; more than its ttl and loop_wait" }

@@ -23,10 +23,15 @@ options:
   lagLimitBytes: { type: number, default: 1048576, why: "maximum_lag_on_failover: a copy further behind never leads" }
   othersWithin: { type: duration, default: 10m, why: "so long a roll waits before each node for the others to follow" }
   electionWithin:
-    { type: duration, default: 1m, why: "how long Patroni may take to change the leader; more than its ttl and loop_wait" }
+    {
+      type: duration,
+      default: 1m,
+      why: "how long Patroni may take to change the leader; more than its ttl and loop_wait",
+    }
   scheme: { type: choice, of: [http, https], default: http, why: "https where restapi.certfile is set" }
   tlsCa: { type: path, default: "", decidedBy: host, why: "CA of the REST API's certificate; not set: the system's" }
-  tlsCert: { type: path, default: "", decidedBy: host, why: "client certificate, where restapi.verify_client is required" }
+  tlsCert:
+    { type: path, default: "", decidedBy: host, why: "client certificate, where restapi.verify_client is required" }
   tlsKey: { type: path, default: "", decidedBy: host, why: "key of the client certificate" }
   tlsServerName:
     { type: text, pattern: "[A-Za-z0-9.-]+", default: "", decidedBy: host, why: "a name in the server's certificate" }

@@ -41,14 +41,22 @@ test("a pid that is missing for a moment does not count as new", () => {
   expect(after([at(0, "a", "7"), at(1, "a", null), at(2, "a", "7"), at(3, "a", null), at(4, "a", "7")])).toBeNull();
 });
 
+test("with `while`, only the time counts in which it holds", () => {
+  const look = (minute: number, holds: string | null) => at(minute, ["a", holds], null, { while: "z" });
+  expect(after([look(0, "false"), look(600, "false")])).toBeNull();
+  expect(after([look(0, null), look(600, null)])).toBeNull();
+  expect(after([look(0, "false"), look(600, "true")])).toBeNull();
+  expect(after([look(0, "true"), look(599, null), look(600, "true")])).toMatchObject({ rule: "stalled" });
+});
+
 interface Look {
   readonly minute: number;
   readonly judged: NodeEvaluation;
 }
 
-function at(minute: number, signs: string | null | (string | null)[], flap: string | null): Look {
+function at(minute: number, signs: string | null | (string | null)[], flap: string | null, more: object = {}): Look {
   const still = Array.isArray(signs) ? signs : [signs];
-  const condition = { stalls: { after: "{stalledAfter}", same: "x" }, flaps: { of: "y", most: 1 } };
+  const condition = { stalls: { after: "{stalledAfter}", same: "x", ...more }, flaps: { of: "y", most: 1 } };
   return { minute, judged: { condition, movement: { progress: null, still, flap } } as unknown as NodeEvaluation };
 }
 
