@@ -31,9 +31,12 @@ export const atscale: LabCluster = {
       ...["postgres_nodes", "pg_controldata", "service.py"],
     ].map((name) => here(`on-hosts/${name}`)),
   },
+  offers: { tls: true, servers: [] },
+  unusedProbes: { balancer: "the lab has no load balancer" },
+  readVersion: async (hosts) => `stand-in with ${await hosts.run("at-eng1", ["patroni", "--version"])}`,
   start: startFirstTime,
-  installMuster: (hosts, clone) =>
-    installMuster(hosts, clone, { admin: ADMIN, members: HOSTS, cluster: CLUSTER, file: FILE }),
+  installMuster: (hosts, clone, { tls }) =>
+    installMuster(hosts, clone, { admin: ADMIN, members: HOSTS, cluster: CLUSTER, file: tls ? `${FILE}options: { scheme: https }\n` : FILE }),
   tests: "test/lab/atscale",
   tryThis: [`muster status ${CLUSTER}`, `muster plan stop ${CLUSTER}`],
   admin: ADMIN,

@@ -1,7 +1,9 @@
 /**
  * Turns booted hosts into a running AtScale cluster with a client that writes into its database.
  */
+import { installCertificates, TLS } from "../certificates.ts";
 import type { Hosts } from "../hosts.ts";
+import type { Variant } from "../variant.ts";
 import { configurationOf } from "./configuration.ts";
 import { CLIENT, ENGINES, HOSTS, qualified } from "./hosts.ts";
 import { start, untilLedBy } from "./vendor.ts";
@@ -10,7 +12,8 @@ const WRITER = new URL("../writer.py", import.meta.url).pathname;
 /** One line per acknowledged row: time, row, host. */
 export const ACKNOWLEDGED = "/root/acknowledged";
 
-export async function startFirstTime(hosts: Hosts): Promise<void> {
+export async function startFirstTime(hosts: Hosts, { tls }: Variant): Promise<void> {
+  if (tls) await requireTls(hosts);
   await Promise.all(HOSTS.map((host) => configure(hosts, host)));
   // All at once: a new store elects no leader without a majority of its members.
   await start(hosts, ...HOSTS);
@@ -18,6 +21,14 @@ export async function startFirstTime(hosts: Hosts): Promise<void> {
   await hosts.copy(WRITER, CLIENT, "/root/writer.py");
   const writer = ["python3", "/root/writer.py", ENGINES.map(qualified).join(","), "10520", ACKNOWLEDGED];
   await hosts.run(CLIENT, ["systemd-run", "--unit=writer", "--property=Restart=always", ...writer]);
+}
+
+async function requireTls(hosts: Hosts): Promise<void> {
+  await installCertificates(hosts, { group: "atscale" });
+  for (const host of HOSTS) {
+    const atscale = { tlsCa: TLS.ca, tlsCert: TLS.clientCert, tlsKey: TLS.clientKey, tlsServerName: qualified(host) };
+    await hosts.write(host, "/etc/muster/agent.yaml", JSON.stringify({ pinnedOptions: { atscale } }));
+  }
 }
 
 async function configure(hosts: Hosts, host: (typeof HOSTS)[number]): Promise<void> {
