@@ -36,7 +36,12 @@ export const atscale: LabCluster = {
   readVersion: async (hosts) => `stand-in with ${await hosts.run("at-eng1", ["patroni", "--version"])}`,
   start: startFirstTime,
   installMuster: (hosts, clone, { tls }) =>
-    installMuster(hosts, clone, { admin: ADMIN, members: HOSTS, cluster: CLUSTER, file: tls ? `${FILE}options: { scheme: https }\n` : FILE }),
+    installMuster(hosts, clone, {
+      admin: ADMIN,
+      members: HOSTS,
+      cluster: CLUSTER,
+      file: tls ? `${FILE}options: { scheme: https }\n` : FILE,
+    }),
   tests: "test/lab/atscale",
   tryThis: [`muster status ${CLUSTER}`, `muster plan stop ${CLUSTER}`],
   admin: ADMIN,

@@ -29,14 +29,20 @@ async function listAnswering(host: Host): Promise<string[]> {
 
 beforeEach(() => restore(hosts), 10 * MINUTE);
 
-test("a restart ends with every engine answering, and no acknowledged row is lost", { timeout: 20 * MINUTE }, async () => {
+test("a restart ends with every engine answering, and no acknowledged row is lost", {
+  timeout: 20 * MINUTE,
+}, async () => {
   const began = Date.now() / 1000;
   const { exitCode, stdout, stderr } = await muster(hosts, `restart ${CLUSTER} --yes`, 18 * MINUTE);
   expect(exitCode, stdout + stderr).toBe(0);
   const commands = await commandsSince(hosts, began);
   for (const host of HOSTS) {
-    expect(commands.filter((one) => one.host === host).map(({ name }) => name)).toEqual(["atscale_stop", "atscale_start"]);
-    if (ROLES[host] !== "coordinator") expect(await listAnswering(host)).toEqual([readVariant().tls ? "certificate" : "http"]);
+    expect(commands.filter((one) => one.host === host).map(({ name }) => name)).toEqual([
+      "atscale_stop",
+      "atscale_start",
+    ]);
+    if (ROLES[host] !== "coordinator")
+      expect(await listAnswering(host)).toEqual([readVariant().tls ? "certificate" : "http"]);
   }
   expect(await missingRows(hosts)).toEqual([]);
 });
