@@ -70,25 +70,24 @@ probes:
         -mindepth,
         "1",
         -maxdepth,
-        "2",
-        "(",
-        -name,
-        rabbit_serial,
-        -o,
-        -name,
-        force_load,
-        ")",
+        "4",
+        -regextype,
+        egrep,
+        -regex,
+        ".*/(rabbit_serial|force_load|coordination/[^/]+/RABBIT[^/]*)",
         -printf,
         '%T@ %P\n',
+        -prune,
         -o,
         "!",
-        -name,
-        "*@*",
+        -regex,
+        ".*/([^/]+@[^/]+|coordination)",
         -prune,
       ]
     env: { LC_ALL: C }
     user: "{user}"
     format: rabbitmq-folders
+    byHand: { run: [ls, -l, "{data}"], user: "{user}" }
   flags:
     beats: false
     given: { folder: { probe: folders, is: "@folderName" } }
@@ -130,8 +129,13 @@ values:
     "has no data in " + option.data +
     (size(folders.nodes) == 0 ? "" : " under its name (found: " + folders.nodes.map(f, f.name).join(", ") + ")")
   planned: peers.filter(p, !(p.node.name in node.without))
+  # Khepri's store has another id than at the last stop. It cannot have rejoined, since another member has not booted since.
+  newStore: >-
+    has(baseline.stores) && size(@ownFolders) > 0 && !@ownFolders[0].stores.exists(s, s in baseline.stores) &&
+    peers.exists(p, has(p.folders) && has(p.baseline.booted) && p.folders.nodes.exists(f, f.booted == p.baseline.booted))
 
 baseline:
+  stores: "@ownFolders[0].stores"
   booted: "@ownFolders[0].booted"
 
 conditions:
@@ -266,7 +270,7 @@ rules:
     passesWhen: >-
       its volume is mounted, and `member` names its folder. If the disk is lost, start the others with --without, and follow
       "Replace a disk" in docs/products/rabbitmq.md. An override starts it without its users, queues and messages
-    byHand: the node's own folder is listed
+    byHand: a folder with the node's name, called THE-FOLDER below
     recheck: true
   old-data:
     verbs: [start, restart, roll]
@@ -282,8 +286,8 @@ rules:
     verbs: [start]
     on: all
     passes: >-
-      size(declared) == 1 || unit.active == "active" || flags.lastAt != null || members.lastAt == null ||
-      members.line.split("]")[0].contains(",")
+      size(declared) == 1 || unit.active == "active" ||
+      (flags.lastAt != null ? !@newStore : members.lastAt == null || members.line.split("]")[0].contains(","))
     says: '"has the data of a cluster of its own, as after a new installation: it would not join the others"'
     passesWhen: >-
       its volume is mounted. If the disk is lost, start the others with --without, and follow "Replace a disk" in

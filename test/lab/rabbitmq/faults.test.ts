@@ -78,6 +78,13 @@ test(
     expect(await listRefusals("--without mq-1,mq-2")).toEqual(usesKhepri ? ["start-majority", "start-majority"] : []);
     await runOn("mq-3", "rm -r /var/lib/rabbitmq/mnesia/*");
     expect(await listRefusals()).toEqual(["no-data"]);
+
+    // A new installation has no peer discovery, and no login for the client.
+    const file = "/etc/rabbitmq/rabbitmq.conf";
+    await runOn("mq-3", `sed -i.kept '/^cluster_formation/d; /^default_/d' ${file}`);
+    await runOn("mq-3", "systemctl start rabbitmq-server; systemctl stop rabbitmq-server");
+    expect(await listRefusals()).toEqual(["own-cluster"]);
+
     if (!usesKhepri) {
       const { refused } = await makePlan("start", "--without mq-3");
       expect(refused).toMatchObject([{ rule: "awaited", message: expect.stringMatching(/to stop: mq-2$/) }]);
@@ -86,17 +93,13 @@ test(
     await runMuster("start orders --without mq-3");
     await runOn("mq-1", `rabbitmqctl forget_cluster_node ${replaced}`);
 
-    // Without peer discovery it comes up alone. The client must not write to it then, so it gets no login.
-    await runOn("mq-3", "sed -i.kept '/^cluster_formation/d; /^default_/d' /etc/rabbitmq/rabbitmq.conf");
-    await runOn(
-      "mq-3",
-      "systemctl start rabbitmq-server; mv /etc/rabbitmq/rabbitmq.conf.kept /etc/rabbitmq/rabbitmq.conf",
-    );
+    await runOn("mq-3", "systemctl start rabbitmq-server");
     await expectNotUp("mq-3: it runs as a cluster of its own");
     await runOn(
       "mq-3",
       `rabbitmqctl stop_app; rabbitmqctl join_cluster ${nameNode("mq-1", variant)}; rabbitmqctl start_app`,
     );
+    await runOn("mq-3", `mv ${file}.kept ${file}`);
     await runOn("mq-1", `rabbitmq-queues grow ${replaced} all`);
     await runOn("mq-1", "rabbitmq-upgrade await_online_quorum_plus_one");
     expect((await makePlan("roll")).refused).toEqual([]);

@@ -125,6 +125,25 @@ test("folders that are missing or older than the last stop saw them are refused"
   expect(listRefusals(makePlan("start", await probeDisks([{}, {}, {}]), { baseline }))).toContain("no-data:mq-1");
 });
 
+test("a new Khepri store is refused, unless the cluster has run since the last stop", async () => {
+  const probeStores = (ids: readonly string[], earlier: Disk = {}) =>
+    probeDisks(
+      ALL.map((name, i) => ({
+        ...earlier,
+        ...buildKhepri(name),
+        [`${name}/coordination/${name}/RABBIT${ids[i]}/config`]: "",
+      })),
+    );
+  const before = await probeStores(["A", "B", "C"]);
+  for (const outputs of Object.values(before)) Object.assign(outputs, showRunning(readFixture("4.2.5-healthy.out")));
+  const { baseline } = makePlan("stop", before);
+  expect(listRefusals(makePlan("start", await probeStores(["A", "B", "D"]), { baseline }))).toEqual([
+    "own-cluster:mq-3",
+  ]);
+  const bootedLater = await probeStores(["A", "B", "D"], { pid: "7" });
+  expect(makePlan("start", bootedLater, { baseline }).refused).toEqual([]);
+});
+
 test("a folder that cannot be read is unknown, not empty", () => {
   expect(readFolders({ exit: 1, stdout: "", stderr: "find: '/data': Permission denied\n" }).ok).toBe(false);
 });

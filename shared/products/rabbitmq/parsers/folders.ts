@@ -11,9 +11,12 @@ export interface NodeFolder {
   /** When a node last booted from it, in seconds by its host's clock. */
   readonly booted: number;
   readonly forced: boolean;
+  /** The random ids of its Raft stores, Khepri's among them. A new installation has other ones. */
+  readonly stores: readonly string[];
 }
 
-const LINE = /^(\d{1,12})(?:\.\d+)? ([^/]+)\/(rabbit_serial|force_load)$/;
+const NEVER = -1;
+const LINE = /^(\d{1,12})(?:\.\d+)? ([^/]+)(?:\/(.+))?$/;
 
 /** The most recently used folder comes first: a renamed node leaves its old one behind. */
 export function readFolders({ exit, stdout, stderr }: RawOutput): ParseResult<{ nodes: readonly NodeFolder[] }> {
@@ -23,15 +26,17 @@ export function readFolders({ exit, stdout, stderr }: RawOutput): ParseResult<{ 
     const isMissing = exit === 1 && lines.length + more.length === 0 && error.endsWith(": No such file or directory");
     return isMissing ? { ok: true, value: { nodes: [] } } : { ok: false, reason: `it exited with ${exit}: ${error}` };
   }
-  const boots = new Map<string, number>();
-  const forced = new Set<string>();
+  const folders = new Map<string, { name: string; booted: number; forced: boolean; stores: string[] }>();
   for (const line of lines) {
-    const [, seconds, name, file] = LINE.exec(line) ?? [];
-    if (name === undefined) return { ok: false, reason: `unexpected line: ${line.slice(0, 200)}` };
-    if (file === "force_load") forced.add(name);
-    else boots.set(name, Number(seconds));
+    const [, seconds, name, file = ""] = LINE.exec(line) ?? [];
+    if (!name) return { ok: false, reason: `unexpected line: ${line.slice(0, 200)}` };
+    const folder = folders.get(name) ?? { name, booted: NEVER, forced: false, stores: [] };
+    folders.set(name, folder);
+    if (file === "rabbit_serial") folder.booted = Number(seconds);
+    if (file === "force_load") folder.forced = true;
+    if (file.startsWith("coordination/")) folder.stores.push(file.slice(file.lastIndexOf("/") + 1));
   }
-  const nodes = [...boots].map(([name, booted]) => ({ name, booted, forced: forced.has(name) }));
+  const nodes = [...folders.values()].filter(({ booted }) => booted !== NEVER);
   return { ok: true, value: { nodes: nodes.sort((a, b) => b.booted - a.booted) } };
 }
 
