@@ -165,10 +165,9 @@ export const ROUGH: Readonly<Record<string, Blow>> = {
       "units.startTransient",
     ]);
   },
-  "NATS loses its tail": async ({ stage, dice }) => {
-    const gone = stage.nats.loseTail(JOURNAL_STREAM, dice.between(1, 12));
-    stage.witness.logs.lost(gone);
-    stage.say(`gone: ${gone.join(" ")}`);
+  "NATS loses its tail": async (storm) => {
+    const { stage, dice } = storm;
+    loseTail(storm);
     if (dice.chance(0.5)) stage.nats.loseStates(dice);
     stage.nats.available = false;
     // Often the controller was on the same machine.
@@ -206,6 +205,12 @@ export const ROUGH: Readonly<Record<string, Blow>> = {
   },
 };
 
+export function loseTail({ stage, dice }: Storm): void {
+  const gone = stage.nats.loseTail(JOURNAL_STREAM, dice.between(1, 12));
+  stage.witness.logs.lost(gone);
+  stage.say(`gone: ${gone.join(" ")}`);
+}
+
 export function clear(stage: Stage): void {
   stage.watch = () => undefined;
   stage.network.weather = FAIR;
@@ -227,7 +232,7 @@ function heal(stage: Stage): void {
   for (const host of stage.hosts.values()) host.flush();
 }
 
-function freeze(stage: Stage, victim: SimController | SimHost, forMs: number): void {
+export function freeze(stage: Stage, victim: SimController | SimHost, forMs: number): void {
   const { process } = victim;
   stage.say(`${process.name} freezes for ${forMs} ms`);
   process.freeze();

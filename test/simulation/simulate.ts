@@ -9,6 +9,7 @@ import { judgeSnapshots } from "./judge/snapshots.ts";
 import { type Dice, dice } from "./kernel/dice.ts";
 import { Operator } from "./operator.ts";
 import type { ProductModel } from "./products/model.ts";
+import { armRecoveryFaults } from "./recovery-faults.ts";
 import { Stage } from "./stage.ts";
 import { upgradeInTime } from "./upgrades.ts";
 
@@ -58,6 +59,8 @@ export async function simulate(seed: number, model: ProductModel, options: Simul
   stage.say("the weather clears");
   await toItsEnd(storm);
   if (operator.aborted || draw.chance(0.15)) await again(storm, draw);
+  // An idle leader needs a moment to notice a loss.
+  if (stage.nats.losses > 0) await stage.clock.until(() => stage.leader?.findUnrestored() === null, 60_000);
   judgeEnd(storm);
   await judgeSnapshots(stage);
   stage.say(`${stage.world.summary()}`);
@@ -71,6 +74,8 @@ async function blowOver(storm: Storm, draw: Dice): Promise<void> {
   const { stage, dice: chance, operator } = storm;
   stage.network.weather = drawWeather(draw);
   const mayBeRough = draw.chance(0.6);
+  armRecoveryFaults(storm, mayBeRough);
+  if (draw.chance(0.4)) await forceRecovery(storm, mayBeRough);
   for (let blows = draw.below(6); blows > 0 && stage.witness.faults.length === 0; blows -= 1) {
     await stage.clock.until(() => operator.run?.life.is === "ended", chance.below(30_000));
     if (operator.run?.life.is === "ended") return;
@@ -82,12 +87,24 @@ async function blowOver(storm: Storm, draw: Dice): Promise<void> {
   }
 }
 
+async function forceRecovery(storm: Storm, rough: boolean): Promise<void> {
+  const { stage, dice: chance } = storm;
+  await stage.pass(chance.below(15_000));
+  const name = rough ? "NATS loses its tail" : "a controller is killed";
+  stage.say(name);
+  storm.rough ||= rough;
+  await (rough ? ROUGH : CALM)[name]?.(storm);
+  await stage.pass(chance.between(10_000, 25_000));
+}
+
 /** People respond to each pause until the run has ended. */
 async function toItsEnd({ stage, operator, dice: chance }: Storm): Promise<void> {
   const endMs = stage.clock.nowMs + SETTLES_WITHIN_MS;
   for (let round = 0; round < ROUNDS && stage.clock.nowMs < endMs; round += 1) {
     if (stage.witness.faults.length > 0) return;
-    const settled = () => stage.witness.faults.length > 0 || ["paused", "ended"].includes(operator.run?.life.is ?? "");
+    const settled = () =>
+      stage.witness.faults.length > 0 ||
+      (stage.leader !== null && [undefined, "paused", "ended"].includes(operator.open?.run.life.is));
     await stage.clock.until(settled, endMs - stage.clock.nowMs);
     if (operator.run === null || operator.run.life.is === "ended") break;
     await stage.pass(chance.below(20_000));

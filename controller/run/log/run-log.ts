@@ -25,7 +25,7 @@ export function runLog(
   const ends = new Map(events.flatMap((event, index) => (event.type === "command-ended" ? [[event.id, index]] : [])));
   return events.flatMap((event, index) => {
     const last = 1 + (event.type === "command-issued" ? (ends.get(event.id) ?? index) : index);
-    const entry = last > after ? entryOf(event, index, past) : null;
+    const entry = last > after && !("ignorable" in event) ? entryOf(event, index, past) : null;
     return entry === null ? [] : [{ atMs: event.atMs, ...entry, n: index + 1, last }];
   });
 }

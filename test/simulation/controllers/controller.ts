@@ -16,10 +16,12 @@ import {
 import { assignNodesOnRestart } from "../../../controller/orchestrator/node-assignment.ts";
 import { Orchestrator } from "../../../controller/orchestrator/orchestrator.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
+import { MusterError } from "../../../shared/errors.ts";
 import { silentLogger } from "../../../shared/log.ts";
 import { askerOf, type Observation } from "../../../shared/state/observation.ts";
 import type { Flaws } from "../bugs/flaws.ts";
 import type { SimHost } from "../hosts/host.ts";
+import { findUnrestored } from "../judge/stream.ts";
 import type { Witness } from "../judge/witness.ts";
 import { simBus } from "../kernel/bus.ts";
 import type { SimClock } from "../kernel/clock.ts";
@@ -79,6 +81,8 @@ export class SimController {
     return this.process.alive && !this.process.frozen && (this.office?.leading().leads ?? false);
   }
 
+  findUnrestored = (): string | null => findUnrestored(this.#disk.files, this.#ports.nats);
+
   /** Its process is dead: nothing that it started continues. */
   kill(): void {
     if (!this.process.alive) return;
@@ -110,7 +114,8 @@ export class SimController {
     stopping.signal.addEventListener("abort", () => process.alive && this.kill(), { once: true });
     this.#live(process, `${this.name}-${this.#lives}`, stopping).catch((error: unknown) => {
       if (!process.alive) return;
-      if (!stopping.signal.aborted)
+      const isDeposed = error instanceof MusterError && error.code === "lease-lost" && this.#ports.nats.losses > 0;
+      if (!stopping.signal.aborted && !isDeposed)
         this.#ports.witness.fault(`${process.name} ended: ${error instanceof Error ? error.message : error}`);
       this.kill();
     });
@@ -141,6 +146,7 @@ export class SimController {
       ...{ bus, directory: name, replicas: 1, log, signal, clock },
       store: journalStore(this.#disk, process, dice),
     });
+    this.#judgeAppends(opened);
     const journal: Journal = flaws.journal(opened, innards);
     const observations = emptyObservations(askerOf(journal.id, name));
     agents = flaws.agents(
@@ -199,6 +205,22 @@ export class SimController {
     this.office = orchestrator;
     this.lease = taken;
     await orchestrator.attend(signal);
+  }
+
+  /** An event counts as written only when all that was lost before the call is back in the stream. */
+  #judgeAppends(journal: Journal): void {
+    const { nats, witness } = this.#ports;
+    const append = journal.append.bind(journal);
+    let judged = 0;
+    journal.append = async (log, n, ...events) => {
+      const { losses } = nats;
+      const outcome = await append(log, n, ...events);
+      if (outcome === "stale" || losses !== nats.losses || losses === judged) return outcome;
+      judged = losses;
+      const lacking = findUnrestored(new Map([[log, this.#disk.files.get(log) ?? ""]]), nats);
+      if (lacking) witness.fault(`journal: ${this.name} wrote event ${n} while the stream lacks ${lacking}`);
+      return outcome;
+    };
   }
 
   #known(definitions: ReadonlyMap<string, Definition>, name: string) {

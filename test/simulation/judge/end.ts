@@ -33,13 +33,17 @@ export function judgeEnd({ stage, operator, rough }: Storm): void {
   }
 }
 
-function judgeChain({ nats, witness }: Storm["stage"]): void {
+function judgeChain({ nats, witness, leader }: Storm["stage"]): void {
+  const unrestored = leader?.findUnrestored();
+  if (unrestored) witness.fault(`journal: the leader has ${unrestored} on its disk, and the stream lacks it`);
   const stored = nats.all(JOURNAL_STREAM, ALL_JOURNAL).flatMap(({ subject, bytes }) => {
     const place = parseSubject(subject);
     return place ? [{ ...place, body: Buffer.from(bytes).toString() }] : [];
   });
   const { findings, notChained } = verifyJournal(stored);
+  // What the leader never had cannot be restored, and the audit is right to report it.
+  const damaged = witness.logs.all().flatMap(({ name, lacksEvents }) => (lacksEvents ? [name] : []));
   for (const { log, n, says, mayBeLoss } of findings)
-    if (!mayBeLoss) witness.fault(`audit: ${log} event ${n}: ${says}`);
+    if (!mayBeLoss && !damaged.includes(log)) witness.fault(`audit: ${log} event ${n}: ${says}`);
   for (const { log } of notChained) witness.fault(`audit: ${log} is not chained`);
 }

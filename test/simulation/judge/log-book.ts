@@ -1,6 +1,7 @@
 /**
  * The runs' logs as they are in the stream, and what a judge needs from each. Events that the stream loses are removed here too.
  */
+import { hashOf } from "../../../controller/journal/chain.ts";
 import { parseSubject } from "../../../controller/journal/journal-entry.ts";
 import type { RunEvent } from "../../../controller/run/model/run-events.ts";
 import type { SimClock } from "../kernel/clock.ts";
@@ -9,6 +10,9 @@ interface Noted {
   readonly event: RunEvent;
   readonly atMs: number;
   readonly life: string;
+  readonly body: string;
+  /** Its writer saw the event before it as an orphan. */
+  readonly knewOrphan: boolean;
 }
 
 export class LogBook {
@@ -65,6 +69,8 @@ export class Log {
   /** All events up to this one exist and were processed. */
   #folded = 0;
   #newest = 0;
+  #hasLost = false;
+  readonly #orphans = new Set<number>();
 
   constructor(name: string, clock: SimClock) {
     this.name = name;
@@ -76,7 +82,13 @@ export class Log {
     const text = `${n} ${body}`;
     const before = this.#known.get(text);
     const isNew = before === undefined;
-    const noted = before ?? { event, atMs: this.#clock.nowMs, life };
+    const noted = before ?? {
+      event,
+      atMs: this.#clock.nowMs,
+      life,
+      body,
+      knewOrphan: this.#orphans.has(n - 1) && this.#events.get(n - 1)?.life !== life,
+    };
     this.#known.set(text, noted);
     this.#events.set(n, noted);
     this.#newest = n;
@@ -87,6 +99,8 @@ export class Log {
 
   lose(n: number): void {
     this.#events.delete(n);
+    this.#hasLost = true;
+    this.#orphans.clear();
     this.issued = new Map();
     this.ended = new Map();
     Object.assign(this, { floor: 0, resultMs: 0, pausedMs: null, isOpen: false });
@@ -103,6 +117,18 @@ export class Log {
     return this.#newest > this.#folded + 1;
   }
 
+  /** Whether this event was written after other events than those that now stand before it. */
+  isOrphan(n: number): boolean {
+    const [before, own] = [this.#events.get(n - 1), this.#events.get(n)];
+    if (!this.#hasLost || !before || !own) return false;
+    return !own.body.includes(hashOf(before.body)) || (this.#orphans.has(n - 1) && !own.knewOrphan);
+  }
+
+  /** Whether an event that was once in the stream has not come back. */
+  get lacksEvents(): boolean {
+    return this.#known.size > this.#events.size;
+  }
+
   /** Processes the newest event; an event after a gap is processed once the gap is filled. */
   settle(): void {
     if (this.#newest === this.#folded + 1) this.#foldOn();
@@ -111,7 +137,8 @@ export class Log {
   #foldOn(): void {
     for (let next = this.#events.get(this.#folded + 1); next; next = this.#events.get(this.#folded + 1)) {
       this.#folded += 1;
-      this.#fold(next);
+      if (this.isOrphan(this.#folded)) this.#orphans.add(this.#folded);
+      else this.#fold(next);
     }
   }
 

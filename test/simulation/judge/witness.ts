@@ -43,6 +43,8 @@ export class Witness {
   readonly faults: string[] = [];
   readonly starts: Start[] = [];
   readonly logs: LogBook;
+  /** Called when a controller takes over, or restores an event. */
+  onRecovery: (controller: string, recovery: "takeover" | "repair") => void = () => undefined;
   readonly #ports: WitnessPorts;
   readonly #started = new Map<string, Start>();
   /** The newest observations that were received, newest first, by controller process, node and probe. */
@@ -72,6 +74,7 @@ export class Witness {
   /** A controller believes that it leads. */
   leads(life: string, epoch: number): void {
     this.#ports.tell(`${life} leads with epoch ${epoch}`);
+    this.onRecovery(nameOf(life), "takeover");
     const before = this.#epochs.get(epoch);
     const again = before !== undefined && before !== life && nameOf(before) === nameOf(life);
     // If the stream lost a claim before any agent was called with it, nobody knows of it.
@@ -114,6 +117,7 @@ export class Witness {
   /** The stream stored a message of the journal for the first time. */
   created(life: string, subject: string, bytes: Uint8Array): void {
     const place = parseSubject(subject);
+    if (subject.startsWith("muster.lease.")) this.onRecovery(nameOf(life), "takeover");
     if (!place) return;
     if (/\.(facts|inventory)$/.test(place.log)) return;
     const body = Buffer.from(bytes).toString();
@@ -121,12 +125,13 @@ export class Witness {
     const log = this.logs.of(place.log);
     const isNew = log.take(place.n, typed, body, life);
     this.#ports.tell(`${isNew ? "" : "(again) "}${place.log}.${place.n} ${describe(typed)} by ${life}`);
+    if (!isNew) this.onRecovery(nameOf(life), "repair");
     const nodes = Object.keys(this.#ports.scene.hosts).length;
     if (place.n > Math.max(ENDLESS_EVENTS, nodes * ENDLESS_EVENTS_PER_NODE)) {
       this.fault(`liveness: ${place.log} has ${place.n} events, the last ${describe(typed)}`);
       throw new Error("written without end");
     }
-    if (isNew && !log.isBehindGap) this.#judgeEvent(log, typed, life);
+    if (isNew && !log.isBehindGap && !log.isOrphan(place.n)) this.#judgeEvent(log, typed, life);
     log.settle();
   }
 

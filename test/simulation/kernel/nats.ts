@@ -36,6 +36,8 @@ export class SimNats {
   available = true;
   /** Whether the streams have a leader. Without one they answer nothing, but subscribers still receive messages. */
   led = true;
+  /** How often a tail was lost. */
+  losses = 0;
   readonly hearers = new Set<Hearer>();
   readonly listeners = new Set<Listener>();
   /** Called in each process when clients that may have lost their connection have one again. */
@@ -90,6 +92,7 @@ export class SimNats {
   /** A majority lost power before all data was on disk: this many messages at the end are lost. Returns their subjects. */
   loseTail(stream: string, count: number): string[] {
     const held = this.#of(stream);
+    this.losses += 1;
     const gone = held.messages.splice(Math.max(1, held.messages.length - count));
     for (const { subject } of gone) held.bySubject.delete(subject);
     held.last = held.messages.at(-1)?.sequence ?? 0;
