@@ -5,6 +5,7 @@ import type { Orchestrator } from "../../controller/orchestrator/orchestrator.ts
 import type { RunRecord } from "../../controller/orchestrator/orchestrator-api.ts";
 import type { Plan } from "../../controller/plan/plan-types.ts";
 import type { RunOutline } from "../../controller/run/earlier/run-outline.ts";
+import type { RefusedNow } from "../../controller/run/model/run-events.ts";
 import type { OperatorRequest } from "../../controller/run/operator-request.ts";
 import { choicesOf } from "../../controller/run/pause-options.ts";
 import { MusterError } from "../../shared/errors.ts";
@@ -28,6 +29,10 @@ export class Operator {
   /** Requirements that a person overrode. */
   readonly accepted = new Set<string>();
   aborted = false;
+  /** A person overrode a refusal that said that data would be lost. */
+  acceptedLoss = false;
+  /** Answers a pause that warns of lost data, in place of a random choice. */
+  answerRefusal: ((refusal: RefusedNow) => Promise<void>) | null = null;
   /** Choices already tried for a pause that keeps returning. */
   #stuck: { key: string; tried: Set<string> } = { key: "", tried: new Set() };
   readonly #stage: Stage;
@@ -57,9 +62,9 @@ export class Operator {
     return await this.#ask("apply", (orchestrator) => orchestrator.apply("cluster.yaml", text, WHO));
   }
 
-  async start(verb: string, leader: string | null): Promise<Answer<Plan>> {
+  async start(verb: string, leader: string | null, overrides: readonly string[] = []): Promise<Answer<Plan>> {
     const { cluster } = this.#stage.scene;
-    const options = { overrides: [], without: [], leader };
+    const options = { overrides, without: [], leader };
     const request = {
       cluster,
       verb,
@@ -91,7 +96,8 @@ export class Operator {
   async choose(wisely: boolean, tried: number): Promise<void> {
     const run = this.open?.run;
     if (run?.life.is !== "paused") return;
-    const { rule, node: about } = run.life;
+    const { rule, node: about, refusal } = run.life;
+    if (refusal?.risk && this.answerRefusal && tried <= PATIENT_ROUNDS) return await this.answerRefusal(refusal);
     const listed = choicesOf(run, this.#stage.model.definition).map(({ command }) => command.split(" ").slice(1));
     const all = listed.filter(([does = ""]) => ["resume", "retry", "skip"].includes(does));
     // A reader does not repeat what has just failed if there are other choices.

@@ -4,6 +4,7 @@
  */
 import { type Blow, CALM, clear, drawWeather, ROUGH, type Storm } from "./blows.ts";
 import type { Flaws } from "./bugs/flaws.ts";
+import { DiskFaults } from "./disk-faults.ts";
 import { judgeEnd } from "./judge/end.ts";
 import { judgeSnapshots } from "./judge/snapshots.ts";
 import { type Dice, dice } from "./kernel/dice.ts";
@@ -54,11 +55,18 @@ export async function simulate(seed: number, model: ProductModel, options: Simul
     stage.witness.fault(`the first plan was refused: ${JSON.stringify(first)}`);
   if (options.upgrades) upgradeInTime(stage, dice(~seed));
   const storm: Storm = { stage, dice: draw.fork(), operator, rough: false };
-  await blowOver(storm, draw);
-  clear(stage);
-  stage.say("the weather clears");
-  await toItsEnd(storm);
-  if (operator.aborted || draw.chance(0.15)) await again(storm, draw);
+  const { disks } = stage.world;
+  const diskFaults = disks && scene.verb !== "start" && draw.chance(0.35) ? new DiskFaults(storm, disks) : null;
+  // Damaged volumes are found by what a finished stop recorded, so they come with calm faults only.
+  const finishRun = async (): Promise<void> => {
+    await blowOver(storm, draw, diskFaults === null && draw.chance(0.6));
+    clear(stage);
+    stage.say("the weather clears");
+    await toItsEnd(storm);
+  };
+  await finishRun();
+  if (diskFaults) await diskFaults.startCluster(finishRun);
+  else if (operator.aborted || draw.chance(0.15)) await again(storm, draw);
   // An idle leader needs a moment to notice a loss.
   if (stage.nats.losses > 0) await stage.clock.until(() => stage.leader?.findUnrestored() === null, 60_000);
   judgeEnd(storm);
@@ -70,10 +78,9 @@ export async function simulate(seed: number, model: ProductModel, options: Simul
   return { seed, product: model.name, faults: stage.witness.faults, runs, simulatedMs: stage.clock.nowMs };
 }
 
-async function blowOver(storm: Storm, draw: Dice): Promise<void> {
+async function blowOver(storm: Storm, draw: Dice, mayBeRough: boolean): Promise<void> {
   const { stage, dice: chance, operator } = storm;
   stage.network.weather = drawWeather(draw);
-  const mayBeRough = draw.chance(0.6);
   armRecoveryFaults(storm, mayBeRough);
   if (draw.chance(0.4)) await forceRecovery(storm, mayBeRough);
   for (let blows = draw.below(6); blows > 0 && stage.witness.faults.length === 0; blows -= 1) {

@@ -37,6 +37,9 @@ export const bugs: Readonly<Record<string, Flaws>> = {
   "start-the-oldest-copy-first": inController(() => ({
     observation: (observation, retained) => ({ observation: withOldestNewest(observation), retained }),
   })),
+  // A remembered or named node wins unless it is known to be behind.
+  "trust-an-unread-copy": inController(() => ({ office: waivingCopyRules, think: decideWithoutCopyRules })),
+  "check-copies-only-in-the-plan": inController(() => ({ think: decideWithoutCopyRules })),
   "compare-host-clocks": inController(comparingClocks),
   "resume-without-looking": inController(() => ({
     think: thinking(
@@ -63,6 +66,21 @@ export const bugs: Readonly<Record<string, Flaws>> = {
     think: (run, input) => decide(run, { ...input, definition: countingTheLiving(input.definition) }),
   })),
   "journal-after-the-effect": inController(journallingLate),
+};
+
+const COPY_RULES = ["leader-unread", "leader-foreign", "leader-outdated"];
+
+const waivingCopyRules: ControllerFlaws["office"] = (office) =>
+  patched(office, {
+    start: ({ options, ...request }) => {
+      const overrides = [...options.overrides, ...(request.verb === "start" ? COPY_RULES : [])];
+      return office.start({ ...request, options: { ...options, overrides } });
+    },
+  });
+
+const decideWithoutCopyRules: Think = (run, input) => {
+  const waived = COPY_RULES.map((rule) => ({ rule, node: null, wasNeeded: true }));
+  return decide({ ...run, overrides: [...run.overrides, ...waived] }, input);
 };
 
 /** Reverses the timelines in the control files. */

@@ -7,6 +7,7 @@ import type { Agents } from "../../../controller/agents/agents.ts";
 import type { Journal } from "../../../controller/journal/journal.ts";
 import type { Lease } from "../../../controller/leadership/lease.ts";
 import type { RunExecutorDependencies } from "../../../controller/orchestrator/execution/run-executor.ts";
+import type { Orchestrator } from "../../../controller/orchestrator/orchestrator.ts";
 import type { Observation } from "../../../shared/state/observation.ts";
 
 export interface AgentFlaws {
@@ -25,6 +26,8 @@ export interface ControllerFlaws {
   readonly journal: (journal: Journal, innards: Innards) => Journal;
   readonly agents: (agents: Agents) => Agents;
   readonly lease: (lease: Lease) => Lease;
+  /** What operators call. */
+  readonly office: (orchestrator: Orchestrator) => Orchestrator;
   readonly think: RunExecutorDependencies["decider"];
   /** An observation as the controller receives it. */
   readonly observation: (
@@ -46,7 +49,7 @@ const same = <T>(value: T): T => value;
 
 export const soundAgent: AgentFlaws = { ledger: same, fence: same };
 export const soundController: ControllerFlaws = {
-  ...{ journal: same, agents: same, lease: same, think: undefined },
+  ...{ journal: same, agents: same, lease: same, office: same, think: undefined },
   observation: (observation, retained) => ({ observation, retained }),
 };
 export const sound: Flaws = { agent: soundAgent, controller: () => soundController, honestDisks: true };

@@ -202,7 +202,7 @@ export class SimController {
     await journal.begin(taken.epoch, taken.lost);
     await orchestrator.lead(taken);
     for (const { cluster } of orchestrator.clusters()) orchestrator.assignNodes(cluster.name);
-    this.office = orchestrator;
+    this.office = flaws.office(orchestrator);
     this.lease = taken;
     await orchestrator.attend(signal);
   }

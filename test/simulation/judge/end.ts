@@ -11,8 +11,11 @@ export function judgeEnd({ stage, operator, rough }: Storm): void {
   const { witness, world, model } = stage;
   // If a person leaves out a node or overrides a requirement, the consequences do not count as Muster's.
   const waived = [...operator.accepted].some((rule) => rule !== "roles-changed" && !rule.includes("="));
-  const theirs = (harm: string, node: string) =>
-    operator.skipped.size > 0 || waived || (harm === "repeated" && operator.retried.has(node));
+  const theirs = (harm: string, node: string) => {
+    if (operator.skipped.size > 0) return true;
+    if (harm === "writes-lost") return operator.acceptedLoss;
+    return waived || (harm === "stale-copy-leads" && operator.acceptedLoss) || (harm === "repeated" && operator.retried.has(node));
+  };
   for (const { harm, node, message, atMs } of world.harms)
     if (!theirs(harm, node)) witness.fault(`harm: ${harm}: ${message} (at ${Math.round(atMs)})`);
   judgeChain(stage);

@@ -37,7 +37,18 @@ export interface Harm {
   readonly message: string;
 }
 
+/** The data volumes of a product whose nodes follow the copy that starts first. */
+export interface DataDisks {
+  /** Replaces, unmounts or rolls back one volume or more. Only once, and only while no copy is in use. */
+  damage(): readonly { readonly node: string; readonly fault: string }[];
+  mountVolumes(): void;
+  removeForeignData(): void;
+  /** Called when a node's start command begins. May make it fail. */
+  onStart: (holdsCopy: boolean) => "fail" | undefined;
+}
+
 export interface ProductWorld {
+  readonly disks?: DataDisks;
   /**
    * Runs a vendor's command; resolves with its exit code when its process ends. `argv`: the complete command line that the host received.
    */

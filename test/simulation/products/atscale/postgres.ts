@@ -31,7 +31,7 @@ export class Postgres {
   readonly #world: AnyWorld<AtscaleNode>;
   #lastLeader: string;
   /** How the last leader ended: whoever stopped it is responsible for the failover, and nobody is for a power loss. */
-  #wentBy: "a stop" | "a power loss" = "a stop";
+  #wentBy: "a stop" | "a power loss" | "a damaged disk" = "a stop";
   #timeline = FIRST_TIMELINE;
 
   constructor(world: AnyWorld<AtscaleNode>, { leader, up, overtakenBy }: PostgresOptions) {
@@ -61,6 +61,11 @@ export class Postgres {
     this.leader = null;
     this.#wentBy = by;
     this.elect(by === "a stop" ? 0 : TTL_MS);
+  }
+
+  /** The last leader may have lost its data, so the newest copy may lead in its place. */
+  allowFailover(): void {
+    this.#wentBy = "a damaged disk";
   }
 
   /** Another copy takes over from a leader that runs. */

@@ -7,10 +7,11 @@ import { type AnyOptions, AnyWorld } from "../any-world.ts";
 import type { AtscaleNodes } from "../atscale.ts";
 import { rollCallOf, seen, unknown } from "../look-yields.ts";
 import type { ProductWorld } from "../model.ts";
+import { AtscaleDisks } from "./disks.ts";
 import { startHarms, stopHarms } from "./harms.ts";
 import type { AtscaleNode } from "./node.ts";
 import { FIRST_TIMELINE, Postgres, type PostgresOptions } from "./postgres.ts";
-import { controldataOf, portsOf, processesOf, RUNNING_FOR_MS, receiverOf, servicesOf } from "./shown.ts";
+import { portsOf, processesOf, RUNNING_FOR_MS, receiverOf, servicesOf } from "./shown.ts";
 
 export interface AtscaleOptions extends AnyOptions, PostgresOptions {
   readonly nodes: AtscaleNodes;
@@ -24,6 +25,7 @@ export class AtscaleWorld extends AnyWorld<AtscaleNode> implements ProductWorld 
     ...["stop-fails", "start-fails", "fatal-service", "slow-stop", "slow-start", "supervisor-denied", "store-down"],
     ...["leader-moves", "stop-lingers", "stop-hangs", "extra-process", "slow-looks"],
   ];
+  readonly disks: AtscaleDisks = new AtscaleDisks(this);
   readonly #postgres: Postgres;
 
   constructor(options: AtscaleOptions) {
@@ -124,7 +126,7 @@ export class AtscaleWorld extends AnyWorld<AtscaleNode> implements ProductWorld 
       case "postgres":
         return await this.#postgres.listing(node);
       case "controldata":
-        return seen(controldataOf(node));
+        return this.disks.readControlFile(node);
       case "receiver":
         return receiverOf(node, this.all());
       case "balancer":
@@ -165,13 +167,15 @@ export class AtscaleWorld extends AnyWorld<AtscaleNode> implements ProductWorld 
 
   async #start(node: AtscaleNode): Promise<number> {
     this.blame(node, startHarms(this.nodes, node));
-    if (node.faults.has("start-fails")) {
+    if (this.disks.onStart(node.role === "engine") === "fail" || node.faults.has("start-fails")) {
       await this.pass(100, 500);
       return 1;
     }
     const mends = node.phase === "up" && node.fatal && !node.faults.has("fatal-service");
     if (node.phase !== "down" && !mends) return 0;
     node.fatal = false;
+    this.disks.startFrom(node);
+    if (this.disks.isDamaged) this.#postgres.allowFailover();
     const life = this.#turn(node, "starting");
     Object.assign(node, { lingers: false, postgres: false });
     const takesMs = node.faults.has("slow-start") ? 60_000 : this.dice.between(700, 2_500);
