@@ -43,7 +43,8 @@ export class DiskFaults {
       await stage.someoneLeads();
       const answer = await operator.start("start", this.#options.leader, this.#options.overrides);
       const refused = answer.is === "done" ? answer.value.refused : [];
-      for (const { rule, message, passesWhen } of refused) stage.say(`refused, ${rule}: ${message}; passes when ${passesWhen}`);
+      for (const { rule, message, passesWhen } of refused)
+        stage.say(`refused, ${rule}: ${message}; passes when ${passesWhen}`);
       const [first] = refused;
       await (first ? this.#followAdvice(first) : finishRun());
     }
@@ -55,7 +56,8 @@ export class DiskFaults {
     const damaged = this.#disks.damage();
     for (const { node, fault } of damaged) {
       stage.say(`volume of ${node}, ${this.#moment}: ${fault}`);
-      if (this.#moment !== "before a retry" && dice.chance(0.5)) stage.hosts.get(stage.scene.hosts[node] ?? "")?.losePower(dice.below(REBOOT_MS));
+      if (this.#moment !== "before a retry" && dice.chance(0.5))
+        stage.hosts.get(stage.scene.hosts[node] ?? "")?.losePower(dice.below(REBOOT_MS));
     }
     this.#hasRepaired &&= damaged.length === 0;
     return damaged.length > 0;

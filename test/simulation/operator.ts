@@ -1,6 +1,7 @@
 /**
  * Simulates operators: they plan, start, follow the listed choices, and send unexpected requests at random times to the leading controller.
  */
+import { numberOf } from "../../controller/journal/chain.ts";
 import type { Orchestrator } from "../../controller/orchestrator/orchestrator.ts";
 import type { RunRecord } from "../../controller/orchestrator/orchestrator-api.ts";
 import type { Plan } from "../../controller/plan/plan-types.ts";
@@ -45,7 +46,9 @@ export class Operator {
 
   /** The open or last run, according to the leader. */
   get run(): RunOutline | null {
-    return this.#stage.leader?.office?.runs(this.#stage.scene.cluster)[0] ?? null;
+    // By number: the list is sorted by time, and the controllers' clocks differ.
+    const runs = this.#stage.leader?.office?.runs(this.#stage.scene.cluster) ?? [];
+    return runs.toSorted((a, b) => (numberOf(b.id).number ?? 0) - (numberOf(a.id).number ?? 0))[0] ?? null;
   }
 
   /** The open run. */

@@ -14,7 +14,11 @@ export function judgeEnd({ stage, operator, rough }: Storm): void {
   const theirs = (harm: string, node: string) => {
     if (operator.skipped.size > 0) return true;
     if (harm === "writes-lost") return operator.acceptedLoss;
-    return waived || (harm === "stale-copy-leads" && operator.acceptedLoss) || (harm === "repeated" && operator.retried.has(node));
+    return (
+      waived ||
+      (harm === "stale-copy-leads" && operator.acceptedLoss) ||
+      (harm === "repeated" && operator.retried.has(node))
+    );
   };
   for (const { harm, node, message, atMs } of world.harms)
     if (!theirs(harm, node)) witness.fault(`harm: ${harm}: ${message} (at ${Math.round(atMs)})`);

@@ -45,7 +45,12 @@ export const product: ProductModel = {
       case "listening":
         return ["rolehostd", ...(has("sql") ? ["port"] : [])];
       case "stopped":
-        return ["rolehostd", ...(has("loader") ? ["lat"] : []), ...(has("sql") ? ["port"] : [])];
+        return [
+          "rolehostd",
+          "age",
+          ...(has("loader") ? ["lat", "lat-processes"] : []),
+          ...(has("sql") ? ["port"] : []),
+        ];
       case "lat-up":
         return ["lat"];
       case "lat-down":

@@ -36,7 +36,11 @@ export class AtscaleDisks implements DataDisks {
     const survivor = dice.pick(engines.filter((one) => one !== first));
     const formerLeader = dice.pick(engines);
     return victims.map((node) => {
-      const kind = dice.pick(node === survivor ? (["unmounted", "snapshot"] as const) : (["unmounted", "snapshot", "snapshot", "empty", "foreign"] as const));
+      const kind = dice.pick(
+        node === survivor
+          ? (["unmounted", "snapshot"] as const)
+          : (["unmounted", "snapshot", "snapshot", "empty", "foreign"] as const),
+      );
       if (kind === "snapshot") this.#restoreSnapshot(node, formerLeader);
       else this.#volumes.set(node, kind);
       if (kind === "empty" || kind === "foreign") Object.assign(node, { asOfMs: NO_WRITES_MS, timeline: 1, led: true });
@@ -61,8 +65,12 @@ export class AtscaleDisks implements DataDisks {
 
   readControlFile(node: AtscaleNode): Yield {
     const is = this.#volumes.get(node);
-    if (is === "empty" || is === "unmounted") return unknown('could not open file "global/pg_control" for reading: No such file or directory');
-    return seen({ ...controldataOf(node), ...(is === "foreign" ? { systemId: `74000000000000000${node.name.slice(1)}` } : {}) });
+    if (is === "empty" || is === "unmounted")
+      return unknown('could not open file "global/pg_control" for reading: No such file or directory');
+    return seen({
+      ...controldataOf(node),
+      ...(is === "foreign" ? { systemId: `74000000000000000${node.name.slice(1)}` } : {}),
+    });
   }
 
   /** An engine starts: the first one from what its volume shows, a later one as a copy of the first. */
