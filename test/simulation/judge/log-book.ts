@@ -50,7 +50,7 @@ export class Log {
   readonly name: string;
   /** Ids that were ever in it. */
   readonly ever = new Set<string>();
-  issued = new Map<string, Noted>();
+  issued = new Map<string, Pick<Noted, "event" | "atMs" | "life">>();
   ended = new Map<string, string>();
   /** The highest token of the results so far, and when the last one was journalled. */
   floor = 0;
