@@ -2,64 +2,133 @@
  * etcd on three hosts.
  */
 import { fileURLToPath } from "node:url";
+import { installCertificates, TLS } from "../certificates.ts";
 import type { Hosts } from "../hosts.ts";
 import { CLIENT, type Database } from "../three-nodes/database.ts";
 import { untilItWrites } from "../three-nodes/judge.ts";
 import { until } from "../until.ts";
+import type { Variant } from "../variant.ts";
 import { etcdSettings } from "./configuration.ts";
 
 const NODES = ["etcd-1", "etcd-2", "etcd-3"];
 const CLUSTER = "keys";
 const LONG = { deadlineMs: 120_000 };
 const UP_WITHIN_MS = 3 * 60_000;
+/** etcdctl with the endpoints and the login. */
+const CONTROL = "/usr/local/bin/lab-etcdctl";
+const PASSWORD = "of-the-lab";
 
-export const etcd: Database = {
-  product: "etcd",
-  cluster: CLUSTER,
-  says: "etcd, and a client that writes all the time",
-  nodes: NODES,
-  packages: ["etcd-server", "etcd-client"],
-  unit: "etcd",
-  writer: fileURLToPath(new URL("writer.py", import.meta.url)),
+export function etcd({ tls }: Variant): Database {
+  const database: Database = {
+    product: "etcd",
+    cluster: CLUSTER,
+    says: "etcd, and a client that writes all the time",
+    nodes: NODES,
+    packages: ["etcd-server", "etcd-client"],
+    unit: "etcd",
+    writer: fileURLToPath(new URL("writer.py", import.meta.url)),
 
-  async clusterFile(hosts) {
-    const listed = (await hosts.run("etcd-1", ["etcdctl", "member", "list"]))
-      .split("\n")
-      .map((line) => line.split(", "));
-    const idOf = (host: string) => listed.find(([, , name]) => name === host)?.[0];
-    const lines = NODES.map((host) => `  ${host}: { roles: [member], member: "${idOf(host)}" }\n`);
-    return `cluster: ${CLUSTER}\nproduct: etcd\nnodes:\n${lines.join("")}`;
-  },
+    async clusterFile(hosts) {
+      const lines = (await listMembers(hosts)).map(
+        ({ id, name, role }) => `  ${name}: { roles: [${role}], member: "${id}" }\n`,
+      );
+      return `cluster: ${CLUSTER}\nproduct: etcd\n${tls ? "options: { scheme: https }\n" : ""}nodes:\n${lines.sort().join("")}`;
+    },
 
-  async create(hosts) {
-    await Promise.all(
-      NODES.map((host) => hosts.write(host, "/etc/default/etcd", etcdSettings(host, NODES, hosts.address))),
-    );
-    await etcd.revive(hosts);
-  },
+    async create(hosts) {
+      // With logins on, etcd's HTTP gateway, which the writer uses, refuses a certificate that has a common name.
+      if (tls) await installCertificates(hosts, { group: "etcd", clientSubject: "/O=lab" });
+      for (const host of NODES)
+        await hosts.write(host, "/etc/default/etcd", etcdSettings(host, NODES, hosts.address, tls));
+      const endpoints = NODES.map((host) => `${tls ? "https" : "http"}://${host}:2379`).join(",");
+      const login = tls
+        ? `--cacert=${TLS.ca} --cert=${TLS.clientCert} --key=${TLS.clientKey} --user=root:${PASSWORD}`
+        : "";
+      await hosts.write(
+        CLIENT,
+        CONTROL,
+        `#!/bin/sh\nexec etcdctl --endpoints=${endpoints} --dial-timeout=10s ${login} "$@"\n`,
+        "755",
+      );
+      await database.revive(hosts);
+      if (tls) await requireLogins(hosts);
+    },
 
-  // All at once: none is ready before a majority runs.
-  async revive(hosts) {
-    await Promise.all(NODES.map((host) => hosts.run(host, ["systemctl", "start", "etcd"], LONG)));
-    await until("all members are healthy", UP_WITHIN_MS, () => etcd.inStep(hosts));
-  },
+    readVersion: async (hosts) => `etcd ${/[\d.]+/.exec(await hosts.run("etcd-1", ["etcd", "--version"]))?.[0]}`,
 
-  async losePower(hosts) {
-    await hosts.crash("etcd-1");
-    await untilItWrites(hosts);
-    await Promise.all(["etcd-2", "etcd-3"].map((host) => hosts.crash(host)));
-  },
+    // On another client port, so that only its process shows it.
+    async startOutsideUnit(hosts, host) {
+      const properties = [
+        "--unit=by-hand",
+        "--collect",
+        "--uid=etcd",
+        "--service-type=exec",
+        "-pEnvironmentFile=/etc/default/etcd",
+      ];
+      await hosts.run(host, [
+        "systemd-run",
+        ...properties,
+        "env",
+        "ETCD_LISTEN_CLIENT_URLS=http://127.0.0.1:12379",
+        "etcd",
+      ]);
+      return () => hosts.run(host, ["systemctl", "stop", "by-hand"], LONG);
+    },
 
-  async inStep(hosts) {
-    const words = ["etcdctl", endpoints(hosts), "endpoint", "health"];
-    return (await hosts.exec(CLIENT, words)).exitCode === 0;
-  },
+    // All at once: none is ready before a majority runs.
+    async revive(hosts) {
+      await Promise.all(NODES.map((host) => hosts.run(host, ["systemctl", "start", "etcd"], LONG)));
+      await until("all members are healthy", UP_WITHIN_MS, () => database.inStep(hosts));
+    },
 
-  async held(hosts) {
-    const words = ["etcdctl", endpoints(hosts), "--command-timeout=60s", "get", "writes/", "--prefix", "--keys-only"];
-    const keys = (await hosts.run(CLIENT, words, LONG)).split("\n");
-    return new Set(keys.map((key) => key.replace("writes/", "")));
-  },
-};
+    async losePower(hosts) {
+      await hosts.crash("etcd-1");
+      await untilItWrites(hosts);
+      await Promise.all(["etcd-2", "etcd-3"].map((host) => hosts.crash(host)));
+    },
 
-const endpoints = (hosts: Hosts) => `--endpoints=${NODES.map((host) => `${hosts.address(host)}:2379`).join(",")}`;
+    async inStep(hosts) {
+      const words = [CONTROL, "endpoint", "health"];
+      return (await hosts.exec(CLIENT, words)).exitCode === 0;
+    },
+
+    async held(hosts) {
+      const words = [CONTROL, "--command-timeout=60s", "get", "writes/", "--prefix", "--keys-only"];
+      const keys = (await hosts.run(CLIENT, words, LONG)).split("\n");
+      return new Set(keys.map((key) => key.replace("writes/", "")));
+    },
+  };
+  return database;
+}
+
+/** Runs etcdctl as an administrator, on the client's host. */
+export const runEtcdctl = (hosts: Hosts, line: string): Promise<string> =>
+  hosts.run(CLIENT, [CONTROL, "--command-timeout=30s", ...line.split(" ")], LONG);
+
+export async function listMembers(hosts: Hosts): Promise<{ id: string; name: string; role: string }[]> {
+  const rows = (await runEtcdctl(hosts, "member list")).split("\n").map((line) => line.split(", "));
+  return rows.map(([id = "", , name = "", , , learner]) => ({
+    id,
+    name,
+    role: learner === "true" ? "learner" : "member",
+  }));
+}
+
+/** Muster's user has no role. */
+async function requireLogins(hosts: Hosts): Promise<void> {
+  for (const line of [`user add root:${PASSWORD}`, "user add muster:looks-only", "auth enable"])
+    await runEtcdctl(hosts, line);
+  const passwordFile = "/etc/muster/etcd.password";
+  const pinned = {
+    scheme: "https",
+    tlsCa: TLS.ca,
+    tlsCert: TLS.clientCert,
+    tlsKey: TLS.clientKey,
+    login: "muster",
+    passwordFile,
+  };
+  for (const host of NODES) {
+    await hosts.write(host, passwordFile, "looks-only\n", "600");
+    await hosts.write(host, "/etc/muster/agent.yaml", `pinnedOptions: ${JSON.stringify({ etcd: pinned })}\n`);
+  }
+}

@@ -1,22 +1,32 @@
 import base64
 import http.client
 import json
+import os
+import ssl
 
 from client import write_all_the_time
 
 
 def connect(host):
-    connection = http.client.HTTPConnection(host, 2379, timeout=3)
+    headers = {}
 
-    def write(number):
-        key = base64.b64encode(f"writes/{number}".encode()).decode()
-        connection.request("POST", "/v3/kv/put", json.dumps({"key": key}))
+    def call(path, body):
+        connection.request("POST", path, json.dumps(body), headers)
         answer = connection.getresponse()
         said = answer.read()
         if answer.status != 200:
             raise RuntimeError(said)
+        return json.loads(said)
 
-    return write
+    if os.environ.get("LAB_TLS"):
+        context = ssl.create_default_context(cafile="/etc/lab-tls/ca.pem")
+        context.load_cert_chain("/etc/lab-tls/client.pem", "/etc/lab-tls/client.key")
+        connection = http.client.HTTPSConnection(host, 2379, timeout=3, context=context)
+        headers["Authorization"] = call("/v3/auth/authenticate", {"name": "root", "password": "of-the-lab"})["token"]
+    else:
+        connection = http.client.HTTPConnection(host, 2379, timeout=3)
+
+    return lambda number: call("/v3/kv/put", {"key": base64.b64encode(f"writes/{number}".encode()).decode()})
 
 
 write_all_the_time(connect)

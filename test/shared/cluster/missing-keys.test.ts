@@ -27,8 +27,7 @@ test.each([
 });
 
 test("so is one without the port that a probe reads", () => {
-  const change = (text: string) =>
-    text.replace("http://{address}:{clientPort}/health", "http://{address}:{port}/health");
+  const change = (text: string) => text.replace("{clientPort}/health", "{port}/health");
   expect(problemsOf(change, "{ roles: [member], port: 9 }")).toEqual([]);
   expect(problemsOf(change, "{ roles: [member] }")).toEqual([expect.stringContaining("the probe health of etcd")]);
 });
@@ -36,8 +35,8 @@ test("so is one without the port that a probe reads", () => {
 test("a placeholder that the probe itself fills needs nothing from the file", () => {
   const change = (text: string) =>
     text.replace(
-      'health: { http: "http://{address}:{clientPort}/health" }',
-      'health: { given: { id: { probe: unit, is: unit.unit } }, http: "http://{address}:{clientPort}/{id}" }',
+      "probes:\n",
+      'probes:\n  own: { given: { id: { probe: unit, is: unit.unit } }, http: "http://{address}:{clientPort}/{id}" }\n',
     );
   expect(problemsOf(change, "{ roles: [member] }")).toEqual([]);
 });

@@ -1,0 +1,150 @@
+/**
+ * Plans for etcd, from captures of what its members answer. test/lab/etcd/states.test.ts brings real members into these states.
+ */
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { captureReader } from "../../../controller/plan/capture-reader.ts";
+import { plan as createPlan } from "../../../controller/plan/create-plan.ts";
+import { noFacts } from "../../../controller/plan/plan-types.ts";
+import { readCluster } from "../../../shared/cluster/load-cluster.ts";
+import { BUNDLED_PRODUCTS } from "../../../shared/config/parts.ts";
+import { loadDefinition } from "../../../shared/definition/load-definition.ts";
+import type { RawOutput } from "../../../shared/state/observation.ts";
+
+const definition = loadDefinition(join(BUNDLED_PRODUCTS, "etcd/product.yaml"));
+
+type Outputs = Record<string, RawOutput | undefined>;
+
+const print = (stdout: string): RawOutput => ({ exit: 0, stdout, stderr: "" });
+const printJson = (value: unknown) => print(JSON.stringify(value));
+const answer = (status: number, body: object) => printJson({ status, body: JSON.stringify(body), reachable: "yes" });
+const answerUnhealthy = (reason?: string) => answer(503, { health: "false", reason });
+const answerRaft = (id: string, lead: string) => answer(200, { "raft.status": { id, lead, term: 2, progress: {} } });
+const printUnit = (active: string, pid: number) =>
+  print(
+    `Id=etcd.service\nLoadState=loaded\nActiveState=${active}\nSubState=${pid ? "running" : "dead"}\nMainPID=${pid}\n`,
+  );
+const printProcess = (unit: string) => printJson({ visible: "all", processes: [{ pid: 77, name: "etcd", unit }] });
+const printMembers = (...learners: boolean[]) =>
+  print(learners.map((is, n) => `a${n}, started, n${n}, http://n${n}:2380, http://n${n}:2379, ${is}\n`).join(""));
+
+const HEALTHY = answer(200, { health: "true" });
+const REFUSED = printJson({ status: null, body: "", reachable: "refused" });
+const UP: Outputs = {
+  ...{ unit: printUnit("active", 77), processes: printProcess("etcd.service"), health: HEALTHY, alarms: HEALTHY },
+  ...{
+    ports: printJson({ ports: [{ port: 2379, state: "open" }] }),
+    wal: print("1\n"),
+    members: printMembers(false, false, false),
+  },
+};
+const STOPPED: Outputs = {
+  ...{ unit: printUnit("inactive", 0), health: REFUSED, alarms: REFUSED, raft: REFUSED, members: undefined },
+  ports: printJson({ ports: [{ port: 2379, state: "closed" }] }),
+  processes: printJson({ visible: "all", processes: [] }),
+};
+const EMPTY = { ...STOPPED, wal: print("0\n") };
+const OLD_CAPTURE: Outputs = { alarms: undefined, members: undefined, processes: undefined, wal: undefined };
+const repeat = (outputs: Outputs, count = 3) => Array.from({ length: count }, () => outputs);
+
+/** Node nN has the id aN, and differs from a healthy one by its outputs. n0 leads. */
+function plan(line: string, outputs: readonly Outputs[], { learner = -1, options = {} } = {}) {
+  const [verb = "", ...without] = line.split(" --without ");
+  const mapNodes = (make: (n: number) => object) => Object.fromEntries(outputs.map((_, n) => [`n${n}`, make(n)]));
+  const declared = mapNodes((n) => ({ roles: [n === learner ? "learner" : "member"], member: `a${n}` }));
+  const captured = mapNodes((n) => ({ ...UP, raft: answerRaft(`a${n}`, "a0"), ...outputs[n] }));
+  const file = JSON.stringify({ cluster: "keys", product: "etcd", options, nodes: declared });
+  const { cluster } = readCluster("keys.yaml", file, new Map([["etcd", definition]]));
+  const capture = JSON.parse(JSON.stringify({ cluster: "keys", taken: "2026-01-10T02:00:00Z", nodes: captured }));
+  const readObservation = captureReader(capture, definition);
+  const { nodes, notes, refused } = createPlan({
+    cluster,
+    definition,
+    verb,
+    readObservation,
+    probing: "capture",
+    facts: noFacts,
+    options: { without, overrides: [], leader: null },
+  });
+  return {
+    text: JSON.stringify({ nodes, notes, refused }),
+    states: nodes.map(({ isNow, evidence }) => `${isNow}: ${evidence}`),
+    refused: refused.map(({ rule, message }) => `${rule}: ${message}`).join("\n"),
+  };
+}
+
+test("healthy members may be rolled and stopped ones started, also from an old capture", () => {
+  for (const age of [{}, OLD_CAPTURE]) {
+    expect(plan("roll", repeat(age)).refused).toBe("");
+    expect(plan("start", repeat({ ...STOPPED, ...age })).refused).toBe("");
+  }
+});
+
+test("members that speak only TLS are not called unhealthy, and the refusal names the option", () => {
+  const tls = printJson({ status: 400, body: "Client sent an HTTP request to an HTTPS server.\n", reachable: "yes" });
+  const { refused, text } = plan("roll", repeat({ ...OLD_CAPTURE, health: tls, raft: tls }));
+  expect(refused).toMatch(/only TLS.*scheme/);
+  expect(text).not.toContain("not healthy");
+});
+
+test.each([
+  ["3.4", { alarms: answerUnhealthy() }],
+  ["3.5", { alarms: answerUnhealthy("ALARM NOSPACE") }],
+  ["an old capture", { ...OLD_CAPTURE, health: answerUnhealthy("ALARM NOSPACE") }],
+])("with the alarm NOSPACE a member is up, and the remedy is named: %s", (_, outputs) => {
+  const { refused, states } = plan("roll", repeat(outputs));
+  expect(refused).toBe("");
+  expect(states[1]).toMatch(/^up: .*NOSPACE.*alarm disarm/);
+});
+
+test.each([
+  [undefined, "0", /no leader/],
+  ["RAFT NO LEADER", "0", /no leader.*network/],
+  ["ALARM NOSPACE", "0", /no leader/],
+  ["ALARM CORRUPT", "a0", /CORRUPT.*replace/],
+  ["RANGE ERROR:context deadline exceeded", "a0", /RANGE ERROR/],
+])("a member that cannot serve is not up and does not count for the floor: %s", (reason, lead, cause) => {
+  const { refused, states } = plan("roll", [{}, {}, { health: answerUnhealthy(reason), raft: answerRaft("a2", lead) }]);
+  expect(states[2]).toMatch(/^partial/);
+  expect(states[2]).toMatch(cause);
+  expect(refused).toContain("member-floor: n1");
+});
+
+test("a newly installed etcd that leads a cluster of its own is not up", () => {
+  const { states } = plan("roll", [{}, {}, { raft: answerRaft("8e9e", "8e9e") }]);
+  expect(states[2]).toMatch(/^partial: .*8e9e, not a2/);
+});
+
+test("a learner never counts for the floor, however it is declared", () => {
+  const twoVoters = repeat({ members: printMembers(false, false, true) });
+  expect(plan("roll", twoVoters).refused).toContain("n2 does not vote");
+  expect(plan("roll", twoVoters, { learner: 2 }).refused).toMatch(/member-floor: n1.*1 of 2/);
+  const threeVoters = repeat({ members: printMembers(false, false, false, true) }, 4);
+  expect(plan("roll", threeVoters, { learner: 3 }).refused).toBe("");
+});
+
+test("a voter that is declared as a learner, or not at all, stops a roll", () => {
+  const fourVoters = repeat({ members: printMembers(false, false, false, false) });
+  expect(plan("roll", [...fourVoters, STOPPED], { learner: 3 }).refused).toContain("n3 votes");
+  expect(plan("roll", fourVoters).refused).toContain("4 voters");
+});
+
+test("a process outside the unit is not stopped, unless it belongs to another cluster's service", () => {
+  const readState = (unit: string, options = {}) =>
+    plan("start", repeat({ ...STOPPED, processes: printProcess(unit) }), { options }).states[0];
+  for (const unit of ["session-4.scope", "etcd.service", "events.service"])
+    expect(readState(unit)).toMatch(/^partial: .*pid 77/);
+  expect(readState("events.service", { otherUnits: ["events"] })).toMatch(/^stopped/);
+});
+
+test("a member without data is not started while another may have some", () => {
+  expect(plan("start", [STOPPED, STOPPED, EMPTY]).refused).toMatch(/^data-missing: n2/);
+  expect(plan("start --without n2", [STOPPED, STOPPED, EMPTY]).refused).toBe("");
+  expect(plan("start --without n0", [STOPPED, EMPTY, EMPTY]).refused).toMatch(/^data-missing: n1/);
+});
+
+test("where no member has a log in the default folder, a start says so and goes ahead", () => {
+  const { refused, text } = plan("start", repeat(EMPTY));
+  expect(refused).toBe("");
+  expect(text).toContain("set the option walDir");
+});
