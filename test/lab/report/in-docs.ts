@@ -12,7 +12,7 @@ import { overviewOf, sectionOf, summary } from "./table.ts";
 import { formatVariantTable, loadVariantResults } from "./variant-results.ts";
 
 const PAGE = join(REPOSITORY, "docs/lab.md");
-const BEGIN = "<!-- results: written by npm run lab -- test -->";
+const BEGIN = "<!-- results: written by npm run lab -- report -->";
 const END = "<!-- end of results -->";
 
 export const written = (results: Results): string =>
@@ -26,7 +26,7 @@ export function showInDocs(): void {
   const results = [
     BEGIN,
     formatVariantTable(loadVariantResults()),
-    "### Drills",
+    "### Results of the drills",
     overviewOf(all),
     ...all.map(summary),
   ].join("\n\n");
