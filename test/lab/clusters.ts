@@ -25,7 +25,7 @@ export interface LabCluster {
   /** Installs or updates Muster from a clone, and applies the cluster file. */
   installMuster(hosts: Hosts, clone: string, variant: Variant): Promise<void>;
   /** The server's name and version as a host reports it. */
-  readonly readVersion?: ((hosts: Hosts) => Promise<string>) | undefined;
+  readVersion?(hosts: Hosts): Promise<string>;
   /** The folder of its tests. */
   readonly tests: string;
   /** The host with the command line, and a first command to type there. */

@@ -6,14 +6,14 @@ import type { LabCluster } from "../clusters.ts";
 import type { Hosts } from "../hosts.ts";
 import { installMuster } from "../install-muster.ts";
 import type { Variant } from "../variant.ts";
-import { ADMIN, CLIENT, type Database, type DatabaseOf, selectDatabase } from "./database.ts";
+import { ADMIN, CLIENT, type Database, type DatabaseOf } from "./database.ts";
 
 /** One line per acknowledged write: time, number, host. */
 export const ACKNOWLEDGED = "/root/acknowledged";
 const CLIENT_PROGRAM = fileURLToPath(new URL("client.py", import.meta.url));
 
 export function clusterOf(of: DatabaseOf, variant: Variant): LabCluster {
-  const database = selectDatabase(of, variant);
+  const database = of(variant);
   const { cluster, conda = [], nodes, packages, prepare, product, says, servers = [], unusedProbes = {} } = database;
   return {
     says,

@@ -10,9 +10,7 @@ export const ADMIN = "db-admin";
 export const CLIENT = "app";
 
 /** A product's database for each variant. */
-export type DatabaseOf = Database | ((variant: Variant) => Database);
-export const selectDatabase = (of: DatabaseOf, variant: Variant): Database =>
-  typeof of === "function" ? of(variant) : of;
+export type DatabaseOf = (variant: Variant) => Database;
 
 export interface Database {
   /** The name of Muster's bundled definition, and of the lab's cluster. */
@@ -44,12 +42,12 @@ export interface Database {
   /** The numbers of all writes that it holds. */
   held(hosts: Hosts): Promise<ReadonlySet<string>>;
   /** The server's name and version as a host reports it, such as `etcd 3.5.16`. */
-  readVersion?(hosts: Hosts): Promise<string>;
+  readVersion(hosts: Hosts): Promise<string>;
   /**
    * Starts the server on a host of the stopped cluster outside its unit, as a person might. Resolves, once the process exists, to a function
    * that ends it cleanly.
    */
-  startOutsideUnit?(hosts: Hosts, host: string): Promise<() => Promise<unknown>>;
+  startOutsideUnit(hosts: Hosts, host: string): Promise<() => Promise<unknown>>;
   /** Probes that cannot return a value in this variant, each with the reason. All others must. */
   readonly unusedProbes?: Readonly<Record<string, string>>;
   /** Who leads; left out where Muster has nothing to do with it. */

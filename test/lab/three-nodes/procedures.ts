@@ -5,7 +5,7 @@
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { until } from "../until.ts";
 import { readVariant } from "../variant.ts";
-import { ADMIN, type DatabaseOf, selectDatabase } from "./database.ts";
+import { ADMIN, type DatabaseOf } from "./database.ts";
 import { judge, listCommands, untilItWrites } from "./judge.ts";
 import { muster, planOfStart, restore, sharedCluster, untilItRests } from "./shared-cluster.ts";
 
@@ -15,7 +15,7 @@ const limit = { timeout: 20 * MINUTE };
 const RUN_WITHIN_MS = 12 * MINUTE;
 
 export function testProcedures(of: DatabaseOf): void {
-  const database = selectDatabase(of, readVariant());
+  const database = of(readVariant());
   const { cluster, nodes, unit } = database;
   const hosts = sharedCluster(database);
 
@@ -53,8 +53,7 @@ export function testProcedures(of: DatabaseOf): void {
       expect(await processes()).toEqual(["0", "0", "0"]);
       const [host = ""] = nodes;
       const readState = async () => (await planOfStart(hosts, database)).nodes.find(({ node }) => node === host)?.isNow;
-      const end = await database.startOutsideUnit?.(hosts, host);
-      if (!end) throw new Error(`${database.product} lacks startOutsideUnit`);
+      const end = await database.startOutsideUnit(hosts, host);
       try {
         expect(await processOn(host)).toBe("0");
         expect(await readState()).toBeOneOf(["partial", "moving", "unknown", "up"]);
@@ -81,15 +80,19 @@ export function testProcedures(of: DatabaseOf): void {
   });
 
   test("a roll that loses a host touches no other one until it is back", limit, async () => {
-    await muster(hosts, `roll ${cluster} --yes --detach`);
-    const host = await until(
-      "the roll has stopped a node",
-      RUN_WITHIN_MS,
-      async () => nodes[(await processes()).indexOf("0")],
-    );
-    const others = nodes.filter((node) => node !== host);
-    const before = await Promise.all(others.map(processOn));
+    const pids = await processes();
+    // Waits on the hosts themselves: a node may be down for only a second, which polling from here can miss.
+    const ends = nodes.map(async (node, index) => {
+      const wait = ["tail", `--pid=${pids[index]}`, "--sleep-interval=0.1", "--follow", "/dev/null"];
+      return { host: node, ...(await hosts.exec(node, wait, { deadlineMs: RUN_WITHIN_MS })) };
+    });
+    const began = await muster(hosts, `roll ${cluster} --yes --detach`, RUN_WITHIN_MS);
+    expect(began.exitCode, began.stdout + began.stderr).toBeOneOf([0, 130]);
+    const { host, exitCode } = await Promise.race(ends);
+    expect(exitCode, "the roll stopped no node").toBe(0);
     await hosts.crash(host);
+    const others = nodes.filter((node) => node !== host);
+    const before = pids.filter((_, index) => nodes[index] !== host);
     await untilItWrites(hosts);
     expect(await Promise.all(others.map(processOn))).toEqual(before);
     await hosts.start(host);
