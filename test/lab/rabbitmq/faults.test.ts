@@ -102,6 +102,6 @@ test(
     await runOn("mq-3", `mv ${file}.kept ${file}`);
     await runOn("mq-1", `rabbitmq-queues grow ${replaced} all`);
     await runOn("mq-1", "rabbitmq-upgrade await_online_quorum_plus_one");
-    expect((await makePlan("roll")).refused).toEqual([]);
+    await expect.poll(async () => (await makePlan("roll")).refused, { timeout: LONG.deadlineMs }).toEqual([]);
   },
 );
