@@ -4,14 +4,16 @@
  */
 import { readFileSync } from "node:fs";
 import type { Cluster, ClusterNode } from "../../../shared/cluster/cluster.ts";
+import { addVariables, expandEnvironment } from "../../../shared/definition/command-environment.ts";
 import { isIntrusive } from "../../../shared/definition/intrusive-probe.ts";
 import { commandOf } from "../../../shared/definition/probe-command.ts";
 import { type ByProbeKind, byKind } from "../../../shared/definition/probe-kind.ts";
-import { httpRequestOf, type ProbeOf } from "../../../shared/definition/schema/probe-schema.ts";
+import { expectsAccess, httpRequestOf, type ProbeOf } from "../../../shared/definition/schema/probe-schema.ts";
 import type { Definition, ProbeDefinition } from "../../../shared/definition/schema.ts";
-import { resolveTemplate, templateContext } from "../../../shared/definition/template.ts";
+import { expandFields, resolveTemplate, templateContext } from "../../../shared/definition/template.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { probesOf } from "../../plan/required-probes.ts";
+import { buildCurlArguments } from "../../plan/runbook/curl-arguments.ts";
 
 /** Added to the deadlines of all probes of a node: time to log in and start shells on a loaded host. */
 const SPARE_SECONDS = 20;
@@ -100,16 +102,15 @@ const CALL_BY_KIND: ByProbeKind<CallContext, string> = {
     if (elsewhere !== undefined) return leftOut(name, `a port of another address (${elsewhere}) needs an agent`);
     return `ports ${words(name, ...targets.map((port) => `${port}:${hex(Number(port))}`))}`;
   },
-  http: (probe, context) => {
-    const { url, ...secured } = httpRequestOf(probe);
-    const { name, within, expand } = context;
-    return Object.keys(secured).length > 0 ? needsAgent(probe, context) : `get ${words(name, within, expand(url))}`;
-  },
+  http: httpCall,
   file: ({ file }, { name, within, expand }) => `file ${words(name, within, expand(file))}`,
   lines: needsAgent,
-  processes: ({ processes: { user = "", under = "", named, arguments: options } }, { name, expand }) => {
-    if (named) return leftOut(name, "a check of this kind needs an agent");
-    const written = Object.entries(options).map(([key, option]) => `${key}=${option}`);
+  processes: ({ processes: { user = "", under = "", named = [], arguments: options, contains } }, { name, expand }) => {
+    const written = [
+      ...Object.entries(options).map(([key, option]) => `${key}=${option}`),
+      ...Object.entries(contains).map(([key, text]) => `+${key}=${expand(text)}`),
+      ...named.map((program) => `/${expand(program)}`),
+    ];
     return `processes ${words(name, expand(user), expand(under), ...written)}`;
   },
   owned: ({ owned }, { name, within, expand }) =>
@@ -118,8 +119,29 @@ const CALL_BY_KIND: ByProbeKind<CallContext, string> = {
 };
 
 function runCall(probe: ProbeOf<"run" | "unit">, { name, within, expand }: CallContext): string {
-  const { user, login, run } = commandOf(probe);
-  return `run ${words(name, within, user === undefined ? "" : expand(user), login ? "yes" : "no", ...run.map(expand))}`;
+  const command = commandOf(probe);
+  const {
+    user = "",
+    login,
+    run: [program = "", ...rest],
+  } = command;
+  const environment = expandEnvironment(command, expand);
+  const argv = addVariables([expand(program), ...rest.map(expand)], environment);
+  const secrets = Object.entries(environment.secrets ?? {}).map((secret) => `with_secret ${words(name, ...secret)} `);
+  return `${secrets.join("")}run ${words(name, within, expand(user), login ? "yes" : "no", ...argv)}`;
+}
+
+function httpCall(probe: ProbeOf<"http">, context: CallContext): string {
+  const { name, within, expand } = context;
+  const { url, keys, ...fields } = httpRequestOf(probe);
+  if (keys) return needsAgent(probe, context);
+  const request = { ...expandFields(fields, expand), url: expand(url) };
+  const access = expectsAccess(httpRequestOf(probe)) ? "yes" : "no";
+  const call = `get ${words(name, within, access, request.user ?? "", ...buildCurlArguments(request))}`;
+  const file = request.tokenFile ?? request.passwordFile;
+  if (file === undefined) return call;
+  if (!request.url.startsWith("https:")) return leftOut(name, "a secret is never sent in clear text: use https");
+  return `with_secret ${words(name, request.tokenFile ? "MUSTER_TOKEN" : "MUSTER_PASSWORD", file)} ${call}`;
 }
 
 function needsAgent(_: ProbeDefinition, { name }: CallContext): string {

@@ -8,6 +8,7 @@ trap 'rm -rf "$work"' EXIT
 trap 'exit 1' HUP INT TERM
 tab=$(printf '\t') return=$(printf '\r') escape=$(printf '\033')
 most=1048576
+secret_names= secrets= MUSTER_TOKEN= MUSTER_PASSWORD=
 
 # FILE: escapes its content for a JSON string.
 quoted() {
@@ -30,6 +31,22 @@ value() {
 # NAME REASON: records why a probe has no output.
 missing() { printf '@missing %s %s\n' "$1" "$2" | tr -d '\000-\011\013-\037\177'; }
 
+# NAME VARIABLE FILE PROBE...: runs the probe with the file's content in that variable. Only builtins get it as an argument.
+with_secret() (
+  if ! [ -f "$3" ] || ! secret=$({ tr -d '\r' <"$3"; } 2>/dev/null); then
+    missing "$1" "$(id -un) cannot read the secret in $3"
+    exit
+  fi
+  export "$2=$secret"
+  secret_names=$secret_names${secret_names:+,}$2
+  secrets=$(printf '%s\n' "$secrets" "${secret#*:}" | sed -e '/^$/d' -e p -e 's/["\\]/\\&/g')
+  shift 3
+  "$@"
+)
+
+# FILE...: whether one of them holds a secret of this probe.
+shows_secret() { [ -n "$secrets" ] && printf '%s\n' "$secrets" | grep -qF -f - "$@"; }
+
 # NAME SECONDS USER LOGIN ARGV: runs a command of the product as its user.
 run() {
   name=$1 within=$2 user=$3 login=$4
@@ -40,8 +57,11 @@ run() {
     missing "$name" "this host has no user $user"
     return
   elif [ "$(id -u)" = 0 ]; then
-    if [ "$login" = yes ]; then set -- runuser --login --session-command 'exec "$@"' -- "$user" muster "$@"
+    if [ "$login" = yes ]; then set -- runuser --login ${secret_names:+"--whitelist-environment=$secret_names"} --session-command 'exec "$@"' -- "$user" muster "$@"
     else set -- runuser -u "$user" -- env "USER=$user" "LOGNAME=$user" "HOME=$(getent passwd "$user" | cut -d: -f6)" "$@"; fi
+  elif [ -n "$secret_names" ]; then
+    missing "$name" "sudo would log its secret: connect as root or as $user"
+    return
   elif sudo -n -u "$user" true </dev/null >/dev/null 2>&1; then
     if [ "$login" = yes ]; then set -- sudo -n -i -u "$user" "$@"; else set -- sudo -n -u "$user" "$@"; fi
   else
@@ -58,6 +78,7 @@ run() {
   if [ "$exit" = 124 ]; then missing "$name" "no answer within $within s, ended"
   elif [ "$exit" = 137 ]; then missing "$name" "it was killed, at its deadline of $within s or by somebody"
   elif [ "$(wc -c <"$work/out")" -gt "$most" ]; then missing "$name" "it printed more than 1 MiB"
+  elif shows_secret "$work/out" "$work/err"; then missing "$name" "its output holds its secret (exit $exit)"
   elif [ "$exit" -gt 124 ]; then missing "$name" "it was not run, or was ended by a signal (exit $exit): $(head -n 1 "$work/err")"
   else output "$name" "$exit"; fi
 }
@@ -78,17 +99,30 @@ ports() {
   value "$name" "{\"ports\":[$list]}"
 }
 
-# NAME SECONDS URL: records as much of the body as an agent would read as JSON.
+# NAME SECONDS ACCESS USER CURL-ARGUMENT...: records as much of the body as an agent would read as JSON. ACCESS: yes if
+# 401 and 403 are no value.
 get() {
   if ! command -v curl >/dev/null; then
     missing "$1" "curl is not on this host"
     return
   fi
   : >"$work/body"
-  status=$(curl -q -sS -m "$2" --max-filesize "$most" --noproxy '*' -o "$work/body" -w '%{http_code}' "$3" 2>"$work/err" </dev/null)
+  status=$(
+    within=$2 user=$4 login=${MUSTER_TOKEN:+Bearer $MUSTER_TOKEN}
+    shift 4
+    [ -z "$MUSTER_PASSWORD" ] || login="Basic $(printf '%s:%s' "$user" "$MUSTER_PASSWORD" | base64 | tr -d '\n')"
+    [ -z "$login" ] || set -- -H @- "$@"
+    printf 'Authorization: %s\n' "$login" |
+      curl -q -sS -m "$within" --max-filesize "$most" --noproxy '*' -o "$work/body" -w '%{http_code}' "$@" 2>"$work/err"
+  )
   exit=$?
   head -c 262144 "$work/body" >"$work/beginning"
-  if [ "$exit" = 0 ]; then value "$1" "{\"status\":$status,\"body\":\"$(quoted "$work/beginning")\",\"reachable\":\"yes\"}"
+  if [ "$3$status" = yes401 ] || [ "$3$status" = yes403 ]; then
+    missing "$1" "access is denied (HTTP $status): check the login and the client certificate"
+  elif [ "$status" = 400 ] && grep -q -e HTTPS -e SSL -e TLS "$work/beginning"; then
+    missing "$1" "it requires TLS or a client certificate (HTTP 400)"
+  elif shows_secret "$work/beginning"; then missing "$1" "the answer holds its secret"
+  elif [ "$exit" = 0 ]; then value "$1" "{\"status\":$status,\"body\":\"$(quoted "$work/beginning")\",\"reachable\":\"yes\"}"
   elif [ "$exit" = 7 ] && grep -qi -e refused -e "couldn't connect" -e "could not connect" "$work/err"; then
     value "$1" '{"status":null,"body":"","reachable":"refused"}'
   else missing "$1" "$(head -n 1 "$work/err")"; fi
@@ -131,15 +165,21 @@ owned() {
   value "$name" "{\"strangers\":[$list]}"
 }
 
-# NAME USER ROOT KEY=OPTION...: records processes that run from under ROOT. Command lines may contain secrets, so only
-# the values of these options are recorded.
+# NAME USER ROOT [KEY=OPTION | +KEY=TEXT | /PROGRAM]...: records processes that run from under ROOT, or one of these
+# programs. Command lines may contain secrets, so only the values of these options are recorded, and whether they
+# contain these texts.
 processes() {
-  name=$1 user=$2 root=$3 list=
+  name=$1 user=$2 root=$3 list= programs=
   shift 3
+  for option do case $option in /?*) programs="$programs$option/" ;; esac; done
   real=$(cd -P "$root" 2>/dev/null && pwd -P) || real=$root
   visible=all
   if [ "$(id -u)" != 0 ]; then
     visible=partial
+    if [ -n "$programs" ]; then
+      missing "$name" "other users' processes cannot be looked into: connect as root"
+      return
+    fi
     if [ "$(id -un)" != "$user" ] && id "$user" >/dev/null 2>&1; then
       missing "$name" "other users' processes cannot be looked into: connect as root or as $user"
       return
@@ -149,21 +189,36 @@ processes() {
     sed -n 's#^[^ ]* *[0-9]* *\([^ ]*\) .* /proc/\([0-9]*\)/exe -> \(.*\)$#\2 \1 \3#p' >"$work/all"
   grep -lF -e "$root/" -e "$real/" /proc/[0-9]*/cmdline 2>/dev/null | tr '\n' ' ' >"$work/naming"
   while read -r pid owner path; do
-    if ours "$pid" "${path% (deleted)}" && { read -r comm <"/proc/$pid/comm"; } 2>/dev/null; then
+    if { read -r comm <"/proc/$pid/comm"; } 2>/dev/null &&
+      { is_named "$pid" "${path% (deleted)}" "$comm" || ours "$pid" "${path% (deleted)}"; }; then
       # The kernel truncates names to 15 characters.
       [ ${#comm} -lt 15 ] || case ${path##*/} in "$comm"*) comm=${path##*/} ;; esac
       printf '%s' "${comm% (deleted)}" >"$work/name"
       printf '%s' "$path" >"$work/path"
-      given=
+      given= contains= unit=
+      line=$({ tr '\000' ' ' <"/proc/$pid/cmdline"; } 2>/dev/null)
+      if [ -n "$programs" ]; then
+        grep -e '^0::' -e ':name=systemd:' "/proc/$pid/cgroup" 2>/dev/null | tr / '\n' | grep -E '\.(service|scope)$' |
+          tail -n 1 | tr -d '\n' >"$work/unit"
+        unit=",\"unit\":\"$(quoted "$work/unit")\""
+      fi
       for option do
+        case $option in
+          /*) continue ;;
+          +*)
+            option=${option#+}
+            case $line in *"${option#*=}"*) value=true ;; *) value=false ;; esac
+            contains="$contains${contains:+,}\"${option%%=*}\":$value"
+            continue ;;
+        esac
         value=null
         if value_of "$pid" "${option#*=}"; then value="\"$(quoted "$work/value")\""; fi
         given="$given${given:+,}\"${option%%=*}\":$value"
       done
-      list="$list${list:+,}{\"pid\":$pid,\"name\":\"$(quoted "$work/name")\",\"shown\":\"$(quoted "$work/path")\",\"arguments\":{$given},\"user\":\"$owner\",\"tty\":\"?\"}"
+      list="$list${list:+,}{\"pid\":$pid,\"name\":\"$(quoted "$work/name")\",\"shown\":\"$(quoted "$work/path")\",\"arguments\":{$given},\"contains\":{$contains}$unit,\"user\":\"$owner\",\"tty\":\"?\"}"
     fi
   done <"$work/all"
-  [ -n "$list" ] || [ "$visible" != all ] || : >"$work/idle"
+  [ -n "$list" ] || [ -z "$root" ] || [ "$visible" != all ] || : >"$work/idle"
   value "$name" "{\"visible\":\"$visible\",\"processes\":[$list],\"others\":[]}"
 }
 
@@ -192,8 +247,20 @@ value_of() {
   return 1
 }
 
+# PID EXECUTABLE NAME: whether it runs one of the programs, or a script of that name, and is in no other container.
+is_named() {
+  [ -n "$programs" ] || return 1
+  interpreted=
+  case ${2##*/} in python* | perl* | ruby* | node* | bash | dash | sh | ksh* | zsh*)
+    interpreted=$({ tr '\000' '\n' <"/proc/$1/cmdline"; } 2>/dev/null | sed -n -e 1d -e '/^-[a-z]*[cem]$/q' -e '/^-/d' -e 's#.*/##' -e p -e q) ;;
+  esac
+  case $programs in *"/${2##*/}/"* | *"/${3:-?}/"* | *"/${interpreted:-?}/"*) ;; *) return 1 ;; esac
+  ! grep -q "^NSpid:$tab.*$tab" "/proc/$1/status" 2>/dev/null
+}
+
 # PID EXECUTABLE: matches the executed file, the path in argv, or the script or classes that it interprets.
 ours() {
+  [ -n "$root" ] || return 1
   if under "$2"; then return 0; fi
   naming=no
   case " $(cat "$work/naming")" in *" /proc/$1/cmdline "*) naming=yes ;; esac

@@ -12,7 +12,7 @@ export function commandLines(input: RunbookInput, phase: PlannedPhase, node: Clu
   const action = input.definition.actions[phase.action];
   if (!action) return [];
   const { each } = action;
-  const command = { argv: action.run, user: action.user, login: action.login, acts: true };
+  const command = { ...action, argv: action.run, acts: true };
   if (!each) return typedCommand(input, node, command);
   const values = phase.each?.[node.name];
   if (!values)
@@ -63,7 +63,7 @@ function ifNeededLines(input: RunbookInput, phase: PlannedPhase, node: ClusterNo
     say("First check:"),
     ...check,
     say("Only where it shows anything else:"),
-    ...typedCommand(input, node, { argv: action.run, user: action.user, login: action.login, acts: true }),
+    ...typedCommand(input, node, { ...action, argv: action.run, acts: true }),
     say("Then, in either case:"),
   ];
 }

@@ -32,7 +32,7 @@ function holds(input: RunbookInput, held: NonNullable<PlannedPhase["held"]>, rep
   const shows = probesReadBy(input.definition, reporter, sources).flatMap((probe) => askProbe(input, reporter, probe));
   const remedies = [...new Set(Object.values(held.remedies).flat())].flatMap((name) => {
     const action = input.definition.actions[name];
-    return action ? typedCommand(input, reporter, { argv: action.run, user: action.user, acts: true }) : [];
+    return action ? typedCommand(input, reporter, { ...action, argv: action.run, acts: true }) : [];
   });
   if (remedies.length === 0) return [say("This shows what it waits for:"), ...shows];
   return [

@@ -1,5 +1,6 @@
 /** What a person types to see what a probe reads. Pure. */
 import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
+import { isIntrusive } from "../../../shared/definition/intrusive-probe.ts";
 import {
   type HttpRequest,
   httpRequestOf,
@@ -7,9 +8,12 @@ import {
   type ProbeKind,
   type ProbeOf,
   type SqlQuestion,
+  type TlsSettings,
 } from "../../../shared/definition/schema/probe-schema.ts";
+import { expandFields } from "../../../shared/definition/template.ts";
+import { buildCurlArguments } from "./curl-arguments.ts";
 import { type HandLine, type RunbookInput, run, say } from "./runbook-types.ts";
-import { filled, quoted, typedCommand } from "./typed-command.ts";
+import { filled, quoted, type TypedCommand, typedCommand } from "./typed-command.ts";
 
 /** `statements`: the relevant ones of an SQL probe. Omitted: all. */
 export function askProbe(
@@ -27,8 +31,12 @@ export function askProbe(
       return typeof question === "string" ? ask(question) : askEach(probe.sql, question, ask);
     });
   }
-  if (probe.byHand) return typedCommand(input, node, { argv: probe.byHand.run, user: probe.byHand.user });
-  if ("run" in probe) return typedCommand(input, node, { argv: probe.run, user: probe.user, login: probe.login });
+  const caution = isIntrusive(probe)
+    ? [say(`The next command ${probe.intrusive}. Run it only where its result is needed, and never beside a server.`)]
+    : [];
+  if (probe.byHand)
+    return [...caution, ...typedCommand(input, node, { argv: probe.byHand.run, user: probe.byHand.user })];
+  if ("run" in probe) return [...caution, ...typedCommand(input, node, { ...probe, argv: probe.run })];
   return [run(shellLine(probe, (template) => filled(input, node, template)))];
 }
 
@@ -49,19 +57,49 @@ type Repeated = Exclude<SqlQuestion["ask"][string], string>;
 function statement(input: RunbookInput, node: ClusterNode, probe: ProbeDefinition, sql: SqlQuestion, text: string) {
   if (probe.byHand)
     return typedCommand(input, node, { argv: probe.byHand.run, user: probe.byHand.user }, { statement: text });
-  const { address, port, user, database = "postgres" } = sql;
-  const argv =
-    sql.protocol === "postgres"
-      ? ["psql", "-h", address, "-p", port, "-U", user, "-d", database, "-c", "{statement}"]
-      : ["mysql", "-h", address, "-P", port, "-u", user, "-p", "-e", "{statement}"];
-  return typedCommand(input, node, { argv }, { statement: text });
+  const fill = (template: string) => filled(input, node, template);
+  const tls = expandFields(sql.tls, fill);
+  const verified = tls.authority !== undefined && !fill(sql.address).startsWith("/") ? tls : null;
+  const command = sql.protocol === "postgres" ? buildPsql(sql, verified) : buildMysql(sql, verified);
+  return typedCommand(input, node, command, { statement: text });
+}
+
+function buildPsql({ address, port, user, database = "postgres" }: SqlQuestion, tls: TlsSettings | null): TypedCommand {
+  const argv = ["psql", "-h", tls?.serverName ?? address, "-p", port, "-U", user, "-d", database, "-c", "{statement}"];
+  if (tls === null) return { argv };
+  const { authority = "", certificate = "", key = certificate, serverName } = tls;
+  const files = { PGSSLROOTCERT: authority, PGSSLCERT: certificate, PGSSLKEY: key };
+  return { argv, env: { PGSSLMODE: "verify-full", ...files, PGHOSTADDR: serverName === undefined ? "" : address } };
+}
+
+/** The client verifies the name that it connects to. MariaDB's and MySQL's have different flags for that, and skip an unknown `loose` one. */
+function buildMysql({ address, port, user }: SqlQuestion, tls: TlsSettings | null): TypedCommand {
+  const files = Object.entries({ ca: tls?.authority, cert: tls?.certificate, key: tls?.key });
+  const flags = files.flatMap(([name, file]) => (file === undefined ? [] : [`--ssl-${name}=${file}`]));
+  const verify = tls === null ? [] : ["--loose-ssl-verify-server-cert", "--loose-ssl-mode=VERIFY_IDENTITY"];
+  return {
+    argv: [
+      "mysql",
+      "-h",
+      tls?.serverName ?? address,
+      "-P",
+      port,
+      ...flags,
+      ...verify,
+      "-u",
+      user,
+      "-p",
+      "-e",
+      "{statement}",
+    ],
+  };
 }
 
 /** For probes without a command of the product: a standard program that shows the same. */
 function shellLine(probe: ProbeOf<Exclude<ProbeKind, "run" | "sql">>, fill: (template: string) => string): string {
   const word = (template: string) => quoted(fill(template));
   if ("unit" in probe) return `systemctl show ${word(probe.unit)} -p LoadState,ActiveState,SubState,MainPID`;
-  if ("http" in probe) return curl(httpRequestOf(probe), word);
+  if ("http" in probe) return curl(httpRequestOf(probe), fill);
   if ("file" in probe) return `sudo sha256sum ${word(probe.file)}`;
   if ("lines" in probe) return `sudo grep -aF ${word(probe.lines.find)} ${word(probe.lines.file)} | tail -n 1`;
   if ("processes" in probe) return pgrep(probe, word);
@@ -79,12 +117,17 @@ function pgrep(
   return [...byRoot, ...byName].join("; ");
 }
 
-/** curl asks for the password itself. */
-function curl({ url, user, tokenFile, authority }: HttpRequest, word: (template: string) => string): string {
-  const trusted = authority === undefined ? "" : ` --cacert ${word(authority)}`;
-  const login = user === undefined ? "" : ` -u ${word(user)}`;
-  const token = tokenFile === undefined ? "" : ` --oauth2-bearer "$(sudo cat ${word(tokenFile)})"`;
-  return `curl -sS -m 5${trusted}${login}${token} ${word(url)}`;
+/** curl asks for the password itself, and reads a token from its input. */
+function curl({ url, keys: _, ...fields }: HttpRequest, fill: (template: string) => string): string {
+  const request = { ...expandFields(fields, fill), url: fill(url) };
+  const { user, passwordFile, tokenFile, certificate }: Partial<HttpRequest> = request.url.startsWith("https:")
+    ? request
+    : {};
+  const program = `${certificate === undefined ? "" : "sudo "}curl -sS -m 5`;
+  const login = user === undefined || passwordFile === undefined ? [] : ["-u", user];
+  const words = [...login, ...buildCurlArguments(request)].map(quoted).join(" ");
+  if (tokenFile === undefined) return `${program} ${words}`;
+  return `sudo sed 's/^/Authorization: Bearer /' ${quoted(tokenFile)} | ${program} -H @- ${words}`;
 }
 
 /** One line for all ports of the host itself. Ports of other addresses are tried one by one. */

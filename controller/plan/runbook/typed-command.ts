@@ -3,11 +3,16 @@
  * (`THE-NODE-ID`), after a line that says how to find it. Pure.
  */
 import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
+import {
+  addVariables,
+  type CommandEnvironment,
+  expandEnvironment,
+} from "../../../shared/definition/command-environment.ts";
 import { placeholders, resolveTemplate, templateContext } from "../../../shared/definition/template.ts";
 import { type ClusterSnapshot, readNow } from "../node-states.ts";
 import { type HandLine, type RunbookInput, say } from "./runbook-types.ts";
 
-export interface TypedCommand {
+export interface TypedCommand extends CommandEnvironment {
   readonly argv: readonly string[];
   readonly user?: string | undefined;
   /** Run in a login session of that user. */
@@ -23,7 +28,12 @@ export function typedCommand(
   command: TypedCommand,
   known: Readonly<Record<string, string>> = {},
 ): HandLine[] {
-  const { context, missing } = valuesOf(input, node, [...command.argv, command.user ?? ""], known);
+  const { context, missing } = valuesOf(
+    input,
+    node,
+    [...command.argv, command.user ?? "", ...Object.values(command.env ?? {})],
+    known,
+  );
   const line: HandLine = { kind: command.acts ? "do" : "run", text: commandLine(command, context) };
   return [...missing.flatMap((name) => findLines(input, node, name)), line];
 }
@@ -84,9 +94,26 @@ function findLines(input: RunbookInput, node: ClusterNode, name: string): HandLi
 /** `nodeId` -> `THE-NODE-ID` */
 const inWords = (name: string) => `THE-${name.replaceAll(/([a-z0-9])([A-Z])/g, "$1-$2").toUpperCase()}`;
 
-function commandLine({ argv, user, login }: TypedCommand, context: Readonly<Record<string, string>>): string {
-  const as = user === undefined ? "sudo" : `sudo ${login ? "-iu" : "-u"} ${resolveTemplate(user, context)}`;
-  return [as, ...argv.map((word) => quoted(resolveTemplate(word, context)))].join(" ");
+function commandLine(command: TypedCommand, context: Readonly<Record<string, string>>): string {
+  const {
+    argv: [program = "", ...rest],
+    user,
+    login,
+  } = command;
+  const expand = (template: string) => resolveTemplate(template, context);
+  const environment = expandEnvironment(command, expand);
+  const words = addVariables([expand(program), ...rest.map(expand)], environment)
+    .map(quoted)
+    .join(" ");
+  const { secrets } = environment;
+  if (secrets === undefined)
+    return `${user === undefined ? "sudo" : `sudo ${login ? "-iu" : "-u"} ${expand(user)}`} ${words}`;
+  // Root's shell reads the files: sudo logs the variables that pass through it.
+  const reads = Object.entries(secrets).map(([name, file]) => `${name}=$(tr -d "\\r" <${quoted(file)})`);
+  const shell = `sudo sh -c ${quoted(`${reads.join(" ")} "$@"`)} sh`;
+  if (user === undefined) return `${shell} ${words}`;
+  if (!login) return `${shell} runuser -u ${expand(user)} -- ${words}`;
+  return `${shell} runuser -l -w ${Object.keys(secrets).join(",")} -c 'exec "$@"' -- ${expand(user)} sh ${words}`;
 }
 
 export function quoted(word: string): string {
