@@ -23,5 +23,12 @@ export function readJsonAfterBanner(stdout: string): unknown {
 }
 
 /** A warning that is JSON itself, as the loggers of Go and Erlang write it. */
-const isLogRecord = (line: string): boolean =>
-  /^\{.*\}$/.test(line) && /"level": ?"(debug|info|notice|warn|warning)"/i.test(line) && /"(msg|message)":/.test(line);
+export function isLogRecord(line: string): boolean {
+  if (!line.startsWith("{") || !line.includes('"level"')) return false;
+  const { level, msg, message } = (sanitizedJson(line) ?? {}) as Record<string, unknown>;
+  return (
+    typeof level === "string" &&
+    /^(debug|info|notice|warn|warning)$/i.test(level) &&
+    typeof (msg ?? message) === "string"
+  );
+}

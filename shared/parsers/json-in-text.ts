@@ -1,6 +1,7 @@
 /**
  * Extracts JSON that a program prints among other text: warnings before it, statistics after it, several values in a row. Pure.
  */
+import { isLogRecord } from "./json-after-banner.ts";
 import { sanitize, sanitizedJson } from "./sanitize.ts";
 
 export interface JsonInText {
@@ -25,7 +26,7 @@ export function jsonInText(untrusted: string): JsonInText {
     const end = endOf(text, begin);
     const value = end === null ? undefined : sanitizedJson(text.slice(begin, end));
     if (end === null || value === undefined) return { values, rest: rest + text.slice(done), broken: true };
-    values.push(value);
+    if (!isLogRecord(text.slice(begin, end))) values.push(value);
     rest += text.slice(done, begin);
     done = end;
   }

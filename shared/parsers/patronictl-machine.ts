@@ -19,7 +19,7 @@ export function readMachineRows(lines: readonly string[]): Row[] | null {
 }
 
 /** How a list begins in JSON, in YAML and as tab-separated values. */
-const BEGINNING = /^(?:\[\s*(?:[{\]]|$)|- \S|(?:\S[^\t]*\t)?Member\t)/;
+const BEGINNING = /^(?:\[\s*(?:\{\s*(?:"|$)|\]|$)|- (?:\{|[\w ]+:)|(?:\S[^\t]*\t)?Member\t)/;
 
 /** Python's log format as Patroni configures it: `2023-01-13 14:59:59,465 - WARNING - text`. */
 const LOG_LINE = /^\s*\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d\S*\s+(?:-\s*)?[A-Z]+\b/;

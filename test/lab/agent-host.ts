@@ -15,7 +15,7 @@ import type { ExecuteResponse__Output as ExecuteAnswer } from "../../shared/wire
 import type { SettleResponse__Output as SettleAnswer } from "../../shared/wire/generated/muster/agent/v1/SettleResponse.ts";
 import type { Authority } from "../support/certificates.ts";
 import type { Lab } from "./lab.ts";
-import { type Action, DEFINITION, installLabDb, PRODUCT_FILE } from "./labdb.ts";
+import { type AnyAction, DEFINITION, installLabDb, PRODUCT_FILE } from "./labdb.ts";
 
 export const AGENT = "muster-agent.service";
 export const INSTALL = fileURLToPath(new URL("../../systemd/install.sh", import.meta.url));
@@ -45,10 +45,10 @@ export async function configureAgent(lab: Lab, host: string, authority: Authorit
 export interface Caller extends Disposable {
   describe(): Promise<Description>;
   /** Sends the command; its run id, and so the command id, contains the database node's name. */
-  execute(node: string, action: Action): Promise<Command>;
+  execute(node: string, action: AnyAction): Promise<Command>;
   /** The outcome of the command that `execute` sent for this node. */
-  settle(node: string, action: Action): Promise<Command>;
-  cancel(node: string, action: Action): Promise<Command>;
+  settle(node: string, action: AnyAction): Promise<Command>;
+  cancel(node: string, action: AnyAction): Promise<Command>;
   /** Closes the node's run. */
   closeRun(node: string): Promise<void>;
 }
@@ -107,4 +107,4 @@ function present(command: Command | null | undefined): Command {
 }
 
 const runOf = (node: string) => `lab-${node}.1`;
-const idOf = (node: string, action: Action) => `${runOf(node)}/0/${node}/${action}/1`;
+const idOf = (node: string, action: AnyAction) => `${runOf(node)}/0/${node}/${action}/1`;

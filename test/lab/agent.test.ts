@@ -41,6 +41,25 @@ describeOnRealHosts("an installed agent on a real host", () => {
     expect(await shown(AGENT, "ActiveState")).toBe("active");
   });
 
+  test.each([
+    ["tell-root", "ROOT"],
+    ["tell-user", "LABDB"],
+    ["tell-login", "LABDB"],
+  ] as const)("%s gets its secret, which neither systemd nor the agent's files hold", async (action, user) => {
+    await agent.execute(db, action);
+    await vi.waitFor(
+      async () => expect(await agent.settle(db, action)).toMatchObject({ outcome: "EXITED", exitCode: 0 }),
+      SOON,
+    );
+    const read = async (script: string) => (await lab.exec("n1", ["sh", "-c", script])).stdout;
+    expect(await read(`cat /var/lib/muster/agent/commands/*${action}*`)).toContain(`${user}\nFAST\nS3CRET-OF-LABDB`);
+    const kept = await read(
+      "systemctl show 'muster-*'; journalctl -o export; grep -ra 's3cre[t]' /var/lib/muster /run/systemd/transient",
+    );
+    expect(kept).toContain("labdb.password");
+    expect(kept).not.toContain("s3cret-of-labdb");
+  });
+
   test("rejects a caller without a certificate, and one whose certificate is another authority's", async () => {
     await using other = await makeAuthority("somebody else");
     const { cert, key } = await other.issue("controller/c1");

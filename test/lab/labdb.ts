@@ -20,7 +20,16 @@ export const ACTIONS = {
   /** Waits until released, then exits with 7: until then it is past its expected time. */
   "start-slowly": ["wait", "7"],
 } as const;
+/** Actions that print who runs them, a variable, and their secret in capitals. */
+const WITH_SECRET = {
+  "tell-root": "login: false",
+  "tell-user": "user: labdb",
+  "tell-login": "user: labdb, login: true",
+} as const;
+const SECRET_FILE = "/etc/muster/labdb.password";
 export type Action = keyof typeof ACTIONS;
+export type AnyAction = Action | keyof typeof WITH_SECRET;
+const TELL = `run: [/bin/sh, -c, "(id -un; printenv MODE LOGIN) | tr a-z A-Z"], env: { MODE: fast }, secrets: { LOGIN: ${SECRET_FILE} }`;
 
 export const DEFINITION = `
 product: labdb
@@ -30,6 +39,9 @@ roles: { main: { title: Main } }
 actions:
 ${Object.entries(ACTIONS)
   .map(([name, [how, what]]) => `  ${name}: { run: [${START}, "{node}", ${how}, "${what}"], goal: up, expected: 1s }`)
+  .join("\n")}
+${Object.entries(WITH_SECRET)
+  .map(([name, who]) => `  ${name}: { ${TELL}, ${who} }`)
   .join("\n")}
 probes:
   port: { tcp: ["1"], within: 1s }
@@ -58,6 +70,8 @@ esac
 export async function installLabDb(lab: Lab, host: string): Promise<void> {
   await lab.write(host, START, START_SCRIPT, "755");
   await lab.run(host, ["mkdir", "-p", STATE, dirname(PRODUCT_FILE)]);
+  await lab.run(host, ["sh", "-c", "id labdb || useradd -m -s /bin/bash labdb"]);
+  await lab.write(host, SECRET_FILE, "s3cret-of-labdb\n", "600");
   await lab.write(host, PRODUCT_FILE, DEFINITION);
 }
 

@@ -187,7 +187,9 @@ processes() {
   fi
   ls -l /proc/[0-9]*/exe 2>/dev/null |
     sed -n 's#^[^ ]* *[0-9]* *\([^ ]*\) .* /proc/\([0-9]*\)/exe -> \(.*\)$#\2 \1 \3#p' >"$work/all"
-  grep -lF -e "$root/" -e "$real/" /proc/[0-9]*/cmdline 2>/dev/null | tr '\n' ' ' >"$work/naming"
+  # One search for all processes: a host may have thousands.
+  with_root=$(grep -lF -e "$root/" -e "$real/" /proc/[0-9]*/cmdline 2>/dev/null | tr '\n' ' ')
+  with_name=$(printf '%s' "$programs" | tr / '\n' | grep . | grep -lF -f - /proc/[0-9]*/cmdline 2>/dev/null)
   while read -r pid owner path; do
     if { read -r comm <"/proc/$pid/comm"; } 2>/dev/null &&
       { is_named "$pid" "${path% (deleted)}" "$comm" || ours "$pid" "${path% (deleted)}"; }; then
@@ -251,7 +253,8 @@ value_of() {
 is_named() {
   [ -n "$programs" ] || return 1
   interpreted=
-  case ${2##*/} in python* | perl* | ruby* | node* | bash | dash | sh | ksh* | zsh*)
+  case $with_name in *"/proc/$1/cmdline"*) executable=${2##*/} ;; *) executable= ;; esac
+  case $executable in python* | perl* | ruby* | node* | bash | dash | sh | ksh* | zsh*)
     interpreted=$({ tr '\000' '\n' <"/proc/$1/cmdline"; } 2>/dev/null | sed -n -e 1d -e '/^-[a-z]*[cem]$/q' -e '/^-/d' -e 's#.*/##' -e p -e q) ;;
   esac
   case $programs in *"/${2##*/}/"* | *"/${3:-?}/"* | *"/${interpreted:-?}/"*) ;; *) return 1 ;; esac
@@ -263,7 +266,7 @@ ours() {
   [ -n "$root" ] || return 1
   if under "$2"; then return 0; fi
   naming=no
-  case " $(cat "$work/naming")" in *" /proc/$1/cmdline "*) naming=yes ;; esac
+  case " $with_root" in *" /proc/$1/cmdline "*) naming=yes ;; esac
   case ${2##*/} in
     java* | python* | perl* | ruby* | node* | bash | dash | sh | ksh* | zsh*) ;;
     *) [ "$naming" = yes ] || return 1 ;;

@@ -100,8 +100,8 @@ function maybeOwed(input: RunbookInput, node: ClusterNode): HandLine[] {
     const action = definition.actions[phase.do];
     if (!action) return [];
     const command = typedCommand(input, nodeNamed(snapshot.cluster, node.name), {
+      ...action,
       argv: action.run,
-      user: action.user,
       acts: true,
     });
     return [say(`Only if ${phase.owing} was taken away by the stop before, give it back:`), ...command];

@@ -17,13 +17,17 @@ afterAll(async () => {
   await Promise.all([ours, theirs].map((authority) => authority[Symbol.asyncDispose]()));
 });
 
-async function server(authority: Authority) {
+async function server(authority: Authority, options: object = {}) {
   const { cert, key } = await authority.issue("localhost");
   const received: (string | undefined)[] = [];
-  const https = createServer({ cert: readFileSync(cert ?? ""), key: readFileSync(key ?? "") }, (request, response) => {
-    received.push(request.headers.authorization);
-    response.end('{"health":"true"}');
-  });
+  const https = createServer(
+    { ...options, cert: readFileSync(cert ?? ""), key: readFileSync(key ?? "") },
+    (request, response) => {
+      received.push(request.headers.authorization);
+      response.statusCode = Number(request.url?.slice(1)) || 200;
+      response.end('{"health":"true"}');
+    },
+  );
   await new Promise<void>((resolve) => https.listen(0, "127.0.0.1", resolve));
   onTestFinished(() => void https.close());
   return { port: (https.address() as AddressInfo).port, received };
@@ -31,7 +35,8 @@ async function server(authority: Authority) {
 
 async function ask(port: number, more: object) {
   const http = { url: "https://{address}:{port}/health", authority: ours.ca, serverName: "localhost", ...more };
-  const at = ports({ definitions: new Map([["toy", definition({ probes: { health: { http } } })]]) });
+  const options = { scheme: { type: "choice", of: ["http", "https"], default: "http", why: "." } };
+  const at = ports({ definitions: new Map([["toy", definition({ options, probes: { health: { http } } })]]) });
   return (await runProbe(node({ keys: { id: null, port, member: null } }), "health", at, calm())).yields;
 }
 
@@ -61,4 +66,39 @@ test("nor does one with the authority's certificate for another name", async () 
   const yields = await ask(port, { tokenFile: secret("t0ken"), serverName: "db.example" });
   expect(yields).toMatchObject({ result: "unknown" });
   expect(received).toEqual([]);
+});
+
+test("a server that requires a client certificate gets it, and each failure names its cause", async () => {
+  const { port } = await server(ours, { requestCert: true, ca: readFileSync(ours.ca) });
+  const { cert: certificate, key } = await ours.issue("client");
+  expect(await ask(port, { certificate, key })).toMatchObject({ value: { status: 200 } });
+  const failures: [object, RegExp][] = [
+    [{}, /tlsCert/],
+    [{ authority: theirs.ca }, /unknown CA.*tlsCa/],
+    [{ serverName: "db.example" }, /not for db.example.*tlsServerName/],
+    [{ authority: "/no/such.pem" }, /CA file \/no\/such.pem cannot be read/],
+    [{ certificate }, /holds no private key/],
+    [{ url: "http://{address}:{port}/" }, /may require TLS/],
+    [{ certificate, key, url: "https://{address}:{port}/401" }, /valid login/],
+    [{ certificate, key, url: "https://{address}:{port}/403" }, /denies access/],
+  ];
+  for (const [more, cause] of failures)
+    expect(await ask(port, more)).toMatchObject({ result: "unknown", reason: expect.stringMatching(cause) });
+});
+
+test("401 is a value for a probe that provides for no login", async () => {
+  const { port } = await server(ours);
+  expect(await ask(port, { url: "https://{address}:{port}/401" })).toMatchObject({ value: { status: 401 } });
+});
+
+test("an option cannot make it send a secret without TLS", async () => {
+  const { port } = await server(ours);
+  const yields = await ask(port, { url: "{scheme}://{address}:{port}/", tokenFile: secret("t0ken") });
+  expect(yields).toMatchObject({ reason: expect.stringContaining("never sent in clear text") });
+});
+
+test("with keys, nothing else of the answer is published", async () => {
+  const { port } = await server(ours);
+  expect(await ask(port, { keys: ["health"] })).toMatchObject({ value: { json: { health: "true" } } });
+  expect(JSON.stringify(await ask(port, { keys: ["other"] }))).not.toContain("health");
 });

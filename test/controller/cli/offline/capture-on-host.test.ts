@@ -83,8 +83,8 @@ test("a port is open where something listens and closed where nothing does", asy
   const hex = (n: number) => n.toString(16).toUpperCase().padStart(4, "0");
   const found = await look(
     `ports ports ${port}:${hex(port)} 1:0001`,
-    `get ping 5 http://127.0.0.1:${port}/ping`,
-    "get refused 5 http://127.0.0.1:1/ping",
+    `get ping 5 no '' http://127.0.0.1:${port}/ping`,
+    "get refused 5 no '' http://127.0.0.1:1/ping",
   );
   server.closeAllConnections();
   server.close();
