@@ -282,7 +282,7 @@ conditions:
     stalls: { after: "{electionWithin}", while: "@unelected", same: row.lagMb }
     lastError: >-
       !@unelected ? "" : postgres.paused ? "Patroni elects no leader in maintenance mode: " + @patronictl + " resume" :
-      "Patroni does not promote a replica that lags or was not synchronous. If no newer copy survives, give up the writes it lacks: " +
+      "Patroni does not promote a replica that may lack writes. If no newer copy survives, give them up: " +
       @patronictl + " failover " + postgres.cluster + " --candidate " + row.member + " --force"
 
   drained:

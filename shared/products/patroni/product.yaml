@@ -198,6 +198,8 @@ conditions:
       - that: unit.active == "active" && unit.mainPid > 0
         says: '"unit up, pid " + string(int(unit.mainPid))'
         else: '"the unit is " + unit.active + " (" + unit.sub + ")"'
+      - that: "!@unitDown || @ownServers.size() == 0"
+        else: '"PostgreSQL runs without Patroni"'
       - that: patroni.json != null && patroni.json.state == "running"
         else: >-
           patroni.json == null ? "Patroni does not answer" :
@@ -247,7 +249,7 @@ conditions:
     hopeless:
       - that: unit.loaded == "not-found"
         says: '"this host has no unit " + option.unit'
-      - that: unit.active == "failed"
+      - that: unit.active == "failed" && @ownServers.size() == 0
         says: '"the unit has failed"'
     steady: { looks: 2, same: unit.mainPid }
     flaps: { of: unit.restarts, most: 3 }

@@ -15,7 +15,12 @@ test("a blank lag refuses a stop", () => {
 
 test("a failover is advised only while there is no leader", () => {
   const advise = (postgres: unknown) => {
-    const snapshot = { cluster: clusterOf(), definition: atscale, readObservation: sightOf(upWorld(postgres)), baseline: {} };
+    const snapshot = {
+      cluster: clusterOf(),
+      definition: atscale,
+      readObservation: sightOf(upWorld(postgres)),
+      baseline: {},
+    };
     return readNow(snapshot, "bi-03", atscale.conditions.up?.lastError ?? "");
   };
   const lagging = { ...replica("bi-03", 40), state: "running" };
