@@ -1,7 +1,7 @@
 /** Members that run and do not serve, a server that its unit left behind, and an arbitrator. */
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { CLIENT } from "../three-nodes/database.ts";
-import { restore } from "../three-nodes/shared-cluster.ts";
+import { planOfStart, restore } from "../three-nodes/shared-cluster.ts";
 import { until } from "../until.ts";
 import { CLUSTER, NODES, PROVIDER_TLS } from "./configuration.ts";
 import { LONG, query } from "./database.ts";
@@ -15,11 +15,16 @@ const waitForStatus = (host: string, name: string, value: string): Promise<unkno
     (await query(hosts, host, `show status like '${name}'`)).endsWith(`\t${value}`),
   );
 
+/** Unlike a pulled cable, it leaves the agent reachable. */
+const changeRoutes = (verb: "add" | "del"): string =>
+  ["gal-1", "gal-2"].map((peer) => `ip route ${verb} blackhole ${hosts.address(peer)}`).join("; ");
+const rejectQueries = (which: string): string => `mariadb --skip-ssl -e 'set global wsrep_reject_queries = ${which}'`;
+
 test.for([
-  ["rejects queries", "wsrep_reject_queries = ALL", "wsrep_reject_queries = NONE"],
-  ["has no quorum", "wsrep_provider_options = 'gmcast.isolate=1'", "wsrep_provider_options = 'gmcast.isolate=0'"],
+  ["rejects queries", rejectQueries("ALL"), rejectQueries("NONE")],
+  ["has no quorum", changeRoutes("add"), changeRoutes("del")],
 ] as const)("a member that %s is not up, and refuses a roll", limit, async ([cause, fault, remedy]) => {
-  await query(hosts, "gal-3", `set global ${fault}`);
+  await runShell("gal-3", fault);
   try {
     await until("it refuses a client", LONG.deadlineMs, () =>
       query(hosts, "gal-3", "select max(number) from shop.writes").then(
@@ -30,7 +35,7 @@ test.for([
     expect(await runMuster("plan roll shop", REFUSED)).toContain("others-synced");
     expect(await runMuster("status shop")).toMatch(new RegExp(`2/3.*${cause}`));
   } finally {
-    await query(hosts, "gal-3", `set global ${remedy}`);
+    await runShell("gal-3", remedy);
     await waitForStatus("gal-3", "wsrep_local_state_comment", "Synced");
   }
 });
@@ -65,4 +70,17 @@ test("a cluster with a named arbitrator is up, and restarts", limit, async () =>
   } finally {
     await hosts.exec(CLIENT, ["systemctl", "stop", "witness"], LONG);
   }
+});
+
+test("units that started at boot and found no cluster leave copies that are not taken for old", limit, async () => {
+  await runMuster("stop shop --yes");
+  await Promise.all(
+    NODES.map(async (host) => {
+      await hosts.reboot(host);
+      // As an enabled unit does. It gives up after pc.wait_prim_timeout.
+      await runShell(host, "! systemctl start mariadb");
+    }),
+  );
+  expect((await planOfStart(hosts, database)).refused).toEqual([]);
+  await runMuster("start shop --yes");
 });
