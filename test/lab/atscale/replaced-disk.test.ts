@@ -86,6 +86,7 @@ test.each([
       const failover = /\S+patronictl -c \S+ failover .*? --force/.exec(said)?.[0] ?? "false";
       expect((await asAtScale(hosts, "at-eng2", failover)).exitCode, said).toBe(0);
       await runMuster(`resume ${CLUSTER}`, 0);
+      await runMuster(`watch ${CLUSTER}`, 0);
     }
 
     const started = (await commandsSince(hosts, stopped)).filter(({ host }) => ROLES[host] === "engine");
