@@ -26,7 +26,7 @@ export interface ProbeDependencies extends HostDefinitions {
   readonly intrusive?: IntrusiveJobs | undefined;
   readonly cache: ProbeCache;
   /** Listening sockets of this host, on any address. */
-  readonly listeners: () => Listeners;
+  readonly listeners: (quick?: boolean) => Listeners;
   /** Where proc is mounted. */
   readonly proc: string;
   /** How commands run here, systemd or detached; reported in the roll call. */

@@ -201,7 +201,7 @@ function probeDependencies({
     intrusive,
     unkillable: new UnkillableProcesses(),
     cache: new ProbeCache(systemClock),
-    listeners: () => readListeners("/proc"),
+    listeners: (quick) => readListeners("/proc", quick),
     proc: "/proc",
     runner: runner ?? config.runner,
     ledgerRoom,

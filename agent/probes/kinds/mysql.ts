@@ -48,7 +48,11 @@ export async function connectMysql({ question, mayServe }: SqlServer, signal: Ab
       socket: (connection as Connection & { stream: Socket }).stream,
       query: (statement) => query(connection, statement),
       quoted: (name) => `\`${name.replaceAll("`", "``")}\``,
-      destroy: () => connection.destroy(),
+      destroy: () => {
+        // Sends COM_QUIT at once unless a statement is running: without it the server logs an aborted connection.
+        connection.end(() => {});
+        connection.destroy();
+      },
     };
   } catch (error) {
     socket.destroy();

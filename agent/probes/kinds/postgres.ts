@@ -62,7 +62,11 @@ export async function connectPostgres({ question, mayServe }: SqlServer, signal:
     socket: client.connection.stream,
     query: (statement) => query(client, socket, statement),
     quoted: (name) => `"${name.replaceAll('"', '""')}"`,
-    destroy: () => socket.destroy(),
+    destroy: () => {
+      // Without it the server logs a TLS connection as reset.
+      if (ssl && client.connection.stream.writable) client.connection.stream.write(TERMINATE);
+      socket.destroy();
+    },
   };
 }
 
@@ -74,6 +78,7 @@ const LOGIN_REFUSED = /^(28...|3D000|42501)$/;
 const ASKS_FOR_CLEAR_TEXT = "authenticationCleartextPassword";
 /** int2, int4, oid, float4 and float8: every other number may lose digits. */
 const NUMBERS: ReadonlySet<number> = new Set([21, 23, 26, 700, 701]);
+const TERMINATE = Buffer.from("X\0\0\0\x04");
 const BOOLEAN = 16;
 const isTrue = (text: string) => text === "t";
 

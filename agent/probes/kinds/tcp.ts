@@ -27,15 +27,18 @@ export async function tcpProbe(
   targets: readonly string[],
   address: string,
   withinMs: number,
-  listeners: (() => Listeners) | null,
+  listeners: ((quick?: boolean) => Listeners) | null,
   signal: AbortSignal,
 ): Promise<ProbeAnswer> {
   const deadline = AbortSignal.any([signal, AbortSignal.timeout(withinMs)]);
+  const listed = listeners?.(true);
   const ports = await Promise.all(
     targets.map(async (text) => {
       const target = parseTarget(text, address);
-      const answer = await connect(target, deadline);
       const own = listeners !== null && target.address === address;
+      // Servers log and count a connection that ends before the login.
+      const isListed = own && listed?.kind === "known" && listed.ports.has(target.port);
+      const answer: Answer = isListed ? { state: "open" } : await connect(target, deadline);
       return {
         port: target.port,
         ...(answer.state === "closed" && own ? doubleCheck(target.port, listeners()) : answer),

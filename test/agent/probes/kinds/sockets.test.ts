@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { createServer as createHttp } from "node:http";
-import { type AddressInfo, createServer, type Server } from "node:net";
+import { type AddressInfo, connect, createServer, type Server } from "node:net";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { httpProbe } from "../../../../agent/probes/kinds/http.ts";
@@ -155,3 +155,12 @@ time.sleep(0.2); print(p, flush=True); time.sleep(300)`;
   const [line] = (await once(child.stdout, "data")) as [Buffer];
   return Number(line);
 }
+
+test("a port that this host lists is open without a connection that its server would log", async () => {
+  let connections = 0;
+  const server = createServer((socket) => socket.end(String(++connections)));
+  const port = await listen(server);
+  const answer = await tcpProbe([String(port)], "127.0.0.1", 30_000, (quick) => readListeners("/proc", quick), calm());
+  expect(answer.yields).toMatchObject({ value: { ports: [{ port, state: "open" }] } });
+  expect((await connect(port, "127.0.0.1").toArray()).join("")).toBe("1");
+});
