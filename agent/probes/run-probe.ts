@@ -3,7 +3,7 @@
  * A probe must never change anything on its host, unless its definition declares it intrusive.
  */
 import { isEnabled } from "../../shared/definition/feature-flags.ts";
-import { isIntrusive } from "../../shared/definition/intrusive-probe.ts";
+import { isIntrusive } from "../../shared/state/intrusive-probe.ts";
 import { byKind } from "../../shared/definition/probe-kind.ts";
 import type { Definition, ProbeDefinition } from "../../shared/definition/schema.ts";
 import { resolveTemplate, templateContext } from "../../shared/definition/template.ts";

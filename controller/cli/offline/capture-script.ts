@@ -5,7 +5,7 @@
 import { readFileSync } from "node:fs";
 import type { Cluster, ClusterNode } from "../../../shared/cluster/cluster.ts";
 import { addVariables, expandEnvironment } from "../../../shared/definition/command-environment.ts";
-import { isIntrusive } from "../../../shared/definition/intrusive-probe.ts";
+import { isIntrusive } from "../../../shared/state/intrusive-probe.ts";
 import { commandOf } from "../../../shared/definition/probe-command.ts";
 import { type ByProbeKind, byKind } from "../../../shared/definition/probe-kind.ts";
 import { expectsAccess, httpRequestOf, type ProbeOf } from "../../../shared/definition/schema/probe-schema.ts";

@@ -1,6 +1,6 @@
 /** What a person types to see what a probe reads. Pure. */
 import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
-import { isIntrusive } from "../../../shared/definition/intrusive-probe.ts";
+import { isIntrusive } from "../../../shared/state/intrusive-probe.ts";
 import {
   type HttpRequest,
   httpRequestOf,

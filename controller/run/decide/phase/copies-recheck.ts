@@ -7,6 +7,7 @@ import type { ObservationReader } from "../../../observations/observation-reader
 import { rankWithRecord } from "../../../observations/recorded-copies.ts";
 import { refuseRunning } from "../../../plan/bindings/binding-refusals.ts";
 import { type CopyEvidence, refuseDefect } from "../../../plan/bindings/first-copy.ts";
+import { listPendingProbes, refusePending } from "../../../plan/intrusive-probes.ts";
 import type { Refusal } from "../../../plan/plan-types.ts";
 import type { BoundNow, Run, RunPhase } from "../../model/run.ts";
 import { skippedIn } from "../../model/skipped-nodes.ts";
@@ -63,6 +64,8 @@ export function checkCopies(run: Run, input: DecisionInput, phase: RunPhase, run
   if (binding === null || !expected || (running && phase.plan.nodes.length === 0)) return null;
   const evidence = gatherEvidence(run, input, binding);
   if (!evidence) return null;
+  const recovering = awaitIntrusive(run, input, phase);
+  if (recovering) return recovering;
   const found = running
     ? refuseRunning(binding, expected.node, evidence.copies, (node) => isStopped(run, input, node))
     : refuseDefect(evidence, expected.node, `abort and run muster start ${run.cluster.name}`);
@@ -87,6 +90,22 @@ export function checkCopies(run: Run, input: DecisionInput, phase: RunPhase, run
   const now: BoundNow = { node: instead.node, identity: instead.of, detail: instead.says };
   const reason = `the planned ${binding} is not the newest copy: planned ${describeBound(expected)}, but ${describeBound(now)} is ahead`;
   return pause(input, "roles-changed", reason, now.node, { binding, ...now });
+}
+
+/** Any node whose position is being recovered may turn out to be the newest. This wait does not count against the shorter deadlines. */
+function awaitIntrusive(run: Run, input: DecisionInput, phase: RunPhase): Decision | null {
+  const without = [...run.plan.without, ...skippedIn(run)];
+  const pending = listPendingProbes(run.cluster, input.definition, currentObservations(run, input), without);
+  const [first] = pending;
+  if (!first) return null;
+  if (input.now - input.timers.sinceMs > scaledDeadline(first.withinMs + COPIES_WITHIN_MS, input.speed))
+    return pauseFor(input, { ...refusePending(first), passesWhen: "it has ended" }, first.node);
+  const nodes = pending.map(({ node }) => node);
+  return {
+    sentence: `Waiting for ${shortList(nodes)}, right before ${phase.plan.name} (${first.reason}).`,
+    timers: { ...input.timers, heldBackMs: null },
+    effects: pending.map(({ node, probe }) => ({ do: "probe", node, probes: [probe], floor: run.floor })),
+  };
 }
 
 /** Whether the copies alone show that the phase begins with the right node. */

@@ -1,7 +1,7 @@
 /**
  * Disks that change between a stop and the first node's start. Judged by the commands that the hosts began.
  */
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
 import { choicesOf } from "../../../../controller/run/pause-options.ts";
 import type { Yield } from "../../../../shared/state/observation.ts";
 import { atscaleScene, type Scene, THREE } from "../../../support/virtual-atscale.ts";
@@ -75,4 +75,20 @@ test("a retry reads the copy again, the leader cannot be skipped instead, and an
   await fleet.ask({ do: "resume", who, accept: ["leader-unread:e1"] });
   await fleet.settled();
   expect(startedEngines(scene).slice(0, 2)).toEqual(["start e1", "start e1"]);
+});
+
+test("a start waits for an intrusive probe and says so, and pauses only after the probe's own deadline", async () => {
+  const scene = await runUntilCoordinatorStarts("start");
+  const { fleet } = scene;
+  const { probes } = fleet.definition;
+  const { controldata } = probes;
+  Object.assign(probes, { controldata: { ...controldata, intrusive: "replays its log", within: 300_000 } });
+  onTestFinished(() => void Object.assign(probes, { controldata }));
+  const putBack = swapDisk(scene, () => ({ result: "unknown", reason: "still running: it replays its log" }));
+  expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "probe-running", node: "e1" });
+  await fleet.ask({ do: "resume", who, accept: [] });
+  await fleet.until(() => /^Waiting for e1.*replays its log/.test(fleet.sentence), "it says why it waits");
+  expect(startedEngines(scene)).toEqual([]);
+  putBack();
+  expect((await fleet.settled()).life, fleet.sentence).toMatchObject({ how: "done" });
 });

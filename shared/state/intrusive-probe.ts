@@ -1,5 +1,5 @@
 /** What agents and controllers must agree on about probes that open a stopped node's data. */
-import type { CommandProbe, ProbeDefinition } from "./schema.ts";
+import type { CommandProbe, ProbeDefinition } from "../definition/schema.ts";
 
 export type IntrusiveProbe = CommandProbe & { readonly intrusive: string };
 
