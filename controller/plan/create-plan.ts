@@ -50,7 +50,7 @@ export function plan(request: PlanRequest): Plan {
     notes: [
       ...notes,
       ...bound.notes,
-      ...unaskedNotes(request, snapshot),
+      ...unaskedNotes(request, snapshot, phases),
       ...planNotes(request, snapshot, bound.boundNodes),
     ],
     rollCall: rollCallSummary(cluster, definition, phases, request.readObservation),

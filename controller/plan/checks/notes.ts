@@ -5,15 +5,23 @@ import { isEnabledHere } from "../../../shared/definition/feature-flags.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import { type ClusterSnapshot, evaluateState, goalOf } from "../node-states.ts";
 import { type BoundNodes, select } from "../phases/select.ts";
-import type { PlanRequest } from "../plan-types.ts";
+import type { PlannedPhase, PlanRequest } from "../plan-types.ts";
 import { ruleScope } from "./rule-scope.ts";
 
-/** What some nodes cannot be asked, although they count as up. Nodes with the same reason share a line. */
-export function unaskedNotes({ options }: PlanRequest, snapshot: ClusterSnapshot): string[] {
+/** What some nodes cannot be asked, although they count as up or for a requirement. Nodes with the same reason share a line. */
+export function unaskedNotes(
+  { definition, options }: PlanRequest,
+  snapshot: ClusterSnapshot,
+  phases: readonly PlannedPhase[],
+): string[] {
+  const required = phases.flatMap(({ requires = [] }) =>
+    requires.map((name) => definition.requirements[name]?.show ?? null),
+  );
+  const conditions = [...new Set([goalOf(definition, "start"), ...required])];
   const nodesBy = new Map<string, string[]>();
   for (const node of snapshot.cluster.nodes.filter(({ name }) => !options.without.includes(name))) {
-    const { verdict } = evaluateState(snapshot, node, goalOf(snapshot.definition, "start"));
-    for (const reason of verdict.holds === "yes" ? verdict.unasked : [])
+    const verdicts = conditions.map((condition) => evaluateState(snapshot, node, condition).verdict);
+    for (const reason of new Set(verdicts.flatMap((verdict) => (verdict.holds === "yes" ? verdict.unasked : []))))
       nodesBy.set(reason, [...(nodesBy.get(reason) ?? []), node.name]);
   }
   return [...nodesBy].map(([reason, nodes]) => `${nodes.join(", ")}: ${reason}`);

@@ -48,7 +48,7 @@ const OLD_CAPTURE: Outputs = { alarms: undefined, members: undefined, processes:
 const repeat = (outputs: Outputs, count = 3) => Array.from({ length: count }, () => outputs);
 
 /** Node nN has the id aN, and differs from a healthy one by its outputs. n0 leads. */
-function plan(line: string, outputs: readonly Outputs[], { learner = -1, options = {} } = {}) {
+function plan(line: string, outputs: readonly Outputs[], { learner = -1, options = {}, cannotAsk = "" } = {}) {
   const [verb = "", ...without] = line.split(" --without ");
   const mapNodes = (make: (n: number) => object) => Object.fromEntries(outputs.map((_, n) => [`n${n}`, make(n)]));
   const declared = mapNodes((n) => ({ roles: [n === learner ? "learner" : "member"], member: `a${n}` }));
@@ -56,7 +56,9 @@ function plan(line: string, outputs: readonly Outputs[], { learner = -1, options
   const file = JSON.stringify({ cluster: "keys", product: "etcd", options, nodes: declared });
   const { cluster } = readCluster("keys.yaml", file, new Map([["etcd", definition]]));
   const capture = JSON.parse(JSON.stringify({ cluster: "keys", taken: "2026-01-10T02:00:00Z", nodes: captured }));
-  const readObservation = captureReader(capture, definition);
+  const readCaptured = captureReader(capture, definition);
+  const readObservation: typeof readCaptured = (node, probe) =>
+    probe === cannotAsk ? { seen: false, why: "cannot-ask", reason: "no such program" } : readCaptured(node, probe);
   const { nodes, notes, refused } = createPlan({
     cluster,
     definition,
@@ -127,6 +129,15 @@ test("a voter that is declared as a learner, or not at all, stops a roll", () =>
   const fourVoters = repeat({ members: printMembers(false, false, false, false) });
   expect(plan("roll", [...fourVoters, STOPPED], { learner: 3 }).refused).toContain("n3 votes");
   expect(plan("roll", fourVoters).refused).toContain("4 voters");
+});
+
+test("without etcdctl a roll says that the voters were not checked; a list that fails stops it", () => {
+  expect(plan("roll", repeat({}), { cannotAsk: "members" })).toMatchObject({
+    refused: "",
+    text: expect.stringContaining("not checked (members)"),
+  });
+  const members = { exit: 1, stdout: "", stderr: "Error: context deadline exceeded" };
+  expect(plan("roll", repeat({ members })).refused).toContain("member-floor");
 });
 
 test("a process outside the unit is not stopped, unless it belongs to another cluster's service", () => {
