@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import type { PhaseDefinition } from "../../shared/definition/schema.ts";
 import type { Results, Trial } from "./report/results.ts";
 import { overviewOf, sectionOf } from "./report/table.ts";
+import { formatVariantTable, mergeResults, type VariantResults } from "./report/variant-results.ts";
 
 const phase = (name: string, action: string, more: Partial<PhaseDefinition> = {}) =>
   ({ phase: name, do: action, ...more }) as PhaseDefinition;
@@ -54,4 +55,20 @@ test("the overview counts what was promised to a client, and shows what is missi
   const all = [{ ...results, trials, writes: { acknowledged: 900, missing: 1 } }];
   expect(overviewOf(all).split("\n").at(-1)).toBe("| some | 2 | 1 | 1 | 900 | 1 | 1 |");
   expect(rows({ trials })).toContain("|  | Leader | done | db-2; paused, **harm** | · |");
+});
+
+test("running one test again hides neither another's failure, nor a lost write, nor a silent probe", () => {
+  const failed = { passed: false, commit: "aaa" };
+  const whole: VariantResults = {
+    ...{ product: "some", flags: "--release 13", system: "Debian 13", server: "Some 2.1", day: "2026-01-02" },
+    ...{ partial: false, tests: { stop: failed, roll: failed }, writes: { acknowledged: 900, missing: 1 } },
+    silentProbes: { left: null },
+  };
+  const again: VariantResults = {
+    ...whole,
+    ...{ partial: true, tests: { roll: { passed: true, commit: "bbb" } }, writes: { acknowledged: 50, missing: 0 } },
+    silentProbes: { left: null, saved: null },
+  };
+  expect(formatVariantTable([mergeResults(whole, again)])).toContain("| 1 of 2 | 1 of 900 | **left** | aaa, bbb |");
+  expect(formatVariantTable([again])).toContain("| 1 of 1 selected |");
 });
