@@ -144,6 +144,8 @@ make_root() { # NODE ALL-NODES...
   mount -t overlay "$LAB_PREFIX-$1" "$root" -o "lowerdir=$lower,upperdir=$state/disk/upper,workdir=$state/disk/work"
   echo "$1" >"$root/etc/hostname"
   host_names "${@:2}" >"$root/etc/hosts"
+  # Else each installation of a package indexes all manual pages.
+  rm -f "$root/var/lib/man-db/auto-update"
   rm -f "$root/etc/resolv.conf" "$root/etc/machine-id"
   tr -d - </proc/sys/kernel/random/uuid >"$root/etc/machine-id"
   # Nothing that the machine has enabled, and nothing it has logged, belongs to the node.

@@ -49,6 +49,8 @@ export async function planOfStart(hosts: Hosts, { cluster }: Database): Promise<
   return await until("every agent answers", SEEN_WITHIN_MS, async () => {
     const { stdout } = await muster(hosts, `plan start ${cluster} -o json`, RESTS_WITHIN_MS);
     const plan: PlanDocument | null = stdout ? JSON.parse(stdout) : null;
-    return plan?.refused.some(({ rule }) => rule === "agent-silent") ? null : plan;
+    // A controller that does not lead yet answers with an error document.
+    if (!plan?.refused) return null;
+    return plan.refused.some(({ rule }) => rule === "agent-silent" || rule === "probe-running") ? null : plan;
   });
 }
