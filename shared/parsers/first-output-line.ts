@@ -1,12 +1,14 @@
 import type { RawOutput } from "../state/observation.ts";
+import { isLogRecord } from "./json-after-banner.ts";
 import { sanitizeLines } from "./sanitize.ts";
 
 /** Long enough for a cause, short enough for one line of a status. */
 const QUOTE_CHARS = 200;
 
-/** The first line that a program printed, as a reason: from stderr, else from stdout. */
+/** The first line that a program printed, as a reason: from stderr, else from stdout. Warnings in JSON come last. */
 export function firstOutputLine(raw: Pick<RawOutput, "stdout" | "stderr">): string {
-  const line = [raw.stderr, raw.stdout].flatMap(sanitizeLines).find((text) => text.trim() !== "");
+  const lines = [raw.stderr, raw.stdout].flatMap(sanitizeLines).filter((text) => text.trim() !== "");
+  const line = lines.find((text) => !isLogRecord(text)) ?? lines[0];
   if (line === undefined) return "nothing was printed";
   return [...line.trim().slice(0, 2 * QUOTE_CHARS)].slice(0, QUOTE_CHARS).join("");
 }

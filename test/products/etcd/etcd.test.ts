@@ -136,8 +136,9 @@ test("without etcdctl a roll says that the voters were not checked; a list that 
     refused: "",
     text: expect.stringContaining("not checked (members)"),
   });
-  const members = { exit: 1, stdout: "", stderr: "Error: context deadline exceeded" };
-  expect(plan("roll", repeat({ members })).refused).toContain("member-floor");
+  const warning = '{"level":"warn","logger":"etcd-client","msg":"retrying of unary invoker failed"}';
+  const members = { exit: 2, stdout: "", stderr: `${warning}\nError: etcdserver: authentication failed` };
+  expect(plan("roll", repeat({ members })).refused).toMatch(/member-floor: .*authentication failed/);
 });
 
 test("a process outside the unit is not stopped, unless it belongs to another cluster's service", () => {
