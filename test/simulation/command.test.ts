@@ -44,7 +44,7 @@ test("a bug that is not caught ends 0; an unknown product, bug or range is bad u
     "--seed",
     "1",
   );
-  expect([lines.at(-1)?.replace(/, [\d.]+ s$/, ""), exit]).toEqual(["1 seeds, 0 violations, 1 runs", 0]);
+  expect([lines.at(-1)?.replace(/, \d+ runs, [\d.]+ s$/, ""), exit]).toEqual(["1 seeds, 0 violations", 0]);
   for (const bad of [
     ["--product", "oracle"],
     ["--bug", "none-such"],

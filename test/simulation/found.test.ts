@@ -8,8 +8,8 @@ import { Operator } from "./operator.ts";
 import { product } from "./products/atscale.ts";
 import { Stage } from "./stage.ts";
 
-async function begun(): Promise<{ stage: Stage; operator: Operator }> {
-  const stage = await Stage.build({ model: product, scene: product.measured, dice: dice(3), controllers: 1 });
+async function begun(controllers = 1): Promise<{ stage: Stage; operator: Operator }> {
+  const stage = await Stage.build({ model: product, scene: product.measured, dice: dice(3), controllers });
   const operator = new Operator(stage, dice(4));
   await stage.someoneLeads();
   await operator.apply(stage.scene.text);
@@ -80,6 +80,39 @@ test("a command whose event waited long for NATS is not sent on the basis of ear
   await stage.clock.until(() => operator.run?.life.is === "ended", 900_000);
   expect(away).toBe(true);
   expect(stage.witness.faults).toEqual([]);
+});
+
+test("a leader with nothing to write restores the lost end of a run", async () => {
+  const { stage, operator } = await begun();
+  await stage.clock.until(() => operator.run?.life.is === "ended", 600_000);
+  await stage.pass(10_000);
+  const gone = stage.nats.loseTail(JOURNAL_STREAM, 3);
+  stage.witness.logs.lost(gone);
+  await stage.pass(10_000);
+  expect(gone.filter((subject) => !stage.nats.last(JOURNAL_STREAM, subject))).toEqual([]);
+});
+
+test("a run whose end was lost is not continued beside the run that began after it", async () => {
+  const { stage, operator } = await begun(2);
+  await stage.clock.until(() => operator.run?.life.is === "ended", 600_000);
+  const { length: started } = stage.witness.starts;
+  // The next run's first event is in flight during the loss, and its writer never comes back.
+  stage.watch = (process, kind, when) => {
+    if (kind !== "bus.create") return;
+    if (when === "before") stage.witness.logs.lost(stage.nats.loseTail(JOURNAL_STREAM, 8));
+    else {
+      process.freeze();
+      stage.watch = () => undefined;
+    }
+  };
+  await operator.start("stop", null);
+  // The next leader pauses if its clock is behind.
+  await operator.choose(true, 0);
+  await stage.clock.until(() => operator.run?.life.is === "ended", 600_000);
+  expect(stage.witness.logs.of("bi.1").events().at(-1)).toMatchObject({ type: "run-ended", how: "aborted" });
+  expect(stage.witness.starts.slice(started).filter(({ id }) => !id.startsWith("bi.2/"))).toEqual([]);
+  expect(operator.run).toMatchObject({ id: "bi.2", life: { how: "done" } });
+  expect(stage.world.harms).toEqual([]);
 });
 
 const isSeen = (operator: Operator, node: string) => operator.open?.run.phases[1]?.steps.get(node)?.is === "seen";
