@@ -3,11 +3,11 @@
  * A probe must never change anything on its host, unless its definition declares it intrusive.
  */
 import { isEnabled } from "../../shared/definition/feature-flags.ts";
-import { isIntrusive } from "../../shared/state/intrusive-probe.ts";
 import { byKind } from "../../shared/definition/probe-kind.ts";
 import type { Definition, ProbeDefinition } from "../../shared/definition/schema.ts";
 import { resolveTemplate, templateContext } from "../../shared/definition/template.ts";
 import { MusterError } from "../../shared/errors.ts";
+import { isIntrusive } from "../../shared/state/intrusive-probe.ts";
 import { nodeDefinition } from "../node-definition.ts";
 import type { NodeRef } from "../node-ref.ts";
 import { optionsHere } from "../options-here.ts";

@@ -1,7 +1,7 @@
 /** What a plan or a run knows and says of intrusive probes. Pure. */
 import type { Cluster } from "../../shared/cluster/cluster.ts";
-import { isIntrusive, NOT_RUN_YET, STILL_RUNNING } from "../../shared/state/intrusive-probe.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
+import { isIntrusive, NOT_RUN_YET, STILL_RUNNING } from "../../shared/state/intrusive-probe.ts";
 import type { ObservationReader } from "../observations/observation-reader.ts";
 import type { PlanRequest, Refusal } from "./plan-types.ts";
 

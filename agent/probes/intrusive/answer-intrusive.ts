@@ -1,8 +1,8 @@
 /** Answers a request for an intrusive probe at once: with a result that still holds, or with why there is none yet. */
 import { isDeepStrictEqual } from "node:util";
-import { type IntrusiveProbe, NOT_RUN_YET, STILL_RUNNING } from "../../../shared/state/intrusive-probe.ts";
 import { formatDuration } from "../../../shared/duration-text.ts";
 import { LIMITS } from "../../../shared/limits.ts";
+import { type IntrusiveProbe, NOT_RUN_YET, STILL_RUNNING } from "../../../shared/state/intrusive-probe.ts";
 import type { NodeName } from "../../commands/node-guard.ts";
 import { runBounded } from "../../host/bounded-command.ts";
 import { type PreparedCommand, prepareCommand } from "../kinds/command.ts";

@@ -5,13 +5,13 @@
 import { readFileSync } from "node:fs";
 import type { Cluster, ClusterNode } from "../../../shared/cluster/cluster.ts";
 import { addVariables, expandEnvironment } from "../../../shared/definition/command-environment.ts";
-import { isIntrusive } from "../../../shared/state/intrusive-probe.ts";
 import { commandOf } from "../../../shared/definition/probe-command.ts";
 import { type ByProbeKind, byKind } from "../../../shared/definition/probe-kind.ts";
 import { expectsAccess, httpRequestOf, type ProbeOf } from "../../../shared/definition/schema/probe-schema.ts";
 import type { Definition, ProbeDefinition } from "../../../shared/definition/schema.ts";
 import { expandFields, resolveTemplate, templateContext } from "../../../shared/definition/template.ts";
 import { MusterError } from "../../../shared/errors.ts";
+import { isIntrusive } from "../../../shared/state/intrusive-probe.ts";
 import { probesOf } from "../../plan/required-probes.ts";
 import { buildCurlArguments } from "../../plan/runbook/curl-arguments.ts";
 

@@ -1,6 +1,5 @@
 /** What a person types to see what a probe reads. Pure. */
 import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
-import { isIntrusive } from "../../../shared/state/intrusive-probe.ts";
 import {
   type HttpRequest,
   httpRequestOf,
@@ -11,6 +10,7 @@ import {
   type TlsSettings,
 } from "../../../shared/definition/schema/probe-schema.ts";
 import { expandFields } from "../../../shared/definition/template.ts";
+import { isIntrusive } from "../../../shared/state/intrusive-probe.ts";
 import { buildCurlArguments } from "./curl-arguments.ts";
 import { type HandLine, type RunbookInput, run, say } from "./runbook-types.ts";
 import { filled, quoted, type TypedCommand, typedCommand } from "./typed-command.ts";
