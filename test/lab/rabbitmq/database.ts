@@ -87,12 +87,9 @@ ${NODES.map((host) => `  ${host}: { roles: [member] }\n`).join("")}`,
 /** Each rabbitmqctl costs a second of CPU time, so it asks one node, and only once all units are up. */
 async function areAllRunning(hosts: Hosts): Promise<boolean> {
   for (const host of NODES) if ((await hosts.exec(host, ["systemctl", "is-active", UNIT])).exitCode !== 0) return false;
-  const { exitCode, stdout } = await hosts.exec(
-    "mq-1",
-    ["rabbitmqctl", "-q", "cluster_status", "--formatter=json"],
-    LONG,
-  );
-  return exitCode === 0 && JSON.parse(stdout).running_nodes.length === NODES.length;
+  const ask = () => hosts.run("mq-1", ["rabbitmqctl", "-q", "cluster_status", "--formatter=json"], LONG);
+  // Erlang gives a connection 7 s, which a busy machine can miss.
+  return JSON.parse(await ask().catch(ask)).running_nodes.length === NODES.length;
 }
 
 /** All at once: each may wait for another one. */
