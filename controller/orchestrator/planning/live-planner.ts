@@ -22,10 +22,12 @@ import type { Facts, Plan, PlannedNode, PlanOptions } from "../../plan/plan-type
 import { probesOf } from "../../plan/required-probes.ts";
 
 /**
- * Longer than the deadline of the slowest probe. Without an answer by then, the plan treats the reading as unknown.
+ * Longer than the deadline of most probes. Without an answer by then, the plan treats the reading as unknown.
  * Real time.
  */
 export const PLAN_WITHIN_MS = 20_000;
+/** The same where a periodic probe may take longer than that. With INTRUSIVE_WITHIN_MS, less than a client waits. */
+const SLOW_PLAN_WITHIN_MS = 45_000;
 /** How long a host may refuse the call before its readings count as unknown. Real time. */
 const SILENT_WITHIN_MS = 3_000;
 /** How often to check whether all agents have answered. Observations arrive within a few milliseconds of each other. */
@@ -158,6 +160,8 @@ async function probeAllNodes(
     const read = readObservation();
     return among.filter((node) => !answered(cluster, definition, node, read, facts));
   };
+  const isSlow = Object.values(definition.probes).some(({ beats, within }) => beats && within > PLAN_WITHIN_MS);
+  const withinMs = isSlow ? SLOW_PLAN_WITHIN_MS : PLAN_WITHIN_MS;
   let missing: readonly ClusterNode[] = nodes;
   while (!signal.aborted) {
     const waitedMs = technical.now() - began;
@@ -165,7 +169,7 @@ async function probeAllNodes(
     // An agent that has restarted meanwhile says nothing about its earlier answer.
     if (missing.length === 0) missing = unanswered(nodes);
     const silent = missing.every((node) => probeScheduler.silent.has(node.host));
-    if (missing.length === 0 || waitedMs > PLAN_WITHIN_MS || (silent && waitedMs > SILENT_WITHIN_MS)) break;
+    if (missing.length === 0 || waitedMs > withinMs || (silent && waitedMs > SILENT_WITHIN_MS)) break;
     await technical.sleep(POLL_MS);
   }
   return readObservation();
