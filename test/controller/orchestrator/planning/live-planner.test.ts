@@ -1,0 +1,51 @@
+/** How long a plan waits for probes. In virtual time. */
+import { expect, test } from "vitest";
+import type { ProbeScheduler } from "../../../../controller/agents/probe-scheduler.ts";
+import { emptyObservations, recordObservation } from "../../../../controller/observations/observation-store.ts";
+import { liveNodes } from "../../../../controller/orchestrator/planning/live-planner.ts";
+import { noFacts } from "../../../../controller/plan/plan-types.ts";
+import { systemClock } from "../../../../shared/clock.ts";
+import { readCluster } from "../../../../shared/cluster/load-cluster.ts";
+import { readDefinition } from "../../../../shared/definition/load-definition.ts";
+
+const TOY = `
+product: toy
+title: Toy
+source: none
+roles: { main: { title: Main } }
+actions: { start: { run: [/bin/true], goal: up } }
+conditions: { up: { says: up, all: [{ that: pid.exists }] } }
+procedures: { start: { phases: [{ phase: Start, on: all, do: start, why: . }] } }
+`;
+const FILE = "cluster: toys\nproduct: toy\nnodes: { a: { roles: [main] } }";
+
+test.each([
+  ["30s", 25_000, "up"],
+  ["5s", 25_000, "unknown"],
+  ["30s", 80_000, "unknown"],
+])("a probe with a deadline of %s that answers after %i ms shows the node as %s", async (within, takesMs, isNow) => {
+  const toy = readDefinition("toy.yaml", `${TOY}probes: { pid: { file: /run/toy.pid, within: ${within} } }`);
+  const { cluster, definition } = readCluster("toys.yaml", FILE, new Map([["toy", toy]]));
+  const observations = emptyObservations();
+  const observation = {
+    ...{ cluster: "toys", node: "a", host: "a", asker: "", boot: "b", start: "s", digest: toy.digest },
+    ...{ atMs: 0, tookMs: 0, probe: "pid", token: 1, sequence: 1 },
+    yields: { result: "seen", value: { exists: true } } as const,
+  };
+  let time = 0;
+  const now = () => time;
+  const sleep = async () => {
+    time += 1_000;
+    if (time === takesMs) recordObservation(observations, { observation, receivedAt: time, retained: false });
+  };
+  const request: ProbeScheduler["request"] = () => 0;
+  const dependencies = {
+    probeScheduler: { request, silent: new Map() } as ProbeScheduler,
+    observations,
+    now,
+    technical: { ...systemClock, now, sleep },
+    nextToken: () => 1,
+    signal: new AbortController().signal,
+  };
+  expect(await liveNodes(dependencies, cluster, definition, noFacts)).toMatchObject([{ isNow }]);
+});
