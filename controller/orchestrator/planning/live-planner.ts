@@ -160,7 +160,9 @@ async function probeAllNodes(
     const read = readObservation();
     return among.filter((node) => !answered(cluster, definition, node, read, facts));
   };
-  const isSlow = Object.values(definition.probes).some(({ beats, within }) => beats && within > PLAN_WITHIN_MS);
+  const isSlow = Object.values(definition.probes).some(
+    ({ beats, within }) => beats !== false && within > PLAN_WITHIN_MS,
+  );
   const withinMs = isSlow ? SLOW_PLAN_WITHIN_MS : PLAN_WITHIN_MS;
   let missing: readonly ClusterNode[] = nodes;
   while (!signal.aborted) {

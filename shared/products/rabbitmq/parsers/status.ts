@@ -24,7 +24,7 @@ const DEFAULTS = { alarms: [], listeners: {}, maintenance_status: {}, partitions
 const CAUSES: readonly (readonly [RegExp, string])[] = [
   [
     /TCP connection succeeded but Erlang distribution failed|Authentication failed \(rejected/,
-    "the node rejects rabbitmqctl. Give its user the server's .erlang.cookie; with TLS between nodes, set CTL_ERL_ARGS in rabbitmq-env.conf",
+    "the handshake of rabbitmqctl with the node failed. Unless the host is overloaded, give its user the server's .erlang.cookie; with TLS between nodes, set CTL_ERL_ARGS in rabbitmq-env.conf",
   ],
   [
     /epmd reports: node '[^']{1,255}' not running at all/,
