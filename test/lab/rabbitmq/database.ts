@@ -88,7 +88,7 @@ ${NODES.map((host) => `  ${host}: { roles: [member] }\n`).join("")}`,
 async function areAllRunning(hosts: Hosts): Promise<boolean> {
   for (const host of NODES) if ((await hosts.exec(host, ["systemctl", "is-active", UNIT])).exitCode !== 0) return false;
   const ask = () => hosts.run("mq-1", ["rabbitmqctl", "-q", "cluster_status", "--formatter=json"], LONG);
-  // Erlang gives a connection 7 s, which a busy machine can miss.
+  // On a busy machine the connection can time out.
   return JSON.parse(await ask().catch(ask)).running_nodes.length === NODES.length;
 }
 
