@@ -12,7 +12,7 @@ export const UNIT_ENVIRONMENT = "/etc/patroni_env.conf";
 /** By path. */
 export const SECRETS = { "/etc/muster/postgres-password": "monitor", "/etc/muster/rest-password": "switch" };
 
-export const usesQuorumCommit = ({ release, tls }: Variant): boolean => release === 13 && !tls;
+export const usesQuorumCommit = ({ release }: Variant): boolean => release === 13;
 
 export function selectPaths({ release }: Variant): { readonly programs: string; readonly data: string } {
   const major = release === 13 ? 17 : 15;
