@@ -6,7 +6,7 @@
 import { type ClusterNode, nodeNamed } from "../../../shared/cluster/cluster.ts";
 import { candidates, type ObservedBinding } from "../../observations/bindings.ts";
 import { type Copies, copiesOf, describeCopies, furthest } from "../../observations/furthest.ts";
-import { findRollback, rankWithRecord } from "../../observations/recorded-copies.ts";
+import { findRollback, rankWithRecord } from "./recorded-copies.ts";
 import { type ClusterSnapshot, evaluateState, goalOf } from "../node-states.ts";
 import type { BindingFact, Part, PlannedBinding, PlanRequest } from "../plan-types.ts";
 import { accept, fromFact, type Outcome, refuse, remembered, unseen } from "./binding-outcome.ts";
@@ -99,6 +99,7 @@ function checkFirstCopy(chosen: Outcome, evidence: CopyEvidence, { facts, option
     ...outcome.bound,
     ...(mine?.of ? { identity: mine.of } : {}),
     ...(defect ? { about: "", detail: describeCopies(copies)[node] ?? "" } : {}),
+    ...(defect && outcome.bound.standing === "confirmed-at-stop" ? { standing: "remembered" } : {}),
     ...(expected.length > 0 ? { copies: expected } : {}),
   };
   if (!defect) return { ...outcome, bound, warnings: warnOfLoss(evidence, node, last) };

@@ -3,7 +3,7 @@
  * a copy that was not read never passes while another one can be read. For the plan, and again right before the command. Pure.
  */
 import { type Copies, type Copy, comparePositions, describeCopies } from "../../observations/furthest.ts";
-import { findRollback } from "../../observations/recorded-copies.ts";
+import { findRollback } from "./recorded-copies.ts";
 import type { Refusal } from "../plan-types.ts";
 
 export interface CopyEvidence {
@@ -49,10 +49,12 @@ export function refuseDefect(evidence: CopyEvidence, node: string, how = "use"):
   if (!defect || isTolerated(evidence, node, defect)) return null;
   const others = [...copies.read, ...copies.unread].flatMap((one) => (one.node === node ? [] : [one.node]));
   const replaced = `may lose every row${others.length > 0 ? `: the data on ${others.join(", ")} may be replaced with those of ${node}` : ""}`;
+  // A node with another cluster's data either cannot join, or loses them when it does.
+  const steps = defect.kind === "foreign" ? `move the data folder of ${node} aside, then ${how}` : how;
   return {
     rule: `${name}-${defect.kind}`,
     message: `${node} must not start first: its copy ${defect.says}. ${listCopies(copies)}`,
-    passesWhen: `${describeRepair(node)}${describeFallback(evidence, node, how)}`,
+    passesWhen: `${describeRepair(node)}${describeFallback(evidence, node, steps)}`,
     override: `${name}-${defect.kind}:${node}`,
     risk: defect.kind === "outdated" ? `loses every write that is newer than the copy of ${node}` : replaced,
   };

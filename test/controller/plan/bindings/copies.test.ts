@@ -139,6 +139,7 @@ describe("after a stop that recorded the copies", () => {
       expect(refused?.message).toMatch(/Copies: .*bi-03 TL 3 at 0\/8000/);
       expect(refused?.message).toMatch(/Copies: .*bi-02 /);
       expect(refused?.passesWhen).toMatch(/volume is mounted.*--leader bi-03/);
+      expect(refused?.passesWhen.includes("move the data folder of bi-02 aside")).toBe(rule === "leader-foreign");
     });
 
     test("gives way to the replica that a person names, with the word that its last writes are lost", () => {

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { Copy } from "../../../controller/observations/furthest.ts";
-import { rankWithRecord } from "../../../controller/observations/recorded-copies.ts";
+import type { Copy } from "../../../../controller/observations/furthest.ts";
+import { rankWithRecord } from "../../../../controller/plan/bindings/recorded-copies.ts";
 
 test.each([
   {
