@@ -28,7 +28,7 @@ export function showInDocs(): void {
     formatVariantTable(loadVariantResults()),
     "### Results of the drills",
     overviewOf(all),
-    ...all.map(summary),
+    ...all.map((drill) => `**${drill.product}**: ${summary(drill)}`),
   ].join("\n\n");
   writeFileSync(PAGE, `${page.slice(0, before)}${results}\n\n${page.slice(after)}`);
   // Aligns the columns, and the records as `npm run check` wants them.
