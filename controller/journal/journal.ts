@@ -28,13 +28,13 @@ import { type IdFile, idFile, journalId } from "./journal-id.ts";
 import { parseLines } from "./journal-lines.ts";
 import { maskOrphans } from "./mask-orphans.ts";
 import { readEvents, readEventsFrom } from "./read-events.ts";
-import { type Recovered, recover } from "./recover.ts";
+import { type Recovered, recover } from "./repair/recover.ts";
+import { StreamGuard } from "./repair/stream-guard.ts";
 import { isUnavailable, type RetryOptions, retryWhileUnavailable } from "./retry-while-unavailable.ts";
 import { fileEndedRuns } from "./snapshots/file-ended-runs.ts";
 import { type ReadJournal, readOn } from "./snapshots/read-journal.ts";
 import { headIn, SNAPSHOT_VERSION, type Snapshot } from "./snapshots/snapshot.ts";
 import { storeSnapshot } from "./snapshots/stored-snapshots.ts";
-import { StreamGuard } from "./stream-guard.ts";
 import { ensureStreams, JOURNAL_STREAM } from "./streams.ts";
 
 export interface JournalOptions {

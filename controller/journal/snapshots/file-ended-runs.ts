@@ -11,7 +11,7 @@ import { type Entry, parseSubject } from "../journal-entry.ts";
 import type { JournalFiles } from "../journal-files.ts";
 import { formatLines, parseLines } from "../journal-lines.ts";
 import { readEvents } from "../read-events.ts";
-import { reconcile } from "../reconcile.ts";
+import { reconcile } from "../repair/reconcile.ts";
 import { JOURNAL_STREAM } from "../streams.ts";
 import { isOver, type Snapshot } from "./snapshot.ts";
 

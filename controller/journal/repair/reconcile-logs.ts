@@ -1,6 +1,6 @@
 /** Reconciles all logs together, because a run depends on the one before it, and facts on the order of events across logs. Pure. */
-import { hashOf, isRunLog, logBefore, numberOf } from "./chain.ts";
-import { decodeBody, type Entry, type StoredEvent } from "./journal-entry.ts";
+import { hashOf, isRunLog, logBefore, numberOf } from "../chain.ts";
+import { decodeBody, type Entry, type StoredEvent } from "../journal-entry.ts";
 import { type Reconciliation, reconcile } from "./reconcile.ts";
 
 type Logs = ReadonlyMap<string, readonly Entry[]>;

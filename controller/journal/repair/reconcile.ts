@@ -3,7 +3,7 @@
  * may have lost its tail. The file is written after the acknowledgement, so it may lack the last event. The file may
  * also belong to a controller whose successor wrote other events.
  */
-import type { Entry } from "./journal-entry.ts";
+import type { Entry } from "../journal-entry.ts";
 
 export interface Reconciliation {
   /** Events missing in the stream, to be created again in this order. */

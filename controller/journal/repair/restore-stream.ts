@@ -1,16 +1,16 @@
 /** Creates the events again that this controller's files have and the stream lacks. Starts over whenever the stream loses more. */
-import type { Bus } from "../../shared/bus/bus.ts";
-import type { Logger } from "../../shared/log.ts";
-import { ALL_JOURNAL } from "../../shared/subjects.ts";
-import { mustStillHold, readMessage, writeEvent } from "./append-event.ts";
-import type { JournalFiles } from "./journal-files.ts";
-import { parseLines } from "./journal-lines.ts";
+import type { Bus } from "../../../shared/bus/bus.ts";
+import type { Logger } from "../../../shared/log.ts";
+import { ALL_JOURNAL } from "../../../shared/subjects.ts";
+import { mustStillHold, readMessage, writeEvent } from "../append-event.ts";
+import type { JournalFiles } from "../journal-files.ts";
+import { parseLines } from "../journal-lines.ts";
+import { type RetryOptions, retryWhileUnavailable } from "../retry-while-unavailable.ts";
+import { type ReadJournal, readJournal } from "../snapshots/read-journal.ts";
+import { isOver } from "../snapshots/snapshot.ts";
+import { storedLogs } from "../snapshots/stored-logs.ts";
 import type { Reconciliation } from "./reconcile.ts";
 import { listLostEvents, reconcileLogs } from "./reconcile-logs.ts";
-import { type RetryOptions, retryWhileUnavailable } from "./retry-while-unavailable.ts";
-import { type ReadJournal, readJournal } from "./snapshots/read-journal.ts";
-import { isOver } from "./snapshots/snapshot.ts";
-import { storedLogs } from "./snapshots/stored-logs.ts";
 import { Watermark } from "./watermark.ts";
 
 export interface RestoreSources {

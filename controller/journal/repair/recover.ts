@@ -1,10 +1,10 @@
 /** Reconciles this controller's files with the stream. Only a new leader does this, because it creates events. */
-import { decodeBody, type Entry } from "./journal-entry.ts";
-import { formatLines } from "./journal-lines.ts";
+import { decodeBody, type Entry } from "../journal-entry.ts";
+import { formatLines } from "../journal-lines.ts";
+import type { RetryOptions } from "../retry-while-unavailable.ts";
+import type { ReadJournal } from "../snapshots/read-journal.ts";
 import type { Reconciliation } from "./reconcile.ts";
 import { type RestoreSources, restoreStream } from "./restore-stream.ts";
-import type { RetryOptions } from "./retry-while-unavailable.ts";
-import type { ReadJournal } from "./snapshots/read-journal.ts";
 import type { Watermark } from "./watermark.ts";
 
 export interface Recovered {

@@ -2,11 +2,11 @@
  * Tells whether the stream has lost anything that this controller relies on. NATS loses only a tail, so one message, the mark, vouches for
  * all that was stored before it. It must be the very same message: a delayed request can store an event again behind a hole.
  */
-import type { Bus, StoredMessage } from "../../shared/bus/bus.ts";
-import { journalSubject } from "../../shared/subjects.ts";
-import { readMessage } from "./append-event.ts";
-import type { StoredEvent } from "./journal-entry.ts";
-import { type RetryOptions, retryWhileUnavailable } from "./retry-while-unavailable.ts";
+import type { Bus, StoredMessage } from "../../../shared/bus/bus.ts";
+import { journalSubject } from "../../../shared/subjects.ts";
+import { readMessage } from "../append-event.ts";
+import type { StoredEvent } from "../journal-entry.ts";
+import { type RetryOptions, retryWhileUnavailable } from "../retry-while-unavailable.ts";
 
 /** Calls must not overlap. */
 export class Watermark {

@@ -1,8 +1,8 @@
 /** NATS loses its tail again while the first loss is repaired. Judged by the stream's own messages. */
 import { expect, test } from "vitest";
-import { JOURNAL_STREAM } from "../../../controller/journal/streams.ts";
-import type { Faults } from "../../support/memory-bus.ts";
-import { event, journalScene, RUN } from "./journal-scene.ts";
+import { JOURNAL_STREAM } from "../../../../controller/journal/streams.ts";
+import type { Faults } from "../../../support/memory-bus.ts";
+import { event, journalScene, RUN } from "../journal-scene.ts";
 
 const scene = journalScene();
 const { loseTail, open } = scene;

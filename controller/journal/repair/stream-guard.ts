@@ -1,7 +1,7 @@
 /** Keeps the stream complete while this controller leads: notices a lost tail in any log, and restores it from the files. */
-import type { StoredEvent } from "./journal-entry.ts";
+import type { StoredEvent } from "../journal-entry.ts";
+import type { RetryOptions } from "../retry-while-unavailable.ts";
 import { type RestoreSources, restoreStream } from "./restore-stream.ts";
-import type { RetryOptions } from "./retry-while-unavailable.ts";
 import type { Watermark } from "./watermark.ts";
 
 export class StreamGuard {
