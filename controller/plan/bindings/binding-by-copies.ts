@@ -6,7 +6,6 @@
 import { type ClusterNode, nodeNamed } from "../../../shared/cluster/cluster.ts";
 import { candidates, type ObservedBinding } from "../../observations/bindings.ts";
 import { type Copies, copiesOf, describeCopies, furthest } from "../../observations/furthest.ts";
-import { findRollback, rankWithRecord } from "./recorded-copies.ts";
 import { type ClusterSnapshot, evaluateState, goalOf } from "../node-states.ts";
 import type { BindingFact, Part, PlannedBinding, PlanRequest } from "../plan-types.ts";
 import { accept, fromFact, type Outcome, refuse, remembered, unseen } from "./binding-outcome.ts";
@@ -21,6 +20,7 @@ import {
   when,
 } from "./binding-refusals.ts";
 import { type CopyEvidence, hasPassedRecord, listCopies, refuseDefect, warnOfLoss } from "./first-copy.ts";
+import { findRollback, rankWithRecord } from "./recorded-copies.ts";
 
 interface Question {
   readonly request: PlanRequest;

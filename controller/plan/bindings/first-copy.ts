@@ -3,8 +3,8 @@
  * a copy that was not read never passes while another one can be read. For the plan, and again right before the command. Pure.
  */
 import { type Copies, type Copy, comparePositions, describeCopies } from "../../observations/furthest.ts";
-import { findRollback } from "./recorded-copies.ts";
 import type { Refusal } from "../plan-types.ts";
+import { findRollback } from "./recorded-copies.ts";
 
 export interface CopyEvidence {
   /** The binding's name. */

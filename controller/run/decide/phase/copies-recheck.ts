@@ -4,9 +4,9 @@
  */
 import { betterThan, type Copies, copiesOf, furthest, probesOfCopies } from "../../../observations/furthest.ts";
 import type { ObservationReader } from "../../../observations/observation-reader.ts";
-import { rankWithRecord } from "../../../plan/bindings/recorded-copies.ts";
 import { refuseRunning } from "../../../plan/bindings/binding-refusals.ts";
 import { type CopyEvidence, refuseDefect } from "../../../plan/bindings/first-copy.ts";
+import { rankWithRecord } from "../../../plan/bindings/recorded-copies.ts";
 import { listPendingProbes, refusePending } from "../../../plan/intrusive-probes.ts";
 import type { Refusal } from "../../../plan/plan-types.ts";
 import type { BoundNow, Run, RunPhase } from "../../model/run.ts";
