@@ -54,13 +54,14 @@ test("a deliberate bug is detected", { timeout: 600_000 }, async () => {
   }
 });
 
-test("a bug that searches for processes in the text for people, and so continues while memsqld runs, is detected", {
-  timeout: 600_000,
-}, async () => {
-  const [product, flaws] = [products.get("singlestore"), bugs["search-the-text-for-people"]];
+test.each([
+  ["search-the-text-for-people", "singlestore", /harm: .*(has not gone yet|still ran)/],
+  ["trust-an-unread-copy", "atscale", /harm: writes-lost/],
+])("the bug %s is detected by the harm that it does to %s", { timeout: 600_000 }, async (bug, name, harm) => {
+  const [product, flaws] = [products.get(name), bugs[bug]];
   if (!product || !flaws) throw new TypeError("no such product or bug");
   const told: string[] = [];
   for (let seed = 1; told.length === 0 && seed <= 50; seed += 1)
     told.push(...(await simulate(seed, product, { flaws })).faults);
-  expect(told[0]).toMatch(/harm: .*(has not gone yet|still ran)/);
+  expect(told[0]).toMatch(harm);
 });
