@@ -63,10 +63,12 @@ test("a node that is cut off from its peers is not up, and a roll is refused", L
     for (const peer of ["mq-1", "mq-2"]) await runOn("mq-3", `ip route ${verb} blackhole ${hosts.address(peer)}`);
   };
   await changeRoutes("add");
-  await expectNotUp("mq-3: it reaches only 1 of 3 nodes").finally(() => changeRoutes("del"));
-  if (usesKhepri) return;
-  await expectNotUp("Mnesia reports a network partition");
-  await runOn("mq-3", "systemctl restart rabbitmq-server");
+  try {
+    await expectNotUp("mq-3: it reaches only 1 of 3 nodes").finally(() => changeRoutes("del"));
+    if (!usesKhepri) await expectNotUp("Mnesia reports a network partition");
+  } finally {
+    if (!usesKhepri) await runOn("mq-3", "systemctl restart rabbitmq-server");
+  }
 });
 
 test(

@@ -53,6 +53,12 @@ test("a Khepri node that is cut off is not up, and a roll is refused", () => {
 test.each([
   ["stop_app", showRunning(readFixture("4.2.5-app-stopped.err"), "closed"), "partial", "rabbitmqctl start_app"],
   ["a Mnesia minority", showChanged({ running_nodes: ["r3@mq-3"] }), "partial", "start r1@mq-1, r2@mq-2 or repair"],
+  [
+    "listed peers that gave no answer",
+    showChanged({ versions: { "r2@mq-2": { rabbitmq_version: "" }, "r3@mq-3": { rabbitmq_version: "4.0.5" } } }),
+    "partial",
+    "only 1 of 3",
+  ],
   ["a partition", showChanged({ partitions: { "r3@mq-3": ["r1@mq-1"] } }), "partial", "network partition"],
   ["a new disk", showChanged({ disk_nodes: ["r3@mq-3"], running_nodes: ["r3@mq-3"] }), "partial", "cluster of its own"],
   ["another cluster", showChanged({ disk_nodes: ["r3@mq-3", "r@x", "r@y"] }), "partial", "cluster of its own"],

@@ -49,7 +49,18 @@ export function readStatus(raw: RawOutput): ParseResult<ClusterStatus> {
   const running = typeof listed === "string" ? splitNames(listed, members) : listed;
   if (!isNames(running)) return { ok: false, reason: "its output has no readable list of the running nodes" };
   const khepri = Array.isArray(flags) && flags.some((flag) => flag?.name === "khepri_db" && flag.state === "enabled");
-  return { ok: true, value: { ...DEFAULTS, ...json.value, appRunning: true, members, running_nodes: running, khepri } };
+  const running_nodes = keepAnswering(running, json.value.versions);
+  return { ok: true, value: { ...DEFAULTS, ...json.value, appRunning: true, members, running_nodes, khepri } };
+}
+
+/**
+ * rabbitmqctl lists the running nodes first and asks each for its version later. In between it can hang until a lost peer times out, and
+ * then prints the old list.
+ */
+function keepAnswering(running: readonly string[], versions: unknown): readonly string[] {
+  const byNode = versions as Record<string, { rabbitmq_version?: unknown } | null> | null | undefined;
+  const answering = running.filter((name) => byNode?.[name]?.rabbitmq_version);
+  return answering.length > 0 ? answering : running;
 }
 
 function explainFailure(output: string): ParseResult<ClusterStatus> | null {
