@@ -33,7 +33,10 @@ async function runMuster(line: string): Promise<void> {
 async function expectNotUp(cause: string): Promise<void> {
   await until(`a refusal names the cause: ${cause}`, LONG.deadlineMs, async () => {
     const { refused } = await makePlan("roll");
-    expect(refused.map(({ rule }) => rule)).toContain("others-up");
+    expect(
+      refused.map(({ rule }) => rule),
+      cause,
+    ).toContain("others-up");
     return refused.some(({ message }) => message.includes(cause));
   });
   expect((await muster(hosts, "status orders --check")).exitCode).not.toBe(0);
@@ -62,9 +65,14 @@ test("a node that is cut off from its peers is not up, and a roll is refused", L
   const changeRoutes = async (verb: string) => {
     for (const peer of ["mq-1", "mq-2"]) await runOn("mq-3", `ip route ${verb} blackhole ${hosts.address(peer)}`);
   };
+  // RabbitMQ itself lists the peers as running for about a minute. A shorter cut leaves no partition.
+  const checkCutOff = async () => {
+    await expectNotUp("mq-3: it reaches only 1 of 3 nodes");
+    return JSON.parse(await runOn("mq-3", "rabbitmqctl -q cluster_status --formatter=json")).running_nodes.length === 1;
+  };
   await changeRoutes("add");
   try {
-    await expectNotUp("mq-3: it reaches only 1 of 3 nodes").finally(() => changeRoutes("del"));
+    await until("mq-3 gives up on its peers", LONG.deadlineMs, checkCutOff).finally(() => changeRoutes("del"));
     if (!usesKhepri) await expectNotUp("Mnesia reports a network partition");
   } finally {
     if (!usesKhepri) await runOn("mq-3", "systemctl restart rabbitmq-server");

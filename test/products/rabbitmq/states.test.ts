@@ -59,6 +59,7 @@ test.each([
     "partial",
     "only 1 of 3",
   ],
+  ["the first minute of a cut", showRunning(readFixture("4.0.5-just-cut-off.out")), "partial", "only 1 of 3"],
   ["a partition", showChanged({ partitions: { "r3@mq-3": ["r1@mq-1"] } }), "partial", "network partition"],
   ["a new disk", showChanged({ disk_nodes: ["r3@mq-3"], running_nodes: ["r3@mq-3"] }), "partial", "cluster of its own"],
   ["another cluster", showChanged({ disk_nodes: ["r3@mq-3", "r@x", "r@y"] }), "partial", "cluster of its own"],
