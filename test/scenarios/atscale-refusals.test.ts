@@ -64,7 +64,7 @@ const offersOf = (refused: readonly Refused[]) => [
   ...new Set(refused.map(({ rule, override }) => `${rule} by ${override}`)),
 ];
 
-test("a stop is refused by the name of what is wrong, for every documented problem, and another system id always refuses", {
+test("a stop is refused by the name of what is wrong, for every documented problem, and for another system id", {
   timeout: 300_000,
 }, async () => {
   await using scene = await rehearsed({ text: BI_PROD, leader: "bi-02" });
@@ -84,14 +84,14 @@ test("a stop is refused by the name of what is wrong, for every documented probl
     for (const { passesWhen } of refused) expect(passesWhen, fault).not.toBe("");
     await eventually(`${fault} is over`, async () => (await scene.plan(verb)).refused.length === 0);
   }
-  // A database other than the remembered one cannot be overridden.
+  // A database other than the remembered one needs an override of its own.
   await scene.fault("*:other-system-id");
   const overrides = ["leader-identity", "leader-disagreed", "no-leader", "replica-lag"];
   await eventually("the other system id refuses", async () =>
     rulesOf((await scene.plan("stop", { overrides })).refused).includes("leader-identity"),
   );
   const { plan } = await scene.start("stop", { overrides, leader: "bi-02" });
-  expect(offersOf(plan?.refused ?? [])).toEqual(["leader-identity by "]);
+  expect(offersOf(plan?.refused ?? [])).toEqual(["leader-identity by --override leader-rebuilt"]);
   expect(await scene.begun()).toEqual([]);
 });
 

@@ -114,7 +114,8 @@ function seenNow(
       rule: `${name}-identity`,
       message: `what ${seen.node} leads is ${seen.identity}; remembered is ${fact.identity}: this is another database`,
       passesWhen: "the remembered one is what runs here",
-      override: `${name}-identity:${seen.node}`,
+      // A name of its own, so that an override for one foreign copy does not accept another database too.
+      override: `${name}-rebuilt`,
       risk: "takes this database as the cluster's from now on: a node that joins it may lose its own data",
     });
   }

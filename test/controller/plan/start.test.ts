@@ -61,7 +61,7 @@ describe("start", () => {
     world["bi-04"] = stoppedNode("query-engine");
     const made = planned("start", world, { facts: confirmed });
     expect(made.refused).toMatchObject([
-      { rule: "leader-identity", override: "leader-identity:bi-02", risk: expect.stringContaining("may lose") },
+      { rule: "leader-identity", override: "leader-rebuilt", risk: expect.stringContaining("may lose") },
     ]);
   });
 

@@ -18,7 +18,7 @@ interface Problem {
 
 test("a user's own definition is valid", async () => {
   const { exit, stdout } = await muster(["check", ETCD]);
-  expect(stdout).toMatch(/valid definition of etcd@[0-9a-f]{12}: start, stop, restart, roll for member$/);
+  expect(stdout).toMatch(/valid definition of etcd@[0-9a-f]{12}: start, stop, restart, roll for member, learner$/);
   expect(exit).toBe(0);
 });
 
