@@ -39,7 +39,7 @@ test("a stop and a start in the definition's order do no harm", () => {
   for (const node of ["b", "c", "a"]) members.act(node, "stop");
   expect(members.shows("a")).toEqual(["stopped"]);
   for (const node of ["a", "b", "c"]) members.act(node, "start");
-  expect(members.shows("b")).toEqual(["up", "leads"]);
+  expect(members.shows("b")).toEqual(["up", "leads", "has-successor"]);
   expect(members.harms).toEqual([]);
 });
 
@@ -57,12 +57,19 @@ test("the leader's stop before that of a replica is harm", () => {
   expect(members.harms).toEqual(["out-of-order"]);
 });
 
-test("a roll that takes the next node before the last one is back is harm, and so is a lost majority", () => {
-  const members = new Members("roll");
-  members.act("b", "stop");
-  members.act("c", "stop");
-  expect(members.harms).toEqual(["two-at-once", "no-majority"]);
-});
+test.each([
+  ["etcd", ["two-at-once", "no-majority"]],
+  ["rabbitmq", ["two-at-once", "no-majority"]],
+  ["patroni", ["two-at-once"]],
+])(
+  "a roll of %s that takes two nodes at once is harm, and so is the loss of a majority that it needs",
+  (product, harms) => {
+    const members = new Members("roll", product);
+    members.act("b", "stop");
+    members.act("c", "stop");
+    expect(members.harms).toEqual(harms);
+  },
+);
 
 test("an exit code does not mean that the goal is reached", () => {
   const members = new Members("stop");
