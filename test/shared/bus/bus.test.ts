@@ -61,7 +61,7 @@ test("all messages under a subject are read in the stream's order, and none of a
   await bus.ensureStream(SHAPE);
   expect(await collect(bus.readAll("LAB", "lab.>"))).toEqual([]);
   const created = Array.from({ length: 3_000 }, (_, i) => `lab.${i % 2 ? "odd" : "even"}.${i}`);
-  for (const subject of created) void bus.create(subject, bytes(subject));
+  await Promise.all(created.map((subject) => bus.create(subject, bytes(subject))));
   await bus.create("lab.end", bytes("end"));
   const all = await collect(bus.readAll("LAB", "lab.>"));
   expect(all.map((message) => message.subject)).toEqual([...created, "lab.end"]);
