@@ -6,6 +6,7 @@ import { hashOf } from "../chain.ts";
 import type { DecodedEvent, Entry, JournalEvent } from "../journal-entry.ts";
 import { readEvents } from "../read-events.ts";
 import { isUnavailable } from "../retry-while-unavailable.ts";
+import { hidesEvents } from "./hides-events.ts";
 import { openRuns } from "./open-runs.ts";
 import { isUntil, type Snapshot } from "./snapshot.ts";
 import { newestSnapshot } from "./stored-snapshots.ts";
@@ -24,7 +25,7 @@ export async function readJournal(bus: Bus, journal: string, log: Logger): Promi
   if (snapshot) {
     const [last, ...events] = await readEvents(bus, ALL_JOURNAL, log, snapshot.until.sequence);
     const open = isUntil(snapshot, last) ? await openRuns(bus, snapshot) : null;
-    if (open) return { snapshot, open, events };
+    if (open && !(await hidesEvents(bus, snapshot, events))) return { snapshot, open, events };
     log.warn({ until: snapshot.until }, "the journal has changed since its newest snapshot: all of it is read");
   }
   return { snapshot: null, open: [], events: await readEvents(bus, ALL_JOURNAL, log) };

@@ -118,3 +118,21 @@ test("events behind a hole that another controller filled do not become part of 
   expect(await restarted.recount(RUN)).toMatchObject(expected);
   expect(await restarted.recountAfter(RUN, 2)).toMatchObject(expected.slice(2));
 });
+
+test("a snapshot whose last event came back at its old place does not hide a delayed event before it", async () => {
+  const bus = scene.nats.bus();
+  const journal = await open();
+  await journal.begin(1);
+  await journal.append(RUN, 1, event(1));
+  await bus.create("muster.lease.1", Buffer.from("{}"));
+  await journal.append(RUN, 2, event(2));
+  await journal.keep(await journal.all(), { heads: { [RUN]: 2 }, newest: { "bi-prod": 42 }, open: [RUN], state: {} });
+  await journal.append(RUN, 3, event(3));
+  const stream = scene.nats.streams.get(JOURNAL_STREAM);
+  if (!stream) throw new TypeError("no stream");
+  const [, ...lost] = stream.messages.splice(-3);
+  stream.last -= 3;
+  for (const { subject, bytes } of lost.toReversed()) await bus.create(subject, bytes);
+  const read = await (await open(bus, "c2")).all();
+  expect([...read.open.flat(), ...read.events.map((one) => one.event)]).toEqual([1, 2, 3].map(event));
+});
