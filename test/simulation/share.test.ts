@@ -10,7 +10,7 @@ import { simulate } from "./simulate.ts";
 const FIXED = Array.from({ length: 30 }, (_, i) => i + 1);
 /** Seeds that once found a bug, by product. */
 const REMEMBERED: Readonly<Record<string, readonly number[]>> = {
-  atscale: [51, 141, 163, 217, 220, 247, 1420, 4359, 6656, 10448, 12328, 21089, 29705],
+  atscale: [51, 141, 163, 217, 220, 247, 1420, 4359, 6656, 10448, 12328, 21089, 29705, 652673337],
   ocient: [68, 72, 95, 128, 146, 463, 595, 658, 1093, 5766, 8182, 8700, 9982, 24019, 25860, 26756],
   singlestore: [187, 1059, 2297, 3546, 5185, 11324, 18191, 25860],
 };
