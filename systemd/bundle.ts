@@ -61,8 +61,8 @@ function copy(paths: readonly string[], folder: string): void {
 /** With all that a rehearsal starts or loads: see controller/rehearsal/programs.ts. */
 function controllerPrograms(): Programs {
   const products = globSync("shared/products/*/", { cwd: ROOT }).map((folder) => basename(folder));
-  const simulated = [...products, "any-product"]
-    .map((folder) => join("controller/rehearsal", folder))
+  const simulated = [...products.map((name) => `products/${name}`), "any-product"]
+    .map((folder) => join("controller/simulator", folder))
     .flatMap((folder) => ["main", "world/faults"].map((file) => join(folder, file)))
     .filter((file) => existsSync(join(ROOT, `${file}.ts`)));
   return {

@@ -26,6 +26,7 @@ const LAYERS = [
   "approvals",
   "plan",
   "rehearsal",
+  "simulator",
   "identity",
   "observations",
   "leadership",
@@ -43,7 +44,7 @@ const ENTRIES = [
 const MOST_FILES = 15;
 /** Folders that hold many of one kind, each found by its name. */
 const LISTS = ["controller/cli/commands", "controller/api/messages", "shared/parsers"];
-const isSimulator = (folder: string) => /^controller\/rehearsal\/./.test(folder);
+const isSimulator = (folder: string) => /^controller\/simulator\/./.test(folder);
 
 test("agent and controller import nothing of each other, and shared imports neither", () => {
   const allowed: Record<string, readonly string[]> = {
@@ -79,7 +80,7 @@ test("no files import each other in a circle", () => {
 });
 
 test("agent/ and shared/ hold nothing that only rehearsals or tests use", () => {
-  const used = reachable(graph, ENTRIES, (file) => !file.includes("/rehearsal/"));
+  const used = reachable(graph, ENTRIES, (file) => !/\/(rehearsal|simulator)\//.test(file));
   const unused = sources.filter((file) => /^(agent|shared)\//.test(file) && !isGenerated(file) && !used.has(file));
   expect(unused).toEqual([]);
 });

@@ -1,13 +1,13 @@
 /**
- * Finds the bundled simulators by convention, at most one per product: `PRODUCT/main.ts` in this folder runs one cluster,
+ * Finds the bundled simulators by convention, at most one per product: `PRODUCT/main.ts` in controller/simulator/products runs one cluster,
  * `PRODUCT/world/faults.ts` lists the possible faults. Every other product is simulated by its definition alone.
  */
 import { existsSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { BUNDLED_PRODUCTS } from "../../shared/config/parts.ts";
+import { parseFault } from "../simulator/world/faults.ts";
 import { neededProgram, programFile } from "./programs.ts";
-import { parseFault } from "./simulator/world/faults.ts";
 
 /** Folder of the simulator that knows no product. */
 export const ANY_PRODUCT = "any-product";
@@ -23,16 +23,17 @@ export interface Simulator {
 
 /** Whether there is a simulator that behaves like this product. */
 export const hasOwnSimulator = (product: string): boolean =>
-  existsSync(join(BUNDLED_PRODUCTS, product)) && programFile(`controller/rehearsal/${product}/main.ts`) !== null;
+  existsSync(join(BUNDLED_PRODUCTS, product)) &&
+  programFile(`controller/simulator/products/${product}/main.ts`) !== null;
 
-const folderOf = (product: string) => (hasOwnSimulator(product) ? product : ANY_PRODUCT);
+const folderOf = (product: string) => (hasOwnSimulator(product) ? `products/${product}` : ANY_PRODUCT);
 
 export const simulatorProgram = (product: string): string =>
-  neededProgram(`controller/rehearsal/${folderOf(product)}/main.ts`);
+  neededProgram(`controller/simulator/${folderOf(product)}/main.ts`);
 
 export async function simulatorOf(product: string): Promise<Simulator> {
   const folder = folderOf(product);
-  const file = neededProgram(`controller/rehearsal/${folder}/world/faults.ts`);
+  const file = neededProgram(`controller/simulator/${folder}/world/faults.ts`);
   const { faults } = (await import(pathToFileURL(file).href)) as Pick<Simulator, "faults">;
-  return { product: folder, faults, parseFault: (text, nodes) => parseFault(faults, text, nodes) };
+  return { product: basename(folder), faults, parseFault: (text, nodes) => parseFault(faults, text, nodes) };
 }

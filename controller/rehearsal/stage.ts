@@ -11,7 +11,7 @@ import type { Definition } from "../../shared/definition/schema.ts";
 import { MusterError } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/log.ts";
 import { candidates } from "../observations/bindings.ts";
-import { definitionFile, writeRehearsedDefinition } from "./any-product/write-definition.ts";
+import { definitionFile, writeRehearsedDefinition } from "../simulator/any-product/write-definition.ts";
 import { type Daemon, startDaemon } from "./daemon.ts";
 import { type Judgement, judge } from "./judge.ts";
 import { type NatsServers, startNatsServers } from "./nats-servers.ts";

@@ -20,7 +20,7 @@ const NAMES: Readonly<Record<string, RegExp>> = {
 
 /** Its definition and parsers, and its simulator. */
 const isOwn = (file: string, product: string) =>
-  file.startsWith(`shared/products/${product}/`) || file.startsWith(`controller/rehearsal/${product}/`);
+  file.startsWith(`shared/products/${product}/`) || file.startsWith(`controller/simulator/products/${product}/`);
 
 test("no code outside a product's own folders names it", () => {
   const named = PARTS.flatMap(filesUnder).flatMap((file) => {

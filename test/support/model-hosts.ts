@@ -2,12 +2,12 @@
  * Simulated hosts with a virtual clock: runs commands on a product's pure model, without processes or sockets. Records every command, for
  * the tests that judge by it.
  */
-import type { AnyConfig } from "../../controller/rehearsal/simulator/config.ts";
-import type { Effect, WorldEvent } from "../../controller/rehearsal/simulator/model.ts";
-import type { AnyEffect, Simulator } from "../../controller/rehearsal/simulator/simulator.ts";
-import { nextDueMs } from "../../controller/rehearsal/simulator/world/agenda.ts";
-import { parseFault } from "../../controller/rehearsal/simulator/world/faults.ts";
-import type { AnyWorld } from "../../controller/rehearsal/simulator/world/state.ts";
+import type { AnyConfig } from "../../controller/simulator/config.ts";
+import type { Effect, WorldEvent } from "../../controller/simulator/model.ts";
+import type { AnyEffect, Simulator } from "../../controller/simulator/simulator.ts";
+import { nextDueMs } from "../../controller/simulator/world/agenda.ts";
+import { parseFault } from "../../controller/simulator/world/faults.ts";
+import type { AnyWorld } from "../../controller/simulator/world/state.ts";
 import { yieldOf } from "../../shared/parsers/parser.ts";
 import { parsers } from "../../shared/parsers/registry.ts";
 import type { Yield } from "../../shared/state/observation.ts";

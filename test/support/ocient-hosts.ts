@@ -2,13 +2,13 @@
  * The hosts of a simulated Ocient system with a virtual clock: runs commands and probes of the definition on the pure model, without
  * processes or sockets. Records every command, for the tests that judge by it.
  */
-import { beginWorld } from "../../controller/rehearsal/ocient/world/begin.ts";
-import { faults, isDead } from "../../controller/rehearsal/ocient/world/faults.ts";
-import { firstLog } from "../../controller/rehearsal/ocient/world/log.ts";
-import type { LogEffect } from "../../controller/rehearsal/ocient/world/scene.ts";
-import type { Setup, World } from "../../controller/rehearsal/ocient/world/state.ts";
-import { step } from "../../controller/rehearsal/ocient/world/step.ts";
-import { wanted } from "../../controller/rehearsal/ocient/world/wanted.ts";
+import { beginWorld } from "../../controller/simulator/products/ocient/world/begin.ts";
+import { faults, isDead } from "../../controller/simulator/products/ocient/world/faults.ts";
+import { firstLog } from "../../controller/simulator/products/ocient/world/log.ts";
+import type { LogEffect } from "../../controller/simulator/products/ocient/world/scene.ts";
+import type { Setup, World } from "../../controller/simulator/products/ocient/world/state.ts";
+import { step } from "../../controller/simulator/products/ocient/world/step.ts";
+import { wanted } from "../../controller/simulator/products/ocient/world/wanted.ts";
 import { evaluate } from "../../shared/definition/conditions/expression.ts";
 import { probeCommand } from "../../shared/definition/probe-command.ts";
 import type { Definition, ProbeDefinition } from "../../shared/definition/schema.ts";

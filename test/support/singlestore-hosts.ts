@@ -3,15 +3,15 @@
  * processes or sockets. Records every command and query, for the tests that judge by it.
  */
 import { seenProcess } from "../../agent/probes/process-summary.ts";
-import { beginWorld } from "../../controller/rehearsal/singlestore/world/begin.ts";
-import { SQL_PORT } from "../../controller/rehearsal/singlestore/world/calls.ts";
-import { faults, isDead } from "../../controller/rehearsal/singlestore/world/faults.ts";
-import type { OwnEffect } from "../../controller/rehearsal/singlestore/world/scene.ts";
-import type { SqlAnswer } from "../../controller/rehearsal/singlestore/world/sql/answer.ts";
-import type { Setup, World } from "../../controller/rehearsal/singlestore/world/state.ts";
-import { step } from "../../controller/rehearsal/singlestore/world/step.ts";
-import { programArguments } from "../../controller/rehearsal/singlestore/world/text/command-line.ts";
-import { wanted } from "../../controller/rehearsal/singlestore/world/wanted.ts";
+import { beginWorld } from "../../controller/simulator/products/singlestore/world/begin.ts";
+import { SQL_PORT } from "../../controller/simulator/products/singlestore/world/calls.ts";
+import { faults, isDead } from "../../controller/simulator/products/singlestore/world/faults.ts";
+import type { OwnEffect } from "../../controller/simulator/products/singlestore/world/scene.ts";
+import type { SqlAnswer } from "../../controller/simulator/products/singlestore/world/sql/answer.ts";
+import type { Setup, World } from "../../controller/simulator/products/singlestore/world/state.ts";
+import { step } from "../../controller/simulator/products/singlestore/world/step.ts";
+import { programArguments } from "../../controller/simulator/products/singlestore/world/text/command-line.ts";
+import { wanted } from "../../controller/simulator/products/singlestore/world/wanted.ts";
 import type { Cluster } from "../../shared/cluster/cluster.ts";
 import { evaluate } from "../../shared/definition/conditions/expression.ts";
 import { variableOf } from "../../shared/definition/conditions/probe-variable.ts";

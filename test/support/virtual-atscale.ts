@@ -2,8 +2,8 @@
  * A virtual AtScale cluster of any shape with its controller and agents, and helpers to judge it.
  */
 
-import type { Role } from "../../controller/rehearsal/atscale/world/state.ts";
 import type { RunEvent } from "../../controller/run/model/run-events.ts";
+import type { Role } from "../../controller/simulator/products/atscale/world/state.ts";
 import { readCluster } from "../../shared/cluster/load-cluster.ts";
 import { withFeatureFlags } from "../../shared/definition/feature-flags.ts";
 import type { Definition } from "../../shared/definition/schema.ts";

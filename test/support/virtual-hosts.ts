@@ -2,14 +2,14 @@
  * The hosts of a simulated AtScale cluster with a virtual clock: runs vendor commands and probes on the pure model, without processes or
  * sockets. Records every command, for the tests that judge by it.
  */
-import { beginWorld } from "../../controller/rehearsal/atscale/world/begin.ts";
-import { faults, hasFault } from "../../controller/rehearsal/atscale/world/faults.ts";
-import { askCopy } from "../../controller/rehearsal/atscale/world/receiver.ts";
-import type { Setup, World } from "../../controller/rehearsal/atscale/world/state.ts";
-import { step } from "../../controller/rehearsal/atscale/world/step.ts";
-import { printStatus } from "../../controller/rehearsal/atscale/world/text/status.ts";
-import { STATUS_MS } from "../../controller/rehearsal/atscale/world/timings.ts";
-import { wanted } from "../../controller/rehearsal/atscale/world/wanted.ts";
+import { beginWorld } from "../../controller/simulator/products/atscale/world/begin.ts";
+import { faults, hasFault } from "../../controller/simulator/products/atscale/world/faults.ts";
+import { askCopy } from "../../controller/simulator/products/atscale/world/receiver.ts";
+import type { Setup, World } from "../../controller/simulator/products/atscale/world/state.ts";
+import { step } from "../../controller/simulator/products/atscale/world/step.ts";
+import { printStatus } from "../../controller/simulator/products/atscale/world/text/status.ts";
+import { STATUS_MS } from "../../controller/simulator/products/atscale/world/timings.ts";
+import { wanted } from "../../controller/simulator/products/atscale/world/wanted.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import type { Yield } from "../../shared/state/observation.ts";
 import { type Ended, ModelHosts, no, readAs, seen } from "./model-hosts.ts";

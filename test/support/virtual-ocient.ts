@@ -2,7 +2,7 @@
  * A virtual Ocient system of any shape with its controller and agents.
  */
 import { fileURLToPath } from "node:url";
-import type { Role, Setup } from "../../controller/rehearsal/ocient/world/state.ts";
+import type { Role, Setup } from "../../controller/simulator/products/ocient/world/state.ts";
 import { readCluster } from "../../shared/cluster/load-cluster.ts";
 import { loadDefinition } from "../../shared/definition/load-definition.ts";
 import { OcientHosts } from "./ocient-hosts.ts";

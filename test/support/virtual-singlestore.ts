@@ -2,8 +2,8 @@
  * A virtual SingleStore cluster of any shape with its controller and agents.
  */
 import { fileURLToPath } from "node:url";
-import { setupOf, worldSchema } from "../../controller/rehearsal/singlestore/config.ts";
-import type { Setup } from "../../controller/rehearsal/singlestore/world/state.ts";
+import { setupOf, worldSchema } from "../../controller/simulator/products/singlestore/config.ts";
+import type { Setup } from "../../controller/simulator/products/singlestore/world/state.ts";
 import { readCluster } from "../../shared/cluster/load-cluster.ts";
 import { loadDefinition } from "../../shared/definition/load-definition.ts";
 import { SingleStoreHosts } from "./singlestore-hosts.ts";

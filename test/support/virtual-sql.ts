@@ -3,7 +3,7 @@
  * column names in lower case.
  */
 
-import type { SqlAnswer } from "../../controller/rehearsal/singlestore/world/sql/answer.ts";
+import type { SqlAnswer } from "../../controller/simulator/products/singlestore/world/sql/answer.ts";
 import type { SqlQuestion } from "../../shared/definition/schema/probe-schema.ts";
 
 type Rows = Readonly<Record<string, unknown>>[];

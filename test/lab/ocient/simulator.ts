@@ -3,15 +3,15 @@
  * `node test/lab/ocient/simulator.ts --config FILE`, on a host of its own.
  */
 import { join } from "node:path";
-import { latServer } from "../../../controller/rehearsal/ocient/lat-server.ts";
-import { beginLog, performLog } from "../../../controller/rehearsal/ocient/log-files.ts";
-import { simulator as rehearsed } from "../../../controller/rehearsal/ocient/start.ts";
-import type { LogEffect } from "../../../controller/rehearsal/ocient/world/scene.ts";
-import type { UnitName, World } from "../../../controller/rehearsal/ocient/world/state.ts";
-import { wanted } from "../../../controller/rehearsal/ocient/world/wanted.ts";
-import { runMain } from "../../../controller/rehearsal/simulator/main.ts";
-import { acceptingServer } from "../../../controller/rehearsal/simulator/ports.ts";
-import type { Machine, ProcessNews, Simulator } from "../../../controller/rehearsal/simulator/simulator.ts";
+import { runMain } from "../../../controller/simulator/main.ts";
+import { acceptingServer } from "../../../controller/simulator/ports.ts";
+import { latServer } from "../../../controller/simulator/products/ocient/lat-server.ts";
+import { beginLog, performLog } from "../../../controller/simulator/products/ocient/log-files.ts";
+import { simulator as rehearsed } from "../../../controller/simulator/products/ocient/start.ts";
+import type { LogEffect } from "../../../controller/simulator/products/ocient/world/scene.ts";
+import type { UnitName, World } from "../../../controller/simulator/products/ocient/world/state.ts";
+import { wanted } from "../../../controller/simulator/products/ocient/world/wanted.ts";
+import type { Machine, ProcessNews, Simulator } from "../../../controller/simulator/simulator.ts";
 import { acceptParts, type Part } from "../stand-in/parts.ts";
 import { hearingFaults, realEvents } from "../stand-in/real-events.ts";
 import { HOST, listen } from "../stand-in/real-hosts.ts";

@@ -147,7 +147,7 @@ export class Postgres {
 
   #copies = (): AtscaleNode[] => this.#world.all().filter((one) => one.postgres && one.phase === "up");
 
-  /** Two voters are necessary and sufficient (controller/rehearsal/atscale/world/quorum.ts). */
+  /** Two voters are necessary and sufficient (controller/simulator/products/atscale/world/quorum.ts). */
   #hasQuorum(): boolean {
     const voters = this.#world.all().filter((one) => one.role !== "query-engine");
     return voters.filter((one) => one.phase === "up" && !one.faults.has("store-down")).length >= 2;

@@ -1,5 +1,5 @@
 /**
- * A minimal AtScale cluster: the effects of the vendor's commands and the results of probes. Like controller/rehearsal/atscale/world, but
+ * A minimal AtScale cluster: the effects of the vendor's commands and the results of probes. Like controller/simulator/products/atscale/world, but
  * without texts and with shorter times: a minute of settling takes two seconds, so that a run needs fewer probes.
  */
 import type { Yield } from "../../../../shared/state/observation.ts";

@@ -1,6 +1,6 @@
 /**
  * A minimal Ocient system: the effects of systemctl on rolehostd and LAT, and when each node becomes ready. Like
- * controller/rehearsal/ocient/world, but without texts and with shorter times.
+ * controller/simulator/products/ocient/world, but without texts and with shorter times.
  */
 import type { Yield } from "../../../../shared/state/observation.ts";
 import { type AnyOptions, AnyWorld } from "../any-world.ts";

@@ -2,7 +2,7 @@
  * The probe results of a node of the simulated SingleStore (pure).
  */
 import { type SeenProcess, seenProcess } from "../../../../agent/probes/process-summary.ts";
-import { programArguments } from "../../../../controller/rehearsal/singlestore/world/text/command-line.ts";
+import { programArguments } from "../../../../controller/simulator/products/singlestore/world/text/command-line.ts";
 import type { SingleStoreNode } from "./node.ts";
 
 /** A MemSQL ID: 40 hexadecimal digits. */

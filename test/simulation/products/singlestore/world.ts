@@ -1,6 +1,6 @@
 /**
  * A minimal SingleStore cluster: the effects of memsqlctl, the recovery of leaves, and the results of probes. Like
- * controller/rehearsal/singlestore/world, but without texts and with shorter times: the attach delay is two seconds.
+ * controller/simulator/products/singlestore/world, but without texts and with shorter times: the attach delay is two seconds.
  */
 import { dirname } from "node:path";
 import type { Yield } from "../../../../shared/state/observation.ts";

@@ -1,0 +1,34 @@
+/**
+ * The configuration of one simulated cluster of any product: a JSON file for `main.ts`.
+ */
+import { z } from "zod";
+import { addressSchema, checkFaults, commonKeys, nodesSchema } from "../config.ts";
+import { faults } from "./world/faults.ts";
+
+const nodeSchema = z.strictObject({
+  roles: z.array(z.string()).min(1),
+  address: addressSchema,
+  /** Its name in listings. */
+  member: z.string().min(1),
+  host: z.string().optional(),
+  id: z.union([z.string(), z.number()]).nullish(),
+  port: z.int().nullish(),
+});
+
+export const worldSchema = z
+  .strictObject({
+    ...commonKeys,
+    nodes: nodesSchema(nodeSchema),
+    /** File of the copy that rehearsed-definition.ts made. */
+    definition: z.string().startsWith("/"),
+    /** By binding. */
+    boundNodes: z.record(z.string(), z.string()).default({}),
+    /** What is rehearsed; its order is judged. */
+    procedure: z.string().optional(),
+    /** Nodes that it leaves out. */
+    leftOut: z.array(z.string()).default([]),
+  })
+  .superRefine(checkFaults(faults));
+
+/** With all defaults filled in. */
+export type FullWorldConfig = z.output<typeof worldSchema>;

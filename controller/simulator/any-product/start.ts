@@ -1,0 +1,29 @@
+/**
+ * The simulator for products that have none of their own. It knows the order in their definition, and nothing of the product.
+ */
+import { join } from "node:path";
+import { loadDefinition } from "../../../shared/definition/load-definition.ts";
+import { commandScript } from "../calls/scripts.ts";
+import { sysroot } from "../files.ts";
+import { installScript } from "../install.ts";
+import type { Simulator } from "../simulator.ts";
+import { type FullWorldConfig, worldSchema } from "./config.ts";
+import { PROGRAM } from "./rehearsed-definition.ts";
+import { faults } from "./world/faults.ts";
+import { beginWorld, type World } from "./world/state.ts";
+import { step } from "./world/step.ts";
+import { summarize } from "./world/summary.ts";
+
+export const simulator: Simulator<World, FullWorldConfig> = {
+  schema: worldSchema,
+  faults,
+  step,
+  summarize,
+  prepare: async ({ dir, nodes }) => {
+    for (const node of Object.keys(nodes))
+      installScript(join(sysroot(dir, node), PROGRAM), commandScript(dir, node, "simulated"));
+  },
+  begin: ({ definition, ...config }) => beginWorld({ ...config, definition: loadDefinition(definition) }),
+  // Its program tells all that there is to see: no processes, ports or logs.
+  machine: () => ({ see: async () => {}, close: async () => {} }),
+};

@@ -1,0 +1,83 @@
+/**
+ * Judges each command by the definition's order, without any of the code by which Muster follows it.
+ */
+import { phaseKind } from "../../../../shared/definition/procedures.ts";
+import type { PhaseDefinition } from "../../../../shared/definition/schema.ts";
+import { harm } from "../../world/scene.ts";
+import { isSelected } from "./bindings.ts";
+import { phasesOf, standing } from "./goals.ts";
+import { holds, hostOf, isUp } from "./shows.ts";
+import type { Scene, World } from "./state.ts";
+
+/** Right before it changes anything. */
+export function judgeCommand(scene: Scene, node: string, action: string): void {
+  const { world } = scene;
+  const place = placeOf(world, node, action);
+  if (!place) return;
+  if (place.oneNodeAtATime) judgeRoll(scene, node, action);
+  else judgeOrder(scene, node, action, place);
+  judgeMajority(scene, node, action, place.phase);
+}
+
+interface Place {
+  readonly phase: PhaseDefinition;
+  readonly earlier: readonly PhaseDefinition[];
+  readonly oneNodeAtATime: boolean;
+}
+
+/** Null if the procedure has no such command for this node: then a person asked for something else. */
+function placeOf(world: World, node: string, action: string): Place | null {
+  const { definition, procedure: name = "" } = world.setup;
+  const procedure = definition.procedures[name];
+  if (!procedure) return null;
+  const parts = "parts" in procedure ? procedure.parts : [name];
+  for (const phases of parts.map((part) => phasesOf(definition, part))) {
+    const at = phases.findIndex(
+      ({ on, before, do: act, after }) => [before, act, after].includes(action) && isSelected(world, on, node),
+    );
+    const phase = phases[at];
+    if (phase) return { phase, earlier: phases.slice(0, at), oneNodeAtATime: "each" in procedure && !!procedure.each };
+  }
+  return null;
+}
+
+function judgeRoll(scene: Scene, node: string, action: string): void {
+  const { world } = scene;
+  const away = Object.keys(world.hosts).find(
+    (other) => other !== node && hostOf(world, other).commands > 0 && !isUp(world, other),
+  );
+  if (away !== undefined) harm(scene, "two-at-once", node, `${action} began on ${node} while ${away} was not back`);
+}
+
+function judgeOrder(scene: Scene, node: string, action: string, { phase, earlier }: Place): void {
+  const { world } = scene;
+  const { definition, leftOut } = world.setup;
+  const nodes = Object.keys(world.hosts).filter((other) => other !== node && !leftOut.includes(other));
+  for (const before of earlier) {
+    const goal = before.until ?? definition.actions[before.do]?.goal;
+    const mayBeLeftOut = before.when ?? before.unless ?? before.owing;
+    if (phaseKind(before.do) !== "act" || !goal || mayBeLeftOut || before.enough.length > 0) continue;
+    const late = nodes.find((other) => isSelected(world, before.on, other) && !holds(world, other, goal));
+    if (late === undefined) continue;
+    harm(scene, "out-of-order", node, `${action} began on ${node} before ${late} was through "${before.phase}"`);
+  }
+  const busy = nodes.find((other) => hostOf(world, other).doing === action && isSelected(world, phase.on, other));
+  if (phase.mode === "serial" && busy !== undefined)
+    harm(scene, "two-at-once", node, `${action} began on ${node} while it went on on ${busy}`);
+}
+
+/** Where the phase requires that a majority stays. */
+function judgeMajority(scene: Scene, node: string, action: string, phase: PhaseDefinition): void {
+  const { world } = scene;
+  const { actions, requirements } = world.setup.definition;
+  const acts = actions[action];
+  if (!acts || acts.goal !== standing(world.setup.definition, "stop")) return;
+  for (const name of [...phase.requires, ...acts.requires]) {
+    const required = requirements[name];
+    if (required?.enough !== "majority" || required.self !== "down") continue;
+    const all = Object.keys(world.hosts).filter((other) => isSelected(world, required.of, other));
+    const left = all.filter((other) => other !== node && holds(world, other, required.show));
+    if (left.length * 2 <= all.length)
+      harm(scene, "no-majority", node, `${action} on ${node} leaves ${left.length} of ${all.length}`);
+  }
+}

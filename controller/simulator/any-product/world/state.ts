@@ -1,0 +1,51 @@
+/**
+ * The complete state of a simulated cluster of any product. Times are simulated milliseconds since the world began.
+ */
+import type { DefinitionFile } from "../../../../shared/definition/schema.ts";
+import type { Call } from "../../model.ts";
+import type { Scene as AnyScene } from "../../world/scene.ts";
+import { type AnyWorld, beginState } from "../../world/state.ts";
+import { goalsAtFirst } from "./goals.ts";
+
+export interface Setup {
+  readonly cluster: string;
+  readonly seed: number;
+  readonly start: "up" | "stopped";
+  /** `member`: its name in listings. */
+  readonly nodes: Readonly<Record<string, { readonly roles: readonly string[]; readonly member: string }>>;
+  readonly definition: DefinitionFile;
+  readonly boundNodes: Readonly<Record<string, string>>;
+  readonly procedure?: string | undefined;
+  readonly leftOut: readonly string[];
+}
+
+export interface World extends AnyWorld<Due> {
+  readonly setup: Setup;
+  readonly hosts: Record<string, Host>;
+  /** By binding: who holds it, or held it last. */
+  readonly bound: Record<string, string>;
+}
+
+export interface Host {
+  /** Goals of actions that hold now. */
+  reached: string[];
+  /** The action whose goal is not reached yet. */
+  doing: string | null;
+  /** Commands that have begun here. */
+  commands: number;
+}
+
+export type Due =
+  | { readonly kind: "end"; readonly call: string; readonly exit: number }
+  | { readonly kind: "reaches"; readonly node: string; readonly action: string }
+  | { readonly kind: "takes-over"; readonly node: string }
+  | { readonly kind: "elects" };
+
+export type Scene = AnyScene<World>;
+export type { Call };
+
+export function beginWorld(setup: Setup): World {
+  const reached = goalsAtFirst(setup.definition, setup.start);
+  const hosts = Object.keys(setup.nodes).map((node) => [node, { reached: [...reached], doing: null, commands: 0 }]);
+  return { ...beginState(), setup, hosts: Object.fromEntries(hosts), bound: { ...setup.boundNodes } };
+}

@@ -1,0 +1,119 @@
+/**
+ * The rules of a simulated cluster of any product: each action reaches its goal after a while. No clock, randomness or I/O.
+ */
+
+import type { Fault, Request } from "../../model.ts";
+import { between } from "../../world/chance.ts";
+import { hasFault, nodesOf, removeFault } from "../../world/faults.ts";
+import { endCall, openCall, say, schedule } from "../../world/scene.ts";
+import { stepBy } from "../../world/step.ts";
+import { LOOK } from "../rehearsed-definition.ts";
+import { elect, takeOver } from "./bindings.ts";
+import { goalsLeft, partOf, phasesOf } from "./goals.ts";
+import { judgeCommand } from "./judge.ts";
+import { hostOf, look } from "./shows.ts";
+import type { Due, Scene, World } from "./state.ts";
+
+/** A command ends before its goal shows, as many do: an exit code proves nothing. */
+const ENDS_MS = 500;
+const REACHES_MS = [3_000, 9_000] as const;
+/** Until another node leads instead of one that is down. */
+const ELECTS_MS = 2_000;
+const TAKES_OVER_MS = 1_000;
+
+export const step = stepBy<World, Due>({
+  happen,
+  called,
+  inject: (scene, fault) => {
+    scene.world.faults.push(fault);
+    if (fault.name === "takes-over" && hasBegun(scene.world)) takesOver(scene, fault);
+  },
+  clear,
+  spawned: () => {},
+  died: () => {},
+});
+
+function called(scene: Scene, request: Request): void {
+  const { world } = scene;
+  const [node = request.node, action = LOOK] = request.argv;
+  const n = world.callCount + 1;
+  const changes = action !== LOOK;
+  const call = openCall(scene, { ...request, node, n, changes, command: changes ? action : request.command });
+  if (changes) act(scene, call.id, node, action);
+  else if (!hasFault(world, node, "silent") || hostOf(world, node).commands === 0) {
+    say(scene, call.id, "out", `${JSON.stringify(look(world, node))}\n`);
+    endCall(scene, call.id, 0);
+  }
+}
+
+function act(scene: Scene, call: string, node: string, action: string): void {
+  const { world } = scene;
+  const host = hostOf(world, node);
+  judgeCommand(scene, node, action);
+  if (!hasBegun(world)) for (const fault of world.faults) if (fault.name === "takes-over") takesOver(scene, fault);
+  host.commands += 1;
+  const fails = hasFault(world, node, "command-fails");
+  schedule(scene, ENDS_MS, { kind: "end", call, exit: fails ? 1 : 0 });
+  const goal = world.setup.definition.actions[action]?.goal;
+  if (fails || goal === undefined) return;
+  host.reached = goalsLeft(world.setup.definition, host.reached, goal).filter((one) => one !== goal);
+  host.doing = action;
+  schedule(scene, ELECTS_MS, { kind: "elects" });
+  if (!hasFault(world, node, "never-reaches")) reachesLater(scene, node, action);
+}
+
+function reachesLater(scene: Scene, node: string, action: string): void {
+  const { seed } = scene.world.setup;
+  schedule(scene, between(seed, REACHES_MS, node, action), { kind: "reaches", node, action });
+}
+
+function happen(scene: Scene, due: Due): void {
+  const { world } = scene;
+  switch (due.kind) {
+    case "end":
+      if (due.exit !== 0) say(scene, due.call, "err", "simulated: the command fails\n");
+      endCall(scene, due.call, due.exit);
+      break;
+    case "reaches":
+      reaches(world, due.node, due.action);
+      break;
+    case "takes-over":
+      takeOver(world, due.node);
+      break;
+    case "elects":
+      elect(world);
+  }
+}
+
+function reaches(world: World, node: string, action: string): void {
+  const { definition } = world.setup;
+  const host = hostOf(world, node);
+  const goal = definition.actions[action]?.goal;
+  if (host.doing !== action || goal === undefined) return;
+  host.doing = null;
+  host.reached.push(goal);
+  if (handsOver(world, node, action)) elect(world, node);
+}
+
+/** An action for the bound node alone that neither stops nor starts it lets another one take its place. */
+function handsOver({ setup: { definition }, bound }: World, node: string, action: string): boolean {
+  if (partOf(definition, definition.actions[action]?.goal ?? "") !== null) return false;
+  const phases = Object.keys(definition.procedures).flatMap((name) => phasesOf(definition, name));
+  return phases.some(({ do: act, on }) => act === action && on !== "all" && on.is && bound[on.is] === node);
+}
+
+function clear({ world, effects }: Scene, fault: Fault): void {
+  removeFault(world, fault);
+  if (fault.name !== "never-reaches") return;
+  for (const node of nodesOf(world, fault)) {
+    const { doing } = hostOf(world, node);
+    if (doing !== null) reachesLater({ world, effects }, node, doing);
+  }
+}
+
+function takesOver(scene: Scene, fault: Fault): void {
+  for (const node of nodesOf(scene.world, fault).slice(0, 1))
+    schedule(scene, TAKES_OVER_MS, { kind: "takes-over", node });
+}
+
+const hasBegun = ({ hosts }: World) => Object.values(hosts).some(({ commands }) => commands > 0);

@@ -1,0 +1,128 @@
+/**
+ * The complete state of a simulated SingleStore cluster as one value that can be cloned, compared and saved. Times are simulated
+ * milliseconds since the world began; the printed calendar starts at `setup.epochMs`.
+ */
+import type { Call as CommonCall } from "../../../model.ts";
+import type { AnyWorld } from "../../../world/state.ts";
+
+export type { Fault } from "../../../model.ts";
+
+export type Role = "master-aggregator" | "child-aggregator" | "leaf";
+
+/** What stays the same for the world's lifetime. */
+export interface Setup {
+  readonly cluster: string;
+  readonly seed: number;
+  readonly nodes: Readonly<Record<string, NodeSetup>>;
+  readonly start: "up" | "stopped";
+  /** 2: every partition has a replica on the leaf's pair. */
+  readonly redundancy: 1 | 2;
+  /** Number of partitions by user database. */
+  readonly databases: Readonly<Record<string, number>>;
+  /** Whether the user databases were snapshotted right before the world began (or was stopped). */
+  readonly snapshotted: boolean;
+  /**
+   * The state of a leaf in list-nodes while its partitions wait for the master. The vendor's page says that leaves show ONLINE at the end,
+   * once attached; that this applies to the node list is inferred.
+   */
+  readonly pendingShownAs: "Recovering" | "Online";
+  readonly password: string;
+  /** The vendor's 120 if left out. */
+  readonly attachDelaySeconds?: number;
+  /** Wall milliseconds since 1970 at simulated 0. */
+  readonly epochMs: number;
+}
+
+export interface NodeSetup {
+  readonly role: Role;
+  /** MemSQL id, 40 hex digits in capitals. */
+  readonly id: string;
+  /** Path of its memsql.cnf. The folder has its own name, not the MemSQL id. */
+  readonly config: string;
+  /** The host's first declared node: its file tree has that name. */
+  readonly host: string;
+  /** The name under which the toolbox knows the host; its address if left out. */
+  readonly registeredAs?: string;
+  readonly address: string;
+  readonly port: number;
+}
+
+export interface World extends AnyWorld<Due, Call> {
+  readonly setup: Setup;
+  readonly nodes: Record<string, Node>;
+  readonly hosts: Record<string, { autostart: boolean }>;
+  readonly metadata: Metadata;
+}
+
+/** A memsqld process exists in every phase except `off`; it serves only while `running` and connectable. */
+export type Phase = "off" | "starting" | "running" | "stopping" | "lingering";
+
+export interface Node {
+  phase: Phase;
+  sinceMs: number;
+  /** Incremented by each start, stop and crash, to cancel events that were scheduled before. */
+  life: number;
+  /** Counts the processes of memsqld and memsqld_safe; a different number means a different process. */
+  run: number;
+  safeRun: number;
+  pid: number | null;
+  safePid: number | null;
+  /** memsqld_safe runs, and restarts a memsqld that ended. */
+  supervised: boolean;
+  connectable: boolean;
+  /** An aggregator: has its own databases and is part of the cluster. A leaf: attached by the master. */
+  online: boolean;
+  recoveryFailed: boolean;
+  /** For leaves: their partitions, by name (`sales_0`). */
+  readonly copies: Record<string, Copy>;
+}
+
+/** A leaf's state for one of its partitions; `off` while its node does not run. */
+export type CopyState = "off" | "recovering" | "pending" | "transition" | "online" | "replicating" | "unrecoverable";
+
+export interface Copy {
+  state: CopyState;
+  /** Time of the snapshot: later log entries are replayed. */
+  snapshotMs: number;
+  /** Set while recovering: durations of the snapshot and log replay, and how much of both is done. */
+  recovery: { readonly snapshotMs: number; readonly logMs: number; doneMs: number } | null;
+}
+
+/** The metadata of the master aggregator, which survives its restart. */
+export interface Metadata {
+  master: string;
+  readonly partitions: Partition[];
+  readonly leaves: Record<string, { state: LeafState; sinceMs: number }>;
+  readonly variables: Record<string, string>;
+  /** Incremented whenever a node comes or goes: restarts the delay before an attach. */
+  stability: number;
+  failovers: number;
+  moved: number;
+}
+
+export type LeafState = "online" | "offline" | "attaching" | "detached";
+
+export interface Partition {
+  readonly database: string;
+  readonly ordinal: number;
+  master: string;
+  replica: string | null;
+}
+
+export interface Call extends CommonCall {
+  /** The nodes that it acts on. */
+  readonly targets: readonly string[];
+  /** memsqlctl, sdb-admin, systemctl, or sql-port: SQL that came through a port and is answered in rows, not text. */
+  readonly program: string;
+}
+
+/** Scheduled events. Those with a `life` are cancelled when the node has another life. */
+export type Due =
+  | { readonly kind: "answer"; readonly call: string }
+  | { readonly kind: "sql"; readonly call: string; readonly node: string; readonly sql: string }
+  | { readonly kind: "end"; readonly call: string; readonly exit: number; readonly out: string; readonly err: string }
+  | { readonly kind: "started" | "crashes" | "stopped" | "gone"; readonly node: string; readonly life: number }
+  | { readonly kind: "respawns" | "aggregator-online"; readonly node: string; readonly life: number }
+  | { readonly kind: "replayed"; readonly node: string; readonly life: number; readonly tickMs: number }
+  | { readonly kind: "attach" | "attached"; readonly stability: number }
+  | { readonly kind: "boots"; readonly node: string };
