@@ -166,6 +166,7 @@ async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady 
     processGroups: recordedProbeGroups(probesFile, kernelBoot),
     intrusive,
     following: () => fence.followed ?? { journal: "", epoch: 0 },
+    runs: () => commands.listRuns(),
   });
   log.info({ address: served.address, runner: runner.name, room: ledger.room }, "ready");
   reporting.announce();

@@ -23,6 +23,7 @@ import type { ClosedRuns } from "./ledger/closed-runs.ts";
 import type { Disk } from "./ledger/disk.ts";
 import type { Ledger } from "./ledger/ledger.ts";
 import type { Ending, Intent } from "./ledger/record.ts";
+import { summarizeLedger } from "./ledger/summarize-ledger.ts";
 import type { NodeGuard } from "./node-guard.ts";
 import { PauseMonitor, tookTooLong } from "./pause-monitor.ts";
 import { type CommandRequest, type HostRules, resolveCommand } from "./resolve-command.ts";
@@ -202,6 +203,10 @@ export class Commands {
   /** Commands without a settled outcome. */
   open(): Command[] {
     return [...this.#open.keys()].map((id) => this.#known(id));
+  }
+
+  listRuns(): ReturnType<typeof summarizeLedger> {
+    return summarizeLedger(this.#dependencies.ledger, this.#dependencies.closed);
   }
 
   /** Null for an unknown id. */

@@ -11,7 +11,7 @@ import type { Logger } from "../../shared/log.ts";
 import { definitionName, type HeldDefinitions } from "../../shared/products/held-definitions.ts";
 import type { LoadedProducts } from "../../shared/products/load-products.ts";
 import { agentSubject, PRESENCE_REQUEST } from "../../shared/subjects.ts";
-import { agentHeartbeatCodec } from "../../shared/wire/codecs.ts";
+import { type AgentBeat, agentHeartbeatCodec } from "../../shared/wire/codecs.ts";
 import type { ProbeService } from "../api/api-types.ts";
 import { systemAccounts } from "../host/accounts.ts";
 import { ProbeProcessGroups } from "../host/probe-process-groups.ts";
@@ -59,6 +59,7 @@ export interface ReportingOptions {
   readonly intrusive?: ProbeDependencies["intrusive"];
   /** Journal and epoch that this agent follows now. */
   readonly following?: () => ControllerEpoch;
+  readonly runs?: () => AgentBeat["runs"];
   /** Null or left out on a host without systemd. */
   readonly watchUnits?: NodeWatchDependencies["watchUnits"];
   /** From 0 up to, but not including, 1; for the jitter. */
@@ -146,6 +147,7 @@ export function createReporting(options: ReportingOptions): Reporting {
       ...(options.following?.() ?? { journal: "", epoch: 0 }),
       digests: Object.fromEntries([...definitions.definitions].map(([product, { digest }]) => [product, digest])),
       earlier: earlierDefinitions(options),
+      runs: options.runs?.() ?? [],
       address: options.address ?? "",
       nodes: nodes.all().map(({ cluster, node }) => `${cluster}/${node}`),
       degraded: degraded(),

@@ -27,6 +27,7 @@ import { Leadership } from "./leadership.ts";
 import { assignNodes } from "./node-assignment.ts";
 import { BindingRecorder } from "./planning/binding-recorder.ts";
 import { needsAmong } from "./planning/dependency-check.ts";
+import { addLostRuns } from "./planning/lost-runs.ts";
 import { NodeRefresher } from "./planning/node-refresher.ts";
 import { Planner } from "./planning/planner.ts";
 import { RunRegistry } from "./run-registry.ts";
@@ -85,7 +86,12 @@ export function connectParts(given: OrchestratorDependencies) {
         digest,
       ),
   });
-  const facts = (cluster: string): Facts => store.state.facts.get(cluster) ?? noFacts;
+  const facts = (cluster: string): Facts => {
+    const stored = store.state.facts.get(cluster) ?? noFacts;
+    const known = clusters.known.get(cluster);
+    const journal = { id: dependencies.journal.id, newest: store.state.newest.get(cluster) ?? 0 };
+    return known ? addLostRuns(stored, known, journal, observations.agents) : stored;
+  };
   const executors = new ExecutorRegistry({
     ...dependencies,
     callClock: technical,

@@ -98,8 +98,8 @@ export class RunRegistry {
     return this.allOpen().find((run) => run.cluster.name === cluster) ?? null;
   }
 
-  /** `wh.12` if the last run of `wh` was `wh.11`. */
-  nextId = (cluster: string): string => `${cluster}.${this.#newest(cluster) + 1}`;
+  /** `wh.12` if the last run of `wh` was `wh.11`. `used`: the highest number that hosts know. */
+  nextId = (cluster: string, used = 0): string => `${cluster}.${Math.max(this.#newest(cluster), used) + 1}`;
 
   #newest = (cluster: string): number => this.#dependencies.store.state.newest.get(cluster) ?? 0;
 

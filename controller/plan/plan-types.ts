@@ -47,6 +47,8 @@ export interface Facts {
   readonly debts: readonly Debt[];
   /** A stop has begun, and no start has finished since: the current state is not the normal one. */
   readonly takenDown: boolean;
+  /** The number of the newest run that hosts know, if the journal ends before it. Never stored. */
+  readonly lastLostRun?: number;
 }
 
 /** Something that a run switched off and must restore. The debt outlives the run, so that it is never forgotten. */

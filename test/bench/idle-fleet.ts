@@ -37,6 +37,7 @@ export function reportOf(
     host,
     beatMs: BEAT_S * 1000,
     pulseMs: PULSE_MS,
+    runs: [],
     journal: "j",
     epoch: 1,
     version: "1",

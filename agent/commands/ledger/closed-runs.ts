@@ -27,8 +27,13 @@ export class ClosedRuns {
     return new ClosedRuns(disk, folder, content === null ? {} : parse(content));
   }
 
+  /** The number of the newest closed run, by cluster. */
+  get highest(): Readonly<Record<string, number>> {
+    return this.#highest;
+  }
+
   has(run: string): boolean {
-    const parts = split(run);
+    const parts = splitRunId(run);
     return parts !== null && parts.number <= (this.#highest[parts.cluster] ?? -1);
   }
 
@@ -37,7 +42,7 @@ export class ClosedRuns {
    * here. Throws MusterError("bad-parameter") for a number far above all that this host knows of the cluster: it would block all later runs.
    */
   async add(run: string, begun: readonly string[]): Promise<void> {
-    const parts = split(run);
+    const parts = splitRunId(run);
     if (!parts || this.has(run)) return;
     const closed = this.#highest[parts.cluster] ?? 0;
     const known = begun.reduce((highest, one) => Math.max(highest, numberOf(one, parts.cluster)), closed);
@@ -67,13 +72,13 @@ function parse(content: Buffer): Readonly<Record<string, number>> {
   }
 }
 
-function split(run: string): { cluster: string; number: number } | null {
+export function splitRunId(run: string): { cluster: string; number: number } | null {
   const match = /^([A-Za-z0-9._-]{1,100})\.(\d{1,15})$/.exec(run);
   return match?.[1] && match[2] ? { cluster: match[1], number: Number(match[2]) } : null;
 }
 
 /** 0 for a run of another cluster. */
 function numberOf(run: string, cluster: string): number {
-  const parts = split(run);
+  const parts = splitRunId(run);
   return parts?.cluster === cluster ? parts.number : 0;
 }

@@ -13,7 +13,8 @@ export function verifyBeginning(log: string, logs: ReadonlyMap<string, readonly 
   // That one is missing, which is found elsewhere.
   if (!before) return [];
   if (first.after === null) {
-    if (!isChained(before)) return [];
+    // A log without its beginning has no end to name; that loss is reported elsewhere.
+    if (!isChained(before) || before[0]?.n !== 1) return [];
     return [
       { log, n: 1, says: `does not name the end of ${name}: an older version of Muster wrote it, or it was changed` },
     ];

@@ -148,7 +148,8 @@ export class RunStarter {
     const { store, runs, executors, facts, log } = this.#dependencies;
     const { cluster, text, definition } = known;
     const { who, reason, ticket, onPause, options, order, key, approval } = request;
-    const id = runs.nextId(cluster.name);
+    const { debts, lastLostRun } = facts(cluster.name);
+    const id = runs.nextId(cluster.name, lastLostRun);
     await this.#write(lease, id, {
       type: "run-created",
       run: id,
@@ -161,7 +162,7 @@ export class RunStarter {
       ticket,
       onPause,
       options,
-      owed: facts(cluster.name).debts,
+      owed: debts,
       ...(order ? { order } : {}),
       ...(key === undefined ? {} : { key }),
       ...(approval ? { approval } : {}),

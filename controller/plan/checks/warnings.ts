@@ -14,6 +14,7 @@ export function planWarnings(
   refused: readonly Refusal[],
 ): string[] {
   return [
+    ...warnOfLostRuns(request),
     ...vendorWarnings(request),
     ...withoutWarnings(request),
     ...(request.probing === "none" ? nothingChecked(phases) : []),
@@ -22,6 +23,13 @@ export function planWarnings(
     ...given(bindings),
     // A refused plan may lack phases because nobody knows their order.
     ...(refused.length === 0 ? nothingToDo(nodes, phases) : []),
+  ];
+}
+
+function warnOfLostRuns({ cluster, facts }: PlanRequest): string[] {
+  if (facts.lastLostRun === undefined) return [];
+  return [
+    `The hosts took part in run ${cluster.name}.${facts.lastLostRun}, which is missing from the journal. If it was a stop, check by hand that whatever it disabled is enabled again after the next start.`,
   ];
 }
 

@@ -111,6 +111,7 @@ export async function beginAgent(ports: AgentPorts): Promise<AgentLife> {
       atMs: clock.wall(),
       beatMs: beatMs || 30_000,
       pulseMs: 0,
+      runs: commands.listRuns(),
     };
     const held = {
       digests: { [product]: installed.digest },

@@ -62,6 +62,15 @@ interface Drawn {
   readonly overtakenBy: string | null;
 }
 
+export const withBalancer = sceneOf({
+  nodes: FIVE,
+  verb: "restart",
+  leader: "e1",
+  balancer: true,
+  downFirst: null,
+  overtakenBy: null,
+});
+
 function sceneOf({ nodes, verb, leader, balancer, downFirst, overtakenBy }: Drawn): ProductScene {
   const lines = Object.entries(nodes).map(([name, roles]) => `  ${name}: { roles: [${roles.join(", ")}] }`);
   const options = balancer ? "options: { balancer: true }\n" : "";

@@ -1,6 +1,7 @@
 // @ts-nocheck: generated; its unused imports are not ours to mend.
 // From proto/muster/state/v1/state.proto
 
+import type { ClusterRuns as _muster_state_v1_ClusterRuns, ClusterRuns__Output as _muster_state_v1_ClusterRuns__Output } from '../../../muster/state/v1/ClusterRuns.ts';
 import type { Long } from '@grpc/proto-loader';
 
 /**
@@ -38,6 +39,10 @@ export interface AgentBeat {
    * Definitions of earlier versions that it holds besides those in digests: PRODUCT@DIGEST. An older agent holds none.
    */
   'earlier'?: (string)[];
+  /**
+   * Empty from an older agent.
+   */
+  'runs'?: (_muster_state_v1_ClusterRuns)[];
 }
 
 /**
@@ -75,4 +80,8 @@ export interface AgentBeat__Output {
    * Definitions of earlier versions that it holds besides those in digests: PRODUCT@DIGEST. An older agent holds none.
    */
   'earlier': (string)[];
+  /**
+   * Empty from an older agent.
+   */
+  'runs': (_muster_state_v1_ClusterRuns__Output)[];
 }
