@@ -5,7 +5,7 @@ import { z } from "zod";
 import { parseJson } from "../shared/document/parse-json.ts";
 import { MusterError } from "../shared/errors.ts";
 import { LIMITS } from "../shared/limits.ts";
-import type { Node__Output as WireNode } from "../shared/wire/generated/muster/agent/v1/Node.ts";
+import type { Node as WireNode } from "../shared/wire/generated/muster/agent/v1/Node.ts";
 
 export interface NodeRef {
   readonly cluster: string;

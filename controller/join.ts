@@ -11,7 +11,7 @@ import { keepNatsServers } from "../shared/identity/nats-servers.ts";
 import { joinedFiles } from "../shared/identity/own-certificates.ts";
 import { readToken } from "../shared/identity/read-token.ts";
 import { replaceFileSync } from "../shared/replace-file.ts";
-import type { JoinResponse__Output as JoinResponse } from "../shared/wire/generated/muster/controller/v1/JoinResponse.ts";
+import type { JoinResponse } from "../shared/wire/generated/muster/controller/v1/JoinResponse.ts";
 import { authorityKeyFile } from "./identity/fleet-identity.ts";
 import { giveToOwner } from "./identity/give-to-owner.ts";
 

@@ -4,9 +4,13 @@
  *
  *     node systemd/bundle.ts FOLDER agent|controller...
  */
-import { cpSync, existsSync, globSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, globSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import { execa } from "execa";
 import { rolldown } from "rolldown";
+import { checkedFile } from "../shared/definition/checked-definition.ts";
+import { readDefinition } from "../shared/definition/load-definition.ts";
 import { parseProto } from "../shared/wire/load-proto.ts";
 import { licensesOf } from "./bundle/licenses.ts";
 import { nodeModules } from "./bundle/node-modules.ts";
@@ -20,13 +24,13 @@ type Programs = Readonly<Record<string, string>>;
 type Together = readonly (readonly [name: string, ...modules: string[]])[];
 
 /** What programs read at run time, at the same place as in a clone. */
-const DATA = ["package.json", "proto", "shared/products/*/product.{yaml,json}"];
+const DATA = ["package.json", "proto", "shared/products/*/product.yaml"];
 /** The agent, and a program that it starts when somebody asks for facts about its host. */
 const AGENT: Programs = { "agent/main": "agent/main.ts", "agent/report/host-facts": "agent/report/host-facts.ts" };
 const CONTROLLER_DATA = [
   "controller/cli/offline/*.sh",
   "controller/http/simple-page",
-  "docs/schema/openapi.json",
+  "docs",
   "node_modules/@grpc/reflection/build/proto/grpc",
 ];
 
@@ -42,12 +46,14 @@ const TOGETHER: Together = [
 
 async function main(folder: string, names: readonly string[]): Promise<void> {
   copy(DATA, folder);
+  writeCheckedDefinitions(folder);
   for (const path of globSync("**/*.proto", { cwd: join(ROOT, "proto") }))
     writeFileSync(join(folder, "proto", `${path}.json`), JSON.stringify(parseProto(path)));
   // Apart from each other, so that neither loads what only the other needs.
   if (names.includes("agent")) await bundle("agent", AGENT, folder);
   if (names.includes("controller")) {
     copy(CONTROLLER_DATA, folder);
+    await execa(process.execPath, [join(ROOT, "test/setup/generate-schemas.ts"), folder]);
     await buildWebConsole(folder);
     await bundle("controller", controllerPrograms(), folder);
     await bundle("controller/cli", { "controller/cli/main": "controller/cli/main.ts" }, folder, TOGETHER);
@@ -56,6 +62,15 @@ async function main(folder: string, names: readonly string[]): Promise<void> {
 
 function copy(paths: readonly string[], folder: string): void {
   for (const path of globSync(paths, { cwd: ROOT })) cpSync(join(ROOT, path), join(folder, path), { recursive: true });
+}
+
+function writeCheckedDefinitions(folder: string): void {
+  for (const path of globSync("shared/products/*/product.yaml", { cwd: folder })) {
+    const { file: _, ...definition } = readDefinition(path, readFileSync(join(folder, path), "utf8"));
+    const text = JSON.stringify(definition);
+    if (!isDeepStrictEqual(JSON.parse(text), definition)) throw new Error(`JSON loses a part of ${path}`);
+    writeFileSync(join(folder, checkedFile(path)), text);
+  }
 }
 
 /** With all that a rehearsal starts or loads: see controller/rehearsal/programs.ts. */

@@ -2,8 +2,7 @@
  * Encodes commands for the wire (pure).
  */
 
-import type { Command as WireCommand } from "../../shared/wire/generated/muster/agent/v1/Command.ts";
-import { Outcome as WireOutcome } from "../../shared/wire/generated/muster/agent/v1/Outcome.ts";
+import type { CommandInput as WireCommand } from "../../shared/wire/generated/muster/agent/v1/Command.ts";
 import type { Command, Outcome } from "../commands/command-outcome.ts";
 
 export function encodeCommand(command: Command): WireCommand {
@@ -14,18 +13,18 @@ export function encodeCommand(command: Command): WireCommand {
 function encodeOutcome(is: Outcome): Partial<WireCommand> {
   switch (is.outcome) {
     case "running":
-      return { outcome: WireOutcome.RUNNING };
+      return { outcome: "RUNNING" };
     case "exited":
-      return { outcome: WireOutcome.EXITED, exitCode: is.exitCode, reason: is.reason ?? "" };
+      return { outcome: "EXITED", exitCode: is.exitCode, reason: is.reason ?? "" };
     case "signalled":
-      return { outcome: WireOutcome.SIGNALLED, signal: is.signal };
+      return { outcome: "SIGNALLED", signal: is.signal };
     case "refused":
-      return { outcome: WireOutcome.REFUSED, code: is.code, reason: is.reason };
+      return { outcome: "REFUSED", code: is.code, reason: is.reason };
     case "void":
-      return { outcome: WireOutcome.VOID };
+      return { outcome: "VOID" };
     case "interrupted":
-      return { outcome: WireOutcome.INTERRUPTED, reason: is.reason };
+      return { outcome: "INTERRUPTED", reason: is.reason };
     case "unknown":
-      return { outcome: WireOutcome.UNKNOWN, code: is.code ?? "", reason: is.reason };
+      return { outcome: "UNKNOWN", code: is.code ?? "", reason: is.reason };
   }
 }

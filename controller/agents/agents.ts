@@ -7,12 +7,12 @@ import { type ClientReadableStream, type ServiceError, status } from "@grpc/grpc
 import { MusterError } from "../../shared/errors.ts";
 import { fromServiceError } from "../../shared/grpc/channel.ts";
 import type { Certificates } from "../../shared/identity/certificates.ts";
-import type { Command__Output as WireCommand } from "../../shared/wire/generated/muster/agent/v1/Command.ts";
-import type { CommandUpdate__Output as CommandUpdate } from "../../shared/wire/generated/muster/agent/v1/CommandUpdate.ts";
-import type { DescribeResponse__Output as Description } from "../../shared/wire/generated/muster/agent/v1/DescribeResponse.ts";
-import type { Fence } from "../../shared/wire/generated/muster/agent/v1/Fence.ts";
-import type { HostFactsResponse__Output as HostFacts } from "../../shared/wire/generated/muster/agent/v1/HostFactsResponse.ts";
-import type { Node } from "../../shared/wire/generated/muster/agent/v1/Node.ts";
+import type { Command as WireCommand } from "../../shared/wire/generated/muster/agent/v1/Command.ts";
+import type { CommandUpdate } from "../../shared/wire/generated/muster/agent/v1/CommandUpdate.ts";
+import type { DescribeResponse as Description } from "../../shared/wire/generated/muster/agent/v1/DescribeResponse.ts";
+import type { FenceInput } from "../../shared/wire/generated/muster/agent/v1/Fence.ts";
+import type { HostFactsResponse as HostFacts } from "../../shared/wire/generated/muster/agent/v1/HostFactsResponse.ts";
+import type { NodeInput } from "../../shared/wire/generated/muster/agent/v1/Node.ts";
 import { AgentConnections, type Client } from "./agent-connections.ts";
 import { Turns } from "./turns.ts";
 
@@ -28,7 +28,7 @@ const ROUTINE_CALLS = 128;
 
 export interface ProbeRequest {
   readonly token: number;
-  readonly looks: readonly { readonly node: Node; readonly probes: readonly string[] }[];
+  readonly looks: readonly { readonly node: NodeInput; readonly probes: readonly string[] }[];
   readonly beatMs: number;
   /** Also publish raw outputs. */
   readonly raw: boolean;
@@ -44,7 +44,7 @@ export interface ProbeRequest {
 
 export interface CommandRequest {
   readonly id: string;
-  readonly node: Node;
+  readonly node: NodeInput;
   readonly action: string;
   /** Each becomes one argv element. */
   readonly parameters: Readonly<Record<string, string>>;
@@ -69,7 +69,7 @@ export interface AgentsOptions {
   readonly addressOf: (host: string) => string;
   /** Without them only agents on Unix sockets can be called, as in rehearsals. */
   readonly certificates: Certificates | undefined;
-  readonly fence: () => Fence;
+  readonly fence: () => FenceInput;
   /** What an agent's refusal means. Default: what it says. */
   readonly judge?: (host: string, refusal: MusterError) => MusterError;
 }

@@ -2,7 +2,7 @@
 import type { Cluster, ClusterNode } from "../../shared/cluster/cluster.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { memoizeLast } from "../../shared/memoize-last.ts";
-import type { Node } from "../../shared/wire/generated/muster/agent/v1/Node.ts";
+import type { NodeInput } from "../../shared/wire/generated/muster/agent/v1/Node.ts";
 
 /** Sends only options that the file sets: the same digest means the same defaults, and a host may pin its own. */
 export function nodeMessage(
@@ -10,7 +10,7 @@ export function nodeMessage(
   definition: Definition,
   node: ClusterNode,
   digest = definition.digest,
-): Node {
+): NodeInput {
   return {
     cluster: cluster.name,
     node: node.name,

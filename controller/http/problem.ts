@@ -1,7 +1,7 @@
 /** An error as application/problem+json (RFC 9457), with Muster's own code and remedy. Pure. */
 import { status } from "@grpc/grpc-js";
 import { InputError, MusterError, type Problem } from "../../shared/errors.ts";
-import type { Refusal } from "../../shared/wire/generated/muster/controller/v1/Refusal.ts";
+import type { RefusalInput } from "../../shared/wire/generated/muster/controller/v1/Refusal.ts";
 import { HttpError, PlanRefusedError } from "./http-error.ts";
 
 export interface ProblemDocument {
@@ -13,7 +13,7 @@ export interface ProblemDocument {
   readonly code: string;
   readonly remedy: string;
   readonly problems?: readonly Problem[];
-  readonly refused?: readonly Refusal[];
+  readonly refused?: readonly RefusalInput[];
   /** The leading controller, which takes the same request. */
   readonly leader?: string;
 }

@@ -1,6 +1,6 @@
 /** What `muster status` knows of the clusters, as metrics. Pure. */
-import type { ClusterStatus } from "../../shared/wire/generated/muster/controller/v1/ClusterStatus.ts";
-import type { Status } from "../../shared/wire/generated/muster/controller/v1/Status.ts";
+import type { ClusterStatusInput } from "../../shared/wire/generated/muster/controller/v1/ClusterStatus.ts";
+import type { StatusInput } from "../../shared/wire/generated/muster/controller/v1/Status.ts";
 import type { PlannedNode } from "../plan/plan-types.ts";
 import type { AllSamples, Sample } from "./exposition.ts";
 
@@ -17,7 +17,7 @@ const STATES: Readonly<Record<PlannedNode["isNow"], true>> = {
   unknown: true,
 };
 
-export function clusterSamples({ clusters = [], attention = [] }: Status): ClusterSamples {
+export function clusterSamples({ clusters = [], attention = [] }: StatusInput): ClusterSamples {
   return {
     muster_cluster_nodes: clusters.flatMap(nodes),
     muster_oldest_observation_age_seconds: clusters.flatMap(({ name = "", seenAgeMs }) => {
@@ -30,7 +30,7 @@ export function clusterSamples({ clusters = [], attention = [] }: Status): Clust
 }
 
 /** Also the states in which no node is, so that a query need not ask whether there is such a series. */
-function nodes({ name = "", nodes: all = [] }: ClusterStatus): Sample<"muster_cluster_nodes">[] {
+function nodes({ name = "", nodes: all = [] }: ClusterStatusInput): Sample<"muster_cluster_nodes">[] {
   return Object.keys(STATES).map((state) => ({
     labels: { cluster: name, state },
     value: all.filter((node) => node.state === state).length,

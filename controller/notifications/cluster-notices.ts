@@ -2,7 +2,7 @@
  * What `muster status` lists under "Needs a person", as notices. Most of it passes by itself, such as an agent that restarts: only what has
  * lasted is told, and only what has been gone as long is over.
  */
-import type { Attention } from "../../shared/wire/generated/muster/controller/v1/Attention.ts";
+import type { AttentionInput } from "../../shared/wire/generated/muster/controller/v1/Attention.ts";
 import type { AttentionReason } from "../api/messages/attention-reasons.ts";
 import type { Notice, Severity } from "./notice.ts";
 
@@ -41,7 +41,7 @@ export class ClusterNotices {
   readonly #matters = new Map<string, Matter>();
 
   /** `now`: monotonic. Returns what has lasted, also if it has just gone. */
-  update(attention: readonly Attention[], now: number, wallMs: number): readonly Notice[] {
+  update(attention: readonly AttentionInput[], now: number, wallMs: number): readonly Notice[] {
     const current = new Map(attention.flatMap((one) => noticeOf(one, wallMs)).map((notice) => [notice.id, notice]));
     for (const [id, notice] of current) {
       const known = this.#matters.get(id);
@@ -59,7 +59,7 @@ export class ClusterNotices {
   }
 }
 
-function noticeOf({ cluster = "", reason = "", message = "", command = "" }: Attention, wallMs: number): Notice[] {
+function noticeOf({ cluster = "", reason = "", message = "", command = "" }: AttentionInput, wallMs: number): Notice[] {
   const severity = SEVERITIES[reason as AttentionReason];
   if (!severity) return [];
   return [

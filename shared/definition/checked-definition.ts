@@ -1,6 +1,7 @@
 /**
- * Bundled definitions as they are once read and checked: `npm run schemas` writes each to a `product.json` beside its `product.yaml`.
- * Every agent loads them at its start, and reading the YAML took a third of that.
+ * Bundled definitions as they are once read and checked: systemd/bundle.ts writes each to a `product.json` beside its `product.yaml`.
+ * Every agent loads them at its start, and reading the YAML took a third of that. Only installations have these files, so they
+ * are never older than the code that reads them.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";

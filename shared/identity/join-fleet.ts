@@ -13,7 +13,7 @@ import { MusterError } from "../errors.ts";
 import { fromServiceError } from "../grpc/channel.ts";
 import { isSocket } from "../grpc/unix-socket.ts";
 import { replaceFileSync } from "../replace-file.ts";
-import type { JoinResponse__Output as JoinResponse } from "../wire/generated/muster/controller/v1/JoinResponse.ts";
+import type { JoinResponse } from "../wire/generated/muster/controller/v1/JoinResponse.ts";
 import { JoiningClient } from "../wire/joining-client.ts";
 import { type Identity, identityIn } from "./identity.ts";
 import { authorityHash, parseToken } from "./join-token.ts";

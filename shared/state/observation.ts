@@ -5,7 +5,6 @@
 import { parseJson } from "../document/parse-json.ts";
 import { LIMITS } from "../limits.ts";
 import { observationCodec, type WireObservation } from "../wire/codecs.ts";
-import { _muster_state_v1_Observation_Result as Result } from "../wire/generated/muster/state/v1/Observation.ts";
 
 export interface Observation {
   readonly cluster: string;
@@ -54,9 +53,9 @@ export function encodeObservation(observation: Observation): Uint8Array {
   return observationCodec.encode({
     ...rest,
     ...(yields.result === "seen"
-      ? { result: Result.SEEN, valueJson: JSON.stringify(yields.value) }
+      ? { result: "SEEN" as const, valueJson: JSON.stringify(yields.value) }
       : {
-          result: Result.UNKNOWN,
+          result: "UNKNOWN" as const,
           reason: yields.reason,
           notAsked: yields.notAsked === true,
           cannotAsk: yields.cannotAsk === true,
@@ -74,7 +73,7 @@ export function decodeObservation(bytes: Uint8Array, parse: (json: string) => un
   if ([rest.cluster, rest.node, rest.probe, rest.host].some((name) => name.length > LIMITS.nameCharacters))
     throw new RangeError("an observation with a name that no node has");
   const yields: Yield =
-    result === Result.SEEN
+    result === "SEEN"
       ? { result: "seen", value: parse(valueJson) }
       : {
           result: "unknown",

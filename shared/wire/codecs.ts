@@ -1,16 +1,7 @@
 /** The codecs of the messages that travel over NATS. */
-import type {
-  AgentBeat__Output as AgentBeat,
-  AgentBeat as AgentBeatInput,
-} from "./generated/muster/state/v1/AgentBeat.ts";
-import type {
-  ControllerBeat__Output as ControllerBeat,
-  ControllerBeat as ControllerBeatInput,
-} from "./generated/muster/state/v1/ControllerBeat.ts";
-import type {
-  Observation as ObservationInput,
-  Observation__Output as WireObservation,
-} from "./generated/muster/state/v1/Observation.ts";
+import type { AgentBeat, AgentBeatInput } from "./generated/muster/state/v1/AgentBeat.ts";
+import type { ControllerBeat, ControllerBeatInput } from "./generated/muster/state/v1/ControllerBeat.ts";
+import type { ObservationInput, Observation as WireObservation } from "./generated/muster/state/v1/Observation.ts";
 import { type Codec, codec, loadProto } from "./load-proto.ts";
 
 const messages = loadProto("muster/state/v1/state.proto");

@@ -1,6 +1,7 @@
 /** Paths of the project that documents and comments name. */
+import { existsSync } from "node:fs";
 import { dirname, join, normalize } from "node:path";
-import { files, read } from "./source-files.ts";
+import { files, ROOT, read } from "./source-files.ts";
 
 const FOLDERS = "agent|controller|shared|systemd|test|docs|proto";
 /** A path below one of the project's folders, or any name of a TypeScript file or document. */
@@ -25,6 +26,8 @@ function comments(file: string): string {
 
 /** From the root, from the file's folder, or as the end of a path. `*` and words in capitals, as in products/NAME, stand for any name. */
 function exists(path: string, from: string): boolean {
+  // Generated documents are not in git.
+  if (path.startsWith("docs/") && existsSync(join(ROOT, path))) return true;
   const near = normalize(join(dirname(from), path));
   if ([path, near].some((one) => files.includes(one) || folders.has(one))) return true;
   const pattern = path

@@ -3,7 +3,7 @@ import { mkdir, symlink } from "node:fs/promises";
 import { join } from "node:path";
 import { Server, ServerCredentials } from "@grpc/grpc-js";
 import { AgentClient } from "../../shared/wire/agent-client.ts";
-import type { LookRequest__Output as LookRequest } from "../../shared/wire/generated/muster/agent/v1/LookRequest.ts";
+import type { LookRequest } from "../../shared/wire/generated/muster/agent/v1/LookRequest.ts";
 
 export interface AnsweringAgents extends AsyncDisposable {
   /** By host. */

@@ -3,8 +3,8 @@
  */
 import { setTimeout as after } from "node:timers/promises";
 import type { Stage } from "../../controller/rehearsal/stage.ts";
-import type { Run__Output as Run } from "../../shared/wire/generated/muster/controller/v1/Run.ts";
-import type { StartRunResponse__Output as Started } from "../../shared/wire/generated/muster/controller/v1/StartRunResponse.ts";
+import type { Run } from "../../shared/wire/generated/muster/controller/v1/Run.ts";
+import type { StartRunResponse as Started } from "../../shared/wire/generated/muster/controller/v1/StartRunResponse.ts";
 import type { Dice } from "../simulation/kernel/dice.ts";
 import { callAny, callEach } from "./calls.ts";
 import type { ChaosScene } from "./scenes.ts";

@@ -11,7 +11,7 @@ import { loadCluster } from "../../shared/cluster/load-cluster.ts";
 import { BUNDLED_PRODUCTS } from "../../shared/config/parts.ts";
 import { silentLogger } from "../../shared/log.ts";
 import { loadProducts } from "../../shared/products/load-products.ts";
-import type { Order__Output as Order } from "../../shared/wire/generated/muster/controller/v1/Order.ts";
+import type { Order } from "../../shared/wire/generated/muster/controller/v1/Order.ts";
 import { allVerdict } from "./all-verdict.ts";
 import { orderNarrator } from "./order-narrator.ts";
 import { heading, say, sayUnder, stopwatch } from "./screen.ts";

@@ -8,8 +8,8 @@ import { type Evidence, saveEvidence } from "../../controller/cli/rehearsal/save
 import type { Stage } from "../../controller/rehearsal/stage.ts";
 import { systemClock } from "../../shared/clock.ts";
 import type { Cluster } from "../../shared/cluster/cluster.ts";
-import type { Plan__Output as Plan } from "../../shared/wire/generated/muster/controller/v1/Plan.ts";
-import type { Run__Output as Run } from "../../shared/wire/generated/muster/controller/v1/Run.ts";
+import type { Plan } from "../../shared/wire/generated/muster/controller/v1/Plan.ts";
+import type { Run } from "../../shared/wire/generated/muster/controller/v1/Run.ts";
 import { eventsOf } from "./events.ts";
 import { firstWords, type Killed, killAndReplace, untilRuns } from "./kill.ts";
 import { narrator } from "./narrator.ts";

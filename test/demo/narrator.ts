@@ -1,9 +1,9 @@
 /**
  * Prints a run as it progresses, one line per event: a phase started, a command, an observation.
  */
-import type { Run__Output as Run } from "../../shared/wire/generated/muster/controller/v1/Run.ts";
-import type { RunPhase__Output as Phase } from "../../shared/wire/generated/muster/controller/v1/RunPhase.ts";
-import type { RunStep__Output as Step } from "../../shared/wire/generated/muster/controller/v1/RunStep.ts";
+import type { Run } from "../../shared/wire/generated/muster/controller/v1/Run.ts";
+import type { RunPhase as Phase } from "../../shared/wire/generated/muster/controller/v1/RunPhase.ts";
+import type { RunStep as Step } from "../../shared/wire/generated/muster/controller/v1/RunStep.ts";
 import { say, sayUnder } from "./screen.ts";
 
 /** A pending probe is not evidence. */

@@ -1,7 +1,7 @@
 /**
  * Prints an order of several clusters as it progresses, one line whenever a cluster's state or phase changes.
  */
-import type { Order__Output as Order } from "../../shared/wire/generated/muster/controller/v1/Order.ts";
+import type { Order } from "../../shared/wire/generated/muster/controller/v1/Order.ts";
 import { sayUnder } from "./screen.ts";
 
 /** Called with each state of the order. */

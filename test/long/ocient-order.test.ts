@@ -3,7 +3,7 @@
  * Covers what needs real processes; test/controller/run/ocient covers every branch with a virtual clock.
  */
 import { expect, test } from "vitest";
-import type { Run__Output as RunView } from "../../shared/wire/generated/muster/controller/v1/Run.ts";
+import type { Run as RunView } from "../../shared/wire/generated/muster/controller/v1/Run.ts";
 import { OC_FOUR } from "../scenarios/ocient-clusters.ts";
 import { eventually, type Rehearsed, rehearsed } from "../support/rehearsed.ts";
 

@@ -4,11 +4,11 @@
  */
 import { expect, test } from "vitest";
 import type { Judgement } from "../../controller/rehearsal/judge.ts";
-import type { Order__Output as OrderView } from "../../shared/wire/generated/muster/controller/v1/Order.ts";
-import type { Plan__Output as PlanView } from "../../shared/wire/generated/muster/controller/v1/Plan.ts";
-import type { Run__Output as RunView } from "../../shared/wire/generated/muster/controller/v1/Run.ts";
-import type { StartOrderResponse__Output as Started } from "../../shared/wire/generated/muster/controller/v1/StartOrderResponse.ts";
-import type { Status__Output as StatusView } from "../../shared/wire/generated/muster/controller/v1/Status.ts";
+import type { Order as OrderView } from "../../shared/wire/generated/muster/controller/v1/Order.ts";
+import type { Plan as PlanView } from "../../shared/wire/generated/muster/controller/v1/Plan.ts";
+import type { Run as RunView } from "../../shared/wire/generated/muster/controller/v1/Run.ts";
+import type { StartOrderResponse as Started } from "../../shared/wire/generated/muster/controller/v1/StartOrderResponse.ts";
+import type { Status as StatusView } from "../../shared/wire/generated/muster/controller/v1/Status.ts";
 import { eventually, type Rehearsed, rehearsed } from "../support/rehearsed.ts";
 
 const BI = `

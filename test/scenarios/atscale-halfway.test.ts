@@ -3,7 +3,7 @@
  * Judged by the simulator's own logs of commands and harm.
  */
 import { expect, test } from "vitest";
-import type { Run__Output as RunView } from "../../shared/wire/generated/muster/controller/v1/Run.ts";
+import type { Run as RunView } from "../../shared/wire/generated/muster/controller/v1/Run.ts";
 import { eventually, type Rehearsed } from "../support/rehearsed.ts";
 import { sharedScene } from "../support/shared-scene.ts";
 

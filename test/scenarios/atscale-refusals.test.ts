@@ -3,7 +3,7 @@
  * judged by the simulator's own logs of commands and harm.
  */
 import { expect, test } from "vitest";
-import type { Plan__Output as Plan } from "../../shared/wire/generated/muster/controller/v1/Plan.ts";
+import type { Plan } from "../../shared/wire/generated/muster/controller/v1/Plan.ts";
 import { eventually, type Rehearsed, rehearsed } from "../support/rehearsed.ts";
 import { BI_PROD, PAIR } from "./atscale-clusters.ts";
 

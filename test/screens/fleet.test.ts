@@ -10,7 +10,7 @@ import { renderStatus } from "../../controller/cli/output/render-status.ts";
 import { emptyObservations, recordHeartbeat } from "../../controller/observations/observation-store.ts";
 import type { Facts } from "../../controller/plan/plan-types.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
-import type { Status__Output as Status } from "../../shared/wire/generated/muster/controller/v1/Status.ts";
+import type { Status } from "../../shared/wire/generated/muster/controller/v1/Status.ts";
 import { FakeOffice } from "../controller/api/fake-orchestrator.ts";
 import { OC_SMALL } from "../scenarios/ocient-clusters.ts";
 import { WH_PAIR } from "../scenarios/singlestore-clusters.ts";

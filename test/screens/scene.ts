@@ -6,10 +6,10 @@ import { join } from "node:path";
 import { execa } from "execa";
 import { openSession } from "../../controller/cli/client/session.ts";
 import { neededProgram } from "../../controller/rehearsal/programs.ts";
-import type { Plan__Output as Plan } from "../../shared/wire/generated/muster/controller/v1/Plan.ts";
-import type { Run__Output as Run } from "../../shared/wire/generated/muster/controller/v1/Run.ts";
-import type { RunInfo__Output as RunInfo } from "../../shared/wire/generated/muster/controller/v1/RunInfo.ts";
-import type { Status__Output as Status } from "../../shared/wire/generated/muster/controller/v1/Status.ts";
+import type { Plan } from "../../shared/wire/generated/muster/controller/v1/Plan.ts";
+import type { Run } from "../../shared/wire/generated/muster/controller/v1/Run.ts";
+import type { RunInfo } from "../../shared/wire/generated/muster/controller/v1/RunInfo.ts";
+import type { Status } from "../../shared/wire/generated/muster/controller/v1/Status.ts";
 import { BALANCED, BI_PROD } from "../scenarios/atscale-clusters.ts";
 import { eventually, isLate, type Rehearsed, rehearsed } from "../support/rehearsed.ts";
 

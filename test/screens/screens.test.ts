@@ -14,9 +14,9 @@ import { renderRunLine } from "../../controller/cli/output/run/run-line.ts";
 import { renderRunTree } from "../../controller/cli/output/run/run-tree.ts";
 import type { TextStyle } from "../../controller/cli/output/text/style.ts";
 import { sanitize } from "../../shared/parsers/sanitize.ts";
-import type { Plan__Output as Plan } from "../../shared/wire/generated/muster/controller/v1/Plan.ts";
-import type { Run__Output as Run } from "../../shared/wire/generated/muster/controller/v1/Run.ts";
-import type { Status__Output as Status } from "../../shared/wire/generated/muster/controller/v1/Status.ts";
+import type { Plan } from "../../shared/wire/generated/muster/controller/v1/Plan.ts";
+import type { Run } from "../../shared/wire/generated/muster/controller/v1/Run.ts";
+import type { Status } from "../../shared/wire/generated/muster/controller/v1/Status.ts";
 import { masked, text, WALL_MS } from "./masked.ts";
 import { badNight, debtNight, type Night } from "./scene.ts";
 

@@ -17,8 +17,8 @@ import { latestObservations } from "../../controller/observations/observation-st
 import type { PlanOptions } from "../../controller/plan/plan-types.ts";
 import { shownValue } from "../../controller/plan/runbook/typed-command.ts";
 import type { ClusterNode } from "../../shared/cluster/cluster.ts";
-import type { Plan__Output as Plan } from "../../shared/wire/generated/muster/controller/v1/Plan.ts";
-import type { Run__Output as Run } from "../../shared/wire/generated/muster/controller/v1/Run.ts";
+import type { Plan } from "../../shared/wire/generated/muster/controller/v1/Plan.ts";
+import type { Run } from "../../shared/wire/generated/muster/controller/v1/Run.ts";
 import { WH_PROD } from "../scenarios/singlestore-clusters.ts";
 import { done } from "../support/virtual-judge.ts";
 import { type SingleStoreScene, singlestore, singlestoreScene } from "../support/virtual-singlestore.ts";

@@ -5,8 +5,8 @@ import { channel, fromServiceError } from "../../shared/grpc/channel.ts";
 import { Certificates } from "../../shared/identity/certificates.ts";
 import { AgentClient } from "../../shared/wire/agent-client.ts";
 import { FleetClient } from "../../shared/wire/fleet-client.ts";
-import type { Fence } from "../../shared/wire/generated/muster/agent/v1/Fence.ts";
-import type { StartRunRequest } from "../../shared/wire/generated/muster/controller/v1/StartRunRequest.ts";
+import type { FenceInput } from "../../shared/wire/generated/muster/agent/v1/Fence.ts";
+import type { StartRunRequestInput } from "../../shared/wire/generated/muster/controller/v1/StartRunRequest.ts";
 import { PRODUCT, type TestFleet } from "./fleet.ts";
 
 /** The name in the handshake means nothing: certificates are checked by the identity in them. */
@@ -14,7 +14,12 @@ const ANY_NAME = { "grpc.ssl_target_name_override": "muster.invalid" };
 let calls = 0;
 
 /** Has the agent stop its host's node, with somebody's certificate. Rejects with the agent's refusal. */
-export function stopNodeAs(fleet: TestFleet, who: string, host: string, fence: Partial<Fence> = {}): Promise<void> {
+export function stopNodeAs(
+  fleet: TestFleet,
+  who: string,
+  host: string,
+  fence: Partial<FenceInput> = {},
+): Promise<void> {
   const certificates = new Certificates(fleet.certificateOf(who));
   const [, credentials] = channel(fleet.addressOf(host), { certificates, expected: { kind: "agent", name: host } });
   return stopNode(fleet, host, credentials, { controller: who, ...fence });
@@ -24,7 +29,7 @@ export async function stopNode(
   fleet: TestFleet,
   host: string,
   credentials: ChannelCredentials,
-  fence: Partial<Fence> = {},
+  fence: Partial<FenceInput> = {},
 ): Promise<void> {
   calls += 1;
   const node = {
@@ -43,7 +48,7 @@ export async function stopNode(
 export async function startRun(
   controller: string,
   credentials: ChannelCredentials,
-  request: StartRunRequest,
+  request: StartRunRequestInput,
 ): Promise<void> {
   const client = new FleetClient(controller, credentials, ANY_NAME);
   await answered((done) => client.startRun(request, within(), done)).finally(() => client.close());

@@ -1,5 +1,5 @@
 /**
- * Prepares a fresh clone and runs one target in it: `node test/setup/ready.mjs demo|test|long|lab|bench|simulate|fuzz|chaos|package|pictures|muster [ARGS]`.
+ * Prepares a fresh clone and runs one target in it: `node test/setup/ready.mjs TARGET [ARGS]`.
  * Plain JavaScript for Node 20 without packages: everything else here needs the Node 24 and the packages that this installs.
  */
 import { rm } from "node:fs/promises";
@@ -8,6 +8,7 @@ import { fileURLToPath } from "node:url";
 import { ensureBrowser } from "./ready/browser.mjs";
 import { ensureConsole } from "./ready/console.mjs";
 import { ensureEtcd } from "./ready/etcd.mjs";
+import { ensureGenerated } from "./ready/generated.mjs";
 import { ensureAlertmanager, ensurePromtool } from "./ready/monitoring-tools.mjs";
 import { ensureNatsServer } from "./ready/nats-server.mjs";
 import { NotReady, say } from "./ready/not-ready.mjs";
@@ -19,6 +20,11 @@ import { runHere, runStages } from "./ready/run.mjs";
 const root = fileURLToPath(new URL("../..", import.meta.url)).replace(/\/$/, "");
 /** Where the tests' programs are bundled. */
 const PROGRAMS = join(root, ".tools/programs");
+const CHECKS = [
+  ["tsc", "--noEmit"],
+  ["tsc", "--noEmit", "-p", "controller/console"],
+  ["biome", "check", "."],
+];
 const [target = "", ...args] = process.argv.slice(2);
 /** What `npm run bench` measures when it is named: `npm run bench -- status`. */
 const benches = {
@@ -51,12 +57,14 @@ try {
 }
 
 async function main() {
-  if (target !== "test" && target !== "long" && !Object.hasOwn(entries, target))
-    throw new NotReady(
-      `What shall run? One of: demo, test, long, lab, bench, simulate, fuzz, chaos, package, pictures, muster. Not: ${target || "nothing"}`,
-    );
+  const targets = ["test", "long", "check", "generate", ...Object.keys(entries)];
+  if (!targets.includes(target))
+    throw new NotReady(`What shall run? One of: ${targets.join(", ")}. Not: ${target || "nothing"}`);
   checkPlatform(process.versions.node, process.platform, process.arch);
   await ensurePackages(root);
+  await ensureGenerated(root);
+  if (target === "generate") return;
+  if (target === "check") return await runStages(root, CHECKS, {});
   const nats = needsNats() ? await ensureNatsServer(root) : null;
   const etcd = target === "test" ? await ifAny(ensureEtcd) : null;
   const promtool = target === "test" ? await ifAny(ensurePromtool) : null;
@@ -135,11 +143,7 @@ async function ifAny(ensure) {
 function testStages() {
   if (namesFiles()) return [["vitest", "run", ...args]];
   return [
-    ["tsc", "--noEmit"],
-    ["tsc", "--noEmit", "-p", "controller/console"],
-    ["biome", "check", "."],
-    ["node", "test/setup/generate-types.ts", "--check"],
-    ["node", "test/setup/generate-schemas.ts", "--check"],
+    ...CHECKS,
     // Tests start what hosts run, not the sources: half of the suite's time was spent on starting programs.
     ["node", "systemd/bundle.ts", PROGRAMS, "agent", "controller"],
     ["vitest", "run", ...args],

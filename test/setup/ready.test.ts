@@ -30,6 +30,7 @@ beforeEach(() => {
   mkdirSync(join(project, "test/setup/ready"), { recursive: true });
   for (const file of ["ready.mjs", ...readdirSync(join(root, "test/setup/ready")).map((name) => `ready/${name}`)])
     put(`test/setup/${file}`, readFileSync(join(root, "test/setup", file), "utf8"));
+  for (const name of ["types", "schemas"]) put(`test/setup/generate-${name}.ts`, "");
   put("package-lock.json", LOCK);
   put("package.json", '{"type":"module"}');
   // What a stand-in for `npm ci` creates: a node in .bin, like the real optional package.
@@ -45,6 +46,24 @@ afterEach(async () => {
   await Promise.all(started);
   started.clear();
   rmSync(project, { recursive: true, force: true });
+});
+
+test("generated files are made again when a module behind them changes or they are gone, and only then", async () => {
+  const schema = join(project, "docs/schema/a.json");
+  put("docs/schema/a.json", "");
+  put("shared/a.ts", 'export { text } from "./b.ts";');
+  put("shared/b.ts", 'export const text = "old";');
+  put(
+    "test/setup/generate-schemas.ts",
+    `import { text } from "../../shared/a.ts";
+    (await import("node:fs")).appendFileSync("${schema}", text);`,
+  );
+  const generate = () => ready(["generate"]).then(() => readFileSync(schema, "utf8"));
+  expect([await generate(), await generate()]).toEqual(["old", "old"]);
+  put("shared/b.ts", 'export const text = "new";');
+  expect(await generate()).toBe("oldnew");
+  rmSync(schema);
+  expect(await generate()).toBe("new");
 });
 
 describe("the packages", () => {
@@ -140,16 +159,12 @@ describe("what is run", () => {
     program("nats-server", "true");
     await ready(["muster"]); // installs
     for (const check of ["tsc", "biome", "vitest"]) stage(check, 0);
-    entry("test/setup/generate-types.ts", "console.log('types', ...process.argv.slice(2))");
-    entry("test/setup/generate-schemas.ts", "console.log('schemas', ...process.argv.slice(2))");
     entry("systemd/bundle.ts", "console.log('bundle', ...process.argv.slice(2))");
     const all = await ready(["test"]);
     expect(all.stdout.split("\n")).toEqual([
       "tsc --noEmit",
       "tsc --noEmit -p controller/console",
       "biome check .",
-      "types --check",
-      "schemas --check",
       `bundle ${join(project, ".tools/programs")} agent controller`,
       "vitest run",
     ]);
@@ -165,7 +180,6 @@ describe("what is run", () => {
     program("nats-server", "true");
     await ready(["muster"]); // installs
     for (const check of ["tsc", "biome", "vitest"]) stage(check, 0);
-    for (const check of ["types", "schemas"]) entry(`test/setup/generate-${check}.ts`, "");
     entry("systemd/bundle.ts", "");
     const { exitCode, stdout, stderr } = await ready(["test"]);
     expect({ exitCode, last: stdout.split("\n").at(-1) }).toEqual({ exitCode: 0, last: "vitest run" });
@@ -178,8 +192,7 @@ describe("what is run", () => {
     for (const server of ["nats-server", "etcd"]) program(server, "true");
     await ready(["muster"]); // installs
     for (const check of ["tsc", "biome"]) stage(check, 0);
-    entry("test/setup/generate-types.ts", "console.log(process.env.MUSTER_ETCD)");
-    entry("test/setup/generate-schemas.ts", "");
+    entry("systemd/bundle.ts", "console.log(process.env.MUSTER_ETCD)");
     stage("vitest", 0);
     expect((await ready(["test"])).stdout).toContain(join(tools, "etcd"));
   });
@@ -197,8 +210,7 @@ describe("what is run", () => {
     const { exitCode, stderr } = await ready(["everything"]);
     expect({ exitCode, stderr }).toEqual({
       exitCode: 1,
-      stderr:
-        "What shall run? One of: demo, test, long, lab, bench, simulate, fuzz, chaos, package, pictures, muster. Not: everything",
+      stderr: expect.stringMatching(/^What shall run. One of: test, .*demo.*. Not: everything$/),
     });
   });
 });

@@ -14,10 +14,10 @@ import { channel } from "../../shared/grpc/channel.ts";
 import { silentLogger } from "../../shared/log.ts";
 import { loadProducts } from "../../shared/products/load-products.ts";
 import { FleetClient } from "../../shared/wire/fleet-client.ts";
-import type { Plan__Output as PlanView } from "../../shared/wire/generated/muster/controller/v1/Plan.ts";
-import type { Run__Output as RunView } from "../../shared/wire/generated/muster/controller/v1/Run.ts";
-import type { StartRunResponse__Output as Started } from "../../shared/wire/generated/muster/controller/v1/StartRunResponse.ts";
-import type { Status__Output as StatusView } from "../../shared/wire/generated/muster/controller/v1/Status.ts";
+import type { Plan as PlanView } from "../../shared/wire/generated/muster/controller/v1/Plan.ts";
+import type { Run as RunView } from "../../shared/wire/generated/muster/controller/v1/Run.ts";
+import type { StartRunResponse as Started } from "../../shared/wire/generated/muster/controller/v1/StartRunResponse.ts";
+import type { Status as StatusView } from "../../shared/wire/generated/muster/controller/v1/Status.ts";
 import { begunOf } from "./begun.ts";
 import { eventsOf } from "./journal-files.ts";
 

@@ -10,7 +10,7 @@ import type { CommandRequest, CommandUpdate, ProbeRequest, WireCommand } from ".
 import type { Definition } from "../../shared/definition/schema.ts";
 import { MusterError } from "../../shared/errors.ts";
 import type { Observation } from "../../shared/state/observation.ts";
-import type { Node } from "../../shared/wire/generated/muster/agent/v1/Node.ts";
+import type { NodeInput } from "../../shared/wire/generated/muster/agent/v1/Node.ts";
 import type { VirtualClock } from "./virtual-clock.ts";
 import type { Hosts } from "./virtual-hosts.ts";
 
@@ -176,7 +176,14 @@ const blank: WireCommand = {
   outputCapped: false,
 };
 
-function nodeRef({ cluster = "", node = "", product = "", roles, digest = "", optionsJson = "{}" }: Node): NodeRef {
+function nodeRef({
+  cluster = "",
+  node = "",
+  product = "",
+  roles,
+  digest = "",
+  optionsJson = "{}",
+}: NodeInput): NodeRef {
   return {
     cluster,
     node,

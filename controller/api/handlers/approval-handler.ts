@@ -1,7 +1,7 @@
 /** Handles approvals by a second person: list, watch, ask, approve and decline. */
 import { MusterError } from "../../../shared/errors.ts";
 import { streaming, unary } from "../../../shared/grpc/handlers.ts";
-import type { AskApprovalRequest__Output as AskApproval } from "../../../shared/wire/generated/muster/controller/v1/AskApprovalRequest.ts";
+import type { AskApprovalRequest as AskApproval } from "../../../shared/wire/generated/muster/controller/v1/AskApprovalRequest.ts";
 import type { FleetHandlers } from "../../../shared/wire/generated/muster/controller/v1/Fleet.ts";
 import type { Approval } from "../../approvals/approval.ts";
 import type { WantedChange } from "../../approvals/approval-events.ts";

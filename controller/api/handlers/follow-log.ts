@@ -1,6 +1,6 @@
 /** The entries of a run's log, and those that are still to come. */
 import { MusterError } from "../../../shared/errors.ts";
-import type { LogEntry as EntryMessage } from "../../../shared/wire/generated/muster/controller/v1/LogEntry.ts";
+import type { LogEntryInput as EntryMessage } from "../../../shared/wire/generated/muster/controller/v1/LogEntry.ts";
 import type { OrchestratorApi, RunRecord } from "../../orchestrator/orchestrator-api.ts";
 import type { LogEntry } from "../../run/log/log-entry.ts";
 import { runLog } from "../../run/log/run-log.ts";

@@ -2,7 +2,7 @@
 
 import { unary } from "../../../shared/grpc/handlers.ts";
 import type { FleetHandlers } from "../../../shared/wire/generated/muster/controller/v1/Fleet.ts";
-import type { HostInfo } from "../../../shared/wire/generated/muster/controller/v1/HostInfo.ts";
+import type { HostInfoInput } from "../../../shared/wire/generated/muster/controller/v1/HostInfo.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import { needsOf, unknownNeeds } from "../../orders/needs.ts";
 import { type ApiContext, leading, requireFields } from "../context.ts";
@@ -38,7 +38,7 @@ export function inventoryCalls({
   };
 }
 
-async function withFacts(orchestrator: OrchestratorApi, hosts: readonly HostInfo[]): Promise<HostInfo[]> {
+async function withFacts(orchestrator: OrchestratorApi, hosts: readonly HostInfoInput[]): Promise<HostInfoInput[]> {
   const present = hosts.flatMap(({ host = "", state }) => (state === "PRESENT" ? [host] : []));
   const facts = await orchestrator.hostFacts(present);
   return hosts.map((host) => ({ ...host, facts: facts.get(host.host ?? "") ?? null }));

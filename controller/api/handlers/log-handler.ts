@@ -1,7 +1,7 @@
 /** Returns the log of a run or an order, page by page; and the whole journal as it is stored. */
 import { streaming, unary } from "../../../shared/grpc/handlers.ts";
 import type { FleetHandlers } from "../../../shared/wire/generated/muster/controller/v1/Fleet.ts";
-import type { LogPage } from "../../../shared/wire/generated/muster/controller/v1/LogPage.ts";
+import type { LogPageInput } from "../../../shared/wire/generated/muster/controller/v1/LogPage.ts";
 import type { OrchestratorApi, RunRecord } from "../../orchestrator/orchestrator-api.ts";
 import type { Order } from "../../orders/order.ts";
 import { isOrderId, type OrderEvent } from "../../orders/order-events.ts";
@@ -32,7 +32,7 @@ export function logCalls(context: ApiContext): Pick<FleetHandlers, "GetLog" | "W
   };
 }
 
-type FullLog = Omit<LogPage, "entries" | "total"> & { readonly entries: readonly LogEntry[] };
+type FullLog = Omit<LogPageInput, "entries" | "total"> & { readonly entries: readonly LogEntry[] };
 
 export async function ofRun(orchestrator: OrchestratorApi, name: string, after = 0): Promise<FullLog> {
   const record = await orchestrator.run(name);

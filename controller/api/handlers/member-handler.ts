@@ -4,7 +4,7 @@ import { MusterError } from "../../../shared/errors.ts";
 import { unary } from "../../../shared/grpc/handlers.ts";
 import { IDENTITY_KINDS, type IdentityKind } from "../../../shared/identity/identity.ts";
 import type { FleetHandlers } from "../../../shared/wire/generated/muster/controller/v1/Fleet.ts";
-import type { Member as MemberMessage } from "../../../shared/wire/generated/muster/controller/v1/Member.ts";
+import type { MemberInput as MemberMessage } from "../../../shared/wire/generated/muster/controller/v1/Member.ts";
 import type { FleetIdentity } from "../../identity/fleet-identity.ts";
 import type { Member } from "../../identity/members.ts";
 import { ROLES, type Role } from "../../identity/roles.ts";

@@ -1,12 +1,12 @@
 /** Handles orders of several clusters: plan, start, watch and operator requests. */
 import { MusterError } from "../../../shared/errors.ts";
 import { streaming, unary } from "../../../shared/grpc/handlers.ts";
-import type { AskOrderRequest__Output as AskOrder } from "../../../shared/wire/generated/muster/controller/v1/AskOrderRequest.ts";
+import type { AskOrderRequest as AskOrder } from "../../../shared/wire/generated/muster/controller/v1/AskOrderRequest.ts";
 import type { FleetHandlers } from "../../../shared/wire/generated/muster/controller/v1/Fleet.ts";
-import type { Order as OrderMessage } from "../../../shared/wire/generated/muster/controller/v1/Order.ts";
-import type { OrderPlan } from "../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
-import type { StartOrderRequest__Output as StartOrder } from "../../../shared/wire/generated/muster/controller/v1/StartOrderRequest.ts";
-import type { StartOrderResponse } from "../../../shared/wire/generated/muster/controller/v1/StartOrderResponse.ts";
+import type { OrderInput as OrderMessage } from "../../../shared/wire/generated/muster/controller/v1/Order.ts";
+import type { OrderPlanInput } from "../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
+import type { StartOrderRequest as StartOrder } from "../../../shared/wire/generated/muster/controller/v1/StartOrderRequest.ts";
+import type { StartOrderResponseInput } from "../../../shared/wire/generated/muster/controller/v1/StartOrderResponse.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import type { PlannedOrder } from "../../orchestrator/planning/order-planner.ts";
 import type { OperatorOrderRequest } from "../../orders/order-request.ts";
@@ -61,7 +61,7 @@ export function orderCalls(
   };
 }
 
-async function start(context: ApiContext, request: StartOrder): Promise<StartOrderResponse> {
+async function start(context: ApiContext, request: StartOrder): Promise<StartOrderResponseInput> {
   const { orchestrator } = context;
   const { clusters, all, verb, pin, who, reason, ticket, key } = request;
   requireFields({ verb, who });
@@ -87,7 +87,7 @@ export function namesOf(orchestrator: OrchestratorApi, clusters: readonly string
   return all ? orchestrator.clusters().map(({ cluster }) => cluster.name) : clusters;
 }
 
-function orderPlanView(context: ApiContext, { id, verb, steps, plans, warnings }: PlannedOrder): OrderPlan {
+function orderPlanView(context: ApiContext, { id, verb, steps, plans, warnings }: PlannedOrder): OrderPlanInput {
   const { orchestrator } = context;
   return {
     id,

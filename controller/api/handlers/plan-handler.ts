@@ -3,9 +3,9 @@ import { parseJson } from "../../../shared/document/parse-json.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { unary } from "../../../shared/grpc/handlers.ts";
 import type { FleetHandlers } from "../../../shared/wire/generated/muster/controller/v1/Fleet.ts";
-import type { PlanOptions__Output } from "../../../shared/wire/generated/muster/controller/v1/PlanOptions.ts";
-import type { StartRunRequest__Output } from "../../../shared/wire/generated/muster/controller/v1/StartRunRequest.ts";
-import type { StartRunResponse } from "../../../shared/wire/generated/muster/controller/v1/StartRunResponse.ts";
+import type { PlanOptions as OptionsMessage } from "../../../shared/wire/generated/muster/controller/v1/PlanOptions.ts";
+import type { StartRunRequest } from "../../../shared/wire/generated/muster/controller/v1/StartRunRequest.ts";
+import type { StartRunResponseInput } from "../../../shared/wire/generated/muster/controller/v1/StartRunResponse.ts";
 import { latestObservations } from "../../observations/observation-store.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import type { Plan, PlanOptions } from "../../plan/plan-types.ts";
@@ -93,7 +93,7 @@ function noteRefusal({ refusals, clock }: ApiContext, plan: Plan, options: PlanO
   else refusals.delete(plan.cluster);
 }
 
-async function start(context: ApiContext, request: StartRunRequest__Output): Promise<StartRunResponse> {
+async function start(context: ApiContext, request: StartRunRequest): Promise<StartRunResponseInput> {
   const { orchestrator, clock } = context;
   const { cluster, verb, pin, who, reason, ticket, key } = request;
   requireFields({ cluster, verb, who });
@@ -116,7 +116,7 @@ async function start(context: ApiContext, request: StartRunRequest__Output): Pro
 export const withoutApproval = (request: { readonly withoutApproval: boolean }) =>
   request.withoutApproval ? { approval: { is: "without" } as const } : {};
 
-export function planOptions(options: PlanOptions__Output | null): PlanOptions {
+export function planOptions(options: OptionsMessage | null): PlanOptions {
   if (!options) return { overrides: [], without: [], leader: null };
   return {
     overrides: options.overrides,

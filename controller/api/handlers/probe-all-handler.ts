@@ -3,7 +3,7 @@ import { parseJson } from "../../../shared/document/parse-json.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { streaming, unary } from "../../../shared/grpc/handlers.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
-import type { CapturedNode as NodeMessage } from "../../../shared/wire/generated/muster/controller/v1/CapturedNode.ts";
+import type { CapturedNodeInput as NodeMessage } from "../../../shared/wire/generated/muster/controller/v1/CapturedNode.ts";
 import type { FleetHandlers } from "../../../shared/wire/generated/muster/controller/v1/Fleet.ts";
 import { type ApiContext, namingLeader, requireFields } from "../context.ts";
 

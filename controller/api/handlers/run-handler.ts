@@ -2,7 +2,7 @@
 import { MusterError } from "../../../shared/errors.ts";
 import { streaming, unary } from "../../../shared/grpc/handlers.ts";
 import type { FleetHandlers } from "../../../shared/wire/generated/muster/controller/v1/Fleet.ts";
-import type { Run as RunMessage } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
+import type { RunInput as RunMessage } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
 import type { RunRecord } from "../../orchestrator/orchestrator-api.ts";
 import type { OperatorRequest } from "../../run/operator-request.ts";
 import { type ApiContext, leading, requireFields } from "../context.ts";

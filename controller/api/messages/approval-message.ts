@@ -1,8 +1,8 @@
 /** What waits for a second person, as wire messages: the approval itself, and in place of the run that the cluster does not have yet. */
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
-import type { Approval as ApprovalMessage } from "../../../shared/wire/generated/muster/controller/v1/Approval.ts";
-import type { PlanOptions as OptionsMessage } from "../../../shared/wire/generated/muster/controller/v1/PlanOptions.ts";
-import type { Run as RunMessage } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
+import type { ApprovalInput as ApprovalMessage } from "../../../shared/wire/generated/muster/controller/v1/Approval.ts";
+import type { PlanOptionsInput as OptionsMessage } from "../../../shared/wire/generated/muster/controller/v1/PlanOptions.ts";
+import type { RunInput as RunMessage } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
 import { type Approval, type ApprovalLife, lifeNow } from "../../approvals/approval.ts";
 import { howItEnded } from "../../approvals/second-person.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";

@@ -2,7 +2,7 @@
 import { inOneUnit } from "../../../shared/duration-text.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import { VERSION } from "../../../shared/version.ts";
-import type { Attention } from "../../../shared/wire/generated/muster/controller/v1/Attention.ts";
+import type { AttentionInput } from "../../../shared/wire/generated/muster/controller/v1/Attention.ts";
 import { type AgentPresence, agentPresence } from "../../observations/agent-presence.ts";
 import { holdsDefinition } from "../../observations/upgrades/held-by-host.ts";
 import { versionGaps } from "../../observations/upgrades/version-gap.ts";
@@ -23,7 +23,7 @@ export function attention(
   now: CurrentCluster,
   unreachable: ReadonlySet<string>,
   wallMs: number,
-): Attention[] {
+): AttentionInput[] {
   const hosts = hostsOf(orchestrator, now);
   const unreached = [...hosts.keys()].filter((host) => unreachable.has(host)).sort();
   const found = [

@@ -2,7 +2,7 @@
 
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
-import type { BindingStatus } from "../../../shared/wire/generated/muster/controller/v1/BindingStatus.ts";
+import type { BindingStatusInput } from "../../../shared/wire/generated/muster/controller/v1/BindingStatus.ts";
 import type { ClusterSnapshot } from "../../plan/node-states.ts";
 import type { BindingFact, PlannedBinding } from "../../plan/plan-types.ts";
 import type { Run } from "../../run/model/run.ts";
@@ -12,7 +12,7 @@ import { bindingNow } from "./binding-now.ts";
 export function plannedBindings(
   bindings: Readonly<Record<string, PlannedBinding>>,
   definition: Definition,
-): BindingStatus[] {
+): BindingStatusInput[] {
   return Object.entries(bindings).map(([name, bound]) => ({
     name,
     node: bound.node,
@@ -31,7 +31,7 @@ const rowsOf = (rows: Readonly<Record<string, string>> = {}) =>
   Object.entries(rows).map(([node, says]) => ({ node, says: sanitize(says) }));
 
 /** The bindings that the run uses. Those it observed after the plan are `seen`. */
-export function runBindings({ bound, plan, remembered }: Run, definition: Definition): BindingStatus[] {
+export function runBindings({ bound, plan, remembered }: Run, definition: Definition): BindingStatusInput[] {
   return Object.entries(bound).map(([name, now]) => {
     const planned = plan.bindings[name];
     const asPlanned = planned?.node === now.node && planned.identity === now.identity && !remembered[name];
@@ -47,7 +47,7 @@ export function statusBindings(
   snapshot: ClusterSnapshot,
   facts: Readonly<Record<string, BindingFact>>,
   wallMs: number,
-): BindingStatus[] {
+): BindingStatusInput[] {
   return Object.keys(snapshot.definition.bindings).map((name) => ({
     ...statusBinding(snapshot, name, facts[name], wallMs),
     title: titleOf(snapshot.definition, name),
@@ -59,7 +59,7 @@ function statusBinding(
   name: string,
   fact: BindingFact | undefined,
   wallMs: number,
-): BindingStatus {
+): BindingStatusInput {
   const bound = bindingNow(snapshot, name);
   switch (bound.is) {
     case "seen":

@@ -1,9 +1,9 @@
 /** One cluster of the status: state, nodes with evidence and age, bindings and debts. */
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
-import type { BindingStatus } from "../../../shared/wire/generated/muster/controller/v1/BindingStatus.ts";
-import type { ClusterInfo } from "../../../shared/wire/generated/muster/controller/v1/ClusterInfo.ts";
-import type { ClusterStatus } from "../../../shared/wire/generated/muster/controller/v1/ClusterStatus.ts";
-import type { NodeStatus } from "../../../shared/wire/generated/muster/controller/v1/NodeStatus.ts";
+import type { BindingStatusInput } from "../../../shared/wire/generated/muster/controller/v1/BindingStatus.ts";
+import type { ClusterInfoInput } from "../../../shared/wire/generated/muster/controller/v1/ClusterInfo.ts";
+import type { ClusterStatusInput } from "../../../shared/wire/generated/muster/controller/v1/ClusterStatus.ts";
+import type { NodeStatusInput } from "../../../shared/wire/generated/muster/controller/v1/NodeStatus.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import type { PlannedNode } from "../../plan/plan-types.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
@@ -20,7 +20,7 @@ export function clusterView(
   now: CurrentCluster,
   lastSeen: LastSeen,
   wallMs: number,
-): ClusterStatus {
+): ClusterStatusInput {
   const { cluster } = now.known;
   const bindings = statusBindings(now.snapshot, orchestrator.facts(cluster.name).bindings, wallMs);
   const nodes = now.nodes.map((node) => nodeView(lastSeen, cluster.name, node, bindings));
@@ -44,7 +44,7 @@ export function clusterView(
   };
 }
 
-export function clusterInfo({ cluster, version, warning }: KnownCluster): ClusterInfo {
+export function clusterInfo({ cluster, version, warning }: KnownCluster): ClusterInfoInput {
   return {
     name: cluster.name,
     product: cluster.product,
@@ -61,8 +61,8 @@ function nodeView(
   lastSeen: LastSeen,
   cluster: string,
   node: PlannedNode,
-  bindings: readonly BindingStatus[],
-): NodeStatus {
+  bindings: readonly BindingStatusInput[],
+): NodeStatusInput {
   const ageMs = node.isNow === "unknown" ? lastSeen(cluster, node.node) : node.ageMs;
   return {
     node: node.node,

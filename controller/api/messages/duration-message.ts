@@ -1,5 +1,5 @@
 /** The typical duration of a run as a wire message. */
-import type { Usual as UsualMessage } from "../../../shared/wire/generated/muster/controller/v1/Usual.ts";
+import type { UsualInput as UsualMessage } from "../../../shared/wire/generated/muster/controller/v1/Usual.ts";
 import type { TypicalDuration } from "../../run/earlier/typical-duration.ts";
 import { wireAge } from "./age.ts";
 

@@ -2,7 +2,7 @@
  * All hosts: those that clusters declare and those whose agent reported. A silent agent says nothing about its
  * database.
  */
-import type { HostInfo } from "../../../shared/wire/generated/muster/controller/v1/HostInfo.ts";
+import type { HostInfoInput } from "../../../shared/wire/generated/muster/controller/v1/HostInfo.ts";
 import { type AgentPresence, agentPresence } from "../../observations/agent-presence.ts";
 import { ignoredEpoch } from "../../observations/highest-epoch.ts";
 import { ROLL_CALL_PROBE } from "../../observations/node-evaluation.ts";
@@ -13,7 +13,7 @@ import { wireAge } from "./age.ts";
 
 export function hostsView(
   orchestrator: Pick<OrchestratorApi, "clusters" | "observations" | "now" | "name" | "epoch">,
-): HostInfo[] {
+): HostInfoInput[] {
   const clusters = orchestrator.clusters();
   const declared = clusters.flatMap(({ cluster }) => cluster.nodes.map((node) => node.host));
   const hosts = [...new Set([...declared, ...orchestrator.observations.agents.keys()])].sort();
@@ -30,7 +30,7 @@ function hostView(
   clusters: readonly KnownCluster[],
   host: string,
   now: number,
-): HostInfo {
+): HostInfoInput {
   const presence = agentPresence(observations, host, now);
   const nodes = clusters.flatMap(({ cluster }) =>
     cluster.nodes.filter((node) => node.host === host).map((node) => `${cluster.name}/${node.name}`),
@@ -51,7 +51,7 @@ function hostView(
   };
 }
 
-function stateOf(is: Exclude<AgentPresence["is"], "never-seen">): NonNullable<HostInfo["state"]> {
+function stateOf(is: Exclude<AgentPresence["is"], "never-seen">): NonNullable<HostInfoInput["state"]> {
   switch (is) {
     case "present":
       return "PRESENT";

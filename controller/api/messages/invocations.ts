@@ -5,7 +5,7 @@ import { type Cluster, type ClusterNode, nodeNamed } from "../../../shared/clust
 import type { ActionDefinition, Definition } from "../../../shared/definition/schema.ts";
 import { resolveTemplate, type TemplateContext, templateContext } from "../../../shared/definition/template.ts";
 import { MusterError } from "../../../shared/errors.ts";
-import type { Invocation } from "../../../shared/wire/generated/muster/controller/v1/Invocation.ts";
+import type { InvocationInput } from "../../../shared/wire/generated/muster/controller/v1/Invocation.ts";
 
 /** The value of a parameter on a node. */
 export type ParameterValue = (node: ClusterNode, name: string) => string;
@@ -18,7 +18,7 @@ export function invocations(
   nodes: readonly string[],
   each: Readonly<Record<string, readonly string[]>> = {},
   parameterValue: ParameterValue = (_, name) => `{${name}}`,
-): Invocation[] {
+): InvocationInput[] {
   const defined = definition.actions[action];
   if (!defined) return [];
   const repeated = defined.each?.parameter;
@@ -54,7 +54,7 @@ function invocation(
   action: ActionDefinition,
   node: ClusterNode,
   parameters: Readonly<Record<string, string>>,
-): Invocation {
+): InvocationInput {
   const context = templateContext(
     definition,
     cluster.options,

@@ -1,7 +1,7 @@
 /** A log entry as a wire message. Texts from hosts and people are sanitized. */
 import { sanitize, sanitizeLines } from "../../../shared/parsers/sanitize.ts";
-import type { LogEntry as EntryMessage } from "../../../shared/wire/generated/muster/controller/v1/LogEntry.ts";
-import type { LoggedCommand as CommandMessage } from "../../../shared/wire/generated/muster/controller/v1/LoggedCommand.ts";
+import type { LogEntryInput as EntryMessage } from "../../../shared/wire/generated/muster/controller/v1/LogEntry.ts";
+import type { LoggedCommandInput as CommandMessage } from "../../../shared/wire/generated/muster/controller/v1/LoggedCommand.ts";
 import type { LogEntry, LoggedCommand } from "../../run/log/log-entry.ts";
 import { wireAge } from "./age.ts";
 

@@ -1,11 +1,11 @@
 /** An order as a wire message: each step with its run and what it waits for. */
 import { MusterError } from "../../../shared/errors.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
-import type { Choice } from "../../../shared/wire/generated/muster/controller/v1/Choice.ts";
-import type { Order as OrderMessage } from "../../../shared/wire/generated/muster/controller/v1/Order.ts";
-import type { OrderStep } from "../../../shared/wire/generated/muster/controller/v1/OrderStep.ts";
-import type { Pause } from "../../../shared/wire/generated/muster/controller/v1/Pause.ts";
-import type { Run as RunMessage } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
+import type { ChoiceInput } from "../../../shared/wire/generated/muster/controller/v1/Choice.ts";
+import type { OrderInput as OrderMessage } from "../../../shared/wire/generated/muster/controller/v1/Order.ts";
+import type { OrderStepInput } from "../../../shared/wire/generated/muster/controller/v1/OrderStep.ts";
+import type { PauseInput } from "../../../shared/wire/generated/muster/controller/v1/Pause.ts";
+import type { RunInput as RunMessage } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import { decideOrder, type StepRun, stepNow, waits } from "../../orders/decide-order.ts";
 import type { Order } from "../../orders/order.ts";
@@ -73,7 +73,7 @@ function sentenceIn(orchestrator: OrchestratorApi, order: Order, step: Order["st
   return sanitize(`${waits(order, orchestrator.orders.runOf(order), step)} (${order.id}).${paused}`);
 }
 
-function stepView(orchestrator: OrchestratorApi, order: Order, index: number, wallMs: number): OrderStep {
+function stepView(orchestrator: OrchestratorApi, order: Order, index: number, wallMs: number): OrderStepInput {
   const step = order.steps[index];
   if (!step) throw new TypeError(`${order.id} has no step ${index}`);
   const about = { cluster: step.cluster, verb: step.verb, after: [...step.after] };
@@ -116,16 +116,16 @@ function runOfStep(orchestrator: OrchestratorApi, cluster: string, { id }: StepR
   };
 }
 
-function wholeState({ life }: Order, steps: readonly OrderStep[]): string {
+function wholeState({ life }: Order, steps: readonly OrderStepInput[]): string {
   if (life.is === "ended") return life.how;
   return life.is === "paused" || steps.some(({ state }) => state === "paused") ? "paused" : "running";
 }
 
-function pauseView(order: Order, { rule, reason, atMs }: Extract<Order["life"], { is: "paused" }>): Pause {
+function pauseView(order: Order, { rule, reason, atMs }: Extract<Order["life"], { is: "paused" }>): PauseInput {
   return { rule, reason: sanitize(reason), sinceMs: atMs, choices: choicesOf(order) };
 }
 
-function choicesOf({ id, life, steps, options }: Order): Choice[] {
+function choicesOf({ id, life, steps, options }: Order): ChoiceInput[] {
   const step = life.is === "paused" && life.step !== null ? steps[life.step] : undefined;
   const about = step
     ? [

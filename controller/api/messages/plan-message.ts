@@ -3,11 +3,11 @@ import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { formatDuration } from "../../../shared/duration-text.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
-import type { Gate } from "../../../shared/wire/generated/muster/controller/v1/Gate.ts";
-import type { Plan as PlanMessage } from "../../../shared/wire/generated/muster/controller/v1/Plan.ts";
-import type { PlannedNode as NodeMessage } from "../../../shared/wire/generated/muster/controller/v1/PlannedNode.ts";
-import type { PlannedPhase as PhaseMessage } from "../../../shared/wire/generated/muster/controller/v1/PlannedPhase.ts";
-import type { Refusal as RefusalMessage } from "../../../shared/wire/generated/muster/controller/v1/Refusal.ts";
+import type { GateInput } from "../../../shared/wire/generated/muster/controller/v1/Gate.ts";
+import type { PlanInput as PlanMessage } from "../../../shared/wire/generated/muster/controller/v1/Plan.ts";
+import type { PlannedNodeInput as NodeMessage } from "../../../shared/wire/generated/muster/controller/v1/PlannedNode.ts";
+import type { PlannedPhaseInput as PhaseMessage } from "../../../shared/wire/generated/muster/controller/v1/PlannedPhase.ts";
+import type { RefusalInput as RefusalMessage } from "../../../shared/wire/generated/muster/controller/v1/Refusal.ts";
 import { needsApproval } from "../../approvals/second-person.ts";
 import { bindingOf } from "../../plan/phases/select.ts";
 import type { Plan, PlannedGate, PlannedNode, PlannedPhase, Refusal } from "../../plan/plan-types.ts";
@@ -59,7 +59,7 @@ export function planView(
   };
 }
 
-export const gateView = ({ condition, why, source }: PlannedGate): Gate => ({ condition, why, source });
+export const gateView = ({ condition, why, source }: PlannedGate): GateInput => ({ condition, why, source });
 export const withinView = (withinMs: number | null): string => (withinMs === null ? "" : formatDuration(withinMs));
 
 export function refusalView({ rule, message, passesWhen, override, risk = "" }: Refusal): RefusalMessage {

@@ -1,13 +1,13 @@
 /** The product definitions, and which host has which. */
 import type { Definition } from "../../../shared/definition/schema.ts";
-import type { DefinitionPlaces } from "../../../shared/wire/generated/muster/controller/v1/DefinitionPlaces.ts";
-import type { ProductInfo } from "../../../shared/wire/generated/muster/controller/v1/ProductInfo.ts";
+import type { DefinitionPlacesInput } from "../../../shared/wire/generated/muster/controller/v1/DefinitionPlaces.ts";
+import type { ProductInfoInput } from "../../../shared/wire/generated/muster/controller/v1/ProductInfo.ts";
 import { holdsDefinition } from "../../observations/upgrades/held-by-host.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 
 type Source = Pick<OrchestratorApi, "clusters" | "observations" | "products">;
 
-export const productsView = (orchestrator: Source): ProductInfo[] =>
+export const productsView = (orchestrator: Source): ProductInfoInput[] =>
   orchestrator.products().map((definition) => ({
     name: definition.product,
     title: definition.title,
@@ -22,7 +22,7 @@ export const productsView = (orchestrator: Source): ProductInfo[] =>
 const verbsOf = ({ procedures }: Definition) =>
   Object.entries(procedures).flatMap(([verb, p]) => ("refused" in p ? [] : [verb]));
 
-function placesOf({ clusters, observations }: Source, { product, digest: own }: Definition): DefinitionPlaces[] {
+function placesOf({ clusters, observations }: Source, { product, digest: own }: Definition): DefinitionPlacesInput[] {
   const beats = [...observations.agents.values()].map(({ heartbeat }) => heartbeat);
   const using = clusters().filter(({ cluster }) => cluster.product === product);
   const elsewhere = [

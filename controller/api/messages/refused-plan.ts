@@ -1,5 +1,5 @@
 /** Shows a refused plan in place of the run that it would have started. */
-import type { Run as RunMessage } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
+import type { RunInput as RunMessage } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
 import { typedFlags } from "../../plan/typed-flags.ts";
 import type { RefusedPlan } from "../context.ts";
 import { NO_AGE } from "./age.ts";

@@ -2,7 +2,7 @@
 
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
-import type { RolesChanged } from "../../../shared/wire/generated/muster/controller/v1/RolesChanged.ts";
+import type { RolesChangedInput } from "../../../shared/wire/generated/muster/controller/v1/RolesChanged.ts";
 import { candidates, type ObservedBinding, resolveBinding } from "../../observations/bindings.ts";
 import { latestObservations, type ObservationStore } from "../../observations/observation-store.ts";
 import type { Run } from "../../run/model/run.ts";
@@ -14,7 +14,7 @@ export function rolesChanged(
   definition: Definition,
   observations: ObservationStore,
   now: number,
-): RolesChanged | null {
+): RolesChangedInput | null {
   const instead = run.seenInstead;
   const binding = instead ? definition.bindings[instead.binding] : undefined;
   if (!instead || !binding) return null;

@@ -2,11 +2,11 @@
 
 import { formatDuration } from "../../../shared/duration-text.ts";
 import { sanitize, sanitizeLines } from "../../../shared/parsers/sanitize.ts";
-import type { Debt as DebtMessage } from "../../../shared/wire/generated/muster/controller/v1/Debt.ts";
-import type { Pause } from "../../../shared/wire/generated/muster/controller/v1/Pause.ts";
-import type { Run as RunMessage } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
-import type { RunInfo } from "../../../shared/wire/generated/muster/controller/v1/RunInfo.ts";
-import type { RunPhase as PhaseMessage } from "../../../shared/wire/generated/muster/controller/v1/RunPhase.ts";
+import type { DebtInput as DebtMessage } from "../../../shared/wire/generated/muster/controller/v1/Debt.ts";
+import type { PauseInput } from "../../../shared/wire/generated/muster/controller/v1/Pause.ts";
+import type { RunInput as RunMessage } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
+import type { RunInfoInput } from "../../../shared/wire/generated/muster/controller/v1/RunInfo.ts";
+import type { RunPhaseInput as PhaseMessage } from "../../../shared/wire/generated/muster/controller/v1/RunPhase.ts";
 import type { ObservationStore } from "../../observations/observation-store.ts";
 import type { RunRecord } from "../../orchestrator/orchestrator-api.ts";
 import type { Debt } from "../../plan/plan-types.ts";
@@ -91,7 +91,7 @@ function overUsual(run: Run, earlier: readonly RunOutline[], wallMs: number): st
 }
 
 /** `sentence`: of an open run, what it does or waits for. */
-export function runInfo(run: RunOutline, sentence: string): RunInfo {
+export function runInfo(run: RunOutline, sentence: string): RunInfoInput {
   return {
     id: run.id,
     verb: run.verb,
@@ -145,7 +145,7 @@ function pauseView(
   { run, definition, observations, now }: StepViewInput,
   life: Run["life"] & { is: "paused" },
   going: readonly OngoingWork[],
-): Pause {
+): PauseInput {
   return {
     rule: life.rule,
     reason: sanitize(life.reason),

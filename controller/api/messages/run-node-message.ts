@@ -1,13 +1,13 @@
 /** One node in a run: its steps, and what the log says of it. */
 import { MusterError } from "../../../shared/errors.ts";
-import type { Run as RunMessage } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
-import type { RunNode } from "../../../shared/wire/generated/muster/controller/v1/RunNode.ts";
+import type { RunInput as RunMessage } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
+import type { RunNodeInput } from "../../../shared/wire/generated/muster/controller/v1/RunNode.ts";
 import type { LogEntry } from "../../run/log/log-entry.ts";
 import type { Run } from "../../run/model/run.ts";
 import { logEntryView } from "./log-message.ts";
 
 /** `shown`: the run with all its steps. Throws MusterError("not-found"). */
-export function runNodeView(run: Run, shown: RunMessage, entries: readonly LogEntry[], name: string): RunNode {
+export function runNodeView(run: Run, shown: RunMessage, entries: readonly LogEntry[], name: string): RunNodeInput {
   const node = run.cluster.nodes.find((one) => one.name === name);
   if (!node) throw new MusterError("not-found", `${run.id} has no node "${name}"`);
   const phases = (shown.phases ?? []).map((phase) => ({

@@ -1,6 +1,6 @@
 /** The status: one cluster or all, what needs a person, and what hinders this controller. */
-import type { Attention } from "../../../shared/wire/generated/muster/controller/v1/Attention.ts";
-import type { Status } from "../../../shared/wire/generated/muster/controller/v1/Status.ts";
+import type { AttentionInput } from "../../../shared/wire/generated/muster/controller/v1/Attention.ts";
+import type { StatusInput } from "../../../shared/wire/generated/muster/controller/v1/Status.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import { attention } from "./attention.ts";
 import { clusterView } from "./cluster-message.ts";
@@ -9,7 +9,7 @@ import { natsAway } from "./nats-away.ts";
 import { unreachableHosts } from "./unreachable-hosts.ts";
 
 /** An empty `cluster` means all. Throws MusterError("not-found"). `wallMs`: milliseconds since 1970. */
-export function statusView(orchestrator: OrchestratorApi, cluster: string, wallMs: number): Status {
+export function statusView(orchestrator: OrchestratorApi, cluster: string, wallMs: number): StatusInput {
   const known = cluster === "" ? orchestrator.clusters() : [orchestrator.cluster(cluster)];
   const current = known.map((one) => currentCluster(orchestrator, one));
   const lastSeen = lastSeenMs(orchestrator.observations, orchestrator.now());
@@ -26,7 +26,7 @@ export function statusView(orchestrator: OrchestratorApi, cluster: string, wallM
 }
 
 /** What needs a person, of all clusters. */
-export function attentionNow(orchestrator: OrchestratorApi, wallMs: number): Attention[] {
+export function attentionNow(orchestrator: OrchestratorApi, wallMs: number): AttentionInput[] {
   const unreachable = new Set(unreachableHosts(orchestrator));
   return orchestrator
     .clusters()

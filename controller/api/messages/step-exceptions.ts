@@ -1,7 +1,7 @@
 /** A run without its plain steps: a run of a thousand nodes has only as much to say as there is to look at. */
-import type { Run as RunMessage } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
-import type { RunPhase } from "../../../shared/wire/generated/muster/controller/v1/RunPhase.ts";
-import type { RunStep } from "../../../shared/wire/generated/muster/controller/v1/RunStep.ts";
+import type { RunInput as RunMessage } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
+import type { RunPhaseInput } from "../../../shared/wire/generated/muster/controller/v1/RunPhase.ts";
+import type { RunStepInput } from "../../../shared/wire/generated/muster/controller/v1/RunStep.ts";
 
 /** As many as somebody looks through. */
 const MOST_STEPS = 20;
@@ -13,7 +13,7 @@ export const onlyExceptions = (run: RunMessage): RunMessage => ({
   phases: (run.phases ?? []).map(exceptional),
 });
 
-function exceptional(phase: RunPhase): RunPhase {
+function exceptional(phase: RunPhaseInput): RunPhaseInput {
   const steps = phase.steps ?? [];
   const states = Map.groupBy(steps, ({ state = "" }) => state);
   return {
@@ -27,7 +27,7 @@ function exceptional(phase: RunPhase): RunPhase {
 }
 
 /** Lower: more likely what somebody looks for. */
-function concern({ state, outcome }: RunStep): number {
+function concern({ state, outcome }: RunStepInput): number {
   if (state === "ended") return outcome === "exited 0" ? 1 : 0;
   return state === "skipped" || state === "without" ? 3 : 2;
 }

@@ -3,7 +3,7 @@
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { memoizeLast } from "../../../shared/memoize-last.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
-import type { RunStep } from "../../../shared/wire/generated/muster/controller/v1/RunStep.ts";
+import type { RunStepInput } from "../../../shared/wire/generated/muster/controller/v1/RunStep.ts";
 import { type ObservationStore, observationKey } from "../../observations/observation-store.ts";
 import { type BoundNodes, select } from "../../plan/phases/select.ts";
 import { spokenState } from "../../plan/spoken-state.ts";
@@ -22,7 +22,7 @@ export interface StepViewInput {
   readonly now: number;
 }
 
-export function stepViews(context: StepViewInput, phase: RunPhase, index: number): RunStep[] {
+export function stepViews(context: StepViewInput, phase: RunPhase, index: number): RunStepInput[] {
   const { run } = context;
   const taken = phase.state === "ahead" ? stepsAhead(context, phase) : stepsBegun(context, phase, index);
   const named = new Set(taken.map((step) => step.node));
@@ -60,7 +60,7 @@ export function outcomeOf(ended: Ended): string {
   }
 }
 
-function stepsAhead({ run, definition }: StepViewInput, phase: RunPhase): RunStep[] {
+function stepsAhead({ run, definition }: StepViewInput, phase: RunPhase): RunStepInput[] {
   const already = new Set(phase.plan.already);
   const names = new Set([...phase.plan.nodes, ...already]);
   return run.cluster.nodes
@@ -72,11 +72,11 @@ function stepsAhead({ run, definition }: StepViewInput, phase: RunPhase): RunSte
     });
 }
 
-function stepsBegun(context: StepViewInput, phase: RunPhase, index: number): RunStep[] {
+function stepsBegun(context: StepViewInput, phase: RunPhase, index: number): RunStepInput[] {
   return [...phase.steps].map(([node, now]) => begun(context, phase, index, node, now));
 }
 
-function begun(context: StepViewInput, phase: RunPhase, index: number, node: string, now: Step): RunStep {
+function begun(context: StepViewInput, phase: RunPhase, index: number, node: string, now: Step): RunStepInput {
   switch (now.is) {
     case "ahead": {
       if (!isActive(phase, node)) return step(node, "ahead", "");
@@ -105,7 +105,7 @@ function begun(context: StepViewInput, phase: RunPhase, index: number, node: str
   }
 }
 
-type StepEvidence = Pick<RunStep, "says" | "lookAgeMs"> & { readonly progress?: string };
+type StepEvidence = Pick<RunStepInput, "says" | "lookAgeMs"> & { readonly progress?: string };
 
 /**
  * Uses any live observation, for display only. The run itself counts only observations made since its last command.
@@ -184,7 +184,7 @@ function evaluateGoal({ run, definition, observations, now }: StepViewInput, pha
   return evaluateNode(run, { definition, observations, now, speed: 1, timers: freshTimers }, node, until, 0);
 }
 
-const step = (node: string, state: string, says: string): RunStep => ({
+const step = (node: string, state: string, says: string): RunStepInput => ({
   node,
   state,
   says: sanitize(says),

@@ -1,5 +1,5 @@
 /** Says that a second person must approve, and waits for the answer until Ctrl-C, across restarts of the controller. */
-import type { Approval__Output as Approval } from "../../../shared/wire/generated/muster/controller/v1/Approval.ts";
+import type { Approval } from "../../../shared/wire/generated/muster/controller/v1/Approval.ts";
 import type { CliContext } from "../context/cli-context.ts";
 import { approvalRequest } from "../output/render-approvals.ts";
 import { follow } from "./follow.ts";

@@ -1,6 +1,6 @@
 /** Makes a token with which somebody can join, and says what to type where. */
 import type { IdentityKind } from "../../../shared/identity/identity.ts";
-import type { InviteResponse__Output as Invitation } from "../../../shared/wire/generated/muster/controller/v1/InviteResponse.ts";
+import type { InviteResponse as Invitation } from "../../../shared/wire/generated/muster/controller/v1/InviteResponse.ts";
 import type { CliContext } from "../context/cli-context.ts";
 import { currentUser } from "../context/current-user.ts";
 import { EXIT } from "../context/exit-codes.ts";

@@ -1,5 +1,5 @@
 /** `muster approve|decline`: answers what somebody else asks for. */
-import type { Approval__Output as Approval } from "../../../shared/wire/generated/muster/controller/v1/Approval.ts";
+import type { Approval } from "../../../shared/wire/generated/muster/controller/v1/Approval.ts";
 import type { FleetSession } from "../client/session.ts";
 
 import type { CliContext } from "../context/cli-context.ts";

@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import type { Command } from "commander";
 import { InputError } from "../../../shared/errors.ts";
-import type { CapturedNode__Output as CapturedNode } from "../../../shared/wire/generated/muster/controller/v1/CapturedNode.ts";
+import type { CapturedNode } from "../../../shared/wire/generated/muster/controller/v1/CapturedNode.ts";
 import type { CliContext, RunCommand } from "../context/cli-context.ts";
 import { examples } from "../context/examples.ts";
 import { EXIT } from "../context/exit-codes.ts";

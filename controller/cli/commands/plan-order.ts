@@ -4,7 +4,7 @@
  */
 import type { Procedure } from "../../../shared/definition/procedures.ts";
 import type { RequestOf } from "../../../shared/wire/fleet-methods.ts";
-import type { OrderPlan__Output as OrderPlan } from "../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
+import type { OrderPlan } from "../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
 import { startOrAsk } from "../client/ask-approval.ts";
 import type { FleetSession } from "../client/session.ts";
 import { planDocument } from "../output/plan/plan-document.ts";

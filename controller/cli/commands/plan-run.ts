@@ -2,7 +2,7 @@
 import type { Procedure } from "../../../shared/definition/procedures.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import type { RequestOf } from "../../../shared/wire/fleet-methods.ts";
-import type { Plan__Output as Plan } from "../../../shared/wire/generated/muster/controller/v1/Plan.ts";
+import type { Plan } from "../../../shared/wire/generated/muster/controller/v1/Plan.ts";
 import { startOrAsk } from "../client/ask-approval.ts";
 import type { FleetSession } from "../client/session.ts";
 import { planDocument } from "../output/plan/plan-document.ts";

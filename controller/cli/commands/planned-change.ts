@@ -1,5 +1,5 @@
 /** What a change would do now: to one cluster as a run, or to several as an order. */
-import type { Approval__Output as Approval } from "../../../shared/wire/generated/muster/controller/v1/Approval.ts";
+import type { Approval } from "../../../shared/wire/generated/muster/controller/v1/Approval.ts";
 import type { RunOrOrder } from "../output/run/run-or-order.ts";
 import type { TextStyle } from "../output/text/style.ts";
 import type { ChangeFlags } from "./change-flags.ts";

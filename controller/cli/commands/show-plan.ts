@@ -1,6 +1,6 @@
 /** Plans by the controller, or here from a file, and prints it. */
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
-import type { Plan__Output as Plan } from "../../../shared/wire/generated/muster/controller/v1/Plan.ts";
+import type { Plan } from "../../../shared/wire/generated/muster/controller/v1/Plan.ts";
 import type { CliContext } from "../context/cli-context.ts";
 import { EXIT } from "../context/exit-codes.ts";
 import { printResult } from "../context/print-result.ts";

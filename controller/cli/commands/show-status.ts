@@ -1,5 +1,5 @@
 /** Shows all clusters or one, once or until Ctrl-C. */
-import type { Status__Output as Status } from "../../../shared/wire/generated/muster/controller/v1/Status.ts";
+import type { Status } from "../../../shared/wire/generated/muster/controller/v1/Status.ts";
 import { follow } from "../client/follow.ts";
 import type { FleetSession } from "../client/session.ts";
 import type { CliContext } from "../context/cli-context.ts";

@@ -1,6 +1,6 @@
 /** Formats a capture as the YAML document that `muster plan --capture` reads. Pure. */
 import { stringify } from "yaml";
-import type { CapturedNode__Output as CapturedNode } from "../../../shared/wire/generated/muster/controller/v1/CapturedNode.ts";
+import type { CapturedNode } from "../../../shared/wire/generated/muster/controller/v1/CapturedNode.ts";
 
 /** Probes without an answer are omitted: the reader of the capture then knows that they did not run. */
 export function captureDocument(cluster: string, nodes: readonly CapturedNode[], form: "yaml" | "json"): string {

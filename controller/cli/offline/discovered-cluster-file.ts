@@ -3,7 +3,7 @@
  * says why not.
  */
 import { stringify } from "yaml";
-import type { DiscoveredHost__Output as Host } from "../../../shared/wire/generated/muster/controller/v1/DiscoveredHost.ts";
+import type { DiscoveredHost as Host } from "../../../shared/wire/generated/muster/controller/v1/DiscoveredHost.ts";
 
 export interface Heading {
   readonly cluster: string;

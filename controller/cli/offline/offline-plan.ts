@@ -4,8 +4,8 @@ import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
 import { loadCluster } from "../../../shared/cluster/load-cluster.ts";
 import { FleetClient } from "../../../shared/wire/fleet-client.ts";
 import type {
-  Plan__Output as PlanMessage,
-  Plan as PlanSent,
+  Plan as PlanMessage,
+  PlanInput as PlanSent,
 } from "../../../shared/wire/generated/muster/controller/v1/Plan.ts";
 import { planView } from "../../api/messages/plan-message.ts";
 import { noObservations } from "../../observations/observation-reader.ts";

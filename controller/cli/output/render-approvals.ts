@@ -1,5 +1,5 @@
 /** What waits for the approval of a second person: the list, and what is said to the person who asks. */
-import type { Approval__Output as Approval } from "../../../shared/wire/generated/muster/controller/v1/Approval.ts";
+import type { Approval } from "../../../shared/wire/generated/muster/controller/v1/Approval.ts";
 import { columns } from "./text/columns.ts";
 import { joinParts, quotedReason } from "./text/parts.ts";
 import { sanitizeMessage } from "./text/sanitize-message.ts";

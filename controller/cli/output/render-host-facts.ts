@@ -1,6 +1,6 @@
 /** `muster hosts -o wide`: what each host is and how it is doing. */
 import { inOneUnit } from "../../../shared/duration-text.ts";
-import type { HostInfo__Output as HostInfo } from "../../../shared/wire/generated/muster/controller/v1/HostInfo.ts";
+import type { HostInfo } from "../../../shared/wire/generated/muster/controller/v1/HostInfo.ts";
 import { columns } from "./text/columns.ts";
 import { sanitizeMessage } from "./text/sanitize-message.ts";
 import type { TextStyle } from "./text/style.ts";

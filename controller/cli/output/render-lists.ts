@@ -1,9 +1,9 @@
 /** Lists of runs, clusters, hosts and products. */
 import { age, took } from "../../../shared/duration-text.ts";
-import type { ClusterInfo__Output as ClusterInfo } from "../../../shared/wire/generated/muster/controller/v1/ClusterInfo.ts";
-import type { HostInfo__Output as HostInfo } from "../../../shared/wire/generated/muster/controller/v1/HostInfo.ts";
-import type { ProductInfo__Output as ProductInfo } from "../../../shared/wire/generated/muster/controller/v1/ProductInfo.ts";
-import type { RunInfo__Output as RunInfo } from "../../../shared/wire/generated/muster/controller/v1/RunInfo.ts";
+import type { ClusterInfo } from "../../../shared/wire/generated/muster/controller/v1/ClusterInfo.ts";
+import type { HostInfo } from "../../../shared/wire/generated/muster/controller/v1/HostInfo.ts";
+import type { ProductInfo } from "../../../shared/wire/generated/muster/controller/v1/ProductInfo.ts";
+import type { RunInfo } from "../../../shared/wire/generated/muster/controller/v1/RunInfo.ts";
 import { columns } from "./text/columns.ts";
 import { joinParts } from "./text/parts.ts";
 import { sanitizeMessage } from "./text/sanitize-message.ts";

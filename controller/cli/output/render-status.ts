@@ -1,8 +1,8 @@
 /** All clusters or one: state, bindings, open runs, debts, and what needs a person with the next command. */
 import { about, age } from "../../../shared/duration-text.ts";
-import type { ClusterStatus__Output as ClusterStatus } from "../../../shared/wire/generated/muster/controller/v1/ClusterStatus.ts";
-import type { NodeStatus__Output as NodeStatus } from "../../../shared/wire/generated/muster/controller/v1/NodeStatus.ts";
-import type { Status__Output as Status } from "../../../shared/wire/generated/muster/controller/v1/Status.ts";
+import type { ClusterStatus } from "../../../shared/wire/generated/muster/controller/v1/ClusterStatus.ts";
+import type { NodeStatus } from "../../../shared/wire/generated/muster/controller/v1/NodeStatus.ts";
+import type { Status } from "../../../shared/wire/generated/muster/controller/v1/Status.ts";
 import { bindingLines } from "./plan/binding-lines.ts";
 import { NO_CLUSTERS } from "./render-lists.ts";
 import { debtLines } from "./run/debts.ts";

@@ -3,8 +3,8 @@
  * Decisions at another terminal count too.
  */
 import type { Clock } from "../../../shared/clock.ts";
-import type { Pause__Output as Pause } from "../../../shared/wire/generated/muster/controller/v1/Pause.ts";
-import type { Run__Output as Run } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
+import type { Pause } from "../../../shared/wire/generated/muster/controller/v1/Pause.ts";
+import type { Run } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
 import type { FleetSession } from "../client/session.ts";
 import { watch } from "../client/watch.ts";
 import type { CliContext, RunCommandLine } from "../context/cli-context.ts";

@@ -4,8 +4,8 @@
  */
 
 import type { ResponseOf, StreamMethod, UnaryMethod } from "../../../shared/wire/fleet-methods.ts";
-import type { Plan__Output as Plan } from "../../../shared/wire/generated/muster/controller/v1/Plan.ts";
-import type { Run__Output as Run } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
+import type { Plan } from "../../../shared/wire/generated/muster/controller/v1/Plan.ts";
+import type { Run } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
 import type { FleetSession } from "../client/session.ts";
 import type { CliContext } from "../context/cli-context.ts";
 import type { Terminal } from "../context/terminal.ts";

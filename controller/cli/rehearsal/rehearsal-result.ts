@@ -1,6 +1,6 @@
 /** The result of a rehearsal, from the simulator's own records: for people, as JSON, and as an exit code. */
-import type { Plan__Output as Plan } from "../../../shared/wire/generated/muster/controller/v1/Plan.ts";
-import type { Run__Output as Run } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
+import type { Plan } from "../../../shared/wire/generated/muster/controller/v1/Plan.ts";
+import type { Run } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
 import type { Judgement, RecordedCommand } from "../../rehearsal/judge.ts";
 import { EXIT } from "../context/exit-codes.ts";
 import { planDocument } from "../output/plan/plan-document.ts";

@@ -1,7 +1,7 @@
 /** A run as spans: the run, its phases, and their commands. Folded from its log, so it works long afterwards. Pure. */
 import { createHash } from "node:crypto";
-import type { LogEntry__Output as LogEntry } from "../../../shared/wire/generated/muster/controller/v1/LogEntry.ts";
-import type { LogPage__Output as LogPage } from "../../../shared/wire/generated/muster/controller/v1/LogPage.ts";
+import type { LogEntry } from "../../../shared/wire/generated/muster/controller/v1/LogEntry.ts";
+import type { LogPage } from "../../../shared/wire/generated/muster/controller/v1/LogPage.ts";
 import type { EntryType } from "../../run/log/log-entry.ts";
 
 export interface Span {

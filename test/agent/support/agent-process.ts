@@ -12,9 +12,9 @@ import { neededProgram } from "../../../controller/rehearsal/programs.ts";
 import { readDefinition } from "../../../shared/definition/load-definition.ts";
 import { channel } from "../../../shared/grpc/channel.ts";
 import { AgentClient } from "../../../shared/wire/agent-client.ts";
-import type { Command__Output as Command } from "../../../shared/wire/generated/muster/agent/v1/Command.ts";
-import type { CommandUpdate__Output as Update } from "../../../shared/wire/generated/muster/agent/v1/CommandUpdate.ts";
-import type { ExecuteRequest } from "../../../shared/wire/generated/muster/agent/v1/ExecuteRequest.ts";
+import type { Command } from "../../../shared/wire/generated/muster/agent/v1/Command.ts";
+import type { CommandUpdate as Update } from "../../../shared/wire/generated/muster/agent/v1/CommandUpdate.ts";
+import type { ExecuteRequestInput } from "../../../shared/wire/generated/muster/agent/v1/ExecuteRequest.ts";
 
 const MAIN = neededProgram("agent/main.ts");
 
@@ -125,14 +125,14 @@ export class Caller {
     this.#root = root;
   }
 
-  request(id: string, change: Partial<ExecuteRequest> = {}): ExecuteRequest {
+  request(id: string, change: Partial<ExecuteRequestInput> = {}): ExecuteRequestInput {
     const action = id.split("/")[3] ?? "";
     const node = { cluster: "c", node: "n1", product: "toy", roles: ["main"], digest: DIGEST };
     const optionsJson = JSON.stringify({ root: this.#root });
     return { fence: FENCE, id, action, node: { ...node, optionsJson, ...change.node }, ...without(change) };
   }
 
-  async execute(id: string, change: Partial<ExecuteRequest> = {}): Promise<Command> {
+  async execute(id: string, change: Partial<ExecuteRequestInput> = {}): Promise<Command> {
     const response = await promised((done: Done<{ command: Command | null }>) =>
       this.client.execute(this.request(id, change), { deadline: soon() }, done),
     );
@@ -190,7 +190,7 @@ export function promised<T>(call: (done: Done<T>) => unknown): Promise<T> {
 /** Far longer than any call takes, so that a hanging test names what hangs. */
 export const soon = () => Date.now() + 60_000;
 
-function without({ node: _, ...rest }: Partial<ExecuteRequest>) {
+function without({ node: _, ...rest }: Partial<ExecuteRequestInput>) {
   return rest;
 }
 

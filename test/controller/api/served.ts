@@ -6,8 +6,8 @@ import { type Logger, pino } from "pino";
 import { afterEach, beforeEach } from "vitest";
 import { type Api, openApi } from "../../../controller/api/api-server.ts";
 import { FleetClient } from "../../../shared/wire/fleet-client.ts";
-import type { Run__Output } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
-import type { Status__Output } from "../../../shared/wire/generated/muster/controller/v1/Status.ts";
+import type { Run } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
+import type { Status } from "../../../shared/wire/generated/muster/controller/v1/Status.ts";
 import { upWorld } from "../../support/atscale-sight.ts";
 import { temporarySocket } from "../../support/temporary-socket.ts";
 import { FakeOffice, fleetOf, planned, record, runOf } from "./fake-orchestrator.ts";
@@ -54,7 +54,7 @@ interface FakeMethods {
   ListHosts: { hosts: { host: string; state: string }[] };
   ListProducts: { products: { name: string; verbs: string[]; roles: string[] }[] };
   Apply: { cluster: { version: number } | null; changed: boolean };
-  GetStatus: Status__Output;
+  GetStatus: Status;
   MakePlan: {
     id: string;
     refused: { rule: string; override: string }[];
@@ -64,15 +64,15 @@ interface FakeMethods {
       byHand: { nodes: string[]; lines: { kind: string; text: string }[] }[];
     }[];
   };
-  StartRun: { run: Run__Output | null; plan: { refused: { rule: string }[] } | null };
+  StartRun: { run: Run | null; plan: { refused: { rule: string }[] } | null };
   ListRuns: { runs: { id: string }[] };
-  GetRun: Run__Output;
-  Pause: Run__Output;
-  Resume: Run__Output;
-  Abort: Run__Output;
-  Retry: Run__Output;
-  Skip: Run__Output;
-  HostDead: { runs: Run__Output[] };
+  GetRun: Run;
+  Pause: Run;
+  Resume: Run;
+  Abort: Run;
+  Retry: Run;
+  Skip: Run;
+  HostDead: { runs: Run[] };
 }
 
 /** One call as a promise; rejects with the ServiceError that arrived. */

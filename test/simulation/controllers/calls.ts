@@ -11,7 +11,7 @@ import {
 } from "../../../controller/agents/agents.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { fromServiceError, KEEPALIVE_TIME_MS, KEEPALIVE_TIMEOUT_MS } from "../../../shared/grpc/channel.ts";
-import type { Fence } from "../../../shared/wire/generated/muster/agent/v1/Fence.ts";
+import type { FenceInput } from "../../../shared/wire/generated/muster/agent/v1/Fence.ts";
 import type { SimHost } from "../hosts/host.ts";
 import type { SimClock } from "../kernel/clock.ts";
 import type { SimNetwork } from "../kernel/network.ts";
@@ -24,11 +24,11 @@ export interface CallPorts {
   readonly clock: SimClock;
   readonly network: SimNetwork;
   readonly hosts: ReadonlyMap<string, SimHost>;
-  readonly fence: () => Fence;
+  readonly fence: () => FenceInput;
   readonly onSent: (id: string) => void;
   /** An agent has accepted a request, or answered one. */
-  readonly onTaken: (host: SimHost, fence: Fence, id: string | null) => void;
-  readonly onAnswered: (host: SimHost, fence: Fence) => void;
+  readonly onTaken: (host: SimHost, fence: FenceInput, id: string | null) => void;
+  readonly onAnswered: (host: SimHost, fence: FenceInput) => void;
 }
 
 type Method = "Execute" | "Settle" | "Look" | "CloseRun";
@@ -62,7 +62,12 @@ export function simAgents(ports: CallPorts): Agents {
   };
 }
 
-function reach<T>(ports: CallPorts, name: string, method: Method, request: { fence: Fence; id?: string }): Promise<T> {
+function reach<T>(
+  ports: CallPorts,
+  name: string,
+  method: Method,
+  request: { fence: FenceInput; id?: string },
+): Promise<T> {
   const { clock, network, hosts, host: from } = ports;
   const host = hosts.get(name);
   if (!host) return Promise.reject(new MusterError("agent-away", `no host ${name}`));

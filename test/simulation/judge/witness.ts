@@ -5,7 +5,7 @@
 import { parseSubject } from "../../../controller/journal/journal-entry.ts";
 import type { RunEvent } from "../../../controller/run/model/run-events.ts";
 import type { Observation, Yield } from "../../../shared/state/observation.ts";
-import type { Fence } from "../../../shared/wire/generated/muster/agent/v1/Fence.ts";
+import type { FenceInput } from "../../../shared/wire/generated/muster/agent/v1/Fence.ts";
 import type { SimClock } from "../kernel/clock.ts";
 import type { ProductModel, ProductScene } from "../products/model.ts";
 import { type Log, LogBook } from "./log-book.ts";
@@ -52,7 +52,7 @@ export class Witness {
   /** Highest epoch that a host has accepted. */
   readonly #answered = new Map<string, number>();
   /** The fence of the request that is being handled, by id. */
-  readonly #taken = new Map<string, Fence>();
+  readonly #taken = new Map<string, FenceInput>();
   /** When a command was last sent, by id. */
   readonly #sent = new Map<string, number>();
   readonly #epochs = new Map<number, string>();
@@ -97,11 +97,11 @@ export class Witness {
     this.#sent.set(id, this.#ports.clock.nowMs);
   }
 
-  taken(_host: string, fence: Fence, id: string | null): void {
+  taken(_host: string, fence: FenceInput, id: string | null): void {
     if (id !== null) this.#taken.set(id, fence);
   }
 
-  answered(host: string, { epoch, controller }: Fence): void {
+  answered(host: string, { epoch, controller }: FenceInput): void {
     // A lost claim is detected at the next heartbeat, and another controller may have made it meanwhile: what counts is that no host
     // follows both.
     const key = `${host} ${epoch}`;

@@ -3,8 +3,8 @@
  * omitted.
  */
 
-import type { LogEntry__Output as Entry } from "../../../../shared/wire/generated/muster/controller/v1/LogEntry.ts";
-import type { LogPage__Output as LogPage } from "../../../../shared/wire/generated/muster/controller/v1/LogPage.ts";
+import type { LogEntry as Entry } from "../../../../shared/wire/generated/muster/controller/v1/LogEntry.ts";
+import type { LogPage } from "../../../../shared/wire/generated/muster/controller/v1/LogPage.ts";
 import type { EntryType } from "../../../run/log/log-entry.ts";
 
 /** All pages of the log. */

@@ -1,6 +1,6 @@
 /** The bindings of a cluster, such as its leader, with how each is known and who reports it. */
 import { age } from "../../../../shared/duration-text.ts";
-import type { BindingStatus__Output as Binding } from "../../../../shared/wire/generated/muster/controller/v1/BindingStatus.ts";
+import type { BindingStatus as Binding } from "../../../../shared/wire/generated/muster/controller/v1/BindingStatus.ts";
 import { joinParts } from "../text/parts.ts";
 import type { TextStyle } from "../text/style.ts";
 import { wrapUnder } from "../text/wrap.ts";

@@ -1,5 +1,5 @@
 /** The exact commands that run a plan or do it by hand. */
-import type { Plan__Output as Plan } from "../../../../shared/wire/generated/muster/controller/v1/Plan.ts";
+import type { Plan } from "../../../../shared/wire/generated/muster/controller/v1/Plan.ts";
 import type { PlanOptions } from "../../../plan/plan-types.ts";
 import { typedCommand, typedFlags } from "../../../plan/typed-flags.ts";
 

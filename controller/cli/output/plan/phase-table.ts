@@ -1,9 +1,9 @@
 /** The phases of a plan as a table: nodes, their role, the action, and the gate before the next phase. */
 
 import { phaseKind } from "../../../../shared/definition/procedures.ts";
-import type { Plan__Output as Plan } from "../../../../shared/wire/generated/muster/controller/v1/Plan.ts";
-import type { PlannedNode__Output as PlannedNode } from "../../../../shared/wire/generated/muster/controller/v1/PlannedNode.ts";
-import type { PlannedPhase__Output as Phase } from "../../../../shared/wire/generated/muster/controller/v1/PlannedPhase.ts";
+import type { Plan } from "../../../../shared/wire/generated/muster/controller/v1/Plan.ts";
+import type { PlannedNode } from "../../../../shared/wire/generated/muster/controller/v1/PlannedNode.ts";
+import type { PlannedPhase as Phase } from "../../../../shared/wire/generated/muster/controller/v1/PlannedPhase.ts";
 import { alike, nameOfGroup } from "../text/alike.ts";
 import { cited } from "../text/cited.ts";
 import { columns, type Row } from "../text/columns.ts";

@@ -1,7 +1,7 @@
 /** A plan as JSON. Scripts rely on its shape: refusals and phases never change, keys may only be added at the end. */
-import type { BindingStatus__Output as BindingStatus } from "../../../../shared/wire/generated/muster/controller/v1/BindingStatus.ts";
-import type { Plan__Output as PlanMessage } from "../../../../shared/wire/generated/muster/controller/v1/Plan.ts";
-import type { PlannedNode__Output as PlannedNode } from "../../../../shared/wire/generated/muster/controller/v1/PlannedNode.ts";
+import type { BindingStatus } from "../../../../shared/wire/generated/muster/controller/v1/BindingStatus.ts";
+import type { Plan as PlanMessage } from "../../../../shared/wire/generated/muster/controller/v1/Plan.ts";
+import type { PlannedNode } from "../../../../shared/wire/generated/muster/controller/v1/PlannedNode.ts";
 
 export interface PlanDocument {
   readonly id: string;

@@ -3,8 +3,8 @@
  * away.
  */
 import { between } from "../../../../shared/duration-text.ts";
-import type { Plan__Output as Plan } from "../../../../shared/wire/generated/muster/controller/v1/Plan.ts";
-import type { PlannedPhase__Output as Phase } from "../../../../shared/wire/generated/muster/controller/v1/PlannedPhase.ts";
+import type { Plan } from "../../../../shared/wire/generated/muster/controller/v1/Plan.ts";
+import type { PlannedPhase as Phase } from "../../../../shared/wire/generated/muster/controller/v1/PlannedPhase.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";
 import { paint, type TextStyle } from "../text/style.ts";
 import { wrapUnder } from "../text/wrap.ts";

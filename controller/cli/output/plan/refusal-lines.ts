@@ -1,5 +1,5 @@
 /** Why a plan is refused, what would make it pass, and which flag overrides it. */
-import type { Refusal__Output as Refusal } from "../../../../shared/wire/generated/muster/controller/v1/Refusal.ts";
+import type { Refusal } from "../../../../shared/wire/generated/muster/controller/v1/Refusal.ts";
 import { paint, type TextStyle } from "../text/style.ts";
 import { wrapUnder } from "../text/wrap.ts";
 

@@ -1,6 +1,6 @@
 /** A plan for display: the bindings, what is done on which nodes in which order, and the gates in between. */
 import { age, between, spelled, took } from "../../../../shared/duration-text.ts";
-import type { Plan__Output as Plan } from "../../../../shared/wire/generated/muster/controller/v1/Plan.ts";
+import type { Plan } from "../../../../shared/wire/generated/muster/controller/v1/Plan.ts";
 import { shortList } from "../../../run/model/truncate-evidence.ts";
 import { alike, nameOfGroup } from "../text/alike.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";

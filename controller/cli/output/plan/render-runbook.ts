@@ -3,9 +3,9 @@
  * wrapped, so that it can be copied.
  */
 import { spelled } from "../../../../shared/duration-text.ts";
-import type { HandWork__Output as HandWork } from "../../../../shared/wire/generated/muster/controller/v1/HandWork.ts";
-import type { Plan__Output as Plan } from "../../../../shared/wire/generated/muster/controller/v1/Plan.ts";
-import type { PlannedPhase__Output as Phase } from "../../../../shared/wire/generated/muster/controller/v1/PlannedPhase.ts";
+import type { HandWork } from "../../../../shared/wire/generated/muster/controller/v1/HandWork.ts";
+import type { Plan } from "../../../../shared/wire/generated/muster/controller/v1/Plan.ts";
+import type { PlannedPhase as Phase } from "../../../../shared/wire/generated/muster/controller/v1/PlannedPhase.ts";
 import { type Numbered, numbered } from "../text/phase-number.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";
 import type { TextStyle } from "../text/style.ts";

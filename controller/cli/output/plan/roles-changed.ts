@@ -1,6 +1,6 @@
 /** The bindings of the plan and the current ones, side by side. */
 import { age } from "../../../../shared/duration-text.ts";
-import type { RolesChanged__Output as RolesChanged } from "../../../../shared/wire/generated/muster/controller/v1/RolesChanged.ts";
+import type { RolesChanged } from "../../../../shared/wire/generated/muster/controller/v1/RolesChanged.ts";
 import type { TextStyle } from "../text/style.ts";
 import { textWidth } from "../text/text-width.ts";
 import { timeOfDay } from "../text/times.ts";

@@ -1,5 +1,5 @@
 /** Debts: what a run switched off and has not restored yet. */
-import type { Debt__Output as Debt } from "../../../../shared/wire/generated/muster/controller/v1/Debt.ts";
+import type { Debt } from "../../../../shared/wire/generated/muster/controller/v1/Debt.ts";
 import { paint, type TextStyle } from "../text/style.ts";
 import { dateAndTime } from "../text/times.ts";
 import { wrapUnder } from "../text/wrap.ts";

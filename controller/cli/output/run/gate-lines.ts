@@ -1,6 +1,6 @@
 /** What a phase waits for, and after how long it asks a person. */
 import { spelled } from "../../../../shared/duration-text.ts";
-import type { RunPhase__Output as Phase } from "../../../../shared/wire/generated/muster/controller/v1/RunPhase.ts";
+import type { RunPhase as Phase } from "../../../../shared/wire/generated/muster/controller/v1/RunPhase.ts";
 import { cited } from "../text/cited.ts";
 import { wrapUnder } from "../text/wrap.ts";
 

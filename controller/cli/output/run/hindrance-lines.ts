@@ -1,5 +1,5 @@
 /** What blocks a run and needs a person. Shown before everything else about it. */
-import type { Run__Output as Run } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
+import type { Run } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
 import { paint, type TextStyle } from "../text/style.ts";
 import { wrapUnder } from "../text/wrap.ts";
 

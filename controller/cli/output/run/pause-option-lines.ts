@@ -1,5 +1,5 @@
 /** The options of a pause: numbered, each with its command and its consequences. */
-import type { Pause__Output as Pause } from "../../../../shared/wire/generated/muster/controller/v1/Pause.ts";
+import type { Pause } from "../../../../shared/wire/generated/muster/controller/v1/Pause.ts";
 import { listed } from "../../../run/model/truncate-evidence.ts";
 import { paint, type TextStyle } from "../text/style.ts";
 import { textWidth } from "../text/text-width.ts";

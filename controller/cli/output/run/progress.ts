@@ -1,8 +1,8 @@
 /** The steps of a run that are done, in progress and not done, phase by phase. */
 import { took } from "../../../../shared/duration-text.ts";
-import type { Run__Output as Run } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
-import type { RunPhase__Output as Phase } from "../../../../shared/wire/generated/muster/controller/v1/RunPhase.ts";
-import type { RunStep__Output as Step } from "../../../../shared/wire/generated/muster/controller/v1/RunStep.ts";
+import type { Run } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
+import type { RunPhase as Phase } from "../../../../shared/wire/generated/muster/controller/v1/RunPhase.ts";
+import type { RunStep as Step } from "../../../../shared/wire/generated/muster/controller/v1/RunStep.ts";
 import { shortList } from "../../../run/model/truncate-evidence.ts";
 import { LABEL } from "../plan/binding-lines.ts";
 import { numbered } from "../text/phase-number.ts";

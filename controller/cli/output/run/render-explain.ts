@@ -3,8 +3,8 @@
  * command.
  */
 import { age, between } from "../../../../shared/duration-text.ts";
-import type { Pause__Output as Pause } from "../../../../shared/wire/generated/muster/controller/v1/Pause.ts";
-import type { Run__Output as Run } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
+import type { Pause } from "../../../../shared/wire/generated/muster/controller/v1/Pause.ts";
+import type { Run } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
 import { bindingLines } from "../plan/binding-lines.ts";
 import { refusedBlock } from "../plan/refusal-lines.ts";
 import { rolesChangedLines } from "../plan/roles-changed.ts";

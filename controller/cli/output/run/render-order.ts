@@ -1,8 +1,8 @@
 /** An order of several clusters: one line per cluster, and during a pause every option with its command. */
 import { age, took } from "../../../../shared/duration-text.ts";
-import type { Order__Output as Order } from "../../../../shared/wire/generated/muster/controller/v1/Order.ts";
-import type { OrderPlan__Output as OrderPlan } from "../../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
-import type { OrderStep__Output as OrderStep } from "../../../../shared/wire/generated/muster/controller/v1/OrderStep.ts";
+import type { Order } from "../../../../shared/wire/generated/muster/controller/v1/Order.ts";
+import type { OrderPlan } from "../../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
+import type { OrderStep } from "../../../../shared/wire/generated/muster/controller/v1/OrderStep.ts";
 import { renderPlan } from "../plan/render-plan.ts";
 import { columns } from "../text/columns.ts";
 import { quotedReason, titleLines } from "../text/parts.ts";

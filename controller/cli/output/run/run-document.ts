@@ -1,5 +1,5 @@
 /** A run as JSON: id, state and verdict first, then everything else. */
-import type { Run__Output as Run } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
+import type { Run } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
 
 export interface RunDocument extends Omit<Run, "id"> {
   readonly run: string;

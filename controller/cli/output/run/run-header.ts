@@ -1,6 +1,6 @@
 /** The first line about a run: its id, who started it, and how long it has taken. */
 import { about, took } from "../../../../shared/duration-text.ts";
-import type { Run__Output as Run } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
+import type { Run } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
 import { quotedReason, titleLines } from "../text/parts.ts";
 import type { TextStyle } from "../text/style.ts";
 

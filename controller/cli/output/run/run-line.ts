@@ -1,8 +1,8 @@
 /**
  * A run as one plain line for logs and pipes: `03:33:48Z wh-prod.31 phase=2/6 done=5/8 leaf-3=commanded | sentence`.
  */
-import type { Run__Output as Run } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
-import type { RunStep__Output as Step } from "../../../../shared/wire/generated/muster/controller/v1/RunStep.ts";
+import type { Run } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
+import type { RunStep as Step } from "../../../../shared/wire/generated/muster/controller/v1/RunStep.ts";
 import { MOST_ROWS } from "../text/alike.ts";
 import { numbered } from "../text/phase-number.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";

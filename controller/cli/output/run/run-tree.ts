@@ -5,8 +5,8 @@
 
 import { phaseKind } from "../../../../shared/definition/procedures.ts";
 import { between, took } from "../../../../shared/duration-text.ts";
-import type { Run__Output as Run } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
-import type { RunPhase__Output as Phase } from "../../../../shared/wire/generated/muster/controller/v1/RunPhase.ts";
+import type { Run } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
+import type { RunPhase as Phase } from "../../../../shared/wire/generated/muster/controller/v1/RunPhase.ts";
 import { listed, shortList } from "../../../run/model/truncate-evidence.ts";
 import { type Numbered, numbered } from "../text/phase-number.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";

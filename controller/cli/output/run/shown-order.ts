@@ -1,5 +1,5 @@
 /** What `muster` prints about an order of several clusters. */
-import type { Order__Output as Order } from "../../../../shared/wire/generated/muster/controller/v1/Order.ts";
+import type { Order } from "../../../../shared/wire/generated/muster/controller/v1/Order.ts";
 import { orderStepKey, renderOrder, renderOrderLine } from "./render-order.ts";
 import type { RunOrOrder } from "./run-or-order.ts";
 

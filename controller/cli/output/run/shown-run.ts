@@ -1,5 +1,5 @@
 /** What `muster` prints about a run. */
-import type { Run__Output as Run } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
+import type { Run } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";
 import { paint, type TextStyle, toneOf } from "../text/style.ts";
 import { wrap } from "../text/wrap.ts";

@@ -1,6 +1,6 @@
 /** The steps of a phase in progress: the evidence of each node and its age. */
 import { age } from "../../../../shared/duration-text.ts";
-import type { RunStep__Output as Step } from "../../../../shared/wire/generated/muster/controller/v1/RunStep.ts";
+import type { RunStep as Step } from "../../../../shared/wire/generated/muster/controller/v1/RunStep.ts";
 import { shortList } from "../../../run/model/truncate-evidence.ts";
 import { alike } from "../text/alike.ts";
 import { joinParts } from "../text/parts.ts";

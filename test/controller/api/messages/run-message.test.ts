@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { runInfo, runView } from "../../../../controller/api/messages/run-message.ts";
 import { outlineOf } from "../../../../controller/run/earlier/run-outline.ts";
 import type { RunEventBody } from "../../../../controller/run/model/run-events.ts";
-import type { RunPhase } from "../../../../shared/wire/generated/muster/controller/v1/RunPhase.ts";
+import type { RunPhaseInput } from "../../../../shared/wire/generated/muster/controller/v1/RunPhase.ts";
 import {
   service,
   services,
@@ -47,9 +47,9 @@ function view(
   return runView(record(runOf(made, events)), fleetOf(world, looks), { now: NOW, wallMs: WALL });
 }
 
-const steps = (phase: RunPhase | undefined) =>
+const steps = (phase: RunPhaseInput | undefined) =>
   Object.fromEntries((phase?.steps ?? []).map((step) => [step.node, step]));
-const states = (phase: RunPhase | undefined) => (phase?.steps ?? []).map((step) => `${step.node} ${step.state}`);
+const states = (phase: RunPhaseInput | undefined) => (phase?.steps ?? []).map((step) => `${step.node} ${step.state}`);
 
 describe("the steps of a run", () => {
   test("of a later phase are in the cluster's order and ahead", () => {

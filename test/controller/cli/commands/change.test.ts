@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { execa } from "execa";
 import { afterEach, describe, expect, it } from "vitest";
 import { MusterError, NotLeaderError } from "../../../../shared/errors.ts";
-import type { Run } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
+import type { RunInput } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
 import { all, type FakeFleet, fakeFleet, type Script, thenNothing } from "../support/fake-fleet.ts";
 import { ended, pausedRun, planOf, runOf, runPhaseOf, stepOf } from "../support/messages.ts";
 import { json, muster, musterAsking, musterInTerminal, started } from "../support/run-cli.ts";
@@ -20,7 +20,7 @@ async function controller(script: Script, address?: string): Promise<FakeFleet> 
 }
 
 /** A controller that plans, starts, and sends these states of the run. */
-const showing = (...views: Run[]): Script => ({
+const showing = (...views: RunInput[]): Script => ({
   plan: () => planOf(),
   start: () => ({ run: running, plan: planOf() }),
   watch: (_, signal) => thenNothing(views, signal),

@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
 import { afterEach, describe, expect, it } from "vitest";
 import { MusterError } from "../../../../shared/errors.ts";
-import type { Order__Output as Order } from "../../../../shared/wire/generated/muster/controller/v1/Order.ts";
-import type { OrderPlan__Output as OrderPlan } from "../../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
-import type { OrderStep__Output as OrderStep } from "../../../../shared/wire/generated/muster/controller/v1/OrderStep.ts";
+import type { Order } from "../../../../shared/wire/generated/muster/controller/v1/Order.ts";
+import type { OrderPlan } from "../../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
+import type { OrderStep } from "../../../../shared/wire/generated/muster/controller/v1/OrderStep.ts";
 import { type FakeFleet, fakeFleet, type Script, thenNothing } from "../support/fake-fleet.ts";
 import { choiceOf, planOf, WALL_MS } from "../support/messages.ts";
 import { json, muster, musterInTerminal } from "../support/run-cli.ts";

@@ -2,47 +2,47 @@
 import { type OnFault, streaming, unary } from "../../../../shared/grpc/handlers.ts";
 import { serve } from "../../../../shared/grpc/server.ts";
 import { FleetClient } from "../../../../shared/wire/fleet-client.ts";
-import type { DiscoverResponse } from "../../../../shared/wire/generated/muster/controller/v1/DiscoverResponse.ts";
+import type { DiscoverResponseInput } from "../../../../shared/wire/generated/muster/controller/v1/DiscoverResponse.ts";
 import type { FleetHandlers } from "../../../../shared/wire/generated/muster/controller/v1/Fleet.ts";
-import type { HostDeadRequest__Output as HostDeadRequest } from "../../../../shared/wire/generated/muster/controller/v1/HostDeadRequest.ts";
-import type { HostDeadResponse } from "../../../../shared/wire/generated/muster/controller/v1/HostDeadResponse.ts";
-import type { ListHostsResponse } from "../../../../shared/wire/generated/muster/controller/v1/ListHostsResponse.ts";
-import type { LogPage } from "../../../../shared/wire/generated/muster/controller/v1/LogPage.ts";
-import type { LogRequest__Output as LogRequest } from "../../../../shared/wire/generated/muster/controller/v1/LogRequest.ts";
-import type { OpenConsoleResponse } from "../../../../shared/wire/generated/muster/controller/v1/OpenConsoleResponse.ts";
-import type { Order } from "../../../../shared/wire/generated/muster/controller/v1/Order.ts";
-import type { OrderNamed__Output as OrderNamed } from "../../../../shared/wire/generated/muster/controller/v1/OrderNamed.ts";
-import type { OrderPlan } from "../../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
-import type { OrderRequest__Output as OrderRequest } from "../../../../shared/wire/generated/muster/controller/v1/OrderRequest.ts";
-import type { Plan } from "../../../../shared/wire/generated/muster/controller/v1/Plan.ts";
-import type { PlanRequest__Output as PlanRequest } from "../../../../shared/wire/generated/muster/controller/v1/PlanRequest.ts";
-import type { Run } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
-import type { RunRequest__Output as RunRequest } from "../../../../shared/wire/generated/muster/controller/v1/RunRequest.ts";
-import type { StartOrderRequest__Output as StartOrderRequest } from "../../../../shared/wire/generated/muster/controller/v1/StartOrderRequest.ts";
-import type { StartOrderResponse } from "../../../../shared/wire/generated/muster/controller/v1/StartOrderResponse.ts";
-import type { StartRunRequest__Output as StartRunRequest } from "../../../../shared/wire/generated/muster/controller/v1/StartRunRequest.ts";
-import type { StartRunResponse } from "../../../../shared/wire/generated/muster/controller/v1/StartRunResponse.ts";
-import type { Status } from "../../../../shared/wire/generated/muster/controller/v1/Status.ts";
-import type { StoredEvent } from "../../../../shared/wire/generated/muster/controller/v1/StoredEvent.ts";
+import type { HostDeadRequest } from "../../../../shared/wire/generated/muster/controller/v1/HostDeadRequest.ts";
+import type { HostDeadResponseInput } from "../../../../shared/wire/generated/muster/controller/v1/HostDeadResponse.ts";
+import type { ListHostsResponseInput } from "../../../../shared/wire/generated/muster/controller/v1/ListHostsResponse.ts";
+import type { LogPageInput } from "../../../../shared/wire/generated/muster/controller/v1/LogPage.ts";
+import type { LogRequest } from "../../../../shared/wire/generated/muster/controller/v1/LogRequest.ts";
+import type { OpenConsoleResponseInput } from "../../../../shared/wire/generated/muster/controller/v1/OpenConsoleResponse.ts";
+import type { OrderInput } from "../../../../shared/wire/generated/muster/controller/v1/Order.ts";
+import type { OrderNamed } from "../../../../shared/wire/generated/muster/controller/v1/OrderNamed.ts";
+import type { OrderPlanInput } from "../../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
+import type { OrderRequest } from "../../../../shared/wire/generated/muster/controller/v1/OrderRequest.ts";
+import type { PlanInput } from "../../../../shared/wire/generated/muster/controller/v1/Plan.ts";
+import type { PlanRequest } from "../../../../shared/wire/generated/muster/controller/v1/PlanRequest.ts";
+import type { RunInput } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
+import type { RunRequest } from "../../../../shared/wire/generated/muster/controller/v1/RunRequest.ts";
+import type { StartOrderRequest } from "../../../../shared/wire/generated/muster/controller/v1/StartOrderRequest.ts";
+import type { StartOrderResponseInput } from "../../../../shared/wire/generated/muster/controller/v1/StartOrderResponse.ts";
+import type { StartRunRequest } from "../../../../shared/wire/generated/muster/controller/v1/StartRunRequest.ts";
+import type { StartRunResponseInput } from "../../../../shared/wire/generated/muster/controller/v1/StartRunResponse.ts";
+import type { StatusInput } from "../../../../shared/wire/generated/muster/controller/v1/Status.ts";
+import type { StoredEventInput } from "../../../../shared/wire/generated/muster/controller/v1/StoredEvent.ts";
 import { temporarySocket } from "../../../support/temporary-socket.ts";
 
 export interface Script {
-  readonly plan?: (request: PlanRequest) => Plan;
-  readonly start?: (request: StartRunRequest) => StartRunResponse;
-  readonly watch?: (request: RunRequest, signal: AbortSignal) => AsyncIterable<Run>;
-  readonly run?: (method: string, request: object) => Run;
-  readonly planOrder?: (request: OrderRequest) => OrderPlan;
-  readonly startOrder?: (request: StartOrderRequest) => StartOrderResponse;
-  readonly watchOrder?: (request: OrderNamed, signal: AbortSignal) => AsyncIterable<Order>;
-  readonly order?: () => Order;
-  readonly hostDead?: (request: HostDeadRequest) => HostDeadResponse;
-  readonly status?: () => Status;
-  readonly log?: (request: LogRequest) => LogPage;
-  readonly journal?: () => AsyncIterable<StoredEvent>;
+  readonly plan?: (request: PlanRequest) => PlanInput;
+  readonly start?: (request: StartRunRequest) => StartRunResponseInput;
+  readonly watch?: (request: RunRequest, signal: AbortSignal) => AsyncIterable<RunInput>;
+  readonly run?: (method: string, request: object) => RunInput;
+  readonly planOrder?: (request: OrderRequest) => OrderPlanInput;
+  readonly startOrder?: (request: StartOrderRequest) => StartOrderResponseInput;
+  readonly watchOrder?: (request: OrderNamed, signal: AbortSignal) => AsyncIterable<OrderInput>;
+  readonly order?: () => OrderInput;
+  readonly hostDead?: (request: HostDeadRequest) => HostDeadResponseInput;
+  readonly status?: () => StatusInput;
+  readonly log?: (request: LogRequest) => LogPageInput;
+  readonly journal?: () => AsyncIterable<StoredEventInput>;
   readonly apply?: () => never;
-  readonly hosts?: () => ListHostsResponse;
-  readonly discover?: () => DiscoverResponse;
-  readonly openConsole?: () => OpenConsoleResponse;
+  readonly hosts?: () => ListHostsResponseInput;
+  readonly discover?: () => DiscoverResponseInput;
+  readonly openConsole?: () => OpenConsoleResponseInput;
 }
 
 export interface FakeFleet {
@@ -65,7 +65,8 @@ export async function fakeFleet(script: Script, address = temporarySocket()): Pr
       asked.push([method, { ...(request as Record<string, unknown>) }]);
       return answer(request);
     }, quiet);
-  const onRun = (method: string) => note<object, Run>(method, (request) => (script.run ?? nothing)(method, request));
+  const onRun = (method: string) =>
+    note<object, RunInput>(method, (request) => (script.run ?? nothing)(method, request));
   const unexpected = Object.entries(FleetClient.service).map(([method, { responseStream }]) => [
     method,
     responseStream ? streaming(nothing, quiet) : note(method, nothing),

@@ -1,10 +1,10 @@
 /** Messages as a controller sends them; tests specify only the fields that matter. */
-import type { Choice__Output as Choice } from "../../../../shared/wire/generated/muster/controller/v1/Choice.ts";
-import type { Plan__Output as Plan } from "../../../../shared/wire/generated/muster/controller/v1/Plan.ts";
-import type { PlannedPhase__Output as PlannedPhase } from "../../../../shared/wire/generated/muster/controller/v1/PlannedPhase.ts";
-import type { Run__Output as Run } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
-import type { RunPhase__Output as RunPhase } from "../../../../shared/wire/generated/muster/controller/v1/RunPhase.ts";
-import type { RunStep__Output as RunStep } from "../../../../shared/wire/generated/muster/controller/v1/RunStep.ts";
+import type { Choice } from "../../../../shared/wire/generated/muster/controller/v1/Choice.ts";
+import type { Plan } from "../../../../shared/wire/generated/muster/controller/v1/Plan.ts";
+import type { PlannedPhase } from "../../../../shared/wire/generated/muster/controller/v1/PlannedPhase.ts";
+import type { Run } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
+import type { RunPhase } from "../../../../shared/wire/generated/muster/controller/v1/RunPhase.ts";
+import type { RunStep } from "../../../../shared/wire/generated/muster/controller/v1/RunStep.ts";
 
 export const WALL_MS = Date.UTC(2026, 9, 14, 22, 4, 11);
 

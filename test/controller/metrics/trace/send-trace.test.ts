@@ -6,7 +6,7 @@ import { runTrace } from "../../../../controller/metrics/trace/run-spans.ts";
 import { sendTrace } from "../../../../controller/metrics/trace/send-trace.ts";
 import { runLog } from "../../../../controller/run/log/run-log.ts";
 import type { RunEvent } from "../../../../controller/run/model/run-events.ts";
-import type { LogPage__Output as LogPage } from "../../../../shared/wire/generated/muster/controller/v1/LogPage.ts";
+import type { LogPage } from "../../../../shared/wire/generated/muster/controller/v1/LogPage.ts";
 import { finishedRuns } from "../../../support/finished-runs.ts";
 import { startWebhooks, type Webhooks } from "../../../support/webhooks.ts";
 import { fakeFleet } from "../../cli/support/fake-fleet.ts";

@@ -4,7 +4,7 @@ import { renderPlan } from "../../../../../controller/cli/output/plan/render-pla
 import { renderStatus } from "../../../../../controller/cli/output/render-status.ts";
 import { renderExplain } from "../../../../../controller/cli/output/run/render-explain.ts";
 import { renderRunLine, runLineKey } from "../../../../../controller/cli/output/run/run-line.ts";
-import type { ClusterStatus__Output as ClusterStatus } from "../../../../../shared/wire/generated/muster/controller/v1/ClusterStatus.ts";
+import type { ClusterStatus } from "../../../../../shared/wire/generated/muster/controller/v1/ClusterStatus.ts";
 import { phaseOf, planOf, runOf, runPhaseOf, stepOf, WALL_MS } from "../../support/messages.ts";
 
 const STYLE = { width: 100, colour: false };
