@@ -53,6 +53,7 @@ install_tree() {
   # shellcheck disable=SC2046
   "$node" "$source/systemd/bundle.ts" "$fresh" $(programs)
   install -m 755 "$node" "$fresh/node"
+  if programs | grep -q controller; then install -m 755 "$source/systemd/nats/newest-nats-server" "$fresh"; fi
   chmod -R u=rwX,go=rX "$fresh"
   if [ -d "$lib" ]; then mv "$lib" "$lib.old.$$"; fi
   mv "$fresh" "$lib"

@@ -12,6 +12,9 @@ const OUT = join(ROOT, "dist");
 async function main(): Promise<void> {
   const natsServer = process.env.MUSTER_NATS_SERVER;
   if (!natsServer) throw new Error("Run it as: npm run package");
+  const nats = (await execa(natsServer, ["--version"])).stdout.replace(/^\D*/, "");
+  if (nats.localeCompare("2.10.27", "en", { numeric: true }) < 0)
+    throw new Error(`nats-server ${nats} may hang after a full disk. Set MUSTER_NATS_SERVER to 2.10.27 or newer.`);
   const { version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")) as { version: string };
   const release: Release = {
     version,

@@ -19,14 +19,14 @@ const servers: ChildProcess[] = [];
 beforeAll(async () => {
   fleet = await TestFleet.create(["h1"]);
   await fleet.enrol("controller", HOST);
-  ports = await freePorts(3);
+  ports = await freePorts(4);
 });
 afterAll(async () => {
   for (const server of servers) server.kill("SIGKILL");
   await fleet?.remove();
 });
 
-const routes = () => ports.map((port) => `nats://${HOST}:${port}`);
+const routes = () => ports.slice(0, 3).map((port) => `nats://${HOST}:${port}`);
 const logOf = (name: string) => readFileSync(join(fleet.dir, `${name}.log`), "utf8");
 
 async function start(name: string, settings: string): Promise<void> {
@@ -53,14 +53,19 @@ function installed(name: string, port: number | undefined): string {
 
 test("controllers' servers join each other, and a host's does not", async () => {
   writeFileSync(join(fleet.dir, "users.conf"), "");
-  await start("n1", installed("n1", ports[0]));
+  await start("n1", `${installed("n1", ports[0])}\nhttp: "127.0.0.1:${ports[3]}"`);
   await start("n2", installed("n2", ports[1]));
   const { ca, cert, key } = fleet.certificateOf("h1");
   const tls = `tls { cert_file: "${cert}", key_file: "${key}", ca_file: "${ca}" }`;
   const attack = `cluster { name: muster, listen: "127.0.0.1:${ports[2]}", routes: ["${routes()[0]}"], ${tls} }`;
   await start("attacker", `server_name: attacker\nlisten: 127.0.0.1:-1\n${attack}`);
   await vi.waitFor(() => expect(logOf("n1")).toContain("authentication error"), PATIENTLY);
-  // With the other controller's server.
-  await vi.waitFor(() => expect(logOf("n2")).toContain("Registering remote route"), PATIENTLY);
-  expect(logOf("n1").match(/Registering remote route/g)).toHaveLength(1);
+  await vi.waitFor(async () => {
+    const joined = (await (await fetch(`http://127.0.0.1:${ports[3]}/routez`)).json()) as {
+      routes: { remote_id: string }[];
+    };
+    expect(new Set(joined.routes.map(({ remote_id }) => remote_id))).toEqual(
+      new Set([/ID: +(\w+)/.exec(logOf("n2"))?.[1]]),
+    );
+  }, PATIENTLY);
 });

@@ -18,7 +18,7 @@ beforeAll(() => {
   root = mkdtempSync(join(tmpdir(), "muster-units-"));
   execFileSync(INSTALL, { env: { ...process.env, DESTDIR: root } });
   cpSync("/lib/systemd/system", join(root, "usr/lib/systemd/system"), { recursive: true, verbatimSymlinks: true });
-  for (const program of ["usr/bin/env", "bin/kill"]) placeProgram(program);
+  for (const program of ["bin/sh", "bin/kill"]) placeProgram(program);
 });
 afterAll(() => rmSync(root, { recursive: true, force: true }));
 
@@ -71,8 +71,24 @@ test("the same sources always give the same files, which do not tell where the c
   const again = join(root, "again");
   execFileSync(process.execPath, [join(CLONE, "systemd/bundle.ts"), again, "agent", "controller"]);
   const lib = join(root, "usr/lib/muster");
-  expect(execaSync("diff", ["-r", "--exclude=node", lib, again], { reject: false }).stdout).toBe("");
+  expect(
+    execaSync("diff", ["-r", "--exclude=node", "--exclude=newest-nats-server", lib, again], { reject: false }).stdout,
+  ).toBe("");
   expect(execaSync("grep", ["-rlF", CLONE, again], { reject: false }).stdout).toBe("");
+});
+
+test.each([
+  ["an older one", "echo nats-server: v2.9.10", "echo nats-server: v2.10.27", "packaged"],
+  ["a newer one", "echo nats-server: v2.11.4", "echo nats-server: v2.10.27", "own"],
+  ["a glibc too old for the packaged one", "echo nats-server: v2.10.1", "exit 1", "own"],
+])("the newest nats-server that runs is chosen on a host with %s", (_, own, packaged, chosen) => {
+  placeProgram("own/nats-server", own);
+  placeProgram("packaged/nats-server", packaged);
+  const script = join(root, "packaged/newest-nats-server");
+  cpSync(join(root, "usr/lib/muster/newest-nats-server"), script);
+  expect(execaSync(script, { env: { PATH: `${root}/own:/usr/bin:/bin` } }).stdout).toBe(
+    `${root}/${chosen}/nats-server`,
+  );
 });
 
 function verify(unit: string): { exitCode: number | undefined; complaints: string } {
@@ -84,9 +100,8 @@ function verify(unit: string): { exitCode: number | undefined; complaints: strin
   return { exitCode, complaints: all };
 }
 
-/** Checks only that it exists and is executable. */
-function placeProgram(path: string): void {
+function placeProgram(path: string, script = ""): void {
   mkdirSync(join(root, path, ".."), { recursive: true });
-  writeFileSync(join(root, path), "#!/bin/sh\n");
+  writeFileSync(join(root, path), `#!/bin/sh\n${script}`);
   chmodSync(join(root, path), 0o755);
 }

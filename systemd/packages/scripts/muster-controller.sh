@@ -19,10 +19,10 @@ after_purge() {
   remove_unused
 }
 
-# Whether it runs the program that came with an earlier package. A nats-server of the host's own is none of ours.
+# Whether this package brings the host's newest nats-server, and another one is running.
 nats_is_outdated() {
   on_systemd || return
   own=/usr/lib/muster/nats-server
   runs=/proc/$(systemctl show --property=MainPID --value muster-nats.service)/exe
-  case $(readlink "$runs") in "$own"*) ! cmp -s "$runs" "$own" ;; *) false ;; esac
+  [ -e "$runs" ] && [ "$(PATH=/usr/local/sbin:/usr/local/bin:$PATH /usr/lib/muster/newest-nats-server)" = "$own" ] && ! cmp -s "$runs" "$own"
 }

@@ -1,6 +1,6 @@
 /**
- * Shows why the journal only creates events and keeps its own files: how nats-server behaves with three replicas on three servers. If one
- * of these tests fails with a newer server, the journal may be simplified (docs/decisions).
+ * Shows why the journal keeps its own files: how nats-server behaves with three replicas on three servers. If
+ * this test fails with a newer server, the journal may be simplified (docs/decisions).
  */
 import { execa } from "execa";
 import { connect, type JetStreamClient, type NatsConnection } from "nats";
@@ -8,7 +8,6 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { NatsServer } from "../../../controller/rehearsal/nats-server/nats-server.ts";
 import { type NatsScene, natsScene } from "../../support/nats.ts";
 
-const ROUNDS = 400;
 const REPLICAS = 3;
 const PUBLISHED = 200;
 const canWatch = (await execa("strace", ["-V"], { reject: false })).exitCode === 0;
@@ -25,14 +24,6 @@ afterEach(async () => {
   await scene[Symbol.asyncDispose]();
 });
 
-/** One writer on each of two servers. */
-async function writers(): Promise<[JetStreamClient, JetStreamClient]> {
-  const [first, second] = await Promise.all(servers.slice(0, 2).map(({ url }) => connect({ servers: url })));
-  if (!first || !second) throw new Error("a cluster of three");
-  connections.push(first, second);
-  return [first.jetstream(), second.jetstream()];
-}
-
 /** A stream with three replicas; the servers first elect a leader. */
 async function threefold(client: JetStreamClient, name: string): Promise<void> {
   const config = { name, subjects: [`${name}.>`], num_replicas: REPLICAS };
@@ -40,43 +31,10 @@ async function threefold(client: JetStreamClient, name: string): Promise<void> {
   await vi.waitFor(add, { timeout: 60_000, interval: 250 });
 }
 
-/** Counts the rounds in which two writers with the same expectation both succeeded. */
-async function bothWon(round: (n: number) => Promise<[Promise<unknown>, Promise<unknown>]>): Promise<number> {
-  let both = 0;
-  for (let n = 1; n <= ROUNDS; n += 1) {
-    const outcomes = await Promise.allSettled(await round(n));
-    if (outcomes.every(({ status }) => status === "fulfilled")) both += 1;
-  }
-  return both;
-}
-
-test("an expectation above 0 of a subject's last sequence lets two writers both succeed", {
-  timeout: 120_000,
-}, async () => {
-  const [one, two] = await writers();
-  await threefold(one, "raced");
-  const both = await bothWon(async (n) => {
-    const { seq: lastSubjectSequence } = await one.publish(`raced.${n}`);
-    const expectation = { expect: { lastSubjectSequence } };
-    return [one.publish(`raced.${n}`, "one", expectation), two.publish(`raced.${n}`, "two", expectation)];
-  });
-  expect(both).toBeGreaterThan(0);
-});
-
-test("a key-value update by revision lets two writers both succeed", { timeout: 120_000 }, async () => {
-  const [one, two] = await writers();
-  await threefold(one, "warm-up");
-  const mine = await one.views.kv("raced", { replicas: REPLICAS });
-  const other = await two.views.kv("raced");
-  const both = await bothWon(async (n) => {
-    const revision = await mine.create(`key-${n}`, "first");
-    return [mine.update(`key-${n}`, "one", revision), other.update(`key-${n}`, "two", revision)];
-  });
-  expect(both).toBeGreaterThan(0);
-});
-
 test.skipIf(!canWatch)("an acknowledged message is not yet on any disk", { timeout: 120_000 }, async () => {
-  const [one] = await writers();
+  const connection = await connect({ servers: servers.map(({ url }) => url) });
+  connections.push(connection);
+  const one = connection.jetstream();
   await threefold(one, "kept");
   await one.publish("kept.0");
   const watched = servers.flatMap(({ pid }) => ["-p", String(pid)]);

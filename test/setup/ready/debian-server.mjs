@@ -8,6 +8,7 @@ import {
   renameSync,
   rmSync,
   statSync,
+  writeFileSync,
 } from "node:fs";
 import { delimiter, join } from "node:path";
 import { withLock } from "./lock.mjs";
@@ -29,6 +30,14 @@ export async function ensureServer(root, server) {
   return await withLock(lock, async () => find(root, server) ?? (await fetchAndUnpack(root, server)));
 }
 
+/** The same from another Debian release, unless the one in .tools/ is recent enough. */
+export async function ensureServerFrom(root, server, suite, isOutdated) {
+  const path = unpacked(root, server);
+  return await withLock(join(root, `.tools/lock-${server.name}`), async () =>
+    isExecutable(path) && !(await isOutdated(path)) ? path : await fetchAndUnpack(root, server, suite),
+  );
+}
+
 const unpacked = (root, { name, inside }) => join(root, ".tools", inside, name);
 
 function find(root, server) {
@@ -41,7 +50,7 @@ function find(root, server) {
   return [...dirs.map((dir) => join(dir, server.name)), unpacked(root, server)].find(isExecutable) ?? null;
 }
 
-async function fetchAndUnpack(root, server) {
+async function fetchAndUnpack(root, server, suite) {
   const { from, inside, name } = server;
   const cannot = (why) => cannotBring(server, why);
   for (const tool of ["apt-get", "dpkg-deb"])
@@ -49,7 +58,7 @@ async function fetchAndUnpack(root, server) {
   const tools = join(root, ".tools");
   const scratch = mkdtempSync(join(tools, "unpack-"));
   try {
-    await downloadPackages(scratch, from, cannot);
+    await (suite ? downloadFromSuite(scratch, from, suite, cannot) : downloadPackages(scratch, from, cannot));
     const [archive] = readdirSync(scratch).filter((file) => file.endsWith(".deb"));
     if (!archive) throw cannot("apt-get brought no package");
     if ((await runQuietly("dpkg-deb", ["-x", join(scratch, archive), join(scratch, "tree")], {})) !== 0)
@@ -81,6 +90,29 @@ export async function downloadPackages(into, from, cannot, needed = async () => 
   say(`fetching ${from} (apt-get download)`);
   if ((await runQuietly("apt-get", ["download", "-q", ...(await needed())], { cwd: into })) !== 0)
     throw cannot("apt-get download failed; see above");
+}
+
+/** Uses this machine's Debian mirror with package lists of its own, so it needs no root and leaves apt's state alone. */
+async function downloadFromSuite(into, from, suite, cannot) {
+  const { stdout } = await capture("apt-get", ["indextargets", "--no-release-info", "--format", "$(REPO_URI)"]);
+  const labelled = await capture("apt-get", ["indextargets", "--format", "$(REPO_URI)", "Label: Debian"]);
+  // Labels are only known once apt has its lists.
+  const mirror = labelled.stdout.split("\n")[0] || stdout.split("\n").find((uri) => uri.endsWith("/debian/"));
+  if (!mirror) throw cannot("apt knows no Debian mirror");
+  chmodSync(into, 0o777);
+  mkdirSync(join(into, "lists/partial"), { recursive: true });
+  const keyring = "/usr/share/keyrings/debian-archive-keyring.gpg";
+  writeFileSync(join(into, "sources.list"), `deb [signed-by=${keyring} target=Packages] ${mirror} ${suite} main\n`);
+  const options = [
+    `Dir::Etc::SourceList=${into}/sources.list`,
+    "Dir::Etc::SourceParts=-",
+    `Dir::State::Lists=${into}/lists`,
+    `Dir::Cache=${into}`,
+  ].flatMap((option) => ["-o", option]);
+  say(`fetching ${from} of Debian ${suite} (apt-get download)`);
+  for (const step of [["update"], ["download", `${from}/${suite}`]])
+    if ((await runQuietly("apt-get", [...step, "-q", ...options], { cwd: into })) !== 0)
+      throw cannot(`apt-get ${step[0]} failed; see above`);
 }
 
 async function isListed(from) {
