@@ -23,9 +23,6 @@ export default defineConfig({
     // Limits against hanging, not measures: a busy machine may be many times slower than a quiet one.
     testTimeout: 120_000,
     hookTimeout: 120_000,
-    // Dozens of real processes on two cores: a machine that stalls for seconds makes a run pause, rightly, and a scenario fail. The closing
-    // lines tell which were tried again.
-    retry: 2,
     reporters: ["default", "./test/setup/closing-line.ts"],
   },
 });
