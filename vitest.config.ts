@@ -10,6 +10,8 @@ export default defineConfig({
       ...(process.env.MUSTER_LONG ? [] : ["test/long/**"]),
       ...(process.env.MUSTER_LAB ? [] : ["test/lab/*/**"]),
     ],
+    // Node runs the sources as it does outside tests. Vite would transform each file first, and make every use of an import a call.
+    experimental: { viteModuleRunner: false, nodeLoader: false },
     pool: "forks",
     // A worker for each file would take half a second of CPU time to start: a quarter of the suite. What a file changes in its process
     // (environment, globals) it must therefore restore.

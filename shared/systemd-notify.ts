@@ -2,8 +2,9 @@
  * Reports this daemon's state to systemd (sd_notify(3)). Node has no unix datagram sockets, so this uses the `systemd-notify` tool, and the
  * unit needs NotifyAccess=all.
  */
-import { execFile } from "node:child_process";
+
 import { setInterval } from "node:timers/promises";
+import { execa } from "execa";
 import type { Logger } from "./log.ts";
 
 /** Nothing depends on the result, but hanging tools must not pile up. */
@@ -51,10 +52,8 @@ async function keepAlive(everyMs: number, ping: () => Promise<void>, signal: Abo
   }
 }
 
-const systemdNotifyTool = (log: Logger) => (words: readonly string[]) =>
-  new Promise<void>((resolve) => {
-    execFile("systemd-notify", [...words], { timeout: TOOL_MS }, (error) => {
-      if (error) log.warn({ err: error, words }, "cannot notify systemd");
-      resolve();
-    });
-  });
+const systemdNotifyTool = (log: Logger) => async (words: readonly string[]) => {
+  await execa("systemd-notify", words, { timeout: TOOL_MS, stdin: "ignore", stdout: "ignore", cleanup: false }).catch(
+    (error: unknown) => log.warn({ err: error, words }, "cannot notify systemd"),
+  );
+};

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { EVENT_RULES } from "../controller/run/model/event-rules.ts";
 import { PROCEDURES } from "../shared/definition/procedures.ts";
 import { missingPaths } from "./architecture/named-paths.ts";
-import { cycles, files, importGraph, isGenerated, reachable, sources } from "./architecture/source-files.ts";
+import { cycles, files, importGraph, isGenerated, reachable, read, sources } from "./architecture/source-files.ts";
 import { untypedLists } from "./architecture/untyped-lists.ts";
 
 const graph = importGraph();
@@ -73,6 +73,11 @@ test("the web console is a client of the HTTP API: of the rest it has only types
   const others = imports.filter(({ from, to }) => inside(from) !== inside(to));
   const allowed = (to: string) => isGenerated(to) || to === "shared/duration-text.ts";
   expect(told(others.filter(({ from, to }) => !inside(from) || !allowed(to)))).toEqual([]);
+});
+
+test("programs are started with execa, except those that must outlive their parent", () => {
+  const users = sources.filter((file) => /["'](node:)?child_process["']/.test(read(file)));
+  expect(users).toEqual(["agent/commands/execution/detached-runner.ts", "controller/rehearsal/watchdog.ts"]);
 });
 
 test("no files import each other in a circle", () => {

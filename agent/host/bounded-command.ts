@@ -3,9 +3,9 @@
  * whole group gets SIGTERM, then SIGKILL. The command ends with its main process, not with its output: a grandchild that keeps stdout open
  * delays nobody.
  */
-import { type ChildProcessByStdio, spawn } from "node:child_process";
-import type { Readable } from "node:stream";
+
 import { setImmediate as turn } from "node:timers/promises";
+import { execa } from "execa";
 import { systemClock } from "../../shared/clock.ts";
 import { LIMITS } from "../../shared/limits.ts";
 import type { RawOutput } from "../../shared/state/observation.ts";
@@ -45,10 +45,12 @@ export async function runBounded(
   if (signal.aborted) return { kind: "stopped" };
   const child = launch(command.argv);
   if (typeof child === "string") return { kind: "not-started", code: child };
-  const failed = new Promise<string>((resolve) => child.once("error", (error) => resolve(codeOf(error))));
-  const exited = new Promise<Exit>((resolve) => child.once("exit", (code, name) => resolve({ code, signal: name })));
-  const { pid } = child;
-  if (pid === undefined) return { kind: "not-started", code: await failed };
+  const { pid, nodeChildProcess } = child;
+  if (pid === undefined) return { kind: "not-started", code: codeOf(await child) };
+  // execa's own promise also waits for the end of the output.
+  const exited = new Promise<Exit>((resolve) =>
+    nodeChildProcess.once("exit", (code, name) => resolve({ code, signal: name })),
+  );
   groups.add(pid);
   const stdout = new CappedText(child.stdout, LIMITS.outputBytes);
   const stderr = new CappedText(child.stderr, LIMITS.outputBytes);
@@ -66,26 +68,30 @@ export async function runBounded(
     signalGroup(pid, "SIGKILL");
     stdout.close();
     stderr.close();
-    child.unref();
+    nodeChildProcess.unref();
     groups.delete(pid);
   }
 }
 
-/** The error's code if the process cannot even be created; other errors come as an event. */
-function launch([file, ...args]: BoundedCommand["argv"]): ChildProcessByStdio<null, Readable, Readable> | string {
+/** The error's code if execa refuses the arguments. Its messages quote the command line, which may hold secrets: only codes are passed on. */
+function launch([file, ...args]: BoundedCommand["argv"]) {
   try {
-    return spawn(file, args, {
+    return execa(file, args, {
       cwd: "/",
       env: cleanEnvironment(),
-      stdio: ["ignore", "pipe", "pipe"],
+      extendEnv: false,
+      stdin: "ignore",
+      // `maxBuffer` would close the pipe, and the command would fail instead of being truncated.
+      buffer: false,
       detached: true,
+      reject: false,
     });
   } catch (error) {
     return codeOf(error);
   }
 }
 
-const codeOf = (error: unknown) => (error as NodeJS.ErrnoException).code ?? "EUNKNOWN";
+const codeOf = (error: unknown) => (error as NodeJS.ErrnoException).code ?? "EINVAL";
 
 interface Exit {
   readonly code: number | null;

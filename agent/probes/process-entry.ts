@@ -41,7 +41,7 @@ export function readProcess(
   pid: number,
   isWanted: (program: Program) => boolean,
 ): ProcessEntry | null | "denied" {
-  const file = (name: string) => join(proc, String(pid), name);
+  const file = (name: string) => `${proc}/${pid}/${name}`;
   try {
     const exe = readLink(file("exe"));
     if (exe === null) return null;
@@ -74,12 +74,17 @@ export function readUnit(proc: string, pid: number): string {
 
 /** Null if there is none: kernel threads and ended processes have no executable. */
 function readLink(path: string): Link | null {
+  // Every kernel thread ends in an error here, whose stack trace would cost more than the system call.
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = 0;
   try {
     return readlinkSync(path).replace(/ \(deleted\)$/, "");
   } catch (error) {
     if (isGone(error)) return null;
     if (isDenied(error)) return DENIED;
     throw error;
+  } finally {
+    Error.stackTraceLimit = stackTraceLimit;
   }
 }
 

@@ -2,9 +2,9 @@
  * Keeps the users file of this host's nats-server up to date, and has the server read it. A file that the server would not accept is never
  * put in place: NATS would not start again.
  */
-import { execFile } from "node:child_process";
+
 import { existsSync, readFileSync } from "node:fs";
-import { promisify } from "node:util";
+import { execa } from "execa";
 import { keyFingerprint } from "../../shared/identity/caller.ts";
 import type { Logger } from "../../shared/log.ts";
 import { replaceFileSync } from "../../shared/replace-file.ts";
@@ -54,7 +54,7 @@ async function write({ members, fleet, file, pidFile, log }: NatsUsersFileOption
   if (readFileSync(file, "utf8") === text) return;
   const draft = `${file}.draft`;
   replaceFileSync(draft, text);
-  await promisify(execFile)("nats-server", ["-c", draft, "-t"], { timeout: CHECK_WITHIN_MS }).catch(
+  await execa("nats-server", ["-c", draft, "-t"], { timeout: CHECK_WITHIN_MS, stdin: "ignore", cleanup: false }).catch(
     (error: unknown) => {
       // Without the program, nothing on this host reads the file.
       if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;

@@ -1,10 +1,11 @@
 /**
  * Runs a daemon of the rehearsal as a child process. It is ready once it has printed its line of JSON.
  */
-import { type ChildProcess, spawn } from "node:child_process";
+
 import { closeSync, openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
+import { execa } from "execa";
 import { MusterError } from "../../shared/errors.ts";
 
 /** Node starts in a fraction of a second, but several at once on a loaded machine took more than a minute. */
@@ -41,58 +42,32 @@ export async function startDaemon({ name, argv, dir, logName, signal }: DaemonOp
   signal.throwIfAborted();
   const logFile = join(dir, `${logName}.log`);
   const logTo = openSync(logFile, "a");
-  const child = spawn(process.execPath, [...argv], { stdio: ["pipe", "pipe", logTo] });
+  const child = execa(process.execPath, argv, {
+    // execa takes any descriptor, though its types end at 9. With `{ file }`, the log would pass through this process and end with it.
+    stderr: logTo as 9,
+    buffer: false,
+    reject: false,
+    cleanup: false,
+    forceKillAfterDelay: STOP_WITHIN_MS,
+  });
   closeSync(logTo);
-  const gone = new Promise<void>((resolve) => child.once("exit", () => resolve()));
-  try {
-    const said = await readyLine(child, name, logFile, signal);
-    const { pid } = child;
-    if (pid === undefined) throw new MusterError("internal", `${name} has no pid`);
-    const end = async (how: "SIGTERM" | "SIGKILL") => {
-      child.kill(how);
-      const force = setTimeout(() => child.kill("SIGKILL"), STOP_WITHIN_MS);
-      await gone;
-      clearTimeout(force);
-    };
-    return { name, pid, logFile, ...said, kill: () => end("SIGKILL"), stop: () => end("SIGTERM") };
-  } catch (error) {
-    child.kill("SIGKILL");
-    if (child.pid !== undefined) await gone;
-    throw error;
+  const end = async (how: "SIGTERM" | "SIGKILL") => {
+    child.kill(how);
+    await child;
+  };
+  const late = AbortSignal.timeout(READY_WITHIN_MS);
+  for await (const line of createInterface({ input: child.stdout, signal: AbortSignal.any([signal, late]) })) {
+    const { ready, address = "", http = "" } = parse(line) ?? {};
+    if (!ready || child.pid === undefined) continue;
+    return { name, pid: child.pid, logFile, address, http, kill: () => end("SIGKILL"), stop: () => end("SIGTERM") };
   }
-}
-
-/** The addresses it serves. Rejects if the daemon ends first or is late, or if the signal aborts. */
-async function readyLine(child: ChildProcess, name: string, logFile: string, signal: AbortSignal): Promise<Served> {
-  const decided = new AbortController();
-  try {
-    return await Promise.race([sayingReady(child, name, logFile, decided.signal), aborted(signal, decided.signal)]);
-  } finally {
-    decided.abort();
-  }
-}
-
-function aborted(signal: AbortSignal, decided: AbortSignal): Promise<never> {
-  return new Promise((_, reject) => {
-    signal.addEventListener("abort", () => reject(signal.reason), { once: true, signal: decided });
-  });
-}
-
-function sayingReady(child: ChildProcess, name: string, logFile: string, decided: AbortSignal): Promise<Served> {
-  return new Promise<Served>((resolve, reject) => {
-    const fail = (why: string) =>
-      reject(new MusterError("internal", `${name} did not come up: ${why}\n${tail(logFile)}`));
-    const late = setTimeout(() => fail(`no sign of life in ${READY_WITHIN_MS / 1000} s`), READY_WITHIN_MS);
-    decided.addEventListener("abort", () => clearTimeout(late), { once: true });
-    child.once("error", (error) => fail(error.message));
-    child.once("exit", (code, signal) => fail(`it ended with ${code ?? signal}`));
-    if (!child.stdout) return fail("it has no output");
-    createInterface({ input: child.stdout }).on("line", (line) => {
-      const said = parse(line);
-      if (!said?.ready) return;
-      resolve({ address: said.address ?? "", http: said.http ?? "" });
-    });
-  });
+  await end("SIGKILL");
+  signal.throwIfAborted();
+  const ended = await child;
+  const why = late.aborted
+    ? `no sign of life in ${READY_WITHIN_MS / 1000} s`
+    : `it ended with ${ended.exitCode ?? ended.signal ?? ended.code}`;
+  throw new MusterError("internal", `${name} did not come up: ${why}\n${tail(logFile)}`);
 }
 
 type Served = Pick<Daemon, "address" | "http">;

@@ -1,15 +1,13 @@
 /**
  * Installs commands, programs and pipes in a world's directory.
  */
-import { execFile } from "node:child_process";
+
 import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
 import { chmod, copyFile, link, mkdir, realpath, rm, writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
-import { promisify } from "node:util";
+import { execa } from "execa";
 import { askScript, commandScript } from "./calls/scripts.ts";
 import { files } from "./files.ts";
-
-const run = promisify(execFile);
 
 /** The files that every world has, whatever its product. Can be repeated on the same directory. */
 export async function prepareDirectory(dir: string): Promise<void> {
@@ -21,7 +19,8 @@ export async function prepareDirectory(dir: string): Promise<void> {
 
 /** Creates named pipes that any user may write to. */
 export async function makePipes(paths: readonly string[]): Promise<void> {
-  if (paths.length > 0) await run("mkfifo", ["-m", "666", ...paths]);
+  if (paths.length > 0)
+    await execa("mkfifo", ["-m", "666", ...paths], { stdin: "ignore", stdout: "ignore", cleanup: false });
 }
 
 export function installScript(path: string, text: string): void {

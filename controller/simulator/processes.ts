@@ -2,7 +2,7 @@
  * The real processes of the simulated hosts. Each reads a pipe whose write end the world holds but never uses: it needs no CPU time, and it
  * ends with the world, even after kill -9.
  */
-import { type ChildProcess, spawn } from "node:child_process";
+import { execa, type ResultPromise } from "execa";
 import type { ProcessNews } from "./simulator.ts";
 
 export interface AnyProcess {
@@ -22,7 +22,7 @@ export interface Processes<P extends AnyProcess> {
 
 /** A process, and a function that closes the world's end of its pipe. */
 export interface Begun {
-  readonly child: ChildProcess;
+  readonly child: ResultPromise<{ stdio: ["pipe", "ignore", "ignore"]; reject: false }>;
   readonly release: () => void;
 }
 
@@ -43,16 +43,11 @@ export function keepProcesses<P extends AnyProcess>(start: (process: P) => Begun
 
   const begin = (process: P) => {
     const { child, release } = start(process);
-    const gone = new Promise<void>((resolve) => {
-      const end = () => {
-        release();
-        resolve();
-        if (living.get(process.key)?.child !== child) return;
-        living.delete(process.key);
-        news.died(serviceOf(process));
-      };
-      child.once("exit", end);
-      child.once("error", end);
+    const gone = child.then(() => {
+      release();
+      if (living.get(process.key)?.child !== child) return;
+      living.delete(process.key);
+      news.died(serviceOf(process));
     });
     living.set(process.key, { child, gone, release });
     const service = serviceOf(process);
@@ -77,7 +72,13 @@ const serviceOf = ({ node, service }: AnyProcess) => service && { node, service:
 /** The program at `path`, with its path as argv[0], as a /proc scan expects, or with another name. */
 export function startWaiting(path: string, cwd: string, argv: readonly string[] = [], argv0 = path): Begun {
   // A separate session: signals to the world's process group do not reach it.
-  const child = spawn(path, argv, { argv0, cwd, env: {}, stdio: ["pipe", "ignore", "ignore"], detached: true });
-  child.stdin?.on("error", () => {});
-  return { child, release: () => child.stdin?.destroy() };
+  const child = execa(path, argv, {
+    argv0,
+    cwd,
+    extendEnv: false,
+    stdio: ["pipe", "ignore", "ignore"],
+    detached: true,
+    reject: false,
+  });
+  return { child, release: () => child.stdin.destroy() };
 }

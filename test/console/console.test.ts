@@ -12,7 +12,7 @@ const PHONE = { width: 320, height: 800 };
 /** Restarts need a second person, other procedures do not. */
 const APPROVED = `${PAIR}approval: [restart]\n`;
 
-describe.skipIf(whySkipped !== "")(`the web console${whySkipped}`, { timeout: 2 * WITHIN_MS, retry: 0 }, () => {
+describe.skipIf(whySkipped !== "")(`the web console${whySkipped}`, { timeout: 2 * WITHIN_MS }, () => {
   let scene: Rehearsed;
   let browser: Browser;
   let context: BrowserContext;

@@ -32,19 +32,17 @@ test("passed, failed and skipped tests are counted in the last line, and a failu
   expect(exitCode).not.toBe(0);
 });
 
-test("the failure of a test that passed on its retry is printed before the last line", async () => {
-  const { exitCode, last, before } = await run(`
+test("a test that would pass at a second try fails", async () => {
+  const { exitCode, last } = await run(`
     let tries = 0;
     test("a", () => { tries += 1; if (tries === 1) throw new Error("a stall"); });`);
-  expect(before).toContain("tried again: a: a stall");
-  expect(last).toBe("1 passed, 0 failed");
-  expect(exitCode).toBe(0);
+  expect(last).toBe("0 passed, 1 failed");
+  expect(exitCode).not.toBe(0);
 });
 
 test("a clean run does not mention skipped tests", async () => {
-  const { exitCode, last, before } = await run(`test("a", () => {});`);
+  const { exitCode, last } = await run(`test("a", () => {});`);
   expect({ exitCode, last }).toEqual({ exitCode: 0, last: "1 passed, 0 failed" });
-  expect(before.join()).not.toContain("tried again");
 });
 
 test("an error that no test awaits fails the run", async () => {
@@ -82,5 +80,5 @@ async function run(body: string) {
     env: { NO_COLOR: "1" },
   });
   const lines = stdout.trimEnd().split("\n");
-  return { exitCode, last: lines.at(-1), before: lines.slice(0, -1) };
+  return { exitCode, last: lines.at(-1) };
 }

@@ -1,6 +1,5 @@
 /**
- * A vitest reporter that ends with one line: `N passed, N failed`, and the number of skipped tests, if any. Before it, it prints the
- * failures of tests that passed on their retry.
+ * A vitest reporter that ends with one line: `N passed, N failed`, and the number of skipped tests, if any.
  */
 import type { Reporter, TestModule, TestRunEndReason } from "vitest/node";
 
@@ -15,7 +14,6 @@ export default class ClosingLine implements Reporter {
   }
 
   onTestRunEnd(modules: readonly TestModule[], unhandled: readonly unknown[], reason: TestRunEndReason): void {
-    for (const line of modules.flatMap(triedAgain)) process.stdout.write(`${line}\n`);
     const counts = modules.map(countOf);
     const sum = (key: keyof Counts) => counts.reduce((total, count) => total + count[key], 0);
     const failed = sum("failed") + unhandled.length;
@@ -26,12 +24,6 @@ export default class ClosingLine implements Reporter {
 
 export function closingLine(passed: number, failed: number, skipped: number): string {
   return `${passed} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ""}`;
-}
-
-function triedAgain(module: TestModule): string[] {
-  return [...module.children.allTests("passed")].flatMap((test) =>
-    (test.result().errors ?? []).map(({ message }) => `tried again: ${test.fullName}: ${message.split("\n")[0]}`),
-  );
 }
 
 interface Counts {

@@ -1,6 +1,6 @@
 /**
  * One set of processes for several tests of a file, because starting them takes longer than many a test. After a failed test the next one
- * gets new ones, so that a test can be tried again.
+ * gets new ones, so that it does not fail too.
  */
 import { afterAll } from "vitest";
 

@@ -1,6 +1,5 @@
 /** Has the agent's own code run all probes of a node on this machine, once: in a process that ends with this one. */
-import { spawn } from "node:child_process";
-import { createInterface } from "node:readline";
+import { execa } from "execa";
 import { MusterError } from "../../../shared/errors.ts";
 import type { RawOutput, Yield } from "../../../shared/state/observation.ts";
 import { neededProgram } from "../../rehearsal/programs.ts";
@@ -20,21 +19,16 @@ export async function probeHere(
   const { id, port, member, roles } = node;
   const asked = { cluster: cluster.name, node: node.name, roles, options: cluster.options, keys: { id, port, member } };
   const argv = [neededProgram("agent/main.ts"), "probe", definition.file, JSON.stringify(asked)];
-  const child = spawn(process.execPath, argv, { stdio: ["pipe", "pipe", "pipe"] });
+  const child = execa(process.execPath, argv, { buffer: { stdout: false }, reject: false, cleanup: false });
   const stop = () => child.stdin.end();
   signal.addEventListener("abort", stop, { once: true });
-  let said = "";
-  child.stderr.on("data", (chunk: Buffer) => {
-    said += chunk.toString();
-  });
-  const ended = new Promise<number | null>((resolve) => child.once("close", resolve));
   const probed = new Map<string, Probed>();
-  for await (const line of createInterface({ input: child.stdout })) {
+  for await (const line of child) {
     const { probe, ...answer } = JSON.parse(line) as Probed & { probe: string };
     probed.set(probe, answer);
   }
-  const exit = await ended;
+  const { failed, stderr } = await child;
   signal.removeEventListener("abort", stop);
-  if (exit !== 0 && !signal.aborted) throw new MusterError("internal", `the probes did not run: ${said.trim()}`);
+  if (failed && !signal.aborted) throw new MusterError("internal", `the probes did not run: ${stderr.trim()}`);
   return probed;
 }

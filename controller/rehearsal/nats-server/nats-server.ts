@@ -1,8 +1,9 @@
 /**
  * Runs a private nats-server on this machine, for rehearsals, the demo and tests. In production, NATS has its own unit.
  */
-import { type ChildProcess, spawn } from "node:child_process";
+
 import { mkdir, readFile, writeFile } from "node:fs/promises";
+import { execa, type ResultPromise } from "execa";
 import { systemClock } from "../../../shared/clock.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import type { Logger } from "../../../shared/log.ts";
@@ -15,6 +16,8 @@ const READY_WITHIN_MS = 15_000;
 /** Time after SIGTERM until it is killed. */
 const STOP_WITHIN_MS = 5_000;
 const POLL_MS = 20;
+
+type ServerProcess = ResultPromise<{ stdio: "ignore"; reject: false }>;
 
 export interface NatsServerOptions {
   /** Folder for its settings, store, log, pid and ports. Two servers never share one. */
@@ -51,23 +54,24 @@ export async function startNatsServer(options: NatsServerOptions): Promise<NatsS
   }
   await mkdir(dir, { recursive: true });
   await writeFile(files.settings, serverSettings(dir, port, cluster));
-  const child = spawn(await findNatsServer(), ["-c", files.settings], { stdio: "ignore", detached });
+  const child = execa(await findNatsServer(), ["-c", files.settings], {
+    stdio: "ignore",
+    detached,
+    reject: false,
+    cleanup: false,
+  });
   const server = await ready(child, files, signal);
-  if (detached) child.unref();
+  if (detached) child.nodeChildProcess.unref();
   const started = handle(server, files, { adopted: false });
   if (!detached) signal.addEventListener("abort", () => void started.stop(), { once: true });
   log.info({ pid: server.pid, port: server.port }, "started nats-server");
   return started;
 }
 
-async function ready(child: ChildProcess, files: ServerFiles, signal: AbortSignal): Promise<RunningServer> {
-  const failed = new Promise<never>((_, reject) => {
-    child.once("error", (cause) =>
-      reject(new MusterError("no-nats-server", `nats-server: ${cause.message}`, { cause })),
-    );
-    child.once("exit", () =>
-      tail(files.log).then((text) => reject(new MusterError("no-nats-server", `nats-server did not start: ${text}`))),
-    );
+async function ready(child: ServerProcess, files: ServerFiles, signal: AbortSignal): Promise<RunningServer> {
+  const failed = child.then(async ({ originalMessage }) => {
+    if (child.pid === undefined) throw new MusterError("no-nats-server", `nats-server: ${originalMessage}`);
+    throw new MusterError("no-nats-server", `nats-server did not start: ${await tail(files.log)}`);
   });
   failed.catch(() => {});
   const decided = new AbortController();
@@ -82,7 +86,7 @@ async function ready(child: ChildProcess, files: ServerFiles, signal: AbortSigna
   }
 }
 
-async function portWritten(child: ChildProcess, files: ServerFiles, over: AbortSignal): Promise<RunningServer> {
+async function portWritten(child: ServerProcess, files: ServerFiles, over: AbortSignal): Promise<RunningServer> {
   for (;;) {
     const port = child.pid === undefined ? null : await readPort(files, child.pid);
     if (child.pid !== undefined && port !== null) return { pid: child.pid, port };

@@ -1,7 +1,6 @@
 /**
  * Starts the processes of a simulated host: the product's own, and somebody else's.
  */
-import { spawn } from "node:child_process";
 import { closeSync, openSync } from "node:fs";
 import { join } from "node:path";
 import { type Begun, startWaiting } from "../../processes.ts";
@@ -18,12 +17,6 @@ export function startProgram(dir: string, process: WantedProcess): Begun {
 function startStranger(dir: string, { node, program }: WantedProcess): Begun {
   const home = strangerHome(dir, node);
   const descriptor = openSync(join(home, "engine.log"), "r+");
-  const child = spawn(strangerPath(dir, node, program), ["engine.log"], {
-    argv0: program,
-    cwd: home,
-    env: {},
-    stdio: "ignore",
-    detached: true,
-  });
+  const { child } = startWaiting(strangerPath(dir, node, program), home, ["engine.log"], program);
   return { child, release: () => closeSync(descriptor) };
 }

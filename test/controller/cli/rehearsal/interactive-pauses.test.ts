@@ -64,7 +64,7 @@ function begun(): string[] {
 
 it.skipIf(!existsSync("/usr/bin/script"))(
   "a listed choice is taken by its number, and what is decided at another terminal is followed",
-  { timeout: TIMEOUT_MS, retry: 0 },
+  { timeout: TIMEOUT_MS },
   async () => {
     rehearseInTerminal("--speed", "40", "--fault", "e1:stop-fails");
     await shows("From another terminal: export MUSTER_CONTROLLER=");

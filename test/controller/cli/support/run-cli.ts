@@ -65,6 +65,11 @@ function inTerminal(args: readonly string[], stdin: { input: string } | { stdin:
   return execa("script", ["-qec", `${command} ${redirect}`, "/dev/null"], options);
 }
 
-const cleanEnv = { PATH: process.env.PATH ?? "", HOME: process.env.HOME ?? "/", USER: "ann" };
+const cleanEnv = {
+  NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE ?? "",
+  PATH: process.env.PATH ?? "",
+  HOME: process.env.HOME ?? "/",
+  USER: "ann",
+};
 
 export const json = (text: string): Record<string, unknown> => JSON.parse(text) as Record<string, unknown>;
