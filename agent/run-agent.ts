@@ -41,6 +41,7 @@ import { systemAccounts } from "./host/accounts.ts";
 import { killOrphanedProbes, recordedProbeGroups } from "./probes/execution/orphaned-probes.ts";
 import { IntrusiveJobs, JOB_ID_PREFIX } from "./probes/intrusive/intrusive-jobs.ts";
 import { JobFiles } from "./probes/intrusive/job-files.ts";
+import { releaseMemory } from "./release-memory.ts";
 import { newInstance } from "./report/instance-id.ts";
 import { KnownNodes, nodesFile } from "./report/known-nodes.ts";
 import { createReporting, type Reporting } from "./report/reporting.ts";
@@ -177,8 +178,7 @@ async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady 
   void followProducts({ folders: config.products, products, clock: systemClock, log, onChange }, signal);
   onReady({ address: served.address, host: config.host, pid: process.pid });
   await notifier.ready();
-  // Gives back what only the start needed, 4 MB; there is `gc` where systemd/bin/muster-agent started this process.
-  globalThis.gc?.({ type: "major", execution: "sync", flavor: "last-resort" });
+  void releaseMemory(signal);
   void keepStatus(reporting, notifier, signal);
 
   await served.closed;

@@ -2,7 +2,7 @@
  * The real processes of the simulated hosts. Each reads a pipe whose write end the world holds but never uses: it needs no CPU time, and it
  * ends with the world, even after kill -9.
  */
-import { execa, type ResultPromise } from "execa";
+import { execa, type Subprocess } from "execa";
 import type { ProcessNews } from "./simulator.ts";
 
 export interface AnyProcess {
@@ -22,7 +22,7 @@ export interface Processes<P extends AnyProcess> {
 
 /** A process, and a function that closes the world's end of its pipe. */
 export interface Begun {
-  readonly child: ResultPromise<{ stdio: ["pipe", "ignore", "ignore"]; reject: false }>;
+  readonly child: Pick<Subprocess, "pid" | "kill"> & Promise<unknown>;
   readonly release: () => void;
 }
 

@@ -3,7 +3,7 @@
  */
 
 import { mkdir, readFile, writeFile } from "node:fs/promises";
-import { execa, type ResultPromise } from "execa";
+import { execa, type Subprocess } from "execa";
 import { systemClock } from "../../../shared/clock.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import type { Logger } from "../../../shared/log.ts";
@@ -17,7 +17,7 @@ const READY_WITHIN_MS = 15_000;
 const STOP_WITHIN_MS = 5_000;
 const POLL_MS = 20;
 
-type ServerProcess = ResultPromise<{ stdio: "ignore"; reject: false }>;
+type ServerProcess = Pick<Subprocess, "pid" | "kill"> & Promise<{ readonly originalMessage?: string | undefined }>;
 
 export interface NatsServerOptions {
   /** Folder for its settings, store, log, pid and ports. Two servers never share one. */
