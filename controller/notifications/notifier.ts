@@ -15,14 +15,12 @@ import type { Notice } from "./notice.ts";
 import { Receiver } from "./receiver.ts";
 import { finishedNotices, pausedNotices, TOLD_WITHIN_MS } from "./run-notices.ts";
 
-/** Nobody notices a second, and each turn costs as much as some observations. */
-const TURN_MS = 1_000;
 /** As often as agents at rest report. */
 const CLUSTERS_EVERY_MS = 30_000;
 /** A new leader has to check every node first. Until then, a problem that is missing may only not have been seen yet. */
 const SETTLED_AFTER_MS = 2 * LASTS_MS;
 
-export interface NotifierDependencies {
+interface NotifierDependencies {
   readonly orchestrator: OrchestratorApi;
   readonly config: NotificationsConfig;
   /** Where people open the web console, without a slash at its end. */
@@ -30,16 +28,6 @@ export interface NotifierDependencies {
   /** Real time, also in a rehearsal. */
   readonly clock: Clock;
   readonly log: Logger;
-}
-
-/** Resolves when the signal aborts. */
-export async function notify(dependencies: NotifierDependencies, signal: AbortSignal): Promise<void> {
-  const { clock, log } = dependencies;
-  const notifier = new Notifier(dependencies, signal);
-  while (!signal.aborted) {
-    notifier.turn().catch((err: unknown) => log.error({ err }, "cannot tell what to notify of; trying again"));
-    await clock.sleep(TURN_MS, signal).catch(() => undefined);
-  }
 }
 
 export class Notifier {

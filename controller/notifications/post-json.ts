@@ -11,6 +11,22 @@ import { sanitize } from "../../shared/parsers/sanitize.ts";
 const ANSWER_WITHIN_MS = 10_000;
 /** Enough to see what is wrong with a request. */
 const SHOWN_CHARACTERS = 200;
+/** A wrong Retry-After must not silence a pager for days. */
+const LONGEST_RETRY_AFTER_MS = 3_600_000;
+
+/** The service answered with an error. */
+export class RefusedError extends MusterError {
+  /** How long it asks to be left alone; 0 if it does not say. */
+  readonly retryAfterMs: number;
+
+  constructor(message: string, headers: Headers) {
+    super("not-delivered", message);
+    const after = headers.get("retry-after") ?? "";
+    // A date is one of the service's own clock.
+    const ms = /^[\d.]+$/.test(after) ? Number(after) * 1000 : Date.parse(after) - (Date.parse(headers.get("date") ?? "") || Date.now());
+    this.retryAfterMs = ms > 0 ? Math.min(ms, LONGEST_RETRY_AFTER_MS) : 0;
+  }
+}
 
 export interface OutsideRequest {
   readonly url: string;
@@ -20,12 +36,14 @@ export interface OutsideRequest {
   readonly body?: unknown;
   /** Hidden where the service repeats them in its answer. */
   readonly secrets?: readonly string[];
+  /** The answer is needed whole, and may be this long. Default: only its beginning is read. */
+  readonly answerBytes?: number;
   readonly signal?: AbortSignal | undefined;
 }
 
 /** The answer's text. Throws MusterError("not-delivered") unless the service took the request. */
 export async function callOutside(request: OutsideRequest): Promise<string> {
-  const { url, method = "POST", headers = {}, body, secrets = [], signal } = request;
+  const { url, method = "POST", headers = {}, body, secrets = [], answerBytes, signal } = request;
   const { host } = new URL(url);
   const deadline = AbortSignal.timeout(ANSWER_WITHIN_MS);
   try {
@@ -36,10 +54,11 @@ export async function callOutside(request: OutsideRequest): Promise<string> {
       redirect: "manual",
       signal: signal ? AbortSignal.any([signal, deadline]) : deadline,
     });
-    const text = await readSome(answer);
+    const text = await readSome(answer, answerBytes ?? LIMITS.answerBytes);
+if (answerBytes !== undefined && Buffer.byteLength(text) > answerBytes) throw new MusterError("not-delivered", `${host} answers with more than ${answerBytes} bytes`);
     if (answer.ok) return text;
     const says = hidden(sanitize(text), [url, ...secrets]).slice(0, SHOWN_CHARACTERS);
-    throw new MusterError("not-delivered", `${host} answers ${answer.status}${says === "" ? "" : `: ${says}`}`);
+    throw new RefusedError(`${host} answers ${answer.status}${says === "" ? "" : `: ${says}`}`, answer.headers);
   } catch (error) {
     if (error instanceof MusterError) throw error;
     if (deadline.aborted)
@@ -49,13 +68,13 @@ export async function callOutside(request: OutsideRequest): Promise<string> {
 }
 
 /** What is longer than the limit is left unread. */
-async function readSome({ body }: Response): Promise<string> {
+async function readSome({ body }: Response, mostBytes: number): Promise<string> {
   const parts: Uint8Array[] = [];
   let bytes = 0;
   for await (const part of body ?? []) {
     parts.push(part);
     bytes += part.length;
-    if (bytes > LIMITS.answerBytes) break;
+    if (bytes > mostBytes) break;
   }
   return Buffer.concat(parts).toString("utf8");
 }

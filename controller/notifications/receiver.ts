@@ -5,7 +5,7 @@ import type { Logger } from "../../shared/log.ts";
 import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
 import { requestFor } from "./bodies/request-for.ts";
 import { type Notice, overNotice } from "./notice.ts";
-import { callOutside } from "./post-json.ts";
+import { callOutside, RefusedError } from "./post-json.ts";
 
 /** A service that is overloaded recovers in seconds, or in an hour: each attempt waits twice as long as the one before, up to the last. */
 const FIRST_PAUSE_MS = 5_000;
@@ -32,6 +32,8 @@ export class Receiver {
   readonly #attempts = new Map<string, Attempts>();
   /** Taken by the service, and not in the journal yet: NATS may be away for a moment. */
   #taken: Notice | null = null;
+  /** From Retry-After. A rate limit applies to all notices. */
+  #blockedUntil = Number.NEGATIVE_INFINITY;
   #sending: Promise<void> | null = null;
 
   constructor(name: string, config: ReceiverConfig, dependencies: ReceiverDependencies) {
@@ -45,7 +47,7 @@ export class Receiver {
    * at most one. Resolves when it has an answer, for which nobody has to wait.
    */
   async tell(current: readonly Notice[], settled: boolean): Promise<void> {
-    if (this.#sending) return;
+    if (this.#sending || this.#dependencies.clock.now() < this.#blockedUntil) return;
     const next = this.#taken ?? this.#next(current, settled);
     if (!next) return;
     this.#sending = this.#send(next);
@@ -94,6 +96,7 @@ export class Receiver {
       if (signal.aborted) return;
       if (this.#taken)
         return log.warn({ ...about, reason: (error as Error).message }, "notified, and cannot write it down yet");
+      if (error instanceof RefusedError) this.#blockedUntil = clock.now() + error.retryAfterMs;
       const failed = (this.#attempts.get(notice.id)?.failed ?? 0) + 1;
       const pauseMs = Math.min(FIRST_PAUSE_MS * 2 ** (failed - 1), LONGEST_PAUSE_MS);
       this.#attempts.set(notice.id, { failed, nextAt: clock.now() + pauseMs });

@@ -1,11 +1,17 @@
 /** What a leader tells services outside of the fleet, as its configuration says. */
+import { RefusedError } from "./post-json.ts";
 import { hostname } from "node:os";
 import { systemClock } from "../../shared/clock.ts";
 import type { ControllerConfig } from "../../shared/config/controller.ts";
 import type { Logger } from "../../shared/log.ts";
 import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
-import { notify } from "./notifier.ts";
-import { silenceRuns } from "./silences/silence-runs.ts";
+import { Notifier } from "./notifier.ts";
+import { RunSilences } from "./silences/silence-runs.ts";
+
+/** Nobody notices a second, and each turn costs as much as some observations. */
+const TURN_MS = 1_000;
+/** After a turn that failed. Alertmanager restarts in seconds. */
+const AGAIN_AFTER_MS = 15_000;
 
 /** Where links lead if this controller serves no web console: another one may. */
 const elsewhere = () => `https://${hostname()}:7411`;
@@ -23,7 +29,25 @@ export function tellOutside(
   signal: AbortSignal,
 ): void {
   const shared = { orchestrator, clock: systemClock, log };
-  if (Object.keys(notifications.receivers).length > 0)
-    void notify({ ...shared, config: notifications, console: consoleUrl }, signal);
-  if (alertmanager) void silenceRuns({ ...shared, config: alertmanager }, signal);
+  const repeatTurn = async (job: string, turn: () => Promise<void>): Promise<void> => {
+    while (!signal.aborted) {
+      let waitMs = TURN_MS;
+      try {
+        await turn();
+      } catch (error) {
+        if (!signal.aborted) log.warn({ reason: (error as Error).message }, `cannot ${job}; trying again`);
+        waitMs = Math.max(AGAIN_AFTER_MS, error instanceof RefusedError ? error.retryAfterMs : 0);
+      }
+      await systemClock.sleep(waitMs, signal).catch(() => undefined);
+    }
+  };
+  if (Object.keys(notifications.receivers).length > 0) {
+    const notifier = new Notifier({ ...shared, config: notifications, console: consoleUrl }, signal);
+    // A slow receiver must not hold up the others.
+    void repeatTurn("notify", () => Promise.race([notifier.turn(), systemClock.sleep(0)]));
+  }
+  if (alertmanager) {
+    const silences = new RunSilences({ ...shared, config: alertmanager }, signal);
+    void repeatTurn("silence alerts", () => silences.turn());
+  }
 }

@@ -14,7 +14,7 @@ export interface Webhooks extends AsyncDisposable {
   readonly url: string;
   readonly arrived: Arrived[];
   /** By path: how it answers from now on. Default: 200. */
-  readonly answers: Map<string, { readonly status: number; readonly body: string }>;
+  readonly answers: Map<string, { readonly status: number; readonly body: string; readonly headers?: Record<string, string> }>;
 }
 
 export async function startWebhooks(): Promise<Webhooks> {
@@ -23,8 +23,8 @@ export async function startWebhooks(): Promise<Webhooks> {
   const server = createServer(async (request, response) => {
     const { url: path = "", headers } = request;
     arrived.push({ path, headers, body: JSON.parse(await text(request)) });
-    const { status, body } = answers.get(path) ?? { status: 200, body: "ok" };
-    response.writeHead(status, status === 302 ? { location: "/elsewhere" } : {}).end(body);
+    const { status, body, headers: more } = answers.get(path) ?? { status: 200, body: "ok" };
+    response.writeHead(status, status === 302 ? { location: "/elsewhere" } : more).end(body);
   });
   server.listen(0, "127.0.0.1");
   await once(server, "listening");

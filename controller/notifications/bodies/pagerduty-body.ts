@@ -15,12 +15,12 @@ export function pagerdutyBody(notice: Notice, link: string, key: string): object
     client_url: link,
     links: [{ href: link, text: "Open in Muster" }],
     payload: {
-      summary: `${title}: ${text}`.slice(0, SUMMARY_CHARACTERS),
+      summary: `${title}: ${text}`.slice(0, SUMMARY_CHARACTERS).toWellFormed(),
       source: cluster,
       severity,
       timestamp: new Date(atMs).toISOString(),
       class: event,
-      custom_details: { command, run: run ?? "" },
+      custom_details: { title, text, command, run: run ?? "" },
     },
   };
 }

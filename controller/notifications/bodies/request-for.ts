@@ -8,6 +8,10 @@ import { pagerdutyBody } from "./pagerduty-body.ts";
 import { slackBody } from "./slack-body.ts";
 import { teamsBody } from "./teams-body.ts";
 
+/** Escaped, both together stay below the smallest limit of a message, the 28 KB of Teams. A reason has at most 2,000 characters. */
+const TITLE_CHARACTERS = 1000;
+const TEXT_CHARACTERS = 5000;
+
 /** `link`: of the notice's page. Throws MusterError("not-delivered") if a file with a secret is wrong. */
 export function requestFor(receiver: ReceiverConfig, notice: Notice, link: string): OutsideRequest {
   switch (receiver.type) {
@@ -17,14 +21,19 @@ export function requestFor(receiver: ReceiverConfig, notice: Notice, link: strin
       return { url: receiver.url, headers, body: jsonBody(notice, link), secrets: token === null ? [] : [token] };
     }
     case "slack":
-      return { url: secretUrl(receiver.urlFile), body: slackBody(notice, link) };
+      return { url: secretUrl(receiver.urlFile), body: slackBody(shortenNotice(notice), link) };
     case "teams":
-      return { url: secretUrl(receiver.urlFile), body: teamsBody(notice, link) };
+      return { url: secretUrl(receiver.urlFile), body: teamsBody(shortenNotice(notice), link) };
     case "pagerduty": {
       const key = readSecret(receiver.keyFile);
-      return { url: receiver.url, body: pagerdutyBody(notice, link, key), secrets: [key] };
+      return { url: receiver.url, body: pagerdutyBody(shortenNotice(notice), link, key), secrets: [key] };
     }
   }
+}
+
+function shortenNotice(notice: Notice): Notice {
+  const shorten = (text: string, most: number) => text.length <= most ? text : `${text.slice(0, most).toWellFormed()}… (shortened)`;
+  return { ...notice, title: shorten(notice.title, TITLE_CHARACTERS), text: shorten(notice.text, TEXT_CHARACTERS) };
 }
 
 function secretUrl(file: string): string {

@@ -8,9 +8,9 @@ export function teamsBody({ title, text, command, severity, over }: Notice, link
     type: "AdaptiveCard",
     version: "1.4",
     body: [
-      { type: "TextBlock", text: plain(title), weight: "Bolder", size: "Medium", color, wrap: true },
-      { type: "TextBlock", text: plain(text), wrap: true },
-      { type: "TextBlock", text: command, fontType: "Monospace", isSubtle: true, wrap: true },
+buildParagraph(title, { weight: "Bolder", size: "Medium", color }),
+buildParagraph(text),
+buildParagraph(command, { fontType: "Monospace", isSubtle: true }),
     ],
     actions: [{ type: "Action.OpenUrl", title: "Open", url: link }],
   };
@@ -20,5 +20,7 @@ export function teamsBody({ title, text, command, severity, over }: Notice, link
   };
 }
 
-/** Cards read Markdown: a name from outside must not become a link. */
-const plain = (text: string) => text.replaceAll(/[[\]*_`]/g, "\\$&");
+/** Unlike a TextBlock, a TextRun is not read as Markdown. A zero-width space breaks tags and the functions {{DATE()}} and {{TIME()}}. */
+function buildParagraph(text: string, style: object = {}): object {
+  return { type: "RichTextBlock", inlines: [{ type: "TextRun", text: text.replaceAll(/<|\{(?=\{)/g, "$&\u200b"), ...style }] };
+}

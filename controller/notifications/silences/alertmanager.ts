@@ -1,9 +1,10 @@
 /** Silences of an Alertmanager, over its API v2. Every call fails with MusterError("not-delivered"). */
+import { LIMITS } from "../../../shared/limits.ts";
 import { z } from "zod";
 import type { AlertmanagerConfig } from "../../../shared/config/notifications.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { callOutside, type OutsideRequest, readSecret } from "../post-json.ts";
-import type { Matcher } from "./matchers.ts";
+import { type Matcher, OWN_SILENCES } from "./matchers.ts";
 
 export interface Silence {
   readonly id: string;
@@ -40,8 +41,10 @@ export class Alertmanager {
     this.#signal = signal;
   }
 
+  /** Only those of Muster. Ended ones are listed for days, and each may name a thousand hosts. */
   async list(): Promise<readonly Silence[]> {
-    return read(z.array(silenceSchema), await this.#call("silences", { method: "GET" })).map(silenceOf);
+    const path = `silences?filter=${encodeURIComponent(OWN_SILENCES)}`;
+    return read(z.array(silenceSchema), await this.#call(path, { method: "GET", answerBytes: LIMITS.parsedBytes })).map(silenceOf);
   }
 
   /** `id`: of the one to change. Returns its id, which may be another one. */
@@ -54,7 +57,7 @@ export class Alertmanager {
     await this.#call(`silence/${encodeURIComponent(id)}`, { method: "DELETE" });
   }
 
-  async #call(path: string, request: Pick<OutsideRequest, "method" | "body">): Promise<string> {
+  async #call(path: string, request: Pick<OutsideRequest, "method" | "body" | "answerBytes">): Promise<string> {
     const { url, tokenFile } = this.#config;
     const token = tokenFile === undefined ? null : readSecret(tokenFile);
     return await callOutside({

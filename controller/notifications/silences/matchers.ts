@@ -10,6 +10,8 @@ export interface Matcher {
 
 /** Muster's own alerts say when a run needs somebody: nothing may silence them. */
 const NOT_OURS: Matcher = { name: "alertname", value: "Muster.*", isRegex: true, isEqual: false };
+/** Alertmanager cannot filter silences by author, only by a matcher that they contain. */
+export const OWN_SILENCES = `${NOT_OURS.name}!~"${NOT_OURS.value}"`;
 
 /** `labels`: LABEL=VALUE. */
 export function matchersOf(labels: readonly string[], { name: cluster, nodes }: Cluster): Matcher[] {

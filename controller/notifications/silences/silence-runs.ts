@@ -15,35 +15,15 @@ import { matchersOf } from "./matchers.ts";
 export const SILENCED_MS = 20 * 60_000;
 /** Time for many attempts while Alertmanager is away. */
 const PROLONGED_BEFORE_MS = 10 * 60_000;
-/** A pause needs somebody: alerts must be back within seconds. */
-const TURN_MS = 2_000;
-/** Alertmanager restarts in seconds. */
-const AGAIN_AFTER_MS = 15_000;
 /** In `createdBy`, before the run's id: shows people and the next leader whose silence it is. */
 const BY = "muster ";
 
-export interface SilenceDependencies {
+interface SilenceDependencies {
   readonly orchestrator: Pick<OrchestratorApi, "openRuns" | "leading" | "clusterOf">;
   readonly config: AlertmanagerConfig;
   /** Real time, also in a rehearsal. */
   readonly clock: Clock;
   readonly log: Logger;
-}
-
-/** Resolves when the signal aborts. */
-export async function silenceRuns(dependencies: SilenceDependencies, signal: AbortSignal): Promise<void> {
-  const { clock, log } = dependencies;
-  const silences = new RunSilences(dependencies, signal);
-  while (!signal.aborted) {
-    let waitMs = TURN_MS;
-    try {
-      await silences.turn();
-    } catch (error) {
-      if (!signal.aborted) log.warn({ reason: (error as Error).message }, "cannot silence alerts; trying again");
-      waitMs = AGAIN_AFTER_MS;
-    }
-    await clock.sleep(waitMs, signal).catch(() => undefined);
-  }
 }
 
 export class RunSilences {

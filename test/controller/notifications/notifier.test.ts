@@ -80,17 +80,17 @@ const end = () => happen({ type: "run-ended", how: "done", verdict: "SAFE TO POW
 
 // As the services describe their bodies. Unknown fields are refused.
 const SLACK = z.strictObject({
-  text: z.string().min(1),
+  text: z.string().min(1).max(40_000),
   blocks: z
     .array(
       z.discriminatedUnion("type", [
         z.strictObject({
           type: z.literal("section"),
-          text: z.strictObject({ type: z.literal("mrkdwn"), text: z.string().min(1).max(3000) }),
+          text: z.strictObject({ type: z.literal("plain_text"), emoji: z.literal(false), text: z.string().min(1).max(3000) }),
         }),
         z.strictObject({
           type: z.literal("context"),
-          elements: z.array(z.strictObject({ type: z.literal("mrkdwn"), text: z.string() })).max(10),
+          elements: z.array(z.strictObject({ type: z.literal("mrkdwn"), verbatim: z.literal(true), text: z.string() })).max(10),
         }),
       ]),
     )
@@ -105,7 +105,8 @@ const TEAMS = z.strictObject({
       content: z.looseObject({
         type: z.literal("AdaptiveCard"),
         version: z.string(),
-        body: z.array(z.looseObject({})),
+        // The only element with text that is not read as Markdown.
+body: z.array(z.object({ type: z.literal("RichTextBlock"), inlines: z.tuple([z.object({ type: z.literal("TextRun"), text: z.string() })]) })),
       }),
     }),
   ]),
@@ -145,6 +146,62 @@ test("a paused run: each service gets a body that it takes, with a link to the r
   expect(JSON.stringify(TEAMS.parse(bodyFor("/teams")))).toContain(link);
   expect(PAGE.parse(bodyFor("/pagerduty"))).toMatchObject({ client_url: link, payload: { severity: "critical" } });
   expect(webhooks.arrived.find(({ path }) => path === "/json")?.headers.authorization).toBe(`Bearer ${SECRET}`);
+});
+
+/** What the three services get when `who` asks for an approval. */
+async function askApproval(who: string, reason: string) {
+  const wants = { kind: "run", clusters: ["bi-prod"], verb: "stop", who, reason, ticket: "" };
+  const approval = { id: "9f3a2c11", wants, askedAtMs: WALL, untilMs: WALL + 1, life: { is: "waiting" } };
+  orchestrator.approvals = { ...noApprovals, all: () => [approval as unknown as Approval] };
+  await arrivals(leader({ oncall: PAGERDUTY(), ...CHATS() }), 3);
+  const findBody = (path: string) => webhooks.arrived.find((one) => one.path.startsWith(path))?.body;
+  const { text, blocks } = SLACK.parse(findBody("/slack"));
+  return {
+    mattermost: text,
+    slack: blocks.flatMap((block) => (block.type === "section" ? [block.text.text] : [])),
+    teams: TEAMS.parse(findBody("/teams")).attachments[0].content.body.map(({ inlines }) => inlines[0].text).join("\n"),
+    page: PAGE.parse(findBody("/pagerduty")),
+  };
+}
+const decode = (text: string) => text.replaceAll("\u200b", "").replaceAll("&lt;", "<").replaceAll("&gt;", ">").replaceAll("&amp;", "&");
+
+test.each([
+  ["markup", "@channel <!here> <b>x</b> <http://a.example|b> \\[c](d) *e* _f_ ~g~ `h` :fire: &lt; {{DATE(2026-01-01T00:00:00Z)}}\n# i\n- j\n1. k\n==="],
+  ["the longest reason", `${"&😀".repeat(665)} end`],
+])("%s arrives whole and as text at every service", async (_, reason) => {
+  const { mattermost, slack, teams, page } = await askApproval("@all <i>", reason);
+  expect(mattermost.replaceAll(/\\./g, "x")).not.toMatch(/@\w|[<>[*_~`#]|:fire:|^(-|=|1\.)/m);
+  expect(mattermost).toContain("https://muster.example.com:7411/approvals/9f3a2c11");
+  expect(slack.filter((part) => /[<>]/.test(part) || !part.isWellFormed())).toEqual([]);
+  expect(teams).not.toMatch(/<[\w/!]|\{\{/);
+  for (const shown of [decode(mattermost.replaceAll(/\\(.)/g, "$1")), slack.map(decode).join(""), teams.replaceAll("\u200b", "")])
+    for (const part of ["@all <i> asks for approval", reason, "muster approve 9f3a2c11"]) expect(shown).toContain(part);
+  expect(page).toMatchObject({ payload: { custom_details: { text: reason } } });
+});
+
+test("a text that a service would refuse is cut, and says so", async () => {
+  const { teams } = await askApproval("ann", "<".repeat(100_000));
+  expect(Buffer.byteLength(teams)).toBeLessThan(27_000);
+  expect(teams).toContain("(shortened)");
+});
+
+test.each([
+  ["120", 120_000],
+  ["Thu, 01 Jan 2026 00:10:00 GMT", 10 * MINUTE_MS],
+  ["99999999", 60 * MINUTE_MS],
+])("after Retry-After: %s the receiver gets nothing, not even another notice", async (after, waitMs) => {
+  const headers = { "retry-after": after, date: "Thu, 01 Jan 2026 00:00:00 GMT" };
+  webhooks.answers.set("/json", { status: 429, body: "", headers });
+  const notifier = leader({ program: JSON_RECEIVER() });
+  pause();
+  await arrivals(notifier, 1);
+  webhooks.answers.clear();
+  resume();
+  pause();
+  passedMs = waitMs - 1;
+  await arrivals(notifier, 1);
+  passedMs = waitMs;
+  await arrivals(notifier, 2);
 });
 
 test("an incident is closed when the run goes on, also by the next leader, and nothing is told twice", async () => {

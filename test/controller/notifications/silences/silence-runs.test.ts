@@ -1,6 +1,7 @@
 /** A real Alertmanager says which alerts would reach somebody. */
+import { vi } from "vitest";
 import { once } from "node:events";
-import { createServer } from "node:http";
+import { createServer, request } from "node:http";
 import type { AddressInfo } from "node:net";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { RunSilences } from "../../../../controller/notifications/silences/silence-runs.ts";
@@ -137,6 +138,27 @@ describe.skipIf(program === null)("Alertmanager", () => {
     pause();
     await silences.turn();
   });
+
+  test("sets and ends its own among 2,300 silences of others and a megabyte of its own", async () => {
+    const times = { startsAt: new Date(), endsAt: new Date(Date.now() + 60 * MINUTE_MS) };
+    // Cheaper than fetch.
+    const create = async (createdBy: string, comment: string, ...more: readonly object[]) => {
+      const matchers = [{ name: "team", value: "web", isRegex: false }, ...more];
+      const call = request(`${url}/api/v2/silences`, { method: "POST", headers: { "content-type": "application/json" } });
+      const [answer] = await once(call.end(JSON.stringify({ ...times, createdBy, comment, matchers })), "response");
+      expect(answer.resume().statusCode).toBe(200);
+    };
+    for (let batch = 0; batch < 46; batch++) await Promise.all(Array.from({ length: 50 }, () => create("web-team", "x".repeat(250))));
+    await create("muster earlier.1", "x".repeat(1_100_000), { name: "alertname", value: "Muster.*", isRegex: true, isEqual: false });
+    using fetched = vi.spyOn(globalThis, "fetch");
+    await controller().turn();
+    expect((await (await fetch(String(fetched.mock.calls[0]?.[0]))).text()).includes("web-team")).toBe(false);
+    expect(await suppressed(DOWN)).toEqual([true]);
+    pause();
+    await controller().turn();
+    expect(await suppressed(DOWN)).toEqual([false]);
+    expect(await active()).toHaveLength(2301);
+  }, 60_000);
 });
 
 test("an Alertmanager that is away is said so, without more than its address", async () => {
