@@ -23,7 +23,9 @@ export class RefusedError extends MusterError {
     super("not-delivered", message);
     const after = headers.get("retry-after") ?? "";
     // A date is one of the service's own clock.
-    const ms = /^[\d.]+$/.test(after) ? Number(after) * 1000 : Date.parse(after) - (Date.parse(headers.get("date") ?? "") || Date.now());
+    const ms = /^[\d.]+$/.test(after)
+      ? Number(after) * 1000
+      : Date.parse(after) - (Date.parse(headers.get("date") ?? "") || Date.now());
     this.retryAfterMs = ms > 0 ? Math.min(ms, LONGEST_RETRY_AFTER_MS) : 0;
   }
 }
@@ -55,7 +57,8 @@ export async function callOutside(request: OutsideRequest): Promise<string> {
       signal: signal ? AbortSignal.any([signal, deadline]) : deadline,
     });
     const text = await readSome(answer, answerBytes ?? LIMITS.answerBytes);
-if (answerBytes !== undefined && Buffer.byteLength(text) > answerBytes) throw new MusterError("not-delivered", `${host} answers with more than ${answerBytes} bytes`);
+    if (answerBytes !== undefined && Buffer.byteLength(text) > answerBytes)
+      throw new MusterError("not-delivered", `${host} answers with more than ${answerBytes} bytes`);
     if (answer.ok) return text;
     const says = hidden(sanitize(text), [url, ...secrets]).slice(0, SHOWN_CHARACTERS);
     throw new RefusedError(`${host} answers ${answer.status}${says === "" ? "" : `: ${says}`}`, answer.headers);

@@ -1,11 +1,12 @@
 /** What a leader tells services outside of the fleet, as its configuration says. */
-import { RefusedError } from "./post-json.ts";
+
 import { hostname } from "node:os";
 import { systemClock } from "../../shared/clock.ts";
 import type { ControllerConfig } from "../../shared/config/controller.ts";
 import type { Logger } from "../../shared/log.ts";
 import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
 import { Notifier } from "./notifier.ts";
+import { RefusedError } from "./post-json.ts";
 import { RunSilences } from "./silences/silence-runs.ts";
 
 /** Nobody notices a second, and each turn costs as much as some observations. */

@@ -164,6 +164,7 @@ export class Orchestrator implements OrchestratorApi {
   refresh = (cluster: string): Promise<void> => this.#parts.refresher.refresh(cluster);
   plan = (cluster: string, verb: string, options: PlanOptions): Promise<Plan> =>
     this.#parts.planner.plan(cluster, verb, options);
+  probe: OrchestratorParts["planner"]["probe"] = (...round) => this.#parts.planner.probe(...round);
   capture: OrchestratorApi["capture"] = (cluster) => this.#parts.planner.capture(cluster);
   discover: OrchestratorApi["discover"] = (request) => this.#parts.planner.discover(request);
 

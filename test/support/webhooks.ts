@@ -14,7 +14,10 @@ export interface Webhooks extends AsyncDisposable {
   readonly url: string;
   readonly arrived: Arrived[];
   /** By path: how it answers from now on. Default: 200. */
-  readonly answers: Map<string, { readonly status: number; readonly body: string; readonly headers?: Record<string, string> }>;
+  readonly answers: Map<
+    string,
+    { readonly status: number; readonly body: string; readonly headers?: Record<string, string> }
+  >;
 }
 
 export async function startWebhooks(): Promise<Webhooks> {

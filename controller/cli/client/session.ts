@@ -29,8 +29,8 @@ export interface FleetSession {
 const CONNECT_MS = 5_000;
 /** For calls that only read the controller's memory. */
 const READ_MS = 15_000;
-/** Planning probes every node first, and a probe may take its whole deadline. */
-const PROBE_MS = 90_000;
+/** Planning probes every node, perhaps twice, and a probe may take minutes. A controller that hangs fails the keepalive long before. */
+const PROBE_MS = 30 * 60_000;
 const SLOW: ReadonlySet<UnaryMethod> = new Set([
   "MakePlan",
   "StartRun",

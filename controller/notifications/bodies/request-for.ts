@@ -32,7 +32,8 @@ export function requestFor(receiver: ReceiverConfig, notice: Notice, link: strin
 }
 
 function shortenNotice(notice: Notice): Notice {
-  const shorten = (text: string, most: number) => text.length <= most ? text : `${text.slice(0, most).toWellFormed()}… (shortened)`;
+  const shorten = (text: string, most: number) =>
+    text.length <= most ? text : `${text.slice(0, most).toWellFormed()}… (shortened)`;
   return { ...notice, title: shorten(notice.title, TITLE_CHARACTERS), text: shorten(notice.text, TEXT_CHARACTERS) };
 }
 

@@ -6,10 +6,18 @@ const BLOCK_CHARACTERS = 3000;
 
 export function slackBody({ title, text, command, over }: Notice, link: string): object {
   const parts = [`${over ? "✅ " : ""}${title}`, text, command];
-  const sections = parts.flatMap(splitEscaped).map((part) => ({ type: "section", text: { type: "plain_text", emoji: false, text: part } }));
+  const sections = parts
+    .flatMap(splitEscaped)
+    .map((part) => ({ type: "section", text: { type: "plain_text", emoji: false, text: part } }));
   return {
     text: [...parts.map(escapeMarkdown), link].join("\n"),
-    blocks: [...sections, { type: "context", elements: [{ type: "mrkdwn", verbatim: true, text: `<${escapeEntities(link)}|Open in Muster>` }] }],
+    blocks: [
+      ...sections,
+      {
+        type: "context",
+        elements: [{ type: "mrkdwn", verbatim: true, text: `<${escapeEntities(link)}|Open in Muster>` }],
+      },
+    ],
   };
 }
 
@@ -23,7 +31,8 @@ function splitEscaped(text: string): string[] {
   return parts;
 }
 
-const escapeEntities = (text: string): string => text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
+const escapeEntities = (text: string): string =>
+  text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
 
 /** Mentions and emoji have no escape: a zero-width space breaks them. */
 const escapeMarkdown = (text: string): string =>

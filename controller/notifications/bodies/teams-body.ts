@@ -8,9 +8,9 @@ export function teamsBody({ title, text, command, severity, over }: Notice, link
     type: "AdaptiveCard",
     version: "1.4",
     body: [
-buildParagraph(title, { weight: "Bolder", size: "Medium", color }),
-buildParagraph(text),
-buildParagraph(command, { fontType: "Monospace", isSubtle: true }),
+      buildParagraph(title, { weight: "Bolder", size: "Medium", color }),
+      buildParagraph(text),
+      buildParagraph(command, { fontType: "Monospace", isSubtle: true }),
     ],
     actions: [{ type: "Action.OpenUrl", title: "Open", url: link }],
   };
@@ -22,5 +22,8 @@ buildParagraph(command, { fontType: "Monospace", isSubtle: true }),
 
 /** Unlike a TextBlock, a TextRun is not read as Markdown. A zero-width space breaks tags and the functions {{DATE()}} and {{TIME()}}. */
 function buildParagraph(text: string, style: object = {}): object {
-  return { type: "RichTextBlock", inlines: [{ type: "TextRun", text: text.replaceAll(/<|\{(?=\{)/g, "$&\u200b"), ...style }] };
+  return {
+    type: "RichTextBlock",
+    inlines: [{ type: "TextRun", text: text.replaceAll(/<|\{(?=\{)/g, "$&\u200b"), ...style }],
+  };
 }

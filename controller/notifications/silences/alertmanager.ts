@@ -1,8 +1,9 @@
 /** Silences of an Alertmanager, over its API v2. Every call fails with MusterError("not-delivered"). */
-import { LIMITS } from "../../../shared/limits.ts";
+
 import { z } from "zod";
 import type { AlertmanagerConfig } from "../../../shared/config/notifications.ts";
 import { MusterError } from "../../../shared/errors.ts";
+import { LIMITS } from "../../../shared/limits.ts";
 import { callOutside, type OutsideRequest, readSecret } from "../post-json.ts";
 import { type Matcher, OWN_SILENCES } from "./matchers.ts";
 
@@ -44,7 +45,9 @@ export class Alertmanager {
   /** Only those of Muster. Ended ones are listed for days, and each may name a thousand hosts. */
   async list(): Promise<readonly Silence[]> {
     const path = `silences?filter=${encodeURIComponent(OWN_SILENCES)}`;
-    return read(z.array(silenceSchema), await this.#call(path, { method: "GET", answerBytes: LIMITS.parsedBytes })).map(silenceOf);
+    return read(z.array(silenceSchema), await this.#call(path, { method: "GET", answerBytes: LIMITS.parsedBytes })).map(
+      silenceOf,
+    );
   }
 
   /** `id`: of the one to change. Returns its id, which may be another one. */

@@ -23,13 +23,13 @@ export async function liveCapture(
   cluster: Cluster,
   definition: Definition,
 ): Promise<readonly CapturedNode[]> {
-  const surveyed = await probeAll(dependencies, cluster, definition, { raw: true, once: false });
+  const surveyed = await probeAll(dependencies, cluster, definition, { mode: { raw: true, once: false } });
   return cluster.nodes.map((node) => ({
     node: node.name,
     host: node.host,
     probes: probesOf(definition, node).map((probe) => ({
       probe,
-      output: outputOf(definition, probe, surveyed(node.name, probe)),
+      output: outputOf(definition, probe, surveyed.findAnswer(node.name, probe)),
     })),
   }));
 }

@@ -52,9 +52,9 @@ export async function liveDiscovery(
         roles: Object.keys(definition.roles),
       })),
   };
-  const surveyed = await probeAll(dependencies, cluster, definition, { raw: false, once: true });
+  const surveyed = await probeAll(dependencies, cluster, definition, { mode: { raw: false, once: true }, beatMs: 0 });
   const readObservation: ObservationReader = (host, probe) => {
-    const answer = surveyed(host, probe);
+    const answer = surveyed.findAnswer(host, probe);
     if (answer.is === "silent") return { seen: false, why: "not-looked", reason: answer.reason };
     const { yields, start, sequence } = answer.observation;
     if (yields.result === "unknown") return { seen: false, why: "unknown", reason: yields.reason };

@@ -1,5 +1,7 @@
 /** Plans, captures and discovers clusters from new observations. Changes nothing. */
+
 import type { Clock } from "../../../shared/clock.ts";
+import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { VERSION } from "../../../shared/version.ts";
@@ -19,7 +21,7 @@ import { planWithDependencyCheck } from "./dependency-check.ts";
 import { type CapturedNode, liveCapture } from "./live-capture.ts";
 import { liveDiscovery } from "./live-discovery.ts";
 import { notNewest } from "./not-newest.ts";
-import type { ProbeAllDependencies } from "./probe-all.ts";
+import { type ProbeAllDependencies, type ProbeResults, type ProbeRound, probeAll } from "./probe-all.ts";
 
 export interface PlannerDependencies {
   readonly leadership: Leadership;
@@ -53,17 +55,11 @@ export class Planner {
     options: PlanOptions,
     handled: ReadonlySet<string> = new Set(),
   ): Promise<Plan> {
-    const { leadership, clusters, runs, clock, facts } = this.#dependencies;
-    const { probeScheduler, observations, signal, technical } = this.#dependencies;
-    const lease = leadership.mustLead();
+    const { clusters, runs, clock, facts } = this.#dependencies;
+    const { observations } = this.#dependencies;
     const planning = {
-      probeScheduler,
-      observations,
-      signal,
-      technical,
+      ...this.#probing(),
       facts,
-      nextToken: () => lease.nextToken(),
-      now: () => clock.now(),
       wall: () => clock.wall(),
       known: clusters.known,
       openRun: (other: string) => runs.openOf(other)?.id ?? null,
@@ -74,6 +70,10 @@ export class Planner {
     const plan = await planWithDependencyCheck(planning, forRun, { verb, options, handled });
     const hosts = known.cluster.nodes.map(({ host }) => host);
     return { ...plan, notes: [...notNewest(known), ...versionGaps(observations, hosts, VERSION), ...plan.notes] };
+  }
+
+  async probe(cluster: Cluster, definition: Definition, round: ProbeRound): Promise<ProbeResults> {
+    return await probeAll(this.#probing(), cluster, definition, round);
   }
 
   /** What every probe prints on every node. */
@@ -100,8 +100,16 @@ export class Planner {
   }
 
   #probing(): ProbeAllDependencies {
-    const { leadership, probeScheduler, observations, onChange, signal } = this.#dependencies;
+    const { leadership, probeScheduler, observations, onChange, signal, clock, technical } = this.#dependencies;
     const lease = leadership.mustLead();
-    return { probeScheduler, observations, onChange, signal, nextToken: () => lease.nextToken() };
+    return {
+      probeScheduler,
+      observations,
+      onChange,
+      signal,
+      technical,
+      now: () => clock.now(),
+      nextToken: () => lease.nextToken(),
+    };
   }
 }

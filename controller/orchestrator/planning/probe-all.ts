@@ -1,84 +1,165 @@
-/**
- * Asks every agent to run all probes once and returns their results with raw output, for captures and discovery. Plans
- * do not use it.
- */
-import { setTimeout as after } from "node:timers/promises";
-import type { Cluster } from "../../../shared/cluster/cluster.ts";
+/** Has the agents run all probes of a cluster once, and waits until they have answered or are not going to. */
+import { type Clock, systemClock } from "../../../shared/clock.ts";
+import { type Cluster, type ClusterNode, findNode } from "../../../shared/cluster/cluster.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
+import { listAllInputs } from "../../../shared/definition/validation/probe-cycles.ts";
+import { isIntrusive } from "../../../shared/state/intrusive-probe.ts";
 import type { Observation } from "../../../shared/state/observation.ts";
 import { type ProbeMode, type ProbeScheduler, RUN_HEARTBEAT_MS } from "../../agents/probe-scheduler.ts";
-import { type ObservationStore, observationKey } from "../../observations/observation-store.ts";
+import { agentPresence } from "../../observations/agent-presence.ts";
+import { hasEnded, type ObservationReader } from "../../observations/observation-reader.ts";
+import { freshObservations, type ObservationStore, observationKey } from "../../observations/observation-store.ts";
 import { probesOf } from "../../plan/required-probes.ts";
 
-/** Longer than the deadline of the slowest probe. What has not answered by then is left out. Real time. */
-export const PROBE_ALL_WITHIN_MS = 25_000;
-/** How long a host may refuse the call before it is left out. Real time. */
-const SILENT_WITHIN_MS = 3_000;
-const POLL_MS = 20;
+/** Even a quick probe gets this long on a busy host. All times here are real ones, also in a rehearsal. */
+const SHORTEST_WAIT_MS = 20_000;
+/** Whatever a definition says: somebody waits for the answer. */
+const LONGEST_WAIT_MS = 600_000;
+/** For the call, and the observation's way back. */
+const TRANSIT_MS = 5_000;
+/** An intrusive probe answers that it runs, or why not, once it has listed its folders. */
+const INTRUSIVE_ANSWER_MS = 10_000;
+/** Agents run this many commands of probes at a time. */
+const COMMANDS_AT_ONCE = 4;
+/** How long a host may refuse the call before it is left out. */
+const REFUSED_WITHIN_MS = 3_000;
+/** Observations arrive within a few milliseconds of each other. */
+const POLL_MS = 10;
 
 export interface ProbeAllDependencies {
   readonly probeScheduler: ProbeScheduler;
   readonly observations: ObservationStore;
+  /** The clock of `observations`. */
+  readonly now: () => number;
   readonly nextToken: () => number;
-  /** Called after every observation. Returns a function that removes the handler. */
-  readonly onChange: (handler: () => void) => () => void;
+  /** Calls the handler after every observation, until the returned function is called. Needed for raw output. */
+  readonly onChange?: (handler: () => void) => () => void;
   readonly signal: AbortSignal;
+  /** Real time, even in a rehearsal. The system clock, unless a simulation replaces it. */
+  readonly technical?: Clock;
+}
+
+export interface ProbeRound {
+  readonly mode: ProbeMode;
+  /** Default: all. */
+  readonly nodes?: readonly ClusterNode[];
+  /** Default: those of the definition. */
+  readonly listProbes?: (node: ClusterNode) => readonly string[];
+  /** Whether a node can do without the probes that have not answered yet. */
+  readonly isEnough?: (node: ClusterNode, missing: readonly string[], read: ObservationReader) => boolean;
+  /** The agents' heartbeat interval from now on; 0 leaves it. Default: that of a run. */
+  readonly beatMs?: number;
 }
 
 export type ProbeAnswer =
   | { readonly is: "answered"; readonly observation: Observation }
   | { readonly is: "silent"; readonly reason: string };
 
-/** The result of each probe on each node. */
-export type ProbeAnswers = (node: string, probe: string) => ProbeAnswer;
+/** Only what was observed after the request. */
+export interface ProbeResults {
+  readonly read: ObservationReader;
+  readonly findAnswer: (node: string, probe: string) => ProbeAnswer;
+}
 
-/**
- * With `once`, the cluster is a placeholder whose nodes stand for hosts. Never rejects: probes without an answer say
- * why.
- */
+/** Never rejects: probes without an answer say why. */
 export async function probeAll(
-  { probeScheduler, observations, nextToken, onChange, signal }: ProbeAllDependencies,
+  { probeScheduler, observations, now, nextToken, onChange, signal, technical = systemClock }: ProbeAllDependencies,
   cluster: Cluster,
   definition: Definition,
-  mode: ProbeMode,
-): Promise<ProbeAnswers> {
+  round: ProbeRound,
+): Promise<ProbeResults> {
+  const {
+    mode,
+    nodes = cluster.nodes,
+    listProbes = (node) => probesOf(definition, node),
+    isEnough,
+    beatMs = RUN_HEARTBEAT_MS,
+  } = round;
   const floor = nextToken();
+  const wanted = nodes.map((declared) => ({ declared, node: declared.name, probes: listProbes(declared), floor }));
+  const findDeadline = computeDeadlines(definition, nodes);
+  // No age limit: the slowest probe may take long.
+  const createReader = () =>
+    freshObservations(observations, cluster.name, {
+      floor,
+      maxAgeMs: Number.POSITIVE_INFINITY,
+      now: now(),
+      digest: definition.digest,
+    });
   const answers = new Map<string, Observation>();
-  const wanted = cluster.nodes.map((node) => ({ node: node.name, probes: probesOf(definition, node), floor }));
-  // Collected on arrival: the observation of the next heartbeat replaces this one and has no raw output.
-  const harvest = () => {
-    for (const { node, probes } of wanted) {
-      for (const probe of probes) {
-        const key = observationKey(cluster.name, node, probe);
-        const received = observations.observations.get(key);
-        if (answers.has(key) || !received || received.retained || received.observation.token < floor) continue;
-        answers.set(key, received.observation);
-      }
-    }
+  const keepAnswer = (node: string, probe: string) => {
+    const key = observationKey(cluster.name, node, probe);
+    const received = observations.observations.get(key);
+    if (!answers.has(key) && received && !received.retained && received.observation.token >= floor)
+      answers.set(key, received.observation);
+    return answers.get(key);
   };
-  const hostOf = (name: string) => cluster.nodes.find((node) => node.name === name)?.host ?? name;
-  const answered = ({ node, probes }: { node: string; probes: readonly string[] }) =>
-    probes.every((probe) => answers.has(observationKey(cluster.name, node, probe)));
-  const forget = onChange(harvest);
+  const began = technical.now();
+  const listAwaited = (among: typeof wanted) => {
+    const waitedMs = technical.now() - began;
+    const read = createReader();
+    return among.filter(({ declared, node, probes }) => {
+      if (waitedMs > REFUSED_WITHIN_MS && probeScheduler.silent.has(declared.host)) return false;
+      if (waitedMs > SHORTEST_WAIT_MS && agentPresence(observations, declared.host, now()).is === "silent")
+        return false;
+      const missing = probes.filter((probe) => (mode.raw ? !keepAnswer(node, probe) : !hasEnded(read(node, probe))));
+      return missing.some((probe) => waitedMs <= findDeadline(probe)) && !isEnough?.(declared, missing, read);
+    });
+  };
+  let awaited = wanted;
+  // Kept on arrival: the observation of the next heartbeat replaces this one and has no raw output.
+  const keepAll = () => {
+    for (const { node, probes } of awaited) for (const probe of probes) keepAnswer(node, probe);
+  };
+  const forget = mode.raw ? onChange?.(keepAll) : undefined;
   try {
-    const began = performance.now();
-    probeScheduler.request(cluster, definition, wanted, mode.once ? 0 : RUN_HEARTBEAT_MS, mode);
-    for (;;) {
-      const waitedMs = performance.now() - began;
-      const missing = wanted.filter((one) => !answered(one));
-      const silent = missing.every(({ node }) => probeScheduler.silent.has(hostOf(node)));
-      if (signal.aborted || missing.length === 0 || waitedMs > PROBE_ALL_WITHIN_MS) break;
-      if (silent && waitedMs > SILENT_WITHIN_MS) break;
-      await after(POLL_MS);
+    probeScheduler.request(cluster, definition, wanted, beatMs, mode);
+    while (!signal.aborted) {
+      awaited = listAwaited(awaited);
+      // An agent that has restarted meanwhile says nothing about its earlier answer.
+      if (awaited.length === 0) awaited = listAwaited(wanted);
+      if (awaited.length === 0) break;
+      await technical.sleep(POLL_MS);
     }
   } finally {
-    forget();
+    forget?.();
   }
-  return (node, probe) => {
-    const observation = answers.get(observationKey(cluster.name, node, probe));
-    if (observation) return { is: "answered", observation };
-    const refusal = probeScheduler.silent.get(hostOf(node));
-    const late = `no answer within ${PROBE_ALL_WITHIN_MS / 1000} s`;
-    return { is: "silent", reason: refusal ? `the agent on ${hostOf(node)} was not asked: ${refusal}` : late };
+  const late = `no answer within ${Math.round((technical.now() - began) / 1000)} s`;
+  return {
+    read: createReader(),
+    findAnswer: (node, probe) => {
+      const observation = keepAnswer(node, probe);
+      if (observation) return { is: "answered", observation };
+      const host = findNode(cluster, node)?.host ?? node;
+      const refusal = probeScheduler.silent.get(host);
+      return { is: "silent", reason: refusal ? `the agent on ${host} was not asked: ${refusal}` : late };
+    },
+  };
+}
+
+/** How long a probe's answer may take: its own deadline, those of the probes that it reads first, and its wait in the agent's queue. */
+function computeDeadlines(definition: Definition, nodes: readonly ClusterNode[]): (probe: string) => number {
+  const { probes } = definition;
+  const known = new Map<string, number>();
+  const computeRunMs = (name: string): number => {
+    const probe = probes[name];
+    if (!probe) return 0;
+    const ownMs = isIntrusive(probe) ? INTRUSIVE_ANSWER_MS : probe.within;
+    const ms = known.get(name) ?? ownMs + sumRunMs([...new Set(listAllInputs(Object.keys(probes), probe))]);
+    known.set(name, ms);
+    return ms;
+  };
+  const sumRunMs = (names: readonly string[]) => names.reduce((sum, name) => sum + computeRunMs(name), 0);
+  const isCommand = (name: string) => "run" in (probes[name] ?? {});
+  let queueMs = 0;
+  for (const onHost of Map.groupBy(nodes, ({ host }) => host).values()) {
+    const commands = onHost.flatMap((node) => probesOf(definition, node).filter(isCommand));
+    if (commands.length > COMMANDS_AT_ONCE) queueMs = Math.max(queueMs, sumRunMs(commands) / COMMANDS_AT_ONCE);
+  }
+  return (name) => {
+    // A periodic run that has just begun ends first.
+    const runs = probes[name]?.beats === false ? 1 : 2;
+    const ms = runs * computeRunMs(name) + (isCommand(name) ? queueMs : 0) + TRANSIT_MS;
+    return Math.min(Math.max(ms, SHORTEST_WAIT_MS), LONGEST_WAIT_MS);
   };
 }

@@ -21,7 +21,7 @@ export function findProbeCycles(document: ReadDocument<DefinitionFile>): Problem
   }));
 }
 
-function listAllInputs(names: readonly string[], { askIf, rests, given }: ProbeDefinition): string[] {
+export function listAllInputs(names: readonly string[], { askIf, rests, given }: ProbeDefinition): string[] {
   return [
     ...(askIf ? listInputs(names, askIf.probe, askIf.that) : []),
     ...(rests ? [rests.while, rests.is].flatMap((source) => listInputs(names, rests.probe, source)) : []),

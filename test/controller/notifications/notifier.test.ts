@@ -86,11 +86,17 @@ const SLACK = z.strictObject({
       z.discriminatedUnion("type", [
         z.strictObject({
           type: z.literal("section"),
-          text: z.strictObject({ type: z.literal("plain_text"), emoji: z.literal(false), text: z.string().min(1).max(3000) }),
+          text: z.strictObject({
+            type: z.literal("plain_text"),
+            emoji: z.literal(false),
+            text: z.string().min(1).max(3000),
+          }),
         }),
         z.strictObject({
           type: z.literal("context"),
-          elements: z.array(z.strictObject({ type: z.literal("mrkdwn"), verbatim: z.literal(true), text: z.string() })).max(10),
+          elements: z
+            .array(z.strictObject({ type: z.literal("mrkdwn"), verbatim: z.literal(true), text: z.string() }))
+            .max(10),
         }),
       ]),
     )
@@ -106,7 +112,12 @@ const TEAMS = z.strictObject({
         type: z.literal("AdaptiveCard"),
         version: z.string(),
         // The only element with text that is not read as Markdown.
-body: z.array(z.object({ type: z.literal("RichTextBlock"), inlines: z.tuple([z.object({ type: z.literal("TextRun"), text: z.string() })]) })),
+        body: z.array(
+          z.object({
+            type: z.literal("RichTextBlock"),
+            inlines: z.tuple([z.object({ type: z.literal("TextRun"), text: z.string() })]),
+          }),
+        ),
       }),
     }),
   ]),
@@ -159,14 +170,20 @@ async function askApproval(who: string, reason: string) {
   return {
     mattermost: text,
     slack: blocks.flatMap((block) => (block.type === "section" ? [block.text.text] : [])),
-    teams: TEAMS.parse(findBody("/teams")).attachments[0].content.body.map(({ inlines }) => inlines[0].text).join("\n"),
+    teams: TEAMS.parse(findBody("/teams"))
+      .attachments[0].content.body.map(({ inlines }) => inlines[0].text)
+      .join("\n"),
     page: PAGE.parse(findBody("/pagerduty")),
   };
 }
-const decode = (text: string) => text.replaceAll("\u200b", "").replaceAll("&lt;", "<").replaceAll("&gt;", ">").replaceAll("&amp;", "&");
+const decode = (text: string) =>
+  text.replaceAll("\u200b", "").replaceAll("&lt;", "<").replaceAll("&gt;", ">").replaceAll("&amp;", "&");
 
 test.each([
-  ["markup", "@channel <!here> <b>x</b> <http://a.example|b> \\[c](d) *e* _f_ ~g~ `h` :fire: &lt; {{DATE(2026-01-01T00:00:00Z)}}\n# i\n- j\n1. k\n==="],
+  [
+    "markup",
+    "@channel <!here> <b>x</b> <http://a.example|b> \\[c](d) *e* _f_ ~g~ `h` :fire: &lt; {{DATE(2026-01-01T00:00:00Z)}}\n# i\n- j\n1. k\n===",
+  ],
   ["the longest reason", `${"&😀".repeat(665)} end`],
 ])("%s arrives whole and as text at every service", async (_, reason) => {
   const { mattermost, slack, teams, page } = await askApproval("@all <i>", reason);
@@ -174,7 +191,11 @@ test.each([
   expect(mattermost).toContain("https://muster.example.com:7411/approvals/9f3a2c11");
   expect(slack.filter((part) => /[<>]/.test(part) || !part.isWellFormed())).toEqual([]);
   expect(teams).not.toMatch(/<[\w/!]|\{\{/);
-  for (const shown of [decode(mattermost.replaceAll(/\\(.)/g, "$1")), slack.map(decode).join(""), teams.replaceAll("\u200b", "")])
+  for (const shown of [
+    decode(mattermost.replaceAll(/\\(.)/g, "$1")),
+    slack.map(decode).join(""),
+    teams.replaceAll("\u200b", ""),
+  ])
     for (const part of ["@all <i> asks for approval", reason, "muster approve 9f3a2c11"]) expect(shown).toContain(part);
   expect(page).toMatchObject({ payload: { custom_details: { text: reason } } });
 });

@@ -1,9 +1,9 @@
 /** A real Alertmanager says which alerts would reach somebody. */
-import { vi } from "vitest";
+
 import { once } from "node:events";
 import { createServer, request } from "node:http";
 import type { AddressInfo } from "node:net";
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { RunSilences } from "../../../../controller/notifications/silences/silence-runs.ts";
 import type { RunEventBody } from "../../../../controller/run/model/run-events.ts";
 import { alertmanagerSchema } from "../../../../shared/config/notifications.ts";
@@ -144,12 +144,21 @@ describe.skipIf(program === null)("Alertmanager", () => {
     // Cheaper than fetch.
     const create = async (createdBy: string, comment: string, ...more: readonly object[]) => {
       const matchers = [{ name: "team", value: "web", isRegex: false }, ...more];
-      const call = request(`${url}/api/v2/silences`, { method: "POST", headers: { "content-type": "application/json" } });
+      const call = request(`${url}/api/v2/silences`, {
+        method: "POST",
+        headers: { "content-type": "application/json" },
+      });
       const [answer] = await once(call.end(JSON.stringify({ ...times, createdBy, comment, matchers })), "response");
       expect(answer.resume().statusCode).toBe(200);
     };
-    for (let batch = 0; batch < 46; batch++) await Promise.all(Array.from({ length: 50 }, () => create("web-team", "x".repeat(250))));
-    await create("muster earlier.1", "x".repeat(1_100_000), { name: "alertname", value: "Muster.*", isRegex: true, isEqual: false });
+    for (let batch = 0; batch < 46; batch++)
+      await Promise.all(Array.from({ length: 50 }, () => create("web-team", "x".repeat(250))));
+    await create("muster earlier.1", "x".repeat(1_100_000), {
+      name: "alertname",
+      value: "Muster.*",
+      isRegex: true,
+      isEqual: false,
+    });
     using fetched = vi.spyOn(globalThis, "fetch");
     await controller().turn();
     expect((await (await fetch(String(fetched.mock.calls[0]?.[0]))).text()).includes("web-team")).toBe(false);

@@ -1,7 +1,9 @@
-/** How long a plan waits for probes. In virtual time. */
+/** How long a plan and a capture wait for probes. In virtual time. */
+
 import { expect, test } from "vitest";
 import type { ProbeScheduler } from "../../../../controller/agents/probe-scheduler.ts";
 import { emptyObservations, recordObservation } from "../../../../controller/observations/observation-store.ts";
+import { liveCapture } from "../../../../controller/orchestrator/planning/live-capture.ts";
 import { liveNodes } from "../../../../controller/orchestrator/planning/live-planner.ts";
 import { noFacts } from "../../../../controller/plan/plan-types.ts";
 import { systemClock } from "../../../../shared/clock.ts";
@@ -21,6 +23,8 @@ const FILE = "cluster: toys\nproduct: toy\nnodes: { a: { roles: [main] } }";
 
 test.each([
   ["30s", 25_000, "up"],
+  ["30s", 29_000, "up"],
+  ["2m", 110_000, "up"],
   ["5s", 25_000, "unknown"],
   ["30s", 80_000, "unknown"],
 ])("a probe with a deadline of %s that answers after %i ms shows the node as %s", async (within, takesMs, isNow) => {
@@ -31,6 +35,7 @@ test.each([
     ...{ cluster: "toys", node: "a", host: "a", asker: "", boot: "b", start: "s", digest: toy.digest },
     ...{ atMs: 0, tookMs: 0, probe: "pid", token: 1, sequence: 1 },
     yields: { result: "seen", value: { exists: true } } as const,
+    raw: { exit: 0, stdout: "{}", stderr: "" },
   };
   let time = 0;
   const now = () => time;
@@ -44,8 +49,15 @@ test.each([
     observations,
     now,
     technical: { ...systemClock, now, sleep },
+    onChange: () => () => {},
     nextToken: () => 1,
     signal: new AbortController().signal,
   };
   expect(await liveNodes(dependencies, cluster, definition, noFacts)).toMatchObject([{ isNow }]);
+  time = 0;
+  observations.observations.clear();
+  const [captured] = await liveCapture(dependencies, cluster, definition);
+  expect(captured?.probes[0]?.output).toEqual(
+    isNow === "up" ? observation.raw : { missing: expect.stringContaining("no answer within") },
+  );
 });
