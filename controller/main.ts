@@ -2,8 +2,10 @@
 import { controllerConfigSchema } from "../shared/config/controller.ts";
 import { loadConfig } from "../shared/config/load-config.ts";
 import { daemonCommand, guarded } from "../shared/daemon-command.ts";
+import { MusterError } from "../shared/errors.ts";
 import { createLogger } from "../shared/log.ts";
 import { VERSION } from "../shared/version.ts";
+import { type RestoreOptions, restoreBackup } from "./backup/restore-backup.ts";
 import { joinAsController } from "./join.ts";
 import { serve } from "./serve.ts";
 
@@ -16,7 +18,22 @@ program
   .command("join <controller>")
   .description("make this host a further controller of a fleet: HOST:PORT of one that it has; asks for the token")
   .action(guarded(NAME, join));
+program
+  .command("restore <file>")
+  .description("restore this stopped controller from a file of `muster backup`; with --check, only verify the file")
+  .option("--replace", "move existing state aside instead of refusing")
+  .option("--without <member...>", "who must not belong again: user/NAME, host/NAME, controller/NAME")
+  .action(guarded(NAME, restore));
 await program.parseAsync();
+
+async function restore(file: string, flags: RestoreOptions): Promise<void> {
+  try {
+    console.log(await restoreBackup(configuration().config, file, { ...program.opts(), ...flags }));
+  } catch (error) {
+    const { syscall, message } = error as NodeJS.ErrnoException;
+    throw syscall ? new MusterError("restore-unfinished", message) : error;
+  }
+}
 
 async function join(controller: string): Promise<void> {
   console.log(await joinAsController(configuration().config, controller));

@@ -17,7 +17,7 @@ import { PresenceCollector } from "./agents/presence-collector.ts";
 import { ProbeScheduler } from "./agents/probe-scheduler.ts";
 import { tellRemovals } from "./agents/tell-removals.ts";
 import { ControllerStatus } from "./controller-status.ts";
-import type { MemberList } from "./identity/member-list.ts";
+import type { FleetIdentity } from "./identity/fleet-identity.ts";
 import { removedControllerKeys } from "./identity/members.ts";
 import { type Journal, openJournal } from "./journal/journal.ts";
 import { emptyObservations } from "./observations/observation-store.ts";
@@ -31,7 +31,7 @@ export interface ControllerSetup {
   /** Undefined in a rehearsal. */
   readonly certificates: Certificates | undefined;
   /** Null in a rehearsal. */
-  readonly members: MemberList | null;
+  readonly fleet: FleetIdentity | null;
   readonly log: Logger;
   readonly notifier: Notifier;
   /** Aborting it stops the controller. */
@@ -53,8 +53,9 @@ export interface Controller extends ControllerSetup {
 
 /** Waits for NATS, because the journal is there. */
 export async function openController(setup: ControllerSetup): Promise<Controller> {
-  const { config, certificates, definitions, held, log, members, notifier, stopping } = setup;
+  const { config, certificates, definitions, held, log, fleet, notifier, stopping } = setup;
   const { signal } = stopping;
+  const members = fleet?.members ?? null;
   const bus = await connect(natsOf(config), {
     log,
     signal,
@@ -86,6 +87,7 @@ export async function openController(setup: ControllerSetup): Promise<Controller
     name: config.name,
     journal,
     agents,
+    fleet,
     observations,
     presence,
     clock,

@@ -15,7 +15,6 @@ import type { HttpServer } from "./http/http-server.ts";
 import { webConsole } from "./http/web-console.ts";
 import { FleetIdentity } from "./identity/fleet-identity.ts";
 import { exchangeMembers } from "./identity/member-exchange.ts";
-import type { MemberList } from "./identity/member-list.ts";
 import { keepNatsUsers, knowsUser } from "./identity/nats-users-file.ts";
 
 /** Where other hosts reach the controller. */
@@ -27,14 +26,14 @@ export interface OpenFleet {
   readonly http: HttpServer | null;
   /** Undefined in a rehearsal, which has no members either. */
   readonly certificates: Certificates | undefined;
-  readonly members: MemberList | null;
+  readonly fleet: FleetIdentity | null;
   /** Call this once the journal is there. */
   share(bus: Bus): Promise<void>;
 }
 
 export async function openFleet(config: ControllerConfig, log: Logger, signal: AbortSignal): Promise<OpenFleet> {
   const vouchedFor = config.tls ? new Certificates(config.tls).identity : null;
-  const fleet = config.rehearsal ? null : new FleetIdentity(config.state, vouchedFor);
+  const fleet = config.rehearsal ? null : new FleetIdentity(config.state, vouchedFor, log);
   await fleet?.create(config.name, systemClock.wall());
   const certificates = (fleet && ownCertificates(config.tls, config.state)) ?? undefined;
   const socket = `unix:${config.socket}`;
@@ -50,7 +49,7 @@ export async function openFleet(config: ControllerConfig, log: Logger, signal: A
     consoleLink: pages?.link,
   });
   const http = pages && (await pages.open(api, log, signal));
-  if (!fleet || !certificates) return { api, http, certificates, members: null, share: async () => {} };
+  if (!fleet || !certificates) return { api, http, certificates, fleet: null, share: async () => {} };
   const { members } = fleet;
   const { file, pidFile } = config.natsUsers;
   const keepUsers = () => keepNatsUsers({ members, fleet: certificates.identity.fleet, file, pidFile, log, signal });
@@ -61,7 +60,7 @@ export async function openFleet(config: ControllerConfig, log: Logger, signal: A
     api,
     http,
     certificates,
-    members,
+    fleet,
     share: async (bus) => {
       await exchangeMembers(bus, { members, fleet: certificates.identity.fleet }, log, signal);
       if (waits) await keepUsers();

@@ -14,7 +14,11 @@ import { createNotifier } from "../shared/systemd-notify.ts";
 import { subscribe } from "./agents/subscriptions.ts";
 import type { Api } from "./api/api-server.ts";
 import { unreachableAdvice } from "./api/messages/unreachable-hosts.ts";
+import { chooseEpochSkip, clearPendingRestore, readPendingRestore } from "./backup/pending-restore.ts";
 import type { HttpServer } from "./http/http-server.ts";
+import { memberId } from "./identity/members.ts";
+import { retryWhileUnavailable } from "./journal/retry-while-unavailable.ts";
+import { newestHeartbeat } from "./leadership/failure-detector.ts";
 import { type Lease, takeLease } from "./leadership/lease.ts";
 import { tellOutside } from "./notifications/tell-outside.ts";
 import { highestEpoch } from "./observations/highest-epoch.ts";
@@ -23,23 +27,25 @@ import { openFleet } from "./open-fleet.ts";
 import { importClusterFiles } from "./orchestrator/import-cluster-files.ts";
 import { assignNodesOnRestart } from "./orchestrator/node-assignment.ts";
 import { replayOnStandby } from "./orchestrator/standby-replay.ts";
+import { FLEET_LOG, type FleetEvent, type Restore } from "./store/fleet-events.ts";
 
 /** Exit code for systemd, which then restarts this controller as a standby. EX_TEMPFAIL. */
 const EXIT_LOST_LEASE = 75;
 
 /** Resolves with the exit code of the process. */
 export async function serve(config: ControllerConfig, log: Logger, stopping: AbortController): Promise<number> {
+  const pending = readPendingRestore(config.state);
   const products = loadProducts(config.products);
   const { definitions } = products;
   for (const problem of products.problems) log.error(problem, "invalid product definition");
   const held = new KeptDefinitions(config.state, definitions, log);
   const notifier = createNotifier({ log, signal: stopping.signal });
   try {
-    const { api, http, certificates, members, share } = await openFleet(config, log, stopping.signal);
+    const { api, http, certificates, fleet, share } = await openFleet(config, log, stopping.signal);
     const controller = await openController({
       config,
       certificates,
-      members,
+      fleet,
       definitions,
       held,
       log,
@@ -48,14 +54,18 @@ export async function serve(config: ControllerConfig, log: Logger, stopping: Abo
     });
     await share(controller.bus);
     await answerCalls(controller, api, http);
+    // After a restore, `systemctl start` returns when the journal is back.
+    if (!pending) await notifier.ready();
     const onChange = () => {
       held.keep();
       controller.orchestrator.definitionsChanged();
     };
     void followProducts({ folders: config.products, products, clock: systemClock, log, onChange }, stopping.signal);
     await listenToAgents(controller);
-    const lease = await standBy(controller, { address: api.reachedAt, http: http?.url });
-    await lead(controller, lease, http?.url);
+    const restore = pending && (await prepareRestore(controller, pending));
+    const lease = await standBy(controller, { address: api.reachedAt, http: http?.url }, restore);
+    await lead(controller, lease, http?.url, restore);
+    if (pending) await notifier.ready();
     await controller.orchestrator.attend(stopping.signal);
     await shutDown(controller, lease);
   } catch (error) {
@@ -71,7 +81,7 @@ export async function serve(config: ControllerConfig, log: Logger, stopping: Abo
 
 /** A standby answers too. */
 async function answerCalls(
-  { held, notifier, orchestrator, status }: Controller,
+  { held, orchestrator, status }: Controller,
   api: Api,
   http: HttpServer | null,
 ): Promise<void> {
@@ -80,7 +90,6 @@ async function answerCalls(
   api.begin(orchestrator);
   http?.begin(orchestrator, () => status.leaderConsole);
   console.log(JSON.stringify({ ready: true, address: api.address, http: http?.url, pid: process.pid }));
-  await notifier.ready();
 }
 
 async function listenToAgents(controller: Controller): Promise<void> {
@@ -91,6 +100,7 @@ async function listenToAgents(controller: Controller): Promise<void> {
     onObservation: (cluster: string) => orchestrator.observed(cluster),
     onAgent: (host: string, start: string) => {
       if (assign(host, start)) tellOfRemovals(host);
+      orchestrator.releaseNodes(host);
     },
   };
   // Subscribes first and then reads retained messages, so that none is missed.
@@ -99,15 +109,37 @@ async function listenToAgents(controller: Controller): Promise<void> {
   await listening;
 }
 
+/** Waits for the agents to report their epochs. Null if another controller leads with a journal that goes beyond the backup. */
+async function prepareRestore(controller: Controller, restore: Restore): Promise<Restore | null> {
+  const { config, bus, fleet, presence, journal, notifier, log } = controller;
+  const members = [...(fleet?.members.all.values() ?? [])].filter(({ removed }) => !removed);
+  log.warn({ restore, members: members.map(memberId) }, "restored from a backup: these members belong to the fleet");
+  const before = await retryWhileUnavailable(() => newestHeartbeat(bus), controller.stopping);
+  await presence.collect(members.filter(({ kind }) => kind === "agent").map(({ name }) => name));
+  if ((await retryWhileUnavailable(() => newestHeartbeat(bus), controller.stopping)) === before) return restore;
+  await notifier.ready();
+  const audit = (await journal.read(FLEET_LOG)).map(({ event }) => event as FleetEvent);
+  // A backup records itself in the journal.
+  if (!audit.some(({ atMs }) => atMs === restore.takenMs)) {
+    log.error("another controller leads without the backup's events: stop it, so that this one can restore them");
+    return restore;
+  }
+  log.info("another controller has kept the journal and leads: its runs go on");
+  clearPendingRestore(config.state);
+  return null;
+}
+
 /** Resolves when this controller holds the lease. Until then it follows what the leader writes. */
 async function standBy(
   controller: Controller,
   at: { readonly address: string; readonly http: string | undefined },
+  restore: Restore | null,
 ): Promise<Lease> {
   const { config, log, stopping, bus, status, journal, orchestrator } = controller;
   const standingBy = new AbortController();
   replayOnStandby(bus, orchestrator, log, AbortSignal.any([stopping.signal, standingBy.signal]));
   await mayStandBy(controller);
+  const least = restore ? highestEpoch(orchestrator.observations, journal.id, restore.epoch) + chooseEpochSkip() : 0;
   const lease = await takeLease({
     bus,
     clock: systemClock,
@@ -118,7 +150,7 @@ async function standBy(
     log,
     signal: stopping.signal,
     onWait: status.onWait,
-    atLeast: (known) => highestEpoch(orchestrator.observations, journal.id, known),
+    atLeast: (known) => highestEpoch(orchestrator.observations, journal.id, Math.max(known, least)),
     onStandby: (leader) => {
       status.leaderAddress = leader.address;
       status.leaderConsole = leader.http ?? null;
@@ -140,11 +172,17 @@ async function mayStandBy({ log, orchestrator, status, stopping }: Controller): 
   throw stopping.signal.reason;
 }
 
-async function lead(controller: Controller, lease: Lease, consoleUrl: string | undefined): Promise<void> {
+async function lead(
+  controller: Controller,
+  lease: Lease,
+  consoleUrl: string | undefined,
+  restore: Restore | null,
+): Promise<void> {
   const { config, definitions, log, journal, presence, orchestrator, stopping, tellOfRemovals } = controller;
   const reconciled = await journal.begin(lease.epoch, lease.lost);
   log.info({ epoch: lease.epoch, reconciled }, "leading");
-  await orchestrator.lead(lease);
+  await orchestrator.lead(lease, restore);
+  if (restore) clearPendingRestore(config.state);
   presence.request();
   const { signal } = stopping;
   await importClusterFiles(orchestrator, config.clusters, { definitions, clock: systemClock, log, signal });

@@ -43,6 +43,18 @@ const catalogue = {
     status: status.FAILED_PRECONDITION,
     remedy: "Break the dependency cycle: remove one cluster from `needs:` and apply the file.",
   },
+  "cluster-needed": {
+    status: status.FAILED_PRECONDITION,
+    remedy: "Take it out of their `needs:` and apply their files, or remove them first.",
+  },
+  "state-not-empty": {
+    status: status.FAILED_PRECONDITION,
+    remedy: "That state may be newer than the backup. To move it aside and restore anyway, add --replace.",
+  },
+  "restore-unfinished": {
+    status: status.FAILED_PRECONDITION,
+    remedy: "As root, with free space in the state folder: muster-controller restore FILE --replace",
+  },
   "plan-refused": {
     status: status.FAILED_PRECONDITION,
     remedy: "Each refusal says when it passes and which flag overrides it.",

@@ -18,6 +18,7 @@ const LAYERS = [
   "metrics",
   "notifications",
   "api",
+  "backup",
   "orchestrator",
   "store",
   "agents",

@@ -28,6 +28,8 @@ export interface ProbeRequest {
   readonly light?: boolean;
   /** Intrusive probes may run. */
   readonly forStart?: boolean;
+  /** Removed clusters, whose nodes are no longer probed. */
+  readonly forget?: string[];
 }
 
 /** The agent's instance, so that the caller knows whose observations to wait for. */

@@ -79,11 +79,12 @@ export function agentService(dependencies: AgentServiceDependencies): Service {
     }, onError),
     Look: unary(async (request) => {
       const asker = await pass(request.fence);
-      const { token, beatMs, raw, once, light, forStart } = request;
+      const { token, beatMs, raw, once, light, forStart, forget } = request;
+      atMost(forget.length, LIMITS.nodesPerHost, "clusters");
       atMost(request.looks.length, LIMITS.nodesPerHost, "nodes");
       for (const { probes } of request.looks) atMost(probes.length, LIMITS.names, "probes of a node");
       const looks = request.looks.map(({ node, probes }) => ({ node: decodeNode(node), probes }));
-      return { ...looker.request({ token, asker, looks, beatMs, raw, once, light, forStart }) };
+      return { ...looker.request({ token, asker, looks, beatMs, raw, once, light, forStart, forget }) };
     }, onError),
     HostFacts: unary(async (request) => {
       await pass(request.fence);

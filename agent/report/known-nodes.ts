@@ -51,8 +51,9 @@ export class KnownNodes {
    * Replaces what was known of a node. `beatMs` 0 keeps the interval. Another interval alone is not written: each run begins and ends with one,
    * its controller would wait for the disk, and names the interval again when the agent has restarted.
    */
-  learn(nodes: readonly NodeRef[], beatMs: number): void {
+  learn(nodes: readonly NodeRef[], beatMs: number, removed: readonly string[] = []): void {
     const before = JSON.stringify(this.all());
+    for (const [name, { cluster }] of this.#nodes) if (removed.includes(cluster)) this.#nodes.delete(name);
     for (const node of nodes) {
       const name = `${node.cluster}/${node.node}`;
       if (this.#nodes.has(name) || this.#nodes.size < LIMITS.nodesPerHost) this.#nodes.set(name, node);

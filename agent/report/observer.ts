@@ -61,7 +61,7 @@ export class Observer implements ProbeService {
     if (token > this.#asked.token || asker.journal !== this.#asked.journal)
       this.#asked = { token, journal: asker.journal, asker: askerOf(asker.journal, asker.controller) };
     const kept = request.once ? [] : request.looks.map((probed) => probed.node);
-    this.#dependencies.nodes.learn(kept, request.beatMs);
+    this.#dependencies.nodes.learn(kept, request.beatMs, request.forget);
     this.#dependencies.heartbeat.requestInterval(request.beatMs);
     for (const { node, probes } of request.looks) {
       if (request.light) {

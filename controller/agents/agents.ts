@@ -38,6 +38,8 @@ export interface ProbeRequest {
   readonly light?: boolean;
   /** Intrusive probes may run. */
   readonly forStart?: boolean;
+  /** Removed clusters, whose nodes are no longer probed. */
+  readonly forget?: string[];
   /** Nobody waits for the answer. */
   readonly routine?: boolean;
 }

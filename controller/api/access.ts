@@ -52,6 +52,14 @@ const ROLE_FOR: Readonly<Record<FleetMethod, Role>> = {
   OpenConsole: "viewer",
   Invite: "admin",
   RemoveMember: "admin",
+  SetRole: "admin",
+  ListTokens: "admin",
+  WithdrawToken: "admin",
+  RemoveCluster: "admin",
+  // It holds the key of the authority.
+  Backup: "admin",
+  WhoAmI: "viewer",
+  Logout: "viewer",
 };
 
 export interface AccessRules {
@@ -75,6 +83,8 @@ export function fleetAdmission(orchestrator: Orchestrator | null, rules: AccessR
     const approval = orchestrator && ANSWERS.has(method) ? approvalIn(orchestrator, request) : null;
     if (caller.is !== "local") mustHaveRole(orchestrator, rules, caller, method, request);
     if (method === "OpenConsole") Object.assign(request, provenIdentity(caller));
+    if (method === "WhoAmI" || method === "Logout")
+      Object.assign(request, { user: isPerson(caller) ? caller.identity.name : "" });
     if (rules.rightsOf === null) return;
     if ("who" in request) request.who = provenName(caller, String(request.who));
     mayGoWithout(caller, request);
@@ -119,6 +129,7 @@ function notAllowed(caller: Caller, { role, clusters }: Rights, needed: Role, cl
 }
 
 interface ClusterFields {
+  readonly kind?: string;
   readonly cluster?: string;
   readonly clusters?: readonly string[];
   readonly all?: boolean;
@@ -132,6 +143,8 @@ interface ClusterFields {
  * that it is unknown, or who leads.
  */
 function clustersOf(orchestrator: Orchestrator, request: ClusterFields): readonly (string | null)[] {
+  // A host or a controller belongs to the whole fleet, whichever clusters its invitation names.
+  if (request.kind === "agent" || request.kind === "controller") return [null];
   try {
     if (request.run) return [orchestrator.clusterOf(request.run)].filter((name) => name !== null);
     if (request.approval) return orchestrator.approvals.get(request.approval).wants.clusters;

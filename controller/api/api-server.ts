@@ -65,8 +65,14 @@ export interface Api {
 export async function openApi(options: ApiOptions): Promise<Api> {
   const { listen, socket, certificates, fleet, log, signal, clock = systemClock } = options;
   let address = listen;
+  let begun: OrchestratorApi | null = null;
   let handlers = {
-    ...memberCalls(fleet, () => reachedAt(address, hostname()), clock),
+    ...memberCalls(
+      fleet,
+      () => reachedAt(address, hostname()),
+      clock,
+      () => begun,
+    ),
     ...consoleCalls(options.consoleLink ?? null),
   } as unknown as UntypedServiceImplementation;
   let admitToFleet: Admission | null = null;
@@ -108,6 +114,7 @@ export async function openApi(options: ApiOptions): Promise<Api> {
     calls: localCalls(admit, lookup),
     rightsOf: (caller) => rightsOfCaller(rules, caller),
     begin: (orchestrator) => {
+      begun = orchestrator;
       admitToFleet = fleetAdmission(orchestrator, rules);
       handlers = { ...fleetHandlers(orchestrator, log, signal, clock), ...handlers };
       updates.push(...all.map(({ health }) => keepHealth(orchestrator, health, clock, signal)));

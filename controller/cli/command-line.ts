@@ -25,13 +25,22 @@ export const runCommandLine: RunCommandLine = async (words, terminal, perform) =
 /** Commander printed the help or the version, or found an error in the command line. */
 function afterCommander(error: CommanderError, program: Command, words: readonly string[]): Failure | number {
   if (error.exitCode === 0) return EXIT.done;
-  if (error.code === "commander.help") return EXIT.usage;
   const text = error.message.replace(/^error: /, "").replace(/\.$/, "");
-  const command = program.commands.find((one) => words.some((word) => [one.name(), ...one.aliases()].includes(word)));
+  let command = program;
+  const path = ["muster"];
+  for (const word of words) {
+    const inner = command.commands.find((one) => [one.name(), ...one.aliases()].includes(word));
+    if (inner) path.push(inner.name());
+    command = inner ?? command;
+    if (text === `unknown command '${word}'`) break;
+  }
+  if (error.code === "commander.help")
+    return command === program
+      ? EXIT.usage
+      : usage("missing subcommand", `write one of: ${command.commands.map((one) => one.name()).join(", ")}`);
   const unknown = /^unknown (?:option|command) '(.*)'$/.exec(text)?.[1];
-  const meant = unknown === undefined ? null : didYouMean(program, command ?? program, unknown);
-  const help = command && !/^unknown command/.test(text) ? `muster ${command.name()} --help` : "muster --help";
-  return usage(text, meant ?? `see: ${help}`);
+  const meant = unknown === undefined ? null : didYouMean(program, command, unknown);
+  return usage(text, meant ?? `see: ${path.join(" ")} --help`);
 }
 
 function report({ exit, lines, document }: Failure, words: readonly string[], terminal: Terminal): number {

@@ -10,9 +10,11 @@ import { addApply } from "./commands/apply.ts";
 import { addApprovals } from "./commands/approvals.ts";
 import { addApprove } from "./commands/approve.ts";
 import { addAudit } from "./commands/audit.ts";
+import { addBackup } from "./commands/backup.ts";
 import { addCapture } from "./commands/capture.ts";
 import { addChange } from "./commands/change.ts";
 import { addCheck } from "./commands/check.ts";
+import { addCluster } from "./commands/cluster.ts";
 import { addClusters } from "./commands/clusters.ts";
 import { addCompletion } from "./commands/completion.ts";
 import { addConsole } from "./commands/console.ts";
@@ -37,6 +39,7 @@ import { addRetry } from "./commands/retry.ts";
 import { addRuns } from "./commands/runs.ts";
 import { addSkip } from "./commands/skip.ts";
 import { addStatus } from "./commands/status.ts";
+import { addToken } from "./commands/token.ts";
 import { addTrace } from "./commands/trace.ts";
 import { addUser } from "./commands/user.ts";
 import { addVersion } from "./commands/version.ts";
@@ -60,9 +63,9 @@ const GROUPS: readonly (readonly [heading: string, commands: readonly Add[]])[] 
   ["Be the second person where a cluster needs one:", [addApprovals, addApprove, addDecline]],
   ["Follow a run:", [addWatch, addExplain, addLog, addTrace, addConsole]],
   ["Decide about a run:", [addPause, addResume, addRetry, addSkip, addAbort]],
-  ["Clusters and their files:", [addCheck, addApply, addDiscover, addClusters, addProducts, addProduct]],
-  ["Who belongs to the fleet:", [addHost, addUser, addLogin, addController, addMembers]],
-  ["For support and for shells:", [addAudit, addCapture, addParse, addCompletion, addVersion]],
+  ["Clusters and their files:", [addCheck, addApply, addDiscover, addClusters, addCluster, addProducts, addProduct]],
+  ["Who belongs to the fleet:", [addHost, addUser, addLogin, addController, addMembers, addToken]],
+  ["For support and for shells:", [addBackup, addAudit, addCapture, addParse, addCompletion, addVersion]],
 ];
 
 export function createProgram(act: RunCommand, runCommandLine: RunCommandLine): Command {

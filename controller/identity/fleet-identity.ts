@@ -10,10 +10,13 @@ import { keyFingerprint } from "../../shared/identity/caller.ts";
 import { type Identity, identityIn, identityUri } from "../../shared/identity/identity.ts";
 import { authorityHash, tokenText } from "../../shared/identity/join-token.ts";
 import { joinedFiles } from "../../shared/identity/own-certificates.ts";
+import type { Logger } from "../../shared/log.ts";
 import { replaceFileSync } from "../../shared/replace-file.ts";
-import { type Invitation, Invitations } from "./invitations.ts";
+import { type AuditEntry, AuditQueue } from "./audit-queue.ts";
+import { formatTokenId, type Invitation, Invitations, type UnusedToken } from "./invitations.ts";
 import { MemberList } from "./member-list.ts";
-import { admit, type Member, memberId, remove } from "./members.ts";
+import { admit, type By, type Member, memberId, remove } from "./members.ts";
+import type { Role } from "./roles.ts";
 
 export interface Joining {
   readonly secret: string;
@@ -46,32 +49,36 @@ export class FleetIdentity {
   readonly members: MemberList;
   /** The certificate is there, and the list of members is not. */
   readonly listWasLost: boolean;
-  readonly #state: string;
+  readonly audit: AuditQueue;
+  readonly state: string;
   readonly #invitations: Invitations;
   readonly #vouchedFor: Identity | null;
 
   /** `state`: the controller's state folder. `vouchedFor`: this controller, if an authority of the operator's own issues all certificates. */
-  constructor(state: string, vouchedFor: Identity | null = null) {
-    this.#state = state;
+  constructor(state: string, vouchedFor: Identity | null = null, log?: Logger) {
+    this.state = state;
     this.#vouchedFor = vouchedFor;
     mkdirSync(join(state, "identity"), { recursive: true, mode: 0o700 });
     const list = join(state, "identity", "members.json");
     this.listWasLost = existsSync(joinedFiles(state).cert) && !existsSync(list);
     this.members = new MemberList(list);
     this.#invitations = new Invitations(join(state, "identity", "invitations"));
+    this.audit = new AuditQueue(join(state, "identity", "audit"), log);
+    // Also for changes that another controller made.
+    this.members.onChange((changed) => this.#withdrawOutdated(changed));
   }
 
   /** Makes authority and certificate of a new fleet, unless this controller has one. */
   async create(name: string, nowMs: number): Promise<void> {
     if (this.#vouchedFor) return this.#belongByName(this.#vouchedFor, nowMs);
-    const files = joinedFiles(this.#state);
+    const files = joinedFiles(this.state);
     if (existsSync(files.cert)) return this.#belong(nowMs);
     const { createAuthority, issueCertificate } = await import("./issue-certificate.ts");
     const identity = { fleet: randomBytes(6).toString("hex"), kind: "controller", name } as const;
     const authority = await createAuthority(identity.fleet);
     const { publicKey, privateKey } = newKey();
     const certificate = await issueCertificate(authority, identity, publicKey);
-    replaceFileSync(authorityKeyFile(this.#state), authority.key);
+    replaceFileSync(authorityKeyFile(this.state), authority.key);
     replaceFileSync(files.ca, authority.certificate);
     replaceFileSync(files.key, privateKey);
     this.members.merge([
@@ -88,7 +95,7 @@ export class FleetIdentity {
 
   /** The certificate proves that this controller belongs; a list that was lost must not lock it out of its own NATS. */
   #belong(nowMs: number): void {
-    const certificate = readFileSync(joinedFiles(this.#state).cert);
+    const certificate = readFileSync(joinedFiles(this.state).cert);
     const identity = identityIn(new X509Certificate(certificate).subjectAltName);
     const key = keyFingerprint(certificate);
     if (!identity || this.members.all.has(memberId(identity))) return;
@@ -101,10 +108,12 @@ export class FleetIdentity {
       const { kind, name, role, clusters, who } = about;
       const rights = role ? { role, clusters } : null;
       this.members.merge([admit(this.members.all, { kind, name }, null, rights, { who, atMs: nowMs })]);
+      this.#record("invite", about, { who, atMs: nowMs });
       return { token: "", untilMs: 0, identity: identityUri({ fleet: this.#vouchedFor.fleet, kind, name }) };
     }
     const authority = new X509Certificate(this.#authority().certificate);
-    const { secret, untilMs } = this.#invitations.create(about, nowMs);
+    const { secret, untilMs } = this.#invitations.create((untilMs) => ({ ...about, untilMs }), nowMs);
+    this.#record("invite", about, { who: about.who, atMs: nowMs });
     return { token: tokenText({ authority: authorityHash(authority), secret }), untilMs, identity: "" };
   }
 
@@ -112,12 +121,19 @@ export class FleetIdentity {
   async join({ secret, kind, name, publicKey }: Joining, nowMs: number): Promise<Joined> {
     const authority = this.#authority();
     const { issueCertificate } = await import("./issue-certificate.ts");
-    const invitation = this.#invitations.redeem(secret, { kind, name }, nowMs);
+    const invitation = this.#invitations.redeemFor(secret, { kind, name }, nowMs);
     const { role, clusters, who } = invitation;
     const identity = { fleet: this.#fleet(), kind, name: invitation.name };
+    const before = this.members.all.get(memberId(identity));
     const certificate = await issueCertificate(authority, identity, publicKey);
+    if (this.members.all.get(memberId(identity)) !== before)
+      throw new MusterError(
+        "not-allowed",
+        `${identity.name} was changed or removed just now; an admin can make another token`,
+      );
     const rights = role ? { role, clusters } : null;
     this.members.merge([admit(this.members.all, identity, keyFingerprint(certificate), rights, { who, atMs: nowMs })]);
+    this.#record("join", invitation, { who: invitation.name, atMs: nowMs });
     return {
       certificate,
       authority: authority.certificate,
@@ -128,29 +144,88 @@ export class FleetIdentity {
 
   /** Throws MusterError("not-found"). */
   remove(kind: Member["kind"], name: string, who: string, nowMs: number): Member {
-    const member = this.members.all.get(memberId({ kind, name }));
-    if (!member || member.removed) throw new MusterError("not-found", `no ${kind} ${name} belongs to this fleet`);
+    const by = { who, atMs: nowMs };
+    const known = this.members.all.get(memberId({ kind, name }));
+    const tokens = this.#withdraw((token) => token.kind === kind && token.name === name, by);
+    if (tokens.length === 0 && (!known || known.removed))
+      throw new MusterError("not-found", `no ${kind} ${name} belongs to this fleet`);
+    // Who never joined is recorded as removed too, so that the other controllers withdraw their tokens.
+    const member = known ?? admit(this.members.all, { kind, name }, null, null, by);
     // Its agents would obey nobody: there may be no other controller.
     if (kind === "controller" && (this.#vouchedFor ? name === this.#vouchedFor.name : member.key === this.#ownKey()))
       throw new MusterError("not-allowed", `${name} is this very controller: remove it from another one, which stays`);
-    const removed = remove(member, { who, atMs: nowMs });
+    const removed = remove(member, by);
     this.members.merge([removed]);
+    this.#record("remove", removed, by);
     return removed;
   }
 
+  /** `clusters` undefined: the same as before. Throws MusterError("not-found"). */
+  setRole(name: string, role: Role, clusters: readonly string[] | null | undefined, by: By): Member {
+    const member = this.members.all.get(memberId({ kind: "user", name }));
+    if (!member || member.removed)
+      throw new MusterError(
+        "not-found",
+        `no user ${name} belongs to this fleet: see muster members and muster token list`,
+      );
+    const rights = { role, clusters: clusters === undefined ? member.clusters : clusters };
+    const changed = admit(this.members.all, member, member.key, rights, by);
+    this.members.merge([changed]);
+    this.#record("set-role", changed, by);
+    return changed;
+  }
+
+  listTokens(nowMs: number): UnusedToken[] {
+    return this.#invitations.list(nowMs).sort((a, b) => a.untilMs - b.untilMs);
+  }
+
+  /** `id`: of a token, or the name that tokens are for. Throws MusterError("not-found"). */
+  withdrawTokens(id: string, by: By): UnusedToken[] {
+    const tokens = this.#withdraw((token) => token.name === id || formatTokenId(token) === id, by);
+    if (tokens.length > 0) return tokens;
+    throw new MusterError("not-found", "this controller has no unused token with that id or name: muster token list");
+  }
+
+  /** An older token must neither undo the change of a member, nor outlast the rights of the admin who made it. */
+  #withdrawOutdated(changed: readonly Member[]): void {
+    for (const member of changed) {
+      // Thousands of hosts may join at once, and that takes nothing from anybody.
+      if (member.kind !== "user" && member.version === 1) continue;
+      const lostRights =
+        member.kind === "user" && (member.removed || member.role !== "admin" || member.clusters !== null);
+      this.#withdraw(
+        (token) => memberId(token) === memberId(member) || (lostRights && token.who === member.name),
+        member,
+      );
+    }
+  }
+
+  #withdraw(matches: (token: UnusedToken) => boolean, by: By): UnusedToken[] {
+    const tokens = this.#invitations.readAll().filter(matches);
+    for (const token of tokens) {
+      this.#invitations.withdraw(token.hash);
+      this.#record("withdraw-token", token, by);
+    }
+    return tokens;
+  }
+
+  #record(action: AuditEntry["action"], about: Omit<Invitation, "untilMs">, { who, atMs }: By): void {
+    this.audit.add({ atMs, who, action, subject: memberId(about), role: about.role, clusters: about.clusters });
+  }
+
   #authority(): { readonly certificate: string; readonly key: string } {
-    const key = authorityKeyFile(this.#state);
+    const key = authorityKeyFile(this.state);
     if (!existsSync(key)) throw new MusterError("not-allowed", NEVER);
-    return { certificate: readFileSync(joinedFiles(this.#state).ca, "utf8"), key: readFileSync(key, "utf8") };
+    return { certificate: readFileSync(joinedFiles(this.state).ca, "utf8"), key: readFileSync(key, "utf8") };
   }
 
   #ownKey(): string | undefined {
-    const { cert } = joinedFiles(this.#state);
+    const { cert } = joinedFiles(this.state);
     return existsSync(cert) ? keyFingerprint(readFileSync(cert)) : undefined;
   }
 
   #fleet(): string {
-    const own = identityIn(new X509Certificate(readFileSync(joinedFiles(this.#state).cert)).subjectAltName);
+    const own = identityIn(new X509Certificate(readFileSync(joinedFiles(this.state).cert)).subjectAltName);
     if (!own) throw new MusterError("internal", "this controller's certificate names no fleet");
     return own.fleet;
   }

@@ -20,21 +20,19 @@ const schema = z.object({
 });
 export type Invitation = z.infer<typeof schema>;
 
-export class Invitations {
-  readonly #secrets: OneTimeSecrets<Invitation>;
+export type UnusedToken = Invitation & { readonly hash: string };
 
+/** What lists show of its hash. */
+export const formatTokenId = ({ hash }: UnusedToken): string => hash.slice(0, 12);
+
+export class Invitations extends OneTimeSecrets<Invitation> {
   constructor(folder: string) {
-    this.#secrets = new OneTimeSecrets({ folder, schema, goodForMs: GOOD_FOR_MS, most: MOST_INVITATIONS, refused });
-  }
-
-  /** Returns the secret, which is written nowhere. */
-  create(about: Omit<Invitation, "untilMs">, nowMs: number): { readonly secret: string; readonly untilMs: number } {
-    return this.#secrets.create((untilMs) => ({ ...about, untilMs }), nowMs);
+    super({ folder, schema, goodForMs: GOOD_FOR_MS, most: MOST_INVITATIONS, refused });
   }
 
   /** Uses it up. Throws MusterError("not-allowed"), which does not say which secrets exist. */
-  redeem(secret: string, { kind, name }: Pick<Invitation, "kind" | "name">, nowMs: number): Invitation {
-    return this.#secrets.redeem(secret, nowMs, (invitation) => {
+  redeemFor(secret: string, { kind, name }: Pick<Invitation, "kind" | "name">, nowMs: number): Invitation {
+    return this.redeem(secret, nowMs, (invitation) => {
       const unnamed = kind === "user" && name === "";
       if (invitation.kind !== kind || (invitation.name !== name && !unnamed))
         throw refused(

@@ -62,6 +62,10 @@ export function remove(member: Member, by: By): Member {
 
 /** Of two versions of one member, the one that counts: the same on every controller, whichever it hears first. */
 export function newer(a: Member, b: Member): Member {
+  // Changes of a role on a controller that had not heard of a removal must not bring the key back.
+  const revokes = (one: Member, { key, revoked }: Member) =>
+    key !== null && one.revoked.includes(key) && !revoked.includes(key);
+  if (revokes(a, b) !== revokes(b, a)) return revokes(a, b) ? a : b;
   if (a.version !== b.version) return a.version > b.version ? a : b;
   // Two controllers changed it at once. A removal must not get lost.
   if (a.removed !== b.removed) return a.removed ? a : b;

@@ -3,8 +3,8 @@
  * without the controller can write one, and so that two callers can never use the same.
  */
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
 import type { z } from "zod";
 import { newSecret } from "../../shared/identity/join-token.ts";
 import { replaceFileSync } from "../../shared/replace-file.ts";
@@ -58,6 +58,34 @@ export class OneTimeSecrets<Value extends Limited> {
     }
     rmSync(used, { force: true });
     return value;
+  }
+
+  /** Those that still work. `hash` names one and does not reveal its secret. */
+  list(nowMs: number): (Value & { readonly hash: string })[] {
+    return this.readAll().filter(({ untilMs }) => untilMs >= nowMs);
+  }
+
+  /** Expired ones too, since a clock may be set back. */
+  readAll(): (Value & { readonly hash: string })[] {
+    const { folder, schema } = this.#options;
+    const names = readdirSync(folder).filter((name) => name.endsWith(".json"));
+    return names.flatMap((name) => {
+      try {
+        return [
+          { ...schema.parse(JSON.parse(readFileSync(join(folder, name), "utf8"))), hash: basename(name, ".json") },
+        ];
+      } catch {
+        // Just used, or damaged: it works for nobody.
+        return [];
+      }
+    });
+  }
+
+  withdraw(hash: string): void {
+    const file = join(this.#options.folder, `${hash}.json`);
+    // Emptied durably first: a power loss may undo the deletion.
+    writeFileSync(file, "", { flush: true });
+    rmSync(file);
   }
 
   #path(secret: string): string {

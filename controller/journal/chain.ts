@@ -18,10 +18,25 @@ export function chainEntries(by: EventWriter, events: readonly object[], n: numb
   });
 }
 
-/** `wh.12` -> `wh.11`; the same for orders. Null for the first one and for other logs. */
-export function logBefore(log: string): string | null {
+/** `wh.12` -> `wh.11`; the same for orders. Null for the first one and for other logs. `first`: its first event, which names skipped numbers. */
+export function logBefore(log: string, first?: unknown): string | null {
   const { series, number } = numberOf(log);
-  return number !== null && number > 1 ? `${series}.${number - 1}` : null;
+  const before = readFollows(first) ?? (number ?? 0) - 1;
+  return before > 0 ? `${series}.${before}` : null;
+}
+
+export function readFollows(event: unknown): number | undefined {
+  const follows = (event as { follows?: unknown } | null | undefined)?.follows;
+  return typeof follows === "number" ? follows : undefined;
+}
+
+/** The id of a new run or order, after the `newest` and above all `used` numbers, and what its first event says of a gap. */
+export function numberNext(
+  series: string,
+  newest: number,
+  used: number,
+): { readonly id: string; readonly follows?: number } {
+  return used > newest ? { id: `${series}.${used + 1}`, follows: newest } : { id: `${series}.${newest + 1}` };
 }
 
 /** `wh.12` -> wh, 12; `wh.facts` -> wh, null. */

@@ -203,7 +203,7 @@ class StoredJournal implements Journal {
     const unfiled = await this.#late(log, head, n, retryOptions);
     const commit = () => this.#commit(leading, log, unfiled.splice(0));
     if ((await commit()) === "stale") return "stale";
-    const earlier = n === 1 ? logBefore(log) : null;
+    const earlier = n === 1 ? logBefore(log, events[0]) : null;
     if (earlier !== null && (await this.#fileEnd(leading, earlier)) === "stale") return "stale";
     const before = heads.get(earlier ?? log);
     const entries = chainEntries({ instance: this.#instance, epoch }, events, n, before ? hashOf(before.body) : null);

@@ -4,6 +4,8 @@
  * together only one gets the next number. The file stays when the process ends, so that the next one knows whether the
  * last leader was its own predecessor, which is certainly dead.
  */
+
+import { existsSync } from "node:fs";
 import { link, mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { z } from "zod";
@@ -34,13 +36,20 @@ export interface DirectoryLock {
   release(): Promise<void>;
 }
 
+/** Fails with `controller-running`. Writes nothing. Returns the newest file's number and content. */
+export async function assertUnlocked(directory: string): Promise<{ newest: number; before: LockRecord | null }> {
+  const folder = join(directory, "controller.lock");
+  const newest = existsSync(folder) ? await newestNumber(folder) : 0;
+  const before = newest === 0 ? null : await readRecord(join(folder, String(newest)));
+  if (before?.held && (await isAlive(before))) throw running(directory, before.pid);
+  return { newest, before };
+}
+
 /** Fails with `controller-running` if another process, or another part of this one, holds the lock. */
 export async function lockDirectory(directory: string, instance: string): Promise<DirectoryLock> {
   const folder = join(directory, "controller.lock");
   await mkdir(folder, { recursive: true });
-  const newest = await newestNumber(folder);
-  const before = newest === 0 ? null : await readRecord(join(folder, String(newest)));
-  if (before?.held && (await isAlive(before))) throw running(directory, before.pid);
+  const { newest, before } = await assertUnlocked(directory);
   let record: LockRecord = { ...(await ownIdentity()), instance, epoch: before?.epoch ?? 0, held: true };
   const path = await createNumber(folder, newest + 1, record);
   if (path === null) throw running(directory, "unknown as yet");

@@ -37,9 +37,10 @@ function hostsOf({ clusters, observations }: OrchestratorApi): ReadonlySet<strin
 }
 
 function agents(orchestrator: OrchestratorApi, hosts: ReadonlySet<string>): Sample<"muster_agents">[] {
-  const counts = { present: 0, silent: 0, awaited: 0, "never-seen": 0 };
+  const counts = { present: 0, silent: 0, awaited: 0, "never-seen": 0, removed: 0 };
   const now = orchestrator.now();
-  for (const host of hosts) counts[agentPresence(orchestrator.observations, host, now).is] += 1;
+  for (const host of hosts)
+    counts[orchestrator.isRemoved(host) ? "removed" : agentPresence(orchestrator.observations, host, now).is] += 1;
   return Object.entries(counts).map(([state, value]) => ({ labels: { state }, value }));
 }
 

@@ -21,7 +21,7 @@ export interface ImportDependencies {
 }
 
 export async function importClusterFiles(
-  orchestrator: Pick<Orchestrator, "apply" | "clusters" | "leading" | "warnOf">,
+  orchestrator: Pick<Orchestrator, "apply" | "clusters" | "isRemovedCluster" | "leading" | "warnOf">,
   directory: string,
   { definitions, clock, log, signal }: ImportDependencies,
 ): Promise<void> {
@@ -31,7 +31,9 @@ export async function importClusterFiles(
     try {
       const { cluster, text } = loadCluster(file, definitions);
       const known = orchestrator.clusters().find((k) => k.cluster.name === cluster.name);
-      if (!known) {
+      if (orchestrator.isRemovedCluster(cluster.name)) {
+        log.warn({ file, cluster: cluster.name }, "ignored the file of a removed cluster; muster apply adds it again");
+      } else if (!known) {
         await orchestrator.apply(file, text, "intake at start");
         log.info({ file, cluster: cluster.name }, "imported a new cluster file");
       } else if (known.text !== text) {

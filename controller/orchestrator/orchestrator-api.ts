@@ -137,6 +137,20 @@ export interface OrchestratorApi {
   products(): readonly Definition[];
   facts(cluster: string): Facts;
   apply(file: string, text: string, who: string): Promise<{ readonly known: KnownCluster; readonly changed: boolean }>;
+  /** Throws not-found, run-open, in-order, cluster-needed. */
+  removeCluster(name: string, who: string, reason: string): Promise<void>;
+  isRemovedCluster(name: string): boolean;
+  /** Whether an admin has removed this host from the fleet. */
+  isRemoved(host: string): boolean;
+  /** Records who takes a backup. `heads`: how many events of these logs it must hold at least. */
+  beginBackup(who: string): Promise<{
+    takenMs: number;
+    journal: string;
+    epoch: number;
+    clusters: string[];
+    open: string[];
+    heads: ReadonlyMap<string, number>;
+  }>;
   /** Has its nodes probed again where the last check is some seconds old, and waits briefly for the answers. */
   refresh(cluster: string): Promise<void>;
   /** Probes and plans, changes nothing. Also returns refused plans. */

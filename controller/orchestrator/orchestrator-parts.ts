@@ -6,6 +6,7 @@ import { type HeldDefinitions, onlyInstalled } from "../../shared/products/held-
 import type { Agents } from "../agents/agents.ts";
 import type { PresenceCollector } from "../agents/presence-collector.ts";
 import type { ProbeScheduler } from "../agents/probe-scheduler.ts";
+import type { FleetIdentity } from "../identity/fleet-identity.ts";
 import type { Journal } from "../journal/journal.ts";
 import { ROLL_CALL_PROBE } from "../observations/node-evaluation.ts";
 import type { ObservationStore } from "../observations/observation-store.ts";
@@ -23,6 +24,7 @@ import { ExecutorRegistry } from "./execution/executor-registry.ts";
 import { OrderExecutor } from "./execution/order-executor.ts";
 import type { RunExecutorDependencies } from "./execution/run-executor.ts";
 import { RunStarter } from "./execution/run-starter.ts";
+import { CUT_OFF } from "./finish-restore.ts";
 import { Leadership } from "./leadership.ts";
 import { assignNodes } from "./node-assignment.ts";
 import { BindingRecorder } from "./planning/binding-recorder.ts";
@@ -36,6 +38,8 @@ export interface OrchestratorDependencies {
   readonly name: string;
   readonly journal: Journal;
   readonly agents: Agents;
+  /** Null or left out where there are no members, as in a rehearsal. */
+  readonly fleet?: Pick<FleetIdentity, "members" | "audit"> | null;
   readonly probeScheduler: ProbeScheduler;
   readonly observations: ObservationStore;
   /** Without it, only heartbeats show which agents are there. */
@@ -89,7 +93,13 @@ export function connectParts(given: OrchestratorDependencies) {
   const facts = (cluster: string): Facts => {
     const stored = store.state.facts.get(cluster) ?? noFacts;
     const known = clusters.known.get(cluster);
-    const journal = { id: dependencies.journal.id, newest: store.state.newest.get(cluster) ?? 0 };
+    const life = store.state.restored && runs.last(cluster)?.life;
+    const journal = {
+      id: dependencies.journal.id,
+      newest: store.state.newest.get(cluster) ?? 0,
+      skipTo: store.state.restored?.skipTo ?? 0,
+      isCutOff: life?.is === "ended" && life.verdict === CUT_OFF,
+    };
     return known ? addLostRuns(stored, known, journal, observations.agents) : stored;
   };
   const executors = new ExecutorRegistry({

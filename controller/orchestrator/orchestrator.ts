@@ -6,21 +6,26 @@
 import type { Definition } from "../../shared/definition/schema.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { VERSION } from "../../shared/version.ts";
+import type { AuditEntry } from "../identity/audit-queue.ts";
+import { memberId } from "../identity/members.ts";
 import type { Lease } from "../leadership/lease.ts";
 import type { ObservationStore } from "../observations/observation-store.ts";
 import type { Facts, Plan, PlanOptions } from "../plan/plan-types.ts";
 import type { OperatorRequest } from "../run/operator-request.ts";
 import type { KnownCluster } from "../store/cluster-registry.ts";
 import type { Since } from "../store/event-store.ts";
+import { FLEET_LOG, type FleetEvent, type Restore } from "../store/fleet-events.ts";
 import type { NotifiedEvent } from "../store/notified.ts";
 import { notifiedLog } from "../store/projection.ts";
 import type { RunResults } from "../store/run-results.ts";
 import { storeClusterFile } from "./cluster-files.ts";
 import { declareHostDead } from "./execution/declare-host-dead.ts";
+import { finishRestore } from "./finish-restore.ts";
 import { askHostFacts } from "./host-facts.ts";
 import { type Assignment, assignNodes } from "./node-assignment.ts";
 import type { OrchestratorApi, RunRecord } from "./orchestrator-api.ts";
 import { connectParts, type OrchestratorDependencies, type OrchestratorParts } from "./orchestrator-parts.ts";
+import { releaseNodes, removeCluster } from "./remove-cluster.ts";
 
 /** Interval for recording changed bindings. Plans do not depend on it, because they probe for themselves. */
 const FACTS_EVERY_MS = 2_000;
@@ -51,7 +56,7 @@ export class Orchestrator implements OrchestratorApi {
   async replay(since?: Since): Promise<void> {
     const { store, clusters } = this.#parts;
     await store.replay(since);
-    for (const [cluster, stored] of store.state.files) clusters.add(cluster, stored);
+    clusters.load(store.state.files);
     for (const cluster of clusters.known.keys()) clusters.review(cluster);
   }
 
@@ -63,12 +68,13 @@ export class Orchestrator implements OrchestratorApi {
     );
   }
 
-  /** Starts to lead with this lease: folds the journal and continues every open run. */
-  async lead(lease: Lease): Promise<void> {
+  /** Starts to lead with this lease: folds the journal and continues every open run. After a restore it ends them instead. */
+  async lead(lease: Lease, restore: Restore | null = null): Promise<void> {
     const { leadership, runs, starter, announce } = this.#parts;
     await this.replay();
     const newer = this.whyNotLead();
     if (newer !== null) throw new MusterError("newer-journal", newer);
+    if (restore) await finishRestore(this.#parts.store, restore, lease.epoch, this.#dependencies.clock.wall());
     leadership.begin(lease);
     await this.orders.takeOver();
     for (const run of runs.allOpen()) await starter.takeOver(run, lease);
@@ -88,6 +94,7 @@ export class Orchestrator implements OrchestratorApi {
         if (leadership.mayIssue()) await store.secure();
         if (leadership.mayIssue()) await bindings.record();
         if (leadership.mayIssue()) await store.keepSnapshot();
+        if (leadership.mayIssue()) await this.#dependencies.fleet?.audit.drain(this.#writeAudit);
       } catch (error) {
         this.#dependencies.log.warn({ err: error }, "cannot store facts or a snapshot; trying again at the next turn");
       }
@@ -137,7 +144,7 @@ export class Orchestrator implements OrchestratorApi {
   /** Call this when the installed definitions have changed. Open runs keep the one with which they began. */
   definitionsChanged(): void {
     const { clusters, store, leadership, announce } = this.#parts;
-    for (const [cluster, stored] of store.state.files) clusters.add(cluster, stored);
+    clusters.load(store.state.files);
     for (const { cluster } of clusters.all())
       if (clusters.review(cluster.name) && leadership.mayIssue()) this.assignNodes(cluster.name);
     announce();
@@ -156,6 +163,29 @@ export class Orchestrator implements OrchestratorApi {
     }
     return { known: this.cluster(name), changed };
   }
+
+  async removeCluster(name: string, who: string, reason: string): Promise<void> {
+    this.#parts.leadership.mustLead();
+    await removeCluster(this.#parts, name, who, reason);
+  }
+
+  isRemovedCluster = (name: string): boolean => this.#parts.store.state.removed.has(name);
+  releaseNodes = (host: string): void => releaseNodes(this.#parts, host);
+  isRemoved = (name: string): boolean =>
+    this.#dependencies.fleet?.members.all.get(memberId({ kind: "agent", name }))?.removed === true;
+
+  beginBackup: OrchestratorApi["beginBackup"] = async (who) => {
+    const { leadership, store, journal, clock } = this.#parts;
+    const { epoch } = leadership.mustLead();
+    const takenMs = clock.wall();
+    await this.#writeAudit({ atMs: takenMs, who, action: "backup", subject: `controller/${this.name}` });
+    const { files, runs, orders, heads } = store.state;
+    const open = [...runs.values(), ...orders.values()].filter(({ life }) => life.is !== "ended").map(({ id }) => id);
+    return { takenMs, journal: journal.id, epoch, clusters: [...files.keys()], open, heads: new Map(heads) };
+  };
+
+  #writeAudit = (entry: AuditEntry): Promise<void> =>
+    this.#parts.store.write(FLEET_LOG, { type: "administered", ignorable: true, ...entry } satisfies FleetEvent);
 
   hostFacts: OrchestratorApi["hostFacts"] = (hosts) => {
     this.#parts.leadership.mustLead();

@@ -1,5 +1,6 @@
 /** The orders of the journal, with the runs that their steps have become. */
 import { MusterError } from "../../shared/errors.ts";
+import { numberNext } from "../journal/chain.ts";
 import { stepNow } from "../orders/decide-order.ts";
 import type { Order } from "../orders/order.ts";
 import { ORDER } from "../orders/order-events.ts";
@@ -36,9 +37,9 @@ export class OrderRegistry {
     throw new MusterError("not-found", `there is no order "${id}"`);
   }
 
-  nextId(): string {
+  nextId(): ReturnType<typeof numberNext> {
     const newest = this.all()[0];
-    return `${ORDER}.${(newest ? numberOf(newest.id) : 0) + 1}`;
+    return numberNext(ORDER, newest ? numberOf(newest.id) : 0, this.#store.state.restored?.skipTo ?? 0);
   }
 
   /** The newest run of each step that still counts. */

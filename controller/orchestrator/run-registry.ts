@@ -5,7 +5,7 @@
 import type { Definition } from "../../shared/definition/schema.ts";
 import { MusterError } from "../../shared/errors.ts";
 import type { HeldDefinitions } from "../../shared/products/held-definitions.ts";
-import { numberOf } from "../journal/chain.ts";
+import { numberNext, numberOf } from "../journal/chain.ts";
 import type { Journal } from "../journal/journal.ts";
 import { outlineOf, type RunOutline } from "../run/earlier/run-outline.ts";
 import { fold } from "../run/model/evolve-run.ts";
@@ -99,13 +99,14 @@ export class RunRegistry {
   }
 
   /** `wh.12` if the last run of `wh` was `wh.11`. `used`: the highest number that hosts know. */
-  nextId = (cluster: string, used = 0): string => `${cluster}.${Math.max(this.#newest(cluster), used) + 1}`;
+  nextId = (cluster: string, used = 0): ReturnType<typeof numberNext> =>
+    numberNext(cluster, this.#newest(cluster), Math.max(used, this.#dependencies.store.state.restored?.skipTo ?? 0));
 
   #newest = (cluster: string): number => this.#dependencies.store.state.newest.get(cluster) ?? 0;
 
   /** The newest run of a cluster with a lower number. */
   async #before(cluster: string, number: number): Promise<RunOutline | null> {
-    for (let n = number - 1; n > 0; n -= 1) {
+    for (let n = this.#dependencies.store.state.follows.get(`${cluster}.${number}`) ?? number - 1; n > 0; n -= 1) {
       const id = `${cluster}.${n}`;
       const known = outlineIn(this.#dependencies.store.state, id);
       if (known) return known;

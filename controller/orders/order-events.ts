@@ -13,6 +13,8 @@ export type OrderEventBody =
   | {
       readonly type: "order-created";
       readonly order: string;
+      /** Only if numbers were skipped: the number of the order before, 0 if there is none. */
+      readonly follows?: number;
       readonly verb: OrderVerb;
       readonly steps: readonly SequencedStep[];
       readonly options: PlanOptions;

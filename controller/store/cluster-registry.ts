@@ -66,6 +66,17 @@ export class ClusterRegistry {
     return this.#hosts.get(cluster)?.get(node) ?? null;
   }
 
+  /** Makes the stored files the known clusters. */
+  load(files: ReadonlyMap<string, StoredFile>): void {
+    for (const name of this.known.keys()) if (!files.has(name)) this.delete(name);
+    for (const [name, stored] of files) this.add(name, stored);
+  }
+
+  delete(name: string): void {
+    this.known.delete(name);
+    this.#hosts.delete(name);
+  }
+
   /** If a file is not valid here, logs an error and keeps the previous version of the cluster. */
   add(cluster: string, stored: StoredFile): void {
     const known = this.known.get(cluster);

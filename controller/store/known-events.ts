@@ -6,10 +6,16 @@ import type { ApprovalEvent } from "../approvals/approval-events.ts";
 import type { OrderEvent } from "../orders/order-events.ts";
 import type { FactEvent } from "../run/model/facts.ts";
 import type { RunEvent } from "../run/model/run-events.ts";
+import type { FleetEvent } from "./fleet-events.ts";
 import type { NotifiedEvent } from "./notified.ts";
 
 const KNOWN: Readonly<
-  Record<(RunEvent | OrderEvent | FactEvent | NotifiedEvent | ApprovalEvent)["type"] | "applied", true>
+  Record<
+    | (RunEvent | OrderEvent | FactEvent | NotifiedEvent | ApprovalEvent | FleetEvent)["type"]
+    | "applied"
+    | "cluster-removed",
+    true
+  >
 > = {
   "run-created": true,
   "epoch-began": true,
@@ -39,6 +45,9 @@ const KNOWN: Readonly<
   "fact-seen": true,
   "fact-doubted": true,
   applied: true,
+  "cluster-removed": true,
+  administered: true,
+  restored: true,
   notified: true,
   "approval-asked": true,
   "approval-declined": true,

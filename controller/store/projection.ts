@@ -18,18 +18,16 @@ import { evolve } from "../run/model/evolve-run.ts";
 import { applyFact, type FactEvent, learnFromRun } from "../run/model/facts.ts";
 import type { Run } from "../run/model/run.ts";
 import type { OfOrder, RunEvent } from "../run/model/run-events.ts";
+import { FLEET_LOG, type FleetEvent } from "./fleet-events.ts";
 import { isKnown, newerType } from "./known-events.ts";
 import { applyNotified, type Notified, type NotifiedEvent } from "./notified.ts";
 import { countResult, type RunResults } from "./run-results.ts";
 
 /** An event of CLUSTER.inventory, the log of a cluster's files. */
-export interface AppliedEvent {
-  readonly type: "applied";
-  readonly atMs: number;
-  readonly who: string;
-  readonly file: string;
-  readonly text: string;
-}
+export type InventoryEvent = { readonly atMs: number; readonly who: string } & (
+  | { readonly type: "applied"; readonly file: string; readonly text: string }
+  | { readonly type: "cluster-removed"; readonly reason: string }
+);
 
 /**
  * So many ended runs of a cluster are remembered. More than a list shows by default, and than estimates count. Those of
@@ -51,6 +49,12 @@ export interface StoredState {
   readonly notified: Map<string, readonly Notified[]>;
   /** By cluster: its newest file and the number of versions. */
   readonly files: Map<string, { readonly file: string; readonly text: string; readonly version: number }>;
+  /** By removed cluster: the version of its last file. */
+  readonly removed: Map<string, number>;
+  /** By run that follows skipped numbers: the number of the run before. */
+  readonly follows: Map<string, number>;
+  /** The newest restore from a backup. */
+  restored: Extract<FleetEvent, { type: "restored" }> | null;
   readonly orders: Map<string, Order>;
   /** By plan: what a second person is or was to approve, oldest first. */
   readonly approvals: Map<string, Approval>;
@@ -70,6 +74,9 @@ export const emptyState = (): StoredState => ({
   facts: new Map(),
   notified: new Map(),
   files: new Map(),
+  removed: new Map(),
+  follows: new Map(),
+  restored: null,
   orders: new Map(),
   approvals: new Map(),
   orderRuns: new Map(),
@@ -115,10 +122,11 @@ export function applyEvent(
     const isOfRun = numberOf(log).number !== null && !isOrderId(log);
     if (!isOfRun && !isKnown(event)) return;
     if (isOrderId(log)) applyOrderEvent(state, log, event as OrderEvent);
+    else if (log === FLEET_LOG) applyFleetEvent(state, event as FleetEvent);
     else if (kind === "approvals") applyApprovalEvent(state.approvals, event as ApprovalEvent);
     else if (kind === "facts")
       state.facts.set(cluster, applyFact(state.facts.get(cluster) ?? noFacts, event as FactEvent));
-    else if (kind === "inventory") applyFileEvent(state, cluster, event as AppliedEvent);
+    else if (kind === "inventory") applyFileEvent(state, cluster, event as InventoryEvent);
     else if (kind === "notified")
       state.notified.set(cluster, applyNotified(state.notified.get(cluster) ?? [], event as NotifiedEvent));
     else applyRunEvent(state, log, event as RunEvent, evolved ?? null, edit);
@@ -149,6 +157,7 @@ function applyRunEvent(state: StoredState, log: string, event: RunEvent, evolved
   state.runs.set(log, run);
   if (event.type === "run-created") {
     remember(state, log);
+    if (event.follows !== undefined) state.follows.set(log, event.follows);
     approved(state, log, event);
     if (event.order) {
       const step = stepKey(event.order);
@@ -186,7 +195,29 @@ function runAfter(before: Run | undefined, event: RunEvent, edit: EditMap): Run 
 
 export const stepKey = ({ id, step }: OfOrder) => `${id}/${step}`;
 
-function applyFileEvent(state: StoredState, cluster: string, event: AppliedEvent): void {
-  const version = (state.files.get(cluster)?.version ?? 0) + 1;
-  state.files.set(cluster, { file: event.file, text: event.text, version });
+function applyFileEvent(state: StoredState, cluster: string, event: InventoryEvent): void {
+  const version = state.files.get(cluster)?.version ?? state.removed.get(cluster) ?? 0;
+  if (event.type === "applied") {
+    state.files.set(cluster, { file: event.file, text: event.text, version: version + 1 });
+    state.removed.delete(cluster);
+    return;
+  }
+  state.files.delete(cluster);
+  state.removed.set(cluster, version);
+  doubtCluster(state, cluster, event.atMs);
+}
+
+function applyFleetEvent(state: StoredState, event: FleetEvent): void {
+  if (event.type !== "restored") return;
+  state.restored = event;
+  for (const cluster of state.files.keys()) doubtCluster(state, cluster, event.atMs);
+}
+
+/** The journal misses a part of this cluster's life: its leaders may have changed, and its approvals may have been answered. */
+function doubtCluster({ facts, approvals }: StoredState, cluster: string, atMs: number): void {
+  for (const { binding, node } of Object.values(facts.get(cluster)?.bindings ?? {}))
+    facts.set(cluster, applyFact(facts.get(cluster) ?? noFacts, { type: "fact-doubted", atMs, binding, node }));
+  for (const { id, wants, untilMs } of approvals.values())
+    if (wants.clusters.includes(cluster))
+      endApproval(approvals, id, atMs < untilMs ? { is: "outdated", atMs } : { is: "expired", atMs: untilMs });
 }

@@ -15,7 +15,7 @@ import { joiningAdvice, unreachableAdvice } from "../messages/unreachable-hosts.
 export function inventoryCalls({
   orchestrator,
   onFault,
-}: ApiContext): Pick<FleetHandlers, "ListClusters" | "ListHosts" | "ListProducts" | "Apply"> {
+}: ApiContext): Pick<FleetHandlers, "ListClusters" | "ListHosts" | "ListProducts" | "Apply" | "RemoveCluster"> {
   return {
     ListClusters: unary(() => ({ clusters: orchestrator.clusters().map(clusterInfo) }), onFault),
     ListHosts: unary(async ({ facts }) => {
@@ -25,6 +25,19 @@ export function inventoryCalls({
       return { hosts, advice: hostsAdvice(orchestrator), collecting: orchestrator.collecting() };
     }, onFault),
     ListProducts: unary(() => ({ products: productsView(orchestrator) }), onFault),
+    RemoveCluster: unary(
+      ({ name, who, reason }) =>
+        leading(orchestrator, async () => {
+          requireFields({ name, who });
+          const { debts } = orchestrator.facts(name);
+          await orchestrator.removeCluster(name, who, reason);
+          return {
+            name,
+            warnings: debts.map(({ node, what, run }) => `Not restored on ${node}: ${what} (run ${run})`),
+          };
+        }),
+      onFault,
+    ),
     Apply: unary(
       ({ file, text, who }) =>
         leading(orchestrator, async () => {

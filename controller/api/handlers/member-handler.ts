@@ -1,21 +1,37 @@
-/** Answers who belongs to the fleet, invites and removes. Every controller answers, without NATS and without a leader. */
+/** Answers who belongs to the fleet, invites and removes. Every controller answers, without NATS and without a leader; only a backup needs both. */
 import type { Clock } from "../../../shared/clock.ts";
 import { MusterError } from "../../../shared/errors.ts";
-import { unary } from "../../../shared/grpc/handlers.ts";
+import { streaming, unary } from "../../../shared/grpc/handlers.ts";
 import { IDENTITY_KINDS, type IdentityKind } from "../../../shared/identity/identity.ts";
 import type { FleetHandlers } from "../../../shared/wire/generated/muster/controller/v1/Fleet.ts";
 import type { MemberInput as MemberMessage } from "../../../shared/wire/generated/muster/controller/v1/Member.ts";
+import type { TokenInput } from "../../../shared/wire/generated/muster/controller/v1/Token.ts";
+import { createBackup } from "../../backup/create-backup.ts";
 import type { FleetIdentity } from "../../identity/fleet-identity.ts";
-import type { Member } from "../../identity/members.ts";
+import { formatTokenId, type UnusedToken } from "../../identity/invitations.ts";
+import { type Member, rightsOfPerson } from "../../identity/members.ts";
 import { ROLES, type Role } from "../../identity/roles.ts";
-import { requireFields } from "../context.ts";
+import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
+import { leading, requireFields } from "../context.ts";
 
 /** `fleet` null: a rehearsal, which nobody can join. `reachedAt`: this controller's HOST:PORT for other hosts. */
 export function memberCalls(
   fleet: FleetIdentity | null,
   reachedAt: () => string,
   clock: Clock,
-): Pick<FleetHandlers, "ListMembers" | "Invite" | "RemoveMember"> {
+  getOrchestrator: () => OrchestratorApi | null = () => null,
+): Pick<
+  FleetHandlers,
+  | "ListMembers"
+  | "Invite"
+  | "RemoveMember"
+  | "SetRole"
+  | "ListTokens"
+  | "WithdrawToken"
+  | "WhoAmI"
+  | "Logout"
+  | "Backup"
+> {
   const mustHave = (): FleetIdentity => {
     if (fleet) return fleet;
     throw new MusterError("not-allowed", "a rehearsal has no members: everything runs as you");
@@ -28,16 +44,63 @@ export function memberCalls(
       const about = {
         kind: kindOf(kind),
         name,
-        role: roleOf(kind, role),
+        role: kind === "user" ? parseRole(role) : null,
         clusters: clusters.length > 0 ? clusters : null,
       };
       return { ...mustHave().invite({ ...about, who }, clock.wall()), controller: reachedAt() };
     }, quiet),
     RemoveMember: unary(({ kind, name, who }) => {
       requireFields({ kind, name, who });
-      return memberMessage(mustHave().remove(kindOf(kind), name, who, clock.wall()));
+      const removed = mustHave().remove(kindOf(kind), name, who, clock.wall());
+      return { ...memberMessage(removed), warnings: kind === "agent" ? warnOfClusters(getOrchestrator(), name) : [] };
+    }, quiet),
+    SetRole: unary(({ name, role, scope, allClusters, who }) => {
+      requireFields({ name, who });
+      if (allClusters && scope.length > 0) throw new MusterError("bad-input", "name some clusters or all, not both");
+      const clusters = scope.length > 0 ? scope : allClusters ? null : undefined;
+      return memberMessage(mustHave().setRole(name, parseRole(role), clusters, { who, atMs: clock.wall() }));
+    }, quiet),
+    ListTokens: unary(() => ({ tokens: mustHave().listTokens(clock.wall()).map(encodeToken) }), quiet),
+    WithdrawToken: unary(({ id, who }) => {
+      requireFields({ id, who });
+      return { tokens: mustHave().withdrawTokens(id, { who, atMs: clock.wall() }).map(encodeToken) };
+    }, quiet),
+    WhoAmI: unary(({ who, user }) => {
+      const rights = user === "" ? { role: "admin", clusters: null } : rightsOfPerson(mustHave().members.all, user);
+      return { name: who, role: rights?.role ?? "", clusters: [...(rights?.clusters ?? [])], controller: reachedAt() };
+    }, quiet),
+    Logout: unary(({ user }) => {
+      if (user === "") throw new MusterError("bad-input", "root on a controller's host has no login to end");
+      return memberMessage(mustHave().remove("user", user, user, clock.wall()));
+    }, quiet),
+    Backup: streaming(async function* ({ who }) {
+      const orchestrator = getOrchestrator();
+      if (!orchestrator)
+        throw new MusterError("bus-away", "the controller is waiting for NATS, which holds the journal");
+      const { state } = mustHave();
+      for await (const data of await leading(orchestrator, () => createBackup(orchestrator, state, who)))
+        yield { data };
     }, quiet),
   };
+}
+
+function warnOfClusters(orchestrator: OrchestratorApi | null, host: string): string[] {
+  if (!orchestrator) return [`Clusters may still use ${host}. Once NATS is back, see: muster hosts`];
+  return orchestrator.clusters().flatMap(({ cluster: { name, nodes } }) => {
+    const here = nodes.filter((node) => node.host === host).map((node) => node.name);
+    if (here.length === 0) return [];
+    return [
+      `${name} still has ${here.join(", ")} on ${host}, which Muster can no longer see. Change its cluster file, or: muster host add ${host}`,
+      ...orchestrator
+        .openRuns(name)
+        .map(({ run }) => `${run.id} is open and may wait for that host: muster why ${name}`),
+    ];
+  });
+}
+
+function encodeToken(token: UnusedToken): TokenInput {
+  const { kind, name, role, clusters, who, untilMs } = token;
+  return { id: formatTokenId(token), kind, name, role: role ?? "", clusters: [...(clusters ?? [])], who, untilMs };
 }
 
 const memberMessage = ({ kind, name, role, clusters, who, atMs, removed }: Member): MemberMessage => ({
@@ -56,9 +119,7 @@ function kindOf(text: string): IdentityKind {
   throw new MusterError("bad-input", `kind is "${text}"; write one of ${IDENTITY_KINDS.join(", ")}`);
 }
 
-/** People have a role, hosts and controllers have none. */
-function roleOf(kind: string, text: string): Role | null {
-  if (kind !== "user") return null;
+function parseRole(text: string): Role {
   const role = ROLES.find((one) => one === text);
   if (role) return role;
   throw new MusterError("bad-input", `role is "${text}"; write one of ${ROLES.join(", ")}`);

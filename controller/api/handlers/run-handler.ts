@@ -28,7 +28,7 @@ export function runCalls(
   const { orchestrator, clock, onFault } = context;
   return {
     ListRuns: unary(async ({ cluster, limit }) => {
-      if (cluster !== "") orchestrator.cluster(cluster);
+      if (cluster !== "" && !orchestrator.isRemovedCluster(cluster)) orchestrator.cluster(cluster);
       const runs = await orchestrator.listRuns(cluster || null, limit || RUNS_LISTED);
       const sentences = new Map(orchestrator.openRuns(cluster || null).map(({ run, sentence }) => [run.id, sentence]));
       return { runs: runs.map((run) => runInfo(run, sentences.get(run.id) ?? "")) };

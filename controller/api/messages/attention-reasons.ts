@@ -6,6 +6,7 @@ export const ATTENTION_REASONS = [
   "dead-host-answers",
   "nats-unreachable",
   "agent-silent",
+  "host-removed",
   "agent-hindered",
   "node-differs",
   "cluster-stopped",

@@ -24,7 +24,9 @@ export function attention(
   unreachable: ReadonlySet<string>,
   wallMs: number,
 ): AttentionInput[] {
-  const hosts = hostsOf(orchestrator, now);
+  const hosts = new Map(hostsOf(orchestrator, now));
+  const removed = [...hosts.keys()].filter(orchestrator.isRemoved);
+  for (const host of removed) hosts.delete(host);
   const unreached = [...hosts.keys()].filter((host) => unreachable.has(host)).sort();
   const found = [
     ...paused(orchestrator, now, wallMs),
@@ -32,6 +34,7 @@ export function attention(
     ...orderPaused(orchestrator, now, wallMs),
     ...unapproved(orchestrator, now, wallMs),
     ...cannotReport(unreached),
+    ...reportRemoved(removed),
     // Agents report through NATS: without it, their silence says nothing.
     ...(orchestrator.natsAwaySince() === null ? [...silentAgents(hosts, unreached), ...degradedAgents(hosts)] : []),
     ...nodes(now, hosts),
@@ -106,6 +109,12 @@ function unapproved(orchestrator: OrchestratorApi, { known }: CurrentCluster, wa
     const message = `${who} asks to ${what}, and a second person must approve it within ${inOneUnit(untilMs - wallMs)}`;
     return { reason: "approval-waiting", message, command: `muster approve ${id}` };
   });
+}
+
+function reportRemoved(hosts: readonly string[]): Found[] {
+  if (hosts.length === 0) return [];
+  const message = `removed from the fleet, but still in the cluster file: ${list(hosts)}`;
+  return [{ reason: "host-removed", message, command: "muster hosts" }];
 }
 
 function cannotReport(unreached: readonly string[]): Found[] {

@@ -16,6 +16,8 @@ export function hindrancesOf(orchestrator: OrchestratorApi, { run }: RunRecord):
 }
 
 function silent(orchestrator: OrchestratorApi, host: string): string[] {
+  if (orchestrator.isRemoved(host))
+    return [`${host} was removed from the fleet. To let it back in: muster host add ${host}`];
   const { is } = agentPresence(orchestrator.observations, host, orchestrator.now());
   if (is !== "silent" && is !== "never-seen") return [];
   return [`The agent on ${host} is not heard: see muster hosts, and there systemctl status muster-agent.`];

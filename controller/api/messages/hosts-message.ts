@@ -12,7 +12,7 @@ import type { KnownCluster } from "../../store/cluster-registry.ts";
 import { wireAge } from "./age.ts";
 
 export function hostsView(
-  orchestrator: Pick<OrchestratorApi, "clusters" | "observations" | "now" | "name" | "epoch">,
+  orchestrator: Pick<OrchestratorApi, "clusters" | "observations" | "now" | "name" | "epoch" | "isRemoved">,
 ): HostInfoInput[] {
   const clusters = orchestrator.clusters();
   const declared = clusters.flatMap(({ cluster }) => cluster.nodes.map((node) => node.host));
@@ -20,6 +20,7 @@ export function hostsView(
   const controller = { name: orchestrator.name, epoch: orchestrator.epoch() };
   return hosts.map((host) => {
     const view = hostView(orchestrator.observations, clusters, host, orchestrator.now());
+    if (orchestrator.isRemoved(host)) return { ...view, state: "REMOVED", degraded: "" };
     const ignored = ignoredEpoch(orchestrator.observations, host, controller);
     return ignored === null ? view : { ...view, degraded: ignored };
   });

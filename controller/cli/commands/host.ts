@@ -1,38 +1,34 @@
 /** `muster host add|remove|dead HOST`: lets a host join the fleet, or not any more; declares it dead, so that open runs continue without it. */
-import { Argument, type Command } from "commander";
+import type { Command } from "commander";
 import type { CliContext, RunCommand } from "../context/cli-context.ts";
 import { currentUser } from "../context/current-user.ts";
 import { examples } from "../context/examples.ts";
 import { EXIT } from "../context/exit-codes.ts";
 import { printResult } from "../context/print-result.ts";
 import { UsageError } from "../context/usage-error.ts";
+import { addMemberCommands, shareFlags } from "./subcommands.ts";
 
-interface Flags {
-  readonly reason: string;
-  readonly offline?: boolean;
-}
+const HOST = "the host, as cluster files name it";
 
 export function addHost(program: Command, act: RunCommand): void {
-  const command = program
-    .command("host")
-    .summary("let a host join or leave the fleet, or declare it dead: its open commands end with an unknown result")
-    .addArgument(new Argument("<word>", "what to do").choices(["add", "remove", "dead"]))
-    .argument("<host>", "the host, as cluster files name it")
-    .option("--reason <text>", "dead: how you know, written down with each open run", "")
-    .option("--offline", "add: as root on the controller's host, without calling the controller");
+  const command = program.command("host").summary("add or remove a host, or declare it dead");
   examples(command, [
     ["muster host add bi-03", "prints what to type on bi-03, and a token"],
     ['muster host dead db-07 --reason "mainboard burnt, powered off"', "only where nothing can run there any more"],
   ]);
-  command.action((word: string, host: string, flags: Flags, self: Command) =>
-    act(self, async (context) => {
-      const { invite } = await import("../client/invite.ts");
-      const { removeMember } = await import("../client/remove-member.ts");
-      if (word === "add") return invite(context, { kind: "agent", name: host, offline: flags.offline === true });
-      if (word === "remove") return removeMember(context, "agent", host);
-      return hostDead(context, host, flags.reason);
-    }),
+  addMemberCommands(command, act, "agent", HOST).option(
+    "--offline",
+    "as root on the controller's host, without calling the controller",
   );
+  command
+    .command("dead")
+    .description("declare a host dead: its open commands end with an unknown result")
+    .argument("<host>", HOST)
+    .option("--reason <text>", "how you know, recorded with each open run", "")
+    .action((host: string, { reason }: { readonly reason: string }, self: Command) =>
+      act(self, (context) => hostDead(context, host, reason)),
+    );
+  shareFlags(command);
 }
 
 async function hostDead(context: CliContext, host: string, reason: string): Promise<number> {

@@ -1,11 +1,16 @@
-/** `muster login HOST:PORT`: trades a token for a certificate in your name, which all later commands use. */
+/** `muster login HOST:PORT`: trades a token for a certificate in your name, which all later commands use. Also `whoami` and `logout`. */
+
+import { rmSync } from "node:fs";
 import type { Command } from "commander";
 import { ENDPOINT } from "../../../shared/config/endpoint.ts";
+import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import type { CliContext, RunCommand } from "../context/cli-context.ts";
+import { currentUser } from "../context/current-user.ts";
 import { examples } from "../context/examples.ts";
 import { EXIT } from "../context/exit-codes.ts";
+import { printResult } from "../context/print-result.ts";
 import { UsageError } from "../context/usage-error.ts";
-import { loginFiles } from "../login-files.ts";
+import { loginFiles, readLogin } from "../login-files.ts";
 
 /** A token has 53 characters. */
 const MOST_TOKEN_BYTES = 1_000;
@@ -17,6 +22,10 @@ export function addLogin(program: Command, act: RunCommand): void {
     .argument("<host:port>", "the controller");
   examples(command, [["muster login db-admin:7410", "asks for the token that `muster user add` printed"]]);
   command.action((controller: string, _: object, self: Command) => act(self, (context) => login(context, controller)));
+  const whoami = program.command("whoami").summary("your name and role, as the controller knows them");
+  examples(whoami, [["muster whoami", "and which controller you use"]]).action(() => act(whoami, showCaller));
+  const logout = program.command("logout").summary("revoke your certificate and delete it here");
+  examples(logout, [["muster logout", "the next login needs a new token"]]).action(() => act(logout, logOut));
 }
 
 async function login({ terminal, settings }: CliContext, controller: string): Promise<number> {
@@ -30,5 +39,38 @@ async function login({ terminal, settings }: CliContext, controller: string): Pr
   const { name } = await joinFleet({ controller, token, kind: "user", name: "", files: files.tls });
   replaceFileSync(files.controller, `${controller}\n`);
   terminal.out(settings.output === "json" ? JSON.stringify({ name, controller }) : `You are ${name} at ${controller}.`);
+  return EXIT.done;
+}
+
+async function showCaller(context: CliContext): Promise<number> {
+  const caller = await (await context.fleet()).call("WhoAmI", { who: currentUser(context.terminal.env) });
+  const { name, role, clusters, controller } = caller;
+  printResult(context, caller, () =>
+    sanitize(`You are ${name} at ${controller}: ${role} of ${clusters.join(", ") || "all clusters"}.`),
+  );
+  return EXIT.done;
+}
+
+/** Only the stored login, whatever certificate the flags name. Its files are deleted even if no controller answers. */
+async function logOut(context: CliContext): Promise<number> {
+  const { terminal, settings } = context;
+  const stored = readLogin(terminal.env);
+  let revoked = false;
+  if (stored) {
+    const { openSession } = await import("../client/session.ts");
+    try {
+      const session = openSession(settings.controller, stored.tls);
+      await session.call("Logout", {}).finally(session.close);
+      revoked = true;
+    } catch (error) {
+      terminal.err(sanitize(`! The certificate was not revoked: ${(error as Error).message}`));
+      terminal.err("  Copies of it and console sessions end with: muster user remove NAME");
+    }
+    for (const file of [...Object.values(stored.tls), loginFiles(terminal.env).controller])
+      rmSync(file, { force: true });
+  }
+  printResult(context, { controller: stored?.controller ?? "", revoked }, () =>
+    stored ? `Logged out of ${stored.controller}.` : "You are not logged in.",
+  );
   return EXIT.done;
 }

@@ -1,40 +1,50 @@
-/** `muster user add|remove NAME`: who may use the controller, and for what. */
+/** `muster user add|role|remove NAME`: who may use the controller, and for what. */
 import { Argument, type Command, Option } from "commander";
+import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import { ROLES } from "../../identity/roles.ts";
-import type { RunCommand } from "../context/cli-context.ts";
+import type { CliContext, RunCommand } from "../context/cli-context.ts";
+import { currentUser } from "../context/current-user.ts";
 import { examples } from "../context/examples.ts";
+import { EXIT } from "../context/exit-codes.ts";
+import { printResult } from "../context/print-result.ts";
+import { addMemberCommands, shareFlags } from "./subcommands.ts";
 
-interface Flags {
-  readonly role: string;
+interface ScopeFlags {
   readonly cluster?: string[];
+  readonly allClusters?: boolean;
 }
 
+const ROLE = "viewers see everything, approvers also approve, operators also run, admins also decide who belongs";
+const SCOPE = ["--cluster <name...>", "the role is for these clusters only; others can be seen"] as const;
+
 export function addUser(program: Command, act: RunCommand): void {
-  const command = program
-    .command("user")
-    .summary("let a person use the controller, or not any more")
-    .addArgument(new Argument("<word>", "what to do").choices(["add", "remove"]))
-    .argument("<name>", "the person, as runs will name them")
-    .addOption(
-      new Option(
-        "--role <role>",
-        "viewers see everything, approvers also approve, operators also run, admins also decide who belongs",
-      )
-        .choices(ROLES)
-        .default("viewer"),
-    )
-    .option("--cluster <name...>", "the role is for these clusters only; others can be seen");
+  const command = program.command("user").summary("add or remove a user, or change a role");
   examples(command, [
     ["muster user add ann --role operator", "prints a token for `muster login`"],
+    ["muster user role ann admin", "needs no new login"],
     ["muster user remove ann", "takes effect at once"],
   ]);
-  command.action((word: string, name: string, { role, cluster = [] }: Flags, self: Command) =>
-    act(self, async (context) => {
-      const { invite } = await import("../client/invite.ts");
-      const { removeMember } = await import("../client/remove-member.ts");
-      return word === "add"
-        ? invite(context, { kind: "user", name, role, clusters: cluster })
-        : removeMember(context, "user", name);
-    }),
+  addMemberCommands(command, act, "user", "the person, as runs will name them")
+    .addOption(new Option("--role <role>", ROLE).choices(ROLES).default("viewer"))
+    .option(...SCOPE);
+  shareFlags(command);
+  command
+    .command("role <name>")
+    .description("change a user's role; without a flag, for the same clusters as before")
+    .addArgument(new Argument("<role>", ROLE).choices(ROLES))
+    .option(...SCOPE)
+    .option("--all-clusters", "the role is for every cluster")
+    .action((name: string, role: string, flags: ScopeFlags, self: Command) =>
+      act(self, (context) => setRole(context, name, role, flags)),
+    );
+}
+
+async function setRole(context: CliContext, name: string, role: string, flags: ScopeFlags): Promise<number> {
+  const { cluster: scope = [], allClusters = false } = flags;
+  const who = currentUser(context.terminal.env);
+  const member = await (await context.fleet()).call("SetRole", { name, role, scope, allClusters, who });
+  printResult(context, member, () =>
+    sanitize(`${name} is now ${role} of ${member.clusters.join(", ") || "all clusters"}.`),
   );
+  return EXIT.done;
 }

@@ -50,8 +50,13 @@ export function commandTree(program: Command): CommandTree {
 }
 
 /** Of a command that has commands of its own. */
-const wordsOf = (inner: readonly Command[]): Candidates[] =>
-  inner.length === 0 ? [] : [{ are: "these", words: inner.map((one) => one.name()) }, { are: "files" }];
+function wordsOf(inner: readonly Command[]): Candidates[] {
+  if (inner.length === 0) return [];
+  const next = inner
+    .flatMap((one) => one.registeredArguments.slice(0, 1).map(wordOf))
+    .find(({ are }) => are !== "anything");
+  return [{ are: "these", words: inner.map((one) => one.name()) }, next ?? { are: "anything" }];
+}
 
 function flagOf(option: Option): FlagTree {
   const names = [option.short, option.long].filter((name) => typeof name === "string");

@@ -34,8 +34,11 @@ const ELSEWHERE: Readonly<Record<string, string>> = {
  * flag.
  */
 export function didYouMean(program: Command, command: Command, typed: string): string | null {
-  const known = typed.startsWith("-") ? flagsOf([command, program]) : namesOf(program);
-  const near = nearest(typed, [...known, ...Object.keys(ELSEWHERE)]);
+  const known = typed.startsWith("-") ? flagsOf([command, program]) : namesOf(command);
+  const near = nearest(typed, [
+    ...known,
+    ...(command === program || typed.startsWith("-") ? Object.keys(ELSEWHERE) : []),
+  ]);
   const words = near.map((name) => (known.includes(name) ? name : (ELSEWHERE[name] ?? name)));
   return words.length > 0 ? `did you mean ${words.join(", or ")}?` : null;
 }

@@ -94,6 +94,7 @@ function listedHosts(hosts: readonly string[]): string {
 const HOST_STATES: Readonly<Record<string, string>> = {
   PRESENT: "present",
   SILENT: "SILENT",
+  REMOVED: "REMOVED",
   NEVER_SEEN: "NEVER SEEN",
   STATE_UNSPECIFIED: "awaited",
 } satisfies Record<HostInfo["state"], string>;

@@ -42,6 +42,7 @@ export function HostsPage() {
 const STATES: Readonly<Record<string, string>> = {
   PRESENT: "present",
   SILENT: "silent",
+  REMOVED: "removed",
   NEVER_SEEN: "never seen",
   STATE_UNSPECIFIED: "unknown",
 };

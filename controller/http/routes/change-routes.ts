@@ -19,6 +19,13 @@ export const CHANGE_ROUTES: readonly Route[] = [
     }),
     request: ({ file, text }, { who }) => ({ file, text, who }),
   }),
+  callRoute("DELETE", "/v1/clusters/{cluster}", {
+    says: "Removes a cluster. Keeps its history and does not touch its database.",
+    rpc: "RemoveCluster",
+    query: z.strictObject({ reason }),
+    body: null,
+    request: (input, { who }) => ({ name: input.cluster, reason: input.reason, who }),
+  }),
   callRoute("POST", "/v1/clusters/{cluster}/plans", {
     says: "What a procedure would do now. Checks every node and changes nothing. A refused plan says what would make it pass.",
     rpc: "MakePlan",

@@ -37,6 +37,13 @@ export const READ_ROUTES: readonly Route[] = [
     body: null,
     request: () => ({}),
   }),
+  callRoute("GET", "/v1/tokens", {
+    says: "The unused tokens of this controller, without their secrets.",
+    rpc: "ListTokens",
+    query: nothing,
+    body: null,
+    request: () => ({}),
+  }),
   callRoute("GET", "/v1/members", {
     says: "Who belongs to the fleet.",
     rpc: "ListMembers",

@@ -1,5 +1,5 @@
 /** The events of one log as an audit needs them: their hashes, and the hashes that they name. Pure. */
-import { hashOf } from "../chain.ts";
+import { hashOf, readFollows } from "../chain.ts";
 import { decodeBody, type Entry } from "../journal-entry.ts";
 
 export interface Link {
@@ -9,6 +9,8 @@ export interface Link {
   readonly after: string | null;
   /** Of the leader that wrote it. */
   readonly epoch: number;
+  /** Of the first event after skipped numbers: the number before them. */
+  readonly follows?: number | undefined;
   /** False if it is no event of Muster. */
   readonly isEvent: boolean;
 }
@@ -29,8 +31,8 @@ export const chainedLog = (entries: readonly Entry[]): readonly Link[] =>
 function linkOf({ n, body }: Entry): Link {
   const hash = hashOf(body);
   try {
-    const { after = null, by } = decodeBody(body);
-    return { n, hash, after, epoch: by.epoch, isEvent: true };
+    const { after = null, by, event } = decodeBody(body);
+    return { n, hash, after, epoch: by.epoch, follows: readFollows(event), isEvent: true };
   } catch {
     return { n, hash, after: null, epoch: 0, isEvent: false };
   }

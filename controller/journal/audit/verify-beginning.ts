@@ -6,7 +6,7 @@ import { type Finding, isChained, type Link } from "./chained-log.ts";
 export function verifyBeginning(log: string, logs: ReadonlyMap<string, readonly Link[]>): Finding[] {
   const first = logs.get(log)?.[0];
   if (first?.n !== 1 || !first.isEvent) return [];
-  const name = logBefore(log);
+  const name = logBefore(log, first);
   if (name === null)
     return first.after === null ? [] : [{ log, n: 1, says: "is not the first one: it names an event before it" }];
   const before = logs.get(name);

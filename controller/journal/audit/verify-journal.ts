@@ -25,7 +25,7 @@ export function verifyJournal(stored: readonly StoredEvent[], seals: readonly Se
     events: stored.length,
     notChained: [...logs].flatMap(([log, links]) => notChained(log, links)),
     findings: inOrder([
-      ...missingRuns([...logs.keys()]),
+      ...missingRuns(logs),
       ...[...logs].flatMap(([log, links]) => [...verifyLog(log, links), ...verifyBeginning(log, logs)]),
       ...verifySeals(logs, seals),
     ]),
@@ -47,15 +47,16 @@ function notChained(log: string, links: readonly Link[]): Verified["notChained"]
   return [{ log, events: links.filter(({ after }) => after === null).length }];
 }
 
-/** Runs of a cluster, and orders, are numbered from 1 without a gap. */
-function missingRuns(logs: readonly string[]): Finding[] {
-  const numbered = Map.groupBy(logs.map(numberOf), ({ series }) => series);
+/** Runs of a cluster, and orders, are numbered from 1 without a gap, unless the one after it says so. */
+function missingRuns(logs: ReadonlyMap<string, readonly Link[]>): Finding[] {
+  const numbered = Map.groupBy(logs.keys().map(numberOf), ({ series }) => series);
   return [...numbered].flatMap(([series, found]) => {
     const numbers = [0, ...found.flatMap(({ number }) => number ?? [])].toSorted((a, b) => a - b);
     return numbers.flatMap((number, i) => {
       const next = numbers[i + 1] ?? number + 1;
-      if (next === number + 1) return [];
-      const until = next > number + 2 ? `, and all until ${series}.${next - 1}` : "";
+      const last = logs.get(`${series}.${next}`)?.[0]?.follows ?? next - 1;
+      if (last <= number) return [];
+      const until = last > number + 1 ? `, and all until ${series}.${last}` : "";
       return [{ log: `${series}.${number + 1}`, n: null, says: `is missing${until}` }];
     });
   });

@@ -126,11 +126,12 @@ export class OrderExecutor implements OrderApi {
       );
     // Planning takes time, and somebody may have started a run of one of the clusters meanwhile.
     for (const name of clusters) this.#dependencies.mustBeFree(name);
-    const id = this.#orders.nextId();
+    const { id, ...gap } = this.#orders.nextId();
     const { verb, steps } = plan;
     await this.#write(id, {
       type: "order-created",
       order: id,
+      ...gap,
       ...about,
       verb,
       steps,

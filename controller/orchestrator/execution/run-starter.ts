@@ -68,6 +68,8 @@ export class RunStarter {
     );
   }
 
+  isStarting = (cluster: string): boolean => this.#starting.has(cluster);
+
   /** What the same request has started before, also at another controller. */
   async #startedBefore({ cluster, key }: StartRunRequest): Promise<RequestedBefore<StartedRun> | null> {
     const { runs, leadership } = this.#dependencies;
@@ -149,10 +151,11 @@ export class RunStarter {
     const { cluster, text, definition } = known;
     const { who, reason, ticket, onPause, options, order, key, approval } = request;
     const { debts, lastLostRun } = facts(cluster.name);
-    const id = runs.nextId(cluster.name, lastLostRun);
+    const { id, ...gap } = runs.nextId(cluster.name, lastLostRun);
     await this.#write(lease, id, {
       type: "run-created",
       run: id,
+      ...gap,
       cluster,
       clusterText: text,
       digest: definition.digest,

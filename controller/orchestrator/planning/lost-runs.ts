@@ -11,7 +11,14 @@ import type { KnownCluster } from "../../store/cluster-registry.ts";
 export function addLostRuns(
   facts: Facts,
   { cluster, definition }: Pick<KnownCluster, "cluster" | "definition">,
-  journal: { readonly id: string; readonly newest: number },
+  journal: {
+    readonly id: string;
+    readonly newest: number;
+    /** A restore skipped the numbers up to this one. */
+    readonly skipTo?: number;
+    /** A restore ended the newest run, so the journal may lack its last commands. */
+    readonly isCutOff?: boolean;
+  },
   agents: ObservationStore["agents"],
 ): Facts {
   let last = journal.newest;
@@ -20,15 +27,16 @@ export function addLostRuns(
     const heartbeat = agents.get(host)?.heartbeat;
     const runs = heartbeat?.journal === journal.id && heartbeat.runs.find((one) => one.cluster === cluster.name);
     // The other hosts would refuse to close a run that is further ahead.
-    if (!runs || runs.newest >= journal.newest + LIMITS.runsAhead) continue;
+    if (!runs || runs.newest >= Math.max(journal.newest, journal.skipTo ?? 0) + LIMITS.runsAhead) continue;
     last = Math.max(last, runs.newest);
     for (const { run, node, action, atMs } of runs.started) {
-      const owes = run > journal.newest && node === name && definition.actions[action]?.owes;
+      const isLost = run > journal.newest || (run === journal.newest && journal.isCutOff);
+      const owes = isLost && node === name && definition.actions[action]?.owes;
       if (!owes || debts.some((debt) => debt.node === node && debt.what === owes.what)) continue;
       debts.push({ node, what: owes.what, was: "", paidBy: owes.paidBy, run: `${cluster.name}.${run}`, atMs });
     }
   }
-  if (last === journal.newest) return facts;
+  if (last === journal.newest && debts.length === facts.debts.length) return facts;
   const unconfirmed = Object.values(facts.bindings).map(
     (fact) => [fact.binding, { ...fact, standing: "seen" }] as const,
   );

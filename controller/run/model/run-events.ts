@@ -46,6 +46,8 @@ export type RunEventBody =
       readonly type: "run-created";
       readonly run: string;
       readonly cluster: Cluster;
+      /** Only if numbers were skipped: the number of the run before, 0 if there is none. */
+      readonly follows?: number;
       readonly clusterText: string;
       readonly digest: string;
       readonly plan: JournalledPlan;

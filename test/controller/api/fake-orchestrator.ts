@@ -197,6 +197,10 @@ export class FakeOffice implements OrchestratorApi {
   }
 
   factsOfHosts: Awaited<ReturnType<OrchestratorApi["hostFacts"]>> = new Map();
+  isRemoved = (_host: string) => false;
+  isRemovedCluster = () => false;
+  removeCluster = async (name: string) => void this.cluster(name);
+  beginBackup = async () => ({ takenMs: 0, journal: "j", epoch: 1, clusters: [], open: [], heads: new Map() });
   hostFacts = async () => this.factsOfHosts;
   readonly refreshed: string[] = [];
   refresh = async (cluster: string) => void this.refreshed.push(cluster);

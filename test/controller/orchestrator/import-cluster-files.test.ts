@@ -20,6 +20,7 @@ test("a controller that may not write for a moment imports the rest of its clust
   let starved = false;
   const orchestrator = {
     clusters: () => [],
+    isRemovedCluster: () => false,
     warnOf: () => {},
     leading: () => (starved ? { leads: false as const, leader: null } : { leads: true as const }),
     apply: async (file: string) => {

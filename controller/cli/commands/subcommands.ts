@@ -1,0 +1,55 @@
+/** What the commands with subcommands share. */
+import { type Command, Option } from "commander";
+import type { IdentityKind } from "../../../shared/identity/identity.ts";
+import { sanitize } from "../../../shared/parsers/sanitize.ts";
+import type { RunCommand } from "../context/cli-context.ts";
+import { currentUser } from "../context/current-user.ts";
+import { EXIT } from "../context/exit-codes.ts";
+import { printResult } from "../context/print-result.ts";
+
+/** Accepts the flags of the subcommands so far anywhere after the group's name, as released scripts write them. */
+export function shareFlags(group: Command): void {
+  const options = new Map(group.commands.flatMap(({ options }) => options.map((one) => [one.flags, one])));
+  for (const { flags, argChoices } of options.values()) {
+    const option = new Option(flags).hideHelp();
+    group.addOption(argChoices ? option.choices(argChoices) : option);
+  }
+  group.hook("preAction", (_, command) => {
+    for (const [name, value] of Object.entries(group.opts())) command.setOptionValue(name, value);
+  });
+}
+
+interface InviteFlags {
+  readonly role?: string;
+  readonly cluster?: readonly string[];
+  readonly offline?: boolean;
+}
+
+/** Adds `add` and `remove` for one kind of member. Returns `add`, for flags of its own. */
+export function addMemberCommands(group: Command, act: RunCommand, kind: IdentityKind, nameHelp: string): Command {
+  const argument = kind === "agent" ? "<host>" : "<name>";
+  const add = group
+    .command("add")
+    .description("print a token and the command to join with")
+    .argument(argument, nameHelp)
+    .action((name: string, { role = "", cluster = [], offline = false }: InviteFlags, self: Command) =>
+      act(self, async (context) => {
+        const { invite } = await import("../client/invite.ts");
+        return invite(context, { kind, name, role, clusters: cluster, offline });
+      }),
+    );
+  group
+    .command("remove")
+    .description("revoke the certificate and unused tokens, at once")
+    .argument(argument, nameHelp)
+    .action((name: string, _: object, self: Command) =>
+      act(self, async (context) => {
+        const who = currentUser(context.terminal.env);
+        const member = await (await context.fleet()).call("RemoveMember", { kind, name, who });
+        const warnings = member.warnings.map((warning) => `\n! ${sanitize(warning)}`).join("");
+        printResult(context, member, () => `${name} does not belong to this fleet any more.${warnings}`);
+        return EXIT.done;
+      }),
+    );
+  return add;
+}

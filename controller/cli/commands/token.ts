@@ -1,0 +1,43 @@
+/** `muster token list|withdraw`: the join tokens that nobody has used yet. */
+import type { Command } from "commander";
+import type { CliContext, RunCommand } from "../context/cli-context.ts";
+import { currentUser } from "../context/current-user.ts";
+import { examples } from "../context/examples.ts";
+import { EXIT } from "../context/exit-codes.ts";
+import { printResult } from "../context/print-result.ts";
+
+export function addToken(program: Command, act: RunCommand): void {
+  const group = program.command("token").alias("tokens").summary("list or withdraw unused tokens");
+  examples(group, [
+    ["muster token list", "each controller has its own"],
+    ["muster token withdraw ann", "every token for that name"],
+  ]);
+  group
+    .command("list", { isDefault: true })
+    .description("list this controller's unused tokens, without their secrets")
+    .action((_: object, self: Command) => act(self, (context) => showTokens(context, null)));
+  group
+    .command("withdraw")
+    .alias("revoke")
+    .description("make an unused token invalid")
+    .argument("<id>", "its id in the list, or the name that it is for")
+    .action((id: string, _: object, self: Command) => act(self, (context) => showTokens(context, id)));
+}
+
+async function showTokens(context: CliContext, withdraw: string | null): Promise<number> {
+  const { columns } = await import("../output/text/columns.ts");
+  const { sanitizeMessage } = await import("../output/text/sanitize-message.ts");
+  const { dateAndTime } = await import("../output/text/times.ts");
+  const fleet = await context.fleet();
+  const { tokens } = await (withdraw === null
+    ? fleet.call("ListTokens", {})
+    : fleet.call("WithdrawToken", { id: withdraw, who: currentUser(context.terminal.env) }));
+  const rows = sanitizeMessage(tokens).map(({ id, kind, name, role, clusters, who, untilMs }) => ({
+    cells: [id, name, [role || kind, ...clusters].join(" "), dateAndTime(untilMs), who],
+  }));
+  const heads = [withdraw === null ? "ID" : "WITHDRAWN", "FOR", "WHAT", "EXPIRES", "MADE BY"];
+  printResult(context, { tokens }, (style) =>
+    rows.length === 0 ? "This controller has no unused tokens." : columns(heads, rows, style).join("\n"),
+  );
+  return EXIT.done;
+}
