@@ -3,10 +3,11 @@
  */
 import { Option } from "commander";
 import { type AgentConfig, agentConfigSchema } from "../shared/config/agent.ts";
+import { checkInstallation } from "../shared/config/check-installation.ts";
 import { loadConfig } from "../shared/config/load-config.ts";
 import { daemonCommand, guarded } from "../shared/daemon-command.ts";
 import { createLogger } from "../shared/log.ts";
-import { VERSION } from "../shared/version.ts";
+import { BUILD } from "../shared/version.ts";
 import { acceptJournal } from "./accept-journal.ts";
 import { runAgent } from "./run-agent.ts";
 import type { SqlStatement } from "./run-statement.ts";
@@ -56,11 +57,14 @@ await program.parseAsync();
 
 async function serve(): Promise<void> {
   const { config, file } = configuration();
-  if (program.opts<{ check?: true }>().check) return console.log(`${file}: valid configuration`);
+  if (program.opts<{ check?: true }>().check) {
+    for (const warning of checkInstallation(config)) console.error(`warning: ${warning}`);
+    return console.log(`${file}: valid configuration`);
+  }
   const log = createLogger(config.logLevel, { service: NAME, host: config.host });
   const stopping = new AbortController();
   for (const signal of ["SIGTERM", "SIGINT"] as const) process.on(signal, () => stopping.abort(new Error(signal)));
-  log.info({ file, version: VERSION }, "starting");
+  log.info({ file, version: BUILD }, "starting");
   await runAgent(config, log, stopping.signal, (ready) => console.log(JSON.stringify({ ready: true, ...ready })));
   log.info("stopped; running commands continue");
 }

@@ -18,7 +18,7 @@ import { followProducts } from "../shared/products/follow-products.ts";
 import { KeptDefinitions } from "../shared/products/kept-definitions.ts";
 import { loadProducts } from "../shared/products/load-products.ts";
 import { createNotifier, type Notifier } from "../shared/systemd-notify.ts";
-import { VERSION } from "../shared/version.ts";
+import { BUILD } from "../shared/version.ts";
 import { agentAdmission } from "./api/admission.ts";
 import type { ProbeService } from "./api/api-types.ts";
 import { RemovedControllers } from "./api/removed-controllers.ts";
@@ -87,8 +87,7 @@ async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady 
   const outputs = `${config.state}/commands`;
   mkdirSync(outputs, { recursive: true, mode: 0o700 });
   const lock = await lockState(config.state);
-  const products = loadProducts(config.products);
-  for (const problem of products.problems) log.error(problem, "invalid product definition");
+  const products = loadProducts(config.products, log);
   const held = new KeptDefinitions(config.state, products.definitions, log);
   // The nodes carry the digests that their controllers use.
   held.prune(new Set(new KnownNodes(nodesFile(config.state)).all().map(({ digest }) => digest)));
@@ -129,7 +128,7 @@ async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady 
   const looker: ProbeService = { request: (request) => started().probes.request(request) };
   const hostFacts = () => started().hostFacts();
   const identity = {
-    ...{ host: config.host, version: VERSION, ...instance, runner: runner.name },
+    ...{ host: config.host, version: BUILD, ...instance, runner: runner.name },
     get digests() {
       return Object.fromEntries([...products.definitions].map(([product, { digest }]) => [product, digest]));
     },
@@ -157,7 +156,7 @@ async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady 
     instance,
     runner: runner.name,
     watchUnits: runner.name === "systemd" ? (await import("./systemd/unit-changes.ts")).watchUnits : null,
-    version: VERSION,
+    version: BUILD,
     definitions: products,
     held,
     config,

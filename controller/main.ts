@@ -1,12 +1,15 @@
 /** Entry point of muster-controller. */
+
+import { checkInstallation } from "../shared/config/check-installation.ts";
 import { controllerConfigSchema } from "../shared/config/controller.ts";
 import { loadConfig } from "../shared/config/load-config.ts";
 import { daemonCommand, guarded } from "../shared/daemon-command.ts";
 import { MusterError } from "../shared/errors.ts";
 import { createLogger } from "../shared/log.ts";
-import { VERSION } from "../shared/version.ts";
 import { type RestoreOptions, restoreBackup } from "./backup/restore-backup.ts";
+import { BUILD } from "../shared/version.ts";
 import { joinAsController } from "./join.ts";
+import { checkJournalFormat } from "./journal/journal-format.ts";
 import { serve } from "./serve.ts";
 
 const NAME = "muster-controller";
@@ -41,9 +44,13 @@ async function join(controller: string): Promise<void> {
 
 async function main(): Promise<void> {
   const { config, file } = configuration();
-  if (program.opts<{ check?: true }>().check) return console.log(`${file}: valid configuration`);
+  checkJournalFormat(`${config.state}/journal`);
+  if (program.opts<{ check?: true }>().check) {
+    for (const warning of checkInstallation(config)) console.error(`warning: ${warning}`);
+    return console.log(`${file}: valid configuration`);
+  }
   const log = createLogger(config.logLevel, { service: NAME, controller: config.name });
-  log.info({ file, version: VERSION }, "starting");
+  log.info({ file, version: BUILD }, "starting");
   const stopping = new AbortController();
   for (const signal of ["SIGTERM", "SIGINT"] as const) process.on(signal, () => stopping.abort(new Error(signal)));
   process.exit(await serve(config, log, stopping));

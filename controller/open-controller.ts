@@ -20,6 +20,8 @@ import { ControllerStatus } from "./controller-status.ts";
 import type { FleetIdentity } from "./identity/fleet-identity.ts";
 import { removedControllerKeys } from "./identity/members.ts";
 import { type Journal, openJournal } from "./journal/journal.ts";
+import { markJournalFormat } from "./journal/journal-format.ts";
+import { checkStoredFormat } from "./leadership/epochs.ts";
 import { emptyObservations } from "./observations/observation-store.ts";
 import { Orchestrator } from "./orchestrator/orchestrator.ts";
 
@@ -65,7 +67,9 @@ export async function openController(setup: ControllerSetup): Promise<Controller
   const status = new ControllerStatus(bus, notifier);
   const { onWait } = status;
   const { replicas } = config.nats;
+  await checkStoredFormat(bus, { signal, onWait });
   const journal = await openJournal({ bus, directory: config.state, replicas, log, signal, onWait });
+  await markJournalFormat(`${config.state}/journal`);
   const observations = emptyObservations(askerOf(journal.id, config.name));
   const agents = connectAgents({
     addressOf: (host) => config.agents.addresses[host] ?? `${host}:${config.agents.port}`,

@@ -6,6 +6,7 @@
 import { once } from "node:events";
 import { systemClock } from "../shared/clock.ts";
 import type { ControllerConfig } from "../shared/config/controller.ts";
+import { MusterError } from "../shared/errors.ts";
 import type { Logger } from "../shared/log.ts";
 import { followProducts } from "../shared/products/follow-products.ts";
 import { KeptDefinitions } from "../shared/products/kept-definitions.ts";
@@ -35,9 +36,8 @@ const EXIT_LOST_LEASE = 75;
 /** Resolves with the exit code of the process. */
 export async function serve(config: ControllerConfig, log: Logger, stopping: AbortController): Promise<number> {
   const pending = readPendingRestore(config.state);
-  const products = loadProducts(config.products);
+  const products = loadProducts(config.products, log);
   const { definitions } = products;
-  for (const problem of products.problems) log.error(problem, "invalid product definition");
   const held = new KeptDefinitions(config.state, definitions, log);
   const notifier = createNotifier({ log, signal: stopping.signal });
   try {
@@ -70,7 +70,7 @@ export async function serve(config: ControllerConfig, log: Logger, stopping: Abo
     await shutDown(controller, lease);
   } catch (error) {
     if (!stopping.signal.aborted) {
-      log.fatal({ err: error }, "fatal error");
+      log.fatal({ err: error }, error instanceof MusterError ? `${error.message}. ${error.remedy}` : "fatal error");
       return 1;
     }
   }

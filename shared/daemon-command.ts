@@ -3,7 +3,7 @@
  */
 import { Command } from "commander";
 import { MusterError } from "./errors.ts";
-import { VERSION } from "./version.ts";
+import { BUILD } from "./version.ts";
 
 /** Bad usage or bad input, as for every command of Muster. */
 const EXIT_BAD_INPUT = 2;
@@ -11,7 +11,7 @@ const EXIT_BAD_INPUT = 2;
 export function daemonCommand(name: string, description: string, defaultConfig: string): Command {
   return new Command(name)
     .description(description)
-    .version(VERSION)
+    .version(BUILD)
     .option("--config <file>", `configuration (default: ${defaultConfig})`)
     .option("--check", "only check the configuration, as before installing another")
     .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : EXIT_BAD_INPUT));

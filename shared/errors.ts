@@ -83,6 +83,11 @@ const catalogue = {
   },
   "wrong-run-state": { status: status.FAILED_PRECONDITION, remedy: "See the run's state: `muster explain RUN`." },
   "not-leader": { status: status.FAILED_PRECONDITION, remedy: "Ask the leading controller." },
+  "definition-invalid": {
+    status: status.FAILED_PRECONDITION,
+    remedy:
+      "Correct the file; muster check FILE lists its errors. The controller reads a changed definition within 10 s.",
+  },
   "newer-journal": {
     status: status.FAILED_PRECONDITION,
     remedy: "Install that version of Muster here too, or let a controller that has it lead.",

@@ -17,7 +17,7 @@ export function healthText({ definitions, nodes, busAwaySince }: HealthInput): s
     nodes
       .all()
       .map((node) => node.product)
-      .filter((product) => !definitions.definitions.has(product)),
+      .filter((product) => !definitions.definitions.has(product) && !definitions.definitions.invalid?.has(product)),
   );
   const parts = [
     ...(busAwaySince === null ? [] : [`NATS is away since ${new Date(busAwaySince).toISOString()}`]),

@@ -8,7 +8,7 @@ import type { AgentConfig } from "../../shared/config/agent.ts";
 import { probeCommand } from "../../shared/definition/probe-command.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import type { Logger } from "../../shared/log.ts";
-import { definitionName, type HeldDefinitions } from "../../shared/products/held-definitions.ts";
+import { definitionName, type HeldDefinitions, INVALID_DIGEST } from "../../shared/products/held-definitions.ts";
 import type { LoadedProducts } from "../../shared/products/load-products.ts";
 import { agentSubject, PRESENCE_REQUEST } from "../../shared/subjects.ts";
 import { type AgentBeat, agentHeartbeatCodec } from "../../shared/wire/codecs.ts";
@@ -145,7 +145,10 @@ export function createReporting(options: ReportingOptions): Reporting {
       beatMs: Math.round(beats.everyMs),
       pulseMs: realTime ? PULSE_MS : 0,
       ...(options.following?.() ?? { journal: "", epoch: 0 }),
-      digests: Object.fromEntries([...definitions.definitions].map(([product, { digest }]) => [product, digest])),
+      digests: Object.fromEntries([
+        ...[...definitions.definitions].map(([product, { digest }]) => [product, digest]),
+        ...[...(definitions.definitions.invalid?.keys() ?? [])].map((product) => [product, INVALID_DIGEST]),
+      ]),
       earlier: earlierDefinitions(options),
       runs: options.runs?.() ?? [],
       address: options.address ?? "",
@@ -212,7 +215,8 @@ function probeDependencies({
 
 /** `PRODUCT@DIGEST` of all that this host holds besides the installed ones. */
 function earlierDefinitions({ definitions: { definitions }, held }: ReportingOptions): string[] {
-  return [...definitions].flatMap(([product, { digest }]) =>
+  const valid = [...definitions].filter(([product]) => !definitions.invalid?.has(product));
+  return valid.flatMap(([product, { digest }]) =>
     (held?.digests(product) ?? []).flatMap((kept) => (kept === digest ? [] : [definitionName(product, kept)])),
   );
 }

@@ -4,7 +4,7 @@
  */
 import { Command } from "commander";
 import { PROCEDURES } from "../../shared/definition/procedures.ts";
-import { VERSION } from "../../shared/version.ts";
+import { BUILD } from "../../shared/version.ts";
 import { addAbort } from "./commands/abort.ts";
 import { addApply } from "./commands/apply.ts";
 import { addApprovals } from "./commands/approvals.ts";
@@ -71,7 +71,7 @@ const GROUPS: readonly (readonly [heading: string, commands: readonly Add[]])[] 
 export function createProgram(act: RunCommand, runCommandLine: RunCommandLine): Command {
   const program = addGlobalOptions(new Command("muster"))
     .description("Brings clustered databases down and up in the right order. Roll call before every move.")
-    .version(`muster ${VERSION}`, "-V, --version", "which Muster this is")
+    .version(`muster ${BUILD}`, "-V, --version", "which Muster this is")
     .exitOverride()
     // command-line.ts prints errors, with what to type instead.
     .configureOutput({ outputError: () => {} })

@@ -7,6 +7,7 @@ import type { Bus } from "../../shared/bus/bus.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { memoizeLast } from "../../shared/memoize-last.ts";
 import { ALL_LEASES, leaseSubject } from "../../shared/subjects.ts";
+import { refuseNewerFormat } from "../journal/journal-format.ts";
 import { isUnavailable, type RetryOptions, retryWhileUnavailable } from "../journal/retry-while-unavailable.ts";
 import { JOURNAL_STREAM } from "../journal/streams.ts";
 
@@ -19,13 +20,15 @@ const claimSchema = z.object({
   address: z.string(),
   /** Of its HTTP API. Missing in older claims, and where it is off. */
   http: z.string().optional(),
+  /** The journal format that this leader writes. Missing in older claims. */
+  format: z.int().optional(),
 });
 export type Claim = z.infer<typeof claimSchema>;
 
 /**
  * The newest claim, null if there is none. Makes the server scan the stream, so use it at startup, not for every
  * heartbeat. The last message may be an older claim that arrived late after the stream lost its tail, so later epochs
- * are checked as well.
+ * are checked as well. Throws `newer-journal` if that leader writes a newer format.
  */
 export async function newestClaim(bus: Bus): Promise<Claim | null> {
   const message = await bus.last(JOURNAL_STREAM, ALL_LEASES);
@@ -33,7 +36,16 @@ export async function newestClaim(bus: Bus): Promise<Claim | null> {
   let newest = decodeClaim(message.bytes);
   for (let next = await claimOf(bus, newest.epoch + 1); next; next = await claimOf(bus, newest.epoch + 1))
     newest = next;
+  refuseNewerFormat(newest.format ?? 1, "NATS");
   return newest;
+}
+
+/** Throws `newer-journal` before anything is created or changed in NATS. Waits while NATS is away. */
+export async function checkStoredFormat(bus: Bus, retryOptions: RetryOptions): Promise<void> {
+  const allowNew = (error: unknown): void => {
+    if (!(error instanceof MusterError && error.code === "no-stream")) throw error;
+  };
+  await retryWhileUnavailable(() => newestClaim(bus).catch(allowNew), retryOptions);
 }
 
 export type ClaimStatus =

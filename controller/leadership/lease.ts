@@ -10,6 +10,7 @@ import type { Clock } from "../../shared/clock.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { LIMITS } from "../../shared/limits.ts";
 import type { Logger } from "../../shared/log.ts";
+import { JOURNAL_FORMAT } from "../journal/journal-format.ts";
 import { isUnavailable, type RetryOptions, retryWhileUnavailable } from "../journal/retry-while-unavailable.ts";
 import { type DirectoryLock, lockDirectory } from "./directory-lock.ts";
 import { type Claim, claimEpoch, claimStatus, newestClaim } from "./epochs.ts";
@@ -124,7 +125,15 @@ async function claimNext(
   if (target > LIMITS.epochs) throw new MusterError("internal", `epoch ${target} is beyond what a token can hold`);
   await lock.remember(target);
   for (let epoch = newest + 1; ; epoch += 1) {
-    const claim = { journal: journalId, epoch, instance, controller: name, address, ...(http ? { http } : {}) };
+    const claim = {
+      journal: journalId,
+      format: JOURNAL_FORMAT,
+      epoch,
+      instance,
+      controller: name,
+      address,
+      ...(http ? { http } : {}),
+    };
     if (!(await claimEpoch(bus, claim, retryOptions))) return null;
     if (epoch === target) return claim;
   }

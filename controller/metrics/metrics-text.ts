@@ -1,5 +1,5 @@
 /** What `/metrics` answers, from the controller's state at each request. Changes nothing, and keeps nothing between two requests. */
-import { VERSION } from "../../shared/version.ts";
+import { BUILD } from "../../shared/version.ts";
 import { statusView } from "../api/messages/status-message.ts";
 import { BUCKETS_SECONDS } from "../journal/append-times.ts";
 import { agentPresence } from "../observations/agent-presence.ts";
@@ -15,7 +15,7 @@ type ValidUntil = ReadonlyMap<string, number>;
 export function metricsText(orchestrator: OrchestratorApi, validUntil: ValidUntil, wallMs: number): string {
   const hosts = hostsOf(orchestrator);
   return exposition({
-    muster_build_info: [{ labels: { version: VERSION }, value: 1 }],
+    muster_build_info: [{ labels: { version: BUILD }, value: 1 }],
     muster_leader: [flag(orchestrator.leading().leads)],
     muster_nats_connected: [flag(orchestrator.natsAwaySince() === null)],
     muster_agents: agents(orchestrator, hosts),

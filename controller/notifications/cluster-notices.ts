@@ -25,6 +25,7 @@ const SEVERITIES: Readonly<Record<AttentionReason, Severity | null>> = {
   "binding-disputed": "warning",
   "member-undeclared": "warning",
   "definition-differs": "warning",
+  "definition-invalid": "warning",
   "version-differs": "warning",
   "file-differs": "warning",
 };

@@ -17,7 +17,7 @@ import type { RunOutline } from "../run/earlier/run-outline.ts";
 import type { Run } from "../run/model/run.ts";
 import type { OfOrder } from "../run/model/run-events.ts";
 import type { OperatorRequest } from "../run/operator-request.ts";
-import type { KnownCluster } from "../store/cluster-registry.ts";
+import type { KnownCluster, Unusable } from "../store/cluster-registry.ts";
 import type { Notified } from "../store/notified.ts";
 import type { RunResults } from "../store/run-results.ts";
 import type { CapturedNode } from "./planning/live-capture.ts";
@@ -135,6 +135,8 @@ export interface OrchestratorApi {
   /** Throws MusterError("not-found"). */
   cluster(name: string): KnownCluster;
   products(): readonly Definition[];
+  /** Invalid definitions, and the clusters that cannot be planned. */
+  listUnusable(): readonly Unusable[];
   facts(cluster: string): Facts;
   apply(file: string, text: string, who: string): Promise<{ readonly known: KnownCluster; readonly changed: boolean }>;
   /** Throws not-found, run-open, in-order, cluster-needed. */

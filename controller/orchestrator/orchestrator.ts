@@ -12,7 +12,7 @@ import type { Lease } from "../leadership/lease.ts";
 import type { ObservationStore } from "../observations/observation-store.ts";
 import type { Facts, Plan, PlanOptions } from "../plan/plan-types.ts";
 import type { OperatorRequest } from "../run/operator-request.ts";
-import type { KnownCluster } from "../store/cluster-registry.ts";
+import type { KnownCluster, Unusable } from "../store/cluster-registry.ts";
 import type { Since } from "../store/event-store.ts";
 import { FLEET_LOG, type FleetEvent, type Restore } from "../store/fleet-events.ts";
 import type { NotifiedEvent } from "../store/notified.ts";
@@ -150,6 +150,7 @@ export class Orchestrator implements OrchestratorApi {
     announce();
   }
 
+  listUnusable = (): readonly Unusable[] => this.#parts.clusters.listUnusable();
   products = (): readonly Definition[] => [...this.#dependencies.definitions.values()];
   facts = (cluster: string): Facts => this.#parts.facts(cluster);
   warnOf = (cluster: string, warning: string): void => this.#parts.clusters.warn(cluster, warning);

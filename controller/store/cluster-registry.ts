@@ -3,11 +3,12 @@
  * the newest that all its hosts hold: so a fleet that is upgraded host by host can still be stopped.
  */
 import type { Cluster } from "../../shared/cluster/cluster.ts";
-import { productOf, readCluster } from "../../shared/cluster/load-cluster.ts";
+import { productOf, readCluster, readNeeds } from "../../shared/cluster/load-cluster.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { MusterError } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/log.ts";
 import type { HeldDefinitions } from "../../shared/products/held-definitions.ts";
+import { type Definitions, describeInvalid } from "../../shared/products/load-products.ts";
 
 export interface KnownCluster {
   readonly cluster: Cluster;
@@ -29,7 +30,7 @@ export interface StoredFile {
 
 export interface ClusterRegistryDependencies {
   /** The installed ones, by product. */
-  readonly definitions: ReadonlyMap<string, Definition>;
+  readonly definitions: Definitions;
   readonly held: HeldDefinitions;
   readonly log: Logger;
   /** Digest of the definition that the cluster's open run was planned with; null without one. */
@@ -38,10 +39,21 @@ export interface ClusterRegistryDependencies {
   readonly without: (cluster: Cluster, digest: string) => readonly string[];
 }
 
+/** Something for which no plan can be made. `cluster` is empty for an invalid definition that no cluster uses. */
+export interface Unusable {
+  readonly cluster: string;
+  readonly needs: readonly string[];
+  readonly message: string;
+  /** What to type next. */
+  readonly command: string;
+}
+
 type Read = Pick<KnownCluster, "cluster" | "definition" | "behind">;
 
 export class ClusterRegistry {
   readonly known = new Map<string, KnownCluster>();
+  /** Stored clusters that fit no definition held here. */
+  readonly #unread = new Map<string, Pick<Cluster, "name" | "product" | "needs"> & { readonly reason: string }>();
   readonly #hosts = new Map<string, ReadonlyMap<string, string>>();
   readonly #dependencies: ClusterRegistryDependencies;
 
@@ -53,12 +65,31 @@ export class ClusterRegistry {
     return [...this.known.values()].toSorted((a, b) => a.cluster.name.localeCompare(b.cluster.name));
   }
 
-  /** Throws MusterError("not-found"). */
+  /** Throws MusterError: not-found, definition-invalid. */
   get(name: string): KnownCluster {
     const known = this.known.get(name);
     if (known) return known;
+    const unusable = this.#unread.has(name) && this.listUnusable().find(({ cluster }) => cluster === name);
+    if (unusable) throw new MusterError("definition-invalid", `${name}: ${unusable.message}`);
     const names = [...this.known.keys()].join(", ") || "none yet: muster apply -f FILE";
     throw new MusterError("not-found", `there is no cluster "${name}"; known: ${names}`);
+  }
+
+  listUnusable(): Unusable[] {
+    const { definitions } = this.#dependencies;
+    const clusters = [...[...this.known.values()].map(({ cluster }) => cluster), ...this.#unread.values()];
+    const unused = [...(definitions.invalid?.keys() ?? [])].filter(
+      (name) => !clusters.some(({ product }) => product === name),
+    );
+    return [...clusters, ...unused.map((product) => ({ name: "", product, needs: [] }))].flatMap(
+      ({ name, product, needs }) => {
+        const reason = describeInvalid(definitions, product) ?? this.#unread.get(name)?.reason;
+        const file = definitions.invalid?.get(product)?.[0]?.file ?? `${name}.yaml`;
+        return reason
+          ? { cluster: name, needs, message: `plans are refused, because ${reason}`, command: `muster check ${file}` }
+          : [];
+      },
+    );
   }
 
   /** The host on which a cluster file declares this node; null if none does. */
@@ -85,7 +116,17 @@ export class ClusterRegistry {
       const read = this.#read(cluster, stored);
       this.known.set(cluster, { ...read, text: stored.text, version: stored.version, warning: "" });
       this.#hosts.set(cluster, new Map(read.cluster.nodes.map(({ name, host }) => [name, host])));
+      this.#unread.delete(cluster);
     } catch (error) {
+      const { file, text } = stored;
+      const reason = `the stored cluster file is not valid here: ${(error as Error).message.split("\n")[0]}`;
+      if (!known)
+        this.#unread.set(cluster, {
+          name: cluster,
+          product: productOf(file, text) ?? "",
+          needs: readNeeds(file, text),
+          reason,
+        });
       this.#dependencies.log.error(
         { cluster, err: error },
         "a stored cluster file does not match the product definitions installed here",
@@ -132,7 +173,7 @@ export class ClusterRegistry {
     const usual = readWith(definitions);
     if (usual) return usual;
     const product = newest ? (newest as Read).cluster.product : productOf(file, text);
-    for (const digest of product === null ? [] : held.digests(product).slice(1)) {
+    for (const digest of product === null ? [] : held.digests(product)) {
       const definition = held.find(product ?? "", digest);
       const read = definition && readWith(new Map([[definition.product, definition]]));
       if (read) return read;
@@ -146,7 +187,7 @@ export class ClusterRegistry {
     const digests = held.digests(cluster.product);
     const [installed = ""] = digests;
     const used = inUse(cluster.name);
-    if (used !== null && digests.includes(used)) return { digest: used, behind: [] };
+    if (used !== null && held.find(cluster.product, used)) return { digest: used, behind: [] };
     const behind = without(cluster, installed);
     if (behind.length === 0) return { digest: installed, behind };
     const common = digests.find((digest) => without(cluster, digest).length === 0);

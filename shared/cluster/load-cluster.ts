@@ -13,11 +13,10 @@ import { readText } from "../document/read-text.ts";
 import { InputError, type Problem } from "../errors.ts";
 import { LIMITS } from "../limits.ts";
 import { memoizeLast } from "../memoize-last.ts";
+import type { Definitions } from "../products/load-products.ts";
 import type { Cluster, ClusterNode } from "./cluster.ts";
 import { type PartialCluster, partialCluster } from "./partial-cluster.ts";
 import { type ClusterFile, clusterFileSchema } from "./schema.ts";
-
-export type Definitions = ReadonlyMap<string, Definition>;
 
 export function loadCluster(
   file: string,
@@ -30,6 +29,10 @@ export function loadCluster(
 /** The product that a file names, however wrong the rest is. */
 export const productOf = (file: string, text: string): string | null =>
   partialCluster(inspectDocument(file, text, clusterFileSchema, LIMITS.clusterFile).raw).product;
+
+/** The clusters that a file needs, whatever its product's definition says. */
+export const readNeeds = (file: string, text: string): readonly string[] =>
+  inspectDocument(file, text, clusterFileSchema, LIMITS.clusterFile).value?.needs ?? [];
 
 interface Read {
   readonly cluster: Cluster;
@@ -112,6 +115,8 @@ function productProblems(
   definitions: Definitions,
 ): Problem[] {
   if (product === null || definitions.has(product)) return [];
+  const invalid = definitions.invalid?.get(product);
+  if (invalid) return [...invalid];
   const fix = oneOf(product, [...definitions.keys()], "none is installed");
   return [{ file, line: lineOf(["product"]), message: `unknown product "${product}"`, fix }];
 }

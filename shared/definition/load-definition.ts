@@ -11,8 +11,8 @@ import { checkedDefinition } from "./checked-definition.ts";
 import { withValues } from "./conditions/named-values.ts";
 import { type Definition, type DefinitionFile, definitionSchema } from "./schema.ts";
 import { contradictions } from "./validation/contradictions.ts";
-import { badExpressions } from "./validation/expressions.ts";
-import { openToClusters } from "./validation/host-decided.ts";
+import { upgradeDefinition } from "./validation/earlier-forms.ts";
+import { badExpressions, findCommandLines } from "./validation/expressions.ts";
 import { badOptions } from "./validation/options.ts";
 import { findProbeCycles } from "./validation/probe-cycles.ts";
 import { badRechecks } from "./validation/rechecks.ts";
@@ -27,17 +27,20 @@ export function loadDefinition(file: string): Definition {
 
 /** Throws InputError with every problem at once. */
 export function readDefinition(file: string, text: string): Definition {
-  const document = readDocument(file, text, definitionSchema);
+  const written = writtenDefinition(file, text);
+  const { value, warnings } = upgradeDefinition(written);
+  const document = { ...written, value };
   const unfit = badValues(document);
   const filled =
     unfit.length > 0 ? document : { ...document, value: withValues(document.value, document.value.values) };
   // Without its values no expression is complete.
   const expressions = unfit.length > 0 ? unfit : [...badRechecks(filled), ...badExpressions(filled)];
   const cycles = expressions.length > 0 ? [] : findProbeCycles(filled);
-  const names = [...badReferences(filled), ...contradictions(filled), ...openToClusters(filled)];
+  const names = [...badReferences(filled), ...contradictions(filled)];
   const problems = [...names, ...badOptions(filled), ...badTemplates(filled), ...expressions, ...cycles];
   if (problems.length > 0) throw new InputError(problems.toSorted((a, b) => a.line - b.line));
-  return { ...filled.value, digest: digestOf(text), file };
+  warnings.push(...findCommandLines(document));
+  return { ...filled.value, digest: digestOf(text), file, ...(warnings.length > 0 ? { warnings } : {}) };
 }
 
 /** As it was written, without its values filled in, with the line of each part. Throws InputError if it does not fit the schema. */

@@ -86,4 +86,6 @@ export interface Definition extends DefinitionFile {
   /** sha256 of the file's bytes, first 12 hex digits. Controller and agents must have the same. */
   readonly digest: string;
   readonly file: string;
+  /** Where it was written for an earlier version, and what that means now. */
+  readonly warnings?: readonly string[];
 }

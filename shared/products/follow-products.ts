@@ -1,7 +1,7 @@
 /**
- * Takes in definitions whose files change while a program runs. A file that is wrong changes nothing: what was read before stays in use.
+ * Takes in definitions whose files change while a program runs. If one becomes invalid, probes and open runs go on with what was read before.
  */
-import { statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import type { Clock } from "../clock.ts";
 import { BUNDLED_PRODUCTS } from "../config/parts.ts";
 import type { Logger } from "../log.ts";
@@ -14,7 +14,7 @@ export interface Following {
   readonly folders: readonly string[];
   readonly products: ProductsInUse;
   readonly clock: Pick<Clock, "sleep">;
-  readonly log: Pick<Logger, "info" | "error">;
+  readonly log: Pick<Logger, "info" | "warn" | "error">;
   /** Called after a change, with the names of the products. */
   readonly onChange: (products: readonly string[]) => void;
 }
@@ -37,8 +37,7 @@ export async function followProducts(following: Following, signal: AbortSignal):
 }
 
 function takeIn({ folders, products, log, onChange }: Following): void {
-  const read = loadProducts(folders);
-  for (const problem of read.problems) log.error(problem, "invalid product definition");
+  const read = loadProducts(folders, log);
   products.problems.splice(0, Number.POSITIVE_INFINITY, ...read.problems);
   const changed = changeInto(products, read);
   if (changed.length === 0) return;
@@ -47,11 +46,13 @@ function takeIn({ folders, products, log, onChange }: Following): void {
 }
 
 function changeInto({ definitions }: ProductsInUse, read: ProductsInUse): string[] {
-  const wrong = new Set(read.problems.map(({ file }) => file));
-  const names = new Set([...definitions.keys(), ...read.definitions.keys()]);
+  const [wasInvalid, { invalid }] = [definitions.invalid, read.definitions];
+  definitions.invalid = invalid;
+  const names = new Set([definitions, wasInvalid, read.definitions, invalid].flatMap((map) => [...map.keys()]));
   return [...names].filter((name) => {
     const [before, now] = [definitions.get(name), read.definitions.get(name)];
-    if (before?.digest === now?.digest || (before && wrong.has(before.file))) return false;
+    if (invalid.has(name)) return true;
+    if (before?.digest === now?.digest) return wasInvalid.has(name);
     if (now) definitions.set(name, now);
     else definitions.delete(name);
     return true;
@@ -61,8 +62,8 @@ function changeInto({ definitions }: ProductsInUse, read: ProductsInUse): string
 /** Changes with every write to one of these definitions. */
 function stampsOf(folders: readonly string[]): string {
   const stamps = folders.flatMap(definitionFiles).map((file) => {
-    const stat = statSync(file, { throwIfNoEntry: false });
-    return `${file} ${stat?.ino} ${stat?.size} ${stat?.mtimeMs}`;
+    const stat = existsSync(file) ? statSync(file, { throwIfNoEntry: false }) : undefined;
+    return `${file} ${stat?.ino} ${stat?.size} ${stat?.ctimeMs}`;
   });
   return stamps.join("\n");
 }

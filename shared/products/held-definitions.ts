@@ -22,5 +22,8 @@ export const onlyInstalled = (installed: ReadonlyMap<string, Definition>): HeldD
   },
 });
 
+/** What an agent reports in place of a digest while its file is invalid. */
+export const INVALID_DIGEST = "invalid";
+
 /** How a definition is named between agents and controllers, and for people. */
 export const definitionName = (product: string, digest: string): string => `${product}@${digest}`;

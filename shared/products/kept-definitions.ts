@@ -3,16 +3,18 @@
  * open run was planned with. `index.json` holds their order, and which of them this version of Muster can read.
  * It must never take a definition from anywhere but the folders of this host.
  */
-import { mkdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { gunzipSync } from "node:zlib";
 import { z } from "zod";
-import { digestOf, loadDefinition } from "../definition/load-definition.ts";
+import { BUNDLED_PRODUCTS } from "../config/parts.ts";
+import { digestOf, loadDefinition, readDefinition } from "../definition/load-definition.ts";
 import type { Definition } from "../definition/schema.ts";
 import { parseJson } from "../document/parse-json.ts";
 import { readText } from "../document/read-text.ts";
 import type { Logger } from "../log.ts";
 import { replaceFileSync } from "../replace-file.ts";
-import { VERSION } from "../version.ts";
+import { BUILD } from "../version.ts";
 import type { HeldDefinitions } from "./held-definitions.ts";
 
 /** Of each product, besides those in use. Nobody upgrades a fleet so often before its last host has the first of them. */
@@ -35,6 +37,7 @@ export class KeptDefinitions implements HeldDefinitions {
   readonly #log: Logger;
   readonly #kept = new Map<string, readonly Kept[]>();
   readonly #read = new Map<string, Definition>();
+  readonly #released = new Map<string, Definition>();
 
   /** `installed`: as it is now and as it changes; `keep` must follow each change. */
   constructor(state: string, installed: ReadonlyMap<string, Definition>, log: Logger) {
@@ -48,13 +51,15 @@ export class KeptDefinitions implements HeldDefinitions {
   digests(product: string): readonly string[] {
     const installed = this.#installed.get(product)?.digest;
     const earlier = (this.#kept.get(product) ?? []).flatMap(({ digest, readable }) => (readable ? [digest] : []));
+    for (const released of this.#released.values()) if (released.product === product) earlier.push(released.digest);
     return [...new Set(installed === undefined ? earlier : [installed, ...earlier])];
   }
 
   find(product: string, digest: string): Definition | null {
     const installed = this.#installed.get(product);
     if (installed?.digest === digest) return installed;
-    if (!this.#kept.get(product)?.some((kept) => kept.digest === digest && kept.readable)) return null;
+    const isKept = this.#kept.get(product)?.some((kept) => kept.digest === digest && kept.readable);
+    if (!isKept) return this.#findReleased(product, digest);
     const known = this.#read.get(digest) ?? this.#readKept(product, digest);
     if (known) this.#read.set(digest, known);
     else this.#replace(product, digest, false);
@@ -91,6 +96,15 @@ export class KeptDefinitions implements HeldDefinitions {
     if (pruned) this.#save();
   }
 
+  /** The first release kept no definitions, so its bundled ones are shipped. One is held only once a run or a node names it. */
+  #findReleased(product: string, digest: string): Definition | null {
+    const name = `${product}/${digest}.yaml.gz`;
+    const file = join(BUNDLED_PRODUCTS, name);
+    if (!this.#released.has(name) && /^[a-z]+\/[0-9a-f]{12}\.yaml\.gz$/.test(name) && existsSync(file))
+      this.#released.set(name, readDefinition(file, gunzipSync(readFileSync(file)).toString()));
+    return this.#released.get(name) ?? null;
+  }
+
   #copy(product: string, { file, digest }: Definition): void {
     const text = readText(file);
     // A package has just replaced it. The next `keep` copies what is there then.
@@ -124,7 +138,7 @@ export class KeptDefinitions implements HeldDefinitions {
     try {
       const { version, products } = indexSchema.parse(parseJson(readFileSync(this.#index, "utf8")));
       for (const [product, kept] of Object.entries(products)) this.#kept.set(product, kept);
-      if (version === VERSION) return;
+      if (version === BUILD) return;
       // Reading takes a while, so only the first start of a version does it.
       for (const [product, kept] of Object.entries(products))
         this.#kept.set(
@@ -139,7 +153,7 @@ export class KeptDefinitions implements HeldDefinitions {
   }
 
   #save(): void {
-    replaceFileSync(this.#index, JSON.stringify({ version: VERSION, products: Object.fromEntries(this.#kept) }));
+    replaceFileSync(this.#index, JSON.stringify({ version: BUILD, products: Object.fromEntries(this.#kept) }));
   }
 
   get #index(): string {

@@ -32,7 +32,7 @@ else
       runPlaybook(desk, playbook, { ...VARIABLES, muster_packages: join(packages, version) }, more);
     const versions = async () => {
       const { hosts } = JSON.parse((await muster(lab, "n1", "hosts -o json")).stdout);
-      return hosts.map(({ host, state, version }: Record<string, string>) => `${host} ${state} ${version}`);
+      return hosts.map(({ host, state, version }: Record<string, string>) => `${host} ${state} ${version?.split("+")[0]}`);
     };
 
     beforeAll(async () => {
@@ -68,7 +68,7 @@ else
     test("an upgrade stops at the first host that does not come back, and goes on once it can", PATIENT, async () => {
       await lab.write("n1", BROKEN, "[Service]\nExecStart=\nExecStart=/bin/false\n");
       await expect(play("upgrade", NEWER, "-e", "muster_upgrade_within=4")).rejects.toThrow("n1 does not come back");
-      expect(await lab.run("n2", ["muster-agent", "--version"])).toBe(VERSION);
+      expect(await lab.run("n2", ["muster-agent", "--version"])).toContain(`${VERSION}+`);
       await lab.run("n1", ["rm", BROKEN]);
       await lab.run("n1", ["systemctl", "daemon-reload"]);
       await play("upgrade", NEWER);

@@ -14,6 +14,7 @@ export const ATTENTION_REASONS = [
   "binding-disputed",
   "member-undeclared",
   "definition-differs",
+  "definition-invalid",
   "version-differs",
   "file-differs",
 ] as const;

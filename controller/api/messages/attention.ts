@@ -1,6 +1,7 @@
 /** Lists what needs a person: one sentence each, with the exact next command. */
 import { inOneUnit } from "../../../shared/duration-text.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
+import { INVALID_DIGEST } from "../../../shared/products/held-definitions.ts";
 import { VERSION } from "../../../shared/version.ts";
 import type { AttentionInput } from "../../../shared/wire/generated/muster/controller/v1/Attention.ts";
 import { type AgentPresence, agentPresence } from "../../observations/agent-presence.ts";
@@ -220,11 +221,15 @@ function otherDigests({ known }: CurrentCluster, hosts: Hosts): Found[] {
   const lag = notNewest(known);
   if (lag.length > 0)
     return lag.map((message) => ({ reason: "definition-differs", message, command: "muster products" }));
-  return [...hosts].flatMap(([host, presence]) => {
+  return [...hosts].flatMap(([host, presence]): Found[] => {
     if (presence.is !== "present") return [];
     const { heartbeat } = presence.sighting;
     if (holdsDefinition(heartbeat, product, digest)) return [];
     const theirs = heartbeat.digests[product];
+    if (theirs === INVALID_DIGEST) {
+      const message = `plans are refused, because the definition of ${product} is invalid on ${host}`;
+      return [{ reason: "definition-invalid", message, command: "muster hosts" }];
+    }
     const has = theirs === undefined ? `no definition of ${product}` : `another definition of ${product}, ${theirs}`;
     return [
       {

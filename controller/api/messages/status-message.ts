@@ -16,7 +16,10 @@ export function statusView(orchestrator: OrchestratorApi, cluster: string, wallM
   const unreachable = new Set(unreachableHosts(orchestrator));
   return {
     clusters: current.map((now) => clusterView(orchestrator, now, lastSeen, wallMs)),
-    attention: current.flatMap((now) => attention(orchestrator, now, unreachable, wallMs)),
+    attention: [
+      ...listUnusable(orchestrator).filter((one) => cluster === "" || one.cluster === cluster),
+      ...current.flatMap((now) => attention(orchestrator, now, unreachable, wallMs)),
+    ],
     controller: orchestrator.name,
     epoch: orchestrator.epoch(),
     degraded:
@@ -30,8 +33,14 @@ export function attentionNow(orchestrator: OrchestratorApi, wallMs: number): Att
   const unreachable = new Set(unreachableHosts(orchestrator));
   return orchestrator
     .clusters()
-    .flatMap((known) => attention(orchestrator, currentCluster(orchestrator, known), unreachable, wallMs));
+    .flatMap((known) => attention(orchestrator, currentCluster(orchestrator, known), unreachable, wallMs))
+    .concat(listUnusable(orchestrator).filter(({ cluster }) => cluster !== ""));
 }
+
+const listUnusable = (orchestrator: OrchestratorApi): AttentionInput[] =>
+  orchestrator
+    .listUnusable()
+    .map(({ cluster, message, command }) => ({ cluster, message, command, reason: "definition-invalid" }));
 
 function standby(orchestrator: OrchestratorApi): string {
   const leading = orchestrator.leading();

@@ -1,6 +1,7 @@
 /** `muster version`. */
-import { readFileSync } from "node:fs";
+
 import type { Command } from "commander";
+import { BUILD, VERSION } from "../../../shared/version.ts";
 import type { RunCommand } from "../context/cli-context.ts";
 import { EXIT } from "../context/exit-codes.ts";
 import { printResult } from "../context/print-result.ts";
@@ -11,15 +12,9 @@ export function addVersion(program: Command, act: RunCommand): void {
     .summary("which Muster this is")
     .action((_: object, self: Command) =>
       act(self, async (context) => {
-        const muster = ownVersion();
         const node = process.versions.node;
-        printResult(context, { muster, node }, () => `muster ${muster} on Node ${node}`);
+        printResult(context, { muster: VERSION, node, build: BUILD }, () => `muster ${BUILD} on Node ${node}`);
         return EXIT.done;
       }),
     );
-}
-
-function ownVersion(): string {
-  const read: unknown = JSON.parse(readFileSync(new URL("../../../package.json", import.meta.url), "utf8"));
-  return typeof read === "object" && read !== null && "version" in read ? String(read.version) : "unknown";
 }

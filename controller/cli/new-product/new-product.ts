@@ -4,7 +4,7 @@ import { InputError } from "../../../shared/errors.ts";
 import type { CliContext } from "../context/cli-context.ts";
 import { printResult } from "../context/print-result.ts";
 import { UsageError } from "../context/usage-error.ts";
-import { installedProducts } from "../offline/installed-products.ts";
+import { installedProducts } from "../offline/known-products.ts";
 import { answersOf } from "./answers.ts";
 import { complete } from "./ask.ts";
 import type { Typed } from "./questions.ts";

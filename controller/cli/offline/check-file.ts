@@ -1,7 +1,7 @@
 /** Validates a cluster file or product definition. Its keys tell which of the two it is. */
 import { existsSync, readdirSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { type Definitions, loadCluster } from "../../../shared/cluster/load-cluster.ts";
+import { loadCluster } from "../../../shared/cluster/load-cluster.ts";
 import { missingKeys } from "../../../shared/cluster/missing-keys.ts";
 import { toBePinned } from "../../../shared/definition/host-options.ts";
 import { readDefinition, writtenDefinition } from "../../../shared/definition/load-definition.ts";
@@ -10,6 +10,7 @@ import { parseYaml } from "../../../shared/document/parse-yaml.ts";
 import { readText } from "../../../shared/document/read-text.ts";
 import { InputError } from "../../../shared/errors.ts";
 import { LIMITS } from "../../../shared/limits.ts";
+import type { Definitions } from "../../../shared/products/load-products.ts";
 import { needsOf } from "../../orders/needs.ts";
 import { needsProblems } from "../../orders/needs-problems.ts";
 import { withoutSpare } from "../../plan/checks/no-spare.ts";
@@ -35,7 +36,10 @@ export function checkFile(file: string): Checked {
   if (isDefinition(text)) {
     const definition = readDefinition(file, text);
     const { product, digest, procedures, roles } = definition;
-    const warnings = findUnreadable({ ...writtenDefinition(file, text), value: definition });
+    const warnings = [
+      ...(definition.warnings ?? []),
+      ...findUnreadable({ ...writtenDefinition(file, text), value: definition }),
+    ];
     const says = `valid definition of ${product}@${digest}: ${Object.keys(procedures).join(", ")} for ${Object.keys(roles).join(", ")}`;
     return { file, kind: "product", name: product, digest, says, warnings };
   }

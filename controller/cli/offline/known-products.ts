@@ -1,13 +1,13 @@
-/** The definitions for a cluster file that is not applied yet: those of this machine, and those in the folder `products` beside the file. */
+/** The definitions that commands use without a controller. */
 import { dirname, join } from "node:path";
-import type { Definitions } from "../../../shared/cluster/load-cluster.ts";
-import { InputError } from "../../../shared/errors.ts";
-import { loadProducts } from "../../../shared/products/load-products.ts";
-import { installedProducts } from "./installed-products.ts";
+import { BUNDLED_PRODUCTS } from "../../../shared/config/parts.ts";
+import { type Definitions, type LoadedProducts, loadProducts } from "../../../shared/products/load-products.ts";
 
-/** Throws InputError if one beside the file is invalid: it is probably the one that the file names. */
-export function knownProducts(clusterFile: string): Definitions {
-  const beside = loadProducts([join(dirname(clusterFile), "products")]);
-  if (beside.problems.length > 0) throw new InputError(beside.problems);
-  return new Map([...installedProducts().definitions, ...beside.definitions]);
-}
+const FOLDERS = [BUNDLED_PRODUCTS, "/etc/muster/products.d"];
+
+/** Those of Muster, and those that the user added to this machine. */
+export const installedProducts = (): LoadedProducts => loadProducts(FOLDERS);
+
+/** For a cluster file that is not applied yet: also those in the folder `products` beside it. */
+export const knownProducts = (clusterFile: string): Definitions =>
+  loadProducts([...FOLDERS, join(dirname(clusterFile), "products")]).definitions;

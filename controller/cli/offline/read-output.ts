@@ -7,11 +7,13 @@ import { parsers } from "../../../shared/parsers/registry.ts";
 import type { LoadedProducts } from "../../../shared/products/load-products.ts";
 import type { RawOutput } from "../../../shared/state/observation.ts";
 import { UsageError } from "../context/usage-error.ts";
-import { installedProducts } from "./installed-products.ts";
+import { installedProducts } from "./known-products.ts";
 
 /** Throws UsageError that lists what is available. */
 export function readerOf(product: string, probe: string, installed: LoadedProducts = installedProducts()): Parser {
   const { definitions, problems } = installed;
+  const invalid = definitions.invalid?.get(product);
+  if (invalid) throw new InputError(invalid);
   const definition = definitions.get(product);
   if (!definition) {
     const broken = problems.length > 0 ? ` (broken: ${[...new Set(problems.map((p) => p.file))].join(", ")})` : "";

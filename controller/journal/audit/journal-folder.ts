@@ -4,6 +4,7 @@ import { basename, join } from "node:path";
 import { MusterError } from "../../../shared/errors.ts";
 import type { StoredEvent } from "../journal-entry.ts";
 import { JOURNAL_FILE } from "../journal-files.ts";
+import { checkJournalFormat } from "../journal-format.ts";
 import type { Finding } from "./chained-log.ts";
 
 export interface FiledJournal {
@@ -16,6 +17,7 @@ export interface FiledJournal {
 export function readJournalFolder(folder: string): FiledJournal {
   const inside = join(folder, "journal");
   const place = existsSync(inside) ? inside : folder;
+  checkJournalFormat(place);
   const names = existsSync(place) ? readdirSync(place).filter((name) => name.endsWith(JOURNAL_FILE)) : [];
   if (names.length === 0)
     throw new MusterError("not-found", `${folder} holds no files of a journal (*${JOURNAL_FILE})`);

@@ -12,11 +12,13 @@ import {
 } from "../../orders/needs-refusals.ts";
 import { clusterState } from "../../plan/cluster-state.ts";
 import type { Facts, Plan, PlanOptions } from "../../plan/plan-types.ts";
-import type { KnownCluster } from "../../store/cluster-registry.ts";
+import type { KnownCluster, Unusable } from "../../store/cluster-registry.ts";
 import { liveNodes, livePlan, type PlannerDependencies } from "./live-planner.ts";
 
 export interface DependencyCheckDependencies extends PlannerDependencies {
   readonly known: ReadonlyMap<string, KnownCluster>;
+  /** Their state is unknown. */
+  readonly unusable: readonly Unusable[];
   readonly facts: (name: string) => Facts;
   readonly openRun: (name: string) => string | null;
 }
@@ -34,7 +36,10 @@ export async function planWithDependencyCheck(
   { cluster, definition }: KnownCluster,
   { verb, options, handled }: PlanParameters,
 ): Promise<Plan> {
-  const needs = needsAmong(dependencies.known);
+  const needs = new Map([
+    ...needsAmong(dependencies.known),
+    ...dependencies.unusable.map((one) => [one.cluster, one.needs] as const),
+  ]);
   const { name } = cluster;
   const [plan, related] = await Promise.all([
     livePlan(dependencies, cluster, definition, verb, dependencies.facts(name), options),
@@ -54,8 +59,12 @@ async function relatedClusters(
 ): Promise<RelatedClusters> {
   const findRelated = async (names: readonly string[]) => {
     const others = names.filter((other) => other !== name && !handled.has(other));
-    const known = others.flatMap((other) => dependencies.known.get(other) ?? []);
-    return await Promise.all(known.map((other) => relatedCluster(dependencies, other)));
+    const unusable = others.filter((other) => dependencies.unusable.some(({ cluster }) => cluster === other));
+    const known = others.flatMap((other) => (unusable.includes(other) ? [] : (dependencies.known.get(other) ?? [])));
+    return [
+      ...(await Promise.all(known.map((other) => relatedCluster(dependencies, other)))),
+      ...unusable.map((cluster): RelatedCluster => ({ cluster, state: "unknown", run: null })),
+    ];
   };
   const [readers, needed] = await Promise.all([
     findRelated(dependentsOf(needs, name)),

@@ -17,6 +17,7 @@ import type { ClusterRegistry } from "../../store/cluster-registry.ts";
 import type { Leadership } from "../leadership.ts";
 import type { DiscoveryRequest } from "../orchestrator-api.ts";
 import type { RunRegistry } from "../run-registry.ts";
+import { refuseInvalidDefinition } from "./definition-check.ts";
 import { planWithDependencyCheck } from "./dependency-check.ts";
 import { type CapturedNode, liveCapture } from "./live-capture.ts";
 import { liveDiscovery } from "./live-discovery.ts";
@@ -62,6 +63,7 @@ export class Planner {
       facts,
       wall: () => clock.wall(),
       known: clusters.known,
+      unusable: clusters.listUnusable(),
       openRun: (other: string) => runs.openOf(other)?.id ?? null,
     };
     clusters.review(name);
@@ -69,7 +71,16 @@ export class Planner {
     const forRun = { ...known, cluster: withRunOptions(known.cluster, known.definition, options.set) };
     const plan = await planWithDependencyCheck(planning, forRun, { verb, options, handled });
     const hosts = known.cluster.nodes.map(({ host }) => host);
-    return { ...plan, notes: [...notNewest(known), ...versionGaps(observations, hosts, VERSION), ...plan.notes] };
+    const { product, file, warnings = [] } = known.definition;
+    const used = known.cluster.nodes.flatMap((node) => (options.without.includes(node.name) ? [] : node.host));
+    const invalid = refuseInvalidDefinition(product, this.#dependencies.definitions, observations, used);
+    return {
+      ...plan,
+      // Other refusals would come from a definition that the user has replaced.
+      refused: invalid.length > 0 ? invalid : plan.refused,
+      warnings: [...plan.warnings, ...warnings.map((warning) => `${file}: ${warning}`)],
+      notes: [...notNewest(known), ...versionGaps(observations, hosts, VERSION), ...plan.notes],
+    };
   }
 
   async probe(cluster: Cluster, definition: Definition, round: ProbeRound): Promise<ProbeResults> {

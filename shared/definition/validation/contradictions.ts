@@ -55,7 +55,11 @@ function* findIncompleteIntrusive({ probes }: DefinitionFile): Generator<Found> 
   }
 }
 
-function* found({ actions, probes, procedures }: DefinitionFile): Generator<Found> {
+function* found({ actions, options, probes, procedures }: DefinitionFile): Generator<Found> {
+  for (const [name, { decidedBy, perRun }] of Object.entries(options)) {
+    const message = `option ${name} is decided by each host, so it cannot be set for one run`;
+    if (decidedBy && perRun) yield { path: ["options", name], message, fix: "remove perRun" };
+  }
   for (const [name, probe] of Object.entries(probes)) {
     if (!("http" in probe)) continue;
     const { url, passwordFile, tokenFile } = httpRequestOf(probe);

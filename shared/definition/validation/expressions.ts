@@ -57,6 +57,19 @@ export function findUnreadable(document: ReadDocument<DefinitionFile>): string[]
   });
 }
 
+/** Warnings for expressions that read the command line of a process, which the first release published. */
+export function findCommandLines({ value, lineOf }: ReadDocument<DefinitionFile>): string[] {
+  const fix = "Use its name or shown, or the probe's arguments or contains";
+  return [...written(value)]
+    .filter(
+      ({ source }) => /\.(processes|others)\b/.test(source) && /(?<!arguments|contains|option)\.command\b/.test(source),
+    )
+    .map(
+      ({ path }) =>
+        `line ${lineOf([...path])}: the command of a process is always unknown, as it may hold secrets. ${fix}`,
+    );
+}
+
 function findPlace([section, , key, , part]: readonly PropertyKey[]): Place {
   if (section === "values") return "value";
   if (section === "probes") return "probe";

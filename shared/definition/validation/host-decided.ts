@@ -1,29 +1,15 @@
 /**
  * Finds options that a cluster file could use to become root or to read a secret on a host, because they lack `decidedBy: host`. Pure.
  */
-import type { ReadDocument } from "../../document/read.ts";
-import type { Problem } from "../../errors.ts";
 import { httpRequestOf } from "../schema/probe-schema.ts";
 import type { DefinitionFile, ProbeDefinition } from "../schema.ts";
 import { placeholders } from "../template.ts";
 import { listGuardedTemplates } from "./guarded-templates.ts";
 import { serverIn } from "./server-in.ts";
 
-export function openToClusters({ file, lineOf, value }: ReadDocument<DefinitionFile>): Problem[] {
-  const reasons = new Map([...reasonsOf(value)].toReversed());
-  return Object.entries(value.options).flatMap(([name, { decidedBy, perRun }]) => {
-    const line = lineOf(["options", name]);
-    if (decidedBy && perRun) {
-      const message = `option ${name} is decided by each host, so it cannot be set for one run`;
-      return [{ file, line, message, fix: "remove perRun" }];
-    }
-    const reason = reasons.get(name);
-    if (decidedBy || reason === undefined) return [];
-    return [
-      { file, line, message: `option ${name} ${reason}: no cluster file may choose it`, fix: "add decidedBy: host" },
-    ];
-  });
-}
+/** By option: why no cluster file may choose it. */
+export const findOpenOptions = (definition: DefinitionFile): Map<string, string> =>
+  new Map([...reasonsOf(definition)].filter(([name]) => !definition.options[name]?.decidedBy).toReversed());
 
 type Reason = [option: string, reason: string];
 

@@ -177,6 +177,7 @@ export class FakeOffice implements OrchestratorApi {
   local = false;
   busIsLocal = () => this.local;
   clusters = () => this.known;
+  listUnusable = () => [];
   products = (): readonly Definition[] => [atscale];
   facts = (_cluster: string): Facts => this.remembered;
 

@@ -46,7 +46,7 @@ it("help begins with examples, in general and for each command", async () => {
 it("says its version, and nothing else", async () => {
   const { exit, stdout, stderr } = await muster(["--version"]);
   expect({ exit, stderr }).toEqual({ exit: 0, stderr: "" });
-  expect(stdout).toMatch(/^muster \d+\.\d+\.\d+$/);
+  expect(stdout).toMatch(/^muster \d+\.\d+\.\d+\+[\w.-]+$/);
 });
 
 it("help lists every command under a heading, and every procedure that a product may have", async () => {

@@ -51,9 +51,10 @@ test("a file that is wrong leaves the definition that was read before in use, an
   await pass(15_000);
   expect(products.definitions.get("etcd")?.title).toBe("etcd");
   expect(products.problems[0]?.file).toBe(file);
-  expect(changes).toEqual([]);
-  writeFileSync(file, `${ETCD}\n# better\n`);
+  expect([...products.definitions.invalid.keys()]).toEqual(["etcd"]);
+  writeFileSync(file, ETCD);
   await pass(15_000);
   expect(products.problems).toEqual([]);
-  expect(changes).toEqual([["etcd"]]);
+  expect(products.definitions.invalid.size).toBe(0);
+  expect(changes).toEqual([["etcd"], ["etcd"]]);
 });

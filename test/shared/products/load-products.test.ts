@@ -1,9 +1,10 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { BUNDLED_PRODUCTS } from "../../../shared/config/parts.ts";
 import { readDefinition } from "../../../shared/definition/load-definition.ts";
+import { readCluster } from "../../../shared/cluster/load-cluster.ts";
 import { loadProducts } from "../../../shared/products/load-products.ts";
 
 let folder = "";
@@ -37,6 +38,16 @@ test("a later folder's definition of the same product wins", () => {
   const text = readFileSync(join(BUNDLED_PRODUCTS, "atscale/product.yaml"), "utf8");
   write("atscale", text.replace("title: AtScale", "title: Ours"));
   expect(loadProducts([BUNDLED_PRODUCTS, folder]).definitions.get("atscale")?.title).toBe("Ours");
+});
+
+test("no bundled definition takes the place of an invalid one", () => {
+  write("ours", 'product: "etcd"\nnonsense: [\n');
+  write("galera", "");
+  symlinkSync("gone", join(folder, "patroni"));
+  const { definitions } = loadProducts([BUNDLED_PRODUCTS, folder]);
+  expect([...definitions.keys()]).toEqual(["atscale", "ocient", "rabbitmq", "singlestore"]);
+  const text = "{ cluster: kv, product: etcd, nodes: { a: { roles: [member] } } }";
+  expect(() => readCluster("kv.yaml", text, definitions)).toThrow(join(folder, "ours/product.yaml"));
 });
 
 function write(name: string, text: string): void {

@@ -1,7 +1,14 @@
 /** A definition must not let a cluster file choose who runs something on a host, with which secret, or what runs there as root. */
 import { expect, test } from "vitest";
 import { readDefinition } from "../../../../shared/definition/load-definition.ts";
+import { againstHost, hostOptions } from "../../../../shared/definition/host-options.ts";
 import { InputError } from "../../../../shared/errors.ts";
+
+const declareOthers = (option: string) =>
+  ["tool", "log", "site", "secret"]
+    .filter((name) => !option.startsWith(name))
+    .map((name) => `  ${name}: { type: path, default: /toy, decidedBy: host, why: test }`)
+    .join("\n");
 
 const definition = (option: string) => `
 product: toy
@@ -10,6 +17,7 @@ source: made up
 roles: { main: { title: Main } }
 options:
   ${option}
+${declareOthers(option)}
   port: { type: port, default: 3306, why: test }
 actions:
   start: { run: ["{tool}", start], goal: up }
@@ -31,13 +39,14 @@ test.each([
     "tool: { type: path, default: /usr/bin/toy, why: test }",
     "option tool names a program that runs as the agent's user",
   ],
-])("%s needs decidedBy: host", (option, message) => {
-  const found = problemsOf(definition(option)).filter((problem) => problem.message.startsWith("option "));
-  expect(found).toEqual([
-    { file: "toy.yaml", line: 7, message: `${message}: no cluster file may choose it`, fix: "add decidedBy: host" },
-  ]);
-  const decided = problemsOf(definition(option.replace("why", "decidedBy: host, why")));
-  expect(decided.filter((problem) => problem.message.startsWith("option "))).toEqual([]);
+])("%s is decided by each host even if the definition does not say so", (option, message) => {
+  const [name = ""] = option.split(":");
+  const open = readDefinition("toy.yaml", definition(option.replace("why", "perRun: true, why")));
+  expect(open.warnings).toEqual([expect.stringMatching(`^line 7: ${message}, .* Add decidedBy: host`)]);
+  expect(open.options[name]?.perRun).toBe(false);
+  expect(againstHost("toy", { [name]: "/other" }, hostOptions(open, {}))).toMatchObject([{ option: name }]);
+  const decided = readDefinition("toy.yaml", definition(option.replace("why", "decidedBy: host, why")));
+  expect(decided.warnings).toBeUndefined();
 });
 
 test("what each host decides cannot be set for one run", () => {
