@@ -32,7 +32,9 @@ else
       runPlaybook(desk, playbook, { ...VARIABLES, muster_packages: join(packages, version) }, more);
     const versions = async () => {
       const { hosts } = JSON.parse((await muster(lab, "n1", "hosts -o json")).stdout);
-      return hosts.map(({ host, state, version }: Record<string, string>) => `${host} ${state} ${version?.split("+")[0]}`);
+      return hosts.map(
+        ({ host, state, version }: Record<string, string>) => `${host} ${state} ${version?.split("+")[0]}`,
+      );
     };
 
     beforeAll(async () => {

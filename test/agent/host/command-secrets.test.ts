@@ -95,7 +95,7 @@ test.each([
   [{ http: { url: "https://{address}/", certificate: "{tool}" } }, /tool names a key/],
   [{ sql: { port: "1", user: "a", tls: { authority: "{tool}" }, ask: { a: "SELECT 1" } } }, /which server is trusted/],
   [{ ...COMMAND, intrusive: "recovers" }, /when that is safe/],
-])("a definition with the probe %j is refused", (probe, why) => {
+])("a definition with the probe %j is refused, or its option is left to the host", (probe, why) => {
   const file = {
     product: "toy",
     title: "Toy",
@@ -107,5 +107,8 @@ test.each([
     conditions: { up: { says: "up", all: [{ that: "true" }] } },
     procedures: {},
   };
-  expect(() => readDefinition("toy.yaml", JSON.stringify(file))).toThrow(why);
+  const read = () => readDefinition("toy.yaml", JSON.stringify(file));
+  if (!JSON.stringify(probe).includes("{tool}")) expect(read).toThrow(why);
+  else
+    expect(read()).toMatchObject({ options: { tool: { decidedBy: "host" } }, warnings: [expect.stringMatching(why)] });
 });

@@ -2,9 +2,9 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { readCluster } from "../../../shared/cluster/load-cluster.ts";
 import { BUNDLED_PRODUCTS } from "../../../shared/config/parts.ts";
 import { readDefinition } from "../../../shared/definition/load-definition.ts";
-import { readCluster } from "../../../shared/cluster/load-cluster.ts";
 import { loadProducts } from "../../../shared/products/load-products.ts";
 
 let folder = "";

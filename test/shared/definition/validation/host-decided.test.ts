@@ -1,7 +1,7 @@
 /** A definition must not let a cluster file choose who runs something on a host, with which secret, or what runs there as root. */
 import { expect, test } from "vitest";
-import { readDefinition } from "../../../../shared/definition/load-definition.ts";
 import { againstHost, hostOptions } from "../../../../shared/definition/host-options.ts";
+import { readDefinition } from "../../../../shared/definition/load-definition.ts";
 import { InputError } from "../../../../shared/errors.ts";
 
 const declareOthers = (option: string) =>
