@@ -99,12 +99,13 @@ export class ClusterRegistry {
 
   /** Makes the stored files the known clusters. */
   load(files: ReadonlyMap<string, StoredFile>): void {
-    for (const name of this.known.keys()) if (!files.has(name)) this.delete(name);
+    for (const name of [...this.known.keys(), ...this.#unread.keys()]) if (!files.has(name)) this.delete(name);
     for (const [name, stored] of files) this.add(name, stored);
   }
 
   delete(name: string): void {
     this.known.delete(name);
+    this.#unread.delete(name);
     this.#hosts.delete(name);
   }
 

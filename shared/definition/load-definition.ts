@@ -20,9 +20,17 @@ import { badReferences } from "./validation/references.ts";
 import { badTemplates } from "./validation/templates.ts";
 import { badValues } from "./validation/values.ts";
 
+/** By file. Checking one takes up to a tenth of a second, and all are loaded again when one changes. */
+const loaded = new Map<string, Definition>();
+
 export function loadDefinition(file: string): Definition {
   const text = readText(file);
-  return checkedDefinition(file, digestOf(text)) ?? readDefinition(file, text);
+  const digest = digestOf(text);
+  const last = loaded.get(file);
+  if (last?.digest === digest) return last;
+  const definition = checkedDefinition(file, digest) ?? readDefinition(file, text);
+  if (file.endsWith("/product.yaml")) loaded.set(file, definition);
+  return definition;
 }
 
 /** Throws InputError with every problem at once. */

@@ -84,7 +84,10 @@ async function start(context: ApiContext, request: StartOrder): Promise<StartOrd
 export function namesOf(orchestrator: OrchestratorApi, clusters: readonly string[], all: boolean): readonly string[] {
   if (all && clusters.length > 0)
     throw new MusterError("bad-input", "the request names clusters and all of them: one or the other");
-  return all ? orchestrator.clusters().map(({ cluster }) => cluster.name) : clusters;
+  if (!all) return clusters;
+  // A cluster that cannot be planned refuses the order; it is never left out.
+  const unusable = orchestrator.listUnusable().flatMap(({ cluster }) => cluster || []);
+  return [...new Set([...orchestrator.clusters().map(({ cluster }) => cluster.name), ...unusable])];
 }
 
 function orderPlanView(context: ApiContext, { id, verb, steps, plans, warnings }: PlannedOrder): OrderPlanInput {
