@@ -27,6 +27,7 @@ import { joinedAgain, untilJoined } from "./await-joining.ts";
 import { commandSlug } from "./commands/command-id.ts";
 import { Commands } from "./commands/commands.ts";
 import { detachedRunner } from "./commands/execution/detached-runner.ts";
+import { Output } from "./commands/execution/output.ts";
 import { sweepOutputs } from "./commands/execution/output-cleanup.ts";
 import { systemProcessTable } from "./commands/execution/process-table.ts";
 import type { Runner } from "./commands/execution/runner.ts";
@@ -45,6 +46,7 @@ import { releaseMemory } from "./release-memory.ts";
 import { newInstance } from "./report/instance-id.ts";
 import { KnownNodes, nodesFile } from "./report/known-nodes.ts";
 import { createReporting, type Reporting } from "./report/reporting.ts";
+import { createUnitTrial } from "./systemd/trial-unit.ts";
 
 export interface Ready {
   readonly address: string;
@@ -162,6 +164,7 @@ async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady 
     config,
     address: reachedAt(served.address, config.host),
     clock: compressedClock(config.rehearsal?.speed ?? 1),
+    checkRunner: runner.check,
     ledgerRoom: () => ledger.room > 0,
     processGroups: recordedProbeGroups(probesFile, kernelBoot),
     intrusive,
@@ -202,7 +205,13 @@ async function pickRunner(config: AgentConfig, recordPath: (id: string) => strin
   const systemd = config.runner === "systemd" || (config.runner === "auto" && booted && !config.rehearsal);
   if (systemd) {
     const { systemdManager } = await import("./systemd/dbus.ts");
-    return systemdRunner({ manager: systemdManager(), clock: systemClock, boot, processesIn: processesInControlGroup });
+    const manager = systemdManager();
+    const output = new Output(`${config.state}/commands/roll-call`);
+    const check = createUnitTrial(manager, systemClock, () => {
+      output.create();
+      return output.dropped ? null : output.path;
+    });
+    return { ...systemdRunner({ manager, clock: systemClock, boot, processesIn: processesInControlGroup }), check };
   }
   return detachedRunner({ disk: systemDisk, clock: systemClock, processes: systemProcessTable, boot, recordPath });
 }

@@ -31,6 +31,8 @@ export interface ProbeDependencies extends HostDefinitions {
   readonly proc: string;
   /** How commands run here, systemd or detached; reported in the roll call. */
   readonly runner: string;
+  /** Why the runner can start no command, or null. */
+  readonly checkRunner?: ((onBeat: boolean) => Promise<string | null>) | undefined;
   /** Whether the ledger has room for another command. */
   readonly ledgerRoom: () => boolean;
 }

@@ -65,7 +65,7 @@ async function runKind(
   onBeat: boolean,
   forStart = false,
 ): Promise<ProbeAnswer> {
-  if (name === ROLL_CALL) return rollCall(definition, plain, dependencies, signal);
+  if (name === ROLL_CALL) return rollCall(definition, plain, dependencies, signal, onBeat);
   const declared = Object.hasOwn(definition.probes, name) ? definition.probes[name] : undefined;
   const probe = declared && { ...declared, within: paced(declared, dependencies.rehearsal?.speed ?? 1) };
   if (!probe) return no(`${node.product} has no probe ${name}`);

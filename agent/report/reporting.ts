@@ -49,6 +49,7 @@ export interface ReportingOptions {
   /** Aborting it stops everything, as `stop` does. */
   readonly signal: AbortSignal;
   readonly ledgerRoom: () => boolean;
+  readonly checkRunner?: ProbeDependencies["checkRunner"];
   /** This agent's instance, if the caller reports it too (Describe); created here if left out. */
   readonly instance?: AgentInstance;
   /** How commands are run here: "systemd" or "detached". */
@@ -191,6 +192,7 @@ function probeDependencies({
   definitions,
   held,
   ledgerRoom,
+  checkRunner,
   runner,
   processGroups,
   intrusive,
@@ -210,6 +212,7 @@ function probeDependencies({
     proc: "/proc",
     runner: runner ?? config.runner,
     ledgerRoom,
+    checkRunner,
   };
 }
 

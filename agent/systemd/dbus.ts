@@ -1,29 +1,32 @@
 /**
  * Talks to systemd over D-Bus: org.freedesktop.systemd1.Manager and the properties of units.
  */
-import { type Message, type MessageLike, Variant } from "@jellybrick/dbus-next";
+import { type Message, type MessageBus, type MessageLike, Variant } from "@jellybrick/dbus-next";
 import { BusAway, Connection, DBusError } from "./connection.ts";
 import type { StartReply, TransientUnit, UnitManager, UnitState } from "./manager.ts";
 import { MANAGER, SYSTEMD } from "./names.ts";
 import { readState, type Variants } from "./unit-state.ts";
 
+const PROPERTIES = "org.freedesktop.DBus.Properties";
 const UNIT_EXISTS = `${SYSTEMD}.UnitExists`;
 /** Errors for a unit that is not loaded, or was unloaded between two calls. */
 const GONE = new Set([`${SYSTEMD}.NoSuchUnit`, "org.freedesktop.DBus.Error.UnknownObject"]);
 /** The start job of a oneshot unit ends with its main process, so this signal reports the end at once. */
 const MATCH = `type='signal',sender='${SYSTEMD}',interface='${SYSTEMD}.Manager',member='JobRemoved'`;
 
-export function systemdManager(): UnitManager {
+/** `connect`: another bus, for tests. */
+export function systemdManager(connect?: () => MessageBus): UnitManager {
   const jobs = new JobsEnded();
   const bus = new Connection(
     subscribe,
     (message) => jobs.hear(message),
     () => jobs.wakeAll(),
+    connect,
   );
   const manager = (member: string, signature: string, body: unknown[]) =>
     bus.call({ ...MANAGER, member, signature, body });
   return {
-    startTransient: (name, unit) => startTransient(manager, name, unit),
+    startTransient: (name, unit) => startTransient(bus, manager, name, unit),
     state: (name) => state(bus, manager, name),
     changed: (name, signal) => jobs.next(name, signal),
     killMain: async (name, signal) => {
@@ -47,9 +50,26 @@ async function subscribe(call: (message: MessageLike) => Promise<Message>): Prom
   await call({ ...MANAGER, member: "Subscribe" });
 }
 
-async function startTransient(manager: ManagerCall, name: string, unit: TransientUnit): Promise<StartReply> {
+/** From texts such as "239 (239-78.el8)" and "v243.8-1.fc31". Not cached: systemd is upgraded while it runs. */
+async function readVersion(bus: Connection): Promise<number> {
   try {
-    await manager("StartTransientUnit", "ssa(sv)a(sa(sv))", [name, "fail", properties(unit), []]);
+    const get = { interface: PROPERTIES, member: "Get", signature: "ss", body: [MANAGER.interface, "Version"] };
+    const [{ value }] = (await bus.call({ ...MANAGER, ...get })).body as [Variant];
+    return Number(/\d{3,}/.exec(String(value))?.[0] ?? Number.POSITIVE_INFINITY);
+  } catch (cause) {
+    throw cause instanceof BusAway ? cause : new BusAway(`systemd does not tell its version: ${cause}`, { cause });
+  }
+}
+
+async function startTransient(
+  bus: Connection,
+  manager: ManagerCall,
+  name: string,
+  unit: TransientUnit,
+): Promise<StartReply> {
+  try {
+    const version = await readVersion(bus);
+    await manager("StartTransientUnit", "ssa(sv)a(sa(sv))", [name, "fail", properties(unit, version), []]);
     return { reply: "queued" };
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
@@ -64,23 +84,25 @@ async function startTransient(manager: ManagerCall, name: string, unit: Transien
 }
 
 const NO_LIMIT = 0xffff_ffff_ffff_ffffn;
+/** systemd refuses a whole unit for one property that it does not know. All others are in 239. */
+const SINCE = { append: 240, oomPolicy: 243 };
+/** dd sets O_APPEND on the inherited descriptor, which needs no right to the file. Without it, truncating the output would leave a hole. */
+const SET_APPEND = '/bin/dd oflag=append conv=notrunc count=0 status=none; exec "$@"';
 
 /**
  * A oneshot unit that stays after its end, so that its result can be read. Stopping it signals only the main process: a database that the
  * command started must survive.
  */
-function properties({ description, argv, user, environment, output }: TransientUnit): [string, Variant][] {
-  const [program] = argv;
-  const streams: [string, Variant][] =
-    output === null
-      ? [
-          ["StandardOutput", new Variant("s", "null")],
-          ["StandardError", new Variant("s", "null")],
-        ]
-      : [
-          ["StandardOutputFileToAppend", new Variant("s", output)],
-          ["StandardErrorFileToAppend", new Variant("s", output)],
-        ];
+function properties(
+  { description, argv: command, user, environment, output }: TransientUnit,
+  version: number,
+): [string, Variant][] {
+  const appends = version >= SINCE.append;
+  const argv = output === null || appends ? command : ["/bin/sh", "-c", SET_APPEND, "muster", ...command];
+  const optional: [string, Variant][] = [];
+  if (user !== null) optional.push(["User", new Variant("s", user)]);
+  // Before it had a policy, systemd always continued.
+  if (version >= SINCE.oomPolicy) optional.push(["OOMPolicy", new Variant("s", "continue")]);
   return [
     ["Description", new Variant("s", description)],
     ["Type", new Variant("s", "oneshot")],
@@ -91,7 +113,6 @@ function properties({ description, argv, user, environment, output }: TransientU
     ["TimeoutStartUSec", new Variant("t", NO_LIMIT)],
     // A database may run in this unit: neither the default task limit nor one process out of memory may end it.
     ["TasksMax", new Variant("t", NO_LIMIT)],
-    ["OOMPolicy", new Variant("s", "continue")],
     [
       "Environment",
       new Variant(
@@ -99,9 +120,12 @@ function properties({ description, argv, user, environment, output }: TransientU
         Object.entries(environment).map(([name, value]) => `${name}=${value}`),
       ),
     ],
-    ["ExecStart", new Variant("a(sasb)", [[program, [...argv], false]])],
-    ...(user === null ? [] : ([["User", new Variant("s", user)]] satisfies [string, Variant][])),
-    ...streams,
+    ["ExecStart", new Variant("a(sasb)", [[argv[0], [...argv], false]])],
+    output === null
+      ? ["StandardOutput", new Variant("s", "null")]
+      : [appends ? "StandardOutputFileToAppend" : "StandardOutputFile", new Variant("s", output)],
+    ["StandardError", new Variant("s", "inherit")],
+    ...optional,
   ];
 }
 
@@ -112,7 +136,7 @@ async function state(bus: Connection, manager: ManagerCall, name: string): Promi
       const reply = await bus.call({
         destination: SYSTEMD,
         path: String(path),
-        interface: "org.freedesktop.DBus.Properties",
+        interface: PROPERTIES,
         member: "GetAll",
         signature: "s",
         body: [`${SYSTEMD}.${type}`],

@@ -1,4 +1,7 @@
-import { expect, test, vi } from "vitest";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { execa } from "execa";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { silentLogger } from "../../shared/log.ts";
 import { createNotifier } from "../../shared/systemd-notify.ts";
 
@@ -29,4 +32,41 @@ test("the watchdog gets pings until the daemon stops", async () => {
   const { told, stop } = rig({ NOTIFY_SOCKET: "/run/x", WATCHDOG_USEC: "20000" });
   await vi.waitFor(() => expect(told.filter((w) => w === "WATCHDOG=1").length).toBeGreaterThan(2), 60_000);
   stop.abort();
+});
+
+/** Prints each datagram, and whether its sender's process is still there. */
+const RECEIVER = `import os, socket, struct, sys
+s = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
+s.setsockopt(socket.SOL_SOCKET, socket.SO_PASSCRED, 1)
+s.bind(sys.argv[1])
+print("bound")
+while True:
+    text, [(_, _, sender)], _, _ = s.recvmsg(4096, 64)
+    print(text.decode(), "\\nalive:", os.path.exists("/proc/%d/exe" % struct.unpack("3i", sender)[0]))`;
+
+test("below systemd 246, an unprivileged daemon's messages come from a process that stays", async () => {
+  const folder = mkdtempSync(`${tmpdir()}/muster-notify-`);
+  writeFileSync(`${folder}/systemd-notify`, "#!/bin/sh\necho systemd 239", { mode: 0o755 });
+  vi.stubEnv("PATH", `${folder}:${process.env.PATH}`);
+  using _ = vi.spyOn(process, "getuid").mockReturnValue(999);
+  const stop = new AbortController();
+  onTestFinished(() => {
+    stop.abort();
+    vi.unstubAllEnvs();
+    rmSync(folder, { recursive: true });
+  });
+  const environment = { NOTIFY_SOCKET: `${folder}/socket` };
+  const receiver = execa("python3", ["-uc", RECEIVER, environment.NOTIFY_SOCKET], {
+    cancelSignal: stop.signal,
+    reject: false,
+  });
+  let heard = "";
+  receiver.stdout.on("data", (text) => {
+    heard += text;
+  });
+  await vi.waitFor(() => expect(heard).toContain("bound"), 20_000);
+  const notifier = createNotifier({ log: silentLogger(), signal: stop.signal, environment });
+  await notifier.ready();
+  await notifier.status("Working");
+  await vi.waitFor(() => expect(heard).toMatch(/\nREADY=1\nSTATUS=Working\n.*\nalive: True/), 20_000);
 });

@@ -18,6 +18,8 @@ export interface Runner {
   terminate(intent: Intent): Promise<boolean>;
   /** Called when its run is closed: deletes what the runner keeps, unless processes still run in it. */
   tidy(intent: Intent): Promise<void>;
+  /** For the roll call: why no command can start, or null. `onBeat`: an earlier answer will do. */
+  readonly check?: (onBeat: boolean) => Promise<string | null>;
   close(): void;
 }
 

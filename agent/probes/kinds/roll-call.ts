@@ -1,5 +1,5 @@
 /**
- * The probe that every product has: whether this host is ready to run commands. It runs nothing.
+ * The probe that every product has: whether this host is ready to run commands. It runs none of them.
  */
 
 import { expandEnvironment } from "../../../shared/definition/command-environment.ts";
@@ -35,7 +35,9 @@ export async function rollCall(
   expand: (template: string, parameters?: Readonly<Record<string, string>>) => string,
   dependencies: ProbeDependencies,
   signal: AbortSignal,
+  onBeat: boolean,
 ): Promise<ProbeAnswer> {
+  const runnerFailure = await dependencies.checkRunner?.(onBeat);
   const room = dependencies.ledgerRoom();
   const actions: Record<string, ActionReadiness> = {};
   let user: RollCallValue["user"] = { name: null, exists: true };
@@ -51,6 +53,7 @@ export async function rollCall(
         ? who.reason
         : (whyNotRun(argv[0] ?? "", who, dependencies.rehearsal !== undefined) ??
           (await whyNoSecrets(expandEnvironment({ secrets: action.secrets }, expand))) ??
+          runnerFailure ??
           (room ? null : "the ledger has no room for another command: free disk space"));
     actions[name] = { ok: miss === null, reason: miss ?? "", argv };
   }

@@ -50,7 +50,7 @@ export const QUESTIONS: readonly Question[] = [
     key: "unit",
     flag: "--unit <unit>",
     does: "the systemd unit of a node; none: commands start and stop it",
-    asks: `Which systemd unit is a node? Its own name, no alias (systemctl show -P Id NAME prints it).
+    asks: `Which systemd unit is a node? Its own name, no alias (systemctl show -p Id NAME prints it).
 {id} and {port} stand for the node's. (none: it has no unit)`,
     otherwise: (product) => product,
   },

@@ -225,6 +225,8 @@ test.skipIf(!isRoot)("the roll call checks the configured user's permissions, no
 
 test("without room in the ledger no action is ready", async () => {
   const parts = { actions: { start: { run: ["/bin/true"], goal: "up" } } };
+  const noUnits = await look("roll-call", toy(parts, { checkRunner: async () => "no unit starts" }));
+  expect(JSON.stringify(noUnits.yields)).toContain('"ok":false,"reason":"no unit starts"');
   expect((await look("roll-call", toy(parts, { ledgerRoom: () => false }))).yields).toMatchObject({
     value: { actions: { start: { ok: false, reason: expect.stringContaining("ledger") } } },
   });

@@ -1,0 +1,88 @@
+/** Against a bus that, like systemd, refuses a unit for one unknown property. Real ones: test/lab/unit-manager.test.ts. */
+import { EventEmitter } from "node:events";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { DBusError, type Message, type MessageBus, type Variant } from "@jellybrick/dbus-next";
+import { execa } from "execa";
+import { expect, onTestFinished, test } from "vitest";
+import { systemdManager } from "../../../agent/systemd/dbus.ts";
+import { createUnitTrial } from "../../../agent/systemd/trial-unit.ts";
+import { systemClock } from "../../../shared/clock.ts";
+
+/** Each was looked up in v239's src/core/dbus-*.c. */
+const IN_239 =
+  `Description Type RemainAfterExit KillMode SendSIGKILL Slice TimeoutStartUSec TasksMax Environment ExecStart User
+StandardOutput StandardError StandardOutputFile`.split(/\s/);
+const UNIT = { description: "", argv: ["/bin/true"], user: "db", environment: {}, output: "/out" } as const;
+
+function fakeSystemd(version: string, known: readonly string[]) {
+  const started: Record<string, unknown>[] = [];
+  const state = {
+    ActiveState: "active",
+    SubState: "",
+    Job: [0],
+    MainPID: 0,
+    ExecMainCode: 1,
+    ExecMainStatus: 0,
+    Result: "",
+    ControlGroup: "",
+  };
+  const call = async ({ member, body }: Message) => {
+    if (member === "GetAll")
+      return { body: [Object.fromEntries(Object.entries(state).map(([name, value]) => [name, { value }]))] };
+    if (member === "GetUnit") return { body: ["/unit"] };
+    if (member !== "StartTransientUnit") return { body: [{ value: version }] };
+    const properties = body[2] as [string, Variant][];
+    for (const [name] of properties)
+      if (!known.includes(name))
+        throw new DBusError("org.freedesktop.DBus.Error.PropertyReadOnly", `Cannot set property ${name}`);
+    started.push(Object.fromEntries(properties.map(([name, { value }]) => [name, value])));
+    return { body: [] };
+  };
+  const manager = systemdManager(() => {
+    const bus = Object.assign(new EventEmitter(), { call });
+    setImmediate(() => bus.emit("connect"));
+    return bus as unknown as MessageBus;
+  });
+  return { manager, started, state };
+}
+
+test.each([
+  ["239 (239-78.el8)", []],
+  ["241", ["StandardOutputFileToAppend"]],
+  ["v243.8-1.fc31", ["StandardOutputFileToAppend", "OOMPolicy"]],
+])("systemd %s gets the properties that it knows", async (version, newer) => {
+  const { manager, started } = fakeSystemd(version, [...IN_239, ...newer]);
+  expect(await manager.startTransient("a.service", UNIT)).toEqual({ reply: "queued" });
+  for (const name of newer) expect(started[0]).toHaveProperty(name);
+});
+
+test("on 239, output that was truncated continues at the start of its file", async () => {
+  const folder = mkdtempSync(`${tmpdir()}/muster-append-`);
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const output = `${folder}/out`;
+  const { manager, started } = fakeSystemd("239", IN_239);
+  await manager.startTransient("a.service", { ...UNIT, argv: ["/bin/sh", "-c", `echo one; : >${output}; echo two`] });
+  const [[, argv]] = (started[0]?.ExecStart ?? []) as [[string, string[]]];
+  await execa("sh", ["-c", 'exec "$@" >"$0"', output, ...argv]);
+  expect(readFileSync(output, "utf8")).toBe("two\n");
+});
+
+test("the roll call starts a unit when asked; heartbeats repeat only a failed trial", async () => {
+  const { manager, started, state } = fakeSystemd("239", IN_239);
+  let hours = 0;
+  const check = createUnitTrial(manager, { ...systemClock, now: () => hours * 3_600_000 }, () => "/out");
+  expect(await Promise.all([check(false), check(false)])).toEqual([null, null]);
+  hours += 1;
+  expect([await check(true), started.length]).toEqual([null, 1]);
+  Object.assign(state, { ActiveState: "failed", ExecMainStatus: 209 });
+  expect(await Promise.all([check(false), check(true)])).toEqual(Array(2).fill(expect.stringContaining("status 209")));
+  state.ActiveState = "active";
+  hours += 1;
+  expect([await check(true), started.length]).toEqual([null, 3]);
+});
+
+test("the roll call tells why systemd refuses a unit", async () => {
+  const check = createUnitTrial(fakeSystemd("252", IN_239).manager, systemClock, () => null);
+  expect(await check(false)).toContain("Cannot set property OOMPolicy");
+});
