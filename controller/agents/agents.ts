@@ -3,7 +3,7 @@
  * controller.
  * It must never decide whether a call should be made.
  */
-import { type ClientReadableStream, type ServiceError, status } from "@grpc/grpc-js";
+import type { ClientReadableStream, ServiceError } from "@grpc/grpc-js";
 import { MusterError } from "../../shared/errors.ts";
 import { fromServiceError } from "../../shared/grpc/channel.ts";
 import type { Certificates } from "../../shared/identity/certificates.ts";
@@ -156,7 +156,7 @@ async function* follow(
   try {
     for await (const update of stream) yield update as CommandUpdate;
   } catch (error) {
-    if (signal.aborted || (error as ServiceError).code === status.CANCELLED) return;
+    if (signal.aborted) return;
     throw judge(fromServiceError(error, "agent-away"));
   } finally {
     signal.removeEventListener("abort", cancel);

@@ -41,8 +41,13 @@ export function channel(address: string, secured: Secured | undefined): [string,
   return [address, secured.certificates.client(secured.expected), { ...OPTIONS, ...NO_NAME }];
 }
 
+/** A daemon that shuts down cancels its open calls. */
+const UNANSWERED = new Set([status.UNAVAILABLE, status.DEADLINE_EXCEEDED, status.CANCELLED]);
+/** grpc-js gives a reset stream the statuses of real faults, such as INTERNAL; only its text tells them apart. */
+const STREAM_BROKE = /^(Received RST_STREAM|Received HTTP status code|Write error|Bandwidth exhausted)/;
+
 /**
- * The catalogue error that the daemon raised. If no daemon answered (unreachable, deadline) or the status has no code: `away`, which names
+ * The catalogue error that the daemon raised. If no daemon answered (unreachable, deadline, broken stream): `away`, which names
  * the daemon that was called.
  */
 export function fromServiceError(error: unknown, away: ErrorCode): MusterError {
@@ -53,7 +58,7 @@ export function fromServiceError(error: unknown, away: ErrorCode): MusterError {
   if (problems) return new InputError(problems);
   if (code === "not-leader") return new NotLeaderError(text(error, LEADER_KEY));
   if (code && isErrorCode(code)) return new MusterError(code, error.details, { cause: error });
-  const unanswered = error.code === status.UNAVAILABLE || error.code === status.DEADLINE_EXCEEDED;
+  const unanswered = UNANSWERED.has(error.code) || STREAM_BROKE.test(error.details);
   return new MusterError(unanswered ? away : "internal", reasonOf(error), { cause: error });
 }
 
