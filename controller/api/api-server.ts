@@ -97,6 +97,7 @@ export async function openApi(options: ApiOptions): Promise<Api> {
   const services = [fleetService, ...reflectionServices(), ...(fleet ? [joiningService(fleet, options)] : [])];
   const serveAt = async (address: string): Promise<Served> => {
     const served = await serve({ address, services, certificates, callers: "optional", admit, signal });
+    for (const name of ["", FLEET_SERVICE]) served.health.setStatus(name, "NOT_SERVING");
     const to = isSocket(address) ? "to root on this host" : "over TLS";
     log.info({ address: served.address }, `serves the Fleet API ${to}`);
     return served;

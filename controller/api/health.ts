@@ -1,6 +1,6 @@
 /**
- * Serves the standard health check: the server is healthy when it serves, the Fleet service only while this controller
- * leads.
+ * Serves the standard health check: the server is healthy unless it waits for something, such as NATS; the Fleet service
+ * only while this controller also leads.
  */
 import type { Clock } from "../../shared/clock.ts";
 import type { Served } from "../../shared/grpc/server.ts";
@@ -17,12 +17,10 @@ export async function keepHealth(
   clock: Clock,
   signal: AbortSignal,
 ): Promise<void> {
-  let reported: boolean | null = null;
   const report = () => {
-    const { leads } = orchestrator.leading();
-    if (leads === reported) return;
-    reported = leads;
-    health.setStatus(FLEET_SERVICE, leads ? "SERVING" : "NOT_SERVING");
+    const works = orchestrator.degraded() === "";
+    health.setStatus("", works ? "SERVING" : "NOT_SERVING");
+    health.setStatus(FLEET_SERVICE, works && orchestrator.leading().leads ? "SERVING" : "NOT_SERVING");
   };
   const stop = orchestrator.onChange(report);
   try {

@@ -38,8 +38,11 @@ describeOnRealHosts("an installed controller on a real host", () => {
     await lab.run("n1", ["systemctl", "stop", CONTROLLER, NATS]);
     await lab.run("n1", ["systemctl", "start", "--no-block", CONTROLLER]);
     await vi.waitFor(async () => expect((await shown(CONTROLLER, "StatusText")).StatusText).toMatch(/NATS/), SOON);
+    const health = () => lab.run("n1", ["curl", "-sk", "-w", "%{http_code}", "https://127.0.0.1:7411/healthz"]);
+    expect(await health()).toBe("waiting\n503");
     await lab.run("n1", ["systemctl", "start", NATS]);
     await vi.waitFor(async () => expect((await shown(CONTROLLER, "ActiveState")).ActiveState).toBe("active"), SOON);
+    await vi.waitFor(async () => expect(await health()).toBe("ok\n200"), SOON);
     expect((await shown(CONTROLLER, "NRestarts")).NRestarts).toBe("0");
   });
 

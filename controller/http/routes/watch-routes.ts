@@ -29,9 +29,15 @@ export function watchRoutes({ leading, certificates, orchestrator }: WatchOption
     {
       ...common,
       path: "/healthz",
-      says: "Whether this controller answers. Needs no login.",
+      says: "200 while this controller works, 503 while it waits for NATS or its journal. Needs no login.",
       open: true,
-      answer: { is: "reply", reply: async () => ({ status: 200, body: "ok\n", headers: TEXT }) },
+      answer: {
+        is: "reply",
+        reply: async () => {
+          const works = orchestrator()?.degraded() === "";
+          return { status: works ? 200 : 503, body: works ? "ok\n" : "waiting\n", headers: TEXT };
+        },
+      },
     },
     {
       ...common,

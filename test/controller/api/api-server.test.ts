@@ -9,18 +9,19 @@ import { reflectionServices } from "../../../controller/api/reflection.ts";
 import { Certificates } from "../../../shared/identity/certificates.ts";
 import type { FleetClient } from "../../../shared/wire/fleet-client.ts";
 import { makeAuthority } from "../../support/certificates.ts";
+import { temporarySocket } from "../../support/temporary-socket.ts";
 import { servedEach } from "./served.ts";
 
 const at = servedEach();
 
 describe("health and reflection", () => {
-  const check = (service: string): Promise<{ status: string }> => {
+  const check = (service: string, address = at.served.address): Promise<{ status: string }> => {
     const { Health } = loadPackageDefinition({ Health: healthService }) as unknown as {
       Health: new (
         ...args: [string, ReturnType<typeof credentials.createInsecure>]
       ) => InstanceType<typeof FleetClient>;
     };
-    const asker = new Health(at.served.address, credentials.createInsecure());
+    const asker = new Health(address, credentials.createInsecure());
     const { path, requestSerialize, responseDeserialize } = healthService.Check as (typeof healthService)[string];
     return new Promise((resolve, reject) => {
       asker.makeUnaryRequest(
@@ -47,6 +48,22 @@ describe("health and reflection", () => {
     expect(await check("")).toMatchObject({ status: "SERVING" });
     await expect(check("muster.agent.v1.Agent")).rejects.toMatchObject({ code: status.NOT_FOUND });
   });
+
+  test.for(["", "muster.controller.v1.Fleet"])(
+    "%j does not serve while the controller waits for NATS",
+    async (name, { onTestFinished }) => {
+      const stop = new AbortController();
+      onTestFinished(() => stop.abort());
+      const log = pino({ level: "silent" });
+      const api = await openApi({ listen: temporarySocket(), fleet: null, natsServers: [], log, signal: stop.signal });
+      expect(await check(name, api.address)).toEqual({ status: "NOT_SERVING" });
+      api.begin(at.office);
+      expect(await check(name, api.address)).toEqual({ status: "SERVING" });
+      at.office.degraded = () => "NATS is away";
+      at.office.change();
+      expect(await check(name, api.address)).toEqual({ status: "NOT_SERVING" });
+    },
+  );
 
   test("a lease that expires is reported too", async () => {
     at.office.lead = { leads: false, leader: null };
