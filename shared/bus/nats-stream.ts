@@ -2,9 +2,10 @@
  * Creates a stream and writes to it over one open connection.
  */
 import { DiscardPolicy, type NatsConnection, nanos, RetentionPolicy, StorageType, type StreamConfig } from "nats";
+import { systemClock } from "../clock.ts";
 import { MusterError } from "../errors.ts";
 import type { StreamShape } from "./bus.ts";
-import { busError, isConflict, isNameInUse, isStoreTooSmall } from "./nats-errors.ts";
+import { busError, isConflict, isInFlight, isNameInUse, isStoreTooSmall } from "./nats-errors.ts";
 
 /**
  * How long an acknowledgement may take. After its leader was killed, a stream has a new one within 4 to 8 s (measured with 2.9.10): callers
@@ -13,15 +14,21 @@ import { busError, isConflict, isNameInUse, isStoreTooSmall } from "./nats-error
 const ACK_WITHIN_MS = 2_000;
 /** Creating a stream with three replicas waits for an election. */
 const STREAM_WITHIN_MS = 5_000;
+/** About the time in which another writer's message is replicated. */
+const IN_FLIGHT_MS = 10;
 
 /** Expects sequence 0 only: with higher expectations, two writers can both succeed on three replicas. */
 export async function createMessage(nc: NatsConnection, subject: string, bytes: Uint8Array) {
-  try {
-    await nc.jetstream().publish(subject, bytes, { timeout: ACK_WITHIN_MS, expect: { lastSubjectSequence: 0 } });
-    return "created" as const;
-  } catch (error) {
-    if (isConflict(error)) return "exists" as const;
-    throw busError(error, `creating ${subject}`);
+  const until = systemClock.now() + ACK_WITHIN_MS;
+  for (;;) {
+    try {
+      await nc.jetstream().publish(subject, bytes, { timeout: ACK_WITHIN_MS, expect: { lastSubjectSequence: 0 } });
+      return "created" as const;
+    } catch (error) {
+      if (isConflict(error)) return "exists" as const;
+      if (!isInFlight(error) || systemClock.now() > until) throw busError(error, `creating ${subject}`);
+      await systemClock.sleep(IN_FLIGHT_MS);
+    }
   }
 }
 

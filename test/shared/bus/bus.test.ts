@@ -99,12 +99,15 @@ test("a stream with a limit drops its oldest messages, and another stream can al
   expect(await bus.create("lab.a.1", bytes("event"))).toBe("created");
 });
 
-test("a store that is smaller than a stream's limit gets the stream without one", async () => {
-  const bus = await scene.connect(await scene.start());
-  await bus.ensureStream({ ...LATEST, mostBytes: 2 ** 52 });
-  await bus.put("latest.a", bytes("a"));
-  expect(text(await bus.last("LATEST", "latest.a"))).toBe("a");
-});
+test.each(["file", "memory"] as const)(
+  "a %s store smaller than a stream's limit gets it without one",
+  async (storage) => {
+    const bus = await scene.connect(await scene.start());
+    await bus.ensureStream({ ...LATEST, storage, mostBytes: 2 ** 52 });
+    await bus.put("latest.a", bytes("a"));
+    expect(text(await bus.last("LATEST", "latest.a"))).toBe("a");
+  },
+);
 
 test("a stream of last messages shows the newest of each subject", async () => {
   const bus = await scene.connect(await scene.start());
