@@ -14,7 +14,7 @@
       register: agent_hosts
       until: >-
         agent_hosts is success and (agent_hosts.stdout | from_json).hosts | selectattr('host', 'eq', agent_name)
-        | selectattr('state', 'eq', 'PRESENT') | selectattr('version', 'eq', agent_installed.stdout) | list
+        | selectattr('state', 'eq', 'PRESENT') | selectattr('version', 'eq', agent_installed.stdout) | list | length > 0
       retries: "{{ muster_upgrade_within | int // 2 }}"
       delay: 2
       changed_when: false

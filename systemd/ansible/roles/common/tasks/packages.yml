@@ -8,4 +8,4 @@
     common_there: "{{ ansible_facts.packages | select('match', '^muster(-|$)') | list }}"
     # Each needs the others in exactly its own version.
     common_together: "{{ common_packages | union(common_there) | sort }}"
-  when: muster_upgrade or common_packages | difference(common_there)
+  when: muster_upgrade | bool or common_packages | difference(common_there) | length > 0

@@ -6,7 +6,7 @@
     common_version: "{{ (common_found | first | basename).split('_')[1] }}"
     common_files: "{{ common_together | map('regex_replace', '$', '_' ~ common_version ~ common_end) | list }}"
     common_folder: /var/cache/muster-packages
-    common_installed: "{{ common_together | map('extract', ansible_facts.packages) | select('defined') | map('first') }}"
+    common_installed: "{{ common_together | intersect(common_there) | map('extract', ansible_facts.packages) | map('first') | list }}"
   block:
     - name: Find one version in the folder
       ansible.builtin.assert:

@@ -9,7 +9,7 @@
 - name: Install from the host's repositories
   ansible.builtin.apt:
     name: "{{ common_together | map('regex_replace', '$', '=' ~ muster_version if muster_version else '') | list }}"
-    state: "{{ 'latest' if muster_upgrade and not muster_version else 'present' }}"
+    state: "{{ 'latest' if muster_upgrade | bool and not muster_version else 'present' }}"
     allow_downgrade: true
   when: ansible_facts.pkg_mgr == 'apt'
   notify: Muster's packages changed
@@ -17,6 +17,6 @@
 - name: Install from the host's repositories, as rpm
   ansible.builtin.package:
     name: "{{ common_together | map('regex_replace', '$', '-' ~ muster_version if muster_version else '') | list }}"
-    state: "{{ 'latest' if muster_upgrade and not muster_version else 'present' }}"
+    state: "{{ 'latest' if muster_upgrade | bool and not muster_version else 'present' }}"
   when: ansible_facts.pkg_mgr != 'apt'
   notify: Muster's packages changed
