@@ -2,10 +2,11 @@
  * What a controller does for its fleet before NATS is there, and what it then shares with the other controllers: hosts can join at any time,
  * callers learn what is missing, and NATS learns its users.
  */
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
+import { dirname } from "node:path";
 import type { Bus } from "../shared/bus/bus.ts";
 import { systemClock } from "../shared/clock.ts";
-import type { ControllerConfig } from "../shared/config/controller.ts";
+import { type ControllerConfig, DEFAULT_NATS_USERS } from "../shared/config/controller.ts";
 import { Certificates } from "../shared/identity/certificates.ts";
 import { natsOf } from "../shared/identity/nats-servers.ts";
 import { ownCertificates } from "../shared/identity/own-certificates.ts";
@@ -52,7 +53,10 @@ export async function openFleet(config: ControllerConfig, log: Logger, signal: A
   if (!fleet || !certificates) return { api, http, certificates, fleet: null, share: async () => {} };
   const { members } = fleet;
   const { file, pidFile } = config.natsUsers;
-  const keepUsers = () => keepNatsUsers({ members, fleet: certificates.identity.fleet, file, pidFile, log, signal });
+  // A controller that keeps its state elsewhere does not create the default folder.
+  const hasUsers = file !== DEFAULT_NATS_USERS || existsSync(file) || dirname(file) === config.state;
+  const keepUsers = () =>
+    hasUsers && keepNatsUsers({ members, fleet: certificates.identity.fleet, file, pidFile, log, signal });
   // A list that was lost is first read from the other controllers: NATS would turn everybody away who is not in it.
   const waits = fleet.listWasLost && knowsUser(file, readFileSync(certificates.config.cert));
   if (!waits) await keepUsers();

@@ -3,7 +3,8 @@
  * put in place: NATS would not start again.
  */
 
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync } from "node:fs";
+import { dirname } from "node:path";
 import { execa } from "execa";
 import { keyFingerprint } from "../../shared/identity/caller.ts";
 import type { Logger } from "../../shared/log.ts";
@@ -16,10 +17,13 @@ const CHECK_WITHIN_MS = 10_000;
 /** How soon an old file that somebody restored is replaced: NATS turns away whoever is not in it, also this controller. */
 const LOOK_AGAIN_MS = 10_000;
 
-export interface NatsUsersFileOptions {
+const CANNOT_UPDATE =
+  "cannot update the users of NATS; a natsUsers.file outside /var/lib/muster needs ReadWritePaths= in the unit";
+
+interface NatsUsersFileOptions {
   readonly members: MemberList;
   readonly fleet: string;
-  /** The file that the server's configuration includes. Nothing is done where it is missing: NATS then runs elsewhere. */
+  /** The file that the server's configuration includes. Created if it is missing. */
   readonly file: string;
   /** The server writes its process id there. */
   readonly pidFile: string;
@@ -29,13 +33,17 @@ export interface NatsUsersFileOptions {
 
 /** Writes it now, after each change of the members, and when somebody else has changed it. Returns when the file is up to date. */
 export async function keepNatsUsers(options: NatsUsersFileOptions): Promise<void> {
-  const { members, file } = options;
-  if (!existsSync(file)) return;
+  const { members, file, pidFile, log } = options;
+  // Stays set until a server was told: one that is just starting may have read the old file, and has no pid file yet.
+  let unread = false;
   let last = Promise.resolve();
   const update = () => {
     last = last
-      .then(() => write(options))
-      .catch((error: unknown) => options.log.error({ err: error }, "cannot update the users of NATS"));
+      .then(async () => {
+        if (await write(options)) unread = true;
+        if (unread) unread = !signalReload(pidFile);
+      })
+      .catch((error: unknown) => log.error({ err: error, file }, CANNOT_UPDATE));
     return last;
   };
   members.onChange(() => void update());
@@ -49,9 +57,11 @@ export function knowsUser(file: string, certificate: Buffer): boolean {
   return existsSync(file) && readFileSync(file, "utf8").includes(keyDnsName(keyFingerprint(certificate)));
 }
 
-async function write({ members, fleet, file, pidFile, log }: NatsUsersFileOptions): Promise<void> {
+/** Whether the file has changed. */
+async function write({ members, fleet, file, log }: NatsUsersFileOptions): Promise<boolean> {
   const text = natsUsers(members.all, fleet);
-  if (readFileSync(file, "utf8") === text) return;
+  if (existsSync(file) && readFileSync(file, "utf8") === text) return false;
+  mkdirSync(dirname(file), { recursive: true });
   const draft = `${file}.draft`;
   replaceFileSync(draft, text);
   await execa("nats-server", ["-c", draft, "-t"], { timeout: CHECK_WITHIN_MS, stdin: "ignore", cleanup: false }).catch(
@@ -61,8 +71,19 @@ async function write({ members, fleet, file, pidFile, log }: NatsUsersFileOption
     },
   );
   replaceFileSync(file, text);
-  const pid = existsSync(pidFile) ? Number(readFileSync(pidFile, "utf8")) : 0;
-  // A server that is not running reads the file when it starts.
-  if (pid > 1) process.kill(pid, "SIGHUP");
   log.info({ file }, "the users of NATS have changed");
+  return true;
+}
+
+/** False if no server runs. After a crash, the pid file may name another program. */
+function signalReload(pidFile: string): boolean {
+  try {
+    const pid = Number(readFileSync(pidFile, "utf8"));
+    // Signal 0 first: /proc hides a server of another user, which must be reported.
+    if (!(pid > 1 && process.kill(pid, 0))) return false;
+    return readFileSync(`/proc/${pid}/cmdline`, "utf8").includes("nats") && process.kill(pid, "SIGHUP");
+  } catch (error) {
+    if (["ENOENT", "ESRCH"].includes((error as NodeJS.ErrnoException).code ?? "")) return false;
+    throw error;
+  }
 }

@@ -7,6 +7,9 @@ import { agentSubject, PRESENCE_REQUEST, pulseSubject, statesOfHost } from "../.
 import { keyDnsName } from "./key-dns-name.ts";
 import { type Member, type Members, memberId } from "./members.ts";
 
+/** No certificate has this name. An empty list would admit everybody, with all rights. */
+const NOBODY = '    { user: "no member yet", permissions: { publish: { deny: ">" }, subscribe: { deny: ">" } } }';
+
 /** The text of the file that Muster's nats.conf includes. */
 export function natsUsers(members: Members, fleet: string): string {
   const users = [...members.values()]
@@ -17,7 +20,7 @@ export function natsUsers(members: Members, fleet: string): string {
     "# Who may use NATS. Written by muster-controller from the fleet's list of members: changes are overwritten.",
     "authorization {",
     "  users: [",
-    ...users,
+    ...(users.length > 0 ? users : [NOBODY]),
     "  ]",
     "}",
     "",

@@ -7,6 +7,8 @@ import { TCP_ENDPOINT } from "./endpoint.ts";
 import { alertmanagerSchema, notificationsSchema } from "./notifications.ts";
 import { endpointSchema, natsSchema, productsSchema, rehearsalSchema, tlsSchema } from "./parts.ts";
 
+export const DEFAULT_NATS_USERS = "/var/lib/muster/nats-users.conf";
+
 export const controllerConfigSchema = z.strictObject({
   /** Name of this controller in leases and logs. Its length is limited because agents store it to tell controllers apart. */
   name: z
@@ -37,7 +39,7 @@ export const controllerConfigSchema = z.strictObject({
   /** The file with the users of this host's nats-server, which the controller writes, and the file with that server's process id. */
   natsUsers: z
     .strictObject({
-      file: z.string().startsWith("/").default("/var/lib/muster/nats-users.conf"),
+      file: z.string().startsWith("/").default(DEFAULT_NATS_USERS),
       pidFile: z.string().startsWith("/").default("/run/muster/nats/nats.pid"),
     })
     .prefault({}),

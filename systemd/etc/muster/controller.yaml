@@ -40,6 +40,7 @@
 # Who may use the nats-server of this host.
 #natsUsers:
 # The controller writes this file from the list of members, and nats.conf includes it.
+# Outside /var/lib/muster, its folder must belong to the user muster and be in ReadWritePaths= of the unit.
 #  file: /var/lib/muster/nats-users.conf
 # That server's process id: it reads the file again after a change.
 #  pidFile: /run/muster/nats/nats.pid

@@ -1,5 +1,7 @@
 after_install() {
   systemd-sysusers muster.conf
+  # Earlier packages began with this list, which admits everybody.
+  if grep -qsxF 'authorization { users: [] }' /var/lib/muster/nats-users.conf; then rm /var/lib/muster/nats-users.conf; fi
   systemd-tmpfiles --create muster.conf
 }
 

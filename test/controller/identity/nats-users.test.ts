@@ -5,8 +5,9 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect, type NatsConnection } from "nats";
-import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { FleetIdentity } from "../../../controller/identity/fleet-identity.ts";
+import { natsUsers } from "../../../controller/identity/nats-users.ts";
 import { keepNatsUsers } from "../../../controller/identity/nats-users-file.ts";
 import { findNatsServer } from "../../../controller/rehearsal/nats-server/find.ts";
 import { parseToken } from "../../../shared/identity/join-token.ts";
@@ -23,7 +24,7 @@ import {
 import { freePorts } from "../../support/nats.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "muster-users-"));
-const file = join(dir, "users.conf");
+const file = join(dir, "custom/users.conf");
 const pidFile = join(dir, "nats.pid");
 const fleet = new FleetIdentity(dir);
 const open: NatsConnection[] = [];
@@ -38,9 +39,8 @@ beforeAll(async () => {
   const tls = `tls { cert_file: "${cert}", key_file: "${key}", ca_file: "${ca}", verify_and_map: true }`;
   writeFileSync(
     join(dir, "nats.conf"),
-    `listen: "127.0.0.1:${port}"\npid_file: "${pidFile}"\n${tls}\ninclude "users.conf"\n`,
+    `listen: "127.0.0.1:${port}"\npid_file: "${pidFile}"\n${tls}\ninclude "custom/users.conf"\n`,
   );
-  writeFileSync(file, "");
   const binary = await findNatsServer();
   process.env.PATH = `${join(binary, "..")}:${process.env.PATH}`;
   await keepNatsUsers({ members: fleet.members, fleet: "x", file, pidFile, log: silentLogger(), signal: stop.signal });
@@ -69,10 +69,10 @@ async function member(kind: "agent" | "user", name: string) {
   return () => dial(certificate, privateKey.export({ type: "pkcs8", format: "pem" }).toString(), authority);
 }
 
-async function dial(cert: string, key: string, ca: string): Promise<NatsConnection> {
+async function dial(cert: string, key: string, ca: string, at = port): Promise<NatsConnection> {
   // Whoever answers is known by its key, not by a name.
   const tls = { cert, key, ca, ...{ checkServerIdentity: () => undefined } };
-  const connection = await connect({ servers: `127.0.0.1:${port}`, tls, reconnect: false, timeout: 10_000 });
+  const connection = await connect({ servers: `127.0.0.1:${at}`, tls, reconnect: false, timeout: 10_000 });
   open.push(connection);
   return connection;
 }
@@ -121,4 +121,23 @@ test("people have no business with NATS, and a removed host is disconnected at o
   const again = await member("agent", "h2");
   await connected(again);
   await expect(agent()).rejects.toThrow();
+});
+
+const TMPFILES = readFileSync(new URL("../../../systemd/tmpfiles.d/muster.conf", import.meta.url), "utf8");
+
+test.each([
+  ["the file of a new installation", /authorization .*/.exec(TMPFILES)?.[0]],
+  ["a list without members", natsUsers(new Map(), "x")],
+])("%s admits no certificate", async (_, users) => {
+  const [at] = await freePorts(1);
+  const tls = /^tls .*/m.exec(readFileSync(join(dir, "nats.conf"), "utf8"));
+  writeFileSync(join(dir, "empty.conf"), `listen: "127.0.0.1:${at}"\n${tls}\n${users}`);
+  const empty = spawn(findNatsServer(), ["-c", join(dir, "empty.conf")], { stdio: "ignore" });
+  onTestFinished(() => void empty.kill("SIGKILL"));
+  const read = (part: "ca" | "cert" | "key") => readFileSync(joinedFiles(dir)[part], "utf8");
+  const dialing = () => dial(read("cert"), read("key"), read("ca"), at);
+  await vi.waitFor(() => expect(dialing()).rejects.toThrow("Authorization Violation"), {
+    timeout: 20_000,
+    interval: 200,
+  });
 });
