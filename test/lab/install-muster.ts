@@ -27,10 +27,10 @@ const PARTS = {
 const INSTALLED = "/var/lib/muster-installed";
 const JOINED = "/var/lib/muster/agent/identity/certificate.pem";
 
-/** Installs or updates Muster, starts everything, and applies the cluster file. */
-export async function installMuster(hosts: Hosts, clone: string, fleet: Fleet): Promise<void> {
+/** Installs or updates Muster from a clone or packages, starts everything, and applies the cluster file. */
+export async function installMuster(hosts: Hosts, from: string | Packages, fleet: Fleet): Promise<void> {
   const { admin, members } = fleet;
-  const packages = await packagesOf(clone);
+  const packages = typeof from === "string" ? await packagesOf(from) : from;
   const digest = createHash("sha256").update(packages.checksums).digest("hex");
   if ((await hosts.exec(admin, ["cat", INSTALLED])).stdout === digest) return;
   // An interrupted installation leaves a mixture of versions.

@@ -3,8 +3,10 @@
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { execa } from "execa";
 import { VERSION } from "../../shared/version.ts";
-import { quickPackages } from "../support/packages.ts";
+import { checkOutRelease, RELEASE_ENV } from "../released/checkout.ts";
+import { quickPackages, TOOLS } from "../support/packages.ts";
 import { REPOSITORY } from "./hosts.ts";
 
 const SOURCES = ["agent", "controller", "proto", "shared", "systemd", "package-lock.json", "package.json"];
@@ -28,6 +30,17 @@ export async function packagesOf(clone: string): Promise<Packages> {
     await quickPackages(own, ["deb"], clone);
   }
   return inFolder(own);
+}
+
+/** The packages of a released commit, built by its own code. */
+export async function buildRelease(commit: string): Promise<Packages> {
+  const folder = join(REPOSITORY, ".tools/lab/packages", commit);
+  if (existsSync(join(folder, CHECKSUMS))) return inFolder(folder);
+  mkdirSync(folder, { recursive: true });
+  const script = `await (await import("./test/support/packages.ts")).quickPackages(process.argv[1], ["deb"])`;
+  const env = { ...RELEASE_ENV, PATH: `${process.env.PATH}:${TOOLS}` };
+  await execa(process.execPath, ["--eval", script, folder], { cwd: await checkOutRelease(commit), env });
+  return inFolder(folder);
 }
 
 /** Paths of the packages, for dpkg. */

@@ -1,0 +1,83 @@
+/** The packages of a release, built by that release's own code, are upgraded during a paused run. Needs the git history. */
+import { expect, onTestFinished, test } from "vitest";
+import { REPOSITORY } from "../hosts.ts";
+import { installMuster, installPart, untilPresent } from "../install-muster.ts";
+import { buildRelease, packagesOf } from "../muster-packages.ts";
+import { ADMIN } from "../three-nodes/database.ts";
+import { judge, listCommands, untilItWrites } from "../three-nodes/judge.ts";
+import { muster, restore, sharedCluster, untilItRests } from "../three-nodes/shared-cluster.ts";
+import { until } from "../until.ts";
+import { readVariant } from "../variant.ts";
+import { etcd } from "./database.ts";
+
+const WITHIN_MS = 10 * 60_000;
+const database = etcd(readVariant());
+const { nodes } = database;
+const hosts = sharedCluster(database);
+const runOn = (where: readonly string[], script: string) =>
+  Promise.all(where.map((host) => hosts.run(host, ["sh", "-ec", script], { deadlineMs: WITHIN_MS })));
+
+const STOP = "systemctl stop muster-agent muster-controller muster-nats || true";
+const HOLD = "/run/systemd/system/etcd.service.d/hold.conf";
+const RELEASE_HOLD = `rm -f ${HOLD}; systemctl daemon-reload`;
+
+// That release's definition of etcd knows no TLS.
+test.skipIf(readVariant().tls)(
+  "packages of 0d4bce8 are upgraded during a paused run, which then finishes",
+  { timeout: 4 * WITHIN_MS },
+  async () => {
+    await restore(hosts, database);
+    const [released, current] = [await buildRelease("0d4bce8"), await packagesOf(REPOSITORY)];
+    const fleet = { admin: ADMIN, members: nodes, cluster: database.cluster, file: await database.clusterFile(hosts) };
+    // The fleet of the other tests is set aside, and another name keeps this one's command ids apart.
+    const cluster = `old-${Date.now()}`;
+    await runOn(
+      [ADMIN, ...nodes],
+      `${STOP}; mv /var/lib/muster /var/lib/muster-aside; dpkg --purge muster-agent muster-controller muster muster-runtime`,
+    );
+    onTestFinished(async () => {
+      await runOn(
+        [ADMIN, ...nodes],
+        `${RELEASE_HOLD}; ${STOP}; rm -rf /var/lib/muster /var/lib/muster-installed; mv /var/lib/muster-aside /var/lib/muster`,
+      );
+      await installMuster(hosts, current, fleet);
+    }, WITHIN_MS);
+    await installMuster(hosts, released, { ...fleet, cluster, file: fleet.file.replace(database.cluster, cluster) });
+    const ask = async (line: string) => JSON.parse((await muster(hosts, `${line} -o json`, WITHIN_MS)).stdout);
+    const readVersions = async () => (await ask("hosts")).hosts.map(({ version }: { version: string }) => version);
+    const readNats = async () =>
+      String(await runOn([ADMIN], "/proc/$(systemctl show muster-nats -P MainPID)/exe --version"));
+    const readPids = () => runOn(nodes, "systemctl show etcd -P MainPID");
+    const before = { pids: await readPids(), nats: await readNats(), commands: await listCommands(hosts, nodes) };
+    expect(await readVersions()).toEqual(nodes.map(() => "0.1.0"));
+
+    // The first member cannot start again until the run is paused.
+    const hold = `[Service]\nExecStartPre=/bin/sh -c "while [ -e ${HOLD} ]; do sleep 1; done"`;
+    await runOn(nodes, `mkdir -p $(dirname ${HOLD}); echo '${hold}' > ${HOLD}; systemctl daemon-reload`);
+    expect(await ask(`roll ${cluster} --yes --detach`)).toMatchObject({ run: `${cluster}.1` });
+    await until("the roll has stopped a member", WITHIN_MS, async () => (await readPids()).includes("0"));
+    expect(await ask(`pause ${cluster}`)).toMatchObject({ state: "paused" });
+    await runOn(nodes, RELEASE_HOLD);
+
+    for (const host of nodes.toSpliced(1, 0, ADMIN)) {
+      await installPart(hosts, host, host === ADMIN ? "controller" : "agent", current);
+      await untilPresent(hosts, ADMIN, nodes);
+      expect(await ask(`explain ${cluster}.1`)).toMatchObject({ state: "paused" });
+    }
+    await ask(`resume ${cluster}`);
+    expect(await untilItRests(hosts, { ...database, cluster })).toMatchObject({ state: "done" });
+
+    expect((await readPids()).filter((pid, index) => pid === before.pids[index])).toEqual([]);
+    expect(await database.inStep(hosts)).toBe(true);
+    await untilItWrites(hosts);
+    const { acknowledged, commands, missing, twice } = await judge(hosts, database);
+    expect({ missing, twice }).toEqual({ missing: [], twice: [] });
+    expect(commands.length).toBeGreaterThan(before.commands.length);
+    const [versions, nats] = [await readVersions(), await readNats()];
+    console.log(`${acknowledged} writes; agents ${versions}; ${before.nats} -> ${nats}`);
+    expect([nats]).toEqual(await runOn([ADMIN], "/usr/lib/muster/nats-server --version"));
+    expect(await ask("audit verify")).toMatchObject({ whole: true });
+    expect(await ask(`plan roll ${cluster}`)).toMatchObject({ refused: [] });
+    for (const version of versions) expect(version).toMatch(/\+[0-9a-f]{7}/);
+  },
+);
