@@ -12,6 +12,7 @@ import { natsOf } from "../shared/identity/nats-servers.ts";
 import { ownCertificates } from "../shared/identity/own-certificates.ts";
 import type { Logger } from "../shared/log.ts";
 import { type Api, openApi } from "./api/api-server.ts";
+import type { Doctor } from "./doctor/doctor.ts";
 import type { HttpServer } from "./http/http-server.ts";
 import { webConsole } from "./http/web-console.ts";
 import { FleetIdentity } from "./identity/fleet-identity.ts";
@@ -32,7 +33,12 @@ export interface OpenFleet {
   share(bus: Bus): Promise<void>;
 }
 
-export async function openFleet(config: ControllerConfig, log: Logger, signal: AbortSignal): Promise<OpenFleet> {
+export async function openFleet(
+  config: ControllerConfig,
+  log: Logger,
+  signal: AbortSignal,
+  doctor: Doctor,
+): Promise<OpenFleet> {
   const vouchedFor = config.tls ? new Certificates(config.tls).identity : null;
   const fleet = config.rehearsal ? null : new FleetIdentity(config.state, vouchedFor, log);
   await fleet?.create(config.name, systemClock.wall());
@@ -44,6 +50,7 @@ export async function openFleet(config: ControllerConfig, log: Logger, signal: A
     socket: certificates && socket,
     certificates,
     fleet,
+    doctor,
     natsServers: natsOf(config).servers,
     log,
     signal,

@@ -3,6 +3,7 @@
  * leads.
  * A controller must never act without the lease.
  */
+
 import { once } from "node:events";
 import { systemClock } from "../shared/clock.ts";
 import type { ControllerConfig } from "../shared/config/controller.ts";
@@ -16,6 +17,7 @@ import { subscribe } from "./agents/subscriptions.ts";
 import type { Api } from "./api/api-server.ts";
 import { unreachableAdvice } from "./api/messages/unreachable-hosts.ts";
 import { chooseEpochSkip, clearPendingRestore, readPendingRestore } from "./backup/pending-restore.ts";
+import { Doctor } from "./doctor/doctor.ts";
 import type { HttpServer } from "./http/http-server.ts";
 import { memberId } from "./identity/members.ts";
 import { retryWhileUnavailable } from "./journal/retry-while-unavailable.ts";
@@ -40,8 +42,9 @@ export async function serve(config: ControllerConfig, log: Logger, stopping: Abo
   const { definitions } = products;
   const held = new KeptDefinitions(config.state, definitions, log);
   const notifier = createNotifier({ log, signal: stopping.signal });
+  const doctor = new Doctor(config);
   try {
-    const { api, http, certificates, fleet, share } = await openFleet(config, log, stopping.signal);
+    const { api, http, certificates, fleet, share } = await openFleet(config, log, stopping.signal, doctor);
     const controller = await openController({
       config,
       certificates,
@@ -62,6 +65,7 @@ export async function serve(config: ControllerConfig, log: Logger, stopping: Abo
     };
     void followProducts({ folders: config.products, products, clock: systemClock, log, onChange }, stopping.signal);
     await listenToAgents(controller);
+    doctor.begin(controller);
     const restore = pending && (await prepareRestore(controller, pending));
     const lease = await standBy(controller, { address: api.reachedAt, http: http?.url }, restore);
     await lead(controller, lease, http?.url, restore);

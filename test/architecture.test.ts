@@ -19,6 +19,7 @@ const LAYERS = [
   "notifications",
   "api",
   "backup",
+  "doctor",
   "orchestrator",
   "store",
   "agents",

@@ -179,7 +179,11 @@ export function createReporting(options: ReportingOptions): Reporting {
     degraded,
     announce,
     hostFacts: () =>
-      readHostFacts(productFolders(nodes.all(), definitions.definitions, probes), probes.processGroups, over),
+      readHostFacts(
+        [...productFolders(nodes.all(), definitions.definitions, probes), config.state],
+        probes.processGroups,
+        over,
+      ),
     stop: async () => {
       ended.abort();
       await Promise.all([observer.stop(), beating]);

@@ -17,6 +17,7 @@ const ROLE_FOR: Readonly<Record<FleetMethod, Role>> = {
   ListProducts: "viewer",
   GetStatus: "viewer",
   WatchStatus: "viewer",
+  Diagnose: "viewer",
   MakePlan: "viewer",
   ListRuns: "viewer",
   GetRun: "viewer",

@@ -2,11 +2,13 @@
  * Serves the controller's API: the Fleet service, joining, health and reflection. To everybody with a certificate, and on a Unix socket to
  * root. It answers before there is a journal: hosts can join while NATS is away, and people learn what the controller waits for.
  */
+
 import { hostname } from "node:os";
 import type { UntypedServiceImplementation } from "@grpc/grpc-js";
 import { type Clock, systemClock } from "../../shared/clock.ts";
 import { MusterError } from "../../shared/errors.ts";
 import type { Admission } from "../../shared/grpc/admission.ts";
+import { unary } from "../../shared/grpc/handlers.ts";
 import { reachedAt } from "../../shared/grpc/reached-at.ts";
 import { type Served, serve } from "../../shared/grpc/server.ts";
 import type { HandlerLookup, Service } from "../../shared/grpc/service.ts";
@@ -15,7 +17,9 @@ import type { Caller } from "../../shared/identity/caller.ts";
 import type { Certificates } from "../../shared/identity/certificates.ts";
 import type { Logger } from "../../shared/log.ts";
 import { FLEET_SERVICE, FleetClient } from "../../shared/wire/fleet-client.ts";
+import type { DiagnoseRequest } from "../../shared/wire/generated/muster/controller/v1/DiagnoseRequest.ts";
 import { JOINING_SERVICE } from "../../shared/wire/joining-client.ts";
+import type { Doctor } from "../doctor/doctor.ts";
 import type { FleetIdentity } from "../identity/fleet-identity.ts";
 import { rightsOf, rightsOfPerson } from "../identity/members.ts";
 import type { Rights } from "../identity/roles.ts";
@@ -43,6 +47,7 @@ export interface ApiOptions {
   /** Stops the servers, streams first. */
   readonly signal: AbortSignal;
   readonly clock?: Clock;
+  readonly doctor?: Doctor;
   /** Makes links to the web console. Left out where there is none. */
   readonly consoleLink?: ConsoleLink | undefined;
 }
@@ -63,7 +68,7 @@ export interface Api {
 
 /** Throws MusterError("plain-text-exposed") and bind errors. */
 export async function openApi(options: ApiOptions): Promise<Api> {
-  const { listen, socket, certificates, fleet, log, signal, clock = systemClock } = options;
+  const { listen, socket, certificates, fleet, doctor, log, signal, clock = systemClock } = options;
   let address = listen;
   let begun: OrchestratorApi | null = null;
   let handlers = {
@@ -73,6 +78,12 @@ export async function openApi(options: ApiOptions): Promise<Api> {
       clock,
       () => begun,
     ),
+    ...(doctor && {
+      Diagnose: unary(
+        (request: DiagnoseRequest) => doctor.diagnose(request),
+        (err) => log.debug({ err }, "no diagnosis"),
+      ),
+    }),
     ...consoleCalls(options.consoleLink ?? null),
   } as unknown as UntypedServiceImplementation;
   let admitToFleet: Admission | null = null;

@@ -39,7 +39,7 @@ export function fleetHandlers(
     if (!(error instanceof MusterError) || error.code === "internal") log.error({ err: error }, "call failed");
   };
   const context: ApiContext = { orchestrator, clock, onFault, stopping, refusals: new Map() };
-  const handlers: Pick<FleetHandlers, Exclude<FleetMethod, EarlyMethod>> = {
+  const handlers: Pick<FleetHandlers, Exclude<FleetMethod, "Diagnose" | EarlyMethod>> = {
     ...inventoryCalls(context),
     ...statusCalls(context),
     ...planCalls(context),

@@ -2,6 +2,7 @@
  * The tree of all commands, in groups, with one file each in `commands/`. `act` runs the chosen command.
  * A command must never call an agent: only the controller does.
  */
+
 import { Command } from "commander";
 import { PROCEDURES } from "../../shared/definition/procedures.ts";
 import { BUILD } from "../../shared/version.ts";
@@ -21,6 +22,7 @@ import { addConsole } from "./commands/console.ts";
 import { addController } from "./commands/controller.ts";
 import { addDecline } from "./commands/decline.ts";
 import { addDiscover } from "./commands/discover.ts";
+import { addDoctor } from "./commands/doctor.ts";
 import { addExplain } from "./commands/explain.ts";
 import { addHost } from "./commands/host.ts";
 import { addHosts } from "./commands/hosts.ts";
@@ -57,7 +59,7 @@ const changes: readonly Add[] = PROCEDURES.map((verb) =>
 
 /** In the order in which a new user needs them. */
 const GROUPS: readonly (readonly [heading: string, commands: readonly Add[]])[] = [
-  ["See how things stand:", [addStatus, addHosts, addRuns]],
+  ["See how things stand:", [addStatus, addHosts, addRuns, addDoctor]],
   ["Plan and practise (no host is changed):", [addPlan, addRehearse]],
   ["Bring a cluster down or up:", changes],
   ["Be the second person where a cluster needs one:", [addApprovals, addApprove, addDecline]],

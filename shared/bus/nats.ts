@@ -217,7 +217,7 @@ class NatsBus implements Bus {
   }
 }
 
-function dialOptions({ servers }: NatsConfig, name: string, certificates: Certificates | null) {
+export function dialOptions({ servers }: NatsConfig, name: string, certificates: Certificates | null) {
   certificates?.refresh();
   return {
     servers,

@@ -50,6 +50,8 @@ procedures:
 export interface StartOptions {
   /** How far the process's clock is off. */
   readonly clockMs?: number;
+  /** Replaces keys of its configuration. */
+  readonly config?: object;
 }
 
 export class TestFleet {
@@ -190,9 +192,14 @@ export class TestFleet {
     await this.#start(host, "agent/main.ts", settings, options);
   }
 
-  async #start(name: string, main: string, settings: object, { clockMs = 0 }: StartOptions): Promise<void> {
+  async #start(
+    name: string,
+    main: string,
+    settings: object,
+    { clockMs = 0, config: more }: StartOptions,
+  ): Promise<void> {
     const config = join(this.dir, `${name}.yaml`);
-    writeFileSync(config, JSON.stringify({ ...settings, tls: this.#issued.get(name) }));
+    writeFileSync(config, JSON.stringify({ ...settings, tls: this.#issued.get(name), ...more }));
     const clock = clockMs === 0 ? [] : ["--import", `${new URL("shift-clock.ts", import.meta.url)}?ms=${clockMs}`];
     const argv = [...clock, neededProgram(main), "--config", config];
     const daemon = await startDaemon({ name, argv, dir: this.dir, logName: name, signal: this.#ending.signal });

@@ -1,4 +1,5 @@
 /** Handles runs: read, watch and operator requests. */
+
 import { MusterError } from "../../../shared/errors.ts";
 import { streaming, unary } from "../../../shared/grpc/handlers.ts";
 import type { FleetHandlers } from "../../../shared/wire/generated/muster/controller/v1/Fleet.ts";
@@ -12,6 +13,7 @@ import { waitingView } from "../messages/order-message.ts";
 import { refusedView } from "../messages/refused-plan.ts";
 import { runInfo, runView } from "../messages/run-message.ts";
 import { runNodeView } from "../messages/run-node-message.ts";
+import { statusView } from "../messages/status-message.ts";
 import { onlyExceptions } from "../messages/step-exceptions.ts";
 import { streamView } from "../stream-view.ts";
 import { ofRun } from "./log-handler.ts";
@@ -33,14 +35,22 @@ export function runCalls(
       const sentences = new Map(orchestrator.openRuns(cluster || null).map(({ run, sentence }) => [run.id, sentence]));
       return { runs: runs.map((run) => runInfo(run, sentences.get(run.id) ?? "")) };
     }, onFault),
-    GetRun: unary(async ({ run, steps }) => {
+    GetRun: unary(async ({ run, steps, present: wantsPresent }) => {
       const shown = stepsShown(steps);
-      return (
+      const isIdleCluster = () =>
+        orchestrator.openRuns(run).length === 0 &&
+        (orchestrator.clusters().some(({ cluster }) => cluster.name === run) ||
+          orchestrator.listUnusable().some(({ cluster }) => run !== "" && cluster === run));
+      if (wantsPresent && isIdleCluster()) await orchestrator.refresh(run);
+      const present = wantsPresent && isIdleCluster() ? statusView(orchestrator, run, clock.wall()) : null;
+      const message =
         unapprovedView(orchestrator, run, clock.wall()) ??
         refusedNow(context, run) ??
         waitingView(orchestrator, run) ??
-        shown(view(context, await named(context, run)))
-      );
+        (present && orchestrator.clusterOf(run) === null
+          ? { cluster: run, state: "none" }
+          : shown(view(context, await named(context, run))));
+      return { ...message, present };
     }, onFault),
     GetRunNode: unary(async ({ run, node }) => {
       requireFields({ run, node });

@@ -44,6 +44,7 @@ const SLOW: ReadonlySet<UnaryMethod> = new Set([
   "HostDead",
   "Abort",
   "Discover",
+  "Diagnose",
 ]);
 
 /** `own`: with what root on a controller's host, who needs no login there, follows to a leader elsewhere. */

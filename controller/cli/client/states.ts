@@ -5,9 +5,10 @@ import { shownOrder } from "../output/run/shown-order.ts";
 import { shownRun } from "../output/run/shown-run.ts";
 import type { FleetSession } from "./session.ts";
 
-export async function latestState(fleet: FleetSession, name: string): Promise<RunOrOrder> {
+/** `present`: of a cluster without an open run, also how it stands now. */
+export async function latestState(fleet: FleetSession, name: string, present = false): Promise<RunOrOrder> {
   if (isOrderId(name)) return shownOrder(await fleet.call("GetOrder", { order: name }));
-  return shownRun(await fleet.call("GetRun", { run: name }));
+  return shownRun(await fleet.call("GetRun", { run: name, present }));
 }
 
 /** Each state as it changes. Ends silently when the signal aborts. */

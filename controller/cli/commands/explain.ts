@@ -10,12 +10,12 @@ export function addExplain(program: Command, act: RunCommand): void {
     .command("explain")
     .alias("why")
     .summary("why a run waits or paused, and what to choose")
-    .argument("<run>", "CLUSTER.42, or the cluster for its open or last run; or an order, order.7");
+    .argument("<run>", "CLUSTER.42, or the cluster for its open run or present state; or an order, order.7");
   examples(command, [["muster why bi-prod", "what it waits for, or why it paused"]]);
   command.action((run: string, _: object, self: Command) =>
     act(self, async (context) => {
       const { latestState } = await import("../client/states.ts");
-      const now = await latestState(await context.fleet(), run);
+      const now = await latestState(await context.fleet(), run, true);
       printResult(context, now.document, (style) => now.explain(context.terminal.clock.wall(), style));
       return EXIT.done;
     }),

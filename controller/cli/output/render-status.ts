@@ -12,8 +12,8 @@ import { sanitizeMessage } from "./text/sanitize-message.ts";
 import { paint, type TextStyle, toneOf } from "./text/style.ts";
 import { wrap, wrapUnder } from "./text/wrap.ts";
 
-/** `detailed`: also shows every node. */
-export function renderStatus(message: Status, detailed: boolean, style: TextStyle): string {
+/** `detailed`: also shows every node. `mayReassure`: false where the caller knows of something to do. */
+export function renderStatus(message: Status, detailed: boolean, style: TextStyle, mayReassure = true): string {
   const status = sanitizeMessage(message);
   return [
     ...(status.degraded === ""
@@ -21,7 +21,7 @@ export function renderStatus(message: Status, detailed: boolean, style: TextStyl
       : wrap(`! ${status.controller}: ${status.degraded}`, style.width).map((line) => paint(style, "bad", line))),
     ...(status.clusters.length === 0 ? [NO_CLUSTERS] : table(status.clusters, style)),
     ...(detailed ? status.clusters.flatMap((cluster) => ["", ...details(cluster, style)]) : []),
-    ...attention(status, style),
+    ...(mayReassure || status.attention.length > 0 ? attention(status, style) : []),
     ...status.clusters.flatMap((cluster) => debtLines(cluster.debts, style, cluster.name)),
   ].join("\n");
 }

@@ -30,6 +30,15 @@ export const READ_ROUTES: readonly Route[] = [
     body: null,
     request: ({ facts }) => ({ facts }),
   }),
+  callRoute("GET", "/v1/doctor", {
+    says: "Checks NATS, disks, certificates, versions, agents and probes. Takes as long as the slowest probe.",
+    rpc: "Diagnose",
+    query: ofCluster.extend({
+      bundle: z.stringbool().default(false).describe("For a bug report: without text from probes, files or errors."),
+    }),
+    body: null,
+    request: ({ cluster, bundle }) => ({ cluster, bundle }),
+  }),
   callRoute("GET", "/v1/products", {
     says: "The products whose definitions are installed.",
     rpc: "ListProducts",

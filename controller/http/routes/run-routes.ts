@@ -26,9 +26,15 @@ export const RUN_ROUTES: readonly Route[] = [
   callRoute("GET", "/v1/runs/{run}", {
     says: "One run, by its id or by its cluster's name: then the open or last one.",
     rpc: "GetRun",
-    query: z.strictObject({ steps }),
+    query: z.strictObject({
+      steps,
+      present: z
+        .stringbool()
+        .default(false)
+        .describe("For a cluster without an open run: also how it stands now, as `muster why` does."),
+    }),
     body: null,
-    request: (input) => ({ run: input.run, steps: input.steps }),
+    request: (input) => ({ run: input.run, steps: input.steps, present: input.present }),
   }),
   callRoute("GET", "/v1/runs/{run}/nodes/{node}", {
     says: "One node in a run: its step in each phase, and its entries of the log.",

@@ -1,4 +1,7 @@
 /** All calls over gRPC, by service and method, answered by the real handlers. A refusal of the catalogue is a right answer. */
+import { Doctor } from "../../../controller/doctor/doctor.ts";
+import { controllerConfigSchema } from "../../../shared/config/controller.ts";
+import { unary } from "../../../shared/grpc/handlers.ts";
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -42,7 +45,12 @@ const fleet = async (): Promise<Handlers> => {
   const office = new FakeOffice();
   office.orders = { ...office.orders, get: unknown, plan: unknown, start: unknown, request: unknown };
   office.approvals = { ...office.approvals, get: unknown, ask: unknown, approve: unknown, decline: unknown };
+  const config = controllerConfigSchema.parse({ state: tmpdir(), rehearsal: {} });
+  const doctor = new Doctor({ ...config, nats: { servers: [], replicas: 1 } });
+  const agents = { describe: unknown, hostFacts: unknown };
+  doctor.begin({ orchestrator: Object.assign(office, { probe: unknown }), agents, presence: { collect: async () => {} }, certificates: undefined });
   const handlers = {
+    Diagnose: unary(doctor.diagnose.bind(doctor), () => {}),
     ...fleetHandlers(office, log, stopping),
     ...memberCalls(await newFleet(), () => "ctl-1:7410", systemClock),
     ...consoleCalls(({ who, identity }) => ({ link: `https://ctl-1:7411/#link=${who}${identity}`, untilMs: 1 })),

@@ -2,12 +2,15 @@
  * Explains the state of a run: its sentence, what is done and not done, and during a pause every option with its
  * command.
  */
+
 import { age, between } from "../../../../shared/duration-text.ts";
 import type { Pause } from "../../../../shared/wire/generated/muster/controller/v1/Pause.ts";
 import type { Run } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
+import type { Status } from "../../../../shared/wire/generated/muster/controller/v1/Status.ts";
 import { bindingLines } from "../plan/binding-lines.ts";
 import { refusedBlock } from "../plan/refusal-lines.ts";
 import { rolesChangedLines } from "../plan/roles-changed.ts";
+import { renderStatus } from "../render-status.ts";
 import { cited } from "../text/cited.ts";
 import { quotedReason, titleLines } from "../text/parts.ts";
 import { numbered } from "../text/phase-number.ts";
@@ -25,6 +28,7 @@ import { todoOf } from "./run-line.ts";
 /** `wallMs`: now, to show how long the run has been paused. */
 export function renderExplain(message: Run, wallMs: number, style: TextStyle): string {
   const run = sanitizeMessage(message);
+  if (run.present) return renderPresent(run, run.present, wallMs, style);
   if (run.state === "refused") return refusedLines(run, style).join("\n");
   if (run.state === "waiting") return waitingLines(run, style).join("\n");
   const paused = run.state === "paused" && run.pause ? run.pause : null;
@@ -39,6 +43,24 @@ export function renderExplain(message: Run, wallMs: number, style: TextStyle): s
     ...debtLines(run.debts, style),
     ...(paused ? [...outputLines(paused, style), ...pauseOptionLines(paused, style)] : []),
     ...(paused ? [] : wrap(ended ? next(run) : `${todoOf(run)} Watch it: muster watch ${run.id}`, style.width)),
+  ].join("\n");
+}
+
+/** A cluster without an open run. The verdict of a run that was done is left out: it may no longer be true. */
+function renderPresent(run: Run, present: Status, wallMs: number, style: TextStyle): string {
+  const { id, verb, state, who, reason, endedMs } = run;
+  const isSettled = state === "done" || state === "none";
+  const unseen = listUnseen(run);
+  const last = [
+    `No run is open. The last one, ${id} (${[`${verb} by ${who}`, quotedReason(reason)].filter(Boolean).join(", ")}), ended ${age(Math.max(0, wallMs - endedMs))} ago: ${state}.`,
+    ...(unseen.length > 0 ? [`It left out ${unseen.join(", ")}.`] : []),
+    ...(isSettled ? [`More: muster why ${id}`] : ["At that time:"]),
+  ].join(" ");
+  return [
+    renderStatus(present, true, style, isSettled),
+    "",
+    ...(state === "none" ? ["It has had no run yet."] : endedMs > 0 ? wrap(last, style.width) : []),
+    ...(isSettled ? [] : [renderExplain({ ...run, present: null }, wallMs, style)]),
   ].join("\n");
 }
 
@@ -79,9 +101,8 @@ function waiting({ sentence: said, usual, state }: Run): string {
 
 function next({ state, verb, turnBack, debts, phases }: Run): string {
   const owed = debts.length > 0 ? " What is owed is restored by the next run." : "";
-  const unseen = phases.flatMap(({ steps }) => steps.filter((step) => UNSEEN.has(step.state)).map(({ node }) => node));
-  if (state === "done" && unseen.length > 0)
-    return `Not checked: ${[...new Set(unseen)].join(", ")}. Check there by hand.${owed}`;
+  const unseen = listUnseen({ phases });
+  if (state === "done" && unseen.length > 0) return `Not checked: ${unseen.join(", ")}. Check there by hand.${owed}`;
   if (state === "done" && verb === "stop" && turnBack !== "")
     return `Nothing to do. When it is to come back: ${turnBack}${owed}`;
   if (state === "done") return `Nothing to do.${owed}`;
@@ -91,6 +112,9 @@ function next({ state, verb, turnBack, debts, phases }: Run): string {
 
 /** Steps of a finished run without an observation. */
 const UNSEEN: ReadonlySet<string> = new Set(["skipped", "without"]);
+const listUnseen = ({ phases }: Pick<Run, "phases">): string[] => [
+  ...new Set(phases.flatMap(({ steps }) => steps.filter((step) => UNSEEN.has(step.state)).map(({ node }) => node))),
+];
 
 /** The plan was refused, so there is no run. */
 function refusedLines(run: Run, style: TextStyle): string[] {

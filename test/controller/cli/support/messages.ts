@@ -86,6 +86,7 @@ export function runOf(given: Partial<Run> = {}): Run {
     turnBack: "muster start bi-prod",
     planAgain: "",
     approvedBy: "",
+    present: null,
     ...given,
   };
 }

@@ -1,0 +1,56 @@
+/** Answers `Diagnose` in a controller, also in one that still waits for NATS. */
+import { systemClock } from "../../shared/clock.ts";
+import type { ControllerConfig } from "../../shared/config/controller.ts";
+import { NotLeaderError } from "../../shared/errors.ts";
+import { BUILD } from "../../shared/version.ts";
+import type { DiagnoseRequest } from "../../shared/wire/generated/muster/controller/v1/DiagnoseRequest.ts";
+import type { Diagnosis } from "../../shared/wire/generated/muster/controller/v1/Diagnosis.ts";
+import { buildBundle } from "./bundle.ts";
+import { type FleetAccess, inspectFleet } from "./inspect-fleet.ts";
+import { inspectInstallation } from "./inspect-installation.ts";
+import { judgeFacts } from "./judge-facts.ts";
+
+export class Doctor {
+  readonly #config: ControllerConfig;
+  /** By cluster: callers at the same time share one round of probes. */
+  readonly #running = new Map<string, Promise<Diagnosis>>();
+  #access: FleetAccess | null = null;
+
+  constructor(config: ControllerConfig) {
+    this.#config = config;
+  }
+
+  /** From now on hosts and nodes are checked too. */
+  begin(access: FleetAccess): void {
+    this.#access = access;
+  }
+
+  /** Throws not-found, and not-leader where another controller can say more. */
+  async diagnose({ cluster, bundle }: DiagnoseRequest): Promise<Diagnosis> {
+    const running = this.#running.get(cluster) ?? this.#inspect(cluster).finally(() => this.#running.delete(cluster));
+    this.#running.set(cluster, running);
+    return bundle ? buildBundle(await running) : await running;
+  }
+
+  async #inspect(cluster: string): Promise<Diagnosis> {
+    const access = this.#access;
+    const orchestrator = access?.orchestrator;
+    const lead = orchestrator?.leading();
+    // Agents accept calls only with an epoch. A leader keeps its own while NATS is away.
+    const hasEpoch = (orchestrator?.epoch() ?? 0) > 0;
+    if (!hasEpoch && lead?.leads === false && lead.leader !== null && orchestrator?.natsAwaySince() === null)
+      throw new NotLeaderError(lead.leader);
+    const [installation, fleet] = await Promise.all([
+      inspectInstallation(this.#config),
+      access && hasEpoch ? inspectFleet(access, cluster) : null,
+    ]);
+    const state = !orchestrator ? "starting" : orchestrator.leading().leads ? "leading" : "not-leading";
+    return judgeFacts({
+      ...{ ...installation, fleet, atMs: systemClock.wall(), version: BUILD },
+      invalidFiles: (orchestrator?.listUnusable() ?? [])
+        .filter((one) => cluster === "" || one.cluster === cluster)
+        .map((one) => ({ name: `definition or file of ${one.cluster || "a product"}`, error: one.message })),
+      controller: { name: this.#config.name, state, problem: orchestrator?.degraded() ?? "" },
+    });
+  }
+}

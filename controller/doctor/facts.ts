@@ -1,0 +1,106 @@
+/** What `muster doctor` has seen, before any of it is judged. */
+import type { HostFacts } from "../agents/agents.ts";
+import type { Reading } from "../observations/observation-reader.ts";
+import type { PlannedNode } from "../plan/plan-types.ts";
+
+/** `error` is text of other programs: it may hold anything. */
+export type Attempt<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: string };
+
+export async function attempt<T>(work: () => T | Promise<T>): Promise<Attempt<T>> {
+  try {
+    return { ok: true, value: await work() };
+  } catch (error) {
+    return { ok: false, error: error instanceof Error ? error.message : String(error) };
+  }
+}
+
+export interface Facts extends InstallationFacts {
+  /** Milliseconds since 1970. */
+  readonly atMs: number;
+  /** The build that collected them. */
+  readonly version: string;
+  readonly controller: ControllerFact;
+  /** Null if no controller could ask the agents. */
+  readonly fleet: FleetFacts | null;
+}
+
+export interface ControllerFact {
+  readonly name: string;
+  readonly state: "leading" | "not-leading" | "starting" | "unreachable" | "too-old";
+  /** What hinders it; empty if nothing. */
+  readonly problem: string;
+}
+
+/** What can be seen on a host without any daemon. */
+export interface InstallationFacts {
+  readonly invalidFiles: readonly { readonly name: string; readonly error: string }[];
+  readonly nats: readonly NatsFact[];
+  readonly disks: readonly DiskFact[];
+  readonly certificates: readonly CertificateFact[];
+}
+
+export interface NatsFact {
+  /** HOST:PORT, without a login. */
+  readonly server: string;
+  /** `journal` is null with an agent's certificate, which may not ask for it. */
+  readonly answer: Attempt<{ readonly version: string; readonly journal: Attempt<JournalFact> | null }>;
+}
+
+export interface JournalFact {
+  /** Of all streams, on one server. */
+  readonly storedBytes: number;
+  /** Null where neither the server nor its configuration file says it. */
+  readonly limitBytes: number | null;
+  readonly offlineReplicas: readonly string[];
+}
+
+export interface DiskFact {
+  readonly host: string;
+  readonly disks: Attempt<HostFacts["disks"]>;
+}
+
+export interface CertificateFact {
+  readonly owner: string;
+  readonly valid: Attempt<{ readonly fromMs: number; readonly untilMs: number }>;
+}
+
+export interface FleetFacts {
+  readonly natsIsLocal: boolean;
+  readonly hosts: readonly HostFact[];
+  readonly clusters: readonly ClusterFact[];
+}
+
+export interface HostFact {
+  readonly host: string;
+  readonly removed: boolean;
+  /** From the agent to the controller, over NATS. `unknown`: the controller has no NATS itself. */
+  readonly reports: "yes" | "no" | "never" | "unknown";
+  /** From the controller to the agent, over gRPC. */
+  readonly call: Attempt<{ readonly runner: string }>;
+  /** Empty if it was never heard. */
+  readonly version: string;
+  /** What hinders the agent; empty if nothing. */
+  readonly problem: string;
+  readonly system: Attempt<HostFacts>;
+  /** Null where calls need no certificate, as in a rehearsal. */
+  readonly certificateUntilMs: number | null;
+}
+
+export interface ClusterFact {
+  readonly name: string;
+  readonly product: string;
+  readonly digest: string;
+  /** `stopped`: its last run was a stop, and was done. */
+  readonly run: "open" | "stopped" | "other";
+  readonly nodes: readonly NodeFact[];
+}
+
+export interface NodeFact {
+  readonly name: string;
+  readonly host: string;
+  readonly state: PlannedNode["isNow"];
+  /** Null if its agent could not be asked. `reading` is null for an intrusive probe. */
+  readonly probes: readonly { readonly probe: string; readonly reading: Reading | null }[] | null;
+  /** Whether its agent has the definition, and may run the commands of its roles. */
+  readonly rollCall: { readonly holds: "yes" | "no" | "hopeless" | "unknown"; readonly evidence: readonly string[] };
+}

@@ -1,0 +1,120 @@
+/** Everything that `muster doctor` can find, in the order in which to fix it. Codes are released: they may be added, never changed. Pure. */
+import { sanitize } from "../../shared/parsers/sanitize.ts";
+import type { Finding } from "../../shared/wire/generated/muster/controller/v1/Finding.ts";
+
+/** Only what is ok needs no remedy. `{}` in a message stands for the result's `about`. */
+type Entry =
+  | readonly [check: string, verdict: "ok", message: string]
+  | readonly [check: string, verdict: "skipped" | "warning" | "unknown" | "failed", message: string, remedy: string];
+
+// biome-ignore format: a table
+const CATALOGUE = {
+  "controller-leads": ["controller", "ok", "leads"],
+  "controller-hindered": ["controller", "failed", "leads, but is hindered", "On its host: journalctl -u muster-controller"],
+  "controller-not-leading": ["controller", "failed", "does not lead, so no run can start or continue", "Fix NATS first if it fails too. Otherwise, on its host: journalctl -u muster-controller"],
+  "controller-starting": ["controller", "failed", "is still waiting for NATS or its journal", "Fix NATS first if it fails too. Otherwise, on its host: journalctl -u muster-controller"],
+  "controller-unreachable": ["controller", "failed", "does not answer, or does not accept your login", "On its host, as root: systemctl status muster-controller, then muster doctor. If it runs, check the address, the firewall (default port 7410) and your login."],
+  "controller-too-old": ["controller", "unknown", "is too old to run these checks", "Upgrade muster-controller. Until then: muster status, muster hosts -o wide"],
+  "file-invalid": ["controller", "failed", "is invalid or cannot be read", "Correct the file. muster check FILE checks a definition or cluster file; muster-controller --check and muster-agent --check their configuration."],
+  "nats-answers": ["nats", "ok", "nats-server {} answers"],
+  "nats-unreachable": ["nats", "failed", "cannot be reached, or refuses the certificate", "On its host: systemctl status muster-nats. If it runs, check the firewall and journalctl -u muster-nats."],
+  "nats-journal-unavailable": ["nats", "failed", "answers, but does not serve the journal", "See journalctl -u muster-nats, and free its disk if it is full. Of three servers two must run. The controller creates a missing stream. Do not delete the store."],
+  "nats-replica-offline": ["nats", "warning", "has a replica of the journal that is offline", "Start that server: systemctl start muster-nats"],
+  "nats-store-filling": ["nats", "warning", "has used over 80% of its store", "Raise max_file_store in /etc/muster/nats.conf, then: systemctl restart muster-nats"],
+  "nats-store-full": ["nats", "failed", "has used up its store", "Raise max_file_store in /etc/muster/nats.conf, then: systemctl restart muster-nats"],
+  "nats-store-limit-unknown": ["nats", "skipped", "the limit of its store is not in /etc/muster/nats.conf", "Compare what is stored with max_file_store in its configuration."],
+  "nats-old": ["nats", "warning", "nats-server {} may hang after a full disk", "Upgrade it to 2.10.27 or newer."],
+  "disk-free": ["disk", "ok", "enough free space"],
+  "disk-low": ["disk", "warning", "less than 10% free", "Enlarge the disk or free space. Do not delete files of Muster or of a database."],
+  "disk-full": ["disk", "failed", "a disk is full", "Enlarge the disk or free space. Do not delete files of Muster or of a database."],
+  "disk-unknown": ["disk", "unknown", "free space could not be read", "Run df -h there. An old agent may not report it: upgrade muster-agent."],
+  "certificate-valid": ["certificates", "ok", "valid for over 30 days"],
+  "certificate-expiring": ["certificates", "warning", "expires within 30 days", "Renew it with your authority and replace the files."],
+  "certificate-expired": ["certificates", "failed", "has expired", "Renew it with your authority and replace the files, or correct this host's clock."],
+  "certificate-early": ["certificates", "failed", "is not valid yet", "Correct this host's clock, or that of the authority."],
+  "certificate-unusable": ["certificates", "failed", "cannot be used", "Correct the files, or join again: muster host add HOST for a host, muster login for a user."],
+  "version-same": ["versions", "ok", "Muster {}, like the controller"],
+  "version-differs": ["versions", "warning", "Muster {}, another build than the controller", "Finish the upgrade: docs/upgrading.md"],
+  "version-gap": ["versions", "failed", "Muster {}, over one minor version from the controller", "Upgrade the older one, one minor version at a time: docs/upgrading.md"],
+  "host-reachable": ["reachability", "ok", "reachable in both directions"],
+  "host-not-callable": ["reachability", "failed", "reports over NATS, but the controller cannot call it", "Check the firewall (default port 7420), the agent's certificate, and that the controller resolves the host's name (or set agents.addresses in controller.yaml)."],
+  "host-not-reporting": ["reachability", "failed", "answers calls, but does not report over NATS", "Check the firewall towards NATS (default port 4222) and nats.servers in agent.yaml. There: journalctl -u muster-agent"],
+  "host-nats-loopback": ["reachability", "failed", "cannot report, because NATS listens on loopback only", "Write listen: \"0.0.0.0:4222\" in /etc/muster/nats.conf, then: systemctl restart muster-nats"],
+  "host-reports-unknown": ["reachability", "unknown", "answers calls; its reports cannot be checked without NATS", "Fix NATS, then run muster doctor again."],
+  "host-unreachable": ["reachability", "failed", "its agent cannot be reached", "There: systemctl status muster-agent. This says nothing about the database."],
+  "host-never-seen": ["reachability", "failed", "its agent has never reported", "Check the name in the cluster file. If the host has not joined: muster host add HOST. Otherwise, there: systemctl status muster-agent"],
+  "host-removed": ["reachability", "failed", "was removed from the fleet, but a cluster uses it", "Take its nodes out of the cluster file and apply that, or let it join again: muster host add HOST"],
+  "host-off": ["reachability", "skipped", "does not answer, and may be powered off: Muster stopped its clusters", "Power it on before the next start, and run muster doctor again."],
+  "agent-hindered": ["reachability", "warning", "its agent reports a problem", "There: muster-agent --check, and journalctl -u muster-agent"],
+  "fleet-unchecked": ["reachability", "unknown", "hosts, their disks, certificates, versions and probes were not checked", "Fix the controller, then run muster doctor again."],
+  "probes-work": ["probes", "ok", "no probe fails"],
+  "probe-fails": ["probes", "failed", "probe {} fails", "Correct what the reason names, on the host or in the cluster file's options. muster capture CLUSTER shows the probe's output."],
+  "probe-unanswered": ["probes", "unknown", "probe {} gave no answer in time", "On its host: journalctl -u muster-agent. muster products shows whether it has the same definition."],
+  "probe-needs-node": ["probes", "skipped", "probes that need a running node: {}", "Run muster doctor again when the node is up."],
+  "probe-not-applicable": ["probes", "skipped", "probes that do not apply in this state: {}", "None needed: the definition runs them in other states."],
+  "probe-intrusive": ["probes", "skipped", "intrusive probes, which only a start runs: {}", "None needed: muster plan start runs them on a stopped cluster."],
+  "node-unchecked": ["probes", "unknown", "not probed", "Fix the failures above, then run muster doctor again."],
+  "commands-ready": ["commands", "ok", "the agent can run every command"],
+  "commands-refused": ["commands", "failed", "the agent cannot run some commands", "Correct what the reason names, on the host or in the cluster file's options."],
+  "commands-unknown": ["commands", "unknown", "the roll call gave no result", "On its host: journalctl -u muster-agent"],
+  "cluster-up": ["clusters", "ok", "up"],
+  "cluster-stopped": ["clusters", "ok", "stopped by Muster"],
+  "cluster-off": ["clusters", "skipped", "stopped by Muster; not every node can be seen now", "Power its hosts on before the next start."],
+  "cluster-in-run": ["clusters", "skipped", "a run is open", "muster why CLUSTER says what it waits for."],
+  "cluster-down": ["clusters", "warning", "not every node is up", "muster why CLUSTER"],
+  "cluster-unknown": ["clusters", "unknown", "the state of some nodes is unknown", "Fix the failures above. muster why CLUSTER shows each node."],
+} as const satisfies Record<string, Entry>;
+
+export type FindingCode = keyof typeof CATALOGUE;
+
+export interface Result {
+  readonly code: FindingCode;
+  /** The name of a host, node, server or certificate. */
+  readonly subject: string;
+  /** Only names of probes, or a version: it goes into bundles. */
+  readonly about?: string;
+  /** Any text. It never goes into a bundle. */
+  readonly detail?: string;
+}
+
+/** With 5,000 nodes, all reasons would not fit into one answer. */
+const MOST_DETAILS = 20;
+const DETAIL_CHARACTERS = 500;
+
+/** One finding for all subjects with the same result. */
+export function groupResults(results: readonly Result[]): Finding[] {
+  const byCode = Map.groupBy(results, ({ code }): string => code);
+  return Object.entries<Entry>(CATALOGUE).flatMap(([code, [check, verdict, message, remedy = ""]]) =>
+    [...Map.groupBy(byCode.get(code) ?? [], ({ about = "" }) => about)].map(([about, group]) => ({
+      ...{ check, verdict, code },
+      message: message.replace("{}", () => sanitize(about)),
+      subjects: [...new Set(group.map(({ subject }) => sanitize(subject)))],
+      details: [
+        ...Map.groupBy(
+          group.filter(({ detail }) => detail),
+          ({ detail = "" }) => detail,
+        ),
+      ]
+        .slice(0, MOST_DETAILS)
+        .map(([detail, [first]]) => sanitize(`${first?.subject}: ${detail.slice(0, DETAIL_CHARACTERS)}`)),
+      remedy,
+    })),
+  );
+}
+
+/** Joins the findings of the controller and of the caller's host. Checks of a newer controller come first. */
+export function mergeFindings(findings: readonly Finding[]): Finding[] {
+  const checks: string[] = Object.values(CATALOGUE).map(([check]) => check);
+  const join = (a: Finding, b: Finding): Finding => ({
+    ...a,
+    subjects: [...new Set([...a.subjects, ...b.subjects])],
+    details: [...new Set([...a.details, ...b.details])],
+  });
+  return [...Map.groupBy(findings, ({ code, message }) => `${code} ${message}`).values()]
+    .map((same) => same.reduce(join))
+    .sort((a, b) => checks.indexOf(a.check) - checks.indexOf(b.check));
+}
+
+/** The worst verdict. What was skipped for a good reason does not count. */
+export const findWorstVerdict = (findings: readonly Finding[]): string =>
+  ["failed", "unknown", "warning"].find((worst) => findings.some(({ verdict }) => verdict === worst)) ?? "ok";

@@ -1,0 +1,131 @@
+/** Collects facts about hosts and nodes, with calls that every released agent knows. Never requests an intrusive probe. */
+import type { Cluster, ClusterNode } from "../../shared/cluster/cluster.ts";
+import { isEnabled, isEnabledHere } from "../../shared/definition/feature-flags.ts";
+import type { Definition } from "../../shared/definition/schema.ts";
+import type { Certificates } from "../../shared/identity/certificates.ts";
+import { isIntrusive } from "../../shared/state/intrusive-probe.ts";
+import type { Agents } from "../agents/agents.ts";
+import type { PresenceCollector } from "../agents/presence-collector.ts";
+import { ROUTINE } from "../agents/probe-scheduler.ts";
+import { Turns } from "../agents/turns.ts";
+import { agentPresence } from "../observations/agent-presence.ts";
+import { evaluateOnNode, ROLL_CALL_PROBE } from "../observations/node-evaluation.ts";
+import { noObservations } from "../observations/observation-reader.ts";
+import type { Orchestrator } from "../orchestrator/orchestrator.ts";
+import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
+import { nodeStateNow } from "../plan/node-states.ts";
+import { probesOf } from "../plan/required-probes.ts";
+import { rollCallAbout, rollCallCondition } from "../plan/roll-call.ts";
+import type { KnownCluster } from "../store/cluster-registry.ts";
+import { attempt, type ClusterFact, type FleetFacts, type HostFact } from "./facts.ts";
+
+/** Each call holds a connection. */
+const HOSTS_AT_ONCE = 64;
+
+export interface FleetAccess {
+  readonly orchestrator: OrchestratorApi & Pick<Orchestrator, "probe">;
+  readonly agents: Pick<Agents, "describe" | "hostFacts">;
+  readonly presence: Pick<PresenceCollector, "collect">;
+  readonly certificates: Pick<Certificates, "validUntil"> | undefined;
+}
+
+/** `only`: a cluster's name; empty for all, with the hosts that no cluster uses. Throws MusterError("not-found"). */
+export async function inspectFleet(access: FleetAccess, only: string): Promise<FleetFacts> {
+  const { orchestrator } = access;
+  const isUnusable = orchestrator.listUnusable().some(({ cluster }) => cluster === only);
+  const known = only === "" ? orchestrator.clusters() : isUnusable ? [] : [orchestrator.cluster(only)];
+  const declared = known.flatMap(({ cluster }) => cluster.nodes.map(({ host }) => host));
+  const heard =
+    only === "" ? [...orchestrator.observations.agents.keys()].filter((host) => !orchestrator.isRemoved(host)) : [];
+  const hosts = await inspectHosts(access, [...new Set([...declared, ...heard])].sort());
+  const reachable = new Set(hosts.filter(({ call, reports }) => call.ok && reports === "yes").map(({ host }) => host));
+  const clusters = await Promise.all(known.map((one) => inspectCluster(access, one, reachable)));
+  return { natsIsLocal: orchestrator.busIsLocal(), hosts, clusters };
+}
+
+async function inspectHosts(
+  { orchestrator, agents, presence, certificates }: FleetAccess,
+  hosts: readonly string[],
+): Promise<HostFact[]> {
+  const { observations } = orchestrator;
+  const before = new Map(observations.agents);
+  const findPresence = (host: string) => agentPresence(observations, host, orchestrator.now()).is;
+  const turns = new Turns(HOSTS_AT_ONCE);
+  const callHost = async (host: string) => {
+    const removed = orchestrator.isRemoved(host);
+    const call = removed ? ({ ok: false, error: "" } as const) : await attempt(() => agents.describe(host));
+    return { host, removed, call, system: call.ok ? await attempt(() => agents.hostFacts(host)) : call };
+  };
+  const called = await Promise.all(hosts.map((host) => turns.take(() => callHost(host))));
+  const hasNats = () => orchestrator.natsAwaySince() === null;
+  // An agent that has just ended still counts as present: only a new heartbeat proves this direction.
+  if (hasNats()) await presence.collect(called.filter(({ call }) => call.ok).map(({ host }) => host));
+  const validUntil = certificates?.validUntil;
+  return called.map(({ host, removed, call, system }) => {
+    const latest = observations.agents.get(host);
+    // An agent without pulses may be too old to send a heartbeat on request.
+    const isHeard =
+      findPresence(host) === "present" && (latest !== before.get(host) || (call.ok && !latest?.heartbeat.pulseMs));
+    return {
+      ...{ host, removed, call, system },
+      reports: !hasNats() ? "unknown" : isHeard ? "yes" : latest ? "no" : "never",
+      version: call.ok ? call.value.version : (latest?.heartbeat.version ?? ""),
+      problem: isHeard ? (latest?.heartbeat.degraded ?? "") : "",
+      certificateUntilMs: validUntil?.get(host) ?? null,
+    };
+  });
+}
+
+async function inspectCluster(
+  { orchestrator }: FleetAccess,
+  known: KnownCluster,
+  reachable: ReadonlySet<string>,
+): Promise<ClusterFact> {
+  const { name, product } = known.cluster;
+  const [open] = orchestrator.openRuns(name);
+  // An open run reads these observations too, so they must be made with its options.
+  const { cluster, definition } = open
+    ? { cluster: open.run.cluster, definition: open.definition }
+    : orchestrator.cluster(name);
+  const mayRun = (probe: string) => !isIntrusive(definition.probes[probe]);
+  const results = await attempt(() =>
+    orchestrator.probe(cluster, definition, {
+      mode: ROUTINE,
+      beatMs: 0,
+      nodes: cluster.nodes.filter(({ host }) => reachable.has(host)),
+      listProbes: (node) => [...probesOf(definition, node).filter(mayRun), ROLL_CALL_PROBE],
+    }),
+  );
+  const readObservation = results.ok ? results.value.read : noObservations;
+  const snapshot = { cluster, definition, readObservation, baseline: orchestrator.facts(name).baseline };
+  const nodes = cluster.nodes.map((node) => {
+    const about = rollCallAbout(definition, listActions(cluster, definition, node));
+    const probes = probesOf(definition, node).map((probe) => ({
+      probe,
+      reading: mayRun(probe) ? readObservation(node.name, probe) : null,
+    }));
+    return {
+      name: node.name,
+      host: node.host,
+      state: nodeStateNow(snapshot, node).isNow,
+      probes: results.ok && reachable.has(node.host) ? probes : null,
+      rollCall: evaluateOnNode({ ...snapshot, node, baseline: {}, about }, rollCallCondition, [ROLL_CALL_PROBE])
+        .verdict,
+    };
+  });
+  const [last] = orchestrator.runs(name);
+  const wasStopped = last?.verb === "stop" && last.life.is === "ended" && last.life.how === "done";
+  return { name, product, digest: definition.digest, run: open ? "open" : wasStopped ? "stopped" : "other", nodes };
+}
+
+/** Those that some procedure may run on this node. A host need not have the programs of other roles. */
+function listActions({ options }: Cluster, definition: Definition, node: ClusterNode): string[] {
+  const used = Object.values(definition.procedures)
+    .flatMap((procedure) => (procedure && "phases" in procedure ? procedure.phases : []))
+    .filter((phase) => isEnabledHere(definition, phase, options))
+    .filter(({ on }) => on === "all" || (on.roles?.some((role) => node.roles.includes(role)) ?? true))
+    .flatMap((phase) => [phase.before, phase.do, phase.after]);
+  return Object.entries(definition.actions).flatMap(([name, { when }]) =>
+    used.includes(name) && isEnabled(definition, when, options) ? [name] : [],
+  );
+}

@@ -1,0 +1,218 @@
+/** Turns facts into findings. What was not seen is never ok. Pure. */
+
+import type { Diagnosis } from "../../shared/wire/generated/muster/controller/v1/Diagnosis.ts";
+import { hasEnded } from "../observations/observation-reader.ts";
+import { workTogether } from "../observations/upgrades/version-gap.ts";
+import { clusterState } from "../plan/cluster-state.ts";
+import type {
+  CertificateFact,
+  ClusterFact,
+  ControllerFact,
+  DiskFact,
+  Facts,
+  FleetFacts,
+  HostFact,
+  InstallationFacts,
+  NatsFact,
+  NodeFact,
+} from "./facts.ts";
+import { type FindingCode, findWorstVerdict, groupResults, type Result } from "./findings.ts";
+
+const MIB = 1024 ** 2;
+/** Below this share of free space a disk is low, unless that is still plenty, and full if it is next to nothing. */
+const LOW_SHARE = 0.1;
+const PLENTY_BYTES = 50 * 1024 * MIB;
+const FULL_BYTES = 64 * MIB;
+const STORE_FILLING_SHARE = 0.8;
+const STORE_FULL_SHARE = 0.99;
+/** Time enough to get a new certificate from another department. */
+const RENEW_BEFORE_MS = 30 * 86_400_000;
+
+export function judgeFacts(facts: Facts): Diagnosis {
+  const { atMs, version, controller, fleet } = facts;
+  const findings = groupResults([
+    judgeController(controller),
+    ...judgeInstallation(facts, atMs),
+    ...(fleet ? judgeFleet(fleet, facts) : [{ code: "fleet-unchecked", subject: "fleet" } as const]),
+  ]);
+  return {
+    ...{ verdict: findWorstVerdict(findings), controller: controller.name, version, atMs, findings },
+    hosts: (fleet?.hosts ?? []).map(({ host, version, call, system }) => ({
+      ...{ host, version, runner: call.ok ? call.value.runner : "" },
+      system: system.ok ? `${system.value.system}, kernel ${system.value.kernel}` : "",
+      freeBytes: system.ok ? system.value.disks.map(({ freeBytes }) => freeBytes) : [],
+    })),
+    clusters: (fleet?.clusters ?? []).map((cluster) => {
+      const { name, product, digest, nodes } = cluster;
+      return { name, product, digest, nodes: nodes.length, state: findState(cluster) };
+    }),
+  };
+}
+
+export function judgeInstallation(
+  { invalidFiles, nats, disks, certificates }: InstallationFacts,
+  atMs: number,
+): Result[] {
+  return [
+    ...invalidFiles.map(({ name, error }): Result => ({ code: "file-invalid", subject: name, detail: error })),
+    ...nats.flatMap(judgeNats),
+    ...disks.flatMap(judgeDisks),
+    ...certificates.map((certificate) => judgeCertificate(certificate, atMs)),
+  ];
+}
+
+function judgeController({ name: subject, state, problem: detail }: ControllerFact): Result {
+  if (state !== "leading") return { code: `controller-${state}`, subject, detail };
+  return { code: detail === "" ? "controller-leads" : "controller-hindered", subject, detail };
+}
+
+function judgeNats({ server: subject, answer }: NatsFact): Result[] {
+  if (!answer.ok) return [{ code: "nats-unreachable", subject, detail: answer.error }];
+  const { version, journal } = answer.value;
+  if (journal && !journal.ok) return [{ code: "nats-journal-unavailable", subject, detail: journal.error }];
+  const results: Result[] = [{ code: /^2\.\d\./.test(version) ? "nats-old" : "nats-answers", subject, about: version }];
+  if (!journal) return results;
+  const { storedBytes, limitBytes, offlineReplicas } = journal.value;
+  if (offlineReplicas.length > 0)
+    results.push({ code: "nats-replica-offline", subject, detail: offlineReplicas.join(", ") });
+  if (limitBytes === null)
+    results.push({ code: "nats-store-limit-unknown", subject, detail: `${formatBytes(storedBytes)} stored` });
+  else if (storedBytes > STORE_FILLING_SHARE * limitBytes) {
+    const code = storedBytes > STORE_FULL_SHARE * limitBytes ? "nats-store-full" : "nats-store-filling";
+    results.push({ code, subject, detail: `${formatBytes(storedBytes)} of ${formatBytes(limitBytes)}` });
+  }
+  return results;
+}
+
+function judgeDisks({ host: subject, disks }: DiskFact): Result[] {
+  if (!disks.ok || disks.value.length === 0)
+    return [{ code: "disk-unknown", subject, detail: disks.ok ? "" : disks.error }];
+  const low = disks.value.filter(
+    ({ freeBytes, sizeBytes }) => freeBytes < Math.min(LOW_SHARE * sizeBytes, PLENTY_BYTES),
+  );
+  if (low.length === 0) return [{ code: "disk-free", subject }];
+  return low.map(({ folder, freeBytes, sizeBytes }) => ({
+    code: freeBytes < FULL_BYTES ? "disk-full" : "disk-low",
+    subject,
+    detail: `${folder} has ${formatBytes(freeBytes)} of ${formatBytes(sizeBytes)} free`,
+  }));
+}
+
+function judgeCertificate({ owner: subject, valid }: CertificateFact, atMs: number): Result {
+  if (!valid.ok) return { code: "certificate-unusable", subject, detail: valid.error };
+  const { fromMs, untilMs } = valid.value;
+  if (fromMs > atMs) return { code: "certificate-early", subject, detail: `valid from ${new Date(fromMs).toJSON()}` };
+  if (untilMs - atMs > RENEW_BEFORE_MS) return { code: "certificate-valid", subject };
+  return {
+    code: untilMs > atMs ? "certificate-expiring" : "certificate-expired",
+    subject,
+    detail: `valid until ${new Date(untilMs).toJSON()}`,
+  };
+}
+
+function judgeFleet({ hosts, clusters, natsIsLocal }: FleetFacts, facts: Facts): Result[] {
+  const listHosts = (stopped: boolean) =>
+    new Set(
+      clusters
+        .filter((one) => isStoppedOnPurpose(one) === stopped)
+        .flatMap(({ nodes }) => nodes.map(({ host }) => host)),
+    );
+  const [resting, needed] = [listHosts(true), listHosts(false)];
+  const reachability = hosts.map((fact): Result => {
+    const { host, call } = fact;
+    const code = judgeReachability(
+      fact,
+      resting.has(host) && !needed.has(host),
+      natsIsLocal && host !== facts.controller.name,
+    );
+    return { code, subject: host, detail: call.ok ? "" : call.error };
+  });
+  const off = new Set(reachability.filter(({ code }) => code === "host-off").map(({ subject }) => subject));
+  return [
+    ...reachability,
+    ...hosts.flatMap((host) => judgeAgent(host, facts)),
+    ...clusters.flatMap((cluster) =>
+      cluster.nodes.flatMap((node) => (off.has(node.host) ? [] : judgeNode(cluster, node))),
+    ),
+    ...clusters.map((cluster) => ({ code: judgeCluster(cluster, off), subject: cluster.name })),
+  ];
+}
+
+/** Not if somebody has started a node since. */
+const isStoppedOnPurpose = ({ run, nodes }: ClusterFact): boolean =>
+  run === "stopped" && nodes.every(({ state }) => state === "stopped" || state === "unknown");
+
+function judgeReachability({ removed, reports, call }: HostFact, mayBeOff: boolean, isShutOut: boolean): FindingCode {
+  if (removed) return "host-removed";
+  if (reports === "yes") return call.ok ? "host-reachable" : "host-not-callable";
+  if (call.ok && reports === "unknown") return "host-reports-unknown";
+  if (call.ok) return isShutOut ? "host-nats-loopback" : "host-not-reporting";
+  // A host that refuses the connection or shows a wrong certificate is not powered off.
+  if (mayBeOff && /DEADLINE_EXCEEDED|ETIMEDOUT|E(HOST|NET)UNREACH|ENOTFOUND|Name resolution failed/.test(call.error))
+    return "host-off";
+  return reports === "never" ? "host-never-seen" : "host-unreachable";
+}
+
+/** Of a host that does not answer, only its reachability is reported. */
+function judgeAgent(
+  { host, call, reports, version, problem, system, certificateUntilMs }: HostFact,
+  facts: Facts,
+): Result[] {
+  if (!call.ok && reports !== "yes") return [];
+  const differs = workTogether(version, facts.version) ? "version-differs" : "version-gap";
+  const results: Result[] = [
+    { code: version === facts.version ? "version-same" : differs, subject: host, about: version },
+  ];
+  if (problem !== "") results.push({ code: "agent-hindered", subject: host, detail: problem });
+  if (!call.ok) return results;
+  if (certificateUntilMs !== null)
+    results.push(
+      judgeCertificate(
+        { owner: `agent ${host}`, valid: { ok: true, value: { fromMs: 0, untilMs: certificateUntilMs } } },
+        facts.atMs,
+      ),
+    );
+  return [...results, ...judgeDisks({ host, disks: system.ok ? { ok: true, value: system.value.disks } : system })];
+}
+
+function judgeNode({ name: cluster, product }: ClusterFact, { name, state, probes, rollCall }: NodeFact): Result[] {
+  const subject = `${cluster}/${name}`;
+  if (!probes) return [{ code: "node-unchecked", subject }];
+  const problems: Result[] = [];
+  const skipped = new Map<FindingCode, string[]>();
+  for (const { probe, reading } of probes) {
+    const skip = (code: FindingCode) => skipped.set(code, [...(skipped.get(code) ?? []), probe]);
+    if (reading?.seen) continue;
+    if (!reading) skip("probe-intrusive");
+    else if (reading.why === "not-asked") skip("probe-not-applicable");
+    else if (reading.why === "unknown" && (state === "stopped" || state === "moving")) skip("probe-needs-node");
+    else
+      problems.push({
+        code: hasEnded(reading) ? "probe-fails" : "probe-unanswered",
+        subject,
+        about: `${probe} of ${product}`,
+        detail: reading.reason,
+      });
+  }
+  const notReady = rollCall.holds === "unknown" ? "commands-unknown" : "commands-refused";
+  return [
+    ...(problems.length > 0 ? problems : [{ code: "probes-work", subject } as const]),
+    ...[...skipped].map(([code, names]) => ({ code, subject, about: names.join(", ") })),
+    rollCall.holds === "yes"
+      ? { code: "commands-ready", subject }
+      : { code: notReady, subject, detail: rollCall.evidence.join("; ") },
+  ];
+}
+
+function judgeCluster(cluster: ClusterFact, off: ReadonlySet<string>): FindingCode {
+  const state = findState(cluster);
+  if (cluster.run === "open") return "cluster-in-run";
+  if (isStoppedOnPurpose(cluster) && cluster.nodes.every((node) => node.state === "stopped" || off.has(node.host)))
+    return state === "stopped" ? "cluster-stopped" : "cluster-off";
+  return state === "up" ? "cluster-up" : state === "unknown" ? "cluster-unknown" : "cluster-down";
+}
+
+const findState = ({ nodes }: ClusterFact): string => clusterState(nodes.map(({ state }) => ({ isNow: state })));
+
+const formatBytes = (bytes: number): string =>
+  bytes < 1024 * MIB ? `${Math.round(bytes / MIB)} MB` : `${(bytes / 1024 / MIB).toFixed(1)} GB`;
