@@ -12,7 +12,7 @@ const FIRST_PAUSE_MS = 5_000;
 const LONGEST_PAUSE_MS = 300_000;
 
 export interface ReceiverDependencies {
-  readonly orchestrator: Pick<OrchestratorApi, "notified" | "recordNotified" | "clusters">;
+  readonly orchestrator: Pick<OrchestratorApi, "notified" | "recordNotified" | "listNotifiedClusters">;
   readonly clock: Clock;
   readonly log: Logger;
   readonly linkOf: (page: string) => string;
@@ -58,8 +58,8 @@ export class Receiver {
   #next(current: readonly Notice[], settled: boolean): Notice | undefined {
     const { orchestrator, clock } = this.#dependencies;
     const told = orchestrator
-      .clusters()
-      .flatMap(({ cluster: { name } }) =>
+      .listNotifiedClusters()
+      .flatMap((name) =>
         orchestrator.notified(name).flatMap((one) => (one.receiver === this.#name ? [{ ...one, cluster: name }] : [])),
       );
     const ids = new Set(current.map(({ id }) => id));

@@ -175,6 +175,8 @@ export interface OrchestratorApi {
   listRuns(cluster: string | null, most: number): Promise<readonly RunOutline[]>;
   /** All runs of a cluster that have ever ended, counted. */
   results(cluster: string): RunResults;
+  /** The clusters that somebody was notified about, removed ones too. */
+  listNotifiedClusters(): readonly string[];
   /** Who was notified of what about a cluster. */
   notified(cluster: string): readonly Notified[];
   /** Writes to the journal that a receiver was told this, or that it is over. Throws not-leader. */

@@ -205,6 +205,7 @@ export class Orchestrator implements OrchestratorApi {
   runs: OrchestratorApi["runs"] = (cluster) => this.#parts.runs.all(cluster);
   listRuns: OrchestratorApi["listRuns"] = (cluster, most) => this.#parts.runs.list(cluster, most);
   results: OrchestratorApi["results"] = (cluster) => this.#parts.store.state.results.get(cluster) ?? NO_RESULTS;
+  listNotifiedClusters = (): readonly string[] => [...this.#parts.store.state.notified.keys()];
   notified: OrchestratorApi["notified"] = (cluster) => this.#parts.store.state.notified.get(cluster) ?? [];
   recordNotified: OrchestratorApi["recordNotified"] = async (cluster, told) => {
     this.#parts.leadership.mustLead();

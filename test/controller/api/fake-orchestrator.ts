@@ -236,6 +236,7 @@ export class FakeOffice implements OrchestratorApi {
   endedRuns: RunResults = {};
   results = () => this.endedRuns;
   told: readonly Notified[] = [];
+  listNotifiedClusters = () => ["bi-prod"];
   notified = () => this.told;
   async recordNotified(_: string, told: Parameters<OrchestratorApi["recordNotified"]>[1]): Promise<void> {
     this.told = applyNotified(this.told, { type: "notified", ignorable: true, atMs: WALL, ...told });

@@ -235,6 +235,15 @@ test("an incident is closed when the run goes on, also by the next leader, and n
   expect(closed).toEqual({ event_action: "resolve", routing_key: SECRET, dedup_key: opened?.dedup_key });
 });
 
+test("an incident is closed when its cluster is removed", async () => {
+  const notifier = leader({ oncall: PAGERDUTY() });
+  pause();
+  await arrivals(notifier, 1);
+  end();
+  orchestrator.known = [];
+  expect((await arrivals(notifier, 2))[1]).toMatchObject({ event_action: "resolve" });
+});
+
 test("a run that ended while no controller could tell it is told by the next leader, but not hours later", async () => {
   end();
   orchestrator.endedRuns = { stop: { done: 1 } };
