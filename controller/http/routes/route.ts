@@ -91,7 +91,7 @@ interface CallOptions<Path extends string, Query extends z.ZodObject, Body exten
   readonly reply?: (message: M extends UnaryMethod ? ResponseOf<M> : never) => Omit<Reply, "status">;
 }
 
-/** A route that is one call: its answer is the call's message, as `muster -o json` prints it. */
+/** A route that is one call: its answer is the call's message. */
 export function callRoute<
   const Path extends string,
   Query extends z.ZodObject,

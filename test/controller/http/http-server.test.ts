@@ -1,14 +1,21 @@
 /** The HTTP API of a rehearsal: what it takes from a browser, from programs and from strangers. */
-import { mkdtempSync, rmSync } from "node:fs";
+
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { openSession } from "../../../controller/cli/client/session.ts";
+import { runCommandLine } from "../../../controller/cli/command-line.ts";
+import { processTerminal } from "../../../controller/cli/context/terminal.ts";
+import { logDocument } from "../../../controller/cli/output/log/log-document.ts";
+import { shownOrder } from "../../../controller/cli/output/run/shown-order.ts";
 import { type HttpServer, openHttp } from "../../../controller/http/http-server.ts";
 import { ConsoleAccess } from "../../../controller/http/sessions/console-access.ts";
 import { rehearsalSigner } from "../../../controller/http/sessions/signer.ts";
 import { systemClock } from "../../../shared/clock.ts";
 import { LIMITS } from "../../../shared/limits.ts";
 import { silentLogger } from "../../../shared/log.ts";
+import { FleetClient } from "../../../shared/wire/fleet-client.ts";
 import { type Asked, ask, cookieOf } from "../../support/http-client.ts";
 import { openRun, servedEach } from "../api/served.ts";
 
@@ -98,4 +105,38 @@ test("a reader of a run's log goes on after the last id that it has", async () =
   };
   expect(await told("0")).toEqual([1, 2, 3]);
   expect(await told("1")).toEqual([2, 3]);
+});
+
+test("answers differ from -o json as docs/http-api.md says", async () => {
+  const page = readFileSync(new URL("../../../docs/http-api.md", import.meta.url), "utf8");
+  const print = async (...words: string[]): Promise<object> => {
+    const printed: string[] = [];
+    const terminal = { ...processTerminal(true), env: {}, out: (text: string) => void printed.push(text) };
+    const fleet = openSession(at.served.address, undefined);
+    await runCommandLine([...words, "-o", "json"], terminal, (settings, command) =>
+      command({ terminal, settings, fleet: async () => fleet }),
+    ).finally(fleet.close);
+    return JSON.parse(printed.join(""));
+  };
+  const expectRow = (name: string, answered: object, printed: object) => {
+    const cells = new RegExp(`^\\| ${name} +\\|(.*?)\\|(.*?)\\|`, "m").exec(page)?.slice(1);
+    const listExtra = (a: object, b: object) =>
+      Object.keys(a)
+        .filter((key) => !(key in b))
+        .sort();
+    expect(
+      cells?.map((cell) => (cell.match(/\w+/g) ?? []).sort()),
+      name,
+    ).toEqual([listExtra(answered, printed), listExtra(printed, answered)]);
+  };
+  const plan = await call("/v1/clusters/bi-prod/plans", { method: "POST", body: { verb: "stop" } });
+  expectRow("plan", plan.body, await print("plan", "stop", "bi-prod"));
+  at.office.records = [openRun()];
+  expectRow("run", (await call("/v1/runs/bi-prod")).body, await print("why", "bi-prod"));
+  const order = FleetClient.service.GetOrder.responseDeserialize(Buffer.alloc(0));
+  expectRow("order", order, shownOrder(order).document);
+  const log = FleetClient.service.GetLog.responseDeserialize(Buffer.alloc(0));
+  expectRow("log", log, logDocument(log));
+  for (const name of ["status", "hosts", "clusters", "products", "runs", "approvals"])
+    expect(await print(name), name).toEqual((await call(`/v1/${name}`)).body);
 });
