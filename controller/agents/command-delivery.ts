@@ -35,7 +35,7 @@ export interface CommandDelivery {
 /**
  * Null if the signal aborted first. If `mayIssue` turns false (a pause), the command is settled instead of sent again.
  */
-export async function execute(
+export async function sendCommand(
   delivery: CommandDelivery,
   { node, action, parameters }: Omit<CommandRequest, "id">,
   mayIssue: () => boolean,

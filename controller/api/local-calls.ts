@@ -2,6 +2,7 @@
  * Calls the Fleet service from within the controller, for callers that do not use gRPC. Admission, handlers and answers are the same: nothing is
  * allowed or said here that is not there.
  */
+
 import { PassThrough } from "node:stream";
 import type { UntypedServiceImplementation } from "@grpc/grpc-js";
 import { MusterError } from "../../shared/errors.ts";
@@ -9,8 +10,9 @@ import type { Admission } from "../../shared/grpc/admission.ts";
 import type { HandlerLookup } from "../../shared/grpc/service.ts";
 import type { HandlerError } from "../../shared/grpc/status.ts";
 import type { Caller } from "../../shared/identity/caller.ts";
-import { FLEET_SERVICE, FleetClient, type FleetMethod } from "../../shared/wire/fleet-client.ts";
+import { FLEET_SERVICE, FLEET_TYPES, type FleetMethod } from "../../shared/wire/fleet-client.ts";
 import type { RequestOf, ResponseOf, StreamMethod, UnaryMethod } from "../../shared/wire/fleet-methods.ts";
+import { normalizeMessage } from "../../shared/wire/load-proto.ts";
 
 /** All of them throw MusterError. */
 export interface LocalCalls {
@@ -28,9 +30,7 @@ export interface LocalCalls {
 
 export function localCalls(admit: Admission, lookup: HandlerLookup): LocalCalls {
   const admitted = (method: FleetMethod, request: object, caller: Caller): object => {
-    const { requestSerialize, requestDeserialize } = FleetClient.service[method];
-    // As it arrives over gRPC, with every field.
-    const message = requestDeserialize(requestSerialize(request));
+    const message = normalizeMessage(FLEET_TYPES[method].resolvedRequestType, request);
     admit(method, caller, message, FLEET_SERVICE);
     return message;
   };
@@ -83,6 +83,5 @@ class LocalStream extends PassThrough {
 
 /** As a client of gRPC gets it, with every field. */
 function received<M extends FleetMethod>(method: M, message: object): ResponseOf<M> {
-  const { responseSerialize, responseDeserialize } = FleetClient.service[method];
-  return responseDeserialize(responseSerialize(message)) as ResponseOf<M>;
+  return normalizeMessage(FLEET_TYPES[method].resolvedResponseType, message) as ResponseOf<M>;
 }

@@ -1,4 +1,4 @@
-/** Creates the parts of the orchestrator and connects them. Each has only what it needs. */
+/** Creates the parts of the orchestrator and connects them. Each knows only those that were created before it. */
 import { type Clock, systemClock } from "../../shared/clock.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import type { Logger } from "../../shared/log.ts";
@@ -11,9 +11,7 @@ import type { Journal } from "../journal/journal.ts";
 import { ROLL_CALL_PROBE } from "../observations/node-evaluation.ts";
 import type { ObservationStore } from "../observations/observation-store.ts";
 import { hostsWithout } from "../observations/upgrades/held-by-host.ts";
-import { occupied, type Wanting } from "../orders/occupied.ts";
 import { type Facts, noFacts } from "../plan/plan-types.ts";
-import type { Run } from "../run/model/run.ts";
 import { ClusterRegistry } from "../store/cluster-registry.ts";
 import { EventStore } from "../store/event-store.ts";
 import { Approvals } from "./approvals.ts";
@@ -31,8 +29,9 @@ import { BindingRecorder } from "./planning/binding-recorder.ts";
 import { needsAmong } from "./planning/dependency-check.ts";
 import { addLostRuns } from "./planning/lost-runs.ts";
 import { NodeRefresher } from "./planning/node-refresher.ts";
+import { Occupancy } from "./planning/occupancy.ts";
 import { Planner } from "./planning/planner.ts";
-import { RunRegistry } from "./run-registry.ts";
+import { findOpenRun, RunRegistry } from "./run-registry.ts";
 
 export interface OrchestratorDependencies {
   readonly name: string;
@@ -81,7 +80,7 @@ export function connectParts(given: OrchestratorDependencies) {
   const store = new EventStore(dependencies);
   const clusters = new ClusterRegistry({
     ...dependencies,
-    inUse: (cluster) => runs.openOf(cluster)?.digest ?? null,
+    inUse: (cluster) => findOpenRun(store.state, cluster)?.digest ?? null,
     without: ({ nodes, product }, digest) =>
       hostsWithout(
         observations,
@@ -90,6 +89,17 @@ export function connectParts(given: OrchestratorDependencies) {
         digest,
       ),
   });
+  const executors = new ExecutorRegistry({
+    ...dependencies,
+    callClock: technical,
+    nextToken: () => leadership.mustLead().nextToken(),
+    mayIssue,
+    onEvent: (run, event) => {
+      if (event) store.took(run.id, event, run);
+      announce();
+    },
+  });
+  const runs = new RunRegistry({ ...dependencies, store, executors, clusters });
   const facts = (cluster: string): Facts => {
     const stored = store.state.facts.get(cluster) ?? noFacts;
     const known = clusters.known.get(cluster);
@@ -102,35 +112,12 @@ export function connectParts(given: OrchestratorDependencies) {
     };
     return known ? addLostRuns(stored, known, journal, observations.agents) : stored;
   };
-  const executors = new ExecutorRegistry({
-    ...dependencies,
-    callClock: technical,
-    nextToken: () => leadership.mustLead().nextToken(),
-    mayIssue,
-    onEvent: (run, event) => {
-      if (event) store.took(run.id, event, run);
-      announce();
-    },
-    onEnded: (run) => onEnded(run),
-  });
-  const runs: RunRegistry = new RunRegistry({ ...dependencies, store, executors, clusters });
   const shared = { ...dependencies, technical, leadership, store, clusters, facts, executors, runs, onChange };
   const planner = new Planner(shared);
-  const occupiedBy = (cluster: string, wanting: Wanting) =>
-    occupied(cluster, runs.openOf(cluster), orders.holding(cluster), wanting);
-  const mustBeFree = (cluster: string, wanting: Wanting) => {
-    const refusal = occupiedBy(cluster, wanting);
-    if (refusal) throw refusal;
-  };
+  const occupancy = new Occupancy(store);
   const approved = approvalCheck(shared);
-  const starter = new RunStarter({
-    ...shared,
-    mustBeApproved: approved.ofRun,
-    plan: (cluster, verb, options) => planner.plan(cluster, verb, options),
-    mustBeFree: (cluster, order) => mustBeFree(cluster, { order }),
-    mustStillWant: (step) => orders.mustStillWant(step),
-  });
-  const orders: OrderExecutor = new OrderExecutor({
+  const starter = new RunStarter({ ...shared, planner, occupancy, mustBeApproved: approved.ofRun });
+  const orders = new OrderExecutor({
     ...dependencies,
     store,
     mustBeApproved: approved.ofOrder,
@@ -138,7 +125,7 @@ export function connectParts(given: OrchestratorDependencies) {
     plan: (cluster, verb, options, handled) => planner.plan(cluster, verb, options, handled),
     mustLead: () => leadership.mustLead(),
     mayIssue,
-    mustBeFree: (cluster) => mustBeFree(clusters.get(cluster).cluster.name, "an order"),
+    mustBeFree: (cluster) => occupancy.mustBeFree(clusters.get(cluster).cluster.name, "an order"),
     // The key is the order's own: a restart has two runs of one cluster.
     begin: ({ key: _, ...order }, { cluster, verb }, of) =>
       starter.start({ ...order, cluster, verb, pin: "", order: of }),
@@ -149,7 +136,7 @@ export function connectParts(given: OrchestratorDependencies) {
     mustLead: () => leadership.mustLead(),
     mustBeFree: ({ kind, clusters: names }) => {
       for (const name of names)
-        mustBeFree(clusters.get(name).cluster.name, kind === "order" ? "an order" : { order: null });
+        occupancy.mustBeFree(clusters.get(name).cluster.name, kind === "order" ? "an order" : { order: null });
     },
     plan: async ({ kind, clusters: names, verb, options }) => {
       if (kind === "order") return await orders.plan(names, verb, options);
@@ -166,7 +153,7 @@ export function connectParts(given: OrchestratorDependencies) {
     },
     onChange: announce,
   });
-  const onEnded = (run: Run) => {
+  executors.on("ended", (run) => {
     clusters.review(run.cluster.name);
     // Only the roll call: hosts that were just taken down should run no programs of the product, and the next heartbeat
     // is seconds away.
@@ -174,8 +161,8 @@ export function connectParts(given: OrchestratorDependencies) {
     closeRun(dependencies, run);
     orders.turn();
     announce();
-  };
+  });
   const bindings = new BindingRecorder(shared);
   const refresher = new NodeRefresher(shared);
-  return { ...shared, announce, planner, starter, orders, approvals, occupiedBy, bindings, refresher };
+  return { ...shared, announce, planner, starter, orders, approvals, occupancy, bindings, refresher };
 }

@@ -199,7 +199,7 @@ export class Orchestrator implements OrchestratorApi {
   capture: OrchestratorApi["capture"] = (cluster) => this.#parts.planner.capture(cluster);
   discover: OrchestratorApi["discover"] = (request) => this.#parts.planner.discover(request);
 
-  occupied = (cluster: string): MusterError | null => this.#parts.occupiedBy(cluster, { order: null });
+  occupied = (cluster: string): MusterError | null => this.#parts.occupancy.findRefusal(cluster, { order: null });
   start: OrchestratorApi["start"] = (request) => this.#parts.starter.start(request);
   openRuns: OrchestratorApi["openRuns"] = (cluster) => this.#parts.runs.open(cluster);
   runs: OrchestratorApi["runs"] = (cluster) => this.#parts.runs.all(cluster);

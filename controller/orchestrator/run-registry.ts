@@ -13,7 +13,7 @@ import type { Run } from "../run/model/run.ts";
 import type { RunEvent } from "../run/model/run-events.ts";
 import type { ClusterRegistry } from "../store/cluster-registry.ts";
 import type { EventStore } from "../store/event-store.ts";
-import { outlineIn } from "../store/projection.ts";
+import { outlineIn, type StoredState } from "../store/projection.ts";
 import type { ExecutorRegistry } from "./execution/executor-registry.ts";
 import type { RunRecord } from "./orchestrator-api.ts";
 
@@ -95,7 +95,7 @@ export class RunRegistry {
 
   /** The open run of a cluster, which has at most one. */
   openOf(cluster: string): Run | null {
-    return this.allOpen().find((run) => run.cluster.name === cluster) ?? null;
+    return findOpenRun(this.#dependencies.store.state, cluster);
   }
 
   /** `wh.12` if the last run of `wh` was `wh.11`. `used`: the highest number that hosts know. */
@@ -136,6 +136,9 @@ export class RunRegistry {
     return `Another controller drives it, and says what it waits for: muster why ${id} --controller ${leader}`;
   }
 }
+
+export const findOpenRun = ({ runs }: StoredState, cluster: string): Run | null =>
+  runs.values().find((run) => run.cluster.name === cluster) ?? null;
 
 const newestFirst = (a: RunOutline, b: RunOutline) =>
   b.startedAtMs - a.startedAtMs || (numberOf(b.id).number ?? 0) - (numberOf(a.id).number ?? 0);

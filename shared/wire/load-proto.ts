@@ -40,6 +40,21 @@ export function codec<Input, Output>(type: protobuf.Type): Codec<Input, Output> 
   };
 }
 
+/** The message as its receiver would decode it, without the bytes in between: every field, of its declared type, and no other. */
+export function normalizeMessage(type: protobuf.Type, message: object): object {
+  return repairStrings(type.toObject(type.fromObject(message), SHAPE));
+}
+
+/** UTF-8 cannot hold half of a surrogate pair. */
+function repairStrings(message: Record<string, unknown>): object {
+  for (const [key, value] of Object.entries(message)) {
+    if (typeof value === "string") message[key] = value.toWellFormed();
+    else if (typeof value === "object" && value !== null && !ArrayBuffer.isView(value))
+      repairStrings(value as Record<string, unknown>);
+  }
+  return message;
+}
+
 /** `name`: with its package. */
 export function serviceDefinition(root: protobuf.Root, name: string): ServiceDefinition {
   const methods = root.lookupService(name).methodsArray.map((method) => {

@@ -149,7 +149,7 @@ async function stopAll(count: number): Promise<number> {
     onChange: () => undefined,
   });
   const before = process.cpuUsage();
-  void executor.execute(new AbortController().signal);
+  void executor.driveRun(new AbortController().signal);
   await time.until(() => {
     pass();
     return executor.run.life.is !== "running";

@@ -295,7 +295,7 @@ export class VirtualFleet {
       },
     });
     controller.driver = driver;
-    driver.execute(controller.stop.signal).catch((error: unknown) => {
+    driver.driveRun(controller.stop.signal).catch((error: unknown) => {
       if (controller.alive) controller.failure = error;
     });
   }

@@ -1,4 +1,5 @@
 /** Handles approvals by a second person: list, watch, ask, approve and decline. */
+
 import { MusterError } from "../../../shared/errors.ts";
 import { streaming, unary } from "../../../shared/grpc/handlers.ts";
 import type { AskApprovalRequest as AskApproval } from "../../../shared/wire/generated/muster/controller/v1/AskApprovalRequest.ts";
@@ -8,9 +9,10 @@ import type { WantedChange } from "../../approvals/approval-events.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import { type ApiContext, leading, requireFields } from "../context.ts";
 import { approvalView } from "../messages/approval-message.ts";
+import { decodePlanOptions } from "../messages/plan-options.ts";
 import { streamView } from "../stream-view.ts";
 import { namesOf } from "./order-handler.ts";
-import { onPauseOf, planOptions } from "./plan-handler.ts";
+import { onPauseOf } from "./plan-handler.ts";
 
 export function approvalCalls(
   context: ApiContext,
@@ -73,7 +75,7 @@ function wantedBy(orchestrator: OrchestratorApi, request: AskApproval): WantedCh
   return {
     kind: several ? "order" : "run",
     clusters: several ? namesOf(orchestrator, clusters, all) : [cluster],
-    options: planOptions(request.options),
+    options: decodePlanOptions(request.options),
     onPause: onPauseOf(request.onPause),
     ...{ verb, who, reason, ticket },
   };

@@ -1,4 +1,5 @@
 /** Handles orders of several clusters: plan, start, watch and operator requests. */
+
 import { MusterError } from "../../../shared/errors.ts";
 import { streaming, unary } from "../../../shared/grpc/handlers.ts";
 import type { AskOrderRequest as AskOrder } from "../../../shared/wire/generated/muster/controller/v1/AskOrderRequest.ts";
@@ -13,16 +14,9 @@ import type { OperatorOrderRequest } from "../../orders/order-request.ts";
 import { type ApiContext, leading, namingLeader, requireFields } from "../context.ts";
 import { orderView } from "../messages/order-message.ts";
 import { planView } from "../messages/plan-message.ts";
+import { decodePlanOptions } from "../messages/plan-options.ts";
 import { streamView } from "../stream-view.ts";
-import {
-  aboutPlan,
-  keyOf,
-  mustBeFree,
-  onPauseOf,
-  planOptions,
-  refusedWhileOccupied,
-  withoutApproval,
-} from "./plan-handler.ts";
+import { aboutPlan, keyOf, mustBeFree, onPauseOf, refusedWhileOccupied, withoutApproval } from "./plan-handler.ts";
 
 export function orderCalls(
   context: ApiContext,
@@ -35,7 +29,7 @@ export function orderCalls(
       if (toRun) mustBeFree(orchestrator, names);
       return orderPlanView(
         context,
-        await namingLeader(orchestrator, () => orchestrator.orders.plan(names, verb, planOptions(options))),
+        await namingLeader(orchestrator, () => orchestrator.orders.plan(names, verb, decodePlanOptions(options))),
       );
     }, onFault),
     StartOrder: unary((request) => leading(orchestrator, () => start(context, request)), onFault),
@@ -67,7 +61,7 @@ async function start(context: ApiContext, request: StartOrder): Promise<StartOrd
   requireFields({ verb, who });
   const { order, plan } = await orchestrator.orders.start({
     clusters: namesOf(orchestrator, clusters, all),
-    options: planOptions(request.options),
+    options: decodePlanOptions(request.options),
     onPause: onPauseOf(request.onPause),
     ...withoutApproval(request),
     verb,

@@ -1,9 +1,8 @@
 /** Handles plans and starts runs from them. */
-import { parseJson } from "../../../shared/document/parse-json.ts";
+
 import { MusterError } from "../../../shared/errors.ts";
 import { unary } from "../../../shared/grpc/handlers.ts";
 import type { FleetHandlers } from "../../../shared/wire/generated/muster/controller/v1/Fleet.ts";
-import type { PlanOptions as OptionsMessage } from "../../../shared/wire/generated/muster/controller/v1/PlanOptions.ts";
 import type { StartRunRequest } from "../../../shared/wire/generated/muster/controller/v1/StartRunRequest.ts";
 import type { StartRunResponseInput } from "../../../shared/wire/generated/muster/controller/v1/StartRunResponse.ts";
 import { latestObservations } from "../../observations/observation-store.ts";
@@ -16,20 +15,22 @@ import { typicalDuration } from "../../run/earlier/typical-duration.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
 import { type ApiContext, leading, namingLeader, requireFields } from "../context.ts";
 import { type AboutPlan, planView } from "../messages/plan-message.ts";
+import { decodePlanOptions } from "../messages/plan-options.ts";
 import { runView } from "../messages/run-message.ts";
 
 export function planCalls(context: ApiContext): Pick<FleetHandlers, "MakePlan" | "StartRun"> {
   const { orchestrator, onFault } = context;
   return {
-    MakePlan: unary(async ({ cluster, verb, options, toRun, byHand }) => {
+    MakePlan: unary(async ({ cluster, verb, options: message, toRun, byHand }) => {
+      const options = decodePlanOptions(message);
       requireFields({ cluster, verb });
       if (toRun) mustBeFree(orchestrator, [cluster]);
       // Read together with the plan, because another file may be applied meanwhile.
       const known = orchestrator.cluster(cluster);
-      const plan = await namingLeader(orchestrator, () => orchestrator.plan(cluster, verb, planOptions(options)));
+      const plan = await namingLeader(orchestrator, () => orchestrator.plan(cluster, verb, options));
       const refusal = refusedWhileOccupied(orchestrator, plan);
-      if (refusal === plan) noteRefusal(context, plan, planOptions(options), known.definition.title);
-      return viewOf(context, known, refusal, planOptions(options), byHand);
+      if (refusal === plan) noteRefusal(context, plan, options, known.definition.title);
+      return viewOf(context, known, refusal, options, byHand);
     }, onFault),
     StartRun: unary((request) => leading(orchestrator, () => start(context, request)), onFault),
   };
@@ -98,7 +99,7 @@ async function start(context: ApiContext, request: StartRunRequest): Promise<Sta
   const { cluster, verb, pin, who, reason, ticket, key } = request;
   requireFields({ cluster, verb, who });
   const known = orchestrator.cluster(cluster);
-  const options = planOptions(request.options);
+  const options = decodePlanOptions(request.options);
   const onPause = onPauseOf(request.onPause);
   const { run, plan } = await orchestrator.start({
     ...{ cluster, verb, options, pin, who, reason, ticket, onPause },
@@ -115,29 +116,6 @@ async function start(context: ApiContext, request: StartRunRequest): Promise<Sta
 /** Who may set it is checked in access.ts. */
 export const withoutApproval = (request: { readonly withoutApproval: boolean }) =>
   request.withoutApproval ? { approval: { is: "without" } as const } : {};
-
-export function planOptions(options: OptionsMessage | null): PlanOptions {
-  if (!options) return { overrides: [], without: [], leader: null };
-  return {
-    overrides: options.overrides,
-    without: options.without,
-    leader: options.leader === "" ? null : options.leader,
-    nodes: options.nodes,
-    set: setOf(options.setJson),
-  };
-}
-
-function setOf(json: string): Readonly<Record<string, unknown>> {
-  if (json === "") return {};
-  try {
-    const value = parseJson(json);
-    if (typeof value === "object" && value !== null && !Array.isArray(value)) return value as Record<string, unknown>;
-  } catch {}
-  throw new MusterError(
-    "bad-input",
-    `set_json is ${JSON.stringify(json.slice(0, 100))}; write a JSON object of options`,
-  );
-}
 
 /** Of a request without one, nothing is kept. */
 export const keyOf = (key: string) => (key === "" ? {} : { key });

@@ -1,11 +1,11 @@
 /** Probes everything once: for a capture, and to discover a cluster. */
-import { parseJson } from "../../../shared/document/parse-json.ts";
-import { MusterError } from "../../../shared/errors.ts";
+
 import { streaming, unary } from "../../../shared/grpc/handlers.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import type { CapturedNodeInput as NodeMessage } from "../../../shared/wire/generated/muster/controller/v1/CapturedNode.ts";
 import type { FleetHandlers } from "../../../shared/wire/generated/muster/controller/v1/Fleet.ts";
 import { type ApiContext, namingLeader, requireFields } from "../context.ts";
+import { parseOptionValues } from "../messages/plan-options.ts";
 
 export function surveyCalls(context: ApiContext): Pick<FleetHandlers, "Capture" | "Discover"> {
   const { orchestrator, onFault } = context;
@@ -13,7 +13,7 @@ export function surveyCalls(context: ApiContext): Pick<FleetHandlers, "Capture" 
     Capture: streaming(({ cluster }) => capture(context, cluster), onFault),
     Discover: unary(async ({ product, hosts, optionsJson }) => {
       requireFields({ product });
-      const options = optionsOf(optionsJson);
+      const options = parseOptionValues("options_json", optionsJson);
       const found = await namingLeader(orchestrator, () => orchestrator.discover({ product, hosts, options }));
       return {
         hosts: found.map(({ host, roles, member, says, unknown }) => ({
@@ -42,14 +42,4 @@ async function* capture({ orchestrator, clock }: ApiContext, cluster: string): A
       ),
     };
   }
-}
-
-function optionsOf(json: string): Readonly<Record<string, unknown>> {
-  try {
-    const value = parseJson(json || "{}");
-    if (typeof value === "object" && value !== null && !Array.isArray(value)) return value as Record<string, unknown>;
-  } catch {
-    // Reported below.
-  }
-  throw new MusterError("bad-input", `options are not a JSON object: ${json.slice(0, 200)}`);
 }

@@ -1,13 +1,13 @@
 /** What waits for a second person, as wire messages: the approval itself, and in place of the run that the cluster does not have yet. */
+
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import type { ApprovalInput as ApprovalMessage } from "../../../shared/wire/generated/muster/controller/v1/Approval.ts";
-import type { PlanOptionsInput as OptionsMessage } from "../../../shared/wire/generated/muster/controller/v1/PlanOptions.ts";
 import type { RunInput as RunMessage } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
 import { type Approval, type ApprovalLife, lifeNow } from "../../approvals/approval.ts";
 import { howItEnded } from "../../approvals/second-person.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
-import type { PlanOptions } from "../../plan/plan-types.ts";
 import { NO_AGE } from "./age.ts";
+import { encodePlanOptions } from "./plan-options.ts";
 
 export function approvalView(approval: Approval, wallMs: number): ApprovalMessage {
   const { id, wants, askedAtMs, untilMs } = approval;
@@ -18,7 +18,7 @@ export function approvalView(approval: Approval, wallMs: number): ApprovalMessag
     ...{ id, kind, verb, who, reason, ticket, untilMs, askedMs: askedAtMs },
     state: life.is,
     clusters: [...clusters],
-    options: optionsView(options),
+    options: encodePlanOptions(options),
     sentence: over === "" ? waitsFor(approval) : `${beginsWithName(life) ? over : capitalized(over)}.`,
     by: life.is === "approved" || life.is === "declined" ? life.who : "",
     endedMs: life.is === "waiting" ? 0 : life.atMs,
@@ -33,14 +33,6 @@ const capitalized = (text: string) => `${text.slice(0, 1).toUpperCase()}${text.s
 /** Times are in UTC, as everywhere. */
 const waitsFor = ({ id, untilMs }: Approval) =>
   `A second person must approve it before ${new Date(untilMs).toISOString().slice(11, 16)}Z, and it starts at once: muster approve ${id}`;
-
-const optionsView = ({ overrides, without, leader, nodes = [], set = {} }: PlanOptions): OptionsMessage => ({
-  overrides: [...overrides],
-  without: [...without],
-  leader: leader ?? "",
-  nodes: [...nodes],
-  setJson: Object.keys(set).length === 0 ? "" : JSON.stringify(set),
-});
 
 /** What waits for a second person at this cluster, newest first. */
 export const waitingFor = ({ approvals }: Pick<OrchestratorApi, "approvals">, cluster: string, wallMs: number) =>

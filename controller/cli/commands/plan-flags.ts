@@ -76,15 +76,6 @@ function typedValue(text: string): unknown {
   return /^-?\d+(\.\d+)?$/.test(text) ? Number(text) : text;
 }
 
-/** The options as the controller's API expects them. */
-export const planOptionsMessage = ({ overrides, without, leader, nodes = [], set = {} }: PlanOptions) => ({
-  overrides: [...overrides],
-  without: [...without],
-  leader: leader ?? "",
-  nodes: [...nodes],
-  setJson: Object.keys(set).length === 0 ? "" : JSON.stringify(set),
-});
-
 export const listed = (value: string, previous: readonly string[] = []): string[] => [...previous, value];
 const commaListed = (value: string, previous: readonly string[] = []): string[] => [
   ...previous,

@@ -2,16 +2,18 @@
  * Plans a change of several clusters, which the controller carries out as an order: each in its turn, by what they
  * need.
  */
+
 import type { Procedure } from "../../../shared/definition/procedures.ts";
 import type { RequestOf } from "../../../shared/wire/fleet-methods.ts";
 import type { OrderPlan } from "../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
+import { encodePlanOptions } from "../../api/messages/plan-options.ts";
 import { startOrAsk } from "../client/ask-approval.ts";
 import type { FleetSession } from "../client/session.ts";
 import { planDocument } from "../output/plan/plan-document.ts";
 import { summaryLines } from "../output/plan/plan-summary.ts";
 import { clusters, renderOrderPlan } from "../output/run/render-order.ts";
 import { shownOrder } from "../output/run/shown-order.ts";
-import { type PlanFlags, planOptions, planOptionsMessage } from "./plan-flags.ts";
+import { type PlanFlags, planOptions } from "./plan-flags.ts";
 import type { PlannedChange, Started } from "./planned-change.ts";
 import type { Several } from "./several-clusters.ts";
 
@@ -23,7 +25,7 @@ export async function planOrder(
   flags: PlanFlags,
   toRun: boolean,
 ): Promise<PlannedChange> {
-  const options = planOptionsMessage(planOptions(flags));
+  const options = encodePlanOptions(planOptions(flags));
   const request = { clusters: [...several.clusters], all: several.all, verb, options };
   return await planOrderOf(fleet, request, toRun);
 }

@@ -1,15 +1,17 @@
 /** Plans a change of one cluster, which is carried out as a run. */
+
 import type { Procedure } from "../../../shared/definition/procedures.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import type { RequestOf } from "../../../shared/wire/fleet-methods.ts";
 import type { Plan } from "../../../shared/wire/generated/muster/controller/v1/Plan.ts";
+import { encodePlanOptions } from "../../api/messages/plan-options.ts";
 import { startOrAsk } from "../client/ask-approval.ts";
 import type { FleetSession } from "../client/session.ts";
 import { planDocument } from "../output/plan/plan-document.ts";
 import { summaryLines } from "../output/plan/plan-summary.ts";
 import { renderPlan } from "../output/plan/render-plan.ts";
 import { shownRun } from "../output/run/shown-run.ts";
-import { type PlanFlags, planOptions, planOptionsMessage } from "./plan-flags.ts";
+import { type PlanFlags, planOptions } from "./plan-flags.ts";
 import type { Asked, PlannedChange, Started } from "./planned-change.ts";
 
 export async function planRun(
@@ -18,7 +20,7 @@ export async function planRun(
   cluster: string,
   flags: PlanFlags,
 ): Promise<PlannedChange> {
-  const request = { cluster, verb, options: planOptionsMessage(planOptions(flags)) };
+  const request = { cluster, verb, options: encodePlanOptions(planOptions(flags)) };
   return await planRunOf(fleet, request);
 }
 

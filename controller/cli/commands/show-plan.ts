@@ -1,6 +1,8 @@
 /** Plans by the controller, or here from a file, and prints it. */
+
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import type { Plan } from "../../../shared/wire/generated/muster/controller/v1/Plan.ts";
+import { encodePlanOptions } from "../../api/messages/plan-options.ts";
 import type { CliContext } from "../context/cli-context.ts";
 import { EXIT } from "../context/exit-codes.ts";
 import { printResult } from "../context/print-result.ts";
@@ -9,7 +11,7 @@ import { nextSteps } from "../output/plan/next-steps.ts";
 import { planDocument } from "../output/plan/plan-document.ts";
 import { renderPlan } from "../output/plan/render-plan.ts";
 import { renderRunbook } from "../output/plan/render-runbook.ts";
-import { type PlanFlags, planOptions, planOptionsMessage } from "./plan-flags.ts";
+import { type PlanFlags, planOptions } from "./plan-flags.ts";
 import { planOrder } from "./plan-order.ts";
 import type { PlannedChange } from "./planned-change.ts";
 import { procedureNamed } from "./procedure-argument.ts";
@@ -53,7 +55,7 @@ export async function showPlan(
   if (flags.capture !== undefined)
     throw new UsageError("--capture is for plans from a file", "add -f FILE, or leave --capture out");
   const fleet = await context.fleet();
-  const plan = await fleet.call("MakePlan", { cluster, verb: wanted, options: planOptionsMessage(options), byHand });
+  const plan = await fleet.call("MakePlan", { cluster, verb: wanted, options: encodePlanOptions(options), byHand });
   return printPlan(context, plan, nextSteps(plan, options));
 }
 

@@ -1,6 +1,8 @@
 /** Approvals by a second person: what waits, asking, approving and declining. */
+
 import { z } from "zod";
-import { name, nothing, ofCluster, optionsMessage, planOptions, startShape, words } from "./inputs.ts";
+import { encodePlanOptions } from "../../api/messages/plan-options.ts";
+import { name, nothing, ofCluster, planOptions, startShape, words } from "./inputs.ts";
 import { callRoute, type Route } from "./route.ts";
 
 export const APPROVAL_ROUTES: readonly Route[] = [
@@ -30,7 +32,12 @@ export const APPROVAL_ROUTES: readonly Route[] = [
       ...startShape,
     }),
     status: 201,
-    request: ({ plan: pin, options, ...asked }, { who }) => ({ ...asked, pin, options: optionsMessage(options), who }),
+    request: ({ plan: pin, options, ...asked }, { who }) => ({
+      ...asked,
+      pin,
+      options: encodePlanOptions(options),
+      who,
+    }),
   }),
   callRoute("POST", "/v1/approvals/{approval}/approve", {
     says: "Approves what somebody else asks for, which starts it.",

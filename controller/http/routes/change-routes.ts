@@ -1,8 +1,10 @@
 /** What changes something: plans that are run, what people ask of a run, cluster files. */
+
 import { z } from "zod";
 import { LIMITS } from "../../../shared/limits.ts";
+import { encodePlanOptions } from "../../api/messages/plan-options.ts";
 import { PlanRefusedError } from "../http-error.ts";
-import { KEY_HEADER, keyIn, name, nothing, optionsMessage, planOptions, startShape, words } from "./inputs.ts";
+import { KEY_HEADER, keyIn, name, nothing, planOptions, startShape, words } from "./inputs.ts";
 import { callRoute, type Route } from "./route.ts";
 
 const verb = name.min(1).describe("stop, start, restart, roll or quiesce; GET /v1/products lists them.");
@@ -36,7 +38,7 @@ export const CHANGE_ROUTES: readonly Route[] = [
       toRun: z.boolean().default(false).describe("It will be run: fail at once if another run has the cluster."),
       byHand: z.boolean().default(false).describe("Also say how to do each phase by hand."),
     }),
-    request: ({ options, ...plan }) => ({ ...plan, options: optionsMessage(options) }),
+    request: ({ options, ...plan }) => ({ ...plan, options: encodePlanOptions(options) }),
   }),
   callRoute("POST", "/v1/clusters/{cluster}/runs", {
     says: "Starts the plan that was shown. Its options must be the same.",
@@ -48,7 +50,7 @@ export const CHANGE_ROUTES: readonly Route[] = [
     answers: "Run",
     request: ({ plan: pin, options, ...run }, context) => ({
       ...run,
-      ...{ pin, options: optionsMessage(options), key: keyIn(context), who: context.who },
+      ...{ pin, options: encodePlanOptions(options), key: keyIn(context), who: context.who },
     }),
     reply: ({ run, plan }) => {
       if (!run) throw new PlanRefusedError(plan?.refused ?? []);

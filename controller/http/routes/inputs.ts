@@ -39,8 +39,3 @@ export const KEY_HEADER = {
   [KEY]:
     "A text of your own, such as a UUID. The same request again, at any controller, starts nothing and has the same answer.",
 };
-
-export const optionsMessage = ({ set, ...options }: z.infer<typeof planOptions>) => ({
-  ...options,
-  setJson: Object.keys(set).length === 0 ? "" : JSON.stringify(set),
-});

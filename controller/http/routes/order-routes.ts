@@ -1,8 +1,10 @@
 /** Several clusters in one request. */
+
 import { z } from "zod";
 import { LIMITS } from "../../../shared/limits.ts";
+import { encodePlanOptions } from "../../api/messages/plan-options.ts";
 import { PlanRefusedError } from "../http-error.ts";
-import { KEY_HEADER, keyIn, name, nothing, optionsMessage, planOptions, startShape, words } from "./inputs.ts";
+import { KEY_HEADER, keyIn, name, nothing, planOptions, startShape, words } from "./inputs.ts";
 import { callRoute, type Route } from "./route.ts";
 
 const orderShape = {
@@ -18,7 +20,7 @@ export const ORDER_ROUTES: readonly Route[] = [
     rpc: "PlanOrder",
     query: nothing,
     body: z.strictObject({ ...orderShape, toRun: z.boolean().default(false) }),
-    request: ({ options, ...order }) => ({ ...order, options: optionsMessage(options) }),
+    request: ({ options, ...order }) => ({ ...order, options: encodePlanOptions(options) }),
   }),
   callRoute("POST", "/v1/orders", {
     says: "Starts the order that was shown.",
@@ -30,7 +32,7 @@ export const ORDER_ROUTES: readonly Route[] = [
     answers: "Order",
     request: ({ plan: pin, options, ...order }, context) => ({
       ...order,
-      ...{ pin, options: optionsMessage(options), key: keyIn(context), who: context.who },
+      ...{ pin, options: encodePlanOptions(options), key: keyIn(context), who: context.who },
     }),
     reply: ({ order, plan }) => {
       if (!order) throw new PlanRefusedError(plan?.plans.flatMap(({ refused }) => refused) ?? []);

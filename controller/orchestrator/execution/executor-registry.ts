@@ -3,6 +3,7 @@
  * has ended.
  */
 
+import { EventEmitter } from "node:events";
 import { withFeatureFlags } from "../../../shared/definition/feature-flags.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import type { Logger } from "../../../shared/log.ts";
@@ -18,12 +19,11 @@ export interface ExecutorRegistryDependencies extends Omit<RunExecutorDependenci
   readonly signal: AbortSignal;
   /** After each event, with the run as it is then, and after each new sentence. */
   readonly onEvent: (run: Run, event: RunEvent | null) => void;
-  readonly onEnded: (run: Run) => void;
   /** Called when another controller leads, so this one cannot continue the run. */
   readonly onLost: (reason: unknown) => void;
 }
 
-export class ExecutorRegistry {
+export class ExecutorRegistry extends EventEmitter<{ ended: [Run] }> {
   readonly #dependencies: ExecutorRegistryDependencies;
   readonly #executors = new Map<string, RunExecutor>();
   readonly #executing = new Set<Promise<void>>();
@@ -31,6 +31,7 @@ export class ExecutorRegistry {
   lastEnded: Run | null = null;
 
   constructor(dependencies: ExecutorRegistryDependencies) {
+    super();
     this.#dependencies = dependencies;
   }
 
@@ -48,8 +49,8 @@ export class ExecutorRegistry {
     await Promise.allSettled([...this.#executing]);
   }
 
-  execute(run: Run): void {
-    const { definitions, held, log, signal, onEvent, onEnded, onLost, ...rest } = this.#dependencies;
+  startExecutor(run: Run): void {
+    const { definitions, held, log, signal, onEvent, onLost, ...rest } = this.#dependencies;
     const definition = held.find(run.cluster.product, run.digest) ?? definitions.get(run.cluster.product);
     if (!definition) {
       const about = { run: run.id, product: run.cluster.product };
@@ -63,12 +64,12 @@ export class ExecutorRegistry {
     });
     this.#executors.set(run.id, executor);
     const driven: Promise<void> = executor
-      .execute(signal)
+      .driveRun(signal)
       .then(() => {
         if (executor.run.life.is !== "ended") return;
         this.#executors.delete(run.id);
         this.lastEnded = executor.run;
-        onEnded(executor.run);
+        this.emit("ended", executor.run);
       })
       .catch((error: unknown) => {
         log.error({ run: run.id, err: error }, "cannot continue a run");

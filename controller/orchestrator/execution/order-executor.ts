@@ -74,15 +74,6 @@ export class OrderExecutor implements OrderApi {
   isBeginning = (of: OfOrder): boolean => this.#beginning.has(stepKey(of));
 
   /**
-   * Checked right before the run is created: a person may have paused the order during planning. Throws
-   * wrong-run-state.
-   */
-  mustStillWant({ id }: OfOrder): void {
-    const { life } = this.get(id);
-    if (life.is !== "running") throw new MusterError("wrong-run-state", `${id} is already ${life.is}`);
-  }
-
-  /**
    * Probes and plans every cluster in sequence. Changes nothing. Throws needs-cycle, bad-input, and planning errors.
    */
   plan(clusters: readonly string[], verb: string, options: PlanOptions): Promise<PlannedOrder> {

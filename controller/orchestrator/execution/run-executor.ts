@@ -7,7 +7,7 @@ import { findNode } from "../../../shared/cluster/cluster.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { trace } from "../../../shared/trace.ts";
 import type { Agents } from "../../agents/agents.ts";
-import { execute, settle } from "../../agents/command-delivery.ts";
+import { sendCommand, settle } from "../../agents/command-delivery.ts";
 import { nodeMessage } from "../../agents/node-message.ts";
 import { FOR_START, type ProbeScheduler, RUN_HEARTBEAT_MS, USUAL } from "../../agents/probe-scheduler.ts";
 import type { ObservationStore } from "../../observations/observation-store.ts";
@@ -85,7 +85,7 @@ export class RunExecutor {
   }
 
   /** Resolves when the run has ended or the signal aborts. Rejects if the lease is lost; nothing may be done then. */
-  async execute(signal: AbortSignal): Promise<void> {
+  async driveRun(signal: AbortSignal): Promise<void> {
     const end = () => {
       this.#over.abort(signal.reason);
       this.#deliveries.stopAll(signal.reason);
@@ -193,7 +193,7 @@ export class RunExecutor {
       mayIssue() &&
       clock.now() <= goodUntilMs;
     const delivery = { node: this.#message(node), action, parameters };
-    this.#deliveries.deliver(id, this.#hostOf(node), (carried) => execute(carried, delivery, maySend));
+    this.#deliveries.deliver(id, this.#hostOf(node), (carried) => sendCommand(carried, delivery, maySend));
   }
 
   async #takeResults(): Promise<void> {

@@ -7,16 +7,17 @@ import type { Logger } from "../../../shared/log.ts";
 import type { HeldDefinitions } from "../../../shared/products/held-definitions.ts";
 import type { GivenApproval } from "../../approvals/approval-events.ts";
 import type { Lease } from "../../leadership/lease.ts";
-import type { Facts, Plan, PlanOptions } from "../../plan/plan-types.ts";
+import type { Facts, Plan } from "../../plan/plan-types.ts";
 import { withRunOptions } from "../../plan/run-options.ts";
 import type { UnstampedEvent } from "../../run/decide/decision.ts";
 import type { Run } from "../../run/model/run.ts";
-import type { OfOrder } from "../../run/model/run-events.ts";
 import type { ClusterRegistry, KnownCluster } from "../../store/cluster-registry.ts";
 import type { EventStore } from "../../store/event-store.ts";
 import { stampEvent } from "../../store/stamp-event.ts";
 import type { Leadership } from "../leadership.ts";
 import type { RunRecord, StartRunRequest } from "../orchestrator-api.ts";
+import type { Occupancy } from "../planning/occupancy.ts";
+import type { Planner } from "../planning/planner.ts";
 import type { RunRegistry } from "../run-registry.ts";
 import type { ExecutorRegistry } from "./executor-registry.ts";
 import { type RequestedBefore, RequestKeys } from "./request-keys.ts";
@@ -32,11 +33,8 @@ export interface RunStarterDependencies {
   readonly held: HeldDefinitions;
   readonly clock: Pick<Clock, "wall">;
   readonly facts: (cluster: string) => Facts;
-  readonly plan: (cluster: string, verb: string, options: PlanOptions) => Promise<Plan>;
-  /** Throws run-open or in-order. `order`: the one that the new run is a step of. */
-  readonly mustBeFree: (cluster: string, order: string | null) => void;
-  /** Throws wrong-run-state if somebody has paused or ended the order meanwhile. */
-  readonly mustStillWant: (step: OfOrder) => void;
+  readonly planner: Planner;
+  readonly occupancy: Occupancy;
   /** Null if the run needs no second person. Throws approval-needed, own-approval, approval-over. */
   readonly mustBeApproved: (request: StartRunRequest) => GivenApproval | null;
   readonly log: Logger;
@@ -81,22 +79,14 @@ export class RunStarter {
   }
 
   async #start(request: StartRunRequest): Promise<StartedRun> {
-    const {
-      leadership,
-      clusters,
-      runs,
-      plan: makePlan,
-      mustBeFree,
-      mustStillWant,
-      mustBeApproved,
-    } = this.#dependencies;
+    const { leadership, clusters, runs, planner, occupancy, mustBeApproved } = this.#dependencies;
     const lease = leadership.mustLead();
     clusters.review(request.cluster);
     const stored = clusters.get(request.cluster);
     const { definition } = stored;
     const known = { ...stored, cluster: withRunOptions(stored.cluster, definition, request.options.set) };
     const { name } = known.cluster;
-    mustBeFree(name, request.order?.id ?? null);
+    occupancy.mustBeFree(name, { order: request.order?.id ?? null });
     const approval = mustBeApproved(request);
     if (this.#starting.has(name))
       throw new MusterError(
@@ -105,7 +95,7 @@ export class RunStarter {
       );
     this.#starting.add(name);
     try {
-      const plan = await makePlan(name, request.verb, request.options);
+      const plan = await planner.plan(name, request.verb, request.options);
       if (plan.refused.length > 0) return { run: null, plan };
       if (request.pin !== "" && request.pin !== plan.id)
         throw new MusterError(
@@ -114,7 +104,7 @@ export class RunStarter {
         );
       if (clusters.get(name).definition.digest !== definition.digest)
         throw new MusterError("plan-changed", `the hosts of ${name} have another definition by now; plan again`);
-      if (request.order) mustStillWant(request.order);
+      if (request.order) occupancy.mustStillWant(request.order);
       const id = await this.#create(lease, known, plan, { ...request, approval });
       return { run: await runs.get(id), plan };
     } finally {
@@ -142,7 +132,7 @@ export class RunStarter {
     const current = store.state.runs.get(run.id);
     // During the write, other code may have requested probes with a higher token. Only observations requested from now
     // on count.
-    if (current) executors.execute({ ...current, floor: lease.nextToken() });
+    if (current) executors.startExecutor({ ...current, floor: lease.nextToken() });
   }
 
   /** Writes the first event of a run and begins to execute it. Returns its id. */
@@ -175,7 +165,7 @@ export class RunStarter {
       log.warn({ run: id, who, reason }, "starts without the approval that the cluster needs");
     const run = store.state.runs.get(id);
     if (!run) throw new MusterError("internal", `run ${id} is in the journal but not in memory`);
-    executors.execute(run);
+    executors.startExecutor(run);
     return id;
   }
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Agents, CommandUpdate, WireCommand } from "../../../controller/agents/agents.ts";
-import { execute } from "../../../controller/agents/command-delivery.ts";
+import { sendCommand } from "../../../controller/agents/command-delivery.ts";
 import { systemClock } from "../../../shared/clock.ts";
 
 const ID = "c.1/0/n1/stop/1";
@@ -23,7 +23,7 @@ async function delivered(answer: WireCommand, updates: readonly CommandUpdate[])
   } as unknown as Agents;
   const { signal } = new AbortController();
   const delivery = { agents, host: "h1", id: ID, signal, clock: systemClock, onAway: () => undefined };
-  const outcome = await execute(delivery, { node: {}, action: "stop", parameters: {} }, () => true);
+  const outcome = await sendCommand(delivery, { node: {}, action: "stop", parameters: {} }, () => true);
   return { calls, outcome };
 }
 

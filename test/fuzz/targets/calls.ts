@@ -1,7 +1,5 @@
 /** All calls over gRPC, by service and method, answered by the real handlers. A refusal of the catalogue is a right answer. */
-import { Doctor } from "../../../controller/doctor/doctor.ts";
-import { controllerConfigSchema } from "../../../shared/config/controller.ts";
-import { unary } from "../../../shared/grpc/handlers.ts";
+
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -11,9 +9,12 @@ import { fleetHandlers } from "../../../controller/api/fleet-service.ts";
 import { consoleCalls } from "../../../controller/api/handlers/console-handler.ts";
 import { memberCalls } from "../../../controller/api/handlers/member-handler.ts";
 import { joiningService } from "../../../controller/api/joining-service.ts";
+import { Doctor } from "../../../controller/doctor/doctor.ts";
 import { FleetIdentity } from "../../../controller/identity/fleet-identity.ts";
 import { systemClock } from "../../../shared/clock.ts";
+import { controllerConfigSchema } from "../../../shared/config/controller.ts";
 import { MusterError } from "../../../shared/errors.ts";
+import { unary as answerUnary } from "../../../shared/grpc/handlers.ts";
 import { Health } from "../../../shared/grpc/health.ts";
 import { LIMITS } from "../../../shared/limits.ts";
 import { silentLogger } from "../../../shared/log.ts";
@@ -48,9 +49,14 @@ const fleet = async (): Promise<Handlers> => {
   const config = controllerConfigSchema.parse({ state: tmpdir(), rehearsal: {} });
   const doctor = new Doctor({ ...config, nats: { servers: [], replicas: 1 } });
   const agents = { describe: unknown, hostFacts: unknown };
-  doctor.begin({ orchestrator: Object.assign(office, { probe: unknown }), agents, presence: { collect: async () => {} }, certificates: undefined });
+  doctor.begin({
+    orchestrator: Object.assign(office, { probe: unknown }),
+    agents,
+    presence: { collect: async () => {} },
+    certificates: undefined,
+  });
   const handlers = {
-    Diagnose: unary(doctor.diagnose.bind(doctor), () => {}),
+    Diagnose: answerUnary(doctor.diagnose.bind(doctor), () => {}),
     ...fleetHandlers(office, log, stopping),
     ...memberCalls(await newFleet(), () => "ctl-1:7410", systemClock),
     ...consoleCalls(({ who, identity }) => ({ link: `https://ctl-1:7411/#link=${who}${identity}`, untilMs: 1 })),

@@ -1,0 +1,40 @@
+/** The options of a plan to and from their message: the one conversion for flags, HTTP, gRPC and approvals. */
+import { parseJson } from "../../../shared/document/parse-json.ts";
+import { MusterError } from "../../../shared/errors.ts";
+import type { PlanOptions as OptionsMessage } from "../../../shared/wire/generated/muster/controller/v1/PlanOptions.ts";
+import type { PlanOptions } from "../../plan/plan-types.ts";
+
+export const encodePlanOptions = ({
+  overrides,
+  without,
+  leader,
+  nodes = [],
+  set = {},
+}: PlanOptions): OptionsMessage => ({
+  overrides: [...overrides],
+  without: [...without],
+  leader: leader ?? "",
+  nodes: [...nodes],
+  setJson: Object.keys(set).length === 0 ? "" : JSON.stringify(set),
+});
+
+/** Throws MusterError("bad-input"). */
+export function decodePlanOptions(message: OptionsMessage | null): PlanOptions {
+  if (!message) return { overrides: [], without: [], leader: null };
+  const { overrides, without, leader, nodes, setJson } = message;
+  return { overrides, without, leader: leader || null, nodes, set: parseOptionValues("set_json", setJson) };
+}
+
+/** Options of a definition, from the request's `field`. Throws MusterError("bad-input"). */
+export function parseOptionValues(field: string, json: string): Readonly<Record<string, unknown>> {
+  try {
+    const value = parseJson(json || "{}");
+    if (typeof value === "object" && value !== null && !Array.isArray(value)) return value as Record<string, unknown>;
+  } catch {
+    // Reported below.
+  }
+  throw new MusterError(
+    "bad-input",
+    `${field} is ${JSON.stringify(json.slice(0, 100))}; write a JSON object of options`,
+  );
+}
