@@ -92,7 +92,8 @@ export function connectParts(given: OrchestratorDependencies) {
   const executors = new ExecutorRegistry({
     ...dependencies,
     callClock: technical,
-    nextToken: () => leadership.mustLead().nextToken(),
+    // A write that waited for NATS may end before the next heartbeat renews the lease. Commands wait for `mayIssue`.
+    nextToken: () => (leadership.lease ?? leadership.mustLead()).nextToken(),
     mayIssue,
     onEvent: (run, event) => {
       if (event) store.took(run.id, event, run);
