@@ -7,7 +7,7 @@ import { parseArgs } from "node:util";
 import { listClusters } from "./clusters.ts";
 import { down, enter, isOutage, Refused, suffer, test, tryAll, up } from "./commands.ts";
 import { REPOSITORY } from "./hosts.ts";
-import { showInDocs } from "./report/in-docs.ts";
+import { formatReport } from "./report/table.ts";
 import { DEFAULT_VARIANT, OWN_RELEASE, type Release, SUITES, type Variant } from "./variant.ts";
 
 const HELP = `Clusters of real databases on this machine: each host boots its own systemd.
@@ -20,7 +20,7 @@ const HELP = `Clusters of real databases on this machine: each host boots its ow
   npm run lab -- test                     every procedure of AtScale, Ocient and SingleStore, with power cuts; an hour at most
   npm run lab -- drill CLUSTER...         the same for some of them
   npm run lab -- test CLUSTER [FILE...]   the tests that need it; on the one that is up, else on one of their own
-  npm run lab -- report                   write the saved results into docs/lab.md
+  npm run lab -- report                   print this clone's results as tables
 
   --release 12|13   the hosts' Debian release; one that is not this machine's needs debootstrap
   --tls             the database requires TLS and logins
@@ -56,7 +56,7 @@ async function main(): Promise<number> {
     throw new Refused("--release, --tls and --server apply only to: up CLUSTER, test CLUSTER");
   if (values.help || verb === undefined) console.log(HELP);
   else if (verb === "down") await down();
-  else if (verb === "report") showInDocs();
+  else if (verb === "report") console.log(formatReport());
   else if (isOutage(verb)) await suffer(verb, name);
   else if (verb === "up") await up(name, clone, variant);
   else if (verb === "drill" || (verb === "test" && name === undefined))

@@ -1,21 +1,8 @@
 /** The report of what was tried on a lab's cluster. */
 import { expect, test } from "vitest";
-import type { PhaseDefinition } from "../../shared/definition/schema.ts";
 import type { Results, Trial } from "./report/results.ts";
-import { overviewOf, sectionOf } from "./report/table.ts";
+import { overviewOf, summary } from "./report/table.ts";
 import { formatVariantTable, mergeResults, type VariantResults } from "./report/variant-results.ts";
-
-const phase = (name: string, action: string, more: Partial<PhaseDefinition> = {}) =>
-  ({ phase: name, do: action, ...more }) as PhaseDefinition;
-const stop = {
-  ...{ warns: [], adopts: false },
-  phases: [
-    phase("Replicas", "stop"),
-    phase("Leader", "stop", { before: "announce" }),
-    phase("Leader", "drain", { when: "graceful" }),
-  ],
-};
-const definition = { title: "Some database", procedures: { stop, roll: { refused: "the vendor has none" } } };
 
 const trial: Trial = {
   ...{ procedure: "stop", flags: "", besides: "", ended: "done", harm: [], pauses: [], seconds: 60, fault: null },
@@ -26,26 +13,16 @@ const trial: Trial = {
 };
 const results: Results = {
   ...{ product: "some", database: "a stand-in", judge: "its harm log", again: "npm run lab -- test --seed 7" },
-  ...{ day: "2026-01-02", version: "1.0.0", minutes: 3, untried: {}, endSeenMs: null, memory: null },
+  ...{ day: "2026-01-02", version: "1.0.0", minutes: 3, endSeenMs: null, memory: null },
   trials: [trial],
 };
-const rows = (tried: Partial<Results>) => sectionOf(definition, { ...results, ...tried }).split("\n");
-
-test("the report lists every phase that the definition has, and says why one was not run", () => {
-  const listed = rows({});
-  expect(listed).toContain("| stop | Replicas | done | · | · |");
-  expect(listed).toContain("|  | Leader | done | · | · |");
-  expect(listed).toContain("|  | Leader | not run: only with the option graceful | · | · |");
-  expect(listed).toContain(
-    "| roll | (all phases) | not run: Muster refuses it: the vendor has no such procedure | · | · |",
-  );
-});
+const rows = (tried: Partial<Results>) => summary({ ...results, ...tried }).split("\n");
 
 test("a fault stands at the phase that it struck, with what it did", () => {
   const fault = { blow: "cable", phase: { name: "Leader", action: "stop" }, host: "db-2", seenMs: 6_240 } as const;
   const listed = rows({ trials: [trial, { ...trial, fault, harm: ["row 7 is missing"] }] });
-  expect(listed).toContain("| stop | Replicas | done | · | · |");
-  expect(listed).toContain("|  | Leader | done | · | db-2, seen after 6.2 s; done, **harm** |");
+  expect(listed).toContain("- stop: done");
+  expect(listed).toContain("- stop, cable of db-2 cut in Leader, seen after 6.2 s: done, **harm**");
   expect(listed.join("\n")).toContain("**row 7 is missing** in 2 runs");
 });
 
@@ -54,7 +31,7 @@ test("the overview counts what was promised to a client, and shows what is missi
   const trials = [trial, { ...trial, fault, ended: "paused", harm: ["write 7 is missing"] }];
   const all = [{ ...results, trials, writes: { acknowledged: 900, missing: 1 } }];
   expect(overviewOf(all).split("\n").at(-1)).toBe("| some | 2 | 1 | 1 | 900 | 1 | 1 |");
-  expect(rows({ trials })).toContain("|  | Leader | done | db-2; paused, **harm** | · |");
+  expect(rows({ trials })).toContain("- stop, power of db-2 cut in Leader: paused, **harm**");
 });
 
 test("running one test again hides neither another's failure, nor a lost write, nor a silent probe", () => {

@@ -1,5 +1,5 @@
 /**
- * `npm run lab -- test` without a product: a drill of each product on new hosts; docs/lab.md then shows the results.
+ * `npm run lab -- test` without a product: a drill of each product on new hosts.
  */
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, renameSync } from "node:fs";
@@ -12,8 +12,8 @@ import { installPart } from "../install-muster.ts";
 import type { Lab } from "../lab.ts";
 import { type Packages, packageFiles, packagesOf } from "../muster-packages.ts";
 import { ocient } from "../ocient/drilled.ts";
-import { showInDocs, written } from "../report/in-docs.ts";
 import { keepResults, type Results } from "../report/results.ts";
+import { summary } from "../report/table.ts";
 import { singlestore } from "../singlestore/drilled.ts";
 import { drill } from "./drill.ts";
 import type { Drilled } from "./drilled.ts";
@@ -40,12 +40,11 @@ export async function drillAll(
       await Promise.all(drilled.members.map((host) => installPart(lab, host, "agent", newer)));
     };
     const results = await drill({ drilled, hosts: lab, place: lab.place, seed, upgrade, keep: keepResults, say });
-    console.log(written(results));
+    console.log(summary(results));
     return results;
   };
   // All at once: most of the time they wait for something. One that breaks down must not take the others' results along.
   const ended = await Promise.allSettled(named.map(one));
-  showInDocs();
   for (const each of ended) if (each.status === "rejected") throw each.reason;
   return ended.every((each) => each.status === "fulfilled" && wentWell(each.value));
 }

@@ -43,7 +43,6 @@ export async function drill({ drilled, hosts, place, seed, upgrade, keep, say }:
     again: `npm run lab -- test --seed ${seed}`,
     day: new Date().toISOString().slice(0, 10),
     minutes: Math.round((performance.now() - began) / 60_000),
-    untried: drilled.untried ?? {},
     ...{ cutShort: true, endSeenMs: null, memory: null },
   });
 

@@ -15,8 +15,6 @@ export interface Drilled {
   readonly judge: string;
   /** Command lines of further procedures, without the cluster's name: each begins and ends with the cluster up. */
   readonly further: readonly string[];
-  /** What cannot be tried, with the reason; see Results. */
-  readonly untried?: Readonly<Record<string, string>>;
   /** Ends a database process the hard way; the cluster is not used again. */
   kill(hosts: Hosts): Promise<void>;
   /** Everything that harmed the cluster until now, as the judge words it. */

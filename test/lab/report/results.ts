@@ -1,5 +1,5 @@
 /**
- * What was tried on a lab's cluster, as a record that programs read. One file per product, in results/; docs/lab.md shows them all.
+ * What was tried on a lab's cluster, as a record that programs read. One file per product, in .tools/lab/results.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -60,8 +60,6 @@ export interface Results {
   /** What is missing was then not tried. */
   readonly cutShort?: boolean;
   readonly trials: readonly Trial[];
-  /** Procedures, or phases as `PROCEDURE: PHASE`, that could not be tried here, with the reason. */
-  readonly untried: Readonly<Record<string, string>>;
   /** From the end of a database's unit or process until the controller showed it; median. */
   readonly endSeenMs: number | null;
   /** The most that each used, resident. */
@@ -83,7 +81,7 @@ export function trialOf(
   };
 }
 
-const FOLDER = fileURLToPath(new URL("results", import.meta.url));
+const FOLDER = fileURLToPath(new URL("../../../.tools/lab/results", import.meta.url));
 
 /** Replaces the product's earlier results. */
 export function keepResults(results: Results): void {

@@ -1,9 +1,8 @@
 /**
  * The results as docs/lab.md shows them.
  */
-import type { Definition } from "../../../shared/definition/schema.ts";
-import { BLOWS, type Results, type Trial } from "./results.ts";
-import { type Row, rowsOf } from "./rows.ts";
+import { keptResults, type Results, type Trial } from "./results.ts";
+import { formatVariantTable, loadVariantResults } from "./variant-results.ts";
 
 /** All products in one table; "undone" are runs that did not end well. */
 export function overviewOf(all: readonly Results[]): string {
@@ -21,8 +20,9 @@ export function overviewOf(all: readonly Results[]): string {
   ].join("\n");
 }
 
-export function sectionOf(definition: Pick<Definition, "procedures" | "title">, results: Results): string {
-  return [`### ${definition.title}`, summary(results), table(rowsOf(definition, results))].join("\n\n");
+export function formatReport(): string {
+  const drills = keptResults();
+  return [formatVariantTable(loadVariantResults()), overviewOf(drills), ...drills.map(summary)].join("\n\n");
 }
 
 export function summary({
@@ -45,26 +45,18 @@ export function summary({
     ...(writes ? [`Of ${writes.acknowledged} acknowledged writes ${writes.missing} are missing.`] : []),
     ...(endSeenMs === null ? [] : [`The end of a database process was seen after ${seconds(endSeenMs)}.`]),
     ...(memory ? [`Memory: ${memory.agentMB} MB an agent, ${memory.controllerMB} MB the controller.`] : []),
-    ...trials.filter(({ besides }) => besides).map((trial) => `${trial.besides}: ${outcome(trial)}.`),
+    ...trials.map(formatTrial),
   ].join("\n");
-}
-
-function table(rows: readonly Row[]): string {
-  const lines = rows.map((row, index) => {
-    const procedure = rows[index - 1]?.procedure === row.procedure ? "" : row.procedure;
-    const plain = row.untried ? `not run: ${row.untried}` : [...new Set(row.plain.map(outcome))].join("; ");
-    const faults = BLOWS.map((blow) => row.faults[blow].map(struck).join("; "));
-    return `| ${[procedure, row.phase || "(all phases)", plain, ...faults.map((text) => text || "·")].join(" | ")} |`;
-  });
-  return ["| procedure | phase | undisturbed | power cut | cable cut |", "| - | - | - | - | - |", ...lines].join("\n");
 }
 
 const outcome = ({ ended, harm }: Trial) => (harm.length === 0 ? ended : `${ended}, **harm**`);
 
-function struck(trial: Trial): string {
-  const { host = "", seenMs } = trial.fault ?? {};
+function formatTrial(trial: Trial): string {
+  const run = [trial.procedure, trial.flags, trial.besides].filter(Boolean).join(", ");
+  if (!trial.fault) return `- ${run}: ${outcome(trial)}`;
+  const { blow, host, phase, seenMs } = trial.fault;
   const seen = seenMs === undefined ? "" : `, seen ${seenMs === null ? "never" : `after ${seconds(seenMs)}`}`;
-  return `${host}${seen}; ${outcome(trial)}`;
+  return `- ${run}, ${blow} of ${host} cut in ${phase.name}${seen}: ${outcome(trial)}`;
 }
 
 const seconds = (ms: number) => (ms < 1_000 ? `${Math.round(ms)} ms` : `${(ms / 1_000).toFixed(1)} s`);

@@ -1,5 +1,5 @@
 /**
- * The results of `npm run lab -- test PRODUCT`: one file in results/variants/ and one row in docs/lab.md for each product and variant.
+ * The results of `npm run lab -- test PRODUCT`: one file and one table row for each product and variant.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -27,7 +27,7 @@ export interface VariantResults {
   readonly silentProbes: Readonly<Record<string, string | null>>;
 }
 
-const FOLDER = fileURLToPath(new URL("results/variants", import.meta.url));
+const FOLDER = fileURLToPath(new URL("../../../.tools/lab/results/variants", import.meta.url));
 
 /** Returns the file. */
 export function saveVariantResults(results: VariantResults): string {
