@@ -182,7 +182,10 @@ const catalogue = {
     remedy:
       "Check that muster-controller runs there. To use another one: muster login HOST:PORT, or --controller HOST:PORT.",
   },
-  "no-nats-server": { status: status.FAILED_PRECONDITION, remedy: "Install it: apt-get install nats-server" },
+  "no-nats-server": {
+    status: status.FAILED_PRECONDITION,
+    remedy: "Install it: apt-get install nats-server, or put a release from nats.io on PATH.",
+  },
   "plain-text-exposed": {
     status: status.FAILED_PRECONDITION,
     remedy: "Let this host join the fleet, or configure tls (ca, cert, key), or listen on a Unix socket: unix:/PATH",

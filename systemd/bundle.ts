@@ -24,7 +24,7 @@ type Programs = Readonly<Record<string, string>>;
 type Together = readonly (readonly [name: string, ...modules: string[]])[];
 
 /** What programs read at run time, at the same place as in a clone. */
-const DATA = ["package.json", "proto", "shared/products/*/*.yaml{,.gz}"];
+const DATA = ["proto", "shared/products/*/*.yaml{,.gz}"];
 /** The agent, and a program that it starts when somebody asks for facts about its host. */
 const AGENT: Programs = { "agent/main": "agent/main.ts", "agent/report/host-facts": "agent/report/host-facts.ts" };
 const CONTROLLER_DATA = [
@@ -46,6 +46,7 @@ const TOGETHER: Together = [
 
 async function main(folder: string, names: readonly string[]): Promise<void> {
   copy(DATA, folder);
+  await writeManifest(folder);
   writeCheckedDefinitions(folder);
   for (const path of globSync("**/*.proto", { cwd: join(ROOT, "proto") }))
     writeFileSync(join(folder, "proto", `${path}.json`), JSON.stringify(parseProto(path)));
@@ -62,6 +63,14 @@ async function main(folder: string, names: readonly string[]): Promise<void> {
 
 function copy(paths: readonly string[], folder: string): void {
   for (const path of globSync(paths, { cwd: ROOT })) cpSync(join(ROOT, path), join(folder, path), { recursive: true });
+}
+
+/** `gitHead` tells builds apart. An npm installation has no commit, and has set a digest of its sources there. */
+async function writeManifest(folder: string): Promise<void> {
+  const manifest = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
+  const head = await execa("git", ["--git-dir", join(ROOT, ".git"), "rev-parse", "HEAD"], { reject: false });
+  if (!head.failed) manifest.gitHead = head.stdout;
+  writeFileSync(join(folder, "package.json"), `${JSON.stringify(manifest, null, 2)}\n`);
 }
 
 function writeCheckedDefinitions(folder: string): void {
@@ -95,7 +104,9 @@ async function bundle(name: string, programs: Programs, folder: string, joined: 
     platform: "node",
     plugins: [placed(), nodeModules()],
     onLog: (level, log) => {
-      if (level === "warn") throw new Error(log.message);
+      // npm installs without the lock file, and a harmless warning about a newer package must not leave a user without programs.
+      const fatal = existsSync(join(ROOT, "package-lock.json")) || log.code === "UNRESOLVED_IMPORT";
+      if (level === "warn" && fatal) throw new Error(log.message);
     },
   });
   const { output } = await build.write({

@@ -22,6 +22,7 @@ import { addConsole } from "./commands/console.ts";
 import { addController } from "./commands/controller.ts";
 import { addDecline } from "./commands/decline.ts";
 import { addDiscover } from "./commands/discover.ts";
+import { addDocs } from "./commands/docs.ts";
 import { addDoctor } from "./commands/doctor.ts";
 import { addExplain } from "./commands/explain.ts";
 import { addHost } from "./commands/host.ts";
@@ -67,7 +68,7 @@ const GROUPS: readonly (readonly [heading: string, commands: readonly Add[]])[] 
   ["Decide about a run:", [addPause, addResume, addRetry, addSkip, addAbort]],
   ["Clusters and their files:", [addCheck, addApply, addDiscover, addClusters, addCluster, addProducts, addProduct]],
   ["Who belongs to the fleet:", [addHost, addUser, addLogin, addController, addMembers, addToken]],
-  ["For support and for shells:", [addBackup, addAudit, addCapture, addParse, addCompletion, addVersion]],
+  ["For support and for shells:", [addBackup, addAudit, addCapture, addParse, addDocs, addCompletion, addVersion]],
 ];
 
 export function createProgram(act: RunCommand, runCommandLine: RunCommandLine): Command {

@@ -18,7 +18,7 @@ export function placed(): Plugin {
     load: (id) => (id === join(ROOT, "shared/parsers/bundled-readers.ts") ? bundledReaders() : null),
     transform: (code, id) => {
       const path = JSON.stringify(relative(ROOT, id));
-      const folder = JSON.stringify(relative(ROOT, dirname(id)));
+      const folder = JSON.stringify(dirname(id).slice(id.lastIndexOf("node_modules/")));
       if (!id.includes("/node_modules/"))
         return code
           .replaceAll("createRequire(import.meta.url)(", "require(")

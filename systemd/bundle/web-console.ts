@@ -5,9 +5,6 @@ import { build } from "vite";
 import { licensesOf } from "./licenses.ts";
 import { ROOT } from "./placed.ts";
 
-/** What the console brings along: packages for development only, because hosts get them in its one script. */
-export const IN_CONSOLE = ["preact", "@preact/signals", "@preact/signals-core"];
-
 export async function buildWebConsole(folder: string): Promise<void> {
   const into = join(folder, "controller/console");
   const built = await build({

@@ -20,6 +20,7 @@ const CONTENTS: Readonly<Record<PackageName, readonly string[]>> = {
   muster: [
     "usr/bin/muster",
     "usr/lib/muster/controller",
+    "usr/lib/muster/docs",
     "usr/lib/muster/node_modules",
     "usr/lib/muster/nats-server",
     "usr/share/bash-completion/completions/muster",
@@ -43,7 +44,7 @@ const CONTENTS: Readonly<Record<PackageName, readonly string[]>> = {
   "muster-controller": [
     "usr/bin/muster-controller",
     "usr/lib/muster/controller/main.js",
-    "usr/lib/muster/docs",
+    "usr/lib/muster/docs/schema/openapi.json",
     "usr/lib/muster/controller/console",
     "usr/lib/systemd/system/muster-controller.service",
     "usr/lib/muster/newest-nats-server",

@@ -2,6 +2,7 @@
  * Prepares a fresh clone and runs one target in it: `node test/setup/ready.mjs TARGET [ARGS]`.
  * Plain JavaScript for Node 20 without packages: everything else here needs the Node 24 and the packages that this installs.
  */
+import { readdirSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -9,6 +10,7 @@ import { ensureBrowser } from "./ready/browser.mjs";
 import { ensureConsole } from "./ready/console.mjs";
 import { ensureEtcd } from "./ready/etcd.mjs";
 import { ensureGenerated } from "./ready/generated.mjs";
+import { readWithImports } from "./ready/imports.mjs";
 import { ensureAlertmanager, ensurePromtool } from "./ready/monitoring-tools.mjs";
 import { ensureNatsServer } from "./ready/nats-server.mjs";
 import { NotReady, say } from "./ready/not-ready.mjs";
@@ -57,7 +59,7 @@ try {
 }
 
 async function main() {
-  const targets = ["test", "long", "check", "generate", ...Object.keys(entries)];
+  const targets = ["test", "long", "check", "knip", "generate", ...Object.keys(entries)];
   if (!targets.includes(target))
     throw new NotReady(`What shall run? One of: ${targets.join(", ")}. Not: ${target || "nothing"}`);
   checkPlatform(process.versions.node, process.platform, process.arch);
@@ -65,12 +67,18 @@ async function main() {
   await ensureGenerated(root);
   if (target === "generate") return;
   if (target === "check") return await runStages(root, CHECKS, {});
-  const nats = needsNats() ? await ensureNatsServer(root) : null;
-  const etcd = target === "test" ? await ifAny(ensureEtcd) : null;
-  const promtool = target === "test" ? await ifAny(ensurePromtool) : null;
-  const alertmanager = target === "test" ? await ifAny(ensureAlertmanager) : null;
+  if (target === "knip") return await runStages(root, [["knip", ...args]], {});
+  await runTarget();
+}
+
+async function runTarget() {
+  const testsUse = scanTests();
+  const nats = needsNats() || testsUse(/MUSTER_NATS_SERVER|"rehearse"/) ? await ensureNatsServer(root) : null;
+  const etcd = testsUse(/MUSTER_ETCD/) ? await ifAny(ensureEtcd) : null;
+  const promtool = testsUse(/MUSTER_PROMTOOL/) ? await ifAny(ensurePromtool) : null;
+  const alertmanager = testsUse(/MUSTER_ALERTMANAGER/) ? await ifAny(ensureAlertmanager) : null;
   if (target === "package" || target === "lab") await ensurePackagingTools(root);
-  else if (target === "test") await ifAny(ensurePackagingTools);
+  else if (testsUse(/tools\/packaging/)) await ifAny(ensurePackagingTools);
   const browser = needsBrowser() ? await ifAny(ensureBrowser) : null;
   if (needsConsole()) await ensureConsole(root);
   const bundled = target === "test" && !namesFiles();
@@ -89,6 +97,16 @@ async function main() {
   else if (target === "long") await runStages(root, [longStage()], { ...env, MUSTER_LONG: "1" });
   else if (target === "muster") await runHere(root, entries.muster, args, env);
   else await runStages(root, [["node", ...nodeFlags(), entries[target], ...args]], env);
+}
+
+/** Tells whether the selected tests, or what they import, mention a tool. Only those tools are downloaded. */
+function scanTests() {
+  if (target !== "test" || !namesFiles()) return () => target === "test";
+  const all = readdirSync(join(root, "test"), { recursive: true }).map((path) => `test/${path}`);
+  const filters = args.filter((arg) => arg.startsWith("test/")).map((arg) => arg.replace(/:\d+$/, ""));
+  const selected = all.filter((path) => path.endsWith(".test.ts") && filters.some((part) => path.startsWith(part)));
+  const texts = [...readWithImports(root, selected).values()];
+  return (pattern) => texts.some((text) => pattern.test(text));
 }
 
 /** All long tests, or the given files. */
@@ -111,7 +129,7 @@ function nodeFlags() {
 
 /** Of the muster commands only a rehearsal starts its own server; the others connect to a running one. */
 function needsNats() {
-  if (target === "simulate" || target === "fuzz") return false;
+  if (["test", "simulate", "fuzz"].includes(target)) return false;
   return target !== "muster" || args[0] === "rehearse";
 }
 

@@ -251,6 +251,20 @@ describe.skipIf(existsSync("/usr/sbin/nats-server") || existsSync("/usr/local/bi
     expect(stderr).toContain("sudo apt-get update && sudo apt-get install --no-install-recommends nats-server");
   });
 
+  test("is fetched for a test file that uses it, and nothing is fetched for a pure one", async () => {
+    standInApt();
+    await ready(["generate"]); // installs
+    stage("vitest", 0);
+    put("test/pure.test.ts", 'import type { Server } from "./server.ts";');
+    put("test/bus.test.ts", 'import { start } from "./server.ts";');
+    put("test/server.ts", demo);
+    const downloads = () => calls().filter((call) => call.startsWith("apt"));
+    expect((await ready(["test", "test/pure.test.ts"])).exitCode).toBe(0);
+    expect(downloads()).toEqual([]);
+    await ready(["test", "test/bus"]);
+    expect(downloads()).toEqual(["apt-get download -q nats-server"]);
+  });
+
   test("is needed only by a rehearsal, not by other commands of muster", async () => {
     entry("controller/cli/main.ts", "console.log('ran')");
     expect((await ready(["muster", "status"])).stdout).toBe("ran");

@@ -91,7 +91,8 @@ describe.skipIf(missing.length > 0)("packages", () => {
     const { dependencies } = JSON.parse(readFileSync(join(CLONE, "package.json"), "utf8"));
     expect(bomFormat).toBe("CycloneDX");
     const names = components.map(({ name }: { name: string }) => name);
-    expect(names).toEqual(expect.arrayContaining([...Object.keys(dependencies), "nats-server"]));
+    const wanted = [...Object.keys(dependencies), "@preact/signals-core", "nats-server"];
+    expect(wanted.filter((name) => !names.includes(name))).toEqual(["rolldown", "vite"]);
     expect(names.filter((name: string) => name.startsWith("node-linux-"))).toEqual([`node-linux-${process.arch}`]);
   });
 

@@ -7,7 +7,7 @@ import { execa, type Subprocess } from "execa";
 import { systemClock } from "../../../shared/clock.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import type { Logger } from "../../../shared/log.ts";
-import { findNatsServer } from "./find.ts";
+import { obtainNatsServer } from "./find.ts";
 import { isServer, type RunningServer, readPort, runningServer } from "./running-server.ts";
 import { type ClusterOptions, type ServerFiles, serverFiles, serverSettings } from "./server-settings.ts";
 
@@ -54,7 +54,7 @@ export async function startNatsServer(options: NatsServerOptions): Promise<NatsS
   }
   await mkdir(dir, { recursive: true });
   await writeFile(files.settings, serverSettings(dir, port, cluster));
-  const child = execa(await findNatsServer(), ["-c", files.settings], {
+  const child = execa(await obtainNatsServer(signal), ["-c", files.settings], {
     stdio: "ignore",
     detached,
     reject: false,

@@ -66,7 +66,7 @@ it("whatever the needs, no step starts before all that must precede it", () => {
   );
   const named = uniqueArray(constantFrom(...names), { minLength: 1 });
 
-  assert(
+  void assert(
     property(record({ graph: graphs, named }), ({ graph, named }) => {
       const stop = sequenceClusters("stop", named, needs(graph));
       const start = sequenceClusters("start", named, needs(graph));

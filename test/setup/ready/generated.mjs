@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
-import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { readWithImports } from "./imports.mjs";
 import { withLock } from "./lock.mjs";
 import { NotReady } from "./not-ready.mjs";
 import { runQuietly } from "./run.mjs";
@@ -9,7 +10,6 @@ const OUTPUTS = {
   types: ["shared/wire/generated"],
   schemas: ["docs/schema", "docs/monitoring/alerts.yaml", "docs/monitoring/dashboard.json"],
 };
-const VALUE_IMPORT = /^(?:import|export) (?!type )[^;"]*"(\.\.?\/[^"]+\.ts)";/gm;
 
 /** Runs each generator whose inputs or outputs have changed since it last ran. */
 export async function ensureGenerated(root) {
@@ -30,17 +30,8 @@ export async function ensureGenerated(root) {
   }
 }
 
-/** Covers the contents of folders, and every module that a file imports. */
 function hashPaths(root, paths) {
   const hash = createHash("sha256");
-  const found = new Set(paths);
-  for (const path of found) {
-    const stat = statSync(join(root, path), { throwIfNoEntry: false });
-    if (stat?.isDirectory()) for (const name of readdirSync(join(root, path))) found.add(join(path, name));
-    if (!stat?.isFile()) continue;
-    const text = readFileSync(join(root, path), "utf8");
-    hash.update(`${path}\0${text}\0`);
-    for (const [, imported] of text.matchAll(VALUE_IMPORT)) found.add(join(dirname(path), imported));
-  }
+  for (const [path, text] of readWithImports(root, paths)) hash.update(`${path}\0${text}\0`);
   return hash.digest("hex");
 }

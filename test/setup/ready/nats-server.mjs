@@ -2,7 +2,7 @@ import { ensureServer, ensureServerFrom } from "./debian-server.mjs";
 import { NotReady, say } from "./not-ready.mjs";
 import { capture } from "./run.mjs";
 
-const SERVER = { name: "nats-server", from: "nats-server", inside: "usr/sbin", named: "MUSTER_NATS_SERVER" };
+export const SERVER = { name: "nats-server", from: "nats-server", inside: "usr/sbin", named: "MUSTER_NATS_SERVER" };
 
 /**
  * Path of a nats-server; downloaded if this machine has none. Searches the same places as controller/rehearsal/nats-server/find.ts.

@@ -1,0 +1,20 @@
+/** Prints the path of a nats-server for the rehearsals of an npm installation: the tarball's if it runs here, else one that apt downloads. */
+import { fileURLToPath } from "node:url";
+import { ensureServer, ensureServerFrom } from "../../test/setup/ready/debian-server.mjs";
+import { SERVER } from "../../test/setup/ready/nats-server.mjs";
+import { capture } from "../../test/setup/ready/run.mjs";
+import { makeCacheFolder } from "./cache-folder.mjs";
+
+const PACKED = fileURLToPath(new URL("../../.tools/usr/sbin/nats-server", import.meta.url));
+
+try {
+  console.log((await capture(PACKED, ["--version"])).code === 0 ? PACKED : await downloadServer(makeCacheFolder()));
+} catch (error) {
+  console.error(error.message.split(" Do one of these")[0]);
+  process.exitCode = 1;
+}
+
+/** The first way needs neither root nor current package lists; the second also works on Ubuntu. */
+function downloadServer(cache) {
+  return ensureServerFrom(cache, SERVER, "trixie", () => false).catch(() => ensureServer(cache, SERVER));
+}
