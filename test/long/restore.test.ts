@@ -8,15 +8,16 @@ import { runMuster } from "../security/command-line.ts";
 import { PATIENTLY, PRODUCT, TestFleet } from "../security/fleet.ts";
 import { ask } from "../support/http-client.ts";
 
-/** A stop switches something off, waits for the file "go", and switches off more. */
+/** A stop switches something off, waits for the file "go", and switches off more. It cannot end while "stuck" exists. */
 const OWING = PRODUCT.replace(
   "actions:",
   `actions:
   hold: { run: [touch, "{root}/held"], goal: released, owes: { what: autostart, was: held.exists, paidBy: free } }
   free: { run: [rm, "-f", "{root}/held"], goal: free }`,
 )
+  .replace('{ that: "!there.exists" }', '$&, { that: "!stuck.exists" }')
   .replace("goal: stopped", "goal: stopped, owes: { what: service, was: there.exists, paidBy: up }")
-  .replace("probes: {", 'probes: { held: { file: "{root}/held" }, go: { file: "{root}/go" },')
+  .replace("probes: {", 'probes: { held: { file: "{root}/held" }, stuck: { file: "{root}/stuck" }, go: { file: "{root}/go" },')
   .replace(
     "conditions:",
     `conditions:
@@ -91,6 +92,21 @@ test("the same backup again skips further, and a restart does not repeat the res
   await muster("start shop --yes");
   expect(await readNewest()).toBe(after + 1);
   await muster("audit verify");
+});
+
+test("what an open run switched off after the backup is owed too", async () => {
+  rmSync(path("world/go"));
+  await muster("stop shop --yes --detach");
+  await vi.waitFor(() => readFileSync(path("world/held")), PATIENTLY);
+  await muster(`backup ${path("early")}`);
+  writeFileSync(path("world/stuck"), "");
+  writeFileSync(path("world/go"), "");
+  await vi.waitFor(() => expect(fleet.isUp("h1")).toBe(false), PATIENTLY);
+  await restore("early", "lost");
+  await fleet.startController();
+  rmSync(path("world/stuck"));
+  await muster("start shop --yes");
+  expect(await muster(`audit export shop.${await readNewest()}`)).toMatch(/"debt-paid".*"service"/);
 });
 
 test("an approval that was used since the backup cannot be used again", async () => {

@@ -16,6 +16,7 @@ after_remove() { reload_units; }
 
 after_purge() {
   rm -rf /var/lib/muster/identity /var/lib/muster/journal /var/lib/muster/nats /var/lib/muster/nats-users.conf
+  rm -rf /var/lib/muster/before-restore-* /var/lib/muster/unpacking-* /var/lib/muster/restoring
   remove_unused
 }
 

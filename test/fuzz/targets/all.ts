@@ -3,6 +3,7 @@ import { calls } from "./calls.ts";
 import { loaders } from "./loaders.ts";
 import { messages } from "./messages.ts";
 import { readers } from "./readers.ts";
+import { backup } from "./backup.ts";
 
 const prefixed = (kind: string, targets: Targets): Targets =>
   Object.fromEntries(Object.entries(targets).map(([name, target]) => [`${kind} ${name}`, target]));
@@ -11,6 +12,7 @@ const prefixed = (kind: string, targets: Targets): Targets =>
 export const allTargets: Targets = {
   ...prefixed("reader", readers),
   ...prefixed("loader", loaders),
+  "loader backup": backup,
   ...prefixed("message", messages),
   ...prefixed("call", calls),
 };
