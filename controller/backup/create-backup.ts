@@ -2,7 +2,7 @@
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { MusterError } from "../../shared/errors.ts";
-import { VERSION } from "../../shared/version.ts";
+import { BUILD } from "../../shared/version.ts";
 import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
 import { type BackupRecord, encodeBackup, STATE_FILE } from "./backup-file.ts";
 
@@ -26,5 +26,5 @@ export async function createBackup(
     for (const [log, count] of missing)
       if (count > 0) throw new MusterError("bus-away", `NATS lost events of ${log} during the backup; try again`);
   }
-  return encodeBackup({ version: VERSION, controller: orchestrator.name, ...about }, listRecords());
+  return encodeBackup({ version: BUILD, controller: orchestrator.name, ...about }, listRecords());
 }

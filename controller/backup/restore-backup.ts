@@ -11,6 +11,7 @@ import { MemberList } from "../identity/member-list.ts";
 import { type Member, memberId, remove } from "../identity/members.ts";
 import { decodeBody, decodeLine, encodeLine, type StoredEvent } from "../journal/journal-entry.ts";
 import { JOURNAL_FILE } from "../journal/journal-files.ts";
+import { refuseNewerFormat } from "../journal/journal-format.ts";
 import { assertUnlocked } from "../leadership/directory-lock.ts";
 import { newerType } from "../store/known-events.ts";
 import { type BackupHeader, readBackup, refuseBackup } from "./backup-file.ts";
@@ -100,6 +101,7 @@ async function unpackBackup(file: string, draft: string): Promise<BackupHeader &
   const early = new Map<string, StoredEvent>();
   const backup = await readBackup(file, (record) => {
     if ("path" in record) {
+      if (record.path === "journal/format") refuseNewerFormat(Number(record.text), file);
       fs.mkdirSync(dirname(join(draft, record.path)), { recursive: true, mode: 0o700 });
       fs.writeFileSync(join(draft, record.path), record.text, { mode: 0o600 });
       return;

@@ -1,5 +1,5 @@
 /** Removes a cluster from the inventory. Its history, debts and run numbers stay, and no command goes to a host. */
-import { parse } from "yaml";
+import { readNeeds } from "../../shared/cluster/load-cluster.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { type InventoryEvent, inventoryLog } from "../store/projection.ts";
 import type { OrchestratorParts } from "./orchestrator-parts.ts";
@@ -17,9 +17,9 @@ export async function removeCluster(
   const occupied = parts.occupancy.findRefusal(name, { order: null });
   if (occupied) throw occupied;
   if (starter.isStarting(name)) throw new MusterError("run-open", `someone is starting a run of ${name} right now`);
-  const dependents = [...store.state.files].flatMap(([other, { text }]) => {
-    const needs: unknown = clusters.known.get(other)?.cluster.needs ?? parse(text, { schema: "failsafe" }).needs;
-    return other !== name && [needs].flat().includes(name) ? [other] : [];
+  const dependents = [...store.state.files].flatMap(([other, { file, text }]) => {
+    const needs = clusters.known.get(other)?.cluster.needs ?? readNeeds(file, text);
+    return other !== name && needs.includes(name) ? [other] : [];
   });
   if (dependents.length > 0) throw new MusterError("cluster-needed", `${name} is needed by ${dependents.join(", ")}`);
   const hosts = new Set(clusters.known.get(name)?.cluster.nodes.map(({ host }) => host));
@@ -44,7 +44,7 @@ export function releaseNodes(
   const { removed } = store.state;
   if (removed.size === 0 || !leadership.mayIssue()) return;
   const probed = new Set(observations.agents.get(host)?.heartbeat.nodes.map((node) => node.split("/")[0] ?? ""));
-  const forget = [...probed.union(new Set(also))].filter((cluster) => removed.has(cluster));
+  const forget = [...new Set([...probed, ...also])].filter((cluster) => removed.has(cluster));
   if (forget.length === 0) return;
   const token = leadership.mustLead().nextToken();
   agents.probe(host, { token, looks: [], beatMs: 0, raw: false, once: false, routine: true, forget }).catch(() => {});

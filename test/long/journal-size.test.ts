@@ -21,7 +21,10 @@ test("a long journal comes back byte for byte", { timeout: 600_000 }, async () =
   const path = (name: string) => join(fleet.dir, name);
   await fleet.startNats();
   const certificates = new Certificates(fleet.certificateOf("c1"));
-  const bus = await connect({ servers: [`nats://${fleet.addressOf("nats")}`], replicas: 1 }, { log: silentLogger(), signal: new AbortController().signal, name: "test", certificates });
+  const bus = await connect(
+    { servers: [`nats://${fleet.addressOf("nats")}`], replicas: 1 },
+    { log: silentLogger(), signal: new AbortController().signal, name: "test", certificates },
+  );
   await ensureStreams(bus, 1);
   await fillJournal(bus, 1, RUNS, null);
   await bus.close();
@@ -31,7 +34,11 @@ test("a long journal comes back byte for byte", { timeout: 600_000 }, async () =
   await Promise.all([fleet.stop("c1"), fleet.stopNats()]);
   for (const name of ["c1", "jetstream"]) rmSync(path(name), { recursive: true });
   const began = performance.now();
-  await restoreBackup(controllerConfigSchema.parse(JSON.parse(readFileSync(path("c1.yaml"), "utf8"))), path("saved"), {});
+  await restoreBackup(
+    controllerConfigSchema.parse(JSON.parse(readFileSync(path("c1.yaml"), "utf8"))),
+    path("saved"),
+    {},
+  );
   await fleet.startNats();
   await fleet.startController();
   const { stdout } = await execa("du", ["-sk", "c1/journal", "jetstream", "saved"], { cwd: fleet.dir });

@@ -17,7 +17,10 @@ const OWING = PRODUCT.replace(
 )
   .replace('{ that: "!there.exists" }', '$&, { that: "!stuck.exists" }')
   .replace("goal: stopped", "goal: stopped, owes: { what: service, was: there.exists, paidBy: up }")
-  .replace("probes: {", 'probes: { held: { file: "{root}/held" }, stuck: { file: "{root}/stuck" }, go: { file: "{root}/go" },')
+  .replace(
+    "probes: {",
+    'probes: { held: { file: "{root}/held" }, stuck: { file: "{root}/stuck" }, go: { file: "{root}/go" },',
+  )
   .replace(
     "conditions:",
     `conditions:

@@ -67,6 +67,7 @@ test.each([
   ["after its end", formatBackup().repeat(2)],
   ["install Muster 9.0.0", formatBackup({ musterBackup: 2 })],
   ["a newer Muster", formatBackup({}, makeEvent(3, "teleported"))],
+  ["has format 99", formatBackup({}, { path: "journal/format", text: "99\n" })],
   ["name: c2", formatBackup({ controller: "c2" })],
   ["invalid record", formatBackup({}, { path: "../outside", text: "" })],
   ["invalid record", formatBackup({}, { ...makeEvent(1), log: "../outside" })],

@@ -1,9 +1,9 @@
 import type { Targets } from "../target.ts";
+import { backup } from "./backup.ts";
 import { calls } from "./calls.ts";
 import { loaders } from "./loaders.ts";
 import { messages } from "./messages.ts";
 import { readers } from "./readers.ts";
-import { backup } from "./backup.ts";
 
 const prefixed = (kind: string, targets: Targets): Targets =>
   Object.fromEntries(Object.entries(targets).map(([name, target]) => [`${kind} ${name}`, target]));

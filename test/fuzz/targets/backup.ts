@@ -8,7 +8,8 @@ import { InputError } from "../../../shared/errors.ts";
 import { hostileTexts } from "../hostile-text.ts";
 import type { Target } from "../target.ts";
 
-const HEADER = '{"musterBackup":1,"version":"1","takenMs":1,"controller":"c","journal":"j","epoch":1,"clusters":[],"open":[]}\n';
+const HEADER =
+  '{"musterBackup":1,"version":"1","takenMs":1,"controller":"c","journal":"j","epoch":1,"clusters":[],"open":[]}\n';
 const RECORDS = '{"path":"journal/id","text":"j"}\n{"log":"a.1","n":1,"body":"{}"}\n{"sha256":"0"}\n';
 
 export const backup: Target = async (seed, length) => {
