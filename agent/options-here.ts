@@ -2,7 +2,7 @@
  * A node's options as they hold on this host: checked against the agent's own definition and against what this host decides itself.
  */
 import { againstHost, findSecretUse, hostOptions } from "../shared/definition/host-options.ts";
-import { type OptionValues, resolveOptions } from "../shared/definition/options.ts";
+import { type OptionValues, readOptionValues, resolveOptions } from "../shared/definition/options.ts";
 import type { Definition } from "../shared/definition/schema.ts";
 import { MusterError } from "../shared/errors.ts";
 import type { NodeRef } from "./node-ref.ts";
@@ -16,7 +16,7 @@ export interface HostOptions {
 
 /** Throws MusterError("bad-parameter") with every problem. */
 export function optionsHere(node: NodeRef, definition: Definition, here: HostOptions): OptionValues {
-  const pinned = here.pinnedOptions[node.product] ?? {};
+  const pinned = readOptionValues(definition, here.pinnedOptions[node.product] ?? {});
   const host = here.rehearsal === undefined ? hostOptions(definition, pinned) : pinned;
   const problems = againstHost(node.product, node.options, host);
   const { port } = node.keys;

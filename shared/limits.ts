@@ -18,6 +18,8 @@ export const LIMITS = {
   outputBytes: MIB,
   /** The output given to `muster parse`, which may be many times as long as an agent would read. */
   parsedBytes: 32 * MIB,
+  /** A member list that is printed as YAML. Agents parse it, with little memory. */
+  listedYaml: { bytes: 256 * KIB, tokens: 50_000 },
   /** Why something is unknown, for people. The longest reason of Muster's own has 200 characters. */
   reasonCharacters: 2000,
   /** The body of an HTTP answer that is published as text. A status page has less than 6 KiB. A longer one is left out. */
@@ -44,8 +46,8 @@ export const LIMITS = {
 
   // Files of people
 
-  /** A cluster file. One with a hundred nodes has 7 KiB and 2,500 tokens. The controller reads it between two heartbeats. */
-  clusterFile: { bytes: 256 * KIB, tokens: 50_000 },
+  /** A cluster file. One of 5,000 nodes with all their keys has up to 1.5 MiB and 300,000 tokens. */
+  clusterFile: { bytes: 2 * MIB, tokens: 400_000 },
   /** A product definition or configuration. The longest definition has 36 KiB and 7,400 tokens. */
   document: { bytes: 512 * KIB, tokens: 100_000 },
   /** A capture: raw output of all probes of a cluster, some MiB. Only the command line reads it. */
@@ -64,6 +66,8 @@ export const LIMITS = {
 
   /** One request. A request about all nodes of a host has some KiB. */
   requestBytes: 4 * MIB,
+  /** One answer of the controller to the command line. The plan or status of 5,000 nodes has some MiB. */
+  responseBytes: 64 * MIB,
   /** Calls that one connection may have open. A controller follows each open command of a host with one. */
   openCalls: 1000,
   /** How long an agent holds back the answer about a command because its caller asked to be told of its end. */
@@ -92,7 +96,7 @@ export const LIMITS = {
   // Requests over HTTP
 
   /** The body of a request: at most a cluster file as JSON text. */
-  httpBodyBytes: MIB,
+  httpBodyBytes: 4 * MIB,
   /** The body of a request that anybody may send: a link to the console. Strangers may have thousands open over HTTP/2. */
   strangersBodyBytes: 16 * KIB,
   /** The headers of a request. A cookie has up to 4 KB. */
@@ -108,6 +112,8 @@ export const LIMITS = {
   nameCharacters: 256,
   /** One message: what NATS servers accept by default, less a margin for headers. */
   messageBytes: 1_000_000,
+  /** An event of the journal, unpacked. The plan of 5,000 nodes has some MiB. */
+  eventBytes: 32 * MIB,
   /** A snapshot of the journal, unpacked. That of 250 clusters has 10 MB. */
   snapshotBytes: 256 * MIB,
   /** All snapshots together, packed. Only the newest is read. Beyond this NATS drops the oldest. */

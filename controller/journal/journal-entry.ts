@@ -2,7 +2,9 @@
  * Encodes and decodes one event: as the body of a stream message, and as a line of the log's file. Pure. Keeps the
  * body's text, so that an event that the stream lost is created again byte for byte.
  */
+import { brotliCompressSync, brotliDecompressSync, constants } from "node:zlib";
 import { z } from "zod";
+import { LIMITS } from "../../shared/limits.ts";
 import { journalSubject } from "../../shared/subjects.ts";
 
 /**
@@ -42,18 +44,34 @@ const bodySchema = z.object({
   event: z.unknown(),
 });
 
+/** Stands for an event that is too long for one message. To an earlier version it is an event of an unknown type, not a damaged one. */
+interface PackedEvent {
+  readonly type: "packed";
+  /** The event's JSON, compressed, as Base64. */
+  readonly brotli: string;
+}
+
+/** Fast, and with a window that spans all the lists of nodes in a plan. */
+const PACKING = { params: { [constants.BROTLI_PARAM_QUALITY]: 5, [constants.BROTLI_PARAM_LGWIN]: 24 } };
+
 /** `after`: the hash of the event before, see chain.ts; null if there is none. */
 export function encodeBody(by: EventWriter, event: object, after: string | null = null): string {
-  return JSON.stringify({
-    by: { instance: by.instance, epoch: by.epoch },
-    ...(after === null ? {} : { after }),
-    event,
-  });
+  const head = { by: { instance: by.instance, epoch: by.epoch }, ...(after === null ? {} : { after }) };
+  const body = JSON.stringify({ ...head, event });
+  const bytes = Buffer.byteLength(body);
+  // What could not be unpacked stays too long, and is refused.
+  if (bytes <= LIMITS.messageBytes || bytes > LIMITS.eventBytes) return body;
+  const brotli = brotliCompressSync(JSON.stringify(event), PACKING).toString("base64");
+  return JSON.stringify({ ...head, event: { type: "packed", brotli } satisfies PackedEvent });
 }
 
 /** Throws if Muster did not write this body. */
 export function decodeBody(body: string): { by: EventWriter; after?: string | undefined; event: unknown } {
-  return bodySchema.parse(JSON.parse(body));
+  const decoded = bodySchema.parse(JSON.parse(body));
+  const packed = decoded.event as PackedEvent | null;
+  if (packed?.type !== "packed") return decoded;
+  const json = brotliDecompressSync(Buffer.from(packed.brotli, "base64"), { maxOutputLength: LIMITS.eventBytes });
+  return { ...decoded, event: JSON.parse(json.toString()) };
 }
 
 /** The line of a log's file: {"n":7,"by":…,"event":…} and a newline. */

@@ -1,8 +1,10 @@
 /** A capture: raw probe outputs recorded on the hosts, for planning where no agent is installed. YAML or JSON. */
 import { z } from "zod";
 import type { Cluster } from "../../shared/cluster/cluster.ts";
+import { resolveNodeName } from "../../shared/cluster/names.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
-import { type ReadDocument, readDocument } from "../../shared/document/read.ts";
+import { listNames, shorten } from "../../shared/document/nearest.ts";
+import { allowSpellings, type ReadDocument, readDocument } from "../../shared/document/read.ts";
 import { readText } from "../../shared/document/read-text.ts";
 import { InputError, type Problem } from "../../shared/errors.ts";
 import { LIMITS } from "../../shared/limits.ts";
@@ -27,10 +29,14 @@ export function loadCapture(file: string, cluster: Cluster, definition: Definiti
 }
 
 export function readCapture(file: string, text: string, cluster: Cluster, definition: Definition): Capture {
-  const document = readDocument(file, text, captureSchema, LIMITS.capture);
+  const document = readDocument(file, text, allowSpellings(captureSchema), LIMITS.capture);
   const problems = mismatches(document, cluster, definition);
   if (problems.length > 0) throw new InputError(problems.toSorted((a, b) => a.line - b.line));
-  return document.value;
+  const nodes = Object.entries(document.value.nodes).map(([node, outputs]) => [
+    resolveNodeName(cluster, node),
+    outputs,
+  ]);
+  return { ...document.value, nodes: Object.fromEntries(nodes) };
 }
 
 function mismatches(
@@ -39,19 +45,31 @@ function mismatches(
   definition: Definition,
 ): Problem[] {
   const problems: Problem[] = [];
-  if (value.cluster !== cluster.name) {
+  if (value.cluster.toLowerCase() !== cluster.name) {
     const message = `the capture is of the cluster "${value.cluster}", the plan of "${cluster.name}"`;
     problems.push({ file, line: lineOf(["cluster"]), message, fix: "give the capture of this cluster" });
   }
   const nodes = new Set(cluster.nodes.map((node) => node.name));
   const probes = new Set(Object.keys(definition.probes));
+  const recorded = new Set<string>();
   for (const [node, outputs] of Object.entries(value.nodes)) {
-    if (!nodes.has(node)) {
-      const message = `the cluster declares no node "${node}"`;
-      problems.push({ file, line: lineOf(["nodes", node]), message, fix: `one of: ${[...nodes].join(", ")}` });
-    }
-    for (const probe of Object.keys(outputs).filter((name) => !probes.has(name))) {
-      const message = `${definition.title} has no probe "${probe}"`;
+    if (problems.length >= LIMITS.problems) break;
+    const name = resolveNodeName(cluster, node);
+    if (!nodes.has(name)) {
+      const message = `the cluster declares no node "${shorten(node)}"`;
+      problems.push({ file, line: lineOf(["nodes", node]), message, fix: `one of: ${listNames([...nodes])}` });
+    } else if (recorded.has(name))
+      problems.push({
+        file,
+        line: lineOf(["nodes", node]),
+        message: `node ${name} is recorded twice`,
+        fix: "keep one of them",
+      });
+    recorded.add(name);
+    for (const probe of Object.keys(outputs)
+      .filter((one) => !probes.has(one))
+      .slice(0, LIMITS.problems)) {
+      const message = `${definition.title} has no probe "${shorten(probe)}"`;
       problems.push({ file, line: lineOf(["nodes", node, probe]), message, fix: `one of: ${[...probes].join(", ")}` });
     }
   }

@@ -4,6 +4,9 @@ import { commandOf } from "../../shared/definition/probe-command.ts";
 import { type ByProbeKind, byKind } from "../../shared/definition/probe-kind.ts";
 import type { ProbeOf } from "../../shared/definition/schema/probe-schema.ts";
 import type { Definition, ProbeDefinition } from "../../shared/definition/schema.ts";
+import { normalizeText } from "../../shared/document/decode-text.ts";
+import { explainTooDense } from "../../shared/document/output-size.ts";
+import { parseJson } from "../../shared/document/parse-json.ts";
 import { yieldOf } from "../../shared/parsers/parser.ts";
 import { parsers } from "../../shared/parsers/registry.ts";
 import { httpBody } from "../../shared/state/http-body.ts";
@@ -72,8 +75,10 @@ function httpAnswer(text: string): ReadRaw {
 }
 
 function jsonObject(text: string): ReadRaw {
+  const reason = explainTooDense(text);
+  if (reason !== null) return { ok: false, reason };
   try {
-    const value: unknown = JSON.parse(text);
+    const value: unknown = parseJson(normalizeText(text));
     if (typeof value === "object" && value !== null && !Array.isArray(value)) return { ok: true, value };
   } catch {}
   return { ok: false, reason: "its stdout is not the JSON of a value" };

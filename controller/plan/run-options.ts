@@ -3,9 +3,11 @@
  * reports all errors at once. Pure.
  */
 import type { Cluster } from "../../shared/cluster/cluster.ts";
-import { resolveOptions } from "../../shared/definition/options.ts";
+import { resolveNodeName } from "../../shared/cluster/names.ts";
+import { readOptionValues, resolveOptions } from "../../shared/definition/options.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { InputError } from "../../shared/errors.ts";
+import type { PlanOptions } from "./plan-types.ts";
 
 /** Throws InputError if the definition has no such option, or it cannot be set for one run. */
 export function withRunOptions(
@@ -24,7 +26,20 @@ export function withRunOptions(
     ),
   );
   if (problems.length > 0) throw new InputError(problems);
-  const resolved = resolveOptions(definition, { ...cluster.options, ...set });
+  const resolved = resolveOptions(definition, { ...cluster.options, ...readOptionValues(definition, set) });
   if (!resolved.ok) throw new InputError(resolved.problems.map(({ message, fix }) => problem(message, fix)));
   return { ...cluster, options: resolved.values };
+}
+
+/** With nodes and values spelled as the cluster and the definition spell them. The plan refuses a name that fits no node, or several. */
+export function resolvePlanOptions(cluster: Cluster, definition: Definition, typed: PlanOptions): PlanOptions {
+  const resolve = (name: string): string => resolveNodeName(cluster, name);
+  return {
+    ...typed,
+    overrides: typed.overrides.map((override) => override.replace(/(?<=:).+/, resolve)),
+    without: typed.without.map(resolve),
+    leader: typed.leader === null ? null : resolve(typed.leader),
+    ...(typed.nodes && { nodes: typed.nodes.map(resolve) }),
+    ...(typed.set && { set: readOptionValues(definition, typed.set) }),
+  };
 }

@@ -1,5 +1,6 @@
 /** Validates an operator request against the state of the run, and returns the event to record. Pure. */
 
+import { resolveNodeName } from "../../shared/cluster/names.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { MusterError } from "../../shared/errors.ts";
 import type { UnstampedEvent } from "./decide/decision.ts";
@@ -38,7 +39,7 @@ export function validateRequest(run: Run, request: OperatorRequest, definition: 
       return ofDeadHost(run, request);
     case "retry":
     case "skip":
-      return onStep(run, request, definition);
+      return onStep(run, { ...request, node: resolveNodeName(run.cluster, request.node) }, definition);
   }
 }
 

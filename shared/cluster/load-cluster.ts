@@ -4,12 +4,14 @@
  */
 import { createHash } from "node:crypto";
 import { withFeatureFlags } from "../definition/feature-flags.ts";
-import { resolveOptions } from "../definition/options.ts";
+import { readOptionValues, resolveOptions } from "../definition/options.ts";
 import { PROCEDURES } from "../definition/procedures.ts";
 import type { Definition } from "../definition/schema.ts";
-import { oneOf } from "../document/nearest.ts";
+import { isNormalText, normalizeText } from "../document/decode-text.ts";
+import { oneOf, shorten } from "../document/nearest.ts";
 import { type Inspected, inspectDocument } from "../document/read.ts";
 import { readText } from "../document/read-text.ts";
+import { readName } from "../document/spellings.ts";
 import { InputError, type Problem } from "../errors.ts";
 import { LIMITS } from "../limits.ts";
 import { memoizeLast } from "../memoize-last.ts";
@@ -22,13 +24,13 @@ export function loadCluster(
   file: string,
   definitions: Definitions,
 ): { cluster: Cluster; definition: Definition; text: string } {
-  const text = readText(file);
+  const text = readText(file, LIMITS.clusterFile.bytes);
   return { ...readCluster(file, text, definitions), text };
 }
 
 /** The product that a file names, however wrong the rest is. */
 export const productOf = (file: string, text: string): string | null =>
-  partialCluster(inspectDocument(file, text, clusterFileSchema, LIMITS.clusterFile).raw).product;
+  partialCluster(inspectDocument(file, text, clusterFileSchema, LIMITS.clusterFile).raw).product?.toLowerCase() ?? null;
 
 /** The clusters that a file needs, whatever its product's definition says. */
 export const readNeeds = (file: string, text: string): readonly string[] =>
@@ -48,10 +50,28 @@ export const readCluster = (file: string, text: string, definitions: Definitions
 
 /** Cached, because an applied file is read once to validate it and again from the journal. Definitions may change meanwhile. */
 const read = memoizeLast((definitions: Definitions, file: string, text: string, _digests: string): Read => {
+  const fileDigest = createHash("sha256").update(text).digest("hex").slice(0, 12);
+  try {
+    return validateCluster(definitions, file, text, fileDigest);
+  } catch (error) {
+    // A no-break space beside a role or an option passes the schema.
+    if (!(error instanceof InputError) || isNormalText(text)) throw error;
+    return validateCluster(definitions, file, normalizeText(text), fileDigest);
+  }
+});
+
+function validateCluster(definitions: Definitions, file: string, text: string, fileDigest: string): Read {
   const document = inspectDocument(file, text, clusterFileSchema, LIMITS.clusterFile);
-  const loose = partialCluster(document.raw);
-  const definition = loose.product === null ? undefined : definitions.get(loose.product);
-  const options = definition ? resolveOptions(definition, readOptions(definition, document, loose)) : null;
+  const written = partialCluster(document.raw);
+  const product = written.product && readName(written.product, [...definitions.keys()]);
+  const definition = product === null ? undefined : definitions.get(product);
+  const roles = Object.keys(definition?.roles ?? {});
+  const readRoles = <Node extends { readonly roles: readonly string[] }>(node: Node): Node => ({
+    ...node,
+    roles: node.roles.map((role) => readName(role, roles)),
+  });
+  const loose = { ...written, product, nodes: written.nodes.map(readRoles) };
+  const options = definition ? resolveOptions(definition, readOptionValues(definition, loose.options)) : null;
   const problems = [...document.problems];
   if (document.raw !== null) {
     problems.push(...hostProblems(file, document, loose), ...productProblems(file, document, loose, definitions));
@@ -70,30 +90,18 @@ const read = memoizeLast((definitions: Definitions, file: string, text: string, 
   }
   const { value } = document;
   if (problems.length > 0 || !value || !definition || !options?.ok) {
-    throw new InputError(problems.toSorted((a, b) => a.line - b.line));
+    throw new InputError(problems.toSorted((a, b) => a.line - b.line).slice(0, LIMITS.problems));
   }
   const cluster: Cluster = {
     name: value.cluster,
-    product: value.product,
-    nodes: Object.entries(value.nodes).map(([name, node]) => clusterNode(name, node)),
+    product: definition.product,
+    nodes: Object.entries(value.nodes).map(([name, node]) => clusterNode(name, readRoles(node))),
     needs: value.needs,
     options: options.values,
     ...approvalOf(value),
-    fileDigest: createHash("sha256").update(text).digest("hex").slice(0, 12),
+    fileDigest,
   };
   return { cluster, definition: withFeatureFlags(definition, options.values) };
-});
-
-/** Only numbers and ports are read as numbers: every other option keeps its written text. */
-function readOptions(
-  definition: Definition,
-  document: Inspected<ClusterFile>,
-  { options }: PartialCluster,
-): Record<string, unknown> {
-  if (Object.keys(options).length === 0) return {};
-  const written = partialCluster(document.readWritten?.()).options;
-  const isNumeric = (name: string): boolean => ["number", "port"].includes(definition.options[name]?.type ?? "");
-  return Object.fromEntries(Object.keys(options).map((name) => [name, (isNumeric(name) ? options : written)[name]]));
 }
 
 function approvalOf({ approval }: ClusterFile): Pick<Cluster, "approval"> {
@@ -129,7 +137,7 @@ function hostProblems(file: string, { lineOf }: Document, { nodes, complete }: P
   }
   const hosts = Map.groupBy(nodes, (node) => node.host.toLowerCase());
   for (const [host, carried] of hosts) {
-    if (carried.length < 2) continue;
+    if (carried.length < 2 || problems.length > LIMITS.problems) continue;
     if (carried.length > LIMITS.nodesPerHost) {
       const message = `host ${host} carries ${carried.length} nodes, and no agent takes more than ${LIMITS.nodesPerHost}`;
       problems.push({ file, line: lineOf(["nodes"]), message, fix: "give each node its own `host`" });
@@ -150,10 +158,11 @@ function roleProblems(file: string, document: Document, loose: PartialCluster, d
   for (const { name, roles } of loose.nodes) {
     const seen = new Set<string>();
     for (const [i, role] of roles.entries()) {
+      if (problems.length > LIMITS.problems) return problems;
       const line = lineOf(["nodes", name, "roles", i]);
       if (!Object.hasOwn(definition.roles, role)) {
         const fix = oneOf(role, Object.keys(definition.roles));
-        problems.push({ file, line, message: `node ${name} has the unknown role "${role}"`, fix });
+        problems.push({ file, line, message: `node ${name} has the unknown role "${shorten(role)}"`, fix });
       } else if (seen.has(role)) {
         problems.push({ file, line, message: `node ${name} has the role "${role}" twice`, fix: "keep one of them" });
       }
@@ -169,14 +178,18 @@ function roleCounts(file: string, { lineOf }: Document, { nodes }: PartialCluste
     const line = lineOf(["nodes"]);
     if (count < min) {
       const fix = `give ${min === 1 ? "one node" : `${min} nodes`} the role: \`NAME: { roles: [${role}] }\``;
-      const need = min === 1 ? "a" : `at least ${min}`;
       return [
-        { file, line, message: `a ${definition.title} cluster needs ${need} ${role}, and this has ${count}`, fix },
+        {
+          file,
+          line,
+          message: `${definition.title} needs at least ${min} ${role}, and this cluster has ${count}`,
+          fix,
+        },
       ];
     }
     if (max !== undefined && count > max) {
       const fix = `leave the role to ${max === 1 ? "one of them" : `${max} of them`}`;
-      const message = `a ${definition.title} cluster has at most ${max} ${role}, and this has ${count}`;
+      const message = `${definition.title} allows at most ${max} ${role}, and this cluster has ${count}`;
       return [{ file, line, message, fix }];
     }
     return [];

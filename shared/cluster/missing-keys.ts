@@ -20,8 +20,10 @@ type Key = keyof typeof FIXES;
 
 /** `definition`: with only the parts that apply under the file's options. */
 export function missingKeys(file: string, text: string, cluster: Cluster, definition: Definition): Problem[] {
+  const byRoles = new Map<string, Map<Key, string>>();
   const missing = cluster.nodes.flatMap((node) => {
-    const read = keysRead(definition, node);
+    const read = byRoles.get(String(node.roles)) ?? keysRead(definition, node);
+    byRoles.set(String(node.roles), read);
     return [...read].flatMap(([key, by]) => (node[key] === null ? [{ node: node.name, key, by }] : []));
   });
   if (missing.length === 0) return [];

@@ -3,6 +3,7 @@
  */
 import { z } from "zod";
 import { PROCEDURES } from "../definition/procedures.ts";
+import { allowSpellings } from "../document/read.ts";
 
 /** Cluster names become one token of a NATS subject and the first part of a run's id. */
 const clusterName = z
@@ -25,7 +26,7 @@ export const nodeSchema = z.strictObject({
   /** The id with which the product identifies nodes on one host. Required if a host has several nodes. */
   id: z
     .string()
-    .regex(/^[A-Za-z0-9-]{1,64}$/)
+    .regex(/^[A-Za-z0-9-]{1,64}$/, "use letters, digits and hyphens, at most 64")
     .optional(),
   port: z.int().min(1).max(65535).optional(),
   /** The node's name in the product's own listings. */
@@ -43,5 +44,6 @@ export const clusterFileSchema = z.strictObject({
   /** The options that the product's definition declares. */
   options: z.record(z.string(), z.unknown()).default({}),
 });
+allowSpellings(clusterFileSchema);
 
 export type ClusterFile = z.infer<typeof clusterFileSchema>;

@@ -3,7 +3,9 @@
  * the controller fills in defaults and every agent validates them again.
  */
 import type { OptionValue } from "../cluster/cluster.ts";
-import { oneOf } from "../document/nearest.ts";
+import { oneOf, shorten } from "../document/nearest.ts";
+import { readDuration, readFlag, readName, readNumeric } from "../document/spellings.ts";
+import { LIMITS } from "../limits.ts";
 import type { Definition, OptionDefinition } from "./schema.ts";
 
 export type OptionValues = Readonly<Record<string, OptionValue>>;
@@ -24,7 +26,7 @@ export function resolveOptions(
 ): ResolvedOptions {
   const declared = Object.entries(definition.options);
   const unknown = Object.keys(given).filter((option) => !Object.hasOwn(definition.options, option));
-  const problems: OptionProblem[] = unknown.map((option) => ({
+  const problems: OptionProblem[] = unknown.slice(0, LIMITS.problems).map((option) => ({
     option,
     message: `${definition.product} declares no option "${option}"`,
     fix: oneOf(
@@ -40,6 +42,52 @@ export function resolveOptions(
     else values[option] = value as OptionValue;
   }
   return problems.length > 0 ? { ok: false, problems } : { ok: true, values };
+}
+
+/** Options as a person wrote them, in the form that their types have. What is valid, unknown or ambiguous stays as it is. */
+export function readOptionValues(
+  { options }: Pick<Definition, "options">,
+  given: Readonly<Record<string, unknown>>,
+): Record<string, unknown> {
+  return Object.fromEntries(
+    Object.entries(given).map(([name, value]) => {
+      const declaration = Object.hasOwn(options, name) ? options[name] : undefined;
+      return [name, declaration ? readOptionValue(declaration, value) : value];
+    }),
+  );
+}
+
+function readOptionValue(declaration: OptionDefinition, value: unknown): unknown {
+  const text = toText(value);
+  switch (declaration.type) {
+    case "port":
+    case "number":
+      return readNumeric(value);
+    case "flag":
+      return readFlag(value);
+    case "duration":
+      return typeof value === "string" && !DURATION.test(value) ? readDuration(value) : value;
+    case "choice":
+      return typeof text === "string" ? readName(text, declaration.of) : value;
+    case "names":
+      return readNames(value);
+    case "names-by-role":
+      if (typeof value !== "object" || value === null || Array.isArray(value)) return value;
+      return Object.fromEntries(Object.entries(value).map(([role, names]) => [role, readNames(names)]));
+    default:
+      // `user: false` hardly names a user.
+      return typeof value === "number" ? text : value;
+  }
+}
+
+const toText = (value: unknown): unknown =>
+  typeof value === "number" || typeof value === "boolean" ? String(value) : value;
+
+/** `none`, `all` and `no` could be a name, or say how many. */
+function readNames(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(toText);
+  const text = toText(value);
+  return isText(text, NAME) && readFlag(text) === text && !/^(?:none|all)$/i.test(text) ? [text] : value;
 }
 
 const mayBeUnset = (option: OptionDefinition): boolean =>
@@ -91,4 +139,4 @@ const isText = (value: unknown, pattern: RegExp): value is string => typeof valu
 const isNames = (value: unknown) => Array.isArray(value) && value.every((name) => isText(name, NAME));
 const isNamesByRole = (value: unknown) =>
   typeof value === "object" && value !== null && !Array.isArray(value) && Object.values(value).every(isNames);
-const show = (value: unknown) => JSON.stringify(value) ?? String(value);
+const show = (value: unknown) => shorten(JSON.stringify(value) ?? String(value));

@@ -1,54 +1,38 @@
-/**
- * Finds the line of any part of a YAML document. Each map is searched once, so that a thousand errors in a file cost no more than one.
- */
-import {
-  type Document,
-  isMap,
-  isScalar,
-  isSeq,
-  type LineCounter,
-  type Pair,
-  type YAMLMap,
-  type Node as YamlNode,
-} from "yaml";
+/** Finds the line of any part of a YAML document. Each map is searched once, so that a thousand errors cost no more than one. */
+import { memoizeLast } from "../memoize-last.ts";
+import type { YamlNode } from "./compose-yaml.ts";
+import { listEntries } from "./parse-yaml.ts";
 
-/** Line, from 1, of the value at this path, or of its nearest parent if it is missing. */
-export type LineOf = (path: readonly PropertyKey[]) => number;
-
-export function lineFinder(document: Document, lines: LineCounter): LineOf {
-  const pairs = new Map<YAMLMap, ReadonlyMap<string, Pair>>();
-  const pairsOf = (map: YAMLMap) => {
-    let known = pairs.get(map);
-    if (!known) {
-      known = byKey(map);
-      pairs.set(map, known);
-    }
-    return known;
-  };
-  return (path) => {
-    let node: unknown = document.contents;
-    let line = lineAt(node, lines) ?? 1;
-    for (const part of path) {
-      if (isMap(node)) {
-        const pair = pairsOf(node).get(String(part));
-        if (!pair) return line;
-        line = lineAt(pair.key, lines) ?? line;
-        node = pair.value;
-      } else if (isSeq(node)) {
-        node = node.items[Number(part)];
-        line = lineAt(node, lines) ?? line;
-      } else return line;
-    }
-    return line;
-  };
+/** Position of the value at this path, or of its nearest parent if it is missing. */
+export function findPosition(root: YamlNode, path: readonly PropertyKey[]): number {
+  let [node, at] = [root, root.at];
+  for (const part of path) {
+    const item = node.kind === "list" ? node.items[Number(part)] : undefined;
+    const [, value = item, key = item] = indexEntries(node).get(String(part)) ?? [];
+    if (!value || !key) break;
+    [node, at] = [value, key.at];
+  }
+  return at;
 }
 
 /** The first of equal keys. */
-function byKey({ items }: YAMLMap): ReadonlyMap<string, Pair> {
-  return new Map(items.toReversed().flatMap((pair) => (isScalar(pair.key) ? [[String(pair.key.value), pair]] : [])));
-}
+const indexEntries = memoizeLast(
+  (map: YamlNode) => new Map([...listEntries(map)].reverse().map((entry) => [entry[0], entry])),
+);
 
-function lineAt(node: unknown, lines: LineCounter): number | undefined {
-  const start = (node as YamlNode | null | undefined)?.range?.[0];
-  return start === undefined ? undefined : lines.linePos(start).line;
+const BLOCK = 1024;
+
+/** Returns the line, from 1, of a position. Keeps one number for each block of text: a capture may have millions of lines. */
+export function createLineCounter(text: string): (at: number) => number {
+  const firstLines = [1];
+  const countFrom = (block: number, end: number): number => {
+    let line = firstLines[block] ?? 1;
+    for (let i = block * BLOCK; i < end; i += 1) if (text[i] === "\n") line += 1;
+    return line;
+  };
+  return (at) => {
+    for (let next = firstLines.length; next * BLOCK <= at; next += 1)
+      firstLines.push(countFrom(next - 1, next * BLOCK));
+    return countFrom(Math.floor(at / BLOCK), at);
+  };
 }

@@ -8,6 +8,15 @@ const LETTERS_PER_EDIT = 3;
 /** No name has more letters. */
 const LONGEST = 100;
 
+/** Names listed in one message. A cluster may have thousands. */
+const MOST_LISTED = 100;
+
+export const listNames = (names: readonly string[]): string =>
+  names.slice(0, MOST_LISTED).join(", ") + (names.length > MOST_LISTED ? ", ..." : "");
+
+/** Enough of a text to find it. */
+export const shorten = (text: string): string => (text.length > LONGEST ? `${text.slice(0, LONGEST)}...` : text);
+
 /** The names nearest to the typed one, all equally near; empty if there are none. */
 export function nearest(typed: string, names: Iterable<string>): string[] {
   if (typed.length > LONGEST) return [];
@@ -23,7 +32,7 @@ export function nearest(typed: string, names: Iterable<string>): string[] {
 export function oneOf(typed: string, names: readonly string[], none = "none"): string {
   const near = nearest(typed, names);
   const guess = near.length > 0 ? `did you mean ${near.join(" or ")}? ` : "";
-  return `${guess}one of: ${names.join(", ") || none}`;
+  return `${guess}one of: ${listNames(names) || none}`;
 }
 
 /** Letters added, left out, changed, or swapped with their neighbour (optimal string alignment). */

@@ -1,102 +1,96 @@
-/**
- * Parses YAML (or JSON) from outside, in time proportional to its length. The library alone compares each key of a map with all others, and
- * turns maps that are keys into text again and again: 128 KiB took seconds, and 200 bytes took forever. Pure.
- */
-import {
-  Composer,
-  type CST,
-  type Document,
-  isScalar,
-  Lexer,
-  type LineCounter,
-  Parser,
-  visit,
-  YAMLParseError,
-} from "yaml";
+/** Parses YAML (or JSON) from outside, in time and memory proportional to its length, and resolves aliases and merge keys. Pure. */
 import { type DocumentLimits, LIMITS } from "../limits.ts";
+import { composeYaml, type YamlError, type YamlNode } from "./compose-yaml.ts";
+import { shorten } from "./nearest.ts";
 
-export interface YamlOptions {
-  readonly lines?: LineCounter;
-  /** `failsafe`: every scalar stays text as written. */
-  readonly schema?: "core" | "failsafe";
+export interface ParsedYaml {
+  /** To be converted to data only if all errors are duplicate keys. */
+  readonly root: YamlNode;
+  readonly errors: readonly YamlError[];
 }
 
-/** `errors` of the document holds all that is wrong, limits included. Its data is then to be read only if they are duplicate keys. */
-export function parseYaml(text: string, most: DocumentLimits, { lines, schema = "core" }: YamlOptions = {}): Document {
-  const composer = new Composer({ schema, prettyErrors: false, uniqueKeys: false, logLevel: "error" });
-  const excess: YAMLParseError[] = [];
-  let document: Document | null = null;
-  for (const next of composer.compose(tokensOf(text, most, excess, lines), true, text.length)) {
-    if (document === null) document = next;
-    else {
-      document.errors.push(errorAt(next.range[0], "MULTIPLE_DOCS", "the file holds several documents"));
-      break;
+/** `failsafe`: every scalar stays text as written. */
+export function parseYaml(text: string, most: DocumentLimits, schema: "core" | "failsafe" = "core"): ParsedYaml {
+  const { documents, errors } = composeYaml(text, most, schema);
+  const [first = { kind: "scalar", at: 0, value: null, source: "" }, second] = documents;
+  if (second) errors.push({ at: second.at, code: "MULTIPLE_DOCS", message: "the file holds several documents" });
+  return { root: resolveReferences(first, most, errors), errors };
+}
+
+/** None unless it is a map. A key is a name: the node 007 is not the node 7. */
+export function* listEntries(node: YamlNode): Generator<[name: string, value: YamlNode, key: YamlNode], void> {
+  for (let i = 0; node.kind === "map" && i < node.items.length; i += 2) {
+    const [key, value] = [node.items[i], node.items[i + 1]];
+    if (key?.kind === "scalar" && value)
+      yield [typeof key.value === "boolean" ? String(key.value) : key.source, value, key];
+  }
+}
+
+/** `asWritten`: a number or boolean that would print differently, such as 007 or 1.10, stays text. */
+export function toData(node: YamlNode, asWritten = false): unknown {
+  if ("source" in node)
+    return asWritten && node.value !== null && String(node.value) !== node.source ? node.source : node.value;
+  if (node.kind === "list") return node.items.map((item) => toData(item, asWritten));
+  return Object.fromEntries(listEntries(node).map(([name, value]) => [name, toData(value, asWritten)]));
+}
+
+/** A text that an alias repeats counts as one value for so many characters. */
+const CHARACTERS_PER_VALUE = 128;
+
+/** Replaces aliases and merge keys in place, and checks keys. The limits hold for the expanded document too. */
+function resolveReferences(root: YamlNode, most: DocumentLimits, errors: YamlError[]): YamlNode {
+  const anchors = new Map<string, YamlNode>();
+  const fail = ({ at }: YamlNode, code: string, message: string): void => {
+    // A hundred duplicate keys must not hide an error that makes the document unreadable.
+    if (errors.length < LIMITS.problems * (code === "DUPLICATE_KEY" ? 1 : 2)) errors.push({ at, code, message });
+  };
+  let budget = most.tokens;
+  const charge = (node: YamlNode, depth: number): boolean => {
+    budget -=
+      depth > LIMITS.nesting ? Infinity : 1 + ("source" in node ? node.source.length / CHARACTERS_PER_VALUE : 0);
+    return budget >= 0 && ("source" in node || node.items.every((item) => charge(item, depth + 1)));
+  };
+  const open = new Set<YamlNode>();
+  const resolve = (node: YamlNode): YamlNode => {
+    if (node.kind === "alias") {
+      const target = anchors.get(node.source);
+      if (!target || open.has(target))
+        fail(node, "BAD_ALIAS", `the alias *${shorten(node.source)} has no complete anchor above it`);
+      else if (budget < 0) return node;
+      else if (charge(target, open.size)) return target;
+      else fail(node, "ALIASES", "its aliases repeat too much");
+      return node;
     }
-  }
-  if (document === null) throw new TypeError("the YAML library returned no document");
-  if (excess.length === 0) keepKeysAsWritten(document);
-  document.errors = excess.length > 0 ? excess : [...document.errors, ...badKeys(document)];
-  return document;
+    if (node.anchor) anchors.set(node.anchor, node);
+    if ("source" in node) return node;
+    open.add(node);
+    for (const [i, item] of node.items.entries()) {
+      if (node.kind === "map" && i % 2 === 0 && item.kind !== "scalar")
+        fail(item, "NON_STRING_KEY", "a key is a list, a map or an alias");
+      node.items[i] = resolve(item);
+    }
+    open.delete(node);
+    if (node.kind === "list") return node;
+    const names = new Set<string>();
+    for (const [name, , key] of listEntries(node)) {
+      if (names.has(name)) fail(key, "DUPLICATE_KEY", `duplicate key: ${shorten(name)}`);
+      names.add(name);
+    }
+    if (names.has("<<")) node.items = [...mergeEntries(node, names)];
+    return node;
+  };
+  return resolve(root);
 }
 
-/** The document's data; aliases that unfold to much more than what is written are an error. */
-export function dataOf(document: Document): { readonly ok: true; readonly data: unknown } | { readonly ok: false } {
-  try {
-    return { ok: true, data: document.toJS() as unknown };
-  } catch (error) {
-    if (error instanceof ReferenceError) return { ok: false };
-    throw error;
-  }
-}
-
-/** Ends early at a limit, which is then in `excess`. */
-function* tokensOf(
-  text: string,
-  most: DocumentLimits,
-  excess: YAMLParseError[],
-  lines?: LineCounter,
-): Generator<CST.Token, void> {
-  const beyond = (at: number, message: string) => void excess.push(errorAt(at, "RESOURCE_EXHAUSTION", message));
-  if (Buffer.byteLength(text) > most.bytes) return beyond(0, `it is larger than ${Math.floor(most.bytes / 1024)} KiB`);
-  const parser = new Parser(lines?.addNewLine);
-  lines?.addNewLine(0);
-  let count = 0;
-  for (const lexeme of new Lexer().lex(text)) {
-    count += 1;
-    if (count > most.tokens) return beyond(parser.offset, `it holds more than ${most.tokens} words and signs`);
-    yield* parser.next(lexeme);
-    if (parser.stack.length > LIMITS.nesting)
-      return beyond(parser.offset, `it is nested more than ${LIMITS.nesting} levels deep`);
-  }
-  yield* parser.end();
-}
-
-/** A key is a name: the node 007 is not the node 7. */
-function keepKeysAsWritten(document: Document): void {
-  visit(document, {
-    Pair: (_, { key }) => {
-      if (isScalar(key) && typeof key.value === "number") key.value = key.source;
-    },
-  });
-}
-
-/** Keys that are twice in their map, and keys that are lists or maps themselves. */
-function badKeys(document: Document): YAMLParseError[] {
-  const errors: YAMLParseError[] = [];
-  visit(document, {
-    Map: (_, { items }) => {
-      const seen = new Set<unknown>();
-      for (const { key } of items) {
-        const at = (key as { range?: [number, number, number] | null } | null)?.range?.[0] ?? 0;
-        if (key !== null && !isScalar(key))
-          errors.push(errorAt(at, "NON_STRING_KEY", "a key is a list, a map or an alias"));
-        else if (seen.has(key?.value)) errors.push(errorAt(at, "DUPLICATE_KEY", "Map keys must be unique"));
-        else seen.add(key?.value);
+/** The map's own keys win, then those of the map that is merged first. */
+function* mergeEntries(map: YamlNode, names: Set<string>): Generator<YamlNode, void> {
+  for (const [name, value, key] of listEntries(map)) {
+    const merged = value.kind === "list" ? value.items : [value];
+    if (name !== "<<" || merged.some(({ kind }) => kind !== "map")) yield* [key, value];
+    else
+      for (const [inner, innerValue, innerKey] of merged.values().flatMap(listEntries)) {
+        if (!names.has(inner)) yield* [innerKey, innerValue];
+        names.add(inner);
       }
-    },
-  });
-  return errors;
+  }
 }
-
-const errorAt = (at: number, code: YAMLParseError["code"], message: string) =>
-  new YAMLParseError([at, at + 1], code, message);

@@ -1,6 +1,7 @@
 import { closeSync, openSync, readSync } from "node:fs";
 import { InputError } from "../errors.ts";
 import { LIMITS } from "../limits.ts";
+import { decodeText } from "./decode-text.ts";
 
 const CHUNK_BYTES = 64 * 1024;
 
@@ -8,14 +9,14 @@ const CHUNK_BYTES = 64 * 1024;
 export function readText(file: string, mostBytes: number = LIMITS.document.bytes): string {
   const wrong = (message: string, fix: string) => new InputError([{ file, line: 0, message, fix }]);
   const chunks: Buffer[] = [];
+  const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
   let length = 0;
   try {
     const handle = openSync(file, "r");
     try {
       for (let read = -1; read !== 0 && length <= mostBytes; length += read) {
-        const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
         read = readSync(handle, chunk);
-        chunks.push(chunk.subarray(0, read));
+        chunks.push(Buffer.from(chunk.subarray(0, read)));
       }
     } finally {
       closeSync(handle);
@@ -30,5 +31,5 @@ export function readText(file: string, mostBytes: number = LIMITS.document.bytes
       `it is larger than ${Math.floor(mostBytes / 1024)} KiB`,
       "no real file needs as much: is it the right one?",
     );
-  return Buffer.concat(chunks).toString("utf8");
+  return decodeText(Buffer.concat(chunks));
 }

@@ -1,16 +1,25 @@
 /**
  * Reads a YAML (or JSON) document against a schema and reports all errors at once, each with its line and what to write instead.
  */
-import { LineCounter } from "yaml";
 import type { z } from "zod";
 import { InputError, type Problem } from "../errors.ts";
 import { type DocumentLimits, LIMITS } from "../limits.ts";
-import { knownKeys } from "./known-keys.ts";
-import { type LineOf, lineFinder } from "./line-finder.ts";
-import { oneOf } from "./nearest.ts";
-import { dataOf, parseYaml } from "./parse-yaml.ts";
+import { isNormalText, normalizeText } from "./decode-text.ts";
+import { fitSchema, knownKeys } from "./fit-schema.ts";
+import { createLineCounter, findPosition } from "./line-finder.ts";
+import { oneOf, shorten } from "./nearest.ts";
+import { parseYaml } from "./parse-yaml.ts";
 import { readText } from "./read-text.ts";
-import { findMisreadText, readAsWritten, restoreText } from "./written-text.ts";
+
+type LineOf = (path: readonly PropertyKey[]) => number;
+
+const forgivingSchemas = new WeakSet<z.ZodType>();
+
+/** Documents of this schema may use other spellings (fit-schema.ts). Not for definitions, which hosts of other versions must read alike. */
+export function allowSpellings<Schema extends z.ZodType>(schema: Schema): Schema {
+  forgivingSchemas.add(schema);
+  return schema;
+}
 
 /** A valid document, with a way to find the line of any part of it. */
 export interface ReadDocument<T> {
@@ -27,8 +36,6 @@ export interface Inspected<T> {
   readonly value: T | null;
   /** The plain data, for checks beyond the schema; null if the YAML itself is invalid. */
   readonly raw: unknown;
-  /** The same with every number as the text that is written, for values whose type the schema does not know. */
-  readonly readWritten?: () => unknown;
   lineOf(path: readonly PropertyKey[]): number;
 }
 
@@ -44,38 +51,40 @@ export function readDocument<T>(
   return { value, file, text, lineOf };
 }
 
+/** A text that is invalid as it stands is read as it looks: so a no-break space in a valid value stays what it is. */
 export function inspectDocument<T>(
   file: string,
   text: string,
   schema: z.ZodType<T>,
   most: DocumentLimits = LIMITS.document,
 ): Inspected<T> {
-  const lines = new LineCounter();
-  const document = parseYaml(text, most, { lines });
-  const lineOf = lineFinder(document, lines);
-  const problems = document.errors.slice(0, LIMITS.problems).map(({ code, pos, message }): Problem => {
-    const line = lines.linePos(pos[0]).line;
-    if (code !== "DUPLICATE_KEY") return { file, line, message, fix: FIXES[code] ?? "fix the YAML" };
-    return { file, line, message: `duplicate key: ${keyAt(text, pos[0])}`, fix: "keep one of them" };
-  });
+  let exact: Inspected<T> | null = inspectText(file, text, schema, most);
+  // With CR alone as line end, a first comment swallows the whole file.
+  if ((exact.problems.length === 0 && Object.keys(exact.raw ?? {}).length > 0) || isNormalText(text)) return exact;
+  // Frees the first reading of a large capture before the second.
+  exact = null;
+  return inspectText(file, normalizeText(text), schema, most);
+}
+
+function inspectText<T>(file: string, text: string, schema: z.ZodType<T>, most: DocumentLimits): Inspected<T> {
+  const { root, errors } = parseYaml(text, most);
+  const lineAt = createLineCounter(text);
+  const lineOf: LineOf = (path) => lineAt(findPosition(root, path));
+  const syntaxFix = errors.length > 0 && /^[ \t]*\/[/*]/m.test(text) ? "begin a comment with #, not with // or /*" : "fix the YAML";
+  const problems = errors
+    .slice(0, LIMITS.problems)
+    .map(({ at, code, message }): Problem => ({ file, line: lineAt(at), message, fix: FIXES[code] ?? syntaxFix }));
+  const refuse = (raw: unknown, all: Problem[]): Inspected<T> => {
+    const nul = text.indexOf("\0");
+    return { problems: nul < 0 ? all : [{ file, line: lineAt(nul), ...NOT_TEXT }], value: null, raw, lineOf };
+  };
   // A duplicate key leaves the rest readable; any other error does not.
-  if (document.errors.some((error) => error.code !== "DUPLICATE_KEY"))
-    return { problems, value: null, raw: null, lineOf };
-  const read = dataOf(document);
-  if (!read.ok)
-    return { problems: [{ file, line: 1, ...TOO_MANY_ALIASES }, ...problems], value: null, raw: null, lineOf };
-  const raw = read.data;
-  const readWritten = (): unknown => readAsWritten(document);
-  let result = schema.safeParse(raw, { reportInput: true });
-  const misread = findMisreadText(result.error?.issues ?? []);
-  if (misread.length > 0) {
-    restoreText(raw, readWritten(), misread);
-    result = schema.safeParse(raw, { reportInput: true });
-  }
-  if (result.success) return { problems, value: result.data, raw, readWritten, lineOf };
-  const issues = result.error.issues.slice(0, LIMITS.problems);
-  const wrong = issues.flatMap((issue) => explain(issue, file, lineOf, schema));
-  return { problems: [...problems, ...wrong], value: null, raw, readWritten, lineOf };
+  if (errors.some((error) => error.code !== "DUPLICATE_KEY")) return refuse(null, problems);
+  const raw = fitSchema(root, schema, forgivingSchemas.has(schema));
+  const result = schema.safeParse(raw, { reportInput: true });
+  if (result.success) return { problems, value: result.data, raw, lineOf };
+  const wrong = result.error.issues.values().flatMap((issue) => explain(issue, file, lineOf, schema));
+  return refuse(raw, [...problems, ...wrong.take(LIMITS.problems)]);
 }
 
 /** Reads the file as well; an unreadable file is reported like other invalid input. */
@@ -86,17 +95,25 @@ export function readDocumentFile<T>(file: string, schema: z.ZodType<T>): ReadDoc
 const FIXES: Readonly<Record<string, string>> = {
   RESOURCE_EXHAUSTION: "no real file needs as much: is it the right one?",
   NON_STRING_KEY: "write a text as key",
+  DUPLICATE_KEY: "keep one of them",
+  MULTIPLE_DOCS: "put each in a file of its own: one cluster a file",
+  ALIASES: "write fewer of them",
+  BAD_ALIAS: "define it with &NAME first, or quote a text that begins with *",
+  TAB_AS_INDENT: "indent with spaces",
 };
-const TOO_MANY_ALIASES = { message: "its aliases repeat too much", fix: "write fewer of them" };
+const NOT_TEXT = {
+  message: "it has NUL bytes: it is binary, UTF-32, or a mix of encodings",
+  fix: "save it as plain text in UTF-8",
+};
 
 function explain(issue: z.core.$ZodIssue, file: string, lineOf: LineOf, schema: z.core.$ZodType): Problem[] {
-  const where = issue.path.length > 0 ? issue.path.map(String).join(".") : "the document";
+  const where = issue.path.length > 0 ? issue.path.map(String).map(shorten).join(".") : "the document";
   switch (issue.code) {
     case "unrecognized_keys":
       return issue.keys.slice(0, LIMITS.problems).map((key) => ({
         file,
         line: lineOf([...issue.path, key]),
-        message: `unknown key "${key}" in ${where}`,
+        message: `unknown key "${shorten(key)}" in ${where}`,
         fix: hint(issue) ?? rightKey(key, knownKeys(schema, issue.path)),
       }));
     case "invalid_type": {
@@ -125,6 +142,8 @@ function explain(issue: z.core.$ZodIssue, file: string, lineOf: LineOf, schema: 
         },
       ];
     case "invalid_union":
+      if (issue.errors.length === 0)
+        return [{ file, line: lineOf(issue.path), message: `${where}: ${issue.message}`, fix: "correct it" }];
       return nearest(issue).flatMap((inner) =>
         explain({ ...inner, path: [...issue.path, ...inner.path] } as z.core.$ZodIssue, file, lineOf, schema),
       );
@@ -156,23 +175,16 @@ function describe(input: unknown): string {
   if (input === null) return "empty";
   if (Array.isArray(input)) return "a list";
   if (typeof input === "object") return "a map";
-  return typeof input === "number" ? String(input) : JSON.stringify(input);
+  return typeof input === "number" ? String(input) : JSON.stringify(typeof input === "string" ? shorten(input) : input);
 }
 
 const article = (expected: string) =>
   ({
     record: "a map",
     object: "a map",
-    array: "a list",
+    array: "a list: [a, b]",
     string: "a text",
     number: "a number",
     boolean: "true or false",
     int: "a whole number",
   })[expected] ?? expected;
-
-/** Enough to find it. */
-const KEY_SHOWN = 100;
-
-function keyAt(text: string, offset: number): string {
-  return /^[^\s:]+/.exec(text.slice(offset, offset + KEY_SHOWN))?.[0] ?? "?";
-}

@@ -2,7 +2,7 @@
  * Parses the machine formats of `patronictl list`: -f json, -f yaml, -f tsv. Rows differ in shape: a key exists only if it has a value.
  */
 import { parseJson } from "../document/parse-json.ts";
-import { dataOf, parseYaml } from "../document/parse-yaml.ts";
+import { parseYaml, toData } from "../document/parse-yaml.ts";
 import { LIMITS } from "../limits.ts";
 import { columnName, type Row } from "./ascii-table.ts";
 import { isMemberHeader } from "./patroni-member.ts";
@@ -19,7 +19,7 @@ export function readMachineRows(lines: readonly string[]): Row[] | null {
 }
 
 /** How a list begins in JSON, in YAML and as tab-separated values. */
-const BEGINNING = /^(?:\[\s*(?:\{\s*(?:"|$)|\]|$)|- (?:\{|[\w ]+:)|(?:\S[^\t]*\t)?Member\t)/;
+const BEGINNING = /^(?:\[\s*(?:\{\s*(?:"|$)|\]|$)|- (?:\{|[\w ]+:))|(?:^|\t) *Member *\t/i;
 
 /** Python's log format as Patroni configures it: `2023-01-13 14:59:59,465 - WARNING - text`. */
 const LOG_LINE = /^\s*\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d\S*\s+(?:-\s*)?[A-Z]+\b/;
@@ -34,9 +34,8 @@ function parsedJson(text: string): unknown {
 
 /** Every scalar stays text as written. */
 function parsedYaml(text: string): unknown {
-  const document = parseYaml(text, LIMITS.clusterFile, { schema: "failsafe" });
-  const read = document.errors.length > 0 ? null : dataOf(document);
-  return read?.ok ? read.data : null;
+  const { root, errors } = parseYaml(text, LIMITS.listedYaml, "failsafe");
+  return errors.length > 0 ? null : toData(root);
 }
 
 function rowsOf(value: unknown): Row[] | null {
@@ -62,5 +61,7 @@ function tsvRows(data: readonly string[]): Row[] | null {
   if (!isMemberHeader(columns)) return null;
   const rows = lines.map((line) => line.split("\t").map((cell) => cell.trim()));
   if (rows.some((cells) => cells.length > columns.length)) return null;
+  // Thousands of columns over thousands of short lines are no table, and would fill the memory.
+  if (rows.length * columns.length > data.join().length) return null;
   return rows.map((cells) => new Map(columns.map((column, i) => [column, cells[i] ?? ""])));
 }

@@ -8,6 +8,7 @@ import type { ParseResult } from "./parser.ts";
 import { isMemberHeader, memberOf, type PatroniMember } from "./patroni-member.ts";
 import { readMachineRows } from "./patronictl-machine.ts";
 import { sanitizeLines } from "./sanitize.ts";
+import { firstOutputLine } from "./first-output-line.ts";
 
 export type { PatroniMember } from "./patroni-member.ts";
 
@@ -28,7 +29,7 @@ export function readPatronictl(raw: RawOutput): ParseResult<PatroniList> {
   if (tables.length > 0) return fromTables(tables);
   const rows = readMachineRows(lines);
   if (rows !== null) return fromRows(rows);
-  return { ok: false, reason: `no member table in the output (exit ${raw.exit}): ${firstLine(raw)}` };
+  return { ok: false, reason: `no member table in the output (exit ${raw.exit}): ${firstOutputLine(raw)}` };
 }
 
 function fromTables(tables: readonly AsciiTable[]): ParseResult<PatroniList> {
@@ -39,7 +40,10 @@ function fromTables(tables: readonly AsciiTable[]): ParseResult<PatroniList> {
   if (!table) return { ok: false, reason: "no member table in the output" };
   if (table.broken) return { ok: false, reason: `the member table is broken off: ${table.broken}` };
   const systemId = /\((\d{10,20})\)/.exec(table.title ?? "")?.[1] ?? null;
-  const paused = table.footer.some((line) => /^\s*maintenance mode:\s*on\b/i.test(line));
+  const modes = table.footer.filter((line) => /^\W*maintenance.{0,12}mode/i.test(line));
+  const paused = modes.some((line) => /mode\W+on\b/i.test(line));
+  if (!paused && modes.some((line) => !/mode\W+off\b/i.test(line)))
+    return { ok: false, reason: "the line about maintenance mode says neither on nor off" };
   return listed({ cluster: clusterOf(table), systemId, paused, members: table.rows.map(memberOf) });
 }
 
@@ -60,12 +64,3 @@ function listed(value: PatroniList): ParseResult<PatroniList> {
 }
 
 const severalClusters = (names: readonly string[]) => `the list is of several clusters: ${names.join(", ")}`;
-
-/** Long enough for a cause, short enough for one line of a status. */
-const QUOTE_CHARS = 200;
-
-function firstLine(raw: RawOutput): string {
-  const line = [raw.stderr, raw.stdout].flatMap(sanitizeLines).find((text) => text.trim() !== "");
-  if (line === undefined) return "nothing was printed";
-  return [...line.trim()].slice(0, QUOTE_CHARS).join("");
-}

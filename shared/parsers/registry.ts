@@ -2,6 +2,9 @@
  * All parsers of command output by name: the shared ones and those of bundled products. A definition's probe names one.
  * A parser must never guess: what it cannot read is unknown.
  */
+
+import { normalizeText } from "../document/decode-text.ts";
+import { explainTooDense } from "../document/output-size.ts";
 import { bundledReaders } from "./bundled-readers.ts";
 import { readControldata } from "./controldata.ts";
 import { readFields } from "./fields.ts";
@@ -29,9 +32,18 @@ const shared: Readonly<Record<string, Parser>> = {
   text: readPlainText,
 };
 
-export const parsers: Readonly<Record<string, Parser>> = mergeParsers([
-  { from: "shared/parsers", readers: shared },
-  ...bundledReaders,
-]);
+const all = mergeParsers([{ from: "shared/parsers", readers: shared }, ...bundledReaders]);
+
+/** Each reads the text as it looks, because output is also pasted from web pages and tickets. */
+export const parsers: Readonly<Record<string, Parser>> = Object.fromEntries(
+  Object.entries(all).map(([name, parse]): [string, Parser] => [
+    name,
+    (raw) => {
+      const [stdout, stderr] = [normalizeText(raw.stdout), normalizeText(raw.stderr)];
+      const reason = explainTooDense(stdout) ?? explainTooDense(stderr);
+      return reason === null ? parse({ ...raw, stdout, stderr }) : { ok: false, reason };
+    },
+  ]),
+);
 
 export const parserNames = Object.keys(parsers);

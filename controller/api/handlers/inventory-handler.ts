@@ -1,5 +1,6 @@
 /** Handles calls about clusters, hosts and products. */
 
+import { warnOfNearAgents, warnOfTwinHosts } from "../../../shared/cluster/names.ts";
 import { unary } from "../../../shared/grpc/handlers.ts";
 import type { FleetHandlers } from "../../../shared/wire/generated/muster/controller/v1/Fleet.ts";
 import type { HostInfoInput } from "../../../shared/wire/generated/muster/controller/v1/HostInfo.ts";
@@ -44,7 +45,13 @@ export function inventoryCalls({
           requireFields({ file, who });
           const { known, changed } = await orchestrator.apply(file, text, who);
           const needs = needsOf(orchestrator.clusters().map(({ cluster }) => cluster));
-          return { cluster: clusterInfo(known), changed, says: unknownNeeds(needs, [known.cluster.name]) };
+          const hosts = known.cluster.nodes.map(({ host }) => host);
+          const says = [
+            ...unknownNeeds(needs, [known.cluster.name]),
+            ...warnOfTwinHosts(known.cluster),
+            ...warnOfNearAgents(hosts, orchestrator.observations.agents),
+          ];
+          return { cluster: clusterInfo(known), changed, says };
         }),
       onFault,
     ),

@@ -8,7 +8,7 @@ import type { StartRunResponseInput } from "../../../shared/wire/generated/muste
 import { latestObservations } from "../../observations/observation-store.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import type { Plan, PlanOptions } from "../../plan/plan-types.ts";
-import { withRunOptions } from "../../plan/run-options.ts";
+import { resolvePlanOptions, withRunOptions } from "../../plan/run-options.ts";
 import { runbookWork } from "../../plan/runbook/runbook-work.ts";
 import { shownValue } from "../../plan/runbook/typed-command.ts";
 import { typicalDuration } from "../../run/earlier/typical-duration.ts";
@@ -56,7 +56,9 @@ export function refusedWhileOccupied(orchestrator: OrchestratorApi, plan: Plan):
 function viewOf(context: ApiContext, known: KnownCluster, plan: Plan, options: PlanOptions, byHand = false) {
   const { definition } = known;
   const cluster = withRunOptions(known.cluster, definition, options.set);
-  const hand = byHand ? { byHand: byHandNow(context, { ...known, cluster }, plan, options) } : {};
+  const hand = byHand
+    ? { byHand: byHandNow(context, { ...known, cluster }, plan, resolvePlanOptions(cluster, definition, options)) }
+    : {};
   return planView(plan, cluster, definition, { ...aboutPlan(context, { ...known, cluster }, plan), ...hand });
 }
 

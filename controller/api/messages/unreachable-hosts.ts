@@ -1,4 +1,6 @@
 /** Finds hosts that have never reported, and says what to do: NATS may listen on loopback only, or they have not joined. */
+
+import { warnOfNearAgents } from "../../../shared/cluster/names.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 
 type Asked = Pick<OrchestratorApi, "busIsLocal" | "clusters" | "observations" | "name">;
@@ -33,7 +35,9 @@ export function joiningAdvice(orchestrator: Asked): string[] {
   const [first, ...others] = neverSeen(orchestrator);
   if (first === undefined) return [];
   const hosts = others.length === 0 ? first : `${first} and ${others.length} more`;
+  const declared = orchestrator.clusters().flatMap(({ cluster }) => cluster.nodes.map(({ host }) => host));
   return [
+    ...warnOfNearAgents(declared, orchestrator.observations.agents),
     `${hosts} never reported. A host that has not joined the fleet yet: muster host add ${first}`,
     "One that has: systemctl status muster-agent there says what it waits for.",
   ];

@@ -13,6 +13,7 @@ import { MusterError, NotLeaderError } from "../../../shared/errors.ts";
 import { channel, fromServiceError } from "../../../shared/grpc/channel.ts";
 import { isSocket } from "../../../shared/grpc/unix-socket.ts";
 import { Certificates } from "../../../shared/identity/certificates.ts";
+import { LIMITS } from "../../../shared/limits.ts";
 import { FleetClient } from "../../../shared/wire/fleet-client.ts";
 import type { RequestOf, ResponseOf, StreamMethod, UnaryMethod } from "../../../shared/wire/fleet-methods.ts";
 
@@ -62,7 +63,11 @@ export function openSession(
     const known = clients.get(at);
     if (known) return known;
     const follows = !secured && isSocket(address) && !isSocket(at);
-    const client = new FleetClient(...channel(at, follows ? securedBy(await own()) : secured));
+    const [target, credentials, options] = channel(at, follows ? securedBy(await own()) : secured);
+    const client = new FleetClient(target, credentials, {
+      ...options,
+      "grpc.max_receive_message_length": LIMITS.responseBytes,
+    });
     clients.set(at, client);
     return client;
   };

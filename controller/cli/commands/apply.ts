@@ -2,6 +2,7 @@
 import { resolve } from "node:path";
 import type { Command } from "commander";
 import { readText } from "../../../shared/document/read-text.ts";
+import { LIMITS } from "../../../shared/limits.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import type { RunCommand } from "../context/cli-context.ts";
 import { currentUser } from "../context/current-user.ts";
@@ -17,7 +18,7 @@ export function addApply(program: Command, act: RunCommand): void {
   examples(command, [["muster apply -f bi-prod.yaml", "from now on Muster uses this file for bi-prod"]]);
   command.action((flags: { readonly file: string }, self: Command) =>
     act(self, async (context) => {
-      const text = readText(flags.file);
+      const text = readText(flags.file, LIMITS.clusterFile.bytes);
       const { cluster, changed, says } = await (await context.fleet()).call("Apply", {
         file: resolve(flags.file),
         text,

@@ -73,7 +73,8 @@ function setOf(flags: PlanFlags): Record<string, unknown> {
 
 function typedValue(text: string): unknown {
   if (text === "true" || text === "false") return text === "true";
-  return /^-?\d+(\.\d+)?$/.test(text) ? Number(text) : text;
+  // 007 and 1.10 stay text until the type of the option is known.
+  return /^-?\d+(\.\d+)?$/.test(text) && String(Number(text)) === text ? Number(text) : text;
 }
 
 export const listed = (value: string, previous: readonly string[] = []): string[] => [...previous, value];

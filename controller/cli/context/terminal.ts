@@ -1,6 +1,7 @@
 /** The terminal: output, width, input and signals. Tests replace it. */
 import type { Clock } from "../../../shared/clock.ts";
 import { systemClock } from "../../../shared/clock.ts";
+import { decodeText } from "../../../shared/document/decode-text.ts";
 import type { TextStyle } from "../output/text/style.ts";
 import { onInterrupt } from "./interrupt.ts";
 import { ask, askLine, canAsk, writeToTerminal } from "./prompt.ts";
@@ -77,7 +78,7 @@ async function readAll(mostBytes: number): Promise<string> {
     if (size > mostBytes) throw new RangeError(`more than ${mostBytes} bytes`);
     chunks.push(chunk);
   }
-  return Buffer.concat(chunks).toString("utf8");
+  return decodeText(Buffer.concat(chunks));
 }
 
 const columnsOf = (env: NodeJS.ProcessEnv) => (/^\d+$/.test(env.COLUMNS ?? "") ? Number(env.COLUMNS) : undefined);

@@ -3,10 +3,12 @@ import { existsSync, readdirSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { loadCluster } from "../../../shared/cluster/load-cluster.ts";
 import { missingKeys } from "../../../shared/cluster/missing-keys.ts";
+import { warnOfTwinHosts } from "../../../shared/cluster/names.ts";
 import { toBePinned } from "../../../shared/definition/host-options.ts";
 import { readDefinition, writtenDefinition } from "../../../shared/definition/load-definition.ts";
 import { findUnreadable } from "../../../shared/definition/validation/expressions.ts";
-import { parseYaml } from "../../../shared/document/parse-yaml.ts";
+import { normalizeText } from "../../../shared/document/decode-text.ts";
+import { listEntries, parseYaml } from "../../../shared/document/parse-yaml.ts";
 import { readText } from "../../../shared/document/read-text.ts";
 import { InputError } from "../../../shared/errors.ts";
 import { LIMITS } from "../../../shared/limits.ts";
@@ -32,7 +34,7 @@ export interface Checked {
 
 /** Throws InputError with every problem. */
 export function checkFile(file: string): Checked {
-  const text = readText(file);
+  const text = readText(file, LIMITS.clusterFile.bytes);
   if (isDefinition(text)) {
     const definition = readDefinition(file, text);
     const { product, digest, procedures, roles } = definition;
@@ -50,7 +52,11 @@ export function checkFile(file: string): Checked {
   if (problems.length > 0) throw new InputError(problems);
   const hosts = new Set(cluster.nodes.map((node) => node.host)).size;
   const says = `valid cluster file: ${cluster.name}, ${cluster.product}, ${cluster.nodes.length} nodes on ${hosts} hosts`;
-  const warnings = [...withoutSpare(cluster, definition), ...toBePinned(definition, cluster.options)];
+  const warnings = [
+    ...warnOfTwinHosts(cluster),
+    ...withoutSpare(cluster, definition),
+    ...toBePinned(definition, cluster.options),
+  ];
   return { file, kind: "cluster", name: cluster.name, digest: cluster.fileDigest, says, warnings };
 }
 
@@ -76,6 +82,6 @@ function ifValid(file: string, definitions: Definitions) {
 
 /** Detects keys that only a definition has. Broken YAML is parsed as far as possible. */
 export function isDefinition(text: string): boolean {
-  const document = parseYaml(text, LIMITS.document);
-  return !document.has("cluster") && ["procedures", "probes", "actions", "conditions"].some((key) => document.has(key));
+  const keys = new Set(listEntries(parseYaml(normalizeText(text), LIMITS.document).root).map(([name]) => name));
+  return !keys.has("cluster") && ["procedures", "probes", "actions", "conditions"].some((key) => keys.has(key));
 }

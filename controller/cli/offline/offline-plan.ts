@@ -13,7 +13,7 @@ import { loadCapture } from "../../plan/capture-file.ts";
 import { captureReader } from "../../plan/capture-reader.ts";
 import { plan } from "../../plan/create-plan.ts";
 import { noFacts, type PlanOptions, type PlanRequest } from "../../plan/plan-types.ts";
-import { withRunOptions } from "../../plan/run-options.ts";
+import { resolvePlanOptions, withRunOptions } from "../../plan/run-options.ts";
 import { runbookWork } from "../../plan/runbook/runbook-work.ts";
 import { shownValue } from "../../plan/runbook/typed-command.ts";
 import { knownProducts } from "./known-products.ts";
@@ -39,7 +39,7 @@ export function offlinePlan(request: OfflineRequest): PlanMessage {
     readObservation: capture ? captureReader(capture, definition) : noObservations,
     probing: capture ? "capture" : "none",
     facts: noFacts,
-    options: request.options,
+    options: resolvePlanOptions(cluster, definition, request.options),
   };
   const made = plan(asked);
   const byHand = request.byHand ? { byHand: runbookWork(made, asked) } : {};

@@ -9,6 +9,7 @@ import type { Definition, DefinitionFile } from "../../../shared/definition/sche
 import type { ReadDocument } from "../../../shared/document/read.ts";
 import { readText } from "../../../shared/document/read-text.ts";
 import { InputError } from "../../../shared/errors.ts";
+import { LIMITS } from "../../../shared/limits.ts";
 import { UsageError } from "../context/usage-error.ts";
 import { isDefinition } from "../offline/check-file.ts";
 import { knownProducts } from "../offline/known-products.ts";
@@ -25,7 +26,7 @@ export interface Subject {
 
 /** `file`: a definition, or a cluster file. Throws InputError with every problem, and UsageError. */
 export function subjectOf(file: string, name: string | undefined): Subject {
-  const text = readText(file);
+  const text = readText(file, LIMITS.clusterFile.bytes);
   if (isDefinition(text)) return alone(file, text, name ?? hostname());
   const { cluster, definition } = loadCluster(file, knownProducts(file));
   const written = writtenDefinition(definition.file, readText(definition.file));

@@ -8,7 +8,7 @@ import type { HeldDefinitions } from "../../../shared/products/held-definitions.
 import type { GivenApproval } from "../../approvals/approval-events.ts";
 import type { Lease } from "../../leadership/lease.ts";
 import type { Facts, Plan } from "../../plan/plan-types.ts";
-import { withRunOptions } from "../../plan/run-options.ts";
+import { resolvePlanOptions, withRunOptions } from "../../plan/run-options.ts";
 import type { UnstampedEvent } from "../../run/decide/decision.ts";
 import type { Run } from "../../run/model/run.ts";
 import type { ClusterRegistry, KnownCluster } from "../../store/cluster-registry.ts";
@@ -154,7 +154,7 @@ export class RunStarter {
       reason,
       ticket,
       onPause,
-      options,
+      options: resolvePlanOptions(cluster, definition, options),
       owed: debts,
       ...(order ? { order } : {}),
       ...(key === undefined ? {} : { key }),

@@ -1,6 +1,6 @@
 /** Discovers roles: agents probe their hosts as if each were a node of every role of the product. */
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
-import { resolveOptions } from "../../../shared/definition/options.ts";
+import { readOptionValues, resolveOptions } from "../../../shared/definition/options.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { agentPresence } from "../../observations/agent-presence.ts";
@@ -25,7 +25,7 @@ export async function liveDiscovery(
   definition: Definition,
   request: DiscoveryRequest,
 ): Promise<readonly DiscoveredHost[]> {
-  const options = resolveOptions(definition, request.options);
+  const options = resolveOptions(definition, readOptionValues(definition, request.options));
   if (!options.ok)
     throw new MusterError("bad-input", options.problems.map(({ message, fix }) => `${message}: ${fix}`).join("; "));
   if (Object.keys(definition.discover).length === 0)

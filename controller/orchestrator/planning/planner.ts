@@ -2,6 +2,7 @@
 
 import type { Clock } from "../../../shared/clock.ts";
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
+import { warnOfNearAgents } from "../../../shared/cluster/names.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { VERSION } from "../../../shared/version.ts";
@@ -12,7 +13,7 @@ import type { DiscoveredHost } from "../../observations/discover-roles.ts";
 import type { ObservationStore } from "../../observations/observation-store.ts";
 import { versionGaps } from "../../observations/upgrades/version-gap.ts";
 import type { Facts, Plan, PlanOptions } from "../../plan/plan-types.ts";
-import { withRunOptions } from "../../plan/run-options.ts";
+import { resolvePlanOptions, withRunOptions } from "../../plan/run-options.ts";
 import type { ClusterRegistry } from "../../store/cluster-registry.ts";
 import type { Leadership } from "../leadership.ts";
 import type { DiscoveryRequest } from "../orchestrator-api.ts";
@@ -69,16 +70,20 @@ export class Planner {
     clusters.review(name);
     const known = clusters.get(name);
     const forRun = { ...known, cluster: withRunOptions(known.cluster, known.definition, options.set) };
-    const plan = await planWithDependencyCheck(planning, forRun, { verb, options, handled });
+    const plan = await planWithDependencyCheck(planning, forRun, {
+      verb,
+      options: resolvePlanOptions(known.cluster, known.definition, options),
+      handled,
+    });
     const hosts = known.cluster.nodes.map(({ host }) => host);
     const { product, file, warnings = [] } = known.definition;
-    const used = known.cluster.nodes.flatMap((node) => (options.without.includes(node.name) ? [] : node.host));
+    const used = known.cluster.nodes.flatMap((node) => (plan.without.includes(node.name) ? [] : node.host));
     const invalid = refuseInvalidDefinition(product, this.#dependencies.definitions, observations, used);
     return {
       ...plan,
       // Other refusals would come from a definition that the user has replaced.
       refused: invalid.length > 0 ? invalid : plan.refused,
-      warnings: [...plan.warnings, ...warnings.map((warning) => `${file}: ${warning}`)],
+      warnings: [...warnOfNearAgents(hosts, observations.agents), ...plan.warnings, ...warnings.map((warning) => `${file}: ${warning}`)],
       notes: [...notNewest(known), ...versionGaps(observations, hosts, VERSION), ...plan.notes],
     };
   }

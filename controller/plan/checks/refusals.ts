@@ -1,5 +1,6 @@
 /** Collects all refusals of a plan at once, each with what would make it pass and which flag overrides it. */
 import { type ClusterNode, findNode } from "../../../shared/cluster/cluster.ts";
+import { suggestNodes } from "../../../shared/cluster/names.ts";
 import { unknownMembers } from "../../observations/bindings.ts";
 import { evaluateOnNode, ROLL_CALL_PROBE } from "../../observations/node-evaluation.ts";
 import { type ClusterSnapshot, evaluateState, goalOf, isSeenFalse, moving } from "../node-states.ts";
@@ -52,8 +53,8 @@ function invalidNames({ cluster, definition, options, verb }: PlanRequest, phase
   const procedure = definition.procedures[verb];
   const each = procedure && "phases" in procedure ? procedure.each : undefined;
   const unknown = [
-    ...options.without.filter((name) => !declared(name)).map((name) => noSuchNode("--without", name)),
-    ...nodes.filter((name) => !declared(name)).map((name) => noSuchNode("--nodes", name)),
+    ...options.without.filter((name) => !declared(name)).map((name) => noSuchNode("--without", name, cluster)),
+    ...nodes.filter((name) => !declared(name)).map((name) => noSuchNode("--nodes", name, cluster)),
   ];
   if (nodes.length > 0 && !each) return [...unknown, noSelection(verb)];
   const left = nodes.filter((name) => declared(name) && !phases.some((phase) => touches(phase, name)));
@@ -182,9 +183,9 @@ const notRolled = (verb: string, name: string): Refusal => ({
   override: null,
 });
 
-const noSuchNode = (flag: string, name: string): Refusal => ({
+const noSuchNode = (flag: string, name: string, cluster: PlanRequest["cluster"]): Refusal => ({
   rule: "no-such-node",
-  message: `${flag} ${name}: the cluster has no such node`,
+  message: `${flag} ${name}: the cluster has no such node${suggestNodes(cluster, name)}`,
   passesWhen: "it names a declared node",
   override: null,
 });

@@ -1,3 +1,4 @@
+import { randomBytes } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { expect, test } from "vitest";
 import { JOURNAL_STREAM } from "../../../controller/journal/streams.ts";
@@ -18,10 +19,18 @@ test("an event is in the stream and in the file once append has resolved, with t
   expect(stored).toMatchObject({ log: RUN, n: 1, event: event(1), by: { epoch: 7 } });
 });
 
-test("an event longer than NATS takes is refused with those around it, and the next one is written", async () => {
+test("an event longer than NATS takes is compressed", async () => {
   const journal = await open();
   await journal.begin(1);
-  const long = { type: "paused", reason: "x".repeat(1_000_000) };
+  const long = { type: "paused", reason: "é".repeat(1_000_000) };
+  expect(await journal.append(RUN, 1, long)).toBe("written");
+  expect(await journal.recount(RUN)).toEqual([long]);
+});
+
+test("an event that is too long even then is refused with those around it, and the next one is written", async () => {
+  const journal = await open();
+  await journal.begin(1);
+  const long = { type: "paused", reason: randomBytes(1_000_000).toString("base64") };
   await expect(journal.append(RUN, 1, event(1), long)).rejects.toMatchObject({ code: "bad-input" });
   expect(await journal.append(RUN, 1, event(2))).toBe("written");
   expect(await events(journal)).toEqual([event(2)]);

@@ -30,7 +30,7 @@ test("a wrong key hides no wrong role: all errors are reported at once, sorted b
   ].join("\n");
   expect(problemsOf(text)).toEqual([
     "1: cluster: use lower-case letters, digits and hyphens, at most 63",
-    "3: a AtScale cluster needs a coordinator, and this has 0",
+    "3: AtScale needs at least 1 coordinator, and this cluster has 0",
     '4: unknown key "hots" in nodes.c1',
     '4: node c1 has the unknown role "coordinater"',
     "6: duplicate key: e1",
@@ -40,10 +40,10 @@ test("a wrong key hides no wrong role: all errors are reported at once, sorted b
 });
 
 test.each([
-  ["no coordinator", "e1: { roles: [engine] }", ["3: a AtScale cluster needs a coordinator, and this has 0"]],
-  ["no engine", "c1: { roles: [coordinator] }", ["3: a AtScale cluster needs a engine, and this has 0"]],
+  ["no coordinator", "e1: { roles: [engine] }", ["3: AtScale needs at least 1 coordinator, and this cluster has 0"]],
+  ["no engine", "c1: { roles: [coordinator] }", ["3: AtScale needs at least 1 engine, and this cluster has 0"]],
   ["no roles", "c1: { roles: [] }", ["4: nodes.c1.roles: name at least one role"]],
-  ["roles of the wrong type", "c1: { roles: engine }", ['4: nodes.c1.roles is "engine"']],
+  ["roles of the wrong type", "c1: { roles: engine database }", ['4: nodes.c1.roles is "engine database"']],
   ["an empty node", "c1:", ["4: nodes.c1 is empty"]],
 ])("a cluster with %s is refused", (_, node, expected) => {
   expect(problemsOf(`cluster: bi\nproduct: atscale\nnodes:\n  ${node}`)).toEqual(expected);

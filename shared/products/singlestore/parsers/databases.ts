@@ -49,7 +49,7 @@ function cellsOf(stdout: string): ParseResult<Cells[]> | null {
 /** Reads from the header line on. Every line below it must have a cell for each column; a truncated one does not. */
 function tabbed(stdout: string): ParseResult<Cells[]> | null {
   const lines = sanitizeLines(stdout).map((line) => line.split("\t"));
-  const begin = lines.findIndex((cells) => squashed(cells[0] ?? "") === "database" && cells.length > 1);
+  const begin = lines.findIndex((cells) => cells.length > 1 && cells.some((cell) => squashed(cell) === "database"));
   if (begin < 0) return null;
   const columns = (lines[begin] ?? []).map(squashed);
   const rows = lines.slice(begin + 1).filter((cells) => cells.some((cell) => cell.trim() !== ""));
