@@ -22,6 +22,8 @@ export const PROBE_LOST_MS = 20_000;
 export const RUN_HEARTBEAT_MS = 5_000;
 /** Heartbeat interval of idle hosts: `status` is then at most 90 s old. */
 export const IDLE_HEARTBEAT_MS = 30_000;
+/** Calls begun in one turn of the event loop. Connecting to thousands of hosts at once would delay the leader's heartbeat beyond its lease. */
+const HOSTS_PER_TURN = 64;
 
 export interface WantedProbes {
   readonly node: string;
@@ -98,7 +100,13 @@ export class ProbeScheduler {
       for (const probe of open) this.#mark(cluster.name, node, probe, floor);
       due.set(host, [...(due.get(host) ?? []), { node, probes: open, floor }]);
     }
-    for (const [host, looks] of due) void this.#send(cluster, definition, host, looks, beatMs, mode);
+    const sendAll = async (): Promise<void> => {
+      for (const [i, [host, looks]] of [...due].entries()) {
+        if (i > 0 && i % HOSTS_PER_TURN === 0) await this.#dependencies.clock.sleep(1);
+        void this.#send(cluster, definition, host, looks, beatMs, mode);
+      }
+    };
+    void sendAll();
     return nextMs;
   }
 

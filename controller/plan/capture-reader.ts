@@ -7,6 +7,8 @@ import type { Definition, ProbeDefinition } from "../../shared/definition/schema
 import { normalizeText } from "../../shared/document/decode-text.ts";
 import { explainTooDense } from "../../shared/document/output-size.ts";
 import { parseJson } from "../../shared/document/parse-json.ts";
+import { LIMITS } from "../../shared/limits.ts";
+import { memoizeLast } from "../../shared/memoize-last.ts";
 import { yieldOf } from "../../shared/parsers/parser.ts";
 import { parsers } from "../../shared/parsers/registry.ts";
 import { httpBody } from "../../shared/state/http-body.ts";
@@ -26,11 +28,14 @@ export function captureReader(capture: Capture, definition: Definition): Observa
       return { seen: false, why: "cannot-ask", reason: `${probe} of ${node}: a check of this kind needs an agent` };
     if (!raw || !declared)
       return { seen: false, why: "not-looked", reason: `${probe} of ${node} is not in the capture` };
-    const read = readRaw(declared, raw);
+    const read = raw.stdout.length > LIMITS.bodyBytes ? readLong(capture, declared, raw) : readRaw(declared, raw);
     if (!read.ok) return { seen: false, why: "unknown", reason: `${probe} of ${node}: ${read.reason}` };
     return { seen: true, value: read.value, ageMs: null, id: `capture:${node}/${probe}` } satisfies Reading;
   };
 }
+
+/** A plan reads each output many times. Keeping the values of all long ones would fill the memory. */
+const readLong = memoizeLast((_: Capture, probe: ProbeDefinition, raw: RawOutput): ReadRaw => readRaw(probe, raw));
 
 type ReadRaw = { readonly ok: true; readonly value: unknown } | { readonly ok: false; readonly reason: string };
 

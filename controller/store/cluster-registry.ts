@@ -141,7 +141,11 @@ export class ClusterRegistry {
     if (!known) return false;
     const wanted = this.#wanted(known.cluster);
     if (wanted.digest === known.definition.digest && String(wanted.behind) === String(known.behind)) return false;
-    const read = this.#read(name, { ...known, file: `${name}.yaml` });
+    // During an upgrade this is reached once for each host, and a large file takes a second to read.
+    const read =
+      wanted.digest === known.definition.digest
+        ? { ...known, behind: wanted.behind }
+        : this.#read(name, { ...known, file: `${name}.yaml` });
     this.known.set(name, { ...known, ...read });
     const { product } = known.cluster;
     const [before, now] = [known.definition.digest, read.definition.digest];

@@ -63,7 +63,8 @@ const read = memoizeLast((definitions: Definitions, file: string, text: string, 
 function validateCluster(definitions: Definitions, file: string, text: string, fileDigest: string): Read {
   const document = inspectDocument(file, text, clusterFileSchema, LIMITS.clusterFile);
   const written = partialCluster(document.raw);
-  const product = written.product && readName(written.product, [...definitions.keys()]);
+  const product =
+    written.product && readName(written.product, [...definitions.keys(), ...(definitions.invalid?.keys() ?? [])]);
   const definition = product === null ? undefined : definitions.get(product);
   const roles = Object.keys(definition?.roles ?? {});
   const readRoles = <Node extends { readonly roles: readonly string[] }>(node: Node): Node => ({

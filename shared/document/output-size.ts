@@ -15,6 +15,7 @@ export function explainTooDense(output: string): string | null {
   if (output.length <= LIMITS.outputBytes) return null;
   let cost = 0;
   for (let at = 0; at < output.length && cost <= MOST_COST; at += 1) {
+    if (output.charCodeAt(at) >= COSTS.length || COSTS[output.charCodeAt(at)] === 0) continue;
     const char = output[at];
     if (char === "\n" && output[at - 1] === char) cost += BLANK_LINE_COST;
     else if (char !== " " || output[at - 1] !== char) cost += COSTS[output.charCodeAt(at)] ?? 0;

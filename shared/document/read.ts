@@ -70,7 +70,8 @@ function inspectText<T>(file: string, text: string, schema: z.ZodType<T>, most: 
   const { root, errors } = parseYaml(text, most);
   const lineAt = createLineCounter(text);
   const lineOf: LineOf = (path) => lineAt(findPosition(root, path));
-  const syntaxFix = errors.length > 0 && /^[ \t]*\/[/*]/m.test(text) ? "begin a comment with #, not with // or /*" : "fix the YAML";
+  const syntaxFix =
+    errors.length > 0 && /^[ \t]*\/[/*]/m.test(text) ? "begin a comment with #, not with // or /*" : "fix the YAML";
   const problems = errors
     .slice(0, LIMITS.problems)
     .map(({ at, code, message }): Problem => ({ file, line: lineAt(at), message, fix: FIXES[code] ?? syntaxFix }));

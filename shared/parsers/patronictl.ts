@@ -4,11 +4,11 @@
  */
 import type { RawOutput } from "../state/observation.ts";
 import { type AsciiTable, type Row, readAsciiTables } from "./ascii-table.ts";
+import { firstOutputLine } from "./first-output-line.ts";
 import type { ParseResult } from "./parser.ts";
 import { isMemberHeader, memberOf, type PatroniMember } from "./patroni-member.ts";
 import { readMachineRows } from "./patronictl-machine.ts";
 import { sanitizeLines } from "./sanitize.ts";
-import { firstOutputLine } from "./first-output-line.ts";
 
 export type { PatroniMember } from "./patroni-member.ts";
 

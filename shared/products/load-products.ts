@@ -5,7 +5,7 @@ import { existsSync, lstatSync, readdirSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { loadDefinition } from "../definition/load-definition.ts";
 import type { Definition } from "../definition/schema.ts";
-import { parseYaml } from "../document/parse-yaml.ts";
+import { listEntries, parseYaml } from "../document/parse-yaml.ts";
 import { readText } from "../document/read-text.ts";
 import { InputError, type Problem } from "../errors.ts";
 import { LIMITS } from "../limits.ts";
@@ -60,7 +60,9 @@ export function describeInvalid({ invalid }: Definitions, product: string): stri
 
 function readProductName(file: string): string | null {
   try {
-    const name = parseYaml(readText(file), LIMITS.document).get("product");
+    const { root } = parseYaml(readText(file), LIMITS.document);
+    const value = listEntries(root).find(([key]) => key === "product")?.[1];
+    const name = value?.kind === "scalar" ? value.value : null;
     return typeof name === "string" && /^[a-z][a-z0-9-]{0,62}$/.test(name) ? name : null;
   } catch {
     return null;

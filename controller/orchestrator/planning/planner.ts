@@ -83,7 +83,11 @@ export class Planner {
       ...plan,
       // Other refusals would come from a definition that the user has replaced.
       refused: invalid.length > 0 ? invalid : plan.refused,
-      warnings: [...warnOfNearAgents(hosts, observations.agents), ...plan.warnings, ...warnings.map((warning) => `${file}: ${warning}`)],
+      warnings: [
+        ...warnOfNearAgents(hosts, observations.agents),
+        ...plan.warnings,
+        ...warnings.map((warning) => `${file}: ${warning}`),
+      ],
       notes: [...notNewest(known), ...versionGaps(observations, hosts, VERSION), ...plan.notes],
     };
   }

@@ -203,8 +203,10 @@ function actedOn(
   snapshot: ClusterSnapshot,
   phases: readonly PlannedPhase[],
 ): { node: ClusterNode; actions: string[] }[] {
+  const steps = phases.flatMap((phase) => acting(phase).map((name) => ({ name, action: phase.action })));
+  const byNode = Map.groupBy(steps, ({ name }) => name);
   return snapshot.cluster.nodes.flatMap((node) => {
-    const actions = phases.filter((p) => acting(p).includes(node.name)).map((p) => p.action);
+    const actions = (byNode.get(node.name) ?? []).map(({ action }) => action);
     return actions.length > 0 ? [{ node, actions: [...new Set(actions)] }] : [];
   });
 }

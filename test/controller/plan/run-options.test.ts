@@ -36,7 +36,7 @@ test("an option that cannot be set for one run is refused with those that can", 
 });
 
 test("a wrong value is refused with what to write", () => {
-  expect(refused({ graceful: "yes", limit: 5 }).map(({ fix }) => fix)).toEqual([
+  expect(refused({ graceful: "maybe", limit: 5 }).map(({ fix }) => fix)).toEqual([
     "write true or false",
     "write a duration such as 90s, 10m or 1h30m",
   ]);

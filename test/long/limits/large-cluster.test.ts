@@ -14,9 +14,13 @@ import { createLogger } from "../../../shared/log.ts";
 
 const NODES = 5000;
 const SLOW = { timeout: 600_000 };
-const withHeap = (main: string): string[] => ["--max-old-space-size=512", fileURLToPath(new URL(`../../../${main}`, import.meta.url))];
+const withHeap = (main: string): string[] => [
+  "--max-old-space-size=512",
+  fileURLToPath(new URL(`../../../${main}`, import.meta.url)),
+];
 const nameNode = (i: number): string => `node-${i}.rack-${i % 97}.example.com`;
-const listNodes = (write: (i: number) => object): object => Object.fromEntries(Array.from({ length: NODES }, (_, i) => [nameNode(i), write(i)]));
+const listNodes = (write: (i: number) => object): object =>
+  Object.fromEntries(Array.from({ length: NODES }, (_, i) => [nameNode(i), write(i)]));
 
 /** The hub's command fails, so that the run is open when its controller is killed. */
 const LAMPS = `
@@ -66,18 +70,32 @@ async function startFleet(declared: readonly string[], running: readonly string[
     rehearsal: {},
   });
   const addresses = Object.fromEntries(declared.map((host) => [host, common(host).listen]));
-  const config = save("c.yaml", { ...common("c"), socket: join(dir, "c.s"), http: false, clusters: join(dir, "none"), agents: { addresses } });
+  const config = save("c.yaml", {
+    ...common("c"),
+    socket: join(dir, "c.s"),
+    http: false,
+    clusters: join(dir, "none"),
+    agents: { addresses },
+  });
   const muster = async (exit: number, ...args: string[]): Promise<string> => {
-    const ran = await execa(process.execPath, [...withHeap("controller/cli/main.ts"), ...args, "--controller", common("c").listen], { reject: false, all: true, stdin: "ignore" });
-    console.log("DBG", args[0], ran.durationMs, ran.all.length, ran.all.slice(0,500));
+    const ran = await execa(
+      process.execPath,
+      [...withHeap("controller/cli/main.ts"), ...args, "--controller", common("c").listen],
+      { reject: false, all: true, stdin: "ignore" },
+    );
+    console.log("DBG", args[0], ran.durationMs, ran.all.length, ran.all.slice(0, 150));
     expect(ran.exitCode, ran.all.slice(-2000) + readFileSync(join(dir, "c.log"), "utf8").slice(-2000)).toBe(exit);
     return ran.all;
   };
   const startController = () => start("c", [...withHeap("controller/main.ts"), "--config", config]);
   const controller = await startController();
   const configs = running.map((host) => save(`${host}.yaml`, { ...common(host), host, runner: "detached" }));
-  await start("agents", [...withHeap("test/bench/agents.ts"), join(dir, "addresses"), ...configs]);
-  await vi.waitFor(async () => expect(await muster(0, "hosts")).toContain(running.at(-1)), { timeout: 60_000, interval: 1000 });
+  const groups = [...Map.groupBy(configs, (_, i) => i % 4)];
+  await Promise.all(groups.map(([i, some]) => start(`agents-${i}`, [...withHeap("test/bench/agents.ts"), join(dir, `addresses-${i}`), ...some])));
+  await vi.waitFor(async () => expect(await muster(0, "hosts")).toContain(running.at(-1)), {
+    timeout: 60_000,
+    interval: 1000,
+  });
   const restart = async (): Promise<void> => {
     await controller.kill();
     await startController();
@@ -85,30 +103,37 @@ async function startFleet(declared: readonly string[], running: readonly string[
   return { dir, save, muster, restart };
 }
 
-test("5,000 hosts are planned, applied and known after a restart, and an agent of another spelling is named", SLOW, async ({ signal }) => {
-  const hosts = Array.from({ length: NODES }, (_, i) => `h${i}`);
-  const { save, muster, restart } = await startFleet(hosts, ["H7"], signal);
-  const nodes = listNodes((i) => ({
-    roles: [["coordinator", "engine", "engine"][i] ?? "query-engine"],
-    host: hosts[i],
-    id: createHash("sha256").update(String(i)).digest("hex"),
-    port: 3306,
-    member: nameNode(i),
-  }));
-  const file = save("bi.yaml", { cluster: "bi", product: "atscale", nodes });
-  expect(await muster(0, "plan", "restart", "-f", file, "--leader", "node-1", "-o", "json")).toContain(nameNode(NODES - 1));
-  const near = /no agent reports as h7, but as \\?"H7/;
-  expect(await muster(0, "apply", "-f", file)).toMatch(near);
-  expect(await muster(3, "plan", "stop", "bi", "-o", "json")).toMatch(near);
-  await restart();
-  expect(await muster(0, "status", "bi", "-o", "json")).toContain(nameNode(NODES - 1));
-});
+test(
+  "5,000 hosts are planned, applied and known after a restart, and an agent of another spelling is named",
+  SLOW,
+  async ({ signal }) => {
+    const hosts = Array.from({ length: NODES }, (_, i) => `h${i}`);
+    const { save, muster, restart } = await startFleet(hosts, ["H7"], signal);
+    const nodes = listNodes((i) => ({
+      roles: [["coordinator", "engine", "engine"][i] ?? "query-engine"],
+      host: hosts[i],
+      id: createHash("sha256").update(String(i)).digest("hex"),
+      port: 3306,
+      member: nameNode(i),
+    }));
+    const file = save("bi.yaml", { cluster: "bi", product: "atscale", nodes });
+    expect(await muster(0, "plan", "restart", "-f", file, "--leader", "node-1", "-o", "json")).toContain(
+      nameNode(NODES - 1),
+    );
+    const near = /no agent reports as h7, but as \\?"H7/;
+    expect(await muster(0, "apply", "-f", file)).toMatch(near);
+    expect(await muster(3, "plan", "stop", "bi", "-o", "json")).toMatch(near);
+    await restart();
+    expect(await muster(0, "status", "bi", "-o", "json")).toContain(nameNode(NODES - 1));
+  },
+);
 
 test("a run of 5,000 nodes is journalled, and the next controller takes it over", SLOW, async ({ signal }) => {
   const hosts = Array.from({ length: 20 }, (_, i) => `h${i}`);
   const { dir, save, muster, restart } = await startFleet(hosts, hosts, signal);
   const nodes = listNodes((i) => ({ roles: [i === 0 ? "hub" : "lamp"], host: hosts[i % hosts.length], id: `N${i}` }));
   await muster(0, "apply", "-f", save("hall.yaml", { cluster: "hall", product: "lamps", nodes }));
+  await vi.waitFor(() => muster(0, "status", "hall", "--check"), { timeout: 120_000, interval: 5000 });
   await muster(5, "stop", "hall", "--yes");
   expect(readFileSync(join(dir, "c/journal/hall.1.jsonl"), "utf8").slice(0, 300)).toContain('"packed"');
   await restart();

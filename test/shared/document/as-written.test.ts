@@ -12,6 +12,7 @@ import { withRunOptions } from "../../../controller/plan/run-options.ts";
 import { loadCluster } from "../../../shared/cluster/load-cluster.ts";
 import { resolveNodeName, warnOfNearAgents } from "../../../shared/cluster/names.ts";
 import { agentConfigSchema } from "../../../shared/config/agent.ts";
+import { checkInstallation } from "../../../shared/config/check-installation.ts";
 import { controllerConfigSchema } from "../../../shared/config/controller.ts";
 import { loadConfig } from "../../../shared/config/load-config.ts";
 import { BUNDLED_PRODUCTS } from "../../../shared/config/parts.ts";
@@ -46,7 +47,9 @@ test.each<[string, (text: string) => string | Buffer]>([
   ["lines that end in CR", (text) => text.replaceAll("\n", "\r")],
 ])("%s: cluster files, configuration, captures and output are read alike", (_, change) => {
   expect(read(change(BI))).toEqual(read(BI));
-  expect(loadConfig(agentConfigSchema, save(change("# mine\nnats:\n  replicas: 3\n")), "").config.nats.replicas).toBe(3);
+  expect(loadConfig(agentConfigSchema, save(change("# mine\nnats:\n  replicas: 3\n")), "").config.nats.replicas).toBe(
+    3,
+  );
   const { cluster, definition } = load(BI);
   const capture = save(change('cluster: bi\ntaken: now\nnodes:\n  E:\n    services: { exit: "3", stdout: 007 }\n'));
   expect(loadCapture(capture, cluster, definition).nodes).toEqual({
@@ -191,4 +194,13 @@ test.each([
       .join()
       .includes(agent),
   ).toBe(isNamed);
+});
+
+test.each([
+  ["pinnedOptions: { atscale: { usr: bi } }", /"usr".*did you mean user/],
+  ["pinnedOptions: { AtScale: { user: bi } }", /AtScale has no effect/],
+  ["tls: { ca: /absent/ca, cert: /absent/cert, key: /absent/key }", /tls.ca: .absent.ca does not exist/],
+  ["host: bi-01\u00a0", /host contains a no-break space/],
+])("--check warns of %s", (text, warning) => {
+  expect(checkInstallation(loadConfig(agentConfigSchema, save(text), "").config).join()).toMatch(warning);
 });
