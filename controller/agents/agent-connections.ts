@@ -3,6 +3,7 @@
  * connection takes about 0.1 MB and a ping every ten seconds. So a routine call, which goes to every host when a controller starts, closes
  * the one that it opened.
  */
+import { connectivityState } from "@grpc/grpc-js";
 import { channel } from "../../shared/grpc/channel.ts";
 import type { Certificates } from "../../shared/identity/certificates.ts";
 import { AgentClient } from "../../shared/wire/agent-client.ts";
@@ -41,7 +42,9 @@ export class AgentConnections {
     const release = () => {
       connection.calls -= 1;
       if (connection.calls > 0) return;
-      if (connection.routine) this.#close(host, connection);
+      // A failed channel would dial its host every second until it is closed, and thousands of them starve the controller.
+      const state = connection.client.getChannel().getConnectivityState(false);
+      if (connection.routine || state === connectivityState.TRANSIENT_FAILURE) this.#close(host, connection);
       else connection.idle = setTimeout(() => this.#close(host, connection), this.#idleMs).unref();
     };
     return { client: connection.client, release };

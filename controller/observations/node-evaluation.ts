@@ -84,8 +84,13 @@ export function nodeScope(
 const candidateBindings = memoizeLast(
   (node: ClusterNode, cluster: Cluster, definition: Definition): readonly string[] =>
     Object.entries(definition.bindings).flatMap(([name, binding]) =>
-      candidates(cluster, binding).some((candidate) => candidate.name === node.name) ? [name] : [],
+      listCandidateNames(binding, cluster).has(node.name) ? [name] : [],
     ),
+);
+
+const listCandidateNames = memoizeLast(
+  (binding: Definition["bindings"][string], cluster: Cluster): ReadonlySet<string> =>
+    new Set(candidates(cluster, binding).map(({ name }) => name)),
 );
 
 /** The row about this node in its own listing, if a binding defines one. */

@@ -126,8 +126,9 @@ function cannotReport(unreached: readonly string[]): Found[] {
 
 /** A silent agent says nothing about the database on its host. */
 function silentAgents(hosts: Hosts, unreached: readonly string[]): Found[] {
+  const explained = new Set(unreached);
   const gone = [...hosts].flatMap(([host, presence]) => {
-    if (unreached.includes(host)) return [];
+    if (explained.has(host)) return [];
     if (presence.is === "never-seen") return [`${host} (never heard)`];
     return presence.is === "silent" ? [`${host} (${lastHeartbeat(presence)})`] : [];
   });

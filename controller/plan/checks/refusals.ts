@@ -95,11 +95,13 @@ function callTheRoll(request: PlanRequest, snapshot: ClusterSnapshot, phases: re
 
 /** Nodes whose goal is unknown: they may already be there. */
 function unseen(snapshot: ClusterSnapshot, phases: readonly PlannedPhase[]): Refusal[] {
-  return phases.flatMap((phase, i) =>
+  const begun = new Set<string>();
+  return phases.flatMap((phase) =>
     acting(phase).flatMap((name) => {
       // In a roll, only the first step of a node starts from its current state. Removing it from a load balancer does
       // not change that state.
-      const isBegun = phases.slice(0, i).some((before) => !before.hook && acting(before).includes(name));
+      const isBegun = begun.has(name);
+      if (!phase.hook) begun.add(name);
       if (phase.part === "roll" && isBegun) return [];
       const node = findNode(snapshot.cluster, name);
       if (!node || phase.until === null) return [];

@@ -1,5 +1,5 @@
 /** All that reads files of people, by the file that does it. Errors of the catalogue are right answers. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { checkFile } from "../../../controller/cli/offline/check-file.ts";
@@ -12,6 +12,7 @@ import { loadConfig } from "../../../shared/config/load-config.ts";
 import { readDefinition } from "../../../shared/definition/load-definition.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { readMachineRows } from "../../../shared/parsers/patronictl-machine.ts";
+import { loadProducts } from "../../../shared/products/load-products.ts";
 import { atscale, clusterOf } from "../../support/atscale-sight.ts";
 import { hostileTexts } from "../hostile-text.ts";
 import type { Target, Targets } from "../target.ts";
@@ -31,6 +32,10 @@ export const loaders: Targets = {
     return missingKeys("f", text, { ...cluster, nodes: nodes.map((node) => ({ ...node, id: null })) }, reads);
   }),
   "shared/definition/load-definition.ts": of(DEFINITION, (text) => readDefinition("f", text)),
+  "shared/products/load-products.ts": of(
+    DEFINITION,
+    inFile((file) => loadProducts([join(file, "../..")])),
+  ),
   "shared/config/load-config.ts": of(
     CONFIG,
     inFile((file) => loadConfig(agentConfigSchema, file, file)),
@@ -59,8 +64,9 @@ function inFile(load: (file: string) => unknown) {
   return (text: string) => {
     const folder = mkdtempSync(join(tmpdir(), "muster-fuzz-"));
     try {
-      writeFileSync(join(folder, "a.yaml"), text);
-      load(join(folder, "a.yaml"));
+      mkdirSync(join(folder, "a"));
+      writeFileSync(join(folder, "a/product.yaml"), text);
+      load(join(folder, "a/product.yaml"));
     } finally {
       rmSync(folder, { recursive: true });
     }

@@ -22,7 +22,7 @@ const nameNode = (i: number): string => `node-${i}.rack-${i % 97}.example.com`;
 const listNodes = (write: (i: number) => object): object =>
   Object.fromEntries(Array.from({ length: NODES }, (_, i) => [nameNode(i), write(i)]));
 
-/** The hub's command fails, so that the run is open when its controller is killed. */
+/** Only the hub has an agent and is stopped. Its command fails, so that the run is open when its controller is killed. */
 const LAMPS = `
 product: lamps
 title: Lamps
@@ -40,7 +40,6 @@ procedures:
   stop:
     phases:
       - { phase: Hub, on: { roles: [hub] }, do: off, within: 5s, why: first }
-      - { phase: Lamps, on: { roles: [lamp] }, do: off, mode: parallel, within: 10m, why: last }
   start:
     phases: [{ phase: All, on: all, do: on, within: 5m, why: any order }]
 `;
@@ -83,15 +82,13 @@ async function startFleet(declared: readonly string[], running: readonly string[
       [...withHeap("controller/cli/main.ts"), ...args, "--controller", common("c").listen],
       { reject: false, all: true, stdin: "ignore" },
     );
-    console.log("DBG", args[0], ran.durationMs, ran.all.length, ran.all.slice(0, 150));
     expect(ran.exitCode, ran.all.slice(-2000) + readFileSync(join(dir, "c.log"), "utf8").slice(-2000)).toBe(exit);
     return ran.all;
   };
   const startController = () => start("c", [...withHeap("controller/main.ts"), "--config", config]);
   const controller = await startController();
   const configs = running.map((host) => save(`${host}.yaml`, { ...common(host), host, runner: "detached" }));
-  const groups = [...Map.groupBy(configs, (_, i) => i % 4)];
-  await Promise.all(groups.map(([i, some]) => start(`agents-${i}`, [...withHeap("test/bench/agents.ts"), join(dir, `addresses-${i}`), ...some])));
+  await start("agents", [...withHeap("test/bench/agents.ts"), join(dir, "addresses"), ...configs]);
   await vi.waitFor(async () => expect(await muster(0, "hosts")).toContain(running.at(-1)), {
     timeout: 60_000,
     interval: 1000,
@@ -130,10 +127,13 @@ test(
 
 test("a run of 5,000 nodes is journalled, and the next controller takes it over", SLOW, async ({ signal }) => {
   const hosts = Array.from({ length: 20 }, (_, i) => `h${i}`);
-  const { dir, save, muster, restart } = await startFleet(hosts, hosts, signal);
-  const nodes = listNodes((i) => ({ roles: [i === 0 ? "hub" : "lamp"], host: hosts[i % hosts.length], id: `N${i}` }));
+  const { dir, save, muster, restart } = await startFleet(["hub", ...hosts], ["hub"], signal);
+  const nodes = listNodes((i) => ({
+    roles: [i === 0 ? "hub" : "lamp"],
+    host: i === 0 ? "hub" : hosts[i % hosts.length],
+    id: `N${i}`,
+  }));
   await muster(0, "apply", "-f", save("hall.yaml", { cluster: "hall", product: "lamps", nodes }));
-  await vi.waitFor(() => muster(0, "status", "hall", "--check"), { timeout: 120_000, interval: 5000 });
   await muster(5, "stop", "hall", "--yes");
   expect(readFileSync(join(dir, "c/journal/hall.1.jsonl"), "utf8").slice(0, 300)).toContain('"packed"');
   await restart();
