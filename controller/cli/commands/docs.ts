@@ -3,6 +3,7 @@ import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Command } from "commander";
+import { MusterError } from "../../../shared/errors.ts";
 import type { RunCommand } from "../context/cli-context.ts";
 import { examples } from "../context/examples.ts";
 import { EXIT } from "../context/exit-codes.ts";
@@ -19,7 +20,6 @@ export function addDocs(program: Command, act: RunCommand): void {
   ]);
   command.action((page: string | undefined, _: object, self: Command) =>
     act(self, async ({ terminal, settings }) => {
-      const { MusterError } = await import("../../../shared/errors.ts");
       const folder = fileURLToPath(new URL("../../../docs", import.meta.url));
       const pages = globSync("**/*.{md,yaml,json}", { cwd: folder }).sort();
       const print = (json: object, text: string) => {

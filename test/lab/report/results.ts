@@ -8,7 +8,7 @@ import type { RunDocument } from "../../../controller/cli/output/run/run-documen
 import type { Procedure } from "../../../shared/definition/procedures.ts";
 
 /** A phase as the definition names it. Its action tells it from another phase of the same name. */
-export interface PhaseName {
+interface PhaseName {
   readonly name: string;
   readonly action: string;
 }
