@@ -1,3 +1,4 @@
+import { fileURLToPath } from "node:url";
 import { defineConfig } from "vitest/config";
 import LongestFirst from "./test/setup/longest-first.ts";
 
@@ -12,6 +13,7 @@ export default defineConfig({
     ],
     // Node runs the sources as it does outside tests. Vite would transform each file first, and make every use of an import a call.
     experimental: { viteModuleRunner: false, nodeLoader: false },
+    setupFiles: [fileURLToPath(new URL("test/setup/share-compiled.ts", import.meta.url))],
     pool: "forks",
     // A worker for each file would take half a second of CPU time to start: a quarter of the suite. What a file changes in its process
     // (environment, globals) it must therefore restore.
@@ -25,6 +27,7 @@ export default defineConfig({
     // Limits against hanging, not measures: a busy machine may be many times slower than a quiet one.
     testTimeout: 120_000,
     hookTimeout: 120_000,
+    expect: { poll: { timeout: 60_000 } },
     reporters: ["default", "./test/setup/closing-line.ts"],
   },
 });

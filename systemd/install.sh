@@ -3,7 +3,8 @@
 #
 #   systemd/install.sh [agent|controller|all]      default: all
 #
-# DESTDIR   install below this folder, for packages, without touching the running system
+# DESTDIR           install below this folder, for packages, without touching the running system
+# MUSTER_PROGRAMS   a bundle of both programs by systemd/bundle.ts: for a controller it is copied instead of built again
 #
 # It starts and restarts nothing: no database, and none of Muster's services. A package or a person does that.
 # Existing configuration is kept; the newer sample is installed next to it as NAME.sample.
@@ -50,8 +51,13 @@ install_tree() {
   fresh=$lib.new.$$
   mkdir -p "$fresh"
   node=$(node_binary)
-  # shellcheck disable=SC2046
-  "$node" "$source/systemd/bundle.ts" "$fresh" $(programs)
+  if [ -n "${MUSTER_PROGRAMS:-}" ] && programs | grep -q controller; then
+    cp -R "$MUSTER_PROGRAMS/." "$fresh"
+    programs | grep -q agent || rm -r "$fresh/agent"
+  else
+    # shellcheck disable=SC2046
+    "$node" "$source/systemd/bundle.ts" "$fresh" $(programs)
+  fi
   install -m 755 "$node" "$fresh/node"
   if programs | grep -q controller; then install -m 755 "$source/systemd/nats/newest-nats-server" "$fresh"; fi
   chmod -R u=rwX,go=rX "$fresh"

@@ -1,14 +1,15 @@
 /** An SQL statement as an action: a program with an exit code, judged by what a server was asked. */
+
 import { execFile } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
+import { neededProgram } from "../../controller/rehearsal/programs.ts";
 import { sqlServer } from "./probes/kinds/sql-server.ts";
 import { folder } from "./probes/support.ts";
 
-const AGENT = fileURLToPath(new URL("../../agent/main.ts", import.meta.url));
+const AGENT = neededProgram("agent/main.ts");
 
 function sql(port: number, statement: string, ...more: readonly string[]) {
   const server = ["--protocol", "mysql", "--port", String(port), "--user", "muster", ...more];

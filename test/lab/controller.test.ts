@@ -17,7 +17,10 @@ describeOnRealHosts("an installed controller on a real host", () => {
   let lab: Lab;
   beforeAll(async () => {
     lab = await bootNodes(2);
-    for (const host of ["n1", "n2"]) await lab.run(host, [INSTALL, "controller"], { deadlineMs: INSTALL_DEADLINE_MS });
+    for (const host of ["n1", "n2"])
+      await lab.run(host, ["env", `MUSTER_PROGRAMS=${process.env.MUSTER_PROGRAMS ?? ""}`, INSTALL, "controller"], {
+        deadlineMs: INSTALL_DEADLINE_MS,
+      });
     // Where the distribution's package installs it.
     await lab.copy(await findNatsServer(), "n1", "/usr/sbin/nats-server", "755");
   });

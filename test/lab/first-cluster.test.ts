@@ -1,12 +1,14 @@
 /**
  * Follows docs/first-cluster.md: every command of the page, in order, on hosts without Muster.
  */
+
 import { chmod, mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { execa } from "execa";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { neededProgram } from "../../controller/rehearsal/programs.ts";
 import { quickPackages } from "../support/packages.ts";
 import { installAtScale, isUp } from "./atscale-stand-in.ts";
 import { bootNodes, type Lab } from "./lab.ts";
@@ -121,7 +123,7 @@ async function layDesk(lab: Lab, desk: string): Promise<void> {
     await chmod(join(bin, name), 0o755);
   };
   await place("npm", '[ "$*" = "run package" ] && mv built dist');
-  await place("muster", `exec ${process.execPath} ${CLONE}controller/cli/main.ts "$@"`);
+  await place("muster", `exec ${process.execPath} ${neededProgram("controller/cli/main.ts")} "$@"`);
   await writeFile(join(bin, "ssh"), sshScript(lab), { mode: 0o755 });
   await place(
     "scp",

@@ -1,11 +1,10 @@
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { execa } from "execa";
 import { afterAll, expect, test } from "vitest";
+import { neededProgram } from "../../controller/rehearsal/programs.ts";
 
-const root = fileURLToPath(new URL("../..", import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), "muster-daemons-"));
 const wrong = join(folder, "wrong.yaml");
 writeFileSync(wrong, "nats: 5\n");
@@ -16,7 +15,7 @@ const DAEMONS = [
   ["muster-controller", "controller/main.ts"],
 ] as const;
 const run = (main: string, ...args: string[]) =>
-  execa(process.execPath, [join(root, main), ...args], { reject: false });
+  execa(process.execPath, [neededProgram(main), ...args], { reject: false });
 
 test.each(DAEMONS)("%s ends 2 at an invalid configuration, with file and line and no stack", async (name, main) => {
   const { exitCode, stderr } = await run(main, "--config", wrong);

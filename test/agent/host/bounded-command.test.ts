@@ -85,6 +85,11 @@ test("a missing and a forbidden file have different results", async () => {
   expect(await run([forbidden])).toEqual({ kind: "not-started", code: "EACCES" });
 });
 
+test("a command line that cannot be run is not repeated in the result", async () => {
+  expect(await run(["/bin/echo", "s3cret\0"])).toEqual({ kind: "not-started", code: "EINVAL" });
+  expect(await run(["/bin/echo", "s3cret".repeat(1_000_000)])).toEqual({ kind: "not-started", code: "E2BIG" });
+});
+
 test("a command that was ended by a signal is reported as such", async () => {
   const file = script(join(folder(), "crasher"), "kill -SEGV $$");
   expect(await run([file])).toMatchObject({ kind: "signalled", signal: "SIGSEGV" });

@@ -3,13 +3,14 @@ import { once } from "node:events";
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it } from "vitest";
+import { neededProgram } from "../../../../../controller/rehearsal/programs.ts";
 import { type WorldConfig, worldSchema } from "../../../../../controller/simulator/products/atscale/config.ts";
 import { simulator, startWorld } from "../../../../../controller/simulator/products/atscale/start.ts";
 import { readCommands } from "../../../../../controller/simulator/records.ts";
 import { prepareWorld } from "../../../../../controller/simulator/shell.ts";
 import { accepts, begin, makeConfig, processesUnder, run, until } from "./real-world.ts";
 
-const main = new URL("../../../../../controller/simulator/products/atscale/main.ts", import.meta.url).pathname;
+const main = neededProgram("controller/simulator/products/atscale/main.ts");
 
 it("leaves no process and no listener behind when it is stopped, and rejects waiting callers", async () => {
   await using place = await somewhere({ faults: ["e1:store-down", "*:extra-process"] });

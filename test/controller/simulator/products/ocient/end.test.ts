@@ -3,12 +3,13 @@ import { once } from "node:events";
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it } from "vitest";
+import { neededProgram } from "../../../../../controller/rehearsal/programs.ts";
 import type { WorldConfig } from "../../../../../controller/simulator/products/ocient/config.ts";
 import { commandPath } from "../../../../../controller/simulator/products/ocient/paths.ts";
 import { accepts, beginFile, processesUnder, until } from "../../../../support/simulated.ts";
 import { makeConfig } from "./real-world.ts";
 
-const main = new URL("../../../../../controller/simulator/products/ocient/main.ts", import.meta.url).pathname;
+const main = neededProgram("controller/simulator/products/ocient/main.ts");
 
 it("accepts a rehearsal's configuration as a process, reports when it is ready, and leaves nothing behind", async () => {
   await using place = await somewhere();

@@ -5,6 +5,7 @@ import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { expect, it } from "vitest";
+import { neededProgram } from "../../../../../controller/rehearsal/programs.ts";
 import { logPath } from "../../../../../controller/simulator/products/singlestore/paths.ts";
 import type { WorldSummary } from "../../../../../controller/simulator/products/singlestore/world/summary.ts";
 import { readCommands, readHarm, readState } from "../../../../../controller/simulator/records.ts";
@@ -144,7 +145,7 @@ it("opens a silent port for the fault sql-silent, set through its control script
 
 it("as a process says when it is ready, and leaves nothing behind when its input ends", async () => {
   const config = await makeConfig();
-  const main = new URL("../../../../../controller/simulator/products/singlestore/main.ts", import.meta.url).pathname;
+  const main = neededProgram("controller/simulator/products/singlestore/main.ts");
   try {
     const file = join(config.dir, "world.json");
     await writeFile(file, JSON.stringify({ ...config, master: "m1" }));
