@@ -12,7 +12,10 @@ import { json, muster } from "../support/run-cli.ts";
 
 type Json = Record<string, unknown>;
 
-describe("a capture of a rehearsal", () => {
+/** Against hanging. For each host the script inspects every process of this machine, including those of other tests. */
+const WITHIN_MS = 300_000;
+
+describe("a capture of a rehearsal", { timeout: WITHIN_MS }, () => {
   let on: Rehearsed;
   let dir: string;
   beforeAll(async () => {
@@ -134,7 +137,7 @@ sed -e "s#/opt/atscale#$root/opt/atscale#g" -e "s#http://127.0.0.1:#http://$addr
   );
   await chmod(join(dir, "ssh"), 0o755);
   const env = { PATH: `${dir}:${process.env.PATH ?? ""}` };
-  return execa("sh", { input: script, env, extendEnv: false, reject: false, timeout: 60_000 });
+  return execa("sh", { input: script, env, extendEnv: false, reject: false, timeout: WITHIN_MS });
 }
 
 /** As /proc/net/tcp prints an address: bytes in the machine's own order. */
