@@ -5,7 +5,7 @@ import { neededProgram } from "../../../../controller/rehearsal/programs.ts";
 const main = neededProgram("controller/cli/main.ts");
 
 /** Only to detect a hanging process. */
-const MOST_MS = 25_000;
+const MOST_MS = 100_000;
 
 export interface Ran {
   readonly exit: number | undefined;

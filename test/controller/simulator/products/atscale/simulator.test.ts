@@ -74,7 +74,8 @@ it("restarts a service whose process is killed, as supervisor does", async () =>
 });
 
 it("answers /ping with OK only when the engine is warm, later than its service says RUNNING", async () => {
-  await using world = await realWorld({ start: "stopped", speed: 50 });
+  // The fault keeps the engine cold until the test has seen it so.
+  await using world = await realWorld({ start: "stopped", faults: ["q1:cold-engine"] });
   const { dir, nodes } = world.config;
   const ping = () =>
     fetch(`http://${nodes.q1?.address}:10502/ping`).then(
@@ -84,12 +85,14 @@ it("answers /ping with OK only when the engine is warm, later than its service s
   expect(await ping()).toBe("refused");
   await run(dir, "q1", "atscale_start");
   const seen: string[] = [];
-  await until(async () => {
+  const shows = (expected: string) => async () => {
     const running = readState<WorldSummary>(dir)?.nodes.q1?.services.engine === "RUNNING";
     seen.push(`${running ? "RUNNING" : "not RUNNING"} ${await ping()}`);
-    return seen.at(-1) === "RUNNING 200 OK";
-  }, "a warm engine");
-  expect(seen).toContain("RUNNING 503 starting");
+    return seen.at(-1) === expected;
+  };
+  await until(shows("RUNNING 503 starting"), "a cold engine");
+  await beginFile(join(dir, "fault"), "--clear", "q1:cold-engine").ended;
+  await until(shows("RUNNING 200 OK"), "a warm engine");
   expect(seen).not.toContain("not RUNNING 200 OK");
 });
 
