@@ -99,7 +99,7 @@ test("the same backup again skips further, and a restart does not repeat the res
 
 test("what an open run switched off after the backup is owed too", async () => {
   rmSync(path("world/go"));
-  await muster("stop shop --yes --detach");
+  await muster("stop shop --yes --detach", 130);
   await vi.waitFor(() => readFileSync(path("world/held")), PATIENTLY);
   await muster(`backup ${path("early")}`);
   writeFileSync(path("world/stuck"), "");
