@@ -2,13 +2,15 @@
  * A thousand nodes in one phase: stopped and started by a real controller's journal, lease, planner and executor through real agents, in the
  * simulation's time. The world judges: it records each command that a host received, and whether the hub was down under a lamp that shines.
  */
+
 import { expect, test } from "vitest";
 import { readDefinition } from "../../shared/definition/load-definition.ts";
 import type { Yield } from "../../shared/state/observation.ts";
 import type { SimClock } from "../simulation/kernel/clock.ts";
 import { type Dice, dice } from "../simulation/kernel/dice.ts";
 import { Operator } from "../simulation/operator.ts";
-import type { Harm, ProductModel, ProductScene, ProductWorld } from "../simulation/products/model.ts";
+import type { Harm, ProductModel, ProductWorld } from "../simulation/products/model.ts";
+import { buildScene } from "../simulation/products/model.ts";
 import { Stage } from "../simulation/stage.ts";
 
 const LAMPS = 1_000;
@@ -46,7 +48,7 @@ procedures:
 
 class Hall implements ProductWorld {
   readonly harms: Harm[] = [];
-  readonly faults = [];
+
   readonly received: string[] = [];
   readonly #lit: Set<string>;
   readonly #clock: SimClock;
@@ -78,11 +80,6 @@ class Hall implements ProductWorld {
       value: { digest: definition.digest, runner: "systemd", user: { name: null, exists: true }, actions },
     };
   }
-
-  fault(): void {}
-  killed(): void {}
-  switchedOff = () => [];
-  summary = () => `${this.#lit.size} shine`;
 }
 
 test("a thousand nodes of one phase are stopped and started in order, each command once", {
@@ -91,13 +88,10 @@ test("a thousand nodes of one phase are stopped and started in order, each comma
   const lamps = Array.from({ length: LAMPS }, (_, i) => `l-${String(i + 1).padStart(4, "0")}`);
   const nodes = ["hub", ...lamps];
   const text = `cluster: hall\nproduct: lamps\nnodes:\n  hub: { roles: [hub] }\n${lamps.map((name) => `  ${name}: { roles: [lamp] }`).join("\n")}\n`;
-  const scene: ProductScene = {
-    ...{ cluster: "hall", text, otherText: text, hosts: Object.fromEntries(nodes.map((name) => [name, name])) },
-    ...{ verb: "restart", leader: null, world: (clock, chance) => new Hall(nodes, clock, chance) },
-  };
-  const model: ProductModel = { name: "lamps", definition, draw: () => scene, measured: scene, reads: () => ["light"] };
+  const scene = buildScene(definition, { text, verb: "restart" }, (site) => new Hall(nodes, site.clock, site.dice));
+  const model: ProductModel = { name: "lamps", definition, draw: () => scene, measured: scene };
   const draw = dice(1);
-  const stage = await Stage.build({ model, scene, dice: draw.fork(), controllers: 1 });
+  const stage = new Stage({ model, scene, dice: draw.fork(), controllers: 1 });
   const operator = new Operator(stage, draw.fork());
   await stage.someoneLeads();
   await operator.apply(text);

@@ -14,17 +14,17 @@ import type { Status } from "../../shared/wire/generated/muster/controller/v1/St
 import { FakeOffice } from "../controller/api/fake-orchestrator.ts";
 import { OC_SMALL } from "../scenarios/ocient-clusters.ts";
 import { WH_PAIR } from "../scenarios/singlestore-clusters.ts";
+import type { Fleet } from "../simulation/cases/fleet.ts";
+import { atscaleScene, ocientScene, singlestoreScene } from "../simulation/cases/scenes.ts";
+import { ocient } from "../simulation/products/ocient.ts";
+import { singlestore } from "../simulation/products/singlestore.ts";
 import { atscale } from "../support/atscale-sight.ts";
-import { atscaleScene } from "../support/virtual-atscale.ts";
-import type { VirtualFleet } from "../support/virtual-fleet.ts";
-import { ocient, ocientScene } from "../support/virtual-ocient.ts";
-import { singlestore, singlestoreScene } from "../support/virtual-singlestore.ts";
 import { masked } from "./masked.ts";
 
 const GOLDEN = join(import.meta.dirname, "golden");
 
 interface Part {
-  readonly fleet: VirtualFleet;
+  readonly fleet: Fleet;
   readonly definition: Definition;
   readonly ran: boolean;
 }
@@ -102,7 +102,7 @@ function together(parts: readonly Part[]): Status {
   );
   orchestrator.facts = (cluster: string) => facts.get(cluster) ?? orchestrator.remembered;
   const [first] = parts;
-  return statusView(orchestrator, "", now + (first?.fleet.wallOffsetMs ?? 0)) as Status;
+  return statusView(orchestrator, "", now + (first?.fleet.controller.wallOffsetMs ?? 0)) as Status;
 }
 
 function hear({ observations }: FakeOffice, host: string, now: number, { product, digest }: Definition): void {

@@ -21,7 +21,8 @@ import type { Run } from "../../shared/wire/generated/muster/controller/v1/Run.t
 import type { Status } from "../../shared/wire/generated/muster/controller/v1/Status.ts";
 import { FakeOffice } from "../controller/api/fake-orchestrator.ts";
 import { OC_SMALL } from "../scenarios/ocient-clusters.ts";
-import { type OcientScene, ocient, ocientScene } from "../support/virtual-ocient.ts";
+import { type OcientScene, ocientScene } from "../simulation/cases/scenes.ts";
+import { ocient } from "../simulation/products/ocient.ts";
 import { masked, WALL_MS } from "./masked.ts";
 
 const GOLDEN = join(import.meta.dirname, "golden");
@@ -94,7 +95,7 @@ async function planned({ fleet }: OcientScene, verb: string, options: Partial<Pl
 function running({ fleet }: OcientScene): Run {
   const now = fleet.clock.now();
   const record = { run: fleet.run, sentence: fleet.sentence, definition: ocient };
-  return runView(record, fleet.view, { now, wallMs: now + fleet.wallOffsetMs }) as Run;
+  return runView(record, fleet.view, { now, wallMs: now + fleet.controller.wallOffsetMs }) as Run;
 }
 
 function statusOf({ fleet }: OcientScene): Status {
@@ -105,7 +106,7 @@ function statusOf({ fleet }: OcientScene): Status {
   for (const { host } of fleet.cluster.nodes) hear(orchestrator, host, now);
   orchestrator.known = [{ cluster: fleet.cluster, text: "", definition: ocient, version: 1, warning: "", behind: [] }];
   orchestrator.records = [{ run: fleet.run, sentence: fleet.sentence, definition: ocient }];
-  return statusView(orchestrator, "", now + fleet.wallOffsetMs) as Status;
+  return statusView(orchestrator, "", now + fleet.controller.wallOffsetMs) as Status;
 }
 
 function hear({ observations }: FakeOffice, host: string, now: number): void {

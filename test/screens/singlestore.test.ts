@@ -20,8 +20,9 @@ import type { ClusterNode } from "../../shared/cluster/cluster.ts";
 import type { Plan } from "../../shared/wire/generated/muster/controller/v1/Plan.ts";
 import type { Run } from "../../shared/wire/generated/muster/controller/v1/Run.ts";
 import { WH_PROD } from "../scenarios/singlestore-clusters.ts";
-import { done } from "../support/virtual-judge.ts";
-import { type SingleStoreScene, singlestore, singlestoreScene } from "../support/virtual-singlestore.ts";
+import { done } from "../simulation/cases/checks.ts";
+import { type SingleStoreScene, singlestoreScene } from "../simulation/cases/scenes.ts";
+import { singlestore } from "../simulation/products/singlestore.ts";
 import { masked, WALL_MS } from "./masked.ts";
 
 const GOLDEN = join(import.meta.dirname, "golden");
@@ -102,7 +103,7 @@ async function badNight(): Promise<Run> {
 function running({ fleet }: SingleStoreScene): Run {
   const now = fleet.clock.now();
   const record = { run: fleet.run, sentence: fleet.sentence, definition: singlestore };
-  return runView(record, fleet.view, { now, wallMs: now + fleet.wallOffsetMs }, fleet.earlier()) as Run;
+  return runView(record, fleet.view, { now, wallMs: now + fleet.controller.wallOffsetMs }, fleet.earlier()) as Run;
 }
 
 function compare(name: string, screen: string): void {

@@ -103,7 +103,7 @@ export const CALM: Readonly<Record<string, Blow>> = {
   },
   "a clock jumps": async ({ stage, dice }) => {
     const one = dice.pick([...stage.hosts.values(), ...stage.controllers]);
-    one.wallOffsetMs += dice.between(-600_000, 600_000);
+    one.wallOffsetMs += dice.between(-1_200_000, 1_200_000);
   },
   "a disk is full": async ({ stage, dice }) => {
     const { disk } = dice.pick([...stage.hosts.values()]);
@@ -149,10 +149,10 @@ export const CALM: Readonly<Record<string, Blow>> = {
 export const ROUGH: Readonly<Record<string, Blow>> = {
   "the product fails": async ({ stage, dice }) => {
     const node = dice.pick(Object.keys(stage.scene.hosts));
-    const name = dice.pick(stage.world.faults);
+    const name = dice.pick(stage.world.faults ?? []);
     stage.say(`${node}: ${name}`);
-    stage.world.fault(node, name, true);
-    if (dice.chance(0.6)) stage.clock.after(dice.below(60_000), () => stage.world.fault(node, name, false));
+    stage.world.setFault?.(node, name, true);
+    if (dice.chance(0.6)) stage.clock.after(dice.below(60_000), () => stage.world.setFault?.(node, name, false));
   },
   "a host loses power": async ({ stage, dice }) => {
     dice.pick([...stage.hosts.values()]).losePower(dice.between(5_000, 60_000));
@@ -186,6 +186,11 @@ export const ROUGH: Readonly<Record<string, Blow>> = {
   },
   "systemd's reply is lost": async ({ stage, dice }) => {
     dice.pick([...stage.hosts.values()]).units.losesReply = dice.pick(["early", "late"]);
+  },
+  "the units of running commands vanish": async ({ stage }) => {
+    const { length } = stage.witness.starts;
+    await stage.clock.until(() => stage.witness.starts.length > length, 20_000);
+    for (const { units } of stage.hosts.values()) units.forgetRunning();
   },
   "a disk fails": async ({ stage, dice }) => {
     const { disk } = dice.pick([...stage.hosts.values()]);
@@ -221,8 +226,7 @@ export function clear(stage: Stage): void {
     Object.assign(disk, { full: false, failing: false });
     Object.assign(units, { away: false, losesReply: null });
   }
-  for (const node of Object.keys(stage.scene.hosts))
-    for (const name of stage.world.faults) stage.world.fault(node, name, false);
+  stage.world.clearFaults?.();
   heal(stage);
 }
 

@@ -32,7 +32,7 @@ export async function runOnce(
   kill: (CrashPoint & { readonly when: When }) | null,
 ): Promise<Crashed> {
   const draw = dice(SEED);
-  const stage = await Stage.build({ model, scene: model.measured, dice: draw.fork(), controllers: 1 });
+  const stage = new Stage({ model, scene: model.measured, dice: draw.fork(), controllers: 1 });
   const operator = new Operator(stage, draw.fork());
   await stage.someoneLeads();
   await operator.apply(stage.scene.text);

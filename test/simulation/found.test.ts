@@ -9,7 +9,7 @@ import { product, withBalancer } from "./products/atscale.ts";
 import { Stage } from "./stage.ts";
 
 async function begun(controllers = 1, scene = product.measured): Promise<{ stage: Stage; operator: Operator }> {
-  const stage = await Stage.build({ model: product, scene, dice: dice(3), controllers });
+  const stage = new Stage({ model: product, scene, dice: dice(3), controllers });
   const operator = new Operator(stage, dice(4));
   await stage.someoneLeads();
   await operator.apply(stage.scene.text);
@@ -117,17 +117,17 @@ test("a run whose end was lost is not continued beside the run that began after 
 
 test("when NATS loses a whole run and its controller never returns, its debt is paid and its number is not used again", async () => {
   const { stage, operator } = await begun(2, withBalancer);
-  await stage.clock.until(() => stage.world.switchedOff().length > 0, 600_000);
+  await stage.clock.until(() => stage.world.switchedOff?.().length !== 0, 600_000);
   stage.leader?.process.freeze();
   const { length } = stage.nats.all(JOURNAL_STREAM, "muster.journal.bi.1.*");
   stage.witness.logs.lost(stage.nats.loseTail(JOURNAL_STREAM, length));
   await stage.pass(60_000);
-  expect(stage.world.switchedOff()).not.toEqual([]);
+  expect(stage.world.switchedOff?.()).not.toEqual([]);
   await operator.start("start", null);
   expect(operator.open?.run.plan.warnings.join()).toContain("bi.1");
   await stage.clock.until(() => operator.run?.life.is === "ended", 600_000);
   expect(operator.run).toMatchObject({ id: "bi.2", life: { how: "done" } });
-  expect(stage.world.switchedOff()).toEqual([]);
+  expect(stage.world.switchedOff?.()).toEqual([]);
 });
 
 const isSeen = (operator: Operator, node: string) => operator.open?.run.phases[1]?.steps.get(node)?.is === "seen";

@@ -1,12 +1,19 @@
 /**
- * npm run -s simulate -- --seeds A..B [--product P] [--upgrades] | --seed N --trace | --bugs | --bug NAME [--seeds A..B] | --pace
+ * npm run -s simulate -- [--product P | --definition FILE] [--cluster FILE]
+ *   --seeds A..B [--upgrades] | --seed N --trace | --bugs | --bug NAME [--seeds A..B] | --pace
  */
+
+import { resolve } from "node:path";
 import { parseArgs } from "node:util";
+import { loadCluster } from "../../shared/cluster/load-cluster.ts";
+import { loadDefinition } from "../../shared/definition/load-definition.ts";
+import { MusterError } from "../../shared/errors.ts";
 import { bugs } from "./bugs/bugs.ts";
 import type { Flaws } from "./bugs/flaws.ts";
 import { paceOf } from "./pace.ts";
-import { allProducts } from "./products/all.ts";
-import type { ProductModel } from "./products/model.ts";
+import { allProducts, loadProduct, PRODUCTS } from "./products/all.ts";
+import { modelDefinition } from "./products/any-product.ts";
+import { loadBundled, type ProductModel } from "./products/model.ts";
 import { type Simulated, type SimulateOptions, simulate } from "./simulate.ts";
 
 const BAD_USAGE = 2;
@@ -18,6 +25,8 @@ const { values } = parseArgs({
     seeds: { type: "string" },
     seed: { type: "string" },
     product: { type: "string" },
+    definition: { type: "string" },
+    cluster: { type: "string" },
     bug: { type: "string" },
     bugs: { type: "boolean", default: false },
     pace: { type: "boolean", default: false },
@@ -25,25 +34,44 @@ const { values } = parseArgs({
     upgrades: { type: "boolean", default: false },
   },
 });
-process.exitCode = await main();
+process.exitCode = await main().catch((error: unknown) => {
+  if (!(error instanceof MusterError)) throw error;
+  console.error(error.message);
+  return BAD_USAGE;
+});
 
 async function main(): Promise<number> {
   if (values.bugs) {
     for (const name of Object.keys(bugs)) console.log(name);
     return 0;
   }
-  const all = await allProducts();
-  const named =
-    values.product === undefined ? [...all.values()] : [...all.values()].filter(({ name }) => name === values.product);
+  const named = await selectProducts();
   const range = rangeOf(values.seed ?? values.seeds ?? "1..100");
   const flaws = values.bug === undefined ? undefined : bugs[values.bug];
   if (named.length === 0 || range === null || (values.bug !== undefined && !flaws)) {
     console.error(
-      `Bad usage. Products: ${[...all.keys()].join(", ")}. Bugs: --bugs lists them. Seeds: --seeds 1..100, or --seed 7 --trace.`,
+      `Bad usage. Products: ${PRODUCTS.join(", ")}, or --definition FILE [--cluster FILE]. Bugs: --bugs lists them. Seeds: --seeds 1..100, or --seed 7 --trace.`,
     );
     return BAD_USAGE;
   }
   return values.pace ? await pace(named) : await run(named, range, flaws);
+}
+
+/** None for an unknown name. */
+async function selectProducts(): Promise<ProductModel[]> {
+  // npm has changed the directory.
+  const locate = (file: string) => resolve(process.env.INIT_CWD ?? "", file);
+  const { product, definition, cluster } = values;
+  if (product !== undefined && (definition !== undefined || !PRODUCTS.includes(product))) return [];
+  if (definition === undefined && cluster === undefined)
+    return product === undefined ? await allProducts() : [await loadProduct(product)];
+  const written =
+    definition === undefined
+      ? (product === undefined ? PRODUCTS : [product]).map(loadBundled)
+      : [loadDefinition(locate(definition))];
+  if (cluster === undefined) return written.map((one) => modelDefinition(one));
+  const read = loadCluster(locate(cluster), new Map(written.map((one) => [one.product, one])));
+  return written.filter((one) => one.product === read.cluster.product).map((one) => modelDefinition(one, read.text));
 }
 
 async function pace(products: readonly ProductModel[]): Promise<number> {
@@ -65,11 +93,13 @@ async function run(
   const quiet: SimulateOptions = { upgrades: values.upgrades, ...(flaws ? { flaws } : {}) };
   const options = values.trace ? { ...quiet, tell: print } : quiet;
   let violations = 0;
-  let runs = 0;
+  let [runs, done, commands] = [0, 0, 0];
   for (let seed = first; seed <= last; seed += 1) {
     for (const product of products) {
       const one = await simulate(seed, product, options);
       runs += one.runs;
+      done += one.done;
+      commands += one.commands;
       if (one.faults.length === 0) continue;
       violations += 1;
       if (!values.trace && violations <= MOST_TRACES) await simulate(seed, product, { ...quiet, tell: print });
@@ -80,6 +110,7 @@ async function run(
     }
   }
   const seconds = ((performance.now() - beganMs) / 1000).toFixed(1);
+  console.error(`${done} runs ended done; hosts started ${commands} commands`);
   console.log(`${last - first + 1} seeds, ${violations} violations, ${runs} runs, ${seconds} s`);
   return violations > 0 ? 1 : 0;
 }
@@ -91,7 +122,8 @@ function print(line: string): void {
 function sayFailed({ seed, product, faults }: Simulated): void {
   console.log(`seed ${seed} (${product}): ${faults[0]}`);
   const given = [
-    ...(values.product ? [`--product ${product}`] : []),
+    values.definition ? `--definition ${values.definition}` : `--product ${product}`,
+    ...(values.cluster ? [`--cluster ${values.cluster}`] : []),
     ...(values.bug ? [`--bug ${values.bug}`] : []),
     ...(values.upgrades ? ["--upgrades"] : []),
   ];

@@ -11,14 +11,14 @@ import { product } from "./products/atscale.ts";
 import { Stage } from "./stage.ts";
 
 async function pausedPatroni(flaws: Flaws = sound): Promise<{ stage: Stage; operator: Operator }> {
-  const stage = await Stage.build({ model: product, scene: product.measured, dice: dice(3), controllers: 1, flaws });
+  const stage = new Stage({ model: product, scene: product.measured, dice: dice(3), controllers: 1, flaws });
   const operator = new Operator(stage, dice(4));
   await stage.someoneLeads();
   await operator.apply(stage.scene.text);
   await operator.start("restart", null);
   // The last possible moment: every copy except the leader was seen stopped.
   await stage.clock.until(() => operator.open?.run.achieved.get("e2")?.part === "stop", 600_000);
-  stage.world.fault("e1", "maintenance-mode", true);
+  stage.world.setFault?.("e1", "paused", true);
   await stage.clock.until(() => operator.run?.life.is !== "running" || stage.world.harms.length > 0, 600_000);
   return { stage, operator };
 }
@@ -27,7 +27,7 @@ test("the run pauses before the leader's stop, and continues once Patroni is res
   const { stage, operator } = await pausedPatroni();
   expect(operator.run?.life).toMatchObject({ is: "paused", rule: "paused", node: "e1" });
   expect(stage.witness.starts.filter(({ id }) => id.includes("/e1/"))).toEqual([]);
-  stage.world.fault("e1", "maintenance-mode", false);
+  stage.world.setFault?.("e1", "paused", false);
   await operator.ask({ do: "resume", who: "a person", accept: [] });
   await stage.clock.until(() => operator.run?.life.is === "ended", 900_000);
   expect(operator.run?.life).toMatchObject({ is: "ended", how: "done" });

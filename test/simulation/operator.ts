@@ -130,7 +130,7 @@ export class Operator {
       () => this.ask({ do: "pause", who: WHO }),
       () => this.ask({ do: "resume", who: WHO, accept: [] }),
       () => this.ask({ do: "retry", who: WHO, node }),
-      () => this.apply(this.#dice.chance(0.5) ? scene.otherText : scene.text),
+      () => this.apply(this.#dice.chance(0.5) ? `# edited\n${scene.text}` : scene.text),
       () => this.start(this.#dice.pick(["stop", "start", "restart"]), null),
     ];
     await this.#dice.pick(odd)();

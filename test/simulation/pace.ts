@@ -26,7 +26,7 @@ export async function paceOf(model: ProductModel, runs: number): Promise<Pace> {
 
 async function undisturbed(model: ProductModel, seed: number): Promise<void> {
   const draw = dice(seed);
-  const stage = await Stage.build({ model, scene: model.measured, dice: draw.fork(), controllers: 1 });
+  const stage = new Stage({ model, scene: model.measured, dice: draw.fork(), controllers: 1 });
   const operator = new Operator(stage, draw.fork());
   await stage.someoneLeads();
   await operator.apply(stage.scene.text);

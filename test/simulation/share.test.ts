@@ -58,7 +58,7 @@ test.each([
   ["search-the-text-for-people", "singlestore", /harm: .*(has not gone yet|still ran)/],
   ["trust-an-unread-copy", "atscale", /harm: writes-lost/],
 ])("the bug %s is detected by the harm that it does to %s", { timeout: 600_000 }, async (bug, name, harm) => {
-  const [product, flaws] = [products.get(name), bugs[bug]];
+  const [product, flaws] = [products.find((one) => one.name === name), bugs[bug]];
   if (!product || !flaws) throw new TypeError("no such product or bug");
   const told: string[] = [];
   for (let seed = 1; told.length === 0 && seed <= 50; seed += 1)

@@ -2,6 +2,7 @@
  * Simulates one seed: a cluster, controllers, a procedure, and a storm of faults. Then the faults end, and people follow the listed choices
  * until the run has ended. Reports every violated invariant.
  */
+import type { RunEvent } from "../../controller/run/model/run-events.ts";
 import { type Blow, CALM, clear, drawWeather, ROUGH, type Storm } from "./blows.ts";
 import type { Flaws } from "./bugs/flaws.ts";
 import { DiskFaults } from "./disk-faults.ts";
@@ -20,7 +21,9 @@ export interface Simulated {
   /** Every violated invariant; empty if there are none. */
   readonly faults: readonly string[];
   readonly runs: number;
-  readonly simulatedMs: number;
+  /** Runs that ended done, and commands that hosts started. */
+  readonly done: number;
+  readonly commands: number;
 }
 
 export interface SimulateOptions {
@@ -38,7 +41,7 @@ export async function simulate(seed: number, model: ProductModel, options: Simul
   const draw = dice(seed);
   const scene = model.draw(draw.fork());
   const controllers = draw.pick([1, 2, 2, 3]);
-  const stage = await Stage.build({
+  const stage = new Stage({
     model,
     scene,
     dice: draw.fork(),
@@ -71,11 +74,13 @@ export async function simulate(seed: number, model: ProductModel, options: Simul
   if (stage.nats.losses > 0) await stage.clock.until(() => stage.leader?.findUnrestored() === null, 60_000);
   judgeEnd(storm);
   await judgeSnapshots(stage);
-  stage.say(`${stage.world.summary()}`);
+  if (options.tell) stage.say(stage.world.summary?.() ?? "");
   const runs = stage.witness.logs.all().length;
+  const isDone = (event: RunEvent) => event.type === "run-ended" && event.how === "done";
+  const done = stage.witness.logs.all().filter((log) => log.events().some(isDone)).length;
   // A simulation uses only ticks and promises: between two of them, signals and timers of the process are handled.
   await new Promise((resolve) => setImmediate(resolve));
-  return { seed, product: model.name, faults: stage.witness.faults, runs, simulatedMs: stage.clock.nowMs };
+  return { seed, product: model.name, faults: stage.witness.faults, runs, done, commands: stage.witness.starts.length };
 }
 
 async function blowOver(storm: Storm, draw: Dice, mayBeRough: boolean): Promise<void> {

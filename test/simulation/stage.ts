@@ -39,7 +39,7 @@ export class Stage {
   readonly #lookBegan = new WeakMap<Yield, number>();
   readonly #tell: (line: string) => void;
 
-  constructor(options: StageOptions, disk: ReturnType<SimHost["disk"]["copy"]>) {
+  constructor(options: StageOptions) {
     const { model, scene, dice, flaws = sound, tell } = options;
     this.model = model;
     this.scene = scene;
@@ -47,6 +47,9 @@ export class Stage {
     this.network = new SimNetwork(this.clock, dice.fork());
     this.witness = new Witness({ clock: this.clock, model, scene, lookBegan: this.#lookBegan, tell: this.#tell });
     this.world = scene.world(this.clock, dice.fork());
+    this.witness.onEvent.add((_log, _n, event) => {
+      if (event.type === "run-created") this.world.beginRun?.(event.plan.verb);
+    });
     const watch: PortWatch = (process, kind, when) => this.watch(process, kind, when);
     const common = { clock: this.clock, network: this.network, nats: this.nats, watch };
     for (const name of new Set(Object.values(scene.hosts))) {
@@ -55,7 +58,7 @@ export class Stage {
         name,
         new SimHost({
           ...{ ...common, name, nodesHere, world: this.world, definition: model.definition, dice: dice.fork() },
-          ...{ disk: disk.copy(), flaws: flaws.agent, looksOnBeat: options.looksOnBeat ?? false },
+          ...{ disk: blankHostDisk.copy(), flaws: flaws.agent, looksOnBeat: options.looksOnBeat ?? false },
           honestDisk: flaws.honestDisks,
           lookBegan: this.#lookBegan,
           onStart: (host, id) => this.witness.started(host.name, id),
@@ -73,10 +76,6 @@ export class Stage {
       };
       this.controllers.push(new SimController({ name: `m${i}`, ...ports }));
     }
-  }
-
-  static async build(options: StageOptions): Promise<Stage> {
-    return new Stage(options, await blankHostDisk());
   }
 
   /** The leading controller, if there is one. */

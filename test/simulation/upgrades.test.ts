@@ -12,7 +12,7 @@ const SEEDS = Array.from({ length: 6 }, (_, i) => i + 1);
 const newer = newerThan(atscale.definition).digest;
 
 async function staged() {
-  const stage = await Stage.build({ model: atscale, scene: atscale.measured, dice: dice(3), controllers: 1 });
+  const stage = new Stage({ model: atscale, scene: atscale.measured, dice: dice(3), controllers: 1 });
   const operator = new Operator(stage, dice(4));
   await stage.someoneLeads();
   await operator.apply(stage.scene.text);

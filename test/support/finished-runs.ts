@@ -5,7 +5,8 @@ import type { RunEvent } from "../../controller/run/model/run-events.ts";
 import type { EventStore } from "../../controller/store/event-store.ts";
 import type { Bus } from "../../shared/bus/bus.ts";
 import { journalSubject } from "../../shared/subjects.ts";
-import { atscaleScene, THREE } from "./virtual-atscale.ts";
+import { atscaleScene } from "../simulation/cases/scenes.ts";
+import { THREE } from "../simulation/products/atscale.ts";
 
 /** Events written at the same time while the journal is filled. */
 const LANES = 256;

@@ -5,7 +5,7 @@
  */
 import type { RunEvent } from "../../controller/run/model/run-events.ts";
 import type { Cluster } from "../../shared/cluster/cluster.ts";
-import type { Delivered, Journalled } from "./virtual-fleet.ts";
+import type { Delivered, Journalled } from "../simulation/cases/fleet.ts";
 
 /** An open gate is valid for 30 s. */
 const GOOD_MS = 30_000;

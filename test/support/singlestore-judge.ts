@@ -2,8 +2,8 @@
  * Reads the result of a virtual SingleStore run from the hosts' own record of commands and times.
  */
 import { expect } from "vitest";
-import { clean as cleanAnywhere } from "./virtual-judge.ts";
-import type { SingleStoreScene } from "./virtual-singlestore.ts";
+import { clean as cleanAnywhere } from "../simulation/cases/checks.ts";
+import type { SingleStoreScene } from "../simulation/cases/scenes.ts";
 
 /** No harm, no repeated or forced command, no moved partition, no unanswered prompt. */
 export function clean(scene: SingleStoreScene): void {

@@ -46,7 +46,7 @@ export async function sqlProbe(server: SqlServer, withinMs: number, signal: Abor
   try {
     connection = await Promise.race([connect(server, deadline), late.promise]);
     limitBytes(connection, late.reject);
-    return { yields: seen(await Promise.race([answers(connection, question), late.promise])) };
+    return { yields: seen(await Promise.race([askStatements(connection, question), late.promise])) };
   } catch (error) {
     if (error instanceof TooLate) return no(`${where} did not answer within ${formatDuration(withinMs)}`);
     const cause = explainTlsFailure(error);
@@ -70,6 +70,8 @@ export const CONNECT: Readonly<Record<SqlQuestion["protocol"], () => Promise<Con
   },
 };
 
+type Statements = Pick<SqlConnection, "query" | "quoted">;
+
 class TooLate extends Error {}
 
 /** The package keeps all that a server sends until the statement has ended. */
@@ -83,7 +85,7 @@ function limitBytes(connection: SqlConnection, tooMuch: (error: Error) => void):
   });
 }
 
-async function answers(connection: SqlConnection, { ask }: SqlQuestion): Promise<SqlValue> {
+export async function askStatements(connection: Statements, { ask }: SqlQuestion): Promise<SqlValue> {
   const value: Record<string, readonly SqlRow[]> = {};
   const failed: Record<string, string> = {};
   for (const [name, asked] of Object.entries(ask)) {
@@ -100,7 +102,7 @@ async function answers(connection: SqlConnection, { ask }: SqlQuestion): Promise
 
 /** The rows of each statement, with the value they belong to as `each`. Fails if the earlier statement lacks that value. */
 async function forEach(
-  connection: SqlConnection,
+  connection: Statements,
   { each, statement }: Exclude<SqlQuestion["ask"][string], string>,
   known: Readonly<Record<string, readonly SqlRow[]>>,
 ): Promise<SqlRow[]> {
@@ -117,7 +119,7 @@ async function forEach(
   return found;
 }
 
-async function rowsOf(connection: SqlConnection, statement: string): Promise<SqlRow[]> {
+async function rowsOf(connection: Statements, statement: string): Promise<SqlRow[]> {
   const rows = await connection.query(statement);
   if (rows === null) throw new Refused("it returned no rows");
   if (rows.length > LIMITS.sqlRows) throw new Refused(`it returned more than ${LIMITS.sqlRows} rows`);

@@ -1,5 +1,5 @@
 /**
- * The scheduled events of a simulated world, unordered. Pure, except that it changes the world passed to it.
+ * The scheduled events of a simulated world. Pure, except that it changes the world passed to it.
  */
 
 /** `D`: the kinds of events that can be due in a product's world. */
@@ -23,9 +23,10 @@ export function appoint<D>(world: Scheduled<D>, afterMs: number, due: D): void {
 
 /** Removes and returns the earliest event that is due by `nowMs`. */
 export function takeNext<D>(world: Scheduled<D>, nowMs: number): Appointment<D> | undefined {
-  const due = world.agenda.filter(({ atMs }) => atMs <= nowMs);
-  const next = due.toSorted((a, b) => a.atMs - b.atMs || a.order - b.order)[0];
-  if (next) world.agenda = world.agenda.filter((one) => one !== next);
+  let next: Appointment<D> | undefined;
+  // The agenda is in the order of its appointments, so the first of equal times wins.
+  for (const one of world.agenda) if (one.atMs <= nowMs && (!next || one.atMs < next.atMs)) next = one;
+  if (next) world.agenda.splice(world.agenda.indexOf(next), 1);
   return next;
 }
 

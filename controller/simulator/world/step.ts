@@ -26,8 +26,9 @@ export interface Rules<S, D> {
 
 /** The step processes all events due by `nowMs`, in order and each at its own time, and then the given event. `X`: the product's own effects. */
 export function stepBy<W extends AnyWorld<D>, D, X = never>(rules: Rules<Scene<W, Effect | X>, D>) {
-  return (before: W, event: WorldEvent, nowMs: number): Scene<W, Effect | X> => {
-    const scene: Scene<W, Effect | X> = { world: copyOf(before), effects: [] };
+  // `inPlace` saves the copy for a caller that does not keep earlier worlds.
+  return (before: W, event: WorldEvent, nowMs: number, inPlace = false): Scene<W, Effect | X> => {
+    const scene: Scene<W, Effect | X> = { world: inPlace ? before : copyOf(before), effects: [] };
     const { world } = scene;
     const passTo = (ms: number) => {
       world.nowMs = Math.max(world.nowMs, ms);

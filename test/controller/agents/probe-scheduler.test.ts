@@ -7,11 +7,11 @@ import { PROBE_AGAIN_MS, PROBE_LOST_MS, ProbeScheduler } from "../../../controll
 import { emptyObservations, recordObservation } from "../../../controller/observations/observation-store.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { silentLogger } from "../../../shared/log.ts";
-import { atscaleScene } from "../../support/virtual-atscale.ts";
-import { VirtualClock } from "../../support/virtual-clock.ts";
+import { atscaleScene } from "../../simulation/cases/scenes.ts";
+import { SimClock } from "../../simulation/kernel/clock.ts";
 
 function asking(refusal: Error | null = null) {
-  const clock = new VirtualClock();
+  const clock = new SimClock();
   const observations = emptyObservations();
   const asked: string[] = [];
   const look: Agents["probe"] = async (host, { looks: named }) => {

@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
 import { MAX_GAP_MS, MIN_GAP_MS, streamPacing } from "../../../controller/api/stream-pacing.ts";
-import { VirtualClock } from "../../support/virtual-clock.ts";
+import { SimClock } from "../../simulation/kernel/clock.ts";
 
 /** Reads every tick of a source and records the times. */
 function follow() {
-  const clock = new VirtualClock();
+  const clock = new SimClock();
   const handlers = new Set<() => void>();
   const gone = new AbortController();
   const at: number[] = [];
@@ -84,10 +84,10 @@ describe("when a stream sends again", () => {
       return () => handlers.delete(handler);
     };
     const { signal } = new AbortController();
-    for await (const _ of streamPacing(onChange, new VirtualClock(), signal)) break;
+    for await (const _ of streamPacing(onChange, new SimClock(), signal)) break;
     expect(handlers.size).toBe(0);
     const failing = async () => {
-      for await (const _ of streamPacing(onChange, new VirtualClock(), signal)) throw new Error("no view");
+      for await (const _ of streamPacing(onChange, new SimClock(), signal)) throw new Error("no view");
     };
     await expect(failing()).rejects.toThrow("no view");
     expect(handlers.size).toBe(0);

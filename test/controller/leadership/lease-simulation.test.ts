@@ -6,9 +6,9 @@ import { type Lease, takeLease } from "../../../controller/leadership/lease.ts";
 import type { Bus } from "../../../shared/bus/bus.ts";
 import type { Clock } from "../../../shared/clock.ts";
 import { silentLogger } from "../../../shared/log.ts";
+import { SimClock } from "../../simulation/kernel/clock.ts";
 import { away, MemoryNats } from "../../support/memory-bus.ts";
 import { memoryLocks } from "../../support/memory-lock.ts";
-import { VirtualClock } from "../../support/virtual-clock.ts";
 
 /** One call to NATS: the latency in each direction, and whether the request or the reply is lost. */
 interface Call {
@@ -89,7 +89,7 @@ test("two controllers never hold the lease at once, whatever the network does, a
     fc.asyncProperty(fc.tuple(calls, calls, calls), async (weathers) => {
       const lock = memoryLocks();
       const ending = new AbortController();
-      const clock = new VirtualClock();
+      const clock = new SimClock();
       const nats = new MemoryNats();
       await ensureStreams(nats.bus(), 1);
       const leases: Lease[] = [];

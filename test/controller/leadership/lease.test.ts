@@ -6,13 +6,13 @@ import { type Lease, type LeaseOptions, takeLease } from "../../../controller/le
 import { silentLogger } from "../../../shared/log.ts";
 import { CONTROLLER_HEARTBEAT, leaseSubject } from "../../../shared/subjects.ts";
 import { controllerHeartbeatCodec } from "../../../shared/wire/codecs.ts";
+import { SimClock } from "../../simulation/kernel/clock.ts";
 import { away, type Faults, MemoryNats } from "../../support/memory-bus.ts";
 import { memoryLocks } from "../../support/memory-lock.ts";
-import { VirtualClock } from "../../support/virtual-clock.ts";
 
 let lock: ReturnType<typeof memoryLocks>;
 let nats: MemoryNats;
-let clock: VirtualClock;
+let clock: SimClock;
 let ending: AbortController;
 const taken: Promise<Lease>[] = [];
 
@@ -20,7 +20,7 @@ beforeEach(async () => {
   lock = memoryLocks();
   nats = new MemoryNats();
   await ensureStreams(nats.bus(), 1);
-  clock = new VirtualClock();
+  clock = new SimClock();
   ending = new AbortController();
 });
 afterEach(async () => {

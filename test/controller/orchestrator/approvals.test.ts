@@ -21,7 +21,7 @@ const BOB = { who: "bob", shown: "" };
 let stage: Stage;
 
 beforeEach(async () => {
-  stage = await Stage.build({ model: product, scene: product.measured, dice: dice(3), controllers: 1 });
+  stage = new Stage({ model: product, scene: product.measured, dice: dice(3), controllers: 1 });
   await stage.someoneLeads();
   await call((one) => one.apply("bi.yaml", `${stage.scene.text}\napproval: [stop]\n`, "eve"));
 });
@@ -81,7 +81,7 @@ test("it starts as soon as somebody else approves it, and the run names both", a
 
 test("a plan that has changed since must be asked for again", async () => {
   const { id } = await ask();
-  await call((one) => one.apply("bi.yaml", `${stage.scene.otherText}\napproval: true\n`, "eve"));
+  await call((one) => one.apply("bi.yaml", `# edited\n${stage.scene.text}\napproval: true\n`, "eve"));
   await expect(approve(id)).rejects.toMatchObject({ code: "plan-changed" });
   await expect(approve(id)).rejects.toMatchObject({ code: "approval-over" });
   nothingRan();

@@ -4,8 +4,9 @@
 import { describe, expect, test } from "vitest";
 import { choicesOf } from "../../../controller/run/pause-options.ts";
 import { OC_SMALL } from "../../scenarios/ocient-clusters.ts";
-import { atscaleScene, THREE } from "../../support/virtual-atscale.ts";
-import { ocient, ocientScene } from "../../support/virtual-ocient.ts";
+import { atscaleScene, ocientScene } from "../../simulation/cases/scenes.ts";
+import { THREE } from "../../simulation/products/atscale.ts";
+import { ocient } from "../../simulation/products/ocient.ts";
 
 const who = "a person";
 

@@ -1,7 +1,7 @@
 /** Programs read `asks`, people type `command`: both must be the same request. */
 import { expect, test } from "vitest";
 import { type Choice, choicesOf } from "../../../controller/run/pause-options.ts";
-import { atscaleScene } from "../../support/virtual-atscale.ts";
+import { atscaleScene } from "../../simulation/cases/scenes.ts";
 
 test.each(["q1:stop-fails", "e1:leader-moves-after-stop=2"])(
   "each choice after %s asks for what its command says",

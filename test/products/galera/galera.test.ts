@@ -2,12 +2,16 @@
  * The order of MariaDB's Galera cluster, and who begins after a loss of power. Judged by a model that knows what Galera does: a member that is
  * bootstrapped takes writes alone, and the others throw away what it does not have.
  */
-import { describe, expect, test } from "vitest";
-import { readFields } from "../../../shared/parsers/fields.ts";
-import { no } from "../../support/model-hosts.ts";
-import { unitsScene, VirtualUnits } from "../../support/virtual-units.ts";
 
-class Galera extends VirtualUnits {
+import { describe, expect, test } from "vitest";
+import { unknown } from "../../../agent/probes/probe-answer.ts";
+import { readFields } from "../../../shared/parsers/fields.ts";
+import { ScriptedHosts, scriptScene } from "../../simulation/cases/scripted.ts";
+import { loadBundled } from "../../simulation/products/model.ts";
+
+class Galera extends ScriptedHosts {
+  /** What a real cluster would have suffered. */
+  readonly harm: string[] = [];
   /** How far each copy came. */
   readonly seqno: Record<string, number> = { n1: 100, n2: 100, n3: 100 };
   /** What grastate.dat says of a member that is down: left cleanly, or not. */
@@ -90,7 +94,7 @@ class Galera extends VirtualUnits {
   }
 }
 
-const scene = () => unitsScene("galera", Galera);
+const scene = () => scriptScene(loadBundled("galera"), Galera);
 const DONE = { is: "ended", how: "done" };
 
 test("a restart stops one member last and begins with it; the others join one by one", async () => {
@@ -151,7 +155,7 @@ describe("after a loss of power", () => {
     hosts.loseEverything();
     Object.assign(hosts.units, { n1: "activating", n3: "activating" });
     const probe = hosts.probe.bind(hosts);
-    hosts.probe = async (node, name) => (node === "n2" ? no("its host is off") : await probe(node, name));
+    hosts.probe = async (node, name) => (node === "n2" ? unknown("its host is off") : await probe(node, name));
     const waiting = (await fleet.plan("start")).refused.filter(({ rule }) => rule === "starts-itself");
     expect(waiting.map(({ override }) => override)).toEqual(["starts-itself:n1", "starts-itself:n3"]);
     expect(waiting[0]?.passesWhen).toContain("systemctl kill -s KILL mariadb");

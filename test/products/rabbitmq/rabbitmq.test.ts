@@ -2,9 +2,11 @@
  * The order of a RabbitMQ cluster. Judged by a model that waits as RabbitMQ does: a node comes up only with one that ran when it went down, and
  * gives up after five minutes.
  */
+
 import { expect, test } from "vitest";
 import { readStatus } from "../../../shared/products/rabbitmq/parsers/status.ts";
-import { unitsScene, VirtualUnits } from "../../support/virtual-units.ts";
+import { ScriptedHosts, scriptScene } from "../../simulation/cases/scripted.ts";
+import { loadBundled } from "../../simulation/products/model.ts";
 import { print } from "./support.ts";
 
 const GIVES_UP_MS = 5 * 60_000;
@@ -13,7 +15,7 @@ const PROCESSES = [
   { pid: 90, name: "epmd", contains: { server: false } },
 ];
 
-class RabbitMq extends VirtualUnits {
+class RabbitMq extends ScriptedHosts {
   /** By node: who ran when it went down. */
   readonly saw: Record<string, readonly string[]> = {};
 
@@ -61,7 +63,7 @@ class RabbitMq extends VirtualUnits {
   }
 }
 
-const scene = () => unitsScene("rabbitmq", RabbitMq);
+const scene = () => scriptScene(loadBundled("rabbitmq"), RabbitMq);
 const DONE = { is: "ended", how: "done" };
 
 test("a restart stops one by one and starts all together: they wait for the last by themselves", async () => {

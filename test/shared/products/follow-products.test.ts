@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { silentLogger } from "../../../shared/log.ts";
 import { followProducts } from "../../../shared/products/follow-products.ts";
 import { loadProducts } from "../../../shared/products/load-products.ts";
-import { VirtualClock } from "../../support/virtual-clock.ts";
+import { SimClock } from "../../simulation/kernel/clock.ts";
 
 const ETCD = readFileSync(new URL("../../../shared/products/etcd/product.yaml", import.meta.url), "utf8");
 
@@ -19,7 +19,7 @@ function followed() {
   const file = join(folder, "etcd", "product.yaml");
   mkdirSync(dirname(file));
   writeFileSync(file, ETCD);
-  const clock = new VirtualClock();
+  const clock = new SimClock();
   const products = loadProducts([folder]);
   const changes: (readonly string[])[] = [];
   const following = { folders: [folder], products, clock, log: silentLogger() };

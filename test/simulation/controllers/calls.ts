@@ -142,8 +142,8 @@ async function* follow(
 }
 
 /** Fills in missing fields like the decoder. */
-const whole = (command: WireCommand): WireCommand => ({ ...BLANK, ...command });
-const BLANK = {
+const whole = (command: WireCommand): WireCommand => ({ ...BLANK_COMMAND, ...command });
+export const BLANK_COMMAND = {
   ...{ id: "", outcome: "OUTCOME_UNSPECIFIED" as const, exitCode: 0, signal: "", reason: "", code: "" },
   ...{ startedMs: 0, endedMs: 0, outputBytes: 0, outputCapped: false },
 };

@@ -1,6 +1,7 @@
 /**
  * A simulated controller: the real journal, lease and orchestrator, connected as in the real program. systemd restarts it when it ends.
  */
+
 import type { Agents } from "../../../controller/agents/agents.ts";
 import { nodeMessage } from "../../../controller/agents/node-message.ts";
 import { ProbeScheduler } from "../../../controller/agents/probe-scheduler.ts";
@@ -15,6 +16,7 @@ import {
 } from "../../../controller/observations/observation-store.ts";
 import { assignNodesOnRestart } from "../../../controller/orchestrator/node-assignment.ts";
 import { Orchestrator } from "../../../controller/orchestrator/orchestrator.ts";
+import { decide } from "../../../controller/run/decide/decide-run.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { silentLogger } from "../../../shared/log.ts";
@@ -63,6 +65,8 @@ export class SimController {
   /** Null until it has read the journal. */
   office: Orchestrator | null = null;
   lease: Lease | null = null;
+  /** False loses the observation on its way. */
+  receives: (observation: Observation, retained: boolean) => boolean = () => true;
   readonly #ports: ControllerPorts;
   readonly #disk: ControllerDisk = blankDisk();
   #hearer: Hearer | null = null;
@@ -86,13 +90,16 @@ export class SimController {
   /** Its process is dead: nothing that it started continues. */
   kill(): void {
     if (!this.process.alive) return;
-    this.#over();
-    this.#ports.clock.after(RESTART_MS, () => {
-      this.process = this.#begin();
-    });
+    this.stop();
+    this.#ports.clock.after(RESTART_MS, () => this.start());
   }
 
-  #over(): void {
+  start(): void {
+    this.process = this.#begin();
+  }
+
+  /** Kills it, and nobody starts it again. */
+  stop(): void {
     this.process.kill();
     if (this.#hearer) this.#ports.nats.hearers.delete(this.#hearer);
     this.office = null;
@@ -160,6 +167,11 @@ export class SimController {
     );
     const onLost = (reason: unknown) => stopping.abort(reason);
     const looks = new ProbeScheduler({ agents, observations, clock, log, speed: 1, onLost });
+    const decider: typeof decide = (run, input) => {
+      const decision = (flaws.think ?? decide)(run, input);
+      for (const effect of decision.effects) if (effect.do === "append") witness.decided(life, run.id, effect.event);
+      return decision;
+    };
     const orchestrator = new Orchestrator({
       ...{
         name,
@@ -174,7 +186,7 @@ export class SimController {
         held,
         log,
         signal,
-        decider: flaws.think,
+        decider,
       },
       ...{
         technical: clock,
@@ -244,7 +256,7 @@ export class SimController {
     const { clock } = process;
     const onAgent = assignNodesOnRestart(orchestrator);
     const take = (observation: Observation, retained: boolean) => {
-      if (!process.alive) return;
+      if (!process.alive || !this.receives(observation, retained)) return;
       if (!retained) witness.heard(life, observation);
       const taken = seenBy(observation, retained);
       if (recordObservation(observations, { ...taken, receivedAt: clock.now() }))

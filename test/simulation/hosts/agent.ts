@@ -50,8 +50,7 @@ export interface AgentPorts {
 
 export interface AgentLife {
   readonly handlers: AgentHandlers;
-  /** Commands that it follows. */
-  readonly open: () => number;
+  readonly beat: () => void;
 }
 
 const log = silentLogger();
@@ -125,7 +124,7 @@ export async function beginAgent(ports: AgentPorts): Promise<AgentLife> {
   const identity = { host, version: "", boot, start, digests: {}, runner: "systemd" as const };
   const hostFacts = () => Promise.reject(new TypeError("nobody looks at a simulated host"));
   const { handlers } = agentService({ identity, fence, commands, probes: observer, hostFacts, log });
-  return { handlers: handlers as AgentHandlers, open: () => commands.open().length };
+  return { handlers: handlers as AgentHandlers, beat: () => observer.beat() };
 }
 
 /** The process can die at every call of these methods. */

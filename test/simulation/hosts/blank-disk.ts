@@ -8,14 +8,7 @@ import { type SimDisk, simDisk } from "./disk.ts";
 /** Fewer than on a real host, so that space runs out in a storm, and an agent's start needs fewer calls. */
 export const ROOM = 6;
 
-let made: SimDisk | null = null;
-
-export async function blankHostDisk(): Promise<SimDisk> {
-  if (made) return made;
-  const disk = simDisk();
-  await disk.makeFolder("/state");
-  await Ledger.open(disk, "/state/ledger", ROOM);
-  await Fence.open(disk, "/state");
-  made = disk;
-  return disk;
-}
+export const blankHostDisk: SimDisk = simDisk();
+await blankHostDisk.makeFolder("/state");
+await Ledger.open(blankHostDisk, "/state/ledger", ROOM);
+await Fence.open(blankHostDisk, "/state");

@@ -5,6 +5,7 @@ import type { ServiceError } from "@grpc/grpc-js";
 import { slugId } from "../../../agent/commands/command-id.ts";
 import type { NodeRef } from "../../../agent/node-ref.ts";
 import { ROLL_CALL } from "../../../agent/probes/kinds/roll-call.ts";
+import { seen } from "../../../agent/probes/probe-answer.ts";
 import { Outbox } from "../../../agent/report/outbox.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { MusterError } from "../../../shared/errors.ts";
@@ -15,7 +16,6 @@ import type { Dice } from "../kernel/dice.ts";
 import type { SimNats } from "../kernel/nats.ts";
 import type { SimNetwork } from "../kernel/network.ts";
 import { type PortWatch, SimProcess } from "../kernel/process.ts";
-import { seen } from "../products/look-yields.ts";
 import type { ProductWorld } from "../products/model.ts";
 import { ADDED_PROBE, type OnDisk } from "../upgrades.ts";
 import { type AgentLife, beginAgent } from "./agent.ts";
@@ -123,7 +123,7 @@ export class SimHost {
     if (this.#ports.honestDisk) this.disk.losePower(this.#ports.dice);
     else this.disk.loseAll();
     this.units.reboot();
-    for (const node of this.#ports.nodesHere) this.#ports.world.killed(node);
+    for (const node of this.#ports.nodesHere) this.#ports.world.killed?.(node);
     this.#ports.clock.after(forMs, () => {
       this.#boots += 1;
       for (const node of this.#ports.nodesHere) this.#ports.world.revived?.(node);
@@ -193,10 +193,8 @@ export class SimHost {
     if (this.alive && this.#connected()) this.#outbox.flush();
   }
 
-  /** The agent is idle. */
-  get idle(): boolean {
-    return (this.#life?.open() ?? 0) === 0 && this.units.running().length === 0;
-  }
+  /** Runs all periodic probes now. */
+  beat = (): void => this.#life?.beat();
 
   #begin(): SimProcess {
     const { clock, watch, dice, world, definition: _, ...ports } = this.#ports;
@@ -241,6 +239,10 @@ export class SimHost {
   #end(): void {
     this.process.kill();
     this.#life = null;
+    this.breakCalls();
+  }
+
+  breakCalls(): void {
     const broken = [...this.hanging];
     this.hanging.clear();
     for (const breaks of broken) breaks(unavailable(`${this.name}: the connection broke`));

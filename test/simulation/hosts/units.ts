@@ -82,9 +82,9 @@ export class SimUnits implements UnitManager {
 
   close(): void {}
 
-  /** Names of units with a running command. */
-  running(): string[] {
-    return [...this.#units.values()].filter((unit) => unit.exit === null).map((unit) => unit.name);
+  /** Somebody removes the units of running commands, which continue. */
+  forgetRunning(): void {
+    for (const [name, { exit }] of this.#units) if (exit === null && this.#units.delete(name)) this.#stir(name);
   }
 
   /** Nothing from before is known any more. */

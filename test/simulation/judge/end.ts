@@ -29,7 +29,7 @@ export function judgeEnd({ stage, operator, rough }: Storm): void {
     witness.fault(`calm: nothing was wrong, and it ended ${run.life.how}: ${run.life.verdict}`);
   const debts = new Set([...(witness.logs.newest()?.debts ?? [])]);
   const known = new Set(stage.leader?.office?.facts(stage.scene.cluster).debts.map((debt) => debt.node));
-  for (const node of world.switchedOff()) {
+  for (const node of world.switchedOff?.() ?? []) {
     const byMuster = witness.starts.some(({ id }) => {
       const [, , at, action = ""] = id.split("/");
       return at === node && model.definition.actions[action]?.owes !== undefined;

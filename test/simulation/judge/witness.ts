@@ -2,14 +2,16 @@
  * Records what really happened, independent of Muster: the stream's messages, what each controller received, and what each host started.
  * Checks, while it happens, what docs/how-it-keeps-its-promises.md promises.
  */
+
 import { parseSubject } from "../../../controller/journal/journal-entry.ts";
+import type { UnstampedEvent } from "../../../controller/run/decide/decision.ts";
 import type { RunEvent } from "../../../controller/run/model/run-events.ts";
 import type { Observation, Yield } from "../../../shared/state/observation.ts";
 import type { FenceInput } from "../../../shared/wire/generated/muster/agent/v1/Fence.ts";
 import type { SimClock } from "../kernel/clock.ts";
 import type { ProductModel, ProductScene } from "../products/model.ts";
 import { type Log, LogBook } from "./log-book.ts";
-import { reliedOn } from "./relied.ts";
+import { listEvidence, reliedOn } from "./relied.ts";
 
 export interface Start {
   readonly atMs: number;
@@ -32,6 +34,7 @@ export interface WitnessPorts {
  * message may be 5 s late.
  */
 const LOOK_GOOD_MS = 72_000;
+const OBSERVATION_GOOD_MS = 30_000;
 const REMEMBERED = 4;
 /** A log with more events than this, or than that for each node, never stops growing. */
 const ENDLESS_EVENTS = 3_000;
@@ -45,7 +48,10 @@ export class Witness {
   readonly logs: LogBook;
   /** Called when a controller takes over, or restores an event. */
   onRecovery: (controller: string, recovery: "takeover" | "repair") => void = () => undefined;
+  /** Called when a run's event is in the stream for the first time, before its writer knows. */
+  readonly onEvent = new Set<(log: string, n: number, event: RunEvent) => void>();
   readonly #ports: WitnessPorts;
+  readonly #heardMs = new Map<string, number>();
   readonly #started = new Map<string, Start>();
   /** The newest observations that were received, newest first, by controller process, node and probe. */
   readonly #heard = new Map<string, readonly Observation[]>();
@@ -85,11 +91,24 @@ export class Witness {
 
   heard(life: string, observation: Observation): void {
     const key = `${life} ${observation.node} ${observation.probe}`;
+    this.#heardMs.set(key, this.#ports.clock.nowMs);
     const before = this.#heard.get(key) ?? [];
     const [newest] = before;
     // A late or repeated one contains nothing new.
     if (newest?.start === observation.start && newest.sequence >= observation.sequence) return;
     this.#heard.set(key, [observation, ...before].slice(0, REMEMBERED));
+  }
+
+  /** A controller has decided to write this event. Writing may take long, so the age of its observations is judged now. */
+  decided(life: string, run: string, event: UnstampedEvent): void {
+    const { model, scene, clock } = this.#ports;
+    for (const { node, probes, any } of reliedOn(model, scene, this.logs.of(run), event)) {
+      const old = probes.filter(
+        (probe) => clock.nowMs - (this.#heardMs.get(`${life} ${node} ${probe}`) ?? 0) > OBSERVATION_GOOD_MS,
+      );
+      if (old.length > 0 && (!any || old.length === probes.length))
+        this.fault(`order: ${run} ${event.type} of ${node}: ${old.join(", ")} is older than 30 s`);
+    }
   }
 
   /** A controller sends a command, possibly again. */
@@ -133,6 +152,7 @@ export class Witness {
     }
     if (isNew && !log.isBehindGap && !log.isOrphan(place.n)) this.#judgeEvent(log, typed, life);
     log.settle();
+    if (isNew) for (const handler of this.onEvent) handler(place.log, place.n, typed);
   }
 
   /** A host started a command. */
@@ -172,9 +192,9 @@ export class Witness {
     if (this.#ports.model.definition.actions[action]?.owes && !log.debts.has(node))
       this.fault(`debt: ${id} was started before what it switches off was written down`);
     const { model, scene } = this.#ports;
-    const looks = model
-      .reads(scene, node, goalOf(log, id))
-      .flatMap((probe) => this.#heard.get(`${issued.life} ${node} ${probe}`)?.[0] ?? []);
+    const looks = listEvidence(model, scene, node, goalOf(log, id)).flatMap(
+      (probe) => this.#heard.get(`${issued.life} ${node} ${probe}`)?.[0] ?? [],
+    );
     const began = Math.max(...looks.flatMap((look) => this.#ports.lookBegan.get(look.yields) ?? []));
     if (Number.isFinite(began) && atMs - began > LOOK_GOOD_MS)
       this.fault(`order: ${id} was started on a look that began ${atMs - began} ms before`);
@@ -229,6 +249,7 @@ export class Witness {
       if (event.type === "command-ended") this.#judgeOutcome(event.id, event.ended.outcome);
       return;
     }
+    if (log.issued.has(event.id)) this.fault(`once: ${event.id} was journalled twice`);
     if (log.pausedMs !== null) this.fault(`pause: ${event.id} was issued while paused`);
     const ahead = log.phasesAhead(event.phase, life);
     const unfinished = log.mayFollow(event.phase, event.node) ? ahead.filter((i) => i !== event.phase - 1) : ahead;

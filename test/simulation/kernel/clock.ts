@@ -2,7 +2,9 @@
  * Virtual time for the simulation: a heap of scheduled callbacks. It jumps from one to the next once all promises that wait only for other
  * promises have settled.
  */
-export class SimClock {
+import type { Clock } from "../../../shared/clock.ts";
+
+export class SimClock implements Clock {
   nowMs = 0;
   /** Number of times at which something happened, for statistics. */
   instants = 0;
@@ -19,10 +21,34 @@ export class SimClock {
     };
   }
 
-  sleep(ms: number): Promise<void> {
-    return new Promise((resolve) => {
-      this.after(ms, resolve);
+  now = (): number => this.nowMs;
+  wall = (): number => this.nowMs;
+
+  sleep(ms: number, signal?: AbortSignal): Promise<void> {
+    if (signal?.aborted) return Promise.reject(signal.reason);
+    return new Promise((resolve, reject) => {
+      const cancel = this.after(ms, () => {
+        signal?.removeEventListener("abort", abort);
+        resolve();
+      });
+      const abort = () => {
+        cancel();
+        reject(signal?.reason);
+      };
+      signal?.addEventListener("abort", abort, { once: true });
     });
+  }
+
+  /** Advances time up to `untilMs`; calls `each` whenever something has happened. */
+  async run(untilMs: number, each: () => void = () => {}): Promise<void> {
+    await this.until(
+      () => {
+        each();
+        return false;
+      },
+      Math.max(0, untilMs - this.nowMs),
+    );
+    each();
   }
 
   /** Advances time until the condition holds, which is checked after every event; false if `withinMs` pass first. */

@@ -36,12 +36,16 @@ export class SimNetwork {
     this.#cut.add(pair(a, b));
   }
 
+  join(a: string, b: string): void {
+    this.#cut.delete(pair(a, b));
+  }
+
   heal(): void {
     this.#cut.clear();
   }
 
   joined(a: string, b: string): boolean {
-    return a === b || !this.#cut.has(pair(a, b));
+    return this.#cut.size === 0 || a === b || !this.#cut.has(pair(a, b));
   }
 
   /** Delivers a command: a delayed one arrives although its sender gave up long before. */

@@ -90,19 +90,7 @@ export class SimProcess {
   }
 
   #sleep(ms: number, signal?: AbortSignal): Promise<void> {
-    if (signal?.aborted) return Promise.reject(signal.reason);
-    return new Promise((resolve, reject) => {
-      const cancel = this.#options.clock.after(ms, () => {
-        signal?.removeEventListener("abort", aborted);
-        if (this.alive && !this.#thawed) resolve();
-        else void this.#passes().then(resolve);
-      });
-      const aborted = () => {
-        cancel();
-        reject(signal?.reason);
-      };
-      signal?.addEventListener("abort", aborted, { once: true });
-    });
+    return this.#options.clock.sleep(ms, signal).then(() => (this.alive && !this.#thawed ? undefined : this.#passes()));
   }
 }
 

@@ -1,15 +1,18 @@
-/**
- * Every product in the simulation: the files in this folder that export one.
- */
-import { readdirSync } from "node:fs";
-import type { ProductModel } from "./model.ts";
+/** Every bundled product: on its own model if this folder has a file of its name, else on the model of its definition. */
+import { existsSync, readdirSync } from "node:fs";
+import { BUNDLED_PRODUCTS } from "../../../shared/config/parts.ts";
+import { modelDefinition } from "./any-product.ts";
+import { loadBundled, type ProductModel } from "./model.ts";
 
-export async function allProducts(): Promise<ReadonlyMap<string, ProductModel>> {
-  const found = new Map<string, ProductModel>();
-  for (const file of readdirSync(new URL(".", import.meta.url)).toSorted()) {
-    if (!/^[a-z]+\.ts$/.test(file) || ["all.ts", "model.ts"].includes(file)) continue;
-    const { product } = (await import(new URL(file, import.meta.url).href)) as { product?: ProductModel };
-    if (product) found.set(product.name, product);
-  }
-  return found;
+export const PRODUCTS: readonly string[] = readdirSync(BUNDLED_PRODUCTS, { withFileTypes: true })
+  .flatMap((entry) => (entry.isDirectory() ? [entry.name] : []))
+  .toSorted();
+
+export async function loadProduct(name: string): Promise<ProductModel> {
+  const own = new URL(`${name}.ts`, import.meta.url);
+  return existsSync(own)
+    ? ((await import(own.href)) as { product: ProductModel }).product
+    : modelDefinition(loadBundled(name));
 }
+
+export const allProducts = (): Promise<ProductModel[]> => Promise.all(PRODUCTS.map(loadProduct));

@@ -1,94 +1,189 @@
-/**
- * AtScale for the simulation: generates clusters. The model is in atscale/world.ts, its harm rules in atscale/harms.ts.
- */
-import { fileURLToPath } from "node:url";
-import { loadDefinition } from "../../../shared/definition/load-definition.ts";
+/** AtScale in the simulation: the clusters and faults that storms try, and the probes that run no command. */
+
+import { cannotAsk, seen, unknown } from "../../../agent/probes/probe-answer.ts";
+import { beginWorld } from "../../../controller/simulator/products/atscale/world/begin.ts";
+import { faults, hasFault } from "../../../controller/simulator/products/atscale/world/faults.ts";
+import { askCopy } from "../../../controller/simulator/products/atscale/world/receiver.ts";
+import { aliveOn, hostOf, postgresOf } from "../../../controller/simulator/products/atscale/world/scene.ts";
+import type { Role, Setup, World } from "../../../controller/simulator/products/atscale/world/state.ts";
+import { step } from "../../../controller/simulator/products/atscale/world/step.ts";
+import { summarize } from "../../../controller/simulator/products/atscale/world/summary.ts";
+import { postgresNodes } from "../../../controller/simulator/products/atscale/world/topology.ts";
+import { portsOf, processesOf } from "../../../controller/simulator/products/atscale/world/wanted.ts";
+import type { ProbeDefinition } from "../../../shared/definition/schema.ts";
+import type { Yield } from "../../../shared/state/observation.ts";
 import type { Dice } from "../kernel/dice.ts";
-import { AtscaleWorld } from "./atscale/world.ts";
-import type { ProductModel, ProductScene } from "./model.ts";
+import type { DataDisks } from "./model.ts";
+import {
+  buildScene,
+  drawSpeed,
+  loadBundled,
+  type ProductModel,
+  type ProductScene,
+  type Site,
+  writeCluster,
+} from "./model.ts";
+import { EPOCH_MS, HOST_FAULTS, ModelHosts } from "./model-hosts.ts";
 
-const definition = loadDefinition(
-  fileURLToPath(new URL("../../../shared/products/atscale/product.yaml", import.meta.url)),
-);
+const definition = loadBundled("atscale");
+const SPEED = 25;
 
-export type AtscaleRole = "coordinator" | "engine" | "query-engine";
-export type AtscaleNodes = Readonly<Record<string, readonly AtscaleRole[]>>;
+export type Nodes = Readonly<Record<string, readonly Role[]>>;
+/** The smallest cluster with a replica. */
+export const THREE: Nodes = { c1: ["coordinator"], e1: ["engine"], e2: ["engine"] };
+const FOUR: Nodes = { ...THREE, e3: ["engine"] };
+/** The smallest one in which the whole order matters. */
+export const FIVE: Nodes = { ...THREE, q1: ["query-engine"], q2: ["query-engine"] };
+const SIX: Nodes = { ...FIVE, q3: ["query-engine"] };
 
-const THREE: AtscaleNodes = { c1: ["coordinator"], e1: ["engine"], e2: ["engine"] };
-const FOUR: AtscaleNodes = { ...THREE, e3: ["engine"] };
-const FIVE: AtscaleNodes = { ...THREE, q1: ["query-engine"], q2: ["query-engine"] };
-const SIX: AtscaleNodes = { ...FIVE, q3: ["query-engine"] };
+const PINGS = {
+  closed: { status: null, body: "", reachable: "refused" },
+  cold: { status: 503, body: "starting", reachable: "yes" },
+  warm: { status: 200, body: "OK", reachable: "yes" },
+} as const;
 
-export const product: ProductModel = {
-  name: "atscale",
-  definition,
-  draw,
-  measured: sceneOf({ nodes: SIX, verb: "restart", leader: "e1", balancer: false, downFirst: null, overtakenBy: null }),
-  reads: (scene, node, condition) => {
-    const roles = rolesIn(scene, node);
-    switch (condition) {
-      case "stopped":
-        return ["services", "processes", "ports"];
-      case "up":
-        return [
-          "services",
-          ...(roles.includes("coordinator") ? [] : ["ping"]),
-          ...(roles.includes("engine") ? ["postgres"] : []),
-        ];
-      default:
-        return ["balancer"];
+export class AtscaleHosts extends ModelHosts<World> implements DataDisks {
+  readonly faults = [
+    ...HOST_FAULTS,
+    ...[
+      "stop-fails",
+      "start-fails",
+      "fatal-service",
+      "slow-stop=80",
+      "slow-start=60",
+      "supervisor-denied",
+      "store-down",
+    ],
+    ...["leader-moves", "stop-lingers", "postgres-stays", "stop-hangs", "extra-process", "slow-engine", "store-error"],
+    "garbage-output",
+  ];
+  readonly disks: DataDisks = this;
+  onStart: DataDisks["onStart"] = () => undefined;
+  protected override readonly probeMs = 200;
+
+  constructor(site: Site, setup: Pick<Setup, "seed" | "leader" | "start">, speed = 1) {
+    const { name: cluster, nodes, options } = site.cluster;
+    const world = beginWorld({
+      ...{ ...setup, cluster, epochMs: EPOCH_MS, balancer: options.balancer === true },
+      ...({ layout: "stock", columns: "old", replicaState: "running" } as const),
+      nodes: Object.fromEntries(
+        nodes.map(({ name, roles, member }) => [name, { roles: roles as Role[], member: member ?? name }]),
+      ),
+    });
+    super(site, { world, speed, faults, step });
+  }
+
+  override async run(node: string, action: string, argv?: readonly string[]): Promise<number> {
+    const fails = action === "start" && this.onStart(hostOf(this.world, node).postgres !== null) === "fail";
+    return await (fails ? this.clock.sleep(300).then(() => 1) : super.run(node, action, argv));
+  }
+
+  override killed(node: string): void {
+    if (aliveOn(this.world, node) !== null) this.disturb();
+    this.fault(`${node}:dead-host`);
+  }
+
+  switchedOff(): string[] {
+    const { hosts, setup } = this.world;
+    return Object.keys(hosts).filter((node) => setup.balancer && hosts[node]?.balancer === "out");
+  }
+
+  summary = (): string => JSON.stringify(summarize(this.world));
+
+  damage(): { node: string; fault: string }[] {
+    const {
+      world,
+      site: { dice },
+    } = this;
+    const copies = postgresNodes(world);
+    if (world.store.hasDamagedVolume || copies.some((node) => aliveOn(world, node) !== null)) return [];
+    const first = dice.chance(0.7) ? world.store.lastLeader : dice.pick(copies);
+    // One copy always survives, if only as a snapshot.
+    const survivor = dice.pick(copies.filter((node) => node !== first));
+    return copies
+      .filter((node) => node === first || dice.chance(0.25))
+      .map((node) => {
+        const snapshot = `snapshot=${dice.between(1, 24)}`;
+        const fault = dice.pick(["unmounted", snapshot, ...(node === survivor ? [] : [snapshot, "empty", "foreign"])]);
+        this.fault(`${node}:volume-${fault}`);
+        return { node, fault };
+      });
+  }
+
+  mountVolumes = (): void => this.fault("*:volume-unmounted", false);
+
+  removeForeignData(): void {
+    for (const node of postgresNodes(this.world))
+      if (hasFault(this.world, node, "volume-foreign")) this.fault(`${node}:volume-empty`);
+    this.fault("*:volume-foreign", false);
+  }
+
+  protected override strike(node: string, name: string, on: boolean): void {
+    const { leader } = this.world.store;
+    super.strike(node, name, on);
+    if (name === "leader-moves" && this.world.store.leader !== leader) this.disturb();
+    // Whoever has repaired a service starts it.
+    for (const [service, { state }] of Object.entries(hostOf(this.world, node).services))
+      if (name === "fatal-service" && !on && state === "FATAL")
+        void this.call(node, "atscale_service_control", "start", service);
+  }
+
+  protected observe(node: string, probe: ProbeDefinition): Yield {
+    const { world } = this;
+    if ("tcp" in probe) return this.showPorts(node, probe.tcp, portsOf(world, node));
+    if ("http" in probe) return seen(PINGS[hostOf(world, node).ping]);
+    if ("file" in probe) return seen({ exists: true, sha256: "0".repeat(64) });
+    if ("owned" in probe) return seen({ strangers: [] });
+    if ("sql" in probe) {
+      if (!portsOf(world, node).some(({ serves }) => serves === "sql"))
+        return unknown("connect ENOENT /tmp/.s.PGSQL.10520");
+      const { is: _, ...answer } = askCopy(world, node);
+      if (!("code" in answer)) return seen({ copy: [answer], failed: {} });
+      return (answer.code.startsWith("28") ? cannotAsk : unknown)(answer.message);
     }
-  },
-};
+    const [processes, others]: [object[], object[]] = [[], []];
+    for (const [i, { program: name, stranger, title }] of processesOf(world, node).entries()) {
+      const contains = { backgroundWriter: title !== undefined };
+      (stranger ? others : processes).push({ pid: 100 + i, name, shown: name, contains, user: "atscale", tty: "?" });
+    }
+    return seen({ visible: "all", processes, others });
+  }
+}
+
+const buildRestart = (nodes: Nodes, balancer: boolean): ProductScene =>
+  buildScene(
+    definition,
+    { text: writeCluster("bi", "atscale", nodes, { balancer }), verb: "restart" },
+    (site) => new AtscaleHosts(site, { seed: 1, leader: "e1", start: "up" }, SPEED),
+  );
+
+export const withBalancer = buildRestart(FIVE, true);
+export const product: ProductModel = { name: "atscale", definition, draw, measured: buildRestart(SIX, false) };
 
 function draw(dice: Dice): ProductScene {
   const verb = dice.pick(["stop", "restart", "restart", "start"]);
   const nodes = dice.pick([THREE, THREE, FOUR, FIVE, SIX]);
-  const leader = dice.pick(Object.keys(nodes).filter((name) => name.startsWith("e")));
-  const downFirst = verb === "stop" && "q1" in nodes && dice.chance(0.4) ? "q1" : null;
-  const scene = { nodes, verb, leader, balancer: dice.chance(0.3), downFirst };
-  const others = Object.keys(nodes).filter((name) => name.startsWith("e") && name !== leader);
-  const overtakenBy = verb === "start" && others.length > 0 && dice.chance(0.4) ? dice.pick(others) : null;
-  return sceneOf({ ...scene, overtakenBy });
+  const engines = Object.keys(nodes).filter((name) => name.startsWith("e"));
+  const leader = dice.pick(engines);
+  const heir = verb === "start" && dice.chance(0.4) ? dice.pick(engines.filter((name) => name !== leader)) : null;
+  const text = writeCluster("bi", "atscale", nodes, { balancer: dice.chance(0.3) });
+  return buildScene(definition, { text, verb, leader: verb === "start" && !heir ? leader : null }, (site) => {
+    const start = verb === "start" ? "stopped" : "up";
+    const hosts = new AtscaleHosts(site, { seed: dice.below(1e9), leader, start }, drawSpeed(dice, SPEED));
+    const { world } = hosts;
+    // Somebody has stopped a node already.
+    if (verb === "stop" && "q1" in nodes && dice.chance(0.4))
+      world.hosts.q1 = hostOf(beginWorld({ ...world.setup, start: "stopped" }), "q1");
+    if (heir) overtake(world, heir);
+    return hosts;
+  });
 }
 
-interface Drawn {
-  readonly nodes: AtscaleNodes;
-  readonly verb: string;
-  readonly leader: string;
-  readonly balancer: boolean;
-  readonly downFirst: string | null;
-  /** Before a power loss this node had taken over, without Muster's knowledge. */
-  readonly overtakenBy: string | null;
-}
-
-export const withBalancer = sceneOf({
-  nodes: FIVE,
-  verb: "restart",
-  leader: "e1",
-  balancer: true,
-  downFirst: null,
-  overtakenBy: null,
-});
-
-function sceneOf({ nodes, verb, leader, balancer, downFirst, overtakenBy }: Drawn): ProductScene {
-  const lines = Object.entries(nodes).map(([name, roles]) => `  ${name}: { roles: [${roles.join(", ")}] }`);
-  const options = balancer ? "options: { balancer: true }\n" : "";
-  const text = `cluster: bi\nproduct: atscale\nnodes:\n${lines.join("\n")}\n${options}`;
-  const up = verb !== "start";
-  return {
-    cluster: "bi",
-    text,
-    otherText: `# seen to by another hand\n${text}`,
-    verb,
-    hosts: Object.fromEntries(Object.keys(nodes).map((name) => [name, name])),
-    leader: up || overtakenBy !== null ? null : leader,
-    world: (clock, dice) =>
-      new AtscaleWorld({ nodes, leader, overtakenBy, up, downFirst, balancer, clock, dice, definition }),
-  };
-}
-
-/** Names show the role here: c, e, q. */
-function rolesIn(_scene: ProductScene, node: string): readonly AtscaleRole[] {
-  return [node.startsWith("c") ? "coordinator" : node.startsWith("e") ? "engine" : "query-engine"];
+/** The heir took over without Muster's knowledge, and only it has the last rows; then power was lost. */
+function overtake(world: World, heir: string): void {
+  const old = postgresOf(world, world.store.lastLeader);
+  const timeline = old.timeline + 1;
+  old.crashed = true;
+  Object.assign(postgresOf(world, heir), { crashed: true, wasLeader: true, asOfMs: old.asOfMs + 60_000, timeline });
+  Object.assign(world.store, { lastLeader: heir, ledSinceMs: old.asOfMs, timeline, mayFailOver: true });
 }

@@ -1,7 +1,11 @@
-/**
- * What the simulation needs from a product: a generator for clusters, a minimal model of each, and the model's definition of harm. A
- * product is one file in this folder, with a folder for its world, independent of Muster except for its definition.
- */
+/** What the simulation needs from a product: its definition, clusters to try, and hosts that run its commands and probes. */
+
+import { join } from "node:path";
+import type { RollCallValue } from "../../../agent/probes/kinds/roll-call.ts";
+import type { Cluster } from "../../../shared/cluster/cluster.ts";
+import { readCluster } from "../../../shared/cluster/load-cluster.ts";
+import { BUNDLED_PRODUCTS } from "../../../shared/config/parts.ts";
+import { loadDefinition } from "../../../shared/definition/load-definition.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import type { Yield } from "../../../shared/state/observation.ts";
 import type { SimClock } from "../kernel/clock.ts";
@@ -13,16 +17,14 @@ export interface ProductModel {
   draw(dice: Dice): ProductScene;
   /** Always the same cluster: for measuring speed, and for the run that tests every crash point. */
   readonly measured: ProductScene;
-  /** The probes that must have been seen before a node counts as having reached the condition, according to the vendor. */
-  reads(scene: ProductScene, node: string, condition: string): readonly string[];
 }
 
 export interface ProductScene {
   readonly cluster: string;
+  readonly declared: Cluster;
   /** The cluster file. */
   readonly text: string;
-  /** Another version of the same cluster file, for an `apply` during the run. */
-  readonly otherText: string;
+
   /** Node to host. */
   readonly hosts: Readonly<Record<string, string>>;
   readonly verb: string;
@@ -47,6 +49,7 @@ export interface DataDisks {
   onStart: (holdsCopy: boolean) => "fail" | undefined;
 }
 
+/** Hosts that a test scripts need none of the optional members. */
 export interface ProductWorld {
   readonly disks?: DataDisks;
   /**
@@ -57,14 +60,69 @@ export interface ProductWorld {
   probe(node: string, probe: string): Promise<Yield>;
   readonly harms: readonly Harm[];
   /** Faults that a storm may inject into a node, besides those of its host. */
-  readonly faults: readonly string[];
-  fault(node: string, name: string, on: boolean): void;
+  readonly faults?: readonly string[];
+  setFault?(node: string, name: string, on: boolean): void;
+  /** Ends all faults that `setFault` began. */
+  clearFaults?(): void;
+  /** A run with this verb begins. */
+  beginRun?(verb: string): void;
   /** All processes of the node are gone, as after a power loss or reboot. */
-  killed(node: string): void;
+  killed?(node: string): void;
   /** Its host is back, without any of them. */
   revived?(node: string): void;
   /** Nodes on which something is switched off. */
-  switchedOff(): readonly string[];
+  switchedOff?(): readonly string[];
   /** State of each node, for the trace. */
-  summary(): string;
+  summary?(): string;
+}
+
+/** Throws InputError for an invalid cluster file. */
+export function buildScene(
+  definition: Definition,
+  { text, verb, leader = null }: Pick<ProductScene, "text" | "verb"> & { readonly leader?: string | null },
+  build: (site: Site) => ProductWorld,
+): ProductScene {
+  const { cluster } = readCluster("cluster.yaml", text, new Map([[definition.product, definition]]));
+  const hosts = Object.fromEntries(cluster.nodes.map(({ name, host }) => [name, host]));
+  const world: ProductScene["world"] = (clock, dice) => build({ cluster, definition, clock, dice });
+  return { cluster: cluster.name, declared: cluster, text, verb, leader, hosts, world };
+}
+
+/** Where a product's hosts are. */
+export interface Site {
+  readonly cluster: Cluster;
+  readonly definition: Definition;
+  readonly clock: SimClock;
+  readonly dice: Dice;
+}
+
+/** `nodes`: the roles of each, or its whole entry. */
+export function writeCluster(
+  cluster: string,
+  product: string,
+  nodes: Readonly<Record<string, object>>,
+  options: object = {},
+): string {
+  const lines = Object.entries(nodes).map(
+    ([name, node]) => `  ${name}: ${JSON.stringify(Array.isArray(node) ? { roles: node } : node)}\n`,
+  );
+  return `cluster: ${cluster}\nproduct: ${product}\noptions: ${JSON.stringify(options)}\nnodes:\n${lines.join("")}`;
+}
+
+export const loadBundled = (product: string): Definition =>
+  loadDefinition(join(BUNDLED_PRODUCTS, product, "product.yaml"));
+
+/** Most storms run the product faster than real time, so that a run needs fewer probes. */
+export const drawSpeed = (dice: Dice, usual: number): number => (dice.chance(0.04) ? 1 : usual);
+
+/** The host can run every action. */
+export function answerRollCall(
+  { digest, actions }: Definition,
+  expand = (template: string): string => template,
+): RollCallValue {
+  const ready = Object.entries(actions).map(([name, { run }]) => [
+    name,
+    { ok: true, reason: "", argv: run.map(expand) },
+  ]);
+  return { digest, runner: "systemd", user: { name: null, exists: true }, actions: Object.fromEntries(ready) };
 }

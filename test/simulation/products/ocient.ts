@@ -1,86 +1,143 @@
-/**
- * Ocient for the simulation: generates systems. The model is in ocient/world.ts, its harm rules in ocient/harms.ts.
- */
-import { fileURLToPath } from "node:url";
-import { loadDefinition } from "../../../shared/definition/load-definition.ts";
+/** Ocient in the simulation: the systems and faults that storms try, and the probes that run no command. */
+
+import { seen } from "../../../agent/probes/probe-answer.ts";
+import { setupOf, worldSchema } from "../../../controller/simulator/products/ocient/config.ts";
+import { beginWorld } from "../../../controller/simulator/products/ocient/world/begin.ts";
+import { faults } from "../../../controller/simulator/products/ocient/world/faults.ts";
+import { firstLog } from "../../../controller/simulator/products/ocient/world/log.ts";
+import {
+  hostOf,
+  isAlive,
+  isQuiescing,
+  type LogEffect,
+} from "../../../controller/simulator/products/ocient/world/scene.ts";
+import type { Setup, World } from "../../../controller/simulator/products/ocient/world/state.ts";
+import { step } from "../../../controller/simulator/products/ocient/world/step.ts";
+import { summarize } from "../../../controller/simulator/products/ocient/world/summary.ts";
+import { portsOf, processesOf } from "../../../controller/simulator/products/ocient/world/wanted.ts";
+import { parseDuration } from "../../../shared/definition/duration.ts";
+import type { ProbeDefinition } from "../../../shared/definition/schema.ts";
+import type { Yield } from "../../../shared/state/observation.ts";
 import type { Dice } from "../kernel/dice.ts";
-import type { ProductModel, ProductScene } from "./model.ts";
-import type { OcientRole } from "./ocient/node.ts";
-import { OcientWorld } from "./ocient/world.ts";
+import {
+  buildScene,
+  drawSpeed,
+  loadBundled,
+  type ProductModel,
+  type ProductScene,
+  type Site,
+  writeCluster,
+} from "./model.ts";
+import { EPOCH_MS, HOST_FAULTS, ModelHosts } from "./model-hosts.ts";
+import type { Output } from "./running-model.ts";
 
-const definition = loadDefinition(
-  fileURLToPath(new URL("../../../shared/products/ocient/product.yaml", import.meta.url)),
-);
+export const ocient = loadBundled("ocient");
+const SPEED = 10;
 
-/** The definition's default. */
-const PARITY_WIDTH = 1;
-
-type Nodes = Readonly<Record<string, readonly OcientRole[]>>;
-
-const FOUR: Nodes = { a1: ["administrator"], s1: ["sql"], f1: ["foundation"], l1: ["loader"] };
+const FOUR = { a1: ["administrator"], s1: ["sql"], f1: ["foundation"], l1: ["loader"] };
 /** Two administrators: both are the majority. */
-const FIVE: Nodes = { a2: ["administrator"], ...FOUR };
-const SIX: Nodes = { a1: ["administrator"], a2: ["administrator"], a3: ["administrator"], ...FOUR };
-const EIGHT: Nodes = { ...SIX, s2: ["sql"], f2: ["foundation"] };
-const SHARED: Nodes = { a1: ["administrator", "sql"], f1: ["foundation"], f2: ["foundation"], l1: ["loader"] };
+const FIVE = { a2: ["administrator"], ...FOUR };
+const SIX = { a3: ["administrator"], ...FIVE };
+const EIGHT = { ...SIX, s2: ["sql"], f2: ["foundation"] };
+const SHARED = { a1: ["administrator", "sql"], f1: ["foundation"], f2: ["foundation"], l1: ["loader"] };
 
-interface Drawn {
-  readonly nodes: Nodes;
-  readonly verb: string;
-  readonly restarts: boolean;
-  readonly queries: boolean;
-  /** Options of the cluster file. */
-  readonly options: Readonly<Record<string, string | boolean>>;
+export class OcientHosts extends ModelHosts<World, LogEffect> {
+  readonly faults = [
+    ...HOST_FAULTS,
+    ...["never-ready", "slow-ready=60", "lat-slow-stop", "lat-lingers", "quiesce-times-out", "kill-lingers=15"],
+    ...["dies", "booted-alone", "rebuild-running", "pyocient-down"],
+  ];
+
+  constructor(site: Site, setup: Partial<Setup>, speed = 1) {
+    const { name: cluster, nodes: declared, options } = site.cluster;
+    const nodes = Object.fromEntries(declared.map(({ name, roles }) => [name, { roles, address: "127.0.0.2" }]));
+    const world = beginWorld({
+      ...setupOf(worldSchema.parse({ cluster, dir: "/", nodes, options }), EPOCH_MS),
+      ...setup,
+    });
+    super(site, { world, speed, faults, step });
+    for (const { name } of declared) this.appendLog(name, firstLog(world));
+  }
+
+  /** With what the model lets a person do, and Muster must not. */
+  override run(node: string, action: string, argv?: readonly string[]): Promise<number> {
+    const { world } = this;
+    const { rolehostd, lat } = hostOf(world, node).units;
+    if (["stop-lat", "rest-lat"].includes(action) && lat?.state === "stopping")
+      this.recordHarm("repeated", node, `stop of the LAT of ${node}, which stops`);
+    if (["quiesce", "forbid-restart"].includes(action) && rolehostd.state === "active" && isAlive(world, node, "lat"))
+      this.recordHarm("lat-outlived-loader", node, `${node} was told to quiesce under its LAT`);
+    const query = world.queries.find(({ id }) => argv?.at(-1)?.includes(id));
+    const quiescing = Object.keys(world.hosts).filter((one) => isQuiescing(world, one));
+    const isLater = (one: string) => query && query.sinceMs >= (hostOf(world, one).units.rolehostd.changedMs ?? 0);
+    if (quiescing.length > 0 && quiescing.every(isLater))
+      this.recordHarm("killed-young", node, `${action} of ${query?.id}, which began after every quiesce under way`);
+    return super.run(node, action, argv);
+  }
+
+  summary = (): string => JSON.stringify(summarize(this.world));
+
+  /** Each host reaches itself at the same address. */
+  protected override execute(node: string, argv: readonly string[], withinMs?: number): Promise<Output> {
+    return super.execute(
+      node,
+      argv.map((word) => word.replace("//127.0.0.1:", `//${node}:`)),
+      withinMs,
+    );
+  }
+
+  protected override strike(node: string, name: string, on: boolean): void {
+    if (on) this.disturb();
+    const { run } = hostOf(this.world, node).units.rolehostd;
+    if (name !== "dies") super.strike(node, name, on);
+    else if (on) this.step({ type: "died", node, service: "rolehostd", run });
+  }
+
+  protected override perform(effect: LogEffect): void {
+    const { node } = effect;
+    if (effect.type === "logged") this.appendLog(node, effect.text);
+    if (effect.type === "rotated")
+      this.logs.set(node, { text: "", rotations: (this.logs.get(node)?.rotations ?? 0) + 1 });
+  }
+
+  protected observe(node: string, probe: ProbeDefinition): Yield {
+    if ("tcp" in probe) return this.showPorts(node, probe.tcp, portsOf(this.world, node));
+    const java = processesOf(this.world, node).filter(({ program }) => program === "java");
+    return seen({ visible: "all", processes: java.map((_, i) => ({ pid: 900 + i, name: "java" })), others: [] });
+  }
 }
 
 export const product: ProductModel = {
   name: "ocient",
-  definition,
+  definition: ocient,
   draw,
-  measured: sceneOf({ nodes: SIX, verb: "restart", restarts: false, queries: false, options: {} }),
-  reads: (scene, node, condition) => {
-    const has = (role: OcientRole) => new RegExp(`^ +${node}: .*\\b${role}\\b`, "m").test(scene.text);
-    switch (condition) {
-      case "ready":
-      case "listening":
-        return ["rolehostd", ...(has("sql") ? ["port"] : [])];
-      case "stopped":
-        return [
-          "rolehostd",
-          "age",
-          ...(has("loader") ? ["lat", "lat-processes"] : []),
-          ...(has("sql") ? ["port"] : []),
-        ];
-      case "lat-up":
-        return ["lat"];
-      case "lat-down":
-        return ["lat", "lat-processes"];
-      default:
-        return [];
-    }
-  },
+  measured: buildScene(
+    ocient,
+    { text: writeCluster("oc", "ocient", SIX), verb: "restart" },
+    (site) => new OcientHosts(site, {}, SPEED),
+  ),
 };
 
 function draw(dice: Dice): ProductScene {
   const verb = dice.pick(["stop", "restart", "start", "start", "roll"]);
-  const nodes = verb === "roll" ? EIGHT : dice.pick([FOUR, FIVE, SIX, SHARED, EIGHT]);
-  const graceful: Drawn["options"] = verb !== "roll" && dice.chance(0.35) ? { graceful: true, drainLimit: "1m" } : {};
-  const options = { ...graceful, onHeld: dice.pick(["wait", "wait", "cancel", "kill"]) };
-  return sceneOf({ nodes, verb, restarts: dice.chance(0.4), queries: dice.chance(0.6), options });
-}
-
-function sceneOf({ nodes, verb, restarts, queries, options }: Drawn): ProductScene {
-  const lines = Object.entries(nodes).map(([name, roles]) => `  ${name}: { roles: [${roles.join(", ")}] }`);
-  const set = Object.entries(options).map(([name, value]) => `${name}: ${value}`);
-  const text = `cluster: oc\nproduct: ocient\nnodes:\n${lines.join("\n")}\noptions: { ${set.join(", ")} }\n`;
-  const about = { nodes, up: verb !== "start", restarts, queries, parityWidth: PARITY_WIDTH };
-  return {
-    cluster: "oc",
-    text,
-    otherText: `# seen to by another hand\n${text}`,
-    verb,
-    leader: null,
-    hosts: Object.fromEntries(Object.keys(nodes).map((name) => [name, name])),
-    world: (clock, dice) => new OcientWorld({ ...about, clock, dice, definition }),
-  };
+  const nodes = verb === "roll" ? EIGHT : dice.pick<Record<string, string[]>>([FOUR, FIVE, SIX, SHARED, EIGHT]);
+  const speed = drawSpeed(dice, SPEED);
+  const text = writeCluster("oc", "ocient", nodes, {
+    ...(verb !== "roll" && dice.chance(0.35) ? { graceful: true, drainLimit: "1m" } : {}),
+    onHeld: dice.pick(["wait", "wait", "cancel", "kill"]),
+    // It is compared with the age of a process, which the model gives in its own time.
+    readyLogGrace: `${((parseDuration(String(ocient.options.readyLogGrace?.default)) ?? 0) / 1_000) * speed}s`,
+  });
+  return buildScene(ocient, { text, verb }, (site) => {
+    const start = verb === "start" ? "stopped" : "up";
+    const hosts = new OcientHosts(site, { seed: dice.below(1e9), start, stopTimeoutMs: 90_000 * speed }, speed);
+    for (const { units } of Object.values(hosts.world.hosts))
+      for (const unit of Object.values(units)) if (unit) unit.enabled = false;
+    if (dice.chance(0.4)) hosts.fault("*:restart-always");
+    if (dice.chance(0.5)) hosts.fault("*:cancel-ignored");
+    const beginQuery = () => hosts.fault(`f1:query-holds${dice.chance(0.15) ? "" : `=${dice.between(2, 40) * speed}`}`);
+    for (let left = dice.chance(0.6) ? dice.below(6) : 0; left > 0; left -= 1)
+      site.clock.after(dice.chance(0.4) ? 0 : dice.below(60_000), beginQuery);
+    return hosts;
+  });
 }

@@ -1,107 +1,170 @@
-/**
- * SingleStore for the simulation: generates clusters. The model is in singlestore/world.ts, its harm rules in singlestore/harms.ts.
- */
-import { fileURLToPath } from "node:url";
-import { loadDefinition } from "../../../shared/definition/load-definition.ts";
+/** SingleStore in the simulation: the clusters and faults that storms try, and the probes that run no command. */
+
+import { askStatements } from "../../../agent/probes/kinds/sql.ts";
+import { Refused } from "../../../agent/probes/kinds/sql-connection.ts";
+import { seen, unknown } from "../../../agent/probes/probe-answer.ts";
+import { seenProcess } from "../../../agent/probes/process-summary.ts";
+import { setupOf, worldSchema } from "../../../controller/simulator/products/singlestore/config.ts";
+import { beginWorld } from "../../../controller/simulator/products/singlestore/world/begin.ts";
+import { SQL_PORT } from "../../../controller/simulator/products/singlestore/world/calls.ts";
+import { faults } from "../../../controller/simulator/products/singlestore/world/faults.ts";
+import { nodeOf, type OwnEffect } from "../../../controller/simulator/products/singlestore/world/scene.ts";
+import type { SqlAnswer } from "../../../controller/simulator/products/singlestore/world/sql/answer.ts";
+import type { Setup, World } from "../../../controller/simulator/products/singlestore/world/state.ts";
+import { step } from "../../../controller/simulator/products/singlestore/world/step.ts";
+import { summarize } from "../../../controller/simulator/products/singlestore/world/summary.ts";
+import { programArguments } from "../../../controller/simulator/products/singlestore/world/text/command-line.ts";
+import { portsOf, processesOf } from "../../../controller/simulator/products/singlestore/world/wanted.ts";
+import type { SqlQuestion } from "../../../shared/definition/schema/probe-schema.ts";
+import type { ProbeDefinition } from "../../../shared/definition/schema.ts";
+import type { Yield } from "../../../shared/state/observation.ts";
 import type { Dice } from "../kernel/dice.ts";
-import type { ProductModel, ProductScene } from "./model.ts";
-import type { SingleStoreRole } from "./singlestore/node.ts";
-import { idOf } from "./singlestore/shown.ts";
-import { type SingleStoreOptions, SingleStoreWorld } from "./singlestore/world.ts";
+import {
+  buildScene,
+  drawSpeed,
+  loadBundled,
+  type ProductModel,
+  type ProductScene,
+  type Site,
+  writeCluster,
+} from "./model.ts";
+import { EPOCH_MS, HOST_FAULTS, ModelHosts } from "./model-hosts.ts";
+import type { Output } from "./running-model.ts";
 
-const definition = loadDefinition(
-  fileURLToPath(new URL("../../../shared/products/singlestore/product.yaml", import.meta.url)),
-);
+export const singlestore = loadBundled("singlestore");
+const SPEED = 20;
+const ROLES: Readonly<Record<string, string>> = { m: "master-aggregator", c: "child-aggregator", l: "leaf" };
 
-type Nodes = SingleStoreOptions["nodes"];
-
-const THREE = nodesOf(["m1", "l1", "l2"]);
-const FOUR = nodesOf(["m1", "c1", "l1", "l2"]);
-const SIX = nodesOf(["m1", "c1", "l1", "l2", "l3", "l4"]);
+/** The name gives the role. */
+const declareNodes = (...names: string[]): Record<string, object> =>
+  Object.fromEntries(names.map((name, i) => [name, { roles: [ROLES[name.charAt(0)]], id: `A${i}`.repeat(20) }]));
+const THREE = declareNodes("m1", "l1", "l2");
+const FOUR = declareNodes("m1", "c1", "l1", "l2");
+const SIX = declareNodes("m1", "c1", "l1", "l2", "l3", "l4");
 /** Two leaves share a host. */
-const SHARED: Nodes = { ...FOUR, l3: { role: "leaf", host: "l1" } };
+const SHARED = { ...FOUR, l3: { ...SIX.l3, host: "l1", port: 3307 } };
 
-interface Drawn {
-  readonly nodes: Nodes;
-  readonly verb: string;
-  readonly redundancy: 1 | 2;
-  readonly autostart: boolean;
-  readonly holdAutostart: boolean;
-  readonly snapshot: boolean;
+export class SingleStoreHosts extends ModelHosts<World, OwnEffect> {
+  readonly faults = [
+    ...HOST_FAULTS,
+    ...["not-connectable", "slow-recovery=60", "stuck-recovery", "recovery-failed", "crash-loop", "stop-lingers"],
+    ...["stop-hangs", "sql-silent", "sql-denied", "dies"],
+  ];
+  /** By call: what its statement returned. */
+  readonly #answers = new Map<string, SqlAnswer>();
+  readonly #deniesSql = new Set<string>();
+
+  constructor(site: Site, setup: Partial<Setup>, speed = 1) {
+    const { name: cluster, nodes: declared, options } = site.cluster;
+    const nodes = Object.fromEntries(
+      declared.map(({ name, roles, host, id, port }, i) => [
+        name,
+        { roles, host, address: `127.9.9.${i + 1}`, id: id ?? undefined, port: port ?? undefined },
+      ]),
+    );
+    const config = worldSchema.parse({ cluster, dir: "/virtual", start: setup.start, options, nodes });
+    super(site, { world: beginWorld({ ...setupOf(config, EPOCH_MS), ...setup }), speed, faults, step });
+  }
+
+  override revived(node: string): void {
+    this.disturb();
+    super.revived(node);
+  }
+
+  switchedOff = (): string[] =>
+    Object.keys(this.world.nodes).filter((node) => !this.world.hosts[this.#findHost(node)]?.autostart);
+
+  summary = (): string => JSON.stringify(summarize(this.world));
+
+  /** Programs run on the host, which has the name of its first node. */
+  protected override execute(node: string, argv: readonly string[], withinMs?: number): Promise<Output> {
+    return super.execute(argv[0] === SQL_PORT ? node : this.#findHost(node), argv, withinMs);
+  }
+
+  protected override strike(node: string, name: string, on: boolean): void {
+    // A lingering process changes nothing by itself: whoever continues before it has ended is responsible.
+    if (on && name !== "stop-lingers") this.disturb();
+    if (name === "sql-denied") this.#deniesSql[on ? "add" : "delete"](node);
+    else if (name !== "dies") super.strike(node, name, on);
+    // Whoever has repaired a failed recovery ends memsqld, so that it starts over.
+    const { run, recoveryFailed } = nodeOf(this.world, node);
+    if (on ? name !== "dies" : name !== "recovery-failed" || !recoveryFailed) return;
+    this.disturb();
+    this.step({ type: "died", node, service: "memsqld", run });
+  }
+
+  protected override perform(effect: OwnEffect): void {
+    if (effect.type === "answered") this.#answers.set(effect.call, effect.answer);
+    else this.appendLog(effect.node, effect.line);
+  }
+
+  protected observe(node: string, probe: ProbeDefinition): Yield | Promise<Yield> {
+    if ("sql" in probe) return this.#ask(node, probe.sql, probe.within);
+    const { world } = this;
+    const options = "processes" in probe ? probe.processes.arguments : {};
+    // Of the whole host: each node finds its own by the settings in their command lines.
+    const processes = Object.entries(world.setup.nodes).flatMap(([name, { host, config }], i) =>
+      (host === this.#findHost(node) ? processesOf(world, name) : []).map(({ program, service: { run } }) => {
+        const pid = 20_000 + 1_000 * i + 2 * run + (program === "memsqld" ? 1 : 0);
+        const exe = `/opt/memsql-server-8.5.14/${program}`;
+        const argv = [exe, ...programArguments(program, config)];
+        return seenProcess({ pid, name: program, exe, argv, tty: "?" }, "memsql", options);
+      }),
+    );
+    return seen({ visible: "all", processes, others: [] });
+  }
+
+  #findHost = (node: string): string => this.world.setup.nodes[node]?.host ?? node;
+
+  async #ask(node: string, question: SqlQuestion, withinMs: number): Promise<Yield> {
+    const address = `127.0.0.1:${this.world.setup.nodes[node]?.port}`;
+    if (portsOf(this.world, node).length === 0) return unknown(`${address}: connect ECONNREFUSED`);
+    if (this.#deniesSql.has(node)) return unknown(`${address}: access denied`);
+    const query = async (statement: string) => {
+      const { id } = await this.execute(node, [SQL_PORT, statement], withinMs);
+      const answer = this.#answers.get(id);
+      this.#answers.delete(id);
+      if (!answer) throw new Error(`${address} did not answer within ${withinMs} ms`);
+      if (answer.kind === "error") throw new Refused(answer.message);
+      return answer.kind === "rows" ? answer.rows : null;
+    };
+    return await askStatements({ query, quoted: (name) => `\`${name}\`` }, question).then(seen, (error: Error) =>
+      unknown(error.message),
+    );
+  }
 }
 
 export const product: ProductModel = {
   name: "singlestore",
-  definition,
+  definition: singlestore,
   draw,
-  measured: sceneOf({
-    nodes: SIX,
-    verb: "restart",
-    redundancy: 2,
-    autostart: false,
-    holdAutostart: false,
-    snapshot: true,
-  }),
-  reads: (_scene, node, condition) => {
-    switch (condition) {
-      case "stopped":
-        return ["nodes", "processes"];
-      case "started":
-      case "connectable":
-        return ["nodes"];
-      case "recovered":
-        return ["nodes", "databases"];
-      case "up":
-        return ["nodes", ...(node.startsWith("l") ? ["databases"] : [])];
-      case "as-found":
-        return ["cluster"];
-      case "counted":
-        return ["placement"];
-      case "autostart-held":
-      case "autostart-restored":
-        return ["unit"];
-      default:
-        return [];
-    }
-  },
+  measured: buildScene(
+    singlestore,
+    { text: writeCluster("wh", "singlestore", SIX), verb: "restart" },
+    (site) => new SingleStoreHosts(site, { attachDelaySeconds: 2 }, SPEED),
+  ),
 };
 
 function draw(dice: Dice): ProductScene {
   const verb = dice.pick(["stop", "restart", "restart", "start"]);
   const nodes = dice.pick([THREE, FOUR, FOUR, SHARED, SIX]);
-  const redundancy = nodes === SHARED ? 1 : dice.pick([1, 2] as const);
   const autostart = dice.chance(0.4);
-  return sceneOf({
-    nodes,
-    verb,
-    redundancy,
-    autostart,
+  const text = writeCluster("wh", "singlestore", nodes, {
+    redundancy: nodes === SHARED ? 1 : dice.pick([1, 2]),
     holdAutostart: autostart && dice.chance(0.7),
     snapshot: dice.chance(0.7),
   });
-}
-
-function sceneOf({ nodes, verb, redundancy, autostart, holdAutostart, snapshot }: Drawn): ProductScene {
-  const declared = { master: "master-aggregator", child: "child-aggregator", leaf: "leaf" };
-  const lines = Object.entries(nodes).map(
-    ([name, { role, host }]) => `  ${name}: { roles: [${declared[role]}], host: ${host}, id: "${idOf(name)}" }`,
-  );
-  const options = `options: { snapshot: ${snapshot}, holdAutostart: ${holdAutostart}, redundancy: ${redundancy} }`;
-  const text = `cluster: wh\nproduct: singlestore\nnodes:\n${lines.join("\n")}\n${options}\n`;
-  return {
-    cluster: "wh",
-    text,
-    otherText: `# seen to by another hand\n${text}`,
-    verb,
-    leader: null,
-    hosts: Object.fromEntries(Object.entries(nodes).map(([name, { host }]) => [name, host])),
-    world: (clock, dice) =>
-      new SingleStoreWorld({ nodes, redundancy, up: verb !== "start", autostart, clock, dice, definition }),
-  };
-}
-
-/** Names show the role here: m, c, l; each node has its own host. */
-function nodesOf(names: readonly string[]): Nodes {
-  const roles: Readonly<Record<string, SingleStoreRole>> = { m: "master", c: "child", l: "leaf" };
-  return Object.fromEntries(names.map((name) => [name, { role: roles[name.charAt(0)] ?? "leaf", host: name }]));
+  return buildScene(singlestore, { text, verb }, (site) => {
+    const start = verb === "start" ? "stopped" : "up";
+    const setup = {
+      seed: dice.below(1e9),
+      start,
+      snapshotted: true,
+      attachDelaySeconds: dice.pick([2, 2, 2, 20]),
+    } as const;
+    const hosts = new SingleStoreHosts(site, setup, drawSpeed(dice, SPEED));
+    if (autostart) hosts.fault("*:autostart");
+    if (dice.chance(0.5)) hosts.fault("*:stop-lingers");
+    return hosts;
+  });
 }

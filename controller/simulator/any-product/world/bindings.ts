@@ -3,10 +3,13 @@
  */
 import type { SelectorDefinition } from "../../../../shared/definition/schema.ts";
 import { isUp } from "./shows.ts";
-import type { World } from "./state.ts";
+import type { Setup, World } from "./state.ts";
 
 /** Of the first of its roles that the cluster has. */
-export function candidatesOf({ setup: { definition, nodes } }: World, binding: string): string[] {
+export function candidatesOf(
+  { setup: { definition, nodes } }: { readonly setup: Pick<Setup, "definition" | "nodes"> },
+  binding: string,
+): string[] {
   const among = definition.bindings[binding]?.among ?? [];
   const groups = among.map((role) => Object.keys(nodes).filter((node) => nodes[node]?.roles.includes(role)));
   return groups.find((group) => group.length > 0) ?? [];

@@ -5,11 +5,11 @@
 import type { Fault, Request } from "../../model.ts";
 import { between } from "../../world/chance.ts";
 import { hasFault, nodesOf, removeFault } from "../../world/faults.ts";
-import { endCall, openCall, say, schedule } from "../../world/scene.ts";
+import { endCall, killCalls, openCall, say, schedule } from "../../world/scene.ts";
 import { stepBy } from "../../world/step.ts";
 import { LOOK } from "../rehearsed-definition.ts";
 import { elect, takeOver } from "./bindings.ts";
-import { goalsLeft, partOf, phasesOf } from "./goals.ts";
+import { goalsAtFirst, goalsLeft, partOf, phasesOf } from "./goals.ts";
 import { judgeCommand } from "./judge.ts";
 import { hostOf, look } from "./shows.ts";
 import type { Due, Scene, World } from "./state.ts";
@@ -26,6 +26,7 @@ export const step = stepBy<World, Due>({
   called,
   inject: (scene, fault) => {
     scene.world.faults.push(fault);
+    if (fault.name === "dead-host") for (const node of nodesOf(scene.world, fault)) losePower(scene, node);
     if (fault.name === "takes-over" && hasBegun(scene.world)) takesOver(scene, fault);
   },
   clear,
@@ -39,6 +40,7 @@ function called(scene: Scene, request: Request): void {
   const n = world.callCount + 1;
   const changes = action !== LOOK;
   const call = openCall(scene, { ...request, node, n, changes, command: changes ? action : request.command });
+  if (hasFault(world, node, "dead-host")) return;
   if (changes) act(scene, call.id, node, action);
   else if (!hasFault(world, node, "silent") || hostOf(world, node).commands === 0) {
     say(scene, call.id, "out", `${JSON.stringify(look(world, node))}\n`);
@@ -104,11 +106,24 @@ function handsOver({ setup: { definition }, bound }: World, node: string, action
 
 function clear({ world, effects }: Scene, fault: Fault): void {
   removeFault(world, fault);
+  if (fault.name === "dead-host") killCalls({ world, effects }, nodesOf(world, fault));
   if (fault.name !== "never-reaches") return;
   for (const node of nodesOf(world, fault)) {
     const { doing } = hostOf(world, node);
     if (doing !== null) reachesLater({ world, effects }, node, doing);
   }
+}
+
+/** What was switched off or on stays so; all else is as after a stop. */
+function losePower(scene: Scene, node: string): void {
+  const { definition } = scene.world.setup;
+  const host = hostOf(scene.world, node);
+  const switches = Object.values(definition.actions).flatMap(({ goal, owes }) => (owes ? [goal, owes.paidBy] : []));
+  const stopped = goalsAtFirst(definition, "stopped").filter((goal) => !switches.includes(goal));
+  host.reached = [...stopped, ...host.reached.filter((goal) => switches.includes(goal))];
+  host.doing = null;
+  killCalls(scene, [node]);
+  schedule(scene, ELECTS_MS, { kind: "elects" });
 }
 
 function takesOver(scene: Scene, fault: Fault): void {

@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
 import { Alarm } from "../../../../controller/orchestrator/execution/alarm.ts";
-import { VirtualClock } from "../../../support/virtual-clock.ts";
+import { SimClock } from "../../../simulation/kernel/clock.ts";
 
 const HOUR_MS = 3_600_000;
 
 /** Rests once, and says when the rest was over. */
 function resting(dueMs: number) {
-  const clock = new VirtualClock();
+  const clock = new SimClock();
   const alarm = new Alarm(clock, new AbortController().signal);
   alarm.set(dueMs);
   const overAt = async () => {

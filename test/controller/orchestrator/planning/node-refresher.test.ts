@@ -4,13 +4,13 @@ import type { ProbeRequest } from "../../../../controller/agents/agents.ts";
 import { type ReceivedObservation, recordObservation } from "../../../../controller/observations/observation-store.ts";
 import { FRESH_MS, NodeRefresher } from "../../../../controller/orchestrator/planning/node-refresher.ts";
 import { MusterError } from "../../../../shared/errors.ts";
+import { SimClock } from "../../../simulation/kernel/clock.ts";
 import { upWorld } from "../../../support/atscale-sight.ts";
-import { VirtualClock } from "../../../support/virtual-clock.ts";
 import { FakeOffice, fleetOf, NOW } from "../../api/fake-orchestrator.ts";
 
 /** `answer`: what the agent of a host does with the request. */
 function bench(answer: (host: string, again: () => void) => void) {
-  const clock = new VirtualClock();
+  const clock = new SimClock();
   const { known } = new FakeOffice();
   const observations = fleetOf(upWorld(), { ageMs: NOW, agentAgeMs: NOW });
   const asked: { host: string; request: ProbeRequest }[] = [];

@@ -5,7 +5,8 @@ import { expect, test } from "vitest";
 import { resolveBinding } from "../../../../controller/observations/bindings.ts";
 import { latestObservations } from "../../../../controller/observations/observation-store.ts";
 import { choicesOf } from "../../../../controller/run/pause-options.ts";
-import { atscaleScene, THREE } from "../../../support/virtual-atscale.ts";
+import { atscaleScene } from "../../../simulation/cases/scenes.ts";
+import { THREE } from "../../../simulation/products/atscale.ts";
 
 const RESUME = "/opt/atscale/current/bin/database/patronictl -c /opt/atscale/conf/patroni.yml resume";
 

@@ -4,7 +4,8 @@
 import { describe, expect, onTestFinished, test } from "vitest";
 import { choicesOf } from "../../../../controller/run/pause-options.ts";
 import type { Yield } from "../../../../shared/state/observation.ts";
-import { atscaleScene, type Scene, THREE } from "../../../support/virtual-atscale.ts";
+import { atscaleScene, type Scene } from "../../../simulation/cases/scenes.ts";
+import { THREE } from "../../../simulation/products/atscale.ts";
 
 const who = "a person";
 const gone = (): Yield => ({ result: "unknown", reason: "global/pg_control: No such file or directory" });
@@ -15,8 +16,8 @@ const changed =
 /** Changes what the leader's control file shows; returns a function that puts the right disk back. */
 function swapDisk({ hosts }: Scene, show: (value: object) => Yield) {
   const real = hosts.probe.bind(hosts);
-  hosts.probe = async (node, probe, signal) => {
-    const answer = await real(node, probe, signal);
+  hosts.probe = async (node, probe) => {
+    const answer = await real(node, probe);
     return node === "e1" && probe === "controldata" && answer.result === "seen" ? show(answer.value as object) : answer;
   };
   return () => {

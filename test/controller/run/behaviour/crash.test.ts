@@ -2,17 +2,11 @@
  * Kills the controller after every journalled event, and at moments in between. Judged by the hosts' record of commands.
  */
 import { describe, expect, test } from "vitest";
+import { endedOf, pausesOf, twice } from "../../../simulation/cases/checks.ts";
+import { TAKEOVER_MS } from "../../../simulation/cases/fleet.ts";
+import { atscaleScene, type Scene, type SceneOptions } from "../../../simulation/cases/scenes.ts";
+import { THREE } from "../../../simulation/products/atscale.ts";
 import { gateFaults } from "../../../support/gate-judge.ts";
-import {
-  atscaleScene,
-  endedOf,
-  type Scene,
-  type SceneOptions,
-  THREE,
-  twice,
-} from "../../../support/virtual-atscale.ts";
-import { TAKEOVER_MS } from "../../../support/virtual-fleet.ts";
-import { pausesOf } from "../../../support/virtual-scene.ts";
 
 async function goOn({ fleet }: Scene): Promise<void> {
   for (await fleet.settled(); !fleet.alive; await fleet.settled()) {
@@ -44,7 +38,7 @@ describe("a controller killed right after an event was journalled", () => {
       const expected = whole.begun();
       for (let n = 1; n < whole.fleet.log.length; n += 1) {
         const scene = atscaleScene(options);
-        scene.fleet.journal.onWritten = (_log, at) => {
+        scene.fleet.onWritten = (_log, at) => {
           if (at === n) scene.fleet.crash();
         };
         await scene.fleet.start(verb, leader);
@@ -59,7 +53,7 @@ describe("a controller killed right after an event was journalled", () => {
     const scene = atscaleScene({ leader: "e2" });
     // Once for each: a takeover may have to record the same again.
     const survived = new Set<string>(["epoch-began", "looked-anew", "run-ended"]);
-    scene.fleet.journal.onWritten = (_log, _n, event) => {
+    scene.fleet.onWritten = (_log, _n, event) => {
       const { atMs: _at, ...said } = event;
       const about = ["epoch-began", "looked-anew", "run-ended"].includes(event.type)
         ? event.type
@@ -78,14 +72,14 @@ describe("a controller killed right after an event was journalled", () => {
 describe("a controller killed around a command", () => {
   test("that was journalled and never sent: it is settled as void, and the next attempt runs once", async () => {
     const scene = atscaleScene({ nodes: THREE, leader: "e2" });
-    scene.fleet.journal.onWritten = (_log, _n, event) => {
+    scene.fleet.onWritten = (_log, _n, event) => {
       if (event.type === "command-issued" && event.id === "bi.1/1/e1/stop/1") scene.fleet.crash();
     };
     await scene.fleet.start("stop");
     await goOn(scene);
     unharmed(scene);
     expect(endedOf(scene.fleet.events()).slice(0, 2)).toEqual(["bi.1/1/e1/stop/1 void", "bi.1/1/e1/stop/2 exited"]);
-    expect(scene.fleet.agent("e1").started).toEqual(["bi.1/1/e1/stop/2"]);
+    expect(scene.fleet.startedOn("e1")).toEqual(["bi.1/1/e1/stop/2"]);
   });
 
   test("that was sent, but its reply lost: its outcome is requested, and it is not sent again", async () => {
@@ -123,8 +117,10 @@ describe("a controller killed around a command", () => {
     await fleet.start("stop");
     await fleet.until(() => scene.begun().length === 1, "the first stop runs");
     fleet.takeOver();
-    await fleet.pass(1_000);
-    expect(() => fleet.agent("e1").obey(1)).toThrow("follows epoch 2");
+    await fleet.pass(10_000);
+    const { journal } = fleet.view.agents.get("e1")?.heartbeat ?? {};
+    const request = { fence: { journal, epoch: 1, controller: "m1" }, ids: [] };
+    await expect(fleet.host("e1").handle("Settle", request)).rejects.toThrow("epoch 2");
     await goOn(scene);
     unharmed(scene);
   });
@@ -141,7 +137,7 @@ describe("after a takeover", () => {
 
   test("a gap of 16 minutes of wall time pauses, and continues when a person resumes it", async () => {
     const scene = await killedInside("stop");
-    scene.fleet.wallOffsetMs += 16 * 60_000;
+    scene.fleet.controller.wallOffsetMs += 16 * 60_000;
     await goOn(scene);
     expect(scene.fleet.run.life).toMatchObject({
       is: "paused",
@@ -156,23 +152,24 @@ describe("after a takeover", () => {
 
   test("a gap of 14 minutes continues by itself", async () => {
     const scene = await killedInside("stop");
-    scene.fleet.wallOffsetMs += 14 * 60_000;
+    scene.fleet.controller.wallOffsetMs += 14 * 60_000;
     await goOn(scene);
     unharmed(scene);
   });
 
   test("a gap of 16 minutes still pauses when the controller that found it is killed first", async () => {
     const scene = await killedInside("stop");
-    scene.fleet.wallOffsetMs += 16 * 60_000;
-    scene.fleet.takeOver();
-    scene.fleet.takeOver();
+    scene.fleet.controller.wallOffsetMs += 16 * 60_000;
+    scene.fleet.onWritten = (_log, _n, event) => {
+      if (event.type === "epoch-began" && event.epoch === 2) scene.fleet.crash();
+    };
     await goOn(scene);
     expect(scene.fleet.run.life).toMatchObject({ is: "paused", rule: "resume-gap" });
   });
 
   test("a wall clock that ran backwards pauses", async () => {
     const scene = await killedInside("stop");
-    scene.fleet.wallOffsetMs -= 3_600_000;
+    scene.fleet.controller.wallOffsetMs -= 3_600_000;
     await goOn(scene);
     expect(scene.fleet.run.life).toMatchObject({
       is: "paused",

@@ -10,8 +10,9 @@ import {
 import { decide } from "../../../../controller/run/decide/decide-run.ts";
 import { freshTimers } from "../../../../controller/run/decide/timers.ts";
 import type { Run } from "../../../../controller/run/model/run.ts";
+import { atscaleScene, type Scene } from "../../../simulation/cases/scenes.ts";
+import { THREE } from "../../../simulation/products/atscale.ts";
 import { atscale } from "../../../support/atscale-sight.ts";
-import { atscaleScene, type Scene, THREE } from "../../../support/virtual-atscale.ts";
 
 /** The run waits until the replica is stopped, and it is; observations as the controller received them. */
 async function aboutToOpen(): Promise<{ scene: Scene; run: Run; fleet: ObservationStore; now: number }> {
@@ -20,7 +21,7 @@ async function aboutToOpen(): Promise<{ scene: Scene; run: Run; fleet: Observati
   await fleet.start("stop");
   await fleet.until(() => fleet.run.open.size === 1, "the first stop");
   let before: Run = fleet.run;
-  fleet.journal.onWritten = (_log, _n, event) => {
+  fleet.onWritten = (_log, _n, event) => {
     if (event.type === "step-seen" && event.phase === 1) before = fleet.run;
   };
   await fleet.journalled("the replica is seen", (event) => event.type === "step-seen" && event.phase === 1);

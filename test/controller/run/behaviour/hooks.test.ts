@@ -5,8 +5,10 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { readDefinition } from "../../../../shared/definition/load-definition.ts";
+import { twice } from "../../../simulation/cases/checks.ts";
+import { atscaleScene, type Scene } from "../../../simulation/cases/scenes.ts";
+import { FIVE } from "../../../simulation/products/atscale.ts";
 import { atscale } from "../../../support/atscale-sight.ts";
-import { atscaleScene, FIVE, type Scene, twice } from "../../../support/virtual-atscale.ts";
 
 /** A site with its own procedure to roll its query engines, valid for `muster check`. */
 const ROLL = `

@@ -3,8 +3,9 @@
  */
 import { describe, expect, test } from "vitest";
 import { choicesOf } from "../../../../controller/run/pause-options.ts";
-import { atscaleScene, endedOf, type Scene, THREE, twice } from "../../../support/virtual-atscale.ts";
-import { pausesOf } from "../../../support/virtual-scene.ts";
+import { endedOf, pausesOf, twice } from "../../../simulation/cases/checks.ts";
+import { atscaleScene, type Scene } from "../../../simulation/cases/scenes.ts";
+import { THREE } from "../../../simulation/products/atscale.ts";
 
 const who = "ann";
 const dead = { do: "host-dead", who, host: "q1", reason: "its mainboard burnt" } as const;
@@ -16,7 +17,7 @@ async function silenced(verb = "stop"): Promise<Scene> {
   const { fleet } = scene;
   await fleet.start(verb);
   await fleet.until(() => scene.begun().length === 1, "the first command runs");
-  fleet.agent("q1").goAway(true);
+  fleet.cutOff("q1");
   fleet.takeOver();
   expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "unsettled", node: "q1" });
   return scene;
@@ -81,12 +82,12 @@ describe("a host that was declared dead", () => {
     const scene = await silenced("restart");
     const { fleet } = scene;
     await fleet.ask(dead);
-    fleet.agent("q1").goAway(false);
+    fleet.cutOff("q1", false);
     await expect(fleet.ask({ do: "retry", who, node: "q1" })).rejects.toThrow("its host was declared dead");
     await fleet.ask({ do: "skip", who, node: "q1", reason: "burnt" });
     expect((await fleet.settled()).life, fleet.sentence).toMatchObject({ how: "done" });
     expect(scene.begun().filter((command) => command.endsWith(" q1"))).toEqual(["stop q1"]);
-    expect(fleet.agent("q1").started).toEqual(["bi.1/1/q1/stop/1"]);
+    expect(fleet.startedOn("q1")).toEqual(["bi.1/1/q1/stop/1"]);
   });
 
   test("stays dead for the controller that takes over, which settles nothing there", async () => {

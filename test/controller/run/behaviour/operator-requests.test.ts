@@ -3,8 +3,9 @@
  */
 import { describe, expect, test } from "vitest";
 import { choicesOf } from "../../../../controller/run/pause-options.ts";
-import { atscaleScene, endedOf, type Scene, THREE, twice } from "../../../support/virtual-atscale.ts";
-import { pausesOf } from "../../../support/virtual-scene.ts";
+import { endedOf, pausesOf, twice } from "../../../simulation/cases/checks.ts";
+import { atscaleScene, type Scene } from "../../../simulation/cases/scenes.ts";
+import { THREE } from "../../../simulation/products/atscale.ts";
 
 const who = "a person";
 
@@ -119,7 +120,7 @@ describe("retry and skip", () => {
     await fleet.pass(120_000);
     await fleet.ask({ do: "retry", who, node: "e1" });
     expect((await fleet.settled()).life).toMatchObject({ how: "done" });
-    expect(fleet.agent("e1").started).toEqual(["bi.1/1/e1/stop/1"]);
+    expect(fleet.startedOn("e1")).toEqual(["bi.1/1/e1/stop/1"]);
   });
 
   test("a skipped node is left out of what follows, and the summary names it", async () => {
@@ -156,7 +157,7 @@ describe("retry and skip", () => {
   test("a node left out of the plan is never probed, not even after a takeover", async () => {
     const scene = atscaleScene({});
     const { fleet } = scene;
-    fleet.agent("q2").goAway(true);
+    fleet.cutOff("q2");
     await fleet.start("stop", { without: ["q2"], overrides: [] });
     await fleet.until(() => scene.begun().length === 1, "the first stop");
     fleet.takeOver();
@@ -173,14 +174,14 @@ describe("an agent that is unreachable after a takeover", () => {
   test("pauses after a minute; a resume gives it another one, and the run continues once it answers", async () => {
     const scene = await running({ nodes: THREE, leader: "e2" });
     const { fleet } = scene;
-    fleet.agent("e1").goAway(true);
+    fleet.cutOff("e1");
     fleet.takeOver();
     expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "unsettled" });
     await fleet.pass(600_000);
     await fleet.ask({ do: "resume", who, accept: [] });
     await fleet.pass(30_000);
     expect(fleet.run.life.is).toBe("running");
-    fleet.agent("e1").goAway(false);
+    fleet.cutOff("e1", false);
     expect((await fleet.settled()).life).toMatchObject({ how: "done" });
     expect(twice(scene)).toEqual([]);
   });

@@ -3,8 +3,10 @@
  * cluster's own record of commands and harm.
  */
 import { describe, expect, test } from "vitest";
+import { twice } from "../../../simulation/cases/checks.ts";
+import { atscaleScene, type Scene } from "../../../simulation/cases/scenes.ts";
+import { FIVE, THREE } from "../../../simulation/products/atscale.ts";
 import { gateFaults } from "../../../support/gate-judge.ts";
-import { atscaleScene, FIVE, type Scene, THREE, twice } from "../../../support/virtual-atscale.ts";
 
 const stops = (...nodes: string[]) => nodes.map((node) => `stop ${node}`);
 const starts = (...nodes: string[]) => nodes.map((node) => `start ${node}`);
@@ -107,7 +109,7 @@ describe("the vendor's order", () => {
 
   test("is the same, to the instant, when it is run again from the same seed", async () => {
     const record = async () => {
-      const scene = atscaleScene({ seed: 7, beatMs: 5_000 });
+      const scene = atscaleScene({ seed: 7, looksOnBeat: true });
       await scene.fleet.start("restart");
       await scene.fleet.settled();
       return JSON.stringify([scene.hosts.begun, scene.fleet.log.map(({ atMs, event }) => [atMs, event])]);

@@ -2,8 +2,10 @@
  * Agents that restart, are unreachable, or do not know what became of a command.
  */
 import { describe, expect, test } from "vitest";
+import { endedOf, twice } from "../../../simulation/cases/checks.ts";
+import { atscaleScene, type Scene } from "../../../simulation/cases/scenes.ts";
+import { THREE } from "../../../simulation/products/atscale.ts";
 import { gateFaults } from "../../../support/gate-judge.ts";
-import { atscaleScene, endedOf, type Scene, THREE, twice } from "../../../support/virtual-atscale.ts";
 
 const FIRST = "bi.1/1/e1/stop/1";
 
@@ -26,7 +28,7 @@ function done(scene: Scene): void {
 describe("an agent", () => {
   test("that restarts while its command runs reports the outcome afterwards", async () => {
     const scene = await stopping();
-    scene.fleet.agent("e1").restart();
+    scene.fleet.host("e1").killAgent();
     await scene.fleet.settled();
     done(scene);
   });
@@ -34,8 +36,8 @@ describe("an agent", () => {
   test("that restarts after the result, and has lost the token, gets the request again", async () => {
     const scene = await stopping();
     await scene.fleet.journalled("the result", (event) => event.type === "command-ended");
-    scene.fleet.agent("e1").restart();
-    scene.fleet.agent("e1").beat();
+    scene.fleet.host("e1").killAgent();
+    scene.fleet.host("e1").beat();
     await scene.fleet.settled();
     done(scene);
   });
@@ -46,10 +48,10 @@ describe("an agent", () => {
     await fleet.until(() => fleet.run.open.size === 0, "the result");
     let asked = false;
     fleet.fate = (host, kind) => (host === "e1" && kind === "look" && !asked ? "lost" : "through");
-    fleet.agent("e1").restart();
+    fleet.host("e1").killAgent();
     for (let i = 0; i < 6; i += 1) {
       await fleet.pass(5_000);
-      fleet.agent("e1").beat();
+      fleet.host("e1").beat();
     }
     expect(fleet.events().filter((event) => event.type === "step-seen" && event.phase > 0)).toEqual([]);
     asked = true;
@@ -60,11 +62,11 @@ describe("an agent", () => {
   test("that cannot be reached for five minutes is waited for, and the sentence says so", async () => {
     const scene = await stopping();
     const { fleet } = scene;
-    fleet.agent("e1").goAway(true);
+    fleet.cutOff("e1");
     await fleet.pass(300_000);
     expect(fleet.run.life.is).toBe("running");
     expect(fleet.sentence).toContain("Cannot be asked now: e1");
-    fleet.agent("e1").goAway(false);
+    fleet.cutOff("e1", false);
     await fleet.settled();
     done(scene);
   });
@@ -72,11 +74,11 @@ describe("an agent", () => {
   test("that cannot be reached when its turn comes is waited for until the deadline; then the run pauses and touches nothing", async () => {
     const scene = await stopping();
     const { fleet } = scene;
-    fleet.agent("e2").goAway(true);
+    fleet.cutOff("e2");
     const run = await fleet.settled();
     expect(run.life).toMatchObject({ is: "paused", rule: "unseen", node: "e2" });
     expect(scene.begun()).toEqual(["stop e1"]);
-    fleet.agent("e2").goAway(false);
+    fleet.cutOff("e2", false);
     await fleet.ask({ do: "resume", who: "a person", accept: [] });
     await fleet.settled();
     done(scene);
@@ -134,13 +136,13 @@ describe("an outcome", () => {
   test("that is unknown pauses; once it is known, the run continues without a second command", async () => {
     const scene = await stopping();
     const { fleet } = scene;
-    fleet.agent("e1").rule(FIRST, { outcome: "UNKNOWN", reason: "its unit is gone" });
+    fleet.report("e1", FIRST, { outcome: "UNKNOWN", reason: "its unit is gone" });
     const paused = await fleet.settled();
     expect(paused.life).toMatchObject({ is: "paused", rule: "command-unknown", node: "e1" });
     await expect(fleet.ask({ do: "retry", who: "a person", node: "e1" })).rejects.toThrow("may still be running");
     await fleet.pass(300_000);
     expect(scene.begun()).toEqual(["stop e1"]);
-    fleet.agent("e1").rule(FIRST, { outcome: "EXITED", exitCode: 0 });
+    fleet.report("e1", FIRST, { outcome: "EXITED", exitCode: 0 });
     await fleet.ask({ do: "resume", who: "a person", accept: [] });
     await fleet.settled();
     done(scene);
@@ -151,7 +153,7 @@ describe("an outcome", () => {
     const { fleet } = scene;
     await fleet.start("stop");
     await fleet.until(() => scene.begun().length === 1, "the first stop runs");
-    fleet.agent("q1").rule("bi.1/1/q1/stop/1", { outcome: "INTERRUPTED", reason: "the agent's host lost its session" });
+    fleet.report("q1", "bi.1/1/q1/stop/1", { outcome: "INTERRUPTED", reason: "the agent's host lost its session" });
     await fleet.settled();
     expect(fleet.run.life, fleet.sentence).toMatchObject({ is: "ended", how: "done" });
     expect(scene.begun()).toEqual(["q1", "q2", "e2", "e1", "c1"].map((node) => `stop ${node}`));
@@ -163,7 +165,7 @@ describe("an outcome", () => {
     scene.hosts.fault("e1:stop-fails");
     await fleet.start("stop");
     await fleet.until(() => scene.begun().length === 1, "the first stop runs");
-    fleet.agent("e1").rule(FIRST, { outcome: "INTERRUPTED", reason: "killed" });
+    fleet.report("e1", FIRST, { outcome: "INTERRUPTED", reason: "killed" });
     expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "command-failed", node: "e1" });
     scene.hosts.fault("e1:stop-fails", false);
     await fleet.ask({ do: "retry", who: "a person", node: "e1" });

@@ -1,13 +1,10 @@
 /**
  * Phases with many nodes at once, with a definition for these tests: a machine is on or off, and switching takes a while.
  */
+
 import { describe, expect, test } from "vitest";
-import { readCluster } from "../../../../shared/cluster/load-cluster.ts";
 import { readDefinition } from "../../../../shared/definition/load-definition.ts";
-import type { Yield } from "../../../../shared/state/observation.ts";
-import type { VirtualClock } from "../../../support/virtual-clock.ts";
-import { VirtualFleet } from "../../../support/virtual-fleet.ts";
-import type { Hosts } from "../../../support/virtual-hosts.ts";
+import { ScriptedHosts, scriptScene } from "../../../simulation/cases/scripted.ts";
 
 const definitionText = (mode: string) => `
 product: lamps
@@ -29,78 +26,43 @@ procedures:
       - { phase: All, on: all, do: on, mode: "${mode}", within: 5m, why: made up }
 `;
 
-class Lamps implements Hosts {
-  readonly begun: { atMs: number; node: string; action: string }[] = [];
+class Lamps extends ScriptedHosts {
+  override tookMs = 0;
+  readonly switched: { atMs: number; node: string }[] = [];
   readonly broken = new Set<string>();
   readonly slowMs = new Map<string, number>();
   readonly #lit = new Set<string>();
-  readonly #clock: VirtualClock;
-  readonly #digest: () => string;
+  protected show = (_probe: string, node: string) => ({ on: this.#lit.has(node) });
 
-  constructor(clock: VirtualClock, digest: () => string) {
-    this.#clock = clock;
-    this.#digest = digest;
-  }
-
-  async run(node: string, action: string): Promise<number> {
-    this.begun.push({ atMs: this.#clock.now(), node, action });
-    await this.#clock.sleep(this.slowMs.get(node) ?? 2_000);
+  protected async act(action: string, node: string): Promise<number> {
+    this.switched.push({ atMs: this.clock.now(), node });
+    await this.clock.sleep(this.slowMs.get(node) ?? 2_000);
     if (this.broken.has(node)) return 1;
-    if (action === "on") this.#lit.add(node);
-    else this.#lit.delete(node);
+    this.#lit[action === "on" ? "add" : "delete"](node);
     return 0;
   }
-
-  async probe(node: string, probe: string): Promise<Yield> {
-    await this.#clock.sleep(50);
-    if (probe === "light") return { result: "seen", value: { on: this.#lit.has(node) } };
-    const ready = { ok: true, reason: "", argv: [] };
-    return {
-      result: "seen",
-      value: {
-        digest: this.#digest(),
-        runner: "systemd",
-        user: { name: null, exists: true },
-        actions: { on: ready, off: ready },
-      },
-    };
-  }
 }
 
-function lamps(count: number, mode: string) {
-  const definition = readDefinition("lamps.yaml", definitionText(mode));
-  const names = Array.from({ length: count }, (_, i) => `n${i + 1}`);
-  const text = `cluster: hall\nproduct: lamps\nnodes:\n${names.map((name) => `  ${name}: { roles: [lamp] }`).join("\n")}\n`;
-  const { cluster } = readCluster("hall.yaml", text, new Map([["lamps", definition]]));
-  let made: Lamps | null = null;
-  const fleet = new VirtualFleet({
-    ...{ cluster, definition },
-    hosts: (clock) => {
-      made = new Lamps(clock, () => definition.digest);
-      return made;
-    },
-  });
-  if (!made) throw new TypeError("no hosts");
-  return { fleet, hosts: made as Lamps };
-}
+const lamps = (count: number, mode: string) =>
+  scriptScene(readDefinition("lamps.yaml", definitionText(mode)), Lamps, count);
 
 describe("a parallel phase", () => {
   test("starts all its nodes at once and ends when the last one was seen", async () => {
     const { fleet, hosts } = lamps(6, "parallel");
     await fleet.start("start");
     expect((await fleet.settled()).life).toMatchObject({ how: "done" });
-    expect(new Set(hosts.begun.map(({ atMs }) => atMs)).size).toBe(1);
-    expect(hosts.begun.map(({ node }) => node)).toEqual(["n1", "n2", "n3", "n4", "n5", "n6"]);
+    expect(new Set(hosts.switched.map(({ atMs }) => atMs)).size).toBe(1);
+    expect(hosts.switched.map(({ node }) => node)).toEqual(["n1", "n2", "n3", "n4", "n5", "n6"]);
   });
 
   test("with a stagger begins one at a time, in order, with at least that much between them", async () => {
     const { fleet, hosts } = lamps(5, "parallel, stagger 3s");
     await fleet.start("start");
     expect((await fleet.settled()).life).toMatchObject({ how: "done" });
-    const gaps = hosts.begun.slice(1).map(({ atMs }, i) => atMs - (hosts.begun[i]?.atMs ?? 0));
+    const gaps = hosts.switched.slice(1).map(({ atMs }, i) => atMs - (hosts.switched[i]?.atMs ?? 0));
     expect(gaps).toHaveLength(4);
     for (const gap of gaps) expect(gap).toBeGreaterThanOrEqual(3_000);
-    expect(hosts.begun.map(({ node }) => node)).toEqual(["n1", "n2", "n3", "n4", "n5"]);
+    expect(hosts.switched.map(({ node }) => node)).toEqual(["n1", "n2", "n3", "n4", "n5"]);
   });
 
   test("issues nothing more after the first failure, and lets what runs finish", async () => {
@@ -108,10 +70,10 @@ describe("a parallel phase", () => {
     hosts.broken.add("n2");
     await fleet.start("start");
     expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "command-failed", node: "n2" });
-    const begun = hosts.begun.map(({ node }) => node);
+    const begun = hosts.switched.map(({ node }) => node);
     expect(begun.length).toBeLessThan(4);
     await fleet.pass(600_000);
-    expect(hosts.begun.map(({ node }) => node)).toEqual(begun);
+    expect(hosts.switched.map(({ node }) => node)).toEqual(begun);
     expect(fleet.run.open.size).toBe(0);
     hosts.broken.clear();
     await fleet.ask({ do: "retry", who: "a person", node: "n2" });
@@ -137,7 +99,7 @@ describe("a parallel phase", () => {
   test("crashed anywhere starts nothing twice", async () => {
     for (let n = 2; n < 18; n += 1) {
       const { fleet, hosts } = lamps(3, "parallel");
-      fleet.journal.onWritten = (_log, at) => {
+      fleet.onWritten = (_log, at) => {
         if (at === n) fleet.crash();
       };
       await fleet.start("start");
@@ -148,7 +110,7 @@ describe("a parallel phase", () => {
         await fleet.settled();
       }
       expect(fleet.run.life, `after event ${n}`).toMatchObject({ how: "done" });
-      expect(hosts.begun.map(({ node }) => node).toSorted()).toEqual(["n1", "n2", "n3"]);
+      expect(hosts.switched.map(({ node }) => node).toSorted()).toEqual(["n1", "n2", "n3"]);
     }
   });
 });

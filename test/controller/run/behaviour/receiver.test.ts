@@ -2,7 +2,8 @@
  * Patroni lists a copy as running, lag 0, before its leader keeps anything for it. Such a copy is not up.
  */
 import { expect, test } from "vitest";
-import { atscaleScene, THREE } from "../../../support/virtual-atscale.ts";
+import { atscaleScene } from "../../../simulation/cases/scenes.ts";
+import { THREE } from "../../../simulation/products/atscale.ts";
 
 test.each([
   ["receives nothing", "e1:not-receiving", "Postgres receives nothing from the leader"],

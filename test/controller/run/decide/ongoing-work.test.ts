@@ -5,7 +5,8 @@ import { expect, test } from "vitest";
 import { runView } from "../../../../controller/api/messages/run-message.ts";
 import { statusView } from "../../../../controller/api/messages/status-message.ts";
 import { OC_SMALL } from "../../../scenarios/ocient-clusters.ts";
-import { type OcientScene, ocient, ocientScene } from "../../../support/virtual-ocient.ts";
+import { type OcientScene, ocientScene } from "../../../simulation/cases/scenes.ts";
+import { ocient } from "../../../simulation/products/ocient.ts";
 import { FakeOffice } from "../../api/fake-orchestrator.ts";
 
 /** TimeoutStopSec of the unit. */
@@ -14,7 +15,7 @@ const LIMIT_MS = 6 * 60_000;
 const shown = ({ fleet }: OcientScene) =>
   runView({ run: fleet.run, sentence: fleet.sentence, definition: ocient }, fleet.view, {
     now: fleet.clock.now(),
-    wallMs: fleet.clock.now() + fleet.wallOffsetMs,
+    wallMs: fleet.clock.now() + fleet.controller.wallOffsetMs,
   });
 
 /** What `muster status` lists as needing a person. */
@@ -24,12 +25,12 @@ function attention({ fleet }: OcientScene): string {
   orchestrator.now = () => fleet.clock.now();
   orchestrator.known = [{ cluster: fleet.cluster, definition: ocient, text: "", version: 1, warning: "", behind: [] }];
   orchestrator.records = [{ run: fleet.run, sentence: fleet.sentence, definition: ocient }];
-  const status = statusView(orchestrator, fleet.cluster.name, fleet.clock.now() + fleet.wallOffsetMs);
+  const status = statusView(orchestrator, fleet.cluster.name, fleet.clock.now() + fleet.controller.wallOffsetMs);
   return (status.attention ?? []).map(({ message }) => message).join("\n");
 }
 
 async function quiescing(faults: readonly string[]): Promise<OcientScene> {
-  const scene = ocientScene({ text: OC_SMALL, faults, setup: { stopTimeoutMs: LIMIT_MS }, beatMs: 10_000 });
+  const scene = ocientScene({ text: OC_SMALL, faults, setup: { stopTimeoutMs: LIMIT_MS }, looksOnBeat: true });
   await scene.fleet.start("quiesce", { nodes: ["f-1"] });
   await scene.fleet.until(() => scene.fleet.sentence.includes("held by"), "what holds it is told");
   return scene;
@@ -71,7 +72,7 @@ test("so does one that a person paused, and what holds it can be cancelled from 
 });
 
 test("a node that somebody else takes down meanwhile is named, without an invented time", async () => {
-  const scene = ocientScene({ text: OC_SMALL, faults: ["l-1:quiesce-times-out"], beatMs: 5_000 });
+  const scene = ocientScene({ text: OC_SMALL, faults: ["l-1:quiesce-times-out"], looksOnBeat: true });
   await scene.fleet.start("roll", { nodes: ["f-1"] });
   await scene.fleet.ask({ do: "pause", who: "test" });
   void scene.hosts.call("l-1", "systemctl", "stop", "--no-block", "rolehostd");
@@ -88,7 +89,7 @@ test("a node that somebody else takes down meanwhile is named, without an invent
 test("a node whose agent became silent does not count as idle", async () => {
   const scene = await quiescing(["f-1:query-holds"]);
   await scene.fleet.ask({ do: "pause", who: "test" });
-  scene.fleet.agent("f-1").goAway(true);
+  scene.fleet.cutOff("f-1");
   await scene.fleet.pass(3 * 60_000);
   expect(shown(scene).pause?.goingOn).toEqual([
     { node: "f-1", says: expect.stringMatching(/unknown whether .*; at its own limit systemd kills it/), leftMs: -1 },

@@ -12,8 +12,9 @@ import { renderLog } from "../../../../controller/cli/output/log/render-log.ts";
 import { ENTRY_TYPES } from "../../../../controller/run/log/log-entry.ts";
 import { silentLogger } from "../../../../shared/log.ts";
 import { OC_SMALL } from "../../../scenarios/ocient-clusters.ts";
+import { type OcientScene, ocientScene } from "../../../simulation/cases/scenes.ts";
+import { ocient } from "../../../simulation/products/ocient.ts";
 import { temporarySocket } from "../../../support/temporary-socket.ts";
-import { type OcientScene, ocient, ocientScene } from "../../../support/virtual-ocient.ts";
 import { FakeOffice } from "../../api/fake-orchestrator.ts";
 
 let scene: OcientScene;
@@ -37,7 +38,7 @@ beforeAll(async () => {
   await fleet.settled();
   const orchestrator = new FakeOffice();
   orchestrator.records = [{ run: fleet.run, sentence: "", definition: ocient }];
-  orchestrator.logs.set(fleet.run.id, fleet.journal.read(fleet.run.id));
+  orchestrator.logs.set(fleet.run.id, fleet.events());
   // Any controller can answer, not only the leader.
   orchestrator.lead = { leads: false, leader: null };
   const options = { listen: temporarySocket(), fleet: null, natsServers: [], log: silentLogger(), signal: stop.signal };

@@ -4,9 +4,8 @@
  */
 import { describe, expect, test } from "vitest";
 import { OC_PROD, OC_SMALL } from "../../../scenarios/ocient-clusters.ts";
-import { abortAfter, clean, done, killAt } from "../../../support/virtual-judge.ts";
-import { type OcientScene, ocientScene } from "../../../support/virtual-ocient.ts";
-import { repeatedIds } from "../../../support/virtual-scene.ts";
+import { abortAfter, clean, done, killAt } from "../../../simulation/cases/checks.ts";
+import { type OcientScene, ocientScene } from "../../../simulation/cases/scenes.ts";
 
 const refusedBy = async (scene: OcientScene, verb: string, options = {}) =>
   (await scene.fleet.plan(verb, options)).refused.map(({ rule, message }) => `${rule}: ${message}`);
@@ -63,7 +62,7 @@ describe("adopting", () => {
     expect(await done(scene, "start")).toMatch(/^UP: every node/);
     expect(scene.begun()).not.toContain("l-1 start rolehostd");
     expect(scene.begun()).not.toContain("f-1 start rolehostd");
-    expect(repeatedIds(scene)).toEqual([]);
+    expect(scene.fleet.stage.witness.faults).toEqual([]);
   });
 
   test("a node that a start by Muster saw ready is up for the next plan, and a roll may follow at once", async () => {

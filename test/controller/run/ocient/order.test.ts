@@ -4,8 +4,8 @@
  */
 import { expect, test } from "vitest";
 import { OC_PROD } from "../../../scenarios/ocient-clusters.ts";
-import { clean, done } from "../../../support/virtual-judge.ts";
-import { ocientScene } from "../../../support/virtual-ocient.ts";
+import { clean, done } from "../../../simulation/cases/checks.ts";
+import { ocientScene } from "../../../simulation/cases/scenes.ts";
 
 /** Commands in groups: the order within a group does not matter. */
 function inGroups(begun: readonly string[], sizes: readonly number[]): string[][] {

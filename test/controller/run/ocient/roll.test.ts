@@ -4,9 +4,8 @@
  */
 import { describe, expect, test } from "vitest";
 import { OC_ONE, OC_PROD, OC_SMALL } from "../../../scenarios/ocient-clusters.ts";
-import { clean, done } from "../../../support/virtual-judge.ts";
-import { type OcientScene, ocientScene } from "../../../support/virtual-ocient.ts";
-import { pausesOf, repeatedIds } from "../../../support/virtual-scene.ts";
+import { clean, done, pausesOf } from "../../../simulation/cases/checks.ts";
+import { type OcientScene, ocientScene } from "../../../simulation/cases/scenes.ts";
 
 const refusedBy = async (scene: OcientScene, verb: string, options = {}) =>
   (await scene.fleet.plan(verb, options)).refused.map(({ rule, message }) => `${rule}: ${message}`);
@@ -114,7 +113,7 @@ describe("a roll", () => {
     await scene.fleet.pass(60_000);
     await scene.fleet.ask({ do: "resume", who: "test", accept: [] });
     expect((await scene.fleet.settled()).life, scene.fleet.sentence).toMatchObject({ is: "ended", how: "done" });
-    expect(repeatedIds(scene)).toEqual([]);
+    expect(scene.fleet.stage.witness.faults).toEqual([]);
   });
 });
 

@@ -1,8 +1,8 @@
 /** Ocient in other versions and states than the usual ones, with a virtual clock. Judged by the simulated system's own records. */
 import { expect, test } from "vitest";
 import { OC_SMALL } from "../../../scenarios/ocient-clusters.ts";
-import { clean, done } from "../../../support/virtual-judge.ts";
-import { ocientScene } from "../../../support/virtual-ocient.ts";
+import { clean, done } from "../../../simulation/cases/checks.ts";
+import { ocientScene } from "../../../simulation/cases/scenes.ts";
 
 test("before version 25 a query is cancelled by its id without quotes, and not killed", async () => {
   const scene = ocientScene({ text: OC_SMALL, faults: ["f-1:query-holds", "s-1:unquoted-ids"] });

@@ -2,7 +2,48 @@
  * What must hold of the other nodes before a command, and while one is waited for. Judged by what the members were told to do.
  */
 import { describe, expect, test } from "vitest";
-import { MEMBERS, membersScene } from "../../../support/virtual-members.ts";
+import { readDefinition } from "../../../../shared/definition/load-definition.ts";
+import { ScriptedHosts, scriptScene } from "../../../simulation/cases/scripted.ts";
+
+type Member = { active: "active" | "inactive"; synced: boolean };
+
+class Members extends ScriptedHosts {
+  override tookMs = 5_000;
+  after: (action: string, node: string) => void = () => {};
+  readonly #members = new Map(this.names.map((name) => [name, { active: "active", synced: true }]));
+  member = (node: string): Member => this.#members.get(node) as Member;
+  protected show = (_probe: string, node: string): Member => ({ ...this.member(node) });
+
+  protected async act(action: string, node: string): Promise<number> {
+    Object.assign(this.member(node), {
+      active: action === "start" ? "active" : "inactive",
+      synced: action === "start",
+    });
+    this.after(action, node);
+    return 0;
+  }
+}
+
+/** Three members that are started and stopped one by one. `more`: other parts of the definition, as YAML. */
+const MEMBERS = (procedures: string, more = "") => `
+product: toy
+title: Toy
+source: a test
+roles: { member: { min: 1, title: Member } }
+probes: { state: { unit: toy } }
+actions:
+  start: { run: [/bin/true], goal: up }
+  stop: { run: [/bin/true], goal: stopped }
+conditions:
+  up: { says: active, all: [{ that: 'state.active == "active"' }] }
+  stopped: { says: inactive, all: [{ that: 'state.active == "inactive"' }] }
+  synced: { says: synced, all: [{ that: state.synced, else: '"it is not synced"' }] }
+${more}
+procedures:
+${procedures}
+`;
+
+const membersScene = (text: string) => scriptScene(readDefinition("toy.yaml", text), Members);
 
 const ROLL = `
   roll:

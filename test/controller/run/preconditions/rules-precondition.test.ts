@@ -4,8 +4,9 @@
  */
 import { describe, expect, test } from "vitest";
 import { choicesOf } from "../../../../controller/run/pause-options.ts";
-import { atscaleScene, FIVE, type Scene, THREE } from "../../../support/virtual-atscale.ts";
-import { pausesOf } from "../../../support/virtual-scene.ts";
+import { pausesOf } from "../../../simulation/cases/checks.ts";
+import { atscaleScene, type Scene } from "../../../simulation/cases/scenes.ts";
+import { FIVE, THREE } from "../../../simulation/products/atscale.ts";
 
 const who = "ann";
 const FOUR = { ...THREE, e3: ["engine"] } as const;

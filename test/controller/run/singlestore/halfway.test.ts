@@ -4,9 +4,9 @@
  */
 import { describe, expect, test } from "vitest";
 import { WH_PAIR } from "../../../scenarios/singlestore-clusters.ts";
+import { abortAfter, done, killAt } from "../../../simulation/cases/checks.ts";
+import { type SingleStoreScene, singlestoreScene } from "../../../simulation/cases/scenes.ts";
 import { clean } from "../../../support/singlestore-judge.ts";
-import { abortAfter, done, killAt } from "../../../support/virtual-judge.ts";
-import { type SingleStoreScene, singlestoreScene } from "../../../support/virtual-singlestore.ts";
 
 /** Aborts right after that phase has ended. */
 async function abortedAfter(verb: string, phase: string): Promise<SingleStoreScene> {

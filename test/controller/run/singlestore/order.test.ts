@@ -4,9 +4,9 @@
  */
 import { describe, expect, test } from "vitest";
 import { WH_FLAT, WH_PAIR, WH_PROD, WH_TOOLBOX } from "../../../scenarios/singlestore-clusters.ts";
+import { done } from "../../../simulation/cases/checks.ts";
+import { singlestoreScene } from "../../../simulation/cases/scenes.ts";
 import { askedItself, beganAt, clean } from "../../../support/singlestore-judge.ts";
-import { done } from "../../../support/virtual-judge.ts";
-import { singlestoreScene } from "../../../support/virtual-singlestore.ts";
 
 /** The attach delay matters only in one of these tests. */
 const QUICK = { attachDelaySeconds: 10 };
@@ -167,7 +167,7 @@ describe("autostart", () => {
   test("planned as on and found off is a debt: the journal may have lost that this run switched it off", async () => {
     const scene = singlestoreScene({ ...QUICK, text: WH_PAIR, faults: ["l2:autostart"] });
     await scene.fleet.start("stop", { set: { holdAutostart: true } });
-    void scene.hosts.run("l2", "hold-autostart", {});
+    void scene.hosts.run("l2", "hold-autostart");
     await scene.fleet.pass(100);
     const given = scene.begun().length;
     expect((await scene.fleet.settled()).life).toMatchObject({ how: "done" });

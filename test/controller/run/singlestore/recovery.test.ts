@@ -4,9 +4,9 @@
  */
 import { describe, expect, test } from "vitest";
 import { WH_ONE, WH_PAIR } from "../../../scenarios/singlestore-clusters.ts";
+import { done } from "../../../simulation/cases/checks.ts";
+import { type SingleStoreScene, singlestoreScene } from "../../../simulation/cases/scenes.ts";
 import { clean } from "../../../support/singlestore-judge.ts";
-import { done } from "../../../support/virtual-judge.ts";
-import { type SingleStoreScene, singlestoreScene } from "../../../support/virtual-singlestore.ts";
 
 /** The attach delay does not matter in these tests. */
 const QUICK = { attachDelaySeconds: 10 };

@@ -5,9 +5,9 @@
 import { describe, expect, test } from "vitest";
 import type { PlanOptions } from "../../../../controller/plan/plan-types.ts";
 import { WH_FLAT, WH_PAIR, WH_PROD } from "../../../scenarios/singlestore-clusters.ts";
+import { done } from "../../../simulation/cases/checks.ts";
+import { type SingleStoreScene, singlestoreScene } from "../../../simulation/cases/scenes.ts";
 import { clean } from "../../../support/singlestore-judge.ts";
-import { done } from "../../../support/virtual-judge.ts";
-import { type SingleStoreScene, singlestoreScene } from "../../../support/virtual-singlestore.ts";
 
 const refusedBy = async (scene: SingleStoreScene, verb: string, options: Partial<PlanOptions> = {}) =>
   (await scene.fleet.plan(verb, options)).refused.map(({ rule }) => rule);

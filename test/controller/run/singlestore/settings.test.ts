@@ -1,9 +1,9 @@
 /** SingleStore with other tools and settings than the defaults, with a virtual clock. Judged by the simulated cluster's own records. */
 import { describe, expect, test } from "vitest";
 import { WH_ONE } from "../../../scenarios/singlestore-clusters.ts";
+import { done } from "../../../simulation/cases/checks.ts";
+import { type SingleStoreScene, singlestoreScene } from "../../../simulation/cases/scenes.ts";
 import { clean } from "../../../support/singlestore-judge.ts";
-import { done } from "../../../support/virtual-judge.ts";
-import { type SingleStoreScene, singlestoreScene } from "../../../support/virtual-singlestore.ts";
 
 const TOOLBOX = `
 cluster: wh

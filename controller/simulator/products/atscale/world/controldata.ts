@@ -16,7 +16,8 @@ export function answerControldata(scene: Scene, call: Call): void {
     refuse(scene, call, `no data directory specified\nTry "pg_controldata --help" for more information.`, "error");
     return;
   }
-  const here = directory.endsWith(DATA_DIRECTORY) && hostOf(world, call.node).postgres !== null;
+  const isBlank = ["volume-unmounted", "volume-empty"].some((name) => hasFault(world, call.node, name));
+  const here = !isBlank && directory.endsWith(DATA_DIRECTORY) && hostOf(world, call.node).postgres !== null;
   const fault = here ? (hasFault(world, call.node, "controldata-unreadable") ? DENIED : null) : MISSING;
   if (fault !== null) {
     refuse(scene, call, `could not open file "${directory}/global/pg_control" for reading: ${fault}`, "fatal");

@@ -51,7 +51,7 @@ function promote(scene: Scene, node: string): void {
     const lostMs = asOf(world, newer) - asOf(world, node);
     const lost = `${(lostMs / 1000).toFixed(1)} s of writes that only ${newer} has are lost`;
     harm(scene, "stale-copy-leads", node, `${node} took the leader key with a stale copy: ${lost}`);
-  } else if (node !== lastLeader && !isDead(world, lastLeader)) {
+  } else if (node !== lastLeader && !isDead(world, lastLeader) && !world.store.mayFailOver) {
     // After a power loss, this is Patroni's job and not caused by a wrong order.
     harm(scene, "failover", node, `${lastLeader} went away and ${node} took the leader key: a new timeline`);
   }
@@ -74,6 +74,7 @@ function lead(world: World, node: string): void {
   store.leader = node;
   store.lastLeader = node;
   store.ledSinceMs = world.nowMs;
+  store.mayFailOver = false;
   store.timeline = Math.max(store.timeline, ...postgresNodes(world).map((one) => postgresOf(world, one).timeline)) + 1;
   for (const other of postgresNodes(world)) {
     const postgres = postgresOf(world, other);

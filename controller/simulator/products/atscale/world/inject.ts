@@ -1,6 +1,7 @@
 /**
  * Sets or clears a fault while the world runs.
  */
+
 import { nodesOf, removeFault } from "../../../world/faults.ts";
 import { considerElection, startSoon, switchOver, votersChanged } from "./election.ts";
 import { isDead, isPaused } from "./faults.ts";
@@ -11,6 +12,7 @@ import { flap } from "./services.ts";
 import type { Fault, World } from "./state.ts";
 import { PING_WARMS_MS } from "./timings.ts";
 import { keyServiceOf, postgresNodes } from "./topology.ts";
+import { damageVolume } from "./volumes.ts";
 
 /** A hanging stop continues this long after its fault was cleared. */
 const UNHANG_MS = 1_000;
@@ -24,6 +26,8 @@ export function inject(scene: Scene, fault: Fault): void {
     fault.name === "dead-host" ? nodesOf(scene.world, fault).filter((node) => !isDead(scene.world, node)) : [];
   scene.world.faults.push(fault);
   for (const node of dying) powerLost(scene, node);
+  if (fault.name.startsWith("volume-"))
+    for (const node of nodesOf(scene.world, fault)) damageVolume(scene.world, node, fault);
   if (fault.name === "no-leader") dropLeader(scene.world);
   if (fault.name === "store-down") votersChanged(scene);
   if (fault.name === "flapping-service") for (const node of nodesOf(scene.world, fault)) flapNow(scene, node);

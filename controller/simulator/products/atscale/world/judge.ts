@@ -22,6 +22,7 @@ export const harms: Readonly<Record<string, string>> = {
   "undrained-stop": "a query engine was stopped while the load balancer still sent it queries",
   "cold-undrain": "a query engine was put back into the load balancer before its /ping answered OK",
   failover: "another copy took the leader key because the leader went away: a new timeline",
+  "writes-lost": "after a volume was damaged, a copy started first that lacks writes which a surviving copy has",
   "stale-copy-leads": "a copy that lacks writes took the leader key: they are lost",
 };
 

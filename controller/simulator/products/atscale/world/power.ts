@@ -20,6 +20,7 @@ export function powerLost(scene: Scene, node: string): void {
   for (const [name, { run }] of Object.entries(host.services))
     host.services[name] = { ...neverStarted(world.nowMs), run };
   if (host.postgres) postgresCrashes(world, node, host.postgres);
+  if (world.store.leader === node) world.store.mayFailOver = true;
   if (world.store.leader === node) schedule(scene, TTL_MS, { kind: "leader-key-expires" });
   votersChanged(scene);
 }

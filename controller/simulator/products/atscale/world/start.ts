@@ -4,12 +4,13 @@
 
 import { between } from "../../../world/chance.ts";
 import { neverStarted } from "./begin.ts";
-import { hasFault } from "./faults.ts";
+import { faultOf, hasFault } from "./faults.ts";
 import { judgeStart } from "./judge.ts";
 import { hostOf, type Scene, schedule } from "./scene.ts";
 import type { Call } from "./state.ts";
 import { REFUSAL_MS, SERVICE_RUNNING_MS, SPAWN_STAGGER_MS, START_RETURNS_MS } from "./timings.ts";
 import { servicesOf } from "./topology.ts";
+import { startFromVolume } from "./volumes.ts";
 
 export function beginStart(scene: Scene, call: Call): void {
   const { world } = scene;
@@ -31,6 +32,8 @@ export function beginStart(scene: Scene, call: Call): void {
     return;
   }
 
+  startFromVolume(scene, node);
+  const slowerMs = 1_000 * (faultOf(world, node, "slow-start")?.value ?? 0);
   host.supervisor = "up";
   host.job = "starting";
   host.life += 1;
@@ -39,7 +42,7 @@ export function beginStart(scene: Scene, call: Call): void {
     const run = host.services[service]?.run ?? 0;
     host.services[service] = { ...neverStarted(world.nowMs), run };
     const spawnMs = SPAWN_STAGGER_MS * (position + 1);
-    const runningMs = between(world.setup.seed, SERVICE_RUNNING_MS, node, service, "start", life);
+    const runningMs = slowerMs + between(world.setup.seed, SERVICE_RUNNING_MS, node, service, "start", life);
     schedule(scene, spawnMs, { kind: "service-spawns", node, life, service, settleMs: runningMs - spawnMs });
   }
   end(between(world.setup.seed, START_RETURNS_MS, node, "start", life), 0, "Starting AtScale services\n", "");

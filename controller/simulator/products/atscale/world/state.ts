@@ -108,6 +108,9 @@ export interface Store {
   readonly systemId: string;
   /** When the voters lost their majority; null while they have it. */
   quorumLostMs: number | null;
+  /** The last leader lost its power, its store or its data: it is no fault of the order if another copy leads next. */
+  mayFailOver?: boolean;
+  hasDamagedVolume?: boolean;
 }
 
 /** Scheduled events. Those with a `life` are cancelled when the host has another life. */

@@ -3,7 +3,7 @@
  */
 import { between } from "../../../world/chance.ts";
 import { switchOver } from "./election.ts";
-import { hasFault } from "./faults.ts";
+import { faultOf, hasFault } from "./faults.ts";
 import { judgeStop } from "./judge.ts";
 import { lingerOut } from "./postgres.ts";
 import { emit, endCall, hostOf, type Scene, say, schedule } from "./scene.ts";
@@ -121,7 +121,8 @@ const NO_SPACE = [
 function shareOf(world: World, node: string, service: string): number {
   const { setup } = world;
   const range = rolesOf(setup, node).some((role) => role === "engine") ? STOP_ENGINE_MS : STOP_OTHER_MS;
-  const wholeMs = between(setup.seed, range, node, "stop", hostOf(world, node).life);
+  const slowerMs = 1_000 * (faultOf(world, node, "slow-stop")?.value ?? 0);
+  const wholeMs = slowerMs + between(setup.seed, range, node, "stop", hostOf(world, node).life);
   const weights = servicesOf(setup, node).map((name) => WEIGHTS[name] ?? 1);
   return (wholeMs * (WEIGHTS[service] ?? 1)) / weights.reduce((sum, weight) => sum + weight, 0);
 }

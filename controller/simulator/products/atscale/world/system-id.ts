@@ -10,6 +10,11 @@ export function systemIdOf(world: World): string {
   return clusterHasFault(world, "other-system-id") ? drawn(world, "anew") : world.store.systemId;
 }
 
+/** The identifier in the node's control file. */
+export function systemIdOnDisk(world: World, node: string): string {
+  return hasFault(world, node, "volume-foreign") ? drawn(world, `on ${node}`) : systemIdOf(world);
+}
+
 /** The identifier that postgres_nodes shows on the node. */
 export function systemIdShownBy(world: World, node: string): string {
   return hasFault(world, node, "disagree-system-id") ? drawn(world, `of ${node}`) : systemIdOf(world);

@@ -1,6 +1,7 @@
 /**
  * Services by role. Sources: the vendor's sample for the Coordinator; the others are inferred from its list of services.
  */
+import { memoizeLast } from "../../../../../shared/memoize-last.ts";
 import type { Role, Setup, World } from "./state.ts";
 
 /** Where the roles are read from: a setup, or the configuration it was built from. */
@@ -68,6 +69,6 @@ export function nodesWith(world: World, ...roles: readonly Role[]): string[] {
   return Object.keys(world.setup.nodes).filter((node) => rolesOf(world.setup, node).some((r) => roles.includes(r)));
 }
 
-export function postgresNodes(world: World): string[] {
-  return Object.keys(world.setup.nodes).filter((node) => hasPostgres(world.setup, node));
-}
+export const postgresNodes = ({ setup }: World): readonly string[] => listCopies(setup);
+
+const listCopies = memoizeLast((setup: Setup) => Object.keys(setup.nodes).filter((node) => hasPostgres(setup, node)));

@@ -53,7 +53,7 @@ export function wanted(world: World): Wanted {
   };
 }
 
-function processesOf(world: World, node: string): WantedProcess[] {
+export function processesOf(world: World, node: string): WantedProcess[] {
   const host = world.hosts[node];
   if (!host || isDead(world, node)) return [];
   const plain = (program: string, key: string, stranger = false): WantedProcess => ({
@@ -88,7 +88,7 @@ function filesOf(world: World, node: string): WantedFile[] {
 
 const ENGINE_LOG = "INFO  engine log of a simulated host; its text does not change\n";
 
-function portsOf(world: World, node: string): WantedPort[] {
+export function portsOf(world: World, node: string): WantedPort[] {
   const host = world.hosts[node];
   if (!host) return [];
   const phase = host.postgres?.phase;

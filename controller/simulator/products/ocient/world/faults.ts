@@ -14,6 +14,8 @@ export const faults: Readonly<Record<string, string>> = {
   "rebuild-running": "the node's segments are REBUILDING until the fault is cleared; its quiesce waits for it",
   "quiesce-times-out": "the node's quiesce never ends by itself: systemd kills rolehostd at TimeoutStopSec",
   "restart-always": "rolehostd's unit has Restart=always: 5 s after a SIGKILL it is back, unless a stop was asked for",
+  "kill-lingers=": "rolehostd ends only this many seconds after a SIGKILL",
+  "cancel-ignored": "CANCEL through this host says OK and ends nothing; KILL works",
   "start-limit": "rolehostd has used up its starts: the next are refused until reset-failed",
   "slow-ready=": "rolehostd takes this many seconds to start its roles",
   "never-ready": "rolehostd runs and never becomes ready",

@@ -3,7 +3,7 @@
  */
 import { uuid } from "../../../world/chance.ts";
 import { hasQuorum } from "./quorum.ts";
-import { harm, hasRole, isReady, nodesWith, type Scene, schedule } from "./scene.ts";
+import { harm, hasRole, isQuiescing, isReady, nodesWith, type Scene, schedule } from "./scene.ts";
 import { dataAvailable } from "./segments.ts";
 import type { Fault, Query } from "./state.ts";
 
@@ -14,7 +14,9 @@ export function beginQuery(scene: Scene, node: string, fault: Fault): void {
   const server = hasRole(world, node, "sql") && servers.includes(node) ? node : servers.find((one) => one !== node);
   if (server === undefined) return;
   world.queryCount += 1;
-  const nodes = [...new Set([node, server, ...nodesWith(world, "foundation")])];
+  const nodes = [...new Set([node, server, ...nodesWith(world, "foundation")])].filter(
+    (one) => !isQuiescing(world, one),
+  );
   const id = uuid(world.setup.seed, "query", world.queryCount);
   const unkillable = fault.name === "query-unkillable";
   world.queries.push({ id, server, nodes, sinceMs: world.nowMs, unkillable, fault: `${node}:${fault.name}` });

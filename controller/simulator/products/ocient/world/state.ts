@@ -115,6 +115,7 @@ export type Due =
   | { readonly kind: "may-quiesce"; readonly node: string; readonly run: number }
   | { readonly kind: "stop-times-out"; readonly node: string; readonly unit: UnitName; readonly run: number }
   | { readonly kind: "lat-stops"; readonly node: string; readonly run: number }
+  | { readonly kind: "killed"; readonly node: string; readonly run: number }
   | { readonly kind: "lat-gone"; readonly node: string }
   | { readonly kind: "restarts"; readonly node: string; readonly unit: UnitName; readonly run: number }
   | { readonly kind: "query-ends"; readonly query: string }

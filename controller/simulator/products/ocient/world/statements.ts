@@ -150,7 +150,8 @@ function perform(scene: Scene, call: Call, statement: Statement): Result {
       // Already finished: the vendor's status has that name.
       const query = world.queries.find(({ id }) => id === statement.id);
       if (!query) return { error: `ID_NOT_FOUND: no query ${statement.id}` };
-      if (!query.unkillable) endQuery(scene, statement.id);
+      const isIgnored = statement.how === "cancel" && hasFault(world, call.node, "cancel-ignored");
+      if (!query.unkillable && !isIgnored) endQuery(scene, statement.id);
       return { ok: "OK" };
     }
     case "pipeline": {

@@ -65,6 +65,9 @@ function happen(scene: Scene, due: Due): void {
     case "lat-stops":
       latStops(scene, due);
       break;
+    case "killed":
+      if (unitOf(world, due.node, "rolehostd")?.run === due.run) endUnit(scene, due.node, "rolehostd", KILLED);
+      break;
     case "lat-gone":
       hostOf(world, due.node).latLingers = false;
       break;

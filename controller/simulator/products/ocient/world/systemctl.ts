@@ -1,6 +1,7 @@
 /**
  * The subset of systemctl that is used here, with systemd's own output and exit codes.
  */
+import { faultOf } from "./faults.ts";
 import { judgeKill, judgeQuiesce, judgeReboot, judgeStart } from "./judge.ts";
 import { beginLatStop } from "./lat-stop.ts";
 import { reboot } from "./power.ts";
@@ -97,7 +98,10 @@ function kill(scene: Scene, call: Call, name: UnitName, signal: string): void {
     return;
   }
   if (name === "rolehostd") judgeKill(scene, call.node);
-  endUnit(scene, call.node, name, KILLED);
+  const seconds = name === "rolehostd" && faultOf(scene.world, call.node, "kill-lingers")?.value;
+  const run = unitOf(scene.world, call.node, name)?.run ?? 0;
+  if (seconds) schedule(scene, seconds * 1_000, { kind: "killed", node: call.node, run });
+  else endUnit(scene, call.node, name, KILLED);
   end(scene, call, 0, "", "");
 }
 

@@ -34,7 +34,7 @@ export function wanted(world: World): Wanted {
   };
 }
 
-function processesOf(world: World, node: string): WantedProcess[] {
+export function processesOf(world: World, node: string): WantedProcess[] {
   const host = world.hosts[node];
   if (!host) return [];
   const { rolehostd, lat } = host.units;
@@ -53,7 +53,7 @@ function processesOf(world: World, node: string): WantedProcess[] {
   return found;
 }
 
-function portsOf(world: World, node: string): WantedPort[] {
+export function portsOf(world: World, node: string): WantedPort[] {
   const { ports } = world.setup;
   const found: WantedPort[] = [];
   if (hasRole(world, node, "sql") && isAlive(world, node)) found.push({ node, port: ports.sql, serves: "sql" });

@@ -27,6 +27,7 @@ export const faults: Readonly<Record<string, string>> = {
   "leaf-offline": "the master calls the leaf offline, though it runs",
   "master-moved": "the node, an aggregator, has long been the Master, whatever is declared",
   "stop-lingers": "memsqld outlives stop-node by 60 s",
+  "stop-hangs": "memsqld does not end and stop-node waits for it, until the fault is cleared",
   "sql-silent": "the node's process runs, its port takes connections and says nothing",
   "unknown-state": 'the node\'s first partition is in the state "quiescing", which nobody knows',
   "dead-host":

@@ -69,6 +69,7 @@ function begin(scene: Scene, name: string, node: string): void {
 function end(scene: Scene, name: string, node: string): void {
   const { phase, life } = nodeOf(scene.world, node);
   if (name === "not-connectable" && phase === "starting") schedule(scene, 0, { kind: "started", node, life });
+  if (name === "stop-hangs" && phase === "stopping") schedule(scene, 0, { kind: "stopped", node, life });
   if (name === "stuck-recovery") resumeRecovery(scene, node);
   if (name === "autostart" || name === "autostart-race") scene.world.hosts[hostOf(scene, node)] = { autostart: false };
 }

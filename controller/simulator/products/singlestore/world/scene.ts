@@ -35,5 +35,5 @@ export function sameLife(world: World, due: { readonly node: string; readonly li
 
 /** The world's text has one character per byte. */
 export function bytesOf(text: string): string {
-  return [...new TextEncoder().encode(text)].map((byte) => String.fromCharCode(byte)).join("");
+  return Buffer.from(text).toString("latin1");
 }

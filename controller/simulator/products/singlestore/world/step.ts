@@ -60,7 +60,7 @@ function happen(scene: Scene, due: Due): void {
       started(scene, due);
       break;
     case "stopped":
-      stopped(scene, due);
+      if (!hasFault(world, due.node, "stop-hangs")) stopped(scene, due);
       break;
     case "gone":
       gone(scene, due);

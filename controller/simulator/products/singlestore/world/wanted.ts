@@ -35,7 +35,7 @@ export function wanted(world: World): Wanted {
   };
 }
 
-function processesOf(world: World, name: string): WantedProcess[] {
+export function processesOf(world: World, name: string): WantedProcess[] {
   const { phase, run, safeRun, supervised } = nodeOf(world, name);
   const one = (program: Program, run: number): WantedProcess => ({
     key: `${name}/${program}/${run}`,
@@ -46,7 +46,7 @@ function processesOf(world: World, name: string): WantedProcess[] {
   return [...(supervised ? [one("memsqld_safe", safeRun)] : []), ...(phase === "off" ? [] : [one("memsqld", run)])];
 }
 
-function portsOf(world: World, name: string): WantedPort[] {
+export function portsOf(world: World, name: string): WantedPort[] {
   const { phase, connectable } = nodeOf(world, name);
   const port = world.setup.nodes[name]?.port ?? 0;
   if (phase === "lingering") return [{ node: name, port, serves: "silent" }];

@@ -9,7 +9,7 @@ import { chance } from "../../../../world/chance.ts";
 import { asOf, isPrimary, missingBytes, walAt, walOf } from "../copies.ts";
 import { postgresOf } from "../scene.ts";
 import type { World } from "../state.ts";
-import { systemIdOf } from "../system-id.ts";
+import { systemIdOf, systemIdOnDisk } from "../system-id.ts";
 import { CHECKPOINT_EVERY_MS } from "../timings.ts";
 import { cDate } from "./dates.ts";
 import { printLsn, WAL_SEGMENT_BYTES, walFile } from "./lsn.ts";
@@ -27,7 +27,7 @@ export function printControldata(world: World, node: string): string {
   const lines: [string, string | number][] = [
     ["pg_control version number", 1300],
     ["Catalog version number", 202107181],
-    ["Database system identifier", systemIdOf(world)],
+    ["Database system identifier", systemIdOnDisk(world, node)],
     ["Database cluster state", state],
     ["pg_control last modified", cDate(world, primary ? checkpointMs : asOf(world, node))],
     ["Latest checkpoint location", printLsn(checkpoint)],

@@ -1,0 +1,85 @@
+/** Any definition in the simulation, on the model that rehearsals make of it. */
+import { unknown } from "../../../agent/probes/probe-answer.ts";
+import { rehearsedDefinition } from "../../../controller/simulator/any-product/rehearsed-definition.ts";
+import { candidatesOf } from "../../../controller/simulator/any-product/world/bindings.ts";
+import { faults } from "../../../controller/simulator/any-product/world/faults.ts";
+import { beginWorld, type World } from "../../../controller/simulator/any-product/world/state.ts";
+import { step } from "../../../controller/simulator/any-product/world/step.ts";
+import { summarize } from "../../../controller/simulator/any-product/world/summary.ts";
+import { readDefinition } from "../../../shared/definition/load-definition.ts";
+import type { Definition } from "../../../shared/definition/schema.ts";
+import type { Yield } from "../../../shared/state/observation.ts";
+import { type Dice, dice } from "../kernel/dice.ts";
+import { buildScene, drawSpeed, type ProductModel, type ProductScene, writeCluster } from "./model.ts";
+import { HOST_FAULTS, ModelHosts } from "./model-hosts.ts";
+
+const SPEED = 3;
+const VERBS = ["restart", "stop", "start", "roll"];
+
+class AnyHosts extends ModelHosts<World> {
+  readonly faults = [...HOST_FAULTS, "command-fails", "never-reaches", "silent", "takes-over"];
+
+  /** The model judges each command by the order of the procedure that is under way. */
+  beginRun(procedure: string): void {
+    Object.assign(this.world.setup, { procedure });
+    for (const host of Object.values(this.world.hosts)) host.commands = 0;
+  }
+
+  switchedOff(): string[] {
+    const { hosts, setup } = this.world;
+    const off = Object.values(setup.definition.actions).flatMap(({ goal, owes }) => (owes ? [goal] : []));
+    return Object.keys(hosts).filter((node) => hosts[node]?.reached.some((goal) => off.includes(goal)));
+  }
+
+  summary = (): string => JSON.stringify(summarize(this.world));
+
+  protected override strike(node: string, name: string, on: boolean): void {
+    super.strike(node, name, on);
+    if (name !== "takes-over" || !on) return;
+    // Once, and not again in a later run.
+    super.strike(node, name, false);
+    this.disturb();
+  }
+
+  protected observe = (): Yield => unknown("this model has only commands");
+}
+
+/** Without a cluster file, clusters are drawn from the definition's roles. */
+export function modelDefinition(written: Definition, clusterText?: string): ProductModel {
+  const definition = readDefinition(written.file, JSON.stringify(rehearsedDefinition(written)));
+  const verbs = VERBS.filter((verb) => verb in definition.procedures);
+  const build = (draw: Dice, verb: string, size: number, speed: number): ProductScene => {
+    const text = clusterText ?? writeCluster("db", definition.product, declareNodes(definition, size));
+    const scene = buildScene(definition, { text, verb }, (site) => {
+      const world = beginWorld({ ...setup, boundNodes });
+      return new AnyHosts(site, { world, speed, faults, step });
+    });
+    const nodes = Object.fromEntries(
+      scene.declared.nodes.map(({ name, roles, member }) => [name, { roles, member: member ?? name }]),
+    );
+    const start = verb === "start" ? "stopped" : "up";
+    const setup = { cluster: scene.cluster, seed: draw.below(1e9), start, nodes, definition, leftOut: [] } as const;
+    const boundNodes: Record<string, string> = {};
+    const place = draw.below(100);
+    for (const binding of Object.keys(definition.bindings)) {
+      const candidates = candidatesOf({ setup }, binding);
+      if (candidates.length > 0) boundNodes[binding] = candidates[place % candidates.length] ?? "";
+    }
+    return { ...scene, leader: verb === "start" ? (Object.values(boundNodes)[0] ?? null) : null };
+  };
+  return {
+    name: definition.product,
+    definition,
+    draw: (draw) => build(draw, draw.pick(verbs), draw.pick([3, 3, 4, 5]), drawSpeed(draw, SPEED)),
+    measured: build(dice(1), verbs[0] ?? "", 3, SPEED),
+  };
+}
+
+/** `size` nodes of each required role, and one of each other role, within the role's limits. */
+function declareNodes({ roles }: Definition, size: number): Record<string, string[]> {
+  const nodes = Object.entries(roles).flatMap(([role, { min = 0, max = size }], at) => {
+    const length = Math.max(min, Math.min(max, min > 0 || at === 0 ? size : 1));
+    return Array.from({ length }, (_, i) => [`${role}${i + 1}`, [role]]);
+  });
+  return Object.fromEntries(nodes);
+}

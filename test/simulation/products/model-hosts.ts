@@ -1,0 +1,167 @@
+/** The hosts of a modelled cluster: they run the definition's command lines on the model, and read its output with the real parsers. */
+import { ROLL_CALL } from "../../../agent/probes/kinds/roll-call.ts";
+import { seen, unknown } from "../../../agent/probes/probe-answer.ts";
+import { ProbeCache } from "../../../agent/probes/probe-cache.ts";
+import { givenBy, type ProbeInputs, whyNotProbed } from "../../../agent/probes/probe-conditions.ts";
+import { hasFault } from "../../../controller/simulator/world/faults.ts";
+import { probeCommand } from "../../../shared/definition/probe-command.ts";
+import type { ProbeDefinition } from "../../../shared/definition/schema.ts";
+import { type TemplateContext, templateContext } from "../../../shared/definition/template.ts";
+import { yieldOf } from "../../../shared/parsers/parser.ts";
+import { parsers } from "../../../shared/parsers/registry.ts";
+import type { Yield } from "../../../shared/state/observation.ts";
+import { answerRollCall, type ProductWorld, type Site } from "./model.ts";
+import { type Model, type ModelWorld, type Output, RunningModel } from "./running-model.ts";
+
+/** The model's calendar begins here. */
+export const EPOCH_MS = Date.UTC(2026, 10, 21, 20);
+/** Faults around the product, which need nothing of its model. */
+export const HOST_FAULTS = ["slow-probes", "probes-denied", "commands-fail", "commands-return-late", "ports-shut"];
+
+export abstract class ModelHosts<W extends ModelWorld, X = never> extends RunningModel<W, X> implements ProductWorld {
+  protected readonly site: Site;
+  /** By node: the text of its log. */
+  protected readonly logs = new Map<string, { text: string; readonly rotations: number }>();
+  /** Duration of a probe that runs no command, in the model's time. */
+  protected readonly probeMs: number = 50;
+  /** `NODE:FAULT` */
+  readonly #stormFaults = new Set<string>();
+  readonly #nodes = new Map<string, ProbeInputs & { readonly context: TemplateContext }>();
+  readonly #cache: ProbeCache;
+  /** By node and probe: the last output, which the next one mostly repeats. */
+  readonly #parsed = new Map<string, { readonly output: Output; readonly result: Yield }>();
+
+  constructor(site: Site, model: Model<W, X>) {
+    super(model, site.clock);
+    this.site = site;
+    this.#cache = new ProbeCache({ now: () => site.clock.nowMs * model.speed });
+    const {
+      definition,
+      cluster: { nodes, options },
+    } = site;
+    for (const { name: node, host, roles, id, port, member } of nodes)
+      this.#nodes.set(node, {
+        ...{ node: { node, roles, keys: { id, port, member } }, host, options, probes: Object.keys(definition.probes) },
+        readProbe: (name) =>
+          this.#cache.recent(`${node}/${name}`, async () => ({ yields: await this.#runProbe(node, name) })),
+        context: templateContext(definition, options, { node, id, port, member }),
+      });
+  }
+
+  /** The result of a probe that runs no command. */
+  protected abstract observe(node: string, probe: ProbeDefinition): Yield | Promise<Yield>;
+
+  async run(node: string, action: string, argv?: readonly string[]): Promise<number> {
+    const { definition, dice } = this.site;
+    if (this.#has(node, "commands-fail")) return await this.clock.sleep(dice.between(50, 500)).then(() => 1);
+    const { exit } = await this.execute(
+      node,
+      argv ?? definition.actions[action]?.run.map((word) => this.expand(node, word)) ?? [],
+    );
+    if (this.#has(node, "commands-return-late")) await this.clock.sleep(dice.between(20_000, 40_000));
+    return exit ?? 0;
+  }
+
+  /** Runs a command like a person on the host. */
+  call = (node: string, ...argv: string[]): Promise<Output> => this.execute(node, argv);
+
+  async probe(node: string, name: string): Promise<Yield> {
+    if (this.#has(node, "slow-probes")) await this.clock.sleep(this.site.dice.between(1_000, 8_000));
+    const answer = this.#runProbe(node, name).then((yields) => ({ yields }));
+    return (await this.#cache.keep(`${node}/${name}`, answer)).yields;
+  }
+
+  setFault(node: string, name: string, on: boolean): void {
+    if (this.#has(node, name) === on) return;
+    this.#stormFaults[on ? "add" : "delete"](`${node}:${name}`);
+    if (!HOST_FAULTS.includes(name)) this.strike(node, name, on);
+  }
+
+  clearFaults(): void {
+    for (const [node = "", name = ""] of [...this.#stormFaults].map((text) => text.split(":")))
+      this.setFault(node, name, false);
+  }
+
+  killed(node: string): void {
+    this.disturb();
+    this.fault(`${node}:dead-host`);
+  }
+
+  revived(node: string): void {
+    this.fault(`${node}:dead-host`, false);
+  }
+
+  /** Begins or ends a storm's fault in the model. Its number is in seconds of the clock. */
+  protected strike(node: string, name: string, on: boolean): void {
+    this.fault(`${node}:${name.replace(/\d+$/, (seconds) => String(Number(seconds) * this.speed))}`, on);
+  }
+
+  /** A parameter that is not given stays as it is written. */
+  protected expand(node: string, template: string, given: TemplateContext = {}): string {
+    if (!template.includes("{")) return template;
+    const context = this.#nodes.get(node)?.context;
+    return template.replace(/\{([\w-]+)\}/g, (whole, name: string) => given[name] ?? context?.[name] ?? whole);
+  }
+
+  protected showPorts(node: string, asked: readonly string[], open: readonly { readonly port: number }[]): Yield {
+    const isOpen = (port: number) => !this.#has(node, "ports-shut") && open.some((one) => one.port === port);
+    const ports = asked.map((template) => Number(this.expand(node, template)));
+    return seen({ ports: ports.map((port) => ({ port, state: isOpen(port) ? "open" : "closed" })) });
+  }
+
+  protected appendLog(node: string, text: string): void {
+    const log = this.logs.get(node) ?? { text: "", rotations: 0 };
+    log.text += text;
+    this.logs.set(node, log);
+  }
+
+  #has = (node: string, fault: string): boolean =>
+    this.#stormFaults.size > 0 && this.#stormFaults.has(`${node}:${fault}`);
+
+  async #runProbe(node: string, name: string): Promise<Yield> {
+    const { definition } = this.site;
+    const [probe, inputs] = [definition.probes[name], this.#nodes.get(node)];
+    if (probe && inputs) {
+      const reason = probe.askIf ? await whyNotProbed(probe, inputs) : null;
+      if (reason !== null) return { result: "unknown", reason, notAsked: true };
+      const given = await givenBy(probe, inputs);
+      if (typeof given === "string") return unknown(given);
+      const command = probeCommand(probe);
+      if (command) {
+        const output = await this.execute(
+          node,
+          command.run.map((word) => this.expand(node, word, given)),
+          command.within,
+        );
+        if (this.#has(node, "probes-denied")) return unknown("permission denied");
+        if (output.exit === null) return unknown(`no answer within ${command.within} ms, killed`);
+        return this.#parse(`${node}/${name}`, command.format, output);
+      }
+    }
+    await this.clock.sleep(Math.ceil(this.probeMs / this.speed));
+    if (hasFault(this.world, node, "dead-host")) return unknown("the host does not answer");
+    if (name === ROLL_CALL) return seen(answerRollCall(definition, (word) => this.expand(node, word)));
+    if (!probe) return unknown(`${definition.product} has no probe ${name}`);
+    return "lines" in probe ? this.#searchLog(node, this.expand(node, probe.lines.find)) : this.observe(node, probe);
+  }
+
+  #parse(key: string, format: string, output: Output): Yield {
+    const { exit, out, err } = output;
+    const last = this.#parsed.get(key);
+    // A copy, because the judge tells results apart by their identity.
+    if (last?.output.out === out && last.output.err === err && last.output.exit === exit) return { ...last.result };
+    const decode = (bytes: string) => Buffer.from(bytes, "latin1").toString();
+    const parsed = parsers[format]?.({ exit: exit ?? 0, stdout: decode(out), stderr: decode(err) });
+    const result = parsed ? yieldOf(parsed) : unknown(`no parser ${format}`);
+    this.#parsed.set(key, { output, result });
+    return result;
+  }
+
+  #searchLog(node: string, find: string): Yield {
+    const { text = "", rotations = 0 } = this.logs.get(node) ?? {};
+    const at = text.lastIndexOf(find);
+    const lastAt = at < 0 ? null : text.lastIndexOf("\n", at) + 1;
+    const line = lastAt === null ? null : text.slice(lastAt, text.indexOf("\n", lastAt));
+    return seen({ exists: true, file: `1:${rotations}`, size: text.length, lastAt, line, searchedFrom: 0 });
+  }
+}
