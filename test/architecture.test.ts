@@ -1,4 +1,5 @@
 /** Rules that keep the code easy to find one's way in. Each failure lists the files to change. */
+import { readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { expect, test } from "vitest";
 import { EVENT_RULES } from "../controller/run/model/event-rules.ts";
@@ -80,6 +81,12 @@ test("the web console is a client of the HTTP API: of the rest it has only types
 test("programs are started with execa, except those that must outlive their parent", () => {
   const users = sources.filter((file) => /["'](node:)?child_process["']/.test(read(file)));
   expect(users).toEqual(["agent/commands/execution/detached-runner.ts", "controller/rehearsal/watchdog.ts"]);
+});
+
+test("the simulation's judges use no code of the models", () => {
+const judges = files.filter((file) => file.startsWith("test/simulation/judge/"));
+const usesModel = /^import (?!type )[^;]*\/(simulator|products)\//m;
+expect(judges.filter((file) => usesModel.test(readFileSync(new URL(`../${file}`, import.meta.url), "utf8")))).toEqual([]);
 });
 
 test("no files import each other in a circle", () => {

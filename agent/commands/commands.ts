@@ -104,7 +104,7 @@ export class Commands {
       if (known?.is.outcome === "void") return refusedVoid(known, "it was settled as never run");
       if (known) return known;
       if (this.#dependencies.closed.has(runOf(request.id)))
-        return refusedVoid(unheard(request.id), `the run ${runOf(request.id)} is closed on this host`);
+        return describeForgotten(request.id);
       this.#pauseMonitor.assertAwake();
       const { guard } = this.#dependencies;
       guard?.assertUnblocked(request.node);
@@ -145,7 +145,8 @@ export class Commands {
           this.#dependencies.fence.assertCurrent(token);
           const known = this.tell(id);
           if (known) return known;
-          if (!this.#dependencies.closed.has(runOf(id)))
+          if (this.#dependencies.closed.has(runOf(id))) return describeForgotten(id);
+
             await this.#dependencies.ledger.writeTombstone({ kind: "void", id, atMs: this.#dependencies.clock.wall() });
           return { ...unheard(id), is: { outcome: "void" } } as const;
         }),
@@ -354,6 +355,12 @@ function heardSince(fence: Fence, token: FenceToken): MusterError | null {
 }
 
 const unheard = (id: string) => ({ id, startedMs: 0, endedMs: 0, outputBytes: 0, outputCapped: false });
+
+/** A closed run's records are deleted. Its commands do not run and never will, but they may have run. */
+const describeForgotten = (id: string): Command => ({
+...unheard(id),
+is: { outcome: "interrupted", reason: `the run ${runOf(id)} is closed on this host, which starts none of its commands and no longer knows which ones ran` },
+});
 
 const refusedVoid = (known: Omit<Command, "is">, reason: string): Command => ({
   ...known,

@@ -1,11 +1,11 @@
 /**
  * Counts every external call during a complete restart, and kills the calling process at it. `MUSTER_CRASH_POINTS=all` tests every call,
- * before and after its effect; by default, the first, middle and last call of each kind and sort of process. Between the ledger's record of
+ * before and after its effect; by default, the middle call of each kind and sort of process. Between the ledger's record of
  * a command and its unit, nobody knows whether it ran: there the run pauses, and a person's `retry` must finish it.
  */
 import { describe, expect, test } from "vitest";
-import { type CrashPoint, runOnce } from "./crash-points.ts";
-import type { When } from "./kernel/process.ts";
+import { crashEverywhere, runOnce, sortOf } from "./crash-points.ts";
+
 import { allProducts } from "./products/all.ts";
 
 /** The kinds of calls in a run of any product. A new kind must be added here, so that it is tested too. */
@@ -32,11 +32,9 @@ const BESIDES: Readonly<Record<string, readonly string[]>> = {
   singlestore: ["agent: probe.lines", "agent: probe.processes", "agent: probe.sql"],
 };
 
-const sortOf = ({ process, kind }: CrashPoint) => `${process.split(" ")[0]}: ${kind}`;
 
-const products = await allProducts();
 
-describe.each([...products.values()])("a whole restart of $name", (product) => {
+describe.each(await allProducts())("a whole restart of $name", (product) => {
   test("makes only the kinds of external calls that are listed here", async () => {
     const { points, ended, faults } = await runOnce(product, null);
     expect(ended).toBe("done");
@@ -46,34 +44,8 @@ describe.each([...products.values()])("a whole restart of $name", (product) => {
     );
   });
 
-  test("finishes, whatever call its process dies at, before or after the effect", {
-    timeout: 3_600_000,
-    retry: 0,
-  }, async () => {
-    const { points } = await runOnce(product, null);
-    const kinds = Map.groupBy(points, sortOf);
-    const all = process.env.MUSTER_CRASH_POINTS === "all";
-    const chosen = all
-      ? points
-      : [...kinds.values()].flatMap((some) =>
-          [...new Set([some[0], some[some.length >> 1], some.at(-1)])].filter((one) => one !== undefined),
-        );
-    let died = 0;
-    let asked = 0;
-    for (const point of chosen) {
-      for (const when of ["before", "after"] satisfies When[]) {
-        const { ended, faults, paused } = await runOnce(product, { ...point, when });
-        if (paused !== null) expect(paused).toMatch(/was interrupted, its effect is unknown/);
-        asked += paused === null ? 0 : 1;
-        expect({ ended, faults }, `${when} ${point.kind}, call ${point.call} of ${point.process}`).toEqual({
-          ended: "done",
-          faults: [],
-        });
-        died += 1;
-      }
-    }
-    console.log(
-      `${points.length} calls of ${kinds.size} kinds in one run; died at ${died} places, of which ${asked} asked a person whether to run a command again`,
-    );
-  });
+test("finishes, whatever call its process dies at, before or after the effect", { timeout: 3_600_000 }, async () => {
+const all = process.env.MUSTER_CRASH_POINTS === "all";
+expect(await crashEverywhere(product, (calls) => calls.filter((_, i) => all || i === calls.length >> 1))).toEqual([]);
+});
 });

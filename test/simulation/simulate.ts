@@ -2,6 +2,7 @@
  * Simulates one seed: a cluster, controllers, a procedure, and a storm of faults. Then the faults end, and people follow the listed choices
  * until the run has ended. Reports every violated invariant.
  */
+import { bugs } from "./bugs/bugs.ts";
 import type { RunEvent } from "../../controller/run/model/run-events.ts";
 import { type Blow, CALM, clear, drawWeather, ROUGH, type Storm } from "./blows.ts";
 import type { Flaws } from "./bugs/flaws.ts";
@@ -81,6 +82,17 @@ export async function simulate(seed: number, model: ProductModel, options: Simul
   // A simulation uses only ticks and promises: between two of them, signals and timers of the process are handled.
   await new Promise((resolve) => setImmediate(resolve));
   return { seed, product: model.name, faults: stage.witness.faults, runs, done, commands: stage.witness.starts.length };
+}
+
+/** The first storm, up to this seed, in which the deliberate bug breaks a promise. */
+export async function catchBug(bug: string, model: ProductModel, lastSeed: number): Promise<Simulated | null> {
+const flaws = bugs[bug];
+if (!flaws) throw new TypeError(`no bug ${bug}`);
+for (let seed = 1; seed <= lastSeed; seed += 1) {
+const storm = await simulate(seed, model, { flaws });
+if (storm.faults.length > 0) return storm;
+}
+return null;
 }
 
 async function blowOver(storm: Storm, draw: Dice, mayBeRough: boolean): Promise<void> {

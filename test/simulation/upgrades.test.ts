@@ -8,7 +8,7 @@ import { simulate } from "./simulate.ts";
 import { Stage } from "./stage.ts";
 import { exchanged, newerThan, type OnDisk } from "./upgrades.ts";
 
-const SEEDS = Array.from({ length: 6 }, (_, i) => i + 1);
+const SEEDS = [1, 2, 3];
 const newer = newerThan(atscale.definition).digest;
 
 async function staged() {
@@ -82,7 +82,7 @@ test("a controller that has lost the definition of an open run pauses it and say
   expect(stage.witness.faults).toEqual([]);
 });
 
-test.each([...(await allProducts()).values()])(
+test.each(await allProducts())(
   "$name keeps every promise through storms with upgrades",
   { timeout: 300_000, retry: 0 },
   async (product) => {

@@ -80,7 +80,8 @@ export class SimHost {
     this.units = new SimUnits({
       run: (unit, argv) => {
         const [, , node = "", action = ""] = idOf(unit).split("/");
-        return ports.world.run(node, action, argv);
+        // Without the login shell and the variables that the agent puts before it.
+return ports.world.run(node, action, argv.slice(-(ports.definition.actions[action]?.run.length ?? 0)));
       },
       onStart: (unit) => ports.onStart(this, idOf(unit)),
     });

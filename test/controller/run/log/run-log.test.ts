@@ -38,7 +38,7 @@ beforeAll(async () => {
   await fleet.settled();
   const orchestrator = new FakeOffice();
   orchestrator.records = [{ run: fleet.run, sentence: "", definition: ocient }];
-  orchestrator.logs.set(fleet.run.id, fleet.events());
+  orchestrator.logs.set(fleet.run.id, fleet.stage.witness.logs.of(fleet.run.id).events());
   // Any controller can answer, not only the leader.
   orchestrator.lead = { leads: false, leader: null };
   const options = { listen: temporarySocket(), fleet: null, natsServers: [], log: silentLogger(), signal: stop.signal };
@@ -56,7 +56,7 @@ afterAll(() => {
 describe("muster log", () => {
   test("lists who decided what, in order and in their words", () => {
     const people = log.entries.filter(({ who }) => who !== "").map(({ type, who }) => `${type} ${who}`);
-    expect(people).toEqual(["requested a test", "paused ann@desk", "takeover c2", "resumed bob@desk"]);
+    expect(people).toEqual(["requested a test", "paused ann@desk", "takeover m1", "resumed bob@desk"]);
     const [asked, paused, , resumed] = log.entries.filter(({ who }) => who !== "");
     expect(asked?.accepted).toEqual([expect.stringMatching(/^segments-whole:f-1: f-1 needs every segment INTACT/)]);
     expect(paused?.reason).toBe("the report | must <b>end</b>\nfirst");
