@@ -84,9 +84,11 @@ test("programs are started with execa, except those that must outlive their pare
 });
 
 test("the simulation's judges use no code of the models", () => {
-const judges = files.filter((file) => file.startsWith("test/simulation/judge/"));
-const usesModel = /^import (?!type )[^;]*\/(simulator|products)\//m;
-expect(judges.filter((file) => usesModel.test(readFileSync(new URL(`../${file}`, import.meta.url), "utf8")))).toEqual([]);
+  const judges = files.filter((file) => file.startsWith("test/simulation/judge/"));
+  const usesModel = /^import (?!type )[^;]*\/(simulator|products)\//m;
+  expect(judges.filter((file) => usesModel.test(readFileSync(new URL(`../${file}`, import.meta.url), "utf8")))).toEqual(
+    [],
+  );
 });
 
 test("no files import each other in a circle", () => {

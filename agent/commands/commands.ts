@@ -103,8 +103,7 @@ export class Commands {
       const known = this.tell(request.id);
       if (known?.is.outcome === "void") return refusedVoid(known, "it was settled as never run");
       if (known) return known;
-      if (this.#dependencies.closed.has(runOf(request.id)))
-        return describeForgotten(request.id);
+      if (this.#dependencies.closed.has(runOf(request.id))) return describeForgotten(request.id);
       this.#pauseMonitor.assertAwake();
       const { guard } = this.#dependencies;
       guard?.assertUnblocked(request.node);
@@ -147,7 +146,7 @@ export class Commands {
           if (known) return known;
           if (this.#dependencies.closed.has(runOf(id))) return describeForgotten(id);
 
-            await this.#dependencies.ledger.writeTombstone({ kind: "void", id, atMs: this.#dependencies.clock.wall() });
+          await this.#dependencies.ledger.writeTombstone({ kind: "void", id, atMs: this.#dependencies.clock.wall() });
           return { ...unheard(id), is: { outcome: "void" } } as const;
         }),
       ),
@@ -358,8 +357,11 @@ const unheard = (id: string) => ({ id, startedMs: 0, endedMs: 0, outputBytes: 0,
 
 /** A closed run's records are deleted. Its commands do not run and never will, but they may have run. */
 const describeForgotten = (id: string): Command => ({
-...unheard(id),
-is: { outcome: "interrupted", reason: `the run ${runOf(id)} is closed on this host, which starts none of its commands and no longer knows which ones ran` },
+  ...unheard(id),
+  is: {
+    outcome: "interrupted",
+    reason: `the run ${runOf(id)} is closed on this host, which starts none of its commands and no longer knows which ones ran`,
+  },
 });
 
 const refusedVoid = (known: Omit<Command, "is">, reason: string): Command => ({

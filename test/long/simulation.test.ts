@@ -7,25 +7,33 @@ import { catchBug, simulate } from "../simulation/simulate.ts";
 
 const LONG = { timeout: 3_600_000 };
 /** Bugs that need what only some products have. Any product shows the others. */
-const NEEDS: Readonly<Record<string, RegExp>> = { atscale: /cop(y|ies)|debt|already/, ocient: /quorum/, singlestore: /text/ };
+const NEEDS: Readonly<Record<string, RegExp>> = {
+  atscale: /cop(y|ies)|debt|already/,
+  ocient: /quorum/,
+  singlestore: /text/,
+};
 const products = await allProducts();
 
 test.each(products)("$name keeps every promise through random storms", LONG, async (product) => {
-const first = 1_000_000 + Math.floor(Math.random() * 1e8);
-for (let seed = first; seed < first + 50; seed += 1) {
-const upgrades = seed % 5 === 0;
-const again = `npm run -s simulate -- --seed ${seed} --product ${product.name}${upgrades ? " --upgrades" : ""} --trace`;
-expect((await simulate(seed, product, { upgrades })).faults, again).toEqual([]);
-}
+  const first = 1_000_000 + Math.floor(Math.random() * 1e8);
+  for (let seed = first; seed < first + 50; seed += 1) {
+    const upgrades = seed % 5 === 0;
+    const again = `npm run -s simulate -- --seed ${seed} --product ${product.name}${upgrades ? " --upgrades" : ""} --trace`;
+    expect((await simulate(seed, product, { upgrades })).faults, again).toEqual([]);
+  }
 });
 
-test.each(products)("a restart of $name survives a crash at the first and the last call of each kind", LONG, async (product) => {
-expect(await crashEverywhere(product, (calls) => calls.toSpliced(1, Math.max(0, calls.length - 2)))).toEqual([]);
-});
+test.each(products)(
+  "a restart of $name survives a crash at the first and the last call of each kind",
+  LONG,
+  async (product) => {
+    expect(await crashEverywhere(product, (calls) => calls.toSpliced(1, Math.max(0, calls.length - 2)))).toEqual([]);
+  },
+);
 
 test.each(Object.keys(bugs))("the bug %s is caught, by a seed that passes without it", LONG, async (bug) => {
-const product = await loadProduct(Object.keys(NEEDS).find((name) => NEEDS[name]?.test(bug)) ?? "galera");
-const caught = await catchBug(bug, product, 2_000);
-console.log(`${bug}: ${product.name}, seed ${caught?.seed}: ${caught?.faults[0]}`);
-expect(caught && (await simulate(caught.seed, product)).faults).toEqual([]);
+  const product = await loadProduct(Object.keys(NEEDS).find((name) => NEEDS[name]?.test(bug)) ?? "galera");
+  const caught = await catchBug(bug, product, 2_000);
+  console.log(`${bug}: ${product.name}, seed ${caught?.seed}: ${caught?.faults[0]}`);
+  expect(caught && (await simulate(caught.seed, product)).faults).toEqual([]);
 });

@@ -19,11 +19,16 @@ test("a run over seeds ends with one line that counts them, and with 0 if no inv
 });
 
 test("a definition is simulated on the nodes of a cluster file", async () => {
-const locate = (file: string) => fileURLToPath(new URL(`../../${file}`, import.meta.url));
-const files = ["--definition", locate("shared/products/etcd/product.yaml"), "--cluster", locate("docs/examples/etcd-lab.yaml")];
-const { lines, exit } = await simulation(...files, "--seed", "1", "--trace");
-expect(lines.join("\n")).toMatch(/START etcd-lab\.1.*run-ended done/s);
-expect(exit).toBe(0);
+  const locate = (file: string) => fileURLToPath(new URL(`../../${file}`, import.meta.url));
+  const files = [
+    "--definition",
+    locate("shared/products/etcd/product.yaml"),
+    "--cluster",
+    locate("docs/examples/etcd-lab.yaml"),
+  ];
+  const { lines, exit } = await simulation(...files, "--seed", "1", "--trace");
+  expect(lines.join("\n")).toMatch(/START etcd-lab\.1.*run-ended done/s);
+  expect(exit).toBe(0);
 });
 
 test("a failing seed is reported line by line, with the command that reproduces it exactly", async () => {

@@ -32,8 +32,6 @@ const BESIDES: Readonly<Record<string, readonly string[]>> = {
   singlestore: ["agent: probe.lines", "agent: probe.processes", "agent: probe.sql"],
 };
 
-
-
 describe.each(await allProducts())("a whole restart of $name", (product) => {
   test("makes only the kinds of external calls that are listed here", async () => {
     const { points, ended, faults } = await runOnce(product, null);
@@ -44,8 +42,10 @@ describe.each(await allProducts())("a whole restart of $name", (product) => {
     );
   });
 
-test("finishes, whatever call its process dies at, before or after the effect", { timeout: 3_600_000 }, async () => {
-const all = process.env.MUSTER_CRASH_POINTS === "all";
-expect(await crashEverywhere(product, (calls) => calls.filter((_, i) => all || i === calls.length >> 1))).toEqual([]);
-});
+  test("finishes, whatever call its process dies at, before or after the effect", { timeout: 3_600_000 }, async () => {
+    const all = process.env.MUSTER_CRASH_POINTS === "all";
+    expect(await crashEverywhere(product, (calls) => calls.filter((_, i) => all || i === calls.length >> 1))).toEqual(
+      [],
+    );
+  });
 });

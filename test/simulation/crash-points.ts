@@ -29,17 +29,20 @@ const ENDS_WITHIN_MS = 30 * 60_000;
 export const sortOf = ({ process, kind }: CrashPoint): string => `${process.split(" ")[0]}: ${kind}`;
 
 /** Kills the caller before and after the calls that `choose` takes of each sort. Returns what went wrong. */
-export async function crashEverywhere(model: ProductModel, choose: (calls: CrashPoint[]) => CrashPoint[]): Promise<object[]> {
-const { points } = await runOnce(model, null);
-const wrong: object[] = [];
-for (const point of [...Map.groupBy(points, sortOf).values()].flatMap(choose)) {
-for (const when of ["before", "after"] as const) {
-const { ended, faults, paused } = await runOnce(model, { ...point, when });
-const isExcused = paused === null || paused.includes("was interrupted, its effect is unknown");
-if (ended !== "done" || faults.length > 0 || !isExcused) wrong.push({ ...point, when, ended, faults, paused });
-}
-}
-return wrong;
+export async function crashEverywhere(
+  model: ProductModel,
+  choose: (calls: CrashPoint[]) => CrashPoint[],
+): Promise<object[]> {
+  const { points } = await runOnce(model, null);
+  const wrong: object[] = [];
+  for (const point of [...Map.groupBy(points, sortOf).values()].flatMap(choose)) {
+    for (const when of ["before", "after"] as const) {
+      const { ended, faults, paused } = await runOnce(model, { ...point, when });
+      const isExcused = paused === null || paused.includes("was interrupted, its effect is unknown");
+      if (ended !== "done" || faults.length > 0 || !isExcused) wrong.push({ ...point, when, ended, faults, paused });
+    }
+  }
+  return wrong;
 }
 
 /** `kill`: the process and the call to kill it at; null for the undisturbed run. */
@@ -67,7 +70,7 @@ export async function runOnce(
   await operator.start(stage.scene.verb, stage.scene.leader);
   const over = () => operator.run?.life.is === "ended" || operator.run?.life.is === "paused";
   await stage.someoneLeads();
-// If it was killed before the run was journalled, there is none: the person requests it again.
+  // If it was killed before the run was journalled, there is none: the person requests it again.
   if (operator.run === null) await operator.start(stage.scene.verb, stage.scene.leader);
   await stage.clock.until(over, ENDS_WITHIN_MS);
   const paused = await answerPause(operator);

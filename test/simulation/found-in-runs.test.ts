@@ -9,50 +9,57 @@ import { THREE } from "./products/atscale.ts";
 const CANCELLING = { nodes: ["f-1"], set: { onHeld: "cancel" } };
 
 test("a controller that may not issue commands does not list what holds a node again and again", async () => {
-const { fleet } = ocientScene({ text: OC_SMALL, faults: ["f-1:query-holds"] });
-await fleet.start("quiesce", CANCELLING);
-let lists = 0;
-fleet.onWritten = (_log, _n, { type }) => {
-if (type === "held-listed") lists += 1;
-};
-vi.spyOn(fleet.controller.lease as Lease, "held").mockReturnValue(false);
-await fleet.pass(10_000);
-expect(lists).toBe(0);
-vi.restoreAllMocks();
-await fleet.until(() => lists === 1, "it lists them before the command", 10_000);
+  const { fleet } = ocientScene({ text: OC_SMALL, faults: ["f-1:query-holds"] });
+  await fleet.start("quiesce", CANCELLING);
+  let lists = 0;
+  fleet.onWritten = (_log, _n, { type }) => {
+    if (type === "held-listed") lists += 1;
+  };
+  vi.spyOn(fleet.controller.lease as Lease, "held").mockReturnValue(false);
+  await fleet.pass(10_000);
+  expect(lists).toBe(0);
+  vi.restoreAllMocks();
+  await fleet.until(() => lists === 1, "it lists them before the command", 10_000);
 });
 
 test("a phase does not end while a command against what held its node still runs", async () => {
-const scene = ocientScene({ text: OC_SMALL, faults: ["f-1:query-holds"], setup: { stopTimeoutMs: 360_000 } });
-scene.hosts.setFault("s-1", "commands-return-late", true);
-await done(scene, "quiesce", CANCELLING);
-const last = scene.fleet.events().map(({ type }) => type).slice(-4);
-expect(last).toEqual(["step-seen", "command-ended", "phase-ended", "run-ended"]);
+  const scene = ocientScene({ text: OC_SMALL, faults: ["f-1:query-holds"], setup: { stopTimeoutMs: 360_000 } });
+  scene.hosts.setFault("s-1", "commands-return-late", true);
+  await done(scene, "quiesce", CANCELLING);
+  const last = scene.fleet
+    .events()
+    .map(({ type }) => type)
+    .slice(-4);
+  expect(last).toEqual(["step-seen", "command-ended", "phase-ended", "run-ended"]);
 });
 
 test("a graceful stop does not wait for the queries of SQL nodes that are down", async () => {
-await done(ocientScene({ text: OC_SMALL, faults: ["s-1:failed-unit", "s-2:failed-unit"] }), "stop", { set: { graceful: true } });
+  await done(ocientScene({ text: OC_SMALL, faults: ["s-1:failed-unit", "s-2:failed-unit"] }), "stop", {
+    set: { graceful: true },
+  });
 });
 
 test("after a takeover only observations count that were requested once it was journalled", async () => {
-const { fleet, begun } = atscaleScene({ nodes: THREE });
-await fleet.start("stop");
-await fleet.until(() => begun().length === 1, "the first stop runs");
-fleet.takeOver();
-await fleet.until(() => fleet.controller.leads, "it leads");
-expect(fleet.run.floor).toBeGreaterThan(fleet.events().find((event) => event.type === "epoch-began")?.token ?? Number.NaN);
+  const { fleet, begun } = atscaleScene({ nodes: THREE });
+  await fleet.start("stop");
+  await fleet.until(() => begun().length === 1, "the first stop runs");
+  fleet.takeOver();
+  await fleet.until(() => fleet.controller.leads, "it leads");
+  expect(fleet.run.floor).toBeGreaterThan(
+    fleet.events().find((event) => event.type === "epoch-began")?.token ?? Number.NaN,
+  );
 });
 
 test("after a takeover the first stop of a phase checks again who leads", async () => {
-const { fleet, hosts, begun } = atscaleScene({ nodes: THREE });
-fleet.onWritten = (_log, _n, event) => {
-if (event.type === "phase-began" && event.phase === 1) fleet.crash();
-};
-await fleet.start("stop");
-await fleet.settled();
-hosts.fault("e1:leader-moves");
-await fleet.pass(5_000);
-fleet.takeOver();
-expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "roles-changed" });
-expect(begun()).toEqual([]);
+  const { fleet, hosts, begun } = atscaleScene({ nodes: THREE });
+  fleet.onWritten = (_log, _n, event) => {
+    if (event.type === "phase-began" && event.phase === 1) fleet.crash();
+  };
+  await fleet.start("stop");
+  await fleet.settled();
+  hosts.fault("e1:leader-moves");
+  await fleet.pass(5_000);
+  fleet.takeOver();
+  expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "roles-changed" });
+  expect(begun()).toEqual([]);
 });

@@ -131,15 +131,15 @@ test("when NATS loses a whole run and its controller never returns, its debt is 
 });
 
 test("when NATS loses the end of a run that the hosts have closed, its last command is not said to have never run", async () => {
-const { stage, operator } = await begun(2);
-await stage.clock.until(() => operator.run?.life.is === "ended", 600_000);
-stage.leader?.process.freeze();
-const log = stage.witness.logs.of("bi.1");
-const id = stage.witness.starts.at(-1)?.id ?? "";
-while (log.ended.has(id)) stage.witness.logs.lost(stage.nats.loseTail(JOURNAL_STREAM, 1));
-await stage.clock.until(() => log.ended.has(id), 60_000);
-expect(log.ended.get(id)).toBe("interrupted");
-expect(stage.witness.faults).toEqual([]);
+  const { stage, operator } = await begun(2);
+  await stage.clock.until(() => operator.run?.life.is === "ended", 600_000);
+  stage.leader?.process.freeze();
+  const log = stage.witness.logs.of("bi.1");
+  const id = stage.witness.starts.at(-1)?.id ?? "";
+  while (log.ended.has(id)) stage.witness.logs.lost(stage.nats.loseTail(JOURNAL_STREAM, 1));
+  await stage.clock.until(() => log.ended.has(id), 60_000);
+  expect(log.ended.get(id)).toBe("interrupted");
+  expect(stage.witness.faults).toEqual([]);
 });
 
 const isSeen = (operator: Operator, node: string) => operator.open?.run.phases[1]?.steps.get(node)?.is === "seen";

@@ -2,9 +2,10 @@
  * Simulates one seed: a cluster, controllers, a procedure, and a storm of faults. Then the faults end, and people follow the listed choices
  * until the run has ended. Reports every violated invariant.
  */
-import { bugs } from "./bugs/bugs.ts";
+
 import type { RunEvent } from "../../controller/run/model/run-events.ts";
 import { type Blow, CALM, clear, drawWeather, ROUGH, type Storm } from "./blows.ts";
+import { bugs } from "./bugs/bugs.ts";
 import type { Flaws } from "./bugs/flaws.ts";
 import { DiskFaults } from "./disk-faults.ts";
 import { judgeEnd } from "./judge/end.ts";
@@ -86,13 +87,13 @@ export async function simulate(seed: number, model: ProductModel, options: Simul
 
 /** The first storm, up to this seed, in which the deliberate bug breaks a promise. */
 export async function catchBug(bug: string, model: ProductModel, lastSeed: number): Promise<Simulated | null> {
-const flaws = bugs[bug];
-if (!flaws) throw new TypeError(`no bug ${bug}`);
-for (let seed = 1; seed <= lastSeed; seed += 1) {
-const storm = await simulate(seed, model, { flaws });
-if (storm.faults.length > 0) return storm;
-}
-return null;
+  const flaws = bugs[bug];
+  if (!flaws) throw new TypeError(`no bug ${bug}`);
+  for (let seed = 1; seed <= lastSeed; seed += 1) {
+    const storm = await simulate(seed, model, { flaws });
+    if (storm.faults.length > 0) return storm;
+  }
+  return null;
 }
 
 async function blowOver(storm: Storm, draw: Dice, mayBeRough: boolean): Promise<void> {

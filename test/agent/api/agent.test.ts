@@ -215,7 +215,7 @@ describe("settling", () => {
     await restart("SIGKILL");
     for (const id of ["c.1/0/n1/mark/1", "c.1/0/n1/mark/2"])
       expect(await caller.execute(id)).toMatchObject({ outcome: "INTERRUPTED" });
-expect(await caller.execute("c.2/0/n1/mark/1")).toMatchObject({ outcome: "RUNNING" });
+    expect(await caller.execute("c.2/0/n1/mark/1")).toMatchObject({ outcome: "RUNNING" });
     await caller.ended("c.2/0/n1/mark/1");
     expect(home.marks()).toBe(2);
   });

@@ -81,7 +81,7 @@ export class SimHost {
       run: (unit, argv) => {
         const [, , node = "", action = ""] = idOf(unit).split("/");
         // Without the login shell and the variables that the agent puts before it.
-return ports.world.run(node, action, argv.slice(-(ports.definition.actions[action]?.run.length ?? 0)));
+        return ports.world.run(node, action, argv.slice(-(ports.definition.actions[action]?.run.length ?? 0)));
       },
       onStart: (unit) => ports.onStart(this, idOf(unit)),
     });

@@ -26,7 +26,10 @@ export abstract class ModelHosts<W extends ModelWorld, X = never> extends Runnin
   protected readonly probeMs: number = 50;
   /** `NODE:FAULT` */
   readonly #stormFaults = new Set<string>();
-  readonly #nodes = new Map<string, ProbeInputs & { readonly context: TemplateContext }>();
+  readonly #nodes = new Map<
+    string,
+    ProbeInputs & { readonly context: TemplateContext; readonly expanded: Map<string, string> }
+  >();
   readonly #cache: ProbeCache;
   /** By node and probe: the last output, which the next one mostly repeats. */
   readonly #parsed = new Map<string, { readonly output: Output; readonly result: Yield }>();
@@ -44,6 +47,7 @@ export abstract class ModelHosts<W extends ModelWorld, X = never> extends Runnin
         ...{ node: { node, roles, keys: { id, port, member } }, host, options, probes: Object.keys(definition.probes) },
         readProbe: (name) =>
           this.#cache.recent(`${node}/${name}`, async () => ({ yields: await this.#runProbe(node, name) })),
+        expanded: new Map(),
         context: templateContext(definition, options, { node, id, port, member }),
       });
   }
@@ -99,8 +103,10 @@ export abstract class ModelHosts<W extends ModelWorld, X = never> extends Runnin
   /** A parameter that is not given stays as it is written. */
   protected expand(node: string, template: string, given: TemplateContext = {}): string {
     if (!template.includes("{")) return template;
-    const context = this.#nodes.get(node)?.context;
-    return template.replace(/\{([\w-]+)\}/g, (whole, name: string) => given[name] ?? context?.[name] ?? whole);
+    const { context, expanded } = this.#nodes.get(node) ?? {};
+    const own = expanded?.get(template) ?? fill(template, context ?? {});
+    expanded?.set(template, own);
+    return own.includes("{") ? fill(own, given) : own;
   }
 
   protected showPorts(node: string, asked: readonly string[], open: readonly { readonly port: number }[]): Yield {
@@ -165,3 +171,6 @@ export abstract class ModelHosts<W extends ModelWorld, X = never> extends Runnin
     return seen({ exists: true, file: `1:${rotations}`, size: text.length, lastAt, line, searchedFrom: 0 });
   }
 }
+
+const fill = (template: string, values: TemplateContext): string =>
+  template.replace(/\{([\w-]+)\}/g, (whole, name: string) => values[name] ?? whole);

@@ -136,7 +136,7 @@ function draw(dice: Dice): ProductScene {
     if (dice.chance(0.4)) hosts.fault("*:restart-always");
     if (dice.chance(0.5)) hosts.fault("*:cancel-ignored");
     // Some outlast both the drain limit and the stop timeout.
-const beginQuery = () => hosts.fault(`f1:query-holds=${(dice.chance(0.15) ? 150 : dice.between(2, 40)) * speed}`);
+    const beginQuery = () => hosts.fault(`f1:query-holds=${(dice.chance(0.15) ? 150 : dice.between(2, 40)) * speed}`);
     for (let left = dice.chance(0.6) ? dice.below(6) : 0; left > 0; left -= 1)
       site.clock.after(dice.chance(0.4) ? 0 : dice.below(60_000), beginQuery);
     return hosts;

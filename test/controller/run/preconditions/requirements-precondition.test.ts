@@ -85,7 +85,7 @@ describe("before each command of a roll", () => {
     await toy.fleet.start("roll");
     await toy.fleet.until(() => toy.fleet.sentence.endsWith("it is not synced."), "it waits");
     await toy.fleet.pass(1_000); // until n3 has answered too
-expect(toy.fleet.sentence).toBe(
+    expect(toy.fleet.sentence).toBe(
       "Before the next command: stop on n2 needs the others synced: 1 of 2, needed 2; n1: it is not synced.",
     );
     expect((await toy.fleet.settled()).life).toMatchObject({ is: "ended", how: "done" });

@@ -1,7 +1,7 @@
 /**
  * The faults that can be simulated.
  */
-import { hasFault } from "../../../world/faults.ts";
+
 import type { World } from "./state.ts";
 
 export { clusterHasFault, faultOf, hasFault } from "../../../world/faults.ts";
@@ -40,7 +40,7 @@ export const faults: Readonly<Record<string, string>> = {
 /** A dead host takes all its nodes down, whichever of them was named. */
 export function isDead(world: World, node: string): boolean {
   const host = world.setup.nodes[node]?.host ?? node;
-  return Object.entries(world.setup.nodes).some(
-    ([name, one]) => one.host === host && hasFault(world, name, "dead-host"),
+  return world.faults.some(
+    (fault) => fault.name === "dead-host" && (fault.node === "*" || world.setup.nodes[fault.node]?.host === host),
   );
 }

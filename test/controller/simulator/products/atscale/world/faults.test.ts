@@ -164,25 +164,29 @@ const EFFECTS: Record<string, (virtual: VirtualWorld) => void> = {
     expect(v.run("e1", "postgres_nodes").out).toContain("\x1b[");
   },
   "q1:slow-stop=100": (v) => {
-v.run("q1", "atscale_stop");
-expect(v.world.nowMs).toBeGreaterThan(100_000);
-},
-"q1:slow-start=200": (v) => {
-stopWholly(v, "q1");
-startWholly(v, "q1");
-expect(v.world.hosts.q1?.services.engine?.state).toBe("STARTING");
-},
-...Object.fromEntries(
-["unmounted", "empty", "foreign", "snapshot=20"].map((kind) => [`e1:volume-${kind}`, () => {
-const v = new VirtualWorld({ start: "stopped" });
-const read = () => v.run("e1", "pg_controldata", "/opt/atscale/data/postgres").out;
-const before = read();
-v.fault(`e1:volume-${kind}`);
-expect(read()).not.toBe(before);
-startWholly(v, "c1", "e1");
-expect(v.harms).toContain("writes-lost");
-}])),
-"e1:warnings=3": (v) => expect(v.run("e1", "postgres_nodes").err.match(/ - WARNING - /g)).toHaveLength(3),
+    v.run("q1", "atscale_stop");
+    expect(v.world.nowMs).toBeGreaterThan(100_000);
+  },
+  "q1:slow-start=200": (v) => {
+    stopWholly(v, "q1");
+    startWholly(v, "q1");
+    expect(v.world.hosts.q1?.services.engine?.state).toBe("STARTING");
+  },
+  ...Object.fromEntries(
+    ["unmounted", "empty", "foreign", "snapshot=20"].map((kind) => [
+      `e1:volume-${kind}`,
+      () => {
+        const v = new VirtualWorld({ start: "stopped" });
+        const read = () => v.run("e1", "pg_controldata", "/opt/atscale/data/postgres").out;
+        const before = read();
+        v.fault(`e1:volume-${kind}`);
+        expect(read()).not.toBe(before);
+        startWholly(v, "c1", "e1");
+        expect(v.harms).toContain("writes-lost");
+      },
+    ]),
+  ),
+  "e1:warnings=3": (v) => expect(v.run("e1", "postgres_nodes").err.match(/ - WARNING - /g)).toHaveLength(3),
   "c1:extra-process": (v) => {
     expect(wanted(v.world).processes.filter(({ stranger }) => stranger)).toMatchObject([
       { node: "c1", program: "less" },

@@ -155,17 +155,17 @@ const EFFECTS: Record<string, (virtual: VirtualWorld) => void> = {
     expect(v.harms).toHaveLength(harms);
   },
   "fnd1:kill-lingers=15": (v) => {
-v.systemctl("fnd1", ...KILL);
-expect(v.show("fnd1").ActiveState).toBe("active");
-v.pass(15_000);
-expect(v.show("fnd1").ActiveState).toBe("failed");
-},
-"adm:cancel-ignored": (v) => {
-v.fault("fnd1:query-holds");
-const end = (verb: string) => [v.sql("adm", `${verb} '${v.world.queries[0]?.id}'`).exit, v.world.queries.length];
-expect([...end("CANCEL"), ...end("KILL")]).toEqual([0, 1, 0, 0]);
-},
-"fnd1:outside-unit": (v) => {
+    v.systemctl("fnd1", ...KILL);
+    expect(v.show("fnd1").ActiveState).toBe("active");
+    v.pass(15_000);
+    expect(v.show("fnd1").ActiveState).toBe("failed");
+  },
+  "adm:cancel-ignored": (v) => {
+    v.fault("fnd1:query-holds");
+    const end = (verb: string) => [v.sql("adm", `${verb} '${v.world.queries[0]?.id}'`).exit, v.world.queries.length];
+    expect([...end("CANCEL"), ...end("KILL")]).toEqual([0, 1, 0, 0]);
+  },
+  "fnd1:outside-unit": (v) => {
     quiesce(v, "fnd1");
     expect(v.run("fnd1", "ps", "-o", "etimes=", "-C", "rolehostd").exit).toBe(0);
   },
