@@ -78,6 +78,8 @@ export async function settle(delivery: CommandDelivery): Promise<Outcome | null>
 async function refused(delivery: CommandDelivery, refusal: MusterError): Promise<Outcome | null> {
   mustStillLead(refusal);
   const settled = await settle(delivery);
+  // An agent that was suspended refuses for a while: without a pause each refusal would journal the next attempt at once.
+  if (refusal.code === "too-late") await pauseFor(delivery);
   // "too-late": the command never ran, so the run decides again from fresh observations.
   if (settled?.ended.outcome !== "void" || refusal.code === "too-late") return settled;
   return {

@@ -68,7 +68,7 @@ export async function runOnce(
     for (const one of stage.controllers) if (one.process === process) one.kill();
   };
   await operator.start(stage.scene.verb, stage.scene.leader);
-  const over = () => operator.run?.life.is === "ended" || operator.run?.life.is === "paused";
+  const over = () => ["ended", "paused"].includes((operator.open?.run ?? operator.run)?.life.is ?? "");
   await stage.someoneLeads();
   // If it was killed before the run was journalled, there is none: the person requests it again.
   if (operator.run === null) await operator.start(stage.scene.verb, stage.scene.leader);

@@ -1,6 +1,9 @@
 /** Faults in the decisions of runs that storms found, each as a single case. */
+
 import { expect, test, vi } from "vitest";
+import { TRY_AGAIN_MS } from "../../controller/agents/command-delivery.ts";
 import type { Lease } from "../../controller/leadership/lease.ts";
+import { MusterError } from "../../shared/errors.ts";
 import { OC_SMALL } from "../scenarios/ocient-clusters.ts";
 import { done } from "./cases/checks.ts";
 import { atscaleScene, ocientScene } from "./cases/scenes.ts";
@@ -34,9 +37,9 @@ test("a phase does not end while a command against what held its node still runs
 });
 
 test("a graceful stop does not wait for the queries of SQL nodes that are down", async () => {
-  await done(ocientScene({ text: OC_SMALL, faults: ["s-1:failed-unit", "s-2:failed-unit"] }), "stop", {
-    set: { graceful: true },
-  });
+  const { fleet, begun } = ocientScene({ text: OC_SMALL, faults: ["s-1:failed-unit", "s-2:failed-unit"] });
+  await fleet.start("stop", { set: { graceful: true } });
+  await fleet.until(() => begun().includes("f-1 quiesce rolehostd"), "the phase after the queries", 300_000);
 });
 
 test("after a takeover only observations count that were requested once it was journalled", async () => {
@@ -62,4 +65,18 @@ test("after a takeover the first stop of a phase checks again who leads", async 
   fleet.takeOver();
   expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "roles-changed" });
   expect(begun()).toEqual([]);
+});
+
+test("a command that an agent refuses as too late is tried again only after a pause", async () => {
+  const { fleet, begun } = atscaleScene({ nodes: THREE });
+  const refusedMs: number[] = [];
+  fleet.fate = (_host, kind) => {
+    if (kind !== "execute" || refusedMs.length === 3) return "through";
+    refusedMs.push(fleet.clock.nowMs);
+    throw new MusterError("too-late", "the agent was suspended");
+  };
+  await fleet.start("stop");
+  await fleet.until(() => begun().length === 1, "the first stop runs");
+  const voided = fleet.log.filter(({ event }) => event.type === "command-ended");
+  expect(voided.map(({ atMs }, i) => atMs - (refusedMs[i] ?? 0))).toEqual(Array(3).fill(TRY_AGAIN_MS));
 });

@@ -102,7 +102,7 @@ async function blowOver(storm: Storm, draw: Dice, mayBeRough: boolean): Promise<
   armRecoveryFaults(storm, mayBeRough);
   if (draw.chance(0.4)) await forceRecovery(storm, mayBeRough);
   for (let blows = draw.below(6); blows > 0 && stage.witness.faults.length === 0; blows -= 1) {
-    await stage.clock.until(() => operator.run?.life.is === "ended", chance.below(30_000));
+    await stage.clock.until(() => operator.open === null && operator.run?.life.is === "ended", chance.below(30_000));
     if (operator.run?.life.is === "ended") return;
     const rough = mayBeRough && chance.chance(0.5);
     const [name, blow] = chance.pick(Object.entries(rough ? ROUGH : CALM) as [string, Blow][]);

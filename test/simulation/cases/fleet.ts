@@ -73,6 +73,8 @@ export class Fleet<H extends ProductWorld = ProductWorld> {
       retained ||
       (this.delivers(observation) &&
         this.delivered.push({ atMs: this.clock.nowMs, epoch: this.#epoch, observation }) > 0);
+    // A controller that ends by itself has a bug, which a restart would hide.
+    this.controller.kill = () => this.stage.witness.fault("the controller has ended by itself");
     this.stage.witness.onEvent.add((log, n, event) => {
       this.log.push({ atMs: this.clock.nowMs, epoch: this.#epoch, event });
       this.onWritten(log, n, event);
@@ -221,7 +223,8 @@ export class Fleet<H extends ProductWorld = ProductWorld> {
     return {
       ...agents,
       probe: (host, request) => call(host, "look", () => agents.probe(host, request)),
-      execute: (host, request) => call(host, "execute", () => agents.execute(host, request)),
+      execute: (host, request) =>
+        call(host, "execute", () => agents.execute(host, request)).then((one) => reported.get(one.id) ?? one),
       settle: async (host, ids) =>
         (await call(host, "settle", () => agents.settle(host, ids))).map((one) => reported.get(one.id) ?? one),
       async *watch(host, id, offset, signal) {

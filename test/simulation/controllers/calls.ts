@@ -42,6 +42,7 @@ export function simAgents(ports: CallPorts): Agents {
     hostFacts: () => Promise.reject(new MusterError("internal", "the simulation asks for no facts")),
     probe: async (host, { looks, ...order }) => {
       await call(host, "Look", {
+        forget: [],
         ...order,
         looks: looks.map(({ node, probes }) => ({ node: onWire(node), probes: [...probes] })),
       });

@@ -185,6 +185,13 @@ export class Log {
       case "epoch-began":
         this.#result(event.token, atMs);
         break;
+      case "host-dead":
+        // A person has declared that these outcomes will never be known.
+        for (const id of this.issued.keys()) {
+          const node = this.#created?.cluster.nodes.find(({ name }) => name === id.split("/")[2]);
+          if (node?.host === event.host && !this.ended.has(id)) this.ended.set(id, "unknown");
+        }
+        break;
       case "phase-ended":
         this.#phasesEnded.add(event.phase);
         break;

@@ -29,10 +29,11 @@ import {
   writeCluster,
 } from "./model.ts";
 import { EPOCH_MS, HOST_FAULTS, ModelHosts } from "./model-hosts.ts";
-import type { Output } from "./running-model.ts";
+import { NOBODY_KNEW_MS, type Output } from "./running-model.ts";
 
 export const ocient = loadBundled("ocient");
 const SPEED = 10;
+const KILL_ORDER = ["loader", "foundation", "sql", "administrator"] as const;
 
 const FOUR = { a1: ["administrator"], s1: ["sql"], f1: ["foundation"], l1: ["loader"] };
 /** Two administrators: both are the majority. */
@@ -67,6 +68,12 @@ export class OcientHosts extends ModelHosts<World, LogEffect> {
       this.recordHarm("repeated", node, `stop of the LAT of ${node}, which stops`);
     if (["quiesce", "forbid-restart"].includes(action) && rolehostd.state === "active" && isAlive(world, node, "lat"))
       this.recordHarm("lat-outlived-loader", node, `${node} was told to quiesce under its LAT`);
+    const rank = (one: string) => KILL_ORDER.findLastIndex((role) => world.setup.nodes[one]?.roles.includes(role));
+    const earlier = Object.keys(world.hosts).filter(
+      (one) => isAlive(world, one, "lat") || (isAlive(world, one) && rank(one) < rank(node)),
+    );
+    if (action === "kill-rolehostd" && isQuiescing(world, node) && earlier.length > 0)
+      this.recordHarm("out-of-order", node, `${node} was killed while ${earlier} still ran`);
     const query = world.queries.find(({ id }) => argv?.at(-1)?.includes(id));
     const quiescing = Object.keys(world.hosts).filter((one) => isQuiescing(world, one));
     const isLater = (one: string) => query && query.sinceMs >= (hostOf(world, one).units.rolehostd.changedMs ?? 0);
@@ -91,6 +98,17 @@ export class OcientHosts extends ModelHosts<World, LogEffect> {
     const { run } = hostOf(this.world, node).units.rolehostd;
     if (name !== "dies") super.strike(node, name, on);
     else if (on) this.step({ type: "died", node, service: "rolehostd", run });
+  }
+
+  protected override isExcused(harm: string, node: string): boolean {
+    const { world } = this;
+    const { state, result } = hostOf(world, node).units.rolehostd;
+    // systemd forces a quiesce at its limit.
+    if (harm === "query-cut") return result === "timeout";
+    if (harm === "beyond-parity")
+      return world.queries.every(({ sinceMs }) => world.nowMs - sinceMs < NOBODY_KNEW_MS * this.speed);
+    // Stopped and then killed: between the probe and the SIGKILL it may have ended by itself.
+    return harm === "repeated" && state === "inactive" && this.begun.at(-1)?.command.includes("kill") === true;
   }
 
   protected override perform(effect: LogEffect): void {
@@ -133,6 +151,7 @@ function draw(dice: Dice): ProductScene {
     const hosts = new OcientHosts(site, { seed: dice.below(1e9), start, stopTimeoutMs: 90_000 * speed }, speed);
     for (const { units } of Object.values(hosts.world.hosts))
       for (const unit of Object.values(units)) if (unit) unit.enabled = false;
+    hosts.inStorm = true;
     if (dice.chance(0.4)) hosts.fault("*:restart-always");
     if (dice.chance(0.5)) hosts.fault("*:cancel-ignored");
     // Some outlast both the drain limit and the stop timeout.

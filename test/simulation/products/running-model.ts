@@ -26,13 +26,15 @@ export interface Output {
 }
 
 /** An observation is valid for 30 s, and a call takes up to 5 s. */
-const NOBODY_KNEW_MS = 36_000;
+export const NOBODY_KNEW_MS = 36_000;
 
 export class RunningModel<W extends ModelWorld, X> {
   /** Commands that change something, as the model names them. */
   readonly begun: { readonly atMs: number; readonly node: string; readonly command: string }[] = [];
   /** Every program and statement that ran, including probes. */
   readonly given: { readonly atMs: number; readonly node: string; readonly argv: readonly string[] }[] = [];
+  /** Single cases excuse no harm. */
+  inStorm = false;
   protected readonly clock: SimClock;
   protected readonly speed: number;
   readonly #model: Model<W, X>;
@@ -87,8 +89,14 @@ export class RunningModel<W extends ModelWorld, X> {
   }
 
   protected recordHarm(harm: string, node: string, message: string, atMs = this.clock.nowMs): void {
+    if (this.inStorm && this.isExcused(harm, node)) return;
     if (harm === "writes-lost" || atMs - this.#disturbedMs >= NOBODY_KNEW_MS)
       this.#harms.push({ atMs, harm, node, message });
+  }
+
+  /** Whether this harm follows from the storm, whatever Muster does. */
+  protected isExcused(_harm: string, _node: string): boolean {
+    return false;
   }
 
   protected perform(_effect: X): void {}

@@ -83,7 +83,7 @@ export class SingleStoreHosts extends ModelHosts<World, OwnEffect> {
 
   protected override strike(node: string, name: string, on: boolean): void {
     // A lingering process changes nothing by itself: whoever continues before it has ended is responsible.
-    if (on && name !== "stop-lingers") this.disturb();
+    if (on ? name !== "stop-lingers" : name === "crash-loop") this.disturb();
     if (name === "sql-denied") this.#deniesSql[on ? "add" : "delete"](node);
     else if (name !== "dies") super.strike(node, name, on);
     // Whoever has repaired a failed recovery ends memsqld, so that it starts over.
@@ -91,6 +91,11 @@ export class SingleStoreHosts extends ModelHosts<World, OwnEffect> {
     if (on ? name !== "dies" : name !== "recovery-failed" || !recoveryFailed) return;
     this.disturb();
     this.step({ type: "died", node, service: "memsqld", run });
+  }
+
+  protected override isExcused(): boolean {
+    // Each crash of a loop is unforeseeable.
+    return this.world.faults.some(({ name, node }) => name === "crash-loop" && this.world.nodes[node]?.supervised);
   }
 
   protected override perform(effect: OwnEffect): void {
@@ -163,6 +168,7 @@ function draw(dice: Dice): ProductScene {
       attachDelaySeconds: dice.pick([2, 2, 2, 20]),
     } as const;
     const hosts = new SingleStoreHosts(site, setup, drawSpeed(dice, SPEED));
+    hosts.inStorm = true;
     if (autostart) hosts.fault("*:autostart");
     if (dice.chance(0.5)) hosts.fault("*:stop-lingers");
     return hosts;

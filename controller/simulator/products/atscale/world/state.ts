@@ -108,7 +108,7 @@ export interface Store {
   readonly systemId: string;
   /** When the voters lost their majority; null while they have it. */
   quorumLostMs: number | null;
-  /** The last leader lost its power, its store or its data: it is no fault of the order if another copy leads next. */
+  /** The last leader lost its power or its data: it is no fault of the order if another copy leads next. */
   mayFailOver?: boolean;
   hasDamagedVolume?: boolean;
 }

@@ -134,6 +134,8 @@ function act(scene: Scene, call: Call, name: string): void {
   judgeStop(scene, name);
   const { phase } = nodeOf(scene.world, name);
   if (phase === "starting" || phase === "running") beginStopping(scene, name);
+  // Between a crash and the next memsqld there is only memsqld_safe to stop.
+  else if (phase === "off") nodeOf(scene.world, name).supervised = false;
 }
 
 /** If there is nothing to do, it returns at once; it gives up on a start that does not finish. */

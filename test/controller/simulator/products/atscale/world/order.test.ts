@@ -169,6 +169,15 @@ const WRONG: [string, (virtual: VirtualWorld) => void, string[], Partial<Setup>?
     ["cold-undrain"],
     { balancer: true },
   ],
+  [
+    "starting a copy whose volume is empty first",
+    (v) => {
+      v.fault("e1:volume-empty");
+      startWholly(v, "c1", "e1");
+    },
+    ["writes-lost", "stale-copy-leads"],
+    { start: "stopped" },
+  ],
 ];
 
 describe("a wrong order", () => {
