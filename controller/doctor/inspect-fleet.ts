@@ -51,9 +51,16 @@ async function inspectHosts(
   const before = new Map(observations.agents);
   const findPresence = (host: string) => agentPresence(observations, host, orchestrator.now()).is;
   const turns = new Turns(HOSTS_AT_ONCE);
+  const describe = async (host: string) => {
+    const first = await attempt(() => agents.describe(host));
+    // A connection from before says nothing about the host now.
+    return first.ok || !/Connection dropped|ECONNRESET|EPIPE/.test(first.error)
+      ? first
+      : await attempt(() => agents.describe(host));
+  };
   const callHost = async (host: string) => {
     const removed = orchestrator.isRemoved(host);
-    const call = removed ? ({ ok: false, error: "" } as const) : await attempt(() => agents.describe(host));
+    const call = removed ? ({ ok: false, error: "" } as const) : await describe(host);
     return { host, removed, call, system: call.ok ? await attempt(() => agents.hostFacts(host)) : call };
   };
   const called = await Promise.all(hosts.map((host) => turns.take(() => callHost(host))));

@@ -118,12 +118,14 @@ function judgeFleet({ hosts, clusters, natsIsLocal }: FleetFacts, facts: Facts):
         .flatMap(({ nodes }) => nodes.map(({ host }) => host)),
     );
   const [resting, needed] = [listHosts(true), listHosts(false)];
+  const shutsOutOthers =
+    natsIsLocal && !hosts.some(({ host, reports }) => reports === "yes" && host !== facts.controller.name);
   const reachability = hosts.map((fact): Result => {
     const { host, call } = fact;
     const code = judgeReachability(
       fact,
       resting.has(host) && !needed.has(host),
-      natsIsLocal && host !== facts.controller.name,
+      shutsOutOthers && host !== facts.controller.name,
     );
     return { code, subject: host, detail: call.ok ? "" : call.error };
   });

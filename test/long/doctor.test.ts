@@ -55,8 +55,7 @@ async function runDoctor() {
     inFleet("bundle"),
   ];
   rmSync(inFleet("bundle"), { force: true });
-  const { exit, stdout, stderr } = await muster(["doctor", ...flags]);
-  console.log(stdout, stderr);
+  const { exit, stdout } = await muster(["doctor", ...flags]);
   const bundle = readFileSync(inFleet("bundle"), "utf8");
   expect(secrets.filter((secret) => bundle.includes(secret))).toEqual([]);
   const { findings }: Diagnosis = JSON.parse(bundle);

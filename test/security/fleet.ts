@@ -152,7 +152,7 @@ export class TestFleet {
   }
 
   async stopNats(): Promise<void> {
-    if (!this.#nats || this.#nats.exitCode !== null) return;
+    if (!this.#nats || this.#nats.exitCode !== null || this.#nats.signalCode !== null) return;
     const gone = once(this.#nats, "exit");
     this.#nats.kill("SIGKILL");
     await gone;

@@ -32,10 +32,13 @@ export function renderDiagnosis(message: Diagnosis, style: TextStyle): string {
 function renderFinding({ check, verdict, message, subjects, details }: Finding, style: TextStyle): string[] {
   const tone = PROBLEMS[verdict];
   const lead = `${(tone ? verdict.toUpperCase() : verdict).padEnd(9)}${check}`.padEnd(INDENT.length);
+  const reasons = details
+    .slice(0, SHOWN)
+    .map((detail) => (subjects.length === 1 ? detail.replace(`${subjects[0]}: `, "") : detail));
   const names =
     subjects.slice(0, SHOWN).join(", ") + (subjects.length > SHOWN ? ` and ${subjects.length - SHOWN} more` : "");
   return [
     ...wrapUnder(lead, `${names}: ${message}`, style.width).map((line) => paint(style, tone ?? "plain", line)),
-    ...(tone ? details.slice(0, SHOWN).flatMap((detail) => wrapUnder(`${INDENT}- `, detail, style.width)) : []),
+    ...(tone ? reasons.flatMap((detail) => wrapUnder(`${INDENT}- `, detail, style.width)) : []),
   ];
 }

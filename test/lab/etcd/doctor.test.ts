@@ -13,7 +13,6 @@ const runOn = (host: string, script: string) => hosts.run(host, ["sh", "-ec", sc
 
 async function expectScreen(line: string, exit: number, shows: RegExp): Promise<void> {
   const { exitCode, stdout, stderr } = await muster(hosts, line, WITHIN_MS);
-  console.log(stdout + stderr);
   expect
     .soft({ exitCode, shown: (stdout + stderr).replaceAll(/\s+/g, " ") })
     .toEqual({ exitCode: exit, shown: expect.stringMatching(shows) });
@@ -36,8 +35,11 @@ test("doctor names each fault, and none in a cluster that is up or was stopped",
     "etcd-3",
     "systemctl stop etcd; mount -t tmpfs -o size=1m full /var/lib/etcd; mkdir -p /var/lib/etcd/default/member/wal; fallocate -l 1m /var/lib/etcd/fill",
   );
+  // In the lab, a new mount does not reach the namespace of a running unit.
+  await runOn("etcd-3", "systemctl restart muster-agent");
   await expectScreen("doctor", 1, /etcd-3: a disk is full.*not every node is up/);
-  await runOn("etcd-3", "umount /var/lib/etcd");
+  await runOn("etcd-3", "umount /var/lib/etcd; systemctl restart muster-agent");
+  await expectScreen("doctor", 0, /not every node is up/);
   await expectScreen("why keys", 0, /partial.*Needs a person.*etcd-3 stopped/);
 
   await runOn(ADMIN, "systemctl stop muster-controller");
