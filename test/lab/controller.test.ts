@@ -3,6 +3,7 @@
  */
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { findNatsServer } from "../../controller/rehearsal/nats-server/find.ts";
+import { PRODUCT } from "../security/fleet.ts";
 import { INSTALL, INSTALL_DEADLINE_MS } from "./agent-host.ts";
 import { bootNodes, type Lab } from "./lab.ts";
 import { describeOnRealHosts } from "./on-real-hosts.ts";
@@ -60,6 +61,26 @@ describeOnRealHosts("an installed controller on a real host", () => {
     expect(await lab.run("n2", ["muster", "clusters"])).toMatch(/near[\s\S]*next/);
     await lab.run("n2", ["systemctl", "stop", CONTROLLER]);
   });
+
+  test.runIf(process.env.MUSTER_LONG)(
+    "a plan is refused while systemd can start no command, and runs once it can",
+    async () => {
+      const shell = (line: string) => lab.run("n1", ["sh", "-ec", line], { deadlineMs: INSTALL_DEADLINE_MS });
+      const rollCall = "phases: [{ phase: Roll call, on: all, do: check-roll-call, why: test }, ";
+      await lab.write("n1", "/etc/muster/products.d/door/product.yaml", PRODUCT.replace("phases: [", rollCall));
+      await lab.write("n1", "/tmp/shop.yaml", "cluster: shop\nproduct: door\nnodes: { n1: { roles: [main] } }\n");
+      await shell(`${INSTALL} agent; mkdir -p /var/empty; touch /var/empty/n1`);
+      await vi.waitFor(() => shell("muster apply -f /tmp/shop.yaml"), SOON);
+      await shell("muster host add n1 | muster-agent join n1:7410");
+      await shell("systemctl mask muster-commands.slice; systemctl start muster-agent");
+      await vi.waitFor(async () => expect(await shell("! muster plan stop shop 2>&1")).toContain("masked"), SOON);
+      await shell("systemctl unmask muster-commands.slice");
+      await vi.waitFor(() => shell("muster plan stop shop"), SOON);
+      await shell("muster stop shop --yes --reason test; test ! -e /var/empty/n1");
+      await vi.waitFor(async () => expect(await shell("systemctl --all --no-legend")).not.toContain("roll-call"), SOON);
+    },
+    300_000,
+  );
 
   test("names the hosts that cannot reach NATS on loopback, and the line to fix it", async () => {
     await lab.run("n1", ["sed", "-i", "s/0.0.0.0:4222/127.0.0.1:4222/", "/etc/muster/nats.conf"]);
