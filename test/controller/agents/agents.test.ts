@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { constants, createServer } from "node:http2";
 import { expect, onTestFinished, test } from "vitest";
 import { connectAgents } from "../../../controller/agents/agents.ts";
-import { execute } from "../../../controller/agents/command-delivery.ts";
+import { sendCommand } from "../../../controller/agents/command-delivery.ts";
 import { systemClock } from "../../../shared/clock.ts";
 import { unary } from "../../../shared/grpc/handlers.ts";
 import { serve } from "../../../shared/grpc/server.ts";
@@ -53,7 +53,7 @@ test("a command whose agent shuts down during Execute gets its outcome from the 
     clock: systemClock,
     onAway: () => {},
   };
-  const outcome = execute(delivery, REQUEST, () => true);
+  const outcome = sendCommand(delivery, REQUEST, () => true);
   await first.closed;
   await startAgent(new AbortController(), () => ({ command: { outcome: "EXITED" } }));
   expect((await outcome)?.ended).toEqual({ outcome: "exited", code: 0 });
