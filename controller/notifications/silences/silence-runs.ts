@@ -12,7 +12,7 @@ import { Alertmanager, type Silence } from "./alertmanager.ts";
 import { matchersOf } from "./matchers.ts";
 
 /** Without a controller alerts come back after this time at the latest. */
-export const SILENCED_MS = 20 * 60_000;
+const SILENCED_MS = 20 * 60_000;
 /** Time for many attempts while Alertmanager is away. */
 const PROLONGED_BEFORE_MS = 10 * 60_000;
 /** In `createdBy`, before the run's id: shows people and the next leader whose silence it is. */
