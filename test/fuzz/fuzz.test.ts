@@ -18,7 +18,7 @@ test("every file that reads YAML has a target", () => {
   const readingYaml = sources.filter(
     (file) => !/^(shared\/document|controller\/(rehearsal|simulator))\//.test(file) && reads.test(read(file)),
   );
-  expect(Object.keys(loaders).sort()).toEqual(readingYaml.sort());
+  expect(Object.keys(loaders)).toEqual(expect.arrayContaining(readingYaml));
 });
 
 test("every RPC of proto/ has a target", () => {

@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { checkFile } from "../../../controller/cli/offline/check-file.ts";
+import { checkJournalFormat } from "../../../controller/journal/journal-format.ts";
 import { needsProblems } from "../../../controller/orders/needs-problems.ts";
 import { readCapture } from "../../../controller/plan/capture-file.ts";
 import { readCluster } from "../../../shared/cluster/load-cluster.ts";
@@ -45,6 +46,10 @@ export const loaders: Targets = {
   "controller/orders/needs-problems.ts": of(CLUSTER, (text) =>
     needsProblems("f", text, { name: "a", needs: ["a"] }, new Map()),
   ),
+  "controller/journal/journal-format.ts": of(
+    "1\n",
+    inFile((file) => checkJournalFormat(join(file, "..")), "format"),
+  ),
   "controller/cli/offline/check-file.ts": of(CLUSTER, inFile(checkFile)),
 };
 
@@ -60,13 +65,13 @@ function of(sample: string, load: (text: string) => unknown): Target {
   };
 }
 
-function inFile(load: (file: string) => unknown) {
+function inFile(load: (file: string) => unknown, name = "product.yaml") {
   return (text: string) => {
     const folder = mkdtempSync(join(tmpdir(), "muster-fuzz-"));
     try {
       mkdirSync(join(folder, "a"));
-      writeFileSync(join(folder, "a/product.yaml"), text);
-      load(join(folder, "a/product.yaml"));
+      writeFileSync(join(folder, "a", name), text);
+      load(join(folder, "a", name));
     } finally {
       rmSync(folder, { recursive: true });
     }
