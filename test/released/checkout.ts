@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";
 
-export const CLONE = join(import.meta.dirname, "../..");
+const CLONE = join(import.meta.dirname, "../..");
 export const RELEASES = ["8509c16", "0d4bce8"] as const;
 
 /** Without this clone's servers and programs. */
