@@ -6,9 +6,9 @@ import { allProducts, loadProduct } from "../simulation/products/all.ts";
 import { catchBug, simulate } from "../simulation/simulate.ts";
 
 const LONG = { timeout: 3_600_000 };
-/** Bugs that need what only some products have. Any product shows the others. */
+/** Bugs that one product shows best. The others are tried on a product whose storms are cheap. */
 const NEEDS: Readonly<Record<string, RegExp>> = {
-  atscale: /cop(y|ies)|debt|already/,
+  atscale: /cop(y|ies)|debt|already|rerun/,
   ocient: /quorum/,
   singlestore: /text/,
 };
