@@ -14,7 +14,7 @@ import { serve } from "../shared/grpc/server.ts";
 import { natsOf } from "../shared/identity/nats-servers.ts";
 import { ownCertificates } from "../shared/identity/own-certificates.ts";
 import type { Logger } from "../shared/log.ts";
-import { followProducts } from "../shared/products/follow-products.ts";
+import { followProducts, readStamps } from "../shared/products/follow-products.ts";
 import { KeptDefinitions } from "../shared/products/kept-definitions.ts";
 import { loadProducts } from "../shared/products/load-products.ts";
 import { createNotifier, type Notifier } from "../shared/systemd-notify.ts";
@@ -89,6 +89,7 @@ async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady 
   const outputs = `${config.state}/commands`;
   mkdirSync(outputs, { recursive: true, mode: 0o700 });
   const lock = await lockState(config.state);
+  const stamps = readStamps(config.products);
   const products = loadProducts(config.products, log);
   const held = new KeptDefinitions(config.state, products.definitions, log);
   // The nodes carry the digests that their controllers use.
@@ -177,7 +178,7 @@ async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady 
     held.keep();
     reporting?.announce();
   };
-  void followProducts({ folders: config.products, products, clock: systemClock, log, onChange }, signal);
+  void followProducts({ folders: config.products, products, stamps, clock: systemClock, log, onChange }, signal);
   onReady({ address: served.address, host: config.host, pid: process.pid });
   await notifier.ready();
   void releaseMemory(signal);

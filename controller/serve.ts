@@ -9,7 +9,7 @@ import { systemClock } from "../shared/clock.ts";
 import type { ControllerConfig } from "../shared/config/controller.ts";
 import { MusterError } from "../shared/errors.ts";
 import type { Logger } from "../shared/log.ts";
-import { followProducts } from "../shared/products/follow-products.ts";
+import { followProducts, readStamps } from "../shared/products/follow-products.ts";
 import { KeptDefinitions } from "../shared/products/kept-definitions.ts";
 import { loadProducts } from "../shared/products/load-products.ts";
 import { createNotifier } from "../shared/systemd-notify.ts";
@@ -38,6 +38,7 @@ const EXIT_LOST_LEASE = 75;
 /** Resolves with the exit code of the process. */
 export async function serve(config: ControllerConfig, log: Logger, stopping: AbortController): Promise<number> {
   const pending = readPendingRestore(config.state);
+  const stamps = readStamps(config.products);
   const products = loadProducts(config.products, log);
   const { definitions } = products;
   const held = new KeptDefinitions(config.state, definitions, log);
@@ -63,7 +64,10 @@ export async function serve(config: ControllerConfig, log: Logger, stopping: Abo
       held.keep();
       controller.orchestrator.definitionsChanged();
     };
-    void followProducts({ folders: config.products, products, clock: systemClock, log, onChange }, stopping.signal);
+    void followProducts(
+      { folders: config.products, products, stamps, clock: systemClock, log, onChange },
+      stopping.signal,
+    );
     await listenToAgents(controller);
     doctor.begin(controller);
     const restore = pending && (await prepareRestore(controller, pending));

@@ -13,6 +13,8 @@ const LOOK_EVERY_MS = 5_000;
 export interface Following {
   readonly folders: readonly string[];
   readonly products: ProductsInUse;
+  /** From before `products` was loaded: files may change while a daemon waits for NATS. Default: those of now. */
+  readonly stamps?: string;
   readonly clock: Pick<Clock, "sleep">;
   readonly log: Pick<Logger, "info" | "warn" | "error">;
   /** Called after a change, with the names of the products. */
@@ -21,13 +23,12 @@ export interface Following {
 
 /** Resolves when the signal aborts. */
 export async function followProducts(following: Following, signal: AbortSignal): Promise<void> {
-  // Those that come with Muster change only with its code, at a restart.
-  const own = following.folders.filter((folder) => folder !== BUNDLED_PRODUCTS);
-  let [used, last] = [stampsOf(own), stampsOf(own)];
+  const { folders, stamps = readStamps(folders) } = following;
+  let [used, last] = [stamps, stamps];
   while (!signal.aborted) {
     await following.clock.sleep(LOOK_EVERY_MS, signal).catch(() => undefined);
     if (signal.aborted) return;
-    const now = stampsOf(own);
+    const now = readStamps(folders);
     if (now !== used && now === last) {
       used = now;
       takeIn(following);
@@ -60,8 +61,10 @@ function changeInto({ definitions }: ProductsInUse, read: ProductsInUse): string
 }
 
 /** Changes with every write to one of these definitions. */
-function stampsOf(folders: readonly string[]): string {
-  const stamps = folders.flatMap(definitionFiles).map((file) => {
+export function readStamps(folders: readonly string[]): string {
+  // Those that come with Muster change only with its code, at a restart.
+  const own = folders.filter((folder) => folder !== BUNDLED_PRODUCTS);
+  const stamps = own.flatMap(definitionFiles).map((file) => {
     const stat = existsSync(file) ? statSync(file, { throwIfNoEntry: false }) : undefined;
     return `${file} ${stat?.ino} ${stat?.size} ${stat?.ctimeMs}`;
   });

@@ -66,8 +66,11 @@ describeOnRealHosts("an installed controller on a real host", () => {
     "a plan is refused while systemd can start no command, and runs once it can",
     async () => {
       const shell = (line: string) => lab.run("n1", ["sh", "-ec", line], { deadlineMs: INSTALL_DEADLINE_MS });
+      // The definition arrives while the controller waits for NATS.
+      await shell(`systemctl stop ${NATS}; systemctl restart ${CONTROLLER}`);
       const rollCall = "phases: [{ phase: Roll call, on: all, do: check-roll-call, why: test }, ";
       await lab.write("n1", "/etc/muster/products.d/door/product.yaml", PRODUCT.replace("phases: [", rollCall));
+      await shell(`systemctl start ${NATS}`);
       await lab.write("n1", "/tmp/shop.yaml", "cluster: shop\nproduct: door\nnodes: { n1: { roles: [main] } }\n");
       await shell(`${INSTALL} agent; mkdir -p /var/empty; touch /var/empty/n1`);
       await vi.waitFor(() => shell("muster apply -f /tmp/shop.yaml"), SOON);
