@@ -39,9 +39,13 @@ export async function judge(worldDir: string): Promise<Judgement> {
   const files = { commands: join(worldDir, "commands.jsonl"), harm: join(worldDir, "harm.jsonl") };
   const commands = await lines<RecordedCommand>(files.commands);
   const harm = await lines<RecordedHarm>(files.harm);
+  return { commands, harm, ...findRepeated(commands), files };
+}
+
+export function findRepeated(commands: readonly RecordedCommand[]): Pick<Judgement, "twice" | "overlapping"> {
   const again = repeated(commands);
   const overlapping = again.filter(({ before }) => before === "running");
-  return { commands, harm, twice: again.map(written), overlapping: overlapping.map(written), files };
+  return { twice: again.map(written), overlapping: overlapping.map(written) };
 }
 
 interface Again {

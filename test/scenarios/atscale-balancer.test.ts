@@ -3,9 +3,9 @@
  */
 import { expect, test } from "vitest";
 import { sortedFromEnd } from "../support/begun.ts";
-import { eventually } from "../support/rehearsed.ts";
 import { sharedScene } from "../support/shared-scene.ts";
 import { BALANCED } from "./atscale-clusters.ts";
+import { scenario } from "./scenario.ts";
 
 const DOWN = ["q1 lb_drain", "q1 atscale_stop", "q2 lb_drain", "q2 atscale_stop", "e1 atscale_stop", "c1 atscale_stop"];
 const UP = [
@@ -17,7 +17,7 @@ const UP = [
   "q2 lb_undrain",
 ];
 
-const balanced = sharedScene({ text: BALANCED });
+const balanced = sharedScene(scenario, { text: BALANCED });
 
 test(
   "a restart takes each query engine out of the balancer before its stop, and puts it back after /ping",
@@ -57,7 +57,7 @@ test(
       const run = await scene.settled();
       expect(run.state, run.sentence).toBe("done");
       expect((await scene.begun()).slice(2)).toEqual(["q1 lb_undrain"]);
-      await eventually("the debt is paid", async () => (await debts())?.length === 0);
+      await scene.until("the debt is paid", async () => (await debts())?.length === 0);
       expect((await scene.stage.judge()).harm).toEqual([]);
     },
     ["q1:stop-fails"],

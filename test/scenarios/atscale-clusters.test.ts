@@ -3,19 +3,19 @@
  */
 import { expect, test } from "vitest";
 import { sortedFromEnd } from "../support/begun.ts";
-import { rehearsed } from "../support/rehearsed.ts";
 import { sharedScene } from "../support/shared-scene.ts";
-import { ELSEWHERE, FIVE_QUERY_ENGINES, MIXED_NAMES, ONE_ENGINE } from "./atscale-clusters.ts";
+import { FIVE_QUERY_ENGINES, MIXED_NAMES, ONE_ENGINE } from "./atscale-clusters.ts";
+import { scenario } from "./scenario.ts";
 
 const both = (stop: readonly string[], start: readonly string[]) => [
   ...stop.map((node) => `${node} atscale_stop`),
   ...start.map((node) => `${node} atscale_start`),
 ];
 
-const mixedNames = sharedScene({ text: MIXED_NAMES, leader: "bi-03" });
+const mixedNames = sharedScene(scenario, { text: MIXED_NAMES, leader: "bi-03" });
 
 test("a cluster of one engine and no query engine restarts without harm", { timeout: 180_000 }, async () => {
-  await using scene = await rehearsed({ text: ONE_ENGINE });
+  await using scene = await scenario({ text: ONE_ENGINE });
   await scene.begin("restart");
   const run = await scene.settled();
   expect(run.state, run.sentence).toBe("done");
@@ -26,7 +26,7 @@ test("a cluster of one engine and no query engine restarts without harm", { time
 test("five query engines are stopped first, one at a time, and started last, together", {
   timeout: 240_000,
 }, async () => {
-  await using scene = await rehearsed({ text: FIVE_QUERY_ENGINES });
+  await using scene = await scenario({ text: FIVE_QUERY_ENGINES });
   await scene.begin("restart");
   const run = await scene.settled();
   expect(run.state, run.sentence).toBe("done");
@@ -41,16 +41,6 @@ test("five query engines are stopped first, one at a time, and started last, tog
     else underway.delete(node);
     expect(underway.size, `${[...underway].join(" and ")} at once`).toBeLessThanOrEqual(1);
   }
-});
-
-test("a product installed elsewhere, on other ports, restarts without harm", { timeout: 180_000 }, async () => {
-  await using scene = await rehearsed({ text: ELSEWHERE });
-  const { plan } = await scene.begin("restart");
-  expect(plan?.refused).toEqual([]);
-  const run = await scene.settled();
-  expect(run.state, run.sentence).toBe("done");
-  expect(await scene.begun()).toEqual(both(["bi-02", "bi-01"], ["bi-01", "bi-02"]));
-  expect((await scene.stage.judge()).harm).toEqual([]);
 });
 
 test(

@@ -45,8 +45,9 @@ export const ELSEWHERE = `
 cluster: bi-else
 product: atscale
 nodes:
-  bi-01: { roles: [coordinator] }
-  bi-02: { roles: [engine] }
+  c1: { roles: [coordinator] }
+  e1: { roles: [engine] }
+  q1: { roles: [query-engine] }
 options: { root: /usr/local/atscale, enginePort: 20502, postgresPort: 20520 }
 `;
 
@@ -85,3 +86,6 @@ nodes:
   q1: { roles: [query-engine] }
   q2: { roles: [query-engine] }
 `;
+
+export const stops = (...nodes: string[]) => nodes.map((node) => `${node} atscale_stop`);
+export const starts = (...nodes: string[]) => nodes.map((node) => `${node} atscale_start`);

@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { readSeals } from "../../controller/cli/offline/read-seals.ts";
 import { readJournalFolder } from "../../controller/journal/audit/journal-folder.ts";
 import { verifyJournal } from "../../controller/journal/audit/verify-journal.ts";
-import { eventually } from "../support/rehearsed.ts";
+import { eventually, rehearsed } from "../support/rehearsed.ts";
 import { sharedScene } from "../support/shared-scene.ts";
 import { ALL_ROLES } from "./atscale-clusters.ts";
 
@@ -16,7 +16,7 @@ const RESTART = [
   ...["c1", "e2", "e1", "q1"].map((node) => `${node} atscale_start`),
 ];
 
-const allRoles = sharedScene({ text: ALL_ROLES, leader: "e2" });
+const allRoles = sharedScene(rehearsed, { text: ALL_ROLES, leader: "e2" });
 
 test(
   "a restart continues by itself after the controller was killed at five different points, and nothing starts twice",

@@ -3,27 +3,11 @@
  * Judged by the simulator's own logs of commands and harm.
  */
 import { expect, test } from "vitest";
-import { eventually, rehearsed } from "../support/rehearsed.ts";
 import { sharedScene } from "../support/shared-scene.ts";
 import { ALL_ROLES, ONE_ENGINE, PAIR } from "./atscale-clusters.ts";
+import { scenario } from "./scenario.ts";
 
-const pair = sharedScene({ text: PAIR, leader: "e2" });
-
-test(
-  "a missing vendor command refuses the plan before anything is touched",
-  { timeout: 180_000 },
-  pair(
-    "up",
-    async (scene) => {
-      const { plan, run } = await scene.start("stop");
-      expect(run).toBeNull();
-      expect(plan?.refused.map((r) => r.rule)).toEqual(["roll-call"]);
-      expect(plan?.refused[0]?.message).toContain("atscale_stop");
-      expect(await scene.begun()).toEqual([]);
-    },
-    ["c1:missing-binary"],
-  ),
-);
+const pair = sharedScene(scenario, { text: PAIR, leader: "e2" });
 
 test(
   "a listing garbled by invalid UTF-8 is unknown: the plan asks for the leader, and nothing runs",
@@ -74,7 +58,7 @@ test(
       expect(paused.pause?.reason).toContain("exited with 1");
       expect(paused.pause?.choices.map((c) => c.command)).toContain(`muster retry ${begun?.id} e1`);
       await scene.retry("e1");
-      await eventually("the retry has run", async () => (await scene.begun()).length === 2);
+      await scene.until("the retry has run", async () => (await scene.begun()).length === 2);
       const again = await scene.settled();
       expect(again.pause?.rule).toBe("command-failed");
       expect(await scene.begun()).toEqual(["e1 atscale_stop", "e1 atscale_stop"]);
@@ -84,22 +68,6 @@ test(
       expect((await scene.stage.judge()).harm).toEqual([]);
     },
     ["e1:stop-fails"],
-  ),
-);
-
-test(
-  "100 MB of output of a stop command change nothing about it",
-  { timeout: 240_000 },
-  pair(
-    "up",
-    async (scene) => {
-      await scene.begin("stop");
-      const run = await scene.settled();
-      expect(run.state, run.sentence).toBe("done");
-      expect(await scene.begun()).toEqual(["e1", "e2", "c1"].map((node) => `${node} atscale_stop`));
-      expect((await scene.stage.judge()).harm).toEqual([]);
-    },
-    ["e1:huge-output"],
   ),
 );
 
@@ -125,7 +93,7 @@ test(
 test("a leader that moves after the plan pauses the run before the replica's stop, and today's roles can be accepted", {
   timeout: 240_000,
 }, async () => {
-  await using scene = await rehearsed({ text: ALL_ROLES, leader: "e1", faults: ["e1:leader-moves-after-stop=1"] });
+  await using scene = await scenario({ text: ALL_ROLES, leader: "e1", faults: ["e1:leader-moves-after-stop=1"] });
   await scene.begin("stop");
   const paused = await scene.settled();
   expect(paused.pause?.rule, paused.sentence).toBe("roles-changed");
@@ -142,7 +110,7 @@ test("a leader that moves after the plan pauses the run before the replica's sto
 test("maintenance mode that is switched on during a stop pauses it before the leader, whose Postgres would keep running", {
   timeout: 240_000,
 }, async () => {
-  await using scene = await rehearsed({ text: PAIR, leader: "e2", faults: ["*:paused-after-stop=1"] });
+  await using scene = await scenario({ text: PAIR, leader: "e2", faults: ["*:paused-after-stop=1"] });
   await scene.begin("stop");
   const paused = await scene.settled();
   expect(paused.pause?.rule, paused.sentence).toBe("paused");
@@ -154,7 +122,7 @@ test("maintenance mode that is switched on during a stop pauses it before the le
 test("a stop that hangs pauses at the phase's deadline and is never killed or run again", {
   timeout: 240_000,
 }, async () => {
-  await using scene = await rehearsed({ text: ONE_ENGINE, faults: ["e1:stop-hangs"], speed: 60 });
+  await using scene = await scenario({ text: ONE_ENGINE, faults: ["e1:stop-hangs"], speed: 60 });
   await scene.begin("stop");
   const paused = await scene.settled("stay");
   expect(paused.pause?.rule, paused.sentence).toBe("deadline");

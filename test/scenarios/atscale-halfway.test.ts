@@ -4,8 +4,9 @@
  */
 import { expect, test } from "vitest";
 import type { Run as RunView } from "../../shared/wire/generated/muster/controller/v1/Run.ts";
-import { eventually, type Rehearsed } from "../support/rehearsed.ts";
+import type { Scene } from "../support/rehearsed.ts";
 import { sharedScene } from "../support/shared-scene.ts";
+import { scenario } from "./scenario.ts";
 
 const SMALL = `
 cluster: bi-half
@@ -29,7 +30,7 @@ const CUTS: readonly { verb: Verb; boundary: number; next: string }[] = [
   { verb: "start", boundary: 2, next: "q1:flapping-service" },
 ];
 
-const small = sharedScene({ text: SMALL, speed: 40 });
+const small = sharedScene(scenario, { text: SMALL, speed: 40 });
 
 test(
   "a stop and a start aborted at each phase boundary leave a state from which both procedures finish without harm",
@@ -61,7 +62,7 @@ test(
     async (scene) => {
       const byHand = scene.byHand("q1", "atscale_stop");
       const plan = () => scene.plan("start", { leader: "e1" });
-      await eventually("the start is refused", async () => (await plan()).refused.length > 0);
+      await scene.until("the start is refused", async () => (await plan()).refused.length > 0);
       const { run, plan: refusedPlan } = await scene.start("start", { leader: "e1" });
       expect(run).toBeNull();
       expect(refusedPlan?.refused).toEqual([
@@ -85,19 +86,19 @@ test(
 );
 
 /** Runs the procedure to its end; having nothing to do counts too. */
-async function wholly(scene: Rehearsed, verb: Verb): Promise<void> {
+async function wholly(scene: Scene, verb: Verb): Promise<void> {
   const { id } = await begun(scene, verb);
   const run = await scene.settled();
   expect(run.state, `${verb}, ${id}: ${run.sentence}`).toBe("done");
 }
 
 /** Aborts after this many acting phases, while the next node's command runs or its services start and stop. */
-async function abortedAfter(scene: Rehearsed, verb: Verb, boundary: number, next: string): Promise<void> {
+async function abortedAfter(scene: Scene, verb: Verb, boundary: number, next: string): Promise<void> {
   await scene.fault(next);
   const { id } = await begun(scene, verb);
   // The roll call counts as a phase too.
   const ended = async () => (await scene.events(id)).filter((event) => event.type === "phase-ended").length - 1;
-  await eventually(`${boundary} phases of ${id} are over`, async () => (await ended()) >= boundary);
+  await scene.until(`${boundary} phases of ${id} are over`, async () => (await ended()) >= boundary);
   await scene.ask("abort");
   await scene.fault(next, false);
   const run = await scene.settled();
@@ -109,10 +110,10 @@ async function abortedAfter(scene: Rehearsed, verb: Verb, boundary: number, next
  * Starts the run once nothing refuses it. What an abort left may continue for a while (services start, a stop ends). Such a plan is refused
  * as out of order, the refusal says what to wait for, and a person does that. There must be no other refusal.
  */
-async function begun(scene: Rehearsed, verb: Verb): Promise<RunView> {
+async function begun(scene: Scene, verb: Verb): Promise<RunView> {
   const found: { run?: RunView | null } = {};
   let refused: string[] = [];
-  await eventually(
+  await scene.until(
     `a ${verb} is refused no more`,
     async () => {
       const { run, plan } = await scene.start(verb, { leader: verb === "start" ? "e1" : "" });

@@ -3,12 +3,9 @@
  * Judged by the simulator's own logs of commands and harm.
  */
 import { expect, test } from "vitest";
-import { eventually, rehearsed } from "../support/rehearsed.ts";
 import { sharedScene } from "../support/shared-scene.ts";
-import { ONE_ENGINE, PAIR } from "./atscale-clusters.ts";
-
-const stops = (...nodes: string[]) => nodes.map((node) => `${node} atscale_stop`);
-const starts = (...nodes: string[]) => nodes.map((node) => `${node} atscale_start`);
+import { ONE_ENGINE, PAIR, starts, stops } from "./atscale-clusters.ts";
+import { scenario } from "./scenario.ts";
 
 const WITH_QUERY_ENGINE = `
 cluster: bi-three
@@ -19,9 +16,8 @@ nodes:
   q1: { roles: [query-engine] }
 `;
 
-const pair = sharedScene({ text: PAIR, leader: "e2" });
-const withQueryEngine = sharedScene({ text: WITH_QUERY_ENGINE });
-const oneEngine = sharedScene({ text: ONE_ENGINE });
+const pair = sharedScene(scenario, { text: PAIR, leader: "e2" });
+const withQueryEngine = sharedScene(scenario, { text: WITH_QUERY_ENGINE });
 
 test(
   "a start waits for an engine that answers /ping late, and a stop for Postgres that outlives its command",
@@ -84,33 +80,13 @@ test(
     expect((await scene.plan("start", { leader: "e2" })).refused).toEqual([]);
     // A listing that does not answer is normal in that state; an unreadable control file refuses nothing.
     await scene.fault("e2:controldata-unreadable");
-    await eventually("nothing refuses", async () => (await scene.plan("start", { leader: "e1" })).refused.length === 0);
+    await scene.until(
+      "nothing refuses",
+      async () => (await scene.plan("start", { leader: "e1" })).refused.length === 0,
+    );
     expect(await scene.begun()).toEqual([]);
     await scene.fault("e2:controldata-unreadable", false);
   }),
-);
-
-test(
-  "somebody else's process and a service that had exited are named in the plan, and neither is waited for",
-  {
-    timeout: 240_000,
-  },
-  withQueryEngine(
-    "up",
-    async (scene) => {
-      const { plan } = await scene.begin("restart");
-      expect(plan?.refused).toEqual([]);
-      expect(plan?.notes).toContainEqual(
-        expect.stringMatching(/^e1 pid \d+ "\/.+" \(.+, .+\): not AtScale's, not waited for$/),
-      );
-      expect(plan?.notes).toContain("q1 egress was EXITED already: will not be required at the next start");
-      const run = await scene.settled();
-      expect(run.state, run.sentence).toBe("done");
-      expect(await scene.begun()).toEqual([...stops("q1", "e1", "c1"), ...starts("c1", "e1", "q1")]);
-      expect((await scene.stage.judge()).harm).toEqual([]);
-    },
-    ["e1:extra-process", "q1:exited-service"],
-  ),
 );
 
 test(
@@ -140,57 +116,10 @@ test(
   ),
 );
 
-test.skipIf(process.getuid?.() !== 0)(
-  "a start is refused where files of another user lie in the log folder, until overridden by name",
-  {
-    timeout: 240_000,
-  },
-  oneEngine(
-    "stopped",
-    async (scene) => {
-      const { refused } = await scene.plan("start", { leader: "e1" });
-      expect(refused.map(({ rule, override }) => `${rule} by ${override}`)).toEqual([
-        "root-owned by --override root-owned:e1",
-      ]);
-      expect(refused[0]?.message).toContain("log/engine.log");
-      const { plan } = await scene.begin("start", { leader: "e1", overrides: ["root-owned"] });
-      expect(plan?.refused).toEqual([]);
-      const run = await scene.settled();
-      expect(run.state, run.sentence).toBe("done");
-      expect(await scene.begun()).toEqual(starts("c1", "e1"));
-    },
-    ["e1:root-owned"],
-  ),
-);
-
-test(
-  "a disk that fills during a stop pauses with what the command printed; with free space again a retry finishes",
-  {
-    timeout: 240_000,
-  },
-  oneEngine(
-    "up",
-    async (scene) => {
-      await scene.begin("stop");
-      const paused = await scene.settled();
-      expect(paused.pause?.rule, paused.sentence).toBe("command-failed");
-      expect(paused.pause?.output.join("\n")).toContain("No space left on device");
-      expect(await scene.begun()).toEqual(stops("e1"));
-      await scene.fault("e1:disk-full", false);
-      await scene.retry("e1");
-      const run = await scene.settled();
-      expect(run.state, run.sentence).toBe("done");
-      expect(await scene.begun()).toEqual(stops("e1", "e1", "c1"));
-      expect((await scene.stage.judge()).harm).toEqual([]);
-    },
-    ["e1:disk-full"],
-  ),
-);
-
 test("a service that flaps is never up: its pids change, and the run pauses at the deadline", {
   timeout: 240_000,
 }, async () => {
-  await using scene = await rehearsed({
+  await using scene = await scenario({
     ...{ text: ONE_ENGINE, start: "stopped", faults: ["e1:flapping-service"], speed: 60 },
   });
   await scene.begin("start", { leader: "e1" });
@@ -203,7 +132,7 @@ test("a service that flaps is never up: its pids change, and the run pauses at t
 test("a leader that moves while the replica stops pauses the run before the leader's stop, and nothing else is stopped", {
   timeout: 240_000,
 }, async () => {
-  await using scene = await rehearsed({ text: THREE_ENGINES, leader: "e1", faults: ["e1:leader-moves-after-stop=1"] });
+  await using scene = await scenario({ text: THREE_ENGINES, leader: "e1", faults: ["e1:leader-moves-after-stop=1"] });
   await scene.begin("stop");
   const paused = await scene.settled();
   expect(paused.pause?.rule, paused.sentence).toBe("roles-changed");
@@ -221,7 +150,7 @@ test("a dead replica is left out by name, and a store that never answers does no
   timeout: 300_000,
 }, async () => {
   const faults = ["e1:dead-host", "e2:store-down"];
-  await using scene = await rehearsed({ text: PAIR, leader: "e2", faults });
+  await using scene = await scenario({ text: PAIR, leader: "e2", faults });
   await scene.stage.agents.get("e1")?.kill();
   const without = ["e1"];
   const { refused } = await scene.plan("stop", { without });
@@ -240,7 +169,7 @@ test("a dead replica is left out by name, and a store that never answers does no
 });
 
 test("three engines: the replicas one at a time, the leader last down and first up", { timeout: 240_000 }, async () => {
-  await using scene = await rehearsed({ text: THREE_ENGINES, leader: "e2" });
+  await using scene = await scenario({ text: THREE_ENGINES, leader: "e2" });
   await scene.begin("restart");
   const run = await scene.settled();
   expect(run.state, run.sentence).toBe("done");
@@ -251,7 +180,7 @@ test("three engines: the replicas one at a time, the leader last down and first 
 test("databases on hosts of their own: the engines stop before them and start after them", {
   timeout: 240_000,
 }, async () => {
-  await using scene = await rehearsed({ text: DATABASES, leader: "d1" });
+  await using scene = await scenario({ text: DATABASES, leader: "d1" });
   await scene.begin("restart");
   const run = await scene.settled();
   expect(run.state, run.sentence).toBe("done");

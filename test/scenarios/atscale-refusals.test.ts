@@ -4,8 +4,9 @@
  */
 import { expect, test } from "vitest";
 import type { Plan } from "../../shared/wire/generated/muster/controller/v1/Plan.ts";
-import { eventually, type Rehearsed, rehearsed } from "../support/rehearsed.ts";
+import type { Scene } from "../support/rehearsed.ts";
 import { BI_PROD, PAIR } from "./atscale-clusters.ts";
+import { scenario } from "./scenario.ts";
 
 interface Refused {
   readonly rule: string;
@@ -17,10 +18,10 @@ interface Refused {
  * The refusals of a stop or start while the fault is active: exactly the expected ones, once every observation shows it. On a busy machine,
  * a listing that times out briefly causes another refusal. Without the fault there is none.
  */
-async function refusedBy(scene: Rehearsed, fault: string, verb: string, offers: readonly string[]) {
+async function refusedBy(scene: Scene, fault: string, verb: string, offers: readonly string[]) {
   await scene.fault(fault);
   let seen: Refused[] = [];
-  await eventually(
+  await scene.until(
     `${fault} refuses a ${verb} by ${offers.join(", ")} alone`,
     async () => {
       seen = (await scene.plan(verb)).refused;
@@ -37,12 +38,12 @@ async function refusedBy(scene: Rehearsed, fault: string, verb: string, offers: 
  * With the flags that the refusals offer, nothing refuses, and the plan lists what a person overrode. After an override of the leader's
  * rule, the plan also checks the replica, whose lag is in the same listing.
  */
-async function overridden(scene: Rehearsed, verb: string, refused: readonly Refused[]) {
+async function overridden(scene: Scene, verb: string, refused: readonly Refused[]) {
   const overrides = new Set<string>();
   let leader = "";
   let last: Plan | undefined;
   let offers = refused;
-  await eventually(
+  await scene.until(
     "the offered flags pass",
     async () => {
       const offered = offers.map(({ override }) => override).join(" ");
@@ -67,7 +68,7 @@ const offersOf = (refused: readonly Refused[]) => [
 test("a stop is refused by the name of what is wrong, for every documented problem, and for another system id", {
   timeout: 300_000,
 }, async () => {
-  await using scene = await rehearsed({ text: BI_PROD, leader: "bi-02" });
+  await using scene = await scenario({ text: BI_PROD, leader: "bi-02" });
   const tried: [fault: string, verb: string, offers: string[]][] = [
     ["bi-03:replica-lag=40", "stop", ["replica-lag by --override replica-lag:bi-03"]],
     ["bi-03:lag-unknown", "stop", ["replica-lag by --override replica-lag:bi-03"]],
@@ -82,12 +83,12 @@ test("a stop is refused by the name of what is wrong, for every documented probl
   for (const [fault, verb, offers] of tried) {
     const refused = await refusedBy(scene, fault, verb, offers);
     for (const { passesWhen } of refused) expect(passesWhen, fault).not.toBe("");
-    await eventually(`${fault} is over`, async () => (await scene.plan(verb)).refused.length === 0);
+    await scene.until(`${fault} is over`, async () => (await scene.plan(verb)).refused.length === 0);
   }
   // A database other than the remembered one needs an override of its own.
   await scene.fault("*:other-system-id");
   const overrides = ["leader-identity", "leader-disagreed", "no-leader", "replica-lag"];
-  await eventually("the other system id refuses", async () =>
+  await scene.until("the other system id refuses", async () =>
     rulesOf((await scene.plan("stop", { overrides })).refused).includes("leader-identity"),
   );
   const { plan } = await scene.start("stop", { overrides, leader: "bi-02" });
@@ -98,12 +99,12 @@ test("a stop is refused by the name of what is wrong, for every documented probl
 test("a replica that lags is named with what passes, how it moves, and the flag; with an override the stop continues, and the plan records it", {
   timeout: 240_000,
 }, async () => {
-  await using scene = await rehearsed({ text: PAIR, leader: "e2", faults: ["e1:replica-lag=9000", "e1:lag-falls=60"] });
+  await using scene = await scenario({ text: PAIR, leader: "e2", faults: ["e1:replica-lag=9000", "e1:lag-falls=60"] });
   const first = await scene.start("stop");
   expect(rulesOf(first.plan?.refused ?? [])).toEqual(["replica-lag"]);
   expect(first.plan?.refused[0]?.message).toMatch(/^e1 is \d+ MB behind, limit 16 MB$/);
   // If a probe times out on a busy machine, there is no trend.
-  await eventually("how it moves is told", async () => {
+  await scene.until("how it moves is told", async () => {
     const [refused] = (await scene.plan("stop")).refused;
     return / \(falling, ~\d+ (min|h)\)$/.test(refused?.passesWhen ?? "");
   });
@@ -122,8 +123,9 @@ test("a replica that lags is named with what passes, how it moves, and the flag;
 
 test("a temporary disagreement refuses nothing", { timeout: 240_000 }, async () => {
   // 60 simulated seconds are long enough here that the fault is certainly cleared before they end.
-  await using scene = await rehearsed({ text: PAIR, leader: "e2", faults: ["e1:disagree"], speed: 5 });
+  await using scene = await scenario({ text: PAIR, leader: "e2", faults: ["e1:disagree"], speed: 5 });
   const planned = scene.plan("stop");
+  await scene.pass(5_000);
   await scene.fault("e1:disagree", false);
   expect((await planned).refused).toEqual([]);
 });

@@ -4,12 +4,10 @@
  */
 import { expect, test } from "vitest";
 import { sortedFromEnd } from "../support/begun.ts";
-import { eventually, type Rehearsed, rehearsed } from "../support/rehearsed.ts";
+import type { Scene } from "../support/rehearsed.ts";
 import { sharedScene } from "../support/shared-scene.ts";
-import { PAIR } from "./atscale-clusters.ts";
-
-const stops = (...nodes: string[]) => nodes.map((node) => `${node} atscale_stop`);
-const starts = (...nodes: string[]) => nodes.map((node) => `${node} atscale_start`);
+import { PAIR, starts, stops } from "./atscale-clusters.ts";
+import { scenario } from "./scenario.ts";
 
 /** An engine that the file calls a query engine would be stopped first, even if it is the leader. */
 const MISDECLARED = PAIR.replace("e2: { roles: [engine] }", "e2: { roles: [query-engine] }");
@@ -24,7 +22,7 @@ nodes:
   q2: { roles: [query-engine] }
 `;
 
-const pair = sharedScene({ text: PAIR, leader: "e1" });
+const pair = sharedScene(scenario, { text: PAIR, leader: "e1" });
 
 test(
   "a cluster that was stopped by hand is started according to its disks; if one cannot be read, a person is asked",
@@ -32,13 +30,13 @@ test(
     timeout: 240_000,
   },
   pair("up", async (scene) => {
-    await eventually("the leader was seen", async () => {
+    await scene.until("the leader was seen", async () => {
       const bindings = (await scene.status()).clusters[0]?.bindings ?? [];
       return bindings.some(({ node, standing }) => node === "e1" && standing === "seen");
     });
     for (const node of ["e2", "e1", "c1"]) {
       await scene.byHand(node, "atscale_stop");
-      await eventually(`${node} is seen stopped`, async () => {
+      await scene.until(`${node} is seen stopped`, async () => {
         const nodes = (await scene.status()).clusters[0]?.nodes ?? [];
         return nodes.some((one) => one.node === node && one.state === "stopped");
       });
@@ -96,9 +94,9 @@ test(
 test("a query engine whose host dies half-way through a stop pauses it; left out by name the stop finishes, and a start brings all back", {
   timeout: 300_000,
 }, async () => {
-  await using scene = await rehearsed({ text: QUERY_ENGINES, faults: ["q1:stop-hangs"] });
+  await using scene = await scenario({ text: QUERY_ENGINES, faults: ["q1:stop-hangs"] });
   await scene.begin("stop");
-  await eventually("the first stop is under way", async () => (await scene.begun()).length > 0);
+  await scene.until("the first stop is under way", async () => (await scene.begun()).length > 0);
   await scene.fault("q2:dead-host");
   await scene.stage.agents.get("q2")?.kill();
   await scene.fault("q1:stop-hangs", false);
@@ -106,7 +104,7 @@ test("a query engine whose host dies half-way through a stop pauses it; left out
   expect(paused.state, paused.sentence).toBe("paused");
   expect(paused.pause?.node).toBe("q2");
   await scene.ask("abort");
-  await eventually("the run is over", async () => (await scene.run()).state === "aborted");
+  await scene.until("the run is over", async () => (await scene.run()).state === "aborted");
   expect(await scene.begun()).toEqual(stops("q1"));
 
   await scene.begin("stop", { without: ["q2"] });
@@ -125,9 +123,9 @@ test("a query engine whose host dies half-way through a stop pauses it; left out
 });
 
 /** Retries while there are other refusals: on a busy machine, a probe that times out briefly causes one. */
-async function refusedOnlyBy(scene: Rehearsed, verb: string, rule: string) {
+async function refusedOnlyBy(scene: Scene, verb: string, rule: string) {
   let last = await scene.start(verb);
-  await eventually(
+  await scene.until(
     `a ${verb} is refused by ${rule} alone`,
     async () => {
       const rules = last.plan?.refused.map((one) => one.rule) ?? [];

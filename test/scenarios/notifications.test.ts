@@ -1,6 +1,6 @@
 /** Real controllers tell a webhook about a run, one after the other. */
 import { afterAll, expect, test } from "vitest";
-import { eventually } from "../support/rehearsed.ts";
+import { eventually, rehearsed } from "../support/rehearsed.ts";
 import { sharedScene } from "../support/shared-scene.ts";
 import { startWebhooks } from "../support/webhooks.ts";
 import { ONE_ENGINE } from "./atscale-clusters.ts";
@@ -9,7 +9,7 @@ const webhooks = await startWebhooks();
 afterAll(() => webhooks[Symbol.asyncDispose]());
 
 const receivers = { program: { type: "json", url: `${webhooks.url}/hook`, events: ["paused", "finished"] } };
-const onePair = sharedScene({ text: ONE_ENGINE, settings: { notifications: { receivers } } });
+const onePair = sharedScene(rehearsed, { text: ONE_ENGINE, settings: { notifications: { receivers } } });
 const told = () => webhooks.arrived.map(({ body }) => body as { id: string; over: boolean });
 
 test(

@@ -3,7 +3,8 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
 
 /** Files and folders that take most of the time, the longest first. */
 const LONG = [
-  "test/scenarios/atscale-nights",
+  "test/screens/screens",
+  "test/console/",
   "test/systemd/packages",
   "test/lab/first-cluster",
   "test/simulation/crash-points",

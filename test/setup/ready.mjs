@@ -109,9 +109,9 @@ function scanTests() {
   return (pattern) => texts.some((text) => pattern.test(text));
 }
 
-/** All long tests, or the given files. */
+/** All long tests and the scenarios on real processes, or the given files. */
 function longStage() {
-  return ["vitest", "run", ...(namesFiles() ? [] : ["test/long"]), ...args];
+  return ["vitest", "run", ...(namesFiles() ? [] : ["test/long", "test/scenarios"]), ...args];
 }
 
 function benchmark() {

@@ -202,7 +202,7 @@ describe("what is run", () => {
     await ready(["muster"]); // installs
     stage("vitest", 0);
     const last = async (...args: string[]) => (await ready(["long", ...args])).stdout.split("\n").at(-1);
-    expect(await last("--retry=0")).toBe("vitest run test/long --retry=0");
+    expect(await last("--retry=0")).toBe("vitest run test/long test/scenarios --retry=0");
     expect(await last("test/long/orders.test.ts", "--retry=0")).toBe("vitest run test/long/orders.test.ts --retry=0");
   });
 

@@ -6,6 +6,7 @@ import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { setTimeout as after } from "node:timers/promises";
 import { promisify } from "node:util";
+import type { Judgement } from "../../controller/rehearsal/judge.ts";
 import { type Stage, setStage } from "../../controller/rehearsal/stage.ts";
 import { COMMANDS, type CommandName, installRoot } from "../../controller/simulator/products/atscale/paths.ts";
 import { readCluster } from "../../shared/cluster/load-cluster.ts";
@@ -36,9 +37,21 @@ const POLL_MS = 100;
 const CALL_WITHIN_MS = 60_000;
 const READ_WITHIN_MS = 10_000;
 
-export interface Rehearsed extends AsyncDisposable {
+export interface Rehearsed extends Scene {
   readonly stage: Stage;
+}
+
+/** What works on real processes and in virtual time (test/scenarios/scenario.ts). */
+export interface Scene extends AsyncDisposable {
+  readonly stage: Pick<Stage, "restartAgent" | "restartController"> & {
+    readonly controller: { kill(): Promise<void> };
+    readonly agents: ReadonlyMap<string, { kill(): Promise<void> }>;
+    judge(): Promise<Pick<Judgement, "commands" | "harm" | "twice">>;
+  };
   readonly cluster: string;
+  readonly until: typeof eventually;
+  /** Lets simulated time pass. */
+  pass(ms: number): Promise<void>;
   start(verb: string, options?: StartOptions): Promise<Started>;
   /**
    * The same if nothing is wrong: retries while it is refused, because a probe that times out on a busy machine briefly causes a refusal.
@@ -145,41 +158,14 @@ export async function rehearsed({
         at += 1;
       },
     );
-  const run = () => call<RunView>("getRun", { run: cluster.name });
-  const startRun = (verb: string, options: StartOptions = {}) => {
-    const { onPause = "ask" } = options;
-    return call<Started>("startRun", {
-      cluster: cluster.name,
-      verb,
-      options: wireOptions(options),
-      who: "test",
-      reason: "test",
-      onPause,
-    });
-  };
   await eventually(
     "the controller leads",
     async () => (await call<{ clusters: unknown[] }>("listClusters", {})).clusters.length > beside.length,
   );
   return {
+    ...operate(cluster.name, call, eventually),
     stage,
-    cluster: cluster.name,
-    start: startRun,
-    begin: async (verb, options = {}) => {
-      let last = await startRun(verb, options);
-      await eventually(
-        `a ${verb} is refused no more`,
-        async () => {
-          if (last.run === null) last = await startRun(verb, options);
-          return last.run !== null;
-        },
-        () => last.plan?.refused.map(({ rule, message }) => `${rule}: ${message}`).join("; ") ?? "",
-      );
-      return last;
-    },
-    plan: (verb, options = {}) =>
-      call("makePlan", { cluster: cluster.name, verb, options: wireOptions(options), who: "test" }),
-    status: () => call("getStatus", { cluster: cluster.name }),
+    pass: (ms) => after(ms / speed),
     fault: async (text, on = true) => {
       await promisify(execFile)(join(stage.worldDir, "fault"), on ? [text] : ["--clear", text]);
     },
@@ -189,16 +175,62 @@ export async function rehearsed({
       ended.catch(() => {});
       return ended;
     },
+    begun: async () => begunOf((await stage.judge()).commands),
+    events: (id) => eventsOf(stage, id),
+    [Symbol.asyncDispose]: async () => {
+      for (const client of clients) client.close();
+      await stage[Symbol.asyncDispose]();
+      ending.abort();
+    },
+  };
+}
+
+/** What an operator does through the API. */
+export function operate(
+  cluster: string,
+  call: Scene["call"],
+  until: Scene["until"],
+): Omit<Scene, "stage" | "pass" | "fault" | "byHand" | "begun" | "events" | typeof Symbol.asyncDispose> {
+  const run = () => call<RunView>("getRun", { run: cluster });
+  const startRun = (verb: string, options: StartOptions = {}) => {
+    const { onPause = "ask" } = options;
+    return call<Started>("startRun", {
+      cluster,
+      verb,
+      options: wireOptions(options),
+      who: "test",
+      reason: "test",
+      onPause,
+    });
+  };
+  return {
+    until,
+    cluster,
+    start: startRun,
+    begin: async (verb, options = {}) => {
+      let last = await startRun(verb, options);
+      await until(
+        `a ${verb} is refused no more`,
+        async () => {
+          if (last.run === null) last = await startRun(verb, options);
+          return last.run !== null;
+        },
+        () => last.plan?.refused.map(({ rule, message }) => `${rule}: ${message}`).join("; ") ?? "",
+      );
+      return last;
+    },
+    plan: (verb, options = {}) => call("makePlan", { cluster, verb, options: wireOptions(options), who: "test" }),
+    status: () => call("getStatus", { cluster }),
     run,
     call,
     settled: async (atDeadline = "resume") => {
       let last: RunView | null = null;
-      await eventually(
+      await until(
         "the run ends or pauses",
         async () => {
           last = await run();
           if (atDeadline === "resume" && isLate(last)) {
-            await call("resume", { run: cluster.name, who: "test", accept: [] });
+            await call("resume", { run: cluster, who: "test", accept: [] });
             return false;
           }
           return last.state !== "running" && last.state !== "aborting";
@@ -208,17 +240,10 @@ export async function rehearsed({
       );
       return last ?? (await run());
     },
-    ask: (what) => call(what, { run: cluster.name, who: "test", reason: "test" }),
-    resume: (accept = []) => call("resume", { run: cluster.name, who: "test", accept }),
-    retry: (node) => call("retry", { run: cluster.name, who: "test", node }),
-    skip: (node, reason) => call("skip", { run: cluster.name, who: "test", node, reason }),
-    begun: async () => begunOf((await stage.judge()).commands),
-    events: (id) => eventsOf(stage, id),
-    [Symbol.asyncDispose]: async () => {
-      for (const client of clients) client.close();
-      await stage[Symbol.asyncDispose]();
-      ending.abort();
-    },
+    ask: (what) => call(what, { run: cluster, who: "test", reason: "test" }),
+    resume: (accept = []) => call("resume", { run: cluster, who: "test", accept }),
+    retry: (node) => call("retry", { run: cluster, who: "test", node }),
+    skip: (node, reason) => call("skip", { run: cluster, who: "test", node, reason }),
   };
 }
 

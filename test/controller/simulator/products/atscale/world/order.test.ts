@@ -191,3 +191,11 @@ describe("a wrong order", () => {
     expect(new Set(WRONG.flatMap(([, , expected]) => expected))).toEqual(new Set(Object.keys(harms)));
   });
 });
+
+it("an engine is cold for a while after its service says RUNNING, and then warm", () => {
+  const virtual = new VirtualWorld({ start: "stopped" });
+  virtual.begin("q1", "atscale_start");
+  virtual.until(() => virtual.world.hosts.q1?.ping !== "closed", "an open port");
+  expect(virtual.world.hosts.q1).toMatchObject({ ping: "cold", services: { engine: { state: "RUNNING" } } });
+  virtual.until(() => virtual.world.hosts.q1?.ping === "warm", "a warm engine");
+});
