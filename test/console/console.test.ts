@@ -2,7 +2,7 @@
 import type { Browser, BrowserContext, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { PAIR } from "../scenarios/atscale-clusters.ts";
-import { type Rehearsed, rehearsed } from "../support/rehearsed.ts";
+import { isLate, type Rehearsed, rehearsed } from "../support/rehearsed.ts";
 import { barriers, openBrowser, overflow, tabTo, whySkipped } from "./support/browser.ts";
 
 /** A busy machine is many times slower than a quiet one. */
@@ -75,6 +75,13 @@ describe.skipIf(whySkipped !== "")(`the web console${whySkipped}`, { timeout: 2 
     await page.getByRole("button", { name: /^Check again/ }).waitFor();
     await page.keyboard.press("1");
     await page.keyboard.press("Enter");
+    await scene.until("the run is resumed", async () => {
+      const run = await scene.run();
+      return run.state !== "paused" || isLate(run);
+    });
+    // On a busy machine it may pause again, at a deadline.
+    const { state, sentence } = await scene.settled();
+    expect(state, sentence).toBe("done");
     await page
       .getByText(/^UP: every node was seen up/)
       .first()

@@ -18,7 +18,7 @@ import { sshScript } from "./ssh-script.ts";
 const CLONE = fileURLToPath(new URL("../..", import.meta.url));
 /** Lab hosts that stand for the page's hosts. */
 const PLAYED = { "db-admin": "n1", "bi-01": "n2", "bi-02": "n3" } as const;
-const BLOCK_WITHIN_MS = 120_000;
+const BLOCK_WITHIN_MS = 300_000;
 
 interface Block {
   readonly on: string;
@@ -42,7 +42,7 @@ describeOnRealHosts("the first cluster, by its page", () => {
     if (desk) await rm(desk, { recursive: true, force: true });
   });
 
-  test("leads from nothing to a plan, a stop and a start, every command of it", { timeout: 300_000 }, async () => {
+  test("leads from nothing to a plan, a stop and a start, every command of it", { timeout: 2 * BLOCK_WITHIN_MS }, async () => {
     const said = new Map<string, string>();
     for (const block of await page()) {
       const isHosts = block.text.startsWith("muster hosts");

@@ -4,7 +4,7 @@
  */
 import { expect, test } from "vitest";
 import type { Run as RunView } from "../../shared/wire/generated/muster/controller/v1/Run.ts";
-import type { Scene } from "../support/rehearsed.ts";
+import { isLate, type Scene } from "../support/rehearsed.ts";
 import { sharedScene } from "../support/shared-scene.ts";
 import { scenario } from "./scenario.ts";
 
@@ -98,12 +98,17 @@ async function abortedAfter(scene: Scene, verb: Verb, boundary: number, next: st
   const { id } = await begun(scene, verb);
   // The roll call counts as a phase too.
   const ended = async () => (await scene.events(id)).filter((event) => event.type === "phase-ended").length - 1;
-  await scene.until(`${boundary} phases of ${id} are over`, async () => (await ended()) >= boundary);
+  await scene.until(`${boundary} phases of ${id} are over`, async () => {
+    if (isLate(await scene.run())) await scene.resume();
+    return (await ended()) >= boundary;
+  });
   await scene.ask("abort");
   await scene.fault(next, false);
   const run = await scene.settled();
   expect(run.state, `${id}: ${run.sentence}`).toBe("aborted");
   expect(await ended(), `phases of ${id}`).toBe(boundary);
+  // In its first simulated seconds Patroni lists nothing, which rightly refuses a stop.
+  if (verb === "start") await scene.pass(60_000);
 }
 
 /**

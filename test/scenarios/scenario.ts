@@ -21,7 +21,7 @@ import { begunOf } from "../support/begun.ts";
 import { operate, type RehearsedOptions, rehearsed, type Scene } from "../support/rehearsed.ts";
 
 const POLL_MS = 5_000;
-const WITHIN_MS = 2 * 3_600_000;
+const WITHIN_MS = 3_600_000;
 
 export const scenario: (options: RehearsedOptions) => Promise<Scene> = process.env.MUSTER_LONG
   ? rehearsed

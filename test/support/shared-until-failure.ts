@@ -2,7 +2,7 @@
  * One set of processes for several tests of a file, because starting them takes longer than many a test. After a failed test the next one
  * gets new ones, so that it does not fail too.
  */
-import { afterAll } from "vitest";
+import { afterAll, onTestFailed } from "vitest";
 
 type Create<T> = () => Promise<T>;
 
@@ -16,13 +16,10 @@ export function sharedUntilFailure<T extends AsyncDisposable>() {
   };
   afterAll(strike);
   return async (create: Create<T>, body: (shared: T, isNew: boolean) => Promise<void>): Promise<void> => {
-    try {
-      const isNew = current === null;
-      current ??= await create();
-      await body(current, isNew);
-    } catch (error) {
-      await strike();
-      throw error;
-    }
+    // Also called after a timeout, which the body does not notice.
+    onTestFailed(strike);
+    const isNew = current === null;
+    current ??= await create();
+    await body(current, isNew);
   };
 }
