@@ -1,5 +1,5 @@
 /**
- * npm run bench -- table: measures everything that docs/performance.md tells, and writes its tables and the one in README.md.
+ * npm run bench -- table: measures everything that docs/internals/performance.md tells, and writes its tables and the one in README.md.
  */
 import { readFile, writeFile } from "node:fs/promises";
 import { loadavg } from "node:os";
@@ -23,8 +23,8 @@ await runBench(async ({ say, signal }) => {
   const figures = markdownTable(["", "before", "now", "aim", "reached", "others"], rows);
   const { head, rows: times } = restartRows(measured);
   const restarts = markdownTable(head, times);
-  await write("docs/performance.md", "figures", `${where}\n\n${figures}`);
-  await write("docs/performance.md", "restarts", restarts);
+  await write("docs/internals/performance.md", "figures", `${where}\n\n${figures}`);
+  await write("docs/internals/performance.md", "restarts", restarts);
   await write("README.md", "restarts", restarts);
   console.log([where, figures, restarts].join("\n\n"));
 });

@@ -1,4 +1,4 @@
-/** The rows of the table in docs/performance.md (pure). */
+/** The rows of the table in docs/internals/performance.md (pure). */
 import type { Comparison } from "../peers/compare.ts";
 import type { Measured, PartName, Parts } from "./parts.ts";
 
