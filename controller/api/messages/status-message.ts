@@ -45,5 +45,5 @@ const listUnusable = (orchestrator: OrchestratorApi): AttentionInput[] =>
 function standby(orchestrator: OrchestratorApi): string {
   const leading = orchestrator.leading();
   if (leading.leads) return "";
-  return `this controller does not lead; ${leading.leader ?? "an unknown controller"} does`;
+  return `this controller does not lead; ${leading.leader ? `${leading.leader} does` : "no leader is known"}`;
 }

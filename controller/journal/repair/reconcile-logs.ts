@@ -12,8 +12,9 @@ export function reconcileLogs(local: Logs, stored: Logs): Map<string, Reconcilia
   for (const name of names.toSorted((a, b) => (numberOf(a).number ?? 0) - (numberOf(b).number ?? 0))) {
     const [mine, theirs] = [local.get(name) ?? [], stored.get(name) ?? []];
     const reconciled = reconcile(mine, theirs);
-    const before = isRunLog(name) ? logs.get(logBefore(name) ?? "") : undefined;
-    const isDropped = before !== undefined && followsOverruled(reconciled.recreate[0], before);
+    const [lost] = reconciled.recreate;
+    const before = lost && isRunLog(name) ? logs.get(logBefore(name, decodeBody(lost.body).event) ?? "") : undefined;
+    const isDropped = before !== undefined && followsOverruled(lost, before);
     logs.set(name, isDropped ? { ...reconcile([], theirs), overruled: mine } : reconciled);
   }
   return logs;

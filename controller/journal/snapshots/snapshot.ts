@@ -31,8 +31,12 @@ const snapshotSchema = z.object({
 
 export type Snapshot = z.infer<typeof snapshotSchema>;
 
-/** Throws if it is not a snapshot of this version. */
-export const parseSnapshot = (text: string): Snapshot => snapshotSchema.parse(JSON.parse(text));
+/** Null for a snapshot of another version, as after an upgrade. Throws if it is damaged. */
+export function parseSnapshot(text: string): Snapshot | null {
+  const stored: unknown = JSON.parse(text);
+  const { version } = z.object({ version: z.int() }).parse(stored);
+  return version === SNAPSHOT_VERSION ? snapshotSchema.parse(stored) : null;
+}
 
 /**
  * Whether a run had ended and another one of its cluster had begun, so that nothing can follow in its log. The end of the newest run is
