@@ -28,7 +28,7 @@ const header = (
 ) => `# How Muster brings ${product} down and up. \`muster product new\` wrote it from your answers; from here on it is yours.
 #   muster product test ${file}     on a host of it: what each probe sees, and what the conditions make of it
 #   muster check ${file}            every error, with its line
-# What each key means, and what else there is: docs/adding-a-product.md
+# What each key means, and what else there is: docs/definitions/README.md
 product: ${product}
 title: ${flow(`${product.charAt(0).toUpperCase()}${product.slice(1)}`)}
 source: "[inferred]" # better: the page of its manual that gives the order

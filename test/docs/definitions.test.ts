@@ -1,11 +1,11 @@
-/** docs/adding-a-product.md is all that the author of a definition reads. */
-import { readFileSync } from "node:fs";
+/** The reference in docs/definitions is complete. */
+import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { probeSchemas } from "../../shared/definition/schema/probe-schema.ts";
 import { parserNames } from "../../shared/parsers/registry.ts";
 
 const file = (path: string) => readFileSync(new URL(`../../${path}`, import.meta.url), "utf8");
-const page = file("docs/adding-a-product.md");
+const page = readdirSync(new URL("../../docs/definitions", import.meta.url)).map((name) => file(`docs/definitions/${name}`)).join("\n");
 
 test("every kind of probe has a row in the table of probes", () => {
   const rows = [...page.matchAll(/^\| [a-z]+ +\| `([a-z]+)[`:]/gm)].map(([, key]) => key);
