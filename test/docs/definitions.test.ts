@@ -5,7 +5,9 @@ import { probeSchemas } from "../../shared/definition/schema/probe-schema.ts";
 import { parserNames } from "../../shared/parsers/registry.ts";
 
 const file = (path: string) => readFileSync(new URL(`../../${path}`, import.meta.url), "utf8");
-const page = readdirSync(new URL("../../docs/definitions", import.meta.url)).map((name) => file(`docs/definitions/${name}`)).join("\n");
+const page = readdirSync(new URL("../../docs/definitions", import.meta.url))
+  .map((name) => file(`docs/definitions/${name}`))
+  .join("\n");
 
 test("every kind of probe has a row in the table of probes", () => {
   const rows = [...page.matchAll(/^\| [a-z]+ +\| `([a-z]+)[`:]/gm)].map(([, key]) => key);

@@ -29,6 +29,9 @@ function readProse(page: string): string {
 
 /** As GitHub derives them from headings. */
 function listAnchors(page: string): string[] {
-  const headings = readProse(page).toLowerCase().match(/(?<=^#+ ).+/gm) ?? [];
+  const headings =
+    readProse(page)
+      .toLowerCase()
+      .match(/(?<=^#+ ).+/gm) ?? [];
   return headings.map((heading) => heading.replace(/[^\w -]/g, "").replaceAll(" ", "-"));
 }

@@ -1,5 +1,5 @@
 /**
- * npm run bench -- table: measures everything that docs/internals/performance.md tells, and writes its tables and the one in README.md.
+ * npm run bench -- table: measures everything that docs/internals/performance.md tells, and writes its tables.
  */
 import { readFile, writeFile } from "node:fs/promises";
 import { loadavg } from "node:os";
@@ -19,13 +19,12 @@ await runBench(async ({ say, signal }) => {
     loadBefore > cores ? ` The machine had other work (load ${loadBefore.toFixed(0)}), so times are too long.` : "";
   const day = new Date().toISOString().slice(0, 10);
   const where = `Measured on ${day} on ${cores} cores with Node ${node.slice(1)}.${busy}`;
-  const rows = rowsOf(measured).map((row) => [row.what, row.before, row.now, row.aim, row.reached, row.others]);
-  const figures = markdownTable(["", "before", "now", "aim", "reached", "others"], rows);
+  const rows = rowsOf(measured).map((row) => [row.what, row.now, row.aim, row.reached]);
+  const figures = markdownTable(["", "measured", "target", "reached"], rows);
   const { head, rows: times } = restartRows(measured);
   const restarts = markdownTable(head, times);
   await write("docs/internals/performance.md", "figures", `${where}\n\n${figures}`);
   await write("docs/internals/performance.md", "restarts", restarts);
-  await write("README.md", "restarts", restarts);
   console.log([where, figures, restarts].join("\n\n"));
 });
 

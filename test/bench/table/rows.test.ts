@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { Taken } from "../peers/take-turns.ts";
 import { markdownTable, replaceBetween } from "./markdown.ts";
 import type { Measured } from "./parts.ts";
-import { rowsOf } from "./rows.ts";
+import { restartRows, rowsOf } from "./rows.ts";
 
 const taken = (name: string, p50: number): Taken => ({ name, ms: { count: 1, p50, p99: p50 }, wrong: [] });
 const restart = (muster: number, loop: number) => ({
@@ -27,8 +27,12 @@ const measured: Measured = {
 const row = (what: string) => rowsOf(measured).find((one) => one.what.startsWith(what));
 
 test("a row says whether its aims are reached, and how many of them", () => {
-  expect(row("restart of 64")).toMatchObject({ now: "600 ms", reached: "yes", others: "ssh loop 700 ms" });
-  expect(row("restart of 4 ")).toMatchObject({ now: "120 ms", reached: "1 of 2" });
+  expect(row("restart of 64")).toMatchObject({ reached: "yes" });
+  expect(row("restart of 4 ")).toMatchObject({ reached: "1 of 2" });
+  expect(restartRows(measured).rows).toEqual([
+    ["Muster", "120 ms", "600 ms"],
+    ["ssh loop", "90 ms", "700 ms"],
+  ]);
   expect(row("takeover")).toMatchObject({ now: "2.50 s; 3.50 s", reached: "no" });
 });
 

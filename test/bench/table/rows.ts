@@ -4,9 +4,6 @@ import type { Measured, PartName, Parts } from "./parts.ts";
 
 export interface Row {
   readonly what: string;
-  /** Version 0.1, before this was worked on. */
-  readonly before: string;
-  readonly others: string;
   readonly aim: string;
   readonly now: string;
   readonly reached: string;
@@ -15,21 +12,18 @@ export interface Row {
 type Found = readonly [now: string, ...reached: boolean[]];
 interface Rule {
   readonly what: string;
-  readonly before: string;
-  readonly others: string | ((measured: Measured) => string);
   readonly aim: string;
   readonly find: (measured: Measured) => Found | string;
 }
 
 export const rowsOf = (measured: Measured): Row[] =>
-  RULES.map(({ find, others, ...rule }) => {
+  RULES.map(({ find, ...rule }) => {
     const found = find(measured);
-    const told = { ...rule, others: typeof others === "string" ? others : others(measured) };
-    if (typeof found === "string") return { ...told, now: `not measured: ${found}`, reached: "?" };
+    if (typeof found === "string") return { ...rule, now: `not measured: ${found}`, reached: "?" };
     const [now, ...reached] = found;
     const held = reached.filter((one) => one).length;
     return {
-      ...told,
+      ...rule,
       now,
       reached: held === reached.length ? "yes" : held === 0 ? "no" : `${held} of ${reached.length}`,
     };
@@ -60,8 +54,6 @@ const by =
 const RULES: readonly Rule[] = [
   {
     what: "agent at rest: memory (its own part)",
-    before: "154 MB (96)",
-    others: "salt-minion about 100 MB; Node 24 alone 44 MB",
     aim: "≤ 75 MB (30)",
     find: by("installed", ({ agentRssMb: all, agentPrivateMb: own }) => [
       `${all.toFixed(0)} MB (${own.toFixed(0)})`,
@@ -71,15 +63,11 @@ const RULES: readonly Rule[] = [
   },
   {
     what: "agent start: CPU",
-    before: "0.99 s",
-    others: "",
     aim: "≤ 0.5 s",
     find: by("installed", ({ agentStartCpuS: s }) => [seconds(s), s <= 0.5]),
   },
   {
     what: "`muster --help`; `muster status` of an empty fleet",
-    before: "0.31 s; 0.44 s",
-    others: "kubectl, nomad: under 0.1 s",
     aim: "< 0.1 s; < 0.2 s",
     find: by("installed", ({ helpS, statusS }) => [
       `${seconds(helpS)}; ${seconds(statusS)}`,
@@ -89,30 +77,22 @@ const RULES: readonly Rule[] = [
   },
   {
     what: "restart of 4 nodes: 8 ordered commands",
-    before: "281 ms",
-    others: peersIn("few"),
     aim: "< 150 ms; faster than the ssh loop",
-    find: by("few", (restart) => [ms(muster(restart)), muster(restart) < 150, muster(restart) < loop(restart)]),
+    find: by("few", (restart) => ["see below", muster(restart) < 150, muster(restart) < loop(restart)]),
   },
   {
     what: "restart of 64 nodes: 128 commands in 8 ordered phases",
-    before: "1.4 to 1.9 s",
-    others: peersIn("many"),
     aim: "faster than the ssh loop",
-    find: by("many", (restart) => [ms(muster(restart)), muster(restart) < loop(restart)]),
+    find: by("many", (restart) => ["see below", muster(restart) < loop(restart)]),
   },
   {
     what: "controller: memory for each finished run",
-    before: "0.12 to 0.23 MB, for ever",
-    others: "",
     aim: "none",
     // Less than a MB in a thousand runs cannot be told from the noise of garbage collection.
     find: by("memory", ({ perFinishedRunMb: mb }) => [mb < 0.001 ? "none" : `${mb.toFixed(3)} MB`, mb < 0.001]),
   },
   {
     what: "takeover without local files: 1,000; 5,000 finished runs",
-    before: "50 s; over 100 s",
-    others: "",
     aim: "< 2 s; < 3 s",
     find: by("takeover", ({ thousandS, fiveThousandS }) => [
       `${seconds(thousandS)}; ${seconds(fiveThousandS)}`,
@@ -122,15 +102,11 @@ const RULES: readonly Rule[] = [
   },
   {
     what: "status of 5,000 nodes in 250 clusters: CPU",
-    before: "0.77 s",
-    others: "",
     aim: "< 50 ms",
     find: by("status", ({ reporting }) => [ms(reporting.laterMs), reporting.laterMs < 50]),
   },
   {
     what: "controller: CPU for a step in a phase of 64; 1,024 nodes",
-    before: "1.1 ms; 2.5 ms",
-    others: "",
     aim: "no more with more nodes",
     find: by("decisions", (costs) => {
       const [few = 0, many = 0] = [64, 1_024].map((n) => costs.find(({ nodes }) => nodes === n)?.cpuMsPerStep);
@@ -139,22 +115,10 @@ const RULES: readonly Rule[] = [
   },
   {
     what: "controller with 5,000 nodes at rest: memory",
-    before: "566 MB",
-    others: "Choria's broker: 1.2 GB for 51,000 connections",
     aim: "< 300 MB",
     find: by("memory", ({ restMb: mb }) => [`${mb.toFixed(0)} MB`, mb < 300]),
   },
 ];
-
-function peersIn(name: "few" | "many"): (measured: Measured) => string {
-  return (measured) => {
-    const part = measured[name];
-    if ("failed" in part) return "";
-    const { measured: all, missing } = part.value;
-    const others = all.filter((one) => !/muster/i.test(one.name)).map((one) => `${one.name} ${ms(one.ms.p50)}`);
-    return [...others, ...missing.map((one) => `${one.name} not installed`)].join("; ");
-  };
-}
 
 const timeOf = (name: string, { measured }: Comparison) => measured.find((one) => one.name === name)?.ms.p50 ?? 0;
 const muster = (restart: Comparison) => timeOf("Muster", restart);
