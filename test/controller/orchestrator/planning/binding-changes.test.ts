@@ -10,11 +10,12 @@ const HOUR_MS = 3_600_000;
 function watched(hours: number, upUntil: number): { facts: Facts; written: number } {
   const lastSeen = new Map<string, number>();
   const dark: World = Object.fromEntries(Object.keys(upWorld()).map((node) => [node, {}]));
+  const [cluster, up] = [clusterOf(), upWorld()];
   let facts = noFacts;
   let written = 0;
   for (let atMs = 0; atMs <= hours * HOUR_MS; atMs += 60_000) {
-    const readObservation = sightOf(atMs <= upUntil * HOUR_MS ? upWorld() : dark);
-    for (const event of bindingChanges(clusterOf(), atscale, facts, readObservation, atMs, lastSeen)) {
+    const readObservation = sightOf(atMs <= upUntil * HOUR_MS ? up : dark);
+    for (const event of bindingChanges(cluster, atscale, facts, readObservation, atMs, lastSeen)) {
       facts = applyFact(facts, event);
       written += 1;
     }
