@@ -108,7 +108,7 @@ describe.skipIf(missing.length > 0)("packages", () => {
   test("unpacked, the tarball leaves the rights of the host's folders as they are", () => {
     const host = join(scratch, "host");
     for (const folder of ["usr/bin", "usr/lib"]) mkdirSync(join(host, folder), { recursive: true, mode: 0o775 });
-    const [, unpack = ""] = /^ +(tar -x [^&]+) &&/m.exec(readFileSync(join(CLONE, "docs/upgrading.md"), "utf8")) ?? [];
+    const [, unpack = ""] = /^ +(tar -x [^&]+) &&/m.exec(readFileSync(join(CLONE, "docs/install.md"), "utf8")) ?? [];
     const tarball = `muster_${VERSION}_${ARCHITECTURE}.tar.gz`;
     run("sh", "-ec", `umask 022; chmod -R 775 "$1"; cd "$2"; ${unpack.replace("-C /", '-C "$1"')}`, "sh", host, built);
     expect(unpack).toContain("muster_*.tar.gz");
