@@ -98,7 +98,8 @@ export class JournalledRun {
 
   /** Resolves when nothing is being written. Rejects if another controller leads. */
   async written(): Promise<void> {
-    await this.#writing;
+    // The end of one write begins the next, for what was noted meanwhile.
+    while (this.#writing) await this.#writing;
     if (this.failure) throw this.failure;
   }
 
