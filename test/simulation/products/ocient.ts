@@ -49,6 +49,8 @@ export class OcientHosts extends ModelHosts<World, LogEffect> {
     ...["dies", "booted-alone", "rebuild-running", "pyocient-down"],
   ];
 
+  #lastAction = "";
+
   constructor(site: Site, setup: Partial<Setup>, speed = 1) {
     const { name: cluster, nodes: declared, options } = site.cluster;
     const nodes = Object.fromEntries(declared.map(({ name, roles }) => [name, { roles, address: "127.0.0.2" }]));
@@ -79,6 +81,7 @@ export class OcientHosts extends ModelHosts<World, LogEffect> {
     const isLater = (one: string) => query && query.sinceMs >= (hostOf(world, one).units.rolehostd.changedMs ?? 0);
     if (quiescing.length > 0 && quiescing.every(isLater))
       this.recordHarm("killed-young", node, `${action} of ${query?.id}, which began after every quiesce under way`);
+    this.#lastAction = action;
     return super.run(node, action, argv);
   }
 
@@ -105,6 +108,8 @@ export class OcientHosts extends ModelHosts<World, LogEffect> {
     const { state, result } = hostOf(world, node).units.rolehostd;
     // systemd forces a quiesce at its limit.
     if (harm === "query-cut") return result === "timeout";
+    // This stop only keeps systemd from undoing the vendor's SIGKILL, which cuts queries by design, as the plan warns.
+    if (harm === "beyond-parity" && this.#lastAction === "forbid-restart") return true;
     if (harm === "beyond-parity")
       return world.queries.every(({ sinceMs }) => world.nowMs - sinceMs < NOBODY_KNEW_MS * this.speed);
     // Stopped and then killed: between the probe and the SIGKILL it may have ended by itself.

@@ -7,12 +7,12 @@ import { harm, hasRole, isQuiescing, isReady, nodesWith, type Scene, schedule } 
 import { dataAvailable } from "./segments.ts";
 import type { Fault, Query } from "./state.ts";
 
-/** Starts nothing if no SQL node can serve it. */
+/** Starts nothing without a SQL node, a quorum and readable data. */
 export function beginQuery(scene: Scene, node: string, fault: Fault): void {
   const { world } = scene;
   const servers = nodesWith(world, "sql").filter((one) => isReady(world, one));
   const server = hasRole(world, node, "sql") && servers.includes(node) ? node : servers.find((one) => one !== node);
-  if (server === undefined) return;
+  if (server === undefined || !hasQuorum(world) || !dataAvailable(world)) return;
   world.queryCount += 1;
   const nodes = [...new Set([node, server, ...nodesWith(world, "foundation")])].filter(
     (one) => !isQuiescing(world, one),
