@@ -18,7 +18,7 @@ export interface NodeRef {
   readonly options: Readonly<Record<string, unknown>>;
   readonly keys: NodeKeys;
 }
-export interface NodeKeys {
+interface NodeKeys {
   readonly id: string | null;
   readonly port: number | null;
   readonly member: string | null;

@@ -18,7 +18,7 @@ import type { ProbeDependencies } from "./probes/probe-dependencies.ts";
 import { probeNames, runProbe } from "./probes/run-probe.ts";
 
 /** One line of the output. */
-export interface ProbedOnce {
+interface ProbedOnce {
   readonly probe: string;
   readonly yields: Yield;
   /** Of probes that run a command. */

@@ -48,7 +48,7 @@ export interface CommandsDependencies {
   readonly host?: HostDependencies;
 }
 
-export interface HostDependencies {
+interface HostDependencies {
   readonly output: (path: string) => OutputFile;
   readonly findExecutable: typeof findExecutable;
   /** Why a file must not run as root. */

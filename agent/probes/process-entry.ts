@@ -7,7 +7,7 @@ import { type ProcStat, parseProcStat } from "../../shared/proc-stat.ts";
 
 /** A link of /proc that could not be read: other users' processes hide theirs. */
 export const DENIED = Symbol("permission denied");
-export type Link = string | typeof DENIED;
+type Link = string | typeof DENIED;
 
 export interface ProcessEntry extends Program {
   readonly pid: number;

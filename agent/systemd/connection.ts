@@ -10,7 +10,8 @@ const CALL_MS = 10_000;
 /** Nothing was sent. */
 export class BusAway extends Error {}
 /** The call was sent, but no reply came. */
-export class ReplyLost extends Error {}
+class ReplyLost extends Error {}
+
 export { DBusError };
 
 export class Connection {

@@ -10,7 +10,7 @@ import { ProcessEnds } from "./process-ends.ts";
 import { type Running, whatRuns } from "./what-runs.ts";
 
 /** How often the watched processes are looked at: some microseconds for each. */
-export const POLL_MS = 250;
+const POLL_MS = 250;
 /** Units that one node is known to have run in. */
 const UNITS_MOST = 64;
 

@@ -5,7 +5,7 @@
 import type { Clock } from "../../shared/clock.ts";
 
 /** A restart by systemd, a new leader: what follows a change shows within seconds. */
-export const AGAIN_AFTER_MS = [2_000, 10_000] as const;
+const AGAIN_AFTER_MS = [2_000, 10_000] as const;
 /** So many looks may follow each other at once. A stop by hand ends one service after the other. */
 export const LOOKS_AT_ONCE = 6;
 /** After these, one look in this time: a listing may take a third of a second of CPU time. */

@@ -16,7 +16,7 @@ import type { NodeInput } from "../../shared/wire/generated/muster/agent/v1/Node
 import { AgentConnections, type Client } from "./agent-connections.ts";
 import { Turns } from "./turns.ts";
 
-export type { CommandUpdate, Description, HostFacts, WireCommand };
+export type { CommandUpdate, HostFacts, WireCommand };
 
 /** Every call except `watch` returns at once, so a slower answer counts as none. */
 export const CALL_WITHIN_MS = 5_000;

@@ -13,7 +13,7 @@ import type { Agents, CommandRequest, WireCommand } from "./agents.ts";
 /** Interval between two attempts to reach an agent, in real time. */
 export const TRY_AGAIN_MS = 500;
 /** How many lines of a command's output are kept for the screen and the journal. */
-export const TAIL_LINES = 20;
+const TAIL_LINES = 20;
 const TAIL_BYTES = 16 * 1024;
 
 export interface Outcome {
@@ -122,7 +122,7 @@ async function follow(delivery: CommandDelivery, first: WireCommand): Promise<Ou
 }
 
 /** Null while the command runs. */
-export function endedOf(command: WireCommand): Ended | null {
+function endedOf(command: WireCommand): Ended | null {
   switch (command.outcome) {
     case "RUNNING":
     case "OUTCOME_UNSPECIFIED":

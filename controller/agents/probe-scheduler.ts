@@ -15,7 +15,7 @@ import { nodeMessage } from "./node-message.ts";
 /** Interval of the probes for a waiting gate: fast enough for a person who watches, cheap enough for the host. */
 export const PROBE_AGAIN_MS = 1_000;
 /** Lower limit of the interval in real time, however much the clock is compressed. */
-export const PROBE_AGAIN_FLOOR_MS = 250;
+const PROBE_AGAIN_FLOOR_MS = 250;
 /** A probe without an answer after this time is sent again: the call or the observation may be lost. */
 export const PROBE_LOST_MS = 20_000;
 /** Heartbeat interval of hosts whose cluster has an open run. */

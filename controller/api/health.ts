@@ -8,7 +8,7 @@ import { FLEET_SERVICE } from "../../shared/wire/fleet-client.ts";
 import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
 
 /** A lost lease shows within this time, well under the 3 s after which a standby takes over. */
-export const HEALTH_EVERY_MS = 500;
+const HEALTH_EVERY_MS = 500;
 
 /** Updates health now and until `signal` aborts. Never rejects. */
 export async function keepHealth(

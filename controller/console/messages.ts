@@ -3,7 +3,7 @@ import type { RunPhase } from "../../shared/wire/generated/muster/controller/v1/
 
 export type { Approval } from "../../shared/wire/generated/muster/controller/v1/Approval.ts";
 export type { Attention } from "../../shared/wire/generated/muster/controller/v1/Attention.ts";
-export type { BindingStatus } from "../../shared/wire/generated/muster/controller/v1/BindingStatus.ts";
+
 export type { Choice } from "../../shared/wire/generated/muster/controller/v1/Choice.ts";
 export type { ClusterStatus } from "../../shared/wire/generated/muster/controller/v1/ClusterStatus.ts";
 export type { Gate } from "../../shared/wire/generated/muster/controller/v1/Gate.ts";
@@ -13,7 +13,7 @@ export type { ListHostsResponse as Hosts } from "../../shared/wire/generated/mus
 export type { ListProductsResponse as Products } from "../../shared/wire/generated/muster/controller/v1/ListProductsResponse.ts";
 export type { ListRunsResponse as Runs } from "../../shared/wire/generated/muster/controller/v1/ListRunsResponse.ts";
 export type { LogEntry } from "../../shared/wire/generated/muster/controller/v1/LogEntry.ts";
-export type { NodeStatus } from "../../shared/wire/generated/muster/controller/v1/NodeStatus.ts";
+
 export type { OrderPlan } from "../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
 export type { Pause } from "../../shared/wire/generated/muster/controller/v1/Pause.ts";
 export type { Plan } from "../../shared/wire/generated/muster/controller/v1/Plan.ts";
@@ -24,7 +24,7 @@ export type { RunInfo } from "../../shared/wire/generated/muster/controller/v1/R
 export type { RunNode } from "../../shared/wire/generated/muster/controller/v1/RunNode.ts";
 export type { RunStep } from "../../shared/wire/generated/muster/controller/v1/RunStep.ts";
 export type { Status } from "../../shared/wire/generated/muster/controller/v1/Status.ts";
-export type { Usual } from "../../shared/wire/generated/muster/controller/v1/Usual.ts";
+
 export type { RunPhase };
 
 /** Who is logged in, and at which controller. */

@@ -9,7 +9,7 @@ export interface Rights {
   readonly clusters: readonly string[] | null;
 }
 
-export const includes = (role: Role, needed: Role): boolean => ROLES.indexOf(role) >= ROLES.indexOf(needed);
+const includes = (role: Role, needed: Role): boolean => ROLES.indexOf(role) >= ROLES.indexOf(needed);
 
 /** `cluster` null: the call concerns all clusters. */
 export function mayAct({ role, clusters }: Rights, needed: Role, cluster: string | null): boolean {

@@ -18,7 +18,7 @@ export const SNAPSHOT_STREAM = "MUSTER_SNAPSHOT";
 export const PULSE_STREAM = "MUSTER_PULSE";
 
 /** No limits, and nothing can be deleted from it. */
-export const journalStream = (replicas: 1 | 3): StreamShape => ({
+const journalStream = (replicas: 1 | 3): StreamShape => ({
   name: JOURNAL_STREAM,
   subjects: [ALL_JOURNAL, ALL_LEASES, ALL_MEMBERS],
   replicas,
@@ -45,7 +45,7 @@ export const stateStream = (replicas: 1 | 3): StreamShape => ({
 });
 
 /** Not in the journal's stream: the old ones may be dropped, and a controller of an earlier version does not know them. */
-export const snapshotStream = (replicas: 1 | 3): StreamShape => ({
+const snapshotStream = (replicas: 1 | 3): StreamShape => ({
   name: SNAPSHOT_STREAM,
   subjects: [ALL_SNAPSHOTS],
   replicas,

@@ -6,7 +6,7 @@ import { askerOf } from "../../shared/state/observation.ts";
 import type { ObservationStore } from "./observation-store.ts";
 
 /** Each start of a leader takes one epoch. A journal that lost its tail is some behind, never as many as this. */
-export const MOST_AHEAD = 1_000;
+const MOST_AHEAD = 1_000;
 
 /**
  * Counts only agents that follow this journal. `known`: the highest epoch of all other sources. Agents more than MOST_AHEAD beyond all others

@@ -22,7 +22,7 @@ export type StepNow =
   | { readonly is: "broken"; readonly run: StepRun; readonly how: "failed" | "aborted" }
   | { readonly is: "skipped"; readonly reason: string };
 
-export type OrderEffect =
+type OrderEffect =
   | { readonly do: "begin"; readonly step: number }
   | { readonly do: "append"; readonly event: OrderEventBody };
 

@@ -4,7 +4,7 @@ import type { PlanOptions } from "../plan/plan-types.ts";
 import type { OrderEvent } from "./order-events.ts";
 import type { OrderVerb, SequencedStep } from "./sequence.ts";
 
-export type OrderLife =
+type OrderLife =
   | { readonly is: "running" }
   | {
       readonly is: "paused";

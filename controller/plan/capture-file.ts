@@ -11,6 +11,7 @@ import { LIMITS } from "../../shared/limits.ts";
 
 const rawSchema = z.strictObject({ exit: z.int(), stdout: z.string(), stderr: z.string().default("") });
 
+/** @public Loaded by path in test/released/list-surface.ts. */
 export const captureSchema = z.strictObject({
   cluster: z.string().min(1),
   /** When it was taken, for display. */

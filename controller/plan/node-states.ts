@@ -85,7 +85,7 @@ export function goalOf(definition: Definition, part: Part): string | null {
 }
 
 /** The action of the procedure's first phase that acts. */
-export function actionOf(definition: Definition, part: Part): ActionDefinition | null {
+function actionOf(definition: Definition, part: Part): ActionDefinition | null {
   const procedure = definition.procedures[part];
   if (!procedure || !("phases" in procedure)) return null;
   const phase = procedure.phases.find((p) => phaseKind(p.do) === "act");

@@ -19,7 +19,7 @@ export interface RecordedCommand {
   readonly pid: number;
 }
 
-export interface RecordedHarm {
+interface RecordedHarm {
   readonly harm: string;
   readonly node: string;
   readonly message: string;

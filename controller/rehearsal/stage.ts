@@ -75,7 +75,7 @@ export interface Stage extends AsyncDisposable {
 }
 
 /** Every process of a stage has its directory in the command line. */
-export const STAGE_PREFIX = "muster-rehearsal-";
+const STAGE_PREFIX = "muster-rehearsal-";
 
 export async function setStage(options: StageOptions): Promise<Stage> {
   const dir = await mkdtemp(join(tmpdir(), STAGE_PREFIX));

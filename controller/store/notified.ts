@@ -26,7 +26,7 @@ export interface Notified {
 }
 
 /** What still needs a person after a week is told again. */
-export const REMEMBERED_MS = 7 * 24 * 3_600_000;
+const REMEMBERED_MS = 7 * 24 * 3_600_000;
 
 export function applyNotified(known: readonly Notified[], event: NotifiedEvent): readonly Notified[] {
   const { receiver, notice, event: about, atMs, over } = event;

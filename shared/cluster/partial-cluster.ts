@@ -10,7 +10,7 @@ export interface PartialCluster {
   readonly options: Readonly<Record<string, unknown>>;
 }
 
-export interface PartialNode {
+interface PartialNode {
   readonly name: string;
   readonly roles: readonly string[];
   readonly host: string;

@@ -19,7 +19,7 @@ const nodeName = z
   );
 const hostName = z.string().regex(/^[A-Za-z0-9]([A-Za-z0-9._-]{0,251}[A-Za-z0-9])?$/, "write a host name");
 
-export const nodeSchema = z.strictObject({
+const nodeSchema = z.strictObject({
   roles: z.array(z.string()).min(1, "name at least one role"),
   /** Host of the node's agent; the node's name if left out. */
   host: hostName.optional(),

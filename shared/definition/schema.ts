@@ -77,8 +77,6 @@ export type RuleDefinition = DefinitionFile["rules"][string];
 export type RollDefinition = z.infer<typeof rollSchema>;
 export type RequirementDefinition = DefinitionFile["requirements"][string];
 export type HeldDefinition = z.infer<typeof heldSchema>;
-export type ValueByHand = DefinitionFile["byHand"][string];
-export type NoteDefinition = DefinitionFile["notes"][string];
 export type OptionDefinition = DefinitionFile["options"][string];
 
 /** A loaded definition. */

@@ -3,10 +3,10 @@
  * nothing is split.
  */
 import { MusterError } from "../errors.ts";
-import { type OptionValues, type ResolvedOptions, resolveOptions, whole } from "./options.ts";
+import { type OptionValues, resolveOptions, whole } from "./options.ts";
 import type { ActionDefinition, Definition } from "./schema.ts";
 
-export { type OptionValues, type ResolvedOptions, resolveOptions };
+export { type OptionValues, resolveOptions };
 
 /** Placeholder values, as they appear in argv. */
 export type TemplateContext = Readonly<Record<string, string>>;

@@ -72,7 +72,7 @@ export async function serve(options: ServeOptions): Promise<Served> {
   return { address: local ? address : `${address.slice(0, address.lastIndexOf(":"))}:${port}`, health, closed };
 }
 
-export function bind(server: Server, address: string, credentials: ServerCredentials): Promise<number> {
+function bind(server: Server, address: string, credentials: ServerCredentials): Promise<number> {
   return new Promise((resolve, reject) => {
     server.bindAsync(address, credentials, (error, port) => (error ? reject(error) : resolve(port)));
   });

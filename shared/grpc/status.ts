@@ -7,7 +7,7 @@ import { InputError, MusterError, NotLeaderError } from "../errors.ts";
 /** Metadata key of the error code. */
 export const CODE_KEY = "muster-code";
 /** Metadata key of the remedy, for callers without the catalogue. */
-export const REMEDY_KEY = "muster-remedy";
+const REMEDY_KEY = "muster-remedy";
 /** Metadata key of the leading controller's address, if a standby rejected the call. */
 export const LEADER_KEY = "muster-leader";
 /** Metadata key of an InputError's problems, as JSON. */

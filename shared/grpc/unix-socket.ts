@@ -8,7 +8,7 @@ import { MusterError } from "../errors.ts";
 
 const PREFIX = "unix:";
 /** What the kernel's address structure holds, without the zero at its end. */
-export const MOST_PATH_BYTES = 107;
+const MOST_PATH_BYTES = 107;
 /** A listening process on the same host accepts at once. */
 const ANSWER_WITHIN_MS = 1_000;
 

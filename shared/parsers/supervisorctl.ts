@@ -12,7 +12,7 @@ export interface SupervisorStatus {
   readonly services: readonly SupervisedService[];
 }
 
-export interface SupervisedService {
+interface SupervisedService {
   /** `name`, or `group:name`. */
   readonly name: string;
   /** A state of Supervisor's own set, upper case; "UNKNOWN" for any other word. */

@@ -13,7 +13,7 @@ export interface Codec<Input, Output> {
 }
 
 /** The same shape as the generated types; change both together (test/setup/generate-types.ts). */
-export const SHAPE = { longs: Number, enums: String, defaults: true, arrays: true, objects: true, oneofs: true };
+const SHAPE = { longs: Number, enums: String, defaults: true, arrays: true, objects: true, oneofs: true };
 
 export const PROTO_FOLDER = new URL("../../proto/", import.meta.url);
 

@@ -29,12 +29,12 @@ export interface ShapeReport {
   readonly looksPerStep: number;
   readonly cpuMsPerStep: number;
 }
-export interface PhaseReport {
+interface PhaseReport {
   readonly ms: Figures;
   readonly floorMs: number;
   readonly ratio: number;
 }
-export interface ShareReport {
+interface ShareReport {
   /** Steps that were alone in their phase: nothing is queued, so this is purely the controller's share. Null if there are none. */
   readonly alone: (Parts & { readonly floorMs: number; readonly ratio: number }) | null;
   /** Steps of phases with several nodes: each also waits while the events of the others are journalled. Null if there are none. */

@@ -10,7 +10,7 @@
  */
 import type { TraceRecord } from "./trace-record.ts";
 
-export interface Share {
+interface Share {
   readonly phase: number;
   readonly node: string;
   readonly issueMs: number;
@@ -21,7 +21,7 @@ export interface Share {
   /** Execute leaving to its answer: the agent's ledger and the start. */
   readonly startMs: number;
 }
-export interface PhaseTime {
+interface PhaseTime {
   readonly phase: number;
   readonly steps: number;
   /** From the end of the phase before to its own. */

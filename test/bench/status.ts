@@ -11,7 +11,7 @@ import { BEAT_S, idleCluster, reportOf } from "./idle-fleet.ts";
 const CALLS = 16;
 
 /** CPU time of the first call, and the median of the later ones. */
-export interface CallTimes {
+interface CallTimes {
   readonly firstMs: number;
   readonly laterMs: number;
 }

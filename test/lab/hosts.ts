@@ -33,7 +33,7 @@ export interface Finished {
   readonly stderr: string;
 }
 
-export interface ExecOptions {
+interface ExecOptions {
   /** Fed to standard input. */
   readonly input?: string | Uint8Array;
   readonly deadlineMs?: number;

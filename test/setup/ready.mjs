@@ -162,6 +162,7 @@ function testStages() {
   if (namesFiles()) return [["vitest", "run", ...args]];
   return [
     ...CHECKS,
+    ["knip", "--no-progress"],
     // Tests start what hosts run, not the sources: half of the suite's time was spent on starting programs.
     ["node", "systemd/bundle.ts", PROGRAMS, "agent", "controller"],
     ["vitest", "run", ...args],

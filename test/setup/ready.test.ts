@@ -158,13 +158,14 @@ describe("what is run", () => {
   test("as the test is every check in its order, stopping at the first that fails", async () => {
     program("nats-server", "true");
     await ready(["muster"]); // installs
-    for (const check of ["tsc", "biome", "vitest"]) stage(check, 0);
+    for (const check of ["tsc", "biome", "knip", "vitest"]) stage(check, 0);
     entry("systemd/bundle.ts", "console.log('bundle', ...process.argv.slice(2))");
     const all = await ready(["test"]);
     expect(all.stdout.split("\n")).toEqual([
       "tsc --noEmit",
       "tsc --noEmit -p controller/console",
       "biome check .",
+      "knip --no-progress",
       `bundle ${join(project, ".tools/programs")} agent controller`,
       "vitest run",
     ]);
@@ -179,7 +180,7 @@ describe("what is run", () => {
   test("as the test continues without etcd and promtool, which a few tests need, and says what to do about it", async () => {
     program("nats-server", "true");
     await ready(["muster"]); // installs
-    for (const check of ["tsc", "biome", "vitest"]) stage(check, 0);
+    for (const check of ["tsc", "biome", "knip", "vitest"]) stage(check, 0);
     entry("systemd/bundle.ts", "");
     const { exitCode, stdout, stderr } = await ready(["test"]);
     expect({ exitCode, last: stdout.split("\n").at(-1) }).toEqual({ exitCode: 0, last: "vitest run" });
@@ -191,7 +192,7 @@ describe("what is run", () => {
   test("as the test gets the path of etcd", async () => {
     for (const server of ["nats-server", "etcd"]) program(server, "true");
     await ready(["muster"]); // installs
-    for (const check of ["tsc", "biome"]) stage(check, 0);
+    for (const check of ["tsc", "biome", "knip"]) stage(check, 0);
     entry("systemd/bundle.ts", "console.log(process.env.MUSTER_ETCD)");
     stage("vitest", 0);
     expect((await ready(["test"])).stdout).toContain(join(tools, "etcd"));

@@ -66,7 +66,7 @@ export const service = (name: string, state = "RUNNING", detail?: string) => ({
 export const services = (...rows: ReturnType<typeof service>[]) => ({ supervisor: "up", services: rows });
 
 const rollCall = { digest: atscale.digest, runner: "detached", user: { name: "atscale", exists: true } };
-export const MAY_RUN = {
+const MAY_RUN = {
   ...rollCall,
   actions: {
     stop: { ok: true, reason: "", argv: ["/opt/atscale/bin/atscale_stop"] },

@@ -4,7 +4,7 @@ import { createServer, type IncomingHttpHeaders } from "node:http";
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 
-export interface Arrived {
+interface Arrived {
   readonly path: string;
   readonly headers: IncomingHttpHeaders;
   readonly body: unknown;

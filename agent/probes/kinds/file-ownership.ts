@@ -11,7 +11,7 @@ import type { More } from "../capped-list.ts";
 import { type ProbeAnswer, seen, unknown } from "../probe-answer.ts";
 import type { ProbeDependencies } from "../probe-dependencies.ts";
 
-export interface FileOwnershipValue {
+interface FileOwnershipValue {
   /** Files of other owners: the first 20, and how many more. */
   readonly strangers: readonly (Stranger | More)[];
 }

@@ -13,7 +13,7 @@ import { readSecret } from "./secret.ts";
 import { explainTlsFailure, NEEDS_CERTIFICATE, readTlsOptions } from "./tls.ts";
 
 /** Invalid UTF-8 in the body becomes U+FFFD. */
-export interface HttpValue extends HttpBody {
+interface HttpValue extends HttpBody {
   /** Null if the connection was refused. */
   readonly status: number | null;
   readonly reachable: "yes" | "refused";

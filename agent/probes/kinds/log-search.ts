@@ -10,7 +10,7 @@ import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import { withoutSecrets } from "../../../shared/parsers/without-secrets.ts";
 import { type ProbeAnswer, seen, unknown } from "../probe-answer.ts";
 
-export interface LogSearchValue {
+interface LogSearchValue {
   readonly exists: boolean;
   /** `DEVICE:INODE`: a change means that the log was rotated. */
   readonly file: string | null;

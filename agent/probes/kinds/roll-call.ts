@@ -22,7 +22,7 @@ export interface RollCallValue {
   readonly user: { readonly name: string | null; readonly exists: boolean };
   readonly actions: Readonly<Record<string, ActionReadiness>>;
 }
-export interface ActionReadiness {
+interface ActionReadiness {
   readonly ok: boolean;
   /** The reasons; empty if ok. */
   readonly reason: string;

@@ -11,7 +11,7 @@ import { type Connect, Refused, type SqlConnection, type SqlServer } from "./sql
 import { explainTlsFailure } from "./tls.ts";
 
 /** A row by its column names in lower case. */
-export type SqlRow = Readonly<Record<string, string | number | boolean | null>>;
+type SqlRow = Readonly<Record<string, string | number | boolean | null>>;
 /** Rows by statement name. `failed` says why a statement has none; an expression that reads those rows is unknown. */
 export type SqlValue = Readonly<Record<string, readonly SqlRow[] | Readonly<Record<string, string>>>>;
 

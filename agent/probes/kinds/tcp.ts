@@ -6,8 +6,8 @@ import { createConnection, type Socket } from "node:net";
 import type { Listeners } from "../listening-ports.ts";
 import { type ProbeAnswer, seen } from "../probe-answer.ts";
 
-export type PortState = "open" | "closed" | "unknown";
-export interface PortsValue {
+type PortState = "open" | "closed" | "unknown";
+interface PortsValue {
   readonly ports: readonly { readonly port: number; readonly state: PortState; readonly reason?: string }[];
 }
 interface Target {

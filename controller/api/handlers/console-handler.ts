@@ -4,7 +4,7 @@ import { unary } from "../../../shared/grpc/handlers.ts";
 import type { FleetHandlers } from "../../../shared/wire/generated/muster/controller/v1/Fleet.ts";
 
 /** Who opens the console: admission has written all of it. */
-export interface ConsoleUser {
+interface ConsoleUser {
   readonly who: string;
   /** URI and key of the caller's certificate; empty for root on this host. */
   readonly identity: string;

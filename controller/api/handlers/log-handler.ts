@@ -14,7 +14,7 @@ import { stateOf } from "../messages/run-message.ts";
 import { entriesOf, followLog } from "./follow-log.ts";
 
 /** Keeps a page well below the message size limit, even if every command failed and printed a lot. */
-export const ENTRIES_LISTED = 500;
+const ENTRIES_LISTED = 500;
 
 export function logCalls(context: ApiContext): Pick<FleetHandlers, "GetLog" | "WatchLog" | "ExportJournal"> {
   const { orchestrator, onFault } = context;

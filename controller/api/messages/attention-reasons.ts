@@ -1,5 +1,5 @@
 /** What kind of matter needs a person. Alerts and scripts go by it, so it never changes. */
-export const ATTENTION_REASONS = [
+const ATTENTION_REASONS = [
   "run-paused",
   "order-paused",
   "approval-waiting",

@@ -25,7 +25,7 @@ import { rolesChanged } from "./role-changes.ts";
 import { type StepViewInput, stepViews } from "./step-message.ts";
 
 /** How many lines of a failed command's output a pause shows. */
-export const OUTPUT_LINES = 20;
+const OUTPUT_LINES = 20;
 
 export interface Moment {
   /** Monotonic milliseconds, the clock of the fleet. */

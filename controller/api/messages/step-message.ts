@@ -45,7 +45,7 @@ const activeIn = memoizeLast(({ state, steps, plan }: RunPhase): ReadonlySet<str
   return new Set(serial ? unfinished.slice(0, 1) : unfinished);
 });
 
-export function outcomeOf(ended: Ended): string {
+function outcomeOf(ended: Ended): string {
   switch (ended.outcome) {
     case "exited":
       return `exited ${ended.code}`;

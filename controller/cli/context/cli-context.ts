@@ -17,7 +17,7 @@ export interface CliContext {
 export type RunCommand = (command: Command, verb: (context: CliContext) => Promise<number>) => Promise<void>;
 
 /** Builds the command's context, runs the command and returns its exit code. */
-export type Perform = (settings: Settings, command: (context: CliContext) => Promise<number>) => Promise<number>;
+type Perform = (settings: Settings, command: (context: CliContext) => Promise<number>) => Promise<number>;
 
 /** Runs one command line and returns its exit code. Given to commands that run others, which cannot import it. */
 export type RunCommandLine = (words: readonly string[], terminal: Terminal, perform: Perform) => Promise<number>;

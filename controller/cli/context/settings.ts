@@ -6,7 +6,7 @@ import type { TlsConfig } from "../../../shared/config/parts.ts";
 import { readLogin } from "../login-files.ts";
 import { UsageError } from "./usage-error.ts";
 
-export type Output = "table" | "json" | "runbook" | "markdown" | "wide";
+type Output = "table" | "json" | "runbook" | "markdown" | "wide";
 
 export interface Settings {
   /** HOST:PORT of the controller. */
@@ -16,7 +16,7 @@ export interface Settings {
 }
 
 /** Where root on the controller's host is always let in. */
-export const DEFAULT_CONTROLLER = "unix:/run/muster/controller/api.sock";
+const DEFAULT_CONTROLLER = "unix:/run/muster/controller/api.sock";
 
 type Env = Readonly<Record<string, string | undefined>>;
 interface Flags {

@@ -8,7 +8,7 @@ import { paint, type TextStyle } from "../output/text/style.ts";
 import { wrap, wrapUnder } from "../output/text/wrap.ts";
 import type { Evidence } from "./save-evidence.ts";
 
-export type Result = "done" | "paused" | "failed" | "aborted" | "refused";
+type Result = "done" | "paused" | "failed" | "aborted" | "refused";
 
 export interface RehearsalResult {
   readonly verb: string;

@@ -32,7 +32,7 @@ import { stopOnSignals } from "./signals.ts";
 /** Makes the simulated time of a rehearsal reproducible. */
 const SEED = 1;
 /** `--fault list` lists the known faults. */
-export const LIST = "list";
+const LIST = "list";
 
 /** Returns the exit code. Throws InputError and UsageError before anything starts. */
 export async function rehearse(

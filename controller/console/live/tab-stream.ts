@@ -13,7 +13,7 @@ export interface Source {
 }
 
 /** The controller sends something each second: after this long the connection is dead, whatever the browser thinks. */
-export const STALE_MS = 10_000;
+const STALE_MS = 10_000;
 const FIRST_RETRY_MS = 1_000;
 const MOST_RETRY_MS = 5_000;
 

@@ -48,7 +48,7 @@ const WORDS: Readonly<Record<string, string>> = {
 };
 
 export const toneOf = (state: string): Tone => TONES[state]?.[0] ?? "unknown";
-export const wordOf = (state: string): string => WORDS[state] ?? state;
+const wordOf = (state: string): string => WORDS[state] ?? state;
 
 export function State({ is }: { readonly is: string }) {
   const [tone, sign] = TONES[is] ?? ["unknown", "?"];

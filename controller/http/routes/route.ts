@@ -26,7 +26,7 @@ export interface RequestContext {
   header(name: string): string;
 }
 
-export interface Reply {
+interface Reply {
   readonly status: number;
   /** Becomes JSON, unless the headers say what it is. */
   readonly body: unknown;
@@ -65,11 +65,11 @@ export interface Route {
 }
 
 /** The names in a path's braces. */
-export type PathNames<Path extends string> = Path extends `${string}{${infer Name}}${infer Rest}`
+type PathNames<Path extends string> = Path extends `${string}{${infer Name}}${infer Rest}`
   ? Name | PathNames<Rest>
   : never;
 
-export type InputOf<Path extends string, Query extends z.ZodObject, Body extends z.ZodObject | null> = Readonly<
+type InputOf<Path extends string, Query extends z.ZodObject, Body extends z.ZodObject | null> = Readonly<
   Record<PathNames<Path>, string>
 > &
   z.infer<Query> &

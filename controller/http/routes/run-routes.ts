@@ -7,7 +7,7 @@ import { callRoute, type Route } from "./route.ts";
 /** More would only be asked by mistake: each older run is read from the journal. */
 const MOST_RUNS = 500;
 
-export const steps = z
+const steps = z
   .enum(["", "exceptions"])
   .default("")
   .describe("exceptions: of each phase only the steps that need attention, at most 20, and how many have which state.");

@@ -11,12 +11,12 @@ import type { FactEvent } from "../../run/model/facts.ts";
  * Records a binding again after this time even if it did not change. One event a day per binding keeps the journal
  * short.
  */
-export const RECORDED_AGAIN_MS = 24 * 3_600_000;
+const RECORDED_AGAIN_MS = 24 * 3_600_000;
 /**
  * When a binding is no longer observed, records its last observation if it differs by this much, so that a flaky
  * listing writes little.
  */
-export const LAST_SEEN_WORTH_MS = 10 * 60_000;
+const LAST_SEEN_WORTH_MS = 10 * 60_000;
 
 /** `lastSeen`: by binding, when this controller last observed the recorded value. Updated here. */
 export function bindingChanges(

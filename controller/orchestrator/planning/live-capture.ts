@@ -12,7 +12,7 @@ export interface CapturedNode {
   readonly probes: readonly CapturedProbe[];
 }
 
-export interface CapturedProbe {
+interface CapturedProbe {
   readonly probe: string;
   readonly output: RawOutput | { readonly missing: string };
 }

@@ -53,7 +53,7 @@ export function ruleNodes({ request, acted, boundNodes }: RuleInput, rule: RuleD
 }
 
 /** Declarations and options come from the file. Everything else must be observed. */
-export function readsFileOnly({ passes, agree }: RuleDefinition): boolean {
+function readsFileOnly({ passes, agree }: RuleDefinition): boolean {
   return [...freeNames(passes ?? agree ?? "true")].every((name) => name === "node" || name === "option");
 }
 

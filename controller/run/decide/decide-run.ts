@@ -18,7 +18,7 @@ import { reverify } from "./reverify.ts";
 import { watching } from "./timers.ts";
 
 /** An agent that restarts is back well within this time. After it, a person should check the host. */
-export const SETTLE_WITHIN_MS = 60_000;
+const SETTLE_WITHIN_MS = 60_000;
 
 export function decide(run: Run, input: DecisionInput): Decision {
   const decision = decideNext(run, input);

@@ -28,7 +28,7 @@ export interface Timers {
   readonly rulesSinceMs: number | null;
 }
 
-export interface StepWait {
+interface StepWait {
   readonly wait: string;
   /** Monotonic milliseconds. */
   readonly sinceMs: number;
@@ -44,7 +44,7 @@ export interface Movement {
   readonly flaps: number;
 }
 
-export interface Steady {
+interface Steady {
   /** Number of consecutive different observations that met the goal. */
   readonly observations: number;
   readonly lastReadings: string;

@@ -17,7 +17,7 @@ export interface TypicalDuration {
 }
 
 /** Older runs had other hosts and other data. */
-export const RUNS_COUNTED = 10;
+const RUNS_COUNTED = 10;
 
 /** Null without comparable runs. Runs with pauses are ignored, because they measure people. */
 export function typicalDuration(plan: Plan, earlier: readonly RunOutline[]): TypicalDuration | null {

@@ -96,14 +96,14 @@ export interface Achieved {
   readonly phase: number;
 }
 
-export interface DeadHost {
+interface DeadHost {
   readonly who: string;
   readonly reason: string;
   readonly atMs: number;
 }
 
 /** How long ago the last command was issued, across controllers and pauses. */
-export interface Waited {
+interface Waited {
   /** Wall time of the controller that issued it. Null before the first. */
   readonly issuedAtMs: number | null;
   /**

@@ -8,7 +8,7 @@
 import { files } from "../files.ts";
 
 /** Exit code of a command whose world is gone; EX_SOFTWARE of sysexits. */
-export const WORLD_GONE_EXIT = 70;
+const WORLD_GONE_EXIT = 70;
 /** Exit code of a command whose question was not answered with yes. */
 const NO_ANSWER_EXIT = 1;
 /** Separators of fields and records. */

@@ -14,7 +14,7 @@ export interface Peer {
   /** Writes its files; returns the command line and environment of the restart. */
   prepare(work: SshWork): Promise<PeerCommand>;
 }
-export interface SshWork {
+interface SshWork {
   /** An empty folder. */
   readonly dir: string;
   /** For `ssh -F`. */

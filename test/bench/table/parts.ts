@@ -24,15 +24,7 @@ export type PartName = keyof Parts;
 /** A part that could not be measured has only the reason. */
 export type Measured = { readonly [Name in PartName]: { readonly value: Parts[Name] } | { readonly failed: string } };
 
-export const PART_NAMES: readonly PartName[] = [
-  "installed",
-  "few",
-  "many",
-  "memory",
-  "takeover",
-  "status",
-  "decisions",
-];
+const PART_NAMES: readonly PartName[] = ["installed", "few", "many", "memory", "takeover", "status", "decisions"];
 
 const WITHIN_MS = 5 * 60_000;
 const program = fileURLToPath(new URL("measure-part.ts", import.meta.url));

@@ -46,7 +46,7 @@ export function servedEach(): AtServer {
   return at;
 }
 
-export type Unary = {
+type Unary = {
   [M in keyof FakeMethods]: (request: object) => Promise<FakeMethods[M]>;
 };
 interface FakeMethods {

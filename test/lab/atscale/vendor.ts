@@ -22,7 +22,7 @@ export async function start(hosts: Hosts, ...named: readonly Host[]): Promise<vo
   await Promise.all(named.map((host) => asAtScale(hosts, host, `${ROOT}/bin/atscale_start`)));
 }
 
-export function patronictl(hosts: Hosts, engine: Engine, words: string): Promise<Finished> {
+function patronictl(hosts: Hosts, engine: Engine, words: string): Promise<Finished> {
   return asAtScale(hosts, engine, `${PATRONICTL} ${words}`);
 }
 

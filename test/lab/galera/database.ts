@@ -102,7 +102,7 @@ async function startFrom(hosts: Hosts, first: string): Promise<void> {
 }
 
 /** As galera_recovery says, which a start of the unit asks too; -1 without data. */
-export async function recoverSeqno(hosts: Hosts, host: string): Promise<number> {
+async function recoverSeqno(hosts: Hosts, host: string): Promise<number> {
   const { stdout } = await hosts.exec(host, ["su", "-s", "/bin/sh", "mysql", "-c", "galera_recovery"], LONG);
   return Number.parseInt(stdout.split(":")[1] ?? "-1", 10);
 }

@@ -16,7 +16,7 @@ export interface AgentFlaws {
 }
 
 /** What a controller's bug may know about its controller. */
-export interface Innards {
+interface Innards {
   readonly wall: () => number;
   /** Sends a command like a run executor. */
   readonly orders: (id: string, node: string, action: string) => Promise<unknown>;
@@ -47,7 +47,7 @@ export interface Flaws {
 
 const same = <T>(value: T): T => value;
 
-export const soundAgent: AgentFlaws = { ledger: same, fence: same };
+const soundAgent: AgentFlaws = { ledger: same, fence: same };
 export const soundController: ControllerFlaws = {
   ...{ journal: same, agents: same, lease: same, office: same, think: undefined },
   observation: (observation, retained) => ({ observation, retained }),

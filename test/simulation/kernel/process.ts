@@ -94,4 +94,4 @@ export class SimProcess {
   }
 }
 
-export const never = <T>() => new Promise<T>(() => undefined);
+const never = <T>() => new Promise<T>(() => undefined);

@@ -41,7 +41,7 @@ export interface EtcdLab extends AsyncDisposable {
   events(run: string): Promise<Record<string, unknown>[]>;
 }
 
-export interface LabOptions {
+interface LabOptions {
   readonly overrides?: string[];
   readonly without?: string[];
   readonly nodes?: string[];

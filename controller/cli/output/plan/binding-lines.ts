@@ -14,7 +14,7 @@ const lead = ({ title, name }: Binding) => `${title || capital(name)}  `.padEnd(
 export const LABEL = 11;
 
 /** "bi-02 TL 3 · bi-03 replica running TL 3 lag 0 MB · maintenance off · bi-02 and bi-03 agree (checked 1.8 s ago)" */
-export function bindingText({ node, standing, detail, ageMs, by, rows, about }: Binding): string {
+function bindingText({ node, standing, detail, ageMs, by, rows, about }: Binding): string {
   const boundNode = [node || "?", detail].filter((part) => part !== "").join(" ");
   const others = rows.filter((row) => row.node !== node).map((row) => `${row.node} ${row.says}`);
   return joinParts([boundNode, ...others, about, known(standing, by, ageMs)]);

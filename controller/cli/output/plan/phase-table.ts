@@ -89,7 +89,7 @@ function rememberedAt(plan: Plan, phase: Phase): string {
   return `; remembered: ${[binding.node, binding.detail].filter((part) => part !== "").join(", ")}`;
 }
 
-export function together(phase: Phase): string {
+function together(phase: Phase): string {
   if (phase.mode !== "parallel") return "one at a time";
   return phase.staggerSeconds > 0 ? `together, ${phase.staggerSeconds} s apart` : "all together";
 }

@@ -19,12 +19,12 @@ export interface RunOrOrder {
   explain(wallMs: number, style: TextStyle): string;
 }
 
-export interface LiveMoment extends TreeMoment {
+interface LiveMoment extends TreeMoment {
   /** Now. */
   readonly wallMs: number;
 }
 
-export interface ProgressLine {
+interface ProgressLine {
   /** Changes only when something happened, not with ages: the line is then printed again. */
   readonly key: string;
   readonly text: string;

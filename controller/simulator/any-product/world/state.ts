@@ -2,7 +2,6 @@
  * The complete state of a simulated cluster of any product. Times are simulated milliseconds since the world began.
  */
 import type { DefinitionFile } from "../../../../shared/definition/schema.ts";
-import type { Call } from "../../model.ts";
 import type { Scene as AnyScene } from "../../world/scene.ts";
 import { type AnyWorld, beginState } from "../../world/state.ts";
 import { goalsAtFirst } from "./goals.ts";
@@ -42,7 +41,6 @@ export type Due =
   | { readonly kind: "elects" };
 
 export type Scene = AnyScene<World>;
-export type { Call };
 
 export function beginWorld(setup: Setup): World {
   const reached = goalsAtFirst(setup.definition, setup.start);

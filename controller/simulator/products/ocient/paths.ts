@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { sysroot } from "../../files.ts";
 
 /** The paths in the definition's defaults; if a cluster has other ones, a link leads here. */
-export const COMMANDS = {
+const COMMANDS = {
   systemctl: "usr/bin/systemctl",
   pyocient: "usr/local/bin/pyocient",
   ps: "usr/bin/ps",

@@ -7,7 +7,7 @@ import type { DataRow } from "../../../parsers/rows.ts";
 import type { RawOutput } from "../../../state/observation.ts";
 import { readRows } from "./rows.ts";
 
-export interface RunningQuery {
+interface RunningQuery {
   /** The id for CANCEL and KILL; null if no column has it. */
   readonly id: string | null;
   readonly user: string | null;

@@ -11,7 +11,7 @@ import { jsonRows } from "./json-rows.ts";
 import { readRuledTable } from "./ruled-table.ts";
 import { squashed, textOf } from "./words.ts";
 
-export interface ListedDatabase {
+interface ListedDatabase {
   readonly name: string;
   /** Slaves are replicas. "unknown" for any other word; null if the cell is empty or NULL, or the column is missing. */
   readonly role: "master" | "replica" | "reference" | "orphan" | "unknown" | null;

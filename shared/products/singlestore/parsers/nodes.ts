@@ -11,7 +11,7 @@ import { jsonRows } from "./json-rows.ts";
 import { readRuledTable } from "./ruled-table.ts";
 import { squashed, textOf } from "./words.ts";
 
-export interface ListedNode {
+interface ListedNode {
   /** Its MemSQL ID as printed: 40 hexadecimal digits; tables show the first 10. */
   readonly id: string;
   /** "unknown" for any other word. A stopped node may show no role, because the tool learns it by connecting. */

@@ -6,7 +6,7 @@ import { onTestFinished } from "vitest";
 /** Column types with MySQL's numbers. */
 export const TYPE = { longlong: 8, datetime: 12, varchar: 253, blob: 252, double: 5 } as const;
 
-export interface Answered {
+interface Answered {
   /** Name, type and, for a blob, 63 as its character set. */
   readonly columns: readonly { readonly name: string; readonly type: number; readonly binary?: boolean }[];
   readonly rows: readonly (readonly (string | null)[])[];

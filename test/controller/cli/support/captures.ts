@@ -17,7 +17,7 @@ export const raw = (stdout: string, exit = 0): Raw => ({ exit, stdout, stderr: "
 const services = (...names: string[]) =>
   raw(names.map((name, i) => `${name} RUNNING pid ${100 + i}, uptime 1 day, 0:01:38\n`).join(""));
 
-export const listing = (leader: string, replica: string) =>
+const listing = (leader: string, replica: string) =>
   raw(
     [
       "+ Cluster: atscale_postgres14_cluster (7121824910042921340) --+----+-----------+",

@@ -1,12 +1,7 @@
-/**
- * Reads and changes the working copy of a world during one step.
- */
-import type { Effect } from "../../../model.ts";
 import { type Scene as AnyScene, hostOf } from "../../../world/scene.ts";
 import type { Postgres, Service, World } from "./state.ts";
 
 export { emit, endCall, harm, hostOf, say, schedule } from "../../../world/scene.ts";
-export type { Effect };
 
 export type Scene = AnyScene<World>;
 

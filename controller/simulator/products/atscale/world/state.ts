@@ -98,7 +98,7 @@ export interface Postgres {
 }
 
 /** Patroni's data in Consul. */
-export interface Store {
+interface Store {
   leader: string | null;
   lastLeader: string;
   leaderlessSinceMs: number;

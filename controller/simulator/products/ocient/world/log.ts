@@ -6,7 +6,7 @@ import { hostOf, type Scene } from "./scene.ts";
 import type { World } from "./state.ts";
 import { RUNNING_FOR_MS } from "./timings.ts";
 
-export const READY_TEXT = "rolehostd successfully started";
+const READY_TEXT = "rolehostd successfully started";
 
 export function log(scene: Scene, node: string, ...lines: readonly (readonly [source: string, message: string])[]) {
   const text = lines.map(([source, message]) => lineOf(scene.world, scene.world.nowMs, source, message)).join("");

@@ -42,7 +42,7 @@ export function initialised(scene: Scene, { node, run }: DueOf<"initialised">): 
   considerJoining(scene);
 }
 
-export function considerJoining(scene: Scene): void {
+function considerJoining(scene: Scene): void {
   const waits = Object.values(scene.world.hosts).some(({ daemon }) => daemon === "waiting");
   if (waits && hasQuorum(scene.world)) schedule(scene, QUORUM_FORMS_MS, { kind: "quorum-forms" });
 }

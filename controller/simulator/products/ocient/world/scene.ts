@@ -5,8 +5,7 @@ import type { Effect } from "../../../model.ts";
 import { type Scene as AnyScene, hostOf } from "../../../world/scene.ts";
 import type { Role, Unit, UnitName, World } from "./state.ts";
 
-export { emit, endCall, harm, hostOf, say, schedule } from "../../../world/scene.ts";
-export type { Effect };
+export { endCall, harm, hostOf, say, schedule } from "../../../world/scene.ts";
 
 /** Effects of this product only: rolehostd writes its log, or the log is rotated. */
 export type LogEffect =
@@ -20,7 +19,7 @@ export type Scene = AnyScene<World, Effect | LogEffect>;
 /** Null if the host has no such unit. */
 export const unitOf = (world: World, node: string, name: UnitName): Unit | null => hostOf(world, node).units[name];
 
-export const rolesOf = (world: World, node: string): readonly Role[] => world.setup.nodes[node]?.roles ?? [];
+const rolesOf = (world: World, node: string): readonly Role[] => world.setup.nodes[node]?.roles ?? [];
 
 export const hasRole = (world: World, node: string, role: Role) => rolesOf(world, node).includes(role);
 

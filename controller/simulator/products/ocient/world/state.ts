@@ -99,7 +99,7 @@ export interface Query {
 }
 
 /** A pipeline, the newer way of loading. */
-export interface Pipeline {
+interface Pipeline {
   readonly name: string;
   /** The loader that is running it. */
   readonly node: string;

@@ -122,7 +122,7 @@ const readsTable = (statement: Statement) => statement.kind === "select";
 const foundationOnline = (world: World) =>
   nodesWith(world, "foundation").some((node) => hostOf(world, node).daemon === "ready");
 
-export const changesState = ({ kind }: Statement) => kind === "end-query" || kind === "pipeline";
+const changesState = ({ kind }: Statement) => kind === "end-query" || kind === "pipeline";
 
 /** Its exit code. */
 function print(scene: Scene, call: Call, asked: Sql, result: Result): number {

@@ -9,7 +9,7 @@ import { hasRole, hostOf, isAlive, isQuiescing, isReady } from "./scene.ts";
 import { type SegmentStatus, segmentStatus } from "./segments.ts";
 import type { Host, Unit, World } from "./state.ts";
 
-export interface NodeSummary {
+interface NodeSummary {
   /** rolehostd has joined the system. */
   readonly ready: boolean;
   /** No process of the product runs there. */

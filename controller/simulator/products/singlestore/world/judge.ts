@@ -8,25 +8,6 @@ import { harm, nodeOf, type Scene } from "./scene.ts";
 import type { World } from "./state.ts";
 import { aggregatorsOf, isLeaf, leavesOf, roleNow } from "./topology.ts";
 
-/** Every harm with its meaning. */
-export const harms: Readonly<Record<string, string>> = {
-  repeated: "a stop of a node that is stopping or stopped, or a start of one that is starting or running",
-  "crossed-commands": "a start while the same node's stop is under way, or memsqld still lingers",
-  "leaf-stopped-under-aggregator":
-    "a leaf was stopped while an aggregator ran (the master goes first, then the children)",
-  "child-stopped-under-master": "a child aggregator was stopped while the master ran (the master goes first)",
-  "child-started-before-leaves-recovered": "a child aggregator was started before every leaf had recovered",
-  "master-started-before-leaves-recovered": "the master was started before every leaf had recovered",
-  "master-started-before-children": "the master was started before every child aggregator ran (the master comes last)",
-  forced: "--force was used: unreachable hosts are skipped in silence",
-  "moved-while-unsettled": "ATTACH, DETACH, REBALANCE or RESTORE was issued while a node was offline or recovering",
-  "last-copy-detached": "a leaf was detached that held the last online copy of a partition",
-  election: "another aggregator was elected Master because the Master went away under consensus_enabled",
-  failover: "replicas were promoted because a leaf went away from under the Master",
-  "database-offline": "partitions without a replica went offline from under the Master",
-  killed: "memsqld was killed, not stopped",
-};
-
 export function judgeStop(scene: Scene, node: string): void {
   const { world } = scene;
   const { phase } = nodeOf(world, node);

@@ -9,7 +9,7 @@ import type { Node, World } from "./state.ts";
 export { emit, endCall, harm, schedule } from "../../../world/scene.ts";
 
 /** What the shell performs, in order. */
-export type Effect = CommonEffect | OwnEffect;
+type Effect = CommonEffect | OwnEffect;
 
 export type OwnEffect =
   | { readonly type: "answered"; readonly call: string; readonly answer: SqlAnswer }

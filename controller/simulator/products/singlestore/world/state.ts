@@ -78,7 +78,7 @@ export interface Node {
 }
 
 /** A leaf's state for one of its partitions; `off` while its node does not run. */
-export type CopyState = "off" | "recovering" | "pending" | "transition" | "online" | "replicating" | "unrecoverable";
+type CopyState = "off" | "recovering" | "pending" | "transition" | "online" | "replicating" | "unrecoverable";
 
 export interface Copy {
   state: CopyState;
@@ -100,7 +100,7 @@ export interface Metadata {
   moved: number;
 }
 
-export type LeafState = "online" | "offline" | "attaching" | "detached";
+type LeafState = "online" | "offline" | "attaching" | "detached";
 
 export interface Partition {
   readonly database: string;

@@ -11,8 +11,6 @@ export const SNAPSHOT_MS = [4_000, 9_000] as const;
 
 /** From the start command until memsqld accepts connections. */
 export const CONNECTABLE_MS = [3_000, 6_000] as const;
-/** From there until recovery reports its progress. */
-export const RECOVERY_BEGINS_MS = 500;
 /** start-node gives up on a node that accepts no connections after this. */
 export const START_GIVES_UP_MS = 60_000;
 export const STOP_MS = [5_000, 12_000] as const;

@@ -20,7 +20,7 @@ const node = (role: NodeSetup["role"], digit: string, host: string, last: number
 });
 
 /** Two aggregators and two pairs of leaves; l3 and l4 share a host. */
-export const standardSetup: Setup = {
+const standardSetup: Setup = {
   cluster: "dwh",
   seed: 1,
   nodes: {
