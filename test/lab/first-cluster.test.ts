@@ -42,7 +42,9 @@ describeOnRealHosts("the first cluster, by its page", () => {
     if (desk) await rm(desk, { recursive: true, force: true });
   });
 
-  test("leads from nothing to a plan, a stop and a start, every command of it", { timeout: 2 * BLOCK_WITHIN_MS }, async () => {
+  test("leads from nothing to a plan, a stop and a start, every command of it", {
+    timeout: 2 * BLOCK_WITHIN_MS,
+  }, async () => {
     const said = new Map<string, string>();
     for (const block of await page()) {
       const isHosts = block.text.startsWith("muster hosts");
