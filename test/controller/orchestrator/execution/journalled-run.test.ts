@@ -73,3 +73,17 @@ test("nothing is written after an event that another controller has written", as
   await expect(appended).rejects.toMatchObject({ code: "lease-lost" });
   expect([writes.length, failed]).toEqual([1, ["failed"]]);
 });
+
+test("an append waits for what was noted during an earlier write, so that no event is written twice", async () => {
+  const { run, writes } = rig();
+  run.note([began]);
+  run.writeBehind();
+  run.note([seen]);
+  const appended = run.append([ended]);
+  for (const write of writes) {
+    write.answer("written");
+    await turn();
+  }
+  await appended;
+  expect(writes.flatMap(({ types }) => types)).toEqual(["phase-began", "step-seen", "phase-ended"]);
+});
