@@ -4,7 +4,6 @@
  * The agent must never start or stop anything of a database by its own decision.
  */
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
-import { BOOT_ID_FILE } from "../shared/boot-id.ts";
 import { connect } from "../shared/bus/nats.ts";
 import { type Clock, compressedClock, systemClock } from "../shared/clock.ts";
 import type { AgentConfig } from "../shared/config/agent.ts";
@@ -14,6 +13,7 @@ import { serve } from "../shared/grpc/server.ts";
 import { natsOf } from "../shared/identity/nats-servers.ts";
 import { ownCertificates } from "../shared/identity/own-certificates.ts";
 import type { Logger } from "../shared/log.ts";
+import { BOOT_ID_FILE } from "../shared/proc-stat.ts";
 import { followProducts, readStamps } from "../shared/products/follow-products.ts";
 import { KeptDefinitions } from "../shared/products/kept-definitions.ts";
 import { loadProducts } from "../shared/products/load-products.ts";

@@ -3,6 +3,9 @@
  */
 import { readFileSync } from "node:fs";
 
+/** The kernel's id of this boot. */
+export const BOOT_ID_FILE = "/proc/sys/kernel/random/boot_id";
+
 export interface ProcStat {
   /** The kernel's name for it, at most 15 bytes. */
   readonly name: string;

@@ -4,6 +4,7 @@
  */
 import { closeSync, lstatSync, openSync, readlinkSync, readSync, type Stats } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { describeError } from "../../shared/text.ts";
 import { inCommandPath } from "./may-execute.ts";
 
 /** Whether this agent runs as root. */
@@ -16,7 +17,7 @@ export function whyUnsafeForRoot(file: string): string | null {
   } catch (error) {
     const { code, path } = error as NodeJS.ErrnoException;
     if (code === "ENOENT" || code === "ENOTDIR") return `${path} is not there`;
-    return `whether root alone can write ${file} is unknown: ${error instanceof Error ? error.message : error}`;
+    return `whether root alone can write ${file} is unknown: ${describeError(error)}`;
   }
 }
 

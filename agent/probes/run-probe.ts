@@ -8,6 +8,7 @@ import type { Definition, ProbeDefinition } from "../../shared/definition/schema
 import { resolveTemplate, templateContext } from "../../shared/definition/template.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { isIntrusive } from "../../shared/state/intrusive-probe.ts";
+import { describeError } from "../../shared/text.ts";
 import { nodeDefinition } from "../node-definition.ts";
 import type { NodeRef } from "../node-ref.ts";
 import { optionsHere } from "../options-here.ts";
@@ -39,7 +40,7 @@ export async function runProbe(
     // The agent answers: a plan must not take it as silent.
     if (name === ROLL_CALL && error instanceof MusterError)
       return { yields: seen(noneReady(definition, dependencies.runner, error.message)) };
-    return no(error instanceof Error ? error.message : String(error));
+    return no(describeError(error));
   }
 }
 

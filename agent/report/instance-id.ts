@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { BOOT_ID_FILE } from "../../shared/boot-id.ts";
+import { BOOT_ID_FILE } from "../../shared/proc-stat.ts";
 import type { AgentInstance } from "./report-types.ts";
 
 /** Identifies one process lifetime of the agent. A restart changes `start`; a reboot changes both. */

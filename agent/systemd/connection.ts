@@ -3,6 +3,7 @@
  */
 import type { EventEmitter } from "node:events";
 import { DBusError, Message, type MessageBus, type MessageLike, systemBus } from "@jellybrick/dbus-next";
+import { describeError } from "../../shared/text.ts";
 
 /** systemd answers in milliseconds. If it is stopped or reloads a thousand units, a command must not wait forever. */
 const CALL_MS = 10_000;
@@ -45,7 +46,7 @@ export class Connection {
       live = await opening;
     } catch (error) {
       if (this.#live === opening) this.#live = null;
-      throw new BusAway(`cannot reach the system bus: ${text(error)}`, { cause: error });
+      throw new BusAway(`cannot reach the system bus: ${describeError(error)}`, { cause: error });
     }
     try {
       return await call(live.bus, message, live.broken);
@@ -105,7 +106,7 @@ async function call(bus: MessageBus, message: MessageLike, broken: Promise<never
     return reply;
   } catch (error) {
     if (error instanceof DBusError && !UNANSWERED.has(error.type)) throw error;
-    throw new ReplyLost(text(error), { cause: error });
+    throw new ReplyLost(describeError(error), { cause: error });
   }
 }
 
@@ -126,5 +127,3 @@ async function within<T>(work: Promise<T>): Promise<T> {
     clearTimeout(timer);
   }
 }
-
-const text = (error: unknown) => (error instanceof Error ? error.message : String(error));

@@ -2,6 +2,7 @@
  * Talks to systemd over D-Bus: org.freedesktop.systemd1.Manager and the properties of units.
  */
 import { type Message, type MessageBus, type MessageLike, Variant } from "@jellybrick/dbus-next";
+import { describeError } from "../../shared/text.ts";
 import { BusAway, Connection, DBusError } from "./connection.ts";
 import type { StartReply, TransientUnit, UnitManager, UnitState } from "./manager.ts";
 import { MANAGER, SYSTEMD } from "./names.ts";
@@ -72,7 +73,7 @@ async function startTransient(
     await manager("StartTransientUnit", "ssa(sv)a(sa(sv))", [name, "fail", properties(unit, version), []]);
     return { reply: "queued" };
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = describeError(error);
     if (error instanceof DBusError) {
       return error.type === UNIT_EXISTS
         ? { reply: "exists" }

@@ -7,6 +7,7 @@ import { type Cluster, findNode } from "../../shared/cluster/cluster.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { MusterError } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/log.ts";
+import { describeError } from "../../shared/text.ts";
 import { trace } from "../../shared/trace.ts";
 import { type ObservationStore, observationKey } from "../observations/observation-store.ts";
 import type { Agents } from "./agents.ts";
@@ -131,7 +132,7 @@ export class ProbeScheduler {
     } catch (error) {
       // A stale epoch means that another controller has led since, whatever the journal says.
       if (error instanceof MusterError && error.code === "stale-epoch") onLost(error);
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = describeError(error);
       if (!this.silent.has(host)) log.warn({ host, reason }, "an agent rejected a request for checks");
       this.silent.set(host, reason);
       for (const { node, probes } of looks) for (const probe of probes) this.#failed(cluster.name, node, probe);

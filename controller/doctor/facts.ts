@@ -1,4 +1,6 @@
 /** What `muster doctor` has seen, before any of it is judged. */
+
+import { describeError } from "../../shared/text.ts";
 import type { HostFacts } from "../agents/agents.ts";
 import type { Reading } from "../observations/observation-reader.ts";
 import type { PlannedNode } from "../plan/plan-types.ts";
@@ -10,7 +12,7 @@ export async function attempt<T>(work: () => T | Promise<T>): Promise<Attempt<T>
   try {
     return { ok: true, value: await work() };
   } catch (error) {
-    return { ok: false, error: error instanceof Error ? error.message : String(error) };
+    return { ok: false, error: describeError(error) };
   }
 }
 

@@ -3,8 +3,7 @@
  * times are those of the container, so two containers must not share a state directory.
  */
 import { readFile } from "node:fs/promises";
-import { BOOT_ID_FILE } from "../../shared/boot-id.ts";
-import { startTicksOf } from "../../shared/proc-stat.ts";
+import { BOOT_ID_FILE, startTicksOf } from "../../shared/proc-stat.ts";
 
 export interface ProcessIdentity {
   readonly pid: number;

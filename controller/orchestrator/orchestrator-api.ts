@@ -50,19 +50,8 @@ export interface StartRunRequest {
   readonly approval?: GivenApproval;
 }
 
-export interface StartOrderRequest {
+export interface StartOrderRequest extends Omit<StartRunRequest, "cluster" | "order"> {
   readonly clusters: readonly string[];
-  readonly verb: string;
-  readonly options: PlanOptions;
-  /** Refuses to start unless the planned order still has this id. Empty: any. */
-  readonly pin: string;
-  readonly who: string;
-  readonly reason: string;
-  readonly ticket: string;
-  readonly onPause: "ask" | "abort";
-  /** Chosen by the caller. Who asks again with the same key gets what the first request started. */
-  readonly key?: string;
-  readonly approval?: GivenApproval;
 }
 
 /** Plans, starts and reads orders, and accepts operator requests for them. */

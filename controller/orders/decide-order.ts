@@ -3,6 +3,8 @@
  * Recovery after a crash is folding the logs and calling this; there is no other recovery code.
  * It must never act itself.
  */
+
+import { capitalize } from "../../shared/text.ts";
 import type { Life } from "../run/model/run.ts";
 import type { Order } from "./order.ts";
 import type { OrderEventBody } from "./order-events.ts";
@@ -103,7 +105,7 @@ function end(order: Order, steps: readonly StepNow[]): OrderDecision {
     ...(skipped.length > 0 ? [`skipped: ${skipped.join(", ")}`] : []),
     ...(broken.length > 0 ? [`not done: ${broken.join(", ")}`] : []),
   ].join("; ");
-  return ending(broken.length > 0 ? "failed" : "done", `${text.slice(0, 1).toUpperCase()}${text.slice(1)}`);
+  return ending(broken.length > 0 ? "failed" : "done", capitalize(text));
 }
 
 const ending = (how: "done" | "failed" | "aborted", verdict: string): OrderDecision => ({

@@ -1,4 +1,6 @@
 /** The options of a plan as flags, so that suggested commands repeat them. Pure. */
+
+import { quoteForShell } from "../../shared/text.ts";
 import type { PlanOptions } from "./plan-types.ts";
 
 export function typedFlags({ overrides, without, leader, nodes = [], set = {} }: PlanOptions): string {
@@ -28,4 +30,4 @@ function typedOption(name: string, value: unknown): string {
 }
 
 /** Quotes a word if a shell needs it. */
-const quoted = (word: string) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`);
+const quoted = (word: string) => (/^[\w@%+=:,./-]+$/.test(word) ? word : quoteForShell(word));

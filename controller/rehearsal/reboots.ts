@@ -5,7 +5,7 @@
 import { existsSync } from "node:fs";
 import { watch } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
-import { BOOT_ID_FILE } from "../../shared/boot-id.ts";
+import { BOOT_ID_FILE } from "../../shared/proc-stat.ts";
 
 export interface Rebooting {
   /** The file tree of the simulated host. */

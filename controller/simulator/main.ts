@@ -6,6 +6,7 @@
 import { parseArgs } from "node:util";
 import { readDocumentFile } from "../../shared/document/read.ts";
 import { InputError } from "../../shared/errors.ts";
+import { describeError } from "../../shared/text.ts";
 import type { AnyConfig } from "./config.ts";
 import { readyLine, startShell } from "./shell.ts";
 import type { AnyEffect, Simulator } from "./simulator.ts";
@@ -21,7 +22,7 @@ export async function runMain<W extends AnyWorld, C extends AnyConfig, X extends
     await main(simulator, stopping);
   } catch (error) {
     if (stopping.signal.aborted) return;
-    process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n`);
+    process.stderr.write(`${describeError(error)}\n`);
     process.exitCode = error instanceof InputError ? 2 : 1;
   }
 }

@@ -3,6 +3,7 @@
  */
 import { Metadata, type ServiceError, status } from "@grpc/grpc-js";
 import { InputError, MusterError, NotLeaderError } from "../errors.ts";
+import { describeError } from "../text.ts";
 
 /** Metadata key of the error code. */
 export const CODE_KEY = "muster-code";
@@ -26,7 +27,7 @@ export function toServiceError(error: unknown): HandlerError {
     metadata.set(CODE_KEY, "internal");
     return {
       code: status.INTERNAL,
-      details: error instanceof Error ? error.message : String(error),
+      details: describeError(error),
       metadata,
       cause: error,
     };

@@ -9,6 +9,7 @@ import { fileURLToPath } from "node:url";
 import { execa } from "execa";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { neededProgram } from "../../controller/rehearsal/programs.ts";
+import { quoteForShell } from "../../shared/text.ts";
 import { quickPackages } from "../support/packages.ts";
 import { installAtScale, isUp } from "./atscale-stand-in.ts";
 import { bootNodes, type Lab } from "./lab.ts";
@@ -98,7 +99,7 @@ const played = (text: string) => Object.entries(PLAYED).reduce((now, [host, node
 /** Returns the output. Rejects if a command fails; a refused plan is a failure here. */
 async function carryOut(lab: Lab, desk: string, { on, types, text }: Block): Promise<string> {
   const shell = ["sh", "-e", "-l", "-c", `cd "$HOME"\n${text}`];
-  const typing = types === null ? shell : ["script", "-qec", shell.map(quote).join(" "), "/dev/null"];
+  const typing = types === null ? shell : ["script", "-qec", shell.map(quoteForShell).join(" "), "/dev/null"];
   const [file = "", ...args] = on === "workstation" ? ["sh", "-e", "-c", text] : [...lab.entering(on), ...typing];
   const { stdout, stderr, exitCode } = await execa(file, args, {
     cwd: desk,
@@ -111,8 +112,6 @@ async function carryOut(lab: Lab, desk: string, { on, types, text }: Block): Pro
   if (exitCode !== 0) throw new Error(`on ${on}, exit ${exitCode}:\n${text}\n${stdout}\n${stderr}`);
   return stdout;
 }
-
-const quote = (word: string) => `'${word.replaceAll("'", `'\\''`)}'`;
 
 /** The workstation: `muster`, packages that are built already, and an ssh that connects to the lab. */
 async function layDesk(lab: Lab, desk: string): Promise<void> {

@@ -4,6 +4,7 @@
 import { randomInt } from "node:crypto";
 import { resolve } from "node:path";
 import { parseArgs } from "node:util";
+import { describeError } from "../../shared/text.ts";
 import { listClusters } from "./clusters.ts";
 import { down, enter, isOutage, Refused, suffer, test, tryAll, up } from "./commands.ts";
 import { REPOSITORY } from "./hosts.ts";
@@ -94,6 +95,6 @@ function read(words: readonly string[]) {
     } as const;
     return parseArgs({ args: [...words], options, allowPositionals: true });
   } catch (error) {
-    throw new Refused(`${error instanceof Error ? error.message : error}\n\n${HELP}`);
+    throw new Refused(`${describeError(error)}\n\n${HELP}`);
   }
 }

@@ -1,21 +1,20 @@
 /** Installs the last commit with npm as a user does, from an empty folder with the machine's Node. Needs the npm registry and apt's mirror. */
-import { chmodSync, cpSync, existsSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { chmodSync, cpSync, existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { findNatsServer } from "../../controller/rehearsal/nats-server/find.ts";
 import { TestFleet } from "../security/fleet.ts";
 import { CLONE } from "../support/packages.ts";
+import { createTemporaryFolder } from "../support/temporary-folder.ts";
 
-const scratch = mkdtempSync(join(tmpdir(), "muster-npm-"));
+const scratch = createTemporaryFolder(afterAll);
 const LONG = { timeout: 600_000 };
 const NOBODY = process.getuid?.() === 0 ? { uid: 65534, gid: 65534 } : null;
 const PATH = (process.env.PATH ?? "").split(":").filter((folder) => !/node_modules|\.tools/.test(folder));
 const ENV = Object.entries(process.env).filter(([name]) => !/^(npm_|MUSTER_|XDG_|NODE_(ENV|PATH|COMPILE))/.test(name));
 
 beforeAll(() => chmodSync(scratch, 0o755));
-afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
 /** A user with an empty home, who finds commands in the prefix of `installer`. */
 async function createUser(name: string, ids: typeof NOBODY, installer = name) {

@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { begun, SPEED, WH_ONE } from "../scenarios/singlestore-clusters.ts";
 import { rehearsed } from "../support/rehearsed.ts";
 
-test.each(["recovery-failed", "unrecoverable"])(
+test.each(["recovery-failed", "unrecoverable", "unknown-state"])(
   "a leaf with %s pauses the start before the master, naming support and the bundle to send",
   { timeout: 300_000 },
   async (fault) => {

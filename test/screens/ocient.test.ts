@@ -1,10 +1,4 @@
-/**
- * Compares the screens of an Ocient operator with reviewed ones: each from a run with a virtual clock, at 100, 80 and 40 columns.
- * `UPDATE_GOLDEN=1` writes them again; review the difference before committing it.
- */
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
-import { beforeAll, describe, expect, it } from "vitest";
+import { beforeAll, describe, it } from "vitest";
 import { planView } from "../../controller/api/messages/plan-message.ts";
 import { runView } from "../../controller/api/messages/run-message.ts";
 import { statusView } from "../../controller/api/messages/status-message.ts";
@@ -23,10 +17,8 @@ import { FakeOffice } from "../controller/api/fake-orchestrator.ts";
 import { OC_SMALL } from "../scenarios/ocient-clusters.ts";
 import { type OcientScene, ocientScene } from "../simulation/cases/scenes.ts";
 import { ocient } from "../simulation/products/ocient.ts";
+import { compare, WIDTHS } from "./golden.ts";
 import { masked, WALL_MS } from "./masked.ts";
-
-const GOLDEN = join(import.meta.dirname, "golden");
-const WIDTHS = [100, 80, 40];
 
 interface Night {
   readonly stop: Plan;
@@ -114,14 +106,4 @@ function hear({ observations }: FakeOffice, host: string, now: number): void {
   const about = { version: "0.1.0", address: `${host}:7420`, nodes: [], earlier: [], degraded: "" };
   const beat = { host, beatMs: 30_000, pulseMs: 0, runs: [], ...life, ...about, digests: { ocient: ocient.digest } };
   recordHeartbeat(observations, { heartbeat: beat, receivedAt: now - 900, retained: false });
-}
-
-function compare(name: string, screen: string): void {
-  const file = join(GOLDEN, `${name}.txt`);
-  if (process.env.UPDATE_GOLDEN === "1") {
-    mkdirSync(GOLDEN, { recursive: true });
-    writeFileSync(file, `${screen}\n`);
-  }
-  expect(existsSync(file), `${file} is missing: run with UPDATE_GOLDEN=1 and read it`).toBe(true);
-  expect(`${screen}\n`).toBe(readFileSync(file, "utf8"));
 }

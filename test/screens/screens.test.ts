@@ -1,9 +1,3 @@
-/**
- * Compares an operator's screens with reviewed ones: each from a rehearsal's own messages, at 100, 80 and 40 columns. `UPDATE_GOLDEN=1`
- * writes them again; review the difference before committing it.
- */
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { nextSteps } from "../../controller/cli/output/plan/next-steps.ts";
 import { renderPlan } from "../../controller/cli/output/plan/render-plan.ts";
@@ -17,11 +11,10 @@ import { sanitize } from "../../shared/parsers/sanitize.ts";
 import type { Plan } from "../../shared/wire/generated/muster/controller/v1/Plan.ts";
 import type { Run } from "../../shared/wire/generated/muster/controller/v1/Run.ts";
 import type { Status } from "../../shared/wire/generated/muster/controller/v1/Status.ts";
+import { compare, WIDTHS } from "./golden.ts";
 import { masked, text, WALL_MS } from "./masked.ts";
 import { badNight, debtNight, type Night } from "./scene.ts";
 
-const GOLDEN = join(import.meta.dirname, "golden");
-const WIDTHS = [100, 80, 40];
 const PLAIN = { overrides: [], without: [], leader: null };
 
 const plan = (message: Plan, style: TextStyle) => renderPlan(masked(message), nextSteps(masked(message), PLAIN), style);
@@ -85,13 +78,3 @@ it("prints the same in a separate process as the renderer, and --check ends 1 wh
   for (const word of ["PAUSED", "roles-changed", "Choose", "--accept"]) expect(shown).toContain(word);
   expect(night.printed.check).toBe("exit 1");
 });
-
-function compare(name: string, screen: string): void {
-  const file = join(GOLDEN, `${name}.txt`);
-  if (process.env.UPDATE_GOLDEN === "1") {
-    mkdirSync(GOLDEN, { recursive: true });
-    writeFileSync(file, `${screen}\n`);
-  }
-  expect(existsSync(file), `${file} is missing: run with UPDATE_GOLDEN=1 and read it`).toBe(true);
-  expect(`${screen}\n`).toBe(readFileSync(file, "utf8"));
-}

@@ -1,9 +1,3 @@
-/**
- * Compares the screens of a SingleStore operator with reviewed ones: each from a run with a virtual clock, at 100, 80 and 40 columns.
- * `UPDATE_GOLDEN=1` writes them again; review the difference before committing it.
- */
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { beforeAll, describe, expect, it, test } from "vitest";
 import { planView } from "../../controller/api/messages/plan-message.ts";
 import { runView } from "../../controller/api/messages/run-message.ts";
@@ -23,10 +17,8 @@ import { WH_PROD } from "../scenarios/singlestore-clusters.ts";
 import { done } from "../simulation/cases/checks.ts";
 import { type SingleStoreScene, singlestoreScene } from "../simulation/cases/scenes.ts";
 import { singlestore } from "../simulation/products/singlestore.ts";
+import { compare, WIDTHS } from "./golden.ts";
 import { masked, WALL_MS } from "./masked.ts";
-
-const GOLDEN = join(import.meta.dirname, "golden");
-const WIDTHS = [100, 80, 40];
 
 interface Night {
   readonly stop: Plan;
@@ -104,14 +96,4 @@ function running({ fleet }: SingleStoreScene): Run {
   const now = fleet.clock.now();
   const record = { run: fleet.run, sentence: fleet.sentence, definition: singlestore };
   return runView(record, fleet.view, { now, wallMs: now + fleet.controller.wallOffsetMs }, fleet.earlier()) as Run;
-}
-
-function compare(name: string, screen: string): void {
-  const file = join(GOLDEN, `${name}.txt`);
-  if (process.env.UPDATE_GOLDEN === "1") {
-    mkdirSync(GOLDEN, { recursive: true });
-    writeFileSync(file, `${screen}\n`);
-  }
-  expect(existsSync(file), `${file} is missing: run with UPDATE_GOLDEN=1 and read it`).toBe(true);
-  expect(`${screen}\n`).toBe(readFileSync(file, "utf8"));
 }

@@ -1,16 +1,16 @@
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { execa } from "execa";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { beforeEach, expect, test } from "vitest";
+import { createTemporaryFolder } from "../support/temporary-folder.ts";
 import { closingLine } from "./closing-line.ts";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 let project: string;
 
 beforeEach(() => {
-  project = mkdtempSync(join(tmpdir(), "muster-closing-"));
+  project = createTemporaryFolder();
   symlinkSync(join(root, "node_modules"), join(project, "node_modules"));
   mkdirSync(join(project, "test"));
   writeFileSync(join(project, "package.json"), '{"type":"module"}');
@@ -22,7 +22,6 @@ beforeEach(() => {
      export default { ...own, test: { ...own.test, reporters: ["default", ${reporter}] } };`,
   );
 });
-afterEach(() => rmSync(project, { recursive: true, force: true }));
 
 test("passed, failed and skipped tests are counted in the last line, and a failure fails the run", async () => {
   const { exitCode, last } = await run(`

@@ -1,14 +1,13 @@
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";
 import { afterAll, expect, test } from "vitest";
 import { neededProgram } from "../../controller/rehearsal/programs.ts";
+import { createTemporaryFolder } from "../support/temporary-folder.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "muster-daemons-"));
+const folder = createTemporaryFolder(afterAll);
 const wrong = join(folder, "wrong.yaml");
 writeFileSync(wrong, "nats: 5\n");
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const DAEMONS = [
   ["muster-agent", "agent/main.ts"],

@@ -1,7 +1,6 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { beforeEach, expect, test } from "vitest";
 import {
   type DurableFiles,
   groupReadableFiles,
@@ -10,14 +9,14 @@ import {
   replaceFileSync,
   replaceFiles,
 } from "../../shared/replace-file.ts";
+import { createTemporaryFolder } from "../support/temporary-folder.ts";
 
 let folder: string;
 let file: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "muster-replace-"));
+  folder = createTemporaryFolder();
   file = join(folder, "state.json");
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 const ways = {
   replaceFile: (text: string) => replaceFile(file, text, privateFiles),

@@ -10,6 +10,7 @@ import type { RefusedNow } from "../../controller/run/model/run-events.ts";
 import type { OperatorRequest } from "../../controller/run/operator-request.ts";
 import { choicesOf } from "../../controller/run/pause-options.ts";
 import { MusterError } from "../../shared/errors.ts";
+import { describeError } from "../../shared/text.ts";
 import type { Dice } from "./kernel/dice.ts";
 import type { Stage } from "./stage.ts";
 
@@ -153,7 +154,7 @@ export class Operator {
     await clock.until(() => answer !== null || !process.alive, CALL_MS);
     const told: Answer<T> = answer ?? { is: "unheard" };
     const { error } = told as { error?: unknown };
-    this.#stage.say(`${what}: ${told.is}${error ? ` (${error instanceof Error ? error.message : error})` : ""}`);
+    this.#stage.say(`${what}: ${told.is}${error ? ` (${describeError(error)})` : ""}`);
     if (error && !(error instanceof MusterError))
       this.#stage.witness.fault(`${what} failed: ${error instanceof Error ? error.stack : error}`);
     return told;

@@ -6,6 +6,7 @@ import { spawn } from "node:child_process";
 import { closeSync, openSync, readSync } from "node:fs";
 import type { Readable, Writable } from "node:stream";
 import type { Clock } from "../../../shared/clock.ts";
+import { describeError } from "../../../shared/text.ts";
 import { cleanEnvironment } from "../../host/clean-environment.ts";
 import type { Disk } from "../ledger/disk.ts";
 import { type Intent, TRACK_OFFSET } from "../ledger/record.ts";
@@ -77,7 +78,7 @@ async function start(
     child.unref();
     return await handshake(child.stdin as Writable, child.stdio[4] as Readable, ended);
   } catch (error) {
-    return { started: "no", code: "runner-away", reason: `cannot be started: ${message(error)}` };
+    return { started: "no", code: "runner-away", reason: `cannot be started: ${describeError(error)}` };
   } finally {
     for (const file of files) closeSync(file);
   }
@@ -169,5 +170,3 @@ async function terminate(dependencies: DetachedRunnerDependencies, intent: Inten
   }
   return commands.length > 0;
 }
-
-const message = (error: unknown) => (error instanceof Error ? error.message : String(error));

@@ -4,6 +4,7 @@
 import { readFileSync } from "node:fs";
 import { constants } from "node:os";
 import type { Clock } from "../../../shared/clock.ts";
+import { describeError } from "../../../shared/text.ts";
 import { cleanEnvironment } from "../../host/clean-environment.ts";
 import type { TransientUnit, UnitManager, UnitState } from "../../systemd/manager.ts";
 import { commandSlug, unitName } from "../command-id.ts";
@@ -84,7 +85,7 @@ async function find({ manager, boot }: SystemdRunnerDependencies, intent: Intent
   } catch (error) {
     return {
       is: "unclear",
-      reason: `systemd does not answer: ${error instanceof Error ? error.message : String(error)}`,
+      reason: `systemd does not answer: ${describeError(error)}`,
     };
   }
 }

@@ -10,6 +10,7 @@ import { yieldOf } from "../../../shared/parsers/parser.ts";
 import { parsers } from "../../../shared/parsers/registry.ts";
 import { withoutSecrets } from "../../../shared/parsers/without-secrets.ts";
 import type { RawOutput, Yield } from "../../../shared/state/observation.ts";
+import { describeError } from "../../../shared/text.ts";
 import { type Ending, runBounded } from "../../host/bounded-command.ts";
 import { blankSecrets, readSpellings, whyNoSecrets } from "../../host/command-secrets.ts";
 import { inCommandPath, whyNotExecutable } from "../../host/may-execute.ts";
@@ -134,7 +135,7 @@ function readWith(format: string, raw: RawOutput): Yield {
     // The reason may quote the output.
     return read.result === "unknown" ? { ...read, reason: withoutSecrets(read.reason) } : read;
   } catch (error) {
-    return unknown(`the parser for ${format} failed: ${error instanceof Error ? error.message : String(error)}`);
+    return unknown(`the parser for ${format} failed: ${describeError(error)}`);
   }
 }
 

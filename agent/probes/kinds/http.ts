@@ -8,6 +8,7 @@ import type { HttpRequest } from "../../../shared/definition/schema/probe-schema
 import { formatDuration } from "../../../shared/duration-text.ts";
 import { LIMITS } from "../../../shared/limits.ts";
 import { beginsLikeJson, type HttpBody, httpBody } from "../../../shared/state/http-body.ts";
+import { describeError } from "../../../shared/text.ts";
 import { CannotAsk, cannotAsk, noAnswer, type ProbeAnswer, seen, unknown } from "../probe-answer.ts";
 import { readSecret } from "./secret.ts";
 import { explainTlsFailure, NEEDS_CERTIFICATE, readTlsOptions } from "./tls.ts";
@@ -54,7 +55,7 @@ export async function httpProbe(
         : `it may require TLS: ${NEEDS_HTTPS}`;
       return { yields: unknown(`${url}: no HTTP answer (${code}). If that lasts, ${remedy}`) };
     }
-    return { yields: noAnswer(error, `${url}: ${code ?? (error instanceof Error ? error.message : String(error))}`) };
+    return { yields: noAnswer(error, `${url}: ${code ?? describeError(error)}`) };
   }
 }
 

@@ -1,6 +1,7 @@
 /** What waits for a second person, as wire messages: the approval itself, and in place of the run that the cluster does not have yet. */
 
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
+import { capitalize } from "../../../shared/text.ts";
 import type { ApprovalInput as ApprovalMessage } from "../../../shared/wire/generated/muster/controller/v1/Approval.ts";
 import type { RunInput as RunMessage } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
 import { type Approval, type ApprovalLife, lifeNow } from "../../approvals/approval.ts";
@@ -19,7 +20,7 @@ export function approvalView(approval: Approval, wallMs: number): ApprovalMessag
     state: life.is,
     clusters: [...clusters],
     options: encodePlanOptions(options),
-    sentence: over === "" ? waitsFor(approval) : `${beginsWithName(life) ? over : capitalized(over)}.`,
+    sentence: over === "" ? waitsFor(approval) : `${beginsWithName(life) ? over : capitalize(over)}.`,
     by: life.is === "approved" || life.is === "declined" ? life.who : "",
     endedMs: life.is === "waiting" ? 0 : life.atMs,
     run: life.is === "approved" ? life.run : "",
@@ -28,7 +29,6 @@ export function approvalView(approval: Approval, wallMs: number): ApprovalMessag
 
 /** Names are written as they are: `bob` is not `Bob`. */
 const beginsWithName = ({ is }: ApprovalLife) => is === "approved" || is === "declined" || is === "replaced";
-const capitalized = (text: string) => `${text.slice(0, 1).toUpperCase()}${text.slice(1)}`;
 
 /** Times are in UTC, as everywhere. */
 const waitsFor = ({ id, untilMs }: Approval) =>

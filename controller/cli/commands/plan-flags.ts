@@ -1,6 +1,7 @@
 /** Flags that set the options of plans and runs. */
 import { type Command, Option } from "commander";
 import type { Procedure } from "../../../shared/definition/procedures.ts";
+import { capitalize } from "../../../shared/text.ts";
 import type { PlanOptions } from "../../plan/plan-types.ts";
 import { UsageError } from "../context/usage-error.ts";
 
@@ -65,9 +66,7 @@ function setOf(flags: PlanFlags): Record<string, unknown> {
     ...(flags.snapshot === false ? { snapshot: false } : {}),
     ...(flags.holdAutostart ? { holdAutostart: true } : {}),
     ...(flags.onHeld === undefined ? {} : { onHeld: flags.onHeld }),
-    ...(flags.with === undefined
-      ? {}
-      : { [`with${flags.with.slice(0, 1).toUpperCase()}${flags.with.slice(1)}`]: true }),
+    ...(flags.with === undefined ? {} : { [`with${capitalize(flags.with)}`]: true }),
   };
 }
 

@@ -1,6 +1,8 @@
 /**
  * The definition that `muster product new` writes: what was answered, as YAML with the reason for each part. Pure.
  */
+
+import { capitalize } from "../../../shared/text.ts";
 import type { Answers } from "./answers.ts";
 import { bindingText } from "./binding-text.ts";
 import { conditionsText } from "./conditions-text.ts";
@@ -30,7 +32,7 @@ const header = (
 #   muster check ${file}            every error, with its line
 # What each key means, and what else there is: docs/definitions/README.md
 product: ${product}
-title: ${flow(`${product.charAt(0).toUpperCase()}${product.slice(1)}`)}
+title: ${flow(capitalize(product))}
 source: "[inferred]" # better: the page of its manual that gives the order
 
 roles:

@@ -12,6 +12,7 @@ import type { Definition, ProbeDefinition } from "../../../shared/definition/sch
 import { expandFields, resolveTemplate, templateContext } from "../../../shared/definition/template.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { isIntrusive } from "../../../shared/state/intrusive-probe.ts";
+import { quoteForShell } from "../../../shared/text.ts";
 import { probesOf } from "../../plan/required-probes.ts";
 import { buildCurlArguments } from "../../plan/runbook/curl-arguments.ts";
 
@@ -163,5 +164,4 @@ function oneLine(text: string): string {
   throw new MusterError("bad-parameter", "an argument of more than one line needs an agent");
 }
 
-const quote = (word: string) =>
-  /^[A-Za-z0-9/][\w.:/=@%+-]*$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
+const quote = (word: string) => (/^[A-Za-z0-9/][\w.:/=@%+-]*$/.test(word) ? word : quoteForShell(word));

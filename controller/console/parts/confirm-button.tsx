@@ -2,6 +2,7 @@
 import { useSignal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { useRef } from "preact/hooks";
+import { quoteForShell } from "../../../shared/text.ts";
 import { announce } from "../app/announce.ts";
 import { ApiError, type Problem } from "../live/api.ts";
 import { renewSession } from "../live/session.ts";
@@ -99,7 +100,5 @@ export function ConfirmButton({ act, reason: takes, does, allowed, ...look }: Co
 function withReason(command: string, reason: string): string {
   const [bare = ""] = command.split(' --reason "');
   if (reason === "") return command;
-  return `${bare} --reason ${quoted(reason)}`;
+  return `${bare} --reason ${quoteForShell(reason)}`;
 }
-
-export const quoted = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;

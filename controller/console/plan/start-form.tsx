@@ -1,12 +1,12 @@
 /** Starts the plan on the screen after the operator types the cluster's name, or asks for approval if the cluster needs it. */
 import { useSignal } from "@preact/signals";
 import { useMemo } from "preact/hooks";
+import { quoteForShell } from "../../../shared/text.ts";
 import { go, to } from "../app/router.ts";
 import { ApiError, encoded, type Problem, send } from "../live/api.ts";
 import { renewSession } from "../live/session.ts";
 import type { Approval, Plan, Run } from "../messages.ts";
 import { Command } from "../parts/command.tsx";
-import { quoted } from "../parts/confirm-button.tsx";
 import { ProblemNote } from "../parts/problem.tsx";
 import { flagsOf, type PlanOptions } from "./plan-options.ts";
 
@@ -45,7 +45,7 @@ export function StartForm({ plan, options, changed }: StartFormProps) {
       busy.value = false;
     }
   };
-  const also = `${reason.value === "" ? "" : ` --reason ${quoted(reason.value)}`}${ticket.value === "" ? "" : ` --ticket ${quoted(ticket.value)}`}`;
+  const also = `${reason.value === "" ? "" : ` --reason ${quoteForShell(reason.value)}`}${ticket.value === "" ? "" : ` --ticket ${quoteForShell(ticket.value)}`}`;
   return (
     <form class="start" onSubmit={start}>
       <h2>{needsApproval ? `Ask to ${verb}` : `Start this ${verb}`}</h2>

@@ -1,5 +1,6 @@
 /** Why a run is paused, and what a person can choose, each with what follows from it. */
 import { age } from "../../../shared/duration-text.ts";
+import { describeRunningCommands } from "../../../shared/text.ts";
 import { nowMs } from "../live/clock.ts";
 import type { Choice, Pause, Run } from "../messages.ts";
 import { Command } from "../parts/command.tsx";
@@ -9,11 +10,7 @@ import { AskButton } from "./ask-button.tsx";
 import { RolesTable } from "./roles-table.tsx";
 
 export function Paused({ run, pause }: { readonly run: Run; readonly pause: Pause }) {
-  const busy = run.phases.flatMap(({ steps }) => steps.filter(({ state }) => state === "commanded"));
-  const now =
-    busy.length === 0
-      ? "No command is running; Muster starts nothing new."
-      : `Still running: the command on ${busy.map(({ node }) => node).join(", ")}. It finishes, and Muster starts nothing new.`;
+  const now = describeRunningCommands(run.phases.flatMap(({ steps }) => steps));
   // Read for its change each second; the pause itself is told by the wall clock.
   void nowMs.value;
   return (

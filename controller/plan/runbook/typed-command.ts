@@ -9,6 +9,7 @@ import {
   expandEnvironment,
 } from "../../../shared/definition/command-environment.ts";
 import { placeholders, resolveTemplate, templateContext } from "../../../shared/definition/template.ts";
+import { quoteForShell } from "../../../shared/text.ts";
 import { type ClusterSnapshot, readNow } from "../node-states.ts";
 import { type HandLine, type RunbookInput, say } from "./runbook-types.ts";
 
@@ -119,5 +120,5 @@ function commandLine(command: TypedCommand, context: Readonly<Record<string, str
 export function quoted(word: string): string {
   if (/^[\w./:=@%+,-]+$/.test(word)) return word;
   // Double quotes are easier to read than an escaped quote, and safe if the word has nothing that a shell expands.
-  return word.includes("'") && !/["$`\\!]/.test(word) ? `"${word}"` : `'${word.replaceAll("'", `'\\''`)}'`;
+  return word.includes("'") && !/["$`\\!]/.test(word) ? `"${word}"` : quoteForShell(word);
 }

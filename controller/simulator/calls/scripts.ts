@@ -5,6 +5,8 @@
  * one record to the world's request pipe, and does what the reply says. The world holds the write end of every reply pipe: if it dies, even
  * by kill -9, the kernel ends the script's read, and the script exits with 70. So there is no polling and no timeout.
  */
+
+import { quoteForShell } from "../../../shared/text.ts";
 import { files } from "../files.ts";
 
 /** Exit code of a command whose world is gone; EX_SOFTWARE of sysexits. */
@@ -21,7 +23,7 @@ const MAX_RECORD = 3000;
 
 /** The command itself: its identity, then the common part. */
 export function commandScript(dir: string, node: string, command: string): string {
-  return `#!/bin/sh\nworld=${quote(dir)} node=${quote(node)} command=${quote(command)}\n. "$world/${files.ask}"\n`;
+  return `#!/bin/sh\nworld=${quoteForShell(dir)} node=${quoteForShell(node)} command=${quoteForShell(command)}\n. "$world/${files.ask}"\n`;
 }
 
 export function askScript(): string {
@@ -105,5 +107,3 @@ export function encodeFrame(frame: Frame): string {
 function escapeBytes(text: string): string {
   return text.replaceAll(/[^ -[\]-~]/g, (byte) => `\\0${byte.charCodeAt(0).toString(8).padStart(3, "0")}`);
 }
-
-const quote = (text: string) => `'${text.replaceAll("'", "'\\''")}'`;

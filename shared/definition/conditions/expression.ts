@@ -5,6 +5,7 @@
 import { Environment, type ParseResult } from "@marcbachmann/cel-js";
 import { formatDuration } from "../../duration-text.ts";
 import { LIMITS } from "../../limits.ts";
+import { describeError } from "../../text.ts";
 import { parseDuration } from "../duration.ts";
 import { explainAbsence, explainFailure } from "./explain-failure.ts";
 import { COMPREHENSIONS, requiredVariables } from "./required-variables.ts";
@@ -207,5 +208,5 @@ function abridged(text: string): string {
 }
 
 function firstLine(error: unknown): string {
-  return (error instanceof Error ? error.message : String(error)).split("\n", 1)[0] ?? "";
+  return describeError(error).split("\n", 1)[0] ?? "";
 }

@@ -3,6 +3,7 @@
  */
 import type { ReadDocument } from "../../document/read.ts";
 import type { Problem } from "../../errors.ts";
+import { describeError } from "../../text.ts";
 import { resolveOptions, whole } from "../options.ts";
 import type { DefinitionFile } from "../schema.ts";
 
@@ -40,6 +41,6 @@ function whyNoPattern(pattern: string): string | null {
     whole(pattern);
     return null;
   } catch (error) {
-    return error instanceof Error ? error.message : String(error);
+    return describeError(error);
   }
 }

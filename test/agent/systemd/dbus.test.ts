@@ -1,13 +1,13 @@
 /** Against a bus that, like systemd, refuses a unit for one unknown property. Real ones: test/lab/unit-manager.test.ts. */
 import { EventEmitter } from "node:events";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync } from "node:fs";
 import { DBusError, type Message, type MessageBus, type Variant } from "@jellybrick/dbus-next";
 import { execa } from "execa";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { systemdManager } from "../../../agent/systemd/dbus.ts";
 import { createUnitTrial } from "../../../agent/systemd/trial-unit.ts";
 import { systemClock } from "../../../shared/clock.ts";
+import { createTemporaryFolder } from "../../support/temporary-folder.ts";
 
 /** Each was looked up in v239's src/core/dbus-*.c. */
 const IN_239 =
@@ -58,8 +58,7 @@ test.each([
 });
 
 test("on 239, output that was truncated continues at the start of its file", async () => {
-  const folder = mkdtempSync(`${tmpdir()}/muster-append-`);
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = createTemporaryFolder();
   const output = `${folder}/out`;
   const { manager, started } = fakeSystemd("239", IN_239);
   await manager.startTransient("a.service", { ...UNIT, argv: ["/bin/sh", "-c", `echo one; : >${output}; echo two`] });

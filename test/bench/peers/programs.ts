@@ -1,6 +1,5 @@
-/** Finds the programs of the peers, and says how to get what is missing. */
-import { accessSync, constants } from "node:fs";
 import { delimiter, join } from "node:path";
+import { isProgram } from "../../support/is-program.ts";
 
 /** The Debian package of each. */
 const PACKAGES: Readonly<Record<string, string>> = {
@@ -16,7 +15,7 @@ export const SSH = ["ssh", "ssh-keygen", "sshd"] as const;
 export function findProgram(name: string): string | null {
   // Servers are outside the path of most people.
   const folders = [...(process.env.PATH ?? "").split(delimiter).filter(Boolean), "/usr/sbin"];
-  return folders.map((folder) => join(folder, name)).find(isExecutable) ?? null;
+  return folders.map((folder) => join(folder, name)).find(isProgram) ?? null;
 }
 
 export interface Missing {
@@ -34,12 +33,3 @@ export function missingOf(programs: readonly string[]): Missing | null {
 
 export const installLine = (packages: readonly string[]): string =>
   `sudo apt-get install --no-install-recommends ${[...new Set(packages)].join(" ")}`;
-
-function isExecutable(path: string): boolean {
-  try {
-    accessSync(path, constants.X_OK);
-    return true;
-  } catch {
-    return false;
-  }
-}

@@ -3,6 +3,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { describeError } from "../../../shared/text.ts";
 import type { DecisionCost } from "../decisions.ts";
 import type { Installed } from "../installed.ts";
 import type { Comparison } from "../peers/compare.ts";
@@ -53,7 +54,7 @@ async function measurePart(name: PartName, signal: AbortSignal): Promise<Result>
   } catch (error) {
     signal.throwIfAborted();
     if (late.aborted) return { failed: `took over ${WITHIN_MS / 60_000} minutes` };
-    return { failed: error instanceof Error ? error.message : String(error) };
+    return { failed: describeError(error) };
   } finally {
     await rm(TMPDIR, { recursive: true, force: true });
   }

@@ -1,9 +1,8 @@
 /** A fleet's authority, tokens and members, with real certificates, judged by Node's own reading of them. */
 import { generateKeyPairSync, X509Certificate } from "node:crypto";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { beforeEach, expect, test } from "vitest";
 import { FleetIdentity } from "../../../controller/identity/fleet-identity.ts";
 import { GOOD_FOR_MS } from "../../../controller/identity/invitations.ts";
 import { memberOf, rightsOf } from "../../../controller/identity/members.ts";
@@ -11,16 +10,16 @@ import { keyFingerprint } from "../../../shared/identity/caller.ts";
 import { Certificates } from "../../../shared/identity/certificates.ts";
 import { authorityHash, parseToken } from "../../../shared/identity/join-token.ts";
 import { joinedFiles } from "../../../shared/identity/own-certificates.ts";
+import { createTemporaryFolder } from "../../support/temporary-folder.ts";
 
 const NOW = Date.UTC(2026, 0, 1);
 let state: string;
 let fleet: FleetIdentity;
 beforeEach(async () => {
-  state = mkdtempSync(join(tmpdir(), "muster-fleet-"));
+  state = createTemporaryFolder();
   fleet = new FleetIdentity(state);
   await fleet.create("db-admin", NOW);
 });
-afterEach(() => rmSync(state, { recursive: true, force: true }));
 
 const host = { kind: "agent", name: "bi-03", role: null, clusters: null, who: "root" } as const;
 const publicKey = () =>

@@ -1,15 +1,14 @@
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { importClusterFiles } from "../../../controller/orchestrator/import-cluster-files.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { silentLogger } from "../../../shared/log.ts";
 import { atscale } from "../../support/atscale-sight.ts";
+import { createTemporaryFolder } from "../../support/temporary-folder.ts";
 
 test("a controller that may not write for a moment imports the rest of its cluster files afterwards", async () => {
-  const directory = await mkdtemp(join(tmpdir(), "muster-import-"));
-  onTestFinished(() => rm(directory, { recursive: true, force: true }));
+  const directory = createTemporaryFolder();
   const nodes = ["coordinator", "engine", "engine", "query-engine"].map((role, i) => `  n${i}: { roles: [${role}] }`);
   for (const name of ["a", "b", "c"])
     await writeFile(

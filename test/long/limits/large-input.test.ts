@@ -1,14 +1,13 @@
 /** Input at its limits, in the shapes that take most memory, under a heap of 512 MB. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { execa } from "execa";
 import { afterAll, expect, test } from "vitest";
 import { LIMITS } from "../../../shared/limits.ts";
+import { createTemporaryFolder } from "../../support/temporary-folder.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "muster-large-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = createTemporaryFolder(afterAll);
 const SLOW = { timeout: 600_000 };
 
 function save(name: string, text: string): string {

@@ -1,6 +1,5 @@
 /** Each way of writing something is judged by the plain way of writing the same. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { optionsHere } from "../../../agent/options-here.ts";
@@ -19,10 +18,10 @@ import { BUNDLED_PRODUCTS } from "../../../shared/config/parts.ts";
 import { readText } from "../../../shared/document/read-text.ts";
 import { parsers } from "../../../shared/parsers/registry.ts";
 import { loadProducts } from "../../../shared/products/load-products.ts";
+import { createTemporaryFolder } from "../../support/temporary-folder.ts";
 
 const { definitions } = loadProducts([BUNDLED_PRODUCTS]);
-const folder = mkdtempSync(join(tmpdir(), "muster-written-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = createTemporaryFolder(afterAll);
 
 function save(content: string | Buffer): string {
   writeFileSync(join(folder, "a.yaml"), content);

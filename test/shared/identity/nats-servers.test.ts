@@ -1,13 +1,12 @@
-import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { agentConfigSchema } from "../../../shared/config/agent.ts";
 import { keepNatsServers, natsOf } from "../../../shared/identity/nats-servers.ts";
+import { createTemporaryFolder } from "../../support/temporary-folder.ts";
 
 function stateFolder(): string {
-  const state = mkdtempSync(join(tmpdir(), "muster-told-"));
-  onTestFinished(() => rmSync(state, { recursive: true }));
+  const state = createTemporaryFolder();
   mkdirSync(join(state, "identity"));
   return state;
 }

@@ -1,15 +1,14 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { mergeParsers, productParsers } from "../../../shared/parsers/product-readers.ts";
 import { parserNames } from "../../../shared/parsers/registry.ts";
+import { createTemporaryFolder } from "../../support/temporary-folder.ts";
 
 const silent = () => ({ ok: false, reason: "." }) as const;
 
 test("a bundled product's parsers are found in its folder, and a product without any is fine", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "muster-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = createTemporaryFolder();
   mkdirSync(join(folder, "plain"));
   mkdirSync(join(folder, "toy/parsers"), { recursive: true });
   const file = join(folder, "toy/parsers/index.ts");

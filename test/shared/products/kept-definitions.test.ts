@@ -1,19 +1,18 @@
 /** Definitions stay on the disk by digest when a package replaces them. */
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { beforeEach, expect, test } from "vitest";
 import { silentLogger } from "../../../shared/log.ts";
 import { KeptDefinitions } from "../../../shared/products/kept-definitions.ts";
 import { loadProducts } from "../../../shared/products/load-products.ts";
+import { createTemporaryFolder } from "../../support/temporary-folder.ts";
 
 let folder = "";
 const bundled = "shared/products/atscale/product.yaml";
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "muster-kept-"));
+  folder = createTemporaryFolder();
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 /** A package with this line at the end of the definition is installed, and the daemon starts. */
 function startWith(line: string) {

@@ -21,6 +21,7 @@ import type { Definition } from "../../../shared/definition/schema.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { silentLogger } from "../../../shared/log.ts";
 import { askerOf, type Observation } from "../../../shared/state/observation.ts";
+import { describeError } from "../../../shared/text.ts";
 import type { Flaws } from "../bugs/flaws.ts";
 import type { SimHost } from "../hosts/host.ts";
 import { findUnrestored } from "../judge/stream.ts";
@@ -123,7 +124,7 @@ export class SimController {
       if (!process.alive) return;
       const isDeposed = error instanceof MusterError && error.code === "lease-lost" && this.#ports.nats.losses > 0;
       if (!stopping.signal.aborted && !isDeposed)
-        this.#ports.witness.fault(`${process.name} ended: ${error instanceof Error ? error.message : error}`);
+        this.#ports.witness.fault(`${process.name} ended: ${describeError(error)}`);
       this.kill();
     });
     return process;

@@ -3,11 +3,12 @@
  * own HTTP interface and the stand-in's log, independent of Muster.
  */
 import { execFile } from "node:child_process";
-import { accessSync, constants, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { copyFile, mkdir, readFile, symlink, writeFile } from "node:fs/promises";
 import { delimiter, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
+import { isProgram } from "../is-program.ts";
 
 /** Slower than etcd's defaults, so that a busy machine does not cause elections (etcd.io/docs/v3.4/tuning: ten times the heartbeat). */
 const HEARTBEAT_MS = 300;
@@ -135,13 +136,4 @@ function findEtcd(): string {
   throw new Error(
     "This test needs etcd. `npm test` fetches it where there is apt; else install Debian's etcd-server, or set MUSTER_ETCD=/path/to/etcd.",
   );
-}
-
-function isProgram(path: string): boolean {
-  try {
-    accessSync(path, constants.X_OK);
-    return true;
-  } catch {
-    return false;
-  }
 }

@@ -1,5 +1,6 @@
 /** The bindings of a cluster, such as its leader, with how each is known and who reports it. */
 import { age } from "../../../../shared/duration-text.ts";
+import { capitalize } from "../../../../shared/text.ts";
 import type { BindingStatus as Binding } from "../../../../shared/wire/generated/muster/controller/v1/BindingStatus.ts";
 import { joinParts } from "../text/parts.ts";
 import type { TextStyle } from "../text/style.ts";
@@ -10,7 +11,7 @@ export function bindingLines(bindings: readonly Binding[], style: TextStyle): st
 }
 
 /** Padded to the width of the other labels, so that all values align. */
-const lead = ({ title, name }: Binding) => `${title || capital(name)}  `.padEnd(LABEL);
+const lead = ({ title, name }: Binding) => `${title || capitalize(name)}  `.padEnd(LABEL);
 export const LABEL = 11;
 
 /** "bi-02 TL 3 · bi-03 replica running TL 3 lag 0 MB · maintenance off · bi-02 and bi-03 agree (checked 1.8 s ago)" */
@@ -35,5 +36,3 @@ const SAID: Readonly<Record<string, string>> = {
   furthest: "the furthest of the copies",
   unknown: "not known",
 };
-
-const capital = (text: string) => text.slice(0, 1).toUpperCase() + text.slice(1);

@@ -3,6 +3,7 @@
  * wrapped, so that it can be copied.
  */
 import { spelled } from "../../../../shared/duration-text.ts";
+import { capitalize } from "../../../../shared/text.ts";
 import type { HandWork } from "../../../../shared/wire/generated/muster/controller/v1/HandWork.ts";
 import type { Plan } from "../../../../shared/wire/generated/muster/controller/v1/Plan.ts";
 import type { PlannedPhase as Phase } from "../../../../shared/wire/generated/muster/controller/v1/PlannedPhase.ts";
@@ -67,7 +68,7 @@ function step({ phase, number, name }: Numbered<Phase>, style: TextStyle): strin
   const limit = phase.within === "" || isRollCall(phase) ? "" : ` Not so after ${spelled(phase.within)}: ask for help.`;
   return [
     ...wrapUnder(lead, `${name}${sourceOf(phase)}`, style.width),
-    ...wrapUnder(indent, `${capital(phase.gate?.why ?? "")}.${limit}`, style.width),
+    ...wrapUnder(indent, `${capitalize(phase.gate?.why ?? "")}.${limit}`, style.width),
     ...phase.byHand.flatMap((work) => ["", ...workLines(work, indent, style)]),
   ];
 }
@@ -108,5 +109,3 @@ function boxes(nodes: readonly string[], indent: string, style: TextStyle): stri
   }
   return lines;
 }
-
-const capital = (text: string) => text.slice(0, 1).toUpperCase() + text.slice(1);

@@ -4,6 +4,7 @@
  */
 
 import { age, between } from "../../../../shared/duration-text.ts";
+import { describeRunningCommands } from "../../../../shared/text.ts";
 import type { Pause } from "../../../../shared/wire/generated/muster/controller/v1/Pause.ts";
 import type { Run } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
 import type { Status } from "../../../../shared/wire/generated/muster/controller/v1/Status.ts";
@@ -68,11 +69,7 @@ function pausedLines(run: Run, pause: Pause, wallMs: number, style: TextStyle): 
   const at = numbered(run.phases).find(({ phase }) => phase.state !== "done");
   const where = at ? `, ${at.phase.state === "begun" ? "in" : "before"} phase ${at.number} (${at.name})` : "";
   const title = `PAUSED for ${age(wallMs - pause.sinceMs)}, since ${timeOfDay(pause.sinceMs)}${where}`;
-  const busy = run.phases.flatMap(({ steps }) => steps.filter((step) => step.state === "commanded"));
-  const now =
-    busy.length === 0
-      ? "No command is running; Muster starts nothing new."
-      : `Still running: the command on ${busy.map((step) => step.node).join(", ")}; it finishes and its result is recorded. Muster starts nothing new.`;
+  const now = describeRunningCommands(run.phases.flatMap(({ steps }) => steps));
   return [
     ...wrap(title, style.width).map((line) => paint(style, "warn", line)),
     ...wrap(`${sentence(pause.reason)} ${now}`, style.width),

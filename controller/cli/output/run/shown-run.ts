@@ -1,4 +1,6 @@
 /** What `muster` prints about a run. */
+
+import { capitalize } from "../../../../shared/text.ts";
 import type { Run } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";
 import { paint, type TextStyle, toneOf } from "../text/style.ts";
@@ -33,4 +35,4 @@ function renderAnswer(message: Run, style: TextStyle): string {
     .join("\n");
 }
 
-const sentence = (text: string) => (text === "" ? "" : `${text.slice(0, 1).toUpperCase()}${text.slice(1)}.`);
+const sentence = (text: string) => (text === "" ? "" : `${capitalize(text)}.`);

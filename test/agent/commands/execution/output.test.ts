@@ -1,17 +1,16 @@
-import { appendFileSync, closeSync, existsSync, mkdtempSync, openSync, rmSync, statSync, writeSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { appendFileSync, closeSync, existsSync, openSync, statSync, writeSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { beforeEach, expect, test } from "vitest";
 import { KEPT_BYTES, OUTPUT_CAP_BYTES, Output } from "../../../../agent/commands/execution/output.ts";
 import { sweepOutputs } from "../../../../agent/commands/execution/output-cleanup.ts";
+import { createTemporaryFolder } from "../../../support/temporary-folder.ts";
 
 let folder = "";
 let path = "";
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "muster-output-"));
+  folder = createTemporaryFolder();
   path = join(folder, "a.out");
 });
-afterEach(() => rmSync(folder, { recursive: true }));
 
 function all(output: Output, from = 0): { offset: number; text: string } {
   const first = output.read(from);

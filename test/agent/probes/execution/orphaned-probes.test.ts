@@ -1,20 +1,19 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { beforeEach, expect, test } from "vitest";
 import { systemProcessTable } from "../../../../agent/commands/execution/process-table.ts";
 import { killOrphanedProbes, recordedProbeGroups } from "../../../../agent/probes/execution/orphaned-probes.ts";
 import { systemClock } from "../../../../shared/clock.ts";
+import { createTemporaryFolder } from "../../../support/temporary-folder.ts";
 
 const BOOT = "this-boot";
 let folder: string;
 let file: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "muster-left-"));
+  folder = createTemporaryFolder();
   file = join(folder, "probes.json");
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 /** A command that leads a process group and hangs, like a probe of a store that is down. */
 function hanging(script = "sleep 600 & wait") {

@@ -1,9 +1,9 @@
-import { chown, mkdir, mkdtemp, rm, symlink, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { chown, mkdir, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { beforeEach, expect, test } from "vitest";
 import { systemAccounts } from "../../../../agent/host/accounts.ts";
 import { fileOwnershipProbe } from "../../../../agent/probes/kinds/file-ownership.ts";
+import { createTemporaryFolder } from "../../../support/temporary-folder.ts";
 
 const asRoot = process.getuid?.() === 0;
 const users = systemAccounts();
@@ -11,12 +11,11 @@ const ENOUGH_MS = 10_000;
 let root: string;
 
 beforeEach(async () => {
-  root = await mkdtemp(join(tmpdir(), "muster-owned-"));
+  root = createTemporaryFolder();
   await mkdir(join(root, "log/old/older"), { recursive: true });
   for (const file of ["log/engine.log", "log/old/engine.log.1", "log/old/older/engine.log.2"])
     await writeFile(join(root, file), "");
 });
-afterEach(() => rm(root, { recursive: true, force: true }));
 
 const look = async (user: string | null = null, under = [join(root, "log"), join(root, "data")]) =>
   (await fileOwnershipProbe({ under, user, withinMs: ENOUGH_MS }, { accounts: users }, new AbortController().signal))

@@ -3,31 +3,20 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { execa } from "execa";
-import { afterEach, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { MusterError, NotLeaderError } from "../../../../shared/errors.ts";
 import type { RunInput } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
-import { all, type FakeFleet, fakeFleet, type Script, thenNothing } from "../support/fake-fleet.ts";
+import { all, controller, type FakeFleet, type Script, thenNothing } from "../support/fake-fleet.ts";
 import { ended, pausedRun, planOf, runOf, runPhaseOf, stepOf } from "../support/messages.ts";
 import { json, muster, musterAsking, musterInTerminal, started } from "../support/run-cli.ts";
 
 const running = runOf({ phases: [runPhaseOf({ steps: [stepOf("bi-04", "commanded")] })] });
-const fleets: FakeFleet[] = [];
-
-async function controller(script: Script, address?: string): Promise<FakeFleet> {
-  const fleet = await fakeFleet(script, address);
-  fleets.push(fleet);
-  return fleet;
-}
 
 /** A controller that plans, starts, and sends these states of the run. */
 const showing = (...views: RunInput[]): Script => ({
   plan: () => planOf(),
   start: () => ({ run: running, plan: planOf() }),
   watch: (_, signal) => thenNothing(views, signal),
-});
-
-afterEach(async () => {
-  await Promise.all(fleets.splice(0).map((fleet) => fleet.stop()));
 });
 
 describe("stop without a terminal", () => {

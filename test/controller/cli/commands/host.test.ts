@@ -1,18 +1,8 @@
-import { afterEach, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { MusterError } from "../../../../shared/errors.ts";
-import { type FakeFleet, fakeFleet, type Script } from "../support/fake-fleet.ts";
+import { controller } from "../support/fake-fleet.ts";
 import { runOf } from "../support/messages.ts";
 import { json, muster } from "../support/run-cli.ts";
-
-const fleets: FakeFleet[] = [];
-async function controller(script: Script): Promise<FakeFleet> {
-  const fleet = await fakeFleet(script);
-  fleets.push(fleet);
-  return fleet;
-}
-afterEach(async () => {
-  await Promise.all(fleets.splice(0).map((fleet) => fleet.stop()));
-});
 
 const paused = { runs: [runOf({ id: "bi-prod.42", state: "paused", sentence: "Paused: bi-04 is dead for good." })] };
 

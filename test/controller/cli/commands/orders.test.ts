@@ -1,22 +1,12 @@
 import { existsSync } from "node:fs";
-import { afterEach, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { MusterError } from "../../../../shared/errors.ts";
 import type { Order } from "../../../../shared/wire/generated/muster/controller/v1/Order.ts";
 import type { OrderPlan } from "../../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
 import type { OrderStep } from "../../../../shared/wire/generated/muster/controller/v1/OrderStep.ts";
-import { type FakeFleet, fakeFleet, type Script, thenNothing } from "../support/fake-fleet.ts";
+import { controller, type FakeFleet, type Script, thenNothing } from "../support/fake-fleet.ts";
 import { choiceOf, planOf, WALL_MS } from "../support/messages.ts";
 import { json, muster, musterInTerminal } from "../support/run-cli.ts";
-
-const fleets: FakeFleet[] = [];
-async function controller(script: Script): Promise<FakeFleet> {
-  const fleet = await fakeFleet(script);
-  fleets.push(fleet);
-  return fleet;
-}
-afterEach(async () => {
-  await Promise.all(fleets.splice(0).map((fleet) => fleet.stop()));
-});
 
 const orderPlan = (given: Partial<OrderPlan> = {}): OrderPlan => ({
   ...{ id: "0a0b0c0d", verb: "stop", warnings: [] },

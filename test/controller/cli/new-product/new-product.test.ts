@@ -1,8 +1,7 @@
 /** What `muster product new` writes is read by Muster as any definition. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import type { Terminal } from "../../../../controller/cli/context/terminal.ts";
 import { type Answers, answersOf } from "../../../../controller/cli/new-product/answers.ts";
 import { complete } from "../../../../controller/cli/new-product/ask.ts";
@@ -18,6 +17,7 @@ import type { ClusterNode } from "../../../../shared/cluster/cluster.ts";
 import { loadCluster } from "../../../../shared/cluster/load-cluster.ts";
 import { missingKeys } from "../../../../shared/cluster/missing-keys.ts";
 import { loadDefinition } from "../../../../shared/definition/load-definition.ts";
+import { createTemporaryFolder } from "../../../support/temporary-folder.ts";
 
 const nobody = { interactive: false } as Terminal;
 
@@ -29,8 +29,7 @@ async function answered(flags: Typed): Promise<Answers> {
 }
 
 function folder(): string {
-  const made = mkdtempSync(join(tmpdir(), "muster-new-product-"));
-  onTestFinished(() => rmSync(made, { recursive: true }));
+  const made = createTemporaryFolder();
   return made;
 }
 

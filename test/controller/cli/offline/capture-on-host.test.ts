@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { execa } from "execa";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import type { RawOutput } from "../../../../shared/state/observation.ts";
 
 const PART = fileURLToPath(new URL("../../../../controller/cli/offline/on-host.sh", import.meta.url));
 
@@ -24,26 +25,20 @@ async function program(name: string, text: string): Promise<string> {
   return path;
 }
 
-interface Looked {
-  readonly exit: number;
-  readonly stdout: string;
-  readonly stderr: string;
-}
-
 /** The results of these probes: by probe an output, or why there is none. */
-async function look(...calls: string[]): Promise<Record<string, Looked | string>> {
+async function look(...calls: string[]): Promise<Record<string, RawOutput | string>> {
   const { stdout } = await execa("sh", {
     input: `${await readFile(PART, "utf8")}\n${calls.join("\n")}\n`,
     env: { TMPDIR: dir },
   });
   const lines = stdout.split("\n").flatMap((line) => {
     const [, kind, probe = "", rest = ""] = /^@(muster|missing) (\S+) (.*)$/.exec(line) ?? [];
-    return kind ? [[probe, kind === "muster" ? (JSON.parse(rest) as Looked) : rest] as const] : [];
+    return kind ? [[probe, kind === "muster" ? (JSON.parse(rest) as RawOutput) : rest] as const] : [];
   });
   return Object.fromEntries(lines);
 }
 
-const seen = (looked: Looked | string | undefined) =>
+const seen = (looked: RawOutput | string | undefined) =>
   typeof looked === "object" ? (JSON.parse(looked.stdout) as unknown) : looked;
 
 test("an output is recorded as it was printed, with its exit code, whatever characters it holds", async () => {

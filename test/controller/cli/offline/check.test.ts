@@ -1,20 +1,14 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
+import type { Problem } from "../../../../shared/errors.ts";
+import { createTemporaryFolder } from "../../../support/temporary-folder.ts";
 import { json, muster } from "../support/run-cli.ts";
 
 const file = (path: string) => fileURLToPath(new URL(`../../../../${path}`, import.meta.url));
 const MISTAKEN = file("test/fixtures/definitions/mistaken.yaml");
 const ETCD = file("shared/products/etcd/product.yaml");
-
-interface Problem {
-  readonly file: string;
-  readonly line: number;
-  readonly message: string;
-  readonly fix: string;
-}
 
 test("a user's own definition is valid", async () => {
   const { exit, stdout } = await muster(["check", ETCD]);
@@ -62,8 +56,7 @@ function linesWithMistakes(): number[] {
 }
 
 test("a cluster file that names another user is valid, with a warning: each host must allow it", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "muster-check-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = createTemporaryFolder();
   const cluster = join(folder, "bi.yaml");
   const nodes = "nodes: { c1: { roles: [coordinator] }, e1: { roles: [engine] } }";
   writeFileSync(cluster, `cluster: bi\nproduct: atscale\n${nodes}\noptions: { user: bi, root: /srv/atscale }\n`);

@@ -1,15 +1,14 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { offlinePlan } from "../../../../controller/cli/offline/offline-plan.ts";
 import { planDocument } from "../../../../controller/cli/output/plan/plan-document.ts";
 import { InputError } from "../../../../shared/errors.ts";
+import { createTemporaryFolder } from "../../../support/temporary-folder.ts";
 import { type CaptureFile, EXAMPLE, NO_SUPERVISOR, upCapture } from "../support/captures.ts";
 import { json, muster } from "../support/run-cli.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "muster-cli-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = createTemporaryFolder(afterAll);
 
 let files = 0;
 function written(text: string): string {

@@ -2,18 +2,17 @@
  * If the cluster file alone decides about a majority, an offline plan says so without observing any node. The vendor's table: one or two
  * administrators tolerate no failure, three tolerate one.
  */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { checkFile } from "../../../../controller/cli/offline/check-file.ts";
 import { offlinePlan } from "../../../../controller/cli/offline/offline-plan.ts";
 import { planDocument } from "../../../../controller/cli/output/plan/plan-document.ts";
+import { createTemporaryFolder } from "../../../support/temporary-folder.ts";
 import { raw } from "../support/captures.ts";
 import { muster } from "../support/run-cli.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "muster-quorum-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = createTemporaryFolder(afterAll);
 
 const nodesOf = (administrators: number) => [
   ...Array.from({ length: administrators }, (_, i) => [`a-${i + 1}`, "administrator"] as const),

@@ -1,18 +1,14 @@
 /** A capture of the five-node cluster in docs/examples, with outputs as its hosts would print them. */
+import type { RawOutput } from "../../../../shared/state/observation.ts";
 export const EXAMPLE = "docs/examples/bi-prod.yaml";
 
-interface Raw {
-  readonly exit: number;
-  readonly stdout: string;
-  readonly stderr: string;
-}
 export interface CaptureFile {
   cluster: string;
   taken: string;
-  nodes: Record<string, Record<string, Raw>>;
+  nodes: Record<string, Record<string, RawOutput>>;
 }
 
-export const raw = (stdout: string, exit = 0): Raw => ({ exit, stdout, stderr: "" });
+export const raw = (stdout: string, exit = 0): RawOutput => ({ exit, stdout, stderr: "" });
 
 const services = (...names: string[]) =>
   raw(names.map((name, i) => `${name} RUNNING pid ${100 + i}, uptime 1 day, 0:01:38\n`).join(""));

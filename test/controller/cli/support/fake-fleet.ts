@@ -1,4 +1,6 @@
 /** A Fleet service with responses chosen by the test, on its own port. Records the requests. */
+
+import { onTestFinished } from "vitest";
 import { type OnFault, streaming, unary } from "../../../../shared/grpc/handlers.ts";
 import { serve } from "../../../../shared/grpc/server.ts";
 import { FleetClient } from "../../../../shared/wire/fleet-client.ts";
@@ -124,6 +126,13 @@ export async function* thenNothing<T>(views: readonly T[], signal: AbortSignal):
     if (signal.aborted) resolve();
     else signal.addEventListener("abort", () => resolve(), { once: true });
   });
+}
+
+/** A fake controller that stops when the current test ends. */
+export async function controller(script: Script, address?: string): Promise<FakeFleet> {
+  const fleet = await fakeFleet(script, address);
+  onTestFinished(() => fleet.stop());
+  return fleet;
 }
 
 export async function* all<T>(views: readonly T[]): AsyncGenerator<T> {

@@ -1,12 +1,12 @@
 /** `muster product test` on this machine, with real probes. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import type { CliContext } from "../../../../controller/cli/context/cli-context.ts";
 import type { Findings } from "../../../../controller/cli/test-product/findings.ts";
 import { testProduct } from "../../../../controller/cli/test-product/test-product.ts";
 import { systemClock } from "../../../../shared/clock.ts";
+import { createTemporaryFolder } from "../../../support/temporary-folder.ts";
 
 /** `says`: what a node prints of its role. */
 const definition = (says: string) => `
@@ -38,8 +38,7 @@ procedures:
 `;
 
 function written(text: string): string {
-  const folder = mkdtempSync(join(tmpdir(), "muster-test-product-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = createTemporaryFolder();
   const file = join(folder, "product.yaml");
   writeFileSync(file, text);
   return file;

@@ -7,16 +7,7 @@ import type { Call } from "./state.ts";
 export function finishStarts(scene: Scene, node: string): void {
   for (const call of waiting(scene, "start-node", node)) {
     if (!call.targets.every((target) => nodeOf(scene.world, target).connectable)) continue;
-    say(
-      scene,
-      call.id,
-      "out",
-      done(
-        call,
-        call.targets.map((target) => `Successfully started node with MemSQL ID ${idOf(scene, target)}`),
-      ),
-    );
-    endCall(scene, call.id, 0);
+    finishCall(scene, call, "started");
   }
 }
 
@@ -24,17 +15,14 @@ export function finishStops(scene: Scene, node: string): void {
   for (const call of waiting(scene, "stop-node", node)) {
     const stands = (target: string) => ["off", "lingering"].includes(nodeOf(scene.world, target).phase);
     if (!call.targets.every(stands)) continue;
-    say(
-      scene,
-      call.id,
-      "out",
-      done(
-        call,
-        call.targets.map((target) => `Successfully stopped node with MemSQL ID ${idOf(scene, target)}`),
-      ),
-    );
-    endCall(scene, call.id, 0);
+    finishCall(scene, call, "stopped");
   }
+}
+
+function finishCall(scene: Scene, call: Call, did: "started" | "stopped"): void {
+  const lines = call.targets.map((target) => `Successfully ${did} node with MemSQL ID ${idOf(scene, target)}`);
+  say(scene, call.id, "out", done(call, lines));
+  endCall(scene, call.id, 0);
 }
 
 /** Text for people, or with -j one object. */

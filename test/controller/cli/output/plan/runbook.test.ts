@@ -1,6 +1,5 @@
 /** Compares a runbook with its plan: the same phases and gates in the same order, each with what a person types and must see. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { execaSync } from "execa";
 import { afterAll, describe, expect, test } from "vitest";
@@ -8,9 +7,9 @@ import { offlinePlan } from "../../../../../controller/cli/offline/offline-plan.
 import { planDocument } from "../../../../../controller/cli/output/plan/plan-document.ts";
 import { renderPlan } from "../../../../../controller/cli/output/plan/render-plan.ts";
 import { renderRunbook } from "../../../../../controller/cli/output/plan/render-runbook.ts";
+import { createTemporaryFolder } from "../../../../support/temporary-folder.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "muster-runbook-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = createTemporaryFolder(afterAll);
 
 interface Shape {
   readonly product: string;
