@@ -9,13 +9,13 @@ import { basename, join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { execa } from "execa";
 import { rolldown } from "rolldown";
+import { build } from "vite";
 import { checkedFile } from "../shared/definition/checked-definition.ts";
 import { readDefinition } from "../shared/definition/load-definition.ts";
 import { parseProto } from "../shared/wire/load-proto.ts";
 import { licensesOf } from "./bundle/licenses.ts";
 import { nodeModules } from "./bundle/node-modules.ts";
 import { placed, ROOT } from "./bundle/placed.ts";
-import { buildWebConsole } from "./bundle/web-console.ts";
 
 /** File in the installation, without ".js" -> source. */
 type Programs = Readonly<Record<string, string>>;
@@ -147,3 +147,18 @@ function closure(ids: readonly string[], importsOf: (id: string) => readonly str
 const [folder, ...names] = process.argv.slice(2);
 if (!folder) throw new Error("usage: node systemd/bundle.ts FOLDER agent|controller...");
 await main(folder, names);
+
+/** Builds the web console beside the controller that serves it. */
+async function buildWebConsole(folder: string): Promise<void> {
+  const into = join(folder, "controller/console");
+  const built = await build({
+    root: join(ROOT, "controller/console"),
+    // The other loaders write beside the packages, and a clone may be read-only where Muster is installed from it.
+    configLoader: "native",
+    logLevel: "warn",
+    build: { outDir: join(into, "built"), emptyOutDir: true },
+  });
+  const chunks = [built].flat().flatMap((one) => ("output" in one ? one.output : []));
+  const modules = chunks.flatMap((chunk) => (chunk.type === "chunk" ? chunk.moduleIds : []));
+  writeFileSync(join(into, "LICENSES"), licensesOf(modules));
+}

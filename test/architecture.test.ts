@@ -6,7 +6,8 @@ import { EVENT_RULES } from "../controller/run/model/event-rules.ts";
 import { PROCEDURES } from "../shared/definition/procedures.ts";
 import { missingPaths } from "./architecture/named-paths.ts";
 import { cycles, files, importGraph, isGenerated, reachable, read, sources } from "./architecture/source-files.ts";
-import { untypedLists } from "./architecture/untyped-lists.ts";
+
+const LIST = /(?:Set<string>|string\[\]|Record<string, [^=;]*>)(?: = |\()([^;]*);/g;
 
 const graph = importGraph();
 const imports = [...graph].flatMap(([from, targets]) => targets.map((to) => ({ from, to })));
@@ -127,3 +128,12 @@ test("a list of procedures or events is checked by their type, so that a new one
 });
 
 const told = (wrong: readonly { from: string; to: string }[]) => wrong.map(({ from, to }) => `${from} -> ${to}`);
+
+/** The names in each constant list, set or table of a file whose names may be any text. */
+function untypedLists(file: string): string[][] {
+  const lists = [...read(file).matchAll(LIST)].map(([, list]) => list ?? "").filter((list) => !/satisfies/.test(list));
+  return lists.map((list) => {
+    const keys = /^\s*\{/.test(list) ? /^\s*"?([\w-]+)"?:/gm : /"([^"]*)"/g;
+    return [...list.matchAll(keys)].map(([, name]) => name ?? "");
+  });
+}

@@ -10,14 +10,15 @@ import { LIMITS } from "../../shared/limits.ts";
 import type { Logger } from "../../shared/log.ts";
 import { AGENT_SERVICE, AgentClient } from "../../shared/wire/agent-client.ts";
 import type { AgentHandlers } from "../../shared/wire/generated/muster/agent/v1/Agent.ts";
+import type { CommandInput as WireCommand } from "../../shared/wire/generated/muster/agent/v1/Command.ts";
 import type { CommandUpdateInput as WireUpdate } from "../../shared/wire/generated/muster/agent/v1/CommandUpdate.ts";
 import type { Fence as WireFence } from "../../shared/wire/generated/muster/agent/v1/Fence.ts";
+import type { Command, Outcome } from "../commands/command-outcome.ts";
 import type { Commands } from "../commands/commands.ts";
 import type { Fence, FenceToken } from "../commands/fence.ts";
 import { decodeNode } from "../node-ref.ts";
 import type { HostFacts } from "../report/host-facts.ts";
 import type { AgentIdentity, ProbeService } from "./api-types.ts";
-import { encodeCommand } from "./encode.ts";
 
 export interface AgentServiceDependencies {
   readonly identity: AgentIdentity;
@@ -112,4 +113,29 @@ function parameters(json: string): Readonly<Record<string, unknown>> {
     // Reported below.
   }
   throw new MusterError("bad-parameter", `parameters are not a JSON object: ${json.slice(0, 200)}`);
+}
+
+/** Encodes commands for the wire (pure). */
+function encodeCommand(command: Command): WireCommand {
+  const { id, startedMs, endedMs, outputBytes, outputCapped } = command;
+  return { id, startedMs, endedMs, outputBytes, outputCapped, ...encodeOutcome(command.is) };
+}
+
+function encodeOutcome(is: Outcome): Partial<WireCommand> {
+  switch (is.outcome) {
+    case "running":
+      return { outcome: "RUNNING" };
+    case "exited":
+      return { outcome: "EXITED", exitCode: is.exitCode, reason: is.reason ?? "" };
+    case "signalled":
+      return { outcome: "SIGNALLED", signal: is.signal };
+    case "refused":
+      return { outcome: "REFUSED", code: is.code, reason: is.reason };
+    case "void":
+      return { outcome: "VOID" };
+    case "interrupted":
+      return { outcome: "INTERRUPTED", reason: is.reason };
+    case "unknown":
+      return { outcome: "UNKNOWN", code: is.code ?? "", reason: is.reason };
+  }
 }

@@ -10,7 +10,7 @@ import type { Definition } from "../../shared/definition/schema.ts";
 import type { Logger } from "../../shared/log.ts";
 import { definitionName, type HeldDefinitions, INVALID_DIGEST } from "../../shared/products/held-definitions.ts";
 import type { LoadedProducts } from "../../shared/products/load-products.ts";
-import { agentSubject, PRESENCE_REQUEST } from "../../shared/subjects.ts";
+import { ANNOUNCE_SPREAD_MS, agentSubject, PRESENCE_REQUEST } from "../../shared/subjects.ts";
 import { type AgentBeat, agentHeartbeatCodec } from "../../shared/wire/codecs.ts";
 import type { ProbeService } from "../api/api-types.ts";
 import { systemAccounts } from "../host/accounts.ts";
@@ -22,7 +22,6 @@ import { ProbeCache } from "../probes/probe-cache.ts";
 import type { ProbeDependencies } from "../probes/probe-dependencies.ts";
 import { probeNames, runProbe } from "../probes/run-probe.ts";
 import { NodeWatch, type NodeWatchDependencies } from "../watch/node-watch.ts";
-import { announcer } from "./announce.ts";
 import { logFirstValues } from "./first-values.ts";
 import { healthText } from "./health-text.ts";
 import { Heartbeat } from "./heartbeat.ts";
@@ -231,4 +230,27 @@ function earlierDefinitions({ definitions: { definitions }, held }: ReportingOpt
 function runsCommand(definition: Definition | undefined, name: string): boolean {
   const probe = definition?.probes[name];
   return probe !== undefined && probeCommand(probe) !== null;
+}
+
+interface AnnounceDependencies {
+  readonly clock: Clock;
+  /** From 0 up to, but not including, 1. */
+  readonly random: () => number;
+  readonly say: () => void;
+}
+
+/**
+ * Announces this agent on request: soon, not in step with other agents, and once for many requests.
+ * Never rejects; sends nothing after the signal.
+ */
+function announcer({ clock, random, say }: AnnounceDependencies, signal: AbortSignal): () => void {
+  let due = false;
+  return () => {
+    if (due) return;
+    due = true;
+    const saidSoon = clock.sleep(random() * ANNOUNCE_SPREAD_MS, signal).then(say, () => {});
+    void saidSoon.finally(() => {
+      due = false;
+    });
+  };
 }

@@ -7,8 +7,13 @@ import type { Clock } from "../../shared/clock.ts";
 import type { Observation } from "../../shared/state/observation.ts";
 import { PacedLooks } from "./paced-looks.ts";
 import { ProcessEnds } from "./process-ends.ts";
-import { type Running, whatRuns } from "./what-runs.ts";
 
+const PID = /^(main)?pid$/i;
+const UNIT = /^[A-Za-z0-9][\w@:.\\-]{0,250}\.service$/;
+/** Other processes of the product's user, such as an administrator's shell: they come and go. */
+const NOT_THE_PRODUCT = "others";
+/** Entries that are visited. A listing of all processes of a large node has some thousand. */
+const VISITED = 10_000;
 /** How often the watched processes are looked at: some microseconds for each. */
 const POLL_MS = 250;
 /** Units that one node is known to have run in. */
@@ -104,3 +109,29 @@ function unitOf(pid: number): string[] {
 
 const same = (a: Running, b: Running) => equal(a.pids, b.pids) && equal(a.units, b.units);
 const equal = <T>(a: ReadonlySet<T>, b: ReadonlySet<T>) => a.size === b.size && [...a].every((each) => b.has(each));
+
+interface Running {
+  readonly pids: ReadonlySet<number>;
+  readonly units: ReadonlySet<string>;
+}
+
+/**
+ * Finds in the value of a probe which processes and systemd units run for its node (pure). Definitions need not name
+ * them a second time.
+ */
+function whatRuns(value: unknown): Running {
+  const pids = new Set<number>();
+  const units = new Set<string>();
+  const waiting = [value];
+  for (let visited = 0; visited < waiting.length && visited < VISITED; visited += 1) {
+    const each = waiting[visited];
+    if (typeof each !== "object" || each === null) continue;
+    for (const [key, held] of Object.entries(each)) {
+      if (typeof held === "object") {
+        if (key !== NOT_THE_PRODUCT) waiting.push(held);
+      } else if (PID.test(key) && Number(held) > 1) pids.add(Number(held));
+      else if (typeof held === "string" && UNIT.test(held)) units.add(held);
+    }
+  }
+  return { pids, units };
+}

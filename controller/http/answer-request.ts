@@ -3,7 +3,9 @@
  * document.
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
+import type { TLSSocket } from "node:tls";
 import { MusterError } from "../../shared/errors.ts";
+import { callerWith } from "../../shared/identity/caller.ts";
 import { LIMITS } from "../../shared/limits.ts";
 import type { Logger } from "../../shared/log.ts";
 import type { LocalCalls } from "../api/local-calls.ts";
@@ -14,8 +16,8 @@ import type { Pages } from "./pages.ts";
 import { problemOf } from "./problem.ts";
 import { readInput } from "./read-input.ts";
 import type { RequestContext, Route } from "./routes/route.ts";
-import type { ConsoleAccess } from "./sessions/console-access.ts";
-import { type ProvedAsker, whoAsks } from "./sessions/who-asks.ts";
+import type { Asker, ConsoleAccess } from "./sessions/console-access.ts";
+import type { Person } from "./sessions/signed-text.ts";
 import type { Site } from "./site.ts";
 import { EventStream } from "./streams/event-stream.ts";
 import type { StreamCount } from "./streams/stream-count.ts";
@@ -143,4 +145,26 @@ function answerError(
   const headers = error instanceof HttpError ? error.headers : {};
   response.writeHead(problem.status, { ...headers, "content-type": "application/problem+json" });
   response.end(`${JSON.stringify(problem)}\n`);
+}
+
+/** `person`: of a session. Null for a certificate. */
+interface ProvedAsker extends Asker {
+  readonly person: Person | null;
+}
+
+/**
+ * Who makes a request: by a client certificate, as over gRPC, or by the session in a cookie.
+ * `cookie`: its name. Null: nobody has proved who they are.
+ */
+function whoAsks(request: IncomingMessage, access: ConsoleAccess, cookie: string): ProvedAsker | null {
+  const socket = request.socket as Partial<TLSSocket>;
+  // Only a certificate that the fleet's authority has signed says anything.
+  const caller = callerWith(socket.authorized ? socket.getPeerCertificate?.() : undefined);
+  if (caller.is === "certified") return { caller, who: caller.identity.name, person: null };
+  return access.read(cookieIn(request.headers.cookie ?? "", cookie));
+}
+
+function cookieIn(header: string, name: string): string {
+  const found = header.split(";").find((part) => part.trim().startsWith(`${name}=`));
+  return found?.slice(found.indexOf("=") + 1).trim() ?? "";
 }

@@ -10,8 +10,8 @@ import { link, mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises"
 import { join } from "node:path";
 import { z } from "zod";
 import { MusterError } from "../../shared/errors.ts";
+import { BOOT_ID_FILE, startTicksOf } from "../../shared/proc-stat.ts";
 import { groupReadableFiles, replaceFile } from "../../shared/replace-file.ts";
-import { isAlive, ownIdentity } from "./process-identity.ts";
 
 const recordSchema = z.object({
   pid: z.int(),
@@ -112,3 +112,24 @@ async function readRecord(path: string): Promise<LockRecord | null> {
 
 const running = (directory: string, pid: number | string): MusterError =>
   new MusterError("controller-running", `A controller with pid ${pid} already works on ${directory}`);
+
+interface ProcessIdentity {
+  readonly pid: number;
+  /** Start time in clock ticks since boot. */
+  readonly start: string;
+  readonly boot: string;
+}
+
+/**
+ * Identifies a process even if its PID is reused: by the kernel's boot id and the process's start time. PIDs and start
+ * times are those of the container, so two containers must not share a state directory.
+ */
+async function ownIdentity(): Promise<ProcessIdentity> {
+  return { pid: process.pid, start: startTicksOf(process.pid) ?? "", boot: await bootId() };
+}
+
+async function isAlive(identity: ProcessIdentity): Promise<boolean> {
+  return startTicksOf(identity.pid) === identity.start && (await bootId()) === identity.boot;
+}
+
+const bootId = async (): Promise<string> => (await readFile(BOOT_ID_FILE, "utf8")).trim();

@@ -1,12 +1,22 @@
 /** What `/metrics` answers, from the controller's state at each request. Changes nothing, and keeps nothing between two requests. */
 import { BUILD } from "../../shared/version.ts";
+import type { ClusterStatusInput } from "../../shared/wire/generated/muster/controller/v1/ClusterStatus.ts";
+import type { StatusInput } from "../../shared/wire/generated/muster/controller/v1/Status.ts";
 import { statusView } from "../api/messages/status-message.ts";
 import { BUCKETS_SECONDS } from "../journal/append-times.ts";
 import { agentPresence } from "../observations/agent-presence.ts";
 import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
-import { clusterSamples } from "./cluster-samples.ts";
-import { exposition, type Histogram, type Sample } from "./exposition.ts";
+import type { PlannedNode } from "../plan/plan-types.ts";
+import { type AllSamples, exposition, type Histogram, type Sample } from "./exposition.ts";
 import { runSamples } from "./run-samples.ts";
+
+const STATES: Readonly<Record<PlannedNode["isNow"], true>> = {
+  up: true,
+  stopped: true,
+  moving: true,
+  partial: true,
+  unknown: true,
+};
 
 /** By host, in milliseconds since 1970: `Certificates.validUntil`. */
 type ValidUntil = ReadonlyMap<string, number>;
@@ -47,4 +57,37 @@ function agents(orchestrator: OrchestratorApi, hosts: ReadonlySet<string>): Samp
 function appendTimes(orchestrator: OrchestratorApi): Histogram {
   const { within, count, sumSeconds } = orchestrator.appendTimes();
   return { buckets: BUCKETS_SECONDS.map((limit, i) => [limit, within[i] ?? 0]), count, sum: sumSeconds };
+}
+
+type ClusterSamples = Pick<
+  AllSamples,
+  "muster_cluster_nodes" | "muster_oldest_observation_age_seconds" | "muster_needs_person" | "muster_debts"
+>;
+
+/** What `muster status` knows of the clusters, as metrics. Pure. */
+function clusterSamples({ clusters = [], attention = [] }: StatusInput): ClusterSamples {
+  return {
+    muster_cluster_nodes: clusters.flatMap(nodes),
+    muster_oldest_observation_age_seconds: clusters.flatMap(({ name = "", seenAgeMs }) => {
+      const ageMs = Number(seenAgeMs);
+      return ageMs < 0 ? [] : [{ labels: { cluster: name }, value: ageMs / 1000 }];
+    }),
+    muster_needs_person: counted(attention.map(({ cluster = "", reason = "" }) => ({ cluster, reason }))),
+    muster_debts: clusters.map(({ name = "", debts = [] }) => ({ labels: { cluster: name }, value: debts.length })),
+  };
+}
+
+/** Also the states in which no node is, so that a query need not ask whether there is such a series. */
+function nodes({ name = "", nodes: all = [] }: ClusterStatusInput): Sample<"muster_cluster_nodes">[] {
+  return Object.keys(STATES).map((state) => ({
+    labels: { cluster: name, state },
+    value: all.filter((node) => node.state === state).length,
+  }));
+}
+
+function counted(
+  matters: readonly { readonly cluster: string; readonly reason: string }[],
+): Sample<"muster_needs_person">[] {
+  const groups = Map.groupBy(matters, ({ cluster, reason }) => `${cluster} ${reason}`);
+  return [...groups.values()].flatMap(([labels, ...others]) => (labels ? [{ labels, value: 1 + others.length }] : []));
 }

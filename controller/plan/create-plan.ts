@@ -5,18 +5,18 @@
 import { createHash } from "node:crypto";
 import type { ClusterNode } from "../../shared/cluster/cluster.ts";
 import { evaluate } from "../../shared/definition/conditions/expression.ts";
+import { candidates } from "../observations/bindings.ts";
 import type { Baseline } from "../observations/condition-input.ts";
 import { nodeScope } from "../observations/node-evaluation.ts";
 import { resolveBindings } from "./bindings/resolve-bindings.ts";
 import { planNotes, unaskedNotes } from "./checks/notes.ts";
-import { oneRemedy } from "./checks/one-remedy.ts";
 import { applyOverrides } from "./checks/overrides.ts";
 import { refusals } from "./checks/refusals.ts";
 import { planWarnings } from "./checks/warnings.ts";
-import { type ClusterSnapshot, nodeStateNow } from "./node-states.ts";
+import { type ClusterSnapshot, evaluateState, goalOf, nodeStateNow } from "./node-states.ts";
 import { knownOrder } from "./phases/known-order.ts";
 import { buildPhases, partsOf } from "./phases/phases.ts";
-import type { Plan, PlannedNode, PlanRequest } from "./plan-types.ts";
+import type { Plan, PlannedNode, PlanRequest, Refusal } from "./plan-types.ts";
 import { probesOf } from "./required-probes.ts";
 import { rollCallSummary } from "./roll-call-summary.ts";
 
@@ -134,3 +134,33 @@ const noSuchProcedure = (verb: string, why: string) => ({
   passesWhen: "the vendor publishes one and the definition carries it",
   override: null,
 });
+
+/**
+ * One cause, one refusal: where a node is blocked, its remedy is all that helps. Whatever else comes of the same cause
+ * is not said again, and no way around it is offered.
+ */
+function oneRemedy(snapshot: ClusterSnapshot, refused: readonly Refusal[]): readonly Refusal[] {
+  const blocked = refused.filter(({ rule }) => rule === "blocked");
+  if (blocked.length === 0) return refused;
+  const remedies = new Map(blocked.toReversed().map((refusal) => [refusal.passesWhen, refusal]));
+  const unborne = bornByNobodyYet(snapshot);
+  return refused.filter((refusal) => {
+    const first = remedies.get(refusal.passesWhen);
+    return first === undefined ? !unborne.has(refusal.rule) : first === refusal;
+  });
+}
+
+/** Nobody leads while those who could are kept from coming up, or were left without what lets them lead. */
+function bornByNobodyYet(snapshot: ClusterSnapshot): ReadonlySet<string> {
+  const { cluster, definition } = snapshot;
+  const goals = [goalOf(definition, "start"), goalOf(definition, "stop")];
+  const isBlocked = (node: ClusterNode) =>
+    goals.some((goal) => {
+      const { verdict } = evaluateState(snapshot, node, goal);
+      return verdict.holds === "hopeless" && verdict.passesWhen !== undefined;
+    });
+  const unborne = Object.entries(definition.bindings).filter(([, binding]) =>
+    candidates(cluster, binding).some(isBlocked),
+  );
+  return new Set(unborne.map(([name]) => `no-${name}`));
+}

@@ -8,7 +8,6 @@ import { type TLSSocket, Server as TlsServer } from "node:tls";
 import type { Server } from "@grpc/grpc-js";
 import { LIMITS } from "../limits.ts";
 import { type Connection, ConnectionPool } from "./connection-pool.ts";
-import { readCertificateOnce } from "./read-certificate-once.ts";
 
 /** To be called once the server is bound. Callers without a certificate have a limit of their own, so they push out nobody who has one. */
 export function limitConnections(server: Server): void {
@@ -51,3 +50,16 @@ const peerOf = ({ remoteAddress, remotePort }: Pick<Socket, "remoteAddress" | "r
 /** The library has no public way to them. */
 const listenersOf = (server: Server): Iterable<Http2Server> =>
   (server as unknown as { readonly http2Servers: ReadonlyMap<Http2Server, unknown> }).http2Servers.keys();
+
+/**
+ * Lets every call of a connection use the certificate that its first call has read. A connection keeps its certificate,
+ * because HTTP/2 allows no second handshake; whether its holder may still call is asked at each call.
+ */
+function readCertificateOnce(socket: TLSSocket): void {
+  const read = socket.getPeerCertificate.bind(socket) as () => ReturnType<TLSSocket["getPeerCertificate"]>;
+  let certificate: ReturnType<typeof read> | null = null;
+  socket.getPeerCertificate = (() => {
+    certificate ??= read();
+    return certificate;
+  }) as TLSSocket["getPeerCertificate"];
+}

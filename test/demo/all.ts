@@ -5,6 +5,7 @@ import { fileURLToPath } from "node:url";
 import { follow } from "../../controller/cli/client/follow.ts";
 import { type FleetSession, openSession } from "../../controller/cli/client/session.ts";
 import { untilLeading } from "../../controller/cli/rehearsal/await-controller.ts";
+import type { Judgement } from "../../controller/rehearsal/judge.ts";
 import { type Stage, type StagedCluster, setStage } from "../../controller/rehearsal/stage.ts";
 import { systemClock } from "../../shared/clock.ts";
 import { loadCluster } from "../../shared/cluster/load-cluster.ts";
@@ -12,8 +13,6 @@ import { BUNDLED_PRODUCTS } from "../../shared/config/parts.ts";
 import { silentLogger } from "../../shared/log.ts";
 import { loadProducts } from "../../shared/products/load-products.ts";
 import type { Order } from "../../shared/wire/generated/muster/controller/v1/Order.ts";
-import { allVerdict } from "./all-verdict.ts";
-import { orderNarrator } from "./order-narrator.ts";
 import { heading, say, sayUnder, stopwatch } from "./screen.ts";
 
 const SPEED = 40;
@@ -90,4 +89,70 @@ async function watched(session: FleetSession, first: Order, signal: AbortSignal)
 async function judged(stage: Stage): Promise<string[]> {
   const judgements = await Promise.all(NAMES.map(async (name) => [name, await stage.judge(name)] as const));
   return allVerdict(new Map(judgements), { reader: "bi", read: "wh" });
+}
+
+interface Reading {
+  readonly reader: string;
+  readonly read: string;
+}
+
+/**
+ * Evaluates the order over three products, from the simulators' own files alone.
+ * Prints the result; returns what does not hold.
+ */
+function allVerdict(judgements: ReadonlyMap<string, Judgement>, reading: Reading): string[] {
+  say("");
+  say("By the simulators' own files, which Muster does not write:");
+  const problems = [...judgements].flatMap(([name, { commands, harm, twice, files }]) => {
+    const begun = commands.filter(({ event }) => event === "began").length;
+    const harmed = harm.map(({ message }) => message).join("; ");
+    sayUnder(
+      `  ${name.padEnd(4)}`,
+      `${begun} commands, run twice ${twice.length}, harm ${harmed || "none"} (${files.harm})`,
+    );
+    return [
+      ...(begun > 0 ? [] : [`${name}: nothing was done`]),
+      ...(twice.length > 0 ? [`${name}: run twice: ${twice.join(", ")}`] : []),
+      ...(harm.length > 0 ? [`${name}: harm: ${harmed}`] : []),
+    ];
+  });
+  const apart = stoppedBefore(judgements, reading);
+  sayUnder(
+    "  ",
+    apart ??
+      `${reading.read} was not touched before ${reading.reader}'s last command had ended, and ${reading.reader} not started before ${reading.read}'s had`,
+  );
+  return [...problems, ...(apart === null ? [] : [apart])];
+}
+
+/** Null unless the first cluster's stop ended before the second's first command, and its start began after the second's last. */
+function stoppedBefore(judgements: ReadonlyMap<string, Judgement>, { reader, read }: Reading): string | null {
+  const times = (name: string, event: "began" | "ended") =>
+    (judgements.get(name)?.commands ?? []).filter((one) => one.event === event).map(({ at }) => Date.parse(at));
+  const firstOfRead = Math.min(...times(read, "began"));
+  const lastOfRead = Math.max(...times(read, "ended"));
+  const within = times(reader, "began").filter((at) => at >= firstOfRead && at <= lastOfRead);
+  const behind = times(reader, "ended").filter((at) => at > firstOfRead && at < lastOfRead);
+  if (times(reader, "began").length === 0 || times(read, "began").length === 0) return "nothing was done";
+  return within.length === 0 && behind.length === 0
+    ? null
+    : `a command of ${reader} ran while ${read} was being stopped, down or started`;
+}
+
+/**
+ * Prints an order of several clusters as it progresses, one line whenever a cluster's state or phase changes.
+ * Called with each state of the order.
+ */
+function orderNarrator(time: () => string): (order: Order) => void {
+  const told = new Map<string, string>();
+  return (order) => {
+    for (const { cluster, verb, state, runPhase, runPhases, sentence } of order.steps) {
+      const phase = state === "running" ? ` ${runPhase}/${runPhases}` : "";
+      const now = `${verb} ${cluster} ${state}${phase}`;
+      if (told.get(`${verb} ${cluster}`) === now) continue;
+      told.set(`${verb} ${cluster}`, now);
+      const why = state === "waiting" || state === "done" ? `: ${sentence}` : "";
+      sayUnder(`${time()}${cluster.padEnd(4)}`, `${verb} ${state}${phase}${why}`);
+    }
+  };
 }

@@ -2,15 +2,24 @@
  * The current state of one cluster for display: its nodes by the newest observations, its open run, and one word for
  * all of it.
  */
-import type { ObservationStore, ReceivedObservation } from "../../observations/observation-store.ts";
-import { latestObservations } from "../../observations/observation-store.ts";
+
+import type { Cluster, ClusterNode } from "../../../shared/cluster/cluster.ts";
+import type { Definition } from "../../../shared/definition/schema.ts";
+import type { Baseline } from "../../observations/condition-input.ts";
+import {
+  latestObservations,
+  type ObservationStore,
+  type ReceivedObservation,
+} from "../../observations/observation-store.ts";
+import { oldestMs, type ReadingOn, readAgain, recordReadings } from "../../observations/recorded-readings.ts";
+import { isUnchanged, rememberNode, type UnchangedNode } from "../../observations/unchanged-node.ts";
 import type { OrchestratorApi, RunRecord } from "../../orchestrator/orchestrator-api.ts";
 import { type ClusterState, clusterState } from "../../plan/cluster-state.ts";
-import type { ClusterSnapshot } from "../../plan/node-states.ts";
+import { type ClusterSnapshot, judgeNode } from "../../plan/node-states.ts";
 import type { PlannedNode } from "../../plan/plan-types.ts";
+import { probesOn } from "../../plan/required-probes.ts";
 import { currentPhase, type Run } from "../../run/model/run.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
-import { nodeNow } from "./node-now.ts";
 
 export interface CurrentCluster {
   readonly known: KnownCluster;
@@ -67,4 +76,54 @@ function underway(run: Run): ClusterState {
     case undefined:
       return "unknown";
   }
+}
+
+interface Known {
+  readonly cluster: Cluster;
+  readonly definition: Definition;
+  readonly baseline: Baseline | undefined;
+  readonly readings: readonly ReadingOn[];
+  /** For each reading: whether its age counts as the node's. */
+  readonly counts: readonly boolean[];
+  readonly state: PlannedNode;
+  readonly unchanged: UnchangedNode | null;
+}
+
+const newest = new WeakMap<ClusterNode, Known>();
+
+/**
+ * The state of a node for display. Evaluated again only if an observation of it has changed; only its age is computed
+ * at each call.
+ * The same as `nodeStateNow`. `snapshot` reads the latest of these observations at this time.
+ */
+function nodeNow(
+  snapshot: ClusterSnapshot,
+  node: ClusterNode,
+  observations: ObservationStore,
+  now: number,
+): PlannedNode {
+  const { cluster, definition } = snapshot;
+  const baseline = snapshot.baseline[node.name];
+  const known = newest.get(node);
+  if (known && known.cluster === cluster && known.definition === definition && known.baseline === baseline) {
+    if (known.unchanged && isUnchanged(observations, known.unchanged, now)) {
+      const { countsFrom } = known.unchanged;
+      return { ...known.state, ageMs: countsFrom === null ? null : now - countsFrom };
+    }
+    const readings = readAgain(known.readings, snapshot.readObservation);
+    if (readings) {
+      const unchanged = rememberNode(observations, cluster.name, node, known.readings, known.counts);
+      newest.set(node, { ...known, unchanged });
+      return { ...known.state, ageMs: oldestMs(readings, known.counts) };
+    }
+  }
+  const { value, readings } = recordReadings(snapshot.readObservation, (readObservation) =>
+    judgeNode({ ...snapshot, readObservation }, node),
+  );
+  const condition = value.by === null ? undefined : definition.conditions[value.by];
+  const probes = condition ? probesOn(definition, node, condition) : [];
+  const counts = readings.map(({ probe }) => probes.includes(probe));
+  const unchanged = rememberNode(observations, cluster.name, node, readings, counts);
+  newest.set(node, { cluster, definition, baseline, readings, counts, state: value.state, unchanged });
+  return value.state;
 }

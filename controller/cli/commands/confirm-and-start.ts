@@ -1,12 +1,14 @@
 /** Shows a plan, asks for confirmation, starts exactly that plan and shows its progress. Where it needs a second person, waits for that one. */
 import { MusterError } from "../../../shared/errors.ts";
-import { awaitApproval } from "../client/await-approval.ts";
+import type { Approval } from "../../../shared/wire/generated/muster/controller/v1/Approval.ts";
+import { follow } from "../client/follow.ts";
 import type { FleetSession } from "../client/session.ts";
 import { watch } from "../client/watch.ts";
 import { reportResult } from "../client/watch-result.ts";
 import type { CliContext } from "../context/cli-context.ts";
 import { currentUser } from "../context/current-user.ts";
 import { EXIT } from "../context/exit-codes.ts";
+import { approvalRequest } from "../output/render-approvals.ts";
 import type { ChangeFlags } from "./change-flags.ts";
 import { confirmChange, notStarted, refused } from "./confirm-change.ts";
 import type { PlannedChange, Started } from "./planned-change.ts";
@@ -48,3 +50,38 @@ export async function confirmAndStart(
 
 /** If a plan changes more often than this between plan and start, the cluster is too unstable to be changed. */
 const MOST_CHANGES = 3;
+
+/**
+ * Says that a second person must approve, and waits for the answer until Ctrl-C, across restarts of the controller.
+ * Returns it as it was last seen: still waiting if the person has left. `leave`: does not wait.
+ */
+async function awaitApproval(
+  { terminal, settings }: CliContext,
+  fleet: FleetSession,
+  approval: Approval,
+  leave: boolean,
+): Promise<Approval> {
+  const isJson = settings.output === "json";
+  const say = (text: string) => (isJson ? terminal.err(text) : terminal.out(text));
+  say(approvalRequest(approval, terminal.style()));
+  const left = new AbortController();
+  const forget = terminal.onInterrupt(() => left.abort());
+  let last = approval;
+  try {
+    const followed = follow({
+      open: (signal) => fleet.watch("WatchApproval", { approval: approval.id }, signal),
+      isLast: ({ state }) => state !== "waiting",
+      known: true,
+      clock: terminal.clock,
+      signal: left.signal,
+    });
+    if (!leave) for await (const seen of followed) if (seen.is === "view") last = seen.view;
+  } finally {
+    forget();
+  }
+  if (last.state === "approved") say(last.sentence);
+  if (last.state !== "waiting") return last;
+  if (isJson) terminal.out(JSON.stringify({ run: null, state: "waiting", approval: last, detached: true }, null, 2));
+  else terminal.out(`Detached: it still waits for a second person. See: muster approvals`);
+  return last;
+}

@@ -1,11 +1,11 @@
 /** The terminal: output, width, input and signals. Tests replace it. */
-import type { Clock } from "../../../shared/clock.ts";
-import { systemClock } from "../../../shared/clock.ts";
+
+import type { WriteStream } from "node:tty";
+import { type Clock, systemClock } from "../../../shared/clock.ts";
 import { decodeText } from "../../../shared/document/decode-text.ts";
 import type { TextStyle } from "../output/text/style.ts";
 import { onInterrupt } from "./interrupt.ts";
 import { ask, askLine, canAsk, writeToTerminal } from "./prompt.ts";
-import { type Screen, screenOn } from "./screen.ts";
 
 export interface Terminal {
   readonly clock: Clock;
@@ -91,4 +91,37 @@ function endQuietlyWithReader(): void {
       process.exit();
     });
   }
+}
+
+interface Screen {
+  draw(text: string): void;
+  /** Keeps the last drawing on the screen. */
+  done(): void;
+}
+
+/**
+ * An area of a terminal that is redrawn in place.
+ * The package that draws is loaded here, because most commands draw nothing: what is drawn meanwhile appears a moment
+ * later.
+ */
+function screenOn(stdout: WriteStream): Screen {
+  let last: string | null = null;
+  let isDone = false;
+  let update: { (text: string): void; done(): void } | null = null;
+  void import("log-update").then(({ createLogUpdate }) => {
+    if (isDone) return;
+    update = createLogUpdate(stdout);
+    if (last !== null) update(last);
+  });
+  return {
+    draw: (text) => {
+      last = text;
+      update?.(text);
+    },
+    done: () => {
+      isDone = true;
+      if (update) update.done();
+      else if (last !== null) stdout.write(`${last}\n`);
+    },
+  };
 }

@@ -2,12 +2,13 @@
  * Finds what was changed, removed or inserted in the journal after it was written. Pure. Each event names the hash of the one before, so a
  * change shows in the event after it. What nothing follows, such as the end of the last run, shows only by its seal.
  */
-import { numberOf } from "../chain.ts";
+import { logBefore, numberOf } from "../chain.ts";
 import type { StoredEvent } from "../journal-entry.ts";
-import { chainedLog, type Finding, type Link } from "./chained-log.ts";
+import { chainedLog, type Finding, isChained, type Link } from "./chained-log.ts";
 import { type Seal, verifySeals } from "./seals.ts";
-import { verifyBeginning } from "./verify-beginning.ts";
-import { verifyLog } from "./verify-log.ts";
+
+const NOT_CHAINED =
+  "names no event before it, though earlier ones do: an older version of Muster wrote it, or it was changed";
 
 export interface Verified {
   readonly logs: number;
@@ -60,4 +61,71 @@ function missingRuns(logs: ReadonlyMap<string, readonly Link[]>): Finding[] {
       return [{ log: `${series}.${number + 1}`, n: null, says: `is missing${until}` }];
     });
   });
+}
+
+/**
+ * Compares the end of a run's log with the hash that the cluster's next run names in its first event. The same for
+ * orders. Pure.
+ * `log`: the later one.
+ */
+function verifyBeginning(log: string, logs: ReadonlyMap<string, readonly Link[]>): Finding[] {
+  const first = logs.get(log)?.[0];
+  if (first?.n !== 1 || !first.isEvent) return [];
+  const name = logBefore(log, first);
+  if (name === null)
+    return first.after === null ? [] : [{ log, n: 1, says: "is not the first one: it names an event before it" }];
+  const before = logs.get(name);
+  // That one is missing, which is found elsewhere.
+  if (!before) return [];
+  if (first.after === null) {
+    // A log without its beginning has no end to name; that loss is reported elsewhere.
+    if (!isChained(before) || before[0]?.n !== 1) return [];
+    return [
+      { log, n: 1, says: `does not name the end of ${name}: an older version of Muster wrote it, or it was changed` },
+    ];
+  }
+  const named = before.findIndex(({ hash }) => hash === first.after);
+  if (named < 0) return [{ log: name, n: null, says: `its end was changed or cut: ${log} began after another event` }];
+  const added = before[named + 1];
+  // Orders may be open at the same time; a cluster has one run at a time.
+  if (!added || numberOf(log).series === "order") return [];
+  return [{ log: name, n: added.n, says: `was added after ${log} had begun` }];
+}
+
+/** Compares each event of one log with the hash that the next one names. Pure. */
+function verifyLog(log: string, links: readonly Link[]): Finding[] {
+  const hashes = new Map(links.map(({ hash, n }) => [hash, n]));
+  let wasChained = false;
+  return links.flatMap((link, i) => {
+    const before = links[i - 1];
+    const says = link.isEvent ? verifyLink(link, before, hashes, wasChained) : [[link.n, "cannot be read"] as Said];
+    wasChained ||= link.after !== null;
+    return says.map(([n, text, mayBeLoss]) => ({ log, n, says: text, ...(mayBeLoss ? { mayBeLoss } : {}) }));
+  });
+}
+
+type Said = readonly [n: number, says: string, mayBeLoss?: true];
+
+function verifyLink(
+  link: Link,
+  before: Link | undefined,
+  hashes: ReadonlyMap<string, number>,
+  wasChained: boolean,
+): Said[] {
+  const { n, after } = link;
+  const expected = (before?.n ?? 0) + 1;
+  if (n < expected) return [[n, "is there twice"]];
+  if (n > expected) return [[expected, n > expected + 1 ? `is missing, and all until event ${n - 1}` : "is missing"]];
+  if (!before) return [];
+  if (after === null) return wasChained ? [[n, NOT_CHAINED]] : [];
+  const named = hashes.get(after);
+  if (named === before.n || !before.isEvent) return [];
+  if (named !== undefined && named < before.n) {
+    const until = before.n > named + 1 ? `, and all until event ${before.n}` : "";
+    return [[named + 1, `was inserted${until}: event ${n} was written after event ${named}`]];
+  }
+  // A later leader never writes before an earlier one's event, unless the stream had lost what stood there.
+  if (link.epoch < before.epoch)
+    return [[before.n, `is newer than event ${n}: it was changed, or NATS had lost what stood there`, true]];
+  return [[before.n, `was changed, or what followed it was removed: event ${n} was written after another one`]];
 }

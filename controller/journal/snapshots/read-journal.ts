@@ -1,13 +1,13 @@
 /** Reads the journal: the newest snapshot and what came after it, or everything. */
 import type { Bus } from "../../../shared/bus/bus.ts";
 import type { Logger } from "../../../shared/log.ts";
-import { ALL_JOURNAL } from "../../../shared/subjects.ts";
+import { ALL_JOURNAL, journalSubject } from "../../../shared/subjects.ts";
+import { readBody } from "../append-event.ts";
 import { hashOf } from "../chain.ts";
-import type { DecodedEvent, Entry, JournalEvent } from "../journal-entry.ts";
+import { type DecodedEvent, decodeBody, type Entry, type JournalEvent } from "../journal-entry.ts";
 import { readEvents } from "../read-events.ts";
 import { isUnavailable } from "../retry-while-unavailable.ts";
 import { hidesEvents } from "./hides-events.ts";
-import { openRuns } from "./open-runs.ts";
 import { isUntil, type Snapshot } from "./snapshot.ts";
 import { newestSnapshot } from "./stored-snapshots.ts";
 
@@ -52,4 +52,21 @@ async function usable(bus: Bus, journal: string, log: Logger): Promise<Snapshot 
     log.warn({ err: error }, "the newest snapshot cannot be used: all events are read");
   }
   return null;
+}
+
+/**
+ * The events of the runs that were open at a snapshot. It does not hold such a run itself: what a run is follows from
+ * its log alone, whatever version of Muster made the snapshot.
+ * Oldest first. Null if the stream lacks one.
+ */
+async function openRuns(bus: Bus, { open, heads }: Snapshot): Promise<DecodedEvent[][] | null> {
+  const runs: DecodedEvent[][] = [];
+  for (const log of open) {
+    const numbers = Array.from({ length: heads[log] ?? 0 }, (_, i) => i + 1);
+    const bodies = await Promise.all(numbers.map((n) => readBody(bus, journalSubject(log, n))));
+    const events = bodies.flatMap((body, i) => (body === null ? [] : [{ log, n: i + 1, body, ...decodeBody(body) }]));
+    if (events.length === 0 || events.length < numbers.length) return null;
+    runs.push(events);
+  }
+  return runs;
 }

@@ -3,7 +3,6 @@ import type { ReceiverConfig } from "../../../shared/config/notifications.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import type { Notice } from "../notice.ts";
 import { type OutsideRequest, readSecret } from "../post-json.ts";
-import { jsonBody } from "./json-body.ts";
 import { pagerdutyBody } from "./pagerduty-body.ts";
 import { slackBody } from "./slack-body.ts";
 import { teamsBody } from "./teams-body.ts";
@@ -41,4 +40,9 @@ function secretUrl(file: string): string {
   const url = readSecret(file);
   if (URL.canParse(url) && /^https?:/.test(url)) return url;
   throw new MusterError("not-delivered", `${file} does not hold a URL`);
+}
+
+/** For programs. Fields are added, never changed. */
+function jsonBody({ page: _, atMs, ...notice }: Notice, link: string): object {
+  return { ...notice, link, at: new Date(atMs).toISOString() };
 }

@@ -5,6 +5,8 @@ import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import { warnOfNearAgents } from "../../../shared/cluster/names.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { MusterError } from "../../../shared/errors.ts";
+import { INVALID_DIGEST } from "../../../shared/products/held-definitions.ts";
+import { type Definitions, describeInvalid } from "../../../shared/products/load-products.ts";
 import { VERSION } from "../../../shared/version.ts";
 import type { PresenceCollector } from "../../agents/presence-collector.ts";
 import type { ProbeScheduler } from "../../agents/probe-scheduler.ts";
@@ -12,13 +14,13 @@ import { agentPresence } from "../../observations/agent-presence.ts";
 import type { DiscoveredHost } from "../../observations/discover-roles.ts";
 import type { ObservationStore } from "../../observations/observation-store.ts";
 import { versionGaps } from "../../observations/upgrades/version-gap.ts";
-import type { Facts, Plan, PlanOptions } from "../../plan/plan-types.ts";
+import type { Facts, Plan, PlanOptions, Refusal } from "../../plan/plan-types.ts";
 import { resolvePlanOptions, withRunOptions } from "../../plan/run-options.ts";
+import { listed } from "../../run/model/truncate-evidence.ts";
 import type { ClusterRegistry } from "../../store/cluster-registry.ts";
 import type { Leadership } from "../leadership.ts";
 import type { DiscoveryRequest } from "../orchestrator-api.ts";
 import type { RunRegistry } from "../run-registry.ts";
-import { refuseInvalidDefinition } from "./definition-check.ts";
 import { planWithDependencyCheck } from "./dependency-check.ts";
 import { type CapturedNode, liveCapture } from "./live-capture.ts";
 import { liveDiscovery } from "./live-discovery.ts";
@@ -132,4 +134,20 @@ export class Planner {
       nextToken: () => lease.nextToken(),
     };
   }
+}
+
+/** Refuses a plan while its product's definition is invalid on the controller or on one of its hosts. Pure. */
+function refuseInvalidDefinition(
+  product: string,
+  definitions: Definitions,
+  { agents }: ObservationStore,
+  hosts: readonly string[],
+): Refusal[] {
+  const affected = [...new Set(hosts)].filter(
+    (host) => agents.get(host)?.heartbeat.digests[product] === INVALID_DIGEST,
+  );
+  const onHosts = `the definition of ${product} is invalid on ${listed(affected)}; muster hosts shows file and line`;
+  const message = describeInvalid(definitions, product) ?? (affected.length > 0 ? onHosts : null);
+  const passesWhen = "that file is corrected or removed; muster check FILE lists its errors";
+  return message === null ? [] : [{ rule: "definition-invalid", message, passesWhen, override: null }];
 }

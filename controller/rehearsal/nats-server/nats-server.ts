@@ -3,12 +3,12 @@
  */
 
 import { mkdir, readFile, writeFile } from "node:fs/promises";
+import { join } from "node:path";
 import { execa, type Subprocess } from "execa";
 import { systemClock } from "../../../shared/clock.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import type { Logger } from "../../../shared/log.ts";
 import { obtainNatsServer } from "./find.ts";
-import { isServer, type RunningServer, readPort, runningServer } from "./running-server.ts";
 import { type ClusterOptions, type ServerFiles, serverFiles, serverSettings } from "./server-settings.ts";
 
 /** It starts in about 30 ms; a loaded machine or a big store takes longer. */
@@ -131,4 +131,42 @@ async function gone(pid: number, files: ServerFiles, withinMs: number): Promise<
 async function tail(file: string): Promise<string> {
   const text = await readFile(file, "utf8").catch(() => "");
   return text.trim().split("\n").slice(-3).join(" | ") || "it wrote no log";
+}
+
+interface RunningServer {
+  readonly pid: number;
+  readonly port: number;
+}
+
+/**
+ * Checks in /proc whether a process is the nats-server of one directory, because a pid file may be older than the last
+ * boot.
+ * The server of this directory's pid file and ports file, if it is running.
+ */
+async function runningServer(files: ServerFiles): Promise<RunningServer | null> {
+  const pid = Number(await readText(files.pid));
+  if (!Number.isSafeInteger(pid) || pid <= 1 || !(await isServer(pid, files))) return null;
+  const port = await readPort(files, pid);
+  return port === null ? null : { pid, port };
+}
+
+/** A zombie has no command line, and a process that reused the pid has another one. */
+async function isServer(pid: number, files: ServerFiles): Promise<boolean> {
+  const commandLine = await readText(`/proc/${pid}/cmdline`);
+  return commandLine?.split("\0").includes(files.settings) ?? false;
+}
+
+/** The client port from nats-server_PID.ports: `{"nats": ["nats://127.0.0.1:40123"]}`; null until it is written. */
+async function readPort(files: ServerFiles, pid: number): Promise<number | null> {
+  const text = await readText(join(files.ports, `nats-server_${pid}.ports`));
+  try {
+    const { nats } = JSON.parse(text ?? "") as { nats?: string[] };
+    return nats?.[0] ? Number(new URL(nats[0]).port) : null;
+  } catch {
+    return null;
+  }
+}
+
+async function readText(file: string): Promise<string | null> {
+  return await readFile(file, "utf8").catch(() => null);
 }

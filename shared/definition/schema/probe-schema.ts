@@ -3,9 +3,11 @@
  */
 import { z } from "zod";
 import { durationSchema } from "../duration.ts";
-import { NAMES_A_SECRET } from "../secret-names.ts";
 import { environmentKeys } from "./environment-schema.ts";
 import { expression, name, template } from "./parts.ts";
+
+/** Names of options and variables whose values are secret. */
+const NAMES_A_SECRET = /(pass(word|wd|phrase)?|secret|token|api-?key)/i;
 
 const whichNodes = {
   /**

@@ -5,8 +5,7 @@ import { oneOf } from "../../document/nearest.ts";
 import type { ReadDocument } from "../../document/read.ts";
 import type { Problem } from "../../errors.ts";
 import { progressExpressions } from "../conditions/condition.ts";
-import { freeNames, syntaxError } from "../conditions/expression.ts";
-import { fieldsRead } from "../conditions/fields-read.ts";
+import { freeNames, syntaxError, syntaxTree } from "../conditions/expression.ts";
 import { valuesUsed } from "../conditions/named-values.ts";
 import { variableOf } from "../conditions/probe-variable.ts";
 import { type Place, READABLE, TYPE_NAMES } from "../conditions/scope.ts";
@@ -171,4 +170,21 @@ function* all(
 
 function* one(path: readonly PropertyKey[], source: string | undefined, reads?: readonly string[]): Generator<Written> {
   if (source !== undefined) yield { path, source, reads };
+}
+
+/** Which fields of a value an expression reads: `lagLimitMb` of `option.lagLimitMb`. Pure. */
+function fieldsRead(source: string, of: string): ReadonlySet<string> {
+  const fields = new Set<string>();
+  collect(syntaxTree(source), of, fields);
+  return fields;
+}
+
+function collect(node: unknown, of: string, fields: Set<string>): void {
+  if (Array.isArray(node)) for (const item of node) collect(item, of, fields);
+  if (typeof node !== "object" || node === null || !("op" in node)) return;
+  const { op, args } = node as { op: string; args: unknown };
+  if (op === "value") return;
+  const [target, field] = Array.isArray(args) ? args : [];
+  if (op === "." && typeof field === "string" && target?.op === "id" && target.args === of) fields.add(field);
+  collect(args, of, fields);
 }

@@ -10,7 +10,6 @@ import { muster, untilPresent } from "../install-muster.ts";
 import { type Fault, type Results, type Trial, trialOf } from "../report/results.ts";
 import { aim, type Drawn, draw } from "./draw.ts";
 import type { Drilled } from "./drilled.ts";
-import { memoryOf } from "./memory.ts";
 import { type Ended, type Meanwhile, phaseAt, runProcedure } from "./run-procedure.ts";
 import { openScreen } from "./screen.ts";
 
@@ -117,3 +116,13 @@ async function endSeen(hosts: Hosts, drilled: Drilled): Promise<number | null> {
 
 const struck = (fault: Fault | null) =>
   fault ? `${fault.blow} of ${fault.host} cut in ${fault.phase.name}, seen after ${fault.seenMs} ms` : "";
+
+/** The most resident memory that the agents and the controller have used since they started. */
+async function memoryOf(hosts: Hosts, admin: string, members: readonly string[]): Promise<Results["memory"]> {
+  const peak = async (host: string, unit: string) => {
+    const script = `grep VmHWM "/proc/$(systemctl show ${unit} -P MainPID)/status"`;
+    return Math.round(Number((await hosts.run(host, ["sh", "-c", script])).replaceAll(/\D/g, "")) / 1024);
+  };
+  const agents = await Promise.all(members.map((host) => peak(host, "muster-agent")));
+  return { agentMB: Math.max(...agents), controllerMB: await peak(admin, "muster-controller") };
+}

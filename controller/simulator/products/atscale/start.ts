@@ -1,19 +1,20 @@
 /**
  * The simulator of AtScale: the pure model in world/ with its hosts' processes, ports and files.
  */
-import { rmSync } from "node:fs";
+import { closeSync, openSync, rmSync } from "node:fs";
+import { createServer as createHttp } from "node:http";
+import type { Server } from "node:net";
 import { join } from "node:path";
 import { keepHosts } from "../../hosts.ts";
 import { acceptingServer } from "../../ports.ts";
+import { type Begun, startWaiting } from "../../processes.ts";
 import { type RunningWorld as Running, type ShellOptions, startShell } from "../../shell.ts";
 import type { Machine, ProcessNews, Simulator } from "../../simulator.ts";
 import { type FullWorldConfig, setupOf, type WorldConfig, worldSchema } from "./config.ts";
 import { keepFiles } from "./host-files.ts";
-import { COMMANDS, installRoot } from "./paths.ts";
-import { pingServer } from "./ping.ts";
+import { COMMANDS, installRoot, programPath, strangerHome, strangerPath } from "./paths.ts";
 import { postgresPort } from "./postgres-port.ts";
 import { installCommand, prepareHosts } from "./prepare.ts";
-import { startProgram } from "./programs.ts";
 import { beginWorld } from "./world/begin.ts";
 import { faults } from "./world/faults.ts";
 import { askCopy } from "./world/receiver.ts";
@@ -72,4 +73,29 @@ function placeStop(dir: string, node: string, missing: boolean, withoutStop: Set
   else withoutStop.delete(node);
   if (missing) rmSync(join(installRoot(dir, node), COMMANDS.atscale_stop), { force: true });
   else installCommand(dir, node, "atscale_stop");
+}
+
+/** The engine's HTTP port: GET /ping returns a text containing OK once it is warm. */
+function pingServer(isWarm: () => boolean): Server {
+  return createHttp((request, response) => {
+    const known = request.method === "GET" && request.url === "/ping";
+    const status = known ? (isWarm() ? 200 : 503) : 404;
+    response.writeHead(status, { "content-type": "text/plain", connection: "close" });
+    response.end({ 200: "OK", 503: "starting", 404: "not found" }[status]);
+  });
+}
+
+/** Starts the processes of a simulated host: the product's own, and somebody else's. */
+function startProgram(dir: string, process: WantedProcess): Begun {
+  if (process.stranger) return startStranger(dir, process);
+  const { node, program, title } = process;
+  return startWaiting(programPath(dir, node, program), installRoot(dir, node), [], title);
+}
+
+/** `less engine.log`, run by somebody else. It reads a named pipe that the world keeps open. */
+function startStranger(dir: string, { node, program }: WantedProcess): Begun {
+  const home = strangerHome(dir, node);
+  const descriptor = openSync(join(home, "engine.log"), "r+");
+  const { child } = startWaiting(strangerPath(dir, node, program), home, ["engine.log"], program);
+  return { child, release: () => closeSync(descriptor) };
 }

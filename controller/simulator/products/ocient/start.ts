@@ -2,8 +2,11 @@
  * The simulator of Ocient: the pure model in world/ with its hosts' processes, ports and logs.
  */
 import { readFileSync } from "node:fs";
+import { mkdir } from "node:fs/promises";
 import { dirname } from "node:path";
+import { commandScript } from "../../calls/scripts.ts";
 import { keepHosts } from "../../hosts.ts";
+import { installScript, linkProgram } from "../../install.ts";
 import type { Request } from "../../model.ts";
 import { acceptingServer } from "../../ports.ts";
 import { startWaiting } from "../../processes.ts";
@@ -12,8 +15,7 @@ import type { Machine, ProcessNews, Simulator } from "../../simulator.ts";
 import { type FullWorldConfig, setupOf, type WorldConfig, worldSchema } from "./config.ts";
 import { latServer } from "./lat-server.ts";
 import { beginLog, performLog, writeBootId } from "./log-files.ts";
-import { programPath } from "./paths.ts";
-import { prepareHosts } from "./prepare.ts";
+import { bootIdPath, COMMAND_NAMES, commandPath, logPath, PROGRAM_NAMES, programPath } from "./paths.ts";
 import { beginWorld } from "./world/begin.ts";
 import { bootId } from "./world/boot.ts";
 import { faults } from "./world/faults.ts";
@@ -80,4 +82,16 @@ function readText(file: string): string {
   } catch {
     return ""; // no statement: pyocient's usage error
   }
+}
+
+/** Creates each simulated host's file tree with its commands. Starts nothing. Can be repeated on the same directory. */
+async function prepareHosts({ dir, nodes }: FullWorldConfig): Promise<void> {
+  for (const node of Object.keys(nodes)) await prepareHost(dir, node);
+}
+
+async function prepareHost(dir: string, node: string): Promise<void> {
+  for (const path of [logPath(dir, node), bootIdPath(dir, node)]) await mkdir(dirname(path), { recursive: true });
+  for (const command of COMMAND_NAMES)
+    installScript(commandPath(dir, node, command), commandScript(dir, node, command));
+  for (const program of PROGRAM_NAMES) await linkProgram(dir, programPath(dir, node, program));
 }

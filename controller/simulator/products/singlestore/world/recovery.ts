@@ -6,7 +6,6 @@ import { nodesChanged } from "./cluster.ts";
 import { faultOf, hasFault } from "./faults.ts";
 import { nodeOf, type Scene, sameLife, schedule } from "./scene.ts";
 import type { Copy, Node, World } from "./state.ts";
-import { logLine } from "./text/log.ts";
 import {
   LOG_IS_LONG_AFTER_MS,
   LOG_REPLAY_LEAST_MS,
@@ -114,4 +113,14 @@ const wholeMs = (recovery: Copy["recovery"]) => (recovery ? recovery.snapshotMs 
 
 function tell(scene: Scene, node: string, text: string, level: "INFO" | "ERROR" = "INFO"): void {
   scene.effects.push({ type: "logged", node, line: logLine(scene.world, level, text) });
+}
+
+/**
+ * One line of memsql.log. Its format is the vendor's. The wording of recovery lines is invented, except for "replaying
+ * snapshot", "replaying log" and the percentage, which the vendor's page names.
+ */
+function logLine(world: World, level: "INFO" | "ERROR", text: string): string {
+  const counter = String(Math.round(world.nowMs * 1_000) % 1e8).padStart(8, "0");
+  const at = new Date(world.setup.epochMs + world.nowMs).toISOString().replace("T", " ").replace("Z", "");
+  return `${counter} ${at} ${level.padStart(6)}: Thread 115029: ${text}\n`;
 }
