@@ -65,10 +65,7 @@ describe("maintenance mode that is switched on after the plan", () => {
 
 describe("a replica that falls behind after the plan", () => {
   test("is given a minute to catch up, and then pauses the run", async () => {
-    const scene = atscaleScene({ leader: "e2" });
-    const { fleet } = scene;
-    await fleet.start("stop");
-    await fleet.until(() => scene.begun().length === 1, "the first stop");
+    const { scene, fleet } = await beginStop();
     scene.hosts.fault("e1:replica-lag=40");
     const run = await fleet.settled();
     expect(run.life).toMatchObject({ is: "paused", rule: "replica-lag", node: "e1" });
@@ -79,10 +76,7 @@ describe("a replica that falls behind after the plan", () => {
   });
 
   test("and catches up in time does not block the run", async () => {
-    const scene = atscaleScene({ leader: "e2" });
-    const { fleet } = scene;
-    await fleet.start("stop");
-    await fleet.until(() => scene.begun().length === 1, "the first stop");
+    const { scene, fleet } = await beginStop();
     scene.hosts.fault("e1:replica-lag=40");
     await fleet.until(() => fleet.sentence.includes("40 MB behind"), "the lag is seen");
     scene.hosts.fault("e1:replica-lag=40", false);
@@ -104,10 +98,7 @@ describe("a replica that falls behind after the plan", () => {
 
 describe("a rule that has become unknown", () => {
   test("pauses the run after a minute, and says what cannot be seen", async () => {
-    const scene = atscaleScene({ leader: "e2" });
-    const { fleet } = scene;
-    await fleet.start("stop");
-    await fleet.until(() => scene.begun().length === 1, "the first stop");
+    const { scene, fleet } = await beginStop();
     scene.hosts.fault("e2:store-down");
     const run = await fleet.settled();
     expect(run.life).toMatchObject({ is: "paused", rule: "paused", node: "e2" });
@@ -126,3 +117,12 @@ describe("a rule that has become unknown", () => {
     expect(scene.harms()).toEqual([]);
   });
 });
+
+/** A stop whose first command has begun. */
+async function beginStop() {
+  const scene = atscaleScene({ leader: "e2" });
+  const { fleet } = scene;
+  await fleet.start("stop");
+  await fleet.until(() => scene.begun().length === 1, "the first stop");
+  return { scene, fleet };
+}
