@@ -132,7 +132,7 @@ async function prepareRestore(controller: Controller, restore: Restore): Promise
     log.error("another controller leads without the backup's events: stop it, so that this one can restore them");
     return restore;
   }
-  log.info("another controller has kept the journal and leads: its runs go on");
+  log.info("another controller has kept the journal and leads: its runs continue");
   clearPendingRestore(config.state);
   return null;
 }

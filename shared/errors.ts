@@ -37,7 +37,8 @@ const catalogue = {
   },
   "in-order": {
     status: status.FAILED_PRECONDITION,
-    remedy: "A cluster is in one order at a time: nothing was executed. Times are in UTC.",
+    remedy:
+      "A cluster can be part of only one multi-cluster run (order) at a time: nothing was executed. Times are in UTC.",
   },
   "needs-cycle": {
     status: status.FAILED_PRECONDITION,
@@ -61,12 +62,12 @@ const catalogue = {
   },
   "plan-changed": {
     status: status.FAILED_PRECONDITION,
-    remedy: "Read the new plan and pin its id, or leave the pin out.",
+    remedy: "Review the new plan and pass its id to --plan, or omit --plan.",
   },
   "approval-needed": {
     status: status.FAILED_PRECONDITION,
     remedy:
-      "Ask for it: `muster stop` and the others do so by themselves. Root on a controller's host can go without: --without-approval",
+      "`muster stop` and the other run commands request approval automatically. Root on a controller's host can bypass it: --without-approval",
   },
   "own-approval": {
     status: status.PERMISSION_DENIED,
@@ -107,7 +108,10 @@ const catalogue = {
     status: status.FAILED_PRECONDITION,
     remedy: "An agent runs only actions of its own definitions.",
   },
-  "bad-parameter": { status: status.INVALID_ARGUMENT, remedy: "Each whole parameter must match its pattern." },
+  "bad-parameter": {
+    status: status.INVALID_ARGUMENT,
+    remedy: "The full value of each parameter must match its pattern in the product definition.",
+  },
   "command-void": {
     status: status.FAILED_PRECONDITION,
     remedy: "This command id was closed as never run and stays refused; retry the step to get a new id.",
@@ -137,7 +141,7 @@ const catalogue = {
   "unsafe-program": {
     status: status.FAILED_PRECONDITION,
     remedy:
-      "What runs as root must be writable by root alone, with every folder above it: change the path that is named.",
+      "A program that runs as root, and every folder above it, must be writable only by root: fix the owner or mode of that path.",
   },
   "cannot-become-user": {
     status: status.FAILED_PRECONDITION,
@@ -149,7 +153,7 @@ const catalogue = {
   },
   "runner-away": {
     status: status.UNAVAILABLE,
-    remedy: "The host starts no processes: check systemd, D-Bus and process limits there.",
+    remedy: "The host cannot start processes: check systemd, D-Bus and process limits there.",
   },
   "bus-away": { status: status.UNAVAILABLE, remedy: "Check NATS (muster-nats.service); Muster waits for it." },
   "no-stream": {
@@ -206,7 +210,7 @@ const catalogue = {
     status: status.UNAVAILABLE,
     remedy: "Check the address and the secret in controller.yaml, and that this host may reach that service.",
   },
-  "no-table": { status: status.INVALID_ARGUMENT, remedy: "Feed the command's whole standard output." },
+  "no-table": { status: status.INVALID_ARGUMENT, remedy: "Pass the command's complete standard output." },
   internal: { status: status.INTERNAL, remedy: "This is a bug in Muster: report it with the log." },
 } as const satisfies Record<string, Entry>;
 

@@ -107,7 +107,7 @@ function mustHaveRole(
   const clusters = rights.clusters === null || !orchestrator ? [null] : clustersOf(orchestrator, request);
   for (const cluster of clusters)
     if (!mayAct(rights, needed, cluster))
-      throw new MusterError("not-allowed", notAllowed(caller, rights, needed, cluster, method));
+      throw new MusterError("not-allowed", notAllowed(caller, rights, needed, cluster));
 }
 
 /** They decide about an approval. */
@@ -124,9 +124,10 @@ function provenName(caller: Caller, claimed: string): string {
 const provenIdentity = (caller: Caller) =>
   caller.is === "certified" ? { identity: identityUri(caller.identity), key: caller.key } : { identity: "", key: "" };
 
-function notAllowed(caller: Caller, { role, clusters }: Rights, needed: Role, cluster: string | null, method: string) {
-  const where = clusters === null ? "" : ` of ${clusters.join(", ")}`;
-  return `${callerText(caller)} is ${role}${where}; ${method}${cluster === null ? "" : ` of ${cluster}`} needs ${needed}`;
+function notAllowed(caller: Caller, { role, clusters }: Rights, needed: Role, cluster: string | null) {
+  const where = clusters === null ? "" : ` for ${clusters.join(", ")}`;
+  const scope = clusters === null ? "" : ` for ${cluster ?? "all clusters"}`;
+  return `${callerText(caller)} has the ${role} role${where}; this requires the ${needed} role${scope}`;
 }
 
 interface ClusterFields {

@@ -23,7 +23,7 @@ export function approvalIn(
 /** Root alone may start without the second person that a cluster needs. Throws MusterError("not-allowed"). */
 export function mayGoWithout(caller: Caller, request: { readonly withoutApproval?: boolean }): void {
   if (request.withoutApproval !== true || !isPerson(caller)) return;
-  const message = `${callerText(caller)} is not root on a controller's host, who alone may go without an approval`;
+  const message = `${callerText(caller)} is not root on a controller's host, and only root there may bypass an approval`;
   throw new MusterError("not-allowed", message);
 }
 

@@ -60,21 +60,21 @@ const changes: readonly Add[] = PROCEDURES.map((verb) =>
 
 /** In the order in which a new user needs them. */
 const GROUPS: readonly (readonly [heading: string, commands: readonly Add[]])[] = [
-  ["See how things stand:", [addStatus, addHosts, addRuns, addDoctor]],
+  ["Status:", [addStatus, addHosts, addRuns, addDoctor]],
   ["Plan and practise (no host is changed):", [addPlan, addRehearse]],
   ["Bring a cluster down or up:", changes],
-  ["Be the second person where a cluster needs one:", [addApprovals, addApprove, addDecline]],
+  ["Approvals:", [addApprovals, addApprove, addDecline]],
   ["Follow a run:", [addWatch, addExplain, addLog, addTrace, addConsole]],
-  ["Decide about a run:", [addPause, addResume, addRetry, addSkip, addAbort]],
+  ["Control a run:", [addPause, addResume, addRetry, addSkip, addAbort]],
   ["Clusters and their files:", [addCheck, addApply, addDiscover, addClusters, addCluster, addProducts, addProduct]],
-  ["Who belongs to the fleet:", [addHost, addUser, addLogin, addController, addMembers, addToken]],
-  ["For support and for shells:", [addBackup, addAudit, addCapture, addParse, addDocs, addCompletion, addVersion]],
+  ["Hosts, users and access:", [addHost, addUser, addLogin, addController, addMembers, addToken]],
+  ["Maintenance and tools:", [addBackup, addAudit, addCapture, addParse, addDocs, addCompletion, addVersion]],
 ];
 
 export function createProgram(act: RunCommand, runCommandLine: RunCommandLine): Command {
   const program = addGlobalOptions(new Command("muster"))
-    .description("Brings clustered databases down and up in the right order. Roll call before every move.")
-    .version(`muster ${BUILD}`, "-V, --version", "which Muster this is")
+    .description("Brings clustered databases down and up in the right order. Checks the nodes before every step.")
+    .version(`muster ${BUILD}`, "-V, --version", "print the version")
     .exitOverride()
     // command-line.ts prints errors, with what to type instead.
     .configureOutput({ outputError: () => {} })

@@ -53,7 +53,7 @@ export function webConsole(
         url = server.url;
         return server;
       } catch (err) {
-        log.error({ err, listen }, "cannot serve the HTTP API; everything else goes on");
+        log.error({ err, listen }, "cannot serve the HTTP API; everything else continues");
         return null;
       }
     },

@@ -31,7 +31,7 @@ export function overNotice({ id, event, cluster }: Pick<Notice, "id" | "event" |
   return {
     ...{ id, event, cluster, run: null, severity: "info", atMs, over: true },
     title: `${cluster}: ${OVER[event]}`,
-    text: "Nobody needs to do anything about it any more.",
+    text: "No action is needed any more.",
     command: `muster status ${cluster}`,
     page: `/clusters/${cluster}`,
   };
@@ -39,7 +39,7 @@ export function overNotice({ id, event, cluster }: Pick<Notice, "id" | "event" |
 
 const OVER: Readonly<Record<NoticeEvent, string>> = {
   "needs-person": "no longer needs a person",
-  paused: "the paused run goes on, or was ended",
+  paused: "the paused run was resumed or ended",
   "approval-wanted": "the approval was given, or is no longer wanted",
   finished: "a run has finished",
 };

@@ -132,7 +132,7 @@ export class RunRegistry {
 
   #drivenElsewhere({ id }: Run): string {
     const leader = this.#dependencies.leader();
-    if (leader === null) return "No controller that this one has heard drives it.";
+    if (leader === null) return "No known controller is executing it.";
     return `Another controller drives it, and says what it waits for: muster why ${id} --controller ${leader}`;
   }
 }

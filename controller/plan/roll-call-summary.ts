@@ -1,5 +1,6 @@
 /** Summarizes the roll call of a plan in a few words. Pure. Problems are reported as refusals. */
 import type { Cluster, ClusterNode } from "../../shared/cluster/cluster.ts";
+import { nameUtilityStep } from "../../shared/definition/procedures.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { resolveTemplate, templateContext } from "../../shared/definition/template.ts";
 import { ROLL_CALL_PROBE } from "../observations/node-evaluation.ts";
@@ -64,7 +65,8 @@ function spoken(cluster: Cluster, definition: Definition, action: string, node: 
     const context = templateContext(definition, cluster.options, { node: name, member, id, port }, { parameters: {} });
     const [program = action, ...rest] = defined.run.map((part) => resolveTemplate(part, context));
     const words = rest.filter((word) => /^[\w@.-]+$/.test(word) && !word.startsWith("-"));
-    const command = [program.split("/").at(-1) ?? action, ...words].join(" ");
+    const command =
+      nameUtilityStep(action, [program, ...rest]) ?? [program.split("/").at(-1) ?? action, ...words].join(" ");
     return defined.user === undefined ? command : `${command} as ${resolveTemplate(defined.user, context)}`;
   } catch {
     return action;

@@ -58,7 +58,7 @@ function ofDeadHost(
   run: Run,
   { who, host, reason }: Extract<OperatorRequest, { do: "host-dead" }>,
 ): UnstampedEvent | null {
-  if (reason === "") throw refused(run, "that a host is dead needs --reason");
+  if (reason === "") throw refused(run, "declaring a host dead requires --reason");
   if (!run.cluster.nodes.some((node) => node.host === host)) throw refused(run, `it has no node on ${host}`);
   return run.deadHosts.has(host) ? null : { type: "host-dead", who, host, reason };
 }

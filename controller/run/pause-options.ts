@@ -111,11 +111,11 @@ const waive = (run: Run, rule: string): Choice => ({
 });
 
 const remedy = (run: Run, option: string, how: string): Choice => ({
-  does: `${how} what holds it: only what ran before the command, one after the other`,
+  does: `${how} the blocking work that started before the command, one item at a time`,
   command: `muster resume ${run.id} --accept ${option}=${how}`,
   asks: "resume",
   accept: [`${option}=${how}`],
-  follows: "each is written down first; what they were doing is lost",
+  follows: "each item is logged first; its work is lost",
 });
 
 const retry = (run: Run, node: string): Choice => ({
@@ -123,7 +123,7 @@ const retry = (run: Run, node: string): Choice => ({
   command: `muster retry ${run.id} ${node}`,
   asks: "retry",
   node,
-  follows: `${node} is checked first; if it is there already, nothing is run`,
+  follows: `${node} is checked first; if it has reached the target state, nothing is run`,
 });
 
 const skip = (run: Run, node: string): Choice => ({
@@ -155,7 +155,7 @@ const hostIsDead = (host: string): Choice => ({
 
 function abort(run: Run): Choice {
   const turnsBack = turnBackCommand(run);
-  const back = turnsBack === null ? "" : `; ${turnsBack} turns back`;
+  const back = turnsBack === null ? "" : `; ${turnsBack} reverses it`;
   const begun = begunOn(run);
   const goesOn = begun.length === 0 ? "" : `, and what was started on ${listed(begun)} continues there`;
   return {

@@ -7,3 +7,17 @@ export type PhaseKind = "check" | "act";
 
 /** A definition tells the kind by the name of the phase's action. Only this function reads it there. */
 export const phaseKind = (action: string): PhaseKind => (action.startsWith("check") ? "check" : "act");
+
+const UTILITY = /^(sed|awk|(ba|da)?sh|env|python[\d.]*|perl|node|curl|tee|touch|rm|mv|cp|ln)$/;
+
+/** Names a step whose program, such as sed or sh, does not say what it does: "stop (stop.sh)". Null for other programs. */
+export function nameUtilityStep(action: string, [program = "", ...rest]: readonly string[]): string | null {
+  const utility = program.split("/").at(-1) ?? "";
+  if (!UTILITY.test(utility)) return null;
+  const file = rest
+    .find((word) => /^\/[\w./-]+\w$/.test(word))
+    ?.split("/")
+    .at(-1);
+  if (file === undefined) return action;
+  return `${action} (${utility === "sed" && rest.includes("-i") ? "edits " : ""}${file})`;
+}

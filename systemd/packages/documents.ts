@@ -16,7 +16,7 @@ const MORE = {
   3    refused by a guard, a lock or a missing approval, or not confirmed
   4    no controller answered
   5    paused: a person must decide
-  130  detached: the run goes on
+  130  detached: the run continues
 
 See also:
   muster\\-agent(8), muster\\-controller(8)

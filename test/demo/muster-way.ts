@@ -62,14 +62,13 @@ function showPlan({ id, phases, bindings, refused }: Plan): void {
   for (const { name, node, detail } of bindings) sayUnder("", `Seen now: ${name} is ${node}, ${detail}.`);
   say("");
   say(`Plan ${id}`);
-  for (const [index, { part, name, nodes, gate }] of phases.entries()) {
+  for (const [index, { part, name, nodes }] of phases.entries()) {
     const who = index === 0 ? "every host" : nodes.join(" ");
-    const source = gate?.source ? ` [${gate.source}]` : "";
-    say(`  ${index}  ${(index === 0 ? "" : part).padEnd(6)}${name.padEnd(17)}${who.padEnd(12)}${source}`.trimEnd());
+    say(`  ${index}  ${(index === 0 ? "" : part).padEnd(6)}${name.padEnd(17)}${who.padEnd(12)}`.trimEnd());
   }
   const gateOf = (part: string) => phases.findLast((phase) => phase.part === part)?.gate?.condition ?? "";
-  sayUnder("Goes on after a stop only when it sees: ", gateOf("stop"));
-  sayUnder("Goes on after a start only when it sees: ", gateOf("start"));
+  sayUnder("Resumes after a stop only when it sees: ", gateOf("stop"));
+  sayUnder("Resumes after a start only when it sees: ", gateOf("start"));
   for (const { rule, message } of refused) sayUnder("REFUSED ", `${rule}: ${message}`);
   say("");
 }

@@ -30,10 +30,8 @@ export function narrator(time: () => string): (run: Run) => void {
   };
 }
 
-const title = ({ name, part, action, gate }: Phase) =>
-  action.startsWith("check")
-    ? name
-    : `${part === "start" ? "Start" : "Stop"}: ${name}${gate?.source ? ` [${gate.source}]` : ""}`;
+const title = ({ name, part, action }: Phase) =>
+  action.startsWith("check") ? name : `${part === "start" ? "Start" : "Stop"}: ${name}`;
 
 function tellStep(phase: Phase, step: Step, time: () => string, once: (key: string, tell: () => void) => void): void {
   const key = `${phase.index}/${step.node}`;

@@ -24,9 +24,15 @@ const WORN_OUT = [
   /\bother way\b/i,
   /\brule hopeless\b/i,
   /\b(lat-up|lat-down|undrained|not-failed|as-found|autostart-held)\b/,
+  /\bthere already\b|\bgets no command\b|\bwaits its turn\b|\bseeing it there\b|\bowed\b|\bso long a\b/i,
+  // Source tags, which only the definition explains.
+  /(?<![\w)])\[([A-Z]\d*[\],;-]|inferred|restart order)|\bpitfall/,
+  // Names of RPCs.
+  /\b(Start|Get|List|Watch|Ask|Make|Plan)(Run|Order|Plan|Status|Approval|Log|Host|Cluster)s?\b/,
 ];
 
 const PRODUCTS = join(import.meta.dirname, "../../shared/products");
+const BUNDLED = readdirSync(PRODUCTS).filter((name) => !name.includes("."));
 const GOLDEN = join(import.meta.dirname, "golden");
 /** Keys of a definition whose texts reach people. */
 const READ = new Set(["says", "else", "why", "passesWhen", "warns", "title", "about", "does", "byHand", "state", "of"]);
@@ -46,7 +52,7 @@ it("every remedy is in plain words", () => {
   expect(errorCodes.flatMap((code) => wornOut(new MusterError(code, "").remedy))).toEqual([]);
 });
 
-it.each(["atscale", "ocient", "patroni", "singlestore"])("what %s says to people is in plain words", (product) => {
+it.each(BUNDLED)("what %s says to people is in plain words", (product) => {
   const texts = textsFor(loadDefinition(join(PRODUCTS, product, "product.yaml")), false);
   expect(texts.length).toBeGreaterThan(50);
   expect(texts.flatMap(wornOut)).toEqual([]);
@@ -57,16 +63,14 @@ describe("help", () => {
     () => Promise.resolve(),
     () => Promise.resolve(0),
   );
-  it.each(program.commands.map((command) => [command.name(), command] as const))(
-    "of %s is in plain words",
-    (_, command) => {
-      let help = "";
-      command.configureOutput({ writeOut: (text) => (help += text) });
-      command.outputHelp();
-      expect(help).toContain("Usage:");
-      expect(wornOut(help)).toEqual([]);
-    },
-  );
+  const commands = [program, ...program.commands.flatMap((command) => [command, ...command.commands])];
+  it.each(commands.map((command) => [command.name(), command] as const))("of %s is in plain words", (_, command) => {
+    let help = "";
+    command.configureOutput({ writeOut: (text) => (help += text) });
+    command.outputHelp();
+    expect(help).toContain("Usage:");
+    expect(wornOut(help)).toEqual([]);
+  });
 });
 
 function textsFor(value: unknown, isRead: boolean): string[] {

@@ -56,8 +56,8 @@ test("the live start shows all the evidence that it waits for, whatever the word
     /log replay \w+_\d+ \d+%.*\d+\/\d+ databases recovered/,
     /snapshot \w+_\d+ \d+%.*then its log.*\d+\/\d+ databases recovered/,
     /leaf-4.*\? no SQL answer; process up, pid \d+: not recovered \(unknown for \d+ s\)/,
-    /Master aggregator\s+agg-1 .*· held back until 2 and 4 are seen/,
-    /Usual here: /,
+    /Master aggregator\s+agg-1 .*· waits for phases 2 and 4/,
+    /The run usually takes /,
     /"pending" is normal: nothing attaches partitions while the master is down/,
     /checked \d/,
   ])

@@ -50,7 +50,7 @@ test("a certificate of the fleet gives the rights of its owner, and nobody else 
   const start = { method: "POST", body: PLAN, as: certificate("eve") };
   expect((await ask(`${at("c1")}/v1/clusters/shop/runs`, start)).body).toMatchObject({
     ...{ status: 403, code: "not-allowed" },
-    detail: "user eve is viewer; StartRun needs operator",
+    detail: "user eve has the viewer role; this requires the operator role",
   });
 });
 

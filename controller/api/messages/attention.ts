@@ -189,7 +189,7 @@ function owed(orchestrator: OrchestratorApi, { open, known, state }: CurrentClus
   return [
     {
       reason: "debt",
-      message: `owed and not restored: ${list(texts, "; ")}`,
+      message: `not restored yet: ${list(texts, "; ")}`,
       command: `muster plan start ${known.cluster.name}`,
     },
   ];

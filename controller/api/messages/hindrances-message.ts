@@ -20,5 +20,7 @@ function silent(orchestrator: OrchestratorApi, host: string): string[] {
     return [`${host} was removed from the fleet. To let it back in: muster host add ${host}`];
   const { is } = agentPresence(orchestrator.observations, host, orchestrator.now());
   if (is !== "silent" && is !== "never-seen") return [];
-  return [`The agent on ${host} is not heard: see muster hosts, and there systemctl status muster-agent.`];
+  return [
+    `The agent on ${host} is not reporting: see muster hosts, and run systemctl status muster-agent on that host.`,
+  ];
 }

@@ -10,7 +10,7 @@ export function natsAway(orchestrator: Pick<OrchestratorApi, "natsAwaySince">): 
   if (since === null) return "";
   return [
     `NATS has not answered since ${new Date(since).toISOString().slice(11, 19)}Z.`,
-    "Commands that have begun go on; no new one is issued. What is shown is from before.",
-    "Start it on its host: systemctl start muster-nats. Muster then goes on by itself.",
+    "Running commands continue; no new one is issued. The status shown may be out of date.",
+    "Start it on its host: systemctl start muster-nats. Muster then continues automatically.",
   ].join(" ");
 }

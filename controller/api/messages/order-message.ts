@@ -132,7 +132,7 @@ function choicesOf({ id, life, steps, options }: Order): ChoiceInput[] {
         {
           does: `see why, and bring ${step.cluster} there by hand`,
           command: ["muster plan", step.verb, step.cluster, typedFlags({ ...options, overrides: [] })].join(" ").trim(),
-          follows: "once it is there, resume",
+          follows: "then resume",
         },
       ]
     : [];
@@ -149,6 +149,6 @@ function choicesOf({ id, life, steps, options }: Order): ChoiceInput[] {
     ...about,
     { does: "continue; a failed step is planned again", command: `muster resume ${id}`, follows: "" },
     ...skip,
-    { does: "leave it here", command: `muster abort ${id}`, follows: "running runs continue; nothing is undone" },
+    { does: "leave it here", command: `muster abort ${id}`, follows: "open runs continue; nothing is undone" },
   ];
 }

@@ -8,7 +8,7 @@ import { printResult } from "../context/print-result.ts";
 export function addApprovals(program: Command, act: RunCommand): void {
   const command = program
     .command("approvals")
-    .summary("what waits for a second person, and what became of it")
+    .summary("list pending and recent approval requests")
     .argument("[cluster]");
   examples(command, [["muster approvals", "what waits, and the last that were answered"]]);
   command.action((cluster: string | undefined, _: object, self: Command) =>

@@ -6,7 +6,7 @@ import { examples } from "../context/examples.ts";
 export function addApprove(program: Command, act: RunCommand): void {
   const command = program
     .command("approve")
-    .summary("let a change start that somebody else asks for")
+    .summary("approve and start another user's request")
     .description(
       "Checks the cluster, shows the plan that somebody else asks for, asks, and starts it: nothing else counts as approved.",
     )

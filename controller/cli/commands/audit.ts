@@ -6,7 +6,7 @@ import type { AuditFlags } from "./audit-journal.ts";
 import { shareFlags } from "./subcommands.ts";
 
 export function addAudit(program: Command, act: RunCommand): void {
-  const command = program.command("audit").summary("check that the journal is as it was written, or export it");
+  const command = program.command("audit").summary("verify or export the journal");
   examples(command, [
     ["muster audit verify", "every run of every cluster"],
     ["journalctl -u muster-controller -o cat | muster audit verify --seals -", "also finds what was cut off the end"],

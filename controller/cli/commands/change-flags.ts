@@ -17,11 +17,13 @@ export interface ChangeFlags extends PlanFlags {
 export function addChangeFlags(command: Command, verb: Procedure): Command {
   command
     .option("-y, --yes", "do not ask; never implies --override")
-    .option("--plan <id>", "only if this plan is still what would be done")
-    .option("--reason <text>", "why, written down with the run", "")
-    .option("--ticket <id>", "written down with the run", "")
+    .option("--plan <id>", "run only if the plan still has this id")
+    .option("--reason <text>", "why, recorded with the run", "")
+    .option("--ticket <id>", "recorded with the run", "")
     .option("--without-approval", "only as root on a controller's host: no second person; recorded")
-    .option("--detach", "start it and leave; the run continues")
-    .addOption(new Option("--on-pause <what>", "what a pause does").choices(["ask", "abort"]).default("ask"));
+    .option("--detach", "start the run and return without waiting")
+    .addOption(
+      new Option("--on-pause <what>", "what to do if the run pauses").choices(["ask", "abort"]).default("ask"),
+    );
   return addPlanFlags(command, verb);
 }

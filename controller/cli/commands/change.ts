@@ -10,9 +10,9 @@ import { severalOf } from "./several-clusters.ts";
 const SUMMARY: Readonly<Record<Procedure, string>> = {
   stop: "bring a cluster down in its product's order",
   start: "bring a cluster up in its product's order",
-  restart: "down and up again",
-  roll: "restart node by node, where the product can",
-  quiesce: "bring one node down without interrupting its work, where the product can",
+  restart: "stop a cluster, then start it",
+  roll: "restart node by node, if supported",
+  quiesce: "bring one node down without interrupting its work, if supported",
 };
 
 export function addChange(program: Command, act: RunCommand, verb: Procedure): void {
@@ -20,10 +20,7 @@ export function addChange(program: Command, act: RunCommand, verb: Procedure): v
     .command(verb)
     .summary(SUMMARY[verb])
     .description(`Checks the cluster, shows the plan, asks, then runs it and shows its progress: ${SUMMARY[verb]}.`)
-    .argument(
-      "[cluster...]",
-      verb === "roll" ? "the cluster" : "the cluster; of several each in its order, by what they need",
-    )
+    .argument("[cluster...]", verb === "roll" ? "the cluster" : "one or more clusters; several run in dependency order")
     .option("--all", "every cluster the controller knows");
   examples(addChangeFlags(command, verb), [
     [`muster ${verb} bi-prod --reason "kernel update"`, "shows the plan and asks first"],

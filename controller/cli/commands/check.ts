@@ -12,7 +12,7 @@ export function addCheck(program: Command, act: RunCommand): void {
     .description(
       "Checks a cluster file or a product definition, here, without a controller. Every error at once, each with its line.",
     )
-    .argument("<file>", "a cluster file, or a product definition: Muster sees which");
+    .argument("<file>", "a cluster file, or a product definition; detected automatically");
   examples(command, [
     ["muster check bi-prod.yaml", "a cluster file"],
     ["muster check /etc/muster/products.d/etcd/product.yaml", "a product definition"],

@@ -14,7 +14,7 @@ export function addCompletion(program: Command, act: RunCommand): void {
     .addArgument(new Argument("<shell>").choices([...SHELLS]));
   examples(command, [
     ["source <(muster completion bash)", "in this shell, now"],
-    ["muster completion fish > ~/.config/fish/completions/muster.fish", "for good"],
+    ["muster completion fish > ~/.config/fish/completions/muster.fish", "permanently"],
   ]);
   command.action((shell: ShellName, _: object, self: Command) =>
     act(self, async ({ terminal }) => {

@@ -7,7 +7,7 @@ import { EXIT } from "../context/exit-codes.ts";
 import { printResult } from "../context/print-result.ts";
 
 export function addConsole(program: Command, act: RunCommand): void {
-  const command = program.command("console").summary("a link that opens the web console, in your name");
+  const command = program.command("console").summary("print a login link for the web console");
   examples(command, [["muster console", "open the link in a browser: it works once"]]);
   command.action((_: object, self: Command) =>
     act(self, async (context) => {

@@ -5,7 +5,7 @@ import { examples } from "../context/examples.ts";
 import { addMemberCommands } from "./subcommands.ts";
 
 export function addController(program: Command, act: RunCommand): void {
-  const command = program.command("controller").summary("let a further controller join the fleet, or take one out");
+  const command = program.command("controller").summary("add or remove a controller");
   examples(command, [["muster controller add db-admin-2", "prints what to type on db-admin-2, and a token"]]);
   addMemberCommands(command, act, "controller", "its name in controller.yaml; by default its host's");
 }

@@ -6,9 +6,9 @@ import { examples } from "../context/examples.ts";
 export function addDecline(program: Command, act: RunCommand): void {
   const command = program
     .command("decline")
-    .summary("refuse such a change, or withdraw your own")
+    .summary("decline a request, or withdraw your own")
     .argument("<approval>", "the plan, 9f3a2c11, or its cluster")
-    .option("--reason <text>", "why, told to the person who asks", "");
+    .option("--reason <text>", "why; shown to the requester", "");
   examples(command, [['muster decline bi-prod --reason "after the month-end report"', "nothing is started"]]);
   command.action((name: string, flags: { readonly reason: string }, self: Command) =>
     act(self, async (context) => {

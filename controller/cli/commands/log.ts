@@ -8,7 +8,7 @@ import { printResult } from "../context/print-result.ts";
 export function addLog(program: Command, act: RunCommand): void {
   const command = program
     .command("log")
-    .summary("all that happened in a run, and who did what")
+    .summary("show a run's events, and who did what")
     .description(
       "Who asked for what and why, each command with its duration and exit, each gate with what was seen, in order.",
     )

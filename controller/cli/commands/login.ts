@@ -18,7 +18,7 @@ const MOST_TOKEN_BYTES = 1_000;
 export function addLogin(program: Command, act: RunCommand): void {
   const command = program
     .command("login")
-    .summary("use a controller from here in your own name, with a token from an admin")
+    .summary("log in with a token from an admin")
     .argument("<host:port>", "the controller");
   examples(command, [["muster login db-admin:7410", "asks for the token that `muster user add` printed"]]);
   command.action((controller: string, _: object, self: Command) => act(self, (context) => login(context, controller)));

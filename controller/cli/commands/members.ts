@@ -6,7 +6,7 @@ import { EXIT } from "../context/exit-codes.ts";
 import type { Row } from "../output/text/columns.ts";
 
 export function addMembers(program: Command, act: RunCommand): void {
-  const command = program.command("members").summary("who belongs: hosts, people, controllers");
+  const command = program.command("members").summary("list hosts, users and controllers");
   examples(command, [["muster members", "and who let them in"]]);
   command.action((_: object, self: Command) =>
     act(self, async ({ terminal, settings, fleet }) => {

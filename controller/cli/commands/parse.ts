@@ -14,9 +14,9 @@ export function addParse(program: Command, act: RunCommand): void {
     .description("Reads what a vendor's command printed from stdin and prints what Muster parses from it, as JSON.")
     .argument("<product>")
     .argument("<probe>")
-    .option("--exit <code>", "with which exit code the command ended", exitCode, 0);
+    .option("--exit <code>", "the command's exit code", exitCode, 0);
   examples(command, [
-    ["systemctl show etcd | muster parse etcd unit", "how its unit stands"],
+    ["systemctl show etcd | muster parse etcd unit", "the state of its unit"],
     ["muster parse etcd unit --exit 1 < recorded.out", "of a command that failed"],
   ]);
   command.action((product: string, probe: string, flags: { readonly exit: number }, self: Command) =>

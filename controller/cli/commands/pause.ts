@@ -8,7 +8,7 @@ export function addPause(program: Command, act: RunCommand): void {
     .command("pause")
     .summary("start nothing new; running commands finish")
     .argument("<run>", "CLUSTER.42, or the cluster; or an order, order.7")
-    .option("--reason <text>", "why, written down with the run", "");
+    .option("--reason <text>", "why, recorded with the run", "");
   examples(command, [["muster pause bi-prod", "and later: muster resume bi-prod"]]);
   command.action((run: string, flags: { readonly reason: string }, self: Command) =>
     act(self, async (context) => {

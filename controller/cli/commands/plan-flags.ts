@@ -35,12 +35,19 @@ export function addPlanFlags(command: Command, verb?: Procedure): Command {
       listed,
     )
     .option("--without <node,...>", "plan as if these nodes were down", commaListed)
-    .option("--leader <node>", "the leader, where no check shows it");
+    .option("--leader <node>", "the leader, if it cannot be detected");
   only(["roll"], new Option("--nodes <node,...>", "roll, quiesce: only these").argParser(commaListed));
-  only(STOPS, new Option("--graceful", "stop: let what runs finish first, where the product can"));
-  only(STOPS, new Option("--no-snapshot", "stop: without the snapshot before it, where the product takes one"));
-  only(STOPS, new Option("--hold-autostart", "stop: no start at boot by the product itself, until the next start"));
-  only(QUIESCES, new Option("--on-held <how>", "when work holds a node").choices(["wait", "cancel", "kill"]));
+  only(STOPS, new Option("--graceful", "stop: let running work finish first, if supported"));
+  only(STOPS, new Option("--no-snapshot", "stop: skip the snapshot, if the product takes one"));
+  only(STOPS, new Option("--hold-autostart", "stop: disable the product's start at boot until the next start"));
+  only(
+    QUIESCES,
+    new Option("--on-held <how>", "what to do when running work blocks a node's stop").choices([
+      "wait",
+      "cancel",
+      "kill",
+    ]),
+  );
   only(["roll"], new Option("--with <what>", "roll: reboot each host while its node is down (reboot)"));
   return command.option("--set <name=value>", "an option of the product for this run alone; repeatable", listed);
 }

@@ -50,13 +50,13 @@ async function create(context: CliContext, name: string, flags: NewFlags): Promi
 function addTest(parent: Command, act: RunCommand): void {
   const command = parent
     .command("test")
-    .summary("what its probes see on this host, and what it makes of that")
+    .summary("run its probes and conditions on this host")
     .description(
-      "Runs the probes of a definition on this host, without a controller, and shows what each condition makes of their values: again and again, and at once when the file changes. Runs no action.",
+      "Runs the probes of a definition on this host, without a controller, and shows the result of each condition. Repeats, and reloads the file when it changes. Runs no action.",
     )
     .argument("<file>", "a definition, or a cluster file with this host in it")
     .option("--node <name>", "which node of the cluster file; left out: the one on this host")
-    .option("--once", "look once, and end");
+    .option("--once", "check once and exit");
   examples(command, [
     ["muster product test products/redis/product.yaml", "beside your editor"],
     ["muster product test my-redis.yaml --once", "with the options of a cluster file"],

@@ -8,7 +8,7 @@ import { addChangeFlags, type ChangeFlags } from "./change-flags.ts";
 export function addQuiesce(program: Command, act: RunCommand): void {
   const command = program
     .command("quiesce")
-    .summary("bring one node down without interrupting its work, where the product can")
+    .summary("bring one node down without interrupting its work, if supported")
     .description(
       "Checks the cluster, shows the plan, asks, then lets one node finish its work and go down. It stays down until a start.",
     )

@@ -21,14 +21,14 @@ const SPEED = 20;
 export function addRehearse(program: Command, act: RunCommand, runCommandLine: RunCommandLine): void {
   const command = program
     .command("rehearse")
-    .summary("the same run against simulated nodes, here")
+    .summary("try a run locally, against simulated nodes")
     .description(
-      "Runs the real controller and one real agent a host against a simulator of your cluster file. No host is touched.",
+      "Runs the real controller and one real agent per host against a simulator of your cluster file. No host is touched.",
     )
     .argument("[verb]", ANY_PROCEDURE)
     .option("-f, --file <file>", "the cluster file")
-    .option("--fault <node:fault>", "what goes wrong where; repeatable; list: what there is", fault)
-    .option("--speed <n>", "divides simulated delays, beats, holds and deadlines", speed, SPEED)
+    .option("--fault <node:fault>", "inject a fault; repeatable; --fault list shows them all", fault)
+    .option("--speed <n>", "speed-up factor for simulated delays, heartbeats and timeouts", speed, SPEED)
     .option("-y, --yes", "do not ask (without a terminal there is no question)")
     .addOption(
       new Option("--on-pause <what>", "ask what to do, abort the run, or end; without a terminal: end").choices(
@@ -38,7 +38,7 @@ export function addRehearse(program: Command, act: RunCommand, runCommandLine: R
   examples(addPlanFlags(command), [
     ["muster rehearse restart -f bi-prod.yaml --speed 50", "fifty times as fast"],
     ["muster rehearse stop -f bi-prod.yaml --fault bi-03:stop-hangs", "with a fault: practise what to do"],
-    ["muster rehearse --fault list", "what can be made to go wrong"],
+    ["muster rehearse --fault list", "list the available faults"],
   ]);
   command.action((verb: string | undefined, flags: Flags, self: Command) =>
     act(self, (context) => runRehearsal(context, verb, flags, runCommandLine)),

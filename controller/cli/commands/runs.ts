@@ -10,7 +10,7 @@ export function addRuns(program: Command, act: RunCommand): void {
     .command("runs")
     .summary("what was run, by whom, and how it ended")
     .argument("[cluster]")
-    .option("-n, --limit <count>", "at most so many", wholeNumber, 20);
+    .option("-n, --limit <count>", "maximum number of runs", wholeNumber, 20);
   examples(command, [["muster runs bi-prod -n 5", "the last five"]]);
   command.action((cluster: string | undefined, flags: { readonly limit: number }, self: Command) =>
     act(self, async (context) => {

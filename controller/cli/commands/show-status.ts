@@ -17,7 +17,7 @@ export interface StatusFlags {
 export async function showStatus(context: CliContext, cluster: string, flags: StatusFlags): Promise<number> {
   const json = context.settings.output === "json";
   if (flags.watch && (json || flags.check))
-    throw new UsageError("-w follows for ever, and -o json and --check end", "leave one of them out");
+    throw new UsageError("-w cannot be combined with -o json or --check", "leave one of them out");
   const fleet = await context.fleet();
   if (flags.watch) return followStatus(context, fleet, cluster);
   const now = await fleet.call("GetStatus", { cluster });

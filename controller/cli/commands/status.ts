@@ -9,7 +9,7 @@ export function addStatus(program: Command, act: RunCommand): void {
     .command("status")
     .summary("what is up, who leads, what needs a person")
     .description(
-      "The fleet, or one cluster with every node: what is up, who leads, what runs, what is owed, what needs a person.",
+      "The fleet, or one cluster with every node: what is up, who leads, open runs, what must be restored, what needs a person.",
     )
     .argument("[cluster]")
     .option("-w, --watch", "follow it until Ctrl-C")

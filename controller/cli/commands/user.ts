@@ -14,7 +14,7 @@ interface ScopeFlags {
   readonly allClusters?: boolean;
 }
 
-const ROLE = "viewers see everything, approvers also approve, operators also run, admins also decide who belongs";
+const ROLE = "viewers see everything, approvers also approve, operators also run, admins also manage hosts and users";
 const SCOPE = ["--cluster <name...>", "the role is for these clusters only; others can be seen"] as const;
 
 export function addUser(program: Command, act: RunCommand): void {

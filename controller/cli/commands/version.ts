@@ -9,7 +9,7 @@ import { printResult } from "../context/print-result.ts";
 export function addVersion(program: Command, act: RunCommand): void {
   program
     .command("version")
-    .summary("which Muster this is")
+    .summary("print the version")
     .action((_: object, self: Command) =>
       act(self, async (context) => {
         const node = process.versions.node;

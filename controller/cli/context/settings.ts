@@ -33,7 +33,7 @@ const FORMS: readonly Output[] = ["table", "json", "runbook", "markdown", "wide"
 
 /** `command`: lists the formats of that command. Without it, lists all. */
 export const outputOption = (command?: string): Option =>
-  new Option("-o, --output <form>", "how to print")
+  new Option("-o, --output <form>", "output format")
     .choices(FORMS.filter((form) => command === undefined || (FORMS_OF_ONE[form] ?? command) === command))
     .default("table");
 
@@ -44,7 +44,7 @@ export function addGlobalOptions(program: Command): Command {
       "--controller <host:port>",
       "the controller; else MUSTER_CONTROLLER, else where you logged in, else this host's own",
     )
-    .option("--ca <file>", "PEM file of the authority for TLS; else MUSTER_CA")
+    .option("--ca <file>", "PEM file of the TLS certificate authority; else MUSTER_CA")
     .option("--cert <file>", "PEM file of your certificate; else MUSTER_CERT")
     .option("--key <file>", "PEM file of your key; else MUSTER_KEY")
     .option("--no-color", "no colours; also NO_COLOR");

@@ -62,7 +62,7 @@ function optionsText(answers: Answers): string {
       ? []
       : [`  user: { type: user, default: ${flow(runsAs)}, decidedBy: host, why: "runs its commands" }`]),
     `  port: { type: port, default: ${port}, why: "its clients use it" }`,
-    '  othersWithin: { type: duration, default: 10m, why: "so long a roll waits before each node for the others" }',
+    '  othersWithin: { type: duration, default: 10m, why: "how long a roll waits before each node for the others" }',
   ].join("\n");
 }
 

@@ -11,7 +11,7 @@ discover: { member: ${"unit" in service ? 'unit.loaded == "loaded"' : '"@running
 # What \`muster stop\`, \`start\`, \`restart\` and \`roll\` do. A phase begins once everything before it was seen to be done.
 procedures:
   stop:
-    warns: ["From phase 1 until the next start nobody reads or writes."]
+    warns: ["From phase 1 until the next start all reads and writes fail."]
     phases:
 ${ROLL_CALL}
 ${STOP[type]}
@@ -31,7 +31,7 @@ ${type === "peers" ? ROLL_STOP : rollLeaderLast(keeper !== null)}
         do: start
         meanwhile: [others-serve]
         within: 10m
-        why: "the next may go only when this one is back"`;
+        why: "the next node may stop only when this one is back"`;
 
 const requirements = (
   show: string,
@@ -69,7 +69,7 @@ const ROLL_CALL = `      - phase: Roll call
         on: all
         do: check-roll-call
         within: 1m
-        why: "every host answers and may run what the plan asks of it"`;
+        why: "every host must answer and be allowed to run its commands"`;
 
 const STOP_ALL = `      - phase: Nodes
         on: all
@@ -136,12 +136,12 @@ const BEFORE_STOP = `        do: stop
 const ROLL_STOP = `      - phase: Stop
         on: all
 ${BEFORE_STOP}
-        why: "the others go on working"`;
+        why: "the others keep working"`;
 
 const rollLeaderLast = (hasKeeper: boolean) => `      - phase: Stop
         on: { isNot: leader }
 ${BEFORE_STOP}
-        why: "the leader and the others go on working"
+        why: "the leader and the others keep working"
       - phase: Stop the leader
         on: { is: leader }
 ${BEFORE_STOP}${hasKeeper ? "\n        until: replaced # else it comes back as a second leader" : ""}

@@ -33,7 +33,7 @@ export const QUESTIONS: readonly Question[] = [
   {
     key: "type",
     flag: "--type <type>",
-    does: `what its nodes have to do with one another: ${TYPES.join(", ")}`,
+    does: `the cluster's topology: ${TYPES.join(", ")}`,
     asks: `What do its nodes have to do with one another?
   quorum   a majority elects a leader, and nothing works without one (etcd, ZooKeeper, Consul)
   primary  one node takes the writes, the others copy them (PostgreSQL, MySQL, Redis)
@@ -93,7 +93,7 @@ nodes on a host, a text of their command lines that no other has (db-server.*:{p
   {
     key: "well",
     flag: "--well <probe>",
-    does: "shows that a node is well: a command, or an http address",
+    does: "the health check: a command, or an http address",
     asks: `What shows that a node is well? A command or an http address; empty: an open port is enough.
 ${PORT}`,
     otherwise: () => "",
@@ -101,7 +101,7 @@ ${PORT}`,
   {
     key: "wellSays",
     flag: "--well-says <text>",
-    does: "what that answers if the node is well",
+    does: "its output on a healthy node",
     asks: "Which text is in its answer then? (empty: any answer will do)",
     otherwise: () => "",
     applies: ({ well }) => isGiven(well),
@@ -117,14 +117,14 @@ ${PORT}`,
   {
     key: "leaderSays",
     flag: "--leader-says <text>",
-    does: "what that answers on the node that leads; {node} is that node's name",
+    does: "its output on the leader; {node} is that node's name",
     asks: "Which text is in its answer on the node that leads, and on no other? {node} stands for its name.",
     applies: leads,
   },
   {
     key: "copySays",
     flag: "--copy-says <text>",
-    does: "what that answers on a copy that is in step",
+    does: "its output on a replica that is in sync",
     asks: "Which text is in its answer on a copy that is in step? (empty: it does not tell)",
     otherwise: () => "",
     applies: copies,

@@ -12,7 +12,7 @@ const GIB = 1024 ** 3;
 export function renderHostFacts(message: readonly HostInfo[], style: TextStyle): string {
   const rows = sanitizeMessage(message).map(({ host, state, facts }) => {
     if (!facts) {
-      const why = state === "PRESENT" ? "its agent did not answer" : "its agent is not heard";
+      const why = state === "PRESENT" ? "its agent did not answer" : "its agent is not reporting";
       return { cells: [host, "?", "?", "?", "?", why], tone: "bad" as const };
     }
     const { system, cores, memoryBytes, memoryFreeBytes, load, uptimeSeconds, disks } = facts;

@@ -68,7 +68,7 @@ async function act({ shell: context, runCommandLine }: Practice, typed: string, 
   const { terminal } = context;
   const chosen: Choice = commandOf(typed, pause?.choices.map(({ command }) => command) ?? []);
   if (chosen.is === "unclear") return terminal.err(chosen.says);
-  const reason = chosen.words.includes(REASON) ? await terminal.ask("Why? It is written down with the run: ") : "";
+  const reason = chosen.words.includes(REASON) ? await terminal.ask("Why? It is recorded with the run: ") : "";
   const words = chosen.words.map((word) => (word === REASON ? reason : word));
   await runCommandLine(words, terminal, (settings, command) =>
     command({ ...context, settings: { ...context.settings, output: settings.output } }),

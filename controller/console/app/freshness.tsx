@@ -8,9 +8,9 @@ export function Freshness() {
   const silent = silenceMs.value;
   const stale = isStale.value;
   useEffect(() => {
-    if (stale) announce("Nothing is heard from the controller any more. What this page shows is old.");
+    if (stale) announce("The connection to the controller is lost. This page is out of date.");
     return () => {
-      if (stale) announce("The controller is heard again.");
+      if (stale) announce("Reconnected to the controller.");
     };
   }, [stale]);
   if (silent === null)

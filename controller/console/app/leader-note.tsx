@@ -9,7 +9,7 @@ export function LeaderNote() {
   return (
     <p class="note warn" role="status">
       {now.controller} stands by: it shows everything and changes nothing.{" "}
-      {now.leader !== "" && <a href={`/v1/leader?path=${path}`}>Go on at the controller that leads</a>}
+      {now.leader !== "" && <a href={`/v1/leader?path=${path}`}>Open the leading controller</a>}
     </p>
   );
 }

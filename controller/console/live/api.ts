@@ -57,7 +57,8 @@ export async function request(path: string, init: RequestInit): Promise<Response
   }
   if (response.ok) return response;
   const type = response.headers.get("content-type") ?? "";
-  if (!type.includes("json")) throw new ApiError({ ...away("The answer is not Muster's."), status: response.status });
+  if (!type.includes("json"))
+    throw new ApiError({ ...away("The response did not come from Muster."), status: response.status });
   throw new ApiError((await response.json()) as Problem);
 }
 
@@ -66,7 +67,7 @@ const away = (detail: string): Problem => ({
   title: "Not available now",
   detail,
   code: "controller-away",
-  remedy: "Runs go on without this page. It tries again by itself; in a terminal: muster status",
+  remedy: "Runs continue without this page. It reconnects automatically; in a terminal: muster status",
 });
 
 export const encoded = encodeURIComponent;

@@ -81,8 +81,8 @@ function OpenRun({ cluster: { run, runState, runSentence } }: { readonly cluster
 function Debts({ cluster: { debts } }: { readonly cluster: ClusterStatus }) {
   return debts.map(({ node, what, sinceMs, run }) => (
     <p key={`${node} ${what}`} class="note warn">
-      Owed: <strong>{node}</strong> {what}, since {dateAndTime(sinceMs)} (run {run}). The next run here restores it
-      first.
+      To restore: <strong>{node}</strong> {what}, since {dateAndTime(sinceMs)} (run {run}). The next run here restores
+      it first.
     </p>
   ));
 }

@@ -40,10 +40,11 @@ const TONES: Readonly<Record<string, readonly [Tone, string]>> = {
 /** What people read instead of the API's word. */
 const WORDS: Readonly<Record<string, string>> = {
   looking: "being checked",
-  commanded: "command runs",
+  commanded: "command running",
   ended: "command ended",
-  ahead: "waits its turn",
-  already: "there already",
+  ahead: "waiting",
+  already: "already done",
+  seen: "verified",
   without: "left out",
 };
 

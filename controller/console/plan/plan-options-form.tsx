@@ -27,9 +27,9 @@ export function PlanOptionsForm({ options, verb, change }: PlanOptionsFormProps)
       <summary>Options</summary>
       <form onSubmit={plan}>
         <Field name="without" label="Leave out these nodes" value={options.without.join(", ")} />
-        <Field name="leader" label="The leader, where nothing remembers it" value={options.leader} />
+        <Field name="leader" label="The leader, if none is recorded" value={options.leader} />
         {verb === "roll" && <Field name="nodes" label="Only these nodes" value={options.nodes.join(", ")} />}
-        <Field name="overrides" label="Go on against these rules" value={options.overrides.join(", ")} />
+        <Field name="overrides" label="Override these rules" value={options.overrides.join(", ")} />
         <button type="submit">Plan with these</button>
       </form>
     </details>

@@ -8,7 +8,7 @@ export function PlanSummary({ plan }: { readonly plan: Plan }) {
   const hosts = new Set(nodes.map(({ host }) => host)).size;
   const usually = usual
     ? `usually ${between(usual.lowMs, usual.highMs)}, last time ${took(usual.lastMs)}`
-    : "no run like it has finished here yet, so nobody knows how long it takes";
+    : "no time estimate yet: no similar run has finished";
   return (
     <>
       <p class="about">

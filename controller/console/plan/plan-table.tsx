@@ -46,11 +46,10 @@ function PlannedRow({ phase, number }: { readonly phase: PlannedPhase; readonly 
           <code>{command}</code> {user !== "" && <span class="dim">as {user}</span>}
         </p>
       )}
-      {already.length > 0 && <p class="dim">There already: {already.join(", ")}</p>}
+      {already.length > 0 && <p class="dim">Already done: {already.join(", ")}</p>}
       {gate && (
         <p class="gate">
           Then waits for: {gate.condition}
-          {gate.source !== "" && ` [${gate.source}]`}
           <span class="dim">: {gate.why}</span>
         </p>
       )}

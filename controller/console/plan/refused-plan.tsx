@@ -28,7 +28,7 @@ export function RefusedPlan({ plan: { refused }, options, change }: RefusedPlanP
                 type="button"
                 onClick={() => change({ ...options, overrides: [...options.overrides, refusal.accepts] })}
               >
-                Plan against this rule
+                Override this rule
               </button>
             )}
             {refusal.override === "" ? (

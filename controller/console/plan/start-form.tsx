@@ -65,7 +65,7 @@ export function StartForm({ plan, options, changed }: StartFormProps) {
       </label>
       <label class="field">
         <span>
-          Type <strong>{cluster}</strong> to go on
+          Type <strong>{cluster}</strong> to continue
         </span>
         <input
           value={typed.value}

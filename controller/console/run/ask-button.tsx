@@ -21,6 +21,6 @@ const DOES: Readonly<Record<Ask["does"], string>> = {
   resume: "Resume",
   abort: "Abort",
   retry: "Run it again",
-  skip: "Go on without it",
+  skip: "Continue without it",
   "host-dead": "It is dead",
 };

@@ -7,9 +7,8 @@ export function GateLine({ gate, within }: { readonly gate: Gate | null; readonl
   return (
     <p class="gate">
       Waits for: {gate.condition}
-      {gate.source !== "" && ` [${gate.source}]`}
       {gate.why !== "" && <span class="dim">: {gate.why}</span>}
-      {within !== "" && <span class="dim">. Asks after {spelled(within)}</span>}
+      {within !== "" && <span class="dim">. Pauses after {spelled(within)}</span>}
     </p>
   );
 }

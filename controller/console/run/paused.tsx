@@ -22,7 +22,7 @@ export function Paused({ run, pause }: { readonly run: Run; readonly pause: Paus
       <p>{now}</p>
       {pause.goingOn.map(({ node, says }) => (
         <p key={node} class="note warn">
-          Goes on by itself, paused or not: <strong>{node}</strong> {says}
+          Continues by itself, paused or not: <strong>{node}</strong> {says}
         </p>
       ))}
       {pause.roles && <RolesTable roles={pause.roles} />}

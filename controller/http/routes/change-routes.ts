@@ -58,14 +58,14 @@ export const CHANGE_ROUTES: readonly Route[] = [
     },
   }),
   callRoute("POST", "/v1/runs/{run}/pause", {
-    says: "Gives no further command. What runs on the hosts goes on.",
+    says: "Issues no further command. Running commands continue.",
     rpc: "Pause",
     query: nothing,
     body: z.strictObject({ reason }),
     request: (input, { who }) => ({ run: input.run, reason: input.reason, who }),
   }),
   callRoute("POST", "/v1/runs/{run}/resume", {
-    says: "Goes on with a paused run.",
+    says: "Resumes a paused run.",
     rpc: "Resume",
     query: nothing,
     body: z.strictObject({
@@ -88,14 +88,14 @@ export const CHANGE_ROUTES: readonly Route[] = [
     request: ({ run, node }, { who }) => ({ run, node, who }),
   }),
   callRoute("POST", "/v1/runs/{run}/skip", {
-    says: "Goes on without a node.",
+    says: "Continues without a node.",
     rpc: "Skip",
     query: nothing,
     body: z.strictObject({ node: name.min(1), reason }),
     request: (input, { who }) => ({ run: input.run, node: input.node, reason: input.reason, who }),
   }),
   callRoute("POST", "/v1/hosts/{host}/dead", {
-    says: "Says that a host is dead for good: open runs go on without asking it.",
+    says: "Declares a host dead: open runs continue without it.",
     rpc: "HostDead",
     query: nothing,
     body: z.strictObject({ reason: words.min(1).describe("How you know, for the log.") }),

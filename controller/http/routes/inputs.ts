@@ -16,9 +16,9 @@ export const number = (most: number) => z.coerce.number().int().min(0).max(most)
 
 export const planOptions = z
   .strictObject({
-    overrides: names.default([]).describe("Rules to go on against: RULE or RULE:NODE."),
+    overrides: names.default([]).describe("Rules to override: RULE or RULE:NODE."),
     without: names.default([]).describe("Nodes to leave out."),
-    leader: name.default("").describe("The leader, where nothing remembers it."),
+    leader: name.default("").describe("The leader, if none is recorded."),
     nodes: names.default([]).describe("Only these nodes, if the procedure handles nodes one by one."),
     set: z.record(name, z.unknown()).default({}).describe("Options of the definition, for this run only."),
   })

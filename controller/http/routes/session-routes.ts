@@ -78,7 +78,7 @@ export function sessionRoutes({ access, url, rightsOf, cookie, leading }: Sessio
     {
       method: "GET",
       path: "/v1/leader",
-      says: "Leads a browser on to the same page of the controller that leads, where its session goes on.",
+      says: "Redirects a browser to the same page on the leading controller, keeping its session.",
       rpc: null,
       answers: nothing,
       query: z.strictObject({

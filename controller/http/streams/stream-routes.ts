@@ -34,9 +34,9 @@ export const STREAM_ROUTES: readonly Route[] = [
   {
     method: "GET",
     path: "/v1/runs/{run}/events",
-    says: "A run until it ends: its state, and each entry of its log. Goes on after the last id that the reader has, at any controller.",
+    says: "A run until it ends: its state, and each entry of its log. Resumes after the last id that the reader has, at any controller.",
     rpc: "WatchRun",
-    query: z.strictObject({ after: after.describe("Goes on after this id, as the header does.") }),
+    query: z.strictObject({ after: after.describe("Resumes after this id, as the header does.") }),
     body: null,
     headers: { [LAST_ID]: "The last id that the reader has. Browsers send it when they connect again." },
     status: 200,

@@ -28,7 +28,7 @@ const ALERTS: readonly Alert[] = [
     for: "1m",
     severity: "critical",
     summary: `A procedure on ${CLUSTER} has paused and waits for a person`,
-    description: "Nothing goes on until somebody decides. The command says why it paused and what the choices are.",
+    description: "The run waits for an operator's decision. The command says why it paused and what the choices are.",
     command: `muster why ${CLUSTER}`,
   },
   {

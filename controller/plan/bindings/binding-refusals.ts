@@ -60,7 +60,7 @@ export function unconfirmed(
 ): Refusal {
   const recorded = `${fact.node} was ${name} when last recorded (${when(fact, wallMs)}), but no finished stop confirmed it`;
   const advised = copies && advisedOf(copies, fact);
-  const unsettled = silent ? silent.says : "no node shows how far its data came";
+  const unsettled = silent ? silent.says : "no node reports the position of its data";
   // Whoever starts a node by hand to make a probe answer may start an old copy.
   const answers = silent
     ? `${silent.probe} answers (start what it asks, if that runs beside the nodes; start no node by hand), or `

@@ -52,7 +52,7 @@ function withoutWarnings({ options, cluster }: PlanRequest): string[] {
 
 function nothingChecked(phases: readonly PlannedPhase[]): string[] {
   return [
-    "Nothing was checked: this is the order for every node. A live plan checks first, and skips nodes that are there already.",
+    "Nothing was checked: this is the order for every node. A live plan checks first, and skips nodes that are already in the target state.",
     ...whereNeeded(phases),
   ];
 }
@@ -86,12 +86,12 @@ function notCaptured({ cluster, definition, readObservation }: PlanRequest): str
 function given(bindings: Readonly<Record<string, PlannedBinding>>): string[] {
   return Object.entries(bindings)
     .filter(([, bound]) => bound.standing === "given")
-    .map(([name, bound]) => `${bound.node} is ${name} because you say so: no check shows it.`);
+    .map(([name, bound]) => `${bound.node} is ${name} according to --leader: no check confirms it.`);
 }
 
 function nothingToDo(nodes: readonly PlannedNode[], phases: readonly PlannedPhase[]): string[] {
   const acts = phases.some((phase) => phase.kind === "act" && phase.nodes.length > 0);
   return acts || nodes.length === 0 || phases.length === 0
     ? []
-    : ["Every node is there already: there is nothing to do."];
+    : ["Every node is already in the target state: there is nothing to do."];
 }

@@ -58,7 +58,7 @@ function notAhead(input: RunbookInput, node: ClusterNode): HandLine[] {
   const first = partsOf(definition, plan.verb)[0];
   if (first !== "start" || !procedure || !("phases" in procedure) || procedure.adopts || stopped === null) return [];
   return [
-    say("It is down. One that runs ahead of its turn is stopped first, or you ask for help:"),
+    say("It is down. If it is already running, stop it first or ask for help:"),
     ...checkLines(input, node, stopped),
   ];
 }
@@ -83,7 +83,7 @@ function ruleLines(input: RunbookInput, rule: RuleDefinition, node: ClusterNode)
   if (lines.length === 0) return [];
   const passesWhen = withOptions(rule.passesWhen, input.snapshot.cluster.options);
   if (rule.byHand === undefined) return [say(`Begin only if ${passesWhen}:`), ...lines];
-  return [say("Begin only if this is so:"), ...lines, see(filled(input, node, rule.byHand))];
+  return [say("Begin only if this check passes:"), ...lines, see(filled(input, node, rule.byHand))];
 }
 
 /** The cluster file does not show what an earlier stop switched off: its operator must have noted it. */

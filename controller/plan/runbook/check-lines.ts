@@ -37,7 +37,7 @@ function blockedLines({ snapshot }: RunbookInput, node: ClusterNode, { blocked }
       if (!why.known) return [];
       return [
         say(
-          `If it does not get there, this may be why: ${why.value}. It continues when ${withOptions(passesWhen, options)}.`,
+          `Only if this check fails, a possible cause: ${why.value}. It continues when ${withOptions(passesWhen, options)}.`,
         ),
       ];
     });
@@ -73,6 +73,7 @@ const AGAIN = "10 s";
 function again({ steady }: ConditionDefinition): HandLine[] {
   // The duration is part of what must be seen.
   if (steady.forSeconds !== undefined) return [];
-  if (steady.for > 0) return [say(`Check again after ${inOneUnit(steady.for, Math.ceil)}: it must still be so.`)];
-  return steady.looks > 1 ? [say(`Check again after ${AGAIN}: it must still be so.`)] : [];
+  if (steady.for > 0)
+    return [say(`Check again after ${inOneUnit(steady.for, Math.ceil)}: the result must be the same.`)];
+  return steady.looks > 1 ? [say(`Check again after ${AGAIN}: the result must be the same.`)] : [];
 }

@@ -25,7 +25,7 @@ export function copiesWork(input: RunbookInput): HandWork[] {
       const says =
         node === bound.node
           ? `How far the copy of ${node} has come, which is to be ${title}:`
-          : `No other copy may have come further than that of ${bound.node}:`;
+          : `No other copy may be newer than that of ${bound.node}:`;
       const byHand = furthest.byHand ?? "nothing further than there";
       const shown = node === bound.node ? [] : [see(filled(input, nodeNamed(snapshot.cluster, node), byHand))];
       return { node, lines: [say(says), ...asked, ...shown] };

@@ -43,7 +43,7 @@ export function requirementWork(input: RunbookInput, name: string, { self, when,
   const others =
     self === null && requirement.self !== "counted" ? ", leaving out the one that you are about to stop" : "";
   const checks = checkLines(input, first, requirement.show);
-  const otherwise = `Otherwise wait: it passes when ${requirement.passesWhen}.${requirement.overridable ? " Going on without it is for you to decide, and to write down." : ""}`;
+  const otherwise = `Otherwise wait: it passes when ${requirement.passesWhen}.${requirement.overridable ? " If you decide to continue without it, record that." : ""}`;
   const lines = [say(`${when}: ${requirement.says}`), ...checks, ...(gate ? [] : [say(otherwise)])];
   const nodes = members.map((node) => node.name);
   switch (requirement.enough) {

@@ -24,7 +24,7 @@ export function rolesWork(input: RunbookInput, phase: PlannedPhase): HandWork[] 
   if (phase.part === "start" && !ranBefore(input, phase, bound.node)) return [];
   const boundNode = nodeNamed(snapshot.cluster, bound.node);
   const lines = [
-    say(`See again who is ${binding.title}:`),
+    say(`Check again who is ${binding.title}:`),
     ...askProbe(input, boundNode, binding.probe),
     see([`${bound.node} is ${binding.title}`, ...rechecked(input, phase, boundNode, binding.probe)].join("; ")),
     say("If it shows anything else: stop here. The order has changed."),

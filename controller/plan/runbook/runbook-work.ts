@@ -66,7 +66,9 @@ function parallelWork(input: RunbookInput, phase: PlannedPhase): HandWork[] {
 }
 
 const ALREADY: readonly HandLine[] = [
-  say("It was there already when this was written: no command, only check. If that has changed, print this again."),
+  say(
+    "It was already in this state when the runbook was printed: only check it. If that has changed, print this again.",
+  ),
 ];
 
 /** The work of a phase that only waits. */
@@ -86,12 +88,14 @@ function actLines(input: RunbookInput, phase: PlannedPhase, node: ClusterNode): 
 }
 
 function goalLines(input: RunbookInput, phase: PlannedPhase, node: ClusterNode): HandLine[] {
-  if (phase.until === null) return [say(`Go on only after ${phase.gate.condition}.`)];
-  return [say(`Go on only after you see: ${phase.gate.condition}`), ...checkLines(input, node, phase.until)];
+  if (phase.until === null) return [say(`Continue only after ${phase.gate.condition}.`)];
+  return [say(`Continue only after you see: ${phase.gate.condition}`), ...checkLines(input, node, phase.until)];
 }
 
 const enoughWork = (input: RunbookInput, { enough = [] }: PlannedPhase) =>
-  enough.flatMap((name) => requirementWork(input, name, { self: null, when: "Go on only after you see", gate: true }));
+  enough.flatMap((name) =>
+    requirementWork(input, name, { self: null, when: "Continue only after you see", gate: true }),
+  );
 
 function requiredWork(input: RunbookInput, { requires = [], nodes }: PlannedPhase): HandWork[] {
   const [only = null] = nodes.length === 1 ? nodes : [];

@@ -76,7 +76,7 @@ export interface LoggedCommand {
 /** Who approved a request, for its entry. */
 export function approvedEntry(approval: GivenApproval | undefined): { approvedBy?: string; text: readonly string[] } {
   if (!approval) return { text: [] };
-  if (approval.is === "without") return { text: ["root went without the approval of a second person"] };
+  if (approval.is === "without") return { text: ["root bypassed the approval by a second person"] };
   return { approvedBy: approval.who, text: [`${approval.who} approved it`] };
 }
 

@@ -58,7 +58,7 @@ function entryOf(event: RunEvent, index: number, past: Past): EntryContent | nul
       if (event.held.length === 0) return null;
       return { ...at(past, event, "held", `may be held by ${holdersText(event.held)}`), held: event.held };
     case "step-already":
-      return at(past, event, "already", `there already, gets no command: ${event.evidence}`);
+      return at(past, event, "already", `skipped, already in the target state: ${event.evidence}`);
     case "command-issued":
       return {
         ...at(past, event, event.remedy ? "remedy" : "command", ""),
@@ -72,7 +72,7 @@ function entryOf(event: RunEvent, index: number, past: Past): EntryContent | nul
       return { type: "remembered", node: event.node, says: `remembered as ${event.binding}: ${named(event)}` };
     case "debt-owed": {
       const was = event.was === "" ? "" : ` (was ${event.was})`;
-      return { type: "debt-owed", node: event.node, says: `owed until it is seen restored: ${event.what}${was}` };
+      return { type: "debt-owed", node: event.node, says: `to be restored later: ${event.what}${was}` };
     }
     case "debt-paid":
       return { type: "debt-paid", node: event.node, says: `seen restored: ${event.what}` };
@@ -104,7 +104,7 @@ function decided(
       return { type: "retried", who: event.who, node: event.node, says: `had the command on ${event.node} run again` };
     case "skipped": {
       const { who, node, reason } = event;
-      return { type: "skipped", who, node, reason, says: `went on without ${node}${because(reason)}` };
+      return { type: "skipped", who, node, reason, says: `continued without ${node}${because(reason)}` };
     }
     case "host-dead": {
       const { who, host, reason } = event;
@@ -115,7 +115,7 @@ function decided(
         type: "abort-requested",
         who: event.who,
         reason: event.reason,
-        says: `ended the run where it stood${because(event.reason)}`,
+        says: `aborted the run${because(event.reason)}`,
       };
     case "run-ended":
       return { type: "ended", says: event.verdict };
@@ -139,7 +139,7 @@ function phaseEnded({ phase, atMs }: EventOf<"phase-ended">, { plan, events }: P
   const began = events.find((event) => event.type === "phase-began" && event.phase === phase);
   const after = began ? ` after ${inTwoUnits(atMs - began.atMs)}` : "";
   if (!gate?.condition) return `done${after}`;
-  return `done${after}: seen everywhere: ${gate.condition}${gate.source === "" ? "" : ` [${gate.source}]`}`;
+  return `done${after}: verified on every node: ${gate.condition}`;
 }
 
 function at(

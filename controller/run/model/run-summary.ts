@@ -46,7 +46,7 @@ function remarked(run: Run): string[] {
 function rolled(run: Run, reached: ReadonlySet<string>, left: readonly string[]): string {
   const rest = left.length === 0 ? "" : `; not seen where they should be: ${left.join(", ")}`;
   const last = run.phases.findLast(({ plan }) => plan.until !== null && !plan.hook && plan.kind === "act");
-  return `DONE: ${[...reached].join(", ")}, one after the other, each seen ${last?.plan.gate.condition ?? ""}${rest}, ${timeOf(run)}`;
+  return `DONE: ${[...reached].join(", ")}, one after the other, each verified: ${last?.plan.gate.condition ?? ""}${rest}, ${timeOf(run)}`;
 }
 
 /** The evidence of each node, as worded by the last gate. */

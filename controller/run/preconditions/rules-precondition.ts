@@ -3,7 +3,6 @@
  * observations requested after the last result in the journal.
  */
 import type { RuleDefinition } from "../../../shared/definition/schema.ts";
-import { withOptions } from "../../../shared/definition/with-options.ts";
 import { type BrokenRule, evaluateRule } from "../../plan/checks/evaluate-rule.ts";
 import { scaledDeadline } from "../decide/deadlines.ts";
 import type { Decision, DecisionInput, Effect } from "../decide/decision.ts";
@@ -44,8 +43,8 @@ export function checkRules(run: Run, input: DecisionInput, phase: RunPhase): Dec
     const needed = neededProbes(question, rule, (node) => isOverridden(run, name, node));
     const stale = needed.filter((look) => look.stale);
     if (stale.length > 0 && !overdue) {
-      const passes = withOptions(rule.passesWhen, run.cluster.options);
-      waiting.push({ says: `checking again whether ${passes}, waiting for ${namesOf(stale)}`, probes: stale });
+      // Nothing has failed yet. `passesWhen` would read as an instruction, and a name such as "paused" as a fault.
+      waiting.push({ says: `repeating the safety checks, waiting for ${namesOf(stale)}`, probes: stale });
       continue;
     }
     for (const broken of evaluateRule(question, name, rule)) {

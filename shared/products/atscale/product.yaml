@@ -30,18 +30,32 @@ options:
     { type: text, pattern: "[A-Za-z0-9.-]+", default: "", decidedBy: host, why: "a name in the server's certificate" }
   postgresPort: { type: port, default: 10520, why: "Postgres under Patroni" }
   postgresData:
-    { type: path, default: /opt/atscale/data/postgres, why: "data directory for pg_controldata; not public [inferred]" }
+    {
+      type: path,
+      default: /opt/atscale/data/postgres,
+      why: "data directory for pg_controldata (not documented by the vendor)",
+    }
   postgresSocket:
-    { type: path, default: /tmp, why: "folder of Postgres's socket, where a copy tells whether it receives [inferred]" }
-  postgresUser: { type: text, pattern: "[A-Za-z0-9_]+", default: postgres, why: "may log in there [inferred]" }
+    {
+      type: path,
+      default: /tmp,
+      why: "folder of Postgres's socket, where a copy tells whether it receives (not documented by the vendor)",
+    }
+  postgresUser:
+    { type: text, pattern: "[A-Za-z0-9_]+", default: postgres, why: "may log in there (not documented by the vendor)" }
   passwordFile: { type: path, default: "", decidedBy: host, why: "holds its password, if the socket requires one" }
   electionWithin:
     { type: duration, default: 2m, why: "how long Patroni may take to elect a leader; more than its ttl and loop_wait" }
-  lagLimitMb: { type: number, default: 16, why: "one WAL segment; a replica further behind is a stale copy [inferred]" }
+  lagLimitMb:
+    {
+      type: number,
+      default: 16,
+      why: "one WAL segment; a replica further behind is a stale copy (not documented by the vendor)",
+    }
   keyServices:
     type: names-by-role
     default: { coordinator: [coordinator], engine: [engine], query-engine: [engine], database: [database] }
-    why: "without these the role does not work, whatever else runs [inferred]"
+    why: "without these the role does not work, whatever else runs (not documented by the vendor)"
   startApart:
     {
       type: flag,
@@ -87,13 +101,13 @@ actions:
     goal: drained
     owes: { what: its place in the load balancer, was: balancer.state, paidBy: undrained }
     expected: 5m
-    source: "pitfall 11: the balancer keeps sending users to what is down [inferred]"
+    source: "the balancer keeps sending users to what is down [inferred]"
   undrain:
     run: ["{balancerProgram}", undrain, "{node}"]
     when: balancer
     goal: undrained
     expected: 5m
-    source: "pitfall 11: not before /ping answers OK [inferred]"
+    source: "not before /ping answers OK [inferred]"
 
 # Probes also run as the service account, so that they leave no files owned by root. They need no login session: they start no service that
 # would inherit its limits, and a listing reads no profile. On a host where nothing of AtScale runs, they run only on request: the folder
@@ -216,7 +230,7 @@ conditions:
       - that: services.supervisor == "up" && services.services.exists(s, s.state in ["STARTING", "BACKOFF"])
 
   up:
-    says: services as found, key services present, settled
+    says: expected services running and stable
     byHand:
       services: every service that ran before the stop is RUNNING, each for at least 1 minute
       ping: OK
@@ -333,7 +347,7 @@ bindings:
         controldata.position]
       atLeast: controldata.state != "shut down in recovery"
       says: '"TL " + string(controldata.timeline) + " at " + controldata.location + " (" + controldata.state + ")"'
-      byHand: the same system identifier, and no newer timeline; on the same timeline a state with the word recovery. Else this copy led last, stop here
+      byHand: the same system identifier, and no newer timeline; on the same timeline a state with the word recovery. Otherwise this copy was the last leader, so stop here
 
 rules:
   paused:
@@ -394,7 +408,7 @@ rules:
     says: '"has files that are not " + option.user + "\u0027s: " + owned.strangers.map(s, has(s.more) ? string(s.more) + " more" : s.path + " (" + s.owner + ")").join(", ")'
     passesWhen: they belong to the service account again (chown), so that it can write them when it starts
     byHand: nothing. What is listed belongs to another user, chown it to {user} first
-    source: "pitfall 9: the scripts run as root leave root-owned files [inferred]"
+    source: "the scripts run as root leave root-owned files [inferred]"
 
 notes:
   others:
@@ -432,14 +446,14 @@ discover:
 procedures:
   stop:
     warns:
-      - "From phase 1 until the next start every query fails and Design Center is lost. [S3]"
+      - "From phase 1 until the next start every query fails and Design Center is lost."
     phases:
       - {
           phase: Roll call,
           on: all,
           do: check-roll-call,
           within: 1m,
-          why: "every host answers and may run what the plan asks of it",
+          why: "every host must answer and be allowed to run its commands",
         }
       - phase: Query engines
         on: { roles: [query-engine] }
@@ -465,7 +479,7 @@ procedures:
         do: stop
         within: 10m
         remembers: leader
-        why: "the leader goes last of the copies; it must be the first to come back"
+        why: "the leader stops after its replicas and must start before them"
         source: S5
       - phase: Coordinator
         on: { roles: [coordinator] }
@@ -480,7 +494,7 @@ procedures:
           on: all,
           do: check-roll-call,
           within: 1m,
-          why: "every host answers and may run what the plan asks of it",
+          why: "every host must answer and be allowed to run its commands",
         }
       - phase: Coordinator
         on: { roles: [coordinator] }
@@ -492,7 +506,7 @@ procedures:
         on: { roles: [engine, database], is: leader }
         do: start
         within: 15m
-        why: "the first copy that is up leads; a stale copy must not lead"
+        why: "the first copy to start becomes leader, so it must be the newest"
         source: "restart order"
       - phase: Database replicas
         on: { roles: [database], isNot: leader }

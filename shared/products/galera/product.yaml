@@ -9,7 +9,7 @@ roles:
 options:
   systemctl: { type: path, default: /usr/bin/systemctl, decidedBy: host, why: "starts and stops the unit" }
   newCluster: { type: path, default: /usr/bin/galera_new_cluster, decidedBy: host, why: "starts the first member" }
-  recovery: { type: path, default: /usr/bin/galera_recovery, why: "reads from the data how far it came" }
+  recovery: { type: path, default: /usr/bin/galera_recovery, why: "recovers the last committed seqno" }
   unit:
     {
       type: text,
@@ -18,9 +18,9 @@ options:
       why: "Debian's name for it; galera_new_cluster starts this one",
     }
   user: { type: user, default: mysql, decidedBy: host, why: "runs MariaDB, and owns its files" }
-  state: { type: path, default: /var/lib/mysql/grastate.dat, why: "where a stopped member keeps how far it came" }
+  state: { type: path, default: /var/lib/mysql/grastate.dat, why: "holds the seqno of a stopped member" }
   port: { type: port, default: 3306, why: "SQL" }
-  galeraPort: { type: port, default: 4567, why: "members speak to each other here" }
+  galeraPort: { type: port, default: 4567, why: "port for traffic between members" }
   sqlUser: { type: text, pattern: "[A-Za-z0-9_]+", default: muster, why: "reads the state of the cluster" }
   passwordFile: { type: path, default: /etc/muster/galera.password, decidedBy: host, why: "its password" }
   tlsCa: { type: path, default: "", decidedBy: host, why: "the CA of the server's certificate; if set, SQL uses TLS" }
@@ -36,7 +36,7 @@ options:
     }
   otherUnits: { type: names, default: [], why: "services on these hosts that run an unrelated mariadbd or mysqld" }
   othersWithin:
-    { type: duration, default: 10m, why: "so long a roll waits before each member for the others to be Synced" }
+    { type: duration, default: 10m, why: "how long a roll waits before each member for the others to be Synced" }
 
 actions:
   # A member that is started so takes writes without any other: with a second one beside it, each half would lose the other's rows.
@@ -239,7 +239,7 @@ requirements:
     show: stopped
     enough: planned
     says: every member stopped
-    passesWhen: every member is stopped (muster stop). Who runs without a primary component takes no writes, and hides how far it came
+    passesWhen: every member is stopped (muster stop). A member that runs without a primary component takes no writes, and its seqno cannot be read
   others-synced:
     of: { roles: [member] }
     show: synced
@@ -274,7 +274,7 @@ rules:
     about: every
     passes: unit.active != "activating" || peers.exists(p, has(p.unit) && p.unit.active == "active")
     unknown: pass # a silent host does not tell
-    says: '"is starting by itself, and waits for every other member of its last component, without end"'
+    says: '"is starting by itself, and waits indefinitely for every other member of its last component"'
     passesWhen: it is up, or stopped. It ignores SIGTERM, so where a host stays away, on this one systemctl stop --no-block {unit} and then systemctl kill -s KILL {unit}
   # The unit has SendSIGKILL=no, so it leaves its server running after a timeout.
   runs-outside-unit:
@@ -327,13 +327,13 @@ discover: { member: unit.loaded == "loaded" }
 
 procedures:
   stop:
-    warns: ["From the last member's stop until the next start nobody reads or writes."]
+    warns: ["From the last member's stop until the next start all reads and writes fail."]
     phases:
       - phase: Roll call
         on: all
         do: check-roll-call
         within: 1m
-        why: "every host answers and may run what the plan asks of it"
+        why: "every host must answer and be allowed to run its commands"
       - phase: Others
         on: { isNot: first }
         do: stop
@@ -352,7 +352,7 @@ procedures:
         on: all
         do: check-roll-call
         within: 1m
-        why: "every host answers and may run what the plan asks of it"
+        why: "every host must answer and be allowed to run its commands"
       - phase: Bootstrap
         on: { is: first }
         do: bootstrap
@@ -363,7 +363,7 @@ procedures:
         on: { isNot: first }
         do: start
         within: 60m
-        why: "one by one: who joins may need a whole copy, and its donor serves badly meanwhile"
+        why: "one by one: a joiner may need a full state transfer, which slows its donor"
   restart: { parts: [stop, start] }
   roll:
     each: { on: all }
@@ -372,7 +372,7 @@ procedures:
         on: all
         do: check-roll-call
         within: 1m
-        why: "every host answers and may run what the plan asks of it"
+        why: "every host must answer and be allowed to run its commands"
       - phase: Stop
         on: all
         do: stop
@@ -385,4 +385,4 @@ procedures:
         do: start
         meanwhile: [others-serve]
         within: 60m
-        why: "the next may go only when this one is Synced"
+        why: "the next node may stop only when this one is Synced"

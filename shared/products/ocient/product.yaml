@@ -37,7 +37,7 @@ options:
       type: path,
       default: /var/opt/ocient/rolehostd.log,
       decidedBy: host,
-      why: "rolehostd's text log; its folder differs between releases [inferred]",
+      why: "rolehostd's text log; its folder differs between releases (not documented by the vendor)",
     }
   readyText:
     {
@@ -50,7 +50,7 @@ options:
     {
       type: duration,
       default: 10m,
-      why: "a start that Muster did not make is taken as ready by process and port once it is this old: its ready line may have been rotated away [inferred]",
+      why: "a start that Muster did not make is taken as ready by process and port once it is this old: its ready line may have been rotated away (not documented by the vendor)",
     }
   pyocient:
     { type: path, default: /usr/local/bin/pyocient, decidedBy: host, why: "where pip puts the vendor's command line" }
@@ -59,7 +59,7 @@ options:
       type: path,
       default: /etc/muster/pyocient,
       decidedBy: host,
-      why: "its configuration, with user and password, so that neither stands in argv",
+      why: "its configuration, with user and password, so that neither appears on the command line",
     }
   dsnParameters:
     {
@@ -69,7 +69,13 @@ options:
       decidedBy: host,
       why: "appended to pyocient's address; &tls=on verifies the server, which pyocient does not by default",
     }
-  tlsCa: { type: path, default: "", decidedBy: host, why: "the CA that Python trusts with &tls=on [inferred]" }
+  tlsCa:
+    {
+      type: path,
+      default: "",
+      decidedBy: host,
+      why: "the CA that Python trusts with &tls=on (not documented by the vendor)",
+    }
   database: { type: text, pattern: "[A-Za-z0-9_]+", default: system, why: "any database answers the sys tables" }
   sqlPort: { type: port, default: 4050, why: "SQL nodes listen here" }
   parityWidth:
@@ -90,12 +96,20 @@ options:
       type: duration,
       default: 15m,
       perRun: true,
-      why: "a graceful stop waits this long for queries to end, then asks [inferred]",
+      why: "a graceful stop waits this long for queries to end, then asks (not documented by the vendor)",
     }
   quiesceLimit:
-    { type: duration, default: 2h, why: "for a unit without TimeoutStopSec: past this a person is asked [inferred]" }
+    {
+      type: duration,
+      default: 2h,
+      why: "for a unit without TimeoutStopSec: past this a person is asked (not documented by the vendor)",
+    }
   askBefore:
-    { type: duration, default: 5m, why: "a held quiesce pauses the run this long before systemd kills it [inferred]" }
+    {
+      type: duration,
+      default: 5m,
+      why: "a held quiesce pauses the run this long before systemd kills it (not documented by the vendor)",
+    }
   onHeld:
     {
       type: choice,
@@ -126,7 +140,7 @@ actions:
     run: ["{systemctl}", reset-failed, "{rolehostdUnit}"]
     goal: not-failed
     expected: 1m
-    source: "pitfall: start limit [inferred]"
+    source: "start limit [inferred]"
   # If the unit has Restart=, systemd would restart a killed daemon; after a requested stop it stays down.
   forbid-restart:
     run: ["{systemctl}", stop, --no-block, "{rolehostdUnit}"]
@@ -137,7 +151,7 @@ actions:
       after: rolehostd.stopTimeoutSeconds
       does: "systemd kills it (SIGKILL), with the queries and loads that it still serves"
     expected: 1m
-    source: "pitfall 9 [inferred]"
+    source: "[inferred]"
   kill-rolehostd:
     run: ["{systemctl}", kill, -s, SIGKILL, "{rolehostdUnit}"]
     goal: stopped
@@ -384,7 +398,7 @@ conditions:
         says: '"rolehostd is quiescing"'
 
   stays-down:
-    says: systemd will not bring it back
+    says: systemd will not restart it
     state: sure to stay down
     byHand: { unit: Restart=no }
     all:
@@ -529,7 +543,7 @@ requirements:
     overridable: true
     says: every segment INTACT and no rebuild running
     passesWhen: no segment is DAMAGED, MISSING or REBUILDING
-    source: "pitfalls 8 and 14"
+    source: "[inferred]"
   parity-kept:
     of: { roles: [foundation] }
     show: ready
@@ -537,16 +551,16 @@ requirements:
     lessBy: parityWidth
     self: down
     overridable: true
-    says: no more Foundation nodes away than the parity width
+    says: no more Foundation nodes down than the parity width
     passesWhen: enough other Foundation nodes are up; beyond that, queries that hold a node can never finish
-    source: "pitfall 23 [inferred]"
+    source: "[inferred]"
   queries-ended:
     of: { roles: [sql] }
     show: queries-ended
     enough: planned
     says: no query running
     passesWhen: the queries have ended
-    source: "pitfall 23 [inferred]"
+    source: "[inferred]"
   answers:
     of: { roles: [sql] }
     show: answering
@@ -642,7 +656,7 @@ procedures:
           on: all,
           do: check-roll-call,
           within: 1m,
-          why: "every host answers and may run what the plan asks of it",
+          why: "every host must answer and be allowed to run its commands",
         }
       - phase: Administrator and SQL nodes
         on: { roles: [administrator, sql] }
@@ -699,13 +713,13 @@ procedures:
   stop:
     adopts: true # what is still starting is stopped all the same
     warns:
-      - { says: "From the Foundation phase until the next start every query fails. [D3]", unless: graceful }
+      - { says: "From the Foundation phase until the next start every query fails.", unless: graceful }
       - {
-          says: "SIGKILL is the vendor's documented way: running queries and loads are killed, not waited for. [D2-D5]",
+          says: "SIGKILL is the vendor's documented way: running queries and loads are killed, not waited for.",
           unless: graceful,
         }
       - {
-          says: "Each node is quiesced in turn; queries fail once more Foundation nodes are away than the parity width.",
+          says: "Each node is quiesced in turn; queries fail once more Foundation nodes are down than the parity width.",
           when: graceful,
         }
     phases:
@@ -714,7 +728,7 @@ procedures:
           on: all,
           do: check-roll-call,
           within: 1m,
-          why: "every host answers and may run what the plan asks of it",
+          why: "every host must answer and be allowed to run its commands",
         }
       - {
           phase: LAT,
@@ -849,7 +863,7 @@ procedures:
           on: all,
           do: check-roll-call,
           within: 1m,
-          why: "every host answers and may run what the plan asks of it",
+          why: "every host must answer and be allowed to run its commands",
         }
       - {
           phase: LAT off,
@@ -893,8 +907,8 @@ procedures:
           do: check-segments,
           enough: [segments-whole],
           within: 15m,
-          why: "the next node may stop only when this one is back as it was",
-          source: "pitfall 14 [inferred]",
+          why: "the next node may stop only when this one has fully recovered",
+          source: "[inferred]",
         }
 
   quiesce:
@@ -905,7 +919,7 @@ procedures:
           on: all,
           do: check-roll-call,
           within: 1m,
-          why: "every host answers and may run what the plan asks of it",
+          why: "every host must answer and be allowed to run its commands",
         }
       - {
           phase: LAT off,

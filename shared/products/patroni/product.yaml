@@ -11,7 +11,7 @@ roles:
 options:
   systemctl: { type: path, default: /usr/bin/systemctl, decidedBy: host, why: "starts and stops the unit" }
   unit: { type: text, pattern: "[A-Za-z0-9@._-]+", default: patroni, why: "Debian's name for it" }
-  patronictl: { type: path, default: /usr/bin/patronictl, why: "hands the lead over" }
+  patronictl: { type: path, default: /usr/bin/patronictl, why: "performs the switchover" }
   config: { type: path, default: /etc/patroni/config.yml, why: "tells patronictl where the store is" }
   scope: { type: text, pattern: "[A-Za-z0-9._-]+", default: main, why: "`scope` of Patroni's configuration" }
   user: { type: user, default: postgres, decidedBy: host, why: "runs PostgreSQL, and may log in at its socket" }
@@ -21,7 +21,7 @@ options:
   programs: { type: path, default: /usr/lib/postgresql/15/bin, why: "`bin_dir` of Patroni's configuration" }
   data: { type: path, default: /var/lib/postgresql/15/main, why: "`data_dir` of Patroni's configuration" }
   lagLimitBytes: { type: number, default: 1048576, why: "maximum_lag_on_failover: a copy further behind never leads" }
-  othersWithin: { type: duration, default: 10m, why: "so long a roll waits before each node for the others to follow" }
+  othersWithin: { type: duration, default: 10m, why: "how long a roll waits before each node for the others to follow" }
   electionWithin:
     {
       type: duration,
@@ -303,7 +303,7 @@ conditions:
         else: '"it does not lead"'
 
   follows:
-    says: another one leads, and this one receives what it writes
+    says: streaming from the new leader
     state: following another leader
     all:
       - that: row.role in ["replica", "sync_standby", "quorum_standby"] && postgres.recovery
@@ -353,7 +353,7 @@ bindings:
         controldata.position]
       atLeast: controldata.state != "shut down in recovery"
       says: '"TL " + string(controldata.timeline) + " at " + controldata.location + " (" + controldata.state + ")"'
-      byHand: the same system identifier, and no newer timeline; on the same timeline a state with the word recovery. Else this copy led last, stop here
+      byHand: the same system identifier, and no newer timeline; on the same timeline a state with the word recovery. Otherwise this copy was the last leader, so stop here
 
 requirements:
   # The store needs a majority. PostgreSQL does not.
@@ -442,14 +442,14 @@ discover: { member: unit.loaded == "loaded" }
 
 procedures:
   stop:
-    warns: ["From the leader's stop until the next start nobody reads or writes."]
+    warns: ["From the leader's stop until the next start all reads and writes fail."]
     phases:
       - {
           phase: Roll call,
           on: all,
           do: check-roll-call,
           within: 1m,
-          why: "every host answers and may run what the plan asks of it",
+          why: "every host must answer and be allowed to run its commands",
         }
       - phase: Replicas
         on: { isNot: leader }
@@ -470,7 +470,7 @@ procedures:
           on: all,
           do: check-roll-call,
           within: 1m,
-          why: "every host answers and may run what the plan asks of it",
+          why: "every host must answer and be allowed to run its commands",
         }
       - phase: Leader
         on: { is: leader }
@@ -486,14 +486,14 @@ procedures:
   restart: { parts: [stop, start] }
   roll:
     each: { on: all, last: leader }
-    warns: ["When the lead is handed over, writes fail for some seconds."]
+    warns: ["Writes fail for a few seconds during the switchover."]
     phases:
       - {
           phase: Roll call,
           on: all,
           do: check-roll-call,
           within: 1m,
-          why: "every host answers and may run what the plan asks of it",
+          why: "every host must answer and be allowed to run its commands",
         }
       - phase: Hand over
         on: { is: leader }
@@ -513,4 +513,4 @@ procedures:
         do: start
         meanwhile: [somebody-leads]
         within: 15m
-        why: "the next one may go only when this one receives every write again"
+        why: "the next node may stop only when this one receives every write again"

@@ -9,7 +9,7 @@ roles:
 
 options:
   systemctl: { type: path, default: /usr/bin/systemctl, decidedBy: host, why: "starts and stops the unit" }
-  ctl: { type: path, default: /usr/sbin/rabbitmqctl, why: "tells of the cluster" }
+  ctl: { type: path, default: /usr/sbin/rabbitmqctl, why: "reports the cluster status" }
   upgrade: { type: path, default: /usr/sbin/rabbitmq-upgrade, why: "waits for copies to catch up" }
   unit: { type: text, pattern: "[A-Za-z0-9@._-]+", default: rabbitmq-server, why: "Debian's name for it" }
   user: { type: user, default: rabbitmq, decidedBy: host, why: "has the cookie, and owns the files" }
@@ -21,9 +21,10 @@ options:
       why: "RABBITMQ_MNESIA_BASE: has a folder for each node",
     }
   port: { type: port, default: 5672, why: "AMQP; 5671 where clients must use TLS" }
-  clusterPort: { type: port, default: 25672, why: "members speak to each other here" }
+  clusterPort: { type: port, default: 25672, why: "port for traffic between members" }
   otherUnits: { type: names, default: [], why: "units of other RabbitMQ nodes on the same hosts" }
-  othersWithin: { type: duration, default: 10m, why: "so long a roll waits before each member for the others to be up" }
+  othersWithin:
+    { type: duration, default: 10m, why: "how long a roll waits before each member for the others to be up" }
 
 actions:
   start:
@@ -345,12 +346,12 @@ procedures:
         on: all
         do: check-roll-call
         within: 1m
-        why: "every host answers and may run what the plan asks of it"
+        why: "every host must answer and be allowed to run its commands"
       - phase: Members
         on: all
         do: stop
         within: 10m
-        why: "one by one, so that the last one knows that nobody has anything newer"
+        why: "one by one, so that the last node has the newest data"
   start:
     adopts: true
     phases:
@@ -358,7 +359,7 @@ procedures:
         on: all
         do: check-roll-call
         within: 1m
-        why: "every host answers and may run what the plan asks of it"
+        why: "every host must answer and be allowed to run its commands"
       - phase: Members
         on: all
         do: start
@@ -373,7 +374,7 @@ procedures:
         on: all
         do: check-roll-call
         within: 1m
-        why: "every host answers and may run what the plan asks of it"
+        why: "every host must answer and be allowed to run its commands"
       - phase: Copies
         on: all
         do: await-copies
@@ -392,4 +393,4 @@ procedures:
         do: start
         meanwhile: [somebody-serves]
         within: 15m
-        why: "the next may go only when this one is in the cluster again"
+        why: "the next node may stop only when this one is in the cluster again"

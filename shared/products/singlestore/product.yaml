@@ -104,7 +104,7 @@ options:
       type: duration,
       default: 15m,
       perRun: true,
-      why: "recovery has no deadline; without progress for this long the run pauses [inferred]",
+      why: "recovery has no deadline; without progress for this long the run pauses (not documented by the vendor)",
     }
   snapshot:
     {
@@ -225,12 +225,12 @@ actions:
     goal: autostart-held
     owes: { what: autostart, was: unit.UnitFileState, paidBy: autostart-restored }
     expected: 1m
-    source: "pitfall: autostart at boot [inferred]"
+    source: "autostart at boot [inferred]"
   restore-autostart:
     run: ["{systemctl}", enable, "{autostartUnit}"]
     goal: autostart-restored
     expected: 1m
-    source: "pitfall: autostart at boot [inferred]"
+    source: "autostart at boot [inferred]"
 
 # Values that Muster reads itself but a person has to find and type.
 byHand:
@@ -385,7 +385,7 @@ conditions:
       - that: size(@programs) == 0
         says: '"both processes gone"'
         else: '@programs.map(p, "pid " + string(p.pid) + " " + p.name).join(", ") + " left"'
-        source: "pitfall: memsqld_safe starts a memsqld that ended [inferred]"
+        source: "memsqld_safe starts a memsqld that ended [inferred]"
     steady: { looks: 2 }
 
   started:
@@ -749,15 +749,15 @@ discover:
 procedures:
   stop:
     warns:
-      - "From the master aggregator's stop until the end of the next start no query is answered. [D1]"
-      - { says: "Without a snapshot the next recovery replays the whole log since the last one. [T]", unless: snapshot }
+      - "From the master aggregator's stop until the end of the next start no query is answered."
+      - { says: "Without a snapshot the next recovery replays the whole log since the last one.", unless: snapshot }
     phases:
       - {
           phase: Roll call,
           on: all,
           do: check-roll-call,
           within: 1m,
-          why: "every host answers and may run what the plan asks of it",
+          why: "every host must answer and be allowed to run its commands",
         }
       - phase: Snapshots
         on: { roles: [master-aggregator] }
@@ -789,7 +789,7 @@ procedures:
         do: stop-node
         mode: parallel
         within: 10m
-        why: "before the leaves, so that no query meets only some of them"
+        why: "before the leaves, so that no query runs while leaves are missing"
         source: D2
       - phase: No aggregator runs
         on: { roles: [master-aggregator, child-aggregator] }
@@ -813,7 +813,7 @@ procedures:
           on: all,
           do: check-roll-call,
           within: 1m,
-          why: "every host answers and may run what the plan asks of it",
+          why: "every host must answer and be allowed to run its commands",
         }
       - phase: Restore autostart
         on: all
@@ -868,7 +868,7 @@ procedures:
         do: check-as-found
         until: as-found
         within: 1h
-        why: "databases healthy that were, and nothing changes for attach_rebalance_delay_seconds"
+        why: "databases that were healthy must be healthy again, with no change for attach_rebalance_delay_seconds"
         source: "13; R"
       - phase: Partitions counted
         on: { roles: [master-aggregator] }

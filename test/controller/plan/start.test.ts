@@ -87,7 +87,7 @@ describe("start", () => {
     const made = planned("start", upWorld(), { facts: confirmed });
     expect(made.refused).toEqual([]);
     expect(orderOf(made)).toEqual([]);
-    expect(made.warnings).toContain("Every node is there already: there is nothing to do.");
+    expect(made.warnings).toContain("Every node is already in the target state: there is nothing to do.");
   });
 });
 

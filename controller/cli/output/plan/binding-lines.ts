@@ -31,8 +31,8 @@ function known(standing: string, by: readonly string[], ageMs: number): string {
 
 const SAID: Readonly<Record<string, string>> = {
   "confirmed-at-stop": "remembered, confirmed by the last stop",
-  given: "because you say so",
-  only: "the only one that can be",
-  furthest: "the furthest of the copies",
+  given: "set by --leader",
+  only: "the only candidate",
+  furthest: "has the newest data",
   unknown: "not known",
 };

@@ -1,11 +1,10 @@
 /** The phases of a plan as a table: nodes, their role, the action, and the gate before the next phase. */
 
-import { phaseKind } from "../../../../shared/definition/procedures.ts";
+import { nameUtilityStep, phaseKind } from "../../../../shared/definition/procedures.ts";
 import type { Plan } from "../../../../shared/wire/generated/muster/controller/v1/Plan.ts";
 import type { PlannedNode } from "../../../../shared/wire/generated/muster/controller/v1/PlannedNode.ts";
 import type { PlannedPhase as Phase } from "../../../../shared/wire/generated/muster/controller/v1/PlannedPhase.ts";
 import { alike, nameOfGroup } from "../text/alike.ts";
-import { cited } from "../text/cited.ts";
 import { columns, type Row } from "../text/columns.ts";
 import { type Numbered, numbered } from "../text/phase-number.ts";
 import { shortCommand } from "../text/short-command.ts";
@@ -17,7 +16,7 @@ export function phaseTable(plan: Plan, style: TextStyle): string[] {
   const acting = shown.filter(({ phase }) => !isCheck(phase));
   // The order may depend on what the refusal is about.
   if (acting.length === 0)
-    return [plan.refused.length > 0 ? "Its order is not known yet." : "No phase of it would do anything."];
+    return [plan.refused.length > 0 ? "Its order is not known yet." : "No phase has anything to do."];
   const severalParts = new Set(acting.map(({ phase }) => phase.part)).size > 1;
   const rows = shown.flatMap((each) => (isCheck(each.phase) ? [gateRow(each)] : phaseRows(plan, each, severalParts)));
   const table = columns(["", "NODE", "IS NOW", "DOES", "WAITS FOR"], rows, style);
@@ -36,12 +35,12 @@ export const isRollCall = (phase: Phase) => phase.action === "check-roll-call";
 function gateRow({ phase, number }: Numbered<Phase>): Row {
   const [only = ""] = phase.nodes;
   const who = phase.nodes.length === 1 ? only : `${phase.nodes.length} nodes`;
-  return { cells: [String(number), who, "", "waits", `${phase.gate?.condition ?? ""}${cited(phase.gate)}`] };
+  return { cells: [String(number), who, "", "waits", phase.gate?.condition ?? ""] };
 }
 
 function phaseRows(plan: Plan, { phase, number }: Numbered<Phase>, severalParts: boolean): Row[] {
   const remembered = rememberedAt(plan, phase);
-  const sees = `${phase.gate?.condition ?? ""}${cited(phase.gate)}${remembered}`;
+  const sees = `${phase.gate?.condition ?? ""}${remembered}`;
   const there = new Set(phase.already);
   const nodes = new Map(plan.nodes.map((node) => [node.node, node]));
   const invocations = new Map(phase.does.map((invocation) => [invocation.node, invocation]));
@@ -60,7 +59,7 @@ function phaseRows(plan: Plan, { phase, number }: Numbered<Phase>, severalParts:
     if (!first) return [];
     const { now, does, already } = first;
     const same = i === 0 ? sees : `same (${together(phase)})`;
-    const waits = already ? "there already: gets no command" : same;
+    const waits = already ? "nothing: already done" : same;
     return [
       {
         cells: [i === 0 ? String(number) : "", nameOfGroup(group.map(({ name }) => name)), now, does, waits],
@@ -96,7 +95,7 @@ function together(phase: Phase): string {
 
 function command(phase: Phase, invocation: Phase["does"][number] | undefined): string {
   const { argv = [], each } = invocation ?? {};
-  return argv.length === 0 ? phase.action : shortCommand(argv, each);
+  return argv.length === 0 ? phase.action : (nameUtilityStep(phase.action, argv) ?? shortCommand(argv, each));
 }
 
 function isNow(node: PlannedNode): string {

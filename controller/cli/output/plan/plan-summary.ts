@@ -17,9 +17,7 @@ export function summaryLines(message: Plan, style: TextStyle): string[] {
   const plan = sanitizeMessage(message);
   const acting = plan.phases.filter((phase) => !isCheck(phase) && phase.nodes.length > 0);
   const nodes = [...new Set(acting.flatMap((phase) => phase.nodes))];
-  const usual = plan.usual
-    ? `Usually ${between(plan.usual.lowMs, plan.usual.highMs)}.`
-    : "How long it usually takes is not known yet.";
+  const usual = plan.usual ? `Usually ${between(plan.usual.lowMs, plan.usual.highMs)}.` : "No time estimate yet.";
   const who = `${nodes.length} ${nodes.length === 1 ? "node" : "nodes"}`;
   const text = nodes.length === 0 ? "nothing to do." : `${who}: ${orderOf(acting, nodes)}. ${usual}`;
   const [main] = plan.warnings;

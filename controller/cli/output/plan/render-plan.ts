@@ -57,15 +57,15 @@ function durations({ usual, phases }: Plan): string {
   const limits = [...new Set(phases.filter((phase) => !isCheck(phase)).map(({ within }) => within))];
   const known = usual
     ? `Usually ${between(usual.lowMs, usual.highMs)} (last: ${took(usual.lastMs)}, ${day(usual.lastAtMs)}).`
-    : "How long it usually takes is not known yet: no run like it has finished here.";
+    : "No time estimate yet: no similar run has finished.";
   const most = limits.filter((limit) => limit !== "").map(spelled);
-  const asks =
-    most.length === 0
-      ? ""
-      : limits.includes("")
-        ? ` Pauses and asks after ${most.join(" or ")} per node where a phase has a limit; others wait for ever.`
-        : ` Pauses and asks where a node's command, or seeing it there, takes over ${most.join(" or ")}.`;
-  return `${known}${asks}`;
+  if (most.length === 0) return known;
+  const varies = limits.includes("")
+    ? "; some phases have no limit"
+    : most.length > 1
+      ? ", depending on the phase"
+      : "";
+  return `${known} The run pauses if a step takes over ${most.join(" or ")}${varies}.`;
 }
 
 /** The result of the roll call. Without a live check, what it will ask. */

@@ -37,16 +37,16 @@ export function renderRunbook(message: Plan, style: TextStyle): string {
 }
 
 const howTo = ({ cluster }: Plan, style: TextStyle) =>
-  [...HOW_TO, `Muster must not work on it meanwhile. Where it answers, see: muster runs ${cluster}`].flatMap((text) =>
-    wrapUnder("- ", text, style.width),
+  [...HOW_TO, `No Muster run may be open meanwhile. If the controller answers, check: muster runs ${cluster}`].flatMap(
+    (text) => wrapUnder("- ", text, style.width),
   );
 
 const HOW_TO = [
   "For doing this by hand, over ssh, without Muster. Log in to each host as a user who may use sudo.",
-  "Do the steps in this order. Begin none before you have seen all that the one before it asks for.",
-  "What stands under RUN changes something; every other command only shows.",
-  "Where a node already shows what a step waits for, leave its RUN out.",
-  "If you see anything else than what is written: stop there, change nothing, and ask for help.",
+  "Do the steps in this order. Start a step only after every check of the previous one has passed.",
+  "Commands under RUN make changes; the others are checks.",
+  "Where a node already shows what a step waits for, skip its RUN command.",
+  "If you see anything unexpected: stop, change nothing, and ask for help.",
 ];
 
 function title({ verb, cluster, title: product, product: name, nodes, id, madeMs }: Plan): string {
@@ -57,7 +57,7 @@ function title({ verb, cluster, title: product, product: name, nodes, id, madeMs
 }
 
 function refusal({ refused, verb, cluster }: Plan, style: TextStyle): string[] {
-  const says = `Do not ${verb} ${cluster} by this runbook before what refuses it is resolved; then print it again.`;
+  const says = `Do not ${verb} ${cluster} with this runbook until the refusals are resolved; then print it again.`;
   return [...refusedBlock(refused, style), ...wrap(says, style.width)];
 }
 
@@ -65,7 +65,8 @@ function step({ phase, number, name }: Numbered<Phase>, style: TextStyle): strin
   const lead = `${number}. `;
   const indent = " ".repeat(lead.length);
   // Before the first step there is nothing that could take too long.
-  const limit = phase.within === "" || isRollCall(phase) ? "" : ` Not so after ${spelled(phase.within)}: ask for help.`;
+  const limit =
+    phase.within === "" || isRollCall(phase) ? "" : ` Ask for help if this takes over ${spelled(phase.within)}.`;
   return [
     ...wrapUnder(lead, `${name}${sourceOf(phase)}`, style.width),
     ...wrapUnder(indent, `${capitalize(phase.gate?.why ?? "")}.${limit}`, style.width),
@@ -73,9 +74,10 @@ function step({ phase, number, name }: Numbered<Phase>, style: TextStyle): strin
   ];
 }
 
+/** Only a web address: a tag such as "S3" means nothing without the definition. */
 function sourceOf({ gate }: Phase): string {
-  const source = gate?.source ?? "";
-  return source === "" || source.startsWith("[") ? ` ${source}`.trimEnd() : ` [${source}]`;
+  const address = gate?.source.split(/[\s,;]/).find((word) => /^https?:|\.[a-z]{2,}\//.test(word));
+  return address ? ` [${address.replace(/[.:]$/, "")}]` : "";
 }
 
 function workLines({ where, nodes, lines }: HandWork, indent: string, style: TextStyle): string[] {

@@ -8,7 +8,7 @@ import { wrapUnder } from "../text/wrap.ts";
 export function debtLines(debts: readonly Debt[], style: TextStyle, cluster = ""): string[] {
   return debts.flatMap(({ what, node, run, sinceMs }) => {
     const of = cluster === "" ? "" : `${cluster} `;
-    const text = `${of}${node}: ${what}, since ${dateAndTime(sinceMs)} (run ${run}); the next run there restores it first`;
-    return wrapUnder("Debt       ", text, style.width).map((line) => paint(style, "warn", line));
+    const text = `${of}${node}: ${what}, since ${dateAndTime(sinceMs)} (run ${run}); the next run restores it first`;
+    return wrapUnder("To restore ", text, style.width).map((line) => paint(style, "warn", line));
   });
 }

@@ -1,13 +1,12 @@
 /** What a phase waits for, and after how long it asks a person. */
 import { spelled } from "../../../../shared/duration-text.ts";
 import type { RunPhase as Phase } from "../../../../shared/wire/generated/muster/controller/v1/RunPhase.ts";
-import { cited } from "../text/cited.ts";
 import { wrapUnder } from "../text/wrap.ts";
 
 /** `withReason`: says too why it must be seen. */
 export function gateLines({ gate, within }: Phase, withReason: boolean, width: number): string[] {
   if (!gate?.condition) return [];
-  const reason = withReason ? `: ${gate.why}` : "";
-  const limit = within ? `; pauses and asks after ${spelled(within)}` : "";
-  return wrapUnder("    ", `waits for: ${gate.condition}${cited(gate)}${reason}${limit}`, width);
+  const reason = withReason && gate.why ? ` (${gate.why})` : "";
+  const limit = within ? `; pauses after ${spelled(within)}` : "";
+  return wrapUnder("    ", `waits for: ${gate.condition}${reason}${limit}`, width);
 }

@@ -25,7 +25,7 @@ export function progressLines(run: Run, style: TextStyle): string[] {
   const ended = run.endedMs > 0;
   return [
     ...labelled("Done", say("done", verified), style),
-    ...labelled(ended ? "Broken off" : "Under way", say("begun", tally), style),
+    ...labelled(ended ? "Cut short" : "Under way", say("begun", tally), style),
     ...begun.flatMap(({ phase }) => [
       ...stepLines(ended ? phase.steps.map(brokenOff) : phase.steps, 0, style),
       ...(ended ? [] : gateLines(phase, true, style.width)),

@@ -12,7 +12,6 @@ import { bindingLines } from "../plan/binding-lines.ts";
 import { refusedBlock } from "../plan/refusal-lines.ts";
 import { rolesChangedLines } from "../plan/roles-changed.ts";
 import { renderStatus } from "../render-status.ts";
-import { cited } from "../text/cited.ts";
 import { quotedReason, titleLines } from "../text/parts.ts";
 import { numbered } from "../text/phase-number.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";
@@ -88,22 +87,22 @@ function goingOnLines({ goingOn }: Pause, style: TextStyle): string[] {
 function whyLines(run: Run, pause: Pause, style: TextStyle): string[] {
   const gate = run.phases.find((phase) => phase.state !== "done")?.gate;
   if (!pause.roles || !gate?.why) return [];
-  return wrapUnder("Why        ", `${gate.why}${cited(gate)}`, style.width);
+  return wrapUnder("Why        ", gate.why, style.width);
 }
 
 function waiting({ sentence: said, usual, state }: Run): string {
-  const usually = usual && state === "running" ? ` Usual here: ${between(usual.lowMs, usual.highMs)} in all.` : "";
+  const usually = usual && state === "running" ? ` The run usually takes ${between(usual.lowMs, usual.highMs)}.` : "";
   return `${said}${usually}`;
 }
 
 function next({ state, verb, turnBack, debts, phases }: Run): string {
-  const owed = debts.length > 0 ? " What is owed is restored by the next run." : "";
+  const owed = debts.length > 0 ? " The next run restores what is still disabled." : "";
   const unseen = listUnseen({ phases });
   if (state === "done" && unseen.length > 0) return `Not checked: ${unseen.join(", ")}. Check there by hand.${owed}`;
   if (state === "done" && verb === "stop" && turnBack !== "")
-    return `Nothing to do. When it is to come back: ${turnBack}${owed}`;
+    return `Nothing to do. To start it again: ${turnBack}${owed}`;
   if (state === "done") return `Nothing to do.${owed}`;
-  const turn = turnBack === "" ? "" : ` To turn back: ${turnBack}.`;
+  const turn = turnBack === "" ? "" : ` To reverse it: ${turnBack}.`;
   return `Muster does nothing more in this run.${turn}${owed}`;
 }
 

@@ -52,7 +52,7 @@ function footOf(run: Run, { away, hint: unusual }: TreeMoment, style: TextStyle)
 
 /** What the run waits for, how long that usually takes, and what to do about it. */
 function waitedFor(run: Run, style: TextStyle): string[] {
-  const usual = run.usual ? ` Usual here: ${between(run.usual.lowMs, run.usual.highMs)} in all.` : "";
+  const usual = run.usual ? ` The run usually takes ${between(run.usual.lowMs, run.usual.highMs)}.` : "";
   return [...hindranceLines(run, style), ...wrap(`${run.sentence}${usual} ${todoOf(run)}`, style.width)];
 }
 
@@ -125,7 +125,7 @@ function heldBack({ action }: Phase, before: readonly Numbered<Phase>[]): string
   const gates = before.filter(({ phase }) => phase.state !== "done" && phaseKind(phase.action) === "check");
   if (gates.length === 0) return "";
   const numbers = listed(gates.map(({ number }) => String(number)));
-  return ` · held back until ${numbers} ${gates.length === 1 ? "is" : "are"} seen`;
+  return ` · waits for ${gates.length === 1 ? "phase" : "phases"} ${numbers}`;
 }
 
 const usually = ({ usualMs }: Phase) => (usualMs < 0 ? "" : `usually ${took(usualMs)}`);

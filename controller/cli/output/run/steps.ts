@@ -75,12 +75,12 @@ const checkedAge = ({ lookAgeMs }: Step, sinceMs: number) =>
   lookAgeMs < 0 ? "" : `checked ${age(lookAgeMs + sinceMs)} ago`;
 
 const SAID: Readonly<Record<string, string>> = {
-  ahead: "waits its turn",
-  already: "there already",
+  ahead: "waiting",
+  already: "already done",
   looking: "being checked",
-  commanded: "command runs",
+  commanded: "command running",
   ended: "command ended",
-  seen: "seen",
+  seen: "verified",
   skipped: "skipped",
   without: "left out",
   untouched: "not touched",

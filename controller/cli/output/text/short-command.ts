@@ -5,7 +5,7 @@
 import { basename } from "node:path";
 
 /** A wider column would take room from the others. */
-const MOST_CHARACTERS = 28;
+const MOST_CHARACTERS = 32;
 
 /** `/usr/bin/systemctl stop --no-block rolehostd` -> `systemctl stop rolehostd`. For SQL clients, the statement. */
 export function shortCommand([program = "", ...rest]: readonly string[], each: readonly string[] = []): string {

@@ -104,8 +104,14 @@ function ahead(context: Context, step: Step & { is: "ahead" }): StepDecision {
       }
       if (moving === "yes") {
         if (overdue(context))
-          return pausing(context, "deadline", `${node} has been moving by itself for ${waited(context)}: ${evidence}`);
-        return idle(input, `${node} is already on its way (${evidence}): waiting for it.`, [evaluation.probeRequest]);
+          return pausing(
+            context,
+            "deadline",
+            `${node} has been starting or stopping without a command for ${waited(context)}: ${evidence}`,
+          );
+        return idle(input, `${node} is already starting or stopping (${evidence}): waiting for it.`, [
+          evaluation.probeRequest,
+        ]);
       }
       return issuing(context, step);
     }

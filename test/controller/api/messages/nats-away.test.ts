@@ -7,7 +7,7 @@ import { WALL } from "../fake-orchestrator.ts";
 import { openRun, refusal, servedEach } from "../served.ts";
 
 const at = servedEach();
-const SAID = /^NATS has not answered since 22:08:00Z\. Commands that have begun go on.*systemctl start muster-nats/;
+const SAID = /^NATS has not answered since 22:08:00Z\. Running commands continue.*systemctl start muster-nats/;
 
 function cutOff() {
   at.office.awaySince = WALL - 120_000;

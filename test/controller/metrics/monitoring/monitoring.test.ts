@@ -96,7 +96,8 @@ describe.skipIf(promtool === null)("Prometheus", () => {
       exp_labels: { severity: "critical", cluster: "bi", reason: "run-paused" },
       exp_annotations: {
         summary: "A procedure on bi has paused and waits for a person",
-        description: "Nothing goes on until somebody decides. The command says why it paused and what the choices are.",
+        description:
+          "The run waits for an operator's decision. The command says why it paused and what the choices are.",
         command: "muster why bi",
       },
     };

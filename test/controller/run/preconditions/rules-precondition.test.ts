@@ -20,6 +20,14 @@ async function pausedPatroniAfter(command: string, nodes: typeof THREE = THREE):
   return scene;
 }
 
+test("a healthy run prints no remedy while it repeats its checks", async () => {
+  const { fleet } = atscaleScene({ nodes: THREE, leader: "e2" });
+  await fleet.start("stop");
+  expect((await fleet.settled()).life).toMatchObject({ is: "ended", how: "done" });
+  expect(fleet.sentences.join("\n")).toContain("Before the next command");
+  expect(fleet.sentences.join("\n")).not.toMatch(/patronictl|resume/);
+});
+
 describe("maintenance mode that is switched on after the plan", () => {
   test("pauses the run before its next command, with the plan's own sentence, and never reaches the leader", async () => {
     const scene = await pausedPatroniAfter("stop q1", FIVE);

@@ -9,7 +9,7 @@ const WIDE = { width: 120, colour: false };
 const widest = (text: string) => Math.max(...text.split("\n").map((line) => stringWidth(line)));
 
 const fullPlan = planOf({
-  warnings: ["From phase 1 until the next start every query fails and Design Center is lost. [S3]"],
+  warnings: ["From phase 1 until the next start every query fails and Design Center is lost."],
   bindings: [
     {
       ...{ name: "leader", title: "Leader", node: "bi-02", standing: "seen", detail: "TL 3", ageMs: 1800 },
@@ -53,15 +53,22 @@ const fullPlan = planOf({
 describe("a plan's screen", () => {
   const screen = renderPlan(fullPlan, ["Plan 9f3a2c11. Nothing was executed."], WIDE);
 
-  it("has each phase's node, state, command, gate and source in one line, numbered from the first that acts", () => {
-    expect(screen).toMatch(
-      /^1 +bi-05 +query-engine partial +atscale_stop +0 services, 0 processes, ports shut \[S3\]$/m,
-    );
-    expect(screen).toMatch(/^2 +bi-02 +engine leader up +stop +Postgres 10520 shut \[S5\]$/m);
+  it("has each phase's node, state, command and gate in one line, numbered from the first that acts", () => {
+    expect(screen).toMatch(/^1 +bi-05 +query-engine partial +atscale_stop +0 services, 0 processes, ports shut$/m);
+    expect(screen).toMatch(/^2 +bi-02 +engine leader up +stop +Postgres 10520 shut$/m);
+  });
+
+  it.each([
+    ["mark (edits grastate.dat)", ["/usr/bin/sed", "-i", "s/0/1/", "/var/lib/mysql/grastate.dat"]],
+    ["mark (set.sh)", ["/bin/sh", "/opt/db/set.sh"]],
+    ["mark", ["curl", "http://localhost/set"]],
+  ])("names a step %s, not after the utility that it runs", (name, argv) => {
+    const phase = phaseOf({ action: "mark", nodes: ["bi-01"], does: [{ node: "bi-01", argv, user: "", each: [] }] });
+    expect(renderPlan({ ...fullPlan, phases: [phase] }, [], WIDE)).toContain(`coordinator up  ${name}`);
   });
 
   it("lists a node that is already in its goal state without a command", () => {
-    expect(screen).toMatch(/^ +bi-04 +query-engine stopped +- +there already: gets no command$/m);
+    expect(screen).toMatch(/^ +bi-04 +query-engine stopped +- +nothing: already done$/m);
   });
 
   it("has the warnings, who leads and how that is known, the reasons, the deadlines, and notes about a node", () => {
@@ -86,9 +93,7 @@ describe("a plan's screen", () => {
 
   it("is repeated in one sentence with its main warning, for the line above the question", () => {
     const [summary, warning] = summaryLines(fullPlan, { width: 200, colour: false });
-    expect(summary).toBe(
-      "STOP bi-prod, 2 nodes: Query engines (bi-05), Leader (bi-02). How long it usually takes is not known yet.",
-    );
+    expect(summary).toBe("STOP bi-prod, 2 nodes: Query engines (bi-05), Leader (bi-02). No time estimate yet.");
     expect(warning).toMatch(/^! {2}From phase 1 until the next start every query fails/);
   });
 
@@ -142,7 +147,6 @@ describe("a plan's screen", () => {
     expect(widest(narrow)).toBeLessThanOrEqual(width);
     const words = (text: string) => new Set(text.split(/[\s]+/));
     const shown = words(narrow);
-    for (const word of ["atscale_stop", "[S3]", "[S5]", "bi-04", "partial", "FATAL", "copies"])
-      expect(shown).toContain(word);
+    for (const word of ["atscale_stop", "bi-04", "partial", "FATAL", "copies"]) expect(shown).toContain(word);
   });
 });

@@ -168,7 +168,7 @@ test("leaves that are still recovering get no command, and are waited for before
   const raw = Object.fromEntries(Object.entries(stdout).map(([probe, text]) => [probe, { exit: 0, stdout: text }]));
   const book = renderRunbook(made("recovering", shape, "start", { l1: raw }), WIDE);
   const [, leaves, recovered, again, master] = stepsOf(book);
-  expect(leaves?.text).toMatch(/Leaves .* no command, only check/);
+  expect(leaves?.text).toMatch(/Leaves .* only check it/);
   expect(leaves?.text).not.toContain(" RUN ");
   const question = `sudo -u memsql /usr/bin/memsqlctl query --memsql-id ${id} -e 'SHOW DATABASES EXTENDED'`;
   for (const gate of [recovered, again]) expect(gate?.text).toContain(question);

@@ -37,8 +37,8 @@ describe("a run's tree", () => {
     const text = renderRunTree(tree, { sinceMs: 0, rows: 0, away: "" }, WIDE);
     expect(text).toMatch(/^✔ 0 Roll call +2\/2 +took 0:02$/m);
     expect(text).toMatch(/^▶ 1 Query engines +1\/2 +for 0:12$/m);
-    expect(text).toContain("bi-04  seen · 0 services · checked 2 s ago");
-    expect(text).toContain("bi-05  command runs · checked 1 s ago · engine STOPPING");
+    expect(text).toContain("bi-04  verified · 0 services · checked 2 s ago");
+    expect(text).toContain("bi-05  command running · checked 1 s ago · engine STOPPING");
     expect(text).toContain("· 2 Leader  bi-02");
     expect(text).toContain("Waiting for bi-04.");
     expect(text).toContain("Ctrl-C detaches, the run continues · muster pause bi-prod · muster why bi-prod");
