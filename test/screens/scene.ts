@@ -44,12 +44,12 @@ export async function badNight(): Promise<Night> {
         refused.map(({ rule }) => rule).join() === rules.join() && nodes.every(({ isNow }) => isNow !== "unknown"),
     );
   const explained = () => session.call("GetRun", { run: "bi-prod" });
-  /** Once this many nodes are up: after a switchover, a copy of Postgres is briefly down. */
+  /** Once this many nodes are up: after a switchover, a copy of Postgres is briefly down. After a stop, the last listing must age out. */
   const status = (up: number) =>
     until(
       `${up} nodes up`,
       () => session.call("GetStatus", { cluster: "" }),
-      ({ clusters }) => clusters[0]?.up === up,
+      ({ clusters }) => clusters[0]?.up === up && (clusters[0].bindings[0]?.standing === "seen") === up > 0,
     );
   const begin = (verb: string) => scene.begin(verb);
   try {
@@ -62,9 +62,9 @@ export async function badNight(): Promise<Night> {
 
     await fault(scene, "bi-04:stop-fails");
     await begin("stop");
-    const failedStep = await scene.settled();
+    const failedStep = await until("the pause, with every probe answered", () => scene.settled(), showsAllProbes);
     await scene.ask("abort");
-    const aborted = await scene.settled();
+    const aborted = await until("the abort, with every probe answered", () => scene.settled(), showsAllProbes);
     await fault(scene, "--clear", "bi-04:stop-fails");
 
     await fault(scene, "bi-03:postgres-stays");
@@ -111,6 +111,10 @@ export async function debtNight(): Promise<Status> {
   await eventually("the stop is aborted", async () => (await scene.run()).state === "aborted");
   return await scene.status();
 }
+
+/** On a busy machine a probe may time out, and its part of the evidence is then missing. */
+const showsAllProbes = ({ phases }: Run) =>
+  phases.some(({ steps }) => steps.some(({ says }) => /RUNNING.*processes left.*open/.test(says)));
 
 /** The command has ended, but its process still runs: the run waits for it. */
 const lingers = (run: Run, node: string) => waits(run, node, /1 process left, .*10520/, /RUNNING|STOPPING/);

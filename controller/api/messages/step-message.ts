@@ -120,7 +120,7 @@ function seen(context: StepViewInput, phase: RunPhase, node: string, holdsBack =
   const seconds = holdsBack && evaluation.verdict.holds === "unknown" ? unknownFor(context, node, evaluation) : null;
   const parts = [progress, evaluation.verdict.evidence.join(", ")].filter((part) => part !== "");
   const evidence = sanitize(parts.join("; "));
-  const says = evaluation.verdict.holds === "yes" ? `there: ${evidence || phase.plan.gate.condition}` : evidence;
+  const says = evaluation.verdict.holds === "yes" ? `reached: ${evidence || phase.plan.gate.condition}` : evidence;
   return {
     says,
     lookAgeMs: wireAge(evaluation.ageMs),

@@ -8,7 +8,7 @@ import { printResult } from "../context/print-result.ts";
 export function addRuns(program: Command, act: RunCommand): void {
   const command = program
     .command("runs")
-    .summary("what was run, by whom, and how it ended")
+    .summary("list runs, who started them, and their results")
     .argument("[cluster]")
     .option("-n, --limit <count>", "maximum number of runs", wholeNumber, 20);
   examples(command, [["muster runs bi-prod -n 5", "the last five"]]);

@@ -6,7 +6,7 @@ import { wrapUnder } from "../text/wrap.ts";
 /** `withReason`: says too why it must be seen. */
 export function gateLines({ gate, within }: Phase, withReason: boolean, width: number): string[] {
   if (!gate?.condition) return [];
-  const reason = withReason && gate.why ? ` (${gate.why})` : "";
+  const reason = withReason && gate.why ? `. Why: ${gate.why}` : "";
   const limit = within ? `; pauses after ${spelled(within)}` : "";
-  return wrapUnder("    ", `waits for: ${gate.condition}${reason}${limit}`, width);
+  return wrapUnder("    ", `waits for: ${gate.condition}${limit}${reason}`, width);
 }

@@ -297,7 +297,7 @@ function waiting(context: Context, evaluation: NodeEvaluation): string {
   const steady = input.timers.steady.get(node);
   const need = evaluation.condition.steady;
   if (steady)
-    return `${node} is there (${steady.observations} of ${need.looks} checks${need.for > 0 ? `, must hold for ${formatDuration(need.for)}` : ""}).`;
+    return `${node} is in the target state (${steady.observations} of ${need.looks} checks${need.for > 0 ? `, must hold for ${formatDuration(need.for)}` : ""}).`;
   const { progress } = evaluation.movement;
   const seen = [progress ?? "", truncateEvidence(evaluation.verdict.evidence)].filter((part) => part !== "").join("; ");
   return `Waiting for ${goalOf(context, "to be")}: ${seen} (${age}).`;
