@@ -1,6 +1,6 @@
 /**
  * The journal's format version. On disk it is the file `format`; in NATS each lease claim names the format that its leader writes.
- * A journal without one has format 1.
+ * A journal without one has format 1 (plain) or 2 (hash chain, snapshots); both are read unchanged.
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -10,7 +10,7 @@ import { groupReadableFiles, replaceFile } from "../../shared/replace-file.ts";
 import { BUILD } from "../../shared/version.ts";
 
 /** Raise it when an earlier version would misread what is stored. A new type of event alone does not: see controller/store/known-events.ts. */
-export const JOURNAL_FORMAT = 1;
+export const JOURNAL_FORMAT = 3;
 
 export function refuseNewerFormat(format: number, place: string): void {
   if (format <= JOURNAL_FORMAT) return;

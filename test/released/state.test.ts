@@ -65,20 +65,20 @@ test("a journal of a newer format is refused with a remedy and left as it is", a
   const folder = site.path("controller/journal");
   const nats = await connect({ servers: site.server.url });
   onTestFinished(() => nats.close());
-  const claim = { journal: "j", epoch: 3, instance: "i", controller: "newer", address: "", format: 2 };
+  const claim = { journal: "j", epoch: 3, instance: "i", controller: "newer", address: "", format: 4 };
   await nats.jetstream().publish("muster.lease.3", JSON.stringify(claim));
   const readAll = async () => {
     const { config, state } = await (await nats.jetstreamManager()).streams.info("MUSTER_JOURNAL");
     return [config, state, ...globSync(`${folder}/*`).map((file) => readFileSync(file, "utf8"))];
   };
   const before = await readAll();
-  const refusal = { failed: true, stderr: expect.stringMatching(/has format 2.*Install that version/s) };
+  const refusal = { failed: true, stderr: expect.stringMatching(/has format 4.*Install that version/s) };
   expect(await site.run("controller", [])).toMatchObject(refusal);
   expect(await readAll()).toEqual(before);
 
-  writeFileSync(`${folder}/format`, "\uFEFF2\r\n");
+  writeFileSync(`${folder}/format`, "\uFEFF4\r\n");
   expect(await site.run("controller", ["--check"])).toMatchObject(refusal);
-  expect(() => readJournalFolder(folder)).toThrow("has format 2");
+  expect(() => readJournalFolder(folder)).toThrow("has format 4");
   writeFileSync(`${folder}/format`, "");
   expect(() => checkJournalFormat(folder)).toThrow("not the number of a journal format");
 });
