@@ -22,8 +22,12 @@ const NAMES: Readonly<Record<string, RegExp>> = {
 const isOwn = (file: string, product: string) =>
   file.startsWith(`shared/products/${product}/`) || file.startsWith(`controller/simulator/products/${product}/`);
 
+/** Quotes expressions of released definitions, to recognise users' copies of them. */
+const MIGRATION = "shared/definition/validation/earlier-forms.ts";
+
 test("no code outside a product's own folders names it", () => {
   const named = PARTS.flatMap(filesUnder).flatMap((file) => {
+    if (file === MIGRATION) return [];
     const lines = readFileSync(join(root, file), "utf8").split("\n");
     const foreign = Object.entries(NAMES).filter(([product]) => !isOwn(file, product));
     return lines.flatMap((line, i) =>

@@ -8,9 +8,11 @@ import { recorded } from "../../shared/parsers/fixtures.ts";
 const raw = (stdout: string, exit = 0, stderr = "") => ({ exit, stdout, stderr });
 const row = (fields: Record<string, unknown>) => JSON.stringify([fields], null, 4);
 
-test("the parsers are found by their names", () => {
-  expect(parsers["pyocient-queries"]).toBe(readQueries);
-  expect(parsers["pyocient-rows"]).toBe(readRows);
+test.each([
+  ["pyocient-queries", readQueries, recorded("ocient/pyocient-queries")],
+  ["pyocient-rows", readRows, recorded("ocient/pyocient-queries")],
+])("the parser %s is found by its name", (name, read, output) => {
+  expect(parsers[name]?.(output)).toEqual({ ...read(output), ok: true });
 });
 
 test("a running query is read from the rows that pyocient prints", () => {

@@ -10,11 +10,13 @@ import { recorded } from "../../shared/parsers/fixtures.ts";
 const raw = (stdout: string, exit = 0, stderr = "") => ({ exit, stdout, stderr });
 const online = { host: null, port: null, process: "unknown", connectable: null, recovery: "unknown" };
 
-test("the parsers are found by their names", () => {
-  expect(parsers["memsql-nodes"]).toBe(readNodes);
-  expect(parsers["memsql-databases"]).toBe(readDatabases);
-  expect(parsers["memsql-rows"]).toBe(readRows);
-  expect(parsers["memsql-numbers"]).toBe(readNumbers);
+test.each([
+  ["memsql-nodes", readNodes, recorded("singlestore/list-nodes.json")],
+  ["memsql-databases", readDatabases, recorded("singlestore/show-databases-extended")],
+  ["memsql-rows", readRows, raw('{"rows":[{"N":1}]}')],
+  ["memsql-numbers", readNumbers, recorded("singlestore/list-nodes.json")],
+])("the parser %s is found by its name", (name, read, output) => {
+  expect(parsers[name]?.(output)).toEqual({ ...read(output), ok: true });
 });
 
 test("memsqlctl's JSON lists each node of this host", () => {

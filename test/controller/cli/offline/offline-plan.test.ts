@@ -175,7 +175,7 @@ const BAD_CLUSTER = `cluster: bi-prod
 product: atscale
 nodes:
   bi-01: { roles: [coordinator], colour: blue }
-  bi-02: { roles: engine }
+  bi-02: { roles: { engine: 1 } }
   bi-03: { roles: [] }
 surprise: 1
 `;
