@@ -5,7 +5,7 @@ import { LIMITS } from "../limits.ts";
 /** Bytes of heap that the most wasteful parser needs for what a character begins: a row, a cell or value, a word. */
 const COSTS = Array.from({ length: 0xa0 }, (_, code) => {
   const char = String.fromCharCode(code);
-  return char === "\n" ? 300 : /[\p{Cc}|,{[]/u.test(char) ? 60 : char === " " ? 20 : 0;
+  return char === "\n" || char === "{" ? 300 : /[\p{Cc}|,[]/u.test(char) ? 60 : char === " " ? 20 : 0;
 });
 const BLANK_LINE_COST = 60;
 const MOST_COST = getHeapStatistics().heap_size_limit * 0.4;

@@ -73,7 +73,7 @@ test.each<[string, () => string]>([
       `{"cluster":"bi","taken":0,"nodes":{${repeat(110_000, (i) => `"n${i}":{"services":{"exit":0,"stdout":"${fill("x", 540)}"}},`)}"e":{}}}`,
   ],
   ["empty outputs", () => `${HEAD} e:\n${repeat(245_000, (i) => `  p${i}${fill("x", 240)}: {}\n`)}`],
-  ["empty pairs", () => `${HEAD} [${": ,".repeat(660_000)}]`],
+  ["empty pairs", () => `${HEAD} [${": ,".repeat(398_000)}]`],
   ["syntax errors", () => `${HEAD} ${"&a ".repeat(990_000)}`],
 ])("a capture full of %s is read and refused", SLOW, (_, write) => planWith([2], 0, write()));
 
