@@ -147,6 +147,10 @@ export class Log {
   untilOf = (phase: number): string | null => this.#created?.plan.phases[phase]?.until ?? null;
   actionOf = (phase: number): string => this.#created?.plan.phases[phase]?.action ?? "";
 
+  /** A command without a goal depends on what its phase requires, which other nodes may show, and not on its own node's state. */
+  restsOnRequirements = (phase: number): boolean =>
+    this.untilOf(phase) === null && (this.#created?.plan.phases[phase]?.requires?.length ?? 0) > 0;
+
   /** The following phase may start on a node that has already reached this phase's goal. */
   mayFollow(phase: number, node: string): boolean {
     if (this.#created?.plan.phases[phase]?.follows !== true) return false;

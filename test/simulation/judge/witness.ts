@@ -192,8 +192,11 @@ export class Witness {
     if (this.#ports.model.definition.actions[action]?.owes && !log.debts.has(node))
       this.fault(`debt: ${id} was started before what it switches off was written down`);
     const { model, scene } = this.#ports;
-    const looks = listEvidence(model, scene, node, goalOf(log, id)).flatMap(
-      (probe) => this.#heard.get(`${issued.life} ${node} ${probe}`)?.[0] ?? [],
+    const observed = log.restsOnRequirements(Number(id.split("/")[1])) ? Object.keys(scene.hosts) : [node];
+    const looks = observed.flatMap((one) =>
+      listEvidence(model, scene, one, goalOf(log, id)).flatMap(
+        (probe) => this.#heard.get(`${issued.life} ${one} ${probe}`)?.[0] ?? [],
+      ),
     );
     const began = Math.max(...looks.flatMap((look) => this.#ports.lookBegan.get(look.yields) ?? []));
     if (Number.isFinite(began) && atMs - began > LOOK_GOOD_MS)
