@@ -142,4 +142,18 @@ test("when NATS loses the end of a run that the hosts have closed, its last comm
   expect(stage.witness.faults).toEqual([]);
 });
 
+test("a run that is aborted after NATS lost the record of a debt still owes it", async () => {
+  const { stage, operator } = await begun(2, withBalancer);
+  await stage.clock.until(() => stage.world.switchedOff?.().length === 1, 600_000);
+  stage.leader?.process.freeze();
+  const { length } = stage.nats.all(JOURNAL_STREAM, "muster.journal.bi.1.*");
+  stage.witness.logs.lost(stage.nats.loseTail(JOURNAL_STREAM, length - 2));
+  // The next leader finds the last event an hour old, and pauses before it probes anything.
+  for (const controller of stage.controllers) controller.wallOffsetMs += 3_600_000;
+  await stage.pass(60_000);
+  await operator.ask({ do: "abort", who: "test", reason: "enough" });
+  await stage.clock.until(() => operator.run?.life.is === "ended", 600_000);
+  expect(stage.leader?.office?.facts("bi").debts.map(({ node }) => node)).toEqual(stage.world.switchedOff?.());
+});
+
 const isSeen = (operator: Operator, node: string) => operator.open?.run.phases[1]?.steps.get(node)?.is === "seen";

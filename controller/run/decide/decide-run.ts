@@ -15,6 +15,7 @@ import { abortInstead, abortingAtPause, pause } from "./pause-run.ts";
 import { advancePhase } from "./phase/phase-progress.ts";
 import { startPhase } from "./phase/phase-start.ts";
 import { reverify } from "./reverify.ts";
+import { findLostDebt } from "./step/issue-command.ts";
 import { watching } from "./timers.ts";
 
 /** An agent that restarts is back well within this time. After it, a person should check the host. */
@@ -50,6 +51,9 @@ function decideNext(run: Run, input: DecisionInput): Decision {
     return rest(input, `Paused: ${run.life.reason}. Nothing new is started.${stillRunning(run)}`);
   if (run.life.is === "aborting") {
     if (run.open.size > 0) return rest(input, `Aborting: waiting for what is under way.${stillRunning(run)}`);
+    const event = findLostDebt(run, input);
+    if (event)
+      return { ...rest(input, "Aborting: recording what must be restored."), effects: [{ do: "append", event }] };
     return end(run, input, "aborted");
   }
   const dead = plannedOnDeadHost(run);

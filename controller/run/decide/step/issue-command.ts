@@ -1,5 +1,6 @@
 /** Issues the command of a step, with its values, what to record right before it, and what it will owe. Pure. */
 
+import { findNode } from "../../../../shared/cluster/cluster.ts";
 import { commandId, type Run, type RunPhase } from "../../model/run.ts";
 import type { DecisionInput, Effect, UnstampedEvent } from "../decision.ts";
 import { observedValue, readExpression } from "./evaluate-node.ts";
@@ -116,6 +117,24 @@ export function owedAlready(run: Run, input: DecisionInput, phase: RunPhase, nod
   const owes = unrecorded(run, input, node, phase.plan.action);
   const was = phase.plan.wasOn?.[node];
   return owes && was !== undefined ? [{ type: "debt-owed", node, what: owes.what, was, paidBy: owes.paidBy }] : [];
+}
+
+/** A debt of a step that has not begun according to the journal, although its host reports having started the command. */
+export function findLostDebt(run: Run, input: DecisionInput): UnstampedEvent | undefined {
+  for (const phase of run.phases) {
+    for (const node of Object.keys(phase.plan.wasOn ?? {})) {
+      if ((phase.steps.get(node)?.is ?? "ahead") !== "ahead") continue;
+      const agent = input.observations.agents.get(findNode(run.cluster, node)?.host ?? "");
+      const wasStarted = agent?.heartbeat.runs.some(({ cluster, started }) =>
+        started.some(
+          (one) => `${cluster}.${one.run}` === run.id && one.node === node && one.action === phase.plan.action,
+        ),
+      );
+      const [debt] = wasStarted ? owedAlready(run, input, phase, node) : [];
+      if (debt) return debt;
+    }
+  }
+  return undefined;
 }
 
 function unrecorded({ debts }: Run, { definition }: DecisionInput, node: string, action: string) {
