@@ -47,7 +47,7 @@ test.each(RELEASES)("a run that %s left paused finishes, and no command runs twi
   expect(entries.flatMap(({ command }) => (command?.exit === 0 ? command.id : []))).toContain("shop.2/0/b/stop/1");
   expect(await fleet.call("GetRun", { run: "shop.1" })).toMatchObject({ state: "done" });
   expect(await site.muster("audit verify")).toMatchObject({ exitCode: 0 });
-  expect(checkJournalFormat(site.path("controller/journal"))).toBe(1);
+  expect(checkJournalFormat(site.path("controller/journal"))).toBe(3);
 });
 
 test.each(RELEASES)("copies of the definitions that came with %s still load", async (release) => {

@@ -60,7 +60,8 @@ test("a program under the root is found, another program is not", async () => {
 test("an option past the displayed part of a command line is published completely, and nothing else is", async () => {
   const { root } = installed();
   const serve = join(root, "bin/serve");
-  script(serve, "while :; do sleep 300; done");
+  // It starts no child, which would be a second copy of it between fork and exec.
+  script(serve, "kill -STOP $$");
   const folders = Array.from({ length: 30 }, (_, i) => `--folder-${i}=/var/lib/databased/${i}`);
   const { pid } = start(serve, [...folders, "--password", "s3cret", "--settings", "/srv/node-7/my.cnf"]);
   const options = { settings: "--settings", port: "--port" };
