@@ -93,7 +93,8 @@ class Shell<W extends AnyWorld, C extends AnyConfig, X extends AnyEffect> implem
     this.#startedMs = clock.now();
     this.#world = simulator.begin(config, clock.wall());
     this.#machine = simulator.machine(config, () => this.#world, {
-      spawned: (which, pid) => this.#step({ type: "spawned", ...which, pid }),
+      // No time passes: the machine is being matched to the world, and would miss whatever became due.
+      spawned: (which, pid) => this.#step({ type: "spawned", ...which, pid }, this.#world.nowMs),
       died: (which) => this.#handle(which ? { type: "died", ...which } : { type: "passed" }),
       called: (request) => this.#handle({ type: "called", request }),
     });
@@ -159,8 +160,8 @@ class Shell<W extends AnyWorld, C extends AnyConfig, X extends AnyEffect> implem
     this.#wakeWhenDue();
   }
 
-  #step(event: WorldEvent): void {
-    const { world, effects } = this.#simulator.step(this.#world, event, this.#simNow());
+  #step(event: WorldEvent, nowMs: number = this.#simNow()): void {
+    const { world, effects } = this.#simulator.step(this.#world, event, nowMs);
     this.#world = world;
     for (const effect of effects) {
       if (isCommon(effect)) this.#perform(effect);

@@ -74,8 +74,8 @@ it("restarts a service whose process is killed, as supervisor does", async () =>
 });
 
 it("answers /ping with OK only when the engine is warm, later than its service says RUNNING", async () => {
-  // The fault keeps the engine cold until the test has seen it so.
-  await using world = await realWorld({ start: "stopped", faults: ["q1:cold-engine"] });
+  // The fault keeps the engine cold until the test has seen it so. At this speed its port falls due while processes are spawned.
+  await using world = await realWorld({ start: "stopped", speed: 2_000, faults: ["q1:cold-engine"] });
   const { dir, nodes } = world.config;
   const ping = () =>
     fetch(`http://${nodes.q1?.address}:10502/ping`).then(
