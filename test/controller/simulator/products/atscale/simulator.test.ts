@@ -2,10 +2,13 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { installRoot } from "../../../../../controller/simulator/products/atscale/paths.ts";
+import { startWorld } from "../../../../../controller/simulator/products/atscale/start.ts";
 import type { WorldSummary } from "../../../../../controller/simulator/products/atscale/world/summary.ts";
 import { readCommands, readHarm, readProbes, readState } from "../../../../../controller/simulator/records.ts";
+import { systemClock } from "../../../../../shared/clock.ts";
 import { readSupervisorctl } from "../../../../../shared/parsers/supervisorctl.ts";
-import { accepts, begin, beginFile, processesUnder, realWorld, run, until } from "./real-world.ts";
+import { begunWorld } from "../../real-world.ts";
+import { accepts, begin, beginFile, makeConfig, processesUnder, realWorld, run, until } from "./real-world.ts";
 
 const PORTS = [10500, 10502, 10520];
 
@@ -74,8 +77,8 @@ it("restarts a service whose process is killed, as supervisor does", async () =>
 });
 
 it("answers /ping with OK only when the engine is warm, later than its service says RUNNING", async () => {
-  // The fault keeps the engine cold until the test has seen it so. At this speed its port falls due while processes are spawned.
-  await using world = await realWorld({ start: "stopped", speed: 2_000, faults: ["q1:cold-engine"] });
+  // The fault keeps the engine cold until the test has seen it so.
+  await using world = await realWorld({ start: "stopped", faults: ["q1:cold-engine"] });
   const { dir, nodes } = world.config;
   const ping = () =>
     fetch(`http://${nodes.q1?.address}:10502/ping`).then(
@@ -94,6 +97,16 @@ it("answers /ping with OK only when the engine is warm, later than its service s
   await beginFile(join(dir, "fault"), "--clear", "q1:cold-engine").ended;
   await until(shows("RUNNING 200 OK"), "a warm engine");
   expect(seen).not.toContain("not RUNNING 200 OK");
+});
+
+it("opens a port that falls due while the machine stalls in spawning a process", async () => {
+  let hasStalled = () => false;
+  const clock = { ...systemClock, now: () => systemClock.now() + (hasStalled() ? 60_000 : 0) };
+  const config = await makeConfig({ start: "stopped", speed: 10 });
+  await using world = await begunWorld(config, (one) => startWorld(one, { clock }));
+  hasStalled = () => (world.running.world().hosts.q1?.services.engine?.run ?? 0) > 0;
+  await run(config.dir, "q1", "atscale_start");
+  await expect.poll(() => accepts(config.nodes.q1?.address ?? "", 10502)).toBe(true);
 });
 
 it("continues a stop whose caller was killed", async () => {
