@@ -1,6 +1,6 @@
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, globSync, readFileSync } from "node:fs";
 import { connect } from "node:net";
 import { createInterface } from "node:readline";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
@@ -103,7 +103,8 @@ function traces(name: string): string[] {
     namespace: execFileSync("ip", ["netns", "list"], { encoding: "utf8" }),
     link: execFileSync("ip", ["-brief", "link"], { encoding: "utf8" }),
     mount: readFileSync("/proc/self/mounts", "utf8"),
-    "control group": readdirSync("/sys/fs/cgroup", { recursive: true }).join("\n"),
+    // Groups of other labs vanish during the walk, which a glob tolerates.
+    "control group": globSync("**", { cwd: "/sys/fs/cgroup" }).join("\n"),
   };
   return Object.entries(found).flatMap(([kind, text]) => (text.includes(name) ? [kind] : []));
 }

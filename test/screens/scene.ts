@@ -117,14 +117,15 @@ const showsAllProbes = ({ phases }: Run) =>
   phases.some(({ steps }) => steps.some(({ says }) => /RUNNING.*processes left.*open/.test(says)));
 
 /** The command has ended, but its process still runs: the run waits for it. */
-const lingers = (run: Run, node: string) => waits(run, node, /1 process left, .*10520/, /RUNNING|STOPPING/);
+const lingers = (run: Run, node: string) => waits(run, node, "1 process left, pid \\d+ postgres, port 10520 open");
 /** Every service has run long enough, but the engine does not answer yet. */
-const warms = (run: Run, node: string) => waits(run, node, /ping/, /STARTING|key service|settling|not checked/);
+const warms = (run: Run, node: string) => waits(run, node, "no OK from /ping");
 
-/** The step and the sentence must agree on this: they depend on observations from different moments. */
-function waits(run: Run, node: string, says: RegExp, not: RegExp): boolean {
+/** The step and the sentence must show this evidence and no other: they depend on observations from different moments. */
+function waits(run: Run, node: string, evidence: string): boolean {
+  const alone = new RegExp(`(^|to be \\w+: )${evidence}($|\\.| \\(checked)`);
   const step = run.phases.flatMap(({ steps }) => steps).find((s) => s.node === node && s.state === "ended");
-  return step !== undefined && [step.says, run.sentence].every((text) => says.test(text) && !not.test(text));
+  return step !== undefined && [step.says, run.sentence].every((text) => alone.test(text));
 }
 
 async function seen(scene: Rehearsed, holds: (run: Run) => boolean): Promise<Run> {
