@@ -23,6 +23,7 @@ beforeEach(() => {
   );
 });
 
+// The skip and the todo below are input for the reporter, which must count them. This test itself runs.
 test("passed, failed and skipped tests are counted in the last line, and a failure fails the run", async () => {
   const { exitCode, last } = await run(`
     test("a", () => {}); test("b", () => {}); test.skip("c", () => {}); test.todo("d");
