@@ -19,6 +19,7 @@ const ROLE_FOR: Readonly<Record<FleetMethod, Role>> = {
   WatchStatus: "viewer",
   Diagnose: "viewer",
   MakePlan: "viewer",
+  OkToStop: "viewer",
   ListRuns: "viewer",
   GetRun: "viewer",
   WatchRun: "viewer",

@@ -30,6 +30,7 @@ import { addHosts } from "./commands/hosts.ts";
 import { addLog } from "./commands/log.ts";
 import { addLogin } from "./commands/login.ts";
 import { addMembers } from "./commands/members.ts";
+import { addOkToStop } from "./commands/ok-to-stop.ts";
 import { addParse } from "./commands/parse.ts";
 import { addPause } from "./commands/pause.ts";
 import { addPlan } from "./commands/plan.ts";
@@ -61,7 +62,7 @@ const changes: readonly Add[] = PROCEDURES.map((verb) =>
 /** In the order in which a new user needs them. */
 const GROUPS: readonly (readonly [heading: string, commands: readonly Add[]])[] = [
   ["Status:", [addStatus, addHosts, addRuns, addDoctor]],
-  ["Plan and practise (no host is changed):", [addPlan, addRehearse]],
+  ["Plan and practise (no host is changed):", [addPlan, addOkToStop, addRehearse]],
   ["Bring a cluster down or up:", changes],
   ["Approvals:", [addApprovals, addApprove, addDecline]],
   ["Follow a run:", [addWatch, addExplain, addLog, addTrace, addConsole]],

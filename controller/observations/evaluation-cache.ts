@@ -45,7 +45,8 @@ function sameQuestion(a: ConditionInput, b: ConditionInput): boolean {
     a.cluster === b.cluster &&
     a.definition === b.definition &&
     a.node === b.node &&
-    a.forgiving === b.forgiving &&
+    !a.forgiving === !b.forgiving &&
+    a.down === b.down &&
     (a.baseline === b.baseline || (isEmpty(a.baseline) && isEmpty(b.baseline))) &&
     (a.marks === b.marks || (isEmpty(a.marks) && isEmpty(b.marks))) &&
     sameAbout(a.about, b.about)

@@ -66,9 +66,9 @@ export function nodeScope(
   readings: readonly { probe: string; reading: Reading }[],
   withRow = true,
 ): Scope {
-  const { cluster, definition, node, baseline, about, marks = {} } = question;
+  const { cluster, definition, node, baseline, about, marks = {}, down = [] } = question;
   const scope: ScopeAt<"node"> = {
-    node: { ...describeNode(node), mayBear: candidateBindings(node, cluster, definition), without: [], ...about },
+    node: { ...describeNode(node), mayBear: candidateBindings(node, cluster, definition), without: [], down, ...about },
     option: cluster.options,
     declared: cluster.nodes,
     baseline,

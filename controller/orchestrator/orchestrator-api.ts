@@ -9,6 +9,7 @@ import type { StoredEvent } from "../journal/journal-entry.ts";
 import type { DiscoveredHost } from "../observations/discover-roles.ts";
 import type { ObservationStore } from "../observations/observation-store.ts";
 import type { RunOfStep } from "../orders/decide-order.ts";
+import type { StopVerdict } from "../orders/ok-to-stop/decide-ok-to-stop.ts";
 import type { Order } from "../orders/order.ts";
 import type { OperatorOrderRequest } from "../orders/order-request.ts";
 import type { SequencedStep } from "../orders/sequence.ts";
@@ -146,6 +147,8 @@ export interface OrchestratorApi {
   refresh(cluster: string): Promise<void>;
   /** Probes and plans, changes nothing. Also returns refused plans. */
   plan(cluster: string, verb: string, options: PlanOptions): Promise<Plan>;
+  /** Whether these hosts can go down together, from new observations. Throws InputError for an unknown host. */
+  okToStop(hosts: readonly string[]): Promise<StopVerdict>;
   /** Runs every probe on every node, changes nothing. */
   capture(cluster: string): Promise<readonly CapturedNode[]>;
   /** Probes hosts as if each were a node of every role, changes nothing. Throws not-found, bad-input. */

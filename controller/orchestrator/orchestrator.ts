@@ -25,6 +25,7 @@ import { askHostFacts } from "./host-facts.ts";
 import { type Assignment, assignNodes } from "./node-assignment.ts";
 import type { OrchestratorApi, RunRecord } from "./orchestrator-api.ts";
 import { connectParts, type OrchestratorDependencies, type OrchestratorParts } from "./orchestrator-parts.ts";
+import { checkOkToStop } from "./planning/live-ok-to-stop.ts";
 import { releaseNodes, removeCluster } from "./remove-cluster.ts";
 
 /** Interval for recording changed bindings. Plans do not depend on it, because they probe for themselves. */
@@ -196,6 +197,10 @@ export class Orchestrator implements OrchestratorApi {
   plan = (cluster: string, verb: string, options: PlanOptions): Promise<Plan> =>
     this.#parts.planner.plan(cluster, verb, options);
   probe: OrchestratorParts["planner"]["probe"] = (...round) => this.#parts.planner.probe(...round);
+  okToStop: OrchestratorApi["okToStop"] = (hosts) => {
+    this.#parts.leadership.mustLead();
+    return checkOkToStop(this, this.#parts.planner.observe, hosts);
+  };
   capture: OrchestratorApi["capture"] = (cluster) => this.#parts.planner.capture(cluster);
   discover: OrchestratorApi["discover"] = (request) => this.#parts.planner.discover(request);
 

@@ -16,6 +16,8 @@ export interface ClusterSnapshot {
   readonly definition: Definition;
   readonly readObservation: ObservationReader;
   readonly forgiving?: boolean;
+  /** Read as `node.down`. */
+  readonly down?: readonly string[];
   /** Baselines by node. */
   readonly baseline: Readonly<Record<string, Baseline>>;
 }

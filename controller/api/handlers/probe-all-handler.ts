@@ -1,16 +1,30 @@
-/** Probes everything once: for a capture, and to discover a cluster. */
+/** Probes everything once: for a capture, to discover a cluster, and for ok-to-stop. */
 
+import { MusterError } from "../../../shared/errors.ts";
 import { streaming, unary } from "../../../shared/grpc/handlers.ts";
+import { LIMITS } from "../../../shared/limits.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import type { CapturedNodeInput as NodeMessage } from "../../../shared/wire/generated/muster/controller/v1/CapturedNode.ts";
 import type { FleetHandlers } from "../../../shared/wire/generated/muster/controller/v1/Fleet.ts";
 import { type ApiContext, namingLeader, requireFields } from "../context.ts";
 import { parseOptionValues } from "../messages/plan-options.ts";
 
-export function surveyCalls(context: ApiContext): Pick<FleetHandlers, "Capture" | "Discover"> {
+export function surveyCalls(context: ApiContext): Pick<FleetHandlers, "Capture" | "Discover" | "OkToStop"> {
   const { orchestrator, onFault } = context;
   return {
     Capture: streaming(({ cluster }) => capture(context, cluster), onFault),
+    OkToStop: unary(async ({ hosts }) => {
+      requireFields({ hosts: hosts.join("") });
+      if (hosts.length > LIMITS.names || hosts.some((host) => host.length > LIMITS.nameCharacters))
+        throw new MusterError("bad-input", `name at most ${LIMITS.names} hosts of ${LIMITS.nameCharacters} characters`);
+      const { ok, reasons, notes, clusters } = await namingLeader(orchestrator, () => orchestrator.okToStop(hosts));
+      return {
+        ok,
+        reasons: reasons.map((reason) => ({ ...reason, message: sanitize(reason.message) })),
+        notes: notes.map(sanitize),
+        clusters: [...clusters],
+      };
+    }, onFault),
     Discover: unary(async ({ product, hosts, optionsJson }) => {
       requireFields({ product });
       const options = parseOptionValues("options_json", optionsJson);

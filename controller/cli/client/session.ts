@@ -34,6 +34,7 @@ const READ_MS = 15_000;
 const PROBE_MS = 30 * 60_000;
 const SLOW: ReadonlySet<UnaryMethod> = new Set([
   "MakePlan",
+  "OkToStop",
   "StartRun",
   "AskApproval",
   "Approve",

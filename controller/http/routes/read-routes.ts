@@ -30,6 +30,13 @@ export const READ_ROUTES: readonly Route[] = [
     body: null,
     request: ({ facts }) => ({ facts }),
   }),
+  callRoute("GET", "/v1/ok-to-stop", {
+    says: "Whether these hosts can go down together now. A no is a normal answer. Takes as long as the slowest probe.",
+    rpc: "OkToStop",
+    query: z.strictObject({ hosts: z.string().min(1).describe("Host names, separated by commas.") }),
+    body: null,
+    request: ({ hosts }) => ({ hosts: hosts.split(",") }),
+  }),
   callRoute("GET", "/v1/doctor", {
     says: "Checks NATS, disks, certificates, versions, agents and probes. Takes as long as the slowest probe.",
     rpc: "Diagnose",

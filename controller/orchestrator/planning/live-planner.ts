@@ -107,7 +107,7 @@ function planDeadlines(
 }
 
 /** With the roll call, and without waiting for the listings of a stopped node: a listing hangs when its store is down. */
-async function probeForPlan(
+export async function probeForPlan(
   dependencies: PlannerDependencies,
   cluster: Cluster,
   definition: Definition,

@@ -12,18 +12,20 @@ import type { PresenceCollector } from "../../agents/presence-collector.ts";
 import type { ProbeScheduler } from "../../agents/probe-scheduler.ts";
 import { agentPresence } from "../../observations/agent-presence.ts";
 import type { DiscoveredHost } from "../../observations/discover-roles.ts";
+import type { ObservationReader } from "../../observations/observation-reader.ts";
 import type { ObservationStore } from "../../observations/observation-store.ts";
 import { versionGaps } from "../../observations/upgrades/version-gap.ts";
 import type { Facts, Plan, PlanOptions, Refusal } from "../../plan/plan-types.ts";
 import { resolvePlanOptions, withRunOptions } from "../../plan/run-options.ts";
 import { listed } from "../../run/model/truncate-evidence.ts";
-import type { ClusterRegistry } from "../../store/cluster-registry.ts";
+import type { ClusterRegistry, KnownCluster } from "../../store/cluster-registry.ts";
 import type { Leadership } from "../leadership.ts";
 import type { DiscoveryRequest } from "../orchestrator-api.ts";
 import type { RunRegistry } from "../run-registry.ts";
 import { planWithDependencyCheck } from "./dependency-check.ts";
 import { type CapturedNode, liveCapture } from "./live-capture.ts";
 import { liveDiscovery } from "./live-discovery.ts";
+import { probeForPlan } from "./live-planner.ts";
 import { notNewest } from "./not-newest.ts";
 import { type ProbeAllDependencies, type ProbeResults, type ProbeRound, probeAll } from "./probe-all.ts";
 
@@ -97,6 +99,14 @@ export class Planner {
   async probe(cluster: Cluster, definition: Definition, round: ProbeRound): Promise<ProbeResults> {
     return await probeAll(this.#probing(), cluster, definition, round);
   }
+
+  /** New observations of every node. */
+  observe = ({ cluster, definition }: KnownCluster): Promise<ObservationReader> =>
+    probeForPlan(this.#probing(), cluster, definition, this.#dependencies.facts(cluster.name), {
+      overrides: [],
+      without: [],
+      leader: null,
+    });
 
   /** What every probe prints on every node. */
   async capture(name: string): Promise<readonly CapturedNode[]> {

@@ -1,0 +1,25 @@
+/** The answer of `muster ok-to-stop`. */
+import { listNames } from "../../../shared/document/nearest.ts";
+import type { StopVerdict } from "../../orders/ok-to-stop/decide-ok-to-stop.ts";
+import { paint, type TextStyle } from "./text/style.ts";
+import { wrapUnder } from "./text/wrap.ts";
+
+export function renderOkToStop(
+  hosts: readonly string[],
+  { ok, reasons, notes, clusters }: StopVerdict,
+  style: TextStyle,
+): string {
+  const names = [...new Set(hosts)];
+  const answer = `${listNames(names)} ${ok ? "can" : "cannot"} go down ${names.length > 1 ? "together " : ""}now.`;
+  const checked = clusters.length > 0 ? `Checked: ${listNames([...clusters])}.` : "No known cluster has a node there.";
+  return [
+    ...wrapUnder(ok ? "YES  " : "NO  ", `${answer} ${checked}`, style.width).map((line) =>
+      paint(style, ok ? "good" : "bad", line),
+    ),
+    ...reasons.flatMap(({ cluster, rule, message, passesWhen }) => [
+      `  ${cluster}  ${rule}`,
+      ...wrapUnder("    ", `${message.replace(/\.$/, "")}. Passes when ${passesWhen}.`, style.width),
+    ]),
+    ...notes.flatMap((note) => wrapUnder("  note  ", note, style.width)),
+  ].join("\n");
+}

@@ -1,0 +1,43 @@
+/** Answers `ok-to-stop` from new observations of every cluster on the hosts. */
+
+import type { ObservationReader } from "../../observations/observation-reader.ts";
+import { needsOf } from "../../orders/needs.ts";
+import { decideOkToStop, findClustersOn, type StopVerdict } from "../../orders/ok-to-stop/decide-ok-to-stop.ts";
+import type { KnownCluster } from "../../store/cluster-registry.ts";
+import type { OrchestratorApi } from "../orchestrator-api.ts";
+
+type Fleet = Pick<OrchestratorApi, "clusters" | "listUnusable" | "observations" | "facts" | "occupied">;
+
+export async function checkOkToStop(
+  fleet: Fleet,
+  observe: (known: KnownCluster) => Promise<ObservationReader>,
+  hosts: readonly string[],
+): Promise<StopVerdict> {
+  const all = fleet.clusters();
+  const affected = findClustersOn(all, hosts, fleet.observations.agents);
+  // A run that ends while the probes run may have changed a node that had already answered.
+  const observed = await Promise.all(
+    affected.map(async (known) => ({
+      ...known,
+      wasBusy: fleet.occupied(known.cluster.name),
+      readObservation: await observe(known),
+    })),
+  );
+  const needs = needsOf(all.map(({ cluster }) => cluster));
+  const names = new Set(affected.map(({ cluster }) => cluster.name));
+  return decideOkToStop({
+    hosts,
+    drained: new Set(),
+    needs,
+    clusters: observed.map(({ cluster, definition, readObservation, wasBusy }) => ({
+      cluster,
+      definition,
+      readObservation,
+      probing: "live",
+      facts: fleet.facts(cluster.name),
+      busy: (fleet.occupied(cluster.name) ?? wasBusy)?.message ?? null,
+    })),
+    // The hosts of a cluster whose file cannot be read are not known.
+    unusable: fleet.listUnusable().filter(({ cluster }) => names.has(cluster) || (cluster && !needs.has(cluster))),
+  });
+}
