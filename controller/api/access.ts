@@ -24,6 +24,7 @@ const ROLE_FOR: Readonly<Record<FleetMethod, Role>> = {
   GetRun: "viewer",
   WatchRun: "viewer",
   GetLog: "viewer",
+  GetTimeline: "viewer",
   WatchLog: "viewer",
   GetRunNode: "viewer",
   PlanOrder: "viewer",

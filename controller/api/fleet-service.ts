@@ -21,6 +21,7 @@ import { planCalls } from "./handlers/plan-handler.ts";
 import { surveyCalls } from "./handlers/probe-all-handler.ts";
 import { runCalls } from "./handlers/run-handler.ts";
 import { statusCalls } from "./handlers/status-handler.ts";
+import { timelineCalls } from "./handlers/timeline-handler.ts";
 
 /** Answered also before there is an orchestrator. */
 type EarlyMethod = keyof ReturnType<typeof memberCalls> | keyof ReturnType<typeof consoleCalls>;
@@ -45,6 +46,7 @@ export function fleetHandlers(
     ...planCalls(context),
     ...runCalls(context),
     ...logCalls(context),
+    ...timelineCalls(context),
     ...orderCalls(context),
     ...approvalCalls(context),
     ...surveyCalls(context),

@@ -43,6 +43,16 @@ export const RUN_ROUTES: readonly Route[] = [
     body: null,
     request: ({ run, node }) => ({ run, node }),
   }),
+  callRoute("GET", "/v1/runs/{run}/timeline", {
+    says: "Where the time of a run or order went. docs/run-log.md defines the kinds of time.",
+    rpc: "GetTimeline",
+    query: z.strictObject({
+      match: name.default("").describe("Only rows whose name contains this."),
+      limit: number(LIMITS.commandIds).default(0).describe("Only so many rows, the longest; 0: all."),
+    }),
+    body: null,
+    request: ({ run, match, limit }) => ({ run, match, limit }),
+  }),
   callRoute("GET", "/v1/runs/{run}/log", {
     says: "The log of a run or order, page by page. docs/run-log.md describes its entries.",
     rpc: "GetLog",

@@ -42,6 +42,8 @@ export class JournalledRun {
   #journalled: Run;
   readonly #unwritten: Unwritten[] = [];
   #writing: Promise<void> | null = null;
+  #waits = false;
+  #waitedUntilMs = 0;
 
   /** `onEvent` is called after each event that is in the journal, `onFailure` if one could not be written behind. */
   constructor(
@@ -113,6 +115,12 @@ export class JournalledRun {
     await this.#write(drafts.map((draft) => this.#stamp(draft)));
   }
 
+  /** Whether the run waits for the database from now on. The next event records until when it did. */
+  noteWait(waits: boolean): void {
+    if (this.#waits) this.#waitedUntilMs = this.#dependencies.clock.wall();
+    this.#waits = waits;
+  }
+
   /** Only observations requested from now on count. */
   ignoreEarlierObservations(): void {
     this.#run = { ...this.#run, floor: this.#dependencies.nextToken() };
@@ -158,7 +166,10 @@ export class JournalledRun {
 
   #stamp(draft: UnstampedEvent): RunEvent {
     const { clock, nextToken } = this.#dependencies;
-    return stampEvent(draft, clock.wall(), nextToken);
+    this.noteWait(false);
+    const databaseMs = Math.max(0, Math.round(this.#waitedUntilMs - this.#run.lastAtMs));
+    this.#waitedUntilMs = 0;
+    return { ...stampEvent(draft, clock.wall(), nextToken), databaseMs };
   }
 }
 

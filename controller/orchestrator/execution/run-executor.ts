@@ -15,6 +15,7 @@ import { maxObservationAge } from "../../run/decide/deadlines.ts";
 import { decide } from "../../run/decide/decide-run.ts";
 import type { Effect, UnstampedEvent } from "../../run/decide/decision.ts";
 import { freshTimers, type Timers } from "../../run/decide/timers.ts";
+import { waitsForDatabase } from "../../run/log/database-wait.ts";
 import { needsCommandRight, probesMayFollow } from "../../run/model/event-rules.ts";
 import { currentPhase, type Run } from "../../run/model/run.ts";
 import type { RunEvent } from "../../run/model/run-events.ts";
@@ -135,13 +136,15 @@ export class RunExecutor {
     const began = performance.now();
     this.#pace.begins();
     const run = this.#run.current;
-    const decision = decider(run, {
+    const input = {
       definition: this.definition,
       observations,
       now: clock.now(),
       speed,
       timers: this.#timers,
-    });
+    };
+    const decision = decider(run, input);
+    this.#run.noteWait(waitsForDatabase(run, input, decision));
     trace({ at: "decided", run: run.id, tookMs: performance.now() - began });
     this.#timers = decision.timers;
     this.#say(decision.sentence);

@@ -153,9 +153,9 @@ function at(
 }
 
 /** Includes the part, because a restart has two phases with the same name. */
-function phaseName({ phases }: Plan, index: number): string {
+export function phaseName({ phases }: Plan, index: number): string {
   const { name = String(index), part, kind } = phases[index] ?? {};
-  const several = new Set(phases.map((phase) => phase.part)).size > 1;
+  const several = phases.some((phase) => phase.part !== part);
   return several && kind === "act" ? `${part}: ${name}` : name;
 }
 

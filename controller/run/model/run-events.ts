@@ -39,7 +39,11 @@ export type Ended =
   | { readonly outcome: "interrupted"; readonly reason: string }
   | { readonly outcome: "unknown"; readonly reason: string };
 
-export type RunEvent = { readonly atMs: number } & RunEventBody;
+export type RunEvent = {
+  readonly atMs: number;
+  /** For the timeline: how long after the previous event the run was still waiting for the database. Missing in older logs. */
+  readonly databaseMs?: number;
+} & RunEventBody;
 
 export type RunEventBody =
   | {
