@@ -48,6 +48,9 @@ export const LIMITS = {
 
   /** A cluster file. One of 5,000 nodes with all their keys has up to 1.5 MiB and 300,000 tokens. */
   clusterFile: { bytes: 2 * MIB, tokens: 400_000 },
+  /** Entries of `windows.open` and of `windows.closed`. A site has a few openings, and some twenty holidays a year. */
+  openings: 32,
+  freezes: 256,
   /** A product definition or configuration. The longest definition has 36 KiB and 7,400 tokens. */
   document: { bytes: 512 * KIB, tokens: 100_000 },
   /** A capture: raw output of all probes of a cluster, some MiB. Only the command line reads it. */

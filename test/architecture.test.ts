@@ -28,6 +28,7 @@ const LAYERS = [
   "orders",
   "run",
   "approvals",
+  "windows",
   "plan",
   "rehearsal",
   "simulator",

@@ -14,6 +14,7 @@ import { approvalIn, mayGoWithout, mustProvePerson } from "./approver-access.ts"
 const ROLE_FOR: Readonly<Record<FleetMethod, Role>> = {
   ListClusters: "viewer",
   ListHosts: "viewer",
+  ListWindows: "viewer",
   ListProducts: "viewer",
   GetStatus: "viewer",
   WatchStatus: "viewer",

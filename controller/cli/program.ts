@@ -48,6 +48,7 @@ import { addTrace } from "./commands/trace.ts";
 import { addUser } from "./commands/user.ts";
 import { addVersion } from "./commands/version.ts";
 import { addWatch } from "./commands/watch.ts";
+import { addWindows } from "./commands/windows.ts";
 import type { RunCommand, RunCommandLine } from "./context/cli-context.ts";
 import { examples } from "./context/examples.ts";
 import { helpStyle } from "./context/help.ts";
@@ -61,7 +62,7 @@ const changes: readonly Add[] = PROCEDURES.map((verb) =>
 
 /** In the order in which a new user needs them. */
 const GROUPS: readonly (readonly [heading: string, commands: readonly Add[]])[] = [
-  ["Status:", [addStatus, addHosts, addRuns, addDoctor]],
+  ["Status:", [addStatus, addHosts, addRuns, addWindows, addDoctor]],
   ["Plan and practise (no host is changed):", [addPlan, addOkToStop, addRehearse]],
   ["Bring a cluster down or up:", changes],
   ["Approvals:", [addApprovals, addApprove, addDecline]],

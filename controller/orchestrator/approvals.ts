@@ -2,6 +2,7 @@
  * Asks for the approval of a second person, and starts the change as soon as that person approves it: nothing that was approved waits for its
  * start. Whether the approval counts is checked once more where the run or order starts.
  */
+
 import type { Clock } from "../../shared/clock.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { APPROVAL_WITHIN_MS, type Approval, approvalsLog, lifeNow } from "../approvals/approval.ts";
@@ -9,6 +10,7 @@ import type { ApprovalEventBody, GivenApproval, WantedChange } from "../approval
 import { mayApprove, mustWait } from "../approvals/second-person.ts";
 import type { Plan } from "../plan/plan-types.ts";
 import type { StoredState } from "../store/projection.ts";
+import { validateWindowOptions } from "../windows/window-rule.ts";
 import type { ApprovalApi } from "./orchestrator-api.ts";
 
 export interface ApprovalsDependencies {
@@ -56,6 +58,7 @@ export class Approvals implements ApprovalApi {
   async ask(wants: WantedChange, pin: string): Promise<Approval> {
     const { clock, mustLead, mustBeFree, plan } = this.#dependencies;
     mustLead();
+    validateWindowOptions(wants.options, wants.reason, wants.kind === "order");
     mustBeFree(wants);
     const { id, plans } = await plan(wants);
     mustNotBeRefused(plans);

@@ -16,6 +16,8 @@ export interface PlanOptions {
   readonly overrides: readonly string[];
   /** Nodes that the plan treats as down. */
   readonly without: readonly string[];
+  /** Of an order: it waits for maintenance windows. */
+  readonly inWindow?: boolean;
   /** The leader that a person named. */
   readonly leader: string | null;
   /** Only these nodes, for procedures that go node by node. Empty: all. */

@@ -1,6 +1,8 @@
 /** A cluster as its file declares it. */
+
 import type { Procedure } from "../definition/procedures.ts";
 import { memoizeLast } from "../memoize-last.ts";
+import type { Windows } from "./windows.ts";
 
 /** A loaded cluster: the file's nodes in file order, with all defaults filled in. */
 export interface Cluster {
@@ -12,6 +14,8 @@ export interface Cluster {
   readonly options: Readonly<Record<string, OptionValue>>;
   /** What a second person must approve. Missing if there is nothing, and in older journals. */
   readonly approval?: readonly Procedure[];
+  /** Missing if disruptive runs may begin at any time. */
+  readonly windows?: Windows;
   /** sha256 of the file's text, first 12 hex digits: pins the file while a run is open. */
   readonly fileDigest: string;
 }

@@ -100,6 +100,7 @@ function validateCluster(definitions: Definitions, file: string, text: string, f
     needs: value.needs,
     options: options.values,
     ...approvalOf(value),
+    ...(value.windows && { windows: value.windows }),
     fileDigest,
   };
   return { cluster, definition: withFeatureFlags(definition, options.values) };

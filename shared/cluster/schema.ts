@@ -1,9 +1,11 @@
 /**
  * The schema of the cluster file: the declared nodes of one product.
  */
+
 import { z } from "zod";
 import { PROCEDURES } from "../definition/procedures.ts";
 import { allowSpellings } from "../document/read.ts";
+import { windowsSchema } from "./windows.ts";
 
 /** Cluster names become one token of a NATS subject and the first part of a run's id. */
 const clusterName = z
@@ -41,6 +43,8 @@ export const clusterFileSchema = z.strictObject({
   needs: z.array(clusterName).default([]),
   /** What a second person must approve before it starts: these procedures, or with `true` all. */
   approval: z.union([z.boolean(), z.array(z.enum(PROCEDURES))]).default(false),
+  /** When disruptive runs may begin; at any time if left out. */
+  windows: windowsSchema.optional(),
   /** The options that the product's definition declares. */
   options: z.record(z.string(), z.unknown()).default({}),
 });

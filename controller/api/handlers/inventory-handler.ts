@@ -6,17 +6,23 @@ import type { FleetHandlers } from "../../../shared/wire/generated/muster/contro
 import type { HostInfoInput } from "../../../shared/wire/generated/muster/controller/v1/HostInfo.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import { needsOf, unknownNeeds } from "../../orders/needs.ts";
+import { warnOfRareWindows } from "../../windows/judge-window.ts";
 import { type ApiContext, leading, requireFields } from "../context.ts";
 import { clusterInfo } from "../messages/cluster-message.ts";
 import { hostsView } from "../messages/hosts-message.ts";
 import { natsAway } from "../messages/nats-away.ts";
 import { productsView } from "../messages/products-message.ts";
 import { joiningAdvice, unreachableAdvice } from "../messages/unreachable-hosts.ts";
+import { windowsView } from "../messages/windows-message.ts";
 
 export function inventoryCalls({
   orchestrator,
+  clock,
   onFault,
-}: ApiContext): Pick<FleetHandlers, "ListClusters" | "ListHosts" | "ListProducts" | "Apply" | "RemoveCluster"> {
+}: ApiContext): Pick<
+  FleetHandlers,
+  "ListClusters" | "ListHosts" | "ListWindows" | "ListProducts" | "Apply" | "RemoveCluster"
+> {
   return {
     ListClusters: unary(() => ({ clusters: orchestrator.clusters().map(clusterInfo) }), onFault),
     ListHosts: unary(async ({ facts }) => {
@@ -24,6 +30,10 @@ export function inventoryCalls({
         ? await leading(orchestrator, () => withFacts(orchestrator, hostsView(orchestrator)))
         : hostsView(orchestrator);
       return { hosts, advice: hostsAdvice(orchestrator), collecting: orchestrator.collecting() };
+    }, onFault),
+    ListWindows: unary(({ cluster, from }) => {
+      requireFields({ cluster });
+      return windowsView(orchestrator.cluster(cluster).cluster, from, clock.wall());
     }, onFault),
     ListProducts: unary(() => ({ products: productsView(orchestrator) }), onFault),
     RemoveCluster: unary(
@@ -49,6 +59,7 @@ export function inventoryCalls({
           const says = [
             ...unknownNeeds(needs, [known.cluster.name]),
             ...warnOfTwinHosts(known.cluster),
+            ...warnOfRareWindows(known.cluster, clock.wall()),
             ...warnOfNearAgents(hosts, orchestrator.observations.agents),
           ];
           return { cluster: clusterInfo(known), changed, says };

@@ -8,12 +8,14 @@ export const encodePlanOptions = ({
   overrides,
   without,
   leader,
+  inWindow = false,
   nodes = [],
   set = {},
 }: PlanOptions): OptionsMessage => ({
   overrides: [...overrides],
   without: [...without],
   leader: leader ?? "",
+  inWindow,
   nodes: [...nodes],
   setJson: Object.keys(set).length === 0 ? "" : JSON.stringify(set),
 });
@@ -22,7 +24,14 @@ export const encodePlanOptions = ({
 export function decodePlanOptions(message: OptionsMessage | null): PlanOptions {
   if (!message) return { overrides: [], without: [], leader: null };
   const { overrides, without, leader, nodes, setJson } = message;
-  return { overrides, without, leader: leader || null, nodes, set: parseOptionValues("set_json", setJson) };
+  return {
+    overrides,
+    without,
+    leader: leader || null,
+    ...(message.inWindow && { inWindow: true }),
+    nodes,
+    set: parseOptionValues("set_json", setJson),
+  };
 }
 
 /** Options of a definition, from the request's `field`. Throws MusterError("bad-input"). */

@@ -1,4 +1,5 @@
 /** Validates a cluster file or product definition. Its keys tell which of the two it is. */
+
 import { existsSync, readdirSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { loadCluster } from "../../../shared/cluster/load-cluster.ts";
@@ -16,6 +17,7 @@ import type { Definitions } from "../../../shared/products/load-products.ts";
 import { needsOf } from "../../orders/needs.ts";
 import { needsProblems } from "../../orders/needs-problems.ts";
 import { withoutSpare } from "../../plan/checks/no-spare.ts";
+import { warnOfRareWindows } from "../../windows/judge-window.ts";
 import { knownProducts } from "./known-products.ts";
 
 const CLUSTERS = "/etc/muster/clusters";
@@ -54,6 +56,7 @@ export function checkFile(file: string): Checked {
   const says = `valid cluster file: ${cluster.name}, ${cluster.product}, ${cluster.nodes.length} nodes on ${hosts} hosts`;
   const warnings = [
     ...warnOfTwinHosts(cluster),
+    ...warnOfRareWindows(cluster, Date.now()),
     ...withoutSpare(cluster, definition),
     ...toBePinned(definition, cluster.options),
   ];

@@ -18,6 +18,7 @@ export const planOptions = z
   .strictObject({
     overrides: names.default([]).describe("Rules to override: RULE or RULE:NODE."),
     without: names.default([]).describe("Nodes to leave out."),
+    inWindow: z.boolean().default(false).describe("Only for orders: wait for maintenance windows."),
     leader: name.default("").describe("The leader, if none is recorded."),
     nodes: names.default([]).describe("Only these nodes, if the procedure handles nodes one by one."),
     set: z.record(name, z.unknown()).default({}).describe("Options of the definition, for this run only."),

@@ -18,6 +18,13 @@ export const READ_ROUTES: readonly Route[] = [
     body: null,
     request: () => ({}),
   }),
+  callRoute("GET", "/v1/clusters/{cluster}/windows", {
+    says: "The next five maintenance windows.",
+    rpc: "ListWindows",
+    query: z.strictObject({ from: z.string().default("").describe("An ISO time, instead of now.") }),
+    body: null,
+    request: ({ cluster, from }) => ({ cluster, from }),
+  }),
   callRoute("GET", "/v1/hosts", {
     says: "The hosts, and whether their agents answer.",
     rpc: "ListHosts",

@@ -1,6 +1,7 @@
 /**
  * Starts runs, and continues those of the previous leader. A run exists once its first event is in the journal.
  */
+
 import type { Clock } from "../../../shared/clock.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import type { Logger } from "../../../shared/log.ts";
@@ -14,6 +15,7 @@ import type { Run } from "../../run/model/run.ts";
 import type { ClusterRegistry, KnownCluster } from "../../store/cluster-registry.ts";
 import type { EventStore } from "../../store/event-store.ts";
 import { stampEvent } from "../../store/stamp-event.ts";
+import { validateWindowOptions, WINDOW_RULE } from "../../windows/window-rule.ts";
 import type { Leadership } from "../leadership.ts";
 import type { RunRecord, StartRunRequest } from "../orchestrator-api.ts";
 import type { Occupancy } from "../planning/occupancy.ts";
@@ -81,6 +83,7 @@ export class RunStarter {
   async #start(request: StartRunRequest): Promise<StartedRun> {
     const { leadership, clusters, runs, planner, occupancy, mustBeApproved } = this.#dependencies;
     const lease = leadership.mustLead();
+    validateWindowOptions(request.options, request.reason, request.order !== undefined);
     clusters.review(request.cluster);
     const stored = clusters.get(request.cluster);
     const { definition } = stored;
@@ -95,7 +98,9 @@ export class RunStarter {
       );
     this.#starting.add(name);
     try {
-      const plan = await planner.plan(name, request.verb, request.options);
+      const made = await planner.plan(name, request.verb, request.options);
+      // An order checks windows before each turn, and finishes a turn that it has begun.
+      const plan = request.order ? { ...made, refused: made.refused.filter(({ rule }) => rule !== WINDOW_RULE) } : made;
       if (plan.refused.length > 0) return { run: null, plan };
       if (request.pin !== "" && request.pin !== plan.id)
         throw new MusterError(

@@ -17,8 +17,11 @@ import type { ObservationStore } from "../../observations/observation-store.ts";
 import { versionGaps } from "../../observations/upgrades/version-gap.ts";
 import type { Facts, Plan, PlanOptions, Refusal } from "../../plan/plan-types.ts";
 import { resolvePlanOptions, withRunOptions } from "../../plan/run-options.ts";
+import { typicalDuration } from "../../run/earlier/typical-duration.ts";
 import { listed } from "../../run/model/truncate-evidence.ts";
 import type { ClusterRegistry, KnownCluster } from "../../store/cluster-registry.ts";
+import type { ClusterRegistry } from "../../store/cluster-registry.ts";
+import { applyWindowRule } from "../../windows/window-rule.ts";
 import type { Leadership } from "../leadership.ts";
 import type { DiscoveryRequest } from "../orchestrator-api.ts";
 import type { RunRegistry } from "../run-registry.ts";
@@ -74,11 +77,14 @@ export class Planner {
     clusters.review(name);
     const known = clusters.get(name);
     const forRun = { ...known, cluster: withRunOptions(known.cluster, known.definition, options.set) };
-    const plan = await planWithDependencyCheck(planning, forRun, {
+    const made = await planWithDependencyCheck(planning, forRun, {
       verb,
       options: resolvePlanOptions(known.cluster, known.definition, options),
       handled,
     });
+    const usualMs = typicalDuration(made, runs.all(name))?.lastMs ?? null;
+    // A freeze may have been applied while the nodes were probed.
+    const plan = applyWindowRule(made, clusters.get(name).cluster, options, usualMs, clock.wall());
     const hosts = known.cluster.nodes.map(({ host }) => host);
     const { product, file, warnings = [] } = known.definition;
     const used = known.cluster.nodes.flatMap((node) => (plan.without.includes(node.name) ? [] : node.host));

@@ -1,4 +1,5 @@
 /** All that reads files of people, by the file that does it. Errors of the catalogue are right answers. */
+
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -6,6 +7,7 @@ import { checkFile } from "../../../controller/cli/offline/check-file.ts";
 import { checkJournalFormat } from "../../../controller/journal/journal-format.ts";
 import { needsProblems } from "../../../controller/orders/needs-problems.ts";
 import { readCapture } from "../../../controller/plan/capture-file.ts";
+import { judgeWindow } from "../../../controller/windows/judge-window.ts";
 import { readCluster } from "../../../shared/cluster/load-cluster.ts";
 import { missingKeys } from "../../../shared/cluster/missing-keys.ts";
 import { agentConfigSchema } from "../../../shared/config/agent.ts";
@@ -20,13 +22,16 @@ import type { Target, Targets } from "../target.ts";
 
 const NODES = "nodes:\n  bi-01: { roles: [query-engine], host: a }\n  bi-02: { roles: [database, query-engine] }\n";
 const CLUSTER = `cluster: bi-prod\nproduct: atscale\n${NODES}options:\n  user: atscale\n`;
+const WINDOWS = `windows:\n  zone: Europe/Berlin\n  open: ["Mon-Fri 22:00 for 6h", "third Sun 02:30 for 4h"]\n  closed: ["2026-12-18 to 2027-01-04"]\n`;
 const CAPTURE = "cluster: bi-prod\ntaken: now\nnodes:\n  bi-01:\n    services: { exit: 0, stdout: a }\n";
 const CONFIG = "host: a\nlisten: 127.0.0.1:7420\npinnedOptions:\n  atscale: { user: root }\nlogLevel: info\n";
 const DEFINITION = readFileSync(atscale.file, "utf8");
 const MEMBERS = "- Member: a\n  Role: Leader\n  State: running\n";
 
 export const loaders: Targets = {
-  "shared/cluster/load-cluster.ts": of(CLUSTER, (text) => readCluster("f", text, new Map([["atscale", atscale]]))),
+  "shared/cluster/load-cluster.ts": of(CLUSTER + WINDOWS, (text) =>
+    judgeWindow([readCluster("f", text, new Map([["atscale", atscale]])).cluster], null, Date.UTC(2026, 11, 20)),
+  ),
   "shared/cluster/missing-keys.ts": of(CLUSTER, (text) => {
     const { nodes, ...cluster } = clusterOf();
     const reads = { ...atscale, probes: { id: { file: "{id}", given: {}, within: 1 } } };

@@ -52,7 +52,7 @@ describe("stop without a terminal", () => {
       onPause: "ask",
     });
     const flags = { overrides: ["replica-lag:bi-03"], without: ["bi-05", "bi-06"], leader: "bi-02" };
-    expect(start?.options).toEqual({ ...flags, nodes: [], setJson: "" });
+    expect(start?.options).toEqual({ ...flags, inWindow: false, nodes: [], setJson: "" });
     expect(start?.who).toMatch(/^ann@/);
   });
 

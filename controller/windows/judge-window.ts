@@ -1,0 +1,53 @@
+/** Whether disruptive work on some clusters may begin at a given time, and if not, when. Pure. */
+import type { Cluster } from "../../shared/cluster/cluster.ts";
+import { DAY_MS } from "../../shared/cluster/windows.ts";
+import { inTwoUnits } from "../../shared/duration-text.ts";
+import { findFreezeEnd, formatInstant, listWindows, type Span } from "./calendar.ts";
+
+export type WindowedCluster = Pick<Cluster, "name" | "windows">;
+
+export type WindowVerdict =
+  | { readonly is: "open" }
+  /** `opens`: the next usable opening, for people. */
+  | { readonly is: "closed"; readonly why: string; readonly opens: string }
+  | { readonly is: "never"; readonly why: string };
+
+/** Work that was never measured needs this much of a window, or half of a shorter one. */
+const UNMEASURED_MS = 15 * 60_000;
+/** Monthly patches need a window every month, and two third Sundays can be five weeks apart. */
+const RARE_DAYS = 35;
+
+/** `usualMs` must fit before the window closes: 0 if being open is enough, null if it was never measured. */
+export function judgeWindow(
+  clusters: readonly WindowedCluster[],
+  usualMs: number | null,
+  wallMs: number,
+): WindowVerdict {
+  const limited = clusters.flatMap(({ name, windows }) => (windows ? [{ name, windows }] : []));
+  const all = limited.map(({ windows }) => windows);
+  const names = limited.map(({ name }) => name).join(" and ");
+  const format = (ms: number): string => formatInstant(ms, all[0]?.zone ?? "UTC");
+  const fits = ({ opensMs, closesMs }: Span): boolean =>
+    closesMs - Math.max(opensMs, wallMs) >= (usualMs ?? Math.min(UNMEASURED_MS, (closesMs - opensMs) / 2));
+  const [first] = listWindows(all, wallMs);
+  if (!first) return { is: "never", why: `${names} have no maintenance window in common` };
+  const usable = fits(first) ? first : listWindows(all, wallMs).find(fits);
+  const takes = usualMs === null ? "its duration is not known yet" : `it usually takes ${inTwoUnits(usualMs)}`;
+  if (!usable) return { is: "never", why: `${takes}, and no maintenance window of ${names} is that long` };
+  if (usable.opensMs <= wallMs) return { is: "open" };
+  const reasons = limited.flatMap(({ name, windows }) => {
+    const endMs = findFreezeEnd(windows, wallMs);
+    if (endMs !== null) return `${name} is frozen until ${format(endMs)}`;
+    const [own] = listWindows([windows], wallMs);
+    return own && own.opensMs > wallMs ? `${name} is outside its maintenance windows` : [];
+  });
+  if (usable !== first) reasons.push(`${takes}, and the window closes ${format(first.closesMs)}`);
+  return { is: "closed", why: reasons.join("; "), opens: format(usable.opensMs) };
+}
+
+export function warnOfRareWindows({ name, windows }: WindowedCluster, wallMs: number): string[] {
+  const [next] = windows ? listWindows([windows], wallMs) : [];
+  if (!windows || !next || next.opensMs - wallMs <= RARE_DAYS * DAY_MS) return [];
+  const opens = formatInstant(next.opensMs, windows.zone);
+  return [`${name} has no maintenance window in the next ${RARE_DAYS} days; the next opens ${opens}`];
+}
