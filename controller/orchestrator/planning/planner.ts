@@ -20,7 +20,6 @@ import { resolvePlanOptions, withRunOptions } from "../../plan/run-options.ts";
 import { typicalDuration } from "../../run/earlier/typical-duration.ts";
 import { listed } from "../../run/model/truncate-evidence.ts";
 import type { ClusterRegistry, KnownCluster } from "../../store/cluster-registry.ts";
-import type { ClusterRegistry } from "../../store/cluster-registry.ts";
 import { applyWindowRule } from "../../windows/window-rule.ts";
 import type { Leadership } from "../leadership.ts";
 import type { DiscoveryRequest } from "../orchestrator-api.ts";
