@@ -13,7 +13,7 @@ import type { StopVerdict } from "../orders/ok-to-stop/decide-ok-to-stop.ts";
 import type { Order } from "../orders/order.ts";
 import type { OperatorOrderRequest } from "../orders/order-request.ts";
 import type { SequencedStep } from "../orders/sequence.ts";
-import type { Facts, Plan, PlanOptions } from "../plan/plan-types.ts";
+import type { DrainedHost, Facts, Plan, PlanOptions } from "../plan/plan-types.ts";
 import type { RunOutline } from "../run/earlier/run-outline.ts";
 import type { Run } from "../run/model/run.ts";
 import type { OfOrder } from "../run/model/run-events.ts";
@@ -128,6 +128,7 @@ export interface OrchestratorApi {
   /** Invalid definitions, and the clusters that cannot be planned. */
   listUnusable(): readonly Unusable[];
   facts(cluster: string): Facts;
+  drainedHosts(): ReadonlyMap<string, DrainedHost>;
   apply(file: string, text: string, who: string): Promise<{ readonly known: KnownCluster; readonly changed: boolean }>;
   /** Throws not-found, run-open, in-order, cluster-needed. */
   removeCluster(name: string, who: string, reason: string): Promise<void>;

@@ -1,4 +1,5 @@
 /** Creates the parts of the orchestrator and connects them. Each knows only those that were created before it. */
+
 import { type Clock, systemClock } from "../../shared/clock.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import type { Logger } from "../../shared/log.ts";
@@ -13,6 +14,7 @@ import type { ObservationStore } from "../observations/observation-store.ts";
 import { hostsWithout } from "../observations/upgrades/held-by-host.ts";
 import { type Facts, noFacts } from "../plan/plan-types.ts";
 import { ClusterRegistry } from "../store/cluster-registry.ts";
+import { listDrainedHosts } from "../store/drained-hosts.ts";
 import { EventStore } from "../store/event-store.ts";
 import { Approvals } from "./approvals.ts";
 import { Changes } from "./changes.ts";
@@ -101,6 +103,7 @@ export function connectParts(given: OrchestratorDependencies) {
     },
   });
   const runs = new RunRegistry({ ...dependencies, store, executors, clusters });
+  const drainedHosts = () => listDrainedHosts(store.state, clusters.known);
   const facts = (cluster: string): Facts => {
     const stored = store.state.facts.get(cluster) ?? noFacts;
     const known = clusters.known.get(cluster);
@@ -111,9 +114,22 @@ export function connectParts(given: OrchestratorDependencies) {
       skipTo: store.state.restored?.skipTo ?? 0,
       isCutOff: life?.is === "ended" && life.verdict === CUT_OFF,
     };
-    return known ? addLostRuns(stored, known, journal, observations.agents) : stored;
+    const all = known ? addLostRuns(stored, known, journal, observations.agents) : stored;
+    const drained = listDrainedHosts(store.state, clusters.known, cluster);
+    return drained.size > 0 ? { ...all, drained } : all;
   };
-  const shared = { ...dependencies, technical, leadership, store, clusters, facts, executors, runs, onChange };
+  const shared = {
+    ...dependencies,
+    technical,
+    leadership,
+    store,
+    clusters,
+    facts,
+    drainedHosts,
+    executors,
+    runs,
+    onChange,
+  };
   const planner = new Planner(shared);
   const occupancy = new Occupancy(store);
   const approved = approvalCheck(shared);

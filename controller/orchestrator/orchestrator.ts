@@ -154,6 +154,7 @@ export class Orchestrator implements OrchestratorApi {
   listUnusable = (): readonly Unusable[] => this.#parts.clusters.listUnusable();
   products = (): readonly Definition[] => [...this.#dependencies.definitions.values()];
   facts = (cluster: string): Facts => this.#parts.facts(cluster);
+  drainedHosts: OrchestratorApi["drainedHosts"] = () => this.#parts.drainedHosts();
   warnOf = (cluster: string, warning: string): void => this.#parts.clusters.warn(cluster, warning);
 
   async apply(file: string, text: string, who: string): Promise<{ known: KnownCluster; changed: boolean }> {

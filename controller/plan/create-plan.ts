@@ -2,6 +2,7 @@
  * Makes a plan from a cluster, a procedure and observations. Pure. A refused plan is still a plan.
  * It must never change or request anything.
  */
+
 import { createHash } from "node:crypto";
 import type { ClusterNode } from "../../shared/cluster/cluster.ts";
 import { evaluate } from "../../shared/definition/conditions/expression.ts";
@@ -13,10 +14,12 @@ import { planNotes, unaskedNotes } from "./checks/notes.ts";
 import { applyOverrides } from "./checks/overrides.ts";
 import { refusals } from "./checks/refusals.ts";
 import { planWarnings } from "./checks/warnings.ts";
+import { listDrainedNodes, staysStopped, warnOfDrains } from "./drain/drained-nodes.ts";
+import { procedureOf } from "./drain/roll-halves.ts";
 import { type ClusterSnapshot, evaluateState, goalOf, nodeStateNow } from "./node-states.ts";
 import { knownOrder } from "./phases/known-order.ts";
 import { buildPhases, partsOf } from "./phases/phases.ts";
-import type { Plan, PlannedNode, PlanRequest, Refusal } from "./plan-types.ts";
+import type { Facts, Plan, PlannedNode, PlanRequest, Refusal } from "./plan-types.ts";
 import { probesOf } from "./required-probes.ts";
 import { rollCallSummary } from "./roll-call-summary.ts";
 
@@ -30,9 +33,10 @@ export function plan(request: PlanRequest): Plan {
     forgiving: request.probing === "capture",
   };
   const nodes = cluster.nodes.map((node) => nodeStateNow(snapshot, node));
-  const procedure = definition.procedures[verb];
+  const procedure = procedureOf(definition, verb);
   const parts = partsOf(definition, verb);
-  const bound = resolveBindings(request, snapshot, parts);
+  const drained = listDrainedNodes(request);
+  const bound = resolveBindings(request, snapshot, staysStopped(request, snapshot) ? [] : parts);
   const allPhases = parts.flatMap((part, index) => buildPhases(snapshot, request, part, bound.boundNodes, index === 0));
   const { phases, notes } = knownOrder(definition, verb, allPhases, bound.boundNodes);
   const all = [
@@ -46,7 +50,11 @@ export function plan(request: PlanRequest): Plan {
     cluster: cluster.name,
     product: cluster.product,
     verb,
-    warnings: [...bound.warnings, ...planWarnings(request, nodes, phases, bound.bindings, refused)],
+    warnings: [
+      ...bound.warnings,
+      ...warnOfDrains(request, snapshot),
+      ...planWarnings(request, nodes, phases, bound.bindings, refused),
+    ],
     notes: [
       ...notes,
       ...bound.notes,
@@ -59,9 +67,10 @@ export function plan(request: PlanRequest): Plan {
     bindings: bound.bindings,
     nodes,
     without: options.without,
+    ...(drained.length > 0 ? { drained } : {}),
     overridden,
     ...(options.overrides.length > 0 ? { overrides: options.overrides } : {}),
-    baseline: baselines(snapshot, nodes, request.facts.takenDown),
+    baseline: baselines(snapshot, nodes, request.facts),
   };
   return { id: planId(request, draft), ...draft };
 }
@@ -70,7 +79,7 @@ export function plan(request: PlanRequest): Plan {
 function baselines(
   snapshot: ClusterSnapshot,
   nodes: readonly PlannedNode[],
-  takenDown: boolean,
+  { takenDown, drained }: Facts,
 ): Record<string, Baseline> {
   const kept: Record<string, Baseline> = { ...snapshot.baseline };
   const states = new Map(nodes.map((one) => [one.node, one]));
@@ -78,7 +87,8 @@ function baselines(
     const now = states.get(node.name);
     if (now?.isNow !== "up" && now?.isNow !== "partial") continue;
     // An earlier run stopped it halfway: what still runs there is less than what must come back.
-    if (takenDown && Object.keys(snapshot.definition.baseline).some((name) => name in (kept[node.name] ?? {})))
+    const wasStopped = takenDown || drained?.get(node.host)?.clusters[snapshot.cluster.name] !== undefined;
+    if (wasStopped && Object.keys(snapshot.definition.baseline).some((name) => name in (kept[node.name] ?? {})))
       continue;
     const found = baselineOf(snapshot, node);
     if (Object.keys(found).length > 0) kept[node.name] = { ...keptAnnotations(snapshot, kept[node.name]), ...found };

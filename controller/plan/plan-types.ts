@@ -20,6 +20,8 @@ export interface PlanOptions {
   readonly inWindow?: boolean;
   /** The leader that a person named. */
   readonly leader: string | null;
+  /** Names the work that a host is drained for. Only the same job may drain it again or return it. */
+  readonly job?: string;
   /** Only these nodes, for procedures that go node by node. Empty: all. */
   readonly nodes?: readonly string[];
   /** Options of the definition, set for this run only. */
@@ -51,6 +53,30 @@ export interface Facts {
   readonly takenDown: boolean;
   /** The number of the newest run that hosts know, if the journal ends before it. Never stored. */
   readonly lastLostRun?: number;
+  /** The cluster's drained hosts, if there are any. Stored apart from the facts. */
+  readonly drained?: ReadonlyMap<string, DrainedHost>;
+}
+
+/** What the journal says about a drained host. */
+export interface DrainRecord {
+  readonly who: string;
+  readonly reason: string;
+  /** Empty if none was named. */
+  readonly job: string;
+  readonly atMs: number;
+  /** What was last begun there, and the order that did it. */
+  readonly verb: "drain" | "return";
+  readonly by: string;
+  /** Those that have not returned. `down`: their drain has finished. `stopped`: the whole cluster is meant to be stopped. */
+  readonly clusters: Readonly<
+    Record<string, { readonly run: string; readonly down: boolean; readonly stopped: boolean }>
+  >;
+}
+
+/** It counts as down in every state. `incomplete`: a drain or return ended half-way, or a cluster was added since. */
+export interface DrainedHost extends DrainRecord {
+  readonly host: string;
+  readonly state: "draining" | "drained" | "returning" | "incomplete";
 }
 
 /** Something that a run switched off and must restore. The debt outlives the run, so that it is never forgotten. */
@@ -187,6 +213,8 @@ export interface Plan {
   readonly bindings: Readonly<Record<string, PlannedBinding>>;
   readonly nodes: readonly PlannedNode[];
   readonly without: readonly string[];
+  /** Nodes on drained hosts: requirements count them as down. */
+  readonly drained?: readonly string[];
   /** Refusals that a person overrode. */
   readonly overridden: readonly string[];
   /**

@@ -20,6 +20,13 @@ export function typedCommand(verb: string, cluster: string, options: PlanOptions
   return ["muster", verb, cluster, ...named, flags].filter((word) => word !== "").join(" ");
 }
 
+/** `muster host drain db-1 --job kernel`. */
+export function typedHostCommand(verb: string, hosts: readonly string[], options: PlanOptions): string {
+  const { overrides, without, leader, set = {}, job } = options;
+  const flags = [typedFlags({ overrides, without, leader, set }), job ? `--job ${quoted(job)}` : ""];
+  return ["muster host", verb, ...hosts, ...flags].filter((word) => word !== "").join(" ");
+}
+
 function typedOption(name: string, value: unknown): string {
   if (name === "graceful" && value === true) return "--graceful";
   if (name === "snapshot" && value === false) return "--no-snapshot";

@@ -4,23 +4,33 @@
  * needed. Pure.
  */
 
+import { returnCommand } from "../plan/drain/drained-nodes.ts";
+import { isRollHalf } from "../plan/drain/roll-halves.ts";
 import type { PlanOptions } from "../plan/plan-types.ts";
-import { typedCommand } from "../plan/typed-flags.ts";
+import { typedCommand, typedHostCommand } from "../plan/typed-flags.ts";
 import type { Run } from "./model/run.ts";
 
 /** What remains to be done. For a roll, only the remaining nodes. */
 export function goOnCommand(run: Run): string {
   const { verb, cluster } = run.plan;
   const given = optionsOf(run);
+  if (isRollHalf(verb)) return typedHostCommand(verb, hostsOfHalf(run), { ...given, overrides: [] });
   return typedCommand(verb, cluster, { ...given, overrides: [], nodes: remaining(run) ?? given.nodes ?? [] });
 }
 
 /** Null if nothing reverses it. Nodes that were left out stay left out. */
 export function turnBackCommand(run: Run): string | null {
+  if (run.plan.verb === "drain")
+    return returnCommand({ host: hostsOfHalf(run).join(" "), job: run.options?.job ?? "" });
   const back = BACK[run.plan.verb];
   if (back === undefined) return null;
   return typedCommand(back, run.plan.cluster, { overrides: [], without: optionsOf(run).without, leader: null });
 }
+
+/** The hosts of a drain or a return. */
+export const hostsOfHalf = ({ cluster, options }: Pick<Run, "cluster" | "options">): string[] => [
+  ...new Set(cluster.nodes.flatMap(({ name, host }) => (options?.nodes?.includes(name) ? host : []))),
+];
 
 const BACK: Readonly<Record<string, string>> = { stop: "start", start: "stop" };
 

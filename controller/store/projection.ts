@@ -10,7 +10,7 @@ import type { ApprovalEvent, GivenApproval } from "../approvals/approval-events.
 import { numberOf } from "../journal/chain.ts";
 import { evolveOrder, type Order } from "../orders/order.ts";
 import { isOrderId, type OrderEvent } from "../orders/order-events.ts";
-import { type Facts, noFacts } from "../plan/plan-types.ts";
+import { type DrainRecord, type Facts, noFacts } from "../plan/plan-types.ts";
 import { outlineOf, type RunOutline } from "../run/earlier/run-outline.ts";
 import { copyAlways, type EditMap } from "../run/edit-maps.ts";
 import { begin } from "../run/model/begin-run.ts";
@@ -18,6 +18,7 @@ import { evolve } from "../run/model/evolve-run.ts";
 import { applyFact, type FactEvent, learnFromRun } from "../run/model/facts.ts";
 import type { Run } from "../run/model/run.ts";
 import type { OfOrder, RunEvent } from "../run/model/run-events.ts";
+import { learnDrains } from "./drained-hosts.ts";
 import { FLEET_LOG, type FleetEvent } from "./fleet-events.ts";
 import { isKnown, newerType } from "./known-events.ts";
 import { applyNotified, type Notified, type NotifiedEvent } from "./notified.ts";
@@ -45,6 +46,8 @@ export interface StoredState {
   /** By cluster: all that have ever ended. */
   readonly results: Map<string, RunResults>;
   readonly facts: Map<string, Facts>;
+  /** By host. Read it with `listDrainedHosts`. */
+  readonly drained: Map<string, DrainRecord>;
   /** By cluster: who was notified of what. */
   readonly notified: Map<string, readonly Notified[]>;
   /** By cluster: its newest file and the number of versions. */
@@ -72,6 +75,7 @@ export const emptyState = (): StoredState => ({
   newest: new Map(),
   results: new Map(),
   facts: new Map(),
+  drained: new Map(),
   notified: new Map(),
   files: new Map(),
   removed: new Map(),
@@ -170,6 +174,7 @@ function applyRunEvent(state: StoredState, log: string, event: RunEvent, evolved
   const facts = learnFromRun(known, run, event);
   const isNewest = numberOf(log).number === state.newest.get(name);
   state.facts.set(name, isNewest ? facts : { ...facts, debts: known.debts });
+  learnDrains(state.drained, run, event);
   if (run.life.is !== "ended") return;
   state.runs.delete(log);
   const outline = outlineOf(run);

@@ -2,7 +2,9 @@
  * Resolves the bindings of a plan. An observation beats what a person says, and that beats what is remembered. A
  * binding that stays unknown refuses the plan.
  */
+
 import { candidates, type ObservedBinding, resolveBinding } from "../../observations/bindings.ts";
+import { procedureOf } from "../drain/roll-halves.ts";
 import type { ClusterSnapshot } from "../node-states.ts";
 import { type BoundNodes, bindingOf } from "../phases/select.ts";
 import type { BindingFact, Part, PlannedBinding, PlanRequest, Refusal } from "../plan-types.ts";
@@ -155,7 +157,7 @@ function warnOfOtherFirst({ facts }: PlanRequest, name: string, { node, standing
 
 function bindingsUsed({ definition, verb }: PlanRequest, parts: readonly Part[]): string[] {
   const used = parts.flatMap((part) => {
-    const procedure = definition.procedures[part === "roll" ? verb : part];
+    const procedure = procedureOf(definition, part === "roll" ? verb : part);
     if (!procedure || !("phases" in procedure)) return [];
     const { each } = procedure;
     const roll = each ? [each.last ?? [], bindingOf(each.on) ?? []].flat() : [];

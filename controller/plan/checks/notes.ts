@@ -3,6 +3,7 @@
 import { evaluate } from "../../../shared/definition/conditions/expression.ts";
 import { isEnabledHere } from "../../../shared/definition/feature-flags.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
+import { appliesTo } from "../drain/roll-halves.ts";
 import { type ClusterSnapshot, evaluateState, goalOf } from "../node-states.ts";
 import { type BoundNodes, select } from "../phases/select.ts";
 import type { PlannedPhase, PlanRequest } from "../plan-types.ts";
@@ -30,7 +31,7 @@ export function unaskedNotes(
 export function planNotes(request: PlanRequest, snapshot: ClusterSnapshot, boundNodes: BoundNodes): string[] {
   const { definition, cluster } = request;
   const notes = Object.values(definition.notes)
-    .filter(({ verbs }) => verbs.includes(request.verb))
+    .filter((note) => appliesTo(note, request.verb))
     .filter((note) => isEnabledHere(definition, note, cluster.options));
   return notes.flatMap(({ on, says, once }) => {
     const about = select(request.cluster, on, boundNodes).filter(

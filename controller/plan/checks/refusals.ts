@@ -1,8 +1,12 @@
 /** Collects all refusals of a plan at once, each with what would make it pass and which flag overrides it. */
+
 import { type ClusterNode, findNode } from "../../../shared/cluster/cluster.ts";
 import { suggestNodes } from "../../../shared/cluster/names.ts";
 import { unknownMembers } from "../../observations/bindings.ts";
 import { evaluateOnNode, ROLL_CALL_PROBE } from "../../observations/node-evaluation.ts";
+import { STATE_CHECK } from "../drain/drain-phases.ts";
+import { drainRefusals } from "../drain/drained-nodes.ts";
+import { isRollHalf, procedureOf } from "../drain/roll-halves.ts";
 import { type ClusterSnapshot, evaluateState, goalOf, isSeenFalse, moving } from "../node-states.ts";
 import type { BoundNodes } from "../phases/select.ts";
 import type { Part, PlannedNode, PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
@@ -24,6 +28,7 @@ export function refusals(
   if (first === undefined) return [];
   const own = phases.filter((phase) => phase.part === first);
   const always = [
+    ...drainRefusals(request, nodes, phases),
     ...requirementRefusals(
       request,
       snapshot,
@@ -36,9 +41,12 @@ export function refusals(
   return [
     // Covers all parts: a restart whose start is not possible is refused before its stop.
     ...(request.probing === "live" ? callTheRoll(request, snapshot, phases) : []),
-    ...unseen(snapshot, own),
+    // A node that is starting may not answer yet. A return waits for it, and gives no command before it is seen.
+    ...(request.verb === "return" ? [] : unseen(snapshot, own)),
     ...blockedNodes(snapshot, own),
-    ...wrongWay(snapshot, own, first, adopts(request, first)),
+    ...(isRollHalf(request.verb)
+      ? wrongWay(snapshot, own, request.verb === "drain" ? "stop" : "start", true)
+      : wrongWay(snapshot, own, first, adopts(request, first))),
     ...(first === "start" && !adopts(request, first) ? aheadOfOrder(snapshot, own) : []),
     ...unknownMembers(request.cluster, request.definition, request.readObservation).map(undeclaredNode),
     ...always,
@@ -49,7 +57,7 @@ export function refusals(
 function invalidNames({ cluster, definition, options, verb }: PlanRequest, phases: readonly PlannedPhase[]): Refusal[] {
   const declared = (name: string) => cluster.nodes.some((node) => node.name === name);
   const nodes = options.nodes ?? [];
-  const procedure = definition.procedures[verb];
+  const procedure = procedureOf(definition, verb);
   const each = procedure && "phases" in procedure ? procedure.each : undefined;
   const unknown = [
     ...options.without.filter((name) => !declared(name)).map((name) => noSuchNode("--without", name, cluster)),
@@ -58,19 +66,20 @@ function invalidNames({ cluster, definition, options, verb }: PlanRequest, phase
   if (nodes.length > 0 && !each) return [...unknown, noSelection(verb)];
   const left = nodes.filter((name) => declared(name) && !phases.some((phase) => touches(phase, name)));
   const none = each?.named === true && nodes.length === 0 ? [nobodyNamed(verb)] : [];
-  return [...unknown, ...left.map((name) => notRolled(verb, name)), ...none];
+  return [...unknown, ...left.map((name) => (isRollHalf(verb) ? notDrained(name) : notRolled(verb, name))), ...none];
 }
 
 const touches = (phase: PlannedPhase, name: string) =>
-  phase.kind === "act" && [...phase.nodes, ...phase.already].includes(name);
+  (phase.kind === "act" || phase.action === STATE_CHECK) && [...phase.nodes, ...phase.already].includes(name);
 
 function adopts({ definition, verb }: PlanRequest, part: Part): boolean {
-  const procedure = definition.procedures[part === "roll" ? verb : part];
+  const procedure = procedureOf(definition, part === "roll" ? verb : part);
   return procedure !== undefined && "phases" in procedure && procedure.adopts;
 }
 
 function callTheRoll(request: PlanRequest, snapshot: ClusterSnapshot, phases: readonly PlannedPhase[]): Refusal[] {
-  return actedOn(snapshot, phases).flatMap(({ node, actions }) => {
+  const named = isRollHalf(request.verb) ? request.options.nodes : [];
+  return actedOn(snapshot, phases, named).flatMap(({ node, actions }) => {
     const about = rollCallAbout(request.definition, actions);
     const { verdict } = evaluateOnNode({ ...snapshot, node, baseline: {}, about }, rollCallCondition, [
       ROLL_CALL_PROBE,
@@ -78,7 +87,10 @@ function callTheRoll(request: PlanRequest, snapshot: ClusterSnapshot, phases: re
     if (verdict.holds === "yes") return [];
     const message = `${node.name}: ${verdict.evidence.join("; ")}`;
     if (verdict.holds === "unknown") {
-      const passesWhen = `its agent answers (muster-agent.service on ${node.host}), or the node is left out: --without ${node.name}`;
+      const otherwise = isRollHalf(request.verb)
+        ? "a host that is gone for good is taken out of the cluster file"
+        : `the node is left out: --without ${node.name}`;
+      const passesWhen = `its agent answers (muster-agent.service on ${node.host}), or ${otherwise}`;
       return [{ rule: "agent-silent", message, passesWhen, override: null }];
     }
     return [
@@ -184,6 +196,13 @@ const notRolled = (verb: string, name: string): Refusal => ({
   override: null,
 });
 
+const notDrained = (name: string): Refusal => ({
+  rule: "no-procedure",
+  message: `the roll does not stop ${name}, so its host cannot be drained or returned`,
+  passesWhen: "the definition's roll covers a node of its roles, and --without does not name it",
+  override: null,
+});
+
 const noSuchNode = (flag: string, name: string, cluster: PlanRequest["cluster"]): Refusal => ({
   rule: "no-such-node",
   message: `${flag} ${name}: the cluster has no such node${suggestNodes(cluster, name)}`,
@@ -203,12 +222,13 @@ const acting = (phase: PlannedPhase) => (phase.kind === "check" ? [] : phase.nod
 function actedOn(
   snapshot: ClusterSnapshot,
   phases: readonly PlannedPhase[],
+  also: readonly string[] = [],
 ): { node: ClusterNode; actions: string[] }[] {
   const steps = phases.flatMap((phase) => acting(phase).map((name) => ({ name, action: phase.action })));
   const byNode = Map.groupBy(steps, ({ name }) => name);
   return snapshot.cluster.nodes.flatMap((node) => {
     const actions = (byNode.get(node.name) ?? []).map(({ action }) => action);
-    return actions.length > 0 ? [{ node, actions: [...new Set(actions)] }] : [];
+    return actions.length > 0 || also.includes(node.name) ? [{ node, actions: [...new Set(actions)] }] : [];
   });
 }
 

@@ -2,8 +2,10 @@
  * Refusals caused by requirements: each requirement of a step must hold before the first command, and no gate may need
  * more nodes than are left.
  */
+
 import { findNode } from "../../../shared/cluster/cluster.ts";
 import type { RequirementDefinition } from "../../../shared/definition/schema.ts";
+import { listDrainedNodes } from "../drain/drained-nodes.ts";
 import { type ClusterSnapshot, evaluateState } from "../node-states.ts";
 import type { BoundNodes } from "../phases/select.ts";
 import type { PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
@@ -46,7 +48,11 @@ function guardRefusal(
 ): Refusal[] {
   const requirement = request.definition.requirements[name];
   if (!requirement) return [];
-  const question = { ...common(request, name, boundNodes), self };
+  const question = {
+    ...common(request, name, boundNodes),
+    self,
+    down: listDrainedNodes(request).filter((node) => node !== self),
+  };
   const never = neverHolds(question, requirement);
   const refuse = (why: string) => {
     const message = `${self} needs ${requirement.says}: ${why}`;

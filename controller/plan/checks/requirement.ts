@@ -19,6 +19,8 @@ export interface RequirementInput {
    * Nodes that a person skipped during the run: they count as down for a majority, and are not waited for with `all`.
    */
   readonly waived?: readonly string[];
+  /** Nodes that may go down at any moment, such as drained ones: they never help a requirement to hold. */
+  readonly down?: readonly string[];
   /** A person allowed what the requirement's `allBut` describes. */
   readonly relaxed: boolean;
   readonly boundNodes: BoundNodes;
@@ -100,6 +102,10 @@ function shows(
   if (question.without.includes(node.name) || question.waived?.includes(node.name))
     return { shows: "no", says: "left out, counted as down" };
   if (requirement.self === "down" && node.name === question.self) return { shows: "no", says: "" };
+  if (question.down?.includes(node.name) && requirement.enough !== "none") {
+    // Where nodes report on the whole cluster, it is no witness either way.
+    return { shows: requirement.enough === "told" ? "unknown" : "no", says: "drained, counted as down" };
+  }
   const { verdict } = question.evaluate(node.name, requirement.show);
   return { shows: verdict.holds === "hopeless" ? "no" : verdict.holds, says: verdict.evidence.join(", ") };
 }

@@ -1,5 +1,6 @@
 /** Evaluates the definition's own rules on every node of a plan. */
 
+import { appliesTo } from "../drain/roll-halves.ts";
 import type { ClusterSnapshot } from "../node-states.ts";
 import type { BoundNodes } from "../phases/select.ts";
 import type { PlannedNode, PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
@@ -17,7 +18,7 @@ export function ruleRefusals(
   const named = phases.filter((p) => p.kind === "act").flatMap((p) => p.nodes);
   const acted = new Set(named.filter((name) => !stopped.has(name)));
   return Object.entries(request.definition.rules)
-    .filter(([, rule]) => rule.verbs.includes(request.verb))
+    .filter(([, rule]) => appliesTo(rule, request.verb))
     .flatMap(([name, rule]) => evaluateRule({ request, snapshot, acted, boundNodes }, name, rule))
     .map(({ refusal }) => refusal);
 }

@@ -1,6 +1,7 @@
 /** Warnings: what a person must know before confirming, although it refuses nothing. */
 
 import { isEnabledHere } from "../../../shared/definition/feature-flags.ts";
+import { procedureOf } from "../drain/roll-halves.ts";
 import { warnOfIntrusive } from "../intrusive-probes.ts";
 import { partsOf } from "../phases/phases.ts";
 import type { PlannedBinding, PlannedNode, PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
@@ -35,7 +36,7 @@ function warnOfLostRuns({ cluster, facts }: PlanRequest): string[] {
 
 function vendorWarnings({ cluster, definition, verb }: PlanRequest): string[] {
   return partsOf(definition, verb).flatMap((part) => {
-    const procedure = definition.procedures[part === "roll" ? verb : part];
+    const procedure = procedureOf(definition, part === "roll" ? verb : part);
     if (!procedure || !("warns" in procedure)) return [];
     return procedure.warns.flatMap((warning) => {
       if (typeof warning === "string") return [warning];

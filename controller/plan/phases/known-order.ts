@@ -2,7 +2,9 @@
  * Keeps only the phases whose order is certain. If the leader is unknown, omits what depends on it and everything
  * after: somebody could otherwise start a copy first by hand only because it is listed first. Pure.
  */
+
 import type { Definition } from "../../../shared/definition/schema.ts";
+import { procedureOf } from "../drain/roll-halves.ts";
 import type { PlannedPhase } from "../plan-types.ts";
 import { type BoundNodes, bindingOf } from "./select.ts";
 
@@ -18,7 +20,7 @@ export function knownOrder(
   phases: readonly PlannedPhase[],
   boundNodes: BoundNodes,
 ): KnownOrder {
-  const procedure = definition.procedures[verb];
+  const procedure = procedureOf(definition, verb);
   const last = procedure && "phases" in procedure ? procedure.each?.last : undefined;
   const missing = (phase: PlannedPhase): string | null => {
     if (phase.kind === "check" || phase.nodes.length === 0) return null;

@@ -2,9 +2,12 @@
  * Builds the phases of a part for a cluster. Phases without nodes are dropped. Each node gets an action once per part:
  * in the first phase that names it on start, in the last on stop.
  */
+
 import { isEnabledHere } from "../../../shared/definition/feature-flags.ts";
 import { phaseKind } from "../../../shared/definition/procedures.ts";
 import type { Definition, PhaseDefinition } from "../../../shared/definition/schema.ts";
+import { buildDrainPhases } from "../drain/drain-phases.ts";
+import { isRollHalf, procedureOf } from "../drain/roll-halves.ts";
 import type { ClusterSnapshot } from "../node-states.ts";
 import type { Part, PlannedPhase, PlanRequest } from "../plan-types.ts";
 import { ROLL_CALL_ACTION } from "../roll-call.ts";
@@ -15,7 +18,7 @@ import { type BoundNodes, select } from "./select.ts";
 
 /** The parts of a procedure. One that goes node by node is a roll, whatever its name. */
 export function partsOf(definition: Definition, verb: string): readonly Part[] {
-  const procedure = definition.procedures[verb];
+  const procedure = procedureOf(definition, verb);
   if (!procedure || "refused" in procedure) return [];
   if ("parts" in procedure) return procedure.parts;
   return [procedure.each ? "roll" : (verb as Part)];
@@ -29,12 +32,13 @@ export function buildPhases(
   boundNodes: BoundNodes,
   first: boolean,
 ): PlannedPhase[] {
-  const procedure = snapshot.definition.procedures[part === "roll" ? request.verb : part];
+  const procedure = procedureOf(snapshot.definition, part === "roll" ? request.verb : part);
   if (!procedure || !("phases" in procedure)) return [];
   const phases = procedure.phases.filter((phase) =>
     isEnabledHere(snapshot.definition, phase, snapshot.cluster.options),
   );
-  if (procedure.each) return buildRollingPhases(snapshot, request, procedure.each, phases, boundNodes);
+  const buildEach = isRollHalf(request.verb) ? buildDrainPhases : buildRollingPhases;
+  if (procedure.each) return buildEach(snapshot, request, procedure.each, phases, boundNodes);
   const members = phases.map((phase) => membersOf(snapshot, request, phase, boundNodes, first));
   const once = actOnce(phases, members, part);
   return phases.flatMap((phase, i) => {

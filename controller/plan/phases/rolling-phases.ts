@@ -1,7 +1,10 @@
 /** Builds the phases of a procedure that goes node by node: all phases of one node come before the next node's. */
+
 import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
 import { phaseKind } from "../../../shared/definition/procedures.ts";
 import type { PhaseDefinition, RollDefinition } from "../../../shared/definition/schema.ts";
+import { listDrainedNodes } from "../drain/drained-nodes.ts";
+import { checksWholeCluster } from "../drain/roll-halves.ts";
 import type { ClusterSnapshot } from "../node-states.ts";
 import type { PlannedPhase, PlanRequest } from "../plan-types.ts";
 import { goalOf, showsGoal } from "./build-phase.ts";
@@ -15,27 +18,24 @@ export function buildRollingPhases(
   phases: readonly PhaseDefinition[],
   boundNodes: BoundNodes,
 ): PlannedPhase[] {
-  const nodes = rolled(snapshot, request, each, boundNodes);
-  const whole = phases.filter(isForAll);
-  const own = phases.filter((phase) => !isForAll(phase));
-  const all = snapshot.cluster.nodes.map((node) => node.name).filter((name) => !request.options.without.includes(name));
+  const nodes = listRolledNodes(snapshot, request, each, boundNodes);
+  const whole = phases.filter(checksWholeCluster);
+  const own = phases.filter((phase) => !checksWholeCluster(phase));
+  const away = [...request.options.without, ...listDrainedNodes(request)];
+  const all = snapshot.cluster.nodes.map((node) => node.name).filter((name) => !away.includes(name));
   return [
     ...whole.flatMap((phase) =>
       phasesWithHooks(snapshot, request.probing, phase, { part: "roll", nodes: all, already: [] }, true),
     ),
-    ...nodes.flatMap((node) => ofOne(snapshot, request, own, node, boundNodes)),
+    ...nodes.flatMap((node) => buildNodePhases(snapshot, request, own, node, boundNodes)),
   ];
 }
-
-/** Checks of the whole cluster run once, before the first node. */
-const isForAll = (phase: PhaseDefinition) =>
-  phaseKind(phase.do) === "check" && phase.on === "all" && phase.enough.length === 0;
 
 /**
  * Ordered by role, then as in the cluster file. The node bound to `last` comes last. A node with several roles comes
  * with the last of them.
  */
-function rolled(
+export function listRolledNodes(
   snapshot: ClusterSnapshot,
   request: PlanRequest,
   each: RollDefinition,
@@ -50,7 +50,7 @@ function rolled(
     .toSorted((a, b) => isLast(a) - isLast(b) || rank(a) - rank(b));
 }
 
-function ofOne(
+export function buildNodePhases(
   snapshot: ClusterSnapshot,
   request: PlanRequest,
   phases: readonly PhaseDefinition[],

@@ -1,9 +1,11 @@
 /** What to check by hand before the first step: the runbook's version of the roll call and the rules. Pure. */
+
 import { type ClusterNode, nodeNamed } from "../../../shared/cluster/cluster.ts";
 import { isEnabledHere } from "../../../shared/definition/feature-flags.ts";
 import type { PhaseDefinition, RuleDefinition } from "../../../shared/definition/schema.ts";
 import { withOptions } from "../../../shared/definition/with-options.ts";
 import { ruleNodes } from "../checks/evaluate-rule.ts";
+import { appliesTo, procedureOf } from "../drain/roll-halves.ts";
 import { goalOf } from "../node-states.ts";
 import { partsOf } from "../phases/phases.ts";
 import { probesReadBy } from "../required-probes.ts";
@@ -53,7 +55,7 @@ function mayRun(input: RunbookInput, node: ClusterNode): HandLine[] {
 /** A start must begin with everything down, because a node that runs too early does harm. */
 function notAhead(input: RunbookInput, node: ClusterNode): HandLine[] {
   const { definition, plan } = input;
-  const procedure = definition.procedures[plan.verb];
+  const procedure = procedureOf(definition, plan.verb);
   const stopped = goalOf(definition, "stop");
   const first = partsOf(definition, plan.verb)[0];
   if (first !== "start" || !procedure || !("phases" in procedure) || procedure.adopts || stopped === null) return [];
@@ -67,7 +69,7 @@ function notAhead(input: RunbookInput, node: ClusterNode): HandLine[] {
 function ruleWork(input: RunbookInput, acted: ReadonlySet<string>): HandWork[] {
   const { definition, request, snapshot, plan } = input;
   const question = { request, snapshot, acted, boundNodes: boundNodesOf(input) };
-  const rules = Object.values(definition.rules).filter(({ verbs }) => verbs.includes(plan.verb));
+  const rules = Object.values(definition.rules).filter((rule) => appliesTo(rule, plan.verb));
   return rules.flatMap((rule) => {
     const nodes = ruleNodes(question, rule);
     const work = nodes.map((node) => ({ node: node.name, lines: ruleLines(input, rule, node) }));
@@ -90,7 +92,7 @@ function ruleLines(input: RunbookInput, rule: RuleDefinition, node: ClusterNode)
 function maybeOwed(input: RunbookInput, node: ClusterNode): HandLine[] {
   const { definition, plan, request, snapshot } = input;
   if (request.probing === "live") return [];
-  const procedure = definition.procedures[plan.verb];
+  const procedure = procedureOf(definition, plan.verb);
   if (!procedure || !("phases" in procedure) || procedure.each) return [];
   const missing = (phase: PhaseDefinition) =>
     phase.owing !== undefined &&

@@ -2,12 +2,14 @@
  * How to check a binding again right before the phase that depends on it, because it may have moved since the plan.
  * Pure.
  */
+
 import { type ClusterNode, nodeNamed } from "../../../shared/cluster/cluster.ts";
 import { freeNames } from "../../../shared/definition/conditions/expression.ts";
 import { variableOf } from "../../../shared/definition/conditions/probe-variable.ts";
 import { withOptions } from "../../../shared/definition/with-options.ts";
 import { candidates } from "../../observations/bindings.ts";
 import { ruleNodes } from "../checks/evaluate-rule.ts";
+import { appliesTo } from "../drain/roll-halves.ts";
 import { bindingOf } from "../phases/select.ts";
 import type { PlannedPhase } from "../plan-types.ts";
 import { spoken } from "./group-by-node.ts";
@@ -52,7 +54,7 @@ function rechecked(input: RunbookInput, phase: PlannedPhase, node: ClusterNode, 
   const acted = new Set(left.filter(({ kind }) => kind === "act").flatMap(({ nodes }) => nodes));
   const question = { request, snapshot, acted, boundNodes: boundNodesOf(input) };
   return Object.values(definition.rules)
-    .filter(({ verbs, recheck }) => recheck && verbs.includes(plan.verb))
+    .filter((rule) => rule.recheck && appliesTo(rule, plan.verb))
     .filter((rule) => ruleNodes(question, rule).length > 0)
     .filter(({ passes = "true" }) => freeNames(passes).has(variableOf(probe)) || freeNames(passes).has("row"))
     .map(({ byHand, passesWhen }) =>

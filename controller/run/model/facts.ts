@@ -2,7 +2,9 @@
  * What is remembered about a cluster beyond a run, folded from the logs: who was bound, what stops found, and debts.
  * Pure.
  */
+
 import { findNode } from "../../../shared/cluster/cluster.ts";
+import { isRollHalf } from "../../plan/drain/roll-halves.ts";
 import type { BindingFact, Facts } from "../../plan/plan-types.ts";
 import type { Run } from "./run.ts";
 import type { RunEvent } from "./run-events.ts";
@@ -39,6 +41,11 @@ export function learnFromRun(known: Facts, run: Run, event: RunEvent): Facts {
   const facts = known.debts === run.debts ? known : { ...known, debts: run.debts };
   switch (event.type) {
     case "run-created":
+      if (run.plan.verb === "drain") {
+        // The return must bring back what ran before the drain.
+        const own = Object.entries(run.plan.baseline).filter(([node]) => run.options?.nodes?.includes(node));
+        return { ...facts, baseline: { ...facts.baseline, ...Object.fromEntries(own) } };
+      }
       return run.plan.phases.some((phase) => phase.part === "stop") ? { ...facts, baseline: run.plan.baseline } : facts;
     case "command-issued":
       if (run.phases[event.phase]?.plan.part === "stop") return { ...facts, takenDown: true };
@@ -60,7 +67,7 @@ export function learnFromRun(known: Facts, run: Run, event: RunEvent): Facts {
       return { ...facts, baseline: { ...facts.baseline, [event.node]: kept } };
     }
     case "run-ended":
-      if (event.how !== "done") return facts;
+      if (event.how !== "done" || isRollHalf(run.plan.verb)) return facts;
       return run.phases.at(-1)?.plan.part === "stop" ? confirm(facts, run) : { ...facts, takenDown: false };
     default:
       return facts;

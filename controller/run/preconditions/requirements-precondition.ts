@@ -35,6 +35,8 @@ export function observedRequirement(run: Run, input: DecisionInput, name: string
     definition: input.definition,
     self,
     without: plan.without,
+    // A gate waits for what is seen; only the permission to act counts drained nodes as down.
+    down: self === null ? [] : (plan.drained ?? []).filter((node) => node !== self),
     waived: skippedIn(run),
     boundNodes,
     evaluate: evaluateCondition,

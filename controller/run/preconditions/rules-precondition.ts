@@ -2,8 +2,10 @@
  * Evaluates the definition's rules marked `recheck` before each command, with the same code as in the plan and with
  * observations requested after the last result in the journal.
  */
+
 import type { RuleDefinition } from "../../../shared/definition/schema.ts";
 import { type BrokenRule, evaluateRule } from "../../plan/checks/evaluate-rule.ts";
+import { appliesTo } from "../../plan/drain/roll-halves.ts";
 import { scaledDeadline } from "../decide/deadlines.ts";
 import type { Decision, DecisionInput, Effect } from "../decide/decision.ts";
 import { pause } from "../decide/pause-run.ts";
@@ -60,10 +62,10 @@ export function checkRules(run: Run, input: DecisionInput, phase: RunPhase): Dec
 }
 
 /** In a restart, a rule about stops does not apply to the start. */
-function appliesNow({ plan }: Run, phase: RunPhase, { verbs }: RuleDefinition): boolean {
+function appliesNow({ plan }: Run, phase: RunPhase, rule: RuleDefinition): boolean {
   const parts = new Set(plan.phases.map(({ part }) => part));
-  const about = verbs.filter((verb) => parts.has(verb as typeof phase.plan.part));
-  return verbs.includes(plan.verb) && (parts.size === 1 || about.length === 0 || about.includes(phase.plan.part));
+  const about = rule.verbs.filter((verb) => parts.has(verb as typeof phase.plan.part));
+  return appliesTo(rule, plan.verb) && (parts.size === 1 || about.length === 0 || about.includes(phase.plan.part));
 }
 
 function refuse(input: DecisionInput, rule: string, { node, refusal }: BrokenRule): Decision {

@@ -180,6 +180,7 @@ export class FakeOffice implements OrchestratorApi {
   listUnusable = () => [];
   products = (): readonly Definition[] => [atscale];
   facts = (_cluster: string): Facts => this.remembered;
+  drainedHosts: OrchestratorApi["drainedHosts"] = () => this.remembered.drained ?? new Map();
 
   orders: OrderApi = noOrders;
   approvals: ApprovalApi = noApprovals;

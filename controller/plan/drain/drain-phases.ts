@@ -1,0 +1,119 @@
+/** Builds the phases of a drain or a return. Either may be repeated, and finds its nodes in any state. Pure. */
+import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
+import { phaseKind } from "../../../shared/definition/procedures.ts";
+import { phaseSchema } from "../../../shared/definition/schema/phase-schema.ts";
+import type { Definition, PhaseDefinition, RollDefinition } from "../../../shared/definition/schema.ts";
+import {
+  type ClusterSnapshot,
+  evaluateState,
+  isSeenFalse,
+  nodeStateNow,
+  goalOf as standingGoal,
+} from "../node-states.ts";
+import { buildPhase, goalOf } from "../phases/build-phase.ts";
+import { buildNodePhases, listRolledNodes } from "../phases/rolling-phases.ts";
+import { type BoundNodes, select } from "../phases/select.ts";
+import type { PlannedPhase, PlanRequest } from "../plan-types.ts";
+import { ROLL_CALL_ACTION } from "../roll-call.ts";
+import { startsLeaderFirst, staysStopped } from "./drained-nodes.ts";
+import { checksWholeCluster, stopsNode } from "./roll-halves.ts";
+
+/** The action of the phase that a drain or return adds to those of the roll. */
+export const STATE_CHECK = "check-host-nodes";
+
+export function buildDrainPhases(
+  snapshot: ClusterSnapshot,
+  request: PlanRequest,
+  each: RollDefinition,
+  phases: readonly PhaseDefinition[],
+  boundNodes: BoundNodes,
+): PlannedPhase[] {
+  const { cluster, definition, facts, options, verb } = request;
+  const nodes = listRolledNodes(snapshot, request, each, boundNodes);
+  const check = (phase: PhaseDefinition, on: readonly ClusterNode[]) => {
+    const names = on.map(({ name }) => name);
+    return buildPhase(snapshot, phase, "roll", names, [], goalOf(definition, phase));
+  };
+  // Other hosts get no command, and requirements count a silent one as down.
+  const rollCall = phases.filter((phase) => phase.do === ROLL_CALL_ACTION).map((phase) => check(phase, nodes));
+  if (staysStopped(request, snapshot)) return [...rollCall, check(finalCheck(definition, "stop"), nodes)];
+  const stepsOf = (node: ClusterNode) => {
+    const own = phases.filter((one) => !checksWholeCluster(one) && select(cluster, one.on, boundNodes).includes(node));
+    const left = (verb === "drain" ? selectDrainSteps : selectReturnSteps)(snapshot, request, own, node);
+    return buildNodePhases(snapshot, request, left, node, boundNodes);
+  };
+  if (verb === "drain") {
+    const present = cluster.nodes.filter(
+      ({ name, host }) => !options.without.includes(name) && !facts.drained?.has(host),
+    );
+    const whole = phases.filter((phase) => checksWholeCluster(phase) && phase.do !== ROLL_CALL_ACTION);
+    return [...rollCall, ...whole.map((phase) => check(phase, present)), ...nodes.flatMap(stepsOf)];
+  }
+  const steps = nodes.toReversed().map(stepsOf);
+  // A node's last checks may ask for a whole cluster, so they wait until the host's other nodes have started.
+  const end = (own: readonly PlannedPhase[]) => own.findLastIndex(({ kind }) => kind === "act") + 1;
+  return [
+    ...rollCall,
+    ...steps.flatMap((own) => own.slice(0, end(own))),
+    ...steps.flatMap((own) => own.slice(end(own))),
+    check(finalCheck(definition, "start"), nodes),
+  ];
+}
+
+/** What prepares a stop needs a node that serves. It is not repeated on one that is stopped, or half started after a finished drain. */
+function selectDrainSteps(
+  snapshot: ClusterSnapshot,
+  { cluster, definition, facts }: PlanRequest,
+  phases: readonly PhaseDefinition[],
+  node: ClusterNode,
+): readonly PhaseDefinition[] {
+  const stops = phases.filter((phase) => stopsNode(definition, phase));
+  const { isNow } = nodeStateNow(snapshot, node);
+  if (stops.length === 0 || isNow === "stopped") return stops;
+  if (isNow === "up" || !facts.drained?.get(node.host)?.clusters[cluster.name]?.down) return phases;
+  return phases.filter((phase) => stops.includes(phase) || showsUndone(snapshot, phase, node));
+}
+
+const showsUndone = (snapshot: ClusterSnapshot, phase: PhaseDefinition, node: ClusterNode): boolean =>
+  phaseKind(phase.do) === "act" && isSeenFalse(evaluateState(snapshot, node, goalOf(snapshot.definition, phase)));
+
+function selectReturnSteps(
+  snapshot: ClusterSnapshot,
+  { cluster, definition, facts, probing }: PlanRequest,
+  phases: readonly PhaseDefinition[],
+  node: ClusterNode,
+): readonly PhaseDefinition[] {
+  const isNow = probing === "none" ? "stopped" : nodeStateNow(snapshot, node).isNow;
+  const start = phases.findIndex((phase) => startsNode(definition, phase));
+  const isBack = isNow === "up" && !facts.drained?.get(node.host)?.clusters[cluster.name];
+  return phases.flatMap((phase, index) => {
+    // What a roll does between stop and start must not hit a node that has started by itself.
+    if (index < start && isNow !== "stopped" && phase.owing === undefined) return [];
+    // An action without a goal would run again at every repetition.
+    if (isBack && phaseKind(phase.do) === "act" && goalOf(definition, phase) === null) return [];
+    if (cluster.nodes.length === 1) return { ...phase, meanwhile: [] };
+    // Hours may have passed since the stop: the leader that it is to follow is seen before the command, not only after.
+    const follows = index === start && startsLeaderFirst(definition);
+    return follows ? { ...phase, requires: [...phase.requires, ...phase.meanwhile] } : phase;
+  });
+}
+
+function startsNode(definition: Definition, phase: PhaseDefinition): boolean {
+  const { start } = definition.procedures;
+  const ofStart = start !== undefined && "phases" in start && start.phases.some((one) => one.do === phase.do);
+  return phaseKind(phase.do) === "act" && (ofStart || goalOf(definition, phase) === standingGoal(definition, "start"));
+}
+
+/** A step takes a single observation as "already there". A check also needs the state to be steady. */
+function finalCheck(definition: Definition, part: "stop" | "start"): PhaseDefinition {
+  const about =
+    part === "stop"
+      ? { phase: "Stopped", within: "1m", why: "it needs no command" }
+      : { phase: "Caught up", within: "15m", why: "the host counts as down until its nodes are steadily up" };
+  return phaseSchema.parse({
+    ...about,
+    on: "all",
+    do: STATE_CHECK,
+    until: standingGoal(definition, part) ?? undefined,
+  });
+}

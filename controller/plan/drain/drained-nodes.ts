@@ -1,0 +1,112 @@
+/** What drained hosts mean for a plan: which nodes count as down, what is refused, and what a person should know. Pure. */
+import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
+import type { Definition } from "../../../shared/definition/schema.ts";
+import { type ClusterSnapshot, nodeStateNow } from "../node-states.ts";
+import { bindingOf } from "../phases/select.ts";
+import type { DrainedHost, PlannedNode, PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
+import { typedHostCommand } from "../typed-flags.ts";
+import { isRollHalf } from "./roll-halves.ts";
+
+/** The job of `muster patch`. While its order is open that keeps others away; afterwards anybody may take over. */
+export const PATCH_JOB = "patch";
+
+const listNamed = ({ cluster, options }: PlanRequest): ClusterNode[] =>
+  cluster.nodes.filter(({ name }) => options.nodes?.includes(name));
+
+/** The nodes that count as down whatever is observed. Stops, starts and returns go by observations alone. */
+export function listDrainedNodes({ cluster, facts, verb, options }: PlanRequest): string[] {
+  if (!facts.drained || ["stop", "start", "restart", "return"].includes(verb)) return [];
+  const own = verb === "drain" ? (options.nodes ?? []) : [];
+  return cluster.nodes.flatMap(({ name, host }) => (facts.drained?.has(host) && !own.includes(name) ? name : []));
+}
+
+/** Whether a drain finds its nodes stopped, or a return belongs to a cluster that is meant to be stopped. */
+export function staysStopped(request: PlanRequest, snapshot: ClusterSnapshot): boolean {
+  const { verb, cluster, facts } = request;
+  if (!isRollHalf(verb)) return false;
+  const isStopped = (node: ClusterNode) => nodeStateNow(snapshot, node).isNow === "stopped";
+  const named = listNamed(request);
+  if (verb === "drain") return named.every(isStopped);
+  const wasRunning = named.some(({ host }) => facts.drained?.get(host)?.clusters[cluster.name]?.stopped === false);
+  const isAway = (node: ClusterNode) => !named.includes(node) && facts.drained?.has(node.host) === true;
+  return !wasRunning && cluster.nodes.every((node) => isStopped(node) || isAway(node));
+}
+
+/** Whether the first node to start decides which data survives. */
+export const startsLeaderFirst = ({ procedures: { start } }: Definition): boolean =>
+  start !== undefined && "phases" in start && start.phases.some(({ on }) => bindingOf(on) !== null);
+
+export function drainRefusals(
+  request: PlanRequest,
+  nodes: readonly PlannedNode[],
+  phases: readonly PlannedPhase[],
+): Refusal[] {
+  const acted = new Set(phases.flatMap(({ kind, part, nodes }) => (kind === "act" && part !== "stop" ? nodes : [])));
+  if (!isRollHalf(request.verb)) return request.verb === "quiesce" ? [] : refuseStarts(request, acted);
+  const starts = request.verb === "return" && request.probing !== "none" && acted.size > 0;
+  return [...refuseOtherJobs(request), ...(starts ? refuseLoneStart(request, nodes) : [])];
+}
+
+export function warnOfDrains(request: PlanRequest, snapshot: ClusterSnapshot): string[] {
+  const { cluster, verb } = request;
+  const returning = verb === "return" ? listDrains(request, listNamed(request)) : [];
+  const warnings = listDrains(request, cluster.nodes)
+    .filter((drain) => !returning.includes(drain))
+    .map((drain) => `${describeDrain(drain)}. It counts as down until: ${returnCommand(drain)}`);
+  if (verb !== "return" || !staysStopped(request, snapshot)) return warnings;
+  return [...warnings, `${cluster.name} is stopped and stays so. To start it: muster start ${cluster.name}`];
+}
+
+export const describeDrain = ({ host, who, job, reason }: DrainedHost): string =>
+  `${host} was drained by ${who}${job && ` for the job ${job}`}${reason && ` (${reason})`}`;
+
+export const returnCommand = ({ host, job }: Pick<DrainedHost, "host" | "job">): string =>
+  typedHostCommand("return", [host], { overrides: [], without: [], leader: null, job: job === PATCH_JOB ? "" : job });
+
+const listDrains = ({ facts }: PlanRequest, nodes: readonly ClusterNode[]): DrainedHost[] => [
+  ...new Set(nodes.flatMap(({ host }) => facts.drained?.get(host) ?? [])),
+];
+
+/** Leaving the node out silently could start an older copy first, so a person chooses. */
+function refuseStarts({ cluster, facts }: PlanRequest, acted: ReadonlySet<string>): Refusal[] {
+  return cluster.nodes.flatMap(({ name, host }) => {
+    const drain = acted.has(name) && facts.drained?.get(host);
+    if (!drain) return [];
+    return {
+      rule: "host-drained",
+      message: `${name} would be started, but ${describeDrain(drain)}`,
+      passesWhen: `the host is back (${returnCommand(drain)}), or the node is left out: --without ${name}`,
+      override: `host-drained:${name}`,
+      risk: "starts it on a host that may be patched or rebooted at any moment",
+    };
+  });
+}
+
+/** Otherwise the first job to finish would return a host that the second is about to reboot. */
+function refuseOtherJobs(request: PlanRequest): Refusal[] {
+  return listDrains(request, listNamed(request))
+    .filter(({ job }) => job !== PATCH_JOB && job !== (request.options.job ?? ""))
+    .map((drain) => ({
+      rule: "drained-by-other",
+      message: describeDrain(drain),
+      passesWhen: `that work has ended with: ${returnCommand(drain)}`,
+      override: "drained-by-other",
+      risk: "takes the host from a job that may still patch or reboot it",
+    }));
+}
+
+/** A drained node has an old copy. It may join a cluster, but only a start may choose who goes first. */
+function refuseLoneStart({ cluster, definition, options }: PlanRequest, nodes: readonly PlannedNode[]): Refusal[] {
+  const others = nodes.filter(({ node }) => !options.nodes?.includes(node));
+  const joinable = startsLeaderFirst(definition) ? ["up"] : ["up", "partial", "moving", "unknown"];
+  if (nodes.length === 1 || nodes.some(({ isNow }) => isNow === "up")) return [];
+  if (others.some(({ isNow }) => joinable.includes(isNow))) return [];
+  return [
+    {
+      rule: "cluster-down",
+      message: `no node of ${cluster.name} is seen up, and a node that starts alone may lack the last writes`,
+      passesWhen: `the cluster was started in its own order: muster start ${cluster.name} --override host-drained`,
+      override: null,
+    },
+  ];
+}

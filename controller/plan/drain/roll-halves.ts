@@ -1,0 +1,59 @@
+/** Derives the procedures `drain` and `return` from a definition's roll, by cutting it where the node is stopped. Pure. */
+import { phaseKind } from "../../../shared/definition/procedures.ts";
+import type { Definition, PhaseDefinition, SelectorDefinition } from "../../../shared/definition/schema.ts";
+import { goalOf } from "../node-states.ts";
+import { ROLL_CALL_ACTION } from "../roll-call.ts";
+
+type ProcedureDefinition = Definition["procedures"][string];
+export type RollHalf = "drain" | "return";
+
+export const isRollHalf = (verb: string): verb is RollHalf => verb === "drain" || verb === "return";
+
+export const procedureOf = (definition: Definition, verb: string): ProcedureDefinition | undefined =>
+  isRollHalf(verb) ? cutRoll(definition, verb) : definition.procedures[verb];
+
+export const canDrain = (definition: Definition): boolean => "phases" in cutRoll(definition, "drain");
+
+/** Whether a rule or note applies. A return has those of a start, and those that a roll checks again before it starts a node. */
+export function appliesTo(
+  { verbs, recheck = false }: { readonly verbs: readonly string[]; readonly recheck?: boolean },
+  verb: string,
+): boolean {
+  if (verbs.includes(verb)) return true;
+  if (verb === "drain") return verbs.includes("roll");
+  return verb === "return" && (verbs.includes("start") || (recheck && verbs.includes("roll")));
+}
+
+export function stopsNode(definition: Definition, phase: PhaseDefinition): boolean {
+  const goals = [phase.until, definition.actions[phase.do]?.goal];
+  return phaseKind(phase.do) === "act" && goals.includes(goalOf(definition, "stop") ?? "");
+}
+
+/** In a roll such a check runs once, before the first node. */
+export const checksWholeCluster = (phase: PhaseDefinition): boolean =>
+  phaseKind(phase.do) === "check" && phase.on === "all" && phase.enough.length === 0;
+
+function cutRoll(definition: Definition, half: RollHalf): ProcedureDefinition {
+  const { roll } = definition.procedures;
+  if (roll && "refused" in roll) return roll;
+  if (!roll || !("phases" in roll) || !roll.each) return { refused: `${definition.title} has no roll` };
+  const phases = roll.phases.filter((phase) => definition.actions[phase.do]?.ends !== "reboot");
+  const stops = phases.filter((phase) => stopsNode(definition, phase));
+  const down = phases.filter((phase, index) => {
+    // A roll may have a stop and a start for each role.
+    const ahead = stops.filter((stop) => phases.indexOf(stop) >= index);
+    return checksWholeCluster(phase) || ahead.length === stops.length || ahead.some(({ on }) => overlap(on, phase.on));
+  });
+  const up = phases.filter((phase) => phase.do === ROLL_CALL_ACTION || !down.includes(phase));
+  if (!up.some((phase) => phaseKind(phase.do) === "act"))
+    return { refused: `the roll of ${definition.title} needs one phase that stops a node and another that starts it` };
+  const each = { ...roll.each, named: true };
+  if (half === "drain") return { ...roll, each, phases: down };
+  return { ...roll, each: { ...each, on: "all", last: undefined }, warns: [], phases: up };
+}
+
+function overlap(a: SelectorDefinition, b: SelectorDefinition): boolean {
+  if (a === "all" || b === "all") return true;
+  if ((a.is !== undefined && a.is === b.isNot) || (b.is !== undefined && b.is === a.isNot)) return false;
+  return !a.roles || !b.roles || a.roles.some((role) => b.roles?.includes(role));
+}

@@ -1,0 +1,83 @@
+/**
+ * The drained hosts, folded from the runs that drain and return them. A host is drained from the first event of a drain, so admission and
+ * record are one write. Only a return that has seen its nodes ends that. Pure.
+ */
+import type { Cluster } from "../../shared/cluster/cluster.ts";
+import { isRollHalf } from "../plan/drain/roll-halves.ts";
+import type { DrainedHost, DrainRecord } from "../plan/plan-types.ts";
+import { hostsOfHalf } from "../run/advice.ts";
+import type { Run } from "../run/model/run.ts";
+import type { RunEvent } from "../run/model/run-events.ts";
+import { skippedIn } from "../run/model/skipped-nodes.ts";
+import type { StoredState } from "./projection.ts";
+
+/** `run`: its state after the event. */
+export function learnDrains(drained: Map<string, DrainRecord>, run: Run, event: RunEvent): void {
+  if (event.type !== "run-created" && (event.type !== "run-ended" || event.how !== "done")) return;
+  const hosts = isRollHalf(run.plan.verb) ? hostsOfHalf(run) : [...drained.keys()];
+  for (const host of hosts) {
+    const known = drained.get(host);
+    const next = event.type === "run-created" ? recordBegin(known, run) : known && recordEnd(known, run);
+    if (next && Object.keys(next.clusters).length > 0) drained.set(host, next);
+    else drained.delete(host);
+  }
+}
+
+function recordBegin(known: DrainRecord | undefined, run: Run): DrainRecord | undefined {
+  const { id, cluster, plan, who, reason, options, order, startedAtMs } = run;
+  const before = known?.clusters[cluster.name];
+  if (!isRollHalf(plan.verb) || (plan.verb === "return" && !before)) return known;
+  const job = options?.job ?? "";
+  const isSame = known && (plan.verb === "return" || (known.verb === "drain" && known.job === job));
+  const stopped = before?.stopped ?? plan.nodes.every(({ isNow }) => isNow === "stopped" || isNow === "unknown");
+  return {
+    ...(isSame ? known : { who, reason, job, atMs: startedAtMs }),
+    verb: plan.verb,
+    by: order?.id ?? id,
+    clusters: { ...known?.clusters, [cluster.name]: { run: id, down: false, stopped } },
+  };
+}
+
+function recordEnd(known: DrainRecord, run: Run): DrainRecord {
+  const { name } = run.cluster;
+  const { [name]: own, ...others } = known.clusters;
+  if (!own) return known;
+  const change = (to: Partial<typeof own>) => ({ ...known, clusters: { ...others, [name]: { ...own, ...to } } });
+  if (!isRollHalf(run.plan.verb)) return change({ stopped: run.plan.verb === "stop" });
+  // After a loss, the end of a run may be stored behind the next run.
+  if (own.run !== run.id || skippedIn(run).length > 0) return known;
+  return run.plan.verb === "drain" ? change({ down: true }) : { ...known, clusters: others };
+}
+
+/** A drain counts while a cluster that it took down still declares the host. Then it counts for every cluster there, also a newer one. */
+export function listDrainedHosts(
+  state: Pick<StoredState, "drained" | "files" | "runs" | "orders">,
+  known: ReadonlyMap<string, { readonly cluster: Cluster }>,
+  ofCluster?: string,
+): ReadonlyMap<string, DrainedHost> {
+  const hosts = new Map<string, DrainedHost>();
+  const only = known.get(ofCluster ?? "")?.cluster;
+  for (const [host, record] of state.drained) {
+    if (only && !hostsOf(only).has(host)) continue;
+    const there = [...state.files.keys()].filter((name) => {
+      const cluster = known.get(name)?.cluster;
+      return cluster ? hostsOf(cluster).has(host) : Object.hasOwn(record.clusters, name);
+    });
+    const marks = there.flatMap((name) => record.clusters[name] ?? []);
+    if (marks.length === 0) continue;
+    const isOpen =
+      marks.some(({ run }) => state.runs.has(run)) || (state.orders.get(record.by)?.life.is ?? "ended") !== "ended";
+    const isDown = marks.length === there.length && marks.every(({ down }) => down);
+    const moving = record.verb === "drain" ? "draining" : "returning";
+    hosts.set(host, { ...record, host, state: isDown ? "drained" : isOpen ? moving : "incomplete" });
+  }
+  return hosts;
+}
+
+const declaredHosts = new WeakMap<Cluster, ReadonlySet<string>>();
+
+function hostsOf(cluster: Cluster): ReadonlySet<string> {
+  const hosts = declaredHosts.get(cluster) ?? new Set(cluster.nodes.map(({ host }) => host));
+  declaredHosts.set(cluster, hosts);
+  return hosts;
+}
