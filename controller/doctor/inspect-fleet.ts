@@ -1,4 +1,5 @@
 /** Collects facts about hosts and nodes, with calls that every released agent knows. Never requests an intrusive probe. */
+
 import type { Cluster, ClusterNode } from "../../shared/cluster/cluster.ts";
 import { isEnabled, isEnabledHere } from "../../shared/definition/feature-flags.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
@@ -13,6 +14,7 @@ import { evaluateOnNode, ROLL_CALL_PROBE } from "../observations/node-evaluation
 import { noObservations } from "../observations/observation-reader.ts";
 import type { Orchestrator } from "../orchestrator/orchestrator.ts";
 import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
+import { isRollHalf } from "../plan/drain/roll-halves.ts";
 import { nodeStateNow } from "../plan/node-states.ts";
 import { probesOf } from "../plan/required-probes.ts";
 import { rollCallAbout, rollCallCondition } from "../plan/roll-call.ts";
@@ -120,7 +122,7 @@ async function inspectCluster(
         .verdict,
     };
   });
-  const [last] = orchestrator.runs(name);
+  const last = orchestrator.runs(name).find(({ verb }) => !isRollHalf(verb));
   const wasStopped = last?.verb === "stop" && last.life.is === "ended" && last.life.how === "done";
   return { name, product, digest: definition.digest, run: open ? "open" : wasStopped ? "stopped" : "other", nodes };
 }

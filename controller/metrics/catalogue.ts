@@ -52,6 +52,11 @@ export const METRICS = {
     labels: ["cluster", "verb"],
     help: "How long the last run took that was done, pauses included.",
   },
+  muster_host_drained_since_timestamp_seconds: {
+    type: "gauge",
+    labels: ["host", "state"],
+    help: "Since when a host counts as drained, as seconds since 1970: draining, drained, returning or incomplete.",
+  },
   muster_debts: {
     type: "gauge",
     labels: ["cluster"],

@@ -31,6 +31,9 @@ export function metricsText(orchestrator: OrchestratorApi, validUntil: ValidUnti
     muster_agents: agents(orchestrator, hosts),
     ...clusterSamples(statusView(orchestrator, "", wallMs)),
     ...runSamples(orchestrator),
+    muster_host_drained_since_timestamp_seconds: [...orchestrator.drainedHosts().values()].map(
+      ({ host, state, atMs }) => ({ labels: { host, state }, value: atMs / 1000 }),
+    ),
     muster_journal_append_seconds: appendTimes(orchestrator),
     muster_certificate_expiry_timestamp_seconds: [...validUntil]
       .filter(([name]) => name === orchestrator.name || hosts.has(name))

@@ -1,6 +1,8 @@
 /** Open runs, and what is remembered of those that have ended, as metrics. Pure. */
+
 import { PROCEDURES } from "../../shared/definition/procedures.ts";
 import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
+import { canDrain } from "../plan/drain/roll-halves.ts";
 import type { RunOutline } from "../run/earlier/run-outline.ts";
 import type { KnownCluster } from "../store/cluster-registry.ts";
 import type { RunResult } from "../store/run-results.ts";
@@ -43,7 +45,8 @@ function waiting(
 function results(orchestrator: OrchestratorApi, { cluster: { name }, definition }: KnownCluster) {
   const counts = orchestrator.results(name);
   const verbs = PROCEDURES.filter((verb) => definition.procedures[verb] !== undefined || counts[verb] !== undefined);
-  return verbs.flatMap((verb) =>
+  const halves = canDrain(definition) || counts.drain !== undefined ? ["drain", "return"] : [];
+  return [...verbs, ...halves].flatMap((verb) =>
     (Object.keys(RESULTS) as RunResult[]).map(
       (result): Sample<"muster_runs_total"> => ({
         labels: { cluster: name, verb, result },

@@ -18,6 +18,7 @@ const SEVERITIES: Readonly<Record<AttentionReason, Severity | null>> = {
   "dead-host-answers": "critical",
   "node-differs": "warning",
   "agent-silent": "warning",
+  "host-drained": "warning",
   "host-removed": "warning",
   "agent-hindered": "warning",
   "nats-unreachable": "warning",

@@ -2,14 +2,15 @@
  * The drained hosts, folded from the runs that drain and return them. A host is drained from the first event of a drain, so admission and
  * record are one write. Only a return that has seen its nodes ends that. Pure.
  */
+
 import type { Cluster } from "../../shared/cluster/cluster.ts";
+import type { Order } from "../orders/order.ts";
 import { isRollHalf } from "../plan/drain/roll-halves.ts";
 import type { DrainedHost, DrainRecord } from "../plan/plan-types.ts";
 import { hostsOfHalf } from "../run/advice.ts";
 import type { Run } from "../run/model/run.ts";
 import type { RunEvent } from "../run/model/run-events.ts";
 import { skippedIn } from "../run/model/skipped-nodes.ts";
-import type { StoredState } from "./projection.ts";
 
 /** `run`: its state after the event. */
 export function learnDrains(drained: Map<string, DrainRecord>, run: Run, event: RunEvent): void {
@@ -51,7 +52,12 @@ function recordEnd(known: DrainRecord, run: Run): DrainRecord {
 
 /** A drain counts while a cluster that it took down still declares the host. Then it counts for every cluster there, also a newer one. */
 export function listDrainedHosts(
-  state: Pick<StoredState, "drained" | "files" | "runs" | "orders">,
+  state: {
+    readonly drained: ReadonlyMap<string, DrainRecord>;
+    readonly files: ReadonlyMap<string, unknown>;
+    readonly runs: ReadonlyMap<string, Run>;
+    readonly orders: ReadonlyMap<string, Order>;
+  },
   known: ReadonlyMap<string, { readonly cluster: Cluster }>,
   ofCluster?: string,
 ): ReadonlyMap<string, DrainedHost> {

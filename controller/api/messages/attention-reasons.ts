@@ -7,6 +7,7 @@ const ATTENTION_REASONS = [
   "nats-unreachable",
   "agent-silent",
   "host-removed",
+  "host-drained",
   "agent-hindered",
   "node-differs",
   "cluster-stopped",

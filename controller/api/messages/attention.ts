@@ -1,4 +1,5 @@
 /** Lists what needs a person: one sentence each, with the exact next command. */
+import { findNode } from "../../../shared/cluster/cluster.ts";
 import { inOneUnit } from "../../../shared/duration-text.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import { INVALID_DIGEST } from "../../../shared/products/held-definitions.ts";
@@ -9,10 +10,14 @@ import { holdsDefinition } from "../../observations/upgrades/held-by-host.ts";
 import { versionGaps } from "../../observations/upgrades/version-gap.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import { notNewest } from "../../orchestrator/planning/not-newest.ts";
+import { describeDrain, returnCommand } from "../../plan/drain/drained-nodes.ts";
+import { isRollHalf } from "../../plan/drain/roll-halves.ts";
+import type { DrainedHost } from "../../plan/plan-types.ts";
 import { waitingFor } from "./approval-message.ts";
 import type { AttentionReason } from "./attention-reasons.ts";
 import { bindingNow, unknownMembersNow } from "./binding-now.ts";
 import type { CurrentCluster } from "./cluster-state.ts";
+import { isExpectedDown } from "./drained-hosts-message.ts";
 import { meanwhile, ongoingWorkNow } from "./ongoing-work-message.ts";
 
 /** More names than this do not help; the command lists all. */
@@ -28,6 +33,10 @@ export function attention(
   const hosts = new Map(hostsOf(orchestrator, now));
   const removed = [...hosts.keys()].filter(orchestrator.isRemoved);
   for (const host of removed) hosts.delete(host);
+  const drains = [...(orchestrator.facts(now.known.cluster.name).drained?.values() ?? [])];
+  const away = new Set(drains.map(({ host }) => host));
+  for (const drain of drains)
+    if (isExpectedDown(drain, wallMs) && hosts.get(drain.host)?.is !== "present") hosts.delete(drain.host);
   const unreached = [...hosts.keys()].filter((host) => unreachable.has(host)).sort();
   const found = [
     ...paused(orchestrator, now, wallMs),
@@ -38,9 +47,10 @@ export function attention(
     ...reportRemoved(removed),
     // Agents report through NATS: without it, their silence says nothing.
     ...(orchestrator.natsAwaySince() === null ? [...silentAgents(hosts, unreached), ...degradedAgents(hosts)] : []),
-    ...nodes(now, hosts),
+    ...drains.flatMap((drain) => reportDrain(drain, wallMs)),
+    ...nodes(now, hosts, away),
     ...fallen(orchestrator, now),
-    ...owed(orchestrator, now),
+    ...owed(orchestrator, now, away),
     ...disagreement(now),
     ...undeclared(now),
     ...otherDigests(now, hosts),
@@ -112,6 +122,14 @@ function unapproved(orchestrator: OrchestratorApi, { known }: CurrentCluster, wa
   });
 }
 
+function reportDrain(drain: DrainedHost, wallMs: number): Found[] {
+  if (isExpectedDown(drain, wallMs)) return [];
+  const how =
+    drain.state === "incomplete" ? `its ${drain.verb} is incomplete, so nodes may run there` : "it has not returned";
+  const message = `${describeDrain(drain)} ${inOneUnit(wallMs - drain.atMs)} ago; ${how}`;
+  return [{ reason: "host-drained", message, command: returnCommand(drain) }];
+}
+
 function reportRemoved(hosts: readonly string[]): Found[] {
   if (hosts.length === 0) return [];
   const message = `removed from the fleet, but still in the cluster file: ${list(hosts)}`;
@@ -154,10 +172,11 @@ function degradedAgents(hosts: Hosts): Found[] {
   );
 }
 
-/** Nodes that differ from the others outside a run. Silent agents are reported separately. */
-function nodes({ open, known, nodes: all, state }: CurrentCluster, hosts: Hosts): Found[] {
+/** Nodes that differ from the others outside a run. Silent agents and drained hosts are reported separately. */
+function nodes({ open, known, nodes: all, state }: CurrentCluster, hosts: Hosts, away: ReadonlySet<string>): Found[] {
   if (open || state === "up" || state === "stopped") return [];
   const odd = all.filter((node) => {
+    if (away.has(node.host)) return false;
     if (node.isNow === "unknown") return hosts.get(node.host)?.is === "present";
     return node.isNow === "partial" || node.isNow === "moving" || (node.isNow === "stopped" && state === "partial");
   });
@@ -171,7 +190,8 @@ function nodes({ open, known, nodes: all, state }: CurrentCluster, hosts: Hosts)
 /** A cluster that is down although the last run there did not stop it. */
 function fallen(orchestrator: OrchestratorApi, { open, known, state }: CurrentCluster): Found[] {
   const { name } = known.cluster;
-  if (open || state !== "stopped" || orchestrator.runs(name)[0]?.verb === "stop") return [];
+  if (open || state !== "stopped") return [];
+  if (orchestrator.runs(name).find(({ verb }) => !isRollHalf(verb))?.verb === "stop") return [];
   return [
     {
       reason: "cluster-stopped",
@@ -181,9 +201,15 @@ function fallen(orchestrator: OrchestratorApi, { open, known, state }: CurrentCl
   ];
 }
 
-/** Debts that no open run will pay. On a stopped cluster they wait for the start, as intended. */
-function owed(orchestrator: OrchestratorApi, { open, known, state }: CurrentCluster): Found[] {
-  const debts = orchestrator.facts(known.cluster.name).debts;
+/** Debts that no open run will pay. On a stopped cluster they wait for the start, on a drained host for its return. */
+function owed(
+  orchestrator: OrchestratorApi,
+  { open, known, state }: CurrentCluster,
+  away: ReadonlySet<string>,
+): Found[] {
+  const debts = orchestrator
+    .facts(known.cluster.name)
+    .debts.filter(({ node }) => !away.has(findNode(known.cluster, node)?.host ?? ""));
   if (open || state === "stopped" || debts.length === 0) return [];
   const texts = debts.map(({ node, what, run }) => `${node}: ${what} (run ${run})`);
   return [

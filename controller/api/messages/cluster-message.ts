@@ -9,7 +9,7 @@ import type { NodeStatusInput } from "../../../shared/wire/generated/muster/cont
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import { evaluateRequirement } from "../../plan/checks/requirement.ts";
 import { type ClusterSnapshot, evaluateState } from "../../plan/node-states.ts";
-import type { PlannedNode } from "../../plan/plan-types.ts";
+import type { Facts, PlannedNode } from "../../plan/plan-types.ts";
 import { outlineOf } from "../../run/earlier/run-outline.ts";
 import { leftMs } from "../../run/earlier/typical-duration.ts";
 import type { Run } from "../../run/model/run.ts";
@@ -27,7 +27,8 @@ export function clusterView(
   wallMs: number,
 ): ClusterStatusInput {
   const { cluster } = now.known;
-  const bindings = statusBindings(now.snapshot, orchestrator.facts(cluster.name).bindings, wallMs);
+  const facts = orchestrator.facts(cluster.name);
+  const bindings = statusBindings(now.snapshot, facts.bindings, wallMs);
   const nodes = now.nodes.map((node) => nodeView(lastSeen, cluster.name, node, bindings));
   return {
     name: cluster.name,
@@ -37,14 +38,14 @@ export function clusterView(
     declared: now.nodes.length,
     nodes,
     bindings,
-    debts: debtsOf(orchestrator.facts(cluster.name).debts),
+    debts: debtsOf(facts.debts),
     run: now.open?.run.id ?? "",
     runState: now.open ? stateOf(now.open.run) : "",
     runSentence: sanitize(now.open?.sentence ?? ""),
     seenAgeMs: oldest(nodes.map((node) => Number(node.ageMs))),
     title: now.known.definition.title,
     ...inOrder(orchestrator, cluster.name),
-    quorums: quorumsOf(now.snapshot),
+    quorums: quorumsOf(now.snapshot, facts),
     ...progressOf(orchestrator, now.open?.run ?? null, wallMs),
   };
 }
@@ -87,7 +88,7 @@ const oldest = (ages: readonly number[]) => (ages.length === 0 || ages.includes(
  * For the status: how many nodes of a group meet a requirement, and how many of them are spare.
  * For example "admins 3/3, 1 spare", "admins 1/3 of 2 needed", or "admins 2/3 ?" if a node is unknown.
  */
-function quorumsOf(snapshot: ClusterSnapshot): string[] {
+function quorumsOf(snapshot: ClusterSnapshot, { drained }: Facts): string[] {
   const { cluster, definition } = snapshot;
   const evaluateCondition = (name: string, condition: string) => {
     const node = findNode(cluster, name);
@@ -101,6 +102,7 @@ function quorumsOf(snapshot: ClusterSnapshot): string[] {
       definition,
       self: null,
       without: [],
+      down: drained ? cluster.nodes.flatMap(({ name, host }) => (drained.has(host) ? name : [])) : [],
       relaxed: false,
       boundNodes: {},
       evaluate: evaluateCondition,

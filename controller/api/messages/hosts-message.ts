@@ -2,6 +2,7 @@
  * All hosts: those that clusters declare and those whose agent reported. A silent agent says nothing about its
  * database.
  */
+
 import type { HostInfoInput } from "../../../shared/wire/generated/muster/controller/v1/HostInfo.ts";
 import { type AgentPresence, agentPresence } from "../../observations/agent-presence.ts";
 import { ignoredEpoch } from "../../observations/highest-epoch.ts";
@@ -10,16 +11,25 @@ import type { ObservationStore } from "../../observations/observation-store.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
 import { wireAge } from "./age.ts";
+import { drainedHostView } from "./drained-hosts-message.ts";
 
 export function hostsView(
-  orchestrator: Pick<OrchestratorApi, "clusters" | "observations" | "now" | "name" | "epoch" | "isRemoved">,
+  orchestrator: Pick<
+    OrchestratorApi,
+    "clusters" | "observations" | "now" | "name" | "epoch" | "isRemoved" | "drainedHosts"
+  >,
 ): HostInfoInput[] {
   const clusters = orchestrator.clusters();
   const declared = clusters.flatMap(({ cluster }) => cluster.nodes.map((node) => node.host));
   const hosts = [...new Set([...declared, ...orchestrator.observations.agents.keys()])].sort();
   const controller = { name: orchestrator.name, epoch: orchestrator.epoch() };
+  const drained = orchestrator.drainedHosts();
   return hosts.map((host) => {
-    const view = hostView(orchestrator.observations, clusters, host, orchestrator.now());
+    const drain = drained.get(host);
+    const view = {
+      ...hostView(orchestrator.observations, clusters, host, orchestrator.now()),
+      ...(drain && { drained: drainedHostView(drain) }),
+    };
     if (orchestrator.isRemoved(host)) return { ...view, state: "REMOVED", degraded: "" };
     const ignored = ignoredEpoch(orchestrator.observations, host, controller);
     return ignored === null ? view : { ...view, degraded: ignored };

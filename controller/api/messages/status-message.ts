@@ -1,10 +1,12 @@
 /** The status: one cluster or all, what needs a person, and what hinders this controller. */
+
 import type { AttentionInput } from "../../../shared/wire/generated/muster/controller/v1/Attention.ts";
 import type { StatusInput } from "../../../shared/wire/generated/muster/controller/v1/Status.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import { attention } from "./attention.ts";
 import { clusterView } from "./cluster-message.ts";
 import { currentCluster, lastSeenMs } from "./cluster-state.ts";
+import { drainedHostView } from "./drained-hosts-message.ts";
 import { natsAway } from "./nats-away.ts";
 import { unreachableHosts } from "./unreachable-hosts.ts";
 
@@ -14,12 +16,14 @@ export function statusView(orchestrator: OrchestratorApi, cluster: string, wallM
   const current = known.map((one) => currentCluster(orchestrator, one));
   const lastSeen = lastSeenMs(orchestrator.observations, orchestrator.now());
   const unreachable = new Set(unreachableHosts(orchestrator));
+  const drained = cluster === "" ? orchestrator.drainedHosts() : orchestrator.facts(cluster).drained;
   return {
     clusters: current.map((now) => clusterView(orchestrator, now, lastSeen, wallMs)),
     attention: [
       ...listUnusable(orchestrator).filter((one) => cluster === "" || one.cluster === cluster),
       ...current.flatMap((now) => attention(orchestrator, now, unreachable, wallMs)),
     ],
+    drained: [...(drained?.values() ?? [])].map(drainedHostView),
     controller: orchestrator.name,
     epoch: orchestrator.epoch(),
     degraded:

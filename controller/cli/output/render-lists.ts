@@ -1,6 +1,8 @@
 /** Lists of runs, clusters, hosts and products. */
+
 import { age, took } from "../../../shared/duration-text.ts";
 import type { ClusterInfo } from "../../../shared/wire/generated/muster/controller/v1/ClusterInfo.ts";
+import type { DrainedHost } from "../../../shared/wire/generated/muster/controller/v1/DrainedHost.ts";
 import type { HostInfo } from "../../../shared/wire/generated/muster/controller/v1/HostInfo.ts";
 import type { ProductInfo } from "../../../shared/wire/generated/muster/controller/v1/ProductInfo.ts";
 import type { RunInfo } from "../../../shared/wire/generated/muster/controller/v1/RunInfo.ts";
@@ -9,7 +11,7 @@ import { joinParts } from "./text/parts.ts";
 import { sanitizeMessage } from "./text/sanitize-message.ts";
 import { paint, type TextStyle, toneOf } from "./text/style.ts";
 import { dateAndTime } from "./text/times.ts";
-import { wrap } from "./text/wrap.ts";
+import { wrap, wrapUnder } from "./text/wrap.ts";
 
 export const NO_CLUSTERS =
   "No clusters yet. `muster discover PRODUCT > FILE` asks the agents for one, `muster apply -f FILE` adds it.";
@@ -64,7 +66,21 @@ export function renderHosts(message: readonly HostInfo[], style: TextStyle, coll
     tone: state === "PRESENT" ? (degraded === "" ? ("plain" as const) : ("warn" as const)) : ("bad" as const),
   }));
   const table = columns(["HOST", "AGENT", "HEARD", "VERSION", "ADDRESS", "NODES"], rows, style);
-  return [...table, ...(collecting ? ["", ...wrap(more, style.width)] : [])].join("\n");
+  const drained = drainedLines(sanitizeMessage(message.flatMap((host) => host.drained ?? [])), style);
+  return [...table, ...drained, ...(collecting ? ["", ...wrap(more, style.width)] : [])].join("\n");
+}
+
+export function drainedLines(hosts: readonly DrainedHost[], style: TextStyle): string[] {
+  if (hosts.length === 0) return [];
+  const lines = hosts.flatMap(({ host, state, sinceMs, who, reason, order, clusters, command }) => [
+    ...wrapUnder(
+      `  ${host}  `,
+      joinParts([state, clusters.join(", "), `since ${dateAndTime(sinceMs)}`, who, order, reason]),
+      style.width,
+    ),
+    `    ${state === "draining" || state === "returning" ? `muster watch ${order}` : command}`,
+  ]);
+  return ["", paint(style, "warn", "Drained hosts, counted as down"), ...lines];
 }
 
 export function renderProducts(message: readonly ProductInfo[], style: TextStyle): string {

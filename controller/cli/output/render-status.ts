@@ -4,7 +4,7 @@ import type { ClusterStatus } from "../../../shared/wire/generated/muster/contro
 import type { NodeStatus } from "../../../shared/wire/generated/muster/controller/v1/NodeStatus.ts";
 import type { Status } from "../../../shared/wire/generated/muster/controller/v1/Status.ts";
 import { bindingLines } from "./plan/binding-lines.ts";
-import { NO_CLUSTERS } from "./render-lists.ts";
+import { drainedLines, NO_CLUSTERS } from "./render-lists.ts";
 import { debtLines } from "./run/debts.ts";
 import { alike, nameOfGroup } from "./text/alike.ts";
 import { columns } from "./text/columns.ts";
@@ -21,6 +21,7 @@ export function renderStatus(message: Status, detailed: boolean, style: TextStyl
       : wrap(`! ${status.controller}: ${status.degraded}`, style.width).map((line) => paint(style, "bad", line))),
     ...(status.clusters.length === 0 ? [NO_CLUSTERS] : table(status.clusters, style)),
     ...(detailed ? status.clusters.flatMap((cluster) => ["", ...details(cluster, style)]) : []),
+    ...drainedLines(status.drained, style),
     ...(mayReassure || status.attention.length > 0 ? attention(status, style) : []),
     ...status.clusters.flatMap((cluster) => debtLines(cluster.debts, style, cluster.name)),
   ].join("\n");
@@ -88,9 +89,9 @@ function details(cluster: ClusterStatus, style: TextStyle): string[] {
 /** False if a run is open or the state is unknown: other rows cover those. */
 const isAtRest = ({ state, run }: ClusterStatus) => run === "" && (state === "up" || state === "stopped");
 
-function attention({ attention, clusters, degraded }: Status, style: TextStyle): string[] {
+function attention({ attention, clusters, degraded, drained }: Status, style: TextStyle): string[] {
   if (attention.length === 0) {
-    if (degraded !== "" || clusters.length === 0 || !clusters.every(isAtRest)) return [];
+    if (degraded !== "" || drained.length > 0 || clusters.length === 0 || !clusters.every(isAtRest)) return [];
     const stopped = clusters.filter(({ state }) => state === "stopped").map(({ name }) => name);
     if (stopped.length === 0) return ["Nothing to do."];
     return wrap(`Nothing to do. To start what was stopped: muster start ${stopped.join(" ")}`, style.width);

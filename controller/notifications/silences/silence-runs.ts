@@ -3,9 +3,11 @@
  * which silences there are, so the next leader goes on with them. One that nobody prolongs ends by itself.
  * It must never hold up a run: it only reads which runs move.
  */
+
 import type { Clock } from "../../../shared/clock.ts";
 import type { AlertmanagerConfig } from "../../../shared/config/notifications.ts";
 import type { Logger } from "../../../shared/log.ts";
+import { isExpectedDown } from "../../api/messages/drained-hosts-message.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import type { Run } from "../../run/model/run.ts";
 import { Alertmanager, type Silence } from "./alertmanager.ts";
@@ -19,12 +21,15 @@ const PROLONGED_BEFORE_MS = 10 * 60_000;
 const BY = "muster ";
 
 interface SilenceDependencies {
-  readonly orchestrator: Pick<OrchestratorApi, "openRuns" | "leading" | "clusterOf">;
+  readonly orchestrator: Pick<OrchestratorApi, "openRuns" | "leading" | "clusterOf" | "drainedHosts" | "clusters">;
   readonly config: AlertmanagerConfig;
   /** Real time, also in a rehearsal. */
   readonly clock: Clock;
   readonly log: Logger;
 }
+
+/** `id`: of the run; for a drained host, followed by its name. */
+type Silenced = Pick<Run, "id" | "cluster"> & { readonly comment: string };
 
 export class RunSilences {
   readonly #dependencies: SilenceDependencies;
@@ -43,7 +48,12 @@ export class RunSilences {
   async turn(): Promise<void> {
     const { orchestrator } = this.#dependencies;
     if (!orchestrator.leading().leads) return;
-    const moving = new Map(orchestrator.openRuns(null).flatMap(({ run }) => (moves(run) ? [[run.id, run]] : [])));
+    const moving = new Map(
+      [...orchestrator.openRuns(null).flatMap(({ run }) => describeMoving(run)), ...this.#listDrained()].map((one) => [
+        one.id,
+        one,
+      ]),
+    );
     for (const run of this.#endedByHand) if (!moving.has(run)) this.#endedByHand.delete(run);
     const isOver = [...(this.#known?.keys() ?? [])].some((run) => !moving.has(run));
     if (this.#known && !isOver && ![...moving.keys()].some((run) => this.#isDue(run))) return;
@@ -54,6 +64,21 @@ export class RunSilences {
       known.delete(run);
     }
     for (const run of moving.values()) if (this.#isDue(run.id)) await this.#silence(run, known);
+  }
+
+  /** Only the alerts of the host itself, so the labels must name hosts: the rest of its cluster matters more than ever. */
+  #listDrained(): Silenced[] {
+    const { orchestrator, config, clock } = this.#dependencies;
+    if (!config.labels.some((label) => label.includes("{hosts}"))) return [];
+    const expected = [...orchestrator.drainedHosts().values()].filter((drain) => isExpectedDown(drain, clock.wall()));
+    return expected.flatMap(({ host, clusters }) =>
+      orchestrator.clusters().flatMap(({ cluster }) => {
+        const run = clusters[cluster.name]?.run;
+        const nodes = run ? cluster.nodes.filter((node) => node.host === host) : [];
+        const comment = `${host} is drained by Muster, ${run}; ends when it returns`;
+        return nodes.length > 0 ? { id: `${run} ${host}`, cluster: { ...cluster, nodes }, comment } : [];
+      }),
+    );
   }
 
   #isDue(run: string): boolean {
@@ -67,7 +92,7 @@ export class RunSilences {
     const own = new Map<string, Silence>();
     for (const silence of await this.#alertmanager.list()) {
       const run = silence.by.startsWith(BY) ? silence.by.slice(BY.length) : "";
-      if (run === "" || orchestrator.clusterOf(run) === null) continue;
+      if (run === "" || orchestrator.clusterOf(run.split(" ")[0] ?? "") === null) continue;
       const other = own.get(run);
       // A run that was paused has one for each time that it moved.
       if (!other || other.endsAtMs < silence.endsAtMs) own.set(run, silence);
@@ -78,7 +103,7 @@ export class RunSilences {
     return own;
   }
 
-  async #silence({ id, cluster, plan }: Run, known: Map<string, Silence>): Promise<void> {
+  async #silence({ id, cluster, comment }: Silenced, known: Map<string, Silence>): Promise<void> {
     const { config, clock, log } = this.#dependencies;
     const listed = known.get(id);
     const before = listed?.ended ? undefined : listed;
@@ -89,7 +114,7 @@ export class RunSilences {
     const made = await this.#alertmanager.set(
       {
         ...{ by, startsAt, endsAt: new Date(endsAtMs).toISOString(), matchers: matchersOf(config.labels, cluster) },
-        comment: `${plan.verb} of ${cluster.name} by Muster, ${id}; ends when the run pauses or ends`,
+        comment,
       },
       before?.id,
     );
@@ -98,4 +123,7 @@ export class RunSilences {
   }
 }
 
-const moves = ({ life }: Run) => life.is === "running" || life.is === "aborting";
+function describeMoving({ id, cluster, plan, life }: Run): Silenced[] {
+  const comment = `${plan.verb} of ${cluster.name} by Muster, ${id}; ends when the run pauses or ends`;
+  return life.is === "running" || life.is === "aborting" ? [{ id, cluster, comment }] : [];
+}

@@ -7,6 +7,7 @@ import { evaluateOnNode, ROLL_CALL_PROBE } from "../../observations/node-evaluat
 import { STATE_CHECK } from "../drain/drain-phases.ts";
 import { drainRefusals } from "../drain/drained-nodes.ts";
 import { isRollHalf, procedureOf } from "../drain/roll-halves.ts";
+import { findStopRefusals } from "../hosts-down/stop-refusals.ts";
 import { type ClusterSnapshot, evaluateState, goalOf, isSeenFalse, moving } from "../node-states.ts";
 import type { BoundNodes } from "../phases/select.ts";
 import type { Part, PlannedNode, PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
@@ -38,7 +39,7 @@ export function refusals(
     ...ruleRefusals(request, snapshot, nodes, own, boundNodes),
   ];
   if (request.probing === "none") return always;
-  return [
+  const found = [
     // Covers all parts: a restart whose start is not possible is refused before its stop.
     ...(request.probing === "live" ? callTheRoll(request, snapshot, phases) : []),
     // A node that is starting may not answer yet. A return waits for it, and gives no command before it is seen.
@@ -51,6 +52,20 @@ export function refusals(
     ...unknownMembers(request.cluster, request.definition, request.readObservation).map(undeclaredNode),
     ...always,
   ];
+  return request.verb === "drain" ? [...found, ...refuseUnsafeStop(request, found)] : found;
+}
+
+/** What `muster ok-to-stop` finds beyond the roll's checks of each single node. */
+function refuseUnsafeStop(request: PlanRequest, found: readonly Refusal[]): Refusal[] {
+  const { cluster, options, facts } = request;
+  const hostsOf = (names: readonly string[] = []) => names.flatMap((name) => findNode(cluster, name)?.host ?? []);
+  const down = new Set([...(facts.drained?.keys() ?? []), ...hostsOf(options.without)]);
+  const { refused } = findStopRefusals(request, new Set(hostsOf(options.nodes)), down);
+  const isSaid = ({ rule }: Refusal) => found.some((one) => one.rule === rule);
+  // The plan resolves its own bindings, and takes --leader into account.
+  const isOfBinding = ({ rule }: Refusal) =>
+    Object.keys(request.definition.bindings).some((name) => rule === `no-${name}`);
+  return refused.filter((refusal) => !isSaid(refusal) && !isOfBinding(refusal));
 }
 
 /** Names on the command line that are not nodes, or not nodes that this procedure can take one by one. */

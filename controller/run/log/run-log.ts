@@ -4,9 +4,11 @@
  */
 
 import { inTwoUnits } from "../../../shared/duration-text.ts";
+import { isRollHalf } from "../../plan/drain/roll-halves.ts";
 import { planFromJournal } from "../../plan/journalled-plan.ts";
 import type { Plan } from "../../plan/plan-types.ts";
-import { typedCommand } from "../../plan/typed-flags.ts";
+import { typedCommand, typedHostCommand } from "../../plan/typed-flags.ts";
+import { hostsOfHalf } from "../advice.ts";
 import type { Holder, RunEvent } from "../model/run-events.ts";
 import { commandEntry, type Invoked } from "./command-entry.ts";
 import { approvedEntry, because, type EntryType, type LogEntry } from "./log-entry.ts";
@@ -122,11 +124,23 @@ function decided(
   }
 }
 
-function requested({ who, plan, reason, ticket, options, order, approval }: EventOf<"run-created">): EntryContent {
+function requested({
+  who,
+  cluster,
+  plan,
+  reason,
+  ticket,
+  options,
+  order,
+  approval,
+}: EventOf<"run-created">): EntryContent {
   const given = options ?? { overrides: [], without: plan.without, leader: null };
+  const command = isRollHalf(plan.verb)
+    ? typedHostCommand(plan.verb, hostsOfHalf({ cluster, options: given }), given)
+    : typedCommand(plan.verb, plan.cluster, given);
   const { text, ...approved } = approvedEntry(approval);
   const says = [
-    `asked for ${typedCommand(plan.verb, plan.cluster, given)}${because(reason, ticket)}`,
+    `asked for ${command}${because(reason, ticket)}`,
     ...(order ? [`step ${order.step + 1} of ${order.id}`] : []),
     ...text,
     ...plan.overridden.map((rule) => `overrode ${rule}`),

@@ -2,8 +2,10 @@
  * Evaluates requirements during a run. Only observations requested after the last result in the journal count, so that
  * no quorum includes a node that was stopped since.
  */
+
 import { timeMs } from "../../../shared/definition/duration-option.ts";
 import { evaluateRequirement, type RequirementResult } from "../../plan/checks/requirement.ts";
+import { isRollHalf } from "../../plan/drain/roll-halves.ts";
 import { scaledDeadline } from "../decide/deadlines.ts";
 import type { Decision, DecisionInput, Effect } from "../decide/decision.ts";
 import { pause } from "../decide/pause-run.ts";
@@ -30,6 +32,8 @@ export function observedRequirement(run: Run, input: DecisionInput, name: string
   };
   const boundNodes = Object.fromEntries(Object.entries(run.bound).map(([binding, bound]) => [binding, bound.node]));
   const { cluster, plan } = run;
+  // The nodes of a drained host were admitted together, so "every other node" means those of other hosts.
+  const isOfOthers = isRollHalf(plan.verb) && requirement.self === "out" && requirement.enough === "all";
   const question = {
     cluster,
     definition: input.definition,
@@ -37,7 +41,7 @@ export function observedRequirement(run: Run, input: DecisionInput, name: string
     without: plan.without,
     // A gate waits for what is seen; only the permission to act counts drained nodes as down.
     down: self === null ? [] : (plan.drained ?? []).filter((node) => node !== self),
-    waived: skippedIn(run),
+    waived: isOfOthers && self !== null ? [...skippedIn(run), ...(run.options?.nodes ?? [])] : skippedIn(run),
     boundNodes,
     evaluate: evaluateCondition,
   };

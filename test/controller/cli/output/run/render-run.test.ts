@@ -179,7 +179,7 @@ describe("the status", () => {
       reason: "run-paused",
     },
   ];
-  const status = { clusters: [cluster], attention, controller: "c1", epoch: 3, degraded: "" };
+  const status = { clusters: [cluster], attention, controller: "c1", epoch: 3, drained: [], degraded: "" };
 
   it("has a row a cluster, what needs a person with the next command, and the debts", () => {
     const text = renderStatus(status, false, WIDE);
@@ -234,6 +234,7 @@ describe("text from hosts", () => {
           {
             host: evil,
             facts: null,
+            drained: null,
             state: "SILENT",
             version: evil,
             nodes: [evil],
