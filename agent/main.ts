@@ -65,7 +65,7 @@ async function serve(): Promise<void> {
   const stopping = new AbortController();
   for (const signal of ["SIGTERM", "SIGINT"] as const) process.on(signal, () => stopping.abort(new Error(signal)));
   log.info({ file, version: BUILD }, "starting");
-  await runAgent(config, log, stopping.signal, (ready) => console.log(JSON.stringify({ ready: true, ...ready })));
+  await runAgent(config, log, stopping.signal, (ready) => console.log(JSON.stringify({ ready: true, ...ready })), file);
   log.info("stopped; running commands continue");
 }
 

@@ -3,6 +3,7 @@
  * commands outlive the agent.
  * The agent must never start or stop anything of a database by its own decision.
  */
+import { listControlUnits, loadPatching, type Patching } from "./commands/host-commands.ts";
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { connect } from "../shared/bus/nats.ts";
 import { type Clock, compressedClock, systemClock } from "../shared/clock.ts";
@@ -67,17 +68,20 @@ export async function runAgent(
   log: Logger,
   signal: AbortSignal,
   onReady: (ready: Ready) => void,
+  configFile: string | null = null,
 ): Promise<void> {
+  const patching = loadPatching(config, configFile);
   const notifier = createNotifier({ log, signal });
   await untilJoined(config, { log, notifier, signal });
   while (!signal.aborted) {
     const leaving = joinedAgain(config.state, log, signal);
-    await serveFleet(config, { log, notifier, signal: AbortSignal.any([signal, leaving]), onReady });
+    await serveFleet(config, { log, notifier, signal: AbortSignal.any([signal, leaving]), onReady, patching });
   }
   await notifier.stopping();
 }
 
 interface Serving {
+  readonly patching: Patching;
   readonly log: Logger;
   readonly notifier: Notifier;
   readonly signal: AbortSignal;
@@ -85,7 +89,7 @@ interface Serving {
 }
 
 /** Everything that is open belongs to one fleet. */
-async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady }: Serving): Promise<void> {
+async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady, patching }: Serving): Promise<void> {
   const outputs = `${config.state}/commands`;
   mkdirSync(outputs, { recursive: true, mode: 0o700 });
   const lock = await lockState(config.state);
@@ -118,7 +122,7 @@ async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady 
     signal,
   });
   const { pinnedOptions, rehearsal } = config;
-  const rules = { definitions: products.definitions, held, pinnedOptions, rehearsal };
+  const rules = { definitions: products.definitions, held, pinnedOptions, rehearsal, patching };
   const common = { ledger, closed, fence, runner, rules, log, outputs, disk: systemDisk, clock: systemClock };
   const commands = await Commands.open({ ...common, guard, accounts: systemAccounts(), boot: instance.boot });
   void sweep(outputs, ledger, systemClock, log, signal);
@@ -138,7 +142,8 @@ async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady 
   };
   const removed = new RemovedControllers(config.state, log);
   const onRemovedControllers = (keys: readonly string[]) => removed.add(keys);
-  const service = agentService({ identity, fence, commands, probes: looker, hostFacts, log, onRemovedControllers });
+  const controlUnits = rehearsal ? () => [] : listControlUnits;
+  const service = agentService({ identity, fence, commands, probes: looker, hostFacts, controlUnits, log, onRemovedControllers });
   const certificates = ownCertificates(config.tls, config.state);
   const served = await serve({
     address: config.listen ?? ANYWHERE,

@@ -129,9 +129,13 @@ const catalogue = {
     status: status.FAILED_PRECONDITION,
     remedy: "Write the secret into that file on the host, as one line, then retry the step.",
   },
+  "cannot-patch": {
+    status: status.FAILED_PRECONDITION,
+    remedy: "Correct `patching` in that host's agent.yaml, and restart its agent.",
+  },
   "node-busy": {
     status: status.FAILED_PRECONDITION,
-    remedy: "Nothing was started. Retry the step when the probe has ended.",
+    remedy: "Nothing was started. Retry the step when that has ended.",
   },
   "too-late": {
     status: status.ABORTED,

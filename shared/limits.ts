@@ -85,6 +85,8 @@ export const LIMITS = {
   nodesPerHost: 256,
   /** Names in one list of a request: roles of a node, probes to run. A definition has up to 20 probes. */
   names: 256,
+  /** Of one patch: its steps are one event, and are sent to whoever watches it. */
+  hostsPerOrder: 1000,
   /** Command ids in one request. No run has more. */
   commandIds: 10_000,
   /** The highest epoch of a controller: tokens are epoch * 2^32 + counter and must stay safe integers. Each start of a leader takes one. */

@@ -2,6 +2,8 @@
  * The agent's gRPC service: decodes each call, checks its fence, and delegates it.
  * It must never act on a call whose fence was not checked.
  */
+import { HOST_ACTIONS, isHostAction } from "../../shared/config/patching.ts";
+import { describeHostCommand } from "../commands/host-commands.ts";
 import { parseJson } from "../../shared/document/parse-json.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { streaming, unary } from "../../shared/grpc/handlers.ts";
@@ -26,6 +28,7 @@ export interface AgentServiceDependencies {
   readonly commands: Commands;
   readonly probes: ProbeService;
   readonly hostFacts: () => Promise<HostFacts>;
+  readonly controlUnits?: () => string[];
   readonly log: Logger;
   /** Gets the keys of removed controllers that an accepted call names. */
   readonly onRemovedControllers?: (keys: readonly string[]) => void;
@@ -53,13 +56,16 @@ export function agentService(dependencies: AgentServiceDependencies): Service {
         digests: { ...identity.digests },
         journal,
         epoch,
+        hostCommands: HOST_ACTIONS.map((action) => describeHostCommand(commands.patching, action)),
+        controlUnits: dependencies.controlUnits?.() ?? [],
         open: commands.open().map(encodeCommand),
       };
     }, onError),
     Execute: unary(async (request) => {
       const token = await pass(request.fence);
       const { id, action } = request;
-      const order = { id, action, node: decodeNode(request.node), parameters: parameters(request.parametersJson) };
+      const given = parameters(request.parametersJson);
+const order = isHostAction(action) && !request.node?.cluster ? { id, action, boot: typeof given.boot === "string" ? given.boot : "" } : { id, action, node: decodeNode(request.node), parameters: given };
       const command = await commands.execute(token, order);
       const endsWithinMs = Math.min(request.endsWithinMs, LIMITS.answerWaitsMs);
       return { command: encodeCommand(endsWithinMs > 0 ? await commands.ending(command, endsWithinMs) : command) };

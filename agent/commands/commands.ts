@@ -3,6 +3,7 @@
  * ledger, and nothing starts twice.
  * It must never guess how a command ended.
  */
+import { type HostCommandRequest, resolveHostCommand } from "./host-commands.ts";
 import type { Clock } from "../../shared/clock.ts";
 import { MusterError } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/log.ts";
@@ -24,7 +25,7 @@ import type { Disk } from "./ledger/disk.ts";
 import type { Ledger } from "./ledger/ledger.ts";
 import type { Ending, Intent } from "./ledger/record.ts";
 import { summarizeLedger } from "./ledger/summarize-ledger.ts";
-import type { NodeGuard } from "./node-guard.ts";
+import { type NodeGuard, WHOLE_HOST } from "./node-guard.ts";
 import { PauseMonitor, tookTooLong } from "./pause-monitor.ts";
 import { type CommandRequest, type HostRules, resolveCommand } from "./resolve-command.ts";
 import { type CommandUpdate, watch } from "./watch-command.ts";
@@ -95,7 +96,7 @@ export class Commands {
    * Starts a command unless its id is known; returns once it is running. Throws MusterError if the request itself is rejected: then the id
    * is not used up. `token` has passed the fence and is checked again right before each effect.
    */
-  execute(token: FenceToken, request: CommandRequest): Promise<Command> {
+  execute(token: FenceToken, request: CommandRequest | HostCommandRequest): Promise<Command> {
     checkCommandId(request.id);
     const askedMs = this.#dependencies.clock.now();
     return this.#lock.run(request.id, async () => {
@@ -106,12 +107,13 @@ export class Commands {
       if (this.#dependencies.closed.has(runOf(request.id))) return describeForgotten(request.id);
       this.#pauseMonitor.assertAwake();
       const { guard } = this.#dependencies;
-      guard?.assertUnblocked(request.node);
-      guard?.beginCommand(request.node, request.id);
+      const node = "node" in request ? request.node : WHOLE_HOST;
+      guard?.assertUnblocked(node);
+      guard?.beginCommand(node, request.id);
       try {
         return await this.#begin(token, request, askedMs);
       } finally {
-        if (!this.#open.has(request.id)) guard?.endCommand(request.node, request.id);
+        if (!this.#open.has(request.id)) guard?.endCommand(node, request.id);
       }
     });
   }
@@ -205,6 +207,10 @@ export class Commands {
     return [...this.#open.keys()].map((id) => this.#known(id));
   }
 
+  get patching(): HostRules["patching"] {
+    return this.#dependencies.rules.patching;
+  }
+
   listRuns(): ReturnType<typeof summarizeLedger> {
     return summarizeLedger(this.#dependencies.ledger, this.#dependencies.closed);
   }
@@ -222,9 +228,9 @@ export class Commands {
     this.#dependencies.runner.close();
   }
 
-  async #begin(token: FenceToken, request: CommandRequest, askedMs: number): Promise<Command> {
+  async #begin(token: FenceToken, request: CommandRequest | HostCommandRequest, askedMs: number): Promise<Command> {
     const { ledger, fence, rules, runner, accounts, clock, boot, log, host } = this.#dependencies;
-    const resolved = resolveCommand(request, rules);
+    const resolved = "node" in request ? resolveCommand(request, rules) : resolveHostCommand(request, rules.patching, boot);
     const ways = {
       accounts,
       runner: runner.name,
@@ -236,8 +242,7 @@ export class Commands {
     const intent: Intent = {
       kind: "intent",
       id: request.id,
-      cluster: request.node.cluster,
-      node: request.node.node,
+      ...("node" in request ? { cluster: request.node.cluster, node: request.node.node } : WHOLE_HOST),
       action: request.action,
       argv: [...resolved.argv],
       runner: runner.name,

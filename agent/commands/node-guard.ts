@@ -6,6 +6,9 @@ export interface NodeName {
   readonly node: string;
 }
 
+/** Stands for the node in a patch or a reboot. Nothing else starts while one of those runs. */
+export const WHOLE_HOST: NodeName = { cluster: "", node: "" };
+
 interface Activity {
   readonly commands: Set<string>;
   /** Why no command may start, by the id of the probe's job. */
@@ -18,6 +21,8 @@ export class NodeGuard {
 
   /** Throws MusterError("node-busy"). A command does not wait: the observations behind it would be outdated. */
   assertUnblocked(node: NodeName): void {
+    const [patch] = this.#of(WHOLE_HOST).commands;
+    if (patch !== undefined) throw new MusterError("node-busy", `${patch} is still running on this host`);
     const [reason] = this.#of(node).probes.values();
     if (reason !== undefined) throw new MusterError("node-busy", reason);
   }

@@ -2,6 +2,7 @@
  * Resolves a request against the agent's own definition to the command that would run. Rejects whatever the definition does not contain:
  * agents run no other commands.
  */
+import type { Patching } from "./host-commands.ts";
 import { type CommandEnvironment, expandEnvironment } from "../../shared/definition/command-environment.ts";
 import type { ActionDefinition, Definition } from "../../shared/definition/schema.ts";
 import { checkParameters, resolveTemplate, templateContext } from "../../shared/definition/template.ts";
@@ -22,6 +23,7 @@ export interface CommandRequest {
 export interface HostRules extends HostDefinitions {
   /** By product. */
   readonly pinnedOptions: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
+  readonly patching?: Patching;
   readonly rehearsal?: { readonly sysroot?: string | undefined; readonly address?: string | undefined } | undefined;
 }
 

@@ -2,6 +2,10 @@
  * Who may make which call of the Fleet service. Every RPC has a role, checked by the types; and what a call records as "who" is what the
  * connection proves.
  */
+import type { PlanOptions } from "../../shared/wire/generated/muster/controller/v1/PlanOptions.ts";
+import { isHostOrder, resolveScope } from "../orders/hosts/host-scope.ts";
+import { listClusters } from "../orders/order.ts";
+import { decodePlanOptions } from "./messages/plan-options.ts";
 import { MusterError } from "../../shared/errors.ts";
 import type { Admission } from "../../shared/grpc/admission.ts";
 import { type Caller, callerText, isPerson } from "../../shared/identity/caller.ts";
@@ -138,6 +142,8 @@ interface ClusterFields {
   readonly cluster?: string;
   readonly clusters?: readonly string[];
   readonly all?: boolean;
+  readonly verb?: string;
+  readonly options?: PlanOptions | null;
   readonly run?: string;
   readonly order?: string;
   readonly approval?: string;
@@ -153,11 +159,14 @@ function clustersOf(orchestrator: Orchestrator, request: ClusterFields): readonl
   try {
     if (request.run) return [orchestrator.clusterOf(request.run)].filter((name) => name !== null);
     if (request.approval) return orchestrator.approvals.get(request.approval).wants.clusters;
-    if (request.order) return orchestrator.orders.get(request.order).steps.map(({ cluster }) => cluster);
+    if (request.order) return listClusters(orchestrator.orders.get(request.order));
   } catch (error) {
     if (error instanceof MusterError && error.code === "not-found") return [];
     throw error;
   }
+  const { verb = "", clusters, all, options = null } = request;
+  if (clusters && !all && isHostOrder(verb))
+    return resolveScope({ verb, clusters, options: decodePlanOptions(options) }, orchestrator.clusters()).clusters;
   if (request.clusters && request.clusters.length > 0) return request.clusters;
   return [request.cluster || null];
 }

@@ -64,7 +64,7 @@ const changes: readonly Add[] = PROCEDURES.map((verb) =>
 const GROUPS: readonly (readonly [heading: string, commands: readonly Add[]])[] = [
   ["Status:", [addStatus, addHosts, addRuns, addWindows, addDoctor]],
   ["Plan and practise (no host is changed):", [addPlan, addOkToStop, addRehearse]],
-  ["Bring a cluster down or up:", changes],
+  ["Bring a cluster down or up:", [...changes, (program, act) => addChange(program, act, "patch")]],
   ["Approvals:", [addApprovals, addApprove, addDecline]],
   ["Follow a run:", [addWatch, addExplain, addLog, addTrace, addConsole]],
   ["Control a run:", [addPause, addResume, addRetry, addSkip, addAbort]],

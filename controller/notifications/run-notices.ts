@@ -2,7 +2,7 @@
 import { inTwoUnits } from "../../shared/duration-text.ts";
 import { sanitize } from "../../shared/parsers/sanitize.ts";
 import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
-import type { Order } from "../orders/order.ts";
+import { listClusters, type Order } from "../orders/order.ts";
 import type { RunOutline } from "../run/earlier/run-outline.ts";
 import type { Run } from "../run/model/run.ts";
 import type { Notice } from "./notice.ts";
@@ -32,14 +32,17 @@ function pausedRun({ id, life, pauses, cluster, plan }: Run): Notice[] {
 }
 
 /** Told with the cluster of its first step. */
-function pausedOrder({ id, life, steps, verb }: Order): Notice[] {
-  const [first] = steps;
-  if (life.is !== "paused" || !first) return [];
+function pausedOrder(order: Order): Notice[] {
+  const { id, life, verb } = order;
+  if (life.is !== "paused") return [];
+  const clusters = listClusters(order);
+  const [first] = clusters;
+  if (!first) return [];
   return [
     {
-      ...{ id: `${id}/paused/${life.atMs}`, event: "paused", cluster: first.cluster, run: id, over: false },
+      ...{ id: `${id}/paused/${life.atMs}`, event: "paused", cluster: first, run: id, over: false },
       severity: life.rule === "asked" ? "info" : "critical",
-      title: `${id}, ${verb} of ${steps.length} clusters, paused`,
+      title: `${id}, ${verb} of ${clusters.length === 1 ? first : `${clusters.length} clusters`}, paused`,
       text: sanitize(life.reason),
       command: `muster why ${id}`,
       page: "/",

@@ -1,5 +1,9 @@
 /** Creates the parts of the orchestrator and connects them. Each knows only those that were created before it. */
 
+import { resolveScope, selectRunOptions } from "../orders/hosts/host-scope.ts";
+import { beginPatchStep } from "./hosts/begin-patch-step.ts";
+import { HostCommandRunner } from "./hosts/host-command-runner.ts";
+import { planHostOrder } from "./hosts/plan-host-order.ts";
 import { type Clock, systemClock } from "../../shared/clock.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import type { Logger } from "../../shared/log.ts";
@@ -134,7 +138,7 @@ export function connectParts(given: OrchestratorDependencies) {
   const occupancy = new Occupancy(store);
   const approved = approvalCheck(shared);
   const starter = new RunStarter({ ...shared, planner, occupancy, mustBeApproved: approved.ofRun });
-  const orders = new OrderExecutor({
+  const orders: OrderExecutor = new OrderExecutor({
     ...dependencies,
     store,
     mustBeApproved: approved.ofOrder,
@@ -142,18 +146,29 @@ export function connectParts(given: OrchestratorDependencies) {
     plan: (cluster, verb, options, handled) => planner.plan(cluster, verb, options, handled),
     mustLead: () => leadership.mustLead(),
     mayIssue,
-    mustBeFree: (cluster) => occupancy.mustBeFree(clusters.get(cluster).cluster.name, "an order"),
+    mustBeFree: (cluster, verb) => occupancy.mustAdmitOrder(clusters.get(cluster).cluster.name, verb),
+    resolveScope: (request) => resolveScope(request, clusters.all()),
+    planHosts: (scope) => planHostOrder({ ...shared, planner }, scope),
+    hostCommands: new HostCommandRunner(shared),
     // The key is the order's own: a restart has two runs of one cluster.
-    begin: ({ key: _, ...order }, { cluster, verb }, of) =>
-      starter.start({ ...order, cluster, verb, pin: "", order: of }),
+    begin: ({ key: _, ...order }, step, of) => {
+      const { cluster, verb, nodes } = step;
+      const startRun = () => {
+        const options = selectRunOptions(order, clusters.get(cluster).cluster, nodes);
+        return starter.start({ ...order, cluster, verb, options, pin: "", order: of });
+      };
+      if (order.verb !== "patch") return startRun();
+      return beginPatchStep({ ...shared, planner, occupancy, order, step, index: of.step, runOf: orders.runOf(order), startRun });
+    },
     onChange: announce,
   });
   const approvals = new Approvals({
     ...shared,
     mustLead: () => leadership.mustLead(),
-    mustBeFree: ({ kind, clusters: names }) => {
+    mustBeFree: ({ kind, clusters: names, verb }) => {
       for (const name of names)
-        occupancy.mustBeFree(clusters.get(name).cluster.name, kind === "order" ? "an order" : { order: null });
+        if (kind === "order") occupancy.mustAdmitOrder(clusters.get(name).cluster.name, verb);
+else occupancy.mustBeFree(clusters.get(name).cluster.name, { order: null });
     },
     plan: async ({ kind, clusters: names, verb, options }) => {
       if (kind === "order") return await orders.plan(names, verb, options);

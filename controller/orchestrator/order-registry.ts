@@ -56,8 +56,9 @@ export class OrderRegistry {
     for (const order of this.allOpen()) {
       const runOf = this.runOf(order);
       const index = order.steps.findIndex((step, i) => {
+        if (step.cluster !== cluster) return false;
         const { is } = stepNow(order, runOf, i);
-        return step.cluster === cluster && (is === "ahead" || is === "open");
+        return is === "ahead" || is === "open";
       });
       const step = order.steps[index];
       if (step) return { order, step, index };

@@ -4,10 +4,12 @@
  * It must never act itself.
  */
 
+import { admitUnits, summarizePatch } from "./hosts/patch-progress.ts";
+import { listed } from "../run/model/truncate-evidence.ts";
 import { capitalize } from "../../shared/text.ts";
 import type { Life } from "../run/model/run.ts";
 import type { Order } from "./order.ts";
-import type { OrderEventBody } from "./order-events.ts";
+import { nameStep, type OrderEventBody } from "./order-events.ts";
 import type { SequencedStep } from "./sequence.ts";
 
 /** The newest run of a step that still counts. */
@@ -22,6 +24,7 @@ export type StepNow =
   | { readonly is: "open"; readonly run: StepRun }
   | { readonly is: "done"; readonly run: StepRun }
   | { readonly is: "broken"; readonly run: StepRun; readonly how: "failed" | "aborted" }
+  | { readonly is: "unneeded" }
   | { readonly is: "skipped"; readonly reason: string };
 
 type OrderEffect =
@@ -33,23 +36,26 @@ export interface OrderDecision {
   readonly effects: readonly OrderEffect[];
 }
 
-export function decideOrder(order: Order, runOf: RunOfStep): OrderDecision {
+/** `isBeginning`: whether a step is being checked and planned, which is not in the journal. */
+export function decideOrder(order: Order, runOf: RunOfStep, isBeginning: (step: number) => boolean = () => false): OrderDecision {
   if (order.life.is === "ended") return { sentence: order.life.verdict, effects: [] };
   const steps = order.steps.map((_, i) => stepNow(order, runOf, i));
   const ahead = order.steps.filter((_, i) => steps[i]?.is === "ahead");
-  const open = steps.flatMap((step) => (step.is === "open" ? [step.run.id] : []));
+  const open = steps.flatMap((step, i) => (step.is === "open" ? [nameRun(order, i, step.run)] : []));
   if (order.life.is === "paused")
     return { sentence: `Paused: ${order.life.reason}. No further cluster is touched.${goesOn(open)}`, effects: [] };
   const broken = steps.findIndex((step) => step.is === "broken");
   if (broken >= 0 && ahead.length > 0) return whyHeld(order, broken, steps[broken], ahead);
   if (ahead.length === 0 && open.length === 0) return end(order, steps);
-  const ready = order.steps.flatMap((_, i) => (steps[i]?.is === "ahead" && mayBegin(order, steps, i) ? [i] : []));
+  const due = listDue(order, steps);
+  const ready = order.verb === "patch" ? admitUnits(order, steps, due, isBeginning) : due;
   const sentences = [
     ...ready.map((i) => `Beginning to ${named(order, i)}.`),
     ...(open.length > 0 ? [`Under way: ${open.join(", ")}.`] : []),
     ...order.steps.flatMap((step, i) =>
-      steps[i]?.is === "ahead" && !ready.includes(i) ? [`${waits(order, runOf, step)}.`] : [],
+      steps[i]?.is === "ahead" && !step.unit && !ready.includes(i) ? [`${waits(order, runOf, step)}.`] : [],
     ),
+    ...(order.verb === "patch" ? [`${summarizePatch(order, steps)}.`] : []),
   ];
   return { sentence: sentences.join(" "), effects: ready.map((step) => ({ do: "begin", step })) };
 }
@@ -57,7 +63,10 @@ export function decideOrder(order: Order, runOf: RunOfStep): OrderDecision {
 export function stepNow(order: Order, runOf: RunOfStep, index: number): StepNow {
   const skipped = order.skipped.get(index);
   if (skipped !== undefined) return { is: "skipped", reason: skipped };
-  const run = runOf(index);
+  const check = order.commands?.get(index - 1);
+  if (check?.action === "reboot-needed" && check.exit === 1) return { is: "unneeded" };
+  const command = order.commands?.get(index);
+  const run = command && !order.forgotten.has(command.id) ? command : runOf(index);
   if (!run) return { is: "ahead" };
   if (run.life.is !== "ended") return { is: "open", run };
   return run.life.how === "done" ? { is: "done", run } : { is: "broken", run, how: run.life.how };
@@ -65,19 +74,30 @@ export function stepNow(order: Order, runOf: RunOfStep, index: number): StepNow 
 
 /** "Waiting for bi-prod.31 to be done before anything of wh-prod is touched", without the full stop. */
 export function waits(order: Order, runOf: RunOfStep, step: SequencedStep): string {
+  if (step.unit) return `Waiting for ${listed(step.after.map((i) => named(order, i))) || "its turn"}`;
   const first = step.after.flatMap((i) => {
     const now = stepNow(order, runOf, i);
-    if (now.is === "done" || now.is === "skipped") return [];
+    if (now.is === "done" || now.is === "skipped" || now.is === "unneeded") return [];
     return [now.is === "ahead" ? `the ${order.steps[i]?.verb} of ${order.steps[i]?.cluster}` : now.run.id];
   });
   const many = first.join(" and ") || "its turn";
   return `Waiting for ${many}${first.length > 0 ? " to be done" : ""} before anything of ${step.cluster} is touched`;
 }
 
-function mayBegin(order: Order, steps: readonly StepNow[], index: number): boolean {
-  const before = order.steps[index]?.after ?? [];
-  return before.every((i) => steps[i]?.is === "done" || steps[i]?.is === "skipped");
+/** A step of a unit is passed only with all before it: a skipped host, or a repeated drain, lets nothing overtake. */
+function listDue(order: Order, steps: readonly StepNow[]): number[] {
+  const passed = new Set<number>();
+  return order.steps.flatMap(({ after, unit }, i) => {
+    const is = steps[i]?.is;
+    const isFree = after.every((before) => passed.has(before));
+    if ((is === "done" || is === "skipped" || is === "unneeded") && (isFree || !unit)) passed.add(i);
+    return is === "ahead" && isFree ? [i] : [];
+  });
 }
+
+/** The id of a run; for a command on a host, what it does. */
+export const nameRun = (order: Order, index: number, { id }: StepRun): string =>
+  order.commands?.has(index) ? named(order, index) : id;
 
 /** A step failed: no other step starts until a person has decided. */
 function whyHeld(
@@ -87,10 +107,12 @@ function whyHeld(
   ahead: readonly SequencedStep[],
 ): OrderDecision {
   const how = step?.is === "broken" ? `${step.run.id} ended ${step.how}` : `${named(order, index)} is not done`;
-  const left = [...new Set(ahead.map(({ cluster }) => cluster))].join(", ");
-  const reason = `${how}, and ${left} ${left.includes(",") ? "wait" : "waits"}`;
+  const left = [...new Set(ahead.flatMap(({ cluster, unit, opens }) => (unit && !opens ? [] : (unit ?? cluster))))].join(", ");
+  const life = order.commands?.get(index)?.life;
+  const failure = life?.is === "ended" ? `${named(order, index)} failed: ${life.verdict}` : how;
+  const reason = order.steps[index]?.unit ? failure : `${how}, and ${left} ${left.includes(",") ? "wait" : "waits"}`;
   if (order.onPause === "abort")
-    return ending("aborted", `Aborted instead of pausing: ${reason}; not touched: ${left}`);
+    return ending("aborted", `Aborted instead of pausing: ${reason}; not touched: ${left || "no other host"}`);
   const event = { type: "order-paused" as const, rule: "predecessor-failed", reason, step: index };
   return { sentence: `Pausing: ${reason}.`, effects: [{ do: "append", event }] };
 }
@@ -100,6 +122,7 @@ function end(order: Order, steps: readonly StepNow[]): OrderDecision {
   const done = list("done");
   const broken = list("broken");
   const skipped = list("skipped");
+  if (order.verb === "patch") return ending(broken.length > 0 ? "failed" : "done", summarizePatch(order, steps));
   const text = [
     ...(done.length > 0 ? [`done in order: ${done.join(", ")}`] : []),
     ...(skipped.length > 0 ? [`skipped: ${skipped.join(", ")}`] : []),
@@ -113,5 +136,5 @@ const ending = (how: "done" | "failed" | "aborted", verdict: string): OrderDecis
   effects: [{ do: "append", event: { type: "order-ended", how, verdict } }],
 });
 
-const named = (order: Order, index: number) => `${order.steps[index]?.verb} ${order.steps[index]?.cluster}`;
+const named = (order: Order, index: number) => nameStep(order.steps[index]);
 const goesOn = (open: readonly string[]) => (open.length > 0 ? ` Still under way: ${open.join(", ")}.` : "");

@@ -1,4 +1,5 @@
 /** The errors for somebody who wants to change a cluster that a run or an order already has. Pure. */
+import { listOpenCommands } from "./order.ts";
 import type { Procedure } from "../../shared/definition/procedures.ts";
 import { MusterError } from "../../shared/errors.ts";
 import type { Run } from "../run/model/run.ts";
@@ -6,7 +7,7 @@ import type { Order } from "./order.ts";
 import type { SequencedStep } from "./sequence.ts";
 
 /** Who wants a cluster: a new order, or a run, possibly as a step of the order with this id. */
-export type Wanting = "an order" | { readonly order: string | null };
+export type Wanting = "an order" | "a return" | { readonly order: string | null };
 
 /**
  * Null if the cluster is free. A paused order does not block its clusters for others, so that a person can fix what
@@ -21,8 +22,9 @@ export function occupied(
   if (open) return runHasIt(open);
   if (!held) return null;
   const { order, step } = held;
-  if (wanting !== "an order" && (order.id === wanting.order || order.life.is === "paused")) return null;
-  return orderHasIt(order, cluster, step.verb);
+  if (wanting === "a return" && order.life.is === "paused" && listOpenCommands(order).length === 0) return null;
+  if (typeof wanting !== "string" && (order.id === wanting.order || order.life.is === "paused")) return null;
+  return orderHasIt(order, cluster, order.verb === "patch" ? "patch" : step.verb);
 }
 
 /** Times are in UTC, as everywhere. */

@@ -3,6 +3,9 @@
  * that run's own `run-created`, so that no crash can separate the two. Event shapes never change: later versions must
  * read the logs of this one.
  */
+import type { HostAction } from "../../shared/config/patching.ts";
+import type { Ended } from "../run/model/run-events.ts";
+import type { HostOrderVerb } from "./hosts/host-scope.ts";
 import type { GivenApproval } from "../approvals/approval-events.ts";
 import type { PlanOptions } from "../plan/plan-types.ts";
 import type { OrderVerb, SequencedStep } from "./sequence.ts";
@@ -11,11 +14,14 @@ export type OrderEvent = { readonly atMs: number } & OrderEventBody;
 
 export type OrderEventBody =
   | {
-      readonly type: "order-created";
+      /** An order of hosts has its own type, so that a version without them refuses to lead. */
+      readonly type: "order-created" | "host-order-created";
       readonly order: string;
       /** Only if numbers were skipped: the number of the order before, 0 if there is none. */
       readonly follows?: number;
-      readonly verb: OrderVerb;
+      readonly verb: OrderVerb | HostOrderVerb;
+/** Of an order of hosts: every cluster on them. */
+readonly clusters?: readonly string[];
       readonly steps: readonly SequencedStep[];
       readonly options: PlanOptions;
       readonly who: string;
@@ -39,8 +45,30 @@ export type OrderEventBody =
     }
   /** `anew`: failed runs that no longer count, so that their steps are repeated. */
   | { readonly type: "order-resumed"; readonly who: string; readonly anew: readonly string[] }
-  | { readonly type: "order-skipped"; readonly who: string; readonly step: number; readonly reason: string }
+  | { readonly type: "order-skipped"; readonly who: string; readonly step: number; readonly reason: string;
+/** Further steps of the same host. */
+readonly also?: readonly number[] }
+  /** Nodes run again that must be stopped for `step`. `anew`: the runs that stopped them, which no longer count. */
+  | { readonly type: "order-repeated"; readonly step: number; readonly anew: readonly string[]; readonly reason: string }
+  | ({ readonly type: "host-command-issued" } & IssuedCommand)
+  | { readonly type: "host-command-ended"; readonly step: number; readonly id: string; readonly ended: Ended; readonly tail: readonly string[]; readonly how: "done" | "failed"; readonly verdict: string }
   | { readonly type: "order-ended"; readonly how: "done" | "failed" | "aborted"; readonly verdict: string };
+
+export interface IssuedCommand {
+  readonly step: number;
+  readonly id: string;
+  readonly host: string;
+  readonly action: HostAction;
+  readonly attempt: number;
+  /** The host's boot id before the command. */
+  readonly boot: string;
+  readonly argv: readonly string[];
+  readonly withinMs: number;
+}
+
+/** "stop bi-prod", "drain pg on db-1", "reboot db-1". */
+export const nameStep = (step?: { readonly verb: string; readonly cluster: string; readonly host?: string }): string =>
+  `${step?.verb} ${[step?.cluster, step?.host].filter(Boolean).join(" on ")}`;
 
 /** Orders are named order.1, order.2 …, so no cluster may have this name. */
 export const ORDER = "order";

@@ -2,25 +2,34 @@
  * The history of an order: operator requests, and when each run started and ended. Each run has a log of its own. Pure.
  */
 
+import { commandEntry } from "../run/log/command-entry.ts";
 import type { RunOutline } from "../run/earlier/run-outline.ts";
 import { approvedEntry, because, type LogEntry } from "../run/log/log-entry.ts";
-import type { OrderEvent } from "./order-events.ts";
+import { nameStep, type OrderEvent } from "./order-events.ts";
 
 export function orderLog(events: readonly OrderEvent[], runs: readonly RunOutline[]): LogEntry[] {
   const [first] = events;
-  const steps = first?.type === "order-created" ? first.steps : [];
-  const step = (index: number) => `${steps[index]?.verb} ${steps[index]?.cluster}`;
-  return [...events.map((event) => ({ atMs: event.atMs, ...entryOf(event, step) })), ...runs.flatMap(ofRun)].toSorted(
+  const steps = first && "steps" in first ? first.steps : [];
+  const step = (index: number) => nameStep(steps[index]);
+  const ends = new Map(events.flatMap((event) => (event.type === "host-command-ended" ? [[event.id, event]] : [])));
+  const entries = events.flatMap((event): LogEntry[] => {
+    const { atMs } = event;
+    if (event.type !== "host-command-issued") return [{ atMs, ...entryOf(event, step) }];
+    const command = commandEntry(event, ends.get(event.id), { argv: event.argv, user: "" }, undefined);
+    return [{ atMs, type: "command", node: event.host, ...command }];
+  });
+  return [...entries, ...runs.flatMap(ofRun)].toSorted(
     (a, b) => a.atMs - b.atMs,
   );
 }
 
-function entryOf(event: OrderEvent, step: (index: number) => string): Omit<LogEntry, "atMs"> {
+function entryOf(event: Exclude<OrderEvent, { type: "host-command-issued" }>, step: (index: number) => string): Omit<LogEntry, "atMs"> {
   switch (event.type) {
+    case "host-order-created":
     case "order-created": {
       const { who, reason, ticket, steps } = event;
       const { text, ...approved } = approvedEntry(event.approval);
-      const asked = steps.map((_, index) => step(index)).join(", ");
+      const asked = steps.filter(({ verb }) => event.verb !== "patch" || verb === "patch").map(nameStep).join(", ");
       const says = [`asked for, in this order: ${asked}${because(reason, ticket)}`, ...text].join("; ");
       return { type: "requested", who, reason, ...approved, says };
     }
@@ -36,8 +45,12 @@ function entryOf(event: OrderEvent, step: (index: number) => string): Omit<LogEn
       return { type: "resumed", who: event.who, says: `resumed the order${again(event.anew)}` };
     case "order-skipped": {
       const { who, reason } = event;
-      return { type: "skipped", who, reason, says: `went on without: ${step(event.step)}${because(reason)}` };
+      return { type: "skipped", who, reason, says: `went on without: ${[event.step, ...(event.also ?? [])].map(step).join(", ")}${because(reason)}` };
     }
+    case "order-repeated":
+      return { type: "rechecked", says: `before ${step(event.step)}: ${event.reason}${again(event.anew)}` };
+    case "host-command-ended":
+      return { type: "seen", says: `${step(event.step)}: ${event.verdict}` };
     case "order-ended":
       return { type: "ended", says: event.verdict };
   }

@@ -1,7 +1,8 @@
 /** The state of an order, folded from its events. Without the state of its runs, which have logs of their own. */
+import type { HostOrderVerb } from "./hosts/host-scope.ts";
 import type { GivenApproval } from "../approvals/approval-events.ts";
 import type { PlanOptions } from "../plan/plan-types.ts";
-import type { OrderEvent } from "./order-events.ts";
+import type { IssuedCommand, OrderEvent } from "./order-events.ts";
 import type { OrderVerb, SequencedStep } from "./sequence.ts";
 
 type OrderLife =
@@ -20,9 +21,18 @@ type OrderLife =
       readonly atMs: number;
     };
 
+export interface HostCommand extends IssuedCommand {
+  readonly life: Exclude<OrderLife, { is: "paused" }>;
+  readonly startedAtMs: number;
+  /** Null unless it has exited. */
+  readonly exit: number | null;
+}
+
 export interface Order {
   readonly id: string;
-  readonly verb: OrderVerb;
+  readonly verb: OrderVerb | HostOrderVerb;
+/** Of an order of hosts: every cluster on them. */
+readonly clusters?: readonly string[];
   readonly steps: readonly SequencedStep[];
   readonly options: PlanOptions;
   readonly who: string;
@@ -37,31 +47,54 @@ export interface Order {
   readonly skipped: ReadonlyMap<number, string>;
   /** Failed runs whose steps a person had repeated. */
   readonly forgotten: ReadonlySet<string>;
+  /** By step: its newest command on a host. */
+  readonly commands?: ReadonlyMap<number, HostCommand>;
+  /** The steps for which nodes were stopped again since the last resume, once for each time. */
+  readonly repeatedFor?: readonly number[];
+  /** Deadlines of commands count from here at the earliest. */
+  readonly resumedAtMs?: number;
   readonly startedAtMs: number;
   readonly lastAtMs: number;
 }
 
 /** Throws TypeError if the log does not begin with `order-created`. */
 export function evolveOrder(order: Order | null, event: OrderEvent): Order {
-  if (event.type === "order-created") return created(event);
+  if ("steps" in event) return created(event);
   if (!order) throw new TypeError("the order's log does not begin with order-created");
   return { ...order, ...changed(order, event), lastAtMs: event.atMs };
 }
 
-function changed(order: Order, event: Exclude<OrderEvent, { type: "order-created" }>): Partial<Order> {
+function changed(order: Order, event: Exclude<OrderEvent, { steps: unknown }>): Partial<Order> {
   switch (event.type) {
     case "order-paused":
       return { life: { is: "paused", rule: event.rule, reason: event.reason, step: event.step, atMs: event.atMs } };
     case "order-resumed":
-      return { life: { is: "running" }, forgotten: new Set([...order.forgotten, ...event.anew]) };
-    case "order-skipped":
-      return { life: { is: "running" }, skipped: new Map([...order.skipped, [event.step, event.reason]]) };
+      return { life: { is: "running" }, forgotten: new Set([...order.forgotten, ...event.anew]), ...(order.verb === "patch" && { resumedAtMs: event.atMs, repeatedFor: [] }) };
+    case "order-skipped": {
+      const steps = [event.step, ...(event.also ?? [])].map((step) => [step, event.reason] as const);
+      return { life: { is: "running" }, skipped: new Map([...order.skipped, ...steps]) };
+    }
+    case "order-repeated":
+      return { forgotten: new Set([...order.forgotten, ...event.anew]), repeatedFor: [...(order.repeatedFor ?? []), event.step] };
+    case "host-command-issued": {
+      const { type: _, atMs: startedAtMs, ...issued } = event;
+      return { commands: new Map(order.commands).set(event.step, { ...issued, startedAtMs, life: { is: "running" }, exit: null }) };
+    }
+    case "host-command-ended": {
+      const { step, id, ended, how, verdict, atMs } = event;
+      const command = order.commands?.get(step);
+      if (command?.id !== id) return {};
+      const exit = ended.outcome === "exited" ? ended.code : null;
+      const commands = new Map(order.commands).set(step, { ...command, exit, life: { is: "ended", how, verdict, atMs } });
+      // It never started and never will, so the step begins again.
+      return ended.outcome === "void" ? { commands, forgotten: new Set(order.forgotten).add(id) } : { commands };
+    }
     case "order-ended":
       return { life: { is: "ended", how: event.how, verdict: event.verdict, atMs: event.atMs } };
   }
 }
 
-function created({ type: _, order, atMs, ...about }: Extract<OrderEvent, { type: "order-created" }>): Order {
+function created({ type: _, order, atMs, ...about }: Extract<OrderEvent, { steps: unknown }>): Order {
   return {
     id: order,
     ...about,
@@ -72,3 +105,9 @@ function created({ type: _, order, atMs, ...about }: Extract<OrderEvent, { type:
     lastAtMs: atMs,
   };
 }
+
+export const listClusters = ({ clusters, steps }: Order): readonly string[] => clusters ?? [...new Set(steps.map(({ cluster }) => cluster))];
+
+/** Those that the order waits for. */
+export const listOpenCommands = ({ commands, skipped }: Order): HostCommand[] =>
+  [...(commands?.values() ?? [])].filter(({ life, step }) => life.is === "running" && !skipped.has(step));

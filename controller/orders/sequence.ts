@@ -2,6 +2,7 @@
  * Puts the clusters of an order in sequence. Dependents stop before the clusters they read from, and start after them.
  * Unrelated clusters run in parallel. Pure.
  */
+import type { HostAction } from "../../shared/config/patching.ts";
 import type { Procedure } from "../../shared/definition/procedures.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { allNeedsOf, cycleText, cycleThrough, type Needs } from "./needs.ts";
@@ -11,8 +12,20 @@ export const ORDER_VERBS = ["stop", "start", "restart"] as const satisfies reado
 export type OrderVerb = (typeof ORDER_VERBS)[number];
 
 export interface SequencedStep {
+  /** Empty for a command on a host. Every other step is a run. */
   readonly cluster: string;
-  readonly verb: OrderVerb;
+  readonly verb: OrderVerb | HostAction | "drain" | "return";
+  readonly host?: string;
+  /** The run acts only on these. */
+  readonly nodes?: readonly string[];
+  /** Of a command, as planned. For display: the host decides what runs. */
+  readonly argv?: readonly string[];
+  /** Shared by the steps that lead from whole clusters to whole clusters: those of one host, or of one outage. */
+  readonly unit?: string;
+  /** The first step of its unit. */
+  readonly opens?: boolean;
+  /** No other unit may be under way beside the one that it opens. */
+  readonly alone?: boolean;
   /** Indexes of earlier steps that must be done before this one starts. */
   readonly after: readonly number[];
 }

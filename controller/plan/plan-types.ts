@@ -2,6 +2,7 @@
  * A plan: the phases of a procedure for a cluster in its current state. Only data; a run stores it whole in the
  * journal.
  */
+import type { RebootPolicy } from "../../shared/config/patching.ts";
 import type { Cluster } from "../../shared/cluster/cluster.ts";
 import type { PhaseKind } from "../../shared/definition/procedures.ts";
 import type { Definition, HeldDefinition, SelectorDefinition } from "../../shared/definition/schema.ts";
@@ -22,6 +23,13 @@ export interface PlanOptions {
   readonly leader: string | null;
   /** Names the work that a host is drained for. Only the same job may drain it again or return it. */
   readonly job?: string;
+  /** Of an order that drains, returns or patches hosts. */
+  readonly hosts?: readonly string[];
+  readonly reboot?: RebootPolicy;
+  /** Clusters that a patch stops and starts instead of rolling them. */
+  readonly outage?: readonly string[];
+  /** How many hosts a patch takes at once. */
+  readonly parallel?: number;
   /** Only these nodes, for procedures that go node by node. Empty: all. */
   readonly nodes?: readonly string[];
   /** Options of the definition, set for this run only. */

@@ -141,7 +141,7 @@ export function applyEvent(
 
 function applyOrderEvent(state: StoredState, log: string, event: OrderEvent): void {
   state.orders.set(log, evolveOrder(state.orders.get(log) ?? null, event));
-  if (event.type === "order-created") approved(state, log, event);
+  if ("steps" in event) approved(state, log, event);
 }
 
 /** The steps of an order carry its approval too. By then it has ended. */

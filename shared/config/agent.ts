@@ -1,9 +1,18 @@
 /**
  * The schema of agent.yaml. Every key has a default, so an empty file is valid.
  */
+import { durationSchema } from "../definition/duration.ts";
 import { hostname } from "node:os";
 import { z } from "zod";
 import { endpointSchema, natsSchema, productsSchema, rehearsalSchema, tlsSchema } from "./parts.ts";
+
+const hostCommandSchema = z
+  .array(z.string().max(1000))
+  .max(64)
+  .refine(([program]) => program?.startsWith("/"), "begin with the program's full path: [/usr/bin/systemctl, reboot]")
+  .optional();
+const WEEK_MS = 7 * 24 * 3_600_000;
+const deadlineSchema = durationSchema.refine((ms) => ms > 0 && ms <= WEEK_MS, "write a duration above 0, up to 168h");
 
 export const agentConfigSchema = z.strictObject({
   /** This host's name in cluster files. */
@@ -22,6 +31,17 @@ export const agentConfigSchema = z.strictObject({
    * can be changed only here.
    */
   pinnedOptions: z.record(z.string(), z.record(z.string(), z.unknown())).default({}),
+  /** What `muster patch` runs on this host. A command that is left out never runs. */
+  patching: z
+    .strictObject({
+      patch: hostCommandSchema,
+      /** Exits with 0 if a reboot is needed, and with 1 if not. */
+      rebootNeeded: hostCommandSchema,
+      reboot: hostCommandSchema,
+      patchWithin: deadlineSchema.prefault("1h"),
+      rebootWithin: deadlineSchema.prefault("15m"),
+    })
+    .prefault({}),
   /** Only in rehearsals and tests. */
   rehearsal: rehearsalSchema.optional(),
   logLevel: z.enum(["debug", "info", "warn", "error", "silent"]).default("info"),

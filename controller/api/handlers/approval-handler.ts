@@ -1,5 +1,6 @@
 /** Handles approvals by a second person: list, watch, ask, approve and decline. */
 
+import { isHostOrder, resolveScope } from "../../orders/hosts/host-scope.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { streaming, unary } from "../../../shared/grpc/handlers.ts";
 import type { AskApprovalRequest as AskApproval } from "../../../shared/wire/generated/muster/controller/v1/AskApprovalRequest.ts";
@@ -44,7 +45,7 @@ export function approvalCalls(
       (request) =>
         leading(orchestrator, async () => {
           requireFields({ verb: request.verb, who: request.who });
-          return view(await orchestrator.approvals.ask(wantedBy(orchestrator, request), request.pin));
+          return view(await orchestrator.approvals.ask(resolveScope(wantedBy(orchestrator, request), orchestrator.clusters()), request.pin));
         }),
       onFault,
     ),
@@ -69,7 +70,7 @@ export function approvalCalls(
 
 function wantedBy(orchestrator: OrchestratorApi, request: AskApproval): WantedChange {
   const { cluster, clusters, all, verb, who, reason, ticket } = request;
-  const several = all || clusters.length > 0;
+  const several = all || clusters.length > 0 || isHostOrder(verb);
   if (several === (cluster !== ""))
     throw new MusterError("bad-input", "name one `cluster`, or several in `clusters`, or set `all`");
   return {

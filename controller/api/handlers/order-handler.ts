@@ -1,5 +1,6 @@
 /** Handles orders of several clusters: plan, start, watch and operator requests. */
 
+import { resolveScope } from "../../orders/hosts/host-scope.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { streaming, unary } from "../../../shared/grpc/handlers.ts";
 import type { AskOrderRequest as AskOrder } from "../../../shared/wire/generated/muster/controller/v1/AskOrderRequest.ts";
@@ -25,11 +26,12 @@ export function orderCalls(
   return {
     PlanOrder: unary(async ({ clusters, all, verb, options, toRun }) => {
       requireFields({ verb });
-      const names = namesOf(orchestrator, clusters, all);
-      if (toRun) mustBeFree(orchestrator, names);
+      const asked = { verb, clusters: namesOf(orchestrator, clusters, all), options: decodePlanOptions(options) };
+      const scope = resolveScope(asked, orchestrator.clusters());
+      if (toRun) mustBeFree(orchestrator, scope.clusters);
       return orderPlanView(
         context,
-        await namingLeader(orchestrator, () => orchestrator.orders.plan(names, verb, decodePlanOptions(options))),
+        await namingLeader(orchestrator, () => orchestrator.orders.plan(scope.clusters, verb, scope.options)),
       );
     }, onFault),
     StartOrder: unary((request) => leading(orchestrator, () => start(context, request)), onFault),
@@ -90,7 +92,7 @@ function orderPlanView(context: ApiContext, { id, verb, steps, plans, warnings }
     id,
     verb,
     warnings: [...warnings],
-    steps: steps.map((step) => ({ ...step, after: [...step.after] })),
+    steps: steps.map(({ cluster, verb, after, host = "", argv = [] }) => ({ cluster, verb, host, after: [...after], argv: [...argv] })),
     plans: plans.map((made) => {
       const plan = refusedWhileOccupied(orchestrator, made);
       const known = orchestrator.cluster(plan.cluster);

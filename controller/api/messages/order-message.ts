@@ -1,4 +1,5 @@
 /** An order as a wire message: each step with its run and what it waits for. */
+import { inTwoUnits } from "../../../shared/duration-text.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import type { ChoiceInput } from "../../../shared/wire/generated/muster/controller/v1/Choice.ts";
@@ -8,7 +9,7 @@ import type { PauseInput } from "../../../shared/wire/generated/muster/controlle
 import type { RunInput as RunMessage } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import { decideOrder, type StepRun, stepNow, waits } from "../../orders/decide-order.ts";
-import type { Order } from "../../orders/order.ts";
+import type { HostCommand, Order } from "../../orders/order.ts";
 import { typedFlags } from "../../plan/typed-flags.ts";
 import { NO_AGE, wireAge } from "./age.ts";
 import { stateOf } from "./run-message.ts";
@@ -76,7 +77,7 @@ function sentenceIn(orchestrator: OrchestratorApi, order: Order, step: Order["st
 function stepView(orchestrator: OrchestratorApi, order: Order, index: number, wallMs: number): OrderStepInput {
   const step = order.steps[index];
   if (!step) throw new TypeError(`${order.id} has no step ${index}`);
-  const about = { cluster: step.cluster, verb: step.verb, after: [...step.after] };
+  const about = { cluster: step.cluster, verb: step.verb, host: step.host ?? "", after: [...step.after] };
   const now = stepNow(order, orchestrator.orders.runOf(order), index);
   switch (now.is) {
     case "ahead": {
@@ -94,11 +95,23 @@ function stepView(orchestrator: OrchestratorApi, order: Order, index: number, wa
     }
     case "skipped":
       return { ...about, state: "skipped", sentence: sanitize(now.reason), elapsedMs: NO_AGE };
+    case "unneeded":
+      return { ...about, state: "unneeded", sentence: "", elapsedMs: NO_AGE };
     case "open":
     case "done":
-    case "broken":
-      return { ...about, ...runOfStep(orchestrator, step.cluster, now.run, wallMs) };
+    case "broken": {
+      const command = order.commands?.get(index);
+      return { ...about, ...(command ? describeCommand(order, command, wallMs) : runOfStep(orchestrator, step.cluster, now.run, wallMs)) };
+    }
   }
+}
+
+function describeCommand(order: Order, { life, action, argv, startedAtMs, withinMs }: HostCommand, wallMs: number): OrderStepInput {
+  if (life.is === "ended") return { state: life.how, sentence: sanitize(life.verdict), elapsedMs: wireAge(life.atMs - startedAtMs) };
+  if (order.life.is === "ended") return { state: "aborted", sentence: "Its result is unknown; it was not killed.", elapsedMs: NO_AGE };
+  const awaited = action === "reboot" ? "the agent to answer with a new boot id" : `${argv.join(" ")} to end`;
+  const sentence = sanitize(`Waiting for ${awaited}, at most ${inTwoUnits(withinMs)}.`);
+  return { state: "running", sentence, elapsedMs: wireAge(wallMs - startedAtMs) };
 }
 
 function runOfStep(orchestrator: OrchestratorApi, cluster: string, { id }: StepRun, wallMs: number) {
@@ -122,7 +135,7 @@ function wholeState({ life }: Order, steps: readonly OrderStepInput[]): string {
 }
 
 function pauseView(order: Order, { rule, reason, atMs }: Extract<Order["life"], { is: "paused" }>): PauseInput {
-  return { rule, reason: sanitize(reason), sinceMs: atMs, choices: choicesOf(order) };
+  return { rule, reason: sanitize(reason), sinceMs: atMs, choices: order.clusters ? listHostChoices(order) : choicesOf(order) };
 }
 
 function choicesOf({ id, life, steps, options }: Order): ChoiceInput[] {
@@ -150,5 +163,23 @@ function choicesOf({ id, life, steps, options }: Order): ChoiceInput[] {
     { does: "continue; a failed step is planned again", command: `muster resume ${id}`, follows: "" },
     ...skip,
     { does: "leave it here", command: `muster abort ${id}`, follows: "open runs continue; nothing is undone" },
+  ];
+}
+
+function listHostChoices({ id, verb, life, steps, commands }: Order): ChoiceInput[] {
+  const index = life.is === "paused" ? (life.step ?? -1) : -1;
+  const step = steps[index];
+  const isOpen = commands?.get(index)?.life.is === "running";
+  const skip = {
+    does: `go on without ${step?.host}`,
+    command: `muster skip ${id} ${step?.host} --reason "..."`,
+    follows: isOpen || step?.verb === "return" ? "it stays drained, and counts as down" : "its nodes run again, without a further patch or reboot",
+  };
+  const maySkip = verb === "patch" && step?.host && !(isOpen && step.unit !== step.host);
+  return [
+    { does: "see what ran, and its output", command: `muster log ${id}`, follows: "" },
+    { does: isOpen ? "wait as long again" : "continue; a failed step is repeated", command: `muster resume ${id}`, follows: "" },
+    ...(maySkip ? [skip] : []),
+    { does: "leave it here", command: `muster abort ${id}`, follows: "what is down stays down until muster host return, or muster start" },
   ];
 }

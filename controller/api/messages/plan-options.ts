@@ -1,4 +1,5 @@
 /** The options of a plan to and from their message: the one conversion for flags, HTTP, gRPC and approvals. */
+import { REBOOT_POLICIES } from "../../../shared/config/patching.ts";
 import { parseJson } from "../../../shared/document/parse-json.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import type { PlanOptions as OptionsMessage } from "../../../shared/wire/generated/muster/controller/v1/PlanOptions.ts";
@@ -9,6 +10,10 @@ export const encodePlanOptions = ({
   without,
   leader,
   inWindow = false,
+  hosts = [],
+  reboot,
+  outage = [],
+  parallel = 0,
   nodes = [],
   set = {},
 }: PlanOptions): OptionsMessage => ({
@@ -16,6 +21,10 @@ export const encodePlanOptions = ({
   without: [...without],
   leader: leader ?? "",
   inWindow,
+  hosts: [...hosts],
+  reboot: reboot ?? "",
+  outage: [...outage],
+  parallel,
   nodes: [...nodes],
   setJson: Object.keys(set).length === 0 ? "" : JSON.stringify(set),
 });
@@ -27,10 +36,22 @@ export function decodePlanOptions(message: OptionsMessage | null): PlanOptions {
   return {
     overrides,
     without,
-    leader: leader || null,
+    leader: leader || null, ...decodeHostOptions(message),
     ...(message.inWindow && { inWindow: true }),
     nodes,
     set: parseOptionValues("set_json", setJson),
+  };
+}
+
+/** Without those that are not set, which would change the id of every plan. */
+function decodeHostOptions({ hosts, reboot: typed, outage, parallel }: OptionsMessage): Partial<PlanOptions> {
+  const reboot = REBOOT_POLICIES.find((policy) => policy === typed);
+  if (typed && !reboot) throw new MusterError("bad-input", `reboot must be one of: ${REBOOT_POLICIES.join(", ")}`);
+  return {
+    ...(hosts.length > 0 && { hosts }),
+    ...(reboot && { reboot }),
+    ...(outage.length > 0 && { outage }),
+    ...(parallel > 0 && { parallel }),
   };
 }
 

@@ -14,7 +14,7 @@ export interface ChangeFlags extends PlanFlags {
   readonly withoutApproval?: boolean;
 }
 
-export function addChangeFlags(command: Command, verb: Procedure): Command {
+export function addChangeFlags(command: Command, verb: Procedure | "patch"): Command {
   command
     .option("-y, --yes", "do not ask; never implies --override")
     .option("--plan <id>", "run only if the plan still has this id")

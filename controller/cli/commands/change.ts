@@ -7,15 +7,16 @@ import { UsageError } from "../context/usage-error.ts";
 import { addChangeFlags, type ChangeFlags } from "./change-flags.ts";
 import { severalOf } from "./several-clusters.ts";
 
-const SUMMARY: Readonly<Record<Procedure, string>> = {
+const SUMMARY: Readonly<Record<Procedure | "patch", string>> = {
   stop: "bring a cluster down in its product's order",
   start: "bring a cluster up in its product's order",
   restart: "stop a cluster, then start it",
   roll: "restart node by node, if supported",
+  patch: "drain, patch, reboot and return each host",
   quiesce: "bring one node down without interrupting its work, if supported",
 };
 
-export function addChange(program: Command, act: RunCommand, verb: Procedure): void {
+export function addChange(program: Command, act: RunCommand, verb: Procedure | "patch"): void {
   const command = program
     .command(verb)
     .summary(SUMMARY[verb])
@@ -34,7 +35,7 @@ export function addChange(program: Command, act: RunCommand, verb: Procedure): v
 /** Rehearsals use it too, so that they show what the real command would. */
 export async function change(
   context: CliContext,
-  verb: Procedure,
+  verb: Procedure | "patch",
   clusters: readonly string[],
   flags: ChangeFlags,
 ): Promise<number> {

@@ -1,5 +1,6 @@
 /** Flags that set the options of plans and runs. */
-import { type Command, Option } from "commander";
+import { REBOOT_POLICIES, type RebootPolicy } from "../../../shared/config/patching.ts";
+import { type Command, InvalidArgumentError, Option } from "commander";
 import type { Procedure } from "../../../shared/definition/procedures.ts";
 import { capitalize } from "../../../shared/text.ts";
 import type { PlanOptions } from "../../plan/plan-types.ts";
@@ -10,6 +11,10 @@ export interface PlanFlags {
   readonly without?: readonly string[];
   readonly leader?: string;
   readonly nodes?: readonly string[];
+  readonly hosts?: readonly string[];
+  readonly reboot?: RebootPolicy;
+  readonly outage?: readonly string[];
+  readonly parallel?: number;
   readonly set?: readonly string[];
   readonly graceful?: boolean;
   readonly snapshot?: boolean;
@@ -25,8 +30,8 @@ const QUIESCES: readonly Procedure[] = ["stop", "restart", "roll", "quiesce"];
  * `verb`: help and completion show only the flags that have an effect there. All are accepted, because scripts may pass
  * them anyway.
  */
-export function addPlanFlags(command: Command, verb?: Procedure): Command {
-  const only = (verbs: readonly Procedure[], option: Option) =>
+export function addPlanFlags(command: Command, verb?: Procedure | "patch"): Command {
+  const only = (verbs: readonly (Procedure | "patch")[], option: Option) =>
     command.addOption(option.hideHelp(verb !== undefined && !verbs.includes(verb)));
   command
     .option(
@@ -36,6 +41,12 @@ export function addPlanFlags(command: Command, verb?: Procedure): Command {
     )
     .option("--without <node,...>", "plan as if these nodes were down", commaListed)
     .option("--leader <node>", "the leader, if it cannot be detected");
+  if (verb === undefined || verb === "patch")
+    command
+      .addOption(new Option("--reboot <when>", "patch: when to reboot; default: if-needed").choices(REBOOT_POLICIES))
+      .option("--hosts <host,...>", "patch: only these", parseHosts)
+      .option("--outage <cluster,...>", "patch: stop, patch and start these instead of rolling them", commaListed)
+      .option("--parallel <n>", "patch: at most so many unrelated hosts at once; default: 10", parseCount);
   only(["roll"], new Option("--nodes <node,...>", "roll, quiesce: only these").argParser(commaListed));
   only(STOPS, new Option("--graceful", "stop: let running work finish first, if supported"));
   only(STOPS, new Option("--no-snapshot", "stop: skip the snapshot, if the product takes one"));
@@ -56,6 +67,10 @@ export const planOptions = (flags: PlanFlags): PlanOptions => ({
   overrides: flags.override ?? [],
   without: flags.without ?? [],
   leader: flags.leader ?? null,
+  ...(flags.hosts && { hosts: flags.hosts }),
+  ...(flags.reboot && { reboot: flags.reboot }),
+  ...(flags.outage && { outage: flags.outage }),
+  ...(flags.parallel && { parallel: flags.parallel }),
   nodes: flags.nodes ?? [],
   set: setOf(flags),
 });
@@ -75,6 +90,17 @@ function setOf(flags: PlanFlags): Record<string, unknown> {
     ...(flags.onHeld === undefined ? {} : { onHeld: flags.onHeld }),
     ...(flags.with === undefined ? {} : { [`with${capitalize(flags.with)}`]: true }),
   };
+}
+
+/** An empty variable in a script must not mean all hosts. */
+function parseHosts(text: string, previous?: readonly string[]): string[] {
+  if (commaListed(text).length === 0) throw new InvalidArgumentError("name a host");
+  return commaListed(text, previous);
+}
+
+function parseCount(text: string): number {
+  if (!/^[1-9]\d{0,2}$/.test(text)) throw new InvalidArgumentError("write a number, 1 to 999");
+  return Number(text);
 }
 
 function typedValue(text: string): unknown {

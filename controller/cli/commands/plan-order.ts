@@ -20,7 +20,7 @@ import type { Several } from "./several-clusters.ts";
 /** `toRun`: refused at once if another run has one of the clusters. */
 export async function planOrder(
   fleet: FleetSession,
-  verb: Procedure,
+  verb: Procedure | "patch",
   several: Several,
   flags: PlanFlags,
   toRun: boolean,

@@ -16,7 +16,7 @@ import type { Asked, PlannedChange, Started } from "./planned-change.ts";
 
 export async function planRun(
   fleet: FleetSession,
-  verb: Procedure,
+  verb: Procedure | "patch",
   cluster: string,
   flags: PlanFlags,
 ): Promise<PlannedChange> {

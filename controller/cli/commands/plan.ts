@@ -13,7 +13,7 @@ export function addPlan(program: Command, act: RunCommand): void {
     .description(
       "What would be done, on which nodes, in which order, and what each step waits for. Nothing is executed.",
     )
-    .argument("<verb>", ANY_PROCEDURE)
+    .argument("<verb>", `patch, ${ANY_PROCEDURE}`)
     .argument("[cluster...]", "a cluster the controller knows; for several, their order is shown first")
     .option("--all", "every cluster the controller knows")
     .option("-f, --file <file>", "plan from this cluster file, here, without a controller")

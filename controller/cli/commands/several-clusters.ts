@@ -10,12 +10,13 @@ export interface Several {
 
 /** Null if at most one cluster is named. Throws UsageError. */
 export function severalOf(
-  verb: Procedure,
+  verb: Procedure | "patch",
   clusters: readonly string[],
   all: boolean,
   flags: PlanFlags,
 ): Several | null {
   if (all && clusters.length > 0) throw new UsageError(`both --all and ${clusters.join(", ")}`, "give one of them");
+  if (verb === "patch") return all || clusters.length > 0 ? { clusters, all } : null;
   if (!all && clusters.length < 2) return null;
   if (verb === "roll")
     throw new UsageError(

@@ -1,4 +1,5 @@
 /** The parts of requests that several routes share. */
+import { REBOOT_POLICIES } from "../../../shared/config/patching.ts";
 import { z } from "zod";
 import { LIMITS } from "../../../shared/limits.ts";
 import { readHeader } from "../read-input.ts";
@@ -20,6 +21,10 @@ export const planOptions = z
     without: names.default([]).describe("Nodes to leave out."),
     inWindow: z.boolean().default(false).describe("Only for orders: wait for maintenance windows."),
     leader: name.default("").describe("The leader, if none is recorded."),
+    hosts: z.array(name).max(LIMITS.hostsPerOrder).default([]).describe("drain, return: the host. patch: only these."),
+    reboot: z.enum(REBOOT_POLICIES).exactOptional().describe("patch: when to reboot. Default: if-needed."),
+    outage: names.default([]).describe("patch: clusters that are stopped, patched and started instead of rolled."),
+    parallel: z.int().min(0).max(LIMITS.hostsPerOrder).default(0).describe("patch: hosts at once; 0: the default."),
     nodes: names.default([]).describe("Only these nodes, if the procedure handles nodes one by one."),
     set: z.record(name, z.unknown()).default({}).describe("Options of the definition, for this run only."),
   })

@@ -10,7 +10,7 @@ import { callRoute, type Route } from "./route.ts";
 const orderShape = {
   clusters: z.array(name).max(LIMITS.names).default([]),
   all: z.boolean().default(false).describe("All known clusters; `clusters` is then left out."),
-  verb: name.min(1).describe("stop, start or restart."),
+  verb: name.min(1).describe("stop, start, restart or patch; drain or return, with `options.hosts`."),
   options: planOptions,
 };
 
@@ -52,7 +52,7 @@ export const ORDER_ROUTES: readonly Route[] = [
     query: nothing,
     body: z.strictObject({
       reason: words.default("").describe("Why, for the log."),
-      cluster: name.default("").describe("For skip: the cluster whose next step is skipped."),
+      cluster: name.default("").describe("For skip: the cluster whose next step is skipped; of a patch, the host."),
     }),
     request: (input, { who }) => ({
       order: input.order,

@@ -1,10 +1,13 @@
 /** Starts the run of one step of an order, and says why if a person must look first. */
+import type { OrderEventBody } from "../../orders/order-events.ts";
 import type { Clock } from "../../../shared/clock.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import type { Plan } from "../../plan/plan-types.ts";
 
 /** A step whose plan is refused this often in a row needs a person. */
 const MOST_TRIES = 3;
+/** After a boot, agents reconnect and services start by themselves: that takes minutes rather than seconds. */
+const MOST_TRIES_IN_PATCH = 36;
 /** Interval between these attempts: longer than a slow probe takes. */
 const AGAIN_MS = 5_000;
 /** Errors that say nothing about the step: the next leader will start it. */
@@ -15,13 +18,16 @@ export interface BeginStepDependencies {
   readonly signal: AbortSignal;
   /** Plans the step and starts its run. `run` is null if the plan is refused. */
   readonly begin: () => Promise<BegunStep>;
+  readonly isPatch?: boolean;
   /** False once somebody has paused or ended the order. */
   readonly isWanted: () => boolean;
 }
 
 export interface BegunStep {
   readonly run: unknown;
-  readonly plan: Plan;
+  readonly plan: Pick<Plan, "refused">;
+  /** Instead of a run: what the order records next. */
+  readonly event?: OrderEventBody;
 }
 
 /** Null if the run has started, or if the next leader has to start it. */
@@ -29,8 +35,8 @@ export async function beginStep(
   dependencies: BeginStepDependencies,
 ): Promise<{ readonly rule: string; readonly why: string } | null> {
   try {
-    const { run, plan } = await tryAgain(dependencies);
-    return run ? null : { rule: plan.refused[0]?.rule ?? "plan-refused", why: refusedFor(plan) };
+    const { run, plan, event } = await tryAgain(dependencies);
+    return run || event ? null : { rule: plan.refused[0]?.rule ?? "plan-refused", why: refusedFor(plan) };
   } catch (error) {
     if (!(error instanceof MusterError)) throw error;
     return NOT_OURS.includes(error.code) ? null : { rule: error.code, why: error.message };
@@ -38,14 +44,14 @@ export async function beginStep(
 }
 
 /** A late observation can refuse a plan too, so a refused step is planned again before a person is asked. */
-async function tryAgain({ clock, signal, begin, isWanted }: BeginStepDependencies): Promise<BegunStep> {
+async function tryAgain({ clock, signal, begin, isWanted, isPatch }: BeginStepDependencies): Promise<BegunStep> {
   for (let tries = 1; ; tries += 1) {
     const begun = await begin();
-    if (begun.run || tries >= MOST_TRIES || !isWanted()) return begun;
+    if (begun.run || begun.event || tries >= (isPatch ? MOST_TRIES_IN_PATCH : MOST_TRIES) || !isWanted()) return begun;
     await clock.sleep(AGAIN_MS, signal).catch(() => undefined);
     if (signal.aborted) return begun;
   }
 }
 
-const refusedFor = ({ refused }: Plan) =>
+const refusedFor = ({ refused }: BegunStep["plan"]) =>
   refused.map(({ rule, message, passesWhen }) => `${rule}: ${message} (passes when ${passesWhen})`).join("; ");

@@ -2,14 +2,17 @@
  * Executes the open orders: starts the run of each step when the steps before it are done. All state is in the journal,
  * so the next leader continues from the same logs.
  */
+import { isHostOrder, type HostOrderVerb, type OrderScope } from "../../orders/hosts/host-scope.ts";
+import { findDeadline, findOverdue } from "../../orders/hosts/patch-progress.ts";
+import type { HostCommandRunner } from "../hosts/host-command-runner.ts";
 import type { Clock } from "../../../shared/clock.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import type { Logger } from "../../../shared/log.ts";
 import type { GivenApproval } from "../../approvals/approval-events.ts";
 import { decideOrder, type RunOfStep } from "../../orders/decide-order.ts";
 import type { Needs } from "../../orders/needs.ts";
-import type { Order } from "../../orders/order.ts";
-import type { OrderEventBody } from "../../orders/order-events.ts";
+import { listOpenCommands, type Order } from "../../orders/order.ts";
+import { nameStep, type OrderEventBody } from "../../orders/order-events.ts";
 import { type OperatorOrderRequest, validateOrderRequest } from "../../orders/order-request.ts";
 import type { SequencedStep } from "../../orders/sequence.ts";
 import type { Plan, PlanOptions } from "../../plan/plan-types.ts";
@@ -22,6 +25,9 @@ import { type PlannedOrder, planOrder } from "../planning/order-planner.ts";
 import { type BegunStep, beginStep } from "./begin-step.ts";
 import { type RequestedBefore, RequestKeys } from "./request-keys.ts";
 
+/** A command that was not sent this soon after its checks is settled, and checked again. */
+const SEND_WITHIN_MS = 10_000;
+
 export interface OrderExecutorDependencies {
   readonly store: { readonly state: StoredState; write(log: string, event: object): Promise<void> };
   readonly clock: Pick<Clock, "wall" | "sleep">;
@@ -32,7 +38,7 @@ export interface OrderExecutorDependencies {
   /** Throws MusterError("not-leader"). */
   readonly mustLead: () => void;
   /** Throws not-found, run-open or in-order if the cluster cannot be part of a new order now. */
-  readonly mustBeFree: (cluster: string) => void;
+  readonly mustBeFree: (cluster: string, verb: string) => void;
   /** Null if no cluster needs a second person. Throws approval-needed, own-approval, approval-over. */
   readonly mustBeApproved: (request: StartOrderRequest) => GivenApproval | null;
   /** `handled`: clusters that the same order stops or starts first, so that their current state does not matter. */
@@ -41,6 +47,9 @@ export interface OrderExecutorDependencies {
    * Plans one step and starts its run. `run` is null if the plan is refused. Throws the same errors as starting a run.
    */
   readonly begin: (order: Order, step: SequencedStep, of: OfOrder) => Promise<BegunStep>;
+  readonly resolveScope: <T extends OrderScope>(request: T) => T;
+  readonly planHosts: (scope: OrderScope & { readonly verb: HostOrderVerb }) => Promise<PlannedOrder>;
+  readonly hostCommands: Pick<HostCommandRunner, "follow" | "close">;
   readonly onChange: () => void;
   /** Aborts all waiting. */
   readonly signal: AbortSignal;
@@ -76,9 +85,10 @@ export class OrderExecutor implements OrderApi {
   /**
    * Probes and plans every cluster in sequence. Changes nothing. Throws needs-cycle, bad-input, and planning errors.
    */
-  plan(clusters: readonly string[], verb: string, options: PlanOptions): Promise<PlannedOrder> {
-    const { needs, plan } = this.#dependencies;
-    return planOrder(verb, clusters, needs(), (cluster, get, handled) => plan(cluster, get, options, handled));
+  async plan(clusters: readonly string[], verb: string, options: PlanOptions): Promise<PlannedOrder> {
+    const { needs, plan, planHosts, resolveScope } = this.#dependencies;
+    if (isHostOrder(verb)) return await planHosts(resolveScope({ verb, clusters, options }));
+    return await planOrder(verb, clusters, needs(), (cluster, get, handled) => plan(cluster, get, options, handled));
   }
 
   /** `order` is null if a plan is refused. Throws run-open, in-order, plan-changed, and the errors of `plan`. */
@@ -103,10 +113,11 @@ export class OrderExecutor implements OrderApi {
     return { ...order, answer: { order, plan: { id: "", verb, steps, plans: [], warnings: [] } } };
   }
 
-  async #make(request: StartOrderRequest): Promise<StartedOrder> {
+  async #make(asked: StartOrderRequest): Promise<StartedOrder> {
+    const request = this.#dependencies.resolveScope(asked);
     const { clusters, pin, approval: _, ...about } = request;
     this.#dependencies.mustLead();
-    for (const name of clusters) this.#dependencies.mustBeFree(name);
+    for (const name of clusters) this.#dependencies.mustBeFree(name, about.verb);
     const approval = this.#dependencies.mustBeApproved(request);
     const plan = await this.plan(clusters, about.verb, about.options);
     if (plan.plans.some(({ refused }) => refused.length > 0)) return { order: null, plan };
@@ -116,11 +127,11 @@ export class OrderExecutor implements OrderApi {
         `the order is ${plan.id} now, not ${pin}: the state of the cluster has changed`,
       );
     // Planning takes time, and somebody may have started a run of one of the clusters meanwhile.
-    for (const name of clusters) this.#dependencies.mustBeFree(name);
+    for (const name of clusters) this.#dependencies.mustBeFree(name, about.verb);
     const { id, ...gap } = this.#orders.nextId();
     const { verb, steps } = plan;
     await this.#write(id, {
-      type: "order-created",
+      ...(isHostOrder(verb) ? { type: "host-order-created", clusters } : { type: "order-created" }),
       order: id,
       ...gap,
       ...about,
@@ -148,6 +159,8 @@ export class OrderExecutor implements OrderApi {
     for (const order of this.#orders.allOpen()) {
       const gapMs = this.#dependencies.clock.wall() - this.#orders.lastAtMs(order);
       if (order.life.is === "paused" || (gapMs >= 0 && gapMs < REVERIFY_GAP_MS)) continue;
+      // The command may have restarted this controller, or rebooted its host.
+      if (listOpenCommands(order).some((one) => this.#dependencies.clock.wall() < findDeadline(order, one))) continue;
       const text = gapMs < 0 ? "the clock ran backwards" : `${Math.round(gapMs / 60_000)} min have passed`;
       const reason = `no controller led meanwhile: ${text} since its last event`;
       await this.#write(order.id, { type: "order-paused", rule: "resume-gap", reason, step: null });
@@ -163,8 +176,11 @@ export class OrderExecutor implements OrderApi {
 
   async #turnOf(id: string): Promise<void> {
     if (!this.#dependencies.mayIssue()) return;
+    this.#followCommands(id);
+    const overdue = findOverdue(this.get(id), this.#dependencies.clock.wall());
+    if (overdue) await this.#pause(id, overdue.step, overdue.rule, overdue.why);
     const order = this.get(id);
-    const { effects } = decideOrder(order, this.runOf(order));
+    const { effects } = decideOrder(order, this.runOf(order), (step) => this.isBeginning({ id, step }));
     for (const effect of effects) {
       if (effect.do === "append") await this.#write(id, effect.event);
       else this.#begin(order, effect.step);
@@ -177,8 +193,21 @@ export class OrderExecutor implements OrderApi {
     if (!step || this.isBeginning(of)) return;
     this.#beginning.add(stepKey(of));
     const { begin, clock, signal } = this.#dependencies;
-    const isWanted = () => this.get(order.id).life.is === "running";
-    beginStep({ clock, signal, isWanted, begin: () => begin(order, step, of) })
+    const isWanted = () => this.get(order.id).life.is === "running" && !this.get(order.id).skipped.has(index);
+    const attempt = async (): Promise<BegunStep> => {
+      const begun = await begin(this.get(order.id), step, of);
+      const { event } = begun;
+      const checkedMs = clock.wall();
+      if (event) await this.#inTurn(async () => {
+        if (!isWanted() || !this.#dependencies.mayIssue()) return;
+        await this.#write(order.id, event);
+        const isFresh = () => Math.abs(clock.wall() - checkedMs) < SEND_WITHIN_MS;
+        this.#followCommands(order.id, (one) => one === index && isWanted() && isFresh());
+        this.turn();
+      });
+      return begun;
+    };
+    beginStep({ clock, signal, isWanted, begin: attempt, isPatch: order.verb === "patch" })
       .then(async (stop) => {
         // A stopping controller cannot probe any more, which says nothing about the step: the next leader will start
         // it.
@@ -191,10 +220,21 @@ export class OrderExecutor implements OrderApi {
       });
   }
 
+  /** Only whoever has just issued a command sends it. All others are settled. */
+  #followCommands(id: string, maySend: (step: number) => boolean = () => false): void {
+    const { hostCommands, mayIssue } = this.#dependencies;
+    const record = (end: OrderEventBody) =>
+      this.#inTurn(async () => {
+        if (mayIssue() && this.get(id).life.is !== "ended") await this.#write(id, end);
+        this.turn();
+      });
+    for (const command of listOpenCommands(this.get(id))) hostCommands.follow(command, () => mayIssue() && maySend(command.step), record);
+  }
+
   async #pause(id: string, index: number, rule: string, why: string): Promise<void> {
-    const { life, steps, onPause } = this.get(id);
-    if (life.is !== "running") return;
-    const reason = `${steps[index]?.verb} ${steps[index]?.cluster}: ${why}`;
+    const { life, steps, skipped, onPause } = this.get(id);
+    if (life.is !== "running" || skipped.has(index)) return;
+    const reason = `${nameStep(steps[index])}: ${why}`;
     if (onPause === "abort") {
       const verdict = `Aborted instead of pausing: ${reason}`;
       await this.#write(id, { type: "order-ended", how: "aborted", verdict });
@@ -204,6 +244,7 @@ export class OrderExecutor implements OrderApi {
   async #write(id: string, event: OrderEventBody): Promise<void> {
     await this.#dependencies.store.write(id, { atMs: this.#dependencies.clock.wall(), ...event });
     this.#dependencies.log.info({ order: id, type: event.type }, event.type);
+    if (event.type === "order-ended") this.#dependencies.hostCommands.close(this.get(id));
     this.#dependencies.onChange();
   }
 

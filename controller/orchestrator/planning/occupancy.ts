@@ -26,9 +26,17 @@ export class Occupancy {
     if (refusal) throw refusal;
   }
 
+  /** For a new order. A patch also has the stopped clusters on its hosts, for which it has no step. Throws run-open or in-order. */
+  mustAdmitOrder(cluster: string, verb: string): void {
+    this.mustBeFree(cluster, verb === "return" ? "a return" : "an order");
+    const other = verb === "patch" && this.#orders.allOpen().find((one) => one.verb === verb && one.clusters?.includes(cluster));
+    if (other) throw new MusterError("in-order", `${other.id} patches ${cluster}; follow it: muster watch ${other.id}`);
+  }
+
   /** A person may have paused or ended the order while its step was planned. Throws wrong-run-state. */
-  mustStillWant({ id }: OfOrder): void {
-    const { life } = this.#orders.get(id);
+  mustStillWant({ id, step }: OfOrder): void {
+    const { life, skipped } = this.#orders.get(id);
+    if (skipped.has(step)) throw new MusterError("wrong-run-state", `that step of ${id} was skipped`);
     if (life.is !== "running") throw new MusterError("wrong-run-state", `${id} is already ${life.is}`);
   }
 }

@@ -1,4 +1,5 @@
 /** Plans an order: the sequence of clusters, and the plan of each. Changes nothing. */
+import type { HostOrderVerb } from "../../orders/hosts/host-scope.ts";
 import { createHash } from "node:crypto";
 import { MusterError } from "../../../shared/errors.ts";
 import { type Needs, unknownNeeds } from "../../orders/needs.ts";
@@ -8,7 +9,7 @@ import type { Plan } from "../../plan/plan-types.ts";
 export interface PlannedOrder {
   /** Digest of the steps and all plans: the same id means the same work. */
   readonly id: string;
-  readonly verb: OrderVerb;
+  readonly verb: OrderVerb | HostOrderVerb;
   readonly steps: readonly SequencedStep[];
   /** One per cluster, in the order in which the steps begin. */
   readonly plans: readonly Plan[];

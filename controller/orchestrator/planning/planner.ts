@@ -1,5 +1,7 @@
 /** Plans, captures and discovers clusters from new observations. Changes nothing. */
 
+import { mustFitVerb } from "../../orders/hosts/host-scope.ts";
+import { liveNodes } from "./live-planner.ts";
 import type { Clock } from "../../../shared/clock.ts";
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import { warnOfNearAgents } from "../../../shared/cluster/names.ts";
@@ -15,7 +17,7 @@ import type { DiscoveredHost } from "../../observations/discover-roles.ts";
 import type { ObservationReader } from "../../observations/observation-reader.ts";
 import type { ObservationStore } from "../../observations/observation-store.ts";
 import { versionGaps } from "../../observations/upgrades/version-gap.ts";
-import type { Facts, Plan, PlanOptions, Refusal } from "../../plan/plan-types.ts";
+import type { Facts, Plan, PlannedNode, PlanOptions, Refusal } from "../../plan/plan-types.ts";
 import { resolvePlanOptions, withRunOptions } from "../../plan/run-options.ts";
 import { typicalDuration } from "../../run/earlier/typical-duration.ts";
 import { listed } from "../../run/model/truncate-evidence.ts";
@@ -73,6 +75,7 @@ export class Planner {
       unusable: clusters.listUnusable(),
       openRun: (other: string) => runs.openOf(other)?.id ?? null,
     };
+    mustFitVerb(verb, options);
     clusters.review(name);
     const known = clusters.get(name);
     const forRun = { ...known, cluster: withRunOptions(known.cluster, known.definition, options.set) };
@@ -112,6 +115,13 @@ export class Planner {
       without: [],
       leader: null,
     });
+
+  /** The state of each node, from new observations. */
+  async observeNodes(name: string): Promise<PlannedNode[]> {
+    const { clusters, clock, facts } = this.#dependencies;
+    const { cluster, definition } = clusters.get(name);
+    return await liveNodes({ ...this.#probing(), wall: () => clock.wall() }, cluster, definition, facts(name));
+  }
 
   /** What every probe prints on every node. */
   async capture(name: string): Promise<readonly CapturedNode[]> {

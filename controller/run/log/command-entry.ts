@@ -15,8 +15,8 @@ export interface Invoked {
 const OUTPUT_LINES = 20;
 
 export function commandEntry(
-  issued: Issued,
-  end: CommandEnded | undefined,
+  issued: Pick<Issued, "id" | "action" | "remedy" | "atMs">,
+  end: Pick<CommandEnded, "ended" | "tail" | "atMs"> | undefined,
   invoked: Invoked | null,
   listed: Holder | undefined,
 ): Pick<LogEntry, "says" | "command" | "held"> {
@@ -44,7 +44,7 @@ export function commandEntry(
   };
 }
 
-function outcomeOf({ ended }: CommandEnded): string {
+export function outcomeOf({ ended }: Pick<CommandEnded, "ended">): string {
   switch (ended.outcome) {
     case "exited":
       return `exited ${ended.code}`;

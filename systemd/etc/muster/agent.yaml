@@ -41,6 +41,19 @@
 # that run as root can be set only here: no cluster file can choose them. Example: { PRODUCT: { user: bi } }
 #pinnedOptions: {}
 
+# What `muster patch` runs here, as root and without a shell. Root alone must be able to write this file and the programs.
+#patching:
+# Installs the updates. Default: none, so this host is never patched.
+#  patch: [/usr/local/sbin/patch-host]
+# Exits with 0 if a reboot is needed, and with 1 if not. Default: none.
+#  rebootNeeded: [/usr/bin/test, -e, /run/reboot-required]
+# Default: none, so `muster patch` never reboots this host.
+#  reboot: [/usr/bin/systemctl, reboot]
+# The order pauses if the patch takes longer. The command is not killed.
+#  patchWithin: 1h
+# The same for a reboot, until the agent answers again.
+#  rebootWithin: 15m
+
 # Only for rehearsals and tests: never set this on a host with a database. Default: none.
 #rehearsal:
 # Divides heartbeat intervals, hold times and deadlines; 1 to 1000.

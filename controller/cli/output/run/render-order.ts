@@ -1,4 +1,5 @@
 /** An order of several clusters: one line per cluster, and during a pause every option with its command. */
+import { nameStep } from "../../../orders/order-events.ts";
 import { age, took } from "../../../../shared/duration-text.ts";
 import type { Order } from "../../../../shared/wire/generated/muster/controller/v1/Order.ts";
 import type { OrderPlan } from "../../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
@@ -17,12 +18,12 @@ export function renderOrderPlan(message: OrderPlan, footer: readonly string[], s
   const { verb, steps, plans, warnings } = sanitizeMessage(message);
   const title = `${verb.toUpperCase()} ${clusters(plans.length)} · in this order`;
   const rows = steps.map((step, i) => ({
-    cells: [String(i + 1), `${step.verb} ${step.cluster}`, afterWords(step.after)],
+    cells: [String(i + 1), nameStep(step), afterWords(step.after), ...(verb === "patch" ? [describeArgv(step, steps[i - 1])] : [])],
   }));
   return [
     paint(style, "bold", title),
     ...warnings.flatMap((text) => wrapUnder("!  ", text, style.width).map((line) => paint(style, "warn", line))),
-    ...columns(["", "DOES", "BEGINS"], rows, style),
+    ...columns(["", "DOES", "BEGINS", ...(verb === "patch" ? ["RUNS"] : [])], rows, style),
     ...message.plans.flatMap((plan) => ["", renderPlan(plan, [], style)]),
     ...footer,
   ].join("\n");
@@ -34,7 +35,7 @@ export const clusters = (n: number) => `${n} cluster${n === 1 ? "" : "s"}`;
 export function renderOrder(message: Order, wallMs: number, style: TextStyle): string {
   const order = sanitizeMessage(message);
   const ended = order.endedMs > 0;
-  const names = new Set(order.steps.map(({ cluster }) => cluster));
+  const names = new Set(order.steps.flatMap(({ cluster }) => cluster || []));
   const time = took((ended ? order.endedMs : wallMs) - order.startedMs);
   const parts = [
     `${order.verb.toUpperCase()} ${clusters(names.size)}`,
@@ -61,14 +62,14 @@ export function renderOrderLine(order: Order, message: OrderStep, wallMs: number
 }
 
 /** Changes only when something happened, not with ages. */
-export function orderStepKey({ verb, cluster, state, run, runPhase, runPhases }: OrderStep): string {
+export function orderStepKey({ host, verb, cluster, state, run, runPhase, runPhases }: OrderStep): string {
   const phase = run === "" ? [] : [run, `phase=${runPhase}/${runPhases}`];
-  return [verb, `${cluster}=${state}`, ...phase].join(" ");
+  return [`${nameStep({ verb, cluster, host })}=${state}`, ...phase].join(" ");
 }
 
-function cellsOf({ verb, cluster, state, run, runPhase, runPhases, elapsedMs, sentence }: OrderStep): string[] {
+function cellsOf({ verb, cluster, host, state, run, runPhase, runPhases, elapsedMs, sentence }: OrderStep): string[] {
   return [
-    `${verb} ${cluster}`,
+    nameStep({ verb, cluster, host }),
     state === "paused" ? "PAUSED" : state,
     run || "-",
     run === "" ? "-" : `${runPhase}/${runPhases}`,
@@ -93,4 +94,8 @@ function pausedLines({ pause, steps }: Order, wallMs: number, style: TextStyle):
 
 function afterWords(after: readonly number[]): string {
   return after.length === 0 ? "at once" : `after ${after.map((i) => i + 1).join(" and ")}`;
+}
+
+function describeArgv({ argv }: OrderPlan["steps"][number], before?: { readonly verb: string }): string {
+  return `${before?.verb === "reboot-needed" ? "if needed: " : ""}${argv.join(" ")}`;
 }

@@ -96,6 +96,9 @@ class Life {
         onChange: () => undefined,
         mustBeFree: (name) => this.#free(name),
       },
+      resolveScope: (request) => request,
+      planHosts: () => Promise.reject(new Error("these orders have no hosts")),
+      hostCommands: { follow: () => undefined, close: () => undefined },
       plan: async (cluster, verb) => this.#plan(cluster, verb),
       begin: (_, { cluster, verb }, of) => this.#begin(cluster, verb, of),
     });

@@ -1,0 +1,77 @@
+/**
+ * Resolves the commands that patch and reboot this host. They come from agent.yaml alone, and have no defaults.
+ * An agent in a rehearsal must never run the configured ones.
+ */
+import { existsSync, lstatSync } from "node:fs";
+import { join, resolve } from "node:path";
+import type { AgentConfig } from "../../shared/config/agent.ts";
+import { HOST_ACTIONS, type HostAction, PATCHING_KEYS, SIMULATED_COMMANDS } from "../../shared/config/patching.ts";
+import { MusterError } from "../../shared/errors.ts";
+import type { HostCommand } from "../../shared/wire/generated/muster/agent/v1/HostCommand.ts";
+import { whyUnsafeForRoot } from "../host/unsafe-for-root.ts";
+
+export type Patching = AgentConfig["patching"] & {
+  /** Null if the command may run now. */
+  readonly whyUnsafe?: (argv: readonly string[]) => string | null;
+};
+
+export interface HostCommandRequest {
+  readonly id: string;
+  readonly action: HostAction;
+  /** The boot in which the controller saw the host's nodes stopped. */
+  readonly boot: string;
+}
+
+/** `file`: from which the configuration was just read. */
+export function loadPatching(
+  { patching, rehearsal }: Pick<AgentConfig, "patching" | "rehearsal">,
+  file: string | null,
+  whyUnsafe = whyUnsafeForRoot,
+): Patching {
+  if (rehearsal) {
+    const { sysroot } = rehearsal;
+    const { patchWithin, rebootWithin } = patching;
+    const scripts = HOST_ACTIONS.flatMap((action) =>
+      sysroot ? [[PATCHING_KEYS[action], [join(sysroot, SIMULATED_COMMANDS, action)]]] : [],
+    );
+    return { patchWithin, rebootWithin, ...Object.fromEntries(scripts) };
+  }
+  // Checked once: a later chown says nothing about who wrote what was read.
+  const unsafeFile = file === null ? "the configuration is not from a file" : whyUnsafe(resolve(file));
+  return {
+    ...patching,
+    whyUnsafe: ([program = "", ...rest]) => {
+      // An argument may be the script that an interpreter runs.
+      const files = [program, ...rest.filter((word) => word.startsWith("/") && existsSync(word))];
+      const reason = unsafeFile ?? files.map((one) => whyUnsafe(one)).find((one) => one !== null);
+      return reason?.replace(", or pin that user in agent.yaml", "") ?? null;
+    },
+  };
+}
+
+export function describeHostCommand(patching: Patching | undefined, action: HostAction): HostCommand {
+  const key = PATCHING_KEYS[action];
+  const argv = patching?.[key];
+  if (!argv) return { action, argv: [], withinMs: 0, problem: `agent.yaml does not set patching.${key}` };
+  const unsafe = patching.whyUnsafe?.(argv);
+  const withinMs = action === "patch" ? patching.patchWithin : patching.rebootWithin;
+  return { action, argv: [...argv], withinMs, problem: unsafe ? `patching.${key}: ${unsafe}` : "" };
+}
+
+/** Throws MusterError: bad-parameter, cannot-patch. */
+export function resolveHostCommand(request: HostCommandRequest, patching: Patching | undefined, boot: string) {
+  const { id, action } = request;
+  if (id.split("/")[3] !== action) throw new MusterError("bad-parameter", `the id ${id} does not name ${action}`);
+  const { argv, problem } = describeHostCommand(patching, action);
+  const [program, ...rest] = argv;
+  if (problem !== "" || program === undefined) throw new MusterError("cannot-patch", problem);
+  if (request.boot !== boot) throw new MusterError("too-late", "the host has rebooted since its nodes were checked");
+  return { argv: [program, ...rest], user: null, login: false, ends: action === "reboot" ? "reboot" : "exit" } as const;
+}
+
+const CONTROL_UNITS = ["muster-controller.service", "muster-nats.service", "nats-server.service", "nats.service"];
+
+/** The running units without which no run continues. */
+export function listControlUnits(): string[] {
+  return CONTROL_UNITS.filter((unit) => lstatSync(`/run/systemd/units/invocation:${unit}`, { throwIfNoEntry: false }));
+}

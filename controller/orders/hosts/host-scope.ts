@@ -1,0 +1,88 @@
+/** Which hosts a drain, return or patch acts on, and which clusters that affects. Pure. */
+import type { Cluster } from "../../../shared/cluster/cluster.ts";
+import { resolveNodeName } from "../../../shared/cluster/names.ts";
+import { listNames } from "../../../shared/document/nearest.ts";
+import { MusterError } from "../../../shared/errors.ts";
+import { LIMITS } from "../../../shared/limits.ts";
+import type { PlanOptions } from "../../plan/plan-types.ts";
+
+const HOST_ORDER_VERBS = ["drain", "return", "patch"] as const;
+export type HostOrderVerb = (typeof HOST_ORDER_VERBS)[number];
+export const isHostOrder = (verb: string): verb is HostOrderVerb => HOST_ORDER_VERBS.some((one) => one === verb);
+
+export interface OrderScope {
+  readonly verb: string;
+  readonly clusters: readonly string[];
+  readonly options: PlanOptions;
+}
+
+/**
+ * Fills in `options.hosts`, and replaces `clusters` by all that have a node there: roles, approvals and locks apply to each.
+ * Resolving twice changes nothing. Other orders are returned as they are. Throws bad-input, not-found.
+ */
+export function resolveScope<T extends OrderScope>(request: T, fleet: readonly { readonly cluster: Cluster }[]): T {
+  const { verb, options } = request;
+  mustFitVerb(verb, options);
+  if (!isHostOrder(verb)) return request;
+  const known = fleet.map(({ cluster }) => cluster);
+  const named = request.clusters.map((name) => {
+    const cluster = known.find((one) => one.name === name);
+    if (!cluster) throw new MusterError("not-found", `there is no usable cluster "${name}"; see: muster status`);
+    return cluster;
+  });
+  const given = options.hosts ?? [];
+  if (options.nodes?.length) throw new MusterError("bad-input", `${verb} takes whole hosts: use --hosts, not --nodes`);
+  if (given.length === 0 && verb !== "patch") throw new MusterError("bad-input", `name the host to ${verb}`);
+  const available = new Set(listHosts(named.length > 0 ? named : known));
+  const unknown = given.find((host) => !available.has(host));
+  if (unknown !== undefined)
+    throw new MusterError("not-found", `no node is on a host "${unknown}"; hosts: ${listNames([...available])}`);
+  const leftOut = known.flatMap((cluster) => findNodes(cluster, options.without).map(({ host }) => host));
+  const hosts = new Set((given.length > 0 ? given : listHosts(named)).filter((host) => !leftOut.includes(host)));
+  if (hosts.size === 0) throw new MusterError("bad-input", `no host to ${verb}: name a cluster, or apply its file first`);
+  if (hosts.size > LIMITS.hostsPerOrder)
+    throw new MusterError("bad-input", `${hosts.size} hosts are more than ${LIMITS.hostsPerOrder}: name fewer clusters`);
+  const affected = known.filter(({ nodes }) => nodes.some(({ host }) => hosts.has(host)));
+  const clusters = affected.map(({ name }) => name).sort();
+  const stranger =
+    options.outage?.find((name) => !clusters.includes(name)) ??
+    [...options.without, ...(options.leader ? [options.leader] : [])].find((name) =>
+      affected.every((cluster) => findNodes(cluster, [name]).length === 0),
+    );
+  if (stranger !== undefined)
+    throw new MusterError("bad-input", `"${stranger}" is not part of this ${verb}, which affects ${listNames(clusters)}`);
+  return { ...request, clusters, options: { ...options, hosts: [...hosts] } };
+}
+
+/** A stop that ignored `hosts` would take the whole cluster. Throws bad-input. */
+export function mustFitVerb(verb: string, { hosts, reboot, outage, parallel }: PlanOptions): void {
+  if (verb !== "patch" && (reboot || parallel || outage?.length || (hosts?.length && !isHostOrder(verb))))
+    throw new MusterError("bad-input", `the options hosts, reboot, outage and parallel are for patch, not for ${verb}`);
+}
+
+/** The order's options as they apply to a run of one of its clusters. */
+export function selectRunOptions(
+  { verb, options }: Pick<OrderScope, "verb" | "options">,
+  cluster: Cluster,
+  nodes?: readonly string[],
+): PlanOptions {
+  if (!isHostOrder(verb)) return nodes ? { ...options, nodes } : options;
+  const { hosts: _hosts, reboot: _reboot, outage: _outage, parallel: _parallel, ...shared } = options;
+  return {
+    ...shared,
+    ...(verb === "patch" && { job: "patch" }),
+    without: findNodes(cluster, options.without).map(({ name }) => name),
+    leader: findNodes(cluster, options.leader ? [options.leader] : [])[0]?.name ?? null,
+    nodes: nodes ?? [],
+  };
+}
+
+const listHosts = (clusters: readonly Cluster[]): string[] => clusters.flatMap(({ nodes }) => nodes.map(({ host }) => host));
+
+export const listNodesOn = ({ nodes }: Cluster, hosts: readonly string[]): string[] =>
+  nodes.filter(({ host }) => hosts.includes(host)).map(({ name }) => name);
+
+function findNodes(cluster: Cluster, typed: readonly string[]): Cluster["nodes"] {
+  const names = typed.map((name) => resolveNodeName(cluster, name));
+  return cluster.nodes.filter(({ name }) => names.includes(name));
+}
