@@ -3,7 +3,7 @@
  * commands outlive the agent.
  * The agent must never start or stop anything of a database by its own decision.
  */
-import { listControlUnits, loadPatching, type Patching } from "./commands/host-commands.ts";
+
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { connect } from "../shared/bus/nats.ts";
 import { type Clock, compressedClock, systemClock } from "../shared/clock.ts";
@@ -34,6 +34,7 @@ import { systemProcessTable } from "./commands/execution/process-table.ts";
 import type { Runner } from "./commands/execution/runner.ts";
 import { processesInControlGroup, systemdRunner } from "./commands/execution/systemd-runner.ts";
 import { Fence } from "./commands/fence.ts";
+import { listControlUnits, loadPatching, type Patching } from "./commands/host-commands.ts";
 import { ClosedRuns } from "./commands/ledger/closed-runs.ts";
 import { systemDisk } from "./commands/ledger/disk.ts";
 import { Ledger } from "./commands/ledger/ledger.ts";
@@ -143,7 +144,16 @@ async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady,
   const removed = new RemovedControllers(config.state, log);
   const onRemovedControllers = (keys: readonly string[]) => removed.add(keys);
   const controlUnits = rehearsal ? () => [] : listControlUnits;
-  const service = agentService({ identity, fence, commands, probes: looker, hostFacts, controlUnits, log, onRemovedControllers });
+  const service = agentService({
+    identity,
+    fence,
+    commands,
+    probes: looker,
+    hostFacts,
+    controlUnits,
+    log,
+    onRemovedControllers,
+  });
   const certificates = ownCertificates(config.tls, config.state);
   const served = await serve({
     address: config.listen ?? ANYWHERE,

@@ -3,7 +3,6 @@
  * It must never act on a call whose fence was not checked.
  */
 import { HOST_ACTIONS, isHostAction } from "../../shared/config/patching.ts";
-import { describeHostCommand } from "../commands/host-commands.ts";
 import { parseJson } from "../../shared/document/parse-json.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { streaming, unary } from "../../shared/grpc/handlers.ts";
@@ -18,6 +17,7 @@ import type { Fence as WireFence } from "../../shared/wire/generated/muster/agen
 import type { Command, Outcome } from "../commands/command-outcome.ts";
 import type { Commands } from "../commands/commands.ts";
 import type { Fence, FenceToken } from "../commands/fence.ts";
+import { describeHostCommand } from "../commands/host-commands.ts";
 import { decodeNode } from "../node-ref.ts";
 import type { HostFacts } from "../report/host-facts.ts";
 import type { AgentIdentity, ProbeService } from "./api-types.ts";
@@ -65,7 +65,10 @@ export function agentService(dependencies: AgentServiceDependencies): Service {
       const token = await pass(request.fence);
       const { id, action } = request;
       const given = parameters(request.parametersJson);
-const order = isHostAction(action) && !request.node?.cluster ? { id, action, boot: typeof given.boot === "string" ? given.boot : "" } : { id, action, node: decodeNode(request.node), parameters: given };
+      const order =
+        isHostAction(action) && !request.node?.cluster
+          ? { id, action, boot: typeof given.boot === "string" ? given.boot : "" }
+          : { id, action, node: decodeNode(request.node), parameters: given };
       const command = await commands.execute(token, order);
       const endsWithinMs = Math.min(request.endsWithinMs, LIMITS.answerWaitsMs);
       return { command: encodeCommand(endsWithinMs > 0 ? await commands.ending(command, endsWithinMs) : command) };

@@ -3,7 +3,7 @@
  * ledger, and nothing starts twice.
  * It must never guess how a command ended.
  */
-import { type HostCommandRequest, resolveHostCommand } from "./host-commands.ts";
+
 import type { Clock } from "../../shared/clock.ts";
 import { MusterError } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/log.ts";
@@ -19,6 +19,7 @@ import { interpret, monitorCommand, type RunningCommand, writeEnding } from "./e
 import { Output, type OutputFile } from "./execution/output.ts";
 import type { Runner } from "./execution/runner.ts";
 import type { Fence, FenceToken } from "./fence.ts";
+import { type HostCommandRequest, resolveHostCommand } from "./host-commands.ts";
 import { KeyedLock } from "./keyed-lock.ts";
 import type { ClosedRuns } from "./ledger/closed-runs.ts";
 import type { Disk } from "./ledger/disk.ts";
@@ -230,7 +231,8 @@ export class Commands {
 
   async #begin(token: FenceToken, request: CommandRequest | HostCommandRequest, askedMs: number): Promise<Command> {
     const { ledger, fence, rules, runner, accounts, clock, boot, log, host } = this.#dependencies;
-    const resolved = "node" in request ? resolveCommand(request, rules) : resolveHostCommand(request, rules.patching, boot);
+    const resolved =
+      "node" in request ? resolveCommand(request, rules) : resolveHostCommand(request, rules.patching, boot);
     const ways = {
       accounts,
       runner: runner.name,

@@ -2,7 +2,7 @@
  * Resolves a request against the agent's own definition to the command that would run. Rejects whatever the definition does not contain:
  * agents run no other commands.
  */
-import type { Patching } from "./host-commands.ts";
+
 import { type CommandEnvironment, expandEnvironment } from "../../shared/definition/command-environment.ts";
 import type { ActionDefinition, Definition } from "../../shared/definition/schema.ts";
 import { checkParameters, resolveTemplate, templateContext } from "../../shared/definition/template.ts";
@@ -11,6 +11,7 @@ import { type HostDefinitions, nodeDefinition } from "../node-definition.ts";
 import type { NodeRef } from "../node-ref.ts";
 import { optionsHere } from "../options-here.ts";
 import { checkCommandId } from "./command-id.ts";
+import type { Patching } from "./host-commands.ts";
 
 export interface CommandRequest {
   readonly id: string;

@@ -2,18 +2,19 @@
  * Who may make which call of the Fleet service. Every RPC has a role, checked by the types; and what a call records as "who" is what the
  * connection proves.
  */
-import type { PlanOptions } from "../../shared/wire/generated/muster/controller/v1/PlanOptions.ts";
-import { isHostOrder, resolveScope } from "../orders/hosts/host-scope.ts";
-import { listClusters } from "../orders/order.ts";
-import { decodePlanOptions } from "./messages/plan-options.ts";
+
 import { MusterError } from "../../shared/errors.ts";
 import type { Admission } from "../../shared/grpc/admission.ts";
 import { type Caller, callerText, isPerson } from "../../shared/identity/caller.ts";
 import { type Identity, identityUri } from "../../shared/identity/identity.ts";
 import type { FleetMethod } from "../../shared/wire/fleet-client.ts";
+import type { PlanOptions } from "../../shared/wire/generated/muster/controller/v1/PlanOptions.ts";
 import { mayAct, type Rights, type Role } from "../identity/roles.ts";
 import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
+import { isHostOrder, resolveScope } from "../orders/hosts/host-scope.ts";
+import { listClusters } from "../orders/order.ts";
 import { approvalIn, mayGoWithout, mustProvePerson } from "./approver-access.ts";
+import { decodePlanOptions } from "./messages/plan-options.ts";
 
 const ROLE_FOR: Readonly<Record<FleetMethod, Role>> = {
   ListClusters: "viewer",

@@ -1,12 +1,21 @@
 /** When a change needs a second person, and who that may be. Pure. */
+
 import type { Cluster } from "../../shared/cluster/cluster.ts";
+import { PROCEDURES, type Procedure } from "../../shared/definition/procedures.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { type Approval, lifeNow } from "./approval.ts";
 import type { GivenApproval } from "./approval-events.ts";
 
+const INCLUDES = new Map<string, readonly Procedure[]>([
+  ["restart", ["stop", "start"]],
+  ["drain", ["roll", "stop", "quiesce"]],
+  ["return", ["start"]],
+  ["patch", PROCEDURES],
+]);
+
 /** A restart stops and starts, so it needs one where either does: else `restart` and `abort` would be a way to stop alone. */
 export const needsApproval = ({ approval = [] }: Pick<Cluster, "approval">, verb: string): boolean =>
-  approval.some((named) => named === verb || (verb === "restart" && (named === "stop" || named === "start")));
+  approval.some((named) => named === verb || INCLUDES.get(verb)?.includes(named));
 
 /** A change that is about to start, and the approval that its caller says it has. */
 export interface Starting {

@@ -1,9 +1,5 @@
 /** Creates the parts of the orchestrator and connects them. Each knows only those that were created before it. */
 
-import { resolveScope, selectRunOptions } from "../orders/hosts/host-scope.ts";
-import { beginPatchStep } from "./hosts/begin-patch-step.ts";
-import { HostCommandRunner } from "./hosts/host-command-runner.ts";
-import { planHostOrder } from "./hosts/plan-host-order.ts";
 import { type Clock, systemClock } from "../../shared/clock.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import type { Logger } from "../../shared/log.ts";
@@ -16,6 +12,7 @@ import type { Journal } from "../journal/journal.ts";
 import { ROLL_CALL_PROBE } from "../observations/node-evaluation.ts";
 import type { ObservationStore } from "../observations/observation-store.ts";
 import { hostsWithout } from "../observations/upgrades/held-by-host.ts";
+import { resolveScope, selectRunOptions } from "../orders/hosts/host-scope.ts";
 import { type Facts, noFacts } from "../plan/plan-types.ts";
 import { ClusterRegistry } from "../store/cluster-registry.ts";
 import { listDrainedHosts } from "../store/drained-hosts.ts";
@@ -29,6 +26,9 @@ import { OrderExecutor } from "./execution/order-executor.ts";
 import type { RunExecutorDependencies } from "./execution/run-executor.ts";
 import { RunStarter } from "./execution/run-starter.ts";
 import { CUT_OFF } from "./finish-restore.ts";
+import { beginPatchStep } from "./hosts/begin-patch-step.ts";
+import { HostCommandRunner } from "./hosts/host-command-runner.ts";
+import { planHostOrder } from "./hosts/plan-host-order.ts";
 import { Leadership } from "./leadership.ts";
 import { assignNodes } from "./node-assignment.ts";
 import { BindingRecorder } from "./planning/binding-recorder.ts";
@@ -158,7 +158,16 @@ export function connectParts(given: OrchestratorDependencies) {
         return starter.start({ ...order, cluster, verb, options, pin: "", order: of });
       };
       if (order.verb !== "patch") return startRun();
-      return beginPatchStep({ ...shared, planner, occupancy, order, step, index: of.step, runOf: orders.runOf(order), startRun });
+      return beginPatchStep({
+        ...shared,
+        planner,
+        occupancy,
+        order,
+        step,
+        index: of.step,
+        runOf: orders.runOf(order),
+        startRun,
+      });
     },
     onChange: announce,
   });
@@ -168,7 +177,7 @@ export function connectParts(given: OrchestratorDependencies) {
     mustBeFree: ({ kind, clusters: names, verb }) => {
       for (const name of names)
         if (kind === "order") occupancy.mustAdmitOrder(clusters.get(name).cluster.name, verb);
-else occupancy.mustBeFree(clusters.get(name).cluster.name, { order: null });
+        else occupancy.mustBeFree(clusters.get(name).cluster.name, { order: null });
     },
     plan: async ({ kind, clusters: names, verb, options }) => {
       if (kind === "order") return await orders.plan(names, verb, options);

@@ -4,10 +4,10 @@
  * It must never act itself.
  */
 
-import { admitUnits, summarizePatch } from "./hosts/patch-progress.ts";
-import { listed } from "../run/model/truncate-evidence.ts";
 import { capitalize } from "../../shared/text.ts";
 import type { Life } from "../run/model/run.ts";
+import { listed } from "../run/model/truncate-evidence.ts";
+import { admitUnits, summarizePatch } from "./hosts/patch-progress.ts";
 import type { Order } from "./order.ts";
 import { nameStep, type OrderEventBody } from "./order-events.ts";
 import type { SequencedStep } from "./sequence.ts";
@@ -37,7 +37,11 @@ export interface OrderDecision {
 }
 
 /** `isBeginning`: whether a step is being checked and planned, which is not in the journal. */
-export function decideOrder(order: Order, runOf: RunOfStep, isBeginning: (step: number) => boolean = () => false): OrderDecision {
+export function decideOrder(
+  order: Order,
+  runOf: RunOfStep,
+  isBeginning: (step: number) => boolean = () => false,
+): OrderDecision {
   if (order.life.is === "ended") return { sentence: order.life.verdict, effects: [] };
   const steps = order.steps.map((_, i) => stepNow(order, runOf, i));
   const ahead = order.steps.filter((_, i) => steps[i]?.is === "ahead");
@@ -107,7 +111,9 @@ function whyHeld(
   ahead: readonly SequencedStep[],
 ): OrderDecision {
   const how = step?.is === "broken" ? `${step.run.id} ended ${step.how}` : `${named(order, index)} is not done`;
-  const left = [...new Set(ahead.flatMap(({ cluster, unit, opens }) => (unit && !opens ? [] : (unit ?? cluster))))].join(", ");
+  const left = [
+    ...new Set(ahead.flatMap(({ cluster, unit, opens }) => (unit && !opens ? [] : (unit ?? cluster)))),
+  ].join(", ");
   const life = order.commands?.get(index)?.life;
   const failure = life?.is === "ended" ? `${named(order, index)} failed: ${life.verdict}` : how;
   const reason = order.steps[index]?.unit ? failure : `${how}, and ${left} ${left.includes(",") ? "wait" : "waits"}`;

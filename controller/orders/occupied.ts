@@ -1,9 +1,10 @@
 /** The errors for somebody who wants to change a cluster that a run or an order already has. Pure. */
-import { listOpenCommands } from "./order.ts";
+
 import type { Procedure } from "../../shared/definition/procedures.ts";
 import { MusterError } from "../../shared/errors.ts";
 import type { Run } from "../run/model/run.ts";
 import type { Order } from "./order.ts";
+import { listOpenCommands } from "./order.ts";
 import type { SequencedStep } from "./sequence.ts";
 
 /** Who wants a cluster: a new order, or a run, possibly as a step of the order with this id. */

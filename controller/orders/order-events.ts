@@ -4,10 +4,10 @@
  * read the logs of this one.
  */
 import type { HostAction } from "../../shared/config/patching.ts";
-import type { Ended } from "../run/model/run-events.ts";
-import type { HostOrderVerb } from "./hosts/host-scope.ts";
 import type { GivenApproval } from "../approvals/approval-events.ts";
 import type { PlanOptions } from "../plan/plan-types.ts";
+import type { Ended } from "../run/model/run-events.ts";
+import type { HostOrderVerb } from "./hosts/host-scope.ts";
 import type { OrderVerb, SequencedStep } from "./sequence.ts";
 
 export type OrderEvent = { readonly atMs: number } & OrderEventBody;
@@ -20,8 +20,8 @@ export type OrderEventBody =
       /** Only if numbers were skipped: the number of the order before, 0 if there is none. */
       readonly follows?: number;
       readonly verb: OrderVerb | HostOrderVerb;
-/** Of an order of hosts: every cluster on them. */
-readonly clusters?: readonly string[];
+      /** Of an order of hosts: every cluster on them. */
+      readonly clusters?: readonly string[];
       readonly steps: readonly SequencedStep[];
       readonly options: PlanOptions;
       readonly who: string;
@@ -45,13 +45,31 @@ readonly clusters?: readonly string[];
     }
   /** `anew`: failed runs that no longer count, so that their steps are repeated. */
   | { readonly type: "order-resumed"; readonly who: string; readonly anew: readonly string[] }
-  | { readonly type: "order-skipped"; readonly who: string; readonly step: number; readonly reason: string;
-/** Further steps of the same host. */
-readonly also?: readonly number[] }
+  | {
+      readonly type: "order-skipped";
+      readonly who: string;
+      readonly step: number;
+      readonly reason: string;
+      /** Further steps of the same host. */
+      readonly also?: readonly number[];
+    }
   /** Nodes run again that must be stopped for `step`. `anew`: the runs that stopped them, which no longer count. */
-  | { readonly type: "order-repeated"; readonly step: number; readonly anew: readonly string[]; readonly reason: string }
+  | {
+      readonly type: "order-repeated";
+      readonly step: number;
+      readonly anew: readonly string[];
+      readonly reason: string;
+    }
   | ({ readonly type: "host-command-issued" } & IssuedCommand)
-  | { readonly type: "host-command-ended"; readonly step: number; readonly id: string; readonly ended: Ended; readonly tail: readonly string[]; readonly how: "done" | "failed"; readonly verdict: string }
+  | {
+      readonly type: "host-command-ended";
+      readonly step: number;
+      readonly id: string;
+      readonly ended: Ended;
+      readonly tail: readonly string[];
+      readonly how: "done" | "failed";
+      readonly verdict: string;
+    }
   | { readonly type: "order-ended"; readonly how: "done" | "failed" | "aborted"; readonly verdict: string };
 
 export interface IssuedCommand {

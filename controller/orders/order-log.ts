@@ -2,8 +2,8 @@
  * The history of an order: operator requests, and when each run started and ended. Each run has a log of its own. Pure.
  */
 
-import { commandEntry } from "../run/log/command-entry.ts";
 import type { RunOutline } from "../run/earlier/run-outline.ts";
+import { commandEntry } from "../run/log/command-entry.ts";
 import { approvedEntry, because, type LogEntry } from "../run/log/log-entry.ts";
 import { nameStep, type OrderEvent } from "./order-events.ts";
 
@@ -18,18 +18,22 @@ export function orderLog(events: readonly OrderEvent[], runs: readonly RunOutlin
     const command = commandEntry(event, ends.get(event.id), { argv: event.argv, user: "" }, undefined);
     return [{ atMs, type: "command", node: event.host, ...command }];
   });
-  return [...entries, ...runs.flatMap(ofRun)].toSorted(
-    (a, b) => a.atMs - b.atMs,
-  );
+  return [...entries, ...runs.flatMap(ofRun)].toSorted((a, b) => a.atMs - b.atMs);
 }
 
-function entryOf(event: Exclude<OrderEvent, { type: "host-command-issued" }>, step: (index: number) => string): Omit<LogEntry, "atMs"> {
+function entryOf(
+  event: Exclude<OrderEvent, { type: "host-command-issued" }>,
+  step: (index: number) => string,
+): Omit<LogEntry, "atMs"> {
   switch (event.type) {
     case "host-order-created":
     case "order-created": {
       const { who, reason, ticket, steps } = event;
       const { text, ...approved } = approvedEntry(event.approval);
-      const asked = steps.filter(({ verb }) => event.verb !== "patch" || verb === "patch").map(nameStep).join(", ");
+      const asked = steps
+        .filter(({ verb }) => event.verb !== "patch" || verb === "patch")
+        .map(nameStep)
+        .join(", ");
       const says = [`asked for, in this order: ${asked}${because(reason, ticket)}`, ...text].join("; ");
       return { type: "requested", who, reason, ...approved, says };
     }
@@ -45,7 +49,12 @@ function entryOf(event: Exclude<OrderEvent, { type: "host-command-issued" }>, st
       return { type: "resumed", who: event.who, says: `resumed the order${again(event.anew)}` };
     case "order-skipped": {
       const { who, reason } = event;
-      return { type: "skipped", who, reason, says: `went on without: ${[event.step, ...(event.also ?? [])].map(step).join(", ")}${because(reason)}` };
+      return {
+        type: "skipped",
+        who,
+        reason,
+        says: `went on without: ${[event.step, ...(event.also ?? [])].map(step).join(", ")}${because(reason)}`,
+      };
     }
     case "order-repeated":
       return { type: "rechecked", says: `before ${step(event.step)}: ${event.reason}${again(event.anew)}` };

@@ -1,7 +1,8 @@
 /** Validates operator requests for an order, and returns the event to record. */
-import { summarizePatch } from "./hosts/patch-progress.ts";
+
 import { MusterError } from "../../shared/errors.ts";
 import { nameRun, type RunOfStep, stepNow } from "./decide-order.ts";
+import { summarizePatch } from "./hosts/patch-progress.ts";
 import type { Order } from "./order.ts";
 import { nameStep, type OrderEventBody } from "./order-events.ts";
 
@@ -32,7 +33,9 @@ export function validateOrderRequest(
       return {
         type: "order-skipped",
         who: request.who,
-        ...(order.verb === "patch" ? skipHost(order, request.cluster, runOf) : { step: skippable(order, request.cluster, runOf) }),
+        ...(order.verb === "patch"
+          ? skipHost(order, request.cluster, runOf)
+          : { step: skippable(order, request.cluster, runOf) }),
         reason: request.reason,
       };
     case "abort":
@@ -49,7 +52,8 @@ const broken = (order: Order, runOf: RunOfStep): string[] =>
 /** The cluster's first step that is neither done nor in progress. */
 function skippable(order: Order, cluster: string, runOf: RunOfStep): number {
   // Whoever waits for a drain takes its end as leave to reboot.
-  if (order.verb === "drain") throw new MusterError("wrong-run-state", `a drain cannot leave a cluster running: resume or abort ${order.id}`);
+  if (order.verb === "drain")
+    throw new MusterError("wrong-run-state", `a drain cannot leave a cluster running: resume or abort ${order.id}`);
   const its = order.steps.flatMap((step, i) => (step.cluster === cluster ? [i] : []));
   if (its.length === 0) throw new MusterError("not-found", `${order.id} has no step of ${cluster}`);
   const next = its.find((i) => {
@@ -66,15 +70,22 @@ function skippable(order: Order, cluster: string, runOf: RunOfStep): number {
  * may still be running, or only its return is left: then it stays drained.
  */
 function skipHost(order: Order, host: string, runOf: RunOfStep): { step: number; also: number[] } {
-  const its = order.steps.flatMap((step, i) => (step.host === host ? [{ ...step, i, is: stepNow(order, runOf, i).is }] : []));
+  const its = order.steps.flatMap((step, i) =>
+    step.host === host ? [{ ...step, i, is: stepNow(order, runOf, i).is }] : [],
+  );
   if (its.length === 0) throw new MusterError("not-found", `${order.id} patches no host ${host}`);
   const open = its.filter(({ is, cluster }) => is === "open" && cluster === "");
   if (open.length > 0 && (order.life.is !== "paused" || its[0]?.unit !== host))
-    throw new MusterError("wrong-run-state", `${nameStep(open[0])} has no result yet: wait for it, or abort ${order.id}`);
+    throw new MusterError(
+      "wrong-run-state",
+      `${nameStep(open[0])} has no result yet: wait for it, or abort ${order.id}`,
+    );
   const left = its.filter(({ is }) => is === "ahead" || is === "broken");
   const work = left.filter(({ verb }) => verb !== "return");
   const isBegun = its.some(({ is, i }) => is !== "ahead" || order.repeatedFor?.includes(i));
-  const [step, ...also] = (isBegun && open.length === 0 && work.length > 0 ? work : [...open, ...left]).map(({ i }) => i);
+  const [step, ...also] = (isBegun && open.length === 0 && work.length > 0 ? work : [...open, ...left]).map(
+    ({ i }) => i,
+  );
   if (step === undefined) throw new MusterError("wrong-run-state", `${order.id} has no step of ${host} left to skip`);
   return { step, also };
 }
@@ -88,6 +99,12 @@ function aborted(
   const ahead = now.flatMap(({ step, now: { is } }) => (is === "ahead" ? [nameStep(step)] : []));
   const open = now.flatMap(({ now: step }, i) => (step.is === "open" ? [nameRun(order, i, step.run)] : []));
   const goes = open.length > 0 ? `; still running: ${open.join(", ")}` : "";
-  const left = order.verb === "patch" ? summarizePatch(order, now.map((one) => one.now)) : `not begun: ${ahead.join(", ") || "nothing"}`;
+  const left =
+    order.verb === "patch"
+      ? summarizePatch(
+          order,
+          now.map((one) => one.now),
+        )
+      : `not begun: ${ahead.join(", ") || "nothing"}`;
   return `Aborted by ${who}${reason === "" ? "" : ` (${reason})`}; ${left}${goes}`;
 }

@@ -1,7 +1,8 @@
 /** The state of an order, folded from its events. Without the state of its runs, which have logs of their own. */
-import type { HostOrderVerb } from "./hosts/host-scope.ts";
+
 import type { GivenApproval } from "../approvals/approval-events.ts";
 import type { PlanOptions } from "../plan/plan-types.ts";
+import type { HostOrderVerb } from "./hosts/host-scope.ts";
 import type { IssuedCommand, OrderEvent } from "./order-events.ts";
 import type { OrderVerb, SequencedStep } from "./sequence.ts";
 
@@ -31,8 +32,8 @@ export interface HostCommand extends IssuedCommand {
 export interface Order {
   readonly id: string;
   readonly verb: OrderVerb | HostOrderVerb;
-/** Of an order of hosts: every cluster on them. */
-readonly clusters?: readonly string[];
+  /** Of an order of hosts: every cluster on them. */
+  readonly clusters?: readonly string[];
   readonly steps: readonly SequencedStep[];
   readonly options: PlanOptions;
   readonly who: string;
@@ -69,23 +70,41 @@ function changed(order: Order, event: Exclude<OrderEvent, { steps: unknown }>): 
     case "order-paused":
       return { life: { is: "paused", rule: event.rule, reason: event.reason, step: event.step, atMs: event.atMs } };
     case "order-resumed":
-      return { life: { is: "running" }, forgotten: new Set([...order.forgotten, ...event.anew]), ...(order.verb === "patch" && { resumedAtMs: event.atMs, repeatedFor: [] }) };
+      return {
+        life: { is: "running" },
+        forgotten: new Set([...order.forgotten, ...event.anew]),
+        ...(order.verb === "patch" && { resumedAtMs: event.atMs, repeatedFor: [] }),
+      };
     case "order-skipped": {
       const steps = [event.step, ...(event.also ?? [])].map((step) => [step, event.reason] as const);
       return { life: { is: "running" }, skipped: new Map([...order.skipped, ...steps]) };
     }
     case "order-repeated":
-      return { forgotten: new Set([...order.forgotten, ...event.anew]), repeatedFor: [...(order.repeatedFor ?? []), event.step] };
+      return {
+        forgotten: new Set([...order.forgotten, ...event.anew]),
+        repeatedFor: [...(order.repeatedFor ?? []), event.step],
+      };
     case "host-command-issued": {
       const { type: _, atMs: startedAtMs, ...issued } = event;
-      return { commands: new Map(order.commands).set(event.step, { ...issued, startedAtMs, life: { is: "running" }, exit: null }) };
+      return {
+        commands: new Map(order.commands).set(event.step, {
+          ...issued,
+          startedAtMs,
+          life: { is: "running" },
+          exit: null,
+        }),
+      };
     }
     case "host-command-ended": {
       const { step, id, ended, how, verdict, atMs } = event;
       const command = order.commands?.get(step);
       if (command?.id !== id) return {};
       const exit = ended.outcome === "exited" ? ended.code : null;
-      const commands = new Map(order.commands).set(step, { ...command, exit, life: { is: "ended", how, verdict, atMs } });
+      const commands = new Map(order.commands).set(step, {
+        ...command,
+        exit,
+        life: { is: "ended", how, verdict, atMs },
+      });
       // It never started and never will, so the step begins again.
       return ended.outcome === "void" ? { commands, forgotten: new Set(order.forgotten).add(id) } : { commands };
     }
@@ -106,7 +125,8 @@ function created({ type: _, order, atMs, ...about }: Extract<OrderEvent, { steps
   };
 }
 
-export const listClusters = ({ clusters, steps }: Order): readonly string[] => clusters ?? [...new Set(steps.map(({ cluster }) => cluster))];
+export const listClusters = ({ clusters, steps }: Order): readonly string[] =>
+  clusters ?? [...new Set(steps.map(({ cluster }) => cluster))];
 
 /** Those that the order waits for. */
 export const listOpenCommands = ({ commands, skipped }: Order): HostCommand[] =>

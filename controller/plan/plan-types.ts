@@ -2,8 +2,9 @@
  * A plan: the phases of a procedure for a cluster in its current state. Only data; a run stores it whole in the
  * journal.
  */
-import type { RebootPolicy } from "../../shared/config/patching.ts";
+
 import type { Cluster } from "../../shared/cluster/cluster.ts";
+import type { RebootPolicy } from "../../shared/config/patching.ts";
 import type { PhaseKind } from "../../shared/definition/procedures.ts";
 import type { Definition, HeldDefinition, SelectorDefinition } from "../../shared/definition/schema.ts";
 import type { Baseline } from "../observations/condition-input.ts";

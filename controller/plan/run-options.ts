@@ -22,7 +22,11 @@ export function withRunOptions(
   const problems = fixed.map((name) =>
     problem(
       `${definition.title} has nothing called "${name}" that is set for one run`,
-      name === "withReboot" ? `to reboot its hosts one by one: muster patch ${cluster.name} --reboot always` : perRun.length > 0 ? `one of: ${perRun.join(", ")}` : "leave it out",
+      name === "withReboot"
+        ? `to reboot its hosts one by one: muster patch ${cluster.name} --reboot always`
+        : perRun.length > 0
+          ? `one of: ${perRun.join(", ")}`
+          : "leave it out",
     ),
   );
   if (problems.length > 0) throw new InputError(problems);

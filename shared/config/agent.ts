@@ -1,9 +1,10 @@
 /**
  * The schema of agent.yaml. Every key has a default, so an empty file is valid.
  */
-import { durationSchema } from "../definition/duration.ts";
+
 import { hostname } from "node:os";
 import { z } from "zod";
+import { durationSchema } from "../definition/duration.ts";
 import { endpointSchema, natsSchema, productsSchema, rehearsalSchema, tlsSchema } from "./parts.ts";
 
 const hostCommandSchema = z

@@ -1,6 +1,5 @@
 /** Handles approvals by a second person: list, watch, ask, approve and decline. */
 
-import { isHostOrder, resolveScope } from "../../orders/hosts/host-scope.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { streaming, unary } from "../../../shared/grpc/handlers.ts";
 import type { AskApprovalRequest as AskApproval } from "../../../shared/wire/generated/muster/controller/v1/AskApprovalRequest.ts";
@@ -8,6 +7,7 @@ import type { FleetHandlers } from "../../../shared/wire/generated/muster/contro
 import type { Approval } from "../../approvals/approval.ts";
 import type { WantedChange } from "../../approvals/approval-events.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
+import { isHostOrder, resolveScope } from "../../orders/hosts/host-scope.ts";
 import { type ApiContext, leading, requireFields } from "../context.ts";
 import { approvalView } from "../messages/approval-message.ts";
 import { decodePlanOptions } from "../messages/plan-options.ts";
@@ -45,7 +45,12 @@ export function approvalCalls(
       (request) =>
         leading(orchestrator, async () => {
           requireFields({ verb: request.verb, who: request.who });
-          return view(await orchestrator.approvals.ask(resolveScope(wantedBy(orchestrator, request), orchestrator.clusters()), request.pin));
+          return view(
+            await orchestrator.approvals.ask(
+              resolveScope(wantedBy(orchestrator, request), orchestrator.clusters()),
+              request.pin,
+            ),
+          );
         }),
       onFault,
     ),

@@ -1,6 +1,5 @@
 /** Handles orders of several clusters: plan, start, watch and operator requests. */
 
-import { resolveScope } from "../../orders/hosts/host-scope.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { streaming, unary } from "../../../shared/grpc/handlers.ts";
 import type { AskOrderRequest as AskOrder } from "../../../shared/wire/generated/muster/controller/v1/AskOrderRequest.ts";
@@ -11,6 +10,7 @@ import type { StartOrderRequest as StartOrder } from "../../../shared/wire/gener
 import type { StartOrderResponseInput } from "../../../shared/wire/generated/muster/controller/v1/StartOrderResponse.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import type { PlannedOrder } from "../../orchestrator/planning/order-planner.ts";
+import { resolveScope } from "../../orders/hosts/host-scope.ts";
 import type { OperatorOrderRequest } from "../../orders/order-request.ts";
 import { type ApiContext, leading, namingLeader, requireFields } from "../context.ts";
 import { orderView } from "../messages/order-message.ts";
@@ -92,7 +92,13 @@ function orderPlanView(context: ApiContext, { id, verb, steps, plans, warnings }
     id,
     verb,
     warnings: [...warnings],
-    steps: steps.map(({ cluster, verb, after, host = "", argv = [] }) => ({ cluster, verb, host, after: [...after], argv: [...argv] })),
+    steps: steps.map(({ cluster, verb, after, host = "", argv = [] }) => ({
+      cluster,
+      verb,
+      host,
+      after: [...after],
+      argv: [...argv],
+    })),
     plans: plans.map((made) => {
       const plan = refusedWhileOccupied(orchestrator, made);
       const known = orchestrator.cluster(plan.cluster);

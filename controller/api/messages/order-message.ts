@@ -101,14 +101,23 @@ function stepView(orchestrator: OrchestratorApi, order: Order, index: number, wa
     case "done":
     case "broken": {
       const command = order.commands?.get(index);
-      return { ...about, ...(command ? describeCommand(order, command, wallMs) : runOfStep(orchestrator, step.cluster, now.run, wallMs)) };
+      return {
+        ...about,
+        ...(command ? describeCommand(order, command, wallMs) : runOfStep(orchestrator, step.cluster, now.run, wallMs)),
+      };
     }
   }
 }
 
-function describeCommand(order: Order, { life, action, argv, startedAtMs, withinMs }: HostCommand, wallMs: number): OrderStepInput {
-  if (life.is === "ended") return { state: life.how, sentence: sanitize(life.verdict), elapsedMs: wireAge(life.atMs - startedAtMs) };
-  if (order.life.is === "ended") return { state: "aborted", sentence: "Its result is unknown; it was not killed.", elapsedMs: NO_AGE };
+function describeCommand(
+  order: Order,
+  { life, action, argv, startedAtMs, withinMs }: HostCommand,
+  wallMs: number,
+): OrderStepInput {
+  if (life.is === "ended")
+    return { state: life.how, sentence: sanitize(life.verdict), elapsedMs: wireAge(life.atMs - startedAtMs) };
+  if (order.life.is === "ended")
+    return { state: "aborted", sentence: "Its result is unknown; it was not killed.", elapsedMs: NO_AGE };
   const awaited = action === "reboot" ? "the agent to answer with a new boot id" : `${argv.join(" ")} to end`;
   const sentence = sanitize(`Waiting for ${awaited}, at most ${inTwoUnits(withinMs)}.`);
   return { state: "running", sentence, elapsedMs: wireAge(wallMs - startedAtMs) };
@@ -135,7 +144,12 @@ function wholeState({ life }: Order, steps: readonly OrderStepInput[]): string {
 }
 
 function pauseView(order: Order, { rule, reason, atMs }: Extract<Order["life"], { is: "paused" }>): PauseInput {
-  return { rule, reason: sanitize(reason), sinceMs: atMs, choices: order.clusters ? listHostChoices(order) : choicesOf(order) };
+  return {
+    rule,
+    reason: sanitize(reason),
+    sinceMs: atMs,
+    choices: order.clusters ? listHostChoices(order) : choicesOf(order),
+  };
 }
 
 function choicesOf({ id, life, steps, options }: Order): ChoiceInput[] {
@@ -173,13 +187,24 @@ function listHostChoices({ id, verb, life, steps, commands }: Order): ChoiceInpu
   const skip = {
     does: `go on without ${step?.host}`,
     command: `muster skip ${id} ${step?.host} --reason "..."`,
-    follows: isOpen || step?.verb === "return" ? "it stays drained, and counts as down" : "its nodes run again, without a further patch or reboot",
+    follows:
+      isOpen || step?.verb === "return"
+        ? "it stays drained, and counts as down"
+        : "its nodes run again, without a further patch or reboot",
   };
   const maySkip = verb === "patch" && step?.host && !(isOpen && step.unit !== step.host);
   return [
     { does: "see what ran, and its output", command: `muster log ${id}`, follows: "" },
-    { does: isOpen ? "wait as long again" : "continue; a failed step is repeated", command: `muster resume ${id}`, follows: "" },
+    {
+      does: isOpen ? "wait as long again" : "continue; a failed step is repeated",
+      command: `muster resume ${id}`,
+      follows: "",
+    },
     ...(maySkip ? [skip] : []),
-    { does: "leave it here", command: `muster abort ${id}`, follows: "what is down stays down until muster host return, or muster start" },
+    {
+      does: "leave it here",
+      command: `muster abort ${id}`,
+      follows: "what is down stays down until muster host return, or muster start",
+    },
   ];
 }

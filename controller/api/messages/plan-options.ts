@@ -36,7 +36,8 @@ export function decodePlanOptions(message: OptionsMessage | null): PlanOptions {
   return {
     overrides,
     without,
-    leader: leader || null, ...decodeHostOptions(message),
+    leader: leader || null,
+    ...decodeHostOptions(message),
     ...(message.inWindow && { inWindow: true }),
     nodes,
     set: parseOptionValues("set_json", setJson),

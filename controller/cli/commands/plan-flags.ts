@@ -1,6 +1,7 @@
 /** Flags that set the options of plans and runs. */
-import { REBOOT_POLICIES, type RebootPolicy } from "../../../shared/config/patching.ts";
+
 import { type Command, InvalidArgumentError, Option } from "commander";
+import { REBOOT_POLICIES, type RebootPolicy } from "../../../shared/config/patching.ts";
 import type { Procedure } from "../../../shared/definition/procedures.ts";
 import { capitalize } from "../../../shared/text.ts";
 import type { PlanOptions } from "../../plan/plan-types.ts";

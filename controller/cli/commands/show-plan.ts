@@ -34,7 +34,11 @@ export async function showPlan(
   const options = planOptions(flags);
   const byHand = context.settings.output === "runbook";
   if (flags.file !== undefined) {
-    if (wanted === "patch") throw new UsageError("the plan of a patch needs the hosts' agents", `without them: muster rehearse patch -f ${flags.file}`);
+    if (wanted === "patch")
+      throw new UsageError(
+        "the plan of a patch needs the hosts' agents",
+        `without them: muster rehearse patch -f ${flags.file}`,
+      );
     if (cluster !== undefined)
       throw new UsageError(`both a cluster (${cluster}) and -f ${flags.file}`, "give one of them");
     const { offlinePlan } = await import("../offline/offline-plan.ts");
@@ -44,7 +48,8 @@ export async function showPlan(
       `Plan ${plan.id}, made here from ${[flags.file, flags.capture].filter(Boolean).join(" and ")}. Nothing was executed.`,
     ]);
   }
-  if (wanted === "patch" && byHand) throw new UsageError("a patch has no runbook", "see: muster plan roll CLUSTER -o runbook");
+  if (wanted === "patch" && byHand)
+    throw new UsageError("a patch has no runbook", "see: muster plan roll CLUSTER -o runbook");
   const several = severalOf(wanted, clusters, flags.all === true, flags);
   if (several && context.settings.output === "runbook")
     throw new UsageError(

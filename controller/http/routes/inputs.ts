@@ -1,6 +1,7 @@
 /** The parts of requests that several routes share. */
-import { REBOOT_POLICIES } from "../../../shared/config/patching.ts";
+
 import { z } from "zod";
+import { REBOOT_POLICIES } from "../../../shared/config/patching.ts";
 import { LIMITS } from "../../../shared/limits.ts";
 import { readHeader } from "../read-input.ts";
 import type { RequestContext } from "./route.ts";

@@ -1,7 +1,8 @@
 /** Starts the run of one step of an order, and says why if a person must look first. */
-import type { OrderEventBody } from "../../orders/order-events.ts";
+
 import type { Clock } from "../../../shared/clock.ts";
 import { MusterError } from "../../../shared/errors.ts";
+import type { OrderEventBody } from "../../orders/order-events.ts";
 import type { Plan } from "../../plan/plan-types.ts";
 
 /** A step whose plan is refused this often in a row needs a person. */

@@ -2,14 +2,14 @@
  * Executes the open orders: starts the run of each step when the steps before it are done. All state is in the journal,
  * so the next leader continues from the same logs.
  */
-import { isHostOrder, type HostOrderVerb, type OrderScope } from "../../orders/hosts/host-scope.ts";
-import { findDeadline, findOverdue } from "../../orders/hosts/patch-progress.ts";
-import type { HostCommandRunner } from "../hosts/host-command-runner.ts";
+
 import type { Clock } from "../../../shared/clock.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import type { Logger } from "../../../shared/log.ts";
 import type { GivenApproval } from "../../approvals/approval-events.ts";
 import { decideOrder, type RunOfStep } from "../../orders/decide-order.ts";
+import { type HostOrderVerb, isHostOrder, type OrderScope } from "../../orders/hosts/host-scope.ts";
+import { findDeadline, findOverdue } from "../../orders/hosts/patch-progress.ts";
 import type { Needs } from "../../orders/needs.ts";
 import { listOpenCommands, type Order } from "../../orders/order.ts";
 import { nameStep, type OrderEventBody } from "../../orders/order-events.ts";
@@ -19,6 +19,7 @@ import type { Plan, PlanOptions } from "../../plan/plan-types.ts";
 import { REVERIFY_GAP_MS } from "../../run/decide/reverify.ts";
 import type { OfOrder } from "../../run/model/run-events.ts";
 import { type StoredState, stepKey } from "../../store/projection.ts";
+import type { HostCommandRunner } from "../hosts/host-command-runner.ts";
 import type { OrderApi, StartOrderRequest } from "../orchestrator-api.ts";
 import { type HeldStep, OrderRegistry } from "../order-registry.ts";
 import { type PlannedOrder, planOrder } from "../planning/order-planner.ts";
@@ -198,13 +199,14 @@ export class OrderExecutor implements OrderApi {
       const begun = await begin(this.get(order.id), step, of);
       const { event } = begun;
       const checkedMs = clock.wall();
-      if (event) await this.#inTurn(async () => {
-        if (!isWanted() || !this.#dependencies.mayIssue()) return;
-        await this.#write(order.id, event);
-        const isFresh = () => Math.abs(clock.wall() - checkedMs) < SEND_WITHIN_MS;
-        this.#followCommands(order.id, (one) => one === index && isWanted() && isFresh());
-        this.turn();
-      });
+      if (event)
+        await this.#inTurn(async () => {
+          if (!isWanted() || !this.#dependencies.mayIssue()) return;
+          await this.#write(order.id, event);
+          const isFresh = () => Math.abs(clock.wall() - checkedMs) < SEND_WITHIN_MS;
+          this.#followCommands(order.id, (one) => one === index && isWanted() && isFresh());
+          this.turn();
+        });
       return begun;
     };
     beginStep({ clock, signal, isWanted, begin: attempt, isPatch: order.verb === "patch" })
@@ -228,7 +230,8 @@ export class OrderExecutor implements OrderApi {
         if (mayIssue() && this.get(id).life.is !== "ended") await this.#write(id, end);
         this.turn();
       });
-    for (const command of listOpenCommands(this.get(id))) hostCommands.follow(command, () => mayIssue() && maySend(command.step), record);
+    for (const command of listOpenCommands(this.get(id)))
+      hostCommands.follow(command, () => mayIssue() && maySend(command.step), record);
   }
 
   async #pause(id: string, index: number, rule: string, why: string): Promise<void> {

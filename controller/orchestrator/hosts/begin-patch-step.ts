@@ -43,7 +43,8 @@ async function checkUnit({ order, step, agents, clusters, planner, occupancy }: 
   const steps = order.steps.filter((one, i) => one.unit === step.unit && !order.skipped.has(i));
   const checks = steps.map(async (one) => {
     const { verb, cluster, host = "", nodes } = one;
-    if (verb === "patch") return (await inspectHost(agents, host, ACTIONS_FOR[order.options.reboot ?? "if-needed"])).refused;
+    if (verb === "patch")
+      return (await inspectHost(agents, host, ACTIONS_FOR[order.options.reboot ?? "if-needed"])).refused;
     if (verb !== "drain" || one === step) return [];
     occupancy.mustBeFree(cluster, { order: order.id });
     const options = selectRunOptions(order, clusters.get(cluster).cluster, nodes);
@@ -60,15 +61,29 @@ async function prepareCommand(context: PatchStep, action: HostAction, host: stri
   if (!agent || !command || refused.length > 0) return refuse(refused);
   const running = action === "reboot-needed" ? [] : await findRunningNodes(context, host);
   if (running.length > 0) {
-    const message = running.map(({ cluster, node, isNow }) => `${node} of ${cluster} is ${isNow}, not stopped`).join("; ");
+    const message = running
+      .map(({ cluster, node, isNow }) => `${node} of ${cluster} is ${isNow}, not stopped`)
+      .join("; ");
     const seen = running.flatMap(({ cluster, isNow }) => (isNow === "unknown" ? [] : [cluster]));
     const passesWhen = "it is seen stopped, and nothing starts it again";
-    return repeatStops(context, seen, message) ?? refuse([{ rule: "not-stopped", message, passesWhen, override: null }]);
+    return (
+      repeatStops(context, seen, message) ?? refuse([{ rule: "not-stopped", message, passesWhen, override: null }])
+    );
   }
   const attempt = (order.commands?.get(index)?.attempt ?? 0) + 1;
   const id = `${order.id}/${index + 1}/host/${action}/${attempt}`;
   const { argv, withinMs } = command;
-  const event = { type: "host-command-issued", step: index, id, host, action, attempt, boot: agent.boot, argv, withinMs } as const;
+  const event = {
+    type: "host-command-issued",
+    step: index,
+    id,
+    host,
+    action,
+    attempt,
+    boot: agent.boot,
+    argv,
+    withinMs,
+  } as const;
   return { ...refuse([]), event };
 }
 
@@ -94,7 +109,11 @@ async function findRunningNodes({ order, step, clusters, planner, occupancy }: P
 }
 
 /** Null if this unit has not stopped these clusters, or has done so often enough. */
-function repeatStops({ order, step, index, runOf }: PatchStep, clusters: readonly string[], reason: string): BegunStep | null {
+function repeatStops(
+  { order, step, index, runOf }: PatchStep,
+  clusters: readonly string[],
+  reason: string,
+): BegunStep | null {
   const anew = order.steps.flatMap(({ unit, cluster, verb, host }, i) => {
     const stops = verb === "stop" || (verb === "drain" && host === step.host);
     return unit === step.unit && stops && clusters.includes(cluster) ? (runOf(i)?.id ?? []) : [];

@@ -1,5 +1,11 @@
 /** Follows a journalled patch or reboot to its end. Only a new boot id proves a reboot. */
-import { type CommandDelivery, type Outcome, sendCommand, settle, TRY_AGAIN_MS } from "../../agents/command-delivery.ts";
+import {
+  type CommandDelivery,
+  type Outcome,
+  sendCommand,
+  settle,
+  TRY_AGAIN_MS,
+} from "../../agents/command-delivery.ts";
 import type { HostCommand } from "../../orders/order.ts";
 import type { OrderEventBody } from "../../orders/order-events.ts";
 import { outcomeOf } from "../../run/log/command-entry.ts";
@@ -12,7 +18,11 @@ export async function followHostCommand(
 ): Promise<OrderEventBody | null> {
   const { agents, host, clock, signal } = delivery;
   const pause = () => clock.sleep(TRY_AGAIN_MS, signal).catch(() => undefined);
-  const hasRebooted = () => agents.describe(host).then((agent) => agent.boot !== boot, () => false);
+  const hasRebooted = () =>
+    agents.describe(host).then(
+      (agent) => agent.boot !== boot,
+      () => false,
+    );
   let outcome: Outcome | null = await sendCommand(delivery, { node: {}, action, parameters: { boot } }, maySend);
   // It may still be running.
   while (outcome?.ended.outcome === "unknown" && !(await hasRebooted())) {
@@ -21,7 +31,8 @@ export async function followHostCommand(
   }
   if (!outcome) return null;
   const { ended, tail } = outcome;
-  const end = (how: "done" | "failed", verdict: string) => ({ type: "host-command-ended", step, id, ended, tail, how, verdict }) as const;
+  const end = (how: "done" | "failed", verdict: string) =>
+    ({ type: "host-command-ended", step, id, ended, tail, how, verdict }) as const;
   const exit = ended.outcome === "exited" ? ended.code : null;
   if (action === "reboot" && ended.outcome !== "void" && ended.outcome !== "refused") {
     // The shutdown may also have cut the command off.
@@ -33,7 +44,8 @@ export async function followHostCommand(
     }
     if (signal.aborted) return null;
   }
-  if (action === "reboot-needed" && (exit === 0 || exit === 1)) return end("done", `${exit === 0 ? "a" : "no"} reboot is needed`);
+  if (action === "reboot-needed" && (exit === 0 || exit === 1))
+    return end("done", `${exit === 0 ? "a" : "no"} reboot is needed`);
   if (exit === 0) return end("done", "patched");
   const lastLine = tail.findLast((line) => line.trim() !== "")?.slice(0, 200);
   return end("failed", `${outcomeOf(outcome)}${lastLine ? `: ${lastLine}` : ""}`);

@@ -1,4 +1,5 @@
 /** Plans a drain, a return or a patch from new observations, and from what each agent says that it may run. Changes nothing. */
+import { canDrain } from "../../plan/drain/roll-halves.ts";
 import { createHash } from "node:crypto";
 import { findNode } from "../../../shared/cluster/cluster.ts";
 import type { HostAction } from "../../../shared/config/patching.ts";
@@ -31,7 +32,9 @@ export async function planHostOrder(
   scope: OrderScope & { readonly verb: HostOrderVerb },
 ): Promise<PlannedOrder> {
   const { verb } = scope;
-  const { steps, plans, warnings } = await (verb === "patch" ? planPatch(dependencies, scope) : planDrain(dependencies, verb, scope));
+  const { steps, plans, warnings } = await (verb === "patch"
+    ? planPatch(dependencies, scope)
+    : planDrain(dependencies, verb, scope));
   const decisive = JSON.stringify([steps, plans.map(({ id }) => id), scope.options.parallel]);
   const id = createHash("sha256").update(decisive).digest("hex").slice(0, 8);
   const unknown = unknownNeeds(needsAmong(dependencies.clusters.known), scope.clusters);
@@ -40,7 +43,11 @@ export async function planHostOrder(
 
 type Draft = Pick<PlannedOrder, "steps" | "plans" | "warnings">;
 
-async function planDrain({ clusters, planner }: HostPlanDependencies, verb: "drain" | "return", scope: OrderScope): Promise<Draft> {
+async function planDrain(
+  { clusters, planner }: HostPlanDependencies,
+  verb: "drain" | "return",
+  scope: OrderScope,
+): Promise<Draft> {
   const affected = scope.clusters.map((name) => clusters.get(name).cluster);
   const steps = sequenceDrain(verb, scope.options.hosts ?? [], affected, needsAmong(clusters.known));
   const plans = steps.map(({ cluster, nodes }) =>
@@ -57,10 +64,12 @@ async function planPatch(dependencies: HostPlanDependencies, scope: OrderScope):
   const control = inspected.flatMap(({ host, agent }) => (host === name || agent?.controlUnits.length ? [host] : []));
   const needs = needsAmong(clusters.known);
   const byHost = new Map(inspected.map((one) => [one.host, one]));
-  const steps = sequencePatch({ hosts, clusters: previews, needs, reboot, controlHosts: new Set(control) }).map((step) => {
-    const argv = byHost.get(step.host ?? "")?.agent?.hostCommands.find(({ action }) => action === step.verb)?.argv;
-    return argv ? { ...step, argv } : step;
-  });
+  const steps = sequencePatch({ hosts, clusters: previews, needs, reboot, controlHosts: new Set(control) }).map(
+    (step) => {
+      const argv = byHost.get(step.host ?? "")?.agent?.hostCommands.find(({ action }) => action === step.verb)?.argv;
+      return argv ? { ...step, argv } : step;
+    },
+  );
   const plans = previews.map((one) => ({
     ...one.plan,
     phases: one.mode === "roll" ? sortPhases(one.plan, steps) : one.plan.phases,
@@ -72,7 +81,8 @@ async function planPatch(dependencies: HostPlanDependencies, scope: OrderScope):
 }
 
 const WARNINGS = {
-  outage: (name: string) => `OUTAGE: ${name} is stopped, and serves nothing until all its hosts are patched, one after the other.`,
+  outage: (name: string) =>
+    `OUTAGE: ${name} is stopped, and serves nothing until all its hosts are patched, one after the other.`,
   stopped: (name: string) => `${name} is stopped, and is not started. Its services must not start at boot.`,
   control: (hosts: string) =>
     `A controller or NATS runs on ${hosts}. During that reboot Muster may not answer, and no other host is patched; the order continues if both start at boot.`,
@@ -86,7 +96,7 @@ async function previewCluster(
 ): Promise<PatchedCluster & { readonly plan: Plan }> {
   const { hosts = [], outage = [] } = scope.options;
   const { roll, restart } = definition.procedures;
-  const rolling = roll && "phases" in roll && roll.each && !outage.includes(cluster.name) ? roll : null;
+  const rolling = roll && "phases" in roll && canDrain(definition) && !outage.includes(cluster.name) ? roll : null;
   const options = selectRunOptions(scope, cluster, rolling ? listNodesOn(cluster, hosts) : []);
   const verb = rolling ? "roll" : restart && "parts" in restart ? "restart" : "stop";
   const plan = await planner.plan(cluster.name, verb, options, new Set(outage));
@@ -102,7 +112,8 @@ async function previewCluster(
     return { ...about, mode: "stopped", plan: { ...plan, phases: [], warnings: [], refused: [] } };
   const flag = `--outage ${cluster.name}`;
   if (rolling) {
-    const offer = plan.refused.length > 0 ? [`If ${cluster.name} cannot spare a host, ${flag} stops, patches and starts it.`] : [];
+    const offer =
+      plan.refused.length > 0 ? [`If ${cluster.name} cannot spare a host, ${flag} stops, patches and starts it.`] : [];
     return { ...about, mode: "roll", plan: { ...plan, notes: [...plan.notes, ...offer] } };
   }
   const refusal = {
@@ -117,9 +128,12 @@ async function previewCluster(
 
 /** In the order of the hosts, which other clusters may have changed. */
 function sortPhases({ cluster, phases }: Plan, steps: readonly SequencedStep[]): PlannedPhase[] {
-  const drained = steps.flatMap((step) => (step.cluster === cluster && step.verb === "drain" ? (step.nodes ?? []) : []));
+  const drained = steps.flatMap((step) =>
+    step.cluster === cluster && step.verb === "drain" ? (step.nodes ?? []) : [],
+  );
   const places = new Map(drained.map((node, i) => [node, i]));
-  const place = ({ nodes, already }: PlannedPhase) => Math.min(...[...nodes, ...already].map((node) => places.get(node) ?? -1));
+  const place = ({ nodes, already }: PlannedPhase) =>
+    Math.min(...[...nodes, ...already].map((node) => places.get(node) ?? -1));
   return phases.toSorted((a, b) => place(a) - place(b));
 }
 
@@ -129,7 +143,9 @@ export async function inspectHost(
   host: string,
   actions: readonly HostAction[],
 ): Promise<{ readonly host: string; readonly agent: DescribeResponse | null; readonly refused: Refusal[] }> {
-  const refuse = (rule: string, why: string, passesWhen: string) => [{ rule, message: `${host}: ${why}`, passesWhen, override: null }];
+  const refuse = (rule: string, why: string, passesWhen: string) => [
+    { rule, message: `${host}: ${why}`, passesWhen, override: null },
+  ];
   let agent: DescribeResponse;
   try {
     agent = await agents.describe(host);
@@ -137,8 +153,14 @@ export async function inspectHost(
     return { host, agent: null, refused: refuse("agent-silent", describeError(error), "its agent answers") };
   }
   if (agent.hostCommands.length === 0)
-    return { host, agent, refused: refuse("cannot-patch", `its agent ${agent.version} cannot patch`, "that agent is upgraded") };
-  const unusable = agent.hostCommands.filter(({ action, problem }) => problem !== "" && actions.some((one) => one === action));
+    return {
+      host,
+      agent,
+      refused: refuse("cannot-patch", `its agent ${agent.version} cannot patch`, "that agent is upgraded"),
+    };
+  const unusable = agent.hostCommands.filter(
+    ({ action, problem }) => problem !== "" && actions.some((one) => one === action),
+  );
   const otherwise = unusable.some(({ action }) => action === "patch") ? "" : ", or with --reboot never";
   const passesWhen = `that is corrected and its agent is restarted (muster docs patching)${otherwise}`;
   const problems = unusable.map(({ problem }) => problem).join("; ");

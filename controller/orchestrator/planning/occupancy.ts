@@ -29,7 +29,8 @@ export class Occupancy {
   /** For a new order. A patch also has the stopped clusters on its hosts, for which it has no step. Throws run-open or in-order. */
   mustAdmitOrder(cluster: string, verb: string): void {
     this.mustBeFree(cluster, verb === "return" ? "a return" : "an order");
-    const other = verb === "patch" && this.#orders.allOpen().find((one) => one.verb === verb && one.clusters?.includes(cluster));
+    const other =
+      verb === "patch" && this.#orders.allOpen().find((one) => one.verb === verb && one.clusters?.includes(cluster));
     if (other) throw new MusterError("in-order", `${other.id} patches ${cluster}; follow it: muster watch ${other.id}`);
   }
 

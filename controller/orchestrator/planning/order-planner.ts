@@ -1,7 +1,8 @@
 /** Plans an order: the sequence of clusters, and the plan of each. Changes nothing. */
-import type { HostOrderVerb } from "../../orders/hosts/host-scope.ts";
+
 import { createHash } from "node:crypto";
 import { MusterError } from "../../../shared/errors.ts";
+import type { HostOrderVerb } from "../../orders/hosts/host-scope.ts";
 import { type Needs, unknownNeeds } from "../../orders/needs.ts";
 import { ORDER_VERBS, type OrderVerb, type SequencedStep, sequenceClusters } from "../../orders/sequence.ts";
 import type { Plan } from "../../plan/plan-types.ts";

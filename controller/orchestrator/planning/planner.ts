@@ -1,7 +1,5 @@
 /** Plans, captures and discovers clusters from new observations. Changes nothing. */
 
-import { mustFitVerb } from "../../orders/hosts/host-scope.ts";
-import { liveNodes } from "./live-planner.ts";
 import type { Clock } from "../../../shared/clock.ts";
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import { warnOfNearAgents } from "../../../shared/cluster/names.ts";
@@ -17,6 +15,7 @@ import type { DiscoveredHost } from "../../observations/discover-roles.ts";
 import type { ObservationReader } from "../../observations/observation-reader.ts";
 import type { ObservationStore } from "../../observations/observation-store.ts";
 import { versionGaps } from "../../observations/upgrades/version-gap.ts";
+import { mustFitVerb } from "../../orders/hosts/host-scope.ts";
 import type { Facts, Plan, PlannedNode, PlanOptions, Refusal } from "../../plan/plan-types.ts";
 import { resolvePlanOptions, withRunOptions } from "../../plan/run-options.ts";
 import { typicalDuration } from "../../run/earlier/typical-duration.ts";
@@ -29,7 +28,7 @@ import type { RunRegistry } from "../run-registry.ts";
 import { planWithDependencyCheck } from "./dependency-check.ts";
 import { type CapturedNode, liveCapture } from "./live-capture.ts";
 import { liveDiscovery } from "./live-discovery.ts";
-import { probeForPlan } from "./live-planner.ts";
+import { liveNodes, probeForPlan } from "./live-planner.ts";
 import { notNewest } from "./not-newest.ts";
 import { type ProbeAllDependencies, type ProbeResults, type ProbeRound, probeAll } from "./probe-all.ts";
 

@@ -1,9 +1,11 @@
 /** Which hosts a drain, return or patch acts on, and which clusters that affects. Pure. */
+
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import { resolveNodeName } from "../../../shared/cluster/names.ts";
 import { listNames } from "../../../shared/document/nearest.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { LIMITS } from "../../../shared/limits.ts";
+import { PATCH_JOB } from "../../plan/drain/drained-nodes.ts";
 import type { PlanOptions } from "../../plan/plan-types.ts";
 
 const HOST_ORDER_VERBS = ["drain", "return", "patch"] as const;
@@ -39,9 +41,13 @@ export function resolveScope<T extends OrderScope>(request: T, fleet: readonly {
     throw new MusterError("not-found", `no node is on a host "${unknown}"; hosts: ${listNames([...available])}`);
   const leftOut = known.flatMap((cluster) => findNodes(cluster, options.without).map(({ host }) => host));
   const hosts = new Set((given.length > 0 ? given : listHosts(named)).filter((host) => !leftOut.includes(host)));
-  if (hosts.size === 0) throw new MusterError("bad-input", `no host to ${verb}: name a cluster, or apply its file first`);
+  if (hosts.size === 0)
+    throw new MusterError("bad-input", `no host to ${verb}: name a cluster, or apply its file first`);
   if (hosts.size > LIMITS.hostsPerOrder)
-    throw new MusterError("bad-input", `${hosts.size} hosts are more than ${LIMITS.hostsPerOrder}: name fewer clusters`);
+    throw new MusterError(
+      "bad-input",
+      `${hosts.size} hosts are more than ${LIMITS.hostsPerOrder}: name fewer clusters`,
+    );
   const affected = known.filter(({ nodes }) => nodes.some(({ host }) => hosts.has(host)));
   const clusters = affected.map(({ name }) => name).sort();
   const stranger =
@@ -50,7 +56,10 @@ export function resolveScope<T extends OrderScope>(request: T, fleet: readonly {
       affected.every((cluster) => findNodes(cluster, [name]).length === 0),
     );
   if (stranger !== undefined)
-    throw new MusterError("bad-input", `"${stranger}" is not part of this ${verb}, which affects ${listNames(clusters)}`);
+    throw new MusterError(
+      "bad-input",
+      `"${stranger}" is not part of this ${verb}, which affects ${listNames(clusters)}`,
+    );
   return { ...request, clusters, options: { ...options, hosts: [...hosts] } };
 }
 
@@ -70,14 +79,15 @@ export function selectRunOptions(
   const { hosts: _hosts, reboot: _reboot, outage: _outage, parallel: _parallel, ...shared } = options;
   return {
     ...shared,
-    ...(verb === "patch" && { job: "patch" }),
+    ...(verb === "patch" && { job: PATCH_JOB }),
     without: findNodes(cluster, options.without).map(({ name }) => name),
     leader: findNodes(cluster, options.leader ? [options.leader] : [])[0]?.name ?? null,
     nodes: nodes ?? [],
   };
 }
 
-const listHosts = (clusters: readonly Cluster[]): string[] => clusters.flatMap(({ nodes }) => nodes.map(({ host }) => host));
+const listHosts = (clusters: readonly Cluster[]): string[] =>
+  clusters.flatMap(({ nodes }) => nodes.map(({ host }) => host));
 
 export const listNodesOn = ({ nodes }: Cluster, hosts: readonly string[]): string[] =>
   nodes.filter(({ host }) => hosts.includes(host)).map(({ name }) => name);

@@ -9,8 +9,14 @@ const HOSTS_AT_ONCE = 10;
 type Steps = readonly { readonly is: string; readonly run?: { readonly life: { readonly is: string } } }[];
 
 /** Of the steps that are due, those that begin. No further host does while a run waits for a person. */
-export function admitUnits(order: Order, steps: Steps, due: readonly number[], isBeginning: (step: number) => boolean): number[] {
-  const listUnits = (matches: (step: number) => unknown) => new Set(order.steps.flatMap(({ unit }, i) => (matches(i) ? [unit] : [])));
+export function admitUnits(
+  order: Order,
+  steps: Steps,
+  due: readonly number[],
+  isBeginning: (step: number) => boolean,
+): number[] {
+  const listUnits = (matches: (step: number) => unknown) =>
+    new Set(order.steps.flatMap(({ unit }, i) => (matches(i) ? [unit] : [])));
   const unfinished = listUnits((i) => steps[i]?.is === "ahead" || steps[i]?.is === "open");
   const begun = listUnits((i) => steps[i]?.run || isBeginning(i) || order.repeatedFor?.includes(i));
   const active = new Set([...begun].filter((unit) => unfinished.has(unit)));
@@ -36,9 +42,18 @@ export function summarizePatch(order: Order, steps: Steps): string {
   const away = all.filter(({ is, host, cluster }) => is !== "done" && begun.has(host ?? cluster));
   return [
     `${count("patch")} of ${order.options.hosts?.length} hosts patched, ${count("reboot")} rebooted`,
-    ...list("skipped", all.filter(({ is }) => is === "skipped")),
-    ...list("not returned", away.filter(({ verb }) => verb === "return")),
-    ...list("not started", away.filter(({ verb }) => verb === "start")),
+    ...list(
+      "skipped",
+      all.filter(({ is }) => is === "skipped"),
+    ),
+    ...list(
+      "not returned",
+      away.filter(({ verb }) => verb === "return"),
+    ),
+    ...list(
+      "not started",
+      away.filter(({ verb }) => verb === "start"),
+    ),
   ].join("; ");
 }
 
@@ -51,5 +66,9 @@ export function findOverdue(order: Order, wallMs: number): { step: number; rule:
   const { step, action, withinMs } = command;
   return action === "reboot"
     ? { step, rule: "host-down", why: `its agent has not answered with a new boot id within ${inTwoUnits(withinMs)}` }
-    : { step, rule: "command-overdue", why: `no result within ${inTwoUnits(withinMs)}; the command may still be running` };
+    : {
+        step,
+        rule: "command-overdue",
+        why: `no result within ${inTwoUnits(withinMs)}; the command may still be running`,
+      };
 }

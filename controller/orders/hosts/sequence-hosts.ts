@@ -65,7 +65,8 @@ export function sequencePatch(layout: PatchLayout): SequencedStep[] {
     const before = [...lastOf].flatMap(([name, last]) => (clusters.some((one) => areRelated(one, name)) ? [last] : []));
     const alone = hosts.some((host) => layout.controlHosts.has(host));
     const first = { opens: true, ...(alone && { alone }), after: [...new Set(before)] };
-    for (const [i, step] of chain.entries()) steps.push({ ...step, unit, ...(i === 0 ? first : { after: [steps.length - 1] }) });
+    for (const [i, step] of chain.entries())
+      steps.push({ ...step, unit, ...(i === 0 ? first : { after: [steps.length - 1] }) });
     for (const name of clusters) lastOf.set(name, steps.length - 1);
   }
   return steps;
@@ -76,13 +77,18 @@ type ClustersByHost = ReadonlyMap<string, readonly PatchedCluster[]>;
 function groupByHost({ clusters }: PatchLayout): ClustersByHost {
   const onHost = new Map<string, PatchedCluster[]>();
   for (const one of clusters.toSorted((a, b) => Number(b.isNoticed) - Number(a.isNoticed)))
-    for (const host of new Set(one.cluster.nodes.map((node) => node.host))) onHost.set(host, [...(onHost.get(host) ?? []), one]);
+    for (const host of new Set(one.cluster.nodes.map((node) => node.host)))
+      onHost.set(host, [...(onHost.get(host) ?? []), one]);
   return onHost;
 }
 
 function listHostSteps({ needs, reboot }: PatchLayout, host: string, clusters: readonly PatchedCluster[]): Step[] {
   const rolling = clusters.flatMap(({ mode, cluster }) => (mode === "roll" ? [cluster] : []));
-  const runs = sortDependentsFirst(rolling, needs).map((one) => ({ cluster: one.name, host, nodes: listNodesOn(one, [host]) }));
+  const runs = sortDependentsFirst(rolling, needs).map((one) => ({
+    cluster: one.name,
+    host,
+    nodes: listNodesOn(one, [host]),
+  }));
   return [
     ...runs.map((run): Step => ({ ...run, verb: "drain" })),
     ...ACTIONS_FOR[reboot].map((verb) => ({ cluster: "", verb, host })),
@@ -106,8 +112,13 @@ function listUnits(layout: PatchLayout, onHost: ClustersByHost, areRelated: (a: 
     // In the order of their start: a service that starts at boot then never runs before those that it must follow.
     const all = new Set(group.flatMap(({ hosts }) => hosts));
     if (sorted.findLast((one) => all.has(one)) !== host) return [];
-    const stopped = sortDependentsFirst(group.map(({ cluster }) => cluster), layout.needs).map(({ name }) => name);
-    return [{ unit: `outage of ${stopped.join(", ")}`, hosts: [...all].filter((one) => sorted.includes(one)), stopped }];
+    const stopped = sortDependentsFirst(
+      group.map(({ cluster }) => cluster),
+      layout.needs,
+    ).map(({ name }) => name);
+    return [
+      { unit: `outage of ${stopped.join(", ")}`, hosts: [...all].filter((one) => sorted.includes(one)), stopped },
+    ];
   });
 }
 

@@ -1,9 +1,10 @@
 /** An order of several clusters: one line per cluster, and during a pause every option with its command. */
-import { nameStep } from "../../../orders/order-events.ts";
+
 import { age, took } from "../../../../shared/duration-text.ts";
 import type { Order } from "../../../../shared/wire/generated/muster/controller/v1/Order.ts";
 import type { OrderPlan } from "../../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
 import type { OrderStep } from "../../../../shared/wire/generated/muster/controller/v1/OrderStep.ts";
+import { nameStep } from "../../../orders/order-events.ts";
 import { renderPlan } from "../plan/render-plan.ts";
 import { columns } from "../text/columns.ts";
 import { quotedReason, titleLines } from "../text/parts.ts";
@@ -18,7 +19,12 @@ export function renderOrderPlan(message: OrderPlan, footer: readonly string[], s
   const { verb, steps, plans, warnings } = sanitizeMessage(message);
   const title = `${verb.toUpperCase()} ${clusters(plans.length)} · in this order`;
   const rows = steps.map((step, i) => ({
-    cells: [String(i + 1), nameStep(step), afterWords(step.after), ...(verb === "patch" ? [describeArgv(step, steps[i - 1])] : [])],
+    cells: [
+      String(i + 1),
+      nameStep(step),
+      afterWords(step.after),
+      ...(verb === "patch" ? [describeArgv(step, steps[i - 1])] : []),
+    ],
   }));
   return [
     paint(style, "bold", title),

@@ -11,14 +11,14 @@ import { json, muster, musterInTerminal } from "../support/run-cli.ts";
 const orderPlan = (given: Partial<OrderPlan> = {}): OrderPlan => ({
   ...{ id: "0a0b0c0d", verb: "stop", warnings: [] },
   steps: [
-    { cluster: "bi", verb: "stop", after: [] },
-    { cluster: "wh", verb: "stop", after: [0] },
+    { cluster: "bi", verb: "stop", after: [], host: "", argv: [] },
+    { cluster: "wh", verb: "stop", after: [0], host: "", argv: [] },
   ],
   plans: [planOf({ cluster: "bi" }), planOf({ cluster: "wh" })],
   ...given,
 });
 const step = (cluster: string, state: string, given: Partial<OrderStep> = {}): OrderStep => ({
-  ...{ cluster, verb: "stop", state, run: "", sentence: "", after: [], runPhase: 0, runPhases: 0, elapsedMs: -1 },
+  ...{ cluster, verb: "stop", state, run: "", sentence: "", after: [], host: "", runPhase: 0, runPhases: 0, elapsedMs: -1 },
   ...given,
 });
 const order = (state: string, steps: OrderStep[], given: Partial<Order> = {}): Order => ({
