@@ -1,5 +1,5 @@
 /** Plans a drain, a return or a patch from new observations, and from what each agent says that it may run. Changes nothing. */
-import { canDrain } from "../../plan/drain/roll-halves.ts";
+
 import { createHash } from "node:crypto";
 import { findNode } from "../../../shared/cluster/cluster.ts";
 import type { HostAction } from "../../../shared/config/patching.ts";
@@ -11,6 +11,7 @@ import { ACTIONS_FOR, type PatchedCluster, sequenceDrain, sequencePatch } from "
 import { unknownNeeds } from "../../orders/needs.ts";
 import type { SequencedStep } from "../../orders/sequence.ts";
 import { clusterState } from "../../plan/cluster-state.ts";
+import { canDrain } from "../../plan/drain/roll-halves.ts";
 import type { Plan, PlannedPhase, Refusal } from "../../plan/plan-types.ts";
 import { listed } from "../../run/model/truncate-evidence.ts";
 import type { ClusterRegistry, KnownCluster } from "../../store/cluster-registry.ts";

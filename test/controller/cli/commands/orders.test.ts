@@ -18,7 +18,18 @@ const orderPlan = (given: Partial<OrderPlan> = {}): OrderPlan => ({
   ...given,
 });
 const step = (cluster: string, state: string, given: Partial<OrderStep> = {}): OrderStep => ({
-  ...{ cluster, verb: "stop", state, run: "", sentence: "", after: [], host: "", runPhase: 0, runPhases: 0, elapsedMs: -1 },
+  ...{
+    cluster,
+    verb: "stop",
+    state,
+    run: "",
+    sentence: "",
+    after: [],
+    host: "",
+    runPhase: 0,
+    runPhases: 0,
+    elapsedMs: -1,
+  },
   ...given,
 });
 const order = (state: string, steps: OrderStep[], given: Partial<Order> = {}): Order => ({
