@@ -9,7 +9,7 @@
 #   boot-nodes.sh down                take everything down and remove it, disks too
 #   boot-nodes.sh exec NODE CMD...    run a command in a node
 #   boot-nodes.sh start NODE          boot a node that is off, from the disk it had
-#   boot-nodes.sh wait-off NODE       return when the node is off
+#   boot-nodes.sh reboot NODE         `systemctl reboot` in the node; return when it is up again
 #   boot-nodes.sh poweroff NODE       clean shutdown, in the order of the units
 #   boot-nodes.sh crash NODE          loss of power: the kernel ends every process of the node at once
 #   boot-nodes.sh cut|heal NODE       pull the network cable, put it back
@@ -46,11 +46,12 @@ main() {
     down) down ;;
     exec) node_exec "$@" ;;
     start) boot "$1" && await_running "$1" ;;
-    wait-off) wait_off "$1" ;;
+    reboot) reboot_node "$1" ;;
     poweroff) kill -s RTMIN+4 "$(init_pid "$1")" && wait_off "$1" ;;
     crash) is_off "$1" || { kill -s KILL "$(init_pid "$1")" && wait_off "$1"; } ;;
     cut) ip -n "$LAB_PREFIX" link set "port-$1" down ;;
     heal) ip -n "$LAB_PREFIX" link set "port-$1" up ;;
+    power) power "$1" ;;   # not for people: boots the node again whenever it reboots
     inside) inside "$1" ;; # not for people: the first process in a node's namespaces
     *) sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//;p}' "$SELF" >&2 && exit 2 ;;
   esac
@@ -59,7 +60,7 @@ main() {
 possible() {
   local tool
   [ "$(id -u)" = 0 ] || impossible "it needs root"
-  for tool in unshare nsenter ip setsid setpriv pivot_root pgrep; do
+  for tool in unshare nsenter ip setsid setpriv pivot_root; do
     command -v "$tool" >/dev/null || impossible "$tool is not installed"
   done
   [ -x /lib/systemd/systemd ] || impossible "systemd is not installed"
@@ -169,25 +170,45 @@ host_names() { # NODE...
   done
 }
 
-boot() { # NODE: starts its systemd and finds out the process id it has on this machine
-  local state=$LAB_DIR/$1 cgroup=$CGROUPS/$LAB_PREFIX/$1 outer
+boot() { # NODE: starts its systemd
+  local state=$LAB_DIR/$1 cgroup=$CGROUPS/$LAB_PREFIX/$1
   mkdir -p "$cgroup"
   rm -f "$state/init"
   (
     echo "$BASHPID" >"$cgroup/cgroup.procs"
-    exec setsid nsenter --net="/run/netns/$LAB_PREFIX-$1" unshare --fork --pid --mount --uts --ipc --cgroup \
-      "$SELF" inside "$1" </dev/null >>"$state/console" 2>&1
+    exec setsid "$SELF" power "$1" </dev/null >>"$state/console" 2>&1
   ) &
-  outer=$!
-  await 5 has_child_or_ended "$outer"
-  child_of "$outer" >"$state/init"
+  await 60 has_init_or_ended "$1" $!
 }
-child_of() { pgrep -P "$1" || true; }
-has_child_or_ended() { [ -n "$(child_of "$1")" ] || ! kill -0 "$1" 2>/dev/null; }
+has_init_or_ended() { [ -s "$LAB_DIR/$1/init" ] || ! kill -0 "$2" 2>/dev/null; }
+
+# In a pid namespace reboot(2) ends only the namespace's first process: with SIGHUP for a reboot, with SIGINT for a power-off.
+power() { # NODE
+  local status=129
+  while [ $status = 129 ]; do
+    status=0
+    nsenter --net="/run/netns/$LAB_PREFIX-$1" unshare --fork --pid --mount --uts --ipc --cgroup "$SELF" inside "$1" || status=$?
+  done
+}
+
+reboot_node() { # NODE
+  local before
+  before=$(init_pid "$1")
+  (node_exec "$1" systemctl reboot) || true # the shutdown may end systemctl too
+  await 110 has_other_init "$1" "$before"
+  await_running "$1"
+}
+has_other_init() { [ "$(init_pid "$1")" != "$2" ]; }
 
 # Runs as the first process in the node's namespaces and ends by becoming its systemd.
 inside() { # NODE
-  local state=$LAB_DIR/$1 root=$LAB_DIR/$1/root folder
+  local state=$LAB_DIR/$1 root=$LAB_DIR/$1/root folder pid
+  # /proc is still the machine's, so this is the process id that the machine sees.
+  read -r pid _ </proc/self/stat
+  echo "$pid" >"$state/init.new"
+  mv "$state/init.new" "$state/init"
+  # After the id is written: `down` either finds this process, or is noticed here.
+  ! [ -e "$LAB_DIR/.down" ] || exit 1
   mount --make-rprivate /
   hostname "$1"
   mount -t proc proc "$root/proc" -o nosuid,nodev,noexec
@@ -246,6 +267,8 @@ make_dev() { # FOLDER
 node_exec() { # NODE CMD...
   local pid
   pid=$(init_pid "$1")
+  # The id of a node that is off may be reused, and a node that boots still has the machine's root: the command would reach the machine.
+  [ "/proc/$pid/root" -ef "$LAB_DIR/$1/root" ] || { echo "$1 is off" >&2; exit 1; }
   shift
   exec nsenter -t "$pid" -a -- env -i HOME=/root LANG=C.UTF-8 PATH="$NODE_PATH_ENV" "$@"
 }
@@ -278,6 +301,7 @@ await() { # SECONDS CONDITION...: polls, since nothing here could wake us
 down() {
   local node
   set +e
+  touch "$LAB_DIR/.down"
   for node in $(nodes); do is_off "$node" || kill -s KILL "$(init_pid "$node")"; done
   for node in $(nodes); do
     await 5 is_off "$node"

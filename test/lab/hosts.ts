@@ -113,11 +113,7 @@ export function hostsAt(place: Place): Hosts {
     poweroff: (node) => script("poweroff", node),
     crash: (node) => script("crash", node),
     start: (node) => script("start", node),
-    reboot: async (node) => {
-      await run(node, ["systemctl", "reboot"]);
-      await script("wait-off", node);
-      await script("start", node);
-    },
+    reboot: (node) => script("reboot", node),
     cut: (node) => script("cut", node),
     heal: (node) => script("heal", node),
   };
