@@ -33,6 +33,8 @@ const CONTENTS: Readonly<Record<PackageName, readonly string[]>> = {
   "muster-agent": [
     "usr/bin/muster-agent",
     "usr/lib/muster/agent",
+    "usr/lib/muster/patch-apt",
+    "usr/lib/muster/patch-dnf",
     "usr/lib/systemd/system/muster-agent.service",
     "usr/lib/systemd/system/muster-commands.slice",
     "etc/default/muster-agent",

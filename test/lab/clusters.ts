@@ -5,6 +5,7 @@ import type { Hosts } from "./hosts.ts";
 import type { Image } from "./image.ts";
 import { ocient } from "./ocient/cluster.ts";
 import { patroni } from "./patroni/database.ts";
+import { patroniWithEtcd } from "./patroni-etcd/cluster.ts";
 import { rabbitmq } from "./rabbitmq/database.ts";
 import { singlestore } from "./singlestore/cluster.ts";
 import { clusterOf } from "./three-nodes/cluster.ts";
@@ -13,6 +14,8 @@ import type { Variant } from "./variant.ts";
 /** A product's cluster that `npm run lab` can boot on this machine. */
 export interface LabCluster {
   readonly says: string;
+  /** The bundled definition whose probes must return values, if the cluster is not named after it. */
+  readonly definition?: string;
   readonly nodes: readonly string[];
   readonly domain: string;
   readonly image: Image;
@@ -38,6 +41,7 @@ export const listClusters = (variant: Variant): Readonly<Record<string, LabClust
   ocient,
   singlestore,
   patroni: clusterOf(patroni, variant),
+  "patroni-etcd": patroniWithEtcd(variant),
   galera: clusterOf(galera, variant),
   rabbitmq: clusterOf(rabbitmq, variant),
   etcd: clusterOf(etcd, variant),

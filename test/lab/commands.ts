@@ -87,7 +87,7 @@ export async function test(
   const isUp = running !== null && running.cluster === name;
   const variant = asked ?? (isUp ? running.variant : DEFAULT_VARIANT);
   const cluster = named(name, variant);
-  const subject = await readSubject(name ?? "", clone);
+  const subject = await readSubject(name ?? "", clone, cluster.definition);
   if (isUp) {
     if (formatFlags(variant) !== formatFlags(running.variant))
       throw new Refused(`${name} is up with ${formatFlags(running.variant)}. To take it down: npm run lab -- down`);

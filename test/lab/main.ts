@@ -32,7 +32,7 @@ const HELP = `Clusters of real databases on this machine: each host boots its ow
 
 CLUSTER is one of:
 ${Object.entries(listClusters(DEFAULT_VARIANT))
-  .map(([name, { says }]) => `  ${name.padEnd(10)} ${says}`)
+  .map(([name, { says }]) => `  ${name.padEnd(12)} ${says}`)
   .join("\n")}
 
 It needs root, systemd, apt and some 3 GB of memory.`;

@@ -33,11 +33,11 @@ interface ReportedFile {
 }
 
 /** Read before Muster is installed: the clone may change while the tests run. */
-export async function readSubject(product: string, clone: string): Promise<Subject> {
+export async function readSubject(product: string, clone: string, definition = product): Promise<Subject> {
   const git = execa({ cwd: clone, reject: false });
   const { stdout: head } = await git`git rev-parse --short HEAD`;
   const { stdout: changes } = await git`git status --porcelain agent controller shared systemd`;
-  const { probes } = loadDefinition(join(clone, "shared/products", product, "product.yaml"));
+  const { probes } = loadDefinition(join(clone, "shared/products", definition, "product.yaml"));
   const commit = `${head || "unknown"}${changes ? "+" : ""}`;
   return { product, probes: Object.keys(probes), commit, beganMs: Date.now() };
 }

@@ -72,7 +72,19 @@ test("the same sources always give the same files, which do not tell where the c
   execFileSync(process.execPath, [join(CLONE, "systemd/bundle.ts"), again, "agent", "controller"]);
   const lib = join(root, "usr/lib/muster");
   expect(
-    execaSync("diff", ["-r", "--exclude=node", "--exclude=newest-nats-server", lib, again], { reject: false }).stdout,
+    execaSync(
+      "diff",
+      [
+        "-r",
+        "--exclude=node",
+        "--exclude=newest-nats-server",
+        "--exclude=patch-apt",
+        "--exclude=patch-dnf",
+        lib,
+        again,
+      ],
+      { reject: false },
+    ).stdout,
   ).toBe("");
   expect(execaSync("grep", ["-rlF", CLONE, again], { reject: false }).stdout).toBe("");
 });

@@ -1,0 +1,76 @@
+/** The packaged patch commands with real apt and dnf. They run on the controller's host, which can be rebooted at any time. */
+import { beforeAll, expect, test } from "vitest";
+import { LONG } from "../patroni/database.ts";
+import { hosts, WITHIN_MS } from "../patroni/operator.ts";
+import { ADMIN } from "../three-nodes/database.ts";
+import { EDITED_FILE, isInstalled, publishUpdate } from "../three-nodes/updates.ts";
+
+const limit = { timeout: WITHIN_MS };
+const [NEEDED, NOT_NEEDED, UNKNOWN] = [0, 1, 2];
+/** Nothing listens there. */
+const UNREACHABLE = "http://127.0.0.1:9/";
+
+const runShell = (script: string) => hosts.run(ADMIN, ["sh", "-ec", script], LONG);
+
+async function expectExit(code: number, line: string): Promise<string> {
+  const { exitCode, stdout, stderr } = await hosts.exec(ADMIN, ["env", "-i", ...`/root/${line}`.split(" ")], LONG);
+  expect(exitCode, `${line}\n${stdout}\n${stderr}`).toBe(code);
+  return stdout + stderr;
+}
+
+beforeAll(async () => {
+  for (const name of ["patch-apt", "patch-dnf"])
+    await hosts.write(ADMIN, `/root/${name}`, await hosts.run("pg-1", ["cat", `/usr/lib/muster/${name}`]), "755");
+  await hosts.reboot(ADMIN);
+}, WITHIN_MS);
+
+test("patch-apt keeps edited configuration, installs a new kernel, and wants one reboot for it", limit, async () => {
+  for (const kernel of [false, true]) {
+    const version = await publishUpdate(hosts, ADMIN, { kernel });
+    await expectExit(0, "patch-apt upgrade");
+    expect(await isInstalled(hosts, ADMIN, version)).toBe(true);
+    await expectExit(kernel ? NEEDED : NOT_NEEDED, "patch-apt reboot-needed");
+  }
+  expect(await runShell(`cat ${EDITED_FILE}`)).toBe("edited");
+  await hosts.reboot(ADMIN);
+  await expectExit(NOT_NEEDED, "patch-apt reboot-needed");
+  await runShell("touch /run/reboot-required");
+  await expectExit(NEEDED, "patch-apt reboot-needed");
+});
+
+test("patch-apt waits for the lock of the lists, and fails if a repository is unreachable", limit, async () => {
+  await publishUpdate(hosts, ADMIN, {});
+  const holdLockUntilNoticed = `import fcntl, subprocess as s
+lock = open("/var/lib/apt/lists/lock", "w"); fcntl.lockf(lock, fcntl.LOCK_EX)
+patch = s.Popen(["/root/patch-apt", "upgrade"], stderr=s.PIPE, text=True)
+assert any("Could not get lock" in line for line in patch.stderr)
+lock.close(); patch.communicate(); exit(patch.returncode)`;
+  await hosts.run(ADMIN, ["python3", "-c", holdLockUntilNoticed], LONG);
+  await runShell(`echo 'deb [trusted=yes] ${UNREACHABLE} ./' >>/etc/apt/sources.list`);
+  const said = await expectExit(100, "patch-apt upgrade -o Acquire::Retries=0 -o Acquire::http::Proxy=DIRECT");
+  expect(said).toContain("Failed to fetch");
+});
+
+const PUBLISH_RPMS = `mkdir -p /srv/rpms /etc/yum.repos.d /etc/dnf/vars; cd /srv/rpms
+for version in 1 2; do
+  printf 'Name: linux-firmware\\nVersion: %s\\nRelease: 1\\nSummary: lab\\nLicense: none\\nBuildArch: noarch\\n%%description\\n%%files\\n' $version >spec
+  rpmbuild --quiet -bb --define '_rpmdir /srv/rpms' spec
+done
+createrepo_c --quiet .
+echo '%_dbpath /var/lib/rpm' >/etc/rpm/macros.lab
+echo 1 >/etc/dnf/vars/releasever
+echo '[main]' >/etc/dnf/dnf.conf
+printf '[lab]\\nname=lab\\nbaseurl=file:///srv/rpms\\ngpgcheck=0\\nskip_if_unavailable=True\\n' >/etc/yum.repos.d/lab.repo
+rpm --force-debian --upgrade --force noarch/linux-firmware-1-1.noarch.rpm`;
+
+test("patch-dnf upgrades, tells a needed reboot from an error, and fails if a repository is gone", limit, async () => {
+  await runShell(`mkdir -p /etc/rpm; ${PUBLISH_RPMS}`);
+  await expectExit(0, "patch-dnf upgrade");
+  expect(await runShell("rpm --query linux-firmware")).toBe("linux-firmware-2-1.noarch");
+  await expectExit(NEEDED, "patch-dnf reboot-needed");
+  await runShell("rpm --force-debian --erase linux-firmware");
+  await expectExit(NOT_NEEDED, "patch-dnf reboot-needed");
+  await runShell("echo plugins=False >>/etc/dnf/dnf.conf; rm -r /srv/rpms");
+  await expectExit(UNKNOWN, "patch-dnf reboot-needed");
+  await expectExit(1, "patch-dnf upgrade");
+});
