@@ -2,15 +2,18 @@
 
 import { MusterError } from "../../../shared/errors.ts";
 import { streaming, unary } from "../../../shared/grpc/handlers.ts";
+import { LIMITS } from "../../../shared/limits.ts";
 import type { AskOrderRequest as AskOrder } from "../../../shared/wire/generated/muster/controller/v1/AskOrderRequest.ts";
 import type { FleetHandlers } from "../../../shared/wire/generated/muster/controller/v1/Fleet.ts";
 import type { OrderInput as OrderMessage } from "../../../shared/wire/generated/muster/controller/v1/Order.ts";
 import type { OrderPlanInput } from "../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
+import type { OrderRequest } from "../../../shared/wire/generated/muster/controller/v1/OrderRequest.ts";
 import type { StartOrderRequest as StartOrder } from "../../../shared/wire/generated/muster/controller/v1/StartOrderRequest.ts";
 import type { StartOrderResponseInput } from "../../../shared/wire/generated/muster/controller/v1/StartOrderResponse.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import type { PlannedOrder } from "../../orchestrator/planning/order-planner.ts";
 import { resolveScope } from "../../orders/hosts/host-scope.ts";
+import { isOthersTurn, mayPassLater, TURN_EVERY_MS } from "../../orders/hosts/turn.ts";
 import type { OperatorOrderRequest } from "../../orders/order-request.ts";
 import { type ApiContext, leading, namingLeader, requireFields } from "../context.ts";
 import { orderView } from "../messages/order-message.ts";
@@ -24,16 +27,7 @@ export function orderCalls(
 ): Pick<FleetHandlers, "PlanOrder" | "StartOrder" | "GetOrder" | "WatchOrder" | "AskOrder"> {
   const { orchestrator, onFault } = context;
   return {
-    PlanOrder: unary(async ({ clusters, all, verb, options, toRun }) => {
-      requireFields({ verb });
-      const asked = { verb, clusters: namesOf(orchestrator, clusters, all), options: decodePlanOptions(options) };
-      const scope = resolveScope(asked, orchestrator.clusters());
-      if (toRun) mustBeFree(orchestrator, scope.clusters);
-      return orderPlanView(
-        context,
-        await namingLeader(orchestrator, () => orchestrator.orders.plan(scope.clusters, verb, scope.options)),
-      );
-    }, onFault),
+    PlanOrder: unary((request) => planInTurn(context, request), onFault),
     StartOrder: unary((request) => leading(orchestrator, () => start(context, request)), onFault),
     GetOrder: unary(({ order }) => view(context, order), onFault),
     WatchOrder: streaming(
@@ -55,6 +49,38 @@ export function orderCalls(
       onFault,
     ),
   };
+}
+
+async function planInTurn(context: ApiContext, request: OrderRequest): Promise<OrderPlanInput> {
+  const { clock, stopping } = context;
+  if (request.waitSeconds > LIMITS.planWaitSeconds)
+    throw new MusterError("bad-input", `wait_seconds is at most ${LIMITS.planWaitSeconds}; call again to wait longer`);
+  const deadline = clock.now() + request.waitSeconds * 1000;
+  while (clock.now() < deadline && !stopping.aborted) {
+    try {
+      const made = await planNow(context, { ...request, toRun: true });
+      if (!mayPassLater(made.plans?.flatMap(({ refused = [] }) => refused) ?? [])) return made;
+    } catch (error) {
+      if (!isOthersTurn(error)) throw error;
+    }
+    await clock.sleep(Math.max(0, Math.min(TURN_EVERY_MS, deadline - clock.now())), stopping).catch(() => undefined);
+  }
+  return await planNow(context, request);
+}
+
+async function planNow(
+  context: ApiContext,
+  { clusters, all, verb, options, toRun }: OrderRequest,
+): Promise<OrderPlanInput> {
+  const { orchestrator } = context;
+  requireFields({ verb });
+  const asked = { verb, clusters: namesOf(orchestrator, clusters, all), options: decodePlanOptions(options) };
+  const scope = resolveScope(asked, orchestrator.clusters());
+  if (toRun) mustBeFree(orchestrator, scope.clusters);
+  return orderPlanView(
+    context,
+    await namingLeader(orchestrator, () => orchestrator.orders.plan(scope.clusters, verb, scope.options)),
+  );
 }
 
 async function start(context: ApiContext, request: StartOrder): Promise<StartOrderResponseInput> {

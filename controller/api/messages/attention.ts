@@ -116,7 +116,8 @@ function orderPaused(orchestrator: OrchestratorApi, { known }: CurrentCluster, w
 function unapproved(orchestrator: OrchestratorApi, { known }: CurrentCluster, wallMs: number): Found[] {
   return waitingFor(orchestrator, known.cluster.name, wallMs).map(({ id, wants, untilMs }) => {
     const { verb, clusters, who } = wants;
-    const what = clusters.length === 1 ? verb : `${verb} ${clusters.join(", ")}`;
+    const hosts = isRollHalf(verb) ? wants.options.hosts : undefined;
+    const what = clusters.length === 1 && !hosts ? verb : `${verb} ${(hosts ?? clusters).join(", ")}`;
     const message = `${who} asks to ${what}, and a second person must approve it within ${inOneUnit(untilMs - wallMs)}`;
     return { reason: "approval-waiting", message, command: `muster approve ${id}` };
   });

@@ -14,6 +14,7 @@ export const encodePlanOptions = ({
   reboot,
   outage = [],
   parallel = 0,
+  job = "",
   nodes = [],
   set = {},
 }: PlanOptions): OptionsMessage => ({
@@ -25,6 +26,7 @@ export const encodePlanOptions = ({
   reboot: reboot ?? "",
   outage: [...outage],
   parallel,
+  job,
   nodes: [...nodes],
   setJson: Object.keys(set).length === 0 ? "" : JSON.stringify(set),
 });
@@ -45,10 +47,16 @@ export function decodePlanOptions(message: OptionsMessage | null): PlanOptions {
 }
 
 /** Without those that are not set, which would change the id of every plan. */
-function decodeHostOptions({ hosts, reboot: typed, outage, parallel }: OptionsMessage): Partial<PlanOptions> {
+function decodeHostOptions({ hosts, reboot: typed, outage, parallel, job }: OptionsMessage): Partial<PlanOptions> {
   const reboot = REBOOT_POLICIES.find((policy) => policy === typed);
   if (typed && !reboot) throw new MusterError("bad-input", `reboot must be one of: ${REBOOT_POLICIES.join(", ")}`);
+  if (job && (!/^\w[\w.:@/+-]{0,99}$/.test(job) || job === "patch"))
+    throw new MusterError(
+      "bad-input",
+      'name the job with up to 100 letters, digits and . : @ / + - _ ("patch" is taken)',
+    );
   return {
+    ...(job && { job }),
     ...(hosts.length > 0 && { hosts }),
     ...(reboot && { reboot }),
     ...(outage.length > 0 && { outage }),

@@ -10,12 +10,14 @@ export interface WatchResult {
   /** The last known state, null if there was none. */
   readonly last: RunOrOrder | null;
   readonly detached: boolean;
+  /** More keys for `-o json`. */
+  readonly also?: object | undefined;
 }
 
-export function reportResult({ terminal, settings }: CliContext, { name, last, detached }: WatchResult): number {
+export function reportResult({ terminal, settings }: CliContext, { name, last, detached, also }: WatchResult): number {
   const exit = detached || !last ? EXIT.detached : (exitOf(last.state) ?? EXIT.detached);
   if (settings.output === "json") {
-    const document = last?.document ?? { [kindOf(name)]: name, state: "unknown", verdict: "" };
+    const document = { ...(last?.document ?? { [kindOf(name)]: name, state: "unknown", verdict: "" }), ...also };
     terminal.out(JSON.stringify(exit === EXIT.detached ? { ...document, detached: true } : document, null, 2));
   } else if (exit === EXIT.detached || !last) {
     terminal.out(`Detached: the ${kindOf(name)} continues. Watch it: muster watch ${last?.id ?? name}`);

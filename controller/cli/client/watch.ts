@@ -7,7 +7,7 @@ import { follow } from "./follow.ts";
 import { drawnProgress, lineProgress, type Progress } from "./live-progress.ts";
 import type { FleetSession } from "./session.ts";
 import { kindOf, watchStates } from "./states.ts";
-import { reportResult } from "./watch-result.ts";
+import { reportResult, type WatchResult } from "./watch-result.ts";
 
 export interface WatchOptions {
   /** CLUSTER.42, the name of a cluster, or order.7. */
@@ -16,16 +16,17 @@ export interface WatchOptions {
   readonly known: boolean;
   /** False if it ends a pause by itself (`--on-pause abort`). */
   readonly endsAtPause: boolean;
+  readonly also?: WatchResult["also"];
 }
 
 /** Prints the outcome and returns the exit code. Throws MusterError if the controller stays away. */
 export async function watch(context: CliContext, fleet: FleetSession, options: WatchOptions): Promise<number> {
-  const { name, known } = options;
+  const { name, known, also } = options;
   const detach = new AbortController();
   const forget = context.terminal.onInterrupt(() => detach.abort());
   try {
     const last = await lastState(context, fleet, options, detach.signal);
-    return reportResult(context, { name, last, detached: detach.signal.aborted });
+    return reportResult(context, { name, last, also, detached: detach.signal.aborted });
   } catch (error) {
     if (!known || !(error instanceof MusterError)) throw error;
     throw new MusterError(

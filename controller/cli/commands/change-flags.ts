@@ -14,6 +14,13 @@ export interface ChangeFlags extends PlanFlags {
   readonly withoutApproval?: boolean;
 }
 
+export interface DrainFlags extends ChangeFlags {
+  readonly job?: string;
+  /** Milliseconds. */
+  readonly wait?: number;
+  readonly dryRun?: boolean;
+}
+
 export function addChangeFlags(command: Command, verb: Procedure | "patch"): Command {
   command
     .option("-y, --yes", "do not ask; never implies --override")

@@ -13,16 +13,17 @@ import type { ChangeFlags } from "./change-flags.ts";
 import { confirmChange, notStarted, refused } from "./confirm-change.ts";
 import type { PlannedChange, Started } from "./planned-change.ts";
 
-/** `planNow` is called again if what would be done changes before it is started. */
+/** `planNow` is called again if what would be done changes before it is started. `also`: more keys for the JSON of what has started. */
 export async function confirmAndStart(
   context: CliContext,
   fleet: FleetSession,
   planNow: () => Promise<PlannedChange>,
   flags: ChangeFlags,
+  also: object = {},
 ): Promise<number> {
   const { reason, ticket, onPause, withoutApproval = false } = flags;
   const asked = { who: currentUser(context.terminal.env), reason, ticket, onPause, withoutApproval };
-  const following = { known: true, endsAtPause: onPause !== "abort" };
+  const following = { known: true, also, endsAtPause: onPause !== "abort" };
   for (let changes = 0; ; changes += 1) {
     const plan = await planNow();
     const stop = await confirmChange(context, plan, flags, changes > 0);
@@ -37,7 +38,7 @@ export async function confirmAndStart(
     if (started.is === "refused") return refused(context, started.plan);
     if (started.is === "started") {
       const { id: name } = started.state;
-      if (flags.detach) return reportResult(context, { name, last: started.state, detached: true });
+      if (flags.detach) return reportResult(context, { name, last: started.state, detached: true, also });
       return await watch(context, fleet, { ...following, name });
     }
     const { state, run, sentence } = await awaitApproval(context, fleet, started.approval, flags.detach === true);

@@ -1,19 +1,22 @@
-/** `muster host add|remove|dead HOST`: lets a host join the fleet, or not any more; declares it dead, so that open runs continue without it. */
-import type { Command } from "commander";
+/** `muster host add|remove|drain|return|dead HOST`: lets a host join the fleet, or not any more; takes its nodes down and up; declares it dead, so that open runs continue without it. */
+
+import { type Command, InvalidArgumentError } from "commander";
 import type { CliContext, RunCommand } from "../context/cli-context.ts";
 import { currentUser } from "../context/current-user.ts";
 import { examples } from "../context/examples.ts";
 import { EXIT } from "../context/exit-codes.ts";
 import { printResult } from "../context/print-result.ts";
 import { UsageError } from "../context/usage-error.ts";
+import { addChangeFlags, type DrainFlags } from "./change-flags.ts";
 import { addMemberCommands, shareFlags } from "./subcommands.ts";
 
 const HOST = "the host, as cluster files name it";
 
 export function addHost(program: Command, act: RunCommand): void {
-  const command = program.command("host").summary("add or remove a host, or declare it dead");
+  const command = program.command("host").summary("add, remove, drain or return a host, or declare it dead");
   examples(command, [
     ["muster host add bi-03", "prints what to type on bi-03, and a token"],
+    ["muster host drain db-2 --wait 30m", "stop its nodes once its clusters can spare them"],
     ['muster host dead db-07 --reason "mainboard burnt, powered off"', "only where nothing can run there any more"],
   ]);
   addMemberCommands(command, act, "agent", HOST).option(
@@ -29,6 +32,34 @@ export function addHost(program: Command, act: RunCommand): void {
       act(self, (context) => hostDead(context, host, reason)),
     );
   shareFlags(command);
+  addDrain(
+    command,
+    act,
+    "drain",
+    "move leadership away and stop the host's nodes; it counts as down until it is returned",
+  );
+  addDrain(command, act, "return", "start the nodes of a drained host, and wait until they have caught up");
+}
+
+function addDrain(group: Command, act: RunCommand, verb: "drain" | "return", description: string): void {
+  const command = group
+    .command(verb)
+    .description(description)
+    .argument("<host>", HOST)
+    .option("--wait <duration>", "while it is refused, keep trying for so long, such as 30m", parseWait)
+    .option("--job <name>", "names your work: other jobs can neither drain nor return this host meanwhile")
+    .option("--dry-run", "only show the plan");
+  addChangeFlags(command, verb === "drain" ? "quiesce" : "start").action(
+    (host: string, flags: DrainFlags, self: Command) =>
+      act(self, async (context) => (await import("./drain-host.ts")).drainHost(context, verb, host, flags)),
+  );
+}
+
+function parseWait(text: string): number {
+  const [whole, hours = 0, minutes = 0, seconds = 0] =
+    /^(?:(\d{1,3})h)?(?:(\d{1,5})m)?(?:(\d{1,6})s)?$/.exec(text) ?? [];
+  if (!whole) throw new InvalidArgumentError("write a duration such as 90s, 30m or 1h30m");
+  return ((Number(hours) * 60 + Number(minutes)) * 60 + Number(seconds)) * 1000;
 }
 
 async function hostDead(context: CliContext, host: string, reason: string): Promise<number> {

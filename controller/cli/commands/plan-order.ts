@@ -36,7 +36,7 @@ export const planOrderOf = async (
   toRun: boolean,
 ): Promise<PlannedChange> => plannedOrder(fleet, request, await fleet.call("PlanOrder", { ...request, toRun }));
 
-function plannedOrder(fleet: FleetSession, request: RequestOf<"PlanOrder">, plan: OrderPlan): PlannedChange {
+export function plannedOrder(fleet: FleetSession, request: RequestOf<"PlanOrder">, plan: OrderPlan): PlannedChange {
   const { id, verb, steps, warnings, plans } = plan;
   const refused = plans.filter((each) => each.refused.length > 0).map(({ cluster }) => cluster);
   return {

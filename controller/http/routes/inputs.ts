@@ -21,6 +21,7 @@ export const planOptions = z
     overrides: names.default([]).describe("Rules to override: RULE or RULE:NODE."),
     without: names.default([]).describe("Nodes to leave out."),
     inWindow: z.boolean().default(false).describe("Only for orders: wait for maintenance windows."),
+    job: name.default("").describe("Of drain and return: names the work. A drained host is refused to other jobs."),
     leader: name.default("").describe("The leader, if none is recorded."),
     hosts: z.array(name).max(LIMITS.hostsPerOrder).default([]).describe("drain, return: the host. patch: only these."),
     reboot: z.enum(REBOOT_POLICIES).exactOptional().describe("patch: when to reboot. Default: if-needed."),

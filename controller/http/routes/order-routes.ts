@@ -19,7 +19,16 @@ export const ORDER_ROUTES: readonly Route[] = [
     says: "What a procedure of several clusters would do now, in the order of their needs. Changes nothing.",
     rpc: "PlanOrder",
     query: nothing,
-    body: z.strictObject({ ...orderShape, toRun: z.boolean().default(false) }),
+    body: z.strictObject({
+      ...orderShape,
+      toRun: z.boolean().default(false),
+      waitSeconds: z
+        .int()
+        .min(0)
+        .max(LIMITS.planWaitSeconds)
+        .default(0)
+        .describe("While it is refused or another run has a cluster, plan again for so long."),
+    }),
     request: ({ options, ...order }) => ({ ...order, options: encodePlanOptions(options) }),
   }),
   callRoute("POST", "/v1/orders", {

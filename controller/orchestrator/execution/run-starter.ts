@@ -8,6 +8,7 @@ import type { Logger } from "../../../shared/log.ts";
 import type { HeldDefinitions } from "../../../shared/products/held-definitions.ts";
 import type { GivenApproval } from "../../approvals/approval-events.ts";
 import type { Lease } from "../../leadership/lease.ts";
+import { isRollHalf } from "../../plan/drain/roll-halves.ts";
 import type { Facts, Plan } from "../../plan/plan-types.ts";
 import { resolvePlanOptions, withRunOptions } from "../../plan/run-options.ts";
 import type { UnstampedEvent } from "../../run/decide/decision.ts";
@@ -84,6 +85,9 @@ export class RunStarter {
     const { leadership, clusters, runs, planner, occupancy, mustBeApproved } = this.#dependencies;
     const lease = leadership.mustLead();
     validateWindowOptions(request.options, request.reason, request.order !== undefined);
+    // Only an order covers every cluster of the host, and keeps older controllers from misreading the journal.
+    if (isRollHalf(request.verb) && !request.order)
+      throw new MusterError("bad-input", `${request.verb} is for a whole host: start an order with options.hosts`);
     clusters.review(request.cluster);
     const stored = clusters.get(request.cluster);
     const { definition } = stored;

@@ -45,7 +45,26 @@ export async function planWithDependencyCheck(
     livePlan(dependencies, cluster, definition, verb, dependencies.facts(name), options),
     checksNeeds(verb) ? relatedClusters(dependencies, needs, name, handled) : { dependents: [], needs: [] },
   ]);
-  return withNeedsRefusals(plan, related, unknownNeeds(needs, [name]), options.overrides);
+  const followsNeeds = verb === "return" && cluster.needs.some((needed) => handled.has(needed));
+  return withNeedsRefusals(
+    followsNeeds ? deferHealth(plan, definition) : plan,
+    related,
+    unknownNeeds(needs, [name]),
+    options.overrides,
+  );
+}
+
+/** A cluster may be unwell only until the one under it has returned. Its step is planned again then, with all refusals. */
+function deferHealth(plan: Plan, { requirements }: KnownCluster["definition"]): Plan {
+  const later = plan.refused.filter(({ rule }) => rule === "cluster-down" || Object.hasOwn(requirements, rule));
+  return {
+    ...plan,
+    refused: plan.refused.filter((refusal) => !later.includes(refusal)),
+    warnings: [
+      ...plan.warnings,
+      ...later.map(({ message }) => `The order pauses if this still holds in its turn: ${message}`),
+    ],
+  };
 }
 
 export const needsAmong = (known: ReadonlyMap<string, KnownCluster>): Needs =>

@@ -6,7 +6,7 @@ import { unknownMembers } from "../../observations/bindings.ts";
 import { evaluateOnNode, ROLL_CALL_PROBE } from "../../observations/node-evaluation.ts";
 import { STATE_CHECK } from "../drain/drain-phases.ts";
 import { drainRefusals } from "../drain/drained-nodes.ts";
-import { isRollHalf, procedureOf } from "../drain/roll-halves.ts";
+import { isRollHalf, procedureOf, whyNotDrainable } from "../drain/roll-halves.ts";
 import { findStopRefusals } from "../hosts-down/stop-refusals.ts";
 import { type ClusterSnapshot, evaluateState, goalOf, isSeenFalse, moving } from "../node-states.ts";
 import type { BoundNodes } from "../phases/select.ts";
@@ -69,7 +69,8 @@ function refuseUnsafeStop(request: PlanRequest, found: readonly Refusal[]): Refu
 }
 
 /** Names on the command line that are not nodes, or not nodes that this procedure can take one by one. */
-function invalidNames({ cluster, definition, options, verb }: PlanRequest, phases: readonly PlannedPhase[]): Refusal[] {
+function invalidNames(request: PlanRequest, phases: readonly PlannedPhase[]): Refusal[] {
+  const { cluster, definition, options, verb } = request;
   const declared = (name: string) => cluster.nodes.some((node) => node.name === name);
   const nodes = options.nodes ?? [];
   const procedure = procedureOf(definition, verb);
@@ -81,7 +82,11 @@ function invalidNames({ cluster, definition, options, verb }: PlanRequest, phase
   if (nodes.length > 0 && !each) return [...unknown, noSelection(verb)];
   const left = nodes.filter((name) => declared(name) && !phases.some((phase) => touches(phase, name)));
   const none = each?.named === true && nodes.length === 0 ? [nobodyNamed(verb)] : [];
-  return [...unknown, ...left.map((name) => (isRollHalf(verb) ? notDrained(name) : notRolled(verb, name))), ...none];
+  return [
+    ...unknown,
+    ...left.map((name) => (isRollHalf(verb) ? notDrained(request, name) : notRolled(verb, name))),
+    ...none,
+  ];
 }
 
 const touches = (phase: PlannedPhase, name: string) =>
@@ -211,10 +216,13 @@ const notRolled = (verb: string, name: string): Refusal => ({
   override: null,
 });
 
-const notDrained = (name: string): Refusal => ({
+const notDrained = ({ definition, cluster, verb }: PlanRequest, name: string): Refusal => ({
   rule: "no-procedure",
-  message: `the roll does not stop ${name}, so its host cannot be drained or returned`,
-  passesWhen: "the definition's roll covers a node of its roles, and --without does not name it",
+  message: `there is no ${verb} of ${name}: ${whyNotDrainable(definition) ?? "the roll does not cover it"}`,
+  passesWhen:
+    verb === "drain"
+      ? `the cluster is stopped first, which is an outage: muster stop ${cluster.name}`
+      : `the node is up: muster start ${cluster.name} --override host-drained`,
   override: null,
 });
 

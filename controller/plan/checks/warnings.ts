@@ -1,7 +1,7 @@
 /** Warnings: what a person must know before confirming, although it refuses nothing. */
 
 import { isEnabledHere } from "../../../shared/definition/feature-flags.ts";
-import { procedureOf } from "../drain/roll-halves.ts";
+import { isRollHalf, procedureOf } from "../drain/roll-halves.ts";
 import { warnOfIntrusive } from "../intrusive-probes.ts";
 import { partsOf } from "../phases/phases.ts";
 import type { PlannedBinding, PlannedNode, PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
@@ -23,7 +23,7 @@ export function planWarnings(
     ...(request.probing === "live" ? warnOfIntrusive(request) : []),
     ...given(bindings),
     // A refused plan may lack phases because nobody knows their order.
-    ...(refused.length === 0 ? nothingToDo(nodes, phases) : []),
+    ...(refused.length === 0 && !isRollHalf(request.verb) ? nothingToDo(nodes, phases) : []),
   ];
 }
 

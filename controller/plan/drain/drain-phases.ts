@@ -29,14 +29,15 @@ export function buildDrainPhases(
   boundNodes: BoundNodes,
 ): PlannedPhase[] {
   const { cluster, definition, facts, options, verb } = request;
-  const nodes = listRolledNodes(snapshot, request, each, boundNodes);
+  const isIdle = staysStopped(request, snapshot);
+  const nodes = listRolledNodes(snapshot, request, isIdle ? { ...each, on: "all" } : each, boundNodes);
   const check = (phase: PhaseDefinition, on: readonly ClusterNode[]) => {
     const names = on.map(({ name }) => name);
     return buildPhase(snapshot, phase, "roll", names, [], goalOf(definition, phase));
   };
   // Other hosts get no command, and requirements count a silent one as down.
   const rollCall = phases.filter((phase) => phase.do === ROLL_CALL_ACTION).map((phase) => check(phase, nodes));
-  if (staysStopped(request, snapshot)) return [...rollCall, check(finalCheck(definition, "stop"), nodes)];
+  if (isIdle) return [...rollCall, check(finalCheck(definition, "stop"), nodes)];
   const stepsOf = (node: ClusterNode) => {
     const own = phases.filter((one) => !checksWholeCluster(one) && select(cluster, one.on, boundNodes).includes(node));
     const left = (verb === "drain" ? selectDrainSteps : selectReturnSteps)(snapshot, request, own, node);
@@ -50,13 +51,17 @@ export function buildDrainPhases(
     return [...rollCall, ...whole.map((phase) => check(phase, present)), ...nodes.flatMap(stepsOf)];
   }
   const steps = nodes.toReversed().map(stepsOf);
+  const started = new Set(
+    steps.flat().flatMap((phase) => (phase.kind === "act" ? [...phase.nodes, ...phase.already] : [])),
+  );
+  const awaited = nodes.filter((node) => started.has(node.name) || nodeStateNow(snapshot, node).isNow === "up");
   // A node's last checks may ask for a whole cluster, so they wait until the host's other nodes have started.
   const end = (own: readonly PlannedPhase[]) => own.findLastIndex(({ kind }) => kind === "act") + 1;
   return [
     ...rollCall,
     ...steps.flatMap((own) => own.slice(0, end(own))),
     ...steps.flatMap((own) => own.slice(end(own))),
-    check(finalCheck(definition, "start"), nodes),
+    check(finalCheck(definition, "start"), awaited),
   ];
 }
 

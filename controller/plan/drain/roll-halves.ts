@@ -9,10 +9,27 @@ export type RollHalf = "drain" | "return";
 
 export const isRollHalf = (verb: string): verb is RollHalf => verb === "drain" || verb === "return";
 
-export const procedureOf = (definition: Definition, verb: string): ProcedureDefinition | undefined =>
-  isRollHalf(verb) ? cutRoll(definition, verb) : definition.procedures[verb];
+/** Without a roll no node gets a command, but one that is already stopped, or up again, does not block its host. */
+const ONLY_CHECKS: ProcedureDefinition = {
+  warns: [],
+  phases: [],
+  adopts: false,
+  each: { on: "all", order: [], named: true },
+};
 
-export const canDrain = (definition: Definition): boolean => "phases" in cutRoll(definition, "drain");
+export function procedureOf(definition: Definition, verb: string): ProcedureDefinition | undefined {
+  if (!isRollHalf(verb)) return definition.procedures[verb];
+  const half = cutRoll(definition, verb);
+  return "refused" in half ? ONLY_CHECKS : half;
+}
+
+/** Null if the product can be drained. */
+export function whyNotDrainable(definition: Definition): string | null {
+  const half = cutRoll(definition, "drain");
+  return "refused" in half ? half.refused : null;
+}
+
+export const canDrain = (definition: Definition): boolean => whyNotDrainable(definition) === null;
 
 /** Whether a rule or note applies. A return has those of a start, and those that a roll checks again before it starts a node. */
 export function appliesTo(

@@ -1,0 +1,146 @@
+/** Drains or returns a host: waits for its turn, shows the plan, starts the order and follows it. Repeating it changes nothing. */
+import { MusterError } from "../../../shared/errors.ts";
+import { sanitize } from "../../../shared/parsers/sanitize.ts";
+import type { DrainedHost } from "../../../shared/wire/generated/muster/controller/v1/DrainedHost.ts";
+import type { OrderPlan } from "../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
+import { encodePlanOptions } from "../../api/messages/plan-options.ts";
+import { isOthersTurn, mayPassLater, TURN_EVERY_MS } from "../../orders/hosts/turn.ts";
+import type { RollHalf } from "../../plan/drain/roll-halves.ts";
+import type { FleetSession } from "../client/session.ts";
+import { watch } from "../client/watch.ts";
+import type { CliContext } from "../context/cli-context.ts";
+import { EXIT } from "../context/exit-codes.ts";
+import { printResult } from "../context/print-result.ts";
+import { isCheck } from "../output/plan/phase-table.ts";
+import type { DrainFlags } from "./change-flags.ts";
+import { confirmAndStart } from "./confirm-and-start.ts";
+import { planOptions } from "./plan-flags.ts";
+import { plannedOrder } from "./plan-order.ts";
+import type { PlannedChange } from "./planned-change.ts";
+
+interface Attempt {
+  readonly context: CliContext;
+  readonly fleet: FleetSession;
+  readonly verb: RollHalf;
+  readonly host: string;
+  readonly flags: DrainFlags;
+  readonly mayWait: boolean;
+}
+
+/** Ends an attempt that is to be repeated. */
+class NotYet extends Error {}
+
+export async function drainHost(context: CliContext, verb: RollHalf, host: string, flags: DrainFlags): Promise<number> {
+  const { terminal } = context;
+  const fleet = await context.fleet();
+  const deadline = terminal.clock.now() + (flags.wait ?? 0);
+  for (let said = ""; ; ) {
+    const mayWait = terminal.clock.now() < deadline;
+    if (!mayWait && said !== "") terminal.err("The time of --wait is over; trying once more.");
+    try {
+      return await tryOnce({ context, fleet, verb, host, flags, mayWait });
+    } catch (error) {
+      // The controller may run on the host that is being rebooted.
+      const isAway =
+        error instanceof MusterError && ["controller-away", "not-leader", "lease-lost"].includes(error.code);
+      if (!mayWait || !(error instanceof NotYet || isOthersTurn(error) || isAway)) throw error;
+      const why = sanitize((error as Error).message);
+      // Ages and counts change at every attempt.
+      const kind = why.replaceAll(/\d+/g, "");
+      if (kind !== said) terminal.err(`Waiting to ${verb} ${host}: ${why}`);
+      said = kind;
+    }
+    await terminal.clock.sleep(Math.max(0, Math.min(TURN_EVERY_MS, deadline - terminal.clock.now())));
+  }
+}
+
+async function tryOnce(attempt: Attempt): Promise<number> {
+  const { context, fleet, verb, host, flags } = attempt;
+  const known = await findHost(attempt);
+  if (known?.nodes.length === 0 && (await fleet.call("OkToStop", { hosts: [host] })).ok)
+    return reportUnchanged(attempt, `${host} has no nodes.`);
+  const drain = known?.drained;
+  if (!flags.dryRun && !flags.detach && drain?.state === `${verb}ing` && drain.job === (flags.job ?? "")) {
+    const following = { name: drain.order, known: true, endsAtPause: true, also: { changed: true } };
+    return await verify(attempt, await watch(context, fleet, following));
+  }
+  const first = await planNow(attempt);
+  // Read again, since planning takes time.
+  if (isSettled(attempt, first.plan, (await findHost(attempt))?.drained ?? null))
+    return reportUnchanged(attempt, `${host} is ${verb === "drain" ? "already" : "not"} drained.`);
+  waitIfRefused(attempt, first.plan);
+  if (flags.dryRun) {
+    const { document, render, refusal } = first.change;
+    const state = refusal === null ? "planned" : "refused";
+    printResult(context, { order: null, state, changed: refusal === null, plan: document }, (style) =>
+      render(" Nothing was executed.", style),
+    );
+    return refusal === null ? EXIT.done : EXIT.refused;
+  }
+  const made = [first];
+  const next = async () => {
+    const { plan, change } = made.pop() ?? (await planNow(attempt));
+    waitIfRefused(attempt, plan);
+    return change;
+  };
+  return await verify(attempt, await confirmAndStart(context, fleet, next, flags, { changed: true }));
+}
+
+async function planNow({
+  fleet,
+  verb,
+  host,
+  flags,
+  mayWait,
+}: Attempt): Promise<{ plan: OrderPlan; change: PlannedChange }> {
+  const request = { verb, options: encodePlanOptions({ ...planOptions(flags), hosts: [host], job: flags.job ?? "" }) };
+  const plan = await fleet.call("PlanOrder", { ...request, toRun: !flags.dryRun });
+  const planned = plannedOrder(fleet, request, plan);
+  const start: PlannedChange["start"] = async (asked) => {
+    const started = await planned.start(asked);
+    if (started.is === "refused" && mayWait) throw new NotYet(`${started.plan.refusal} by now`);
+    return started;
+  };
+  const refusal = planned.refusal && `${verb} of ${host} is refused`;
+  return { plan, change: { ...planned, refusal, confirmation: host, start } };
+}
+
+function waitIfRefused({ mayWait }: Attempt, { plans }: OrderPlan): void {
+  const refused = plans.flatMap(({ cluster, refused }) => refused.map((one) => ({ ...one, cluster })));
+  if (mayWait && mayPassLater(refused)) throw new NotYet(`${refused[0]?.cluster}: ${refused[0]?.message}`);
+}
+
+/** Then no order is made, so neither a window nor a second person is needed. */
+function isSettled({ verb, flags }: Attempt, { plans }: OrderPlan, drain: DrainedHost | null): boolean {
+  const isRecorded = verb === "return" ? !drain : drain?.state === "drained" && drain.job === (flags.job ?? "");
+  return (
+    isRecorded &&
+    plans.every(({ refused }) => refused.every(({ rule }) => rule === "window")) &&
+    plans.every(({ phases }) => phases.every((phase) => isCheck(phase) || phase.nodes.length === 0))
+  );
+}
+
+function reportUnchanged({ context }: Attempt, why: string): number {
+  const verdict = `${why} Nothing to do.`;
+  printResult(context, { order: null, state: "done", verdict, changed: false }, () => verdict);
+  return EXIT.done;
+}
+
+/** Scripts reboot on exit code 0. An order is also done if a person skipped a node, or a cluster was added meanwhile. */
+async function verify(attempt: Attempt, exit: number): Promise<number> {
+  if (exit !== EXIT.done) return exit;
+  const { context, verb, host } = attempt;
+  const drain = (await findHost(attempt))?.drained;
+  if (verb === "drain" ? drain?.state !== "drained" : drain?.state === "incomplete") {
+    context.terminal.err(`The ${verb} of ${host} is not complete. See muster status, and repeat this command.`);
+    return EXIT.ended;
+  }
+  const said = verb === "drain" ? `drained, and counts as down until: ${sanitize(drain?.command ?? "")}` : "back.";
+  if (context.settings.output !== "json") context.terminal.out(`${host} is ${said}`);
+  return exit;
+}
+
+async function findHost({ fleet, host }: Attempt) {
+  const { hosts } = await fleet.call("ListHosts", {});
+  return hosts.find((one) => one.host === host);
+}
