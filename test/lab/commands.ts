@@ -102,7 +102,7 @@ export async function test(
   return await runTests(subject, cluster, variant, lab.place, selection);
 }
 
-async function bootNew(cluster: LabCluster, clone: string, variant: Variant): Promise<Lab> {
+export async function bootNew(cluster: LabCluster, clone: string, variant: Variant): Promise<Lab> {
   const lab = await bootHosts(await wanted(cluster, variant));
   try {
     await furnish(cluster, lab, clone, variant);

@@ -18,6 +18,7 @@ import { ensurePackages } from "./ready/packages.mjs";
 import { ensurePackagingTools } from "./ready/packaging-tools.mjs";
 import { checkPlatform } from "./ready/platform.mjs";
 import { runHere, runStages } from "./ready/run.mjs";
+import { ensureSshAndAnsible } from "./ready/ssh-and-ansible.mjs";
 
 const root = fileURLToPath(new URL("../..", import.meta.url)).replace(/\/$/, "");
 /** Where the tests' programs are bundled. */
@@ -31,6 +32,7 @@ const [target = "", ...args] = process.argv.slice(2);
 /** What `npm run bench` measures when it is named: `npm run bench -- status`. */
 const benches = {
   "--peers": "test/bench/peers/main.ts",
+  outage: "test/bench/outage/main.ts",
   table: "test/bench/table/main.ts",
   console: "test/bench/console.ts",
   decisions: "test/bench/decisions.ts",
@@ -77,7 +79,9 @@ async function runTarget() {
   const etcd = testsUse(/MUSTER_ETCD/) ? await ifAny(ensureEtcd) : null;
   const promtool = testsUse(/MUSTER_PROMTOOL/) ? await ifAny(ensurePromtool) : null;
   const alertmanager = testsUse(/MUSTER_ALERTMANAGER/) ? await ifAny(ensureAlertmanager) : null;
-  if (target === "package" || target === "lab") await ensurePackagingTools(root);
+  const outage = entries.bench === benches.outage;
+  if (outage) await ensureSshAndAnsible(root);
+  if (target === "package" || target === "lab" || outage) await ensurePackagingTools(root);
   else if (testsUse(/tools\/packaging/)) await ifAny(ensurePackagingTools);
   const browser = needsBrowser() ? await ifAny(ensureBrowser) : null;
   if (needsConsole()) await ensureConsole(root);

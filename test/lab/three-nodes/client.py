@@ -1,11 +1,13 @@
 """A user of a database: writes one numbered entry after another, and notes each one that was acknowledged: time, number, host."""
 
+import os
 import signal
 import sys
 import time
 
 WRITE_WITHIN_SECONDS = 3
-PAUSE_SECONDS = 0.1
+PAUSE_SECONDS = float(os.environ.get("LAB_PAUSE", 0.1))
+RETRY_SECONDS = float(os.environ.get("LAB_PAUSE", 0.5))
 
 
 def write_all_the_time(connect):
@@ -21,7 +23,7 @@ def write_all_the_time(connect):
                     print(f"{host}: {error!r}", flush=True)
                 finally:
                     signal.alarm(0)
-                time.sleep(0.5)
+                time.sleep(RETRY_SECONDS)
 
 
 def write_until_it_fails(host, connect, acknowledged):

@@ -1,0 +1,111 @@
+/**
+ * npm run bench -- outage: Muster, a script and a playbook take turns to restart and roll the lab's databases under constant writes.
+ * Exits with 1 if a write was lost, or if a contender did not finish on a healthy cluster. Asserts nothing about times.
+ */
+import { appendFileSync, mkdirSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { Argument, Command, InvalidArgumentError, Option } from "commander";
+import { bootNew } from "../../lab/commands.ts";
+import { etcd } from "../../lab/etcd/database.ts";
+import { galera } from "../../lab/galera/database.ts";
+import { hostsAt, REPOSITORY } from "../../lab/hosts.ts";
+import { labPossible } from "../../lab/lab.ts";
+import { patroni } from "../../lab/patroni/database.ts";
+import { rabbitmq } from "../../lab/rabbitmq/database.ts";
+import { recall } from "../../lab/running.ts";
+import { clusterOf } from "../../lab/three-nodes/cluster.ts";
+import type { DatabaseOf } from "../../lab/three-nodes/database.ts";
+import { DEFAULT_VARIANT, formatFlags } from "../../lab/variant.ts";
+import { type Bench, runBench } from "../run-bench.ts";
+import { CONTENDERS, installContenders } from "./contenders.ts";
+import { formatSamples, type Sample } from "./samples.ts";
+import { takeSample } from "./take-sample.ts";
+
+interface Product {
+  readonly of: DatabaseOf;
+  /** The period of the database's own timer. The rounds begin at evenly spread points of it. */
+  readonly cycleMs?: number;
+}
+
+/** Each has a folder here with its script and its playbook. */
+const PRODUCTS: Readonly<Record<string, Product>> = {
+  patroni: { of: patroni, cycleMs: 10_000 },
+  galera: { of: galera },
+  rabbitmq: { of: rabbitmq },
+  etcd: { of: etcd },
+};
+
+const createFilter = (flag: string, all: string[]) => new Option(`${flag} <names...>`).choices(all).default(all, "all");
+const command = new Command("npm run bench -- outage")
+  .description("Needs what the lab needs (docs/internals/lab.md). Uses the cluster that is up, or boots its own.")
+  .addArgument(new Argument("[products...]").choices(Object.keys(PRODUCTS)))
+  .addOption(createFilter("--verbs", ["restart", "roll"]))
+  .addOption(createFilter("--by", Object.keys(CONTENDERS)))
+  .option("--rounds <n>", "with all members up", parseCount, 5)
+  .option("--down-rounds <n>", "with one member down (default: as --rounds)", parseCount)
+  .option("--report <files...>", "measure nothing; print the table of saved samples")
+  .parse();
+const options = command.opts<{
+  verbs: string[];
+  by: string[];
+  rounds: number;
+  downRounds?: number;
+  report?: string[];
+}>();
+
+if (options.report) printReport(options.report);
+else
+  await runBench(async (bench) => {
+    const lab = labPossible();
+    if (!lab.possible) command.error(`This machine cannot boot hosts: ${lab.why}`);
+    const file = join(REPOSITORY, ".tools/outage", `${new Date().toISOString()}.jsonl`);
+    mkdirSync(dirname(file), { recursive: true });
+    appendFileSync(file, "");
+    bench.say(`each sample is saved to ${file}`);
+    for (const [name, product] of Object.entries(PRODUCTS))
+      if (command.args.length === 0 || command.args.includes(name)) await measureProduct(product, file, bench);
+    printReport([file]);
+  });
+
+async function measureProduct({ of, cycleMs = 0 }: Product, file: string, { say }: Bench): Promise<void> {
+  const database = of(DEFAULT_VARIANT);
+  await using hosts = await openLab(of);
+  await installContenders(hosts, database);
+  say(await database.readVersion(hosts));
+  for (const down of [false, true]) {
+    const rounds = down ? (options.downRounds ?? options.rounds) : options.rounds;
+    for (let round = 0; round < rounds; round += 1) {
+      const first = round % options.by.length;
+      const turns = [...options.by.slice(first), ...options.by.slice(0, first)];
+      for (const turn of options.verbs.flatMap((verb) => turns.map((contender) => ({ verb, contender })))) {
+        const trial = { product: database.product, down, ...turn };
+        const sample = await takeSample(hosts, database, trial, (cycleMs * round) / rounds);
+        appendFileSync(file, `${JSON.stringify(sample)}\n`);
+        const title = `round ${round + 1}${down ? ", one down" : ""}, ${turn.verb} by ${turn.contender}`;
+        say(`${title}: ${sample.outcome} in ${sample.totalMs} ms, write gap ${sample.gapMs} ms`);
+      }
+    }
+  }
+}
+
+async function openLab(of: DatabaseOf) {
+  const cluster = clusterOf(of, DEFAULT_VARIANT);
+  const running = recall();
+  if (running?.cluster !== of(DEFAULT_VARIANT).product || formatFlags(running.variant) !== formatFlags(DEFAULT_VARIANT))
+    return await bootNew(cluster, REPOSITORY, DEFAULT_VARIANT);
+  const hosts = hostsAt(running.place);
+  await cluster.installMuster(hosts, REPOSITORY, DEFAULT_VARIANT);
+  return { ...hosts, [Symbol.asyncDispose]: async () => {} };
+}
+
+function printReport(files: readonly string[]): void {
+  const lines = files.flatMap((file) => readFileSync(file, "utf8").split("\n").filter(Boolean));
+  const samples = lines.map((line): Sample => JSON.parse(line));
+  console.log(formatSamples(samples));
+  if (samples.some(({ lost, down, outcome }) => lost > 0 || (!down && outcome !== "done"))) process.exitCode = 1;
+}
+
+function parseCount(text: string): number {
+  if (!/^\d{1,3}$/.test(text)) throw new InvalidArgumentError("Give a number from 0 to 999.");
+  return Number(text);
+}

@@ -1,0 +1,81 @@
+/** What is measured of a restart or roll, and the table of medians (pure). */
+import { figures } from "../figures.ts";
+import { markdownTable } from "../table/markdown.ts";
+
+export interface Trial {
+  readonly product: string;
+  readonly verb: string;
+  /** One member was stopped beforehand. */
+  readonly down: boolean;
+  readonly contender: string;
+}
+
+export interface Sample extends Trial {
+  readonly outcome: "done" | "refused" | "failed";
+  readonly beganMs: number;
+  readonly totalMs: number;
+  /** The longest time between two acknowledged writes. */
+  readonly gapMs: number;
+  /** Attempts to connect or write. */
+  readonly failed: number;
+  readonly acknowledged: number;
+  /** Acknowledged, and not in the database afterwards. */
+  readonly lost: number;
+  /** The machine's load average over the last minute. */
+  readonly load: number;
+  /** For profiles: what the contender printed, and Muster's log of the run. */
+  readonly output: string;
+  readonly log?: unknown;
+  readonly timeline?: unknown;
+}
+
+/** By each node's main process before and after; "0" where it has none. */
+export function judgeOutcome(
+  exitCode: number | undefined,
+  before: readonly string[],
+  after: readonly string[],
+): Sample["outcome"] {
+  if (exitCode === 0) return after.every((pid, i) => pid !== "0" && pid !== before[i]) ? "done" : "failed";
+  return exitCode !== undefined && after.every((pid, i) => pid === before[i]) ? "refused" : "failed";
+}
+
+/** A gap that overlaps the period counts whole: a contender gains nothing by returning before writes work again. */
+export function findLongestGap(writtenMs: readonly number[], fromMs: number, toMs: number): number {
+  return writtenMs.reduce((longest, at, i) => {
+    const next = writtenMs[i + 1] ?? Number.POSITIVE_INFINITY;
+    return at <= toMs && next > fromMs ? Math.max(longest, Math.round(next - at)) : longest;
+  }, 0);
+}
+
+const HEAD = ["", "by", "outcome", "total s (range)", "write gap s (range)", "failed writes", "lost writes", "load"];
+
+/** Medians of the samples with the same outcome; lost writes are summed. */
+export function formatSamples(samples: readonly Sample[]): string {
+  const cases = Map.groupBy(samples, ({ product, verb, down }) => `${product} ${verb}${down ? ", one down" : ""}`);
+  const rows = [...cases].flatMap(([title, ofCase]) =>
+    [...Map.groupBy(ofCase, ({ contender, outcome }) => `${contender} ${outcome}`).values()].map((group, i) => [
+      i === 0 ? title : "",
+      ...formatGroup(group),
+    ]),
+  );
+  return markdownTable(HEAD, rows);
+}
+
+function formatGroup(group: readonly Sample[]): string[] {
+  const sum = (key: "lost" | "acknowledged") => group.reduce((total, sample) => total + sample[key], 0);
+  const median = (key: "failed" | "load") => figures(group.map((sample) => sample[key])).p50;
+  const formatTimes = (key: "totalMs" | "gapMs", digits: number) => {
+    const values = group.map((sample) => sample[key] / 1000);
+    const range = values.length > 1 ? ` (${Math.min(...values).toFixed(1)}–${Math.max(...values).toFixed(1)})` : "";
+    return figures(values).p50.toFixed(digits) + range;
+  };
+  return [
+    ...[
+      `${group[0]?.contender}`,
+      `${group.length} ${group[0]?.outcome}`,
+      formatTimes("totalMs", 1),
+      formatTimes("gapMs", 2),
+    ],
+    ...[`${median("failed")}`, `${sum("lost")} of ${sum("acknowledged")}`, median("load").toFixed(1)],
+  ];
+}
