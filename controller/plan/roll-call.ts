@@ -28,5 +28,5 @@ export const rollCallCondition: ConditionDefinition = {
 
 /** Fields of `node` that the condition reads. */
 export function rollCallAbout(definition: Definition, actions: readonly string[]): Readonly<Record<string, unknown>> {
-  return { digest: definition.digest, actions };
+  return { digest: definition.digest, actions: actions.filter((name) => !definition.actions[name]?.optional) };
 }

@@ -70,6 +70,12 @@ test(
       ]),
     );
     expect(await get(one)).toBe("written before the roll");
+    // These hosts have no etcdctl.
+    const events = await lab.events((await lab.settled()).id);
+    expect(events.filter(({ action }) => action === "move-leader")).toMatchObject([{ node: "etcd-1" }]);
+    expect(events.flatMap(({ remarks }) => remarks ?? [])).toContainEqual(
+      expect.stringMatching(/^continued without move-leader/),
+    );
   }),
 );
 

@@ -45,9 +45,9 @@ export const uncheckedRules = (definition: DefinitionFile): string[] =>
   Object.entries(definition.rules).flatMap(([name, rule]) => (readsProduct(definition, rule) ? [name] : []));
 
 function actionCopy({ owes, ...action }: ActionDefinition, name: string): object {
-  const { goal, underway, alone, requires, when, expected, source } = action;
+  const { goal, underway, alone, optional, requires, when, expected, source } = action;
   return {
-    ...{ goal, underway, alone, requires, when, source },
+    ...{ goal, underway, alone, optional, requires, when, source },
     run: ["{simulatedProgram}", "{node}", name],
     expected: time(expected),
     owes: owes && { what: owes.what, paidBy: owes.paidBy },

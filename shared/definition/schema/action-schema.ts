@@ -6,49 +6,56 @@ import { expression, name, parameterName, template } from "./parts.ts";
 
 const parameterSchema = z.strictObject({ pattern: z.string(), why: z.string() });
 
-export const actionSchema = z.strictObject({
-  /** argv; each element is a template. Never runs a shell. */
-  run: z.array(template).min(1),
-  user: template.optional(),
-  /** Run in a login session of that user: PAM limits, profile. */
-  login: z.boolean().default(false),
-  ...environmentKeys,
-  parameters: z.record(parameterName, parameterSchema).default({}),
-  /** CEL over the node's values, by parameter. Evaluated right before the command with new readings, and recorded with it. */
-  given: z.record(parameterName, expression).default({}),
-  /**
-   * The condition that this action makes true. A node that already meets it gets no command. Left out if no probe can show the result (a
-   * snapshot): then it runs once, and only its exit code counts.
-   */
-  goal: name.optional(),
-  /** Runs one command for each value of this list, one after the other; the value becomes that parameter. */
-  each: z.strictObject({ parameter: parameterName, of: expression }).optional(),
-  /**
-   * Values recorded right before the command is issued; expressions read them as `mark.NAME`. Example: the length of a log, so that only
-   * later lines count.
-   */
-  marks: z.record(z.string().regex(/^[a-z][A-Za-z0-9]*$/), expression).default({}),
-  /** Condition that shows that a node is already on its way to the goal: Muster waits for it and sends no command. */
-  underway: name.optional(),
-  /** Never on two nodes at once: before a parallel phase, nodes that need it are handled one by one, each with the phase's own action. */
-  alone: z.boolean().default(false),
-  /** Requirements that must hold right before each of its commands, in every procedure. */
-  requires: z.array(name).default([]),
-  /** A flag option. If it is off, the action is left out of every procedure. */
-  when: z.string().optional(),
-  /**
-   * What the action switches off. This is recorded first, as a debt until `paidBy` (a condition) holds on that node again, through the same
-   * run or a step of a later one. `was`: the old value, as CEL over the node's values.
-   */
-  owes: z.strictObject({ what: z.string(), was: expression.optional(), paidBy: name }).optional(),
-  /**
-   * What the host does by itself some time after the command, even if the run is paused: `after` is CEL yielding seconds, null if there is
-   * no such limit; `does` is a text for people.
-   */
-  cutOff: z.strictObject({ after: expression, does: z.string() }).optional(),
-  /** `reboot`: a changed boot id means success. */
-  ends: z.enum(["exit", "reboot"]).default("exit"),
-  /** After this time, the command is reported as still running; it is never killed. */
-  expected: durationSchema.prefault("10m"),
-  source: z.string().optional(),
-});
+export const actionSchema = z
+  .strictObject({
+    /** argv; each element is a template. Never runs a shell. */
+    run: z.array(template).min(1),
+    user: template.optional(),
+    /** Run in a login session of that user: PAM limits, profile. */
+    login: z.boolean().default(false),
+    ...environmentKeys,
+    parameters: z.record(parameterName, parameterSchema).default({}),
+    /** CEL over the node's values, by parameter. Evaluated right before the command with new readings, and recorded with it. */
+    given: z.record(parameterName, expression).default({}),
+    /**
+     * The condition that this action makes true. A node that already meets it gets no command. Left out if no probe can show the result (a
+     * snapshot): then it runs once, and only its exit code counts.
+     */
+    goal: name.optional(),
+    /** Runs one command for each value of this list, one after the other; the value becomes that parameter. */
+    each: z.strictObject({ parameter: parameterName, of: expression }).optional(),
+    /**
+     * Values recorded right before the command is issued; expressions read them as `mark.NAME`. Example: the length of a log, so that only
+     * later lines count.
+     */
+    marks: z.record(z.string().regex(/^[a-z][A-Za-z0-9]*$/), expression).default({}),
+    /** Condition that shows that a node is already on its way to the goal: Muster waits for it and sends no command. */
+    underway: name.optional(),
+    /** Never on two nodes at once: before a parallel phase, nodes that need it are handled one by one, each with the phase's own action. */
+    alone: z.boolean().default(false),
+    /** For an action without a goal that the procedure is safe without: if it cannot run or fails, the run says so and continues. */
+    optional: z.boolean().optional(),
+    /** Requirements that must hold right before each of its commands, in every procedure. */
+    requires: z.array(name).default([]),
+    /** A flag option. If it is off, the action is left out of every procedure. */
+    when: z.string().optional(),
+    /**
+     * What the action switches off. This is recorded first, as a debt until `paidBy` (a condition) holds on that node again, through the same
+     * run or a step of a later one. `was`: the old value, as CEL over the node's values.
+     */
+    owes: z.strictObject({ what: z.string(), was: expression.optional(), paidBy: name }).optional(),
+    /**
+     * What the host does by itself some time after the command, even if the run is paused: `after` is CEL yielding seconds, null if there is
+     * no such limit; `does` is a text for people.
+     */
+    cutOff: z.strictObject({ after: expression, does: z.string() }).optional(),
+    /** `reboot`: a changed boot id means success. */
+    ends: z.enum(["exit", "reboot"]).default("exit"),
+    /** After this time, the command is reported as still running; it is never killed. */
+    expected: durationSchema.prefault("10m"),
+    source: z.string().optional(),
+  })
+  .refine(({ optional, goal, owes }) => !optional || (goal === undefined && owes === undefined), {
+    path: ["optional"],
+    error: "an action with a goal or a debt cannot be optional: later steps rely on it",
+  });

@@ -43,6 +43,14 @@ afterEach(async () => {
   expect(await judge(hosts, database)).toMatchObject({ missing: [], twice: [] });
 }, WITHIN_MS);
 
+test("a roll moves the leadership once, before the leader is told to stop", limit, async () => {
+  const since = `--since=@${Date.now() / 1000}`;
+  await run("roll keys --yes");
+  const logs = await Promise.all(database.nodes.map((host) => hosts.run(host, ["journalctl", "--unit=etcd", since])));
+  const steps = logs.map((log) => log.match(/starts to transfer leadership|Stopping etcd/g)?.join(", "));
+  expect(steps.toSorted()).toEqual(["Stopping etcd", "Stopping etcd", "starts to transfer leadership, Stopping etcd"]);
+});
+
 test("with the alarm NOSPACE members are up, and a roll brings a larger quota", limit, async () => {
   await runOnThird(
     `echo ETCD_QUOTA_BACKEND_BYTES=1 >>${SETTINGS}; systemctl restart etcd; sed -i /QUOTA/d ${SETTINGS}`,

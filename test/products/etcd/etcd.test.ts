@@ -8,6 +8,7 @@ import { plan as createPlan } from "../../../controller/plan/create-plan.ts";
 import { noFacts } from "../../../controller/plan/plan-types.ts";
 import { readCluster } from "../../../shared/cluster/load-cluster.ts";
 import { BUNDLED_PRODUCTS } from "../../../shared/config/parts.ts";
+import { evaluate } from "../../../shared/definition/conditions/expression.ts";
 import { loadDefinition } from "../../../shared/definition/load-definition.ts";
 import type { RawOutput } from "../../../shared/state/observation.ts";
 
@@ -159,4 +160,24 @@ test("where no member has a log in the default folder, a start says so and goes 
   const { refused, text } = plan("start", repeat(EMPTY));
   expect(refused).toBe("");
   expect(text).toContain("set the option walDir");
+});
+
+test.each([
+  ["the voter with the longest log", { a1: 7, a2: 8 }, "a2"],
+  ["never a learner", { a1: 7, a2: 6, a3: 9 }, "a1"],
+  ["never a voter that it does not reach", { a2: 6 }, "a2"],
+  ["itself, without another voter", { a3: 9 }, "a0"],
+])("the leader's successor is %s", (_, replicating: Record<string, number>, successor) => {
+  const ids = ["a0", "a1", "a2", "a3"];
+  const describe = (id: string) => ({
+    match: replicating[id] ?? 9,
+    state: id === "a0" || id in replicating ? "StateReplicate" : "StateProbe",
+  });
+  const status = { id: "a0", progress: Object.fromEntries(ids.map((id) => [id, describe(id)])) };
+  const declared = ids.map((id) => ({ member: id.toUpperCase(), roles: [id === "a3" ? "learner" : "member"] }));
+  const scope = { declared, raft: { json: { "raft.status": status } } };
+  expect(evaluate(definition.actions["move-leader"]?.given.successor ?? "", scope)).toEqual({
+    known: true,
+    value: successor,
+  });
 });

@@ -280,9 +280,11 @@ function holding(context: Context, evidence: string): StepDecision | null {
 /** No condition shows the command's effect: only its exit code counts. */
 function exitTells(context: Context, failure: Failure | null): StepDecision {
   const { view: input, index, node, phase } = context;
-  if (failure !== null) return pausing(context, failure.rule, failure.says);
-  const evidence = `${phase.plan.action} ended without an error`;
-  return append(input, `${node}: ${evidence}.`, { type: "step-seen", phase: index, node, evidence });
+  const { action } = phase.plan;
+  if (failure && !input.definition.actions[action]?.optional) return pausing(context, failure.rule, failure.says);
+  const evidence = failure ? `continued without ${action}: ${failure.says}` : `${action} ended without an error`;
+  const remarks = failure ? { remarks: [evidence] } : {};
+  return append(input, `${node}: ${evidence}.`, { type: "step-seen", phase: index, node, evidence, ...remarks });
 }
 
 /** Nodes of a parallel phase whose command has not started or not ended. The node that asks is none of them: its own has. */
