@@ -58,7 +58,7 @@ export class Approvals implements ApprovalApi {
   async ask(wants: WantedChange, pin: string): Promise<Approval> {
     const { clock, mustLead, mustBeFree, plan } = this.#dependencies;
     mustLead();
-    validateWindowOptions(wants.options, wants.reason, wants.kind === "order");
+    validateWindowOptions(wants, wants.kind === "order");
     mustBeFree(wants);
     const { id, plans } = await plan(wants);
     mustNotBeRefused(plans);

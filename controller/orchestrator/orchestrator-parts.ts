@@ -37,6 +37,7 @@ import { addLostRuns } from "./planning/lost-runs.ts";
 import { NodeRefresher } from "./planning/node-refresher.ts";
 import { Occupancy } from "./planning/occupancy.ts";
 import { Planner } from "./planning/planner.ts";
+import { WindowGate } from "./planning/window-gate.ts";
 import { findOpenRun, RunRegistry } from "./run-registry.ts";
 
 export interface OrchestratorDependencies {
@@ -136,11 +137,13 @@ export function connectParts(given: OrchestratorDependencies) {
   };
   const planner = new Planner(shared);
   const occupancy = new Occupancy(store);
+  const windows = new WindowGate({ ...shared, occupancy });
   const approved = approvalCheck(shared);
-  const starter = new RunStarter({ ...shared, planner, occupancy, mustBeApproved: approved.ofRun });
+  const starter = new RunStarter({ ...shared, planner, occupancy, windows, mustBeApproved: approved.ofRun });
   const orders: OrderExecutor = new OrderExecutor({
     ...dependencies,
     store,
+    windows,
     mustBeApproved: approved.ofOrder,
     needs: () => needsAmong(clusters.known),
     plan: (cluster, verb, options, handled) => planner.plan(cluster, verb, options, handled),

@@ -1,10 +1,12 @@
 /** The orders of the journal, with the runs that their steps have become. */
+
 import { MusterError } from "../../shared/errors.ts";
 import { numberNext } from "../journal/chain.ts";
 import { stepNow } from "../orders/decide-order.ts";
 import type { Order } from "../orders/order.ts";
 import { ORDER } from "../orders/order-events.ts";
 import type { SequencedStep } from "../orders/sequence.ts";
+import { listUnits, type Unit, waitsForWindows } from "../orders/windows/units.ts";
 import type { RunOutline } from "../run/earlier/run-outline.ts";
 import { outlineIn, type StoredState, stepKey } from "../store/projection.ts";
 
@@ -12,6 +14,8 @@ export interface HeldStep {
   readonly order: Order;
   readonly step: SequencedStep;
   readonly index: number;
+  /** The order waits for windows, and leaves the cluster to others until its next unit there begins. */
+  readonly rests?: boolean;
 }
 
 export class OrderRegistry {
@@ -51,8 +55,9 @@ export class OrderRegistry {
     };
   }
 
-  /** The open order with an unfinished step of this cluster. */
+  /** The open order with an unfinished step of this cluster; one that rests only if there is no other. */
   holding(cluster: string): HeldStep | null {
+    let resting: HeldStep | null = null;
     for (const order of this.allOpen()) {
       const runOf = this.runOf(order);
       const index = order.steps.findIndex((step, i) => {
@@ -61,10 +66,28 @@ export class OrderRegistry {
         return is === "ahead" || is === "open";
       });
       const step = order.steps[index];
-      if (step) return { order, step, index };
+      if (!step) continue;
+      if (!this.isResting(order, cluster)) return { order, step, index };
+      resting = { order, step, index, rests: true };
     }
-    return null;
+    return resting;
   }
+
+  /** Also if its runs are being repeated. */
+  hasBegun({ id, commands }: Order, { steps }: Unit): boolean {
+    return steps.some((step) => commands?.has(step) || this.#store.state.orderRuns.has(stepKey({ id, step })));
+  }
+
+  /** Whether a unit has begun and is not finished; with `cluster`, one that may concern it. */
+  isUnderWay(order: Order, cluster?: string): boolean {
+    const isLeft = (step: number) => ["ahead", "open", "broken"].includes(stepNow(order, this.runOf(order), step).is);
+    const units = listUnits(order.steps);
+    // A patch has no run of a stopped cluster.
+    const own = units.filter(({ clusters }) => clusters.includes(cluster ?? ""));
+    return (own.length > 0 ? own : units).some((unit) => this.hasBegun(order, unit) && unit.steps.some(isLeft));
+  }
+
+  isResting = (order: Order, cluster?: string): boolean => waitsForWindows(order) && !this.isUnderWay(order, cluster);
 
   /** When the newest event of this order or of one of its runs was written. */
   lastAtMs(order: Order): number {

@@ -14,7 +14,7 @@ export async function removeCluster(
   const { store, clusters, starter, clock } = parts;
   // A cluster whose definition is gone is stored but not loaded, and can be removed too.
   if (!store.state.files.has(name)) clusters.get(name);
-  const occupied = parts.occupancy.findRefusal(name, { order: null });
+  const occupied = parts.occupancy.findRefusal(name, "a removal");
   if (occupied) throw occupied;
   if (starter.isStarting(name)) throw new MusterError("run-open", `someone is starting a run of ${name} right now`);
   const dependents = [...store.state.files].flatMap(([other, { file, text }]) => {

@@ -51,13 +51,16 @@ export function decideOrder(
   const broken = steps.findIndex((step) => step.is === "broken");
   if (broken >= 0 && ahead.length > 0) return whyHeld(order, broken, steps[broken], ahead);
   if (ahead.length === 0 && open.length === 0) return end(order, steps);
-  const due = listDue(order, steps);
+  const { due = [], held = [] } = Object.groupBy(listDue(order, steps), (i) => (order.waiting?.[i] ? "held" : "due"));
   const ready = order.verb === "patch" ? admitUnits(order, steps, due, isBeginning) : due;
   const sentences = [
     ...ready.map((i) => `Beginning to ${named(order, i)}.`),
     ...(open.length > 0 ? [`Under way: ${open.join(", ")}.`] : []),
+    ...new Set(held.map((i) => `${order.waiting?.[i]}.`)),
     ...order.steps.flatMap((step, i) =>
-      steps[i]?.is === "ahead" && !step.unit && !ready.includes(i) ? [`${waits(order, runOf, step)}.`] : [],
+      steps[i]?.is === "ahead" && !step.unit && !ready.includes(i) && !held.includes(i)
+        ? [`${waits(order, runOf, step)}.`]
+        : [],
     ),
     ...(order.verb === "patch" ? [`${summarizePatch(order, steps)}.`] : []),
   ];
@@ -78,6 +81,8 @@ export function stepNow(order: Order, runOf: RunOfStep, index: number): StepNow 
 
 /** "Waiting for bi-prod.31 to be done before anything of wh-prod is touched", without the full stop. */
 export function waits(order: Order, runOf: RunOfStep, step: SequencedStep): string {
+  const held = order.waiting?.[order.steps.indexOf(step)];
+  if (held) return held;
   if (step.unit) return `Waiting for ${listed(step.after.map((i) => named(order, i))) || "its turn"}`;
   const first = step.after.flatMap((i) => {
     const now = stepNow(order, runOf, i);
@@ -89,7 +94,7 @@ export function waits(order: Order, runOf: RunOfStep, step: SequencedStep): stri
 }
 
 /** A step of a unit is passed only with all before it: a skipped host, or a repeated drain, lets nothing overtake. */
-function listDue(order: Order, steps: readonly StepNow[]): number[] {
+export function listDue(order: Order, steps: readonly StepNow[]): number[] {
   const passed = new Set<number>();
   return order.steps.flatMap(({ after, unit }, i) => {
     const is = steps[i]?.is;

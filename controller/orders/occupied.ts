@@ -8,7 +8,7 @@ import { listOpenCommands } from "./order.ts";
 import type { SequencedStep } from "./sequence.ts";
 
 /** Who wants a cluster: a new order, or a run, possibly as a step of the order with this id. */
-export type Wanting = "an order" | "a return" | { readonly order: string | null };
+export type Wanting = "an order" | "a return" | "a removal" | { readonly order: string | null };
 
 /**
  * Null if the cluster is free. A paused order does not block its clusters for others, so that a person can fix what
@@ -17,13 +17,14 @@ export type Wanting = "an order" | "a return" | { readonly order: string | null 
 export function occupied(
   cluster: string,
   open: Run | null,
-  held: { readonly order: Order; readonly step: SequencedStep } | null,
+  held: { readonly order: Order; readonly step: SequencedStep; readonly rests?: boolean } | null,
   wanting: Wanting,
 ): MusterError | null {
   if (open) return runHasIt(open);
-  if (!held) return null;
+  if (!held || (held.rests && wanting !== "a removal")) return null;
   const { order, step } = held;
   if (wanting === "a return" && order.life.is === "paused" && listOpenCommands(order).length === 0) return null;
+  if (wanting === "a removal" && order.life.is === "paused") return null;
   if (typeof wanting !== "string" && (order.id === wanting.order || order.life.is === "paused")) return null;
   return orderHasIt(order, cluster, order.verb === "patch" ? "patch" : step.verb);
 }

@@ -14,12 +14,14 @@ export type OrderEvent = { readonly atMs: number } & OrderEventBody;
 
 export type OrderEventBody =
   | {
-      /** An order of hosts has its own type, so that a version without them refuses to lead. */
-      readonly type: "order-created" | "host-order-created";
+      /** Orders of hosts, and others that wait for windows, have their own types, so that a version without them refuses to lead. */
+      readonly type: "order-created" | "host-order-created" | "window-order-created";
+      /** If it waits for windows: by cluster, a digest of what its steps were derived from. */
+      readonly digests?: Readonly<Record<string, string>>;
       readonly order: string;
       /** Only if numbers were skipped: the number of the order before, 0 if there is none. */
       readonly follows?: number;
-      readonly verb: OrderVerb | HostOrderVerb;
+      readonly verb: OrderVerb | HostOrderVerb | "roll";
       /** Of an order of hosts: every cluster on them. */
       readonly clusters?: readonly string[];
       readonly steps: readonly SequencedStep[];
@@ -42,7 +44,11 @@ export type OrderEventBody =
       /** Who asked for the pause, and the reason given. Missing in older logs. */
       readonly who?: string;
       readonly said?: string;
+      /** If a cluster has changed: what a resume accepts. */
+      readonly digests?: Readonly<Record<string, string>>;
     }
+  /** A step that is due does not begin, and needs nobody. An empty `reason` ends that. */
+  | { readonly type: "order-waiting"; readonly step: number; readonly reason: string }
   /** `anew`: failed runs that no longer count, so that their steps are repeated. */
   | { readonly type: "order-resumed"; readonly who: string; readonly anew: readonly string[] }
   | {

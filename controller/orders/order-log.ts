@@ -27,6 +27,7 @@ function entryOf(
 ): Omit<LogEntry, "atMs"> {
   switch (event.type) {
     case "host-order-created":
+    case "window-order-created":
     case "order-created": {
       const { who, reason, ticket, steps } = event;
       const { text, ...approved } = approvedEntry(event.approval);
@@ -34,7 +35,9 @@ function entryOf(
         .filter(({ verb }) => event.verb !== "patch" || verb === "patch")
         .map(nameStep)
         .join(", ");
-      const says = [`asked for, in this order: ${asked}${because(reason, ticket)}`, ...text].join("; ");
+      const { overrides, inWindow } = event.options;
+      const given = [...(inWindow ? ["--in-window"] : []), ...overrides.map((rule) => `--override ${rule}`)];
+      const says = [`asked for, in this order: ${asked}${because(reason, ticket)}`, ...given, ...text].join("; ");
       return { type: "requested", who, reason, ...approved, says };
     }
     case "order-paused": {
@@ -45,6 +48,8 @@ function entryOf(
       const about = event.step === null ? "" : `${step(event.step)}: `;
       return { type: "paused", rule: event.rule, says: `the order paused: ${about}${event.reason}` };
     }
+    case "order-waiting":
+      return { type: "waiting", says: `${step(event.step)}: ${event.reason || "the wait is over"}` };
     case "order-resumed":
       return { type: "resumed", who: event.who, says: `resumed the order${again(event.anew)}` };
     case "order-skipped": {

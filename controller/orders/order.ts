@@ -31,7 +31,7 @@ export interface HostCommand extends IssuedCommand {
 
 export interface Order {
   readonly id: string;
-  readonly verb: OrderVerb | HostOrderVerb;
+  readonly verb: OrderVerb | HostOrderVerb | "roll";
   /** Of an order of hosts: every cluster on them. */
   readonly clusters?: readonly string[];
   readonly steps: readonly SequencedStep[];
@@ -52,6 +52,10 @@ export interface Order {
   readonly commands?: ReadonlyMap<number, HostCommand>;
   /** The steps for which nodes were stopped again since the last resume, once for each time. */
   readonly repeatedFor?: readonly number[];
+  /** By step: why it waits although it is due; empty once that is over. */
+  readonly waiting?: Readonly<Record<number, string>>;
+  /** See `order-created`. */
+  readonly digests?: Readonly<Record<string, string>>;
   /** Deadlines of commands count from here at the earliest. */
   readonly resumedAtMs?: number;
   readonly startedAtMs: number;
@@ -68,7 +72,13 @@ export function evolveOrder(order: Order | null, event: OrderEvent): Order {
 function changed(order: Order, event: Exclude<OrderEvent, { steps: unknown }>): Partial<Order> {
   switch (event.type) {
     case "order-paused":
-      return { life: { is: "paused", rule: event.rule, reason: event.reason, step: event.step, atMs: event.atMs } };
+      return {
+        life: { is: "paused", rule: event.rule, reason: event.reason, step: event.step, atMs: event.atMs },
+        ...(event.digests && { digests: event.digests }),
+        ...(order.waiting && { waiting: {} }),
+      };
+    case "order-waiting":
+      return { waiting: { ...order.waiting, [event.step]: event.reason } };
     case "order-resumed":
       return {
         life: { is: "running" },

@@ -14,7 +14,7 @@ export type OrderVerb = (typeof ORDER_VERBS)[number];
 export interface SequencedStep {
   /** Empty for a command on a host. Every other step is a run. */
   readonly cluster: string;
-  readonly verb: OrderVerb | HostAction | "drain" | "return";
+  readonly verb: OrderVerb | HostAction | "roll" | "drain" | "return";
   readonly host?: string;
   /** The run acts only on these. */
   readonly nodes?: readonly string[];
@@ -24,6 +24,8 @@ export interface SequencedStep {
   readonly unit?: string;
   /** The first step of its unit. */
   readonly opens?: boolean;
+  /** On the first step of a unit that waits for a window: how long earlier runs suggest that the unit takes. */
+  readonly usualMs?: number;
   /** No other unit may be under way beside the one that it opens. */
   readonly alone?: boolean;
   /** Indexes of earlier steps that must be done before this one starts. */

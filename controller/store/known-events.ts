@@ -42,6 +42,8 @@ const KNOWN: Readonly<
   "host-command-issued": true,
   "host-command-ended": true,
   "order-repeated": true,
+  "window-order-created": true,
+  "order-waiting": true,
   "order-paused": true,
   "order-resumed": true,
   "order-skipped": true,

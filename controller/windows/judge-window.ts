@@ -13,7 +13,7 @@ export type WindowVerdict =
   | { readonly is: "never"; readonly why: string };
 
 /** Work that was never measured needs this much of a window, or half of a shorter one. */
-const UNMEASURED_MS = 15 * 60_000;
+export const UNMEASURED_MS = 15 * 60_000;
 /** Monthly patches need a window every month, and two third Sundays can be five weeks apart. */
 const RARE_DAYS = 35;
 

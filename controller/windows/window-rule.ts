@@ -41,7 +41,12 @@ export function refuseByWindow(verdict: Exclude<WindowVerdict, { is: "open" }>, 
 }
 
 /** Throws bad-input. */
-export function validateWindowOptions({ overrides, inWindow }: PlanOptions, reason: string, isOrder: boolean): void {
+export function validateWindowOptions(
+  { verb, options, reason }: { readonly verb: string; readonly options: PlanOptions; readonly reason: string },
+  isOrder: boolean,
+): void {
+  const { overrides, inWindow } = options;
+  if (!isDisruptive(verb)) return;
   if (inWindow && !isOrder)
     throw new MusterError(
       "bad-input",

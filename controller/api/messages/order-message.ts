@@ -158,7 +158,14 @@ function choicesOf({ id, life, steps, options }: Order): ChoiceInput[] {
     ? [
         {
           does: `see why, and bring ${step.cluster} there by hand`,
-          command: ["muster plan", step.verb, step.cluster, typedFlags({ ...options, overrides: [] })].join(" ").trim(),
+          command: [
+            "muster plan",
+            step.verb,
+            step.cluster,
+            typedFlags({ ...options, ...(step.nodes && { nodes: step.nodes }), overrides: [] }),
+          ]
+            .join(" ")
+            .trim(),
           follows: "then resume",
         },
       ]

@@ -10,6 +10,7 @@ import { UsageError } from "../context/usage-error.ts";
 export interface PlanFlags {
   readonly override?: readonly string[];
   readonly without?: readonly string[];
+  readonly inWindow?: boolean;
   readonly leader?: string;
   readonly nodes?: readonly string[];
   readonly hosts?: readonly string[];
@@ -48,6 +49,7 @@ export function addPlanFlags(command: Command, verb?: Procedure | "patch"): Comm
       .option("--hosts <host,...>", "patch: only these", parseHosts)
       .option("--outage <cluster,...>", "patch: stop, patch and start these instead of rolling them", commaListed)
       .option("--parallel <n>", "patch: at most so many unrelated hosts at once; default: 10", parseCount);
+  only([...STOPS, "roll", "patch"], new Option("--in-window", "wait for maintenance windows, and rest between them"));
   only(["roll"], new Option("--nodes <node,...>", "roll, quiesce: only these").argParser(commaListed));
   only(STOPS, new Option("--graceful", "stop: let running work finish first, if supported"));
   only(STOPS, new Option("--no-snapshot", "stop: skip the snapshot, if the product takes one"));
@@ -68,6 +70,7 @@ export const planOptions = (flags: PlanFlags): PlanOptions => ({
   overrides: flags.override ?? [],
   without: flags.without ?? [],
   leader: flags.leader ?? null,
+  ...(flags.inWindow && { inWindow: true }),
   ...(flags.hosts && { hosts: flags.hosts }),
   ...(flags.reboot && { reboot: flags.reboot }),
   ...(flags.outage && { outage: flags.outage }),

@@ -17,6 +17,10 @@ export function severalOf(
 ): Several | null {
   if (all && clusters.length > 0) throw new UsageError(`both --all and ${clusters.join(", ")}`, "give one of them");
   if (verb === "patch") return all || clusters.length > 0 ? { clusters, all } : null;
+  if (flags.inWindow && verb === "quiesce")
+    throw new UsageError("a quiesce cannot wait for a window", "use muster host drain HOST --in-window");
+  // Only an order can wait.
+  if (flags.inWindow && verb !== "start" && clusters.length === 1) return { clusters, all };
   if (!all && clusters.length < 2) return null;
   if (verb === "roll")
     throw new UsageError(

@@ -7,22 +7,25 @@ import type { Clock } from "../../../shared/clock.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import type { Logger } from "../../../shared/log.ts";
 import type { GivenApproval } from "../../approvals/approval-events.ts";
-import { decideOrder, type RunOfStep } from "../../orders/decide-order.ts";
+import { decideOrder, listDue, type RunOfStep, stepNow } from "../../orders/decide-order.ts";
 import { type HostOrderVerb, isHostOrder, type OrderScope } from "../../orders/hosts/host-scope.ts";
 import { findDeadline, findOverdue } from "../../orders/hosts/patch-progress.ts";
 import type { Needs } from "../../orders/needs.ts";
-import { listOpenCommands, type Order } from "../../orders/order.ts";
+import { listClusters, listOpenCommands, type Order } from "../../orders/order.ts";
 import { nameStep, type OrderEventBody } from "../../orders/order-events.ts";
 import { type OperatorOrderRequest, validateOrderRequest } from "../../orders/order-request.ts";
 import type { SequencedStep } from "../../orders/sequence.ts";
+import { waitsForWindows } from "../../orders/windows/units.ts";
 import type { Plan, PlanOptions } from "../../plan/plan-types.ts";
 import { REVERIFY_GAP_MS } from "../../run/decide/reverify.ts";
 import type { OfOrder } from "../../run/model/run-events.ts";
 import { type StoredState, stepKey } from "../../store/projection.ts";
+import { validateWindowOptions } from "../../windows/window-rule.ts";
 import type { HostCommandRunner } from "../hosts/host-command-runner.ts";
 import type { OrderApi, StartOrderRequest } from "../orchestrator-api.ts";
 import { type HeldStep, OrderRegistry } from "../order-registry.ts";
-import { type PlannedOrder, planOrder } from "../planning/order-planner.ts";
+import { type PlannedOrder, planOrder, planRollOrder } from "../planning/order-planner.ts";
+import { CLUSTER_CHANGED, type WindowGate } from "../planning/window-gate.ts";
 import { type BegunStep, beginStep } from "./begin-step.ts";
 import { type RequestedBefore, RequestKeys } from "./request-keys.ts";
 
@@ -51,6 +54,7 @@ export interface OrderExecutorDependencies {
   readonly resolveScope: <T extends OrderScope>(request: T) => T;
   readonly planHosts: (scope: OrderScope & { readonly verb: HostOrderVerb }) => Promise<PlannedOrder>;
   readonly hostCommands: Pick<HostCommandRunner, "follow" | "close">;
+  readonly windows: Pick<WindowGate, "reviewPlan" | "digestClusters" | "findHolds">;
   readonly onChange: () => void;
   /** Aborts all waiting. */
   readonly signal: AbortSignal;
@@ -87,8 +91,14 @@ export class OrderExecutor implements OrderApi {
    * Probes and plans every cluster in sequence. Changes nothing. Throws needs-cycle, bad-input, and planning errors.
    */
   async plan(clusters: readonly string[], verb: string, options: PlanOptions): Promise<PlannedOrder> {
+    return this.#dependencies.windows.reviewPlan(await this.#planSteps(clusters, verb, options), options);
+  }
+
+  async #planSteps(clusters: readonly string[], verb: string, options: PlanOptions): Promise<PlannedOrder> {
     const { needs, plan, planHosts, resolveScope } = this.#dependencies;
     if (isHostOrder(verb)) return await planHosts(resolveScope({ verb, clusters, options }));
+    if (verb === "roll" && options.inWindow && clusters.length === 1)
+      return planRollOrder(await plan(clusters[0] ?? "", verb, options, new Set()));
     return await planOrder(verb, clusters, needs(), (cluster, get, handled) => plan(cluster, get, options, handled));
   }
 
@@ -119,6 +129,9 @@ export class OrderExecutor implements OrderApi {
     const { clusters, pin, approval: _, ...about } = request;
     this.#dependencies.mustLead();
     for (const name of clusters) this.#dependencies.mustBeFree(name, about.verb);
+    validateWindowOptions(request, true);
+    const waits = waitsForWindows(request);
+    if (waits) this.#mustNotWaitTwice(request);
     const approval = this.#dependencies.mustBeApproved(request);
     const plan = await this.plan(clusters, about.verb, about.options);
     if (plan.plans.some(({ refused }) => refused.length > 0)) return { order: null, plan };
@@ -132,7 +145,10 @@ export class OrderExecutor implements OrderApi {
     const { id, ...gap } = this.#orders.nextId();
     const { verb, steps } = plan;
     await this.#write(id, {
-      ...(isHostOrder(verb) ? { type: "host-order-created", clusters } : { type: "order-created" }),
+      ...(isHostOrder(verb)
+        ? { type: "host-order-created", clusters }
+        : { type: waits ? "window-order-created" : "order-created" }),
+      ...(waits && { digests: this.#dependencies.windows.digestClusters(plan) }),
       order: id,
       ...gap,
       ...about,
@@ -142,6 +158,18 @@ export class OrderExecutor implements OrderApi {
     });
     this.turn();
     return { order: this.get(id), plan };
+  }
+
+  /** A request that is sent again must not cause a second outage. Throws in-order. */
+  #mustNotWaitTwice({ verb, clusters, options: { hosts } }: OrderScope): void {
+    const overlaps = (order: Order) =>
+      hosts?.length
+        ? hosts.some((host) => order.options.hosts?.includes(host))
+        : listClusters(order).some((name) => clusters.includes(name));
+    const { id } =
+      this.#orders.allOpen().find((order) => order.verb === verb && waitsForWindows(order) && overlaps(order)) ?? {};
+    if (id)
+      throw new MusterError("in-order", `${id} already waits for a window to ${verb} there; see: muster why ${id}`);
   }
 
   /** Validates an operator request. Resolves when it is in the journal. */
@@ -160,6 +188,7 @@ export class OrderExecutor implements OrderApi {
     for (const order of this.#orders.allOpen()) {
       const gapMs = this.#dependencies.clock.wall() - this.#orders.lastAtMs(order);
       if (order.life.is === "paused" || (gapMs >= 0 && gapMs < REVERIFY_GAP_MS)) continue;
+      if (this.#orders.isResting(order)) continue;
       // The command may have restarted this controller, or rebooted its host.
       if (listOpenCommands(order).some((one) => this.#dependencies.clock.wall() < findDeadline(order, one))) continue;
       const text = gapMs < 0 ? "the clock ran backwards" : `${Math.round(gapMs / 60_000)} min have passed`;
@@ -180,11 +209,29 @@ export class OrderExecutor implements OrderApi {
     this.#followCommands(id);
     const overdue = findOverdue(this.get(id), this.#dependencies.clock.wall());
     if (overdue) await this.#pause(id, overdue.step, overdue.rule, overdue.why);
+    await this.#recordHolds(this.get(id));
     const order = this.get(id);
     const { effects } = decideOrder(order, this.runOf(order), (step) => this.isBeginning({ id, step }));
     for (const effect of effects) {
       if (effect.do === "append") await this.#write(id, effect.event);
       else this.#begin(order, effect.step);
+    }
+  }
+
+  /** Journals which steps wait for a window. A pause is put off while a unit is under way: it would leave that host down. */
+  async #recordHolds(order: Order): Promise<void> {
+    if (order.life.is !== "running") return;
+    const { id, steps, waiting } = order;
+    const due = listDue(
+      order,
+      steps.map((_, step) => stepNow(order, this.runOf(order), step)),
+    );
+    const holds = this.#dependencies.windows.findHolds(order, due);
+    const isIdle = () => !this.#orders.isUnderWay(order) && !due.some((step) => this.isBeginning({ id, step }));
+    for (const step of due) {
+      const { rule, reason = "" } = holds.get(step) ?? {};
+      if (rule && isIdle()) return await this.#pause(id, step, rule, reason);
+      if (reason !== (waiting?.[step] ?? "")) await this.#write(id, { type: "order-waiting", step, reason });
     }
   }
 
@@ -195,13 +242,14 @@ export class OrderExecutor implements OrderApi {
     this.#beginning.add(stepKey(of));
     const { begin, clock, signal } = this.#dependencies;
     const isWanted = () => this.get(order.id).life.is === "running" && !this.get(order.id).skipped.has(index);
+    const isHeld = () => this.#dependencies.windows.findHolds(this.get(order.id), [index]).size > 0;
     const attempt = async (): Promise<BegunStep> => {
       const begun = await begin(this.get(order.id), step, of);
       const { event } = begun;
       const checkedMs = clock.wall();
       if (event)
         await this.#inTurn(async () => {
-          if (!isWanted() || !this.#dependencies.mayIssue()) return;
+          if (!isWanted() || isHeld() || !this.#dependencies.mayIssue()) return;
           await this.#write(order.id, event);
           const isFresh = () => Math.abs(clock.wall() - checkedMs) < SEND_WITHIN_MS;
           this.#followCommands(order.id, (one) => one === index && isWanted() && isFresh());
@@ -211,6 +259,12 @@ export class OrderExecutor implements OrderApi {
     };
     beginStep({ clock, signal, isWanted, begin: attempt, isPatch: order.verb === "patch" })
       .then(async (stop) => {
+        // The window has closed meanwhile, or other work came first: the next turn says so.
+        if (
+          stop &&
+          (isHeld() || (stop.rule === "run-open" && this.#orders.isResting(this.get(order.id), step.cluster)))
+        )
+          return;
         // A stopping controller cannot probe any more, which says nothing about the step: the next leader will start
         // it.
         if (stop && !signal.aborted) await this.#inTurn(() => this.#pause(order.id, index, stop.rule, stop.why));
@@ -241,7 +295,10 @@ export class OrderExecutor implements OrderApi {
     if (onPause === "abort") {
       const verdict = `Aborted instead of pausing: ${reason}`;
       await this.#write(id, { type: "order-ended", how: "aborted", verdict });
-    } else await this.#write(id, { type: "order-paused", rule, reason, step: index });
+    } else {
+      const seen = rule === CLUSTER_CHANGED && { digests: this.#dependencies.windows.digestClusters(this.get(id)) };
+      await this.#write(id, { type: "order-paused", rule, reason, step: index, ...seen });
+    }
   }
 
   async #write(id: string, event: OrderEventBody): Promise<void> {

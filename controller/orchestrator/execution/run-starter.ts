@@ -21,6 +21,7 @@ import type { Leadership } from "../leadership.ts";
 import type { RunRecord, StartRunRequest } from "../orchestrator-api.ts";
 import type { Occupancy } from "../planning/occupancy.ts";
 import type { Planner } from "../planning/planner.ts";
+import type { WindowGate } from "../planning/window-gate.ts";
 import type { RunRegistry } from "../run-registry.ts";
 import type { ExecutorRegistry } from "./executor-registry.ts";
 import { type RequestedBefore, RequestKeys } from "./request-keys.ts";
@@ -38,6 +39,7 @@ export interface RunStarterDependencies {
   readonly facts: (cluster: string) => Facts;
   readonly planner: Planner;
   readonly occupancy: Occupancy;
+  readonly windows: WindowGate;
   /** Null if the run needs no second person. Throws approval-needed, own-approval, approval-over. */
   readonly mustBeApproved: (request: StartRunRequest) => GivenApproval | null;
   readonly log: Logger;
@@ -84,7 +86,7 @@ export class RunStarter {
   async #start(request: StartRunRequest): Promise<StartedRun> {
     const { leadership, clusters, runs, planner, occupancy, mustBeApproved } = this.#dependencies;
     const lease = leadership.mustLead();
-    validateWindowOptions(request.options, request.reason, request.order !== undefined);
+    validateWindowOptions(request, request.order !== undefined);
     // Only an order covers every cluster of the host, and keeps older controllers from misreading the journal.
     if (isRollHalf(request.verb) && !request.order)
       throw new MusterError("bad-input", `${request.verb} is for a whole host: start an order with options.hosts`);
@@ -103,7 +105,7 @@ export class RunStarter {
     this.#starting.add(name);
     try {
       const made = await planner.plan(name, request.verb, request.options);
-      // An order checks windows before each turn, and finishes a turn that it has begun.
+      // An order checks windows before each unit, and finishes a unit that it has begun.
       const plan = request.order ? { ...made, refused: made.refused.filter(({ rule }) => rule !== WINDOW_RULE) } : made;
       if (plan.refused.length > 0) return { run: null, plan };
       if (request.pin !== "" && request.pin !== plan.id)
@@ -114,6 +116,7 @@ export class RunStarter {
       if (clusters.get(name).definition.digest !== definition.digest)
         throw new MusterError("plan-changed", `the hosts of ${name} have another definition by now; plan again`);
       if (request.order) occupancy.mustStillWant(request.order);
+      if (request.order) this.#dependencies.windows.mustBeOpen(request.order);
       const id = await this.#create(lease, known, plan, { ...request, approval });
       return { run: await runs.get(id), plan };
     } finally {

@@ -48,7 +48,8 @@ async function checkUnit({ order, step, agents, clusters, planner, occupancy }: 
     if (verb !== "drain" || one === step) return [];
     occupancy.mustBeFree(cluster, { order: order.id });
     const options = selectRunOptions(order, clusters.get(cluster).cluster, nodes);
-    return (await planner.plan(cluster, verb, options, new Set(order.clusters))).refused;
+    // The executor checks windows, and not for a drain that is repeated.
+    return (await planner.plan(cluster, verb, { ...options, inWindow: true }, new Set(order.clusters))).refused;
   });
   return (await Promise.all(checks)).flat();
 }

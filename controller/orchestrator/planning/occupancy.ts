@@ -26,12 +26,28 @@ export class Occupancy {
     if (refusal) throw refusal;
   }
 
-  /** For a new order. A patch also has the stopped clusters on its hosts, for which it has no step. Throws run-open or in-order. */
+  /** For a new order, or one that has rested. A patch also has the stopped clusters on its hosts, for which it has no step. */
+  findOrderRefusal(cluster: string, verb: string, own = ""): MusterError | null {
+    const refusal = this.findRefusal(cluster, verb === "return" ? "a return" : "an order");
+    if (refusal || verb !== "patch") return refusal;
+    const other = this.#orders
+      .allOpen()
+      .find(
+        (one) =>
+          one.id !== own &&
+          one.verb === verb &&
+          one.clusters?.includes(cluster) &&
+          !this.#orders.isResting(one, cluster),
+      );
+    return other
+      ? new MusterError("in-order", `${other.id} patches ${cluster}; follow it: muster watch ${other.id}`)
+      : null;
+  }
+
+  /** Throws run-open or in-order. */
   mustAdmitOrder(cluster: string, verb: string): void {
-    this.mustBeFree(cluster, verb === "return" ? "a return" : "an order");
-    const other =
-      verb === "patch" && this.#orders.allOpen().find((one) => one.verb === verb && one.clusters?.includes(cluster));
-    if (other) throw new MusterError("in-order", `${other.id} patches ${cluster}; follow it: muster watch ${other.id}`);
+    const refusal = this.findOrderRefusal(cluster, verb);
+    if (refusal) throw refusal;
   }
 
   /** A person may have paused or ended the order while its step was planned. Throws wrong-run-state. */

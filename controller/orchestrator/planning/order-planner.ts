@@ -5,16 +5,22 @@ import { MusterError } from "../../../shared/errors.ts";
 import type { HostOrderVerb } from "../../orders/hosts/host-scope.ts";
 import { type Needs, unknownNeeds } from "../../orders/needs.ts";
 import { ORDER_VERBS, type OrderVerb, type SequencedStep, sequenceClusters } from "../../orders/sequence.ts";
+import { sequenceRoll } from "../../orders/windows/units.ts";
 import type { Plan } from "../../plan/plan-types.ts";
 
 export interface PlannedOrder {
   /** Digest of the steps and all plans: the same id means the same work. */
   readonly id: string;
-  readonly verb: OrderVerb | HostOrderVerb;
+  readonly verb: OrderVerb | HostOrderVerb | "roll";
   readonly steps: readonly SequencedStep[];
   /** One per cluster, in the order in which the steps begin. */
   readonly plans: readonly Plan[];
   readonly warnings: readonly string[];
+}
+
+/** A roll that waits for windows: one run for each node, so that it can rest between them. */
+export function planRollOrder(plan: Plan): PlannedOrder {
+  return { id: plan.id, verb: "roll", steps: sequenceRoll(plan), plans: [plan], warnings: [] };
 }
 
 /** Throws bad-input, needs-cycle, and planning errors. */

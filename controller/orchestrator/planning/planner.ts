@@ -83,7 +83,7 @@ export class Planner {
       options: resolvePlanOptions(known.cluster, known.definition, options),
       handled,
     });
-    const usualMs = typicalDuration(made, runs.all(name))?.lastMs ?? null;
+    const usualMs = typicalDuration(made, runs.all(name))?.medianMs ?? null;
     // A freeze may have been applied while the nodes were probed.
     const plan = applyWindowRule(made, clusters.get(name).cluster, options, usualMs, clock.wall());
     const hosts = known.cluster.nodes.map(({ host }) => host);

@@ -9,6 +9,7 @@ import { type RunOutline, shapeOf } from "./run-outline.ts";
 export interface TypicalDuration {
   readonly lowMs: number;
   readonly highMs: number;
+  readonly medianMs: number;
   /** The newest of them. */
   readonly lastMs: number;
   /** Wall time at which the newest began. */
@@ -17,7 +18,7 @@ export interface TypicalDuration {
 }
 
 /** Older runs had other hosts and other data. */
-const RUNS_COUNTED = 10;
+export const RUNS_COUNTED = 10;
 
 /** Null without comparable runs. Runs with pauses are ignored, because they measure people. */
 export function typicalDuration(plan: Plan, earlier: readonly RunOutline[]): TypicalDuration | null {
@@ -28,6 +29,7 @@ export function typicalDuration(plan: Plan, earlier: readonly RunOutline[]): Typ
   return {
     lowMs: Math.min(...spans),
     highMs: Math.max(...spans),
+    medianMs: median(spans) ?? 0,
     lastMs: spanOf(last),
     lastAtMs: last.startedAtMs,
     runs: alike.length,
@@ -37,7 +39,7 @@ export function typicalDuration(plan: Plan, earlier: readonly RunOutline[]): Typ
 /** The median duration of this phase in earlier runs. Null without comparable ones. */
 export function typicalPhaseMs(run: Run, index: number, earlier: readonly RunOutline[]): number | null {
   const spans = comparable(run.plan, others(run, earlier)).flatMap(({ phaseMs }) => phaseMs[index] ?? []);
-  return middle(spans);
+  return median(spans);
 }
 
 /** The estimated time left of an open run. Null if it has ended or there are no comparable runs. `wallMs`: now. */
@@ -68,6 +70,6 @@ function comparable(plan: Plan, earlier: readonly RunOutline[]): RunOutline[] {
 const others = (run: Run, earlier: readonly RunOutline[]) => earlier.filter((one) => one.id !== run.id);
 const spanOf = (run: RunOutline) => run.lastAtMs - run.startedAtMs;
 
-function middle(values: readonly number[]): number | null {
+export function median(values: readonly number[]): number | null {
   return values.toSorted((a, b) => a - b)[Math.floor((values.length - 1) / 2)] ?? null;
 }

@@ -25,6 +25,7 @@ export const ENTRY_TYPES = [
   "skipped",
   "host-dead",
   "abort-requested",
+  "waiting",
   "run-began",
   "run-ended",
   "ended",

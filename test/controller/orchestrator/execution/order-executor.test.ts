@@ -82,6 +82,7 @@ class Life {
     const log = silentLogger();
     this.store = new EventStore({ journal, log, onLost: () => undefined });
     this.orders = new OrderExecutor({
+      windows: { reviewPlan: (plan) => plan, digestClusters: () => ({}), findHolds: () => new Map() },
       ...{
         store: this.store,
         log,
@@ -175,6 +176,9 @@ describe("an order", () => {
         await told;
         if (world.events.length >= dies) now = await world.controller();
       }
+      // It may also die while it writes the order's end.
+      await soon(() => world.events.at(-1)?.event).toMatchObject({ type: "order-ended" });
+      if (world.events.length === dies) now = await world.controller();
       await soon(() => now.life().is).toBe("ended");
       expect(world.runs(), `died after event ${dies}`).toEqual(expected);
     }
