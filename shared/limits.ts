@@ -75,6 +75,8 @@ export const LIMITS = {
   openCalls: 1000,
   /** How long an agent holds back the answer about a command because its caller asked to be told of its end. */
   answerWaitsMs: 1000,
+  /** How long an agent repeats probes without hearing from the controller. */
+  watchMs: 30_000,
   /** Connections of a daemon's callers. Some people and two or three controllers call it. */
   callers: 256,
   /** Connections whose caller has not proved who it is. It takes milliseconds. */

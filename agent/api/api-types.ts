@@ -30,6 +30,17 @@ export interface ProbeRequest {
   readonly forStart?: boolean;
   /** Removed clusters, whose nodes are no longer probed. */
   readonly forget?: string[];
+  readonly watch?: WatchRequest | null;
+}
+
+/** Replaces the probes that are repeated for a cluster. */
+export interface WatchRequest {
+  readonly cluster: string;
+  readonly looks: readonly { readonly node: NodeRef; readonly probes: readonly string[] }[];
+  /** The watch ends after this time. */
+  readonly forMs: number;
+  /** The shortest interval. */
+  readonly atLeastMs: number;
 }
 
 /** The agent's instance, so that the caller knows whose observations to wait for. */

@@ -14,13 +14,14 @@ import type { AgentHandlers } from "../../shared/wire/generated/muster/agent/v1/
 import type { CommandInput as WireCommand } from "../../shared/wire/generated/muster/agent/v1/Command.ts";
 import type { CommandUpdateInput as WireUpdate } from "../../shared/wire/generated/muster/agent/v1/CommandUpdate.ts";
 import type { Fence as WireFence } from "../../shared/wire/generated/muster/agent/v1/Fence.ts";
+import type { Look as WireLook } from "../../shared/wire/generated/muster/agent/v1/Look.ts";
 import type { Command, Outcome } from "../commands/command-outcome.ts";
 import type { Commands } from "../commands/commands.ts";
 import type { Fence, FenceToken } from "../commands/fence.ts";
 import { describeHostCommand } from "../commands/host-commands.ts";
 import { decodeNode } from "../node-ref.ts";
 import type { HostFacts } from "../report/host-facts.ts";
-import type { AgentIdentity, ProbeService } from "./api-types.ts";
+import type { AgentIdentity, ProbeRequest, ProbeService } from "./api-types.ts";
 
 export interface AgentServiceDependencies {
   readonly identity: AgentIdentity;
@@ -91,10 +92,10 @@ export function agentService(dependencies: AgentServiceDependencies): Service {
       const asker = await pass(request.fence);
       const { token, beatMs, raw, once, light, forStart, forget } = request;
       atMost(forget.length, LIMITS.nodesPerHost, "clusters");
-      atMost(request.looks.length, LIMITS.nodesPerHost, "nodes");
-      for (const { probes } of request.looks) atMost(probes.length, LIMITS.names, "probes of a node");
-      const looks = request.looks.map(({ node, probes }) => ({ node: decodeNode(node), probes }));
-      return { ...looker.request({ token, asker, looks, beatMs, raw, once, light, forStart, forget }) };
+      const looks = decodeLooks(request.looks);
+      const watch = request.watch ? { ...request.watch, looks: decodeLooks(request.watch.looks) } : null;
+      const receipt = looker.request({ token, asker, looks, beatMs, raw, once, light, forStart, forget, watch });
+      return { ...receipt, watching: watch !== null };
     }, onError),
     HostFacts: unary(async (request) => {
       await pass(request.fence);
@@ -107,6 +108,12 @@ export function agentService(dependencies: AgentServiceDependencies): Service {
     }, onError),
   };
   return { name: AGENT_SERVICE, definition: AgentClient.service, handlers };
+}
+
+function decodeLooks(looks: readonly WireLook[]): ProbeRequest["looks"] {
+  atMost(looks.length, LIMITS.nodesPerHost, "nodes");
+  for (const { probes } of looks) atMost(probes.length, LIMITS.names, "probes of a node");
+  return looks.map(({ node, probes }) => ({ node: decodeNode(node), probes }));
 }
 
 function atMost(count: number, most: number, what: string): void {

@@ -4,12 +4,14 @@
  */
 import type { Clock } from "../../shared/clock.ts";
 import type { ProbeAnswer } from "./probe-answer.ts";
+import { intervalByCost } from "./probe-pace.ts";
 
 /** Real milliseconds: all periodic probes of one interval start well within this. */
 export const CACHE_FOR_MS = 1_000;
 
 interface CachedAnswer {
   readonly answer: Promise<ProbeAnswer>;
+  readonly beganMs: number;
   /** Null while it is running. */
   endedMs: number | null;
 }
@@ -22,11 +24,13 @@ export class ProbeCache {
     this.#clock = clock;
   }
 
-  /** Returns the running or just ended probe of this name, or starts a new one. */
-  recent(name: string, probe: () => Promise<ProbeAnswer>): Promise<ProbeAnswer> {
+  /** Returns the running or just ended probe of this name, or starts a new one. `awaited`: a cheap result then expires sooner. */
+  recent(name: string, probe: () => Promise<ProbeAnswer>, awaited = false): Promise<ProbeAnswer> {
     const known = this.#known.get(name);
-    if (known && (known.endedMs === null || this.#clock.now() - known.endedMs < CACHE_FOR_MS)) return known.answer;
-    return this.keep(name, probe());
+    if (!known) return this.keep(name, probe());
+    if (known.endedMs === null) return known.answer;
+    const forMs = awaited ? intervalByCost(known.endedMs - known.beganMs) : CACHE_FOR_MS;
+    return this.#clock.now() - known.endedMs < forMs ? known.answer : this.keep(name, probe());
   }
 
   /** The next probes whose names begin so run again, whatever is known or running. */
@@ -36,7 +40,7 @@ export class ProbeCache {
 
   /** A probe that ran for its own sake can be shared too. */
   keep(name: string, answer: Promise<ProbeAnswer>): Promise<ProbeAnswer> {
-    const prior: CachedAnswer = { answer, endedMs: null };
+    const prior: CachedAnswer = { answer, beganMs: this.#clock.now(), endedMs: null };
     this.#known.set(name, prior);
     const ended = () => {
       prior.endedMs = this.#clock.now();

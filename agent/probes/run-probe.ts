@@ -17,6 +17,7 @@ import { noneReady, ROLL_CALL, rollCall } from "./kinds/roll-call.ts";
 import { type ProbeAnswer, seen, unknown } from "./probe-answer.ts";
 import { givenBy, type ProbeInputs, type ReadProbe, whileResting, whyNotProbed } from "./probe-conditions.ts";
 import type { ProbeDependencies } from "./probe-dependencies.ts";
+import { findPace } from "./probe-pace.ts";
 import { type Expand, RUN_BY_KIND } from "./run-kind.ts";
 
 /** `onBeat`: periodic, nobody requested it, so a resting probe is not run. `forStart`: an intrusive probe may run. */
@@ -74,7 +75,8 @@ async function runKind(
     return no(`the probe ${name} is not for ${node.roles.join(", ") || "a node without roles"}`);
   const readProbe: ReadProbe = (other) => {
     const run = () => runKind(definition, node, other, plain, dependencies, signal, onBeat);
-    return isIntrusive(probe) ? run() : dependencies.cache.recent(keyOf(node, other), run);
+    const awaited = !onBeat && findPace(definition, other) === "by-cost";
+    return isIntrusive(probe) ? run() : dependencies.cache.recent(keyOf(node, other), run, awaited);
   };
   const inputs: ProbeInputs = {
     node,

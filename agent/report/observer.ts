@@ -1,13 +1,15 @@
 /**
- * Runs requested and periodic probes of this host and sends the observations. An observation carries the highest token that was known
+ * Runs requested, watched and periodic probes of this host and sends the observations. An observation carries the highest token that was known
  * before its probe started.
  */
-import { systemClock } from "../../shared/clock.ts";
+import { type Clock, systemClock } from "../../shared/clock.ts";
 import { withoutSecrets } from "../../shared/parsers/without-secrets.ts";
 import { askerOf, type Observation, type RawOutput } from "../../shared/state/observation.ts";
 import type { ProbeReceipt, ProbeRequest, ProbeService } from "../api/api-types.ts";
 import type { NodeRef } from "../node-ref.ts";
 import type { ProbeAnswer } from "../probes/probe-answer.ts";
+import type { ProbePace } from "../probes/probe-pace.ts";
+import { ProbeWatches } from "../watch/probe-watches.ts";
 import type { Heartbeat } from "./heartbeat.ts";
 import type { KnownNodes } from "./known-nodes.ts";
 import { type ProbeJob, ProbeQueue } from "./probe-queue.ts";
@@ -18,6 +20,9 @@ export interface ObserverDependencies {
   readonly instance: AgentInstance;
   /** Wall time for people, in milliseconds since 1970. */
   readonly wall: () => number;
+  /** Real time, even in a rehearsal. The system clock, unless a simulation replaces it. */
+  readonly clock?: Clock;
+  readonly paceOf: (node: NodeRef, probe: string) => ProbePace;
   /** Runs one probe; must not reject. `onBeat`: periodic, nobody requested it. */
   readonly probe: (
     node: NodeRef,
@@ -43,6 +48,7 @@ export interface ObserverDependencies {
 export class Observer implements ProbeService {
   readonly #dependencies: ObserverDependencies;
   readonly #queue: ProbeQueue;
+  readonly #watches: ProbeWatches;
   readonly #ended = new AbortController();
   #asked = { token: 0, journal: "", asker: "" };
   #sequence = 0;
@@ -50,16 +56,23 @@ export class Observer implements ProbeService {
   constructor(dependencies: ObserverDependencies) {
     this.#dependencies = dependencies;
     this.#queue = new ProbeQueue({
-      run: (job, asked) => this.#probe(job, !asked),
+      run: (job, asked) => this.#probe(job, !asked && !job.repeated),
       runsCommand: (job) => dependencies.runsCommand(job.node, job.probe),
+    });
+    this.#watches = new ProbeWatches({
+      clock: dependencies.clock ?? systemClock,
+      paceOf: dependencies.paceOf,
+      repeat: (target) => this.#queue.beat({ ...target, raw: false, repeated: true }),
     });
   }
 
   /** Returns once the token is recorded; the probes follow. Within one journal, a lower token does not replace a higher one. */
   request(request: ProbeRequest): ProbeReceipt {
     const { token, asker } = request;
+    const before = this.#asked.asker;
     if (token > this.#asked.token || asker.journal !== this.#asked.journal)
       this.#asked = { token, journal: asker.journal, asker: askerOf(asker.journal, asker.controller) };
+    if (this.#asked.asker !== before) this.#watches.endAll();
     const kept = request.once ? [] : request.looks.map((probed) => probed.node);
     this.#dependencies.nodes.learn(kept, request.beatMs, request.forget);
     this.#dependencies.heartbeat.requestInterval(request.beatMs);
@@ -72,6 +85,7 @@ export class Observer implements ProbeService {
       for (const probe of names)
         this.#queue.request({ node, probe, raw: request.raw, forStart: request.forStart === true });
     }
+    if (request.watch && !this.#ended.signal.aborted) this.#watches.replace(request.watch);
     return { ...this.#dependencies.instance, token: this.#asked.token };
   }
 
@@ -103,21 +117,23 @@ export class Observer implements ProbeService {
   /** Aborts running probes; their results are not sent. */
   async stop(): Promise<void> {
     this.#ended.abort();
+    this.#watches.endAll();
     await this.#queue.stop();
   }
 
-  async #probe({ node, probe, raw, forStart = false }: ProbeJob, onBeat: boolean): Promise<void> {
-    const { host, instance, wall, digestOf, send } = this.#dependencies;
+  async #probe(job: ProbeJob, onBeat: boolean): Promise<void> {
+    const { node, probe, raw, forStart = false } = job;
+    const { host, instance, wall, digestOf, send, clock = systemClock } = this.#dependencies;
     const { cluster, node: name } = node;
     const { token, asker } = this.#asked;
     const sequence = this.count();
     const digest = digestOf(node);
     const atMs = wall();
-    // The duration of a probe is real time, even in a rehearsal.
-    const began = systemClock.now();
+    const beganMs = clock.now();
     const answer = await this.#dependencies.probe(node, probe, this.#ended.signal, onBeat, forStart);
     if (this.#ended.signal.aborted) return;
-    const tookMs = Math.round(systemClock.now() - began);
+    const tookMs = Math.round(clock.now() - beganMs);
+    if (!this.#watches.record(job, { beganMs, tookMs, token, yields: answer.yields })) return;
     const printed = raw ? rawOf(answer) : undefined;
     send({
       cluster,

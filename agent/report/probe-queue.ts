@@ -16,6 +16,8 @@ export interface ProbeJob {
   readonly raw: boolean;
   /** An intrusive probe may run. */
   readonly forStart?: boolean;
+  /** Only a watch wants it, so an unchanged result need not be sent. */
+  readonly repeated?: boolean;
 }
 
 interface Slot {
@@ -53,7 +55,7 @@ export class ProbeQueue {
     this.#startAfterThis(job, false);
   }
 
-  /** Requests a periodic probe: a queued or running one will do. */
+  /** Requests a periodic or repeated probe: a queued or running one will do. */
   beat(job: ProbeJob): void {
     if (!this.#slots.has(key(job))) this.#slots.set(key(job), { job, asked: false, running: false, again: null });
     this.#startWhatMay();

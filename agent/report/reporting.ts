@@ -20,6 +20,7 @@ import { UnkillableProcesses } from "../probes/execution/unkillable-processes.ts
 import { readListeners } from "../probes/listening-ports.ts";
 import { ProbeCache } from "../probes/probe-cache.ts";
 import type { ProbeDependencies } from "../probes/probe-dependencies.ts";
+import { findPace } from "../probes/probe-pace.ts";
 import { probeNames, runProbe } from "../probes/run-probe.ts";
 import { NodeWatch, type NodeWatchDependencies } from "../watch/node-watch.ts";
 import { logFirstValues } from "./first-values.ts";
@@ -120,6 +121,7 @@ export function createReporting(options: ReportingOptions): Reporting {
       return answer;
     },
     probesOf: (node) => probeNames(nodeDefinition(node, probes), node),
+    paceOf: (node, name) => findPace(nodeDefinition(node, probes), name),
     onBeat: (node, name) => nodeDefinition(node, probes)?.probes[name]?.beats !== false,
     runsCommand: (node, name) => runsCommand(nodeDefinition(node, probes), name),
     digestOf: (node) => nodeDefinition(node, probes)?.digest ?? "",

@@ -13,6 +13,7 @@ import type { DescribeResponse as Description } from "../../shared/wire/generate
 import type { FenceInput } from "../../shared/wire/generated/muster/agent/v1/Fence.ts";
 import type { HostFactsResponse as HostFacts } from "../../shared/wire/generated/muster/agent/v1/HostFactsResponse.ts";
 import type { NodeInput } from "../../shared/wire/generated/muster/agent/v1/Node.ts";
+import type { ProbeWatchInput } from "../../shared/wire/generated/muster/agent/v1/ProbeWatch.ts";
 import { AgentConnections, type Client } from "./agent-connections.ts";
 import { Turns } from "./turns.ts";
 
@@ -40,6 +41,8 @@ export interface ProbeRequest {
   readonly forStart?: boolean;
   /** Removed clusters, whose nodes are no longer probed. */
   readonly forget?: string[];
+  /** Replaces what the agent watches for a cluster. */
+  readonly watch?: ProbeWatchInput;
   /** Nobody waits for the answer. */
   readonly routine?: boolean;
 }
@@ -56,7 +59,7 @@ export interface CommandRequest {
 export interface Agents {
   /** `routine`: nobody waits for the answer. */
   describe(host: string, routine?: boolean): Promise<Description>;
-  probe(host: string, order: ProbeRequest): Promise<void>;
+  probe(host: string, order: ProbeRequest): Promise<{ readonly watching: boolean } | undefined>;
   hostFacts(host: string): Promise<HostFacts>;
   execute(host: string, request: CommandRequest): Promise<WireCommand>;
   /** Ends after the update that says that the command has ended. Throws if the stream breaks. */
@@ -108,7 +111,11 @@ export function connectAgents({
     probe: async (host, { looks, light = false, routine, ...order }) => {
       const named = looks.map(({ node, probes }) => ({ node, probes: [...probes] }));
       const request = () => ({ ...order, light, fence: fence(), looks: named });
-      await call(host, (c, deadline, done) => c.look(request(), { deadline }, done), routine);
+      return await call<{ watching: boolean }>(
+        host,
+        (c, deadline, done) => c.look(request(), { deadline }, done),
+        routine,
+      );
     },
     hostFacts: (host) =>
       call<HostFacts>(host, (c, deadline, done) => c.hostFacts({ fence: fence() }, { deadline }, done)),

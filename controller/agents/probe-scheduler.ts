@@ -1,22 +1,26 @@
 /**
  * Sends the probes that decisions ask for: one call per host, and no probe again before it was answered or has timed
- * out.
+ * out. Those that a run keeps waiting for are watched by their agents.
  */
 import type { Clock } from "../../shared/clock.ts";
-import { type Cluster, findNode } from "../../shared/cluster/cluster.ts";
+import { type Cluster, type ClusterNode, findNode } from "../../shared/cluster/cluster.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { MusterError } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/log.ts";
+import { isIntrusive } from "../../shared/state/intrusive-probe.ts";
 import { describeError } from "../../shared/text.ts";
 import { trace } from "../../shared/trace.ts";
 import { type ObservationStore, observationKey } from "../observations/observation-store.ts";
+import { AgentWatches } from "./agent-watches.ts";
 import type { Agents } from "./agents.ts";
 import { nodeMessage } from "./node-message.ts";
 
-/** Interval of the probes for a waiting gate: fast enough for a person who watches, cheap enough for the host. */
+/** Interval of the probes that no agent watches: fast enough for a person who watches, cheap enough for the host. */
 export const PROBE_AGAIN_MS = 1_000;
 /** Lower limit of the interval in real time, however much the clock is compressed. */
 const PROBE_AGAIN_FLOOR_MS = 250;
+/** A watched probe is requested after all when so many of its reports are missing: its agent may have restarted. */
+const MISSED_REPORTS = 2;
 /** A probe without an answer after this time is sent again: the call or the observation may be lost. */
 export const PROBE_LOST_MS = 20_000;
 /** Heartbeat interval of hosts whose cluster has an open run. */
@@ -30,6 +34,8 @@ export interface WantedProbes {
   readonly node: string;
   readonly probes: readonly string[];
   readonly floor: number;
+  /** They must run once more at this monotonic time, even if nothing changes. */
+  readonly confirmAtMs?: number;
 }
 
 /** Options of a probe request that is not the usual one. */
@@ -68,11 +74,45 @@ export interface ProbeSchedulerDependencies {
 export class ProbeScheduler {
   readonly #requested = new Map<string, PendingProbe>();
   readonly #dependencies: ProbeSchedulerDependencies;
+  readonly #watches: AgentWatches;
   /** Hosts whose last call failed, with the reason to show. */
   readonly silent = new Map<string, string>();
 
   constructor(dependencies: ProbeSchedulerDependencies) {
     this.#dependencies = dependencies;
+    this.#watches = new AgentWatches(dependencies.agents, dependencies.clock);
+  }
+
+  /**
+   * Call this with everything that the cluster's run waits for, after each decision. Most probes are needed once, so a watch begins only
+   * when their answers were not enough.
+   */
+  watch(cluster: Cluster, definition: Definition, wanted: readonly WantedProbes[]): void {
+    const { observations, clock, speed } = this.#dependencies;
+    // In compressed time polling is already as fast as the machine allows.
+    if (speed !== 1) return;
+    const watched = new Map<ClusterNode, Set<string>>();
+    let token = 0;
+    for (const { node: name, probes, floor } of wanted) {
+      const node = findNode(cluster, name);
+      const isAnsweredOrSlow = (probe: string) => {
+        const key = observationKey(cluster.name, name, probe);
+        const requested = this.#requested.get(key);
+        if (!requested || requested.floor < floor) return false;
+        const answer = observations.observations.get(key)?.observation;
+        return (answer !== undefined && answer.token >= floor) || clock.now() - requested.at >= PROBE_AGAIN_MS;
+      };
+      if (!node) continue;
+      const waits = probes.every(isAnsweredOrSlow);
+      for (const probe of probes) {
+        const declared = definition.probes[probe];
+        if (!declared || isIntrusive(declared)) continue;
+        if (waits || this.#watches.findState(cluster.name, node, probe) !== "none")
+          watched.set(node, (watched.get(node) ?? new Set<string>()).add(probe));
+      }
+      token = Math.max(token, floor);
+    }
+    this.#watches.replace(cluster, definition, watched, token);
   }
 
   /**
@@ -88,12 +128,16 @@ export class ProbeScheduler {
   ): number {
     const due = new Map<string, { node: string; probes: string[]; floor: number }[]>();
     let nextMs = Number.POSITIVE_INFINITY;
-    for (const { node, probes, floor } of wanted) {
-      const host = findNode(cluster, node)?.host;
-      if (!host) continue;
+    for (const one of wanted) {
+      const { node, probes, floor } = one;
+      const declared = findNode(cluster, node);
+      if (!declared) continue;
+      const { host } = declared;
       const open: string[] = [];
       for (const probe of probes) {
-        const waitMs = this.#dueIn(observationKey(cluster.name, node, probe), floor);
+        const isWatched = this.#watches.findState(cluster.name, declared, probe) === "accepted";
+        const everyMs = definition.probes[probe]?.every ?? 0;
+        const waitMs = this.#dueIn(observationKey(cluster.name, node, probe), one, everyMs, isWatched);
         if (waitMs <= 0) open.push(probe);
         else nextMs = Math.min(nextMs, waitMs);
       }
@@ -139,15 +183,17 @@ export class ProbeScheduler {
     }
   }
 
-  #dueIn(key: string, floor: number): number {
+  #dueIn(key: string, { floor, confirmAtMs }: WantedProbes, everyMs: number, isWatched: boolean): number {
     const { clock, observations, speed } = this.#dependencies;
     const requested = this.#requested.get(key);
     if (!requested || requested.floor < floor) return 0;
     const answered = observationId(observations, key) !== requested.before;
-    const afterMs = answered
-      ? Math.max(PROBE_AGAIN_MS, PROBE_AGAIN_FLOOR_MS * speed)
-      : Math.max(PROBE_LOST_MS, PROBE_LOST_MS * Math.min(speed, 5));
-    return requested.at + afterMs - clock.now();
+    if (!answered) return requested.at + Math.max(PROBE_LOST_MS, PROBE_LOST_MS * Math.min(speed, 5)) - clock.now();
+    const intervalMs = Math.max(PROBE_AGAIN_MS, PROBE_AGAIN_FLOOR_MS * speed, everyMs);
+    const heardMs = Math.max(requested.at, observations.observations.get(key)?.receivedAt ?? 0);
+    const dueMs = isWatched ? heardMs + intervalMs * MISSED_REPORTS : requested.at + intervalMs;
+    const confirms = speed === 1 && confirmAtMs !== undefined && heardMs <= confirmAtMs && requested.at < confirmAtMs;
+    return (confirms ? Math.min(dueMs, confirmAtMs) : dueMs) - clock.now();
   }
 
   /** The call did not arrive: the probe may be sent again after the usual interval, without waiting for an answer. */

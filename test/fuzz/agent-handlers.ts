@@ -55,6 +55,7 @@ export async function agentHandlers(): Promise<(method: string) => unknown> {
     wall: () => 1,
     probe: async () => ({ yields: { result: "unknown", reason: "a test" } }),
     probesOf: () => ["services"],
+    paceOf: () => "by-cost",
     runsCommand: () => false,
     digestOf: () => definition.digest,
     send: encodeObservation,

@@ -151,12 +151,20 @@ export class RunExecutor {
     this.#requests.answer();
     const wanted = decision.effects.filter((effect) => effect.do === "probe");
     const mode = currentPhase(run)?.phase.plan.part === "start" ? FOR_START : USUAL;
+    probeScheduler.watch(run.cluster, this.definition, wanted);
     const dueMs = probeScheduler.request(run.cluster, this.definition, wanted, RUN_HEARTBEAT_MS, mode);
-    this.#alarm.set(clock.now() + Math.min(dueMs, Math.max(TICK_MS, TICK_FLOOR_MS * speed)));
+    this.#alarm.set(clock.now() + Math.min(dueMs, this.#staggerEndsIn(run), Math.max(TICK_MS, TICK_FLOOR_MS * speed)));
     for (const { id, node } of decision.effects.filter((effect) => effect.do === "settle"))
       this.#deliveries.deliver(id, this.#hostOf(node), (delivery) => settle(delivery));
     this.#pace.ends(currentPhase(run)?.phase.steps.size ?? 0);
     return await this.#perform(decision.effects);
+  }
+
+  #staggerEndsIn(run: Run): number {
+    const { issuedMs } = this.#timers;
+    const staggerMs = currentPhase(run)?.phase.plan.staggerMs ?? 0;
+    const leftMs = issuedMs === null ? 0 : issuedMs + staggerMs - this.#dependencies.clock.now();
+    return leftMs > 0 ? leftMs : Number.POSITIVE_INFINITY;
   }
 
   /**

@@ -54,7 +54,10 @@ export async function livePlan(
       // Any other refusal would advise on copies that are only about to be read.
       if (signal.aborted || (mode === FOR_START && technical.now() - beganReally >= INTRUSIVE_WITHIN_MS))
         return { ...made(readObservation), refused: awaited.map(refusePending) };
-      mode = FOR_START;
+      if (mode !== FOR_START) {
+        mode = FOR_START;
+        continue;
+      }
     } else if (signal.aborted || now() - began >= planDeadlines(cluster, definition, verb, readObservation)) {
       const first = made(readObservation);
       if (!measures(first) || signal.aborted) return first;

@@ -23,7 +23,14 @@ export type Effect =
   /** Write this event to the journal. A `command-issued` is then sent to its agent. */
   | { readonly do: "append"; readonly event: UnstampedEvent }
   /** Request a probe from this node's agent. Its observations carry at least the run's floor. */
-  | { readonly do: "probe"; readonly node: string; readonly probes: readonly string[]; readonly floor: number }
+  | {
+      readonly do: "probe";
+      readonly node: string;
+      readonly probes: readonly string[];
+      readonly floor: number;
+      /** They must run once more at this monotonic time, even if nothing changes. */
+      readonly confirmAtMs?: number;
+    }
   /** Ask the agent for the outcome of a command. */
   | { readonly do: "settle"; readonly node: string; readonly id: string };
 

@@ -6,6 +6,9 @@ import type { ConditionDefinition } from "../../../shared/definition/schema.ts";
 import type { ConditionOnNode } from "../../observations/node-evaluation.ts";
 import { copyAlways, type EditMap } from "../edit-maps.ts";
 
+/** Between the observations of `steady.looks`, unless the definition says otherwise: time for a process to die or come back. */
+const LOOKS_APART_MS = 1_000;
+
 export interface Timers {
   /** What is waited for. A different key restarts the wait. */
   readonly key: string;
@@ -49,6 +52,8 @@ interface Steady {
   readonly observations: number;
   readonly lastReadings: string;
   readonly firstMs: number;
+  /** Readings that arrive before this time do not count as another observation. */
+  readonly nextMs: number;
   /** What must stay the same meanwhile, for example the PIDs. */
   readonly same: string;
 }
@@ -81,7 +86,7 @@ export function waitingEach(timers: Timers, waits: ReadonlyMap<string, string>, 
   return { ...timers, steps };
 }
 
-/** Adds one result, and returns whether the goal has held long enough and in enough different observations. */
+/** Adds one result, and returns whether the goal has held long enough and in enough different observations. `confirmAtMs`: when to probe for that. */
 export function steadily(
   timers: Timers,
   node: string,
@@ -89,7 +94,7 @@ export function steadily(
   condition: ConditionDefinition,
   now: number,
   edit: EditMap = copyAlways,
-): { readonly watch: Timers; readonly open: boolean } {
+): { readonly watch: Timers; readonly open: boolean; readonly confirmAtMs?: number } {
   const before = timers.steady.get(node);
   if (evaluation.verdict.holds !== "yes") {
     if (!before) return { watch: timers, open: false };
@@ -98,14 +103,21 @@ export function steadily(
     return { watch: { ...timers, steady }, open: false };
   }
   const same = evaluation.verdict.same;
+  const counted = { lastReadings: evaluation.readingIds, nextMs: now + (condition.steady.apart ?? LOOKS_APART_MS) };
   const kept: Steady =
     before === undefined || before.same !== same
-      ? { observations: 1, lastReadings: evaluation.readingIds, firstMs: now, same }
-      : allRepeated(before.lastReadings, evaluation.readingIds)
-        ? { ...before, observations: before.observations + 1, lastReadings: evaluation.readingIds }
+      ? { observations: 1, ...counted, firstMs: now, same }
+      : (evaluation.ageMs ?? 0) <= now - before.nextMs && allRepeated(before.lastReadings, evaluation.readingIds)
+        ? { ...before, observations: before.observations + 1, ...counted }
         : before;
   const open = kept.observations >= condition.steady.looks && now - kept.firstMs >= evaluation.verdict.forMs;
-  return { watch: kept === before ? timers : { ...timers, steady: edit(timers.steady).set(node, kept) }, open };
+  const confirmAtMs =
+    kept.observations < condition.steady.looks ? kept.nextMs : kept.firstMs + evaluation.verdict.forMs;
+  return {
+    watch: kept === before ? timers : { ...timers, steady: edit(timers.steady).set(node, kept) },
+    open,
+    confirmAtMs,
+  };
 }
 
 /** An observation of a node counts as another one only if each of its probes ran again. */

@@ -51,6 +51,8 @@ export const conditionSchema = z.strictObject({
       for: durationSchema.prefault("0s"),
       forSeconds: expression.optional(),
       looks: z.int().min(1).default(1),
+      /** The least time between two of them; 1s if left out. */
+      apart: durationSchema.optional(),
       same: expression.optional(),
     })
     .default({ for: 0, looks: 1 }),

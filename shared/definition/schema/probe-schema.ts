@@ -19,6 +19,8 @@ const whichNodes = {
   when: z.string().optional(),
   /** False: runs only when a plan or run requests it, not periodically. For probes that load the product. */
   beats: z.boolean().optional(),
+  /** Its interval while a step waits for it. Left out: by its cost. The upper limit keeps its result fresh enough for a gate. */
+  every: durationSchema.refine((ms) => ms >= 10 && ms <= 10_000, "write an interval from 10ms to 10s").optional(),
   /**
    * Runs only if another probe, run right before by the same agent, shows this (CEL over that probe's value); else it yields unknown with
    * `notAsked`. For requests that must not reach a node in that state.

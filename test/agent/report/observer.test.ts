@@ -40,6 +40,7 @@ function bench(start = "start-1", state = folder(), more: Partial<ObserverDepend
         signal.addEventListener("abort", () => resolve(answered));
       }),
     probesOf: () => ["services", "roll-call"],
+    paceOf: () => "by-cost",
     runsCommand: () => false,
     digestOf: () => "0123456789ab",
     send: (observation) => void sent.push(observation),

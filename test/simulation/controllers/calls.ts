@@ -40,13 +40,12 @@ export function simAgents(ports: CallPorts): Agents {
   return {
     describe: () => Promise.reject(new MusterError("internal", "the simulation asks no agent who it is")),
     hostFacts: () => Promise.reject(new MusterError("internal", "the simulation asks for no facts")),
-    probe: async (host, { looks, ...order }) => {
-      await call(host, "Look", {
+    probe: (host, { looks, ...order }) =>
+      call(host, "Look", {
         forget: [],
         ...order,
         looks: looks.map(({ node, probes }) => ({ node: onWire(node), probes: [...probes] })),
-      });
-    },
+      }),
     execute: async (host, { id, node, action, parameters }) => {
       ports.onSent(id);
       const parametersJson = JSON.stringify(parameters);

@@ -12,6 +12,7 @@ import { Ledger } from "../../../agent/commands/ledger/ledger.ts";
 import type { Accounts } from "../../../agent/host/accounts.ts";
 import { nodeDefinition } from "../../../agent/node-definition.ts";
 import type { NodeRef } from "../../../agent/node-ref.ts";
+import { findPace } from "../../../agent/probes/probe-pace.ts";
 import { probeNames } from "../../../agent/probes/run-probe.ts";
 import { Heartbeat } from "../../../agent/report/heartbeat.ts";
 import { Observer } from "../../../agent/report/observer.ts";
@@ -89,6 +90,8 @@ export async function beginAgent(ports: AgentPorts): Promise<AgentLife> {
       ),
     }),
     probesOf: (node) => probeNames(definitionOf(node), node),
+    clock,
+    paceOf: (node, probe) => findPace(definitionOf(node), probe),
     runsCommand: (node, probe) => "run" in (definitionOf(node).probes[probe] ?? {}),
     send: (observation) => void process.call("bus.publish", () => ports.publish(observation)),
     nodes: {

@@ -192,14 +192,11 @@ function verify(context: Context, failure: Failure | null): StepDecision {
   const evaluation = evaluateNode(run, input, node, phase.plan.until);
   const { verdict } = evaluation;
   const evidence = truncateEvidence(verdict.evidence);
-  const { watch: timers, open } = steadily(
-    input.timers,
-    node,
-    evaluation,
-    evaluation.condition,
-    input.now,
-    context.edit,
-  );
+  const {
+    watch: timers,
+    open,
+    ...confirmation
+  } = steadily(input.timers, node, evaluation, evaluation.condition, input.now, context.edit);
   const movement = checkProgress(run, timers, node, evaluation, input.now, input.speed, context.edit);
   const at = { ...context, view: { ...input, timers: movement.timers } };
   const others = siblings(phase);
@@ -241,7 +238,7 @@ function verify(context: Context, failure: Failure | null): StepDecision {
       () => `${node}: the command has ended; the result is checked once those on ${shortList(others)} have ended too.`,
     );
   }
-  return idle(at.view, () => waiting(at, evaluation), [evaluation.probeRequest]);
+  return idle(at.view, () => waiting(at, evaluation), [{ ...evaluation.probeRequest, ...confirmation }]);
 }
 
 /** Something that a person must fix keeps the node from its goal: waiting or another command would not help. */

@@ -15,7 +15,7 @@ function bench(answer: (host: string, again: () => void) => void) {
   const observations = fleetOf(upWorld(), { ageMs: NOW, agentAgeMs: NOW });
   const asked: { host: string; request: ProbeRequest }[] = [];
   const state = { leads: true, run: false };
-  const probe = async (host: string, request: ProbeRequest) => {
+  const probe = async (host: string, request: ProbeRequest): Promise<undefined> => {
     asked.push({ host, request });
     answer(host, () => {
       for (const { observation } of [...observations.observations.values()].filter(
