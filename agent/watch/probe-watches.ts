@@ -10,6 +10,9 @@ import type { WatchRequest } from "../api/api-types.ts";
 import type { NodeRef } from "../node-ref.ts";
 import { computeInterval, type ProbePace, SLOWEST_MS } from "../probes/probe-pace.ts";
 
+/** Without a reason, each abort creates an exception with a stack trace. */
+const CANCELLED = "cancelled";
+
 interface Target {
   readonly node: NodeRef;
   readonly probe: string;
@@ -103,7 +106,7 @@ export class ProbeWatches {
     const load = { watched: this.#watches.size, waitedMs: now - watch.sinceMs };
     const dueMs = last ? last.beganMs + Math.max(watch.atLeastMs, computeInterval(watch.pace, last, load)) : now;
     const timer = new AbortController();
-    this.#timers.get(key)?.abort();
+    this.#timers.get(key)?.abort(CANCELLED);
     this.#timers.set(key, timer);
     const fire = () => {
       if (timer.signal.aborted) return;
@@ -117,7 +120,7 @@ export class ProbeWatches {
   }
 
   #end(key: string): void {
-    this.#timers.get(key)?.abort();
+    this.#timers.get(key)?.abort(CANCELLED);
     this.#timers.delete(key);
     this.#watches.delete(key);
   }

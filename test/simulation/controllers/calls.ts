@@ -40,12 +40,15 @@ export function simAgents(ports: CallPorts): Agents {
   return {
     describe: () => Promise.reject(new MusterError("internal", "the simulation asks no agent who it is")),
     hostFacts: () => Promise.reject(new MusterError("internal", "the simulation asks for no facts")),
-    probe: (host, { looks, ...order }) =>
-      call(host, "Look", {
+    probe: (host, { looks, watch, ...order }) => {
+      const floorMs = ports.hosts.get(host)?.watchFloorMs ?? null;
+      return call(host, "Look", {
+        watch: watch && floorMs !== null ? { ...watch, atLeastMs: Math.max(watch.atLeastMs ?? 0, floorMs) } : null,
         forget: [],
         ...order,
         looks: looks.map(({ node, probes }) => ({ node: onWire(node), probes: [...probes] })),
-      }),
+      });
+    },
     execute: async (host, { id, node, action, parameters }) => {
       ports.onSent(id);
       const parametersJson = JSON.stringify(parameters);

@@ -52,6 +52,8 @@ export class SimHost {
   readonly name: string;
   /** Offset of its wall clock in milliseconds. */
   wallOffsetMs: number;
+  /** The shortest interval of its watches: 0 is the real pace, and costs the most CPU time. Null: an older agent, which ignores them. */
+  watchFloorMs: number | null = 1_000;
   /** Whether it has power. */
   powered = true;
   /** The definitions that it has, the installed one first. */

@@ -1,5 +1,6 @@
 /** Works through a phase: its steps one at a time or in parallel, until every node has reached its goal. */
 
+import { hasEnded } from "../../../observations/observation-reader.ts";
 import { copyOnce } from "../../edit-maps.ts";
 import { isOver, type OpenCommand, type Run, type RunPhase, type Step } from "../../model/run.ts";
 import { listed } from "../../model/truncate-evidence.ts";
@@ -7,6 +8,7 @@ import { recheckAchieved } from "../../preconditions/achieved-precondition.ts";
 import { checkRequirements, missingMeanwhile } from "../../preconditions/requirements-precondition.ts";
 import { checkRoles } from "../../preconditions/roles-precondition.ts";
 import { checkRules } from "../../preconditions/rules-precondition.ts";
+import { currentObservations } from "../current-observations.ts";
 import { scaledDeadline } from "../deadlines.ts";
 import type { Decision, DecisionInput, Effect } from "../decision.ts";
 import { pause } from "../pause-run.ts";
@@ -82,13 +84,17 @@ function together(run: Run, input: DecisionInput, phase: RunPhase, index: number
   const at = { ...input, timers };
   const acted = nodes.filter((_, i) => decided[i]?.issues === true);
   const blocked = issuing.length > 0 ? heldBack(run, at, phase, acted) : null;
-  if (blocked) return { ...blocked, effects: [...blocked.effects, ...othersOf(decided)] };
+  if (blocked) {
+    const early = blocked.effects.some(isAppend) ? [] : listEarlyProbes(run, at, phase, nodes);
+    return { ...blocked, effects: [...blocked.effects, ...othersOf(decided), ...early] };
+  }
   timers = { ...timers, heldBackMs: null, ...(issuing.length > 0 ? { rulesSinceMs: null, missing: new Map() } : {}) };
   const issued = staggered(issuing, phase.plan.staggerMs, timers, input.now);
   const effects: Effect[] = [
     ...othersOf(decided),
     ...issued.flatMap((step) => step.effects),
     ...meanwhile.probeRequests,
+    ...(decided.some((step) => step.effects.some(isAppend)) ? [] : listEarlyProbes(run, at, phase, nodes)),
   ];
   const waiting = decided.filter((step) => step.effects.length === 0 || !step.issues);
   const shown = new Set(issued.length > 0 ? issued : waiting.length > 0 ? waiting : decided);
@@ -116,6 +122,21 @@ function heldBack(run: Run, input: DecisionInput, phase: RunPhase, acted: readon
   return (
     checkRequirements(run, at, phase, acted) ?? recheckAchieved(run, at) ?? checkCopiesBeforeCommand(run, at, phase)
   );
+}
+
+/** What the checks before the next command will read and have no observation of yet: one round of probes serves them all. */
+function listEarlyProbes(run: Run, input: DecisionInput, phase: RunPhase, nodes: readonly string[]): Effect[] {
+  const { plan, steps } = phase;
+  const next = nodes.find((node) => steps.get(node)?.is === "ahead");
+  if (plan.kind !== "act" || next === undefined || plan.already.includes(next)) return [];
+  const read = currentObservations(run, input);
+  return [checkRoles(run, input, phase), checkRules(run, input, phase), checkRequirements(run, input, phase, [next])]
+    .flatMap((check) => check?.effects ?? [])
+    .flatMap((effect) => {
+      if (effect.do !== "probe") return [];
+      const probes = effect.probes.filter((probe) => !hasEnded(read(effect.node, probe)));
+      return probes.length > 0 ? [{ ...effect, probes }] : [];
+    });
 }
 
 /** More nodes than this are summarized: each has a line of its own next to the sentence. */
