@@ -1,9 +1,9 @@
 /**
  * The nats-servers of a stage: one alone, or a cluster of three. Each keeps its ports when it is restarted.
  */
-import { createServer } from "node:net";
 import { join } from "node:path";
 import type { Logger } from "../../shared/log.ts";
+import { freePorts } from "./nats-server/free-ports.ts";
 import { type NatsServer, startNatsServer } from "./nats-server/nats-server.ts";
 
 export interface NatsServers {
@@ -43,22 +43,4 @@ export async function startNatsServers(
       all[index] = await start(index, all[index]?.port ?? 0);
     },
   };
-}
-
-/** Ports that are free now: the servers of a cluster must know each other's ports before they start. */
-async function freePorts(count: number): Promise<number[]> {
-  const held = await Promise.all(Array.from({ length: count }, () => listening()));
-  await Promise.all(held.map(({ free }) => free()));
-  return held.map(({ port }) => port);
-}
-
-function listening(): Promise<{ readonly port: number; readonly free: () => Promise<void> }> {
-  return new Promise((resolve, reject) => {
-    const server = createServer().once("error", reject);
-    server.listen(0, "127.0.0.1", () => {
-      const address = server.address();
-      const free = () => new Promise<void>((done) => server.close(() => done()));
-      resolve({ port: typeof address === "object" && address ? address.port : 0, free });
-    });
-  });
 }

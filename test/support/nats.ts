@@ -2,13 +2,15 @@
  * Real nats-servers for one test, on ephemeral ports of 127.0.0.1; disposing of the scene removes them with their directory.
  */
 import { mkdtemp, rm } from "node:fs/promises";
-import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { freePorts } from "../../controller/rehearsal/nats-server/free-ports.ts";
 import { type NatsServer, startNatsServer } from "../../controller/rehearsal/nats-server/nats-server.ts";
 import type { Bus } from "../../shared/bus/bus.ts";
 import { connect } from "../../shared/bus/nats.ts";
 import { type Logger, silentLogger } from "../../shared/log.ts";
+
+export { freePorts };
 
 export interface NatsScene extends AsyncDisposable {
   readonly directory: string;
@@ -57,22 +59,4 @@ export async function natsScene(log: Logger = silentLogger()): Promise<NatsScene
       await rm(directory, { recursive: true, force: true });
     },
   };
-}
-
-/** Ports that are free now. */
-export async function freePorts(count: number): Promise<number[]> {
-  const servers = Array.from({ length: count }, () => createServer().listen(0, "127.0.0.1"));
-  const ports = await Promise.all(
-    servers.map(
-      (server) =>
-        new Promise<number>((resolve) => {
-          server.once("listening", () => {
-            const address = server.address();
-            resolve(typeof address === "object" && address ? address.port : 0);
-          });
-        }),
-    ),
-  );
-  await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))));
-  return ports;
 }

@@ -55,6 +55,8 @@ export async function startNatsServer(options: NatsServerOptions): Promise<NatsS
   await mkdir(dir, { recursive: true });
   await writeFile(files.settings, serverSettings(dir, port, cluster));
   const child = execa(await obtainNatsServer(signal), ["-c", files.settings], {
+    // Avoids a race at the start of 2.10, after which the server never joins its cluster: docs/hosts.md.
+    env: cluster ? { GOMAXPROCS: "1" } : {},
     stdio: "ignore",
     detached,
     reject: false,
