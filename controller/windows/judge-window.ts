@@ -14,6 +14,8 @@ export type WindowVerdict =
 
 /** Work that was never measured needs this much of a window, or half of a shorter one. */
 export const UNMEASURED_MS = 15 * 60_000;
+/** Checks follow the opening. Work that fits only without them would wait for one window after another. */
+const PLANNING_MS = 60_000;
 /** Monthly patches need a window every month, and two third Sundays can be five weeks apart. */
 const RARE_DAYS = 35;
 
@@ -27,13 +29,16 @@ export function judgeWindow(
   const all = limited.map(({ windows }) => windows);
   const names = limited.map(({ name }) => name).join(" and ");
   const format = (ms: number): string => formatInstant(ms, all[0]?.zone ?? "UTC");
-  const fits = ({ opensMs, closesMs }: Span): boolean =>
-    closesMs - Math.max(opensMs, wallMs) >= (usualMs ?? Math.min(UNMEASURED_MS, (closesMs - opensMs) / 2));
+  const fits = ({ opensMs, closesMs }: Span): boolean => {
+    const lengthMs = closesMs - opensMs;
+    const leftMs = opensMs <= wallMs ? closesMs - wallMs : lengthMs - Math.min(PLANNING_MS, lengthMs / 10);
+    return leftMs >= (usualMs ?? Math.min(UNMEASURED_MS, lengthMs / 2));
+  };
   const [first] = listWindows(all, wallMs);
   if (!first) return { is: "never", why: `${names} have no maintenance window in common` };
   const usable = fits(first) ? first : listWindows(all, wallMs).find(fits);
   const takes = usualMs === null ? "its duration is not known yet" : `it usually takes ${inTwoUnits(usualMs)}`;
-  if (!usable) return { is: "never", why: `${takes}, and no maintenance window of ${names} is that long` };
+  if (!usable) return { is: "never", why: `${takes}, and no maintenance window of ${names} is long enough` };
   if (usable.opensMs <= wallMs) return { is: "open" };
   const reasons = limited.flatMap(({ name, windows }) => {
     const endMs = findFreezeEnd(windows, wallMs);

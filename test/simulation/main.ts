@@ -1,5 +1,5 @@
 /**
- * npm run -s simulate -- [--product P | --definition FILE] [--cluster FILE]
+ * npm run -s simulate -- [--nights | --product P | --definition FILE] [--cluster FILE]
  *   --seeds A..B [--upgrades] | --seed N --trace | --bugs | --bug NAME [--seeds A..B] | --pace
  */
 
@@ -8,8 +8,9 @@ import { parseArgs } from "node:util";
 import { loadCluster } from "../../shared/cluster/load-cluster.ts";
 import { loadDefinition } from "../../shared/definition/load-definition.ts";
 import { MusterError } from "../../shared/errors.ts";
-import { bugs } from "./bugs/bugs.ts";
+import { bugs, nightBugs } from "./bugs/bugs.ts";
 import type { Flaws } from "./bugs/flaws.ts";
+import { simulateNight } from "./nights/simulate-night.ts";
 import { paceOf } from "./pace.ts";
 import { allProducts, loadProduct, PRODUCTS } from "./products/all.ts";
 import { modelDefinition } from "./products/any-product.ts";
@@ -29,6 +30,7 @@ const { values } = parseArgs({
     cluster: { type: "string" },
     bug: { type: "string" },
     bugs: { type: "boolean", default: false },
+    nights: { type: "boolean", default: false },
     pace: { type: "boolean", default: false },
     trace: { type: "boolean", default: false },
     upgrades: { type: "boolean", default: false },
@@ -42,19 +44,25 @@ process.exitCode = await main().catch((error: unknown) => {
 
 async function main(): Promise<number> {
   if (values.bugs) {
-    for (const name of Object.keys(bugs)) console.log(name);
+    for (const name of Object.keys({ ...bugs, ...nightBugs })) console.log(name);
     return 0;
   }
   const named = await selectProducts();
   const range = rangeOf(values.seed ?? values.seeds ?? "1..100");
-  const flaws = values.bug === undefined ? undefined : bugs[values.bug];
+  const flaws = values.bug === undefined ? undefined : (bugs[values.bug] ?? nightBugs[values.bug]);
   if (named.length === 0 || range === null || (values.bug !== undefined && !flaws)) {
     console.error(
       `Bad usage. Products: ${PRODUCTS.join(", ")}, or --definition FILE [--cluster FILE]. Bugs: --bugs lists them. Seeds: --seeds 1..100, or --seed 7 --trace.`,
     );
     return BAD_USAGE;
   }
-  return values.pace ? await pace(named) : await run(named, range, flaws);
+  if (values.pace) return await pace(named);
+  if (values.nights || (values.bug ?? "") in nightBugs) return await run([simulateNight], range, flaws);
+  return await run(
+    named.map((product) => (seed, options) => simulate(seed, product, options)),
+    range,
+    flaws,
+  );
 }
 
 /** None for an unknown name. */
@@ -85,7 +93,7 @@ async function pace(products: readonly ProductModel[]): Promise<number> {
 }
 
 async function run(
-  products: readonly ProductModel[],
+  storms: readonly ((seed: number, options: SimulateOptions) => Promise<Simulated>)[],
   [first, last]: readonly [number, number],
   flaws: Flaws | undefined,
 ): Promise<number> {
@@ -95,14 +103,14 @@ async function run(
   let violations = 0;
   let [runs, done, commands] = [0, 0, 0];
   for (let seed = first; seed <= last; seed += 1) {
-    for (const product of products) {
-      const one = await simulate(seed, product, options);
+    for (const storm of storms) {
+      const one = await storm(seed, options);
       runs += one.runs;
       done += one.done;
       commands += one.commands;
       if (one.faults.length === 0) continue;
       violations += 1;
-      if (!values.trace && violations <= MOST_TRACES) await simulate(seed, product, { ...quiet, tell: print });
+      if (!values.trace && violations <= MOST_TRACES) await storm(seed, { ...quiet, tell: print });
       sayFailed(one);
       if (!flaws || values.trace) continue;
       console.log(`caught ${values.bug} with seed ${seed}`);
@@ -122,7 +130,11 @@ function print(line: string): void {
 function sayFailed({ seed, product, faults }: Simulated): void {
   console.log(`seed ${seed} (${product}): ${faults[0]}`);
   const given = [
-    values.definition ? `--definition ${values.definition}` : `--product ${product}`,
+    values.definition
+      ? `--definition ${values.definition}`
+      : product === "patch nights"
+        ? "--nights"
+        : `--product ${product}`,
     ...(values.cluster ? [`--cluster ${values.cluster}`] : []),
     ...(values.bug ? [`--bug ${values.bug}`] : []),
     ...(values.upgrades ? ["--upgrades"] : []),

@@ -79,12 +79,23 @@ export async function simulate(seed: number, model: ProductModel, options: Simul
   judgeEnd(storm);
   await judgeSnapshots(stage);
   if (options.tell) stage.say(stage.world.summary?.() ?? "");
+  return await summarizeStage(stage, seed);
+}
+
+export async function summarizeStage(stage: Stage, seed: number): Promise<Simulated> {
   const runs = stage.witness.logs.all().length;
   const isDone = (event: RunEvent) => event.type === "run-ended" && event.how === "done";
   const done = stage.witness.logs.all().filter((log) => log.events().some(isDone)).length;
   // A simulation uses only ticks and promises: between two of them, signals and timers of the process are handled.
   await new Promise((resolve) => setImmediate(resolve));
-  return { seed, product: model.name, faults: stage.witness.faults, runs, done, commands: stage.witness.starts.length };
+  return {
+    seed,
+    product: stage.model.name,
+    faults: stage.witness.faults,
+    runs,
+    done,
+    commands: stage.witness.starts.length,
+  };
 }
 
 /** The first storm, up to this seed, in which the deliberate bug breaks a promise. */

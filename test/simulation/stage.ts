@@ -1,6 +1,7 @@
 /**
  * All parts of one simulation: hosts with agents, controllers, NATS and a network with a common clock, and the witness.
  */
+import type { Definition } from "../../shared/definition/schema.ts";
 import type { Yield } from "../../shared/state/observation.ts";
 import { type Flaws, sound } from "./bugs/flaws.ts";
 import { SimController } from "./controllers/controller.ts";
@@ -17,6 +18,8 @@ import type { ProductModel, ProductScene, ProductWorld } from "./products/model.
 export interface StageOptions {
   readonly model: ProductModel;
   readonly scene: ProductScene;
+  /** Installed beside the model's. */
+  readonly otherProducts?: readonly Definition[];
   readonly dice: Dice;
   readonly controllers: number;
   readonly looksOnBeat?: boolean;
@@ -51,7 +54,13 @@ export class Stage {
       if (event.type === "run-created") this.world.beginRun?.(event.plan.verb);
     });
     const watch: PortWatch = (process, kind, when) => this.watch(process, kind, when);
-    const common = { clock: this.clock, network: this.network, nats: this.nats, watch };
+    const common = {
+      clock: this.clock,
+      network: this.network,
+      nats: this.nats,
+      watch,
+      otherProducts: options.otherProducts ?? [],
+    };
     for (const name of new Set(Object.values(scene.hosts))) {
       const nodesHere = Object.keys(scene.hosts).filter((node) => scene.hosts[node] === name);
       this.hosts.set(

@@ -25,8 +25,12 @@ export function newerThan(definition: Definition): Definition {
   };
 }
 
+/** The first of each product. */
+export const installedOf = (onDisk: OnDisk): Map<string, Definition> =>
+  new Map(onDisk.toReversed().map((one) => [one.product, one]));
+
 export const heldOf = (onDisk: OnDisk): HeldDefinitions => ({
-  digests: () => onDisk.map(({ digest }) => digest),
+  digests: (product) => onDisk.flatMap((one) => (one.product === product ? one.digest : [])),
   find: (_, digest) => onDisk.find((definition) => definition.digest === digest) ?? null,
 });
 

@@ -56,7 +56,7 @@ test("work waits for the first window that is long enough", () => {
   expect(judge(0.5, "22:31")).toMatchObject({ opens: "Tue 2027-02-02 22:00 UTC" });
   expect(judge(null, "22:46")).toMatchObject({ opens: "Tue 2027-02-02 22:00 UTC" });
   expect(judge(2, "22:00")).toMatchObject({ opens: "Sun 2027-02-07 01:00 UTC" });
-  expect(judge(5, "22:00").is).toBe("never");
+  expect(judge(4, "22:00").is).toBe("never");
 });
 
 test("a long time without a window is a warning", () => {

@@ -68,6 +68,39 @@ export const bugs: Readonly<Record<string, Flaws>> = {
   "journal-after-the-effect": inController(journallingLate),
 };
 
+/** Those that only drains and patches show. */
+export const nightBugs: Readonly<Record<string, Flaws>> = {
+  "admit-a-second-drain": inController(() => ({ office: waivingQuorums })),
+  "begin-outside-the-window": inController(() => ({ office: forgettingWindows })),
+  "ignore-clock-changes": inController(() => ({
+    office: (office) =>
+      patched(office, {
+        apply: (file, text, who) => office.apply(file, text.replace("Europe/Berlin", "Etc/GMT-1"), who),
+      }),
+  })),
+};
+
+/** A drain does not count the nodes that are left. */
+const waivingQuorums: ControllerFlaws["office"] = (office) => {
+  const start = office.orders.start.bind(office.orders);
+  const floors = office.products().flatMap(({ requirements }) => Object.keys(requirements));
+  office.orders.start = ({ options, ...request }) =>
+    start({
+      ...request,
+      options: { ...options, overrides: [...options.overrides, ...(request.verb === "drain" ? floors : [])] },
+    });
+  return office;
+};
+
+/** Windows count only until the first host is drained. */
+const forgettingWindows: ControllerFlaws["office"] = (office) => {
+  office.onChange(() => {
+    if (office.drainedHosts().size > 0)
+      for (const { cluster } of office.clusters()) Object.assign(cluster, { windows: undefined });
+  });
+  return office;
+};
+
 const COPY_RULES = ["leader-unread", "leader-foreign", "leader-outdated"];
 
 const waivingCopyRules: ControllerFlaws["office"] = (office) =>

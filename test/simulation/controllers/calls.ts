@@ -31,14 +31,14 @@ export interface CallPorts {
   readonly onAnswered: (host: SimHost, fence: FenceInput) => void;
 }
 
-type Method = "Execute" | "Settle" | "Look" | "CloseRun";
+type Method = "Describe" | "Execute" | "Settle" | "Look" | "CloseRun";
 
 export function simAgents(ports: CallPorts): Agents {
   const { process, fence } = ports;
   const call = <T>(host: string, method: Method, request: object): Promise<T> =>
     process.call(`agent.${method}`, () => reach<T>(ports, host, method, { fence: fence(), ...request }));
   return {
-    describe: () => Promise.reject(new MusterError("internal", "the simulation asks no agent who it is")),
+    describe: (host) => call(host, "Describe", {}),
     hostFacts: () => Promise.reject(new MusterError("internal", "the simulation asks for no facts")),
     probe: (host, { looks, watch, ...order }) => {
       const floorMs = ports.hosts.get(host)?.watchFloorMs ?? null;
@@ -86,7 +86,7 @@ function reach<T>(
       ports.onTaken(host, request.fence, request.id ?? null);
       host.handle(method, request).then(
         (answer) => {
-          ports.onAnswered(host, request.fence);
+          if (method !== "Describe") ports.onAnswered(host, request.fence);
           back(() => resolve(answer as T));
         },
         (error: unknown) => back(() => reject(fromServiceError(error, "agent-away"))),

@@ -32,7 +32,7 @@ import type { Dice } from "../kernel/dice.ts";
 import type { Hearer, SimNats } from "../kernel/nats.ts";
 import type { SimNetwork } from "../kernel/network.ts";
 import { type PortWatch, SimProcess } from "../kernel/process.ts";
-import { heldOf, type OnDisk } from "../upgrades.ts";
+import { heldOf, installedOf, type OnDisk } from "../upgrades.ts";
 import { simAgents } from "./calls.ts";
 import { blankDisk, type ControllerDisk, directoryLock, journalStore } from "./store.ts";
 
@@ -44,6 +44,7 @@ export interface ControllerPorts {
   readonly nats: SimNats;
   readonly hosts: ReadonlyMap<string, SimHost>;
   readonly definition: Definition;
+  readonly otherProducts: readonly Definition[];
   readonly watch: PortWatch;
   readonly witness: Witness;
   readonly flaws: Flaws;
@@ -77,7 +78,7 @@ export class SimController {
   constructor(ports: ControllerPorts) {
     this.#ports = ports;
     this.name = ports.name;
-    this.onDisk = [ports.definition];
+    this.onDisk = [ports.definition, ...ports.otherProducts];
     this.wallOffsetMs = Date.UTC(2026, 10, 21, 20) + ports.dice.between(-300_000, 300_000);
     this.process = this.#begin();
   }
@@ -132,7 +133,7 @@ export class SimController {
 
   async #live(process: SimProcess, life: string, stopping: AbortController): Promise<void> {
     const { name, clock: time, network, nats, hosts, witness, flaws: switched, dice } = this.#ports;
-    const definitions = new Map([[this.onDisk[0].product, this.onDisk[0]]]);
+    const definitions = installedOf(this.onDisk);
     const held = heldOf(this.onDisk);
     const flaws = switched.controller();
     const { signal } = stopping;

@@ -25,7 +25,7 @@ import type { AgentBeat } from "../../../shared/wire/codecs.ts";
 import type { AgentHandlers } from "../../../shared/wire/generated/muster/agent/v1/Agent.ts";
 import type { AgentFlaws } from "../bugs/flaws.ts";
 import type { SimProcess } from "../kernel/process.ts";
-import { heldOf, type OnDisk } from "../upgrades.ts";
+import { heldOf, installedOf, type OnDisk } from "../upgrades.ts";
 import { ROOM } from "./blank-disk.ts";
 
 export interface AgentPorts {
@@ -54,15 +54,23 @@ export interface AgentLife {
   readonly beat: () => void;
 }
 
+const PATCHING = {
+  patch: ["/simulated/patch"],
+  rebootNeeded: ["/simulated/reboot-needed"],
+  reboot: ["/simulated/reboot"],
+  patchWithin: 3_600_000,
+  rebootWithin: 900_000,
+};
+
 const log = silentLogger();
 
 export async function beginAgent(ports: AgentPorts): Promise<AgentLife> {
   const { process, onDisk, boot, start, host, nodes, flaws } = ports;
   const { clock } = process;
-  const [installed, ...earlier] = onDisk;
-  const { product } = installed;
-  const definitions = { definitions: new Map([[product, installed]]), held: heldOf(onDisk) };
-  const definitionOf = (node: NodeRef) => nodeDefinition(node, definitions) ?? installed;
+  const installed = installedOf(onDisk);
+  const earlier = onDisk.filter((one) => installed.get(one.product) !== one);
+  const definitions = { definitions: installed, held: heldOf(onDisk) };
+  const definitionOf = (node: NodeRef) => nodeDefinition(node, definitions) ?? onDisk[0];
   const disk = throughPorts(process, ports.disk);
   const ledger = flaws.ledger(await Ledger.open(disk, "/state/ledger", ROOM));
   const fence = flaws.fence(await Fence.open(disk, "/state"));
@@ -71,7 +79,7 @@ export async function beginAgent(ports: AgentPorts): Promise<AgentLife> {
   const commands = await Commands.open({
     ...{ ledger, fence, closed, disk, clock, log, boot, accounts: users, outputs: "/state/commands" },
     runner: systemdRunner({ manager, clock, boot, processesIn: () => [] }),
-    rules: { ...definitions, pinnedOptions: {} },
+    rules: { ...definitions, pinnedOptions: {}, patching: PATCHING },
     host: { output: () => noOutput, findExecutable: async (name) => name, whyUnsafe: () => null },
   });
   let beatMs = 0;
@@ -116,8 +124,8 @@ export async function beginAgent(ports: AgentPorts): Promise<AgentLife> {
       runs: commands.listRuns(),
     };
     const held = {
-      digests: { [product]: installed.digest },
-      earlier: earlier.map(({ digest }) => definitionName(product, digest)),
+      digests: Object.fromEntries([...installed].map(([product, { digest }]) => [product, digest])),
+      earlier: earlier.map(({ product, digest }) => definitionName(product, digest)),
     };
     const alive = { ...about, ...held, journal, epoch, address: host, nodes: [], degraded: "" };
     void process.call("bus.beat", () => ports.sayAlive(alive));

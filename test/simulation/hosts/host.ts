@@ -30,6 +30,7 @@ export interface HostPorts {
   readonly nats: SimNats;
   readonly world: ProductWorld;
   readonly definition: Definition;
+  readonly otherProducts: readonly Definition[];
   readonly disk: SimDisk;
   readonly watch: PortWatch;
   readonly flaws: AgentFlaws;
@@ -70,18 +71,19 @@ export class SimHost {
   /** Start times of the probes whose observations are in the outbox, which stores only their bytes. */
   readonly #held = new Map<string, number>();
   #life: AgentLife | null = null;
-  #boots = 1;
+  boots = 1;
   #starts = 0;
 
   constructor(ports: HostPorts) {
     this.#ports = ports;
     this.name = ports.name;
     this.disk = ports.disk;
-    this.onDisk = [ports.definition];
+    this.onDisk = [ports.definition, ...ports.otherProducts];
     this.wallOffsetMs = Date.UTC(2026, 10, 21, 20) + ports.dice.between(-300_000, 300_000);
     this.units = new SimUnits({
       run: (unit, argv) => {
         const [, , node = "", action = ""] = idOf(unit).split("/");
+        if (idOf(unit).startsWith("order.") && ports.world.runOnHost) return ports.world.runOnHost(this.name, action);
         // Without the login shell and the variables that the agent puts before it.
         return ports.world.run(node, action, argv.slice(-(ports.definition.actions[action]?.run.length ?? 0)));
       },
@@ -128,7 +130,7 @@ export class SimHost {
     this.units.reboot();
     for (const node of this.#ports.nodesHere) this.#ports.world.killed?.(node);
     this.#ports.clock.after(forMs, () => {
-      this.#boots += 1;
+      this.boots += 1;
       for (const node of this.#ports.nodesHere) this.#ports.world.revived?.(node);
       this.powered = true;
       this.process = this.#begin();
@@ -136,7 +138,7 @@ export class SimHost {
   }
 
   /** A request reaches this host. Rejects like gRPC if no agent listens. */
-  async handle(method: "Execute" | "Settle" | "Look" | "CloseRun", request: unknown): Promise<unknown> {
+  async handle(method: "Describe" | "Execute" | "Settle" | "Look" | "CloseRun", request: unknown): Promise<unknown> {
     const { process } = this;
     if (!this.alive || !this.#life) throw unavailable(`${this.name}: connection refused`);
     await process.reached();
@@ -212,7 +214,7 @@ export class SimHost {
     const start = `${this.name}-${this.#starts}`;
     const { disk, units, nodes, onDisk } = this;
     void beginAgent({
-      ...{ host: this.name, process, disk, units, nodes, onDisk, boot: `boot-${this.name}-${this.#boots}`, start },
+      ...{ host: this.name, process, disk, units, nodes, onDisk, boot: `boot-${this.name}-${this.boots}`, start },
       ...{ looksOnBeat: ports.looksOnBeat, random: () => dice.below(1_000) / 1_000, flaws: ports.flaws },
       probe: async (node, probe, { digest }) => {
         const beganMs = clock.nowMs;

@@ -40,7 +40,7 @@ export function judgeEnd({ stage, operator, rough }: Storm): void {
   }
 }
 
-function judgeChain({ nats, witness, leader }: Storm["stage"]): void {
+export function judgeChain({ nats, witness, leader }: Storm["stage"]): void {
   const unrestored = leader?.findUnrestored();
   if (unrestored) witness.fault(`journal: the leader has ${unrestored} on its disk, and the stream lacks it`);
   const stored = nats.all(JOURNAL_STREAM, ALL_JOURNAL).flatMap(({ subject, bytes }) => {

@@ -4,6 +4,7 @@
  */
 
 import { parseSubject } from "../../../controller/journal/journal-entry.ts";
+import type { OrderEvent } from "../../../controller/orders/order-events.ts";
 import type { UnstampedEvent } from "../../../controller/run/decide/decision.ts";
 import type { RunEvent } from "../../../controller/run/model/run-events.ts";
 import type { Observation, Yield } from "../../../shared/state/observation.ts";
@@ -50,6 +51,10 @@ export class Witness {
   onRecovery: (controller: string, recovery: "takeover" | "repair") => void = () => undefined;
   /** Called when a run's event is in the stream for the first time, before its writer knows. */
   readonly onEvent = new Set<(log: string, n: number, event: RunEvent) => void>();
+  readonly onOrderEvent = new Set<(event: OrderEvent) => void>();
+  /** Every text that was stored in the log of an order, and the commands that they issued. */
+  readonly #ofOrders = new Set<string>();
+  readonly #hostCommands = new Set<string>();
   readonly #ports: WitnessPorts;
   readonly #heardMs = new Map<string, number>();
   readonly #started = new Map<string, Start>();
@@ -140,6 +145,10 @@ export class Witness {
     if (!place) return;
     if (/\.(facts|inventory)$/.test(place.log)) return;
     const body = Buffer.from(bytes).toString();
+    if (place.log.startsWith("order.")) {
+      this.#takeOrderEvent(`${place.log}.${place.n}`, body);
+      return;
+    }
     const typed = (JSON.parse(body) as { event: RunEvent }).event;
     const log = this.logs.of(place.log);
     const isNew = log.take(place.n, typed, body, life);
@@ -153,6 +162,16 @@ export class Witness {
     if (isNew && !log.isBehindGap && !log.isOrphan(place.n)) this.#judgeEvent(log, typed, life);
     log.settle();
     if (isNew) for (const handler of this.onEvent) handler(place.log, place.n, typed);
+  }
+
+  #takeOrderEvent(place: string, body: string): void {
+    if (this.#ofOrders.has(body)) return;
+    this.#ofOrders.add(body);
+    const { event } = JSON.parse(body) as { event: OrderEvent };
+    this.#ports.tell(`${place} ${JSON.stringify({ ...event, steps: undefined, atMs: undefined })}`);
+    if (event.type === "host-command-issued") this.#hostCommands.add(event.id);
+    if (event.type === "host-command-ended") this.#judgeOutcome(event.id, event.ended.outcome);
+    for (const handler of this.onOrderEvent) handler(event);
   }
 
   /** A host started a command. */
@@ -170,7 +189,7 @@ export class Witness {
     if (fence?.journal === FOREIGN_JOURNAL) this.fault(`fence: ${id} was started for another journal`);
     this.#started.set(id, start);
     this.starts.push(start);
-    this.#judgeStart(start);
+    if (!this.#hostCommands.has(id)) this.#judgeStart(start);
   }
 
   #judgeStart({ id, host, atMs }: Start): void {
@@ -236,12 +255,9 @@ export class Witness {
 
   #judgeLife(log: Log, event: RunEvent, life: string): void {
     if (event.type === "run-created") {
-      const open = this.logs.all().filter((one) => one !== log && one.isOpen);
-      const before = this.logs
-        .all()
-        .filter((one) => one !== log)
-        .toSorted((a, b) => a.createdMs - b.createdMs)
-        .at(-1);
+      const others = this.logs.all().filter((one) => one !== log && one.name.startsWith(`${event.cluster.name}.`));
+      const open = others.filter((one) => one.isOpen);
+      const before = others.toSorted((a, b) => a.createdMs - b.createdMs).at(-1);
       const owed = new Set(event.owed?.map(({ node }) => node));
       for (const node of before?.debts ?? [])
         if (!owed.has(node)) this.fault(`debt: ${log.name} forgets what ${node} is owed since ${before?.name}`);

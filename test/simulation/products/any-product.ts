@@ -1,8 +1,10 @@
 /** Any definition in the simulation, on the model that rehearsals make of it. */
+
 import { unknown } from "../../../agent/probes/probe-answer.ts";
 import { rehearsedDefinition } from "../../../controller/simulator/any-product/rehearsed-definition.ts";
 import { candidatesOf } from "../../../controller/simulator/any-product/world/bindings.ts";
 import { faults } from "../../../controller/simulator/any-product/world/faults.ts";
+import { holds } from "../../../controller/simulator/any-product/world/shows.ts";
 import { beginWorld, type World } from "../../../controller/simulator/any-product/world/state.ts";
 import { step } from "../../../controller/simulator/any-product/world/step.ts";
 import { summarize } from "../../../controller/simulator/any-product/world/summary.ts";
@@ -16,7 +18,7 @@ import { HOST_FAULTS, ModelHosts } from "./model-hosts.ts";
 const SPEED = 3;
 const VERBS = ["restart", "stop", "start", "roll"];
 
-class AnyHosts extends ModelHosts<World> {
+export class AnyHosts extends ModelHosts<World> {
   readonly faults = [...HOST_FAULTS, "command-fails", "never-reaches", "silent", "takes-over"];
 
   /** The model judges each command by the order of the procedure that is under way. */
@@ -31,6 +33,7 @@ class AnyHosts extends ModelHosts<World> {
     return Object.keys(hosts).filter((node) => hosts[node]?.reached.some((goal) => off.includes(goal)));
   }
 
+  shows = (node: string, condition: string): boolean => holds(this.world, node, condition);
   summary = (): string => JSON.stringify(summarize(this.world));
 
   protected override strike(node: string, name: string, on: boolean): void {
@@ -50,22 +53,7 @@ export function modelDefinition(written: Definition, clusterText?: string): Prod
   const verbs = VERBS.filter((verb) => verb in definition.procedures);
   const build = (draw: Dice, verb: string, size: number, speed: number): ProductScene => {
     const text = clusterText ?? writeCluster("db", definition.product, declareNodes(definition, size));
-    const scene = buildScene(definition, { text, verb }, (site) => {
-      const world = beginWorld({ ...setup, boundNodes });
-      return new AnyHosts(site, { world, speed, faults, step });
-    });
-    const nodes = Object.fromEntries(
-      scene.declared.nodes.map(({ name, roles, member }) => [name, { roles, member: member ?? name }]),
-    );
-    const start = verb === "start" ? "stopped" : "up";
-    const setup = { cluster: scene.cluster, seed: draw.below(1e9), start, nodes, definition, leftOut: [] } as const;
-    const boundNodes: Record<string, string> = {};
-    const place = draw.below(100);
-    for (const binding of Object.keys(definition.bindings)) {
-      const candidates = candidatesOf({ setup }, binding);
-      if (candidates.length > 0) boundNodes[binding] = candidates[place % candidates.length] ?? "";
-    }
-    return { ...scene, leader: verb === "start" ? (Object.values(boundNodes)[0] ?? null) : null };
+    return buildGenericScene(definition, text, draw, verb, speed);
   };
   return {
     name: definition.product,
@@ -73,6 +61,31 @@ export function modelDefinition(written: Definition, clusterText?: string): Prod
     draw: (draw) => build(draw, draw.pick(verbs), draw.pick([3, 3, 4, 5]), drawSpeed(draw, SPEED)),
     measured: build(dice(1), verbs[0] ?? "", 3, SPEED),
   };
+}
+
+export function buildGenericScene(
+  definition: Definition,
+  text: string,
+  draw: Dice,
+  verb: string,
+  speed: number,
+): ProductScene {
+  const scene = buildScene(definition, { text, verb }, (site) => {
+    const world = beginWorld({ ...setup, boundNodes });
+    return new AnyHosts(site, { world, speed, faults, step });
+  });
+  const nodes = Object.fromEntries(
+    scene.declared.nodes.map(({ name, roles, member }) => [name, { roles, member: member ?? name }]),
+  );
+  const start = verb === "start" ? "stopped" : "up";
+  const setup = { cluster: scene.cluster, seed: draw.below(1e9), start, nodes, definition, leftOut: [] } as const;
+  const boundNodes: Record<string, string> = {};
+  const place = draw.below(100);
+  for (const binding of Object.keys(definition.bindings)) {
+    const candidates = candidatesOf({ setup }, binding);
+    if (candidates.length > 0) boundNodes[binding] = candidates[place % candidates.length] ?? "";
+  }
+  return { ...scene, leader: verb === "start" ? (Object.values(boundNodes)[0] ?? null) : null };
 }
 
 /** `size` nodes of each required role, and one of each other role, within the role's limits. */

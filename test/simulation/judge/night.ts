@@ -1,0 +1,135 @@
+/** Judges drains and patches by what hosts really ran, and by the journal's events. It knows nothing of the controller's state. */
+import type { Stage } from "../stage.ts";
+
+export interface JudgedCluster {
+  readonly name: string;
+  readonly hosts: readonly string[];
+  readonly needs?: readonly string[];
+  readonly spans: readonly { readonly opensMs: number; readonly closesMs: number }[];
+}
+
+export interface HostRecord {
+  readonly stage: Stage;
+  readonly patchMs: number;
+  /** A host for each patch that succeeded. */
+  readonly patched: readonly string[];
+  readonly needsReboot: ReadonlySet<string>;
+  onCommand: (host: string, action: string, node: string | null) => void;
+  nodesOn(host: string): string[];
+  isUp(node: string): boolean;
+  isStopped(node: string): boolean;
+}
+
+/** A command may rest on observations of this age; see witness.ts. */
+const UNFORESEEN_MS = 72_000;
+
+export class NightJudge {
+  /** Hosts that a job was told are drained, and may reboot at any moment. */
+  readonly lent = new Set<string>();
+  /** The days on which a host was begun in a window. */
+  readonly nights = new Set<number>();
+  /** A single clock has jumped, so measured durations may be too short. */
+  hasJumped = false;
+  readonly #world: HostRecord;
+  readonly #clusters: readonly JudgedCluster[];
+  /** By host: until when its loss of power excuses what Muster could not know. */
+  readonly #excusedUntil = new Map<string, number>();
+  /** By order: the hosts that it has begun. */
+  readonly #begun = new Map<string, Set<string>>();
+  /** Hosts with a patch that nobody has asked to repeat. */
+  readonly #tried = new Set<string>();
+
+  constructor(world: HostRecord, clusters: readonly JudgedCluster[]) {
+    this.#world = world;
+    this.#clusters = clusters;
+    const { witness } = world.stage;
+    world.onCommand = (host, action, node) => {
+      if (node === null) this.#judgeHostCommand(host, action);
+      else if (action === "stop" && world.isUp(node)) this.#judgeStop(host, node);
+      else if (action === "start" && this.lent.has(host)) witness.fault(`drain: ${node} was started on a lent host`);
+    };
+    witness.onEvent.add((_log, _n, event) => {
+      if (event.type !== "run-created" || event.plan.verb !== "drain" || !event.order) return;
+      const host = world.stage.scene.hosts[event.options?.nodes?.[0] ?? ""] ?? "";
+      const begun = this.#begun.get(event.order.id) ?? new Set();
+      if (!begun.has(host) && event.reason !== EMERGENCY)
+        this.#judgeWindow(host, event.atMs, event.options?.job === "patch");
+      this.#begun.set(event.order.id, begun.add(host));
+    });
+    witness.onOrderEvent.add((event) => {
+      if (event.type === "order-resumed" && event.anew.some((id) => id.includes("/patch/"))) this.#tried.clear();
+    });
+  }
+
+  excuse(host: string, forMs: number): void {
+    this.#excusedUntil.set(host, this.#world.stage.clock.nowMs + forMs + UNFORESEEN_MS);
+  }
+
+  /** A job was told that its drain is done. */
+  lend(host: string): void {
+    this.lent.add(host);
+    for (const cluster of this.#clusters) {
+      const lent = cluster.hosts.filter((one) => this.lent.has(one));
+      // A node that lost power may be drained although another one is.
+      if (lent.length * 2 > cluster.hosts.length && !lent.some((one) => this.#excusedUntil.has(one)))
+        this.#fault(`quorum: ${lent.join(" and ")} of ${cluster.name} are drained together`);
+    }
+  }
+
+  /** When nothing but waiting for a window goes on. */
+  judgeRest(): void {
+    const { stage, nodesOn, isUp } = this.#world;
+    for (const host of stage.hosts.keys())
+      if (!this.#excusedUntil.has(host) && !nodesOn(host).every(isUp)) this.#fault(`rest: ${host} is left down`);
+  }
+
+  judgePatched(mustReboot: boolean): void {
+    const { stage, patched, needsReboot } = this.#world;
+    this.judgeRest();
+    for (const host of stage.hosts.keys()) {
+      if (!patched.includes(host)) this.#fault(`patch: it is done, and ${host} was not patched`);
+      if (mustReboot && needsReboot.has(host)) this.#fault(`patch: it is done, and ${host} was not rebooted`);
+    }
+  }
+
+  #judgeStop(host: string, node: string): void {
+    const { isUp } = this.#world;
+    for (const { name, hosts, needs = [] } of this.#clusters.filter((one) => one.hosts.includes(host))) {
+      const own = `${name}-${host}`;
+      if (needs.some((needed) => node === `${needed}-${host}`) && isUp(own) && !this.#excusedUntil.has(host))
+        this.#fault(`order: ${node} was stopped under ${own}`);
+      const left = hosts.filter(
+        (one) => one !== host && !this.lent.has(one) && (isUp(`${name}-${one}`) || this.#isExcused(one)),
+      );
+      if (node === own && left.length * 2 <= hosts.length)
+        this.#fault(`quorum: the stop of ${node} leaves ${left.length} of ${hosts.length}`);
+    }
+  }
+
+  #judgeHostCommand(host: string, action: string): void {
+    if (action === "reboot-needed") return;
+    const running = this.#world.nodesOn(host).filter((node) => !this.#world.isStopped(node));
+    if (running.length > 0) this.#fault(`order: the ${action} of ${host} began while ${running.join(", ")} ran`);
+    if (this.lent.has(host)) this.#fault(`drain: the ${action} of ${host} began while a job had it`);
+    if (action !== "patch") return;
+    if (this.#tried.has(host)) this.#fault(`once: ${host} was patched again, and nobody asked for it`);
+    this.#tried.add(host);
+  }
+
+  #judgeWindow(host: string, wallMs: number, isPatch: boolean): void {
+    const at = new Date(wallMs).toISOString();
+    for (const { name, spans } of this.#clusters.filter(({ hosts }) => hosts.includes(host))) {
+      const span = spans.find(({ opensMs, closesMs }) => opensMs <= wallMs && wallMs < closesMs);
+      if (!span) this.#fault(`window: ${host} was begun at ${at}, outside the windows of ${name}`);
+      else if (isPatch && !this.hasJumped && span.closesMs - wallMs < this.#world.patchMs)
+        this.#fault(`window: ${host} was begun at ${at}, too late for even its patch command`);
+    }
+    if (isPatch) this.nights.add(Math.floor(wallMs / 86_400_000));
+  }
+
+  #isExcused = (host: string): boolean => this.#world.stage.clock.nowMs < (this.#excusedUntil.get(host) ?? 0);
+  #fault = (text: string): void => this.#world.stage.witness.fault(text);
+}
+
+/** The reason of those who override the windows. */
+export const EMERGENCY = "an emergency";

@@ -1,0 +1,127 @@
+/** Hosts that carry nodes of several clusters, each on the generic model, and that can be patched and rebooted. */
+import type { Definition } from "../../../shared/definition/schema.ts";
+import type { Yield } from "../../../shared/state/observation.ts";
+import type { HostRecord } from "../judge/night.ts";
+import type { Dice } from "../kernel/dice.ts";
+import { type AnyHosts, buildGenericScene, modelDefinition } from "../products/any-product.ts";
+import { loadBundled, type ProductWorld, writeCluster } from "../products/model.ts";
+import { Stage, type StageOptions } from "../stage.ts";
+
+export interface SharedCluster {
+  readonly name: string;
+  readonly product: string;
+  /** Its node on h1 is NAME-h1. */
+  readonly hosts: readonly string[];
+  readonly needs?: readonly string[];
+  readonly windows?: object;
+}
+
+export function writeSharedCluster({ name, product, hosts, needs = [], windows }: SharedCluster): string {
+  const nodes = Object.fromEntries(hosts.map((host) => [`${name}-${host}`, { roles: ["member"], host }]));
+  return `${writeCluster(name, product, nodes)}needs: [${needs}]\n${windows ? `windows: ${JSON.stringify(windows)}\n` : ""}`;
+}
+
+const SPEED = 6;
+const BOOT_MS = 8_000;
+const definitions = new Map<string, Definition>();
+
+export class SharedHosts implements ProductWorld, HostRecord {
+  readonly stage: Stage;
+  readonly harms = [];
+  readonly faults = ["slow-probes", "probes-denied", "commands-fail", "commands-return-late", "takes-over"];
+  patchMs = 20_000;
+  /** Hosts on which services start at boot, on which a package starts them, and whose next patch fails. */
+  readonly startsAtBoot = new Set<string>();
+  readonly startsAtPatch = new Set<string>();
+  readonly failsOnce = new Set<string>();
+  readonly patched: string[] = [];
+  readonly needsReboot = new Set<string>();
+  /** Called before a command changes anything. */
+  onCommand: (host: string, action: string, node: string | null) => void = () => undefined;
+  readonly #worlds = new Map<string, AnyHosts>();
+
+  constructor(clusters: readonly SharedCluster[], options: Omit<StageOptions, "model" | "scene">) {
+    const parts = clusters.map((cluster) => {
+      const definition = definitions.get(cluster.product) ?? modelDefinition(loadBundled(cluster.product)).definition;
+      definitions.set(cluster.product, definition);
+      return {
+        definition,
+        scene: buildGenericScene(definition, writeSharedCluster(cluster), options.dice, "roll", SPEED),
+      };
+    });
+    const [first] = parts;
+    if (!first) throw new TypeError("no cluster");
+    const scene = {
+      ...first.scene,
+      hosts: Object.assign({}, ...parts.map((part) => part.scene.hosts)),
+      world: (clock: Stage["clock"], dice: Dice) => {
+        for (const part of parts) {
+          const world = part.scene.world(clock, dice.fork()) as AnyHosts;
+          for (const node of Object.keys(part.scene.hosts)) this.#worlds.set(node, world);
+        }
+        return this;
+      },
+    };
+    const model = { name: first.definition.product, definition: first.definition, draw: () => scene, measured: scene };
+    const otherProducts = [...new Set(parts.map((part) => part.definition))].slice(1);
+    this.stage = new Stage({ ...options, model, scene, otherProducts });
+  }
+
+  /** Steps every wall clock, so that the first controller's shows this time. Days pass at no cost. */
+  setWall(wallMs: number): void {
+    const stepMs = wallMs - this.wallMs;
+    for (const one of [...this.stage.controllers, ...this.stage.hosts.values()]) one.wallOffsetMs += stepMs;
+    this.stage.say(`it is ${new Date(wallMs).toISOString()}`);
+  }
+
+  get wallMs(): number {
+    return this.stage.clock.nowMs + (this.stage.controllers[0]?.wallOffsetMs ?? 0);
+  }
+
+  nodesOn = (host: string): string[] => [...this.#worlds.keys()].filter((node) => this.#hostOf(node) === host);
+  isUp = (node: string): boolean => this.#worldOf(node).shows(node, "up");
+  isStopped = (node: string): boolean => this.#worldOf(node).shows(node, "stopped");
+  probe = (node: string, probe: string): Promise<Yield> => this.#worldOf(node).probe(node, probe);
+  setFault = (node: string, name: string, on: boolean): void => this.#worldOf(node).setFault(node, name, on);
+  killed = (node: string): void => this.#worldOf(node).killed(node);
+
+  clearFaults(): void {
+    for (const world of this.#worlds.values()) world.clearFaults();
+  }
+
+  revived(node: string): void {
+    this.#worldOf(node).revived(node);
+    this.needsReboot.delete(this.#hostOf(node));
+    if (this.startsAtBoot.has(this.#hostOf(node))) this.startByHand(node);
+  }
+
+  startByHand(node: string): void {
+    if (this.isStopped(node)) void this.#worldOf(node).run(node, "start");
+  }
+
+  run(node: string, action: string): Promise<number> {
+    this.onCommand(this.#hostOf(node), action, node);
+    return this.#worldOf(node).run(node, action);
+  }
+
+  async runOnHost(name: string, action: string): Promise<number> {
+    const { clock, hosts } = this.stage;
+    const host = hosts.get(name);
+    const boots = host?.boots;
+    this.onCommand(name, action, null);
+    if (action === "reboot-needed") return this.needsReboot.has(name) ? 0 : 1;
+    if (action === "reboot") {
+      clock.after(500, () => host?.losePower(BOOT_MS));
+      return 0;
+    }
+    await clock.sleep(this.patchMs);
+    if (!host?.powered || host.boots !== boots || this.failsOnce.delete(name)) return 100;
+    this.patched.push(name);
+    this.needsReboot.add(name);
+    if (this.startsAtPatch.has(name)) for (const node of this.nodesOn(name)) this.startByHand(node);
+    return 0;
+  }
+
+  #hostOf = (node: string): string => this.stage.scene.hosts[node] ?? "";
+  #worldOf = (node: string): AnyHosts => this.#worlds.get(node) as AnyHosts;
+}

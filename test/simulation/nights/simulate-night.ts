@@ -1,0 +1,164 @@
+/**
+ * Simulates one seed of patch nights: two clusters on shared hosts are patched over several windows around a clock change, while other
+ * jobs drain hosts and faults strike.
+ */
+import { REBOOT_POLICIES } from "../../../shared/config/patching.ts";
+import { CALM, clear, drawWeather, ROUGH, type Storm } from "../blows.ts";
+import { judgeChain } from "../judge/end.ts";
+import { NightJudge } from "../judge/night.ts";
+import { judgeSnapshots } from "../judge/snapshots.ts";
+import { type Dice, dice } from "../kernel/dice.ts";
+import { type Simulated, type SimulateOptions, summarizeStage } from "../simulate.ts";
+import { drawNight } from "./draw-night.ts";
+import { NightShift } from "./night-shift.ts";
+import { SharedHosts, writeSharedCluster } from "./shared-hosts.ts";
+
+const TURN_MS = 5_000;
+const STORMY_TURNS = 50;
+/** Two simulated hours, not counting the days that are skipped. */
+const MOST_TURNS = 1_440;
+const HOUR_MS = 3_600_000;
+
+/** Power is cut below, where the judge is told. People are the night shift. */
+const BLOWS = Object.entries({ ...CALM, ...ROUGH }).filter(([name]) => !/power|person (asks|chooses)/.test(name));
+
+export async function simulateNight(
+  seed: number,
+  options: SimulateOptions = {},
+): Promise<Simulated & { nights: number }> {
+  const night = new Night(dice(seed), options);
+  await night.run();
+  return { ...(await summarizeStage(night.stage, seed)), product: "patch nights", nights: night.judge.nights.size };
+}
+
+class Night implements Storm {
+  readonly stage: Storm["stage"];
+  readonly dice: Dice;
+  readonly operator: NightShift;
+  readonly judge: NightJudge;
+  rough = false;
+  readonly #world: SharedHosts;
+  readonly #layout: number;
+  #longerMs = 0;
+  readonly #clusters: ReturnType<typeof drawNight>["clusters"];
+  /** Hosts that lost power, and whose nodes nobody has started since. */
+  readonly #crashed = new Set<string>();
+
+  constructor(draw: Dice, options: SimulateOptions) {
+    this.#layout = draw.below(1e9);
+    const { clusters, beginsMs } = drawNight(dice(this.#layout));
+    this.#clusters = clusters;
+    this.#world = new SharedHosts(clusters, { ...options, dice: draw.fork(), controllers: draw.pick([1, 1, 2]) });
+    this.stage = this.#world.stage;
+    this.dice = draw;
+    this.judge = new NightJudge(this.#world, clusters);
+    this.operator = new NightShift(this.#world, this.judge, draw.fork());
+    this.#setClocks(beginsMs);
+    for (const host of this.stage.hosts.keys()) {
+      if (draw.chance(0.5)) this.#world.startsAtBoot.add(host);
+      if (draw.chance(0.1)) this.#world.startsAtPatch.add(host);
+      if (draw.chance(0.05)) this.#world.failsOnce.add(host);
+    }
+  }
+
+  async run(): Promise<void> {
+    const { stage, dice: draw, operator } = this;
+    await stage.someoneLeads();
+    for (const cluster of this.#clusters) {
+      stage.say(JSON.stringify({ ...cluster, spans: undefined }));
+      await operator.apply(writeSharedCluster(cluster));
+    }
+    const reboot = draw.pick(REBOOT_POLICIES);
+    let ending: string | null = null;
+    void operator.carryOut("patch", { inWindow: true, reboot }).then((order) => {
+      ending = order?.life.is === "ended" ? order.life.how : "refused";
+    });
+    const [jobsTurn, blowChance] = [draw.below(30), draw.pick([0, 0.05, 0.15])];
+    stage.network.weather = drawWeather(draw);
+    for (let turn = 0; (ending === null || operator.jobs > 0) && stage.witness.faults.length === 0; turn += 1) {
+      await stage.pass(TURN_MS);
+      if (turn === jobsTurn && draw.chance(0.6)) this.#startJobs();
+      if (turn < STORMY_TURNS && draw.chance(blowChance)) await this.#strike();
+      if (turn === STORMY_TURNS) clear(stage);
+      if (turn % 4 === 0) await this.#attend();
+      this.#skipToWindow();
+      if (turn > MOST_TURNS)
+        stage.witness.fault(`liveness: the patch is ${ending ?? "open"}, and ${operator.jobs} jobs are`);
+    }
+    clear(stage);
+    if (stage.witness.faults.length > 0) return;
+    await stage.clock.until(() => stage.leader?.findUnrestored() === null, 120_000);
+    if (ending === "done") this.judge.judgePatched(reboot !== "never");
+    else if (!stage.witness.logs.all().some((log) => log.events().some(({ type }) => type === "abort-asked")))
+      stage.witness.fault(`patch: nothing was aborted, and it ended ${ending}`);
+    judgeChain(stage);
+    await judgeSnapshots(stage);
+  }
+
+  #startJobs(): void {
+    const hosts = [...this.stage.hosts.keys()];
+    for (let job = this.dice.between(2, 4); job > 0; job -= 1) {
+      const [host = ""] = hosts.splice(this.dice.below(hosts.length), 1);
+      void this.operator.runJob(`job-${job}`, host);
+    }
+  }
+
+  async #strike(): Promise<void> {
+    const { stage, dice: draw } = this;
+    if (draw.chance(0.1)) {
+      const [host, forMs] = [draw.pick([...stage.hosts.values()]), draw.between(5_000, 60_000)];
+      stage.say(`${host.name} loses power`);
+      this.judge.excuse(host.name, 0);
+      this.#crashed.add(host.name);
+      return host.losePower(forMs);
+    }
+    const [name, blow] = draw.pick(draw.chance(0.25) ? BLOWS.filter(([one]) => /killed|dies/.test(one)) : BLOWS);
+    stage.say(name);
+    this.judge.hasJumped ||= name === "a clock jumps";
+    await blow(this);
+  }
+
+  async #attend(): Promise<void> {
+    const office = this.stage.leader?.office;
+    for (const host of this.#crashed)
+      if (office && this.stage.hosts.get(host)?.powered && !office.drainedHosts().has(host))
+        for (const node of this.#world.nodesOn(host)) this.#world.startByHand(node);
+    // Faults have made a host take longer than any window is.
+    const isTooShort = office?.orders
+      .all()
+      .some(({ life }) => life.is === "paused" && /is long enough/.test(life.reason));
+    if (isTooShort) {
+      this.#longerMs = 2 * this.#longerMs + 120_000;
+      Object.assign(this.#clusters, drawNight(dice(this.#layout), this.#longerMs).clusters);
+      for (const cluster of this.#clusters) await this.operator.apply(writeSharedCluster(cluster));
+    }
+    await this.operator.choose();
+  }
+
+  /** While only a window is waited for, the clocks go to about the next one, or an hour beside it. */
+  #skipToWindow(): void {
+    const { stage, dice: draw, operator } = this;
+    const orders = stage.leader?.office?.orders;
+    const patch = orders?.all().find(({ verb, life }) => verb === "patch" && life.is === "running");
+    const reasons = Object.values(patch?.waiting ?? {});
+    const isBusy = ["db", "store"].some((name) => stage.leader?.office?.occupied(name));
+    if (!patch || isBusy || !reasons.some((reason) => reason.startsWith("Waiting for the window"))) return;
+    if (
+      operator.jobs > 0 ? draw.chance(0.8) : patch.steps.some((_, step) => orders?.isBeginning({ id: patch.id, step }))
+    )
+      return;
+    if (operator.jobs === 0) this.judge.judgeRest();
+    const { wallMs } = this.#world;
+    const nextMs = Math.min(
+      ...this.#clusters.flatMap(({ spans }) => spans.find((one) => one.opensMs > wallMs)?.opensMs ?? []),
+    );
+    if (Number.isFinite(nextMs))
+      this.#setClocks(nextMs + draw.pick([-2_000, -2_000, -2_000, 40_000, 90_000, -HOUR_MS, HOUR_MS]));
+  }
+
+  #setClocks(wallMs: number): void {
+    this.#world.setWall(wallMs);
+    for (const one of this.stage.controllers.slice(1))
+      one.wallOffsetMs = wallMs - this.stage.clock.nowMs + this.dice.between(-500, 500);
+  }
+}
