@@ -1,8 +1,7 @@
 /**
  * Restarts the agent when its simulated host reboots, as a real reboot does: the new agent uses the same state and finds a new boot id in
- * the host's file tree. Products whose simulator writes no boot id have no reboots.
+ * the host's file tree.
  */
-import { existsSync } from "node:fs";
 import { watch } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { BOOT_ID_FILE } from "../../shared/proc-stat.ts";
@@ -17,7 +16,6 @@ export interface Rebooting {
 /** Ends when `signal` aborts. */
 export async function followReboots({ sysroot, restart }: Rebooting, signal: AbortSignal): Promise<void> {
   const file = join(sysroot, BOOT_ID_FILE);
-  if (!existsSync(file)) return;
   try {
     // The new boot id replaces the old one by a rename.
     for await (const { filename } of watch(dirname(file), { signal })) if (filename === basename(file)) await restart();

@@ -2,10 +2,12 @@
  * Finds the bundled simulators by convention, at most one per product: `PRODUCT/main.ts` in controller/simulator/products runs one cluster,
  * `PRODUCT/world/faults.ts` lists the possible faults. Every other product is simulated by its definition alone.
  */
+
 import { existsSync } from "node:fs";
 import { basename, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { BUNDLED_PRODUCTS } from "../../shared/config/parts.ts";
+import { HOST_FAULTS } from "../simulator/calls/host-commands.ts";
 import { parseFault } from "../simulator/world/faults.ts";
 import { neededProgram, programFile } from "./programs.ts";
 
@@ -34,6 +36,7 @@ export const simulatorProgram = (product: string): string =>
 export async function simulatorOf(product: string): Promise<Simulator> {
   const folder = folderOf(product);
   const file = neededProgram(`controller/simulator/${folder}/world/faults.ts`);
-  const { faults } = (await import(pathToFileURL(file).href)) as Pick<Simulator, "faults">;
+  const model = (await import(pathToFileURL(file).href)) as Pick<Simulator, "faults">;
+  const faults = { ...model.faults, ...HOST_FAULTS };
   return { product: basename(folder), faults, parseFault: (text, nodes) => parseFault(faults, text, nodes) };
 }

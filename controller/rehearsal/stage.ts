@@ -3,6 +3,7 @@
  * simulator, all on loopback in one temporary directory. Everything is removed at the end, even if this process is killed.
  * It must never reach beyond this machine.
  */
+
 import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
@@ -12,6 +13,8 @@ import { MusterError } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/log.ts";
 import { candidates } from "../observations/bindings.ts";
 import { definitionFile, writeRehearsedDefinition } from "../simulator/any-product/write-definition.ts";
+import { HOST_FAULTS, installHostCommands } from "../simulator/calls/host-commands.ts";
+import { parseFault } from "../simulator/world/faults.ts";
 import { type Daemon, startDaemon } from "./daemon.ts";
 import { type Judgement, judge } from "./judge.ts";
 import { type NatsServers, startNatsServers } from "./nats-servers.ts";
@@ -112,7 +115,7 @@ export async function setStage(options: StageOptions): Promise<Stage> {
     nats = servers;
     const world = await keep(startWorld(options, dir, main, network));
     await Promise.all(scenes.slice(1).map((scene) => keep(startWorld(options, dir, scene, network))));
-    await Promise.all(scenes.flatMap((scene) => treesOf(scene).map((tree) => linkNode(scene, tree))));
+    await Promise.all(scenes.flatMap((scene) => treesOf(scene).map((tree) => prepareTree(scene, tree))));
     const agents = new Map<string, Daemon>();
     const hosts = [...network.keys()];
     const addresses = Object.fromEntries(
@@ -205,8 +208,16 @@ function sysrootOf(scenes: readonly Scene[], host: string): string {
   return join(scene.worldDir, "hosts", firstOn(scene.cluster, host)?.name ?? host);
 }
 
-const linkNode = ({ cluster, definition, worldDir }: Scene, node: string) =>
-  linkPaths(cluster, definition, join(worldDir, "hosts", node));
+async function prepareTree(scene: Scene, node: string): Promise<void> {
+  const { cluster, definition, worldDir } = scene;
+  installHostCommands(worldDir, node, listHostFaults(scene, cluster.nodes.find(({ name }) => name === node)?.host));
+  await linkPaths(cluster, definition, join(worldDir, "hosts", node));
+}
+
+function listHostFaults({ cluster, faults }: StagedCluster, host: string | undefined): string[] {
+  const nodes = cluster.nodes.flatMap((node) => (node.host === host ? [node.name] : []));
+  return faults.flatMap((text) => parseFault(HOST_FAULTS, text, nodes)?.name ?? []);
+}
 
 function firstBoundNodes({ cluster, definition, boundNodes }: StagedCluster): Record<string, string> {
   const found = Object.entries(definition.bindings).flatMap(([name, binding]) => {
@@ -246,7 +257,7 @@ async function startWorld(
       seed,
       nodes,
       start,
-      faults,
+      faults: faults.filter((text) => !parseFault(HOST_FAULTS, text, Object.keys(nodes))),
       options: cluster.options,
       ...(hasOwnSimulator(definition.product)
         ? boundNodes
@@ -285,6 +296,10 @@ async function startAgent(
     runner: "detached",
     logLevel: "info",
     products: [PRODUCTS, productsIn(dir)],
+    // Real time, in which a new agent process must start.
+    patching: {
+      rebootWithin: scenes.some((one) => listHostFaults(one, host).includes("never-reboots")) ? "5s" : "15m",
+    },
     rehearsal: { speed, address, sysroot: sysrootOf(scenes, host) },
   };
   await writeFile(config, JSON.stringify(settings));

@@ -1,6 +1,7 @@
 /**
  * Runs one simulated cluster: a product's pure model with a clock, real processes, ports and the product's commands around it.
  */
+
 import { rmSync, writeFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -8,6 +9,7 @@ import { type Clock, systemClock } from "../../shared/clock.ts";
 import { isAlive } from "./alive.ts";
 import { type Desk, openDesk } from "./calls/desk.ts";
 import { answerFault } from "./calls/fault-command.ts";
+import { answerHostCommand, HOST_CALL } from "./calls/host-commands.ts";
 import type { AnyConfig } from "./config.ts";
 import { files } from "./files.ts";
 import { prepareDirectory } from "./install.ts";
@@ -139,6 +141,15 @@ class Shell<W extends AnyWorld, C extends AnyConfig, X extends AnyEffect> implem
   }
 
   #receive(request: Request): void {
+    if (request.command.startsWith(HOST_CALL)) {
+      const { reboot } = this.#simulator;
+      const rebootInModel = () => {
+        if (reboot) this.#receive({ ...request, ...reboot });
+        return reboot !== undefined;
+      };
+      for (const effect of answerHostCommand(this.dir, request, this.#simNow(), rebootInModel)) this.#perform(effect);
+      return;
+    }
     if (request.command !== "fault") {
       this.#handle({ type: "called", request: this.#machine.read?.(request) ?? request });
       return;

@@ -15,6 +15,8 @@ export interface Simulator<W extends AnyWorld, C extends AnyConfig, X extends An
   prepare(config: C): Promise<void>;
   begin(config: C, epochMs: number): W;
   step(world: W, event: WorldEvent, nowMs: number): { readonly world: W; readonly effects: readonly (Effect | X)[] };
+  /** The call by which a host reboots, if the model knows reboots. */
+  readonly reboot?: Pick<Request, "command" | "argv">;
   /** A summary of the world for state.json. */
   summarize(world: W): object;
   /** `world` returns the current world. */

@@ -25,7 +25,7 @@ export function addRehearse(program: Command, act: RunCommand, runCommandLine: R
     .description(
       "Runs the real controller and one real agent per host against a simulator of your cluster file. No host is touched.",
     )
-    .argument("[verb]", ANY_PROCEDURE)
+    .argument("[verb]", `patch, ${ANY_PROCEDURE}`)
     .option("-f, --file <file>", "the cluster file")
     .option("--fault <node:fault>", "inject a fault; repeatable; --fault list shows them all", fault)
     .option("--speed <n>", "speed-up factor for simulated delays, heartbeats and timeouts", speed, SPEED)
@@ -68,7 +68,7 @@ async function runRehearsal(
   if (faults.includes("list")) return rehearse({ ...options, verb: verb ?? "", file: file ?? "" });
   if (verb === undefined) throw new UsageError("rehearse what?", "name a verb: muster rehearse restart -f FILE");
   if (file === undefined) throw new UsageError("rehearse which cluster?", "add -f FILE, the cluster file");
-  return rehearse({ ...options, verb: procedureNamed(verb), file });
+  return rehearse({ ...options, verb: verb === "patch" ? verb : procedureNamed(verb), file });
 }
 
 function fault(text: string, previous: readonly string[] = []): string[] {

@@ -4,10 +4,11 @@
  */
 import type { Clock } from "../../../shared/clock.ts";
 import type { Pause } from "../../../shared/wire/generated/muster/controller/v1/Pause.ts";
-import type { Run } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
+import { isOrderId } from "../../orders/order-events.ts";
 import type { FleetSession } from "../client/session.ts";
 import { watch } from "../client/watch.ts";
 import type { CliContext, RunCommandLine } from "../context/cli-context.ts";
+import { addRunPause, type Progress } from "./recording-session.ts";
 import { type Choice, commandOf, REASON } from "./typed-choice.ts";
 
 /** Within this time, this terminal shows a decision made at another one. */
@@ -17,7 +18,7 @@ export interface Practice {
   readonly shell: CliContext;
   readonly cluster: string;
   /** The run as last shown. */
-  readonly shown: () => Run | null;
+  readonly shown: () => Progress | null;
   readonly signal: AbortSignal;
   readonly runCommandLine: RunCommandLine;
 }
@@ -39,13 +40,13 @@ export async function practise(practice: Practice): Promise<void> {
 }
 
 /** An aborted run may be reversed, so that both directions can be practised. */
-const waitsForPerson = ({ state }: Run) => state === "paused" || state === "aborted";
+const waitsForPerson = ({ state }: Progress) => state === "paused" || state === "aborted";
 
 /** The typed text, or null if the run was continued from elsewhere. */
 async function decided(
   { shell: context, cluster, signal }: Practice,
   fleet: FleetSession,
-  run: Run,
+  run: Progress,
 ): Promise<string | null> {
   const { terminal } = context;
   const over = new AbortController();
@@ -78,7 +79,7 @@ async function act({ shell: context, runCommandLine }: Practice, typed: string, 
 async function untilMoved(
   fleet: FleetSession,
   cluster: string,
-  run: Run,
+  run: Progress,
   clock: Clock,
   signal: AbortSignal,
 ): Promise<boolean> {
@@ -93,10 +94,15 @@ async function untilMoved(
  * The newest run of the cluster. Keeps the known one if the newest plan made no run, or the controller does not answer
  * for a moment.
  */
-async function latest(fleet: FleetSession, cluster: string, known: Run): Promise<Run> {
+async function latest(fleet: FleetSession, cluster: string, known: Progress): Promise<Progress> {
+  if (isOrderId(known.id))
+    return await fleet
+      .call("GetOrder", { order: known.id })
+      .then((order) => addRunPause(fleet, order))
+      .catch(() => known);
   const run = await fleet.call("GetRun", { run: cluster }).catch(() => known);
   return run.id === "" ? known : run;
 }
 
 /** Two pauses of a run differ in their start time. */
-const standing = ({ id, state, pause }: Run) => `${id} ${state} ${pause?.sinceMs ?? ""}`;
+const standing = ({ id, state, pause }: Progress) => `${id} ${state} ${pause?.sinceMs ?? ""}`;

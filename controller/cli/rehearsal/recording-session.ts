@@ -4,18 +4,23 @@
  */
 
 import type { ResponseOf, StreamMethod, UnaryMethod } from "../../../shared/wire/fleet-methods.ts";
+import type { Order } from "../../../shared/wire/generated/muster/controller/v1/Order.ts";
+import type { OrderPlan } from "../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
 import type { Plan } from "../../../shared/wire/generated/muster/controller/v1/Plan.ts";
 import type { Run } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
 import type { FleetSession } from "../client/session.ts";
 import type { CliContext } from "../context/cli-context.ts";
 import type { Terminal } from "../context/terminal.ts";
 
+/** What runs and orders have in common. */
+export type Progress = Pick<Run, "id" | "state" | "verdict" | "pause">;
+
 export interface RecordingSession {
   readonly shell: CliContext;
   /** The last plan, null if there is none yet. */
   plan(): Plan | null;
   /** The last state of the run, null if none was started. */
-  run(): Run | null;
+  run(): Progress | null;
 }
 
 export interface RecordingOptions {
@@ -27,10 +32,20 @@ export interface RecordingOptions {
 
 export function recordSession({ terminal, output, session, signal }: RecordingOptions): RecordingSession {
   let plan: Plan | null = null;
-  let run: Run | null = null;
-  const note = (method: UnaryMethod | StreamMethod, message: unknown) => {
+  let run: Progress | null = null;
+  const notePlans = ({ plans: [only], warnings }: OrderPlan) => {
+    if (only) plan = { ...only, warnings: [...warnings, ...only.warnings] };
+  };
+  const note = async (method: UnaryMethod | StreamMethod, message: unknown) => {
     if (method === "MakePlan") plan = message as Plan;
     if (method === "WatchRun") run = message as Run;
+    if (method === "PlanOrder") notePlans(message as OrderPlan);
+    if (method === "WatchOrder") run = await addRunPause(session, message as Order);
+    if (method === "StartOrder") {
+      const started = message as ResponseOf<"StartOrder">;
+      if (started.plan) notePlans(started.plan);
+      run = started.order ?? run;
+    }
     if (method === "StartRun") {
       const started = message as ResponseOf<"StartRun">;
       plan = started.plan ?? plan;
@@ -41,12 +56,12 @@ export function recordSession({ terminal, output, session, signal }: RecordingOp
     address: session.address,
     call: async (method, request) => {
       const answer = await untilAborted(session.call(method, request), signal);
-      note(method, answer);
+      await note(method, answer);
       return answer;
     },
     watch: async function* (method, request, ended) {
       for await (const view of session.watch(method, request, ended)) {
-        note(method, view);
+        await note(method, view);
         yield view;
       }
     },
@@ -58,6 +73,12 @@ export function recordSession({ terminal, output, session, signal }: RecordingOp
     plan: () => plan,
     run: () => run,
   };
+}
+
+/** An order also counts as paused while one of its runs is. */
+export async function addRunPause(session: FleetSession, order: Order): Promise<Progress> {
+  const run = order.steps.find(({ state }) => state === "paused")?.run;
+  return run && !order.pause ? { ...order, pause: (await session.call("GetRun", { run })).pause } : order;
 }
 
 const hintOf = ({ address }: FleetSession) =>

@@ -1,11 +1,11 @@
 /** The result of a rehearsal, from the simulator's own records: for people, as JSON, and as an exit code. */
 import type { Plan } from "../../../shared/wire/generated/muster/controller/v1/Plan.ts";
-import type { Run } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
 import type { Judgement, RecordedCommand } from "../../rehearsal/judge.ts";
 import { EXIT } from "../context/exit-codes.ts";
 import { planDocument } from "../output/plan/plan-document.ts";
 import { paint, type TextStyle } from "../output/text/style.ts";
 import { wrap, wrapUnder } from "../output/text/wrap.ts";
+import type { Progress } from "./recording-session.ts";
 import type { Evidence } from "./save-evidence.ts";
 
 type Result = "done" | "paused" | "failed" | "aborted" | "refused";
@@ -17,7 +17,7 @@ export interface RehearsalResult {
   readonly unchecked: readonly string[] | null;
   /** Null if the rehearsal ended before there was a plan. */
   readonly plan: Plan | null;
-  readonly run: Run | null;
+  readonly run: Progress | null;
   readonly evidence: Evidence;
   /** A person ended the rehearsal. */
   readonly interrupted: boolean;

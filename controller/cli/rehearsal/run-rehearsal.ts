@@ -2,6 +2,7 @@
  * `muster rehearse`: runs a command unchanged against a real controller, real agents and a simulated cluster on this
  * machine.
  */
+
 import { systemClock } from "../../../shared/clock.ts";
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import { loadCluster } from "../../../shared/cluster/load-cluster.ts";
@@ -10,6 +11,7 @@ import { InputError, type Problem } from "../../../shared/errors.ts";
 import { createLogger } from "../../../shared/log.ts";
 import { needsApproval } from "../../approvals/second-person.ts";
 import { candidates } from "../../observations/bindings.ts";
+import { canDrain } from "../../plan/drain/roll-halves.ts";
 import { hasOwnSimulator, simulatorOf } from "../../rehearsal/simulators.ts";
 import { type Stage, setStage } from "../../rehearsal/stage.ts";
 import { uncheckedRules } from "../../simulator/any-product/rehearsed-definition.ts";
@@ -129,7 +131,12 @@ async function perform(
   const log = createLogger("warn", { service: "muster-rehearsal" });
   const judged = hasOwnSimulator(cast.cluster.product)
     ? {}
-    : { simulator: { procedure: verb, leftOut: flags.without ?? [] } };
+    : {
+        simulator: {
+          procedure: verb !== "patch" ? verb : flags.outage || !canDrain(cast.definition) ? "restart" : "roll",
+          leftOut: flags.without ?? [],
+        },
+      };
   const stage = await setStage({ ...sources, ...judged, boundNodes, start, speed, seed: SEED, faults, log, signal });
   try {
     return await runOnStage(options, cast, stage, terminal, signal);
@@ -158,16 +165,22 @@ async function runOnStage(
     );
     // No stop was made here that could have recorded the leader, so it must be named.
     const leader = verb === "start" ? Object.values(boundNodes)[0] : undefined;
+    const isOutage = verb === "patch" && !asked.outage && !canDrain(definition);
+    if (isOutage) terminal.err(`In the fleet this patch needs --outage ${cluster.name}; the rehearsal assumes it.`);
     const flags = {
       ...asked,
       ...(leader ? { leader } : {}),
+      ...(isOutage && { outage: [cluster.name] }),
       reason: "rehearsal",
       ticket: "",
       onPause: onPause === "abort" ? "abort" : "ask",
       withoutApproval,
     } as const;
     // Nothing real is at risk: without a terminal there is no confirmation.
-    await change(seen.shell, procedureNamed(verb), [cluster.name], { ...flags, yes: yes || !terminal.interactive });
+    await change(seen.shell, verb === "patch" ? verb : procedureNamed(verb), [cluster.name], {
+      ...flags,
+      yes: yes || !terminal.interactive,
+    });
     if (onPause === "ask")
       await practise({ shell: seen.shell, cluster: cluster.name, shown: seen.run, signal, runCommandLine });
   } catch (error) {

@@ -37,6 +37,7 @@ export const simulator: Simulator<World, FullWorldConfig, LogEffect> = {
   faults,
   step,
   summarize,
+  reboot: { command: "systemctl", argv: ["reboot"] },
   prepare: prepareHosts,
   machine: machineOf,
   begin: (config, epochMs) => beginWorld(setupOf(config, epochMs)),
