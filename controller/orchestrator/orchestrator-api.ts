@@ -65,6 +65,8 @@ export interface OrderApi {
   runOf(order: Order): RunOfStep;
   /** Whether the run of this step is being planned now. */
   isBeginning(step: OfOrder): boolean;
+  /** Why such a step is being planned again; empty at its first attempt. */
+  whyRefused(step: OfOrder): string;
   /** The open order with an unfinished step of this cluster. */
   holding(cluster: string): { readonly order: Order; readonly step: SequencedStep; readonly index: number } | null;
   /** Probes and plans every cluster in sequence. Changes nothing. Throws needs-cycle, bad-input, not-found. */

@@ -228,6 +228,12 @@ export class Orchestrator implements OrchestratorApi {
 
   async request(name: string, request: OperatorRequest): Promise<RunRecord> {
     this.#parts.leadership.mustLead();
+    const order = this.orders.holding(name)?.order;
+    if (order && !this.#parts.runs.openOf(name))
+      throw new MusterError(
+        "wrong-run-state",
+        `${name} has no open run, but is part of ${order.id}: name that instead`,
+      );
     const { run } = await this.run(name);
     const executor = this.#parts.executors.of(run.id);
     if (!executor) throw new MusterError("wrong-run-state", `run ${run.id} has ended`);

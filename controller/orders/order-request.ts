@@ -87,7 +87,12 @@ function skipHost(order: Order, host: string, runOf: RunOfStep): { step: number;
     ({ i }) => i,
   );
   if (step === undefined) throw new MusterError("wrong-run-state", `${order.id} has no step of ${host} left to skip`);
-  return { step, also };
+  // An outage without a host to patch is not begun.
+  const rest = order.steps.flatMap((one, i) =>
+    one.unit === its[0]?.unit && one.host !== host && !order.skipped.has(i) ? [i] : [],
+  );
+  const isPointless = !isBegun && rest.every((i) => !order.steps[i]?.host && stepNow(order, runOf, i).is === "ahead");
+  return { step, also: isPointless ? [...also, ...rest] : also };
 }
 
 function aborted(

@@ -99,7 +99,7 @@ async function start(context: ApiContext, request: StartOrder): Promise<StartOrd
     ticket,
     ...keyOf(key),
   });
-  const planned = orderPlanView(context, plan);
+  const planned = orderPlanView(context, plan, order !== null);
   return order ? { order: view(context, order.id), plan: planned } : { plan: planned };
 }
 
@@ -112,7 +112,11 @@ export function namesOf(orchestrator: OrchestratorApi, clusters: readonly string
   return [...new Set([...orchestrator.clusters().map(({ cluster }) => cluster.name), ...unusable])];
 }
 
-function orderPlanView(context: ApiContext, { id, verb, steps, plans, warnings }: PlannedOrder): OrderPlanInput {
+function orderPlanView(
+  context: ApiContext,
+  { id, verb, steps, plans, warnings }: PlannedOrder,
+  hasStarted = false,
+): OrderPlanInput {
   const { orchestrator } = context;
   return {
     id,
@@ -126,7 +130,7 @@ function orderPlanView(context: ApiContext, { id, verb, steps, plans, warnings }
       argv: [...argv],
     })),
     plans: plans.map((made) => {
-      const plan = refusedWhileOccupied(orchestrator, made);
+      const plan = hasStarted ? made : refusedWhileOccupied(orchestrator, made);
       const known = orchestrator.cluster(plan.cluster);
       return planView(plan, known.cluster, known.definition, aboutPlan(context, known, plan));
     }),

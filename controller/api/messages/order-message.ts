@@ -82,8 +82,10 @@ function stepView(orchestrator: OrchestratorApi, order: Order, index: number, wa
   switch (now.is) {
     case "ahead": {
       const beginning = orchestrator.orders.isBeginning({ id: order.id, step: index });
+      const refusal = orchestrator.orders.whyRefused({ id: order.id, step: index });
+      const checking = step.cluster ? "Checking it and planning." : "Checking the host.";
       const sentence = beginning
-        ? "Checking it and planning."
+        ? sanitize(refusal ? `Checking again: ${refusal}.` : checking)
         : sanitize(`${waits(order, orchestrator.orders.runOf(order), step)}.`);
       const over = order.life.is === "ended";
       return {

@@ -11,6 +11,7 @@ import { startOrAsk } from "../client/ask-approval.ts";
 import type { FleetSession } from "../client/session.ts";
 import { planDocument } from "../output/plan/plan-document.ts";
 import { summaryLines } from "../output/plan/plan-summary.ts";
+import { renderPatchPlan, summarizePatchPlan } from "../output/plan/render-patch-plan.ts";
 import { clusters, renderOrderPlan } from "../output/run/render-order.ts";
 import { shownOrder } from "../output/run/shown-order.ts";
 import { type PlanFlags, planOptions } from "./plan-flags.ts";
@@ -47,8 +48,10 @@ export function plannedOrder(fleet: FleetSession, request: RequestOf<"PlanOrder"
     confirmation: `${verb} ${clusters(plans.length)}`,
     changed: "The plans changed since they were shown.",
     called: (name) => name,
-    render: (ending, style) => renderOrderPlan(plan, ["", `Order ${id}.${ending}`], style),
-    summary: (style) => plans.flatMap((each) => summaryLines(each, style)),
+    render: (ending, style) =>
+      (verb === "patch" ? renderPatchPlan : renderOrderPlan)(plan, ["", `Order ${id}.${ending}`], style),
+    summary: (style) =>
+      verb === "patch" ? summarizePatchPlan(plan, style) : plans.flatMap((each) => summaryLines(each, style)),
     start: async ({ withoutApproval, ...asked }) => {
       const pinned = { ...request, pin: id, ...asked };
       const begin = async (): Promise<Started> => {

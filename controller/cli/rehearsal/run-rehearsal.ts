@@ -171,6 +171,8 @@ async function runOnStage(
       ...asked,
       ...(leader ? { leader } : {}),
       ...(isOutage && { outage: [cluster.name] }),
+      inWindow: false,
+      ...(cluster.windows && { override: [...(asked.override ?? []), "window"] }),
       reason: "rehearsal",
       ticket: "",
       onPause: onPause === "abort" ? "abort" : "ask",

@@ -68,8 +68,8 @@ interface StartedOrder {
 export class OrderExecutor implements OrderApi {
   readonly #dependencies: OrderExecutorDependencies;
   readonly #orders: OrderRegistry;
-  /** Steps whose run is being planned now. */
-  readonly #beginning = new Set<string>();
+  /** Steps whose run is being planned now, with why the last attempt was refused. */
+  readonly #beginning = new Map<string, string>();
   readonly #keys = new RequestKeys<StartedOrder>();
   /** Creates orders one at a time, so that no two take the same cluster. */
   #making: Promise<unknown> = Promise.resolve();
@@ -85,6 +85,7 @@ export class OrderExecutor implements OrderApi {
   get = (id: string): Order => this.#orders.get(id);
   runOf = (order: Order): RunOfStep => this.#orders.runOf(order);
   holding = (cluster: string): HeldStep | null => this.#orders.holding(cluster);
+  whyRefused = (of: OfOrder): string => this.#beginning.get(stepKey(of)) ?? "";
   isBeginning = (of: OfOrder): boolean => this.#beginning.has(stepKey(of));
 
   /**
@@ -239,13 +240,14 @@ export class OrderExecutor implements OrderApi {
     const step = order.steps[index];
     const of = { id: order.id, step: index };
     if (!step || this.isBeginning(of)) return;
-    this.#beginning.add(stepKey(of));
+    this.#beginning.set(stepKey(of), "");
     const { begin, clock, signal } = this.#dependencies;
     const isWanted = () => this.get(order.id).life.is === "running" && !this.get(order.id).skipped.has(index);
     const isHeld = () => this.#dependencies.windows.findHolds(this.get(order.id), [index]).size > 0;
     const attempt = async (): Promise<BegunStep> => {
       const begun = await begin(this.get(order.id), step, of);
       const { event } = begun;
+      this.#beginning.set(stepKey(of), begun.plan.refused[0]?.message ?? "");
       const checkedMs = clock.wall();
       if (event)
         await this.#inTurn(async () => {

@@ -10,6 +10,7 @@ import { type HostOrderVerb, listNodesOn, type OrderScope, selectRunOptions } fr
 import { ACTIONS_FOR, type PatchedCluster, sequenceDrain, sequencePatch } from "../../orders/hosts/sequence-hosts.ts";
 import { unknownNeeds } from "../../orders/needs.ts";
 import type { SequencedStep } from "../../orders/sequence.ts";
+import { applyOverrides } from "../../plan/checks/overrides.ts";
 import { clusterState } from "../../plan/cluster-state.ts";
 import { canDrain } from "../../plan/drain/roll-halves.ts";
 import type { Plan, PlannedPhase, Refusal } from "../../plan/plan-types.ts";
@@ -84,7 +85,7 @@ async function planPatch(dependencies: HostPlanDependencies, scope: OrderScope):
 const WARNINGS = {
   outage: (name: string) =>
     `OUTAGE: ${name} is stopped, and serves nothing until all its hosts are patched, one after the other.`,
-  stopped: (name: string) => `${name} is stopped, and is not started. Its services must not start at boot.`,
+  stopped: (name: string) => `${name} is stopped, and stays so.`,
   control: (hosts: string) =>
     `A controller or NATS runs on ${hosts}. During that reboot Muster may not answer, and no other host is patched; the order continues if both start at boot.`,
 };
@@ -109,8 +110,13 @@ async function previewCluster(
     leaderHost: findNode(cluster, plan.bindings[rolling?.each?.last ?? ""]?.node ?? "")?.host ?? null,
     isNoticed: (rolling?.warns.length ?? 0) > 0,
   };
-  if (clusterState(plan.nodes) === "stopped")
-    return { ...about, mode: "stopped", plan: { ...plan, phases: [], warnings: [], refused: [] } };
+  if (clusterState(plan.nodes) === "stopped") {
+    const judged = applyOverrides(
+      scope.options.reboot === "never" ? [] : [refuseStopped(cluster.name)],
+      options.overrides,
+    );
+    return { ...about, mode: "stopped", plan: { ...plan, phases: [], warnings: [], ...judged } };
+  }
   const flag = `--outage ${cluster.name}`;
   if (rolling) {
     const offer =
@@ -126,6 +132,14 @@ async function previewCluster(
   const refused = outage.includes(cluster.name) ? plan.refused : [refusal, ...plan.refused];
   return { ...about, mode: "outage", plan: { ...plan, refused } };
 }
+
+const refuseStopped = (name: string): Refusal => ({
+  rule: "cluster-stopped",
+  message: `${name} is stopped, and a node that starts at boot would come up alone`,
+  passesWhen: `it was started (muster start ${name}), or with --reboot never`,
+  override: `cluster-stopped:${name}`,
+  risk: "only if none of its services starts at boot: an older copy could take the lead",
+});
 
 /** In the order of the hosts, which other clusters may have changed. */
 function sortPhases({ cluster, phases }: Plan, steps: readonly SequencedStep[]): PlannedPhase[] {
@@ -164,6 +178,9 @@ export async function inspectHost(
   );
   const otherwise = unusable.some(({ action }) => action === "patch") ? "" : ", or with --reboot never";
   const passesWhen = `that is corrected and its agent is restarted (muster docs patching)${otherwise}`;
-  const problems = unusable.map(({ problem }) => problem).join("; ");
+  const problems = unusable
+    .map(({ problem }) => problem)
+    .join("; ")
+    .replaceAll(/(?<=not set \S+); agent.yaml does not set/g, ",");
   return { host, agent, refused: problems === "" ? [] : refuse("cannot-patch", problems, passesWhen) };
 }

@@ -26,7 +26,7 @@ export class Occupancy {
     if (refusal) throw refusal;
   }
 
-  /** For a new order, or one that has rested. A patch also has the stopped clusters on its hosts, for which it has no step. */
+  /** For a new order, or one that has rested. Two patches never share a host, even while one rests: the end of the later would close both in its ledger. */
   findOrderRefusal(cluster: string, verb: string, own = ""): MusterError | null {
     const refusal = this.findRefusal(cluster, verb === "return" ? "a return" : "an order");
     if (refusal || verb !== "patch") return refusal;

@@ -83,7 +83,7 @@ function groupByHost({ clusters }: PatchLayout): ClustersByHost {
 }
 
 function listHostSteps({ needs, reboot }: PatchLayout, host: string, clusters: readonly PatchedCluster[]): Step[] {
-  const rolling = clusters.flatMap(({ mode, cluster }) => (mode === "roll" ? [cluster] : []));
+  const rolling = clusters.flatMap(({ mode, cluster }) => (mode !== "outage" ? [cluster] : []));
   const runs = sortDependentsFirst(rolling, needs).map((one) => ({
     cluster: one.name,
     host,

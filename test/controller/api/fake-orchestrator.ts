@@ -144,7 +144,7 @@ const unexpected = () => {
   throw new Error("the test does not expect an order");
 };
 export const noOrders: OrderApi = {
-  ...{ all: () => [], holding: () => null, isBeginning: () => false },
+  ...{ all: () => [], holding: () => null, whyRefused: () => "", isBeginning: () => false },
   ...{ get: unexpected, runOf: unexpected, plan: unexpected, start: unexpected, request: unexpected },
 };
 

@@ -84,7 +84,7 @@ function rollCall(plan: Plan, style: TextStyle): string[] {
 }
 
 /** The literal command lines, each once with the nodes that get it. */
-function commands(plan: Plan, style: TextStyle): string[] {
+export function commands(plan: Plan, style: TextStyle): string[] {
   const byLine = new Map<string, string[]>();
   for (const { does } of plan.phases) {
     for (const { node, argv, user, each } of does) {

@@ -12,6 +12,7 @@ import { sanitizeMessage } from "../text/sanitize-message.ts";
 import { paint, type TextStyle, toneOf } from "../text/style.ts";
 import { timeOfDay } from "../text/times.ts";
 import { wrap, wrapUnder } from "../text/wrap.ts";
+import { condensePatch } from "./patch-steps.ts";
 import { pauseOptionLines } from "./pause-option-lines.ts";
 
 /** The order, then the plan of each cluster. */
@@ -19,17 +20,12 @@ export function renderOrderPlan(message: OrderPlan, footer: readonly string[], s
   const { verb, steps, plans, warnings } = sanitizeMessage(message);
   const title = `${verb.toUpperCase()} ${clusters(plans.length)} · in this order`;
   const rows = steps.map((step, i) => ({
-    cells: [
-      String(i + 1),
-      nameStep(step),
-      afterWords(step.after),
-      ...(verb === "patch" ? [describeArgv(step, steps[i - 1])] : []),
-    ],
+    cells: [String(i + 1), nameStep(step), afterWords(step.after)],
   }));
   return [
     paint(style, "bold", title),
     ...warnings.flatMap((text) => wrapUnder("!  ", text, style.width).map((line) => paint(style, "warn", line))),
-    ...columns(["", "DOES", "BEGINS", ...(verb === "patch" ? ["RUNS"] : [])], rows, style),
+    ...columns(["", "DOES", "BEGINS"], rows, style),
     ...message.plans.flatMap((plan) => ["", renderPlan(plan, [], style)]),
     ...footer,
   ].join("\n");
@@ -38,7 +34,12 @@ export function renderOrderPlan(message: OrderPlan, footer: readonly string[], s
 export const clusters = (n: number) => `${n} cluster${n === 1 ? "" : "s"}`;
 
 /** Used by `muster watch` and `muster explain`. `wallMs`: now. */
-export function renderOrder(message: Order, wallMs: number, style: TextStyle): string {
+export function renderOrder(
+  message: Order,
+  wallMs: number,
+  style: TextStyle,
+  mostHosts = Number.POSITIVE_INFINITY,
+): string {
   const order = sanitizeMessage(message);
   const ended = order.endedMs > 0;
   const names = new Set(order.steps.flatMap(({ cluster }) => cluster || []));
@@ -51,11 +52,13 @@ export function renderOrder(message: Order, wallMs: number, style: TextStyle): s
     order.ticket,
     ended ? `${order.state} after ${time}` : `${time} so far`,
   ];
-  const rows = order.steps.map((step) => ({ cells: cellsOf(step), tone: toneOf(step.state) }));
+  const steps = order.verb === "patch" ? condensePatch(order, mostHosts) : order.steps;
+  const rows = steps.map((step) => ({ cells: cellsOf(step), tone: toneOf(step.state) }));
   return [
     ...titleLines(parts, style),
     ...columns(["DOES", "STATE", "RUN", "PHASE", "TOOK", "WHERE"], rows, style),
     ...(ended ? wrap(`${order.verdict}.`, style.width) : []),
+    ...(order.verb === "patch" && order.state === "running" ? wrap(order.sentence, style.width) : []),
     ...pausedLines(order, wallMs, style),
   ].join("\n");
 }
@@ -100,8 +103,4 @@ function pausedLines({ pause, steps }: Order, wallMs: number, style: TextStyle):
 
 function afterWords(after: readonly number[]): string {
   return after.length === 0 ? "at once" : `after ${after.map((i) => i + 1).join(" and ")}`;
-}
-
-function describeArgv({ argv }: OrderPlan["steps"][number], before?: { readonly verb: string }): string {
-  return `${before?.verb === "reboot-needed" ? "if needed: " : ""}${argv.join(" ")}`;
 }

@@ -1,5 +1,7 @@
 /** What `muster` prints about an order of several clusters. */
+
 import type { Order } from "../../../../shared/wire/generated/muster/controller/v1/Order.ts";
+import { listReachedSteps } from "./patch-steps.ts";
 import { orderStepKey, renderOrder, renderOrderLine } from "./render-order.ts";
 import type { RunOrOrder } from "./run-or-order.ts";
 
@@ -10,10 +12,16 @@ export function shownOrder(order: Order): RunOrOrder {
     state,
     document: { order: id, state, verdict, ...rest },
     // As of when it arrived: the times of its steps do not advance by themselves either.
-    live: ({ wallMs, sinceMs, away }, style) =>
-      [renderOrder(order, wallMs - sinceMs, style), ...(away === "" ? [] : [away])].join("\n"),
+    live: ({ wallMs, sinceMs, away, rows }, style) =>
+      [
+        renderOrder(order, wallMs - sinceMs, style, Math.max(3, Math.floor(rows / 3))),
+        ...(away === "" ? [] : [away]),
+      ].join("\n"),
     lines: (wallMs) =>
-      order.steps.map((step) => ({ key: orderStepKey(step), text: renderOrderLine(order, step, wallMs) })),
+      (order.verb === "patch" ? listReachedSteps(order) : order.steps).map((step) => ({
+        key: orderStepKey(step),
+        text: renderOrderLine(order, step, wallMs),
+      })),
     outcome: (liveIsShown, wallMs, style) =>
       liveIsShown && state !== "paused" ? null : renderOrder(order, wallMs, style),
     answer: (wallMs, style) => renderOrder(order, wallMs, style),

@@ -1,0 +1,74 @@
+/** The plan of a patch: one row for each host, the commands, then what matters of each cluster. */
+import type { OrderPlan } from "../../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
+import { shortList } from "../../../run/model/truncate-evidence.ts";
+import { groupByHost } from "../run/patch-steps.ts";
+import { columns } from "../text/columns.ts";
+import { sanitizeMessage } from "../text/sanitize-message.ts";
+import { paint, type TextStyle } from "../text/style.ts";
+import { wrapUnder } from "../text/wrap.ts";
+import { bindingLines, LABEL } from "./binding-lines.ts";
+import { refusedBlock } from "./refusal-lines.ts";
+import { commands } from "./render-plan.ts";
+
+export function renderPatchPlan(message: OrderPlan, footer: readonly string[], style: TextStyle): string {
+  const { steps, plans } = sanitizeMessage(message);
+  const groups = groupByHost(steps);
+  const rowOf = groups.flatMap((group, row) => group.map(() => row + 1));
+  const rows = groups.map((group, row) => {
+    const [{ host = "", after = [] } = {}] = group;
+    const does = group.flatMap(({ verb, cluster }) => (verb === "reboot-needed" ? [] : `${verb} ${cluster}`.trim()));
+    const begins = after.length === 0 ? "at once" : `after ${after.map((step) => rowOf[step]).join(" and ")}`;
+    return { cells: [String(row + 1), host || "-", begins, does.join(", ")] };
+  });
+  const lines = Map.groupBy(
+    steps.filter(({ argv }) => argv.length > 0),
+    ({ verb, argv }) => `${verb}: ${argv.join(" ")}`,
+  );
+  // A host's refusal is in the plan of each of its clusters.
+  const refused = Map.groupBy(
+    plans.flatMap(({ cluster, refused }) => refused.map((refusal) => ({ ...refusal, cluster }))),
+    ({ rule, message }) => `${rule} ${message}`,
+  );
+  const once = [...refused.values()].flatMap(([first, ...others]) =>
+    !first
+      ? []
+      : others.length > 0 || plans.length === 1
+        ? first
+        : { ...first, message: `${first.cluster}: ${first.message}` },
+  );
+  return [
+    ...summarizePatchPlan(message, style),
+    "",
+    ...columns(["", "HOST", "BEGINS", "DOES"], rows, style),
+    ...[...lines].flatMap(([line, where], i) =>
+      wrapUnder(i === 0 ? "Runs  " : "      ", `${line} on ${shortList(where.map(({ host }) => host))}`, style.width),
+    ),
+    ...plans.flatMap((plan) => [
+      "",
+      paint(style, "bold", `${plan.cluster} · ${plan.title || plan.product}`),
+      ...bindingLines(plan.bindings, style),
+      ...commands(plan, style),
+      ...plan.notes.flatMap((note) => wrapUnder("Note".padEnd(LABEL), note, style.width)),
+    ]),
+    ...(once.length > 0 ? ["", ...refusedBlock(once, style)] : []),
+    ...footer,
+  ].join("\n");
+}
+
+/** The title and the warnings. Shown again right above the question. */
+export function summarizePatchPlan(message: OrderPlan, style: TextStyle): string[] {
+  const { steps, plans, warnings } = sanitizeMessage(message);
+  const count = (verb: string) => steps.filter((step) => step.verb === verb).length;
+  const reboot = count("reboot-needed") > 0 ? "if needed" : count("reboot") > 0 ? "always" : "never";
+  const hosts = `${count("patch")} ${count("patch") === 1 ? "host" : "hosts"}`;
+  const title = `PATCH ${hosts} of ${shortList(plans.map(({ cluster }) => cluster))} · reboot: ${reboot}`;
+  const all = [
+    ...warnings,
+    ...plans.flatMap((plan) => plan.warnings.map((text) => `${plan.cluster}: ${text}`)),
+    ...(message.needsApproval ? ["A second person must approve it before it starts."] : []),
+  ];
+  return [
+    ...wrapUnder("", title, style.width).map((line) => paint(style, "bold", line)),
+    ...all.flatMap((text) => wrapUnder("!  ", text, style.width)).map((line) => paint(style, "warn", line)),
+  ];
+}

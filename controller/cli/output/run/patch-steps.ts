@@ -1,0 +1,39 @@
+/** Condenses the steps of a patch to one for each host. */
+import type { Order } from "../../../../shared/wire/generated/muster/controller/v1/Order.ts";
+import type { OrderStep } from "../../../../shared/wire/generated/muster/controller/v1/OrderStep.ts";
+
+/** The stop and the start of a whole cluster each stand alone. */
+export function groupByHost<T extends { readonly host: string }>(steps: readonly T[]): T[][] {
+  return [...Map.groupBy(steps, ({ host }, i) => host || i).values()];
+}
+
+const isOver = ({ state }: OrderStep): boolean => state === "done" || state === "skipped" || state === "unneeded";
+
+/** Without steps that only wait for the one before. */
+export const listReachedSteps = ({ steps }: Order): OrderStep[] =>
+  steps.filter(
+    ({ state, after }) =>
+      (state !== "waiting" && state !== "untouched") || after.every((i) => steps[i] && isOver(steps[i])),
+  );
+
+/** For each host its current step, or its result. With more than `most`, only hosts that are being worked on. */
+export function condensePatch(order: Order, most: number): OrderStep[] {
+  const reached = new Set(listReachedSteps(order));
+  const rows = groupByHost(order.steps).flatMap((steps): OrderStep[] => {
+    const patch = steps.find(({ verb }) => verb === "patch");
+    if (!patch) return steps;
+    const current = steps.find((step) => !isOver(step));
+    if (current) return [reached.has(current) ? current : { ...patch, sentence: "" }];
+    const elapsedMs = steps.reduce((sum, step) => sum + Math.max(0, step.elapsedMs), 0);
+    const skipped = steps.find(({ state }) => state === "skipped");
+    if (skipped) return [{ ...skipped, elapsedMs }];
+    const isRebooted = steps.some(({ verb, state }) => verb === "reboot" && state === "done");
+    return [{ ...patch, elapsedMs, sentence: `patched, ${isRebooted ? "" : "not "}rebooted` }];
+  });
+  if (rows.length <= most) return rows;
+  const isWaiting = ({ state }: OrderStep) => Number(state === "waiting");
+  return rows
+    .filter((step) => !isOver(step))
+    .sort((a, b) => isWaiting(a) - isWaiting(b))
+    .slice(0, most);
+}
