@@ -13,7 +13,7 @@ import { approvalNotices } from "./approval-notices.ts";
 import { ClusterNotices, LASTS_MS } from "./cluster-notices.ts";
 import type { Notice } from "./notice.ts";
 import { Receiver } from "./receiver.ts";
-import { finishedNotices, pausedNotices, TOLD_WITHIN_MS } from "./run-notices.ts";
+import { finishedNotices, finishedPatchNotices, pausedNotices, TOLD_WITHIN_MS } from "./run-notices.ts";
 
 /** As often as agents at rest report. */
 const CLUSTERS_EVERY_MS = 30_000;
@@ -59,6 +59,7 @@ export class Notifier {
     const current = [
       ...pausedNotices(orchestrator),
       ...approvalNotices(orchestrator, clock.wall()),
+      ...finishedPatchNotices(orchestrator.orders.all(), clock.wall()),
       ...this.#ended(clock.wall()),
       ...this.#lastingMatters(now, clock.wall()),
     ];
@@ -69,11 +70,14 @@ export class Notifier {
   /** Reads the runs of a cluster only after one has ended. */
   #ended(wallMs: number): readonly Notice[] {
     const { orchestrator } = this.#dependencies;
+    const patches = new Set(orchestrator.orders.all().flatMap(({ id, verb }) => (verb === "patch" ? id : [])));
     const fresh = orchestrator.clusters().flatMap(({ cluster: { name } }) => {
       const results = orchestrator.results(name);
       if (this.#results.get(name) === results) return [];
       this.#results.set(name, results);
-      return finishedNotices(orchestrator.runs(name), wallMs);
+      // A patch is told once, not twice for each host.
+      const runs = orchestrator.runs(name).filter(({ order }) => !order || !patches.has(order.id));
+      return finishedNotices(runs, wallMs);
     });
     const known = new Map([...this.#finished, ...fresh].map((notice) => [notice.id, notice]));
     this.#finished = [...known.values()].filter(({ atMs }) => wallMs - atMs <= TOLD_WITHIN_MS);

@@ -52,7 +52,10 @@ function pausedOrder(order: Order): Notice[] {
 }
 
 /** `runs`: of one cluster. */
-export function finishedNotices(runs: readonly RunOutline[], wallMs: number): Notice[] {
+export function finishedNotices(
+  runs: readonly Pick<RunOutline, "id" | "life" | "cluster" | "verb" | "startedAtMs">[],
+  wallMs: number,
+): Notice[] {
   return runs.flatMap(({ id, life, cluster, verb, startedAtMs }): Notice[] => {
     if (life.is !== "ended" || wallMs - life.atMs > TOLD_WITHIN_MS) return [];
     return [
@@ -67,4 +70,14 @@ export function finishedNotices(runs: readonly RunOutline[], wallMs: number): No
       },
     ];
   });
+}
+
+/** Told with each of its clusters, because receivers choose by cluster. */
+export function finishedPatchNotices(orders: readonly Order[], wallMs: number): Notice[] {
+  const ended = orders.flatMap(({ id, life, verb, startedAtMs, clusters = [] }) =>
+    verb === "patch" && life.is === "ended"
+      ? clusters.map((cluster) => ({ id, life, verb, startedAtMs, cluster }))
+      : [],
+  );
+  return finishedNotices(ended, wallMs).map((notice) => ({ ...notice, id: `${notice.id}/${notice.cluster}` }));
 }

@@ -11,17 +11,20 @@ import { InputError, type Problem } from "../../../shared/errors.ts";
 import { createLogger } from "../../../shared/log.ts";
 import { needsApproval } from "../../approvals/second-person.ts";
 import { candidates } from "../../observations/bindings.ts";
+import { listNodesOn } from "../../orders/hosts/host-scope.ts";
 import { canDrain } from "../../plan/drain/roll-halves.ts";
 import { hasOwnSimulator, simulatorOf } from "../../rehearsal/simulators.ts";
 import { type Stage, setStage } from "../../rehearsal/stage.ts";
 import { uncheckedRules } from "../../simulator/any-product/rehearsed-definition.ts";
 import { openSession } from "../client/session.ts";
 import { change } from "../commands/change.ts";
+import { planOptions } from "../commands/plan-flags.ts";
 import { procedureNamed } from "../commands/procedure-argument.ts";
 import { EXIT } from "../context/exit-codes.ts";
 import { processTerminal, type Terminal } from "../context/terminal.ts";
 import { UsageError } from "../context/usage-error.ts";
 import { knownProducts } from "../offline/known-products.ts";
+import { offlinePlan } from "../offline/offline-plan.ts";
 import { untilLeading } from "./await-controller.ts";
 import { faultList, faultProblems, listFaults } from "./faults.ts";
 import { practise } from "./interactive-pauses.ts";
@@ -45,9 +48,13 @@ export async function rehearse(
   const onPause = whatAPauseDoes(options, terminal);
   const cast = await prepare(options, terminal);
   terminal.err(announcement(options, cast));
+  const outage = options.verb === "patch" && !options.flags.outage && !canRoll(options, cast) && [cast.cluster.name];
+  if (outage)
+    terminal.err(`${outage} cannot roll. In the fleet its patch needs --outage ${outage}; the rehearsal assumes it.`);
+  const flags = { ...options.flags, ...(outage && { outage }) };
   const stopping = stopOnSignals();
   try {
-    const rehearsed = await perform({ ...options, onPause }, cast, terminal, stopping.signal);
+    const rehearsed = await perform({ ...options, onPause, flags }, cast, terminal, stopping.signal);
     if (options.output === "json") terminal.out(JSON.stringify(documentOf(rehearsed), null, 2));
     else terminal.out(renderResult(rehearsed, terminal.style()));
     return exitOf(rehearsed);
@@ -58,6 +65,14 @@ export async function rehearse(
   } finally {
     stopping.forget();
   }
+}
+
+/** By its product and its size. */
+function canRoll({ file, flags }: RehearseOptions, { cluster, definition }: RehearsalSetup): boolean {
+  if (!canDrain(definition)) return false;
+  const options = { ...planOptions(flags), nodes: listNodesOn(cluster, flags.hosts ?? []) };
+  const { refused } = offlinePlan({ verb: "roll", file, capture: null, options, byHand: false });
+  return !refused.some(({ rule }) => rule in definition.requirements || rule in definition.rules);
 }
 
 /** Throws UsageError if nobody can be asked. */
@@ -133,7 +148,7 @@ async function perform(
     ? {}
     : {
         simulator: {
-          procedure: verb !== "patch" ? verb : flags.outage || !canDrain(cast.definition) ? "restart" : "roll",
+          procedure: verb !== "patch" ? verb : flags.outage ? "restart" : "roll",
           leftOut: flags.without ?? [],
         },
       };
@@ -165,12 +180,9 @@ async function runOnStage(
     );
     // No stop was made here that could have recorded the leader, so it must be named.
     const leader = verb === "start" ? Object.values(boundNodes)[0] : undefined;
-    const isOutage = verb === "patch" && !asked.outage && !canDrain(definition);
-    if (isOutage) terminal.err(`In the fleet this patch needs --outage ${cluster.name}; the rehearsal assumes it.`);
     const flags = {
       ...asked,
       ...(leader ? { leader } : {}),
-      ...(isOutage && { outage: [cluster.name] }),
       inWindow: false,
       ...(cluster.windows && { override: [...(asked.override ?? []), "window"] }),
       reason: "rehearsal",

@@ -11,7 +11,7 @@ import type { SequencedStep } from "../../orders/sequence.ts";
 import type { Refusal } from "../../plan/plan-types.ts";
 import type { BegunStep } from "../execution/begin-step.ts";
 import type { Occupancy } from "../planning/occupancy.ts";
-import { type HostPlanDependencies, inspectHost } from "./plan-host-order.ts";
+import { type HostPlanDependencies, inspectHost, refuseUnreadClusters } from "./plan-host-order.ts";
 
 /** Whatever starts a node more often than this before one step needs a person. */
 const MOST_REPEATS = 2;
@@ -58,6 +58,7 @@ async function prepareCommand(context: PatchStep, action: HostAction, host: stri
   const { order, index, agents } = context;
   // Before the probes: the agent refuses the command if it has rebooted since.
   const { agent, refused } = await inspectHost(agents, host, [action]);
+  refused.push(...refuseUnreadClusters(context.clusters, order.options.overrides));
   const command = agent?.hostCommands.find((one) => one.action === action);
   if (!agent || !command || refused.length > 0) return refuse(refused);
   const running = action === "reboot-needed" ? [] : await findRunningNodes(context, host);

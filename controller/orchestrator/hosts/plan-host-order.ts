@@ -40,7 +40,27 @@ export async function planHostOrder(
   const decisive = JSON.stringify([steps, plans.map(({ id }) => id), scope.options.parallel]);
   const id = createHash("sha256").update(decisive).digest("hex").slice(0, 8);
   const unknown = unknownNeeds(needsAmong(dependencies.clusters.known), scope.clusters);
-  return { id, verb, steps, plans, warnings: [...warnings, ...unknown] };
+  const unread = verb === "return" ? [] : refuseUnreadClusters(dependencies.clusters, scope.options.overrides);
+  return {
+    id,
+    verb,
+    steps,
+    plans: plans.map((plan) => ({ ...plan, refused: [...unread, ...plan.refused] })),
+    warnings: [...warnings, ...unknown],
+  };
+}
+
+/** Where the nodes of a cluster are is unknown while its file cannot be read. */
+export function refuseUnreadClusters(clusters: ClusterRegistry, overrides: readonly string[]): readonly Refusal[] {
+  const unread = clusters.listUnusable().filter(({ cluster }) => cluster !== "" && !clusters.known.has(cluster));
+  const refusals = unread.map(({ cluster, message, command }) => ({
+    rule: "cluster-unread",
+    message: `${cluster} may have nodes on these hosts, and its ${message}`,
+    passesWhen: `that is corrected (${command})`,
+    override: `cluster-unread:${cluster}`,
+    risk: "its nodes on these hosts go down unchecked",
+  }));
+  return applyOverrides(refusals, overrides).refused;
 }
 
 type Draft = Pick<PlannedOrder, "steps" | "plans" | "warnings">;

@@ -65,7 +65,7 @@ export function summarizePatchPlan(message: OrderPlan, style: TextStyle): string
   const all = [
     ...warnings,
     ...plans.flatMap((plan) => plan.warnings.map((text) => `${plan.cluster}: ${text}`)),
-    ...(message.needsApproval ? ["A second person must approve it before it starts."] : []),
+    ...(plans.some(({ needsApproval }) => needsApproval) ? ["A second person must approve it before it starts."] : []),
   ];
   return [
     ...wrapUnder("", title, style.width).map((line) => paint(style, "bold", line)),
