@@ -31,7 +31,8 @@ const candidates = (name: string) => COMMAND_PATH.split(delimiter).map((folder) 
 
 function check(file: string, user: ExecutingUser | null): string | null {
   try {
-    const stat = statSync(file);
+    const stat = statSync(file, { throwIfNoEntry: false });
+    if (!stat) return `${file} is not there`;
     if (!stat.isFile()) return `${file} is not a file`;
     if (user !== null) return withheld(realpathSync(file), stat, user);
     accessSync(file, constants.X_OK);

@@ -22,7 +22,7 @@ export type { CommandUpdate, HostFacts, WireCommand };
 /** Every call except `watch` returns at once, so a slower answer counts as none. */
 export const CALL_WITHIN_MS = 5_000;
 /** An agent answers with the end of a command that takes no longer: each further call takes some milliseconds of every step. */
-export const ENDS_WITHIN_MS = 50;
+export const ENDS_WITHIN_MS = 250;
 
 /** Routine calls go to every host when a controller starts. All at once they took it hundreds of MB, and longer than an answer may take. */
 const ROUTINE_CALLS = 128;

@@ -20,6 +20,8 @@ const OPTIONS: ChannelOptions = {
   "grpc.initial_reconnect_backoff_ms": 100,
   "grpc.max_reconnect_backoff_ms": MAX_RECONNECT_MS,
   "grpc.enable_retries": 0,
+  // Statistics of every call, which nothing reads.
+  "grpc.enable_channelz": 0,
   // Every daemon is called over one channel. In the common pool each channel that closes goes through the connections of all others.
   "grpc.use_local_subchannel_pool": 1,
 };

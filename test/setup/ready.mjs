@@ -36,6 +36,7 @@ const benches = {
   table: "test/bench/table/main.ts",
   console: "test/bench/console.ts",
   decisions: "test/bench/decisions.ts",
+  gates: "test/bench/gates/main.ts",
   memory: "test/bench/controller-memory.ts",
   status: "test/bench/status.ts",
   takeover: "test/bench/takeover.ts",

@@ -52,7 +52,7 @@ export async function simulate(seed: number, model: ProductModel, options: Simul
     ...options,
   });
   const paces = dice(-seed);
-  for (const host of stage.hosts.values()) host.watchFloorMs = paces.pick([0, 1_000, 1_000, null]);
+  for (const host of stage.hosts.values()) host.watchFloorMs = paces.chance(0.1) ? 0 : paces.pick([1_000, 1_000, null]);
   const operator = new Operator(stage, draw.fork());
   stage.say(`seed ${seed}: ${scene.verb} of ${Object.keys(scene.hosts).join(" ")}, ${controllers} controllers`);
   await stage.someoneLeads();

@@ -32,14 +32,15 @@ export function detachedRunner(dependencies: DetachedRunnerDependencies, spawnSh
   return {
     name: "detached",
     start: (request) => start(dependencies, spawnShell, own, request),
-    find: (intent) => find(dependencies, intent),
+    // A child of this process runs until its exit is reported, so its record need not be read.
+    find: async (intent) => (own.has(intent.id) ? { is: "running" } : await find(dependencies, intent)),
     changed: async (intent, signal) => {
       const poll = new AbortController();
       const either = AbortSignal.any([signal, poll.signal]);
       try {
         await Promise.race([own.get(intent.id) ?? never, dependencies.clock.sleep(POLL_MS, either).catch(() => {})]);
       } finally {
-        poll.abort();
+        poll.abort("over");
       }
     },
     terminate: async (intent) => terminate(dependencies, intent),

@@ -28,7 +28,10 @@ export async function httpProbe(
   expectsAccess = false,
 ): Promise<ProbeAnswer> {
   const { url } = request;
-  const deadline = AbortSignal.any([signal, AbortSignal.timeout(withinMs)]);
+  // AbortSignal.timeout would keep each request of a watch in memory until its deadline.
+  const late = new AbortController();
+  using _timer = setTimeout(() => late.abort(), withinMs);
+  const deadline = AbortSignal.any([signal, late.signal]);
   try {
     const response = await ask(request, deadline);
     const answer = httpBody(await beginning(response));

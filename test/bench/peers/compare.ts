@@ -37,6 +37,8 @@ export interface Comparison {
 const SAID = 2_000;
 /** With more, a slow one would take minutes. */
 const SLOW_UP_TO_NODES = 8;
+/** After a run every agent renews its ledger, here on the same cores. */
+const CLEANUP_MS_PER_NODE = 20;
 const INSTALL = fileURLToPath(new URL("../../../systemd/install.sh", import.meta.url));
 
 export async function comparePeers({ nodes, rounds, ...options }: ComparisonOptions): Promise<Comparison> {
@@ -54,7 +56,8 @@ export async function comparePeers({ nodes, rounds, ...options }: ComparisonOpti
   await using kept =
     here.length > 0 ? await startSshHosts(ssh, Object.keys(shape.nodes), findProgram("sshd") ?? "", signal) : null;
   const program = join(stage.files, "work.sh");
-  const ways = await musterWays(stage, shape.cluster, signal);
+  const cleanupMs = nodes * CLEANUP_MS_PER_NODE;
+  const ways: Way[] = (await musterWays(stage, shape.cluster, signal)).map((one) => ({ ...one, cleanupMs }));
   for (const [i, peer] of here.entries()) {
     const dir = join(stage.dir, `peer-${i}`);
     await mkdir(dir);

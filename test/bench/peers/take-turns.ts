@@ -1,5 +1,6 @@
 /** Measures several ways to do the same work in turns, so that the machine's load is the same for all, and judges each time what was done. */
 import { readFile, rm } from "node:fs/promises";
+import { setTimeout as after } from "node:timers/promises";
 import { type Figures, figures } from "../figures.ts";
 import { judge, type OrderedPhase } from "./judge.ts";
 
@@ -7,6 +8,8 @@ export interface Way {
   readonly name: string;
   /** Takes part in every fourth round only. */
   readonly slow: boolean;
+  /** How long it goes on cleaning up after a restart. The next turn must not pay for that. */
+  readonly cleanupMs?: number;
   restart(): Promise<void>;
 }
 export interface Taken {
@@ -44,6 +47,7 @@ export async function takeTurns(
       await way.restart();
       if (round > 0) times.push(performance.now() - began);
       for (const one of judge(phases, await readFile(log, "utf8"))) wrong.add(one);
+      await after(way.cleanupMs ?? 0, undefined, { signal });
     }
   }
   return found.map(({ way, times, wrong }) => ({ name: way.name, ms: figures(times), wrong: [...wrong] }));
