@@ -9,6 +9,7 @@ import { Fence } from "../../agent/commands/fence.ts";
 import { ClosedRuns } from "../../agent/commands/ledger/closed-runs.ts";
 import { Ledger } from "../../agent/commands/ledger/ledger.ts";
 import { systemAccounts } from "../../agent/host/accounts.ts";
+import { findPace } from "../../agent/probes/probe-pace.ts";
 import { KnownNodes } from "../../agent/report/known-nodes.ts";
 import { Observer } from "../../agent/report/observer.ts";
 import { systemClock } from "../../shared/clock.ts";
@@ -55,7 +56,7 @@ export async function agentHandlers(): Promise<(method: string) => unknown> {
     wall: () => 1,
     probe: async () => ({ yields: { result: "unknown", reason: "a test" } }),
     probesOf: () => ["services"],
-    paceOf: () => "by-cost",
+    paceOf: (_, probe) => findPace(definition, probe),
     runsCommand: () => false,
     digestOf: () => definition.digest,
     send: encodeObservation,

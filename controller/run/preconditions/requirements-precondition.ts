@@ -15,6 +15,9 @@ import type { Timers } from "../decide/timers.ts";
 import type { Run, RunPhase } from "../model/run.ts";
 import { skippedIn } from "../model/skipped-nodes.ts";
 
+/** Most probes answer within this time. Until then a count such as "0 of 3" would read as a fault. */
+const CHECKING_MS = 2_000;
+
 export interface Required extends RequirementResult {
   /** Probes that would settle an unknown result. */
   readonly probeRequests: readonly Effect[];
@@ -113,7 +116,8 @@ function missingOf(
       const why = seen.holds === "unknown" ? `${says} (unknown)` : says;
       return { pauses: pause(input, rule, why, node), missing, timers: input.timers, probeRequests };
     }
-    if (tells(seen.holds)) missing.push(says);
+    const isChecking = seen.holds === "unknown" && input.now - sinceMs < CHECKING_MS;
+    if (tells(seen.holds)) missing.push(isChecking ? `checking what ${needs(node)}` : says);
     probeRequests.push(...seen.probeRequests);
   }
   return { pauses: null, missing, timers: { ...input.timers, missing: since }, probeRequests };

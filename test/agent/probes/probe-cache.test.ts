@@ -42,3 +42,17 @@ test("an older result is not reused, nor that of another name", async () => {
   void priors.recent("n", look);
   expect(ends).toHaveLength(3);
 });
+
+test.each([
+  [5, 2],
+  [300, 1],
+])("for a step that waits, a probe of %i ms runs %i times within a tenth of a second", async (tookMs, times) => {
+  const { priors, look, ends, pass } = bench();
+  const first = priors.recent("n", look, true);
+  pass(tookMs);
+  ends[0]?.();
+  await first;
+  pass(100);
+  void priors.recent("n", look, true);
+  expect(ends).toHaveLength(times);
+});

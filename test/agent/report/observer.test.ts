@@ -4,7 +4,9 @@ import type { ProbeRequest } from "../../../agent/api/api-types.ts";
 import type { ProbeAnswer } from "../../../agent/probes/probe-answer.ts";
 import { KnownNodes } from "../../../agent/report/known-nodes.ts";
 import { Observer, type ObserverDependencies } from "../../../agent/report/observer.ts";
+import { LIMITS } from "../../../shared/limits.ts";
 import type { Observation } from "../../../shared/state/observation.ts";
+import { SimClock } from "../../simulation/kernel/clock.ts";
 import { folder, node } from "../probes/support.ts";
 import { settled } from "./support.ts";
 
@@ -176,4 +178,29 @@ test("a probe that is not periodic runs only on request", async () => {
   await pending[0]?.end();
   observer.beat();
   expect(pending.map(({ probe }) => probe)).toEqual(["services", "roll-call"]);
+});
+
+test.each<[string, number, (observer: Observer) => unknown]>([
+  ["at the agent's limit", LIMITS.watchMs, () => {}],
+  ["when the agent stops", 5_000, (observer) => observer.stop()],
+  [
+    "when another controller asks",
+    5_000,
+    (observer) => observer.request(order(8, { looks: [], asker: { journal: "j-1", controller: "m2" } })),
+  ],
+])("a watch without an end ends %s", async (_, endMs, act) => {
+  const clock = new SimClock();
+  let lastMs = 0;
+  const probe = async () => {
+    lastMs = clock.now();
+    return answered;
+  };
+  const { observer } = bench("start-1", folder(), { clock, probe });
+  const watch = { cluster: node().cluster, looks: order(7).looks, forMs: 2 ** 32 - 1, atLeastMs: 0 };
+  observer.request(order(7, { watch }));
+  await clock.run(5_000);
+  await act(observer);
+  await clock.run(120_000);
+  expect(lastMs).toBeLessThanOrEqual(endMs);
+  expect(lastMs).toBeGreaterThan(endMs - 500);
 });

@@ -41,7 +41,7 @@ export function endPhase(run: Run, input: DecisionInput, phase: RunPhase, index:
   }
   const recorded = copies && copies.read.length > 0 ? { copies: copies.read } : {};
   return {
-    sentence: `${name}: every node was seen ${gate.condition}.`,
+    sentence: `${name} is done: ${gate.condition}.`,
     timers: input.timers,
     effects: [{ do: "append", event: { type: "phase-ended", phase: index, ...recorded } }],
   };

@@ -96,11 +96,12 @@ async function planWith(verb: string, otherIsUp: boolean, takesMs: number) {
     without: [],
     leader: null,
   });
-  return { ...plan, started: startedMs !== null };
+  return { ...plan, started: startedMs !== null, startedMs };
 }
 
 test("a start of a stopped cluster waits for it, and says where it ran", async () => {
-  const { refused, warnings } = await planWith("start", false, 30_000);
+  const { refused, warnings, startedMs } = await planWith("start", false, 30_000);
+  expect(startedMs).toBe(0);
   expect(refused).toEqual([]);
   expect(warnings).toContain("The probe recovered has run on crashed: it replays its log.");
 });
