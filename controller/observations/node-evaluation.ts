@@ -14,6 +14,7 @@ import {
 import type { Scope } from "../../shared/definition/conditions/expression.ts";
 import { variableOf } from "../../shared/definition/conditions/probe-variable.ts";
 import { describeNode, type ScopeAt } from "../../shared/definition/conditions/scope.ts";
+import { findProbedNode } from "../../shared/definition/coordinator.ts";
 import type { ConditionDefinition, Definition } from "../../shared/definition/schema.ts";
 import { memoizeLast } from "../../shared/memoize-last.ts";
 import { candidates } from "./bindings.ts";
@@ -41,7 +42,10 @@ export function evaluateOnNode(
   condition: ConditionDefinition,
   probes: readonly string[],
 ): ConditionOnNode {
-  const readings = probes.map((probe) => ({ probe, reading: question.readObservation(question.node.name, probe) }));
+  const readings = probes.map((probe) => ({
+    probe,
+    reading: question.readObservation(findProbedNode(question, question.node.name, probe), probe),
+  }));
   const unseen = (name: string) => missing(readings, name, question.forgiving ?? false);
   const { verdict, movement } = cachedEvaluation(condition, question, readings, () => {
     const scope = nodeScope(question, readings, readsName(condition, "row"));

@@ -3,13 +3,14 @@
  */
 import { type Cluster, type ClusterNode, findNode } from "../../shared/cluster/cluster.ts";
 import { evaluate } from "../../shared/definition/conditions/expression.ts";
+import { findProbedNode } from "../../shared/definition/coordinator.ts";
 import { phaseKind } from "../../shared/definition/procedures.ts";
 import type { ActionDefinition, Definition } from "../../shared/definition/schema.ts";
 import type { Baseline } from "../observations/condition-input.ts";
 import { type ConditionOnNode, evaluateOnNode, nodeScope } from "../observations/node-evaluation.ts";
 import type { ObservationReader } from "../observations/observation-reader.ts";
 import type { Part, PlannedNode } from "./plan-types.ts";
-import { probesOf, probesOn } from "./required-probes.ts";
+import { listReadableProbes, probesOn } from "./required-probes.ts";
 
 export interface ClusterSnapshot {
   readonly cluster: Cluster;
@@ -68,9 +69,9 @@ const noCondition: ConditionOnNode = {
 export function readNow(snapshot: ClusterSnapshot, name: string, expression: string): unknown {
   const node = findNode(snapshot.cluster, name);
   if (!node) return null;
-  const readings = probesOf(snapshot.definition, node).map((probe) => ({
+  const readings = listReadableProbes(snapshot.definition, node).map((probe) => ({
     probe,
-    reading: snapshot.readObservation(name, probe),
+    reading: snapshot.readObservation(findProbedNode(snapshot, name, probe), probe),
   }));
   const result = evaluate(
     expression,

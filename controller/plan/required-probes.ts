@@ -33,7 +33,9 @@ export function probesOf(definition: Definition, node: Roles): string[] {
 export function probesReadBy(definition: Definition, node: Roles, sources: readonly string[]): string[] {
   const names = new Set(sources.flatMap((source) => [...freeNames(source)]));
   const listings = names.has("row") ? Object.values(definition.bindings).map(({ probe }) => probe) : [];
-  return probesOf(definition, node).filter((probe) => names.has(variableOf(probe)) || listings.includes(probe));
+  return listReadableProbes(definition, node).filter(
+    (probe) => names.has(variableOf(probe)) || listings.includes(probe),
+  );
 }
 
 function read(definition: Definition, node: Roles, condition: ConditionDefinition): string[] {
@@ -42,8 +44,15 @@ function read(definition: Definition, node: Roles, condition: ConditionDefinitio
   const found = probesRead(condition, node.roles, [...variables.keys(), "row"]);
   const listings = found.includes("row") ? Object.values(definition.bindings).map((b) => b.probe) : [];
   const wanted = new Set([...found.filter((v) => v !== "row").map((v) => variables.get(v) ?? v), ...listings]);
-  return [...wanted].filter((name) => appliesTo(definition, name, node));
+  return [...wanted].filter((name) => isReadable(definition, name, node));
 }
+
+/** A node's own probes, and shared ones. */
+export const listReadableProbes = (definition: Definition, node: Roles): string[] =>
+  Object.keys(definition.probes).filter((name) => isReadable(definition, name, node));
+
+const isReadable = (definition: Definition, probe: string, node: Roles): boolean =>
+  definition.probes[probe]?.shared === true || appliesTo(definition, probe, node);
 
 function appliesTo(definition: Definition, probe: string, node: Roles): boolean {
   const on = definition.probes[probe]?.on;

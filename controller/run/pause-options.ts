@@ -5,6 +5,7 @@ import { isUnfinished } from "./decide/ongoing-work.ts";
 import { isOnDeadHost } from "./model/evolve-host-dead.ts";
 import { evolve } from "./model/evolve-run.ts";
 import type { Run, Step } from "./model/run.ts";
+import { getActingNode } from "./model/run.ts";
 import type { RefusedNow } from "./model/run-events.ts";
 import { listed } from "./model/truncate-evidence.ts";
 import type { OperatorRequest } from "./operator-request.ts";
@@ -139,7 +140,7 @@ function silentHosts(run: Run, rule: string, node: string | null): string[] {
   const open = [...run.open.values()].filter((command) =>
     rule === "unsettled" ? command.unsettled : command.node === node,
   );
-  const about = rule === "unsettled" || rule === "deadline" ? open.map((command) => command.node) : [node];
+  const about = rule === "unsettled" || rule === "deadline" ? open.map(({ id }) => getActingNode(id)) : [node];
   const waits = rule === "unsettled" || rule === "deadline" || rule === "unseen" || rule === "command-unknown";
   if (!waits) return [];
   return [...new Set(run.cluster.nodes.flatMap(({ name, host }) => (about.includes(name) ? [host] : [])))];

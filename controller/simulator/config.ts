@@ -22,6 +22,8 @@ export const commonKeys = {
   /** Simulated milliseconds per real millisecond. */
   speed: z.number().positive().default(1),
   seed: z.int().default(1),
+  /** The procedure that is rehearsed, for judges that depend on it. */
+  procedure: z.string().optional(),
   start: z.enum(["up", "stopped"]).default("up"),
   /** The cluster's options as resolved by the definition. */
   options: z.record(z.string(), z.unknown()).default({}),

@@ -28,7 +28,6 @@ test("a stop is refused under consensus, with orphans, with redundancy to restor
     expect(await refusals(scene, "stop"), fault).toContain(rule);
     await scene.fault(fault, false);
   }
-  expect(await refusals(scene, "roll")).toEqual(["no-procedure"]);
   expect(await scene.begun()).toEqual([]);
 });
 

@@ -144,14 +144,10 @@ async function perform(
   const { boundNodes, ...sources } = cast;
   const start = verb === "start" ? "stopped" : "up";
   const log = createLogger("warn", { service: "muster-rehearsal" });
-  const judged = hasOwnSimulator(cast.cluster.product)
-    ? {}
-    : {
-        simulator: {
-          procedure: verb !== "patch" ? verb : flags.outage ? "restart" : "roll",
-          leftOut: flags.without ?? [],
-        },
-      };
+  const procedure = verb !== "patch" ? verb : flags.outage ? "restart" : "roll";
+  const judged = {
+    simulator: hasOwnSimulator(cast.cluster.product) ? { procedure } : { procedure, leftOut: flags.without ?? [] },
+  };
   const stage = await setStage({ ...sources, ...judged, boundNodes, start, speed, seed: SEED, faults, log, signal });
   try {
     return await runOnStage(options, cast, stage, terminal, signal);

@@ -4,6 +4,7 @@
  */
 import type { Clock } from "../../../shared/clock.ts";
 import { findNode } from "../../../shared/cluster/cluster.ts";
+import { routeProbes } from "../../../shared/definition/coordinator.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { trace } from "../../../shared/trace.ts";
 import type { Agents } from "../../agents/agents.ts";
@@ -17,7 +18,7 @@ import type { Effect, UnstampedEvent } from "../../run/decide/decision.ts";
 import { freshTimers, type Timers } from "../../run/decide/timers.ts";
 import { waitsForDatabase } from "../../run/log/database-wait.ts";
 import { needsCommandRight, probesMayFollow } from "../../run/model/event-rules.ts";
-import { currentPhase, type Run } from "../../run/model/run.ts";
+import { currentPhase, getActingNode, type Run } from "../../run/model/run.ts";
 import type { RunEvent } from "../../run/model/run-events.ts";
 import { type OperatorRequest, validateRequest } from "../../run/operator-request.ts";
 import { Alarm } from "./alarm.ts";
@@ -149,7 +150,9 @@ export class RunExecutor {
     this.#timers = decision.timers;
     this.#say(decision.sentence);
     this.#requests.answer();
-    const wanted = decision.effects.filter((effect) => effect.do === "probe");
+    const wanted = decision.effects.flatMap((effect) =>
+      effect.do === "probe" ? routeProbes({ cluster: run.cluster, definition: this.definition }, effect) : [],
+    );
     const mode = currentPhase(run)?.phase.plan.part === "start" ? FOR_START : USUAL;
     probeScheduler.watch(run.cluster, this.definition, wanted);
     const dueMs = probeScheduler.request(run.cluster, this.definition, wanted, RUN_HEARTBEAT_MS, mode);
@@ -193,7 +196,8 @@ export class RunExecutor {
   }
 
   #send(issued: Extract<UnstampedEvent, { type: "command-issued" }>, decidedMs: number): void {
-    const { id, node, action, parameters = {} } = issued;
+    const { id, action, parameters = {} } = issued;
+    const node = getActingNode(id);
     const { clock, mayIssue, speed } = this.#dependencies;
     // The observations before a command are valid for a limited time. If the journal or the agent takes longer, the
     // command is not sent any more.

@@ -6,7 +6,10 @@ import { decideOkToStop, findClustersOn, type StopVerdict } from "../../orders/o
 import type { KnownCluster } from "../../store/cluster-registry.ts";
 import type { OrchestratorApi } from "../orchestrator-api.ts";
 
-type Fleet = Pick<OrchestratorApi, "clusters" | "listUnusable" | "observations" | "facts" | "occupied">;
+type Fleet = Pick<
+  OrchestratorApi,
+  "clusters" | "listUnusable" | "observations" | "facts" | "occupied" | "drainedHosts"
+>;
 
 export async function checkOkToStop(
   fleet: Fleet,
@@ -16,6 +19,7 @@ export async function checkOkToStop(
   const all = fleet.clusters();
   const affected = findClustersOn(all, hosts, fleet.observations.agents);
   // A run that ends while the probes run may have changed a node that had already answered.
+  const wereDrained = [...fleet.drainedHosts().keys()];
   const observed = await Promise.all(
     affected.map(async (known) => ({
       ...known,
@@ -27,7 +31,7 @@ export async function checkOkToStop(
   const names = new Set(affected.map(({ cluster }) => cluster.name));
   return decideOkToStop({
     hosts,
-    drained: new Set(),
+    drained: new Set([...wereDrained, ...fleet.drainedHosts().keys()]),
     needs,
     clusters: observed.map(({ cluster, definition, readObservation, wasBusy }) => ({
       cluster,

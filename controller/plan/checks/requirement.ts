@@ -58,7 +58,10 @@ export function evaluateRequirement(question: RequirementInput, requirement: Req
   const against = shown.find((one) => one.shows === (requirement.enough === "none" ? "yes" : "no") && one.says !== "");
   const unknown = shown.find((one) => one.shows === "unknown" && one.says !== "");
   const detail = holds === "yes" ? "" : ((against ?? unknown)?.says ?? "");
-  const evidence = [counted, detail && `${(against ?? unknown)?.node ?? ""}: ${detail}`]
+  const evidence = [
+    requirement.self === "only" ? "" : counted,
+    detail && `${(against ?? unknown)?.node ?? ""}: ${detail}`,
+  ]
     .filter((part) => part !== "")
     .join("; ");
   return { holds, evidence, unseen: tally.unknown, showing: tally.yes, members: shown.length, needed };
@@ -90,6 +93,7 @@ export function membersOf(
   requirement: RequirementDefinition,
 ): ClusterNode[] {
   return select(cluster, requirement.of, boundNodes)
+    .filter((node) => requirement.self !== "only" || self === null || node.name === self)
     .filter((node) => requirement.self !== "out" || node.name !== self)
     .filter((node) => requirement.enough !== "all" || !waived.includes(node.name));
 }

@@ -7,6 +7,7 @@ import { candidates } from "../../observations/bindings.ts";
 import { listedRows, listingScope } from "../../observations/listed-rows.ts";
 import { matchRow, type Row } from "../../observations/match-member.ts";
 import { nodeScope } from "../../observations/node-evaluation.ts";
+import { listDrainedNodes } from "../drain/drained-nodes.ts";
 import type { ClusterSnapshot } from "../node-states.ts";
 import type { BoundNodes } from "../phases/select.ts";
 import type { PlanRequest } from "../plan-types.ts";
@@ -71,9 +72,11 @@ function valuesOf(request: PlanRequest, snapshot: ClusterSnapshot, node: Cluster
     probe,
     reading: request.readObservation(node.name, probe),
   }));
-  const about = { without: request.options.without };
+  const about = { without: request.options.without, down: snapshot.down ?? listDrained(request) };
   return nodeScope({ ...snapshot, node, baseline: snapshot.baseline[node.name] ?? {}, about }, readings);
 }
+
+const listDrained = memoizeLast((request: PlanRequest) => listDrainedNodes(request));
 
 const rowElsewhere = (request: PlanRequest, node: ClusterNode): Row | null =>
   rowsListed(request).get(node.name) ?? null;

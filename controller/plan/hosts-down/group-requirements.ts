@@ -87,7 +87,7 @@ function evaluateForGroup(group: StoppingGroup, requirement: RequirementDefiniti
   const { cluster, definition } = snapshot;
   const { enough, self, show } = requirement;
   const going = new Set(selectGoing(group, requirement.of).map(({ name }) => name));
-  const [first = null] = going;
+  const [first = null] = self === "only" ? [] : going;
   const isCount = enough === "majority" || typeof enough === "number";
   const collides = enough === "none" && !inTurn && show === definition.standing?.goingDown;
   // "Every other node" means those outside the group. A count is still taken of all declared nodes.
@@ -102,7 +102,8 @@ function evaluateForGroup(group: StoppingGroup, requirement: RequirementDefiniti
     if (name !== first && (isCount || self === "down")) return assume("no");
     return evaluateState({ ...snapshot, down }, node, show);
   };
-  const counted = isOut ? { ...cluster, nodes: cluster.nodes.filter(({ name }) => !going.has(name)) } : cluster;
+  const among = self === "only" ? group.going : cluster.nodes;
+  const counted = { ...cluster, nodes: isOut ? among.filter(({ name }) => !going.has(name)) : among };
   return evaluateRequirement(
     { cluster: counted, definition, self: first, without: [], relaxed: false, boundNodes, evaluate },
     requirement,

@@ -1,14 +1,22 @@
 /** The commands of a phase on one node, and what to note or do before them. Pure. */
 import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
+import { findActingNode } from "../../../shared/definition/coordinator.ts";
 import type { ActionDefinition } from "../../../shared/definition/schema.ts";
 import type { PlannedPhase } from "../plan-types.ts";
 import { probesReadBy } from "../required-probes.ts";
 import { checkLines } from "./check-lines.ts";
-import { askProbe } from "./probe-lines.ts";
+import { askProbe, sayElsewhere } from "./probe-lines.ts";
 import { type HandLine, type RunbookInput, say } from "./runbook-types.ts";
 import { typedCommand } from "./typed-command.ts";
 
 export function commandLines(input: RunbookInput, phase: PlannedPhase, node: ClusterNode): HandLine[] {
+  const acting = findActingNode(input.snapshot, node.name, phase.action);
+  return listCommands(input, phase, node).flatMap((line) =>
+    line.kind === "do" && acting.name !== node.name ? [sayElsewhere(acting), line] : line,
+  );
+}
+
+function listCommands(input: RunbookInput, phase: PlannedPhase, node: ClusterNode): HandLine[] {
   const action = input.definition.actions[phase.action];
   if (!action) return [];
   const { each } = action;

@@ -1,5 +1,6 @@
 /** What a person types to see what a probe reads. Pure. */
-import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
+import { type ClusterNode, nodeNamed } from "../../../shared/cluster/cluster.ts";
+import { findProbedNode } from "../../../shared/definition/coordinator.ts";
 import {
   type HttpRequest,
   httpRequestOf,
@@ -24,6 +25,8 @@ export function askProbe(
 ): HandLine[] {
   const probe = input.definition.probes[name];
   if (!probe) return [];
+  const probed = nodeNamed(input.snapshot.cluster, findProbedNode(input.snapshot, node.name, name));
+  if (probed.name !== node.name) return [sayElsewhere(probed), ...askProbe(input, probed, name, statements)];
   if ("sql" in probe) {
     const asked = Object.entries(probe.sql.ask).filter(([key]) => statements.length === 0 || statements.includes(key));
     return asked.flatMap(([, question]) => {
@@ -39,6 +42,9 @@ export function askProbe(
   if ("run" in probe) return [...caution, ...typedCommand(input, node, { ...probe, argv: probe.run })];
   return [run(shellLine(probe, (template) => filled(input, node, template)))];
 }
+
+export const sayElsewhere = ({ name, host }: ClusterNode): HandLine =>
+  say(`Type the next command on the host ${host}, for its node ${name}:`);
 
 /** Repeated for each value of a column that another statement returns. */
 function askEach(sql: SqlQuestion, { each, statement }: Repeated, ask: (text: string) => HandLine[]): HandLine[] {

@@ -26,9 +26,8 @@ export function requirementWork(input: RunbookInput, name: string, { self, when,
     relaxed: overrides.includes(name),
   };
   const declared = membersOf(question, requirement);
-  const members = declared.filter(
-    (node) => !without.includes(node.name) && (requirement.self === "counted" || node.name !== self),
-  );
+  const countsSelf = requirement.self === "counted" || requirement.self === "only";
+  const members = declared.filter((node) => !without.includes(node.name) && (countsSelf || node.name !== self));
   const [first] = members;
   if (!first) return [];
   const needed =
@@ -40,8 +39,7 @@ export function requirementWork(input: RunbookInput, name: string, { self, when,
           question,
         );
   const names = members.map((node) => spoken(snapshot.cluster, node.name)).join(", ");
-  const others =
-    self === null && requirement.self !== "counted" ? ", leaving out the one that you are about to stop" : "";
+  const others = self === null && !countsSelf ? ", leaving out the one that you are about to stop" : "";
   const checks = checkLines(input, first, requirement.show);
   const otherwise = `Otherwise wait: it passes when ${requirement.passesWhen}.${requirement.overridable ? " If you decide to continue without it, record that." : ""}`;
   const lines = [say(`${when}: ${requirement.says}`), ...checks, ...(gate ? [] : [say(otherwise)])];

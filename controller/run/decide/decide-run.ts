@@ -6,7 +6,7 @@
  */
 
 import { plannedOnDeadHost, saysDead } from "../model/evolve-host-dead.ts";
-import { currentPhase, type Run } from "../model/run.ts";
+import { currentPhase, getActingNode, type Run } from "../model/run.ts";
 import { summaryOf } from "../model/run-summary.ts";
 import { shortList } from "../model/truncate-evidence.ts";
 import { scaledDeadline } from "./deadlines.ts";
@@ -45,7 +45,7 @@ function decideNext(run: Run, input: DecisionInput): Decision {
         first?.node ?? null,
       );
     }
-    return { sentence, timers, effects: unsettled.map((c) => ({ do: "settle", node: c.node, id: c.id })) };
+    return { sentence, timers, effects: unsettled.map((c) => ({ do: "settle", node: getActingNode(c.id), id: c.id })) };
   }
   if (run.life.is === "paused")
     return rest(input, `Paused: ${run.life.reason}. Nothing new is started.${stillRunning(run)}`);

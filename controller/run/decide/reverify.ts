@@ -8,7 +8,7 @@ import { shortList } from "../model/truncate-evidence.ts";
 import { scaledDeadline } from "./deadlines.ts";
 import type { Decision, DecisionInput, Effect } from "./decision.ts";
 import { pause } from "./pause-run.ts";
-import { evaluateNode } from "./step/evaluate-node.ts";
+import { awaitsCurrentNode, evaluateNode } from "./step/evaluate-node.ts";
 import { watching } from "./timers.ts";
 
 /** After a longer gap a person decides, because somebody may have finished the work by hand. */
@@ -30,6 +30,7 @@ export function reverify(run: Run, input: DecisionInput): Decision {
     const conditions = achieved ? [achieved.condition, achieved.also] : [goals.get(name) ?? null];
     for (const condition of conditions.filter((one) => one !== null)) {
       const evaluation = evaluateNode(run, input, name, condition);
+      if (awaitsCurrentNode(run, input, evaluation)) continue;
       const { verdict } = evaluation;
       if (verdict.holds === "unknown") {
         missing.push(name);

@@ -4,7 +4,7 @@
  */
 
 import { itemOf } from "./evolve-command.ts";
-import { isOver, type Life, type OpenCommand, type Run, type Step } from "./run.ts";
+import { getActingNode, isOver, type Life, type OpenCommand, type Run, type Step } from "./run.ts";
 import type { Ended, RunEvent } from "./run-events.ts";
 import { withPhase, withStep } from "./update-run.ts";
 
@@ -14,13 +14,13 @@ export function hostDead(run: Run, event: HostDead): Run {
   const { host, who, reason, atMs, token } = event;
   const nodes = nodesOn(run, host);
   const ended: Ended = { outcome: "unknown", reason: `${who} declared ${host} dead: ${reason}` };
-  const open = [...run.open.values()].filter(({ node }) => nodes.includes(node));
+  const open = [...run.open.values()].filter(({ id }) => nodes.includes(getActingNode(id)));
   const closed = open.reduce((known, command) => closedAs(known, command, ended), run);
   const achieved = new Map([...run.achieved].filter(([node]) => !nodes.includes(node)));
   const without = [...run.plan.without, ...nodes.filter((node) => !run.plan.without.includes(node))];
   const next: Run = {
     ...closed,
-    open: new Map([...run.open].filter(([, { node }]) => !nodes.includes(node))),
+    open: new Map([...run.open].filter(([id]) => !nodes.includes(getActingNode(id)))),
     achieved,
     // As if it had been planned as down: counts as down in quorums, and gets no probes.
     plan: { ...run.plan, without },

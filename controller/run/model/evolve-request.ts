@@ -5,7 +5,7 @@ import { parseOverride } from "../../plan/checks/overrides.ts";
 import { bindingOf, select } from "../../plan/phases/select.ts";
 import { itemOf } from "./evolve-command.ts";
 import { isOnDeadHost } from "./evolve-host-dead.ts";
-import type { Run, RunPhase, Step } from "./run.ts";
+import { getActingNode, type Run, type RunPhase, type Step } from "./run.ts";
 import type { RunEvent } from "./run-events.ts";
 import { withPhase, withStep } from "./update-run.ts";
 
@@ -108,7 +108,8 @@ function reopened(run: Run): Run {
   const open = new Map(run.open);
   const steps = new Map(run.phases[index]?.steps);
   for (const [node, step] of steps) {
-    if (step.is !== "ended" || step.ended.outcome !== "unknown" || isOnDeadHost(run, node)) continue;
+    if (step.is !== "ended" || step.ended.outcome !== "unknown" || isOnDeadHost(run, getActingNode(step.command)))
+      continue;
     const { command: id, attempt } = step;
     const action = run.phases[index]?.plan.action ?? "";
     open.set(id, { id, node, action, phase: index, issuedAtMs: run.lastAtMs, unsettled: true, remedy: false });

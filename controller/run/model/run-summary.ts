@@ -55,7 +55,7 @@ function summarizeHalf(run: Run, { skipped }: Counts): string {
 /** For a roll: each node is where its last step brought it. */
 function rolled(run: Run, reached: ReadonlySet<string>, left: readonly string[]): string {
   const rest = left.length === 0 ? "" : `; not seen where they should be: ${left.join(", ")}`;
-  const last = run.phases.findLast(({ plan }) => plan.until !== null && !plan.hook && plan.kind === "act");
+  const last = run.phases.findLast(({ plan }) => plan.until !== null && !plan.hook);
   return `DONE: ${[...reached].join(", ")}, one after the other, each verified: ${last?.plan.gate.condition ?? ""}${rest}, ${timeOf(run)}`;
 }
 

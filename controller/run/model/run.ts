@@ -191,3 +191,6 @@ export const isOver = (step: Step): boolean => step.is === "already" || step.is 
  */
 export const commandId = (run: string, phase: number, node: string, action: string, attempt: number) =>
   `${run}/${phase}/${node}/${action}/${attempt}`;
+
+/** The node whose agent runs a command. It differs from the step's node for an action with `via`. */
+export const getActingNode = (id: string): string => id.split("/")[2] ?? "";

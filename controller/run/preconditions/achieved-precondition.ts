@@ -7,7 +7,7 @@ import { scaledDeadline } from "../decide/deadlines.ts";
 import type { Decision, DecisionInput, Effect } from "../decide/decision.ts";
 import { pause } from "../decide/pause-run.ts";
 import { REVERIFY_WITHIN_MS } from "../decide/reverify.ts";
-import { evaluateNode } from "../decide/step/evaluate-node.ts";
+import { awaitsCurrentNode, evaluateNode } from "../decide/step/evaluate-node.ts";
 import type { Run } from "../model/run.ts";
 import { shortList } from "../model/truncate-evidence.ts";
 
@@ -18,7 +18,7 @@ export function recheckAchieved(run: Run, input: DecisionInput): Decision | null
   const probeRequests: Effect[] = [];
   for (const [node, condition] of everything(run)) {
     const evaluation = evaluateNode(run, input, node, condition, 0);
-    if (evaluation.verdict.holds === "yes") continue;
+    if (evaluation.verdict.holds === "yes" || awaitsCurrentNode(run, input, evaluation)) continue;
     if (evaluation.verdict.holds !== "unknown") {
       const { what, state } = spokenState(input.definition, node, condition);
       const reason = `${what} was ${state}, and is no longer: ${evaluation.verdict.evidence.join(", ")}`;

@@ -23,8 +23,6 @@ export const worldSchema = z
     definition: z.string().startsWith("/"),
     /** By binding. */
     boundNodes: z.record(z.string(), z.string()).default({}),
-    /** What is rehearsed; its order is judged. */
-    procedure: z.string().optional(),
     /** Nodes that it leaves out. */
     leftOut: z.array(z.string()).default([]),
   })

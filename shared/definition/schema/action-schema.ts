@@ -11,6 +11,8 @@ export const actionSchema = z
     /** argv; each element is a template. Never runs a shell. */
     run: z.array(template).min(1),
     user: template.optional(),
+    /** A role with exactly one node: the command runs there. Goal, parameters and debt stay those of the phase's node. */
+    via: name.optional(),
     /** Run in a login session of that user: PAM limits, profile. */
     login: z.boolean().default(false),
     ...environmentKeys,

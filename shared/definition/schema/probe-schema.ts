@@ -15,6 +15,8 @@ const whichNodes = {
    */
   byHand: z.strictObject({ run: z.array(template).min(1), user: template.optional() }).optional(),
   on: z.array(name).optional(),
+  /** The conditions and actions of every node may read it. `on` must name a role with exactly one node. */
+  shared: z.boolean().optional(),
   /** A flag option. If it is off, the probe is neither run nor waited for. */
   when: z.string().optional(),
   /** False: runs only when a plan or run requests it, not periodically. For probes that load the product. */

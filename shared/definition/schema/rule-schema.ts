@@ -15,8 +15,8 @@ export const requirementSchema = z.strictObject({
    * contradicts (when one node reports about the whole). `none`: no node shows it. A number: at least that many.
    */
   enough: z.union([z.enum(["all", "planned", "majority", "told", "none"]), z.int().min(1)]),
-  /** The node about to be acted on is counted as it is, counted as down, or left out. */
-  self: z.enum(["counted", "down", "out"]).default("counted"),
+  /** The node about to be acted on is counted as it is, counted as down, left out, or the only one that counts. */
+  self: z.enum(["counted", "down", "out", "only"]).default("counted"),
   /** A number option: with `--override NAME`, this many may be missing from `all`. */
   allBut: z.string().optional(),
   /** A number option: this many may always be missing from `all`. */

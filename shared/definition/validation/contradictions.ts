@@ -10,9 +10,12 @@ import { listGuardedTemplates } from "./guarded-templates.ts";
 import { serverIn } from "./server-in.ts";
 
 export function contradictions({ file, lineOf, value }: ReadDocument<DefinitionFile>): Problem[] {
-  return [...found(value), ...findFilledByNodes(value), ...findIncompleteIntrusive(value)].map(
-    ({ path, message, fix }) => ({ file, line: lineOf(path), message, fix }),
-  );
+  return [
+    ...found(value),
+    ...findFilledByNodes(value),
+    ...findIncompleteIntrusive(value),
+    ...findBadCoordinators(value),
+  ].map(({ path, message, fix }) => ({ file, line: lineOf(path), message, fix }));
 }
 
 interface Found {
@@ -53,6 +56,24 @@ function* findIncompleteIntrusive({ probes }: DefinitionFile): Generator<Found> 
     const message = `the probe ${name} must say what it does, when that is safe, and which data it reads`;
     yield { path: ["probes", name], message, fix: "write `intrusive`, `askIf` and `keptUntilChanged` together" };
   }
+}
+
+function* findBadCoordinators({ roles, actions, probes, procedures }: DefinitionFile): Generator<Found> {
+  const isSingle = (role = "") => roles[role]?.min === 1 && roles[role]?.max === 1;
+  const fix = "name one role that has min: 1 and max: 1";
+  for (const [name, { shared, on = [] }] of Object.entries(probes))
+    if (shared && (on.length !== 1 || !isSingle(on[0])))
+      yield { path: ["probes", name, "shared"], message: `the shared probe ${name} must be \`on\` one node`, fix };
+  for (const [name, { via }] of Object.entries(actions))
+    if (via !== undefined && !isSingle(via))
+      yield { path: ["actions", name, "via"], message: `the action ${name} must run via one node`, fix };
+  for (const [name, procedure] of Object.entries(procedures))
+    for (const [i, phase] of ("phases" in procedure ? procedure.phases : []).entries()) {
+      if (phase.mode === "serial" || ![phase.before, phase.do, phase.after].some((one) => actions[one ?? ""]?.via))
+        continue;
+      const message = `the phase ${phase.phase} is parallel, but its commands run via one node`;
+      yield { path: ["procedures", name, "phases", i, "mode"], message, fix: "leave out `mode`" };
+    }
 }
 
 function* found({ actions, options, probes, procedures }: DefinitionFile): Generator<Found> {

@@ -1,7 +1,7 @@
 # SingleStore (MemSQL), self-managed, 7.x to 9.x. The order is that of the vendor's page "Startup Sequence and Process in a Cluster":
 # [D1, D2] its shutdown order, [U1..U3] its startup order, [1..13] its process sequence, [R] its section on auto rebalance. [T] is the
-# page on taking leaves offline with cluster downtime. Where they leave something open, there is an option with a reason, or the mark
-# [inferred].
+# page on taking leaves offline with cluster downtime, [W] the one without. Where they leave something open, there is an option with a
+# reason, or the mark [inferred].
 product: singlestore
 title: SingleStore
 source: "docs.singlestore.com: Startup Sequence and Process in a Cluster"
@@ -169,6 +169,29 @@ values:
     .map(kept, @shown.filter(l, !(string(l.nodeid) in kept)))[0]
   offline: >-
     cluster.databases.filter(d, d.summary.lowerAscii() == "offline" && (!has(baseline.healthy) || d.database_name in baseline.healthy))
+  # Whether `row` of SHOW LEAVES is this leaf: by the number that its host reports, or without one by its declared name.
+  isThisLeaf: >-
+    [@me].exists(me, string(row.port) == string(me.port) && numbers.numbers.exists(n, n.id == me.id &&
+    (n.number != null ? n.number == string(row.nodeid) : row.host == (node.member != null ? node.member : node.host))))
+  leaf: >-
+    [cluster.leaves.filter(row, @isThisLeaf)].map(rows, size(rows) == 1 ? rows[0]
+    : unknown("SHOW LEAVES does not show it: declare its host, as listed there, as member"))[0]
+  leafAddress: '[@leaf].map(l, string(l.host) + ":" + string(l.port))[0]'
+  masterId: 'master.nodes.filter(n, n.role == "master")[0].id'
+  instances: >-
+    placement.status.filter(s, s.database_name != null && s.database_name.matches("_[0-9]+$") && s.role != null &&
+    s.role.lowerAscii().matches("master|replica|slave")).map(s, {"name": s.database_name, "at": string(s.host) + ":" + string(s.port),
+    "serves": s.state != null && s.state.lowerAscii() in @online && !s.role.lowerAscii().contains("detached")})
+  # This leaf's partitions that no other online leaf serves.
+  lastCopies: >-
+    [{"own": @leafAddress, "all": @instances, "leaves": @leavesOnline}].map(x,
+    [x.all.filter(i, i.serves && i.at != x.own && i.at in x.leaves).map(i, i.name)].map(kept,
+    x.all.filter(i, i.at == x.own && !(i.name in kept)).map(i, i.name))[0])[0]
+  otherGroup: "[@leaf].map(own, cluster.leaves.filter(l, l.availability_group != own.availability_group))[0]"
+  allLeavesOnline: cluster.leaves.all(l, l.state == "online")
+  unbalanced: >-
+    needs.databases.map(d, d.database_name).filter(d, needs.rebalance.exists(r, r.each == d) || needs.restore.exists(r, r.each == d))
+  leavesDown: 'peers.filter(p, "leaf" in p.node.roles && p.node.name in node.down)'
 
 actions:
   start-node:
@@ -220,6 +243,63 @@ actions:
     each: { parameter: database, of: "!@running || !@connectable ? [] : cluster.databases.map(d, d.database_name)" }
     expected: 1h
     source: T
+  # Without ENSURE_PARTITION_SAFETY, which not every version documents: the requirement last-copy checks the same.
+  detach-leaf:
+    run:
+      [
+        "{queryTool}",
+        query,
+        --memsql-id,
+        "{masterId}",
+        "{snapshotFlag}",
+        --json,
+        -e,
+        "DETACH LEAF '{leafHost}':{leafPort}",
+      ]
+    user: "{user}"
+    via: master-aggregator
+    parameters: &leaf-parameters
+      masterId: { pattern: "[0-9A-Fa-f]{10,40}", why: "the master aggregator's MemSQL ID" }
+      leafHost: { pattern: "[A-Za-z0-9._:-]{1,253}", why: "as SHOW LEAVES lists it" }
+      leafPort: { pattern: "[0-9]{1,5}", why: "as SHOW LEAVES lists it" }
+    given: &leaf-given { masterId: "@masterId", leafHost: "@leaf.host", leafPort: "@leaf.port" }
+    goal: detached
+    owes: { what: attachment, was: "@leaf.state", paidBy: attached }
+    expected: 10m
+    source: W
+  # Never FORCE, which orphans conflicting data. NO REBALANCE, since another leaf of its host may still be down.
+  attach-leaf:
+    run:
+      [
+        "{queryTool}",
+        query,
+        --memsql-id,
+        "{masterId}",
+        "{snapshotFlag}",
+        --json,
+        -e,
+        "ATTACH LEAF '{leafHost}':{leafPort} NO REBALANCE",
+      ]
+    user: "{user}"
+    via: master-aggregator
+    parameters: *leaf-parameters
+    given: *leaf-given
+    goal: attached
+    underway: attaching
+    expected: 30m
+    source: W
+  # Not REBALANCE ALL DATABASES, which may also copy partitions. Never while a leaf is away: the last one to return does it.
+  rebalance:
+    run: ["{queryTool}", query, --memsql-id, "{masterId}", "{snapshotFlag}", --json, -e, "REBALANCE PARTITIONS ON `{database}`"]
+    user: "{user}"
+    via: master-aggregator
+    parameters:
+      masterId: { pattern: "[0-9A-Fa-f]{10,40}", why: "the master aggregator's MemSQL ID" }
+      database: { pattern: "[^`\r\n\u0000]{1,64}", why: "a user database" }
+    given: { masterId: "@masterId" }
+    each: { parameter: database, of: "@allLeavesOnline ? cluster.databases.map(d, d.database_name) : []" }
+    expected: 1h
+    source: "ATTACH LEAF"
   hold-autostart:
     run: ["{systemctl}", disable, "{autostartUnit}"]
     goal: autostart-held
@@ -240,6 +320,9 @@ byHand:
     declared: "{id}"
     run: ["{nodeTool}", list-nodes]
     user: "{user}"
+  masterId: { what: "the MemSQL ID of the master aggregator, as list-nodes shows it there", is: "@masterId" }
+  leafHost: { what: the Host of this leaf in SHOW LEAVES, is: "@leaf.host" }
+  leafPort: { what: the Port of this leaf in SHOW LEAVES, is: "@leaf.port", declared: "{port}" }
   database:
     what: the name of a user database
     run:
@@ -308,6 +391,7 @@ probes:
   # For the whole cluster, from the master.
   cluster:
     on: [master-aggregator]
+    shared: true
     byHand: &query { run: ["{queryTool}", query, --memsql-id, "{memsqlId}", -e, "{statement}"], user: "{user}" }
     given: { sqlPort: { probe: nodes, is: string(@me.port) } }
     askIf: { probe: nodes, that: "@connectable" }
@@ -322,7 +406,16 @@ probes:
         aggregators: SHOW AGGREGATORS
         databases: "SELECT * FROM information_schema.MV_DISTRIBUTED_DATABASES_STATUS"
         delay: "SHOW VARIABLES LIKE 'attach_rebalance_delay_seconds'"
-  # For plans that leave out a leaf: identifies the hosts in SHOW LEAVES.
+  # For the statements that the master runs for a leaf.
+  master:
+    on: [master-aggregator]
+    shared: true
+    beats: false
+    run: ["{nodeTool}", list-nodes, "{listFlag}"]
+    user: "{user}"
+    format: memsql-nodes
+    within: 15s
+  # Identifies a leaf in SHOW LEAVES.
   numbers:
     on: [leaf]
     beats: false
@@ -333,6 +426,7 @@ probes:
   # Too expensive for periodic probes.
   placement:
     on: [master-aggregator]
+    shared: true
     byHand: *query
     beats: false
     given: { sqlPort: { probe: nodes, is: string(@me.port) } }
@@ -347,6 +441,7 @@ probes:
     within: 30s
   needs:
     on: [master-aggregator]
+    shared: true
     byHand: *query
     beats: false
     given: { sqlPort: { probe: nodes, is: string(@me.port) } }
@@ -578,6 +673,88 @@ conditions:
           : string(size(@partitions)) + " partitions; where they were before is not known"
         source: "no metadata changes happen, and partitions remain in the same places, with no failover"
 
+  detached:
+    says: detached, so the other availability group serves its partitions
+    byHand: { cluster.leaves: the State of this leaf is detached }
+    all:
+      # A stopped leaf has already failed over.
+      - that: '!@running || @leaf.state == "detached"'
+        says: '@running ? "detached" : "stopped"'
+        else: '"the master lists it as " + @leaf.state'
+        source: W
+  # With auto_attach the master may be faster than Muster.
+  attaching:
+    says: the master is attaching it, or one of the two is still recovering
+    all:
+      - that: >-
+          @leaf.state in ["attaching", "recovering"] || !master.nodes.exists(n, n.role == "master" && n.recovery == "online") ||
+          !@connectable || databases.databases.exists(d, d.state == "recovering")
+  attached:
+    says: online in SHOW LEAVES
+    byHand: { cluster.leaves: the State of this leaf is online }
+    all:
+      - { that: "@running", else: '"stopped"' }
+      - that: '@leaf.state == "online"'
+        says: '"attached"'
+        else: '"the master lists it as " + @leaf.state'
+        source: W
+    progress: 'master.nodes.exists(n, n.role == "master" && n.recovery == "online") ? @tally : "the master is not online"'
+  settled:
+    says: its partitions serve, and no leaf has changed for the rebalance delay
+    byHand:
+      databases: every database is online or replicating
+      cluster.leaves: this leaf is online
+      cluster.delay: for so many seconds (120 by default) no leaf changes its state; start again if one does
+    all:
+      - { that: "@running", else: '"stopped"' }
+      - { that: '@leaf.state == "online"', else: '"the master lists it as " + @leaf.state' }
+      - that: databases.databases.all(d, d.state in @online)
+        says: 'string(size(databases.databases)) + " databases online"'
+        else: 'databases.databases.filter(d, !(d.state in @online)).map(d, d.name + " " + d.state).join(", ")'
+        source: R
+    steady:
+      looks: 3
+      forSeconds: "size(cluster.delay) > 0 ? double(cluster.delay[0].value) : durationSeconds(option.attachDelay)"
+      same: cluster.leaves.map(l, l.state)
+  balanced:
+    says: partitions balanced, unless a leaf is away
+    byHand:
+      cluster.leaves: every leaf is online. If one is not, do not rebalance
+      needs.rebalance: no row
+      needs.restore: no row
+    all:
+      - that: "!@allLeavesOnline || @copies < 2.0 || size(@unbalanced) == 0"
+        says: '@allLeavesOnline ? "balanced" : "not rebalanced while a leaf is away"'
+        else: '"partitions of " + @unbalanced.join(", ") + " are not balanced"'
+        source: W
+  dispensable:
+    says: the other availability group is online and serves all its partitions
+    byHand:
+      needs.redundancy: "2"
+      cluster.leaves: every leaf of the other availability group is online
+      placement.status: each partition of this leaf is online or replicating on another leaf
+    all:
+      - { that: "@copies >= 2.0", else: '"redundancy_level is 1"' }
+      - that: '@otherGroup.all(l, l.state == "online")'
+        else: >-
+          "in the other availability group " +
+          @otherGroup.filter(l, l.state != "online").map(l, string(l.host) + ":" + string(l.port) + " is " + l.state).join(", ")
+        source: "W: only one availability group at a time"
+      - { that: size(@lastCopies) == 0, else: '"it has the last copy of " + abridged(@lastCopies.join(", "))' }
+  without-orphans:
+    says: no orphan partition
+    all:
+      - that: 'placement.status.all(s, s.role == null || s.role.lowerAscii() != "orphan")'
+        else: '"SHOW CLUSTER STATUS lists orphans"'
+  idle-master:
+    says: consensus_enabled OFF, every leaf online or detached, no database offline
+    all:
+      - that: 'needs.consensus.all(v, v.value.lowerAscii() in ["off", "0", "false"])'
+        else: '"consensus_enabled is ON: the other aggregators would elect another master"'
+      - that: 'cluster.leaves.all(l, l.state in ["online", "detached"])'
+        else: 'cluster.leaves.filter(l, l.state != "online").map(l, "leaf " + string(l.host) + ":" + string(l.port) + " " + l.state).join(", ")'
+      - { that: size(@offline) == 0, else: '@offline.map(d, d.database_name + " is offline").join(", ")' }
+
   autostart-held:
     says: its host starts no node at boot
     of: autostart
@@ -607,9 +784,106 @@ baseline:
   placed: "@placed"
   led: "@led"
 
+requirements:
+  last-copy:
+    of: { roles: [leaf] }
+    show: dispensable
+    enough: all
+    self: only
+    waits: 10m
+    says: a second copy of each partition
+    passesWhen: redundancy_level is 2 and the other availability group is online. muster start brings back a leaf that an aborted roll left
+    source: W
+  leaf-floor:
+    of: { roles: [leaf] }
+    show: up
+    enough: 1
+    self: down
+    waits: 10m
+    says: another leaf online
+    passesWhen: another leaf is online
+  master-online:
+    of: { roles: [master-aggregator] }
+    show: up
+    enough: all
+    waits: 10m
+    says: the master aggregator online
+    passesWhen: it is online, since only it fails over leaves and registers aggregators
+  partitions-balanced:
+    of: { roles: [master-aggregator] }
+    show: balanced
+    enough: all
+    waits: 10m
+    overridable: true
+    says: balanced partitions
+    passesWhen: REBALANCE PARTITIONS has run on those databases. With an override Muster runs it after the first leaf
+    source: W
+  no-orphans:
+    of: { roles: [master-aggregator] }
+    show: without-orphans
+    enough: all
+    overridable: true
+    says: no orphan partition
+    passesWhen: the orphans are resolved; see the vendor's "Understanding Orphaned Partitions"
+    source: W
+  another-aggregator:
+    of: { roles: [master-aggregator, child-aggregator] }
+    show: up
+    enough: 1
+    self: down
+    waits: 10m
+    overridable: true
+    says: another aggregator that answers queries
+    passesWhen: another aggregator is online; without one every query fails meanwhile
+  master-idle:
+    of: { roles: [master-aggregator] }
+    show: idle-master
+    enough: all
+    waits: 10m
+    says: a cluster that can do without its master
+    passesWhen: consensus_enabled is OFF, every leaf is online or detached, and no database is offline
+    source: "[inferred]"
+
 rules:
+  redundancy:
+    verbs: [roll]
+    on: { roles: [leaf] }
+    passes: option.redundancy != 1.0
+    says: '"holds the only copy of its partitions (redundancy 1)"'
+    passesWhen: the cluster has redundancy 2. With an outage, use muster restart
+    overridable: false
+    source: W
+  # The master may list a leaf as online that is about to go down, or whose host is silent.
+  one-group:
+    verbs: [roll]
+    on: { roles: [leaf] }
+    passes: >-
+      !@running || [peers.filter(p, has(p.cluster))].all(masters, size(masters) == 0 ? unknown("the master does not answer") :
+      [masters[0].cluster].all(cluster, [@planned.filter(p, !(p.node.name in node.down) && has(p.nodes) && has(p.numbers))].all(staying,
+      @otherGroup.all(row, staying.exists(p, p.numbers.numbers.exists(n, n.number == null || n.number == string(row.nodeid)) &&
+      [p.node].all(node, [p.nodes].all(nodes, [p.numbers].all(numbers, @isThisLeaf && @running))))))))
+    says: '"would be down together with a leaf of the other availability group, which may hold the same partitions"'
+    passesWhen: every leaf of the other availability group is declared, is seen running, and stays up
+    byHand: every leaf of the other availability group runs
+    overridable: false
+    source: W
+  master-with-leaf:
+    verbs: [roll]
+    on: { roles: [master-aggregator] }
+    passes: 'declared.all(n, !("leaf" in n.roles && n.name in node.down) || n.host == node.host)'
+    says: '"would be down together with " + @leavesDown.map(p, p.node.name).join(", ") + ", and without the master no leaf fails over"'
+    passesWhen: the master goes down alone, while no leaf's host is drained
+    overridable: false
+    source: "[inferred]"
+  detach-first:
+    verbs: [ok-to-stop]
+    on: { roles: [master-aggregator] }
+    passes: "@leavesDown.all(p, p.node.host != node.host)"
+    says: '"shares its host with a leaf, and without the master no leaf fails over"'
+    passesWhen: muster host drain has detached and stopped that leaf first
+    source: "[inferred]"
   role-mismatch:
-    verbs: [start, stop, restart]
+    verbs: [start, stop, restart, roll]
     on: all
     about: every
     passes: >-
@@ -716,6 +990,13 @@ rules:
     source: "redundancy_level: availability groups, paired leaves"
 
 notes:
+  clients:
+    verbs: [ok-to-stop]
+    on: all
+    says: >-
+      !(node.name in node.down) || !@running ? [] :
+      "leaf" in node.roles ? ["fails over unless it is detached, which can lose asynchronously replicated writes. Prefer muster host drain"] :
+      "master-aggregator" in node.roles ? ["is the master: schema changes fail while it is down"] : []
   autostart:
     verbs: [stop, restart]
     unless: holdAutostart
@@ -856,6 +1137,13 @@ procedures:
         within: 10m
         why: "last: it attaches leaves and partitions where they were"
         source: U3
+      - phase: Attach
+        on: { roles: [leaf] }
+        owing: attachment
+        do: attach-leaf
+        within: 1h
+        why: "an aborted roll or a drain detached it"
+        source: W
       - phase: Every node online
         on: all
         do: check-online
@@ -879,6 +1167,87 @@ procedures:
         source: "Everything stays online"
   restart: { parts: [stop, start] }
   roll:
-    {
-      refused: "Muster does not roll SingleStore. Use the vendor's rolling restart, during which the workload continues: sdb-admin restart-node --all --online (7.5 and newer, redundancy 2). With an outage: muster restart",
-    }
+    # On a shared host the leaves stop first and return last, since the master detaches and attaches them.
+    each: { on: all, order: [leaf, child-aggregator, master-aggregator] }
+    warns:
+      - "While a leaf is detached its partitions have one copy. Long write queries delay the detach."
+      - "An aggregator that stops drops its connections: clients must reconnect to another one."
+      - "While the master aggregator restarts, schema changes and writes to reference tables fail, and no leaf fails over. Other reads and writes continue on child aggregators."
+    phases:
+      - phase: Roll call
+        on: all
+        do: check-roll-call
+        within: 1m
+        why: "every host must answer and be allowed to run its commands"
+      - phase: Detach
+        on: { roles: [leaf] }
+        do: detach-leaf
+        requires: [master-online, leaf-floor, last-copy, no-orphans, partitions-balanced]
+        within: 30m
+        why: "the master promotes the replicas first; a leaf that just stops is a failure"
+        source: W
+      - phase: Stop
+        on: { roles: [leaf] }
+        do: stop-node
+        within: 15m
+        why: "it serves nothing now"
+        source: W
+      - phase: Stop
+        on: { roles: [child-aggregator] }
+        do: stop-node
+        requires: [master-online, another-aggregator]
+        within: 10m
+        why: "the other aggregators take its clients"
+        source: "[inferred]"
+      - phase: Stop
+        on: { roles: [master-aggregator] }
+        do: stop-node
+        requires: [another-aggregator, master-idle]
+        within: 10m
+        why: "schema changes fail until it is back; reads and writes continue"
+        source: W
+      - phase: Start
+        on: all
+        do: start-node
+        within: 10m
+        why: "it recovers from its own disk"
+        source: W
+      - phase: Recovered
+        on: { roles: [leaf] }
+        do: check-recovered
+        until: recovered
+        why: "only a recovered leaf can be attached"
+        source: W
+      - phase: Attach
+        on: { roles: [leaf] }
+        do: attach-leaf
+        within: 1h
+        why: "its partitions catch up as replicas"
+        source: W
+      - phase: Settled
+        on: { roles: [leaf] }
+        do: check-settled
+        until: settled
+        within: 2h
+        why: "the engine waits attach_rebalance_delay_seconds, and starts again when a node changes"
+        source: R
+      - phase: Rebalance
+        on: { roles: [leaf] }
+        do: rebalance
+        within: 2h
+        why: "it leads its share of the partitions again; only while every leaf is online"
+        source: "ATTACH LEAF"
+      - phase: Balanced
+        on: { roles: [leaf] }
+        do: check-balanced
+        until: balanced
+        within: 30m
+        why: "the next leaf may be detached only from a balanced cluster"
+        source: W
+      - phase: Online
+        on: { roles: [child-aggregator, master-aggregator] }
+        do: check-online
+        until: up
+        within: 30m
+        why: "the next node may stop only when this one is online"
+        source: "12"

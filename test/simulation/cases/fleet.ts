@@ -139,6 +139,13 @@ export class Fleet<H extends ProductWorld = ProductWorld> {
     return (await this.#call((office) => office.plan(this.cluster.name, verb, { ...NO_OPTIONS, ...options }))) as Plan;
   }
 
+  /** The rules that speak against stopping these hosts together. */
+  async listStopRules(...hosts: string[]): Promise<string[]> {
+    const verdict = await this.#call((office) => office.okToStop(hosts));
+    if (!verdict) throw new Error("the controller has died");
+    return [...new Set(verdict.reasons.map(({ rule }) => rule))];
+  }
+
   /** Plans and starts a run; throws if the plan is refused. */
   async start(verb: string, some: Partial<PlanOptions> = {}, onPause: "ask" | "abort" = "ask"): Promise<Plan> {
     const about = { cluster: this.cluster.name, pin: "", who: "a test", reason: "a test", ticket: "" };

@@ -6,6 +6,7 @@ import { parseSubject } from "../../../controller/journal/journal-entry.ts";
 import { JOURNAL_STREAM } from "../../../controller/journal/streams.ts";
 import { ALL_JOURNAL } from "../../../shared/subjects.ts";
 import type { Storm } from "../blows.ts";
+import { findSubject } from "./relied.ts";
 
 export function judgeEnd({ stage, operator, rough }: Storm): void {
   const { witness, world, model } = stage;
@@ -31,8 +32,8 @@ export function judgeEnd({ stage, operator, rough }: Storm): void {
   const known = new Set(stage.leader?.office?.facts(stage.scene.cluster).debts.map((debt) => debt.node));
   for (const node of world.switchedOff?.() ?? []) {
     const byMuster = witness.starts.some(({ id }) => {
-      const [, , at, action = ""] = id.split("/");
-      return at === node && model.definition.actions[action]?.owes !== undefined;
+      const [, , , action = ""] = id.split("/");
+      return findSubject(id) === node && model.definition.actions[action]?.owes !== undefined;
     });
     if (byMuster && !debts.has(node)) witness.fault(`debt: ${node} was switched off and nobody owes it`);
     if (byMuster && !known.has(node))

@@ -35,6 +35,9 @@ const EVIDENCE: Readonly<Record<string, Readonly<Record<string, readonly string[
     up: ["nodes", "databases@leaf"],
     "as-found": ["cluster"],
     counted: ["placement"],
+    detached: ["nodes"],
+    attached: ["nodes", "numbers"],
+    settled: ["nodes", "databases"],
     "autostart-held": ["unit"],
     "autostart-restored": ["unit"],
   },
@@ -69,6 +72,7 @@ export function reliedOn(model: ProductModel, scene: ProductScene, log: Log, eve
           probes: listEvidence(model, scene, event.node, log.untilOf(event.phase) ?? ""),
           any: false,
         },
+        ...listMasterEvidence(scene, ["attached", "settled", "balanced"], log.untilOf(event.phase)),
       ];
     }
     // It was also seen that the goal was not reached yet: any single probe shows that.
@@ -77,8 +81,18 @@ export function reliedOn(model: ProductModel, scene: ProductScene, log: Log, eve
       if (event.remedy) return [];
       return [
         { node: event.node, probes: listEvidence(model, scene, event.node, log.untilOf(event.phase) ?? ""), any: true },
+        ...listMasterEvidence(scene, ["detached", "attached"], log.untilOf(event.phase)),
       ];
     default:
       return [];
   }
 }
+
+/** Only SingleStore's master knows whether a leaf is attached. */
+const listMasterEvidence = ({ declared }: ProductScene, conditions: string[], until: string | null): Relied[] =>
+  declared.nodes
+    .filter(({ roles }) => roles.includes("master-aggregator") && conditions.includes(until ?? ""))
+    .map(({ name }) => ({ node: name, probes: ["cluster"], any: false }));
+
+/** The node that a command is about. If another one runs it, its name follows the attempt. */
+export const findSubject = (id: string): string => /\/\d+-([^/]+)$/.exec(id)?.[1] ?? id.split("/")[2] ?? "";

@@ -12,7 +12,7 @@ import type { FenceInput } from "../../../shared/wire/generated/muster/agent/v1/
 import type { SimClock } from "../kernel/clock.ts";
 import type { ProductModel, ProductScene } from "../products/model.ts";
 import { type Log, LogBook } from "./log-book.ts";
-import { listEvidence, reliedOn } from "./relied.ts";
+import { findSubject, listEvidence, reliedOn } from "./relied.ts";
 
 export interface Start {
   readonly atMs: number;
@@ -193,7 +193,8 @@ export class Witness {
   }
 
   #judgeStart({ id, host, atMs }: Start): void {
-    const [run = "", , node = ""] = id.split("/");
+    const [run = ""] = id.split("/");
+    const node = findSubject(id);
     const log = this.logs.of(run);
     const issued = log.issued.get(id);
     if (!issued) {

@@ -43,6 +43,7 @@ const FOUR = declareNodes("m1", "c1", "l1", "l2");
 const SIX = declareNodes("m1", "c1", "l1", "l2", "l3", "l4");
 /** Two leaves share a host. */
 const SHARED = { ...FOUR, l3: { ...SIX.l3, host: "l1", port: 3307 } };
+const WITH_MASTER = { ...FOUR, l1: { ...FOUR.l1, host: "m1", port: 3307 } };
 
 export class SingleStoreHosts extends ModelHosts<World, OwnEffect> {
   readonly faults = [
@@ -72,7 +73,11 @@ export class SingleStoreHosts extends ModelHosts<World, OwnEffect> {
   }
 
   switchedOff = (): string[] =>
-    Object.keys(this.world.nodes).filter((node) => !this.world.hosts[this.#findHost(node)]?.autostart);
+    Object.keys(this.world.nodes).filter((node) =>
+      this.world.setup.keepsServing
+        ? this.world.metadata.leaves[node]?.state === "detached"
+        : !this.world.hosts[this.#findHost(node)]?.autostart,
+    );
 
   summary = (): string => JSON.stringify(summarize(this.world));
 
@@ -151,11 +156,12 @@ export const product: ProductModel = {
 };
 
 function draw(dice: Dice): ProductScene {
-  const verb = dice.pick(["stop", "restart", "restart", "start"]);
-  const nodes = dice.pick([THREE, FOUR, FOUR, SHARED, SIX]);
+  const verb = dice.pick(["stop", "restart", "restart", "start", "roll", "roll"]);
+  const keepsServing = verb === "roll";
+  const nodes = dice.pick(keepsServing ? [FOUR, FOUR, WITH_MASTER, SIX] : [THREE, FOUR, FOUR, SHARED, SIX]);
   const autostart = dice.chance(0.4);
   const text = writeCluster("wh", "singlestore", nodes, {
-    redundancy: nodes === SHARED ? 1 : dice.pick([1, 2]),
+    redundancy: keepsServing ? 2 : nodes === SHARED ? 1 : dice.pick([1, 2]),
     holdAutostart: autostart && dice.chance(0.7),
     snapshot: dice.chance(0.7),
   });
@@ -164,6 +170,7 @@ function draw(dice: Dice): ProductScene {
     const setup = {
       seed: dice.below(1e9),
       start,
+      keepsServing,
       snapshotted: true,
       attachDelaySeconds: dice.pick([2, 2, 2, 20]),
     } as const;
@@ -171,6 +178,7 @@ function draw(dice: Dice): ProductScene {
     hosts.inStorm = true;
     if (autostart) hosts.fault("*:autostart");
     if (dice.chance(0.5)) hosts.fault("*:stop-lingers");
+    if (keepsServing && dice.chance(0.3)) hosts.fault("*:attaches-itself");
     return hosts;
   });
 }

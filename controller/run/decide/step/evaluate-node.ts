@@ -3,6 +3,7 @@
  */
 import { type ClusterNode, findNode } from "../../../../shared/cluster/cluster.ts";
 import { evaluate } from "../../../../shared/definition/conditions/expression.ts";
+import { findProbedNode } from "../../../../shared/definition/coordinator.ts";
 import type { ConditionDefinition } from "../../../../shared/definition/schema.ts";
 import { memoizeLast } from "../../../../shared/memoize-last.ts";
 import type { ConditionInput } from "../../../observations/condition-input.ts";
@@ -16,7 +17,7 @@ import { hasEnded } from "../../../observations/observation-reader.ts";
 import type { PlannedPhase } from "../../../plan/plan-types.ts";
 import { probesOn, probesReadBy } from "../../../plan/required-probes.ts";
 import { rollCallAbout, rollCallCondition } from "../../../plan/roll-call.ts";
-import type { Run } from "../../model/run.ts";
+import { currentPhase, type Run } from "../../model/run.ts";
 import { skippedIn } from "../../model/skipped-nodes.ts";
 import { currentObservations } from "../current-observations.ts";
 import type { DecisionInput, Effect } from "../decision.ts";
@@ -51,6 +52,16 @@ export function evaluateNode(
   };
 }
 
+/** Whether a result is unknown while the run works on the node whose shared probe it needs. Waiting for it would keep that node down. */
+export function awaitsCurrentNode(run: Run, { definition }: DecisionInput, evaluation: NodeEvaluation): boolean {
+  const { verdict, probeRequest } = evaluation;
+  if (verdict.holds !== "unknown" || probeRequest.do !== "probe") return false;
+  const current = currentPhase(run)?.phase.plan.nodes ?? [];
+  return probeRequest.probes
+    .map((probe) => findProbedNode({ cluster: run.cluster, definition }, probeRequest.node, probe))
+    .some((node) => node !== probeRequest.node && current.includes(node));
+}
+
 /** An expression on the node's readings, as text. "not known" if it cannot be evaluated. */
 export function observedValue(run: Run, input: DecisionInput, name: string, expression: string): string {
   const read = readExpression(run, input, name, expression, 0);
@@ -75,7 +86,10 @@ export function readExpression(
   if (!node) return { known: false, reason: `there is no node ${name}`, probeRequest: null };
   const question = { ...conditionInput(run, input, node, floor), about: leftOut(skippedIn(run), run.plan.without) };
   const probes = probesReadBy(input.definition, node, [expression]);
-  const readings = probes.map((probe) => ({ probe, reading: question.readObservation(name, probe) }));
+  const readings = probes.map((probe) => ({
+    probe,
+    reading: question.readObservation(findProbedNode(question, name, probe), probe),
+  }));
   const result = evaluate(expression, { ...nodeScope(question, readings), ...about });
   if (result.known) return result;
   const unanswered = readings.filter(({ reading }) => !hasEnded(reading));

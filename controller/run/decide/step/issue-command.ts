@@ -1,9 +1,9 @@
 /** Issues the command of a step, with its values, what to record right before it, and what it will owe. Pure. */
 
-import { findNode } from "../../../../shared/cluster/cluster.ts";
-import { commandId, type Run, type RunPhase } from "../../model/run.ts";
+import { findActingNode } from "../../../../shared/definition/coordinator.ts";
+import { commandId, currentPhase, type Run, type RunPhase } from "../../model/run.ts";
 import type { DecisionInput, Effect, UnstampedEvent } from "../decision.ts";
-import { observedValue, readExpression } from "./evaluate-node.ts";
+import { evaluateNode, observedValue, readExpression } from "./evaluate-node.ts";
 import { holdersNow } from "./holders.ts";
 
 export type Issue =
@@ -50,9 +50,11 @@ export function issueCommand(run: Run, input: DecisionInput, phase: RunPhase, at
       probeRequests: holders.probeRequests,
     };
   const held = holders?.is === "known" ? holders.holders : [];
+  const acting = findActingNode({ ...input, cluster: run.cluster }, node, action).name;
   const issued: UnstampedEvent = {
     type: "command-issued",
-    id: commandId(run.id, index, node, action, attempt),
+    // One node may act for several in a phase.
+    id: commandId(run.id, index, acting, action, attempt) + (acting === node ? "" : `-${node}`),
     phase: index,
     node,
     action,
@@ -64,7 +66,7 @@ export function issueCommand(run: Run, input: DecisionInput, phase: RunPhase, at
   const about = value === undefined ? "" : ` ${value}`;
   return {
     is: "issues",
-    says: `Running ${action}${about} on ${node}.`,
+    says: `Running ${action}${about} on ${acting}${acting === node ? "" : ` for ${node}`}.`,
     events: [...owing(run, input, node, action), ...listing, issued],
   };
 }
@@ -124,10 +126,12 @@ export function findLostDebt(run: Run, input: DecisionInput): UnstampedEvent | u
   for (const phase of run.phases) {
     for (const node of Object.keys(phase.plan.wasOn ?? {})) {
       if ((phase.steps.get(node)?.is ?? "ahead") !== "ahead") continue;
-      const agent = input.observations.agents.get(findNode(run.cluster, node)?.host ?? "");
+      const acting = findActingNode({ ...input, cluster: run.cluster }, node, phase.plan.action);
+      if (acting.name !== node && !mayHaveActedFor(run, input, phase, node)) continue;
+      const agent = input.observations.agents.get(acting.host);
       const wasStarted = agent?.heartbeat.runs.some(({ cluster, started }) =>
         started.some(
-          (one) => `${cluster}.${one.run}` === run.id && one.node === node && one.action === phase.plan.action,
+          (one) => `${cluster}.${one.run}` === run.id && one.node === acting.name && one.action === phase.plan.action,
         ),
       );
       const [debt] = wasStarted ? owedAlready(run, input, phase, node) : [];
@@ -135,6 +139,13 @@ export function findLostDebt(run: Run, input: DecisionInput): UnstampedEvent | u
     }
   }
   return undefined;
+}
+
+/** A host does not report for whom it acted. It may be the node whose turn it is, or the first one. */
+function mayHaveActedFor(run: Run, input: DecisionInput, phase: RunPhase, node: string): boolean {
+  const first = run.phases.find(({ plan }) => plan.action === phase.plan.action);
+  const { holds } = evaluateNode(run, input, node, phase.plan.until, 0).verdict;
+  return phase === first || (holds === "unknown" ? phase === currentPhase(run)?.phase : holds === "yes");
 }
 
 function unrecorded({ debts }: Run, { definition }: DecisionInput, node: string, action: string) {

@@ -104,13 +104,6 @@ test("with the master down the number of copies is unknown: the option redundanc
   expect(refused.map(({ message }) => message).join("; ")).toContain("the option redundancy says how many copies");
 });
 
-test("a roll is refused, naming the vendor's procedure", async () => {
-  const scene = singlestoreScene({ text: WH_PAIR });
-  const { refused } = await scene.fleet.plan("roll");
-  expect(refused.map(({ rule }) => rule)).toEqual(["no-procedure"]);
-  expect(refused[0]?.message).toMatch(/sdb-admin restart-node --all --online/);
-});
-
 test("a start after hosts booted by themselves in no order accepts running nodes and starts only the rest", async () => {
   const scene = singlestoreScene({
     text: WH_PAIR,

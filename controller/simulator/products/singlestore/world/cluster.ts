@@ -3,6 +3,7 @@
  * lost ones.
  */
 import { partitionName } from "./begin.ts";
+import { hasFault } from "./faults.ts";
 import { harm, nodeOf, type Scene, schedule } from "./scene.ts";
 import type { Partition, World } from "./state.ts";
 import { TRANSITION_MS } from "./timings.ts";
@@ -47,14 +48,17 @@ export function attach(scene: Scene, stability: number): void {
 export function attached(scene: Scene, stability: number): void {
   const { world } = scene;
   if (world.metadata.stability !== stability || !masterServes(world)) return;
-  for (const leaf of attaching(world)) {
-    for (const partition of world.metadata.partitions) {
-      const copy = nodeOf(world, leaf).copies[partitionName(partition)];
-      if (copy?.state === "transition") copy.state = partition.master === leaf ? "online" : "replicating";
-    }
-    nodeOf(world, leaf).online = true;
-    setLeaf(world, leaf, "online");
+  for (const leaf of attaching(world)) bringOnline(world, leaf);
+}
+
+/** The partitions of a recovered leaf take the roles that the metadata gives them. */
+export function bringOnline(world: World, leaf: string): void {
+  for (const partition of world.metadata.partitions) {
+    const copy = nodeOf(world, leaf).copies[partitionName(partition)];
+    if (copy) copy.state = partition.master === leaf ? "online" : "replicating";
   }
+  nodeOf(world, leaf).online = true;
+  setLeaf(world, leaf, "online");
 }
 
 /** The master was lost while the cluster ran. With consensus, the other aggregators elect one of themselves. */
@@ -101,8 +105,12 @@ function reviewLeaf(scene: Scene, leaf: string): void {
   const { world } = scene;
   const { metadata } = world;
   const state = metadata.leaves[leaf]?.state;
-  if (state === "detached") return;
   const fit = isRecovered(world, leaf);
+  if (state === "detached") {
+    const hasRestarted = nodeOf(world, leaf).sinceMs > (metadata.leaves[leaf]?.sinceMs ?? 0);
+    if (fit && hasRestarted && hasFault(world, leaf, "attaches-itself")) setLeaf(world, leaf, "attaching");
+    return;
+  }
   if (!fit) {
     if (state === "offline") return;
     setLeaf(world, leaf, "offline");
@@ -119,11 +127,11 @@ function reviewLeaf(scene: Scene, leaf: string): void {
 }
 
 /** Whether its replica is the master from now on. */
-function promote(world: World, partition: Partition): boolean {
+export function promote(world: World, partition: Partition): boolean {
   const { master, replica } = partition;
   if (replica === null) return false;
   const copy = nodeOf(world, replica).copies[partitionName(partition)];
-  if (!isRecovered(world, replica) || !copy) return false;
+  if (!isRecovered(world, replica) || !copy || world.metadata.leaves[replica]?.state === "detached") return false;
   partition.master = replica;
   partition.replica = master;
   if (copy.state === "replicating") copy.state = "online";

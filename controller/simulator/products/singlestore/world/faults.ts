@@ -25,6 +25,8 @@ export const faults: Readonly<Record<string, string>> = {
   degraded: "the node's first replica (its first partition, where it has none) is offline, and its database degraded",
   "redundancy-needed": "EXPLAIN RESTORE REDUNDANCY has work to do (the node named does not matter)",
   "leaf-offline": "the master calls the leaf offline, though it runs",
+  "attaches-itself": "the master attaches the detached leaf by itself once it has restarted and recovered",
+  "attach-fails": "ATTACH LEAF fails: the leaf's data has diverged",
   "master-moved": "the node, an aggregator, has long been the Master, whatever is declared",
   "stop-lingers": "memsqld outlives stop-node by 60 s",
   "stop-hangs": "memsqld does not end and stop-node waits for it, until the fault is cleared",

@@ -70,8 +70,8 @@ function end(scene: Scene, name: string, node: string): void {
   const { phase, life } = nodeOf(scene.world, node);
   if (name === "not-connectable" && phase === "starting") schedule(scene, 0, { kind: "started", node, life });
   if (name === "stop-hangs" && phase === "stopping") schedule(scene, 0, { kind: "stopped", node, life });
-  for (const { id, command, targets } of Object.values(scene.world.calls))
-    if (name === "sql-silent" && command.includes("snapshot ") && targets.includes(node))
+  for (const { id, changes, command, targets } of Object.values(scene.world.calls))
+    if (name === "sql-silent" && changes && !command.endsWith("-node") && targets.includes(node))
       schedule(scene, 0, { kind: "end", call: id, exit: 1, out: "", err: "✘ failed to run query: connection lost\n" });
   if (name === "stuck-recovery") resumeRecovery(scene, node);
   if (name === "autostart" || name === "autostart-race") scene.world.hosts[hostOf(scene, node)] = { autostart: false };

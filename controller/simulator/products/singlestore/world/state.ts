@@ -15,6 +15,8 @@ export interface Setup {
   readonly seed: number;
   readonly nodes: Readonly<Record<string, NodeSetup>>;
   readonly start: "up" | "stopped";
+  /** Aggregators are judged by whether clients are served, and not by the order of a full stop and start. */
+  readonly keepsServing?: boolean;
   /** 2: every partition has a replica on the leaf's pair. */
   readonly redundancy: 1 | 2;
   /** Number of partitions by user database. */
@@ -96,6 +98,8 @@ export interface Metadata {
   readonly variables: Record<string, string>;
   /** Incremented whenever a node comes or goes: restarts the delay before an attach. */
   stability: number;
+  /** Until then the rebalance delay of the last ATTACH LEAF runs. */
+  settlesMs?: number;
   failovers: number;
   moved: number;
 }
@@ -107,6 +111,8 @@ export interface Partition {
   readonly ordinal: number;
   master: string;
   replica: string | null;
+  /** Its master before a DETACH LEAF, until a rebalance. */
+  home?: string;
 }
 
 export interface Call extends CommonCall {

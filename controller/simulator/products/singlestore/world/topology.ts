@@ -18,16 +18,24 @@ export function roleNow(world: World, node: string): "Master" | "Aggregator" | "
   return world.metadata.master === node ? "Master" : "Aggregator";
 }
 
-/** Leaves pair in declared order; null with a single copy, or without a partner. */
+/** Leaves pair by their position in the two groups; null with a single copy, or without a partner. */
 export function pairOf(setup: Setup, leaf: string): string | null {
-  if (setup.redundancy === 1) return null;
-  const leaves = leavesOf(setup);
-  return leaves[leaves.indexOf(leaf) ^ 1] ?? null;
+  const [first, second] = listGroups(setup);
+  return second[first.indexOf(leaf)] ?? first[second.indexOf(leaf)] ?? null;
 }
 
-/** Alternates 1 and 2. */
-export const groupOf = (setup: Setup, leaf: string) =>
-  setup.redundancy === 1 ? 1 : (leavesOf(setup).indexOf(leaf) % 2) + 1;
+export const groupOf = (setup: Setup, leaf: string): number => (listGroups(setup)[0].includes(leaf) ? 1 : 2);
+
+/** The leaves of a host share an availability group, unless there is only one host. Larger hosts are placed first. */
+function listGroups(setup: Setup): [string[], string[]] {
+  const leaves = leavesOf(setup);
+  if (setup.redundancy === 1) return [leaves, []];
+  const byHost = [...Map.groupBy(leaves, (leaf) => setup.nodes[leaf]?.host).values()];
+  const units = byHost.length > 1 ? byHost.toSorted((a, b) => b.length - a.length) : leaves.map((leaf) => [leaf]);
+  const groups: [string[], string[]] = [[], []];
+  for (const unit of units) groups[groups[0].length <= groups[1].length ? 0 : 1].push(...unit);
+  return groups;
+}
 
 export const nodeIds = (setup: Setup) => Object.keys(setup.nodes);
 /** The small number that SHOW LEAVES and MV_CLUSTER_STATUS print. */

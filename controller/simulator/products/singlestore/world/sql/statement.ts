@@ -10,7 +10,7 @@ import { failed, rows, type SqlAnswer } from "./answer.ts";
 import { showAggregators, showClusterStatus, showLeaves } from "./cluster-status.ts";
 import { bare } from "./command.ts";
 import { distributedDatabases, recoveryStatus, showDatabases, showPartitions } from "./databases.ts";
-import { attachLeaf, detachLeaf, explainNothing, explainRestore, moveAll } from "./moves.ts";
+import { attachLeaf, detachLeaf, explainRebalance, explainRestore, moveAll } from "./moves.ts";
 import { snapshot, syncSnapshot } from "./snapshot.ts";
 import { setVariable, showVariables } from "./variables.ts";
 
@@ -68,7 +68,7 @@ const STATEMENTS: readonly Statement[] = [
     known(world, words[1], (database) => explainRestore(world, database)),
   ),
   look(/^explain rebalance (?:partitions|database) (?:on )?(\S+)$/i, "master", (world, _, words) =>
-    known(world, words[1], explainNothing),
+    known(world, words[1], (database) => explainRebalance(world, database)),
   ),
   {
     pattern: /^snapshot (?:database )?(\S+)$/i,
