@@ -43,7 +43,7 @@ export async function livePlan(
   const began = now();
   const beganReally = technical.now();
   let mode = USUAL;
-  const probe = () => probeForPlan(dependencies, cluster, definition, facts, options, mode);
+  const probe = () => probeForPlan(dependencies, cluster, definition, facts, { ...options, verb }, mode);
   const wallMs = dependencies.wall?.();
   const about = { cluster, definition, verb, facts, options, ...(wallMs === undefined ? {} : { wallMs }) };
   const made = (readObservation: ObservationReader) => plan({ ...about, readObservation, probing: "live" });
@@ -85,11 +85,7 @@ export async function liveNodes(
   definition: Definition,
   facts: Facts,
 ): Promise<PlannedNode[]> {
-  const readObservation = await probeForPlan(dependencies, cluster, definition, facts, {
-    overrides: [],
-    without: [],
-    leader: null,
-  });
+  const readObservation = await probeForPlan(dependencies, cluster, definition, facts, { without: [], verb: "" });
   return cluster.nodes.map((node) =>
     nodeStateNow({ cluster, definition, readObservation, baseline: facts.baseline }, node),
   );
@@ -115,14 +111,15 @@ export async function probeForPlan(
   cluster: Cluster,
   definition: Definition,
   { baseline }: Facts,
-  options: PlanOptions,
+  { without, verb }: Pick<PlanOptions, "without"> & { readonly verb: string },
   mode: ProbeMode = USUAL,
 ): Promise<ObservationReader> {
   const listings = Object.values(definition.bindings).map((binding) => binding.probe);
+  const isWanted = (probe: string) => definition.probes[probe]?.verbs?.includes(verb) ?? true;
   const { read } = await probeAll(dependencies, cluster, definition, {
     mode,
-    nodes: cluster.nodes.filter((node) => !options.without.includes(node.name)),
-    listProbes: (node) => [...probesOf(definition, node), ROLL_CALL_PROBE],
+    nodes: cluster.nodes.filter((node) => !without.includes(node.name)),
+    listProbes: (node) => [...probesOf(definition, node).filter(isWanted), ROLL_CALL_PROBE],
     isEnough: (node, missing, readObservation) =>
       missing.every((probe) => listings.includes(probe)) &&
       evaluateState({ cluster, definition, readObservation, baseline }, node, goalOf(definition, "stop")).verdict

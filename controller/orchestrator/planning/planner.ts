@@ -109,11 +109,7 @@ export class Planner {
 
   /** New observations of every node. */
   observe = ({ cluster, definition }: KnownCluster): Promise<ObservationReader> =>
-    probeForPlan(this.#probing(), cluster, definition, this.#dependencies.facts(cluster.name), {
-      overrides: [],
-      without: [],
-      leader: null,
-    });
+    probeForPlan(this.#probing(), cluster, definition, this.#dependencies.facts(cluster.name), { without: [], verb: "ok-to-stop" });
 
   /** The state of each node, from new observations. */
   async observeNodes(name: string): Promise<PlannedNode[]> {

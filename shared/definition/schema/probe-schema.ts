@@ -17,6 +17,8 @@ const whichNodes = {
   on: z.array(name).optional(),
   /** The conditions and actions of every node may read it. `on` must name a role with exactly one node. */
   shared: z.boolean().optional(),
+  /** Only plans of these verbs run it. For a slow probe with `beats: false` that only their rules read. */
+  verbs: z.array(name).min(1).optional(),
   /** A flag option. If it is off, the probe is neither run nor waited for. */
   when: z.string().optional(),
   /** False: runs only when a plan or run requests it, not periodically. For probes that load the product. */

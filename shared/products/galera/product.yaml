@@ -95,6 +95,19 @@ probes:
         variables: "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('wsrep_on', 'wsrep_reject_queries', 'wsrep_desync')"
         members: "SELECT node_name AS name, node_incoming_address AS address FROM mysql.wsrep_cluster_members ORDER BY node_name"
     within: 10s
+  weight:
+    beats: false
+    verbs: [ok-to-stop, drain]
+    sql:
+      port: "{port}"
+      user: "{sqlUser}"
+      passwordFile: "{passwordFile}"
+      servedBy: "{user}"
+      tls: { authority: "{tlsCa}", certificate: "{tlsCert}", key: "{tlsKey}", serverName: "{tlsServerName}" }
+      ask:
+        own: "SELECT REGEXP_SUBSTR(@@wsrep_provider_options, '(?<=pc.weight = )[0-9]+') AS value"
+        total: "SHOW GLOBAL STATUS LIKE 'wsrep_cluster_weight'"
+    within: 10s
 
 values:
   down: unit.active in ["inactive", "failed"]
@@ -260,6 +273,16 @@ requirements:
     passesWhen: one of the others is up, in the primary component
 
 rules:
+  # A member that leaves cleanly takes its weight out of the quorum, so any weight that stays is enough, also an arbitrator's.
+  weight-stays:
+    verbs: [ok-to-stop, drain]
+    on: all
+    passes: >-
+      size(node.down) < 2 && double(weight.own[0].value) < double(weight.total[0].value) ||
+      peers.exists(p, !(p.node.name in node.down) && double(p.weight.own[0].value) > 0.0)
+    says: '"would leave no member with a pc.weight above 0, and so no primary component"'
+    passesWhen: a member with a pc.weight above 0 stays up
+    source: "galeracluster.com: Weighted Quorum"
   two-clusters:
     verbs: [stop, restart, roll]
     on: all
@@ -304,6 +327,12 @@ rules:
     passesWhen: it is not left out, or you know that it is off
 
 notes:
+  half-the-weight:
+    verbs: [ok-to-stop]
+    on: all
+    says: >-
+      node.name in node.down && 2.0 * double(weight.own[0].value) >= double(weight.total[0].value)
+      ? ["has half of the quorum's weight or more: unless MariaDB shuts down cleanly, the others refuse queries"] : []
   arbitrators:
     verbs: [stop, restart]
     on: all

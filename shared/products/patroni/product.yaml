@@ -145,6 +145,8 @@ probes:
     within: 10s
 
 values:
+  # How Patroni lists the members that do not go down with this one.
+  staying: peers.filter(p, !(p.node.name in node.down) && has(p.row) && p.row.state in ["running", "streaming"]).map(p, p.row)
   members: >-
     cluster.json != null ? cluster.json.members :
     unknown(cluster.status == null ? "Patroni does not answer" : "Patroni lists no members: check its store (etcd, Consul)")
@@ -393,6 +395,24 @@ requirements:
     passesWhen: one of the others leads
 
 rules:
+  successor-stays:
+    verbs: [ok-to-stop, drain]
+    on: { is: leader }
+    passes: size(node.down) < 2 || @ready.exists(c, @staying.exists(m, m.name == c.name))
+    says: '"would go down together with every replica that can take over"'
+    passesWhen: a replica that may lead stays up; in synchronous mode, a synchronous one
+    overridable: false
+  commits-wait:
+    verbs: [ok-to-stop, drain]
+    on: { is: leader }
+    about: every
+    passes: >-
+      row.role == "standby_leader" || !@synchronousMode || !has(settings.json.synchronous_mode_strict) ||
+      !(string(settings.json.synchronous_mode_strict).lowerAscii() in ["true", "on", "yes", "1"]) ||
+      size(@staying.filter(m, !(has(m.tags) && (["nosync", "nostream", "replicatefrom"].exists(tag, tag in m.tags && m.tags[tag] != false) ||
+      has(m.tags.sync_priority) && double(m.tags.sync_priority) <= 0.0)))) >= (node.name in node.down ? 2 : 1)
+    says: '"leads with synchronous_mode_strict, and no synchronous replica would be left: every commit would wait"'
+    passesWhen: a leader and a replica that can be synchronous stay up
   paused:
     verbs: [stop, restart, roll]
     on: all

@@ -60,6 +60,32 @@ probes:
     format: rabbitmq-status
     within: 30s
     byHand: { run: ["{ctl}", cluster_status], user: "{user}" }
+  # The durable queues of all virtual hosts, one example for each placement. list_queues reads only one virtual host, and prints every queue.
+  queues:
+    beats: false
+    verbs: [ok-to-stop, drain]
+    askIf: { probe: unit, that: 'unit.active == "active" && size(@servers) > 0 && @hasEpmd' }
+    run:
+      - "{ctl}"
+      - -q
+      - eval
+      - --formatter
+      - json
+      - >-
+        Place = fun(Q) -> case amqqueue:get_type(Q) of
+        rabbit_classic_queue -> [false, [amqqueue:qnode(Q)], []];
+        T when T == rabbit_quorum_queue; T == rabbit_stream_queue ->
+        [true | [lists:sort(Nodes) || Key <- [members, online], {_, Nodes} <- rabbit_amqqueue:info(Q, [Key])]];
+        _ -> [false, [], []] end end,
+        Places = maps:from_list([{Place(Q), amqqueue:get_name(Q)} || Q <- rabbit_amqqueue:list(), amqqueue:is_durable(Q)]),
+        [maps:from_list([{replicated, R}, {members, M}, {online, O}, {name, element(4, N)}, {vhost, element(2, N)}])
+        || {[R, M, O], N} <- maps:to_list(Places)].
+    env:
+      ERL_CRASH_DUMP_SECONDS: "0"
+      ERL_AFLAGS: "+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none"
+    user: "{user}"
+    format: json
+    within: 30s
   # The data folders, each named after its node. Others, such as lost+found, are not entered.
   folders:
     beats: false
@@ -134,6 +160,11 @@ values:
   newStore: >-
     has(baseline.stores) && size(@ownFolders) > 0 && !@ownFolders[0].stores.exists(s, s in baseline.stores) &&
     peers.exists(p, has(p.folders) && has(p.baseline.booted) && p.folders.nodes.exists(f, f.booted == p.baseline.booted))
+  # Replicated queues that have a replica here, and no majority without the nodes that go down.
+  criticalQueues: >-
+    (peers.exists(p, has(p.queues)) ? peers.filter(p, has(p.queues))[0].queues : queues).value.filter(q, q.replicated &&
+    q.members.exists(m, m.matches(@ownName)) && 2 * size(q.online.filter(m,
+    !declared.filter(d, d.name == node.name || d.name in node.down).exists(node, m.matches(@ownName)))) <= size(q.members))
 
 baseline:
   stores: "@ownFolders[0].stores"
@@ -252,6 +283,14 @@ requirements:
     passesWhen: one of the others is up
 
 rules:
+  queue-majority:
+    verbs: [ok-to-stop, drain]
+    on: all
+    passes: size(@criticalQueues) == 0
+    says: >-
+      "holds queues that would lose their majority, such as " + @criticalQueues.map(q, q.name + " in " + q.vhost +
+      " (" + string(size(q.online)) + " of " + string(size(q.members)) + " replicas online)")[0]
+    passesWhen: their other replicas are online, or they have more (rabbitmq-queues grow, rabbitmq-streams add_replica)
   outside-unit:
     verbs: [stop, start, restart, roll]
     on: all
@@ -329,6 +368,12 @@ rules:
     source: "rabbitmq.com/docs/clustering#restarting"
 
 notes:
+  classic-queues:
+    verbs: [ok-to-stop]
+    on: all
+    says: >-
+      queues.value.filter(q, node.name in node.down && !q.replicated && q.members.exists(m, m.matches(@ownName)))
+      .map(q, "holds classic queues, such as " + q.name + " in " + q.vhost + ": unless mirrored, they are unavailable until it is back")
   blank:
     verbs: [stop, start, restart, roll]
     on: all
