@@ -38,6 +38,7 @@ const benches = {
   decisions: "test/bench/decisions.ts",
   gates: "test/bench/gates/main.ts",
   memory: "test/bench/controller-memory.ts",
+  "ok-to-stop": "test/bench/ok-to-stop.ts",
   status: "test/bench/status.ts",
   takeover: "test/bench/takeover.ts",
 };

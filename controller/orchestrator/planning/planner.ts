@@ -109,7 +109,10 @@ export class Planner {
 
   /** New observations of every node. */
   observe = ({ cluster, definition }: KnownCluster): Promise<ObservationReader> =>
-    probeForPlan(this.#probing(), cluster, definition, this.#dependencies.facts(cluster.name), { without: [], verb: "ok-to-stop" });
+    probeForPlan(this.#probing(), cluster, definition, this.#dependencies.facts(cluster.name), {
+      without: [],
+      verb: "ok-to-stop",
+    });
 
   /** The state of each node, from new observations. */
   async observeNodes(name: string): Promise<PlannedNode[]> {

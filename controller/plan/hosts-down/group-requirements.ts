@@ -20,6 +20,8 @@ export interface StoppingGroup {
   readonly boundNodes: BoundNodes;
   /** Each has stopped before the next begins to. */
   readonly inTurn: boolean;
+  /** By condition and staying node. Several requirements read the same condition, perhaps on thousands of nodes. */
+  readonly evaluated: Map<string, Map<string, ConditionOnNode>>;
 }
 
 /** `leaderGoes`: then what a phase needs `meanwhile`, such as another leader, holds only after the handover. */
@@ -92,11 +94,17 @@ function evaluateForGroup(group: StoppingGroup, requirement: RequirementDefiniti
   const collides = enough === "none" && !inTurn && show === definition.standing?.goingDown;
   // "Every other node" means those outside the group. A count is still taken of all declared nodes.
   const isOut = self === "out" && !isCount && !collides;
+  const known = group.evaluated.get(show) ?? new Map<string, ConditionOnNode>();
+  group.evaluated.set(show, known);
   const evaluate = (name: string): ConditionOnNode => {
+    const earlier = known.get(name);
+    if (earlier) return earlier;
     const node = nodeNamed(cluster, name);
     if (!going.has(name)) {
-      if (!drained.has(name)) return evaluateState(snapshot, node, show);
-      return assume(enough === "told" ? "unknown" : "no", `its host ${node.host} is drained`);
+      if (drained.has(name)) return assume(enough === "told" ? "unknown" : "no", `its host ${node.host} is drained`);
+      const result = evaluateState(snapshot, node, show);
+      known.set(name, result);
+      return result;
     }
     if (name !== first && collides) return assume("yes", "goes down at the same time");
     if (name !== first && (isCount || self === "down")) return assume("no");

@@ -290,7 +290,17 @@ actions:
     source: W
   # Not REBALANCE ALL DATABASES, which may also copy partitions. Never while a leaf is away: the last one to return does it.
   rebalance:
-    run: ["{queryTool}", query, --memsql-id, "{masterId}", "{snapshotFlag}", --json, -e, "REBALANCE PARTITIONS ON `{database}`"]
+    run:
+      [
+        "{queryTool}",
+        query,
+        --memsql-id,
+        "{masterId}",
+        "{snapshotFlag}",
+        --json,
+        -e,
+        "REBALANCE PARTITIONS ON `{database}`",
+      ]
     user: "{user}"
     via: master-aggregator
     parameters:

@@ -8,6 +8,7 @@ import { createLogger } from "../../../shared/log.ts";
 import { measureMemory } from "../controller-memory.ts";
 import { measureDecisions } from "../decisions.ts";
 import { measureInstalled } from "../installed.ts";
+import { measureOkToStop } from "../ok-to-stop.ts";
 import { comparePeers } from "../peers/compare.ts";
 import { measureStatus } from "../status.ts";
 import { measureTakeover } from "../takeover.ts";
@@ -22,6 +23,7 @@ const measure: { readonly [Name in PartName]: () => Promise<Parts[Name]> } = {
   memory: measureMemory,
   takeover: async () => ({ thousandS: await takeoverS(1_000), fiveThousandS: await takeoverS(5_000) }),
   status: async () => measureStatus(250),
+  okToStop: async () => measureOkToStop(),
   decisions: measureDecisions,
 };
 async function takeoverS(runs: number): Promise<number> {

@@ -6,6 +6,7 @@ import { fileURLToPath } from "node:url";
 import { describeError } from "../../../shared/text.ts";
 import type { DecisionCost } from "../decisions.ts";
 import type { Installed } from "../installed.ts";
+import type { StopTimes } from "../ok-to-stop.ts";
 import type { Comparison } from "../peers/compare.ts";
 import { runToEnd } from "../run-to-end.ts";
 import type { StatusTimes } from "../status.ts";
@@ -18,6 +19,7 @@ export interface Parts {
   readonly memory: { readonly perFinishedRunMb: number; readonly restMb: number };
   readonly takeover: { readonly thousandS: number; readonly fiveThousandS: number };
   readonly status: StatusTimes;
+  readonly okToStop: StopTimes;
   readonly decisions: readonly DecisionCost[];
 }
 export type PartName = keyof Parts;
@@ -25,7 +27,16 @@ export type PartName = keyof Parts;
 /** A part that could not be measured has only the reason. */
 export type Measured = { readonly [Name in PartName]: { readonly value: Parts[Name] } | { readonly failed: string } };
 
-const PART_NAMES: readonly PartName[] = ["installed", "few", "many", "memory", "takeover", "status", "decisions"];
+const PART_NAMES: readonly PartName[] = [
+  "installed",
+  "few",
+  "many",
+  "memory",
+  "takeover",
+  "status",
+  "okToStop",
+  "decisions",
+];
 
 const WITHIN_MS = 5 * 60_000;
 const program = fileURLToPath(new URL("measure-part.ts", import.meta.url));

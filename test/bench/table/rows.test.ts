@@ -22,6 +22,7 @@ const measured: Measured = {
   memory: { value: { perFinishedRunMb: 0, restMb: 299 } },
   takeover: { value: { thousandS: 2.5, fiveThousandS: 3.5 } },
   status: { value: { nodes: 5_000, reporting: cpu(49), silent: cpu(60), neverHeard: cpu(60) } },
+  okToStop: { value: { manyMs: 5, hugeMs: 40 } },
   decisions: { value: [64, 1_024].map((nodes) => ({ nodes, cpuMsPerStep: 0.9 })) },
 };
 const row = (what: string) => rowsOf(measured).find((one) => one.what.startsWith(what));

@@ -106,6 +106,11 @@ const RULES: readonly Rule[] = [
     find: by("status", ({ reporting }) => [ms(reporting.laterMs), reporting.laterMs < 50]),
   },
   {
+    what: "`ok-to-stop`, 5,000 nodes in 1,000 clusters; in one: CPU",
+    aim: "< 50 ms",
+    find: by("okToStop", ({ manyMs, hugeMs }) => [`${ms(manyMs)}; ${ms(hugeMs)}`, manyMs < 50, hugeMs < 50]),
+  },
+  {
     what: "controller: CPU for a step in a phase of 64; 1,024 nodes",
     aim: "no more with more nodes",
     find: by("decisions", (costs) => {

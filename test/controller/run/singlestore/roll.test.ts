@@ -1,12 +1,19 @@
 /** Rolls, drains and returns of SingleStore in virtual time, judged by the simulated cluster's own record. */
 import { expect, test } from "vitest";
+import { openCli } from "../../../scenarios/drain/virtual-cli.ts";
 import { WH_FLAT, WH_PAIR, WH_PROD } from "../../../scenarios/singlestore-clusters.ts";
 import { abortAfter, clean, done } from "../../../simulation/cases/checks.ts";
 import { type SingleStoreScene, singlestoreScene } from "../../../simulation/cases/scenes.ts";
 
-const WITH_MASTER = WH_PAIR.replace("m1: { roles: [master-aggregator]", "m1: { roles: [child-aggregator]")
-  .replace("c1: { roles: [child-aggregator]", "m: { roles: [master-aggregator]")
-  .replace("m1:", "c:");
+const WITH_MASTER = `
+cluster: wh
+product: singlestore
+nodes:
+  m: { roles: [master-aggregator], host: wh-b, id: C1C1C1C1C1, port: 3306 }
+  l1: { roles: [leaf], host: wh-b, id: A1A1A1A1A1, port: 3307 }
+  l2: { roles: [leaf] }
+  c: { roles: [child-aggregator] }
+`;
 
 /** With short recoveries: each simulated second costs a round of probes. */
 const createScene = (text: string, faults: string[] = [], attachDelaySeconds = 4): SingleStoreScene =>
@@ -14,7 +21,8 @@ const createScene = (text: string, faults: string[] = [], attachDelaySeconds = 4
 const listRefusals = async ({ fleet }: SingleStoreScene): Promise<string[]> => [
   ...new Set((await fleet.plan("roll")).refused.map(({ rule }) => rule)),
 ];
-const listDebts = ({ fleet }: SingleStoreScene): string[] => fleet.facts().debts.map(({ node, what }) => `${node} ${what}`);
+const listDebts = ({ fleet }: SingleStoreScene): string[] =>
+  fleet.facts().debts.map(({ node, what }) => `${node} ${what}`);
 
 test("a roll detaches, restarts and attaches each leaf through the master, which goes last", async () => {
   const scene = createScene(WH_PAIR, [], 20);
@@ -22,7 +30,10 @@ test("a roll detaches, restarts and attaches each leaf through the master, which
   const { warnings } = await scene.fleet.start("roll");
   expect(warnings.join()).toMatch(/master aggregator restarts, schema changes/);
   // One takeover with a statement under way, one while the master cannot tell that the leaves are attached.
-  for (const [type, command] of [["command-issued", "detach-leaf"], ["command-ended", "m1/stop-node"]] as const) {
+  for (const [type, command] of [
+    ["command-issued", "detach-leaf"],
+    ["command-ended", "m1/stop-node"],
+  ] as const) {
     await scene.fleet.journalled(command, (event) => event.type === type && event.id.includes(command));
     await scene.fleet.pass(10);
     scene.fleet.takeOver();
@@ -74,18 +85,17 @@ test("a leaf that the master attaches by itself gets no ATTACH LEAF, and one tha
 
 test("one availability group may go down, but not both, and not with the master", async () => {
   const scene = createScene(WH_PROD);
-  const { fleet } = scene;
+  const { fleet, exits } = await openCli(scene.fleet);
   expect(await fleet.listStopRules("leaf-1", "leaf-2", "agg-2")).toEqual([]);
   expect(await fleet.listStopRules("leaf-1", "wh-leaf-3")).toEqual(["one-group"]);
   expect(await fleet.listStopRules("leaf-1", "agg-1")).toEqual(["master-with-leaf"]);
   expect(await fleet.listStopRules("agg-1", "agg-2", "agg-3")).toEqual(["another-aggregator"]);
   expect(scene.begun()).toEqual([]);
-  const nodes = ["leaf-3", "leaf-4"];
-  await done(scene, "drain", { nodes });
+  await exits(0, "host drain wh-leaf-3 --yes");
   expect(await fleet.listStopRules("wh-leaf-3")).toEqual([]);
   expect(await fleet.listStopRules("leaf-1")).toContain("last-copy");
   expect(await fleet.listStopRules("agg-1")).toEqual(["master-with-leaf"]);
-  await done(scene, "return", { nodes });
+  await exits(0, "host return wh-leaf-3 --yes");
   expect(await fleet.listStopRules("leaf-1")).toEqual([]);
   fleet.cutOff("wh-leaf-3");
   expect(await fleet.listStopRules("leaf-1")).toEqual(["one-group"]);
@@ -94,12 +104,13 @@ test("one availability group may go down, but not both, and not with the master"
 
 test("a host with the master and a leaf must be drained, and returns although it starts both at boot", async () => {
   const scene = createScene(WITH_MASTER);
+  const { exits } = await openCli(scene.fleet);
   expect(await scene.fleet.listStopRules("wh-b")).toEqual(["detach-first"]);
-  await done(scene, "drain", { nodes: ["m", "l1"] });
+  await exits(0, "host drain wh-b --yes");
   expect(scene.begun()).toEqual(["m detach leaf", "l1 stop-node", "m stop-node"]);
   scene.hosts.fault("m:autostart-race");
   await scene.fleet.pass(11_000);
-  await done(scene, "return", { nodes: ["m", "l1"] });
+  await exits(0, "host return wh-b --yes");
   expect(listDebts(scene)).toEqual([]);
   clean(scene);
 });

@@ -165,3 +165,26 @@ it("logs a percentage that rises, falls between snapshot and log, and rises agai
   expect(falls).toEqual([{ stage: "log", percent: expect.any(Number) }]);
   expect(seen.at(-1)).toEqual({ stage: "log", percent: 100 });
 });
+
+it.each([
+  ["both-groups-away", ["DETACH LEAF '127.9.9.16':3306"]],
+  ["last-copy-detached", ["DETACH LEAF '127.9.9.14':3306"]],
+  ["forced", ["ATTACH LEAF '127.9.9.13':3306 FORCE"]],
+  ["delay-cut-short", ["ATTACH LEAF '127.9.9.13':3306 NO REBALANCE", "REBALANCE PARTITIONS ON sales"]],
+  ["delay-cut-short", ["ATTACH LEAF '127.9.9.13':3306 NO REBALANCE", "DETACH LEAF '127.9.9.14':3306"]],
+])("detaches one leaf without harm, and then reports %s for %j", (harm, statements) => {
+  const virtual = new VirtualWorld();
+  virtual.sql("m1", "DETACH LEAF '127.9.9.13':3306");
+  expect(virtual.harms).toEqual([]);
+  for (const statement of statements) virtual.sql("m1", statement);
+  expect(virtual.harms).toContain(harm);
+});
+
+it("reports a leaf that stops attached, and the last aggregator, where the cluster must keep serving", () => {
+  const virtual = new VirtualWorld({ keepsServing: true });
+  virtual.stop("c1");
+  expect(virtual.harms).toEqual([]);
+  virtual.stop("l1");
+  virtual.stop("m1");
+  expect(virtual.harms).toEqual(["leaf-stopped-under-aggregator", "failover", "last-aggregator-stopped"]);
+});
