@@ -67,7 +67,7 @@ export function setupOf(config: FullWorldConfig, epochMs: number): Setup {
     epochMs,
     attachDelaySeconds,
     nodes: nodesOf(config),
-    keepsServing: ["roll", "drain", "return", "patch"].includes(config.procedure ?? ""),
+    keepsServing: ["roll", "drain", "return"].includes(config.procedure ?? ""),
     redundancy: asked === 1 || asked === 2 ? asked : leaves > 1 ? 2 : 1,
     databases: config.databases ?? { sales: 2 * leaves, hr: leaves },
     // After a prepared stop; a running cluster has had no snapshot for days.

@@ -53,17 +53,17 @@ describe("without a leaf", () => {
   });
 
   test("two leaves of different pairs may be left out, two of the same pair may not", async () => {
-    // The simulated cluster pairs leaf-1 with leaf-2, and leaf-3 with leaf-4.
+    // The simulated cluster pairs leaf-1 with leaf-3, and leaf-2 with leaf-4.
     const scene = singlestoreScene({ text: WH_PROD });
-    expect(await refusedBy(scene, "stop", { without: ["leaf-1", "leaf-3"] })).toEqual([]);
-    expect(await refusedBy(scene, "stop", { without: ["leaf-1", "leaf-2"] })).toContain("leaf-pair");
-    expect(await refusedBy(scene, "stop", { without: ["leaf-3", "leaf-4"], overrides: ["leaf-pair"] })).toContain(
+    expect(await refusedBy(scene, "stop", { without: ["leaf-3", "leaf-4"] })).toEqual([]);
+    expect(await refusedBy(scene, "stop", { without: ["leaf-1", "leaf-3"] })).toContain("leaf-pair");
+    expect(await refusedBy(scene, "stop", { without: ["leaf-2", "leaf-4"], overrides: ["leaf-pair"] })).toContain(
       "leaf-pair",
     );
   });
 
   test("whose pair the master calls offline, no procedure is possible", async () => {
-    const scene = singlestoreScene({ text: WH_PROD, faults: ["leaf-2:leaf-offline"] });
+    const scene = singlestoreScene({ text: WH_PROD, faults: ["leaf-3:leaf-offline"] });
     expect(await refusedBy(scene, "stop", { without: ["leaf-1"] })).toContain("leaf-pair");
   });
 
