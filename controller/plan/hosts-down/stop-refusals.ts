@@ -53,7 +53,15 @@ export function findStopRefusals(
 
   const drained = new Set(cluster.nodes.filter(({ host }) => drainedHosts.has(host)).map(({ name }) => name));
   const down = [...new Set([...going.map(({ name }) => name), ...drained])];
-  const group: StoppingGroup = { snapshot, going, drained, down, boundNodes, inTurn: verb === "drain", evaluated: new Map() };
+  const group: StoppingGroup = {
+    snapshot,
+    going,
+    drained,
+    down,
+    boundNodes,
+    inTurn: verb === "drain",
+    evaluated: new Map(),
+  };
   const asPlan: PlanRequest = { ...request, options: { overrides: [], without: [], leader: null } };
   return {
     refused: [

@@ -146,6 +146,23 @@ export class Fleet<H extends ProductWorld = ProductWorld> {
     return [...new Set(verdict.reasons.map(({ rule }) => rule))];
   }
 
+  /** Throws unless the order ends as done. */
+  async runOnHost(verb: "drain" | "return", host: string): Promise<void> {
+    const about = { clusters: [this.cluster.name], pin: "", who: "a test", reason: "a test", ticket: "" };
+    const options = { ...NO_OPTIONS, hosts: [host] };
+    const started = await this.#call((office) => office.orders.start({ ...about, verb, options, onPause: "abort" }));
+    if (!started?.order)
+      throw new Error(
+        JSON.stringify(started)
+          .match(/"refused":\[.*?\]/g)
+          ?.join(),
+      );
+    const { id } = started.order;
+    await this.until(() => this.#office.orders.get(id).life.is === "ended", `${id} ends`);
+    const { life } = this.run;
+    if (life.is !== "ended" || life.how !== "done") throw new Error(this.sentences.slice(-3).join("\n"));
+  }
+
   /** Plans and starts a run; throws if the plan is refused. */
   async start(verb: string, some: Partial<PlanOptions> = {}, onPause: "ask" | "abort" = "ask"): Promise<Plan> {
     const about = { cluster: this.cluster.name, pin: "", who: "a test", reason: "a test", ticket: "" };

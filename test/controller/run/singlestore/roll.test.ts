@@ -1,6 +1,5 @@
 /** Rolls, drains and returns of SingleStore in virtual time, judged by the simulated cluster's own record. */
 import { expect, test } from "vitest";
-import { openCli } from "../../../scenarios/drain/virtual-cli.ts";
 import { WH_FLAT, WH_PAIR, WH_PROD } from "../../../scenarios/singlestore-clusters.ts";
 import { abortAfter, clean, done } from "../../../simulation/cases/checks.ts";
 import { type SingleStoreScene, singlestoreScene } from "../../../simulation/cases/scenes.ts";
@@ -85,17 +84,17 @@ test("a leaf that the master attaches by itself gets no ATTACH LEAF, and one tha
 
 test("one availability group may go down, but not both, and not with the master", async () => {
   const scene = createScene(WH_PROD);
-  const { fleet, exits } = await openCli(scene.fleet);
+  const { fleet } = scene;
   expect(await fleet.listStopRules("leaf-1", "leaf-2", "agg-2")).toEqual([]);
   expect(await fleet.listStopRules("leaf-1", "wh-leaf-3")).toEqual(["one-group"]);
   expect(await fleet.listStopRules("leaf-1", "agg-1")).toEqual(["master-with-leaf"]);
   expect(await fleet.listStopRules("agg-1", "agg-2", "agg-3")).toEqual(["another-aggregator"]);
   expect(scene.begun()).toEqual([]);
-  await exits(0, "host drain wh-leaf-3 --yes");
+  await scene.fleet.runOnHost("drain", "wh-leaf-3");
   expect(await fleet.listStopRules("wh-leaf-3")).toEqual([]);
   expect(await fleet.listStopRules("leaf-1")).toContain("last-copy");
   expect(await fleet.listStopRules("agg-1")).toEqual(["master-with-leaf"]);
-  await exits(0, "host return wh-leaf-3 --yes");
+  await scene.fleet.runOnHost("return", "wh-leaf-3");
   expect(await fleet.listStopRules("leaf-1")).toEqual([]);
   fleet.cutOff("wh-leaf-3");
   expect(await fleet.listStopRules("leaf-1")).toEqual(["one-group"]);
@@ -104,13 +103,12 @@ test("one availability group may go down, but not both, and not with the master"
 
 test("a host with the master and a leaf must be drained, and returns although it starts both at boot", async () => {
   const scene = createScene(WITH_MASTER);
-  const { exits } = await openCli(scene.fleet);
   expect(await scene.fleet.listStopRules("wh-b")).toEqual(["detach-first"]);
-  await exits(0, "host drain wh-b --yes");
+  await scene.fleet.runOnHost("drain", "wh-b");
   expect(scene.begun()).toEqual(["m detach leaf", "l1 stop-node", "m stop-node"]);
   scene.hosts.fault("m:autostart-race");
   await scene.fleet.pass(11_000);
-  await exits(0, "host return wh-b --yes");
+  await scene.fleet.runOnHost("return", "wh-b");
   expect(listDebts(scene)).toEqual([]);
   clean(scene);
 });

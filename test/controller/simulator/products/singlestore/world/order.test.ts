@@ -167,11 +167,11 @@ it("logs a percentage that rises, falls between snapshot and log, and rises agai
 });
 
 it.each([
-  ["both-groups-away", ["DETACH LEAF '127.9.9.16':3306"]],
-  ["last-copy-detached", ["DETACH LEAF '127.9.9.14':3306"]],
+  ["both-groups-away", ["DETACH LEAF '127.9.9.15':3307"]],
+  ["last-copy-detached", ["DETACH LEAF '127.9.9.15':3306"]],
   ["forced", ["ATTACH LEAF '127.9.9.13':3306 FORCE"]],
   ["delay-cut-short", ["ATTACH LEAF '127.9.9.13':3306 NO REBALANCE", "REBALANCE PARTITIONS ON sales"]],
-  ["delay-cut-short", ["ATTACH LEAF '127.9.9.13':3306 NO REBALANCE", "DETACH LEAF '127.9.9.14':3306"]],
+  ["delay-cut-short", ["ATTACH LEAF '127.9.9.13':3306 NO REBALANCE", "DETACH LEAF '127.9.9.15':3306"]],
 ])("detaches one leaf without harm, and then reports %s for %j", (harm, statements) => {
   const virtual = new VirtualWorld();
   virtual.sql("m1", "DETACH LEAF '127.9.9.13':3306");
