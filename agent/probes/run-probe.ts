@@ -93,8 +93,18 @@ async function runKind(
   if (isIntrusive(probe)) return answerIntrusive({ node, name, probe, mayRun: forStart, admit }, dependencies, signal);
   const expand = await admit();
   if (typeof expand !== "function") return expand;
-  return byKind(RUN_BY_KIND, probe, { key: nameOf(node, name), expand, dependencies, signal });
+  const execute = (one: ProbeDefinition) =>
+    byKind(RUN_BY_KIND, one, { key: nameOf(node, name), expand, dependencies, signal });
+  if (!("run" in probe && probe.shortcut)) return execute(probe);
+  const { run, askIf } = probe.shortcut;
+  const shortcut = { ...probe, run, askIf, secrets: undefined, within: Math.ceil(probe.within * SHORTCUT_SHARE) };
+  if ((await whyNotProbed(shortcut, inputs)) !== null) return execute(probe);
+  const answer = await execute(shortcut);
+  return answer.yields.result === "seen" ? answer : execute({ ...probe, within: probe.within - shortcut.within });
 }
+
+/** Of a probe's deadline. The rest is left for its own command. */
+const SHORTCUT_SHARE = 0.1;
 
 /** How to expand the probe's templates; or its answer, if it must not run now. */
 async function admitProbe(probe: ProbeDefinition, inputs: ProbeInputs, plain: Expand): Promise<Expand | ProbeAnswer> {

@@ -54,6 +54,11 @@ const commandProbe = z.strictObject({
   intrusive: z.string().min(1).optional(),
   /** With `intrusive`: the folders of the data; a file stands for its folder. The result is reused until something directly in them changes. */
   keptUntilChanged: z.array(template).min(1).optional(),
+  /**
+   * A cheaper command with the same format that does not work everywhere. Agents try it first, as the same user and without `secrets`.
+   * Unless it yields a value, `run` follows.
+   */
+  shortcut: z.strictObject({ run: z.array(template).min(1), askIf: whichNodes.askIf }).optional(),
   /** The parser for the output: one of shared/parsers or the product's own. */
   format: name,
   /** Hard deadline: past it the probe is killed and yields unknown. */

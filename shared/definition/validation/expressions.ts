@@ -116,6 +116,7 @@ function* written(d: DefinitionFile): Generator<Written> {
   for (const [name, probe] of Object.entries(d.probes)) {
     const { askIf, rests, given } = probe;
     yield* one(["probes", name, "askIf", "that"], askIf?.that, onAgent);
+    if ("run" in probe) yield* one(["probes", name, "shortcut", "askIf", "that"], probe.shortcut?.askIf?.that, onAgent);
     yield* all(["probes", name, "rests"], { while: rests?.while, is: rests?.is }, onAgent);
     for (const [key, { is }] of Object.entries(given)) yield* one(["probes", name, "given", key, "is"], is, onAgent);
   }

@@ -24,6 +24,8 @@ function* reasonsOf({ options, actions, probes }: DefinitionFile): Generator<Rea
 }
 
 function* ofProbe(probe: ProbeDefinition): Generator<Reason> {
+  if ("run" in probe && probe.user === undefined)
+    yield* each(probe.shortcut?.run[0], "names a program that runs as the agent's user");
   if ("sql" in probe) yield* each(probe.sql.passwordFile, "names a secret");
   if ("lines" in probe) yield* each(probe.lines.file, "names a file whose lines are published");
   if (!("http" in probe)) return;

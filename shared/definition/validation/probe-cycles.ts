@@ -21,9 +21,11 @@ export function findProbeCycles(document: ReadDocument<DefinitionFile>): Problem
   }));
 }
 
-export function listAllInputs(names: readonly string[], { askIf, rests, given }: ProbeDefinition): string[] {
+export function listAllInputs(names: readonly string[], declared: ProbeDefinition): string[] {
+  const { askIf, rests, given } = declared;
+  const guards = [askIf, "run" in declared ? declared.shortcut?.askIf : undefined];
   return [
-    ...(askIf ? listInputs(names, askIf.probe, askIf.that) : []),
+    ...guards.flatMap((guard) => (guard ? listInputs(names, guard.probe, guard.that) : [])),
     ...(rests ? [rests.while, rests.is].flatMap((source) => listInputs(names, rests.probe, source)) : []),
     ...Object.values(given).flatMap(({ probe, is }) => listInputs(names, probe, is)),
   ];

@@ -65,6 +65,8 @@ function ofProbes(d: DefinitionFile, need: Need): void {
     rolesIn(d, need, ["probes", name, "on"], probe.on);
     need(["probes", name, "when"], "flag option", probe.when, optionsOf(d, "flag"));
     need(["probes", name, "askIf", "probe"], "probe", probe.askIf?.probe, d.probes);
+    if ("run" in probe)
+      need(["probes", name, "shortcut", "askIf", "probe"], "probe", probe.shortcut?.askIf?.probe, d.probes);
     need(["probes", name, "rests", "probe"], "probe", probe.rests?.probe, d.probes);
     for (const [key, given] of Object.entries(probe.given))
       need(["probes", name, "given", key], "probe", given.probe, d.probes);

@@ -187,7 +187,7 @@ conditions:
     hopeless:
       - that: unit.loaded == "not-found"
         says: '"this host has no unit " + option.unit'
-    steady: { looks: 2, same: unit.mainPid }
+    steady: { looks: 2, apart: 50ms, same: unit.mainPid }
 
   # The unit too: SQL alone is unknown on a member that is down.
   synced:
@@ -220,7 +220,7 @@ conditions:
           ports.ports.exists(p, p.state == "unknown") ? unknown("a port gave no answer") : true
         says: '"ports shut"'
         else: '"port " + @open.join(", ") + " still open"'
-    steady: { looks: 2 }
+    steady: { looks: 2, apart: 50ms }
 
   vouched: { says: marked safe_to_bootstrap, all: [{ that: saved.safe_to_bootstrap == "1" }] }
 

@@ -124,6 +124,9 @@ probes:
         select json_build_object(
         'recovery', pg_is_in_recovery(),
         'receiving', exists(select from pg_stat_wal_receiver where status = 'streaming'),
+        'upstream', (select json_build_object('host', to_json(r)->'sender_host', 'port', to_json(r)->'sender_port',
+        'timeline', received_tli, 'behind', pg_wal_lsn_diff(latest_end_lsn, pg_last_wal_receive_lsn()))
+        from pg_stat_wal_receiver r where status = 'streaming' and latest_end_lsn is not null and last_msg_receipt_time > now() - interval '5 s'),
         'monitors', pg_has_role('pg_read_all_stats', 'usage'),
         'data', (select setting from pg_settings where name = 'data_directory'),
         'commitsWait', current_setting('synchronous_standby_names') <> '' and
@@ -160,7 +163,7 @@ values:
   # The tag nofailover overrules failover_priority, also where it is false.
   able: >-
     @members.filter(m, m.role in (@synchronous ? ["sync_standby", "quorum_standby"] : ["replica"]) &&
-    m.state in ["running", "streaming"] && (!has(m.tags) ||
+    (m.state in ["running", "streaming"] || m.state != "stopping" && postgres.copies.exists(c, c.name == m.name)) && (!has(m.tags) ||
     (has(m.tags.nofailover) ? m.tags.nofailover == false : !has(m.tags.failover_priority) || double(m.tags.failover_priority) > 0.0)))
     .map(m, {"name": m.name, "priority": has(m.tags) && has(m.tags.failover_priority) ? double(m.tags.failover_priority) : 1.0})
   ready: >-
@@ -171,6 +174,11 @@ values:
     [@ready].map(all, all.size() == 0 ? unknown("no copy that may lead streams from the leader") :
     all.filter(c, all.all(other, c.priority >= other.priority)))[0]
   lagKnown: has(row.lag) && row.lag != null && type(row.lag) != string
+  # Members renew their rows only every loop_wait, 10 s. Until then PostgreSQL itself tells that a replica is in step with the leader.
+  inStep: >-
+    has(postgres.upstream) && postgres.upstream != null && postgres.upstream.behind <= option.lagLimitBytes &&
+    @leaders.exists(m, has(m.port) && m.host == postgres.upstream.host && m.port == postgres.upstream.port &&
+    has(m.timeline) && m.timeline <= postgres.upstream.timeline)
   timeline: 'has(row.timeline) ? "TL " + string(int(row.timeline)) : "TL unknown"'
   # It replays whole files from the WAL archive, so it is always behind.
   noStream: has(row.tags) && has(row.tags.nostream) && string(row.tags.nostream).lowerAscii() in ["true", "on", "yes", "1"]
@@ -211,13 +219,16 @@ conditions:
       - that: "!@unelected || has(patroni.json.failsafe_mode_is_active)"
         else: '"Patroni sees no leader: none is elected, or its store (etcd, Consul) does not answer"'
       # From Patroni 3.0.4 the state of a replica or a standby leader says where its WAL comes from.
+      # A listed lag always counts. So does the listed state with synchronous replicas, since Patroni picks them by it.
       - that: >-
           row.role == "leader" ? row.state == "running" :
           row.role == "standby_leader" ? row.state in ["running", "streaming", "in archive recovery"] :
           @noStream ? row.state == "in archive recovery" && @leaders.size() > 0 :
           @upstreamStopped ? row.state in ["running", "streaming", "in archive recovery"] && @leaders.size() > 0 :
           row.state in ["running", "streaming"] && @lagKnown && row.lag <= option.lagLimitBytes &&
-          has(row.timeline) && @leaders.exists(m, has(m.timeline) && m.timeline == row.timeline)
+          has(row.timeline) && @leaders.exists(m, has(m.timeline) && m.timeline == row.timeline) ||
+          patroni.json.state == "running" && (row.state in ["running", "streaming"] || !@synchronous) &&
+          (!@lagKnown || row.lag <= option.lagLimitBytes) && @inStep
         says: 'row.role + " " + @timeline'
         else: >-
           "it is a " + row.role + ", " + row.state + (
@@ -253,7 +264,7 @@ conditions:
         says: '"this host has no unit " + option.unit'
       - that: unit.active == "failed" && @ownServers.size() == 0
         says: '"the unit has failed"'
-    steady: { looks: 2, same: unit.mainPid }
+    steady: { looks: 2, apart: 50ms, same: unit.mainPid }
     flaps: { of: unit.restarts, most: 3 }
     # Patroni never promotes a replica by itself that may lack commits. One that still replays WAL is waited for.
     stalls: { after: "{electionWithin}", while: "@unelected", same: patroni.json.xlog.replayed_location }
@@ -296,7 +307,7 @@ conditions:
       - that: "@unitDown && processes.processes.exists(p, has(p.contains) && p.contains.backgroundWriter)"
         says: '"PostgreSQL runs without Patroni"'
         passesWhen: "it is shut down, which loses no commit: as {user} on that host, {programs}/pg_ctl stop -D {data} -m fast"
-    steady: { looks: 2 }
+    steady: { looks: 2, apart: 50ms }
 
   leads:
     says: takes writes
@@ -424,7 +435,7 @@ rules:
   replica-lag:
     verbs: [stop, restart]
     on: { isNot: leader }
-    passes: "@noStream || @lagKnown && row.lag <= option.lagLimitBytes"
+    passes: "@noStream || (@lagKnown ? row.lag <= option.lagLimitBytes : @inStep)"
     falls: { value: row.lag, to: option.lagLimitBytes }
     says: '!@lagKnown ? "has an unknown lag" : "is " + string(int(row.lag)) + " bytes behind"'
     passesWhen: its lag is known and within the limit

@@ -10,6 +10,8 @@ roles:
 options:
   systemctl: { type: path, default: /usr/bin/systemctl, decidedBy: host, why: "starts and stops the unit" }
   ctl: { type: path, default: /usr/sbin/rabbitmqctl, why: "reports the cluster status" }
+  erlCall:
+    { type: path, default: /usr/bin/erl_call, why: "reads the status of a healthy node without starting an Erlang VM" }
   upgrade: { type: path, default: /usr/sbin/rabbitmq-upgrade, why: "waits for copies to catch up" }
   unit: { type: text, pattern: "[A-Za-z0-9@._-]+", default: rabbitmq-server, why: "Debian's name for it" }
   user: { type: user, default: rabbitmq, decidedBy: host, why: "has the cookie, and owns the files" }
@@ -48,11 +50,38 @@ probes:
   unit: { unit: "{unit}" }
   ports: { tcp: ["{port}", "{clusterPort}"] }
   # The command line tools are Erlang VMs too: only a server boots the application.
-  processes: { processes: { named: [beam.smp, beam, epmd], contains: { server: "-s rabbit boot" } } }
+  processes:
+    { processes: { named: [beam.smp, beam, epmd], contains: { server: "-s rabbit boot", tls: "-proto_dist" } } }
   cluster:
     # Without a running server and epmd, rabbitmqctl would create a cookie and start epmd.
     askIf: { probe: unit, that: 'unit.active == "active" && size(@servers) > 0 && @hasEpmd' }
     run: ["{ctl}", -q, cluster_status, --formatter, json]
+    # The functions that rabbitmqctl calls, at a hundredth of its cost. It prints only if the node is well: any other state, and any version
+    # without one of them, is left to rabbitmqctl. erl_call speaks only plain TCP. With -R the server reuses client names, so no atoms leak.
+    shortcut:
+      askIf: { probe: processes, that: "!@servers.exists(p, p.contains.tls)" }
+      run:
+        - "{erlCall}"
+        - -address
+        - "{address}:{clusterPort}"
+        - -R
+        - -fetch_stdout
+        - -no_result_term
+        - -a
+        - >-
+          erl_eval eval_str ["catch begin
+          true = rabbit:is_running(),
+          Status = case erlang:function_exported(rabbit_db_cluster, cli_cluster_status, 0) of
+          true -> rabbit_db_cluster:cli_cluster_status(); false -> rabbit_mnesia:status() end,
+          #{nodes := [{disc, Members}], running_nodes := Running} = maps:from_list(Status),
+          [] = proplists:get_value(partitions, Status, []),
+          {Alarms, []} = rpc:multicall(Running, rabbit, alarms, [], 1000),
+          [[]] = lists:usort(Alarms),
+          regular = rabbit_maintenance:status_local_read(node()),
+          true = lists:keymember({port}, 6, rabbit_networking:node_listeners(node())),
+          Flags = [#{name => khepri_db, state => enabled} || true =:= rabbit_feature_flags:is_enabled(khepri_db, non_blocking)],
+          io:put_chars(rabbit_json:encode(#{disk_nodes => Members, running_nodes => Running, feature_flags => Flags}))
+          end. "]
     env:
       ERL_CRASH_DUMP_SECONDS: "0" # no erl_crash.dump
       ERL_AFLAGS: "+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none" # no busy-waiting thread on every core
@@ -229,7 +258,7 @@ conditions:
     hopeless:
       - that: unit.loaded == "not-found"
         says: '"this host has no unit " + option.unit'
-    steady: { looks: 2, same: unit.mainPid }
+    steady: { looks: 2, apart: 50ms, same: unit.mainPid }
 
   coming-up: { says: its unit runs, all: [{ that: 'unit.active in ["active", "activating"]' }] }
   starting: { says: its unit is starting, all: [{ that: unit.active == "activating" }] }
@@ -249,7 +278,7 @@ conditions:
           ports.ports.exists(p, p.state == "unknown") ? unknown("a port gave no answer") : true
         says: '"ports shut"'
         else: '"port " + ports.ports.filter(p, p.state == "open").map(p, string(int(p.port))).join(", ") + " still open"'
-    steady: { looks: 2 }
+    steady: { looks: 2, apart: 50ms }
 
 standing: { up: up, stopped: stopped, goingUp: starting, goingDown: stopping }
 

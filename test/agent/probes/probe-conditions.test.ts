@@ -108,3 +108,20 @@ test("on an AtScale host where nothing runs, periodic probes run none of the ven
   for (const name of onBeat) await runProbe(engine, name, at, calm(), true);
   expect(existsSync(log) ? readFileSync(log, "utf8") : "").toBe("");
 });
+
+test.each([
+  ["answers", { run: ["/bin/echo", '{"by": "shortcut"}'] }, "shortcut"],
+  ["fails", { run: ["/bin/sh", "-c", `echo '{"by": "shortcut"}'; false`] }, "command"],
+  ["prints nothing", { run: ["/bin/true"] }, "command"],
+  ["is missing", { run: ["/no/such/program"] }, "command"],
+  ["may not be asked", { run: ["/bin/echo", "{}"], askIf: { probe: "one", that: "one.number == 2" } }, "command"],
+])("a probe runs its own command unless its shortcut yields a value: one that %s", async (_, shortcut, by) => {
+  const { root, ran } = host('{"by": "command"}');
+  const probes = {
+    one: { run: ["/bin/echo", "1"], format: "number" },
+    status: { run: [join(root, "status")], shortcut, format: "json", within: "5m" },
+  };
+  const at = ports({ definitions: new Map([["toy", definition({ probes })]]), rehearsal: {} });
+  expect((await runProbe(node(), "status", at, calm())).yields).toEqual({ result: "seen", value: { by } });
+  expect(ran()).toEqual(by === "command" ? ["status"] : []);
+});

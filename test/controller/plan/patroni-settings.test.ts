@@ -151,3 +151,32 @@ test.each([
   }).judge("stopped");
   expect(verdict?.holds).toBe(holds);
 });
+
+describe("while the listing lags", () => {
+  const leader = { ...LEADER, port: 5432 };
+  const starting = { role: "replica", state: "starting", lag: "unknown" };
+  const answerPostgres = (change: object = {}) => {
+    const upstream = { host: "10.0.0.1", port: 5432, timeline: 5, behind: 0, ...change };
+    const copies = ["pg-2", "pg-3"].map((name) => ({ name, behind: 0 }));
+    return { postgres: { recovery: true, receiving: true, upstream, copies } };
+  };
+
+  test.each([
+    [starting, {}, "yes"],
+    [{ ...REPLICA, timeline: 4 }, {}, "yes"],
+    [starting, { host: "10.0.0.3" }, "no"],
+    [starting, { port: 5433 }, "no"],
+    [starting, { timeline: 4 }, "no"],
+    [starting, { behind: 2_000_000 }, "no"],
+    [{ ...REPLICA, lag: 2_000_000 }, {}, "no"],
+    [{ ...starting, role: "sync_standby" }, {}, "no"],
+  ])("a replica listed as %j that streams with %j is up: %s", (row, change, holds) => {
+    expect(observe([leader, row, REPLICA], answerPostgres(change)).judge("up")[1]?.holds).toBe(holds);
+  });
+
+  test("the preferred replica still takes over, and a stop is not refused for an unknown lag", () => {
+    const seen = observe([leader, REPLICA, { ...starting, tags: { failover_priority: 2 } }], answerPostgres());
+    expect(seen.read(candidate)).toBe("pg-3");
+    expect(rules(seen.plan("stop"))).not.toContain("replica-lag");
+  });
+});
