@@ -67,7 +67,7 @@ else
     printReport([file]);
   });
 
-async function measureProduct({ of, cycleMs = 0 }: Product, file: string, { say }: Bench): Promise<void> {
+async function measureProduct({ of, cycleMs = 0 }: Product, file: string, { say, signal }: Bench): Promise<void> {
   const database = of(DEFAULT_VARIANT);
   await using hosts = await openLab(of);
   await installContenders(hosts, database);
@@ -80,6 +80,7 @@ async function measureProduct({ of, cycleMs = 0 }: Product, file: string, { say 
       for (const turn of options.verbs.flatMap((verb) => turns.map((contender) => ({ verb, contender })))) {
         const trial = { product: database.product, down, ...turn };
         const sample = await takeSample(hosts, database, trial, (cycleMs * round) / rounds);
+        signal.throwIfAborted();
         appendFileSync(file, `${JSON.stringify(sample)}\n`);
         const title = `round ${round + 1}${down ? ", one down" : ""}, ${turn.verb} by ${turn.contender}`;
         say(`${title}: ${sample.outcome} in ${sample.totalMs} ms, write gap ${sample.gapMs} ms`);
