@@ -24,7 +24,8 @@ export function renderApprovals(message: readonly Approval[], style: TextStyle):
 }
 
 /** "stop bi-prod". */
-const changeOf = ({ verb, clusters }: Approval) => `${verb} ${clusters.join(" ")}`;
+const changeOf = ({ verb, clusters, options }: Approval) =>
+  `${verb} ${(verb !== "patch" && options?.hosts.length ? options.hosts : clusters).join(" ")}`;
 
 /** Shown to the person who may approve, under the plan. */
 export function askedBy(message: Approval, style: TextStyle): string {

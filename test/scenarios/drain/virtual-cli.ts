@@ -1,0 +1,85 @@
+/** The real command line against a simulated fleet, in virtual time. */
+import { fleetHandlers } from "../../../controller/api/fleet-service.ts";
+import { localCalls } from "../../../controller/api/local-calls.ts";
+import type { FleetSession } from "../../../controller/cli/client/session.ts";
+import { runCommandLine } from "../../../controller/cli/command-line.ts";
+import "../../../controller/cli/commands/drain-host.ts";
+import { processTerminal, type Terminal } from "../../../controller/cli/context/terminal.ts";
+import type { Definition } from "../../../shared/definition/schema.ts";
+import { MusterError } from "../../../shared/errors.ts";
+import { LOCAL } from "../../../shared/identity/caller.ts";
+import { silentLogger } from "../../../shared/log.ts";
+import { Fleet } from "../../simulation/cases/fleet.ts";
+import { modelDefinition } from "../../simulation/products/any-product.ts";
+import type { ModelHosts } from "../../simulation/products/model-hosts.ts";
+import { runClockWhileWaiting } from "../scenario.ts";
+
+const REAL = processTerminal(true);
+
+/** On the model that is made from any definition. */
+export function modelFleet(written: Definition, text: string): Fleet {
+  const { definition, measured } = modelDefinition(written, text);
+  const fleet = new Fleet(definition, text, ({ clock, dice }) => measured.world(clock, dice), true);
+  // The model would judge every command as part of a restart.
+  fleet.hosts.beginRun?.("");
+  return fleet;
+}
+
+export async function openCli(fleet: Fleet) {
+  const { controller, clock } = fleet;
+  const wait = runClockWhileWaiting(fleet);
+  const office = () => {
+    if (!controller.office) throw new MusterError("controller-away", "no controller answers");
+    return controller.office;
+  };
+  const api = () => {
+    const handlers = fleetHandlers(office(), silentLogger(), new AbortController().signal, controller.process.clock);
+    return localCalls(() => {}, (method) => handlers[method]);
+  };
+  // Time passes only during calls and sleeps, never while the CLI loads a module.
+  const session: FleetSession = {
+    address: "virtual",
+    close: () => {},
+    call: (method, request) => wait(api().call(method, request, LOCAL)),
+    async *watch(method, request, signal) {
+      const left = new AbortController();
+      const views = api().watch(method, request, LOCAL, AbortSignal.any([signal, left.signal]))[Symbol.asyncIterator]();
+      try {
+        for (let next = await wait(views.next()); !next.done; next = await wait(views.next())) yield next.value;
+      } finally {
+        left.abort();
+      }
+    },
+  };
+  const pass = (ms: number) => wait(clock.sleep(ms));
+  const muster = async (line: string, { user = "ann", onMessage = (_: string) => {} } = {}) => {
+    const said = { out: "", err: "" };
+    const terminal: Terminal = {
+      ...{ ...REAL, redraws: false, interactive: false, env: { USER: user }, onInterrupt: () => () => {} },
+      clock: { now: () => clock.nowMs, wall: () => controller.process.clock.wall(), sleep: pass },
+      style: () => ({ ...REAL.style(), width: 300 }),
+      show: (text, to) => terminal[to](text),
+      out: (text) => { said.out += `${text}\n`; },
+      err: (text) => { said.err += `${text}\n`; onMessage(text); },
+    };
+    const exit = await runCommandLine(line.split(" "), terminal, (settings, command) => command({ terminal, settings, fleet: async () => session }));
+    if (process.env.SHOW) process.stderr.write(`$ ${line} -> ${exit}\n${said.out}${said.err}\n`);
+    return { exit, ...said };
+  };
+  const apply = (text: string) => session.call("Apply", { file: "cluster.yaml", text, who: "ann" });
+  await fleet.until(() => controller.leads, "the controller leads");
+  await apply(fleet.stage.scene.text);
+  return {
+    ...{ fleet, session, office, pass, muster, apply },
+    /** Returns what it printed; throws at another exit code. */
+    exits: async (code: number, line: string) => {
+      const { exit, out, err } = await muster(line);
+      if (exit !== code) throw new Error(`muster ${line} exited with ${exit}, not ${code}:\n${out}${err}`);
+      return line.includes("-o json") ? out : out + err;
+    },
+    /** What the hosts really ran: "NODE ACTION". */
+    commands: () => fleet.stage.witness.starts.map(({ id }) => id.split("/").slice(2, 4).join(" ")),
+    drained: async () => (await session.call("GetStatus", {})).drained.map(({ host, state }) => `${host} ${state}`),
+    byHand: (node: string, action: string) => wait((fleet.hosts as ModelHosts<never>).run(node, action)),
+  };
+}
