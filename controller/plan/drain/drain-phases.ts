@@ -92,8 +92,9 @@ function selectReturnSteps(
   const start = phases.findIndex((phase) => startsNode(definition, phase));
   const isBack = isNow === "up" && !facts.drained?.get(node.host)?.clusters[cluster.name];
   return phases.flatMap((phase, index) => {
+    const pays = facts.debts.some((debt) => debt.node === node.name && debt.paidBy === goalOf(definition, phase));
     // What a roll does between stop and start must not hit a node that has started by itself.
-    if (index < start && isNow !== "stopped" && phase.owing === undefined) return [];
+    if (index < start && isNow !== "stopped" && !pays) return [];
     // An action without a goal would run again at every repetition.
     if (isBack && phaseKind(phase.do) === "act" && goalOf(definition, phase) === null) return [];
     if (cluster.nodes.length === 1) return { ...phase, meanwhile: [] };

@@ -65,7 +65,7 @@ test("of two drains at once only one stops its node; with --wait the other follo
   const { muster, exits, commands, session } = await open();
   const start = (host: string) => session.call("StartOrder", { verb: "drain", who: "ann", options: { hosts: [host] } });
   expect((await Promise.allSettled([start("a"), start("b")])).map(({ status }) => status)).toEqual(["fulfilled", "rejected"]);
-  await exits(0, "host drain a --yes");
+  await exits(0, "watch order.1");
   expect(await exits(3, "host drain b --yes --wait 8s")).toContain("Waiting to drain b");
   const returns: Promise<unknown>[] = [];
   const onMessage = () => {
@@ -123,7 +123,8 @@ test("a host that never returns counts until it is taken out of the cluster file
   expect(await exits(3, "host return d --yes")).toContain("taken out of the cluster file");
   await apply(file("abc"));
   expect(await drained()).toEqual([]);
-  await exits(0, "host drain c --yes");
+  // etcd itself still lists it.
+  expect(await exits(3, "host drain c --yes")).toContain("undeclared-node");
 });
 
 test("a cluster that is added on a drained host counts it as down", async () => {

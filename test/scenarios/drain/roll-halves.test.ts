@@ -47,7 +47,7 @@ test("a repeated drain stops a half-started node without the steps that need it 
 });
 
 test("the nodes of one host are admitted together, and return in reverse order", async () => {
-  const twins = { d: { roles: ["member"], host: "h", port: 1 }, e: { roles: ["member"], host: "h", port: 2 } };
+  const twins = { d: { roles: ["member"], host: "h", id: "1", port: 1 }, e: { roles: ["member"], host: "h", id: "2", port: 2 } };
   await (await open("galera", { a: THREE.a, ...twins })).exits(3, "host drain h --yes");
   const { exits, commands } = await open("galera", { ...THREE, ...twins });
   await exits(0, "host drain h --yes");
@@ -58,7 +58,7 @@ test("the nodes of one host are admitted together, and return in reverse order",
 test("a debt lasts until the return, and the roll's reboot is left out", async () => {
   const { fleet, harms } = ocientScene({ text: OC_SMALL });
   const { exits, commands } = await openCli(fleet);
-  await exits(0, "host drain l-1 --yes --with reboot");
+  expect(await exits(0, "host drain l-1 --yes --with reboot")).not.toContain("rebooted");
   expect(fleet.facts().debts).toMatchObject([{ node: "l-1", what: "lat" }]);
   await exits(0, "host return l-1 --yes --with reboot");
   expect(commands()).toEqual(["l-1 rest-lat", "l-1 quiesce", "l-1 start-rolehostd", "l-1 start-lat"]);

@@ -69,6 +69,7 @@ export async function openCli(fleet: Fleet) {
   const apply = (text: string) => session.call("Apply", { file: "cluster.yaml", text, who: "ann" });
   await fleet.until(() => controller.leads, "the controller leads");
   await apply(fleet.stage.scene.text);
+  await fleet.until(() => fleet.view.agents.size === fleet.stage.hosts.size, "every agent has reported");
   return {
     ...{ fleet, session, office, pass, muster, apply },
     /** Returns what it printed; throws at another exit code. */
