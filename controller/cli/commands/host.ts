@@ -53,6 +53,7 @@ function addDrain(group: Command, act: RunCommand, verb: "drain" | "return", des
     (host: string, flags: DrainFlags, self: Command) =>
       act(self, async (context) => (await import("./drain-host.ts")).drainHost(context, verb, host, flags)),
   );
+  command.options.find(({ long }) => long === "--in-window")?.hideHelp(verb !== "drain");
 }
 
 function parseWait(text: string): number {

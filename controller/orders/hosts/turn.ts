@@ -7,8 +7,9 @@ import { MusterError } from "../../../shared/errors.ts";
 /** Each attempt probes every node of the host's clusters. */
 export const TURN_EVERY_MS = 5_000;
 
-/** Only another request or another file changes these. */
+/** Only another request or another file changes these. An order waits for a window by itself, with `inWindow`. */
 const LASTING: readonly string[] = [
+  "window",
   "no-procedure",
   "cannot-roll",
   "no-such-node",

@@ -66,7 +66,9 @@ function cutRoll(definition: Definition, half: RollHalf): ProcedureDefinition {
     return { refused: `the roll of ${definition.title} needs one phase that stops a node and another that starts it` };
   const each = { ...roll.each, named: true };
   const rebootFlags = roll.phases.flatMap((phase) => (phases.includes(phase) ? [] : (phase.when ?? [])));
-  const warns = roll.warns.filter((warning) => typeof warning === "string" || !rebootFlags.includes(warning.when ?? ""));
+  const warns = roll.warns.filter(
+    (warning) => typeof warning === "string" || !rebootFlags.includes(warning.when ?? ""),
+  );
   if (half === "drain") return { ...roll, each, warns, phases: down };
   return { ...roll, each: { ...each, on: "all", last: undefined }, warns: [], phases: up };
 }

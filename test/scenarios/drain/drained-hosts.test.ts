@@ -1,12 +1,17 @@
 /** What a drained host means for later requests. Judged by the commands that the simulated hosts really ran. */
+
 import { expect, test } from "vitest";
-import { metricsText } from "../../../controller/metrics/metrics-text.ts";
 import { statusView } from "../../../controller/api/messages/status-message.ts";
+import { metricsText } from "../../../controller/metrics/metrics-text.ts";
+import { applyEvent, emptyState } from "../../../controller/store/projection.ts";
+import { decodeState, encodeState } from "../../../controller/store/state-snapshot.ts";
+import { silentLogger } from "../../../shared/log.ts";
 import { loadBundled, writeCluster } from "../../simulation/products/model.ts";
 import { modelFleet, openCli } from "./virtual-cli.ts";
 
 const etcd = loadBundled("etcd");
-const file = (names: string) => writeCluster("db", "etcd", Object.fromEntries([...names].map((name) => [name, ["member"]])));
+const file = (names: string) =>
+  writeCluster("db", "etcd", Object.fromEntries([...names].map((name) => [name, ["member"]])));
 const open = async (text = file("abc")) => {
   const cli = await openCli(modelFleet(etcd, text));
   return { ...cli, commands: () => cli.commands().filter((command) => / (stop|start)$/.test(command)) };
@@ -21,13 +26,17 @@ test("a drain shows its plan first, is shown everywhere, and both commands can b
 
   expect(await json("host drain b --yes --reason kernel")).toMatchObject({ order: "order.1", changed: true });
   expect(await json("host drain b --yes")).toMatchObject({ order: null, changed: false });
-  for (const line of ["status --check", "hosts"]) expect(await exits(0, line)).toMatch(/b {2}drained .*kernel\n.*muster host return b/);
+  for (const line of ["status --check", "hosts"])
+    expect(await exits(0, line)).toMatch(/b {2}drained .*kernel\n.*muster host return b/);
   expect(await exits(0, "log db.1")).toContain("asked for muster host drain b");
-  expect(await exits(0, "why db")).toContain("DRAINED: b");
+  expect(await exits(0, "why order.1")).toContain("DRAINED: b");
+  expect(await exits(0, "why db")).toContain("muster host return b");
   const { sinceMs = 0 } = (await session.call("GetStatus", {})).drained[0] ?? {};
   const metrics = () => metricsText(office(), new Map(), sinceMs);
   expect(metrics()).toContain('muster_host_drained_since_timestamp_seconds{host="b",state="drained"}');
-  expect(statusView(office(), "", sinceMs + 5 * 3_600_000).attention).toMatchObject([{ reason: "host-drained", command: "muster host return b" }]);
+  expect(statusView(office(), "", sinceMs + 5 * 3_600_000).attention).toMatchObject([
+    { reason: "host-drained", command: "muster host return b" },
+  ]);
 
   expect(await json("host return b --yes")).toMatchObject({ order: "order.2", changed: true });
   expect(await json("host return b --yes")).toMatchObject({ order: null, changed: false });
@@ -42,11 +51,21 @@ test("a drained host counts as down although its node runs again, also for the n
   fleet.takeOver();
   await pass(60_000);
   expect(await exits(0, "status")).toContain("3/3");
-  for (const line of ["host drain c --yes", "roll db --nodes c --yes", "ok-to-stop c"]) expect(await exits(3, line)).toContain("member-floor");
+  for (const line of ["host drain c --yes", "roll db --nodes c --yes", "ok-to-stop c"])
+    expect(await exits(3, line)).toContain("member-floor");
   for (const line of ["roll db --yes", "restart db --yes"]) expect(await exits(3, line)).toContain("host-drained");
   await exits(0, "host return b --yes");
   await exits(0, "host drain c --yes");
   expect(commands()).toEqual(["b stop", "c stop"]);
+});
+
+test("a snapshot of the journal keeps it", async () => {
+  const { exits, fleet } = await open();
+  await exits(0, "host drain b --yes --job kernel");
+  const state = emptyState();
+  for (const [i, event] of fleet.events().entries()) applyEvent(state, "db.1", i + 1, event, silentLogger());
+  const { drained } = decodeState(JSON.parse(JSON.stringify(encodeState(state))), []);
+  expect([...drained]).toMatchObject([["b", { job: "kernel", clusters: { db: { down: true } } }]]);
 });
 
 test("a run also counts it as down right before each command", async () => {
@@ -64,12 +83,16 @@ test("a run also counts it as down right before each command", async () => {
 test("of two drains at once only one stops its node; with --wait the other follows the return", async () => {
   const { muster, exits, commands, session } = await open();
   const start = (host: string) => session.call("StartOrder", { verb: "drain", who: "ann", options: { hosts: [host] } });
-  expect((await Promise.allSettled([start("a"), start("b")])).map(({ status }) => status)).toEqual(["fulfilled", "rejected"]);
+  expect((await Promise.allSettled([start("a"), start("b")])).map(({ status }) => status)).toEqual([
+    "fulfilled",
+    "rejected",
+  ]);
   await exits(0, "watch order.1");
   expect(await exits(3, "host drain b --yes --wait 8s")).toContain("Waiting to drain b");
   const returns: Promise<unknown>[] = [];
   const onMessage = () => {
-    if (returns.length === 0) returns.push(session.call("StartOrder", { verb: "return", who: "bob", options: { hosts: ["a"] } }));
+    if (returns.length === 0)
+      returns.push(session.call("StartOrder", { verb: "return", who: "bob", options: { hosts: ["a"] } }));
   };
   expect(await muster("host drain b --yes --wait 1h", { onMessage })).toMatchObject({ exit: 0 });
   expect(commands()).toEqual(["a stop", "a start", "b stop"]);
@@ -158,8 +181,11 @@ test("a drain needs the second person that a roll needs", async () => {
 
 test("bad requests change nothing", async () => {
   const { exits, session, drained } = await open();
-  for (const words of ["nowhere --wait 1h", "b --wait soon", "b --job a;b", "b --job patch", "b --without b"]) await exits(2, `host drain ${words} --yes`);
-  await expect(session.call("StartRun", { cluster: "db", verb: "drain", who: "ann", options: { nodes: ["b"] } })).rejects.toThrow("whole host");
+  for (const words of ["nowhere --wait 1h", "b --wait soon", "b --job a;b", "b --job patch", "b --without b"])
+    await exits(2, `host drain ${words} --yes`);
+  await expect(
+    session.call("StartRun", { cluster: "db", verb: "drain", who: "ann", options: { nodes: ["b"] } }),
+  ).rejects.toThrow("whole host");
   await expect(session.call("PlanOrder", { verb: "drain", waitSeconds: 301 })).rejects.toThrow("at most 300");
   expect(await drained()).toEqual([]);
 });

@@ -9,7 +9,8 @@ import { OC_SMALL } from "../ocient-clusters.ts";
 import { modelFleet, openCli } from "./virtual-cli.ts";
 
 const THREE = { a: ["member"], b: ["member"], c: ["member"] };
-const open = (product: string, nodes: Record<string, object> = THREE) => openCli(modelFleet(loadBundled(product), writeCluster("db", product, nodes)));
+const open = (product: string, nodes: Record<string, object> = THREE) =>
+  openCli(modelFleet(loadBundled(product), writeCluster("db", product, nodes)));
 
 test("Patroni's leader hands over before it stops, and never returns to a cluster that has crashed", async () => {
   const { exits, commands, fleet, byHand, pass } = await open("patroni");
@@ -47,7 +48,10 @@ test("a repeated drain stops a half-started node without the steps that need it 
 });
 
 test("the nodes of one host are admitted together, and return in reverse order", async () => {
-  const twins = { d: { roles: ["member"], host: "h", id: "1", port: 1 }, e: { roles: ["member"], host: "h", id: "2", port: 2 } };
+  const twins = {
+    d: { roles: ["member"], host: "h", id: "1", port: 1 },
+    e: { roles: ["member"], host: "h", id: "2", port: 2 },
+  };
   await (await open("galera", { a: THREE.a, ...twins })).exits(3, "host drain h --yes");
   const { exits, commands } = await open("galera", { ...THREE, ...twins });
   await exits(0, "host drain h --yes");
@@ -73,7 +77,10 @@ test("a user's roll with hooks puts a node that started by itself back into the 
       - { phase: Stop, on: all, do: stop, before: drain, within: 10m, why: "one at a time" }
       - { phase: Start, on: all, do: start, after: undrain, within: 15m, why: "back again" }
 `;
-  const definition = readDefinition("site.yaml", readFileSync(atscale.file, "utf8").replace(/\n {2}roll:\n[\s\S]*$/, roll));
+  const definition = readDefinition(
+    "site.yaml",
+    readFileSync(atscale.file, "utf8").replace(/\n {2}roll:\n[\s\S]*$/, roll),
+  );
   const { fleet, harms } = atscaleScene({ balancer: true, definition });
   const { exits, commands, byHand } = await openCli(fleet);
   expect(await exits(3, "host drain e2 --yes")).toContain("the roll does not cover it");

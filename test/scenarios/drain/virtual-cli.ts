@@ -34,7 +34,10 @@ export async function openCli(fleet: Fleet) {
   };
   const api = () => {
     const handlers = fleetHandlers(office(), silentLogger(), new AbortController().signal, controller.process.clock);
-    return localCalls(() => {}, (method) => handlers[method]);
+    return localCalls(
+      () => {},
+      (method) => handlers[method],
+    );
   };
   // Time passes only during calls and sleeps, never while the CLI loads a module.
   const session: FleetSession = {
@@ -43,7 +46,9 @@ export async function openCli(fleet: Fleet) {
     call: (method, request) => wait(api().call(method, request, LOCAL)),
     async *watch(method, request, signal) {
       const left = new AbortController();
-      const views = api().watch(method, request, LOCAL, AbortSignal.any([signal, left.signal]))[Symbol.asyncIterator]();
+      const views = api()
+        .watch(method, request, LOCAL, AbortSignal.any([signal, left.signal]))
+        [Symbol.asyncIterator]();
       try {
         for (let next = await wait(views.next()); !next.done; next = await wait(views.next())) yield next.value;
       } finally {
@@ -59,11 +64,17 @@ export async function openCli(fleet: Fleet) {
       clock: { now: () => clock.nowMs, wall: () => controller.process.clock.wall(), sleep: pass },
       style: () => ({ ...REAL.style(), width: 300 }),
       show: (text, to) => terminal[to](text),
-      out: (text) => { said.out += `${text}\n`; },
-      err: (text) => { said.err += `${text}\n`; onMessage(text); },
+      out: (text) => {
+        said.out += `${text}\n`;
+      },
+      err: (text) => {
+        said.err += `${text}\n`;
+        onMessage(text);
+      },
     };
-    const exit = await runCommandLine(line.split(" "), terminal, (settings, command) => command({ terminal, settings, fleet: async () => session }));
-    if (process.env.SHOW) process.stderr.write(`$ ${line} -> ${exit}\n${said.out}${said.err}\n`);
+    const exit = await runCommandLine(line.split(" "), terminal, (settings, command) =>
+      command({ terminal, settings, fleet: async () => session }),
+    );
     return { exit, ...said };
   };
   const apply = (text: string) => session.call("Apply", { file: "cluster.yaml", text, who: "ann" });

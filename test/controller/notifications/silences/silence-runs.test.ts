@@ -139,6 +139,23 @@ describe.skipIf(program === null)("Alertmanager", () => {
     await silences.turn();
   });
 
+  test("silences a drained host, and no other of its cluster, until it returns", async () => {
+    pause();
+    const [host = "", other = ""] = orchestrator.cluster("bi-prod").cluster.nodes.map((node) => node.host);
+    const clusters = { "bi-prod": { run: `bi-prod.${number}`, down: true, stopped: false } };
+    const about = { host, clusters, who: "ann", reason: "", job: "", by: "order.1", atMs: Date.now() };
+    const drained = new Map([[host, { ...about, verb: "drain", state: "drained" } as const]]);
+    orchestrator.drainedHosts = () => drained;
+    const alerts = [host, other].map((instance) => ({ ...DOWN, instance }));
+    await controller().turn();
+    expect(await suppressed(...alerts)).toEqual([false, false]);
+    await controller({ labels: ["instance={hosts}"] }).turn();
+    expect(await suppressed(...alerts)).toEqual([true, false]);
+    drained.clear();
+    await controller({ labels: ["instance={hosts}"] }).turn();
+    expect(await suppressed(...alerts)).toEqual([false, false]);
+  });
+
   test("sets and ends its own among 2,300 silences of others and a megabyte of its own", async () => {
     const times = { startsAt: new Date(), endsAt: new Date(Date.now() + 60 * MINUTE_MS) };
     // Cheaper than fetch.
