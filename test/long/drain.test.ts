@@ -85,3 +85,11 @@ test("four jobs at once, two of them for one host, take turns", async () => {
   await Promise.all([...HOSTS, "h1"].map(patch));
   expect(takeRecord().join()).toMatch(/^(?:rm w-(h\d),rm n-\1,touch n-\1,touch w-\1,?){4}$/);
 });
+
+test("a return is rehearsed after its drain", async () => {
+  const file = join(import.meta.dirname, "../../docs/examples/etcd-lab.yaml");
+  const { stdout } =
+    await execa`${process.execPath} ${neededProgram("controller/cli/main.ts")} rehearse return -f ${file} --hosts etcd-2 -o json`;
+  const commands = ["stop", "start"].map((command) => ({ node: "etcd-2", command }));
+  expect(JSON.parse(stdout)).toMatchObject({ result: "done", commands, harm: [] });
+});

@@ -10,6 +10,8 @@ export const ANY_PROCEDURE = `${PROCEDURES.slice(0, -1).join(", ")} or ${PROCEDU
 export function procedureNamed(text: string): Procedure {
   const found = PROCEDURES.find((verb) => verb === text);
   if (found) return found;
+  if (text === "drain" || text === "return")
+    throw new UsageError(`${text} is for a host`, `see its plan with: muster host ${text} HOST --dry-run`);
   const begun = PROCEDURES.filter((verb) => text.length > 1 && verb.startsWith(text));
   const near = begun.length > 0 ? begun : nearest(text, PROCEDURES);
   const fix = near.length > 0 ? `did you mean ${near.join(" or ")}?` : `one of: ${PROCEDURES.join(", ")}`;

@@ -25,7 +25,7 @@ export function addRehearse(program: Command, act: RunCommand, runCommandLine: R
     .description(
       "Runs the real controller and one real agent per host against a simulator of your cluster file. No host is touched.",
     )
-    .argument("[verb]", `patch, ${ANY_PROCEDURE}`)
+    .argument("[verb]", `patch, drain, return, ${ANY_PROCEDURE}`)
     .option("-f, --file <file>", "the cluster file")
     .option("--fault <node:fault>", "inject a fault; repeatable; --fault list shows them all", fault)
     .option("--speed <n>", "speed-up factor for simulated delays, heartbeats and timeouts", speed, SPEED)
@@ -38,6 +38,7 @@ export function addRehearse(program: Command, act: RunCommand, runCommandLine: R
   examples(addPlanFlags(command), [
     ["muster rehearse restart -f bi-prod.yaml --speed 50", "fifty times as fast"],
     ["muster rehearse stop -f bi-prod.yaml --fault bi-03:stop-hangs", "with a fault: practise what to do"],
+    ["muster rehearse return -f pg.yaml --hosts db-2", "drain a host, then return it"],
     ["muster rehearse --fault list", "list the available faults"],
   ]);
   command.action((verb: string | undefined, flags: Flags, self: Command) =>
@@ -68,7 +69,11 @@ async function runRehearsal(
   if (faults.includes("list")) return rehearse({ ...options, verb: verb ?? "", file: file ?? "" });
   if (verb === undefined) throw new UsageError("rehearse what?", "name a verb: muster rehearse restart -f FILE");
   if (file === undefined) throw new UsageError("rehearse which cluster?", "add -f FILE, the cluster file");
-  return rehearse({ ...options, verb: verb === "patch" ? verb : procedureNamed(verb), file });
+  return rehearse({
+    ...options,
+    verb: ["patch", "drain", "return"].includes(verb) ? verb : procedureNamed(verb),
+    file,
+  });
 }
 
 function fault(text: string, previous: readonly string[] = []): string[] {

@@ -39,6 +39,8 @@ export function recordSession({ terminal, output, session, signal }: RecordingOp
   const note = async (method: UnaryMethod | StreamMethod, message: unknown) => {
     if (method === "MakePlan") plan = message as Plan;
     if (method === "WatchRun") run = message as Run;
+    // The success of a drain says nothing about the return that follows it.
+    if (method === "PlanOrder" && run?.state === "done") run = null;
     if (method === "PlanOrder") notePlans(message as OrderPlan);
     if (method === "WatchOrder") run = await addRunPause(session, message as Order);
     if (method === "StartOrder") {

@@ -12,12 +12,13 @@ import { createLogger } from "../../../shared/log.ts";
 import { needsApproval } from "../../approvals/second-person.ts";
 import { candidates } from "../../observations/bindings.ts";
 import { listNodesOn } from "../../orders/hosts/host-scope.ts";
-import { canDrain } from "../../plan/drain/roll-halves.ts";
+import { canDrain, isRollHalf } from "../../plan/drain/roll-halves.ts";
 import { hasOwnSimulator, simulatorOf } from "../../rehearsal/simulators.ts";
 import { type Stage, setStage } from "../../rehearsal/stage.ts";
 import { uncheckedRules } from "../../simulator/any-product/rehearsed-definition.ts";
 import { openSession } from "../client/session.ts";
 import { change } from "../commands/change.ts";
+import { drainHost } from "../commands/drain-host.ts";
 import { planOptions } from "../commands/plan-flags.ts";
 import { procedureNamed } from "../commands/procedure-argument.ts";
 import { EXIT } from "../context/exit-codes.ts";
@@ -47,6 +48,9 @@ export async function rehearse(
   if (options.faults.includes(LIST)) return await listFaults(terminal, options.output);
   const onPause = whatAPauseDoes(options, terminal);
   const cast = await prepare(options, terminal);
+  const [host, ...more] = options.flags.hosts ?? [];
+  if (isRollHalf(options.verb) && (more.length > 0 || !cast.cluster.nodes.some((node) => node.host === host)))
+    throw new UsageError(`${options.verb} which host?`, `name one of the file: --hosts ${cast.cluster.nodes[0]?.host}`);
   terminal.err(announcement(options, cast));
   const outage = options.verb === "patch" && !options.flags.outage && !canRoll(options, cast) && [cast.cluster.name];
   if (outage)
@@ -144,7 +148,7 @@ async function perform(
   const { boundNodes, ...sources } = cast;
   const start = verb === "start" ? "stopped" : "up";
   const log = createLogger("warn", { service: "muster-rehearsal" });
-  const procedure = verb !== "patch" ? verb : flags.outage ? "restart" : "roll";
+  const procedure = verb !== "patch" && !isRollHalf(verb) ? verb : flags.outage ? "restart" : "roll";
   const judged = {
     simulator: hasOwnSimulator(cast.cluster.product) ? { procedure } : { procedure, leftOut: flags.without ?? [] },
   };
@@ -166,7 +170,7 @@ async function runOnStage(
   const session = openSession(stage.address, undefined);
   const seen = recordSession({ terminal, output, session, signal });
   // Nobody else knows of this rehearsal, so nobody could approve it.
-  const withoutApproval = needsApproval(cluster, verb);
+  const withoutApproval = needsApproval(cluster, verb) || (verb === "return" && needsApproval(cluster, "drain"));
   try {
     await untilLeading(session, cluster.name, systemClock, signal);
     if (withoutApproval)
@@ -187,12 +191,15 @@ async function runOnStage(
       withoutApproval,
     } as const;
     // Nothing real is at risk: without a terminal there is no confirmation.
-    await change(seen.shell, verb === "patch" ? verb : procedureNamed(verb), [cluster.name], {
-      ...flags,
-      yes: yes || !terminal.interactive,
-    });
-    if (onPause === "ask")
-      await practise({ shell: seen.shell, cluster: cluster.name, shown: seen.run, signal, runCommandLine });
+    const confirmed = { ...flags, yes: yes || !terminal.interactive };
+    // A host must be drained before it can return.
+    for (const step of verb === "return" ? ["drain", verb] : [verb]) {
+      if (isRollHalf(step)) await drainHost(seen.shell, step, asked.hosts?.[0] ?? "", confirmed);
+      else await change(seen.shell, step === "patch" ? step : procedureNamed(step), [cluster.name], confirmed);
+      if (onPause === "ask")
+        await practise({ shell: seen.shell, cluster: cluster.name, shown: seen.run, signal, runCommandLine });
+      if (seen.run()?.state !== "done") break;
+    }
   } catch (error) {
     if (!signal.aborted) throw error;
   } finally {
