@@ -144,6 +144,7 @@ function describeBackup(backup: BackupHeader & { readonly events: number }, memb
     `Backup of ${controller}, taken ${new Date(takenMs).toISOString()} by Muster ${version}: ${events} events.`,
     `Clusters: ${clusters.join(", ") || "none"}`,
     ...(open.length > 0 ? [`Open at that time, and not continued: ${open.join(", ")}`] : []),
+    "Drains and returns since then are not in it: after a restore, compare muster hosts with your patch jobs.",
     "",
     "After a restore these belong to the fleet, even if they were removed since:",
     ...members.map((member) => `  ${memberId(member)}${describeRole(member)}`).sort(),

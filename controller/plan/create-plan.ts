@@ -3,6 +3,7 @@
  * It must never change or request anything.
  */
 
+import { renameOwnProcedure } from "./drain/roll-halves.ts";
 import { createHash } from "node:crypto";
 import type { ClusterNode } from "../../shared/cluster/cluster.ts";
 import { evaluate } from "../../shared/definition/conditions/expression.ts";
@@ -19,12 +20,18 @@ import { procedureOf } from "./drain/roll-halves.ts";
 import { type ClusterSnapshot, evaluateState, goalOf, nodeStateNow } from "./node-states.ts";
 import { knownOrder } from "./phases/known-order.ts";
 import { buildPhases, partsOf } from "./phases/phases.ts";
-import type { Facts, Plan, PlannedNode, PlanRequest, Refusal } from "./plan-types.ts";
+import type { Facts, Part, Plan, PlannedNode, PlanRequest, Refusal } from "./plan-types.ts";
 import { probesOf } from "./required-probes.ts";
 import { rollCallSummary } from "./roll-call-summary.ts";
 
 export function plan(request: PlanRequest): Plan {
   const { cluster, definition, verb, options } = request;
+  const own = renameOwnProcedure(request);
+  if (own) {
+    const made = plan(own);
+    const phases = made.phases.map((phase) => (phase.part === own.verb ? { ...phase, part: verb as Part } : phase));
+    return { ...made, verb, phases };
+  }
   const snapshot: ClusterSnapshot = {
     cluster,
     definition,

@@ -24,6 +24,8 @@ export interface PlanOptions {
   readonly leader: string | null;
   /** Names the work that a host is drained for. Only the same job may drain it again or return it. */
   readonly job?: string;
+  /** Set by the controller for the steps of a drain, return or patch. */
+  readonly ofHost?: true;
   /** Of an order that drains, returns or patches hosts. */
   readonly hosts?: readonly string[];
   readonly reboot?: RebootPolicy;

@@ -5,7 +5,7 @@
  */
 
 import { returnCommand } from "../plan/drain/drained-nodes.ts";
-import { isRollHalf } from "../plan/drain/roll-halves.ts";
+import { halfOf } from "../plan/drain/roll-halves.ts";
 import type { PlanOptions } from "../plan/plan-types.ts";
 import { typedCommand, typedHostCommand } from "../plan/typed-flags.ts";
 import type { Run } from "./model/run.ts";
@@ -14,13 +14,13 @@ import type { Run } from "./model/run.ts";
 export function goOnCommand(run: Run): string {
   const { verb, cluster } = run.plan;
   const given = optionsOf(run);
-  if (isRollHalf(verb)) return typedHostCommand(verb, hostsOfHalf(run), { ...given, overrides: [] });
+  if (halfOf(run)) return typedHostCommand(verb, hostsOfHalf(run), { ...given, overrides: [] });
   return typedCommand(verb, cluster, { ...given, overrides: [], nodes: remaining(run) ?? given.nodes ?? [] });
 }
 
 /** Null if nothing reverses it. Nodes that were left out stay left out. */
 export function turnBackCommand(run: Run): string | null {
-  if (run.plan.verb === "drain")
+  if (halfOf(run) === "drain")
     return returnCommand({ host: hostsOfHalf(run).join(" "), job: run.options?.job ?? "" });
   const back = BACK[run.plan.verb];
   if (back === undefined) return null;

@@ -5,7 +5,7 @@
 
 import type { Cluster } from "../../shared/cluster/cluster.ts";
 import type { Order } from "../orders/order.ts";
-import { isRollHalf } from "../plan/drain/roll-halves.ts";
+import { halfOf } from "../plan/drain/roll-halves.ts";
 import type { DrainedHost, DrainRecord } from "../plan/plan-types.ts";
 import { hostsOfHalf } from "../run/advice.ts";
 import type { Run } from "../run/model/run.ts";
@@ -15,7 +15,7 @@ import { skippedIn } from "../run/model/skipped-nodes.ts";
 /** `run`: its state after the event. */
 export function learnDrains(drained: Map<string, DrainRecord>, run: Run, event: RunEvent): void {
   if (event.type !== "run-created" && (event.type !== "run-ended" || event.how !== "done")) return;
-  const hosts = isRollHalf(run.plan.verb) ? hostsOfHalf(run) : [...drained.keys()];
+  const hosts = halfOf(run) ? hostsOfHalf(run) : [...drained.keys()];
   for (const host of hosts) {
     const known = drained.get(host);
     const next = event.type === "run-created" ? recordBegin(known, run) : known && recordEnd(known, run);
@@ -27,13 +27,14 @@ export function learnDrains(drained: Map<string, DrainRecord>, run: Run, event: 
 function recordBegin(known: DrainRecord | undefined, run: Run): DrainRecord | undefined {
   const { id, cluster, plan, who, reason, options, order, startedAtMs } = run;
   const before = known?.clusters[cluster.name];
-  if (!isRollHalf(plan.verb) || (plan.verb === "return" && !before)) return known;
+  const verb = halfOf(run);
+  if (!verb || (verb === "return" && !before)) return known;
   const job = options?.job ?? "";
-  const isSame = known && (plan.verb === "return" || (known.verb === "drain" && known.job === job));
+  const isSame = known && (verb === "return" || (known.verb === "drain" && known.job === job));
   const stopped = before?.stopped ?? plan.nodes.every(({ isNow }) => isNow === "stopped" || isNow === "unknown");
   return {
     ...(isSame ? known : { who, reason, job, atMs: startedAtMs }),
-    verb: plan.verb,
+    verb,
     by: order?.id ?? id,
     clusters: { ...known?.clusters, [cluster.name]: { run: id, down: false, stopped } },
   };
@@ -44,7 +45,7 @@ function recordEnd(known: DrainRecord, run: Run): DrainRecord {
   const { [name]: own, ...others } = known.clusters;
   if (!own) return known;
   const change = (to: Partial<typeof own>) => ({ ...known, clusters: { ...others, [name]: { ...own, ...to } } });
-  if (!isRollHalf(run.plan.verb)) return change({ stopped: run.plan.verb === "stop" });
+  if (!halfOf(run)) return change({ stopped: run.plan.verb === "stop" });
   // After a loss, the end of a run may be stored behind the next run.
   if (own.run !== run.id || skippedIn(run).length > 0) return known;
   return run.plan.verb === "drain" ? change({ down: true }) : { ...known, clusters: others };

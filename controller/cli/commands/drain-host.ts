@@ -66,8 +66,11 @@ async function tryOnce(attempt: Attempt): Promise<number> {
   }
   const first = await planNow(attempt);
   // Read again, since planning takes time.
-  if (isSettled(attempt, first.plan, (await findHost(attempt))?.drained ?? null))
-    return reportUnchanged(attempt, `${host} is ${verb === "drain" ? "already" : "not"} drained.`);
+  const now = (await findHost(attempt))?.drained ?? null;
+  if (isSettled(attempt, first.plan, now)) {
+    const shared = now?.job ? "" : " Without --job, anybody may return it during your work.";
+    return reportUnchanged(attempt, now ? `${host} is already drained by ${sanitize(now.who)}.${shared}` : `${host} is not drained.`);
+  }
   waitIfRefused(attempt, first.plan);
   if (flags.dryRun) {
     const { document, render, refusal } = first.change;

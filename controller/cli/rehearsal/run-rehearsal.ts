@@ -169,8 +169,10 @@ async function runOnStage(
 ): Promise<RehearsalResult> {
   const session = openSession(stage.address, undefined);
   const seen = recordSession({ terminal, output, session, signal });
+  // A host must be drained before it can return.
+  const steps = verb === "return" ? ["drain", verb] : [verb];
   // Nobody else knows of this rehearsal, so nobody could approve it.
-  const withoutApproval = needsApproval(cluster, verb) || (verb === "return" && needsApproval(cluster, "drain"));
+  const withoutApproval = steps.some((step) => needsApproval(cluster, step));
   try {
     await untilLeading(session, cluster.name, systemClock, signal);
     if (withoutApproval)
@@ -192,8 +194,7 @@ async function runOnStage(
     } as const;
     // Nothing real is at risk: without a terminal there is no confirmation.
     const confirmed = { ...flags, yes: yes || !terminal.interactive };
-    // A host must be drained before it can return.
-    for (const step of verb === "return" ? ["drain", verb] : [verb]) {
+    for (const step of steps) {
       if (isRollHalf(step)) await drainHost(seen.shell, step, asked.hosts?.[0] ?? "", confirmed);
       else await change(seen.shell, step === "patch" ? step : procedureNamed(step), [cluster.name], confirmed);
       if (onPause === "ask")

@@ -79,6 +79,7 @@ export function selectRunOptions(
   const { hosts: _hosts, reboot: _reboot, outage: _outage, parallel: _parallel, ...shared } = options;
   return {
     ...shared,
+    ofHost: true,
     ...(verb === "patch" && { job: PATCH_JOB }),
     without: findNodes(cluster, options.without).map(({ name }) => name),
     leader: findNodes(cluster, options.leader ? [options.leader] : [])[0]?.name ?? null,

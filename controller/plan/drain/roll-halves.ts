@@ -1,4 +1,6 @@
 /** Derives the procedures `drain` and `return` from a definition's roll, by cutting it where the node is stopped. Pure. */
+import type { Plan, PlanRequest } from "../plan-types.ts";
+import { splitRestart } from "./split-restart.ts";
 import { phaseKind } from "../../../shared/definition/procedures.ts";
 import type { Definition, PhaseDefinition, SelectorDefinition } from "../../../shared/definition/schema.ts";
 import { goalOf } from "../node-states.ts";
@@ -8,6 +10,22 @@ type ProcedureDefinition = Definition["procedures"][string];
 export type RollHalf = "drain" | "return";
 
 export const isRollHalf = (verb: string): verb is RollHalf => verb === "drain" || verb === "return";
+
+/** Null for any other run. Outside an order these verbs name a procedure of the definition itself. */
+export const halfOf = ({ plan, order }: { readonly plan: Pick<Plan, "verb">; readonly order?: object | null | undefined }): RollHalf | null =>
+  order && isRollHalf(plan.verb) ? plan.verb : null;
+
+/** If the request is for a definition's own `drain` or `return`: the same request under a name that planning takes as any other. */
+export function renameOwnProcedure(request: PlanRequest): PlanRequest | null {
+  const { definition, verb, options } = request;
+  const own = definition.procedures[verb];
+  if (!own || !isRollHalf(verb) || options.ofHost) return null;
+  const alias = `own ${verb}`;
+  const rename = <T extends { readonly verbs: string[] }>(all: Readonly<Record<string, T>>) =>
+    Object.fromEntries(Object.entries(all).map(([name, one]) => [name, one.verbs.includes(verb) ? { ...one, verbs: [alias] } : one]));
+  const procedures = { ...definition.procedures, [alias]: own };
+  return { ...request, verb: alias, definition: { ...definition, procedures, rules: rename(definition.rules), notes: rename(definition.notes) } };
+}
 
 /** Without a roll no node gets a command, but one that is already stopped, or up again, does not block its host. */
 const ONLY_CHECKS: ProcedureDefinition = {
@@ -54,7 +72,8 @@ function cutRoll(definition: Definition, half: RollHalf): ProcedureDefinition {
   const { roll } = definition.procedures;
   if (roll && "refused" in roll) return roll;
   if (!roll || !("phases" in roll) || !roll.each) return { refused: `${definition.title} has no roll` };
-  const phases = roll.phases.filter((phase) => definition.actions[phase.do]?.ends !== "reboot");
+  const whole = roll.phases.some((phase) => stopsNode(definition, phase)) ? roll.phases : splitRestart(definition, roll.phases);
+  const phases = whole.filter((phase) => definition.actions[phase.do]?.ends !== "reboot");
   const stops = phases.filter((phase) => stopsNode(definition, phase));
   const down = phases.filter((phase, index) => {
     // A roll may have a stop and a start for each role.
@@ -65,7 +84,7 @@ function cutRoll(definition: Definition, half: RollHalf): ProcedureDefinition {
   if (!up.some((phase) => phaseKind(phase.do) === "act"))
     return { refused: `the roll of ${definition.title} needs one phase that stops a node and another that starts it` };
   const each = { ...roll.each, named: true };
-  const rebootFlags = roll.phases.flatMap((phase) => (phases.includes(phase) ? [] : (phase.when ?? [])));
+  const rebootFlags = whole.flatMap((phase) => (phases.includes(phase) ? [] : (phase.when ?? [])));
   const warns = roll.warns.filter(
     (warning) => typeof warning === "string" || !rebootFlags.includes(warning.when ?? ""),
   );

@@ -4,7 +4,7 @@
  */
 
 import { inTwoUnits } from "../../../shared/duration-text.ts";
-import { isRollHalf } from "../../plan/drain/roll-halves.ts";
+import { halfOf } from "../../plan/drain/roll-halves.ts";
 import { planFromJournal } from "../../plan/journalled-plan.ts";
 import type { Plan } from "../../plan/plan-types.ts";
 import { typedCommand, typedHostCommand } from "../../plan/typed-flags.ts";
@@ -135,7 +135,7 @@ function requested({
   approval,
 }: EventOf<"run-created">): EntryContent {
   const given = options ?? { overrides: [], without: plan.without, leader: null };
-  const command = isRollHalf(plan.verb)
+  const command = halfOf({ plan, order })
     ? typedHostCommand(plan.verb, hostsOfHalf({ cluster, options: given }), given)
     : typedCommand(plan.verb, plan.cluster, given);
   const { text, ...approved } = approvedEntry(approval);

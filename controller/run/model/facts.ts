@@ -4,7 +4,7 @@
  */
 
 import { findNode } from "../../../shared/cluster/cluster.ts";
-import { isRollHalf } from "../../plan/drain/roll-halves.ts";
+import { halfOf } from "../../plan/drain/roll-halves.ts";
 import type { BindingFact, Facts } from "../../plan/plan-types.ts";
 import type { Run } from "./run.ts";
 import type { RunEvent } from "./run-events.ts";
@@ -41,7 +41,7 @@ export function learnFromRun(known: Facts, run: Run, event: RunEvent): Facts {
   const facts = known.debts === run.debts ? known : { ...known, debts: run.debts };
   switch (event.type) {
     case "run-created":
-      if (run.plan.verb === "drain") {
+      if (halfOf(run) === "drain") {
         // The return must bring back what ran before the drain.
         const own = Object.entries(run.plan.baseline).filter(([node]) => run.options?.nodes?.includes(node));
         return { ...facts, baseline: { ...facts.baseline, ...Object.fromEntries(own) } };
@@ -67,7 +67,7 @@ export function learnFromRun(known: Facts, run: Run, event: RunEvent): Facts {
       return { ...facts, baseline: { ...facts.baseline, [event.node]: kept } };
     }
     case "run-ended":
-      if (event.how !== "done" || isRollHalf(run.plan.verb)) return facts;
+      if (event.how !== "done" || halfOf(run)) return facts;
       return run.phases.at(-1)?.plan.part === "stop" ? confirm(facts, run) : { ...facts, takenDown: false };
     default:
       return facts;

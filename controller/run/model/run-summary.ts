@@ -1,7 +1,7 @@
 /** The summary of a run: what a person can rely on now. */
 
 import type { Definition } from "../../../shared/definition/schema.ts";
-import { isRollHalf } from "../../plan/drain/roll-halves.ts";
+import { halfOf } from "../../plan/drain/roll-halves.ts";
 import { goOnCommand } from "../advice.ts";
 import type { Run, RunPhase, Step } from "./run.ts";
 
@@ -20,7 +20,7 @@ function reached(run: Run, definition: Definition, how: "done" | "failed" | "abo
       ? `SAFE TO POWER OFF: ${goal(run)} on ${hosts(run, counts.reached)}, ${timeOf(run)}`
       : `NOT VERIFIED on ${left.join(", ")}: check there before you power off; ${hosts(run, counts.reached)} were seen stopped, ${timeOf(run)}`;
   }
-  if (isRollHalf(run.plan.verb)) return summarizeHalf(run, counts);
+  if (halfOf(run)) return summarizeHalf(run, counts);
   if (last === "roll") return rolled(run, counts.reached, left);
   return left.length === 0
     ? `UP: every node was seen up, ${counts.reached.size}/${run.cluster.nodes.length} nodes${wholeSeen(run)}, ${timeOf(run)}`

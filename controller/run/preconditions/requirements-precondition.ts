@@ -5,7 +5,7 @@
 
 import { timeMs } from "../../../shared/definition/duration-option.ts";
 import { evaluateRequirement, type RequirementResult } from "../../plan/checks/requirement.ts";
-import { isRollHalf } from "../../plan/drain/roll-halves.ts";
+import { halfOf } from "../../plan/drain/roll-halves.ts";
 import { scaledDeadline } from "../decide/deadlines.ts";
 import type { Decision, DecisionInput, Effect } from "../decide/decision.ts";
 import { pause } from "../decide/pause-run.ts";
@@ -36,7 +36,7 @@ export function observedRequirement(run: Run, input: DecisionInput, name: string
   const boundNodes = Object.fromEntries(Object.entries(run.bound).map(([binding, bound]) => [binding, bound.node]));
   const { cluster, plan } = run;
   // The nodes of a drained host were admitted together, so "every other node" means those of other hosts.
-  const isOfOthers = isRollHalf(plan.verb) && requirement.self === "out" && requirement.enough === "all";
+  const isOfOthers = halfOf(run) && requirement.self === "out" && requirement.enough === "all";
   const question = {
     cluster,
     definition: input.definition,

@@ -62,10 +62,11 @@ export function checkRules(run: Run, input: DecisionInput, phase: RunPhase): Dec
 }
 
 /** In a restart, a rule about stops does not apply to the start. */
-function appliesNow({ plan }: Run, phase: RunPhase, rule: RuleDefinition): boolean {
+function appliesNow({ plan, order }: Run, phase: RunPhase, rule: RuleDefinition): boolean {
   const parts = new Set(plan.phases.map(({ part }) => part));
   const about = rule.verbs.filter((verb) => parts.has(verb as typeof phase.plan.part));
-  return appliesTo(rule, plan.verb) && (parts.size === 1 || about.length === 0 || about.includes(phase.plan.part));
+  const applies = order ? appliesTo(rule, plan.verb) : rule.verbs.includes(plan.verb);
+  return applies && (parts.size === 1 || about.length === 0 || about.includes(phase.plan.part));
 }
 
 function refuse(input: DecisionInput, rule: string, { node, refusal }: BrokenRule): Decision {

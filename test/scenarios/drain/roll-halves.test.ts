@@ -1,4 +1,5 @@
 /** Drain and return are derived from any roll. Judged by the commands that the simulated hosts ran, and the models' records of harm. */
+import { PRODUCT } from "../../security/fleet.ts";
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { readDefinition } from "../../../shared/definition/load-definition.ts";
@@ -98,4 +99,28 @@ test("a product without a roll is refused at once, unless it is stopped", async 
   expect(await drained()).toEqual(["q1 drained"]);
   await exits(0, "host return q1 --yes");
   expect([commands(), await drained()]).toEqual([[], []]);
+});
+
+const RESTARTING = `${PRODUCT.replace("actions:", "actions:\n  restart: { run: [door, restart] }\n  flush: { run: [door, flush] }")}
+  roll:
+    each: { on: all }
+    phases:
+      - { phase: Flush, on: all, do: flush, why: test }
+      - { phase: Restart, on: all, do: restart, requires: [others], why: test }
+  drain: { each: { on: all }, phases: [{ phase: Flush, on: all, do: flush, why: test }] }
+requirements:
+  others: { of: all, show: up, enough: all, self: out, says: all others up, passesWhen: they are }
+`;
+
+test("a roll of one restart command is replaced by a stop and a start; a definition's own drain stays what it was", async () => {
+  const text = writeCluster("db", "door", { a: ["main"], b: ["main"], c: ["main"] });
+  const written = readDefinition("door.yaml", RESTARTING);
+  const { exits, commands, drained, fleet } = await openCli(modelFleet(written, text));
+  await fleet.start("drain", { nodes: ["a"] });
+  await fleet.settled();
+  expect(await drained()).toEqual([]);
+  await exits(0, "host drain b --yes");
+  expect(await exits(3, "host drain c --yes")).toContain("all others up");
+  expect(await exits(0, "host return b --yes")).toContain("b was drained by ann");
+  expect(commands()).toEqual(["a flush", "b flush", "b stop", "b start"]);
 });
