@@ -3,7 +3,6 @@
  * It must never change or request anything.
  */
 
-import { renameOwnProcedure } from "./drain/roll-halves.ts";
 import { createHash } from "node:crypto";
 import type { ClusterNode } from "../../shared/cluster/cluster.ts";
 import { evaluate } from "../../shared/definition/conditions/expression.ts";
@@ -16,7 +15,7 @@ import { applyOverrides } from "./checks/overrides.ts";
 import { refusals } from "./checks/refusals.ts";
 import { planWarnings } from "./checks/warnings.ts";
 import { listDrainedNodes, staysStopped, warnOfDrains } from "./drain/drained-nodes.ts";
-import { procedureOf } from "./drain/roll-halves.ts";
+import { procedureOf, renameOwnProcedure } from "./drain/roll-halves.ts";
 import { type ClusterSnapshot, evaluateState, goalOf, nodeStateNow } from "./node-states.ts";
 import { knownOrder } from "./phases/known-order.ts";
 import { buildPhases, partsOf } from "./phases/phases.ts";

@@ -20,8 +20,7 @@ export function goOnCommand(run: Run): string {
 
 /** Null if nothing reverses it. Nodes that were left out stay left out. */
 export function turnBackCommand(run: Run): string | null {
-  if (halfOf(run) === "drain")
-    return returnCommand({ host: hostsOfHalf(run).join(" "), job: run.options?.job ?? "" });
+  if (halfOf(run) === "drain") return returnCommand({ host: hostsOfHalf(run).join(" "), job: run.options?.job ?? "" });
   const back = BACK[run.plan.verb];
   if (back === undefined) return null;
   return typedCommand(back, run.plan.cluster, { overrides: [], without: optionsOf(run).without, leader: null });

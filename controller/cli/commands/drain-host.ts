@@ -69,7 +69,10 @@ async function tryOnce(attempt: Attempt): Promise<number> {
   const now = (await findHost(attempt))?.drained ?? null;
   if (isSettled(attempt, first.plan, now)) {
     const shared = now?.job ? "" : " Without --job, anybody may return it during your work.";
-    return reportUnchanged(attempt, now ? `${host} is already drained by ${sanitize(now.who)}.${shared}` : `${host} is not drained.`);
+    return reportUnchanged(
+      attempt,
+      now ? `${host} is already drained by ${sanitize(now.who)}.${shared}` : `${host} is not drained.`,
+    );
   }
   waitIfRefused(attempt, first.plan);
   if (flags.dryRun) {

@@ -88,7 +88,11 @@ export class RunStarter {
     const lease = leadership.mustLead();
     validateWindowOptions(request, request.order !== undefined);
     // Only an order covers every cluster of the host, and keeps older controllers from misreading the journal.
-    if (isRollHalf(request.verb) && !request.order && !clusters.get(request.cluster).definition.procedures[request.verb])
+    if (
+      isRollHalf(request.verb) &&
+      !request.order &&
+      !clusters.get(request.cluster).definition.procedures[request.verb]
+    )
       throw new MusterError("bad-input", `${request.verb} is for a whole host: start an order with options.hosts`);
     clusters.review(request.cluster);
     const stored = clusters.get(request.cluster);

@@ -9,7 +9,8 @@ export const TURN_EVERY_MS = 5_000;
 
 /** Only another request or another file changes these. An order waits for a window by itself, with `inWindow`. */
 const LASTING: readonly string[] = [
-  "window", "cluster-unread",
+  "window",
+  "cluster-unread",
   "no-procedure",
   "cannot-roll",
   "no-such-node",

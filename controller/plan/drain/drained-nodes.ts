@@ -50,8 +50,11 @@ export function drainRefusals(
 export function warnOfDrains(request: PlanRequest, snapshot: ClusterSnapshot): string[] {
   const { cluster, verb } = request;
   const returning = verb === "return" ? listDrains(request, listNamed(request)) : [];
-  const warnings = listDrains(request, cluster.nodes)
-    .map((drain) => returning.includes(drain) ? `${describeDrain(drain)}. Return it only when all work there has ended.` : `${describeDrain(drain)}. It counts as down until: ${returnCommand(drain)}`);
+  const warnings = listDrains(request, cluster.nodes).map((drain) =>
+    returning.includes(drain)
+      ? `${describeDrain(drain)}. Return it only when all work there has ended.`
+      : `${describeDrain(drain)}. It counts as down until: ${returnCommand(drain)}`,
+  );
   if (verb !== "return" || !staysStopped(request, snapshot)) return warnings;
   return [...warnings, `${cluster.name} is stopped and stays so. To start it: muster start ${cluster.name}`];
 }

@@ -1,10 +1,11 @@
 /** Derives the procedures `drain` and `return` from a definition's roll, by cutting it where the node is stopped. Pure. */
-import type { Plan, PlanRequest } from "../plan-types.ts";
-import { splitRestart } from "./split-restart.ts";
+
 import { phaseKind } from "../../../shared/definition/procedures.ts";
 import type { Definition, PhaseDefinition, SelectorDefinition } from "../../../shared/definition/schema.ts";
 import { goalOf } from "../node-states.ts";
+import type { Plan, PlanRequest } from "../plan-types.ts";
 import { ROLL_CALL_ACTION } from "../roll-call.ts";
+import { splitRestart } from "./split-restart.ts";
 
 type ProcedureDefinition = Definition["procedures"][string];
 export type RollHalf = "drain" | "return";
@@ -12,8 +13,13 @@ export type RollHalf = "drain" | "return";
 export const isRollHalf = (verb: string): verb is RollHalf => verb === "drain" || verb === "return";
 
 /** Null for any other run. Outside an order these verbs name a procedure of the definition itself. */
-export const halfOf = ({ plan, order }: { readonly plan: Pick<Plan, "verb">; readonly order?: object | null | undefined }): RollHalf | null =>
-  order && isRollHalf(plan.verb) ? plan.verb : null;
+export const halfOf = ({
+  plan,
+  order,
+}: {
+  readonly plan: Pick<Plan, "verb">;
+  readonly order?: object | null | undefined;
+}): RollHalf | null => (order && isRollHalf(plan.verb) ? plan.verb : null);
 
 /** If the request is for a definition's own `drain` or `return`: the same request under a name that planning takes as any other. */
 export function renameOwnProcedure(request: PlanRequest): PlanRequest | null {
@@ -22,9 +28,15 @@ export function renameOwnProcedure(request: PlanRequest): PlanRequest | null {
   if (!own || !isRollHalf(verb) || options.ofHost) return null;
   const alias = `own ${verb}`;
   const rename = <T extends { readonly verbs: string[] }>(all: Readonly<Record<string, T>>) =>
-    Object.fromEntries(Object.entries(all).map(([name, one]) => [name, one.verbs.includes(verb) ? { ...one, verbs: [alias] } : one]));
+    Object.fromEntries(
+      Object.entries(all).map(([name, one]) => [name, one.verbs.includes(verb) ? { ...one, verbs: [alias] } : one]),
+    );
   const procedures = { ...definition.procedures, [alias]: own };
-  return { ...request, verb: alias, definition: { ...definition, procedures, rules: rename(definition.rules), notes: rename(definition.notes) } };
+  return {
+    ...request,
+    verb: alias,
+    definition: { ...definition, procedures, rules: rename(definition.rules), notes: rename(definition.notes) },
+  };
 }
 
 /** Without a roll no node gets a command, but one that is already stopped, or up again, does not block its host. */
@@ -72,7 +84,9 @@ function cutRoll(definition: Definition, half: RollHalf): ProcedureDefinition {
   const { roll } = definition.procedures;
   if (roll && "refused" in roll) return roll;
   if (!roll || !("phases" in roll) || !roll.each) return { refused: `${definition.title} has no roll` };
-  const whole = roll.phases.some((phase) => stopsNode(definition, phase)) ? roll.phases : splitRestart(definition, roll.phases);
+  const whole = roll.phases.some((phase) => stopsNode(definition, phase))
+    ? roll.phases
+    : splitRestart(definition, roll.phases);
   const phases = whole.filter((phase) => definition.actions[phase.do]?.ends !== "reboot");
   const stops = phases.filter((phase) => stopsNode(definition, phase));
   const down = phases.filter((phase, index) => {

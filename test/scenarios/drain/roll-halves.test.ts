@@ -1,8 +1,9 @@
 /** Drain and return are derived from any roll. Judged by the commands that the simulated hosts ran, and the models' records of harm. */
-import { PRODUCT } from "../../security/fleet.ts";
+
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { readDefinition } from "../../../shared/definition/load-definition.ts";
+import { PRODUCT } from "../../security/fleet.ts";
 import { atscaleScene, ocientScene } from "../../simulation/cases/scenes.ts";
 import { loadBundled, writeCluster } from "../../simulation/products/model.ts";
 import { atscale } from "../../support/atscale-sight.ts";
