@@ -1,0 +1,71 @@
+/** Starts a patch on a stage and answers it, as an operator would. */
+import { orderView } from "../../../controller/api/messages/order-message.ts";
+import type { Orchestrator } from "../../../controller/orchestrator/orchestrator.ts";
+import type { PlanOptions } from "../../../controller/plan/plan-types.ts";
+import { dice } from "../kernel/dice.ts";
+import { type SharedCluster, SharedHosts, writeSharedCluster } from "../nights/shared-hosts.ts";
+import type { Stage } from "../stage.ts";
+
+export class PatchDesk {
+  readonly stage: Stage;
+
+  constructor(stage: Stage) {
+    this.stage = stage;
+  }
+
+  get view() {
+    const office = this.stage.leader?.office;
+    const order = office?.orders.all().find(({ verb }) => verb === "patch");
+    return office && order ? orderView(office, order, 0) : null;
+  }
+
+  apply = (text: string) => this.call((office) => office.apply("cluster.yaml", text, "ann"));
+
+  /** Returns the refusals: none if it has started. */
+  async start(clusters: string[], some: Partial<PlanOptions> = {}, verb = "patch"): Promise<string[]> {
+    const options = { overrides: [], without: [], leader: null, ...some };
+    const request = { verb, clusters, options, pin: "", who: "ann", reason: "", ticket: "", onPause: "ask" } as const;
+    const { plan } = await this.call((office) => office.orders.start(request));
+    return plan.plans.flatMap(({ refused }) => refused.map(({ rule, message }) => `${rule}: ${message}`));
+  }
+
+  ask = (what: "pause" | "resume" | "skip" | "abort", host = "") =>
+    this.call((office) => office.orders.request("order.1", { do: what, who: "ann", cluster: host, reason: "test" }));
+
+  /** The verdict, or why it has paused. */
+  async settle(): Promise<string> {
+    for (let turns = 0; turns < 1_000 && (this.view?.state ?? "running") === "running"; turns += 1) await this.stage.pass(5_000);
+    if (this.stage.witness.faults.length > 0) throw new Error(this.stage.witness.faults.join("\n"));
+    const { verdict, pause, steps } = this.view ?? {};
+    return verdict || pause?.reason || `open: ${steps?.find(({ state }) => state !== "done")?.sentence}`;
+  }
+
+  async until(condition: () => boolean): Promise<void> {
+    if (!(await this.stage.clock.until(condition, 3_600_000))) throw new Error(`never came: ${this.view?.sentence}`);
+  }
+
+  async call<T>(work: (office: Orchestrator) => Promise<T>): Promise<T> {
+    await this.stage.someoneLeads();
+    const answer = work(this.stage.leader?.office as Orchestrator);
+    let isAnswered = false;
+    void Promise.allSettled([answer]).then(() => {
+      isAnswered = true;
+    });
+    await this.until(() => isAnswered);
+    return await answer;
+  }
+}
+
+/** `ran`: what the hosts really ran, as "ACTION NODE" or "ACTION HOST". A patch or reboot under a running node is a fault. */
+export async function stageSharedHosts(clusters: readonly SharedCluster[], seed = 1) {
+  const world = new SharedHosts(clusters, { dice: dice(seed), controllers: 1 });
+  const desk = new PatchDesk(world.stage);
+  const ran: string[] = [];
+  world.onCommand = (host, action, node) => {
+    if (action === "reboot-needed") return;
+    ran.push(`${action} ${node ?? host}`);
+    if (!node && !world.nodesOn(host).every(world.isStopped)) world.stage.witness.fault(`${action} under a node of ${host}`);
+  };
+  for (const cluster of clusters) await desk.apply(writeSharedCluster(cluster));
+  return { world, desk, ran };
+}
