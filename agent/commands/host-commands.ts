@@ -26,7 +26,6 @@ export interface HostCommandRequest {
 export function loadPatching(
   { patching, rehearsal }: Pick<AgentConfig, "patching" | "rehearsal">,
   file: string | null,
-  whyUnsafe = whyUnsafeForRoot,
 ): Patching {
   if (rehearsal) {
     const { sysroot } = rehearsal;
@@ -37,13 +36,13 @@ export function loadPatching(
     return { patchWithin, rebootWithin, ...Object.fromEntries(scripts) };
   }
   // Checked once: a later chown says nothing about who wrote what was read.
-  const unsafeFile = file === null ? "the configuration is not from a file" : whyUnsafe(resolve(file));
+  const unsafeFile = file === null ? "the configuration is not from a file" : whyUnsafeForRoot(resolve(file));
   return {
     ...patching,
     whyUnsafe: ([program = "", ...rest]) => {
       // An argument may be the script that an interpreter runs.
       const files = [program, ...rest.filter((word) => word.startsWith("/") && existsSync(word))];
-      const reason = unsafeFile ?? files.map((one) => whyUnsafe(one)).find((one) => one !== null);
+      const reason = unsafeFile ?? files.map(whyUnsafeForRoot).find((one) => one !== null);
       return reason?.replace(", or pin that user in agent.yaml", "") ?? null;
     },
   };

@@ -18,7 +18,9 @@ export function orderLog(events: readonly OrderEvent[], runs: readonly RunOutlin
     const command = commandEntry(event, ends.get(event.id), { argv: event.argv, user: "" }, undefined);
     return [{ atMs, type: "command", node: event.host, ...command }];
   });
-  return [...entries, ...runs.flatMap(ofRun)].toSorted((a, b) => a.atMs - b.atMs);
+  return [...entries, ...runs.flatMap((run) => ofRun(run, steps[run.order?.step ?? -1]?.host))].toSorted(
+    (a, b) => a.atMs - b.atMs,
+  );
 }
 
 function entryOf(
@@ -45,7 +47,7 @@ function entryOf(
         const { who, said = "" } = event;
         return { type: "paused", rule: event.rule, who, reason: said, says: `paused the order${because(said)}` };
       }
-      const about = event.step === null ? "" : `${step(event.step)}: `;
+      const about = event.step === null || event.reason.startsWith(step(event.step)) ? "" : `${step(event.step)}: `;
       return { type: "paused", rule: event.rule, says: `the order paused: ${about}${event.reason}` };
     }
     case "order-waiting":
@@ -63,8 +65,13 @@ function entryOf(
     }
     case "order-repeated":
       return { type: "rechecked", says: `before ${step(event.step)}: ${event.reason}${again(event.anew)}` };
-    case "host-command-ended":
-      return { type: "seen", says: `${step(event.step)}: ${event.verdict}` };
+    case "host-command-ended": {
+      const file = `; all its output is in commands/${event.id.replaceAll("/", ":")}.out in that agent's state folder`;
+      return {
+        type: "seen",
+        says: `${step(event.step)}: ${event.verdict}${event.how === "failed" && event.tail.length > 0 ? file : ""}`,
+      };
+    }
     case "order-ended":
       return { type: "ended", says: event.verdict };
   }
@@ -72,8 +79,12 @@ function entryOf(
 
 const again = (runs: readonly string[]) => (runs.length === 0 ? "" : `; made again: ${runs.join(", ")}`);
 
-function ofRun({ id, verb, cluster, life, startedAtMs }: RunOutline): LogEntry[] {
-  const began = { atMs: startedAtMs, type: "run-began" as const, says: `${id} began: ${verb} ${cluster}` };
+function ofRun({ id, verb, cluster, life, startedAtMs }: RunOutline, host = ""): LogEntry[] {
+  const began = {
+    atMs: startedAtMs,
+    type: "run-began" as const,
+    says: `${id} began: ${nameStep({ verb, cluster, host })}`,
+  };
   if (life.is !== "ended") return [began];
   const says = `${id} ended, ${life.how}: ${life.verdict}. Its own log: muster log ${id}`;
   return [began, { atMs: life.atMs, type: "run-ended", says }];

@@ -27,7 +27,20 @@ test.each([false, true])("AtScale keeps its leader through an outage; starts at 
   expect(await desk.start(["bi-prod"], { outage: ["bi-prod"] })).toEqual([]);
   expect(await desk.settle(), scene.begun().join()).toMatch(ALL_PATCHED);
   expect(scene.harms(), scene.begun().join()).toEqual([]);
-  expect(scene.hosts.world.leader).toBe("bi-03");
+  expect(scene.hosts.world.store.leader).toBe("bi-03");
+});
+
+test.each([[["bi-01", "bi-02"]], [["bi-03"]]])("AtScale keeps its leader if only %s start at boot", async (some) => {
+  const scene = atscaleScene({ text: read("bi-prod"), leader: "bi-03" });
+  const desk = await prepare(scene, (host) => some.includes(host) && scene.hosts.run(host, "start"));
+  await desk.start(["bi-prod"], { outage: ["bi-prod"] });
+  expect(await desk.settle()).toContain("stopped by hand");
+  await desk.call(() => scene.hosts.run(some.at(-1) ?? "", "stop"));
+  await desk.ask("resume");
+  expect(await desk.settle(), scene.begun().join()).toMatch(ALL_PATCHED);
+  // The boot's own doing. With a coordinator, the replica bi-02 would have taken the lead.
+  expect(scene.harms()).toEqual([expect.stringMatching(/^engine-without-coordinator/)]);
+  expect(scene.hosts.world.store.leader).toBe("bi-03");
 });
 
 test.each([

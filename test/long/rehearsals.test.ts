@@ -56,7 +56,13 @@ const SHAPES: Readonly<Record<string, Shape>> = {
 };
 
 /** The other vendors document no rolling procedure. */
-const verbsOf = ({ product }: Shape) => ["stop", "start", "restart", ...(product === "ocient" ? ["roll"] : [])];
+const verbsOf = ({ product }: Shape) => [
+  "stop",
+  "start",
+  "restart",
+  "patch",
+  ...(product === "ocient" ? ["roll"] : []),
+];
 
 describe.each(Object.entries(SHAPES))("%s", (_, shape) => {
   test.each(verbsOf(shape))("%s causes no harm", { timeout: 240_000 }, async (verb) => {

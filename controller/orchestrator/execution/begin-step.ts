@@ -9,6 +9,9 @@ import type { Plan } from "../../plan/plan-types.ts";
 const MOST_TRIES = 3;
 /** After a boot, agents reconnect and services start by themselves: that takes minutes rather than seconds. */
 const MOST_TRIES_IN_PATCH = 36;
+/** The refusal that waits for a whole start: about 20 minutes. */
+export const STILL_STARTING = "still-starting";
+const MOST_TRIES_FOR_START = 240;
 /** Interval between these attempts: longer than a slow probe takes. */
 const AGAIN_MS = 5_000;
 /** Errors that say nothing about the step: the next leader will start it. */
@@ -48,7 +51,8 @@ export async function beginStep(
 async function tryAgain({ clock, signal, begin, isWanted, isPatch }: BeginStepDependencies): Promise<BegunStep> {
   for (let tries = 1; ; tries += 1) {
     const begun = await begin();
-    if (begun.run || begun.event || tries >= (isPatch ? MOST_TRIES_IN_PATCH : MOST_TRIES) || !isWanted()) return begun;
+    const patience = begun.plan.refused[0]?.rule === STILL_STARTING ? MOST_TRIES_FOR_START : MOST_TRIES_IN_PATCH;
+    if (begun.run || begun.event || tries >= (isPatch ? patience : MOST_TRIES) || !isWanted()) return begun;
     await clock.sleep(AGAIN_MS, signal).catch(() => undefined);
     if (signal.aborted) return begun;
   }

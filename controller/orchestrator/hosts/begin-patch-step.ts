@@ -8,8 +8,8 @@ import { selectRunOptions } from "../../orders/hosts/host-scope.ts";
 import { ACTIONS_FOR } from "../../orders/hosts/sequence-hosts.ts";
 import type { Order } from "../../orders/order.ts";
 import type { SequencedStep } from "../../orders/sequence.ts";
-import type { Refusal } from "../../plan/plan-types.ts";
-import type { BegunStep } from "../execution/begin-step.ts";
+import type { PlannedNode, Refusal } from "../../plan/plan-types.ts";
+import { type BegunStep, STILL_STARTING } from "../execution/begin-step.ts";
 import type { Occupancy } from "../planning/occupancy.ts";
 import { type HostPlanDependencies, inspectHost, refuseUnreadClusters } from "./plan-host-order.ts";
 
@@ -32,6 +32,12 @@ export async function beginPatchStep(context: PatchStep): Promise<BegunStep> {
   if (refused.length > 0) return refuse(refused);
   if (isHostAction(step.verb)) return await prepareCommand(context, step.verb, step.host ?? "");
   const begun = await startRun();
+  const [refusal] = begun.plan.refused;
+  const isRepeated = context.order.repeatedFor?.some((i) => context.order.steps[i]?.unit === step.unit);
+  if (refusal && step.verb === "stop" && isRepeated) {
+    const message = `a node has started by itself (muster status ${step.cluster}), and the stop is refused: ${refusal.message}`;
+    return refuse([{ ...refusal, message, passesWhen: "that node was stopped by hand" }]);
+  }
   const early = step.verb === "start" && begun.plan.refused.find(({ rule }) => rule === "out-of-order");
   return (early && repeatStops(context, [step.cluster], early.message)) || begun;
 }
@@ -62,6 +68,10 @@ async function prepareCommand(context: PatchStep, action: HostAction, host: stri
   const command = agent?.hostCommands.find((one) => one.action === action);
   if (!agent || !command || refused.length > 0) return refuse(refused);
   const running = action === "reboot-needed" ? [] : await findRunningNodes(context, host);
+  if (running.length > 0 && running.every(({ isInOrder }) => isInOrder)) {
+    const message = `${running.map(({ node }) => node).join(", ")} started at boot, and is not up yet`;
+    return refuse([{ rule: STILL_STARTING, message, passesWhen: "it is up, or stopped", override: null }]);
+  }
   if (running.length > 0) {
     const message = running
       .map(({ cluster, node, isNow }) => `${node} of ${cluster} is ${isNow}, not stopped`)
@@ -93,7 +103,8 @@ async function prepareCommand(context: PatchStep, action: HostAction, host: stri
  * Of every cluster that is on the host now, planned or not. Where the order of a start matters, the whole of a stopped
  * cluster counts: two nodes that have started at boot might elect the wrong leader.
  */
-async function findRunningNodes({ order, step, clusters, planner, occupancy }: PatchStep, host: string) {
+async function findRunningNodes(context: PatchStep, host: string) {
+  const { order, step, clusters, planner, occupancy } = context;
   const here = clusters.all().filter(({ cluster }) => cluster.nodes.some((node) => node.host === host));
   const found = here.map(async ({ cluster, definition }) => {
     const { name } = cluster;
@@ -103,11 +114,27 @@ async function findRunningNodes({ order, step, clusters, planner, occupancy }: P
     const { without } = selectRunOptions(order, cluster);
     const nodes = await planner.observeNodes(name);
     occupancy.mustBeFree(name, { order: order.id });
+    const isInOrder =
+      isWhole &&
+      hasStartedInOrder(
+        context,
+        nodes.filter(({ node }) => !without.includes(node)),
+      );
     return nodes
+      .filter((one) => !isInOrder || one.isNow !== "up")
       .filter((one) => one.isNow !== "stopped" && (one.host === host || (isWhole && !without.includes(one.node))))
-      .map((one) => ({ ...one, cluster: name }));
+      .map((one) => ({ ...one, cluster: name, isInOrder }));
   });
   return (await Promise.all(found)).flat();
+}
+
+/** Whether exactly the hosts before this one run. An outage of one cluster takes them in the order of its start. */
+function hasStartedInOrder({ order, step }: PatchStep, nodes: readonly PlannedNode[]): boolean {
+  const steps = order.steps.filter(({ unit }) => unit === step.unit);
+  const hosts = steps.flatMap(({ verb, host }) => (verb === "patch" ? [host] : []));
+  const earlier = hosts.slice(0, hosts.indexOf(step.host));
+  if (steps.filter(({ verb }) => verb === "stop").length !== 1) return false;
+  return nodes.every(({ host, isNow }) => hosts.includes(host) && earlier.includes(host) === (isNow !== "stopped"));
 }
 
 /** Null if this unit has not stopped these clusters, or has done so often enough. */

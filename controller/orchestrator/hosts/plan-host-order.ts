@@ -16,6 +16,7 @@ import { canDrain } from "../../plan/drain/roll-halves.ts";
 import type { Plan, PlannedPhase, Refusal } from "../../plan/plan-types.ts";
 import { listed } from "../../run/model/truncate-evidence.ts";
 import type { ClusterRegistry, KnownCluster } from "../../store/cluster-registry.ts";
+import type { StoredState } from "../../store/projection.ts";
 import { needsAmong } from "../planning/dependency-check.ts";
 import type { PlannedOrder } from "../planning/order-planner.ts";
 import type { Planner } from "../planning/planner.ts";
@@ -26,6 +27,7 @@ export interface HostPlanDependencies {
   readonly clusters: ClusterRegistry;
   readonly planner: Planner;
   readonly agents: Agents;
+  readonly store: { readonly state: StoredState };
 }
 
 /** `scope` is resolved. Throws needs-cycle, and planning errors. */
@@ -40,12 +42,15 @@ export async function planHostOrder(
   const decisive = JSON.stringify([steps, plans.map(({ id }) => id), scope.options.parallel]);
   const id = createHash("sha256").update(decisive).digest("hex").slice(0, 8);
   const unknown = unknownNeeds(needsAmong(dependencies.clusters.known), scope.clusters);
-  const unread = verb === "return" ? [] : refuseUnreadClusters(dependencies.clusters, scope.options.overrides);
+  const ofHosts =
+    verb === "return"
+      ? await refuseBusyHosts(dependencies, scope)
+      : refuseUnreadClusters(dependencies.clusters, scope.options.overrides);
   return {
     id,
     verb,
     steps,
-    plans: plans.map((plan) => ({ ...plan, refused: [...unread, ...plan.refused] })),
+    plans: plans.map((plan) => ({ ...plan, refused: [...ofHosts, ...plan.refused] })),
     warnings: [...warnings, ...unknown],
   };
 }
@@ -61,6 +66,29 @@ export function refuseUnreadClusters(clusters: ClusterRegistry, overrides: reado
     risk: "its nodes on these hosts go down unchecked",
   }));
   return applyOverrides(refusals, overrides).refused;
+}
+
+/** An aborted or skipped patch may still be running, and an accepted reboot may still come. */
+async function refuseBusyHosts(
+  { store, agents }: HostPlanDependencies,
+  { options }: OrderScope,
+): Promise<readonly Refusal[]> {
+  const commands = [...store.state.orders.values()].flatMap((order) => [...(order.commands?.values() ?? [])]);
+  const refusals = (options.hosts ?? []).map(async (host) => {
+    const last = commands.findLast((command) => command.host === host);
+    if (last?.life.is !== "running") return [];
+    const agent = await agents.describe(host).catch(() => null);
+    const isOpen = last.action === "reboot" || agent?.open.some(({ id }) => id === last.id);
+    if (agent && (agent.boot !== last.boot || !isOpen)) return [];
+    return {
+      rule: "host-busy",
+      message: `${last.action} on ${host} (${last.id}) has no result yet`,
+      passesWhen: last.action === "reboot" ? "the host has rebooted" : "that command has ended",
+      override: `host-busy:${host}`,
+      risk: "its nodes count as up, and may go down at any moment",
+    };
+  });
+  return applyOverrides((await Promise.all(refusals)).flat(), options.overrides).refused;
 }
 
 type Draft = Pick<PlannedOrder, "steps" | "plans" | "warnings">;

@@ -47,7 +47,7 @@ export function summarizePatch(order: Order, steps: Steps): string {
       all.filter(({ is }) => is === "skipped"),
     ),
     ...list(
-      "not returned",
+      "not returned by this order",
       away.filter(({ verb }) => verb === "return"),
     ),
     ...list(

@@ -1,6 +1,7 @@
 /**
  * Tests commands with a disk and a runner that the test controls, for timing that real processes cannot be forced into.
  */
+
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { Commands } from "../../../agent/commands/commands.ts";
 import type { Found, Runner, Started, StartRequest } from "../../../agent/commands/execution/runner.ts";
@@ -8,6 +9,7 @@ import { Fence } from "../../../agent/commands/fence.ts";
 import { ClosedRuns } from "../../../agent/commands/ledger/closed-runs.ts";
 import { Ledger } from "../../../agent/commands/ledger/ledger.ts";
 import type { Intent } from "../../../agent/commands/ledger/record.ts";
+import { NodeGuard } from "../../../agent/commands/node-guard.ts";
 import { systemAccounts } from "../../../agent/host/accounts.ts";
 import { systemClock } from "../../../shared/clock.ts";
 import { readDefinition } from "../../../shared/definition/load-definition.ts";
@@ -64,7 +66,13 @@ async function rig(
   const ports = {
     ...{ ledger, fence, runner, disk, boot, clock, log: silentLogger(), accounts: systemAccounts() },
     closed: await ClosedRuns.open(disk, "/s"),
-    rules: { definitions: new Map([["toy", toy]]), pinnedOptions: {}, rehearsal: {} },
+    rules: {
+      definitions: new Map([["toy", toy]]),
+      pinnedOptions: {},
+      rehearsal: {},
+      patching: { patch: ["/bin/true"], patchWithin: 1, rebootWithin: 1 },
+    },
+    guard: new NodeGuard(),
     outputs: "/nowhere",
   };
   const commands = await Commands.open(ports);
@@ -229,4 +237,16 @@ test("if closing a run cannot be saved, nothing is deleted", async () => {
   disk.failFrom = 0;
   await expect(commands.close("c.1")).rejects.toThrow();
   expect(ledger.records.has(ID)).toBe(true);
+});
+
+test("a patch starts once, only in the boot that was checked, and keeps other commands out", async () => {
+  const { commands, runner } = await rig();
+  const patch = { id: "order.1/2/host/patch/1", action: "patch", boot: "b1" } as const;
+  await expect(commands.execute(TOKEN, { ...patch, boot: "b0" })).rejects.toMatchObject({ code: "too-late" });
+  const reboot = { ...patch, id: "order.1/3/host/reboot/1", action: "reboot" } as const;
+  await expect(commands.execute(TOKEN, reboot)).rejects.toMatchObject({ code: "cannot-patch" });
+  await commands.execute(TOKEN, patch);
+  await commands.execute(TOKEN, patch);
+  await expect(commands.execute(TOKEN, order())).rejects.toMatchObject({ code: "node-busy" });
+  expect(runner.started.map(({ argv }) => argv)).toEqual([["/bin/true"]]);
 });

@@ -92,3 +92,13 @@ test("root proves no name, so root cannot approve; but root alone may go without
     expect(() => admitted(person("dan"), method, start)).toThrow(REFUSED);
   }
 });
+
+test("a patch needs the role for every cluster on its hosts, also for those that it does not name", () => {
+  const office = new FakeOffice();
+  const rules = { rightsOf: () => PEOPLE.ann ?? null, rightsNow: () => null };
+  const ask = (method: string) =>
+    fleetAdmission(office, rules)(method, person("ann"), { verb: "patch", clusters: ["bi-prod"] }, "Fleet");
+  ask("StartOrder");
+  office.known = office.known.flatMap((one) => [one, { ...one, cluster: { ...one.cluster, name: "beside" } }]);
+  for (const method of ["StartOrder", "AskApproval"]) expect(() => ask(method)).toThrow("role for beside");
+});

@@ -34,7 +34,8 @@ export class PatchDesk {
 
   /** The verdict, or why it has paused. */
   async settle(): Promise<string> {
-    for (let turns = 0; turns < 1_000 && (this.view?.state ?? "running") === "running"; turns += 1) await this.stage.pass(5_000);
+    for (let turns = 0; turns < 4_000 && (this.view?.state ?? "running") === "running"; turns += 1)
+      await this.stage.pass(5_000);
     if (this.stage.witness.faults.length > 0) throw new Error(this.stage.witness.faults.join("\n"));
     const { verdict, pause, steps } = this.view ?? {};
     return verdict || pause?.reason || `open: ${steps?.find(({ state }) => state !== "done")?.sentence}`;
@@ -64,7 +65,8 @@ export async function stageSharedHosts(clusters: readonly SharedCluster[], seed 
   world.onCommand = (host, action, node) => {
     if (action === "reboot-needed") return;
     ran.push(`${action} ${node ?? host}`);
-    if (!node && !world.nodesOn(host).every(world.isStopped)) world.stage.witness.fault(`${action} under a node of ${host}`);
+    if (!node && !world.nodesOn(host).every(world.isStopped))
+      world.stage.witness.fault(`${action} under a node of ${host}`);
   };
   for (const cluster of clusters) await desk.apply(writeSharedCluster(cluster));
   return { world, desk, ran };

@@ -5,6 +5,7 @@
 
 import type { LogEntry as Entry } from "../../../../shared/wire/generated/muster/controller/v1/LogEntry.ts";
 import type { LogPage } from "../../../../shared/wire/generated/muster/controller/v1/LogPage.ts";
+import { isOrderId } from "../../../orders/order-events.ts";
 import type { EntryType } from "../../../run/log/log-entry.ts";
 
 /** All pages of the log. */
@@ -15,6 +16,8 @@ export interface LogRow {
   /** A person, a controller, nodes, or a phase. */
   readonly who: string;
   readonly says: string;
+  /** The last lines of a failed patch or reboot. */
+  readonly output: readonly string[];
   /** A person decided it or must decide: what readers look for first. */
   readonly decision: boolean;
 }
@@ -39,7 +42,8 @@ export function logRows(entries: readonly Entry[]): LogRow[] {
     const alike = last?.type === type && last.says === says && (type === "seen" || type === "already");
     const who = alike ? `${last.who}, ${entry.node}` : whoOf(entry);
     if (alike) rows.pop();
-    rows.push({ atMs: entry.atMs, who, says, type, decision: DECISIONS.has(type) });
+    const output = isOrderId(entry.command?.id.split("/")[0] ?? "") ? (entry.command?.output ?? []) : [];
+    rows.push({ output, atMs: entry.atMs, who, says, type, decision: DECISIONS.has(type) });
   }
   return rows;
 }

@@ -1,5 +1,7 @@
 /** A run's log for the terminal: one line per event, in order. */
+
 import { took } from "../../../../shared/duration-text.ts";
+import { isHostOrder } from "../../../orders/hosts/host-scope.ts";
 import { columns, type Row } from "../text/columns.ts";
 import { quotedReason, titleLines } from "../text/parts.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";
@@ -11,7 +13,7 @@ export function renderLog(message: Log, style: TextStyle): string {
   const log = sanitizeMessage(message);
   const { verb, cluster, title, run, who, reason, ticket, state, startedMs, endedMs } = log;
   const parts = [
-    `${verb.toUpperCase()} ${cluster || "several clusters"}`,
+    `${verb.toUpperCase()} ${cluster || (isHostOrder(verb) ? "hosts" : "several clusters")}`,
     title,
     run,
     who,
@@ -20,11 +22,15 @@ export function renderLog(message: Log, style: TextStyle): string {
     endedMs > 0 ? `${state} after ${took(endedMs - startedMs)}` : state,
   ];
   let day = "";
-  const rows = logRows(log.entries).flatMap(({ atMs, who: by, says, decision }): Row[] => {
+  const rows = logRows(log.entries).flatMap(({ atMs, who: by, says, decision, output }): Row[] => {
     const [date = "", time = ""] = dateAndTime(atMs).split(" ");
     const newDay = date === day ? [] : [{ cells: [], line: date, tone: "dim" as const }];
     day = date;
-    return [...newDay, { cells: [time, by, says], tone: decision ? "bold" : "plain" }];
+    return [
+      ...newDay,
+      { cells: [time, by, says], tone: decision ? "bold" : "plain" },
+      ...output.map((line) => ({ cells: ["", "", `| ${line}`] })),
+    ];
   });
   return [...titleLines(parts, style), ...columns(["TIME", "WHO OR WHERE", "WHAT HAPPENED"], rows, style)].join("\n");
 }

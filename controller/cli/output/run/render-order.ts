@@ -87,7 +87,7 @@ function cellsOf({ verb, cluster, host, state, run, runPhase, runPhases, elapsed
   ];
 }
 
-function pausedLines({ pause, steps }: Order, wallMs: number, style: TextStyle): string[] {
+function pausedLines({ pause, steps, verb }: Order, wallMs: number, style: TextStyle): string[] {
   const runs = steps
     .filter(({ state }) => state === "paused")
     .map(({ run }) => `${run} needs a person: muster explain ${run}`);
@@ -95,7 +95,7 @@ function pausedLines({ pause, steps }: Order, wallMs: number, style: TextStyle):
   const title = `PAUSED for ${age(wallMs - pause.sinceMs)}, since ${timeOfDay(pause.sinceMs)}`;
   return [
     ...wrap(title, style.width).map((line) => paint(style, "warn", line)),
-    ...wrap(`${pause.reason}. No further cluster is touched.`, style.width),
+    ...wrap(`${pause.reason}. No further ${verb === "patch" ? "host" : "cluster"} is touched.`, style.width),
     ...runs.flatMap((line) => wrap(line, style.width)),
     ...pauseOptionLines(pause, style),
   ];

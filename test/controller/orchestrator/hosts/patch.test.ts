@@ -24,7 +24,14 @@ test("Patroni and the etcd under it go in dependency order, with one switchover"
   const order = ran.flatMap((line) => /^patch (.*)/.exec(line)?.[1] ?? []);
   expect(ran.filter((line) => line.startsWith("hand-over"))).toEqual([`hand-over pg-${order[2]}`]);
   expect(ran.filter((line) => /^(stop|patch|reboot|start)/.test(line))).toEqual(
-    order.flatMap((h) => [`stop pg-${h}`, `stop dcs-${h}`, `patch ${h}`, `reboot ${h}`, `start dcs-${h}`, `start pg-${h}`]),
+    order.flatMap((h) => [
+      `stop pg-${h}`,
+      `stop dcs-${h}`,
+      `patch ${h}`,
+      `reboot ${h}`,
+      `start dcs-${h}`,
+      `start pg-${h}`,
+    ]),
   );
 });
 
@@ -42,7 +49,9 @@ test("a failed patch pauses, and runs again only after a resume", async () => {
   world.failsOnce.add("h1");
   expect(await desk.settle()).toBe("patch h1 failed: exited 100");
   expect(ran).toEqual(["stop db-h1", "patch h1"]);
-  await expect(desk.call((office) => office.request("db", { do: "abort", who: "ann", reason: "" }))).rejects.toThrow("order.1");
+  await expect(desk.call((office) => office.request("db", { do: "abort", who: "ann", reason: "" }))).rejects.toThrow(
+    "order.1",
+  );
   await desk.ask("resume");
   expect(await desk.settle()).toBe(ONE_DONE);
   expect(ran.slice(2)).toEqual(ONE_HOST.slice(1));

@@ -1,0 +1,37 @@
+/** Where a host's commands may come from. Nothing here runs one. */
+import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { describeHostCommand, loadPatching } from "../../../agent/commands/host-commands.ts";
+import { agentConfigSchema } from "../../../shared/config/agent.ts";
+
+/** Stands for a configuration that only root can write. */
+const ROOTS_FILE = "/bin/sh";
+const patching = { reboot: ["/bin/true"] };
+const describeReboot = (config: object, file = ROOTS_FILE) =>
+  describeHostCommand(loadPatching(agentConfigSchema.parse(config), file), "reboot");
+
+test("a host reboots only by a command that it has configured with its full path", () => {
+  expect(describeReboot({})).toMatchObject({ argv: [], problem: "agent.yaml does not set patching.reboot" });
+  expect(describeReboot({ patching })).toMatchObject({ argv: ["/bin/true"], problem: "" });
+  for (const reboot of [[], ["true"]]) expect(() => describeReboot({ patching: { reboot } })).toThrow("full path");
+});
+
+test("a configuration, program or script that others can write is refused", () => {
+  const dir = mkdtempSync(join(tmpdir(), "muster-patching-"));
+  onTestFinished(() => rmSync(dir, { recursive: true }));
+  const file = join(dir, "open");
+  writeFileSync(file, "");
+  chmodSync(file, 0o777);
+  expect(describeReboot({ patching }, file).problem).toContain("would run as root");
+  for (const reboot of [[file], ["/bin/sh", file]])
+    expect(describeReboot({ patching: { reboot } }).problem).toContain("would run as root");
+});
+
+test("an agent in a rehearsal ignores the configured commands", () => {
+  expect(describeReboot({ patching, rehearsal: {} }).argv).toEqual([]);
+  expect(describeReboot({ patching, rehearsal: { sysroot: "/simulated" } }).argv).toEqual([
+    "/simulated/muster-host-commands/reboot",
+  ]);
+});
