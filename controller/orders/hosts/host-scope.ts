@@ -39,8 +39,11 @@ export function resolveScope<T extends OrderScope>(request: T, fleet: readonly {
   const unknown = given.find((host) => !available.has(host));
   if (unknown !== undefined)
     throw new MusterError("not-found", `no node is on a host "${unknown}"; hosts: ${listNames([...available])}`);
-  const leftOut = known.flatMap((cluster) => findNodes(cluster, options.without).map(({ host }) => host));
-  const hosts = new Set((given.length > 0 ? given : listHosts(named)).filter((host) => !leftOut.includes(host)));
+  const wanted = given.length > 0 ? given : listHosts(named);
+  const leftOut = known
+    .filter((cluster) => options.without.length > 0 && listNodesOn(cluster, wanted).length > 0)
+    .flatMap((cluster) => findNodes(cluster, options.without).map(({ host }) => host));
+  const hosts = new Set(wanted.filter((host) => !leftOut.includes(host)));
   if (hosts.size === 0)
     throw new MusterError("bad-input", `no host to ${verb}: name a cluster, or apply its file first`);
   if (hosts.size > LIMITS.hostsPerOrder)
