@@ -40,6 +40,7 @@ ${NODES.map((host) => `  ${host}: { roles: [member] }\n`).join("")}`,
       for (const [file, content] of Object.entries(buildConfiguration(host, variant)))
         await hosts.write(host, `/etc/rabbitmq/${file}`, content);
       await hosts.write(host, "/var/lib/rabbitmq/.erlang.cookie", "of-the-lab", "400");
+      if (variant.server) await hosts.run(host, ["ln", "-sf", "/opt/conda/lib/erlang/bin/erl_call", "/usr/bin"]);
       await hosts.run(host, ["chown", "-R", "rabbitmq:", "/var/lib/rabbitmq"]);
     }
     // The first alone: two new nodes that do not see each other would become two clusters.

@@ -49,6 +49,16 @@ afterEach(async () => {
   expect(await judge(hosts, database)).toMatchObject({ missing: [], twice: [] });
 }, LIMIT.timeout);
 
+test("a healthy node is read without erl_call, and without rabbitmqctl unless nodes use TLS", LIMIT, async () => {
+  const isUpWithout = async (program: string) => {
+    await runOn("mq-3", `mv ${program} ${program}.kept`);
+    const { nodes } = await makePlan("roll").finally(() => runOn("mq-3", `mv ${program}.kept ${program}`));
+    return nodes.every(({ isNow }) => isNow === "up");
+  };
+  expect(await isUpWithout("/usr/sbin/rabbitmqctl")).toBe(!variant.tls);
+  expect(await isUpWithout("/usr/bin/erl_call")).toBe(true);
+});
+
 test("a node in maintenance mode, with an alarm or after stop_app is not up", LIMIT, async () => {
   for (const [fault, cause, remedy] of [
     ["rabbitmq-upgrade drain", "mq-3: it is in maintenance mode", "rabbitmq-upgrade revive"],
