@@ -14,6 +14,8 @@ export type { ListProductsResponse as Products } from "../../shared/wire/generat
 export type { ListRunsResponse as Runs } from "../../shared/wire/generated/muster/controller/v1/ListRunsResponse.ts";
 export type { LogEntry } from "../../shared/wire/generated/muster/controller/v1/LogEntry.ts";
 
+export type { LogPage } from "../../shared/wire/generated/muster/controller/v1/LogPage.ts";
+export type { Timeline } from "../../shared/wire/generated/muster/controller/v1/Timeline.ts";
 export type { OrderPlan } from "../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
 export type { Pause } from "../../shared/wire/generated/muster/controller/v1/Pause.ts";
 export type { Plan } from "../../shared/wire/generated/muster/controller/v1/Plan.ts";

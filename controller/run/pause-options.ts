@@ -46,7 +46,9 @@ function ownChoices(run: Run, { rule, node, refusal }: Paused, definition: Defin
     ];
   if (rule === "roles-changed") return [acceptRoles(run), abort(run)];
   const remedies = remediesOf(run);
-  if (rule === "asked" || rule === "resume-gap" || rule === "changed") return [goOn(run), ...remedies, abort(run)];
+  if (rule === "asked")
+    return [{ ...goOn(run), does: "resume", follows: "every node is checked first" }, ...remedies, abort(run)];
+  if (rule === "resume-gap" || rule === "changed") return [goOn(run), ...remedies, abort(run)];
   const may = run.phases.some((phase) => phase.state === "begun" && phase.plan.waivable?.includes(rule));
   const step = node === null ? undefined : run.phases.find((p) => p.state === "begun")?.steps.get(node);
   const settled = node !== null && step?.is === "ended" && step.ended.outcome !== "unknown";

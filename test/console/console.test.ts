@@ -72,7 +72,7 @@ describe.skipIf(whySkipped !== "")(`the web console${whySkipped}`, { timeout: 2 
     await resumed;
     await page.getByText("nothing heard for").waitFor({ state: "detached" });
 
-    await page.getByRole("button", { name: /^Check again/ }).waitFor();
+    await page.getByRole("button", { name: /^Resume/ }).waitFor();
     await page.keyboard.press("1");
     await page.keyboard.press("Enter");
     await scene.until("the run is resumed", async () => {

@@ -2,7 +2,7 @@
 import { unary } from "../../../shared/grpc/handlers.ts";
 import type { FleetHandlers } from "../../../shared/wire/generated/muster/controller/v1/Fleet.ts";
 import type { TimelineInput } from "../../../shared/wire/generated/muster/controller/v1/Timeline.ts";
-import { keepLongest, type Span, sumSpans } from "../../run/log/spans.ts";
+import { keepLongest, type Span, sumSpans } from "../../../shared/timeline/spans.ts";
 import { buildTimeline, type Timeline } from "../../run/log/timeline.ts";
 import type { RunEvent } from "../../run/model/run-events.ts";
 import { type ApiContext, requireFields } from "../context.ts";

@@ -51,8 +51,8 @@ function Request({ approval }: { readonly approval: Approval }) {
         </Title>
         <State is={state} />
       </div>
-      <p class="sentence-box">{reason === "" ? "No reason was given." : `“${reason}”`}</p>
-      <p class="about">{[`plan ${id}`, ticket, `asked at ${timeOfDay(askedMs)}`, until].filter(Boolean).join(" · ")}</p>
+      <p class="sentence-box">{reason === "" ? "No reason was given." : `Reason: “${reason}”`}</p>
+      <p class="about">{[`plan ${id}`, ticket && `ticket ${ticket}`, `asked at ${timeOfDay(askedMs)}`, until].filter(Boolean).join(" · ")}</p>
       {!waits && <p class="note">{sentence}</p>}
       {run !== "" && kind === "run" && <a href={to("runs", run)}>Go to {run}</a>}
       {waits &&

@@ -5,7 +5,7 @@ import { announce } from "../app/announce.ts";
 import { to } from "../app/router.ts";
 import { useRun } from "../live/run-stream.ts";
 import type { Run } from "../messages.ts";
-import { Loading, PageFoot, Title, Up } from "../parts/page-parts.tsx";
+import { Labelled, Loading, PageFoot, Title, Up } from "../parts/page-parts.tsx";
 import { ProblemNote } from "../parts/problem.tsx";
 import { upper } from "../parts/sentence.ts";
 import { State } from "../parts/state.tsx";
@@ -13,6 +13,7 @@ import { RefusalList } from "../plan/refusals.tsx";
 import { AskButton } from "../run/ask-button.tsx";
 import { Paused } from "../run/paused.tsx";
 import { PhaseList } from "../run/phase-list.tsx";
+import { RunTimeline } from "../run/timeline.tsx";
 import { RunLog } from "../run/run-log.tsx";
 
 export function RunPage({ id }: { readonly id: string }) {
@@ -43,10 +44,11 @@ export function RunPage({ id }: { readonly id: string }) {
       {run.state === "paused" && run.pause ? <Paused run={run} pause={run.pause} /> : <Sentence run={run} />}
       {run.refused.length > 0 && <RefusalList refused={run.refused} />}
       {(run.state === "running" || run.state === "paused") && <Controls run={run} />}
+      {run.id !== "" && <RunTimeline id={run.id} isOpen={run.endedMs === 0} events={run.events} rowsAre="nodes" />}
       {run.phases.length > 0 && (
         <div class="columns">
           <PhaseList run={run} />
-          <RunLog entries={entries} id={shown} />
+          {run.id !== "" && <RunLog streamed={entries} id={run.id} />}
         </div>
       )}
       <PageFoot command={`muster explain ${shown}`} path={`/v1/runs/${encodeURIComponent(shown)}`} />
@@ -61,8 +63,8 @@ function About({ run }: { readonly run: Run }) {
   const { id, title, who, reason, ticket, elapsedMs, endedMs, leftMs, state } = run;
   const time = endedMs > 0 ? `took ${took(elapsedMs)}` : `${took(elapsedMs)} so far`;
   const left = leftMs > 0 && state === "running" ? `~${about(leftMs)} left` : "";
-  const parts = [title, id, who, reason === "" ? "" : `“${reason}”`, ticket, id === "" ? "" : time, left];
-  return <p class="about">{parts.filter(Boolean).join(" · ")}</p>;
+  const parts = [title, id, id === "" ? "" : time, left];
+  return <><p class="about">{parts.filter(Boolean).join(" · ")}</p><Labelled facts={{ User: who, Reason: reason, Ticket: ticket }} /></>;
 }
 
 function Sentence({ run }: { readonly run: Run }) {

@@ -35,3 +35,31 @@ export function Up({ href, children }: { readonly href: string; readonly childre
     </a>
   );
 }
+
+/** Short facts, each with its label. Empty ones are left out. */
+export function Labelled({ facts }: { readonly facts: Readonly<Record<string, ComponentChildren>> }) {
+  return (
+    <dl class="labelled">
+      {Object.entries(facts).filter(([, value]) => value).map(([label, value]) => (
+        <div key={label}>
+          <dt>{label}</dt> <dd>{value}</dd>
+        </div>
+      ))}
+    </dl>
+  );
+}
+
+interface SearchFieldProps {
+  readonly label: string;
+  readonly value: string;
+  readonly change: (text: string) => void;
+}
+
+export function SearchField({ label, value, change }: SearchFieldProps) {
+  return (
+    <label class="field">
+      {label}
+      <input type="search" value={value} maxLength={100} onInput={(event) => change(event.currentTarget.value)} />
+    </label>
+  );
+}

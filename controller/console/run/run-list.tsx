@@ -2,6 +2,7 @@
 import { took } from "../../../shared/duration-text.ts";
 import { to } from "../app/router.ts";
 import type { RunInfo } from "../messages.ts";
+import { Labelled } from "../parts/page-parts.tsx";
 import { State } from "../parts/state.tsx";
 import { dateAndTime } from "../parts/times.ts";
 
@@ -36,7 +37,7 @@ function RunRow({ run, alike }: { readonly run: RunInfo; readonly alike: readonl
         {took(durationOf(run))}
         <DurationBar ms={durationOf(run)} usualMs={usual} mostMs={Math.max(durationOf(run), ...durations)} />
       </span>
-      <span class="product">{[who, reason === "" ? "" : `“${reason}”`, ticket].filter(Boolean).join(" · ")}</span>
+      <Labelled facts={{ User: who, Reason: reason, Ticket: ticket }} />
       <span class="sentence">{sentence}</span>
     </li>
   );

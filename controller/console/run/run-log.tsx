@@ -1,18 +1,52 @@
-/** The newest entries of a run's log, newest first. */
-import type { LogEntry } from "../messages.ts";
+/** The log of a run or order, newest first. A search covers all of it. */
+import { useMemo, useState } from "preact/hooks";
+import { useRead } from "../app/use-read.ts";
+import { encoded, read } from "../live/api.ts";
+import type { LogEntry, LogPage } from "../messages.ts";
 import { Command } from "../parts/command.tsx";
+import { SearchField } from "../parts/page-parts.tsx";
+import { ProblemNote } from "../parts/problem.tsx";
 import { timeOfDay } from "../parts/times.ts";
 
-const MOST_SHOWN = 25;
+const FIRST_SHOWN = 25;
+const MORE_SHOWN = 500;
 
-export function RunLog({ entries, id }: { readonly entries: readonly LogEntry[]; readonly id: string }) {
-  const newest = entries.slice(-MOST_SHOWN).reverse();
+interface RunLogProps {
+  readonly id: string;
+  /** The newest entries, from a run's stream. The others are read once somebody wants them. */
+  readonly streamed?: readonly LogEntry[];
+  /** Without a stream: how often to read the log again. */
+  readonly everyMs?: number;
+}
+
+export function RunLog({ id, streamed, everyMs = 0 }: RunLogProps) {
+  const [search, setSearch] = useState("");
+  const [limit, setLimit] = useState(FIRST_SHOWN);
+  const wantsAll = !streamed || search !== "" || limit > FIRST_SHOWN;
+  const { value: whole, problem } = useRead(wantsAll ? `/v1/runs/${encoded(id)}/log` : null, everyMs, readAllPages);
+  const entries = useMemo(() => (streamed ? mergeEntries(whole ?? [], streamed) : (whole ?? [])), [whole, streamed]);
+  const found = useMemo(() => searchEntries(entries, search), [entries, search]);
+  const shown = found.slice(-limit).reverse();
+  const isComplete = whole !== null || entries[0]?.n === 1;
+  const count = `${shown.length < found.length ? `The newest ${shown.length} of ` : ""}${found.length}`;
+  const partial = wantsAll && !problem ? "Reading the whole log …" : "Only the newest entries were read.";
+  const spansDays = formatDay(entries[0]) !== formatDay(entries.at(-1));
   return (
     <section class="log" aria-label="Log">
       <h2>Log</h2>
+      <SearchField label="Search the log" value={search} change={setSearch} />
+      {problem && <ProblemNote problem={problem} />}
+      <p class="cut">
+        {isComplete ? `${count}${search && " matching"} ${found.length === 1 ? "entry" : "entries"}.` : partial}
+        {(shown.length < found.length || !(isComplete || wantsAll)) && (
+          <button type="button" onClick={() => setLimit(limit + MORE_SHOWN)}>
+            Show earlier entries
+          </button>
+        )}
+      </p>
       <ol>
-        {newest.map((entry) => (
-          <LogRow key={`${entry.n} ${entry.type}`} entry={entry} />
+        {shown.map((entry, i) => (
+          <LogRow key={entry.n || found.length - i} entry={entry} withDay={spansDays && formatDay(entry) !== formatDay(shown[i - 1])} />
         ))}
       </ol>
       <Command text={`muster log ${id}`} />
@@ -20,12 +54,40 @@ export function RunLog({ entries, id }: { readonly entries: readonly LogEntry[];
   );
 }
 
-export function LogRow({ entry }: { readonly entry: LogEntry }) {
+const formatDay = (entry: LogEntry | undefined): string => new Date(entry?.atMs ?? 0).toISOString().slice(0, 10);
+
+async function readAllPages(path: string, signal: AbortSignal): Promise<readonly LogEntry[]> {
+  const entries: LogEntry[] = [];
+  for (;;) {
+    const page = await read<LogPage>(`${path}?skip=${entries.length}`, signal);
+    entries.push(...page.entries);
+    if (page.entries.length === 0 || entries.length >= page.total) return entries;
+  }
+}
+
+/** Of two versions of a command's entry, the one with its result counts. */
+function mergeEntries(whole: readonly LogEntry[], streamed: readonly LogEntry[]): LogEntry[] {
+  const byNumber = new Map(whole.map((entry) => [entry.n, entry]));
+  for (const entry of streamed) if (entry.last >= (byNumber.get(entry.n)?.last ?? 0)) byNumber.set(entry.n, entry);
+  return [...byNumber.values()].sort((a, b) => a.n - b.n);
+}
+
+/** Entries that contain every word. */
+function searchEntries(entries: readonly LogEntry[], search: string): readonly LogEntry[] {
+  if (search === "") return entries;
+  const words = search.toLowerCase().split(/\s+/);
+  return entries.filter(({ atMs, node, says, who, reason, phase, command }) => {
+    const text = [timeOfDay(atMs), node, says, who, reason, phase, ...(command?.output ?? [])].join(" ").toLowerCase();
+    return words.every((word) => text.includes(word));
+  });
+}
+
+export function LogRow({ entry, withDay }: { readonly entry: LogEntry; readonly withDay?: boolean }) {
   const { atMs, says, who, node, phase, reason, command } = entry;
   const failed = command && command.outcome !== "" && (command.outcome !== "exited" || command.exit !== 0);
   return (
     <li class={failed ? "bad" : ""}>
-      <time dateTime={new Date(atMs).toISOString()}>{timeOfDay(atMs)}</time>
+      <time dateTime={new Date(atMs).toISOString()}>{withDay && `${formatDay(entry)} `}{timeOfDay(atMs)}</time>
       <div>
         {node !== "" && <strong>{node} </strong>}
         {says}

@@ -3,7 +3,7 @@ import { planFromJournal } from "../../plan/journalled-plan.ts";
 import type { Plan } from "../../plan/plan-types.ts";
 import type { Ended, RunEvent } from "../model/run-events.ts";
 import { phaseName } from "./run-log.ts";
-import { appendSpan, type Span, type TimeKind } from "./spans.ts";
+import { appendSpan, type Span, type TimeKind } from "../../../shared/timeline/spans.ts";
 
 export interface Timeline {
   readonly totalMs: number;

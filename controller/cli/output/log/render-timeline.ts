@@ -1,8 +1,7 @@
 /** A timeline for the terminal: the totals, a bar for each node, and the longest phases. */
 import type { Timeline } from "../../../../shared/wire/generated/muster/controller/v1/Timeline.ts";
-import type { TimeTotals } from "../../../../shared/wire/generated/muster/controller/v1/TimeTotals.ts";
 import {
-  formatShare,
+areBarsTiny, findLongestMs, readTime, stackTimes, formatShare,
   formatSpan,
   keepLongest,
   rasterizeSpans,
@@ -10,7 +9,7 @@ import {
   TIME_LABELS,
   type TimeKind,
   UNKNOWN_NOTE,
-} from "../../../run/log/spans.ts";
+} from "../../../../shared/timeline/spans.ts";
 import { columns } from "../text/columns.ts";
 import { titleLines } from "../text/parts.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";
@@ -41,6 +40,7 @@ export function renderTimeline(message: Timeline, style: TextStyle): string {
     return `${paint(style, ...MARKS[kind])} ${TIME_LABELS[kind]}: ${formatSpan(ms)} (${formatShare(ms, totalMs)})`;
   });
   const notes = [
+...(areBarsTiny(timeline) ? ["The bars below the first compare durations; they are too short for its time axis."] : []),
     ...(rows.length < totalRows
       ? [`The ${rows.length} longest of ${totalRows}. Others: --match TEXT, or -o json.`]
       : []),
@@ -57,9 +57,6 @@ export function renderTimeline(message: Timeline, style: TextStyle): string {
     .join("\n\n");
 }
 
-const readTime = ({ times }: { readonly times: TimeTotals | null }, kind: TimeKind | "total"): number =>
-  times?.[`${kind}Ms`] ?? 0;
-
 function renderBars(timeline: Timeline, style: TextStyle): string[] {
   const rows = [{ ...timeline, name: "whole run" }, ...timeline.rows];
   const nameWidth = Math.max(...rows.map(({ name }) => textWidth(name))) + 1;
@@ -67,8 +64,9 @@ function renderBars(timeline: Timeline, style: TextStyle): string[] {
   const free = style.width - timeWidth - "||".length;
   const isStacked = free - nameWidth < NARROWEST_BAR;
   const width = Math.max(1, Math.min(WIDEST_BAR, isStacked ? free : free - nameWidth));
-  return rows.flatMap((row) => {
-    const cells = rasterizeSpans(row.spans, readTime(timeline, "total"), width);
+  const compares = areBarsTiny(timeline);
+  return rows.flatMap((row, i) => {
+    const cells = compares && i > 0 ? rasterizeSpans(stackTimes(row), findLongestMs(timeline.rows), width) : rasterizeSpans(row.spans, readTime(timeline, "total"), width);
     const marks = cells.map((kind) => (kind === null ? " " : paint(style, ...MARKS[kind]))).join("");
     const bar = `|${marks}|${formatSpan(readTime(row, "total")).padStart(timeWidth)}`;
     return isStacked ? [...wrap(row.name, style.width), bar] : [padTo(row.name, nameWidth) + bar];

@@ -1,6 +1,6 @@
 /** Timelines of whole runs in virtual time, judged by the delays that the tests cause. */
 import { describe, expect, test } from "vitest";
-import { sumSpans } from "../../../../controller/run/log/spans.ts";
+import { sumSpans } from "../../../../shared/timeline/spans.ts";
 import { buildTimeline, type Timeline } from "../../../../controller/run/log/timeline.ts";
 import type { RunEvent } from "../../../../controller/run/model/run-events.ts";
 import type { Fleet } from "../../../simulation/cases/fleet.ts";

@@ -1,5 +1,5 @@
 /** Spans of time in a timeline, and what the CLI and the console share to draw them. Pure. */
-import { inTwoUnits } from "../../../shared/duration-text.ts";
+import { inTwoUnits } from "../duration-text.ts";
 
 export const TIME_KINDS = ["command", "database", "muster", "paused", "unknown"] as const;
 export type TimeKind = (typeof TIME_KINDS)[number];
@@ -68,4 +68,25 @@ export function formatSpan(ms: number): string {
 export function formatShare(ms: number, totalMs: number): string {
   const percent = Math.round((100 * ms) / Math.max(1, totalMs));
   return percent === 0 && ms > 0 ? "<1%" : `${percent}%`;
+}
+
+export interface Timed {
+  readonly times: ReturnType<typeof sumSpans> | null;
+}
+
+export const readTime = ({ times }: Timed, kind: TimeKind | "total"): number => times?.[`${kind}Ms`] ?? 0;
+
+export const findLongestMs = (rows: readonly Timed[]): number =>
+  rows.reduce((most, row) => Math.max(most, readTime(row, "total")), 0);
+
+/** In a roll of many nodes each takes too little of the run to be seen on its time axis. */
+export const areBarsTiny = (timeline: Timed & { readonly rows: readonly Timed[] }): boolean =>
+  timeline.rows.length > 0 && findLongestMs(timeline.rows) * 20 < readTime(timeline, "total");
+
+/** One span of each kind, from zero: for comparing durations. */
+export function stackTimes(row: Timed): Span[] {
+  const spans: Span[] = [];
+  for (const kind of TIME_KINDS)
+    appendSpan(spans, { kind, phase: -1, fromMs: 0, toMs: (spans.at(-1)?.toMs ?? 0) + readTime(row, kind) });
+  return spans;
 }
