@@ -76,7 +76,8 @@ test("imports between the controller's folders run downwards", () => {
 test("the web console is a client of the HTTP API: of the rest it has only types, and text helpers", () => {
   const inside = (file: string) => file.startsWith("controller/console/");
   const others = imports.filter(({ from, to }) => inside(from) !== inside(to));
-  const allowed = (to: string) => isGenerated(to) || ["shared/duration-text.ts", "shared/text.ts", "shared/timeline/spans.ts"].includes(to);
+  const allowed = (to: string) =>
+    isGenerated(to) || ["shared/duration-text.ts", "shared/text.ts", "shared/timeline/spans.ts"].includes(to);
   expect(told(others.filter(({ from, to }) => !inside(from) || !allowed(to)))).toEqual([]);
 });
 

@@ -34,6 +34,7 @@ const ROLE_FOR: Readonly<Record<FleetMethod, Role>> = {
   WatchLog: "viewer",
   GetRunNode: "viewer",
   PlanOrder: "viewer",
+  ListOrders: "viewer",
   GetOrder: "viewer",
   WatchOrder: "viewer",
   // Raw output of the vendors' tools, and all that was ever journalled.

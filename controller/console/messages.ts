@@ -15,7 +15,8 @@ export type { ListRunsResponse as Runs } from "../../shared/wire/generated/muste
 export type { LogEntry } from "../../shared/wire/generated/muster/controller/v1/LogEntry.ts";
 
 export type { LogPage } from "../../shared/wire/generated/muster/controller/v1/LogPage.ts";
-export type { Timeline } from "../../shared/wire/generated/muster/controller/v1/Timeline.ts";
+export type { OkToStopResponse } from "../../shared/wire/generated/muster/controller/v1/OkToStopResponse.ts";
+export type { Order } from "../../shared/wire/generated/muster/controller/v1/Order.ts";
 export type { OrderPlan } from "../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
 export type { Pause } from "../../shared/wire/generated/muster/controller/v1/Pause.ts";
 export type { Plan } from "../../shared/wire/generated/muster/controller/v1/Plan.ts";
@@ -26,6 +27,8 @@ export type { RunInfo } from "../../shared/wire/generated/muster/controller/v1/R
 export type { RunNode } from "../../shared/wire/generated/muster/controller/v1/RunNode.ts";
 export type { RunStep } from "../../shared/wire/generated/muster/controller/v1/RunStep.ts";
 export type { Status } from "../../shared/wire/generated/muster/controller/v1/Status.ts";
+export type { Timeline } from "../../shared/wire/generated/muster/controller/v1/Timeline.ts";
+export type { WindowList } from "../../shared/wire/generated/muster/controller/v1/WindowList.ts";
 
 export type { RunPhase };
 

@@ -1,7 +1,7 @@
 /** Spans of time in a timeline, and what the CLI and the console share to draw them. Pure. */
 import { inTwoUnits } from "../duration-text.ts";
 
-export const TIME_KINDS = ["command", "database", "muster", "paused", "unknown"] as const;
+export const TIME_KINDS = ["command", "database", "muster", "paused", "queued", "unknown"] as const;
 export type TimeKind = (typeof TIME_KINDS)[number];
 
 export const TIME_LABELS: Readonly<Record<TimeKind, string>> = {
@@ -9,11 +9,12 @@ export const TIME_LABELS: Readonly<Record<TimeKind, string>> = {
   database: "waiting for the database",
   muster: "Muster's own time",
   paused: "paused",
+  queued: "waiting for a window or turn",
   unknown: "not attributed",
 };
 
 export const UNKNOWN_NOTE =
-  "Not attributed: a wait that has not ended or that an older Muster recorded, a change of controller, or a command whose end was not seen.";
+  "Not attributed: a wait that has not ended or that an older Muster recorded, a change of controller, a command whose end was not seen, or the time between the steps of an order.";
 
 /** Times count from the start of the run. */
 export interface Span<Kind = TimeKind> {
@@ -33,7 +34,7 @@ export function appendSpan(spans: Span[], { kind, phase, toMs, ...span }: Span):
 }
 
 export function sumSpans(spans: readonly Span[]): Record<`${TimeKind | "total"}Ms`, number> {
-  const sums = { totalMs: 0, commandMs: 0, databaseMs: 0, musterMs: 0, pausedMs: 0, unknownMs: 0 };
+  const sums = { totalMs: 0, commandMs: 0, databaseMs: 0, musterMs: 0, pausedMs: 0, queuedMs: 0, unknownMs: 0 };
   for (const { kind, fromMs, toMs } of spans) {
     sums[`${kind}Ms`] += toMs - fromMs;
     sums.totalMs += toMs - fromMs;

@@ -2,11 +2,13 @@
  * `npm run bench -- console`: how soon the pages of a cluster with 1,000 nodes and of its run can be used, beside an empty page in the same browser.
  * The API's answers are fixed, so that only the page is measured.
  */
+
 import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { fileURLToPath } from "node:url";
 import { type Browser, chromium } from "playwright-core";
 import { readPages } from "../../controller/http/pages.ts";
+import { sumSpans } from "../../shared/timeline/spans.ts";
 
 const NODES = 1_000;
 const ROUNDS = 7;
@@ -44,7 +46,11 @@ const cluster = {
     evidence: "12 services running, port 10520 open",
   })),
 };
-const status = { attention: [], degraded: "", clusters: [cluster] };
+const spans = [{ kind: "command", fromMs: 0, toMs: 60_000, phase: 1 }] as const;
+const bar = { spans, times: sumSpans(spans) };
+const rows = cluster.nodes.slice(0, 12).map(({ node }) => ({ ...bar, name: node }));
+const timeline = { ...bar, phases: [], rows, totalRows: NODES };
+const status = { attention: [], degraded: "", drained: [], clusters: [cluster] };
 const session = { name: "ann", role: "operator", clusters: [], controller: "bench", leads: true, leader: "" };
 
 const server = createServer((request, response) => {
@@ -53,7 +59,8 @@ const server = createServer((request, response) => {
     return void response.setHeader("content-type", "text/html").end("<!doctype html><h1>Empty</h1>");
   if (path === "/v1/session") return json(response, session);
   if (path === "/v1/products") return json(response, { products: [] });
-  if (path === "/v1/runs") return json(response, { runs: [] });
+  if (path === "/v1/runs" || path === "/v1/orders") return json(response, { runs: [] });
+  if (path.endsWith("/timeline")) return json(response, timeline);
   if (path === "/v1/events") return stream(response, "status", status);
   if (path.endsWith("/events")) return stream(response, "run", run);
   if (path.startsWith("/v1/")) return json(response, run);

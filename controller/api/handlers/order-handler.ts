@@ -10,10 +10,12 @@ import type { OrderPlanInput } from "../../../shared/wire/generated/muster/contr
 import type { OrderRequest } from "../../../shared/wire/generated/muster/controller/v1/OrderRequest.ts";
 import type { StartOrderRequest as StartOrder } from "../../../shared/wire/generated/muster/controller/v1/StartOrderRequest.ts";
 import type { StartOrderResponseInput } from "../../../shared/wire/generated/muster/controller/v1/StartOrderResponse.ts";
+import { needsApproval } from "../../approvals/second-person.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import type { PlannedOrder } from "../../orchestrator/planning/order-planner.ts";
 import { resolveScope } from "../../orders/hosts/host-scope.ts";
 import { isOthersTurn, mayPassLater, TURN_EVERY_MS } from "../../orders/hosts/turn.ts";
+import { listClusters } from "../../orders/order.ts";
 import type { OperatorOrderRequest } from "../../orders/order-request.ts";
 import { type ApiContext, leading, namingLeader, requireFields } from "../context.ts";
 import { orderView } from "../messages/order-message.ts";
@@ -22,13 +24,26 @@ import { decodePlanOptions } from "../messages/plan-options.ts";
 import { streamView } from "../stream-view.ts";
 import { aboutPlan, keyOf, mustBeFree, onPauseOf, refusedWhileOccupied, withoutApproval } from "./plan-handler.ts";
 
+const ORDERS_LISTED = 50;
+
 export function orderCalls(
   context: ApiContext,
-): Pick<FleetHandlers, "PlanOrder" | "StartOrder" | "GetOrder" | "WatchOrder" | "AskOrder"> {
+): Pick<FleetHandlers, "PlanOrder" | "StartOrder" | "ListOrders" | "GetOrder" | "WatchOrder" | "AskOrder"> {
   const { orchestrator, onFault } = context;
   return {
     PlanOrder: unary((request) => planInTurn(context, request), onFault),
     StartOrder: unary((request) => leading(orchestrator, () => start(context, request)), onFault),
+    ListOrders: unary(({ cluster, open }) => {
+      const runs = orchestrator.orders
+        .all()
+        .filter((order) => cluster === "" || listClusters(order).includes(cluster))
+        .filter(({ life }, index) => life.is !== "ended" || (!open && index < ORDERS_LISTED))
+        .map(({ id }) => {
+          const { steps: _steps, pause: _pause, verdict, sentence = "", ...about } = view(context, id);
+          return { ...about, sentence: verdict || sentence };
+        });
+      return { runs };
+    }, onFault),
     GetOrder: unary(({ order }) => view(context, order), onFault),
     WatchOrder: streaming(
       ({ order }, signal) =>
@@ -121,6 +136,7 @@ function orderPlanView(
   return {
     id,
     verb,
+    needsApproval: plans.some(({ cluster }) => needsApproval(orchestrator.cluster(cluster).cluster, verb)),
     warnings: [...warnings],
     steps: steps.map(({ cluster, verb, after, host = "", argv = [] }) => ({
       cluster,

@@ -1,8 +1,13 @@
-/** Answers where the time of a run went. */
+/** Answers where the time of a run or order went. */
+
 import { unary } from "../../../shared/grpc/handlers.ts";
+import { keepLongest, type Span, sumSpans } from "../../../shared/timeline/spans.ts";
 import type { FleetHandlers } from "../../../shared/wire/generated/muster/controller/v1/Fleet.ts";
 import type { TimelineInput } from "../../../shared/wire/generated/muster/controller/v1/Timeline.ts";
-import { keepLongest, type Span, sumSpans } from "../../../shared/timeline/spans.ts";
+import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
+import { isOrderId, type OrderEvent } from "../../orders/order-events.ts";
+import { buildOrderTimeline, type TimedRun } from "../../orders/order-timeline.ts";
+import type { RunOutline } from "../../run/earlier/run-outline.ts";
 import { buildTimeline, type Timeline } from "../../run/log/timeline.ts";
 import type { RunEvent } from "../../run/model/run-events.ts";
 import { type ApiContext, requireFields } from "../context.ts";
@@ -12,12 +17,36 @@ export function timelineCalls({ orchestrator, clock, onFault }: ApiContext): Pic
   return {
     GetTimeline: unary(async ({ run: name, match, limit }) => {
       requireFields({ run: name });
+      if (isOrderId(name)) {
+        const order = orchestrator.orders.get(name);
+        const { verb, life, startedAtMs: startedMs } = order;
+        const nowMs = clock.wall();
+        const events = (await orchestrator.events(name)) as readonly OrderEvent[];
+        const timeline = buildOrderTimeline(order, events, await readRuns(orchestrator, name, nowMs), nowMs);
+        const about = { run: name, verb, state: life.is === "ended" ? life.how : life.is, startedMs };
+        return { ...about, ...encodeTimeline(timeline, match, limit) };
+      }
       const { run } = await orchestrator.run(name);
       const timeline = buildTimeline((await orchestrator.events(run.id)) as readonly RunEvent[], clock.wall());
       const about = { run: run.id, verb: run.plan.verb, state: stateOf(run), startedMs: run.startedAtMs };
       return { ...about, ...encodeTimeline(timeline, match, limit) };
     }, onFault),
   };
+}
+
+/** A page that follows a long patch would otherwise read every finished run again and again. */
+const endedSpans = new WeakMap<RunOutline, readonly Span[]>();
+
+async function readRuns(orchestrator: OrchestratorApi, order: string, nowMs: number): Promise<TimedRun[]> {
+  const runs: TimedRun[] = [];
+  for (const run of orchestrator.runs(null)) {
+    if (run.order?.id !== order) continue;
+    const spans =
+      endedSpans.get(run) ?? buildTimeline((await orchestrator.events(run.id)) as readonly RunEvent[], nowMs).spans;
+    if (run.life.is === "ended") endedSpans.set(run, spans);
+    runs.push({ step: run.order.step, startedAtMs: run.startedAtMs, spans });
+  }
+  return runs;
 }
 
 function encodeTimeline({ spans, rows, phases }: Timeline, match: string, limit: number): TimelineInput {

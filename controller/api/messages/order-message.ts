@@ -146,11 +146,12 @@ function wholeState({ life }: Order, steps: readonly OrderStepInput[]): string {
 }
 
 function pauseView(order: Order, { rule, reason, atMs }: Extract<Order["life"], { is: "paused" }>): PauseInput {
+  const choices = order.clusters ? listHostChoices(order) : choicesOf(order);
   return {
     rule,
     reason: sanitize(reason),
     sinceMs: atMs,
-    choices: order.clusters ? listHostChoices(order) : choicesOf(order),
+    choices: choices.map((one) => (rule === "asked" && one.asks === "resume" ? { ...one, does: "resume" } : one)),
   };
 }
 
@@ -177,15 +178,22 @@ function choicesOf({ id, life, steps, options }: Order): ChoiceInput[] {
         {
           does: `leave the ${step.verb} of ${step.cluster} out`,
           command: `muster skip ${id} ${step.cluster} --reason "..."`,
+          asks: "skip",
+          node: step.cluster,
           follows: "later steps check it like any other cluster",
         },
       ]
     : [];
   return [
     ...about,
-    { does: "continue; a failed step is planned again", command: `muster resume ${id}`, follows: "" },
+    { does: "continue; a failed step is planned again", command: `muster resume ${id}`, asks: "resume", follows: "" },
     ...skip,
-    { does: "leave it here", command: `muster abort ${id}`, follows: "open runs continue; nothing is undone" },
+    {
+      does: "leave it here",
+      command: `muster abort ${id}`,
+      asks: "abort",
+      follows: "open runs continue; nothing is undone",
+    },
   ];
 }
 
@@ -196,6 +204,8 @@ function listHostChoices({ id, verb, life, steps, commands }: Order): ChoiceInpu
   const skip = {
     does: `go on without ${step?.host}`,
     command: `muster skip ${id} ${step?.host} --reason "..."`,
+    asks: "skip",
+    node: step?.host ?? "",
     follows:
       isOpen || step?.verb === "return"
         ? "it stays drained, and counts as down"
@@ -207,12 +217,14 @@ function listHostChoices({ id, verb, life, steps, commands }: Order): ChoiceInpu
     {
       does: isOpen ? "wait as long again" : "continue; a failed step is repeated",
       command: `muster resume ${id}`,
+      asks: "resume",
       follows: "",
     },
     ...(maySkip ? [skip] : []),
     {
       does: "leave it here",
       command: `muster abort ${id}`,
+      asks: "abort",
       follows: "what is down stays down until muster host return, or muster start",
     },
   ];

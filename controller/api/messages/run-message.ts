@@ -47,6 +47,7 @@ export function runView(
   return {
     id: run.id,
     cluster: run.cluster.name,
+    order: run.order?.id ?? "",
     product: run.cluster.product,
     verb: run.plan.verb,
     state: stateOf(run),

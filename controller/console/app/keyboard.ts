@@ -10,7 +10,7 @@ export const KEYS: readonly (readonly [keys: string, does: string])[] = [
   ["j  k", "next or previous row"],
   ["Enter", "open the row"],
   ["u", "up: from a node to its run, from a run to its cluster"],
-  ["p", "pause or resume the run that is shown"],
+  ["p", "pause the run that is shown"],
   ["1 … 9", "a choice of a paused run"],
   ["Esc", "close a dialog"],
 ];

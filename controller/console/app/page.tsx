@@ -4,10 +4,12 @@ import { ClusterPage } from "../pages/cluster.tsx";
 import { HistoryPage } from "../pages/history.tsx";
 import { HostsPage } from "../pages/hosts.tsx";
 import { NodePage } from "../pages/node.tsx";
+import { OrderPage } from "../pages/order.tsx";
 import { Overview } from "../pages/overview.tsx";
 import { PhasePage } from "../pages/phase.tsx";
 import { PlanPage } from "../pages/plan.tsx";
 import { RunPage } from "../pages/run.tsx";
+import { isOrderId } from "../run/ask.ts";
 import { address } from "./router.ts";
 
 /** The page that the address names. `key` makes a new page of each cluster and run. */
@@ -22,6 +24,8 @@ export function Page() {
   if (first === "clusters" && parts.length === 2) return <ClusterPage key={one} name={one} />;
   if (first === "clusters" && two === "plan" && parts.length === 4)
     return <PlanPage key={`${one} ${three}`} cluster={one} verb={three} />;
+  if (first === "plan" && parts.length === 2) return <PlanPage key={one} verb={one} />;
+  if (first === "runs" && isOrderId(one)) return <OrderPage key={one} id={one} />;
   if (first === "runs" && parts.length === 2) return <RunPage key={one} id={one} />;
   if (first === "runs" && parts.length === 3) return <PhasePage key={`${one} ${two}`} run={one} index={Number(two)} />;
   if (first === "runs" && parts.length === 4) return <NodePage key={`${one} ${three}`} run={one} node={three} />;

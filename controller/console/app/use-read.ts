@@ -8,7 +8,11 @@ export interface Reading<T> {
 }
 
 /** `path` null: nothing yet. An error keeps the last value. */
-export function useRead<T>(path: string | null, everyMs = 0, load: (path: string, signal: AbortSignal) => Promise<T> = read): Reading<T> {
+export function useRead<T>(
+  path: string | null,
+  everyMs = 0,
+  load: (path: string, signal: AbortSignal) => Promise<T> = read,
+): Reading<T> {
   const [reading, set] = useState<Reading<T> & { readonly path: string | null }>({ path, value: null, problem: null });
   useEffect(() => {
     if (path === null) return;

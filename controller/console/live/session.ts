@@ -14,10 +14,14 @@ export type Access =
 
 export const access = signal<Access>({ is: "asking" });
 export const session = computed(() => (access.value.is === "in" ? access.value.session : null));
-/** Viewers see everything and change nothing. */
-export const mayApprove = computed(() => session.value !== null && session.value.role !== "viewer");
+/** Viewers see everything and change nothing. A role may count for some clusters only. */
+export function mayApproveOn(affected: readonly string[]): boolean {
+  const { role = "viewer", clusters = [] } = session.value ?? {};
+  return role !== "viewer" && (clusters.length === 0 || affected.every((name) => clusters.includes(name)));
+}
 /** Approvers answer what others ask for, and start nothing themselves. */
-export const mayAct = computed(() => mayApprove.value && session.value?.role !== "approver");
+export const mayActOn = (affected: readonly string[]): boolean =>
+  mayApproveOn(affected) && session.value?.role !== "approver";
 
 export async function logIn(): Promise<void> {
   const { hash, pathname, search } = location;

@@ -1,14 +1,16 @@
 /** What somebody asks a second person to approve: who, why, and the plan. Whoever asked waits here until it starts. */
+
 import { useEffect, useRef } from "preact/hooks";
 import { go, to } from "../app/router.ts";
 import { useRead } from "../app/use-read.ts";
 import { encoded, send } from "../live/api.ts";
-import { mayApprove, session } from "../live/session.ts";
+import { mayApproveOn, session } from "../live/session.ts";
 import { useStatus } from "../live/status.ts";
 import type { Approval } from "../messages.ts";
 import { ConfirmButton } from "../parts/confirm-button.tsx";
 import { Loading, PageFoot, Title, Up } from "../parts/page-parts.tsx";
 import { ProblemNote } from "../parts/problem.tsx";
+import { nameApproval } from "../parts/sentence.ts";
 import { State } from "../parts/state.tsx";
 import { timeOfDay } from "../parts/times.ts";
 import { WantedPlan } from "../plan/wanted-plan.tsx";
@@ -20,14 +22,14 @@ export function ApprovalPage({ name }: { readonly name: string }) {
   useStatus();
   const path = `/v1/approvals/${encoded(name)}`;
   const { value: approval, problem } = useRead<Approval>(path, AGAIN_MS);
-  const { id = name, state = "", kind = "", run = "" } = approval ?? {};
+  const { id = name, state = "", run = "" } = approval ?? {};
   const waited = useRef(false);
   useEffect(() => {
     // A cluster's name means another request as soon as this one has ended.
     if (id !== name) go(to("approvals", id), "replace");
     else if (state === "waiting") waited.current = true;
-    else if (waited.current && kind === "run" && run !== "") go(to("runs", run), "replace");
-  }, [id, name, state, kind, run]);
+    else if (waited.current && run !== "") go(to("runs", run), "replace");
+  }, [id, name, state, run]);
   return (
     <>
       <Up href="/approvals">Approvals</Up>
@@ -39,8 +41,8 @@ export function ApprovalPage({ name }: { readonly name: string }) {
 }
 
 function Request({ approval }: { readonly approval: Approval }) {
-  const { id, who, verb, clusters, reason, ticket, state, askedMs, untilMs, sentence, kind, run } = approval;
-  const what = `${verb} ${clusters.join(", ")}`;
+  const { id, who, reason, ticket, state, askedMs, untilMs, sentence, run } = approval;
+  const what = nameApproval(approval);
   const waits = state === "waiting";
   const until = waits ? `until ${timeOfDay(untilMs)}` : "";
   return (
@@ -52,9 +54,13 @@ function Request({ approval }: { readonly approval: Approval }) {
         <State is={state} />
       </div>
       <p class="sentence-box">{reason === "" ? "No reason was given." : `Reason: “${reason}”`}</p>
-      <p class="about">{[`plan ${id}`, ticket && `ticket ${ticket}`, `asked at ${timeOfDay(askedMs)}`, until].filter(Boolean).join(" · ")}</p>
+      <p class="about">
+        {[`plan ${id}`, ticket && `ticket ${ticket}`, `asked at ${timeOfDay(askedMs)}`, until]
+          .filter(Boolean)
+          .join(" · ")}
+      </p>
       {!waits && <p class="note">{sentence}</p>}
-      {run !== "" && kind === "run" && <a href={to("runs", run)}>Go to {run}</a>}
+      {run !== "" && <a href={to("runs", run)}>Go to {run}</a>}
       {waits &&
         session.value &&
         (session.value.name === who ? <Asked approval={approval} /> : <Answer approval={approval} />)}
@@ -95,7 +101,7 @@ function Answer({ approval }: { readonly approval: Approval }) {
               reason="none"
               does="Approve"
               kind="main"
-              allowed={mayApprove.value}
+              allowed={mayApproveOn(clusters)}
             >
               Approve
             </ConfirmButton>
@@ -107,7 +113,13 @@ function Answer({ approval }: { readonly approval: Approval }) {
   );
 }
 
-function Decline({ approval: { id, who }, children }: { readonly approval: Approval; readonly children: string }) {
+function Decline({
+  approval: { id, who, clusters },
+  children,
+}: {
+  readonly approval: Approval;
+  readonly children: string;
+}) {
   return (
     <ConfirmButton
       act={(reason) => send(`/v1/approvals/${encoded(id)}/decline`, { reason })}
@@ -115,7 +127,7 @@ function Decline({ approval: { id, who }, children }: { readonly approval: Appro
       follows={`Nothing starts, and ${who} is told.`}
       reason="optional"
       does={children}
-      allowed={mayApprove.value}
+      allowed={mayApproveOn(clusters)}
     >
       {children}
     </ConfirmButton>

@@ -1,10 +1,12 @@
 /** What waits for a second person, and what became of the last requests. */
+
 import { to } from "../app/router.ts";
 import { useRead } from "../app/use-read.ts";
 import { useStatus } from "../live/status.ts";
 import type { Approvals } from "../messages.ts";
-import { Loading, PageFoot, Title, Up } from "../parts/page-parts.tsx";
+import { Labelled, Loading, PageFoot, Title, Up } from "../parts/page-parts.tsx";
 import { ProblemNote } from "../parts/problem.tsx";
+import { nameApproval } from "../parts/sentence.ts";
 import { State } from "../parts/state.tsx";
 import { dateAndTime } from "../parts/times.ts";
 
@@ -23,16 +25,14 @@ export function ApprovalsPage() {
       {value?.approvals.length === 0 && <p class="dim">Nothing waits for a second person.</p>}
       {value && value.approvals.length > 0 && (
         <ul class="rows runs">
-          {value.approvals.map(({ id, verb, clusters, state, askedMs, who, reason, ticket, sentence }) => (
+          {value.approvals.map(({ id, state, askedMs, who, reason, ticket, sentence, ...wanted }) => (
             <li key={id} class="row">
               <a data-row class="name" href={to("approvals", id)}>
-                {verb} {clusters.join(", ")} <span class="dim">{id}</span>
+                {nameApproval(wanted)} <span class="dim">{id}</span>
               </a>
               <State is={state} />
               <span class="seen">{dateAndTime(askedMs)}</span>
-              <span class="product">
-                {[who, reason === "" ? "" : `“${reason}”`, ticket].filter(Boolean).join(" · ")}
-              </span>
+              <Labelled facts={{ User: who, Reason: reason, Ticket: ticket }} />
               <span class="sentence">{sentence}</span>
             </li>
           ))}

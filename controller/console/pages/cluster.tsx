@@ -1,8 +1,11 @@
 /** One cluster: what can be done with it, its open run, its nodes, and what was run before. */
+
 import { to } from "../app/router.ts";
 import { useRead } from "../app/use-read.ts";
+import { DrainedHosts } from "../fleet/drained-hosts.tsx";
+import { NextWindows } from "../fleet/next-windows.tsx";
 import { encoded } from "../live/api.ts";
-import { mayAct } from "../live/session.ts";
+import { mayActOn } from "../live/session.ts";
 import { useStatus } from "../live/status.ts";
 import type { ClusterStatus, Products, Runs } from "../messages.ts";
 import { Age } from "../parts/age.tsx";
@@ -10,7 +13,7 @@ import { Loading, PageFoot, Title, Up } from "../parts/page-parts.tsx";
 import { upper } from "../parts/sentence.ts";
 import { State, toneOf } from "../parts/state.tsx";
 import { dateAndTime } from "../parts/times.ts";
-import { RunList } from "../run/run-list.tsx";
+import { OpenOrders, RunList } from "../run/run-list.tsx";
 
 const EARLIER = 8;
 const AGAIN_MS = 10_000;
@@ -33,13 +36,16 @@ export function ClusterPage({ name }: { readonly name: string }) {
       <p class="about">
         {[cluster.title, `${cluster.up}/${cluster.declared} nodes up`, ...cluster.quorums].filter(Boolean).join(" · ")}
       </p>
-      {cluster.run === "" ? <Verbs cluster={name} verbs={verbs} /> : <OpenRun cluster={cluster} />}
+      {cluster.run === "" ? <Verbs cluster={name} verbs={[...verbs, "patch"]} /> : <OpenRun cluster={cluster} />}
       {asked.map(({ message }) => (
         <a key={message} class="note warn" href={to("approvals", name)}>
           {upper(message)}
         </a>
       ))}
       <Debts cluster={cluster} />
+      <NextWindows cluster={name} />
+      <OpenOrders cluster={name} />
+      <DrainedHosts drained={status?.drained.filter(({ clusters }) => clusters.includes(name)) ?? []} />
       <h2>Nodes</h2>
       <NodeTable cluster={cluster} />
       {runs && runs.runs.length > 0 && (
@@ -65,7 +71,9 @@ function Verbs({ cluster, verbs }: { readonly cluster: string; readonly verbs: r
           <span class="verb">{verb}</span> …<code>{`muster ${verb} ${cluster}`}</code>
         </a>
       ))}
-      <span class="dim">{mayAct.value ? "Shows the plan first." : "Shows the plan. Your role may not start it."}</span>
+      <span class="dim">
+        {mayActOn([cluster]) ? "Shows the plan first." : "Shows the plan. Your role may not start it."}
+      </span>
     </div>
   );
 }

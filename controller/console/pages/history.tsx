@@ -15,6 +15,8 @@ export function HistoryPage() {
   const cluster = address.value.query.get("cluster") ?? "";
   const path = `/v1/runs?limit=100${cluster === "" ? "" : `&cluster=${encoded(cluster)}`}`;
   const { value, problem } = useRead<Runs>(path, AGAIN_MS);
+  const orders = useRead<Runs>(`/v1/orders?cluster=${encoded(cluster)}`, AGAIN_MS).value?.runs ?? [];
+  const runs = [...orders, ...(value?.runs ?? [])].sort((a, b) => b.startedMs - a.startedMs);
   const names = [...new Set([...(status?.clusters.map(({ name }) => name) ?? []), cluster])].filter(Boolean);
   return (
     <>
@@ -36,7 +38,7 @@ export function HistoryPage() {
         </label>
       )}
       {problem && <ProblemNote problem={problem} />}
-      {value ? <RunList runs={value.runs} /> : !problem && <Loading what="the runs" />}
+      {value ? <RunList runs={runs} /> : !problem && <Loading what="the runs" />}
       <a class="more" href="/approvals">
         Approvals by a second person
       </a>

@@ -1,20 +1,32 @@
 /** The hosts, and whether their agents are heard. */
+
+import { useState } from "preact/hooks";
 import { useRead } from "../app/use-read.ts";
+import { DrainedHosts } from "../fleet/drained-hosts.tsx";
+import { OkToStop } from "../fleet/ok-to-stop.tsx";
 import { useStatus } from "../live/status.ts";
 import type { HostInfo, Hosts } from "../messages.ts";
 import { Age } from "../parts/age.tsx";
 import { Command } from "../parts/command.tsx";
-import { Loading, PageFoot, Title } from "../parts/page-parts.tsx";
+import { Loading, PageFoot, SearchField, Title } from "../parts/page-parts.tsx";
 import { ProblemNote } from "../parts/problem.tsx";
 import { State } from "../parts/state.tsx";
+import { linkPlan } from "../plan/plan-options.ts";
 
 const AGAIN_MS = 5_000;
 
 export function HostsPage() {
   useStatus();
+  const [search, setSearch] = useState("");
+  const [chosen, setChosen] = useState<readonly string[]>([]);
+  const toggle = (host: string) =>
+    setChosen(chosen.includes(host) ? chosen.filter((one) => one !== host) : [...chosen, host]);
   const { value, problem } = useRead<Hosts>("/v1/hosts", AGAIN_MS);
   if (problem && !value) return <ProblemNote problem={problem} />;
   if (!value) return <Loading what="the hosts" />;
+  const found = value.hosts.filter(({ host, nodes }) =>
+    `${host} ${nodes}`.toLowerCase().includes(search.toLowerCase()),
+  );
   const present = value.hosts.filter(({ state }) => state === "PRESENT").length;
   return (
     <>
@@ -26,11 +38,15 @@ export function HostsPage() {
           {text}
         </p>
       ))}
+      <DrainedHosts drained={value.hosts.flatMap(({ drained }) => drained ?? [])} />
+      <SearchField label="Find hosts by name or cluster" value={search} change={setSearch} />
+      <p class="cut">Select hosts to check whether they can go down together.</p>
       <ul class="rows hosts">
-        {value.hosts.toSorted(worstFirst).map((host) => (
-          <HostRow key={host.host} host={host} />
+        {found.toSorted(worstFirst).map((host) => (
+          <HostRow key={host.host} host={host} isChosen={chosen.includes(host.host)} toggle={toggle} />
         ))}
       </ul>
+      {chosen.length > 0 && <OkToStop key={String(chosen)} hosts={chosen} />}
       <p>
         Add one: <Command text="muster host add HOST" />
       </p>
@@ -50,10 +66,18 @@ const STATES: Readonly<Record<string, string>> = {
 const worstFirst = (one: HostInfo, other: HostInfo) =>
   Number(one.state === "PRESENT") - Number(other.state === "PRESENT") || one.host.localeCompare(other.host);
 
-function HostRow({ host: { host, state, version, nodes, ageMs, degraded } }: { readonly host: HostInfo }) {
+interface HostRowProps {
+  readonly host: HostInfo;
+  readonly isChosen: boolean;
+  readonly toggle: (host: string) => void;
+}
+
+function HostRow({ host: { host, state, version, nodes, ageMs, degraded, drained }, isChosen, toggle }: HostRowProps) {
   return (
     <li class="row">
-      <span class="name">{host}</span>
+      <label class="name pick">
+        <input type="checkbox" checked={isChosen} onChange={() => toggle(host)} /> {host}
+      </label>
       <State is={STATES[state] ?? "unknown"} />
       <span class="product">{nodes.join(", ") || "no node"}</span>
       <span class="roles">{[version, degraded].filter(Boolean).join(" · ")}</span>
@@ -61,6 +85,12 @@ function HostRow({ host: { host, state, version, nodes, ageMs, degraded } }: { r
         heard <Age ms={ageMs} />
         {ageMs >= 0 && " ago"}
       </span>
+      {drained && <State is={drained.state} />}
+      {!drained && nodes.length > 0 && (
+        <a data-row aria-label={`Drain ${host}`} href={linkPlan("drain", [], { hosts: [host] })}>
+          Drain …
+        </a>
+      )}
     </li>
   );
 }

@@ -1,12 +1,16 @@
 /** The first page: what needs a person, then the clusters as rows. */
+
 import { about, inOneUnit } from "../../../shared/duration-text.ts";
 import { to } from "../app/router.ts";
+import { DrainedHosts } from "../fleet/drained-hosts.tsx";
+import { SeveralClusters } from "../fleet/several-clusters.tsx";
 import { useStatus } from "../live/status.ts";
 import type { Attention, ClusterStatus } from "../messages.ts";
 import { Age } from "../parts/age.tsx";
 import { Command } from "../parts/command.tsx";
 import { Loading, PageFoot, Title } from "../parts/page-parts.tsx";
 import { State, toneOf } from "../parts/state.tsx";
+import { OpenOrders } from "../run/run-list.tsx";
 
 export function Overview() {
   const status = useStatus();
@@ -25,6 +29,8 @@ export function Overview() {
           ))}
         </ul>
       )}
+      <OpenOrders />
+      <DrainedHosts drained={status.drained} />
       <h2>Clusters</h2>
       {clusters.length === 0 && (
         <p>
@@ -36,6 +42,7 @@ export function Overview() {
           <ClusterRow key={cluster.name} cluster={cluster} />
         ))}
       </ul>
+      {clusters.length > 1 && <SeveralClusters names={clusters.map(({ name }) => name)} />}
       <PageFoot command="muster status" path="/v1/status" />
     </>
   );
@@ -48,7 +55,7 @@ function AttentionRow({
   readonly about: Attention;
   readonly clusters: readonly ClusterStatus[];
 }) {
-  const run = clusters.find(({ name }) => name === cluster)?.run ?? "";
+  const run = clusters.find(({ name }) => name === cluster)?.[reason === "order-paused" ? "order" : "run"] ?? "";
   const place = reason === "approval-waiting" ? "approvals" : "clusters";
   return (
     <li>

@@ -4,52 +4,67 @@ import { useEffect } from "preact/hooks";
 import { announce } from "../app/announce.ts";
 import { address, go, to } from "../app/router.ts";
 import { encoded } from "../live/api.ts";
-import { mayAct } from "../live/session.ts";
+import { mayActOn } from "../live/session.ts";
 import { useStatus } from "../live/status.ts";
-import type { Plan } from "../messages.ts";
+import type { OrderPlan, Plan } from "../messages.ts";
 import { PageFoot, Title, Up } from "../parts/page-parts.tsx";
 import { ProblemNote } from "../parts/problem.tsx";
-import { flagsOf, optionsIn, queryOf } from "../plan/plan-options.ts";
+import { addressRequest, isHostVerb, linkPlan, nameSubjects, optionsIn, typeRequest } from "../plan/plan-options.ts";
 import { PlanOptionsForm } from "../plan/plan-options-form.tsx";
-import { PlanSummary } from "../plan/plan-summary.tsx";
-import { PlanTable } from "../plan/plan-table.tsx";
+import { isRefused, listPlans, PlanView } from "../plan/plan-view.tsx";
 import { RefusedPlan } from "../plan/refused-plan.tsx";
 import { StartForm } from "../plan/start-form.tsx";
 import { usePlan } from "../plan/use-plan.ts";
 
-export function PlanPage({ cluster, verb }: { readonly cluster: string; readonly verb: string }) {
+/** Without `cluster`, the address names the clusters or the host. */
+export function PlanPage({ cluster = "", verb }: { readonly cluster?: string; readonly verb: string }) {
   useStatus(cluster);
-  const options = optionsIn(address.value.query);
+  const { query } = address.value;
+  const request = { verb, clusters: cluster ? [cluster] : query.getAll("cluster"), options: optionsIn(query) };
   const again = useSignal(0);
-  const path = `/v1/clusters/${encoded(cluster)}/plans`;
-  const { value: made, problem } = usePlan<Plan>(path, { verb, options }, again.value);
+  const isEdited = useSignal(false);
+  const { value: made, problem } = usePlan<Plan | OrderPlan>(...addressRequest(request, "plans"), again.value);
   useEffect(() => {
-    if (made) announce(made.refused.length > 0 ? "The plan is refused." : "The plan is ready.");
+    if (made) announce(isRefused(made) ? "The plan is refused." : "The plan is ready.");
   }, [made]);
 
-  const change = (next: typeof options) => go(to("clusters", cluster, "plan", verb) + queryOf(next), "replace");
-  const command = `${verb} ${cluster}${flagsOf(options)}`;
+  const change = (next: typeof request.options) => {
+    isEdited.value = false;
+    go(linkPlan(verb, request.clusters, next), "replace");
+  };
+  const subjects = nameSubjects(request).join(", ");
+  const affected = made ? listPlans(made).map((plan) => plan.cluster) : [];
   return (
     <>
-      <Up href={to("clusters", cluster)}>{cluster}</Up>
-      <Title tab={`Plan: ${verb} ${cluster}`}>
-        Plan: <span class="verb">{verb}</span> {cluster}
+      {isHostVerb(verb) ? (
+        <Up href="/hosts">Hosts</Up>
+      ) : (
+        <Up href={cluster ? to("clusters", cluster) : "/"}>{cluster || "Clusters"}</Up>
+      )}
+      <Title tab={`Plan: ${verb} ${subjects}`}>
+        Plan: <span class="verb">{verb}</span> {subjects}
       </Title>
       {problem && <ProblemNote problem={problem} />}
       {!made && !problem && <p class="dim">Checking every node. Nothing is changed …</p>}
-      {made && <PlanSummary plan={made} />}
-      {made && made.refused.length > 0 && <RefusedPlan plan={made} options={options} change={change} />}
-      {made && <PlanTable plan={made} />}
-      {made && made.refused.length === 0 && mayAct.value && (
-        <StartForm plan={made} options={options} changed={() => (again.value += 1)} />
+      {made && (
+        <PlanView made={made} refusals={(plan) => <RefusedPlan plan={plan} request={request} change={change} />} />
       )}
-      <PlanOptionsForm options={options} change={change} verb={verb} />
+      <PlanOptionsForm key={String(query)} request={request} edited={() => (isEdited.value = true)} change={change} />
       <p>
         <button type="button" onClick={() => (again.value += 1)}>
           Plan again
         </button>
       </p>
-      <PageFoot command={`muster plan ${command}`} path={`/v1/status?cluster=${encoded(cluster)}`} />
+      {made && !isRefused(made) && mayActOn(affected) && (
+        <StartForm plan={made} request={request} isEdited={isEdited.value} changed={() => (again.value += 1)} />
+      )}
+      {made && !mayActOn(affected) && (
+        <p class="note">Starting this takes the operator role for {affected.join(", ")}.</p>
+      )}
+      <PageFoot
+        command={isHostVerb(verb) ? `muster ${typeRequest(request)} --dry-run` : `muster plan ${typeRequest(request)}`}
+        path={`/v1/status?cluster=${encoded(cluster)}`}
+      />
     </>
   );
 }

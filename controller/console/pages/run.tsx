@@ -1,6 +1,8 @@
 /** One run: its sentence on top, what a person can do, then the phases. Only what needs attention is open. */
+
 import { useEffect } from "preact/hooks";
 import { about, between, took } from "../../../shared/duration-text.ts";
+import { describeRunningCommands } from "../../../shared/text.ts";
 import { announce } from "../app/announce.ts";
 import { to } from "../app/router.ts";
 import { useRun } from "../live/run-stream.ts";
@@ -10,11 +12,11 @@ import { ProblemNote } from "../parts/problem.tsx";
 import { upper } from "../parts/sentence.ts";
 import { State } from "../parts/state.tsx";
 import { RefusalList } from "../plan/refusals.tsx";
-import { AskButton } from "../run/ask-button.tsx";
+import { Controls } from "../run/ask-button.tsx";
 import { Paused } from "../run/paused.tsx";
 import { PhaseList } from "../run/phase-list.tsx";
-import { RunTimeline } from "../run/timeline.tsx";
 import { RunLog } from "../run/run-log.tsx";
+import { RunTimeline } from "../run/timeline.tsx";
 
 export function RunPage({ id }: { readonly id: string }) {
   const { run, entries, problem } = useRun(id);
@@ -25,6 +27,8 @@ export function RunPage({ id }: { readonly id: string }) {
   }, [id, state, verdict]);
   if (problem) return <ProblemNote problem={problem} />;
   if (!run) return <Loading what={id} />;
+  const target = { run: run.id, clusters: [run.cluster] };
+  const meanwhile = describeRunningCommands(run.phases.flatMap(({ steps }) => steps));
   const shown = run.id || id;
   return (
     <div class="run">
@@ -41,9 +45,13 @@ export function RunPage({ id }: { readonly id: string }) {
           {text}
         </p>
       ))}
-      {run.state === "paused" && run.pause ? <Paused run={run} pause={run.pause} /> : <Sentence run={run} />}
+      {run.state === "paused" && run.pause ? (
+        <Paused target={target} meanwhile={meanwhile} pause={run.pause} />
+      ) : (
+        <Sentence run={run} />
+      )}
       {run.refused.length > 0 && <RefusalList refused={run.refused} />}
-      {(run.state === "running" || run.state === "paused") && <Controls run={run} />}
+      {run.state === "running" && <Controls target={target} />}
       {run.id !== "" && <RunTimeline id={run.id} isOpen={run.endedMs === 0} events={run.events} rowsAre="nodes" />}
       {run.phases.length > 0 && (
         <div class="columns">
@@ -64,7 +72,19 @@ function About({ run }: { readonly run: Run }) {
   const time = endedMs > 0 ? `took ${took(elapsedMs)}` : `${took(elapsedMs)} so far`;
   const left = leftMs > 0 && state === "running" ? `~${about(leftMs)} left` : "";
   const parts = [title, id, id === "" ? "" : time, left];
-  return <><p class="about">{parts.filter(Boolean).join(" · ")}</p><Labelled facts={{ User: who, Reason: reason, Ticket: ticket }} /></>;
+  return (
+    <>
+      <p class="about">{parts.filter(Boolean).join(" · ")}</p>
+      <Labelled
+        facts={{
+          User: who,
+          Reason: reason,
+          Ticket: ticket,
+          "Part of": run.order && <a href={to("runs", run.order)}>{run.order}</a>,
+        }}
+      />
+    </>
+  );
 }
 
 function Sentence({ run }: { readonly run: Run }) {
@@ -76,29 +96,5 @@ function Sentence({ run }: { readonly run: Run }) {
       {verdict || upper(sentence)}
       {usually}
     </p>
-  );
-}
-
-function Controls({ run }: { readonly run: Run }) {
-  const paused = run.state === "paused";
-  if (paused) return null;
-  return (
-    <div class="actions">
-      <AskButton
-        ask={{ does: "pause", run: run.id }}
-        command={`muster pause ${run.id}`}
-        follows="Running commands finish, and Muster starts nothing new until somebody resumes the run."
-        keyName="p"
-      >
-        Pause
-      </AskButton>
-      <AskButton
-        ask={{ does: "abort", run: run.id }}
-        command={`muster abort ${run.id}`}
-        follows="Running commands finish, the lock is released, and nothing is undone."
-      >
-        Abort
-      </AskButton>
-    </div>
   );
 }

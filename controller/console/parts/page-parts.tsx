@@ -40,11 +40,13 @@ export function Up({ href, children }: { readonly href: string; readonly childre
 export function Labelled({ facts }: { readonly facts: Readonly<Record<string, ComponentChildren>> }) {
   return (
     <dl class="labelled">
-      {Object.entries(facts).filter(([, value]) => value).map(([label, value]) => (
-        <div key={label}>
-          <dt>{label}</dt> <dd>{value}</dd>
-        </div>
-      ))}
+      {Object.entries(facts)
+        .filter(([, value]) => value)
+        .map(([label, value]) => (
+          <div key={label}>
+            <dt>{label}</dt> <dd>{value}</dd>
+          </div>
+        ))}
     </dl>
   );
 }

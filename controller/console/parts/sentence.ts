@@ -1,7 +1,17 @@
 /** Texts of the API as sentences. A first word that may be a name stays as it is: bi-03, root@db. */
 
 import { capitalize } from "../../../shared/text.ts";
+import type { Approval } from "../messages.ts";
+import { isHostVerb } from "../plan/plan-options.ts";
 
 export const upper = (text: string): string => (/^[a-z]+[ ,;:]/.test(text) ? capitalize(text) : text);
 
 export const sentence = (text: string): string => `${upper(text)}${/[.!?]$/.test(text) ? "" : "."}`;
+
+/** "stop bi-prod", "drain pg on db-1", "reboot db-1". */
+export const nameStep = ({ verb, cluster, host }: Readonly<Record<"verb" | "cluster" | "host", string>>): string =>
+  `${verb} ${[cluster, host].filter(Boolean).join(" on ")}`;
+
+/** "restart bi-prod", "drain db-1 (etcd, pg)". */
+export const nameApproval = ({ verb, clusters, options }: Pick<Approval, "verb" | "clusters" | "options">): string =>
+  isHostVerb(verb) ? `${verb} ${options?.hosts.join(", ")} (${clusters.join(", ")})` : `${verb} ${clusters.join(", ")}`;

@@ -23,6 +23,13 @@ const TONES: Readonly<Record<string, readonly [Tone, string]>> = {
   commanded: ["busy", "▶"],
   ended: ["busy", "▶"],
   waiting: ["calm", "·"],
+  beginning: ["busy", "▶"],
+  draining: ["busy", "▶"],
+  returning: ["busy", "▶"],
+  drained: ["warn", "○"],
+  incomplete: ["bad", "◐"],
+  unneeded: ["calm", "–"],
+  untouched: ["calm", "–"],
   paused: ["warn", "❚❚"],
   aborting: ["warn", "■"],
   refused: ["warn", "■"],
@@ -45,6 +52,7 @@ const WORDS: Readonly<Record<string, string>> = {
   ahead: "waiting",
   already: "already done",
   seen: "verified",
+  unneeded: "not needed",
   without: "left out",
 };
 

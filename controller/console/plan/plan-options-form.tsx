@@ -1,38 +1,71 @@
-import type { PlanOptions } from "./plan-options.ts";
+import { useState } from "preact/hooks";
+import { isHostVerb, optionsIn, type PlanOptions, type PlanRequest } from "./plan-options.ts";
 
 interface PlanOptionsFormProps {
-  readonly options: PlanOptions;
-  readonly verb: string;
+  readonly request: PlanRequest;
+  /** The fields no longer say what was planned. */
+  readonly edited: () => void;
   readonly change: (next: PlanOptions) => void;
 }
 
 /** Options that a plan may need. They are in the page's address, so that it can be passed on. */
-export function PlanOptionsForm({ options, verb, change }: PlanOptionsFormProps) {
+export function PlanOptionsForm({ request: { verb, clusters, options }, edited, change }: PlanOptionsFormProps) {
   const plan = (event: SubmitEvent) => {
     event.preventDefault();
-    const form = new FormData(event.currentTarget as HTMLFormElement);
-    const names = (field: string) =>
-      String(form.get(field) ?? "")
-        .split(/[\s,]+/)
-        .filter(Boolean);
-    change({
-      overrides: names("overrides"),
-      without: names("without"),
-      leader: names("leader")[0] ?? "",
-      nodes: names("nodes"),
-    });
+    const typed = optionsIn(new FormData(event.currentTarget as HTMLFormElement));
+    change(isHostVerb(verb) ? { ...typed, hosts: options.hosts } : typed);
   };
+  const isSet = Object.values({ ...options, hosts: "" })
+    .flat()
+    .some(Boolean);
   return (
-    <details class="options">
+    <details class="options" open={isSet || verb === "patch"}>
       <summary>Options</summary>
-      <form onSubmit={plan}>
-        <Field name="without" label="Leave out these nodes" value={options.without.join(", ")} />
-        <Field name="leader" label="The leader, if none is recorded" value={options.leader} />
-        {verb === "roll" && <Field name="nodes" label="Only these nodes" value={options.nodes.join(", ")} />}
-        <Field name="overrides" label="Override these rules" value={options.overrides.join(", ")} />
+      <form onSubmit={plan} onInput={edited}>
+        <div class="fields">
+          {verb === "patch" && <PatchFields options={options} />}
+          {isHostVerb(verb) && <Field name="job" label="The job that holds the host" value={options.job} />}
+          {(verb === "roll" || verb === "quiesce") && (
+            <Field name="node" label="Only these nodes" value={options.nodes.join(", ")} />
+          )}
+          {(clusters.length <= 1 || verb === "patch") && (
+            <>
+              <Field name="without" label="Leave out these nodes" value={options.without.join(", ")} />
+              <Field name="leader" label="The leader, if none is recorded" value={options.leader} />
+            </>
+          )}
+          <Field name="override" label="Override these rules" value={options.overrides.join(", ")} />
+        </div>
+        {!["start", "return", "quiesce"].includes(verb) && (
+          <label class="check">
+            <input type="checkbox" name="in-window" defaultChecked={options.inWindow} /> Wait for maintenance windows
+          </label>
+        )}
         <button type="submit">Plan with these</button>
       </form>
     </details>
+  );
+}
+
+function PatchFields({ options: { reboot = "if-needed", hosts, parallel, outage } }: Pick<PlanRequest, "options">) {
+  const [policy, setPolicy] = useState(reboot);
+  return (
+    <>
+      <label class="field">
+        Reboot
+        <select name="reboot" value={policy} onInput={(event) => setPolicy(event.currentTarget.value)}>
+          <option value="if-needed">if needed</option>
+          <option>always</option>
+          <option>never</option>
+        </select>
+      </label>
+      <Field name="host" label="Only these hosts" value={hosts.join(", ")} />
+      <label class="field">
+        Hosts at once, at most
+        <input name="parallel" type="number" min={1} defaultValue={String(parallel || "")} />
+      </label>
+      <Field name="outage" label="Accept an outage of these clusters" value={outage.join(", ")} />
+    </>
   );
 }
 

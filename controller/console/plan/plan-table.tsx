@@ -8,7 +8,7 @@ export function PlanTable({ plan }: { readonly plan: Plan }) {
   const parts = [...new Set(plan.phases.map(({ part }) => part))];
   const numbered = plan.phases.map((phase, index) => ({ phase, index }));
   return (
-    <section aria-label="Phases">
+    <section aria-label={`Phases of ${plan.cluster}`}>
       {parts.map((part) => (
         <div key={part}>
           <h2>{parts.length > 1 ? <span class="verb">{part}</span> : "What happens, in this order"}</h2>

@@ -1,19 +1,19 @@
 /** Why the plan may not run. Where a rule can be overridden, a person may do so here, by name. */
 
-import { mayAct } from "../live/session.ts";
+import { mayActOn } from "../live/session.ts";
 import type { Plan } from "../messages.ts";
-import type { PlanOptions } from "./plan-options.ts";
+import type { PlanOptions, PlanRequest } from "./plan-options.ts";
 import { RefusalText } from "./refusals.tsx";
 
 interface RefusedPlanProps {
   readonly plan: Plan;
-  readonly options: PlanOptions;
+  readonly request: PlanRequest;
   readonly change: (next: PlanOptions) => void;
 }
 
-export function RefusedPlan({ plan: { refused }, options, change }: RefusedPlanProps) {
+export function RefusedPlan({ plan: { refused, cluster }, request: { verb, options }, change }: RefusedPlanProps) {
   return (
-    <section class="refused" aria-label="Refused">
+    <section class="refused" aria-label={`Refused for ${cluster}`}>
       <h2>
         Refused by {refused.length} {refused.length === 1 ? "rule" : "rules"}
       </h2>
@@ -23,7 +23,12 @@ export function RefusedPlan({ plan: { refused }, options, change }: RefusedPlanP
             <p>
               <RefusalText refusal={refusal} />
             </p>
-            {refusal.accepts !== "" && mayAct.value && (
+            {refusal.rule === "window" && !options.inWindow && verb !== "quiesce" && (
+              <button type="button" class="main" onClick={() => change({ ...options, inWindow: true })}>
+                Wait for the window
+              </button>
+            )}
+            {refusal.accepts !== "" && mayActOn([cluster]) && (
               <button
                 type="button"
                 onClick={() => change({ ...options, overrides: [...options.overrides, refusal.accepts] })}
@@ -31,7 +36,11 @@ export function RefusedPlan({ plan: { refused }, options, change }: RefusedPlanP
                 Override this rule
               </button>
             )}
-            {refusal.override === "" ? (
+            {refusal.rule === "cannot-roll" && verb === "patch" ? (
+              <button type="button" onClick={() => change({ ...options, outage: [...options.outage, cluster] })}>
+                Plan with an outage of {cluster}
+              </button>
+            ) : refusal.override === "" ? (
               <span class="dim">Nothing overrides it.</span>
             ) : (
               <span class="dim">

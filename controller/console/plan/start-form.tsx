@@ -1,24 +1,32 @@
 /** Starts the plan on the screen after the operator types the cluster's name, or asks for approval if the cluster needs it. */
+
 import { useSignal } from "@preact/signals";
 import { useMemo } from "preact/hooks";
 import { quoteForShell } from "../../../shared/text.ts";
 import { go, to } from "../app/router.ts";
-import { ApiError, encoded, type Problem, send } from "../live/api.ts";
+import { ApiError, type Problem, send } from "../live/api.ts";
 import { renewSession } from "../live/session.ts";
-import type { Approval, Plan, Run } from "../messages.ts";
+import type { Approval, Order, OrderPlan, Plan, Run } from "../messages.ts";
 import { Command } from "../parts/command.tsx";
 import { ProblemNote } from "../parts/problem.tsx";
-import { flagsOf, type PlanOptions } from "./plan-options.ts";
+import { addressRequest, isOrder, nameSubjects, type PlanRequest, typeRequest } from "./plan-options.ts";
+import { listPlans } from "./plan-view.tsx";
 
 interface StartFormProps {
-  readonly plan: Plan;
-  readonly options: PlanOptions;
+  readonly plan: Plan | OrderPlan;
+  readonly request: PlanRequest;
+  /** The options on the screen are not those of the plan. */
+  readonly isEdited: boolean;
   /** The cluster is not as it was planned any more. */
   readonly changed: () => void;
 }
 
-export function StartForm({ plan, options, changed }: StartFormProps) {
-  const { id, cluster, verb, needsApproval } = plan;
+export function StartForm({ plan, request, isEdited, changed }: StartFormProps) {
+  const { id, needsApproval } = plan;
+  const { verb, clusters, options } = request;
+  const subjects = nameSubjects(request);
+  const confirmation = subjects.length === 1 ? subjects[0] : `${verb} ${listPlans(plan).length} clusters`;
+  const needsReason = options.overrides.includes("window");
   const [typed, reason, ticket] = [useSignal(""), useSignal(""), useSignal("")];
   const busy = useSignal(false);
   const problem = useSignal<Problem | null>(null);
@@ -29,12 +37,16 @@ export function StartForm({ plan, options, changed }: StartFormProps) {
     busy.value = true;
     problem.value = null;
     try {
-      const body = { verb, options, plan: id, reason: reason.value, ticket: ticket.value };
+      const [path, asked] = addressRequest(request, "runs");
+      const body = { ...asked, plan: id, reason: reason.value, ticket: ticket.value };
       if (needsApproval) {
-        const approval = await send<Approval>("/v1/approvals", { cluster, ...body });
+        const approval = await send<Approval>(
+          "/v1/approvals",
+          isOrder(request) ? body : { cluster: clusters[0], ...body },
+        );
         return go(to("approvals", approval.id));
       }
-      const run = await send<Run>(`/v1/clusters/${encoded(cluster)}/runs`, body, { "idempotency-key": key });
+      const run = await send<Run | Order>(path, body, { "idempotency-key": key });
       go(to("runs", run.id));
     } catch (error) {
       if (!(error instanceof ApiError)) throw error;
@@ -51,13 +63,20 @@ export function StartForm({ plan, options, changed }: StartFormProps) {
       <h2>{needsApproval ? `Ask to ${verb}` : `Start this ${verb}`}</h2>
       {needsApproval && (
         <p>
-          {cluster} needs a second person for this: an approver, operator or admin who sees the same plan. It starts as
-          soon as one approves it, within an hour. <a href="/approvals">What waits already</a>
+          This needs a second person: an approver, operator or admin who sees the same plan. It starts as soon as one
+          approves it, within an hour. <a href="/approvals">What waits already</a>
         </p>
       )}
+      {options.inWindow && <p>Once started, it waits for a maintenance window and checks the clusters again.</p>}
       <label class="field">
         {needsApproval ? "Reason, for the second person and the log" : "Reason, for the log"}
-        <input value={reason.value} maxLength={500} onInput={(e) => (reason.value = e.currentTarget.value)} />
+        {needsReason && " (required to override the window)"}
+        <input
+          required={needsReason}
+          value={reason.value}
+          maxLength={500}
+          onInput={(e) => (reason.value = e.currentTarget.value)}
+        />
       </label>
       <label class="field">
         Ticket
@@ -65,7 +84,7 @@ export function StartForm({ plan, options, changed }: StartFormProps) {
       </label>
       <label class="field">
         <span>
-          Type <strong>{cluster}</strong> to continue
+          Type <strong>{confirmation}</strong> to continue
         </span>
         <input
           value={typed.value}
@@ -75,11 +94,12 @@ export function StartForm({ plan, options, changed }: StartFormProps) {
           onInput={(e) => (typed.value = e.currentTarget.value)}
         />
       </label>
+      {isEdited && <p class="note warn">The options have changed. Press “Plan with these” first.</p>}
       {problem.value && <ProblemNote problem={problem.value} />}
-      <button type="submit" class="main" disabled={busy.value || typed.value !== cluster}>
+      <button type="submit" class="main" disabled={busy.value || isEdited || typed.value !== confirmation}>
         {busy.value ? "Checking once more …" : needsApproval ? "Ask for approval" : `Start the ${verb}`}
       </button>
-      <Command text={`muster ${verb} ${cluster}${flagsOf(options)} --plan ${id}${also}`} />
+      <Command text={`muster ${typeRequest(request)} --plan ${id}${also}`} />
     </form>
   );
 }

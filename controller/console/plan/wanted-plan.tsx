@@ -4,8 +4,8 @@ import type { ComponentChildren } from "preact";
 import { encoded } from "../live/api.ts";
 import type { Approval, OrderPlan, Plan } from "../messages.ts";
 import { ProblemNote } from "../parts/problem.tsx";
-import { PlanSummary } from "./plan-summary.tsx";
-import { PlanTable } from "./plan-table.tsx";
+import { typeRequest } from "./plan-options.ts";
+import { isRefused, PlanView } from "./plan-view.tsx";
 import { RefusalList } from "./refusals.tsx";
 import { usePlan } from "./use-plan.ts";
 
@@ -27,10 +27,8 @@ export function WantedPlan({ approval, children }: WantedPlanProps) {
       </>
     );
   if (!made) return <p class="dim">Checking every node. Nothing is changed …</p>;
-  const plans = "plans" in made ? made.plans : [made];
-  const refused = plans.flatMap((plan) => plan.refused);
   const isAsked = made.id === id;
-  const fits = isAsked && refused.length === 0;
+  const fits = isAsked && !isRefused(made);
   return (
     <>
       {!isAsked && (
@@ -39,14 +37,8 @@ export function WantedPlan({ approval, children }: WantedPlanProps) {
           approved like this. Decline it, so that {who} sees the new plan and asks again.
         </p>
       )}
-      {plans.map((plan) => (
-        <section key={plan.cluster} aria-label={`Plan of ${plan.cluster}`}>
-          {plans.length > 1 && <h2>{plan.cluster}</h2>}
-          <PlanSummary plan={plan} />
-          {plan.refused.length > 0 && <RefusalList refused={plan.refused} />}
-          <PlanTable plan={plan} />
-        </section>
-      ))}
+      <AskedCommand approval={approval} />
+      <PlanView made={made} refusals={({ refused }) => <RefusalList refused={refused} />} />
       {!fits && (
         <p>
           <button type="button" onClick={() => (again.value += 1)}>
@@ -59,9 +51,21 @@ export function WantedPlan({ approval, children }: WantedPlanProps) {
   );
 }
 
+/** Overrides and other options are part of what is approved. */
+function AskedCommand({ approval: { verb, clusters, options: asked } }: Pick<WantedPlanProps, "approval">) {
+  if (!asked) return null;
+  const { setJson, ...options } = asked;
+  return (
+    <p class="note">
+      Asked for: <code>muster {typeRequest({ verb, clusters, options })}</code>
+      {setJson && ` with ${setJson}`}
+    </p>
+  );
+}
+
 function requestFor({ kind, clusters, verb, options: asked }: Approval): [path: string, body: object] {
-  const { setJson = "", ...others } = asked ?? {};
-  const options = { ...others, set: setJson === "" ? {} : JSON.parse(setJson) };
+  const { setJson = "", reboot = "", ...others } = asked ?? {};
+  const options = { ...others, ...(reboot && { reboot }), set: setJson === "" ? {} : JSON.parse(setJson) };
   if (kind === "order") return ["/v1/orders/plans", { clusters, verb, options, toRun: true }];
   return [`/v1/clusters/${encoded(clusters[0] ?? "")}/plans`, { verb, options }];
 }

@@ -1,16 +1,24 @@
 /** Why a run is paused, and what a person can choose, each with what follows from it. */
+
 import { age } from "../../../shared/duration-text.ts";
-import { describeRunningCommands } from "../../../shared/text.ts";
+import { capitalize } from "../../../shared/text.ts";
 import { nowMs } from "../live/clock.ts";
-import type { Choice, Pause, Run } from "../messages.ts";
+import type { Choice, Pause } from "../messages.ts";
 import { Command } from "../parts/command.tsx";
-import { sentence, upper } from "../parts/sentence.ts";
+import { sentence } from "../parts/sentence.ts";
 import { timeOfDay } from "../parts/times.ts";
+import type { AskTarget } from "./ask.ts";
 import { AskButton } from "./ask-button.tsx";
 import { RolesTable } from "./roles-table.tsx";
 
-export function Paused({ run, pause }: { readonly run: Run; readonly pause: Pause }) {
-  const now = describeRunningCommands(run.phases.flatMap(({ steps }) => steps));
+interface PausedProps {
+  readonly target: AskTarget;
+  readonly pause: Pause;
+  /** What still runs. */
+  readonly meanwhile: string;
+}
+
+export function Paused({ target, pause, meanwhile }: PausedProps) {
   // Read for its change each second; the pause itself is told by the wall clock.
   void nowMs.value;
   return (
@@ -19,7 +27,7 @@ export function Paused({ run, pause }: { readonly run: Run; readonly pause: Paus
         Paused for {age(Math.max(0, Date.now() - pause.sinceMs))}, since {timeOfDay(pause.sinceMs)}
       </p>
       <p class="reason">{sentence(pause.reason)}</p>
-      <p>{now}</p>
+      <p>{meanwhile}</p>
       {pause.goingOn.map(({ node, says }) => (
         <p key={node} class="note warn">
           Continues by itself, paused or not: <strong>{node}</strong> {says}
@@ -36,7 +44,7 @@ export function Paused({ run, pause }: { readonly run: Run; readonly pause: Paus
       <h2>Choose</h2>
       <ol class="choices">
         {pause.choices.map((choice, i) => (
-          <ChoiceRow key={choice.command} choice={choice} number={i + 1} run={run.id} />
+          <ChoiceRow key={choice.command} choice={choice} number={i + 1} target={target} />
         ))}
         <li>
           <span class="does">Leave it paused; checks continue</span>
@@ -49,27 +57,27 @@ export function Paused({ run, pause }: { readonly run: Run; readonly pause: Paus
 function ChoiceRow({
   choice,
   number,
-  run,
+  target,
 }: {
   readonly choice: Choice;
   readonly number: number;
-  readonly run: string;
+  readonly target: AskTarget;
 }) {
   const { does, command, follows, asks, accept, node, host } = choice;
   return (
     <li>
       {isAsk(asks) ? (
         <AskButton
-          ask={{ does: asks, run, accept, node, host }}
+          ask={{ ...target, does: asks, accept, node, host }}
           command={command}
           follows={follows}
           kind={number === 1 ? "main" : "plain"}
           keyName={String(number)}
         >
-          {upper(does)}
+          {capitalize(does)}
         </AskButton>
       ) : (
-        <span class="does">{upper(does)}</span>
+        <span class="does">{capitalize(does)}</span>
       )}
       {!isAsk(asks) && <Command text={command} />}
       {follows !== "" && <p class="follows">{sentence(follows)}</p>}

@@ -1,10 +1,14 @@
 /** Runs, newest first, each with its duration as a bar beside those of the same procedure. */
+
 import { took } from "../../../shared/duration-text.ts";
 import { to } from "../app/router.ts";
-import type { RunInfo } from "../messages.ts";
+import { useRead } from "../app/use-read.ts";
+import { encoded } from "../live/api.ts";
+import type { RunInfo, Runs } from "../messages.ts";
 import { Labelled } from "../parts/page-parts.tsx";
 import { State } from "../parts/state.tsx";
 import { dateAndTime } from "../parts/times.ts";
+import { isOrderId } from "./ask.ts";
 
 export function RunList({ runs }: { readonly runs: readonly RunInfo[] }) {
   if (runs.length === 0) return <p class="dim">Nothing was run yet.</p>;
@@ -17,9 +21,23 @@ export function RunList({ runs }: { readonly runs: readonly RunInfo[] }) {
   );
 }
 
+const AGAIN_MS = 3_000;
+
+/** Also those that wait for a window, and so have no run. */
+export function OpenOrders({ cluster = "" }: { readonly cluster?: string }) {
+  const { value } = useRead<Runs>(`/v1/orders?open=true&cluster=${encoded(cluster)}`, AGAIN_MS);
+  if (!value?.runs.length) return null;
+  return (
+    <section aria-label="Open orders">
+      <h2>Open orders</h2>
+      <RunList runs={value.runs} />
+    </section>
+  );
+}
+
 const clusterOf = ({ id }: RunInfo) => id.slice(0, id.lastIndexOf("."));
 const sameKind = (one: RunInfo, other: RunInfo) =>
-  one.verb === other.verb && clusterOf(one) === clusterOf(other) && other.state === "done";
+  !isOrderId(one.id) && one.verb === other.verb && clusterOf(one) === clusterOf(other) && other.state === "done";
 const durationOf = ({ startedMs, endedMs }: RunInfo) => (endedMs > 0 ? endedMs - startedMs : Date.now() - startedMs);
 
 function RunRow({ run, alike }: { readonly run: RunInfo; readonly alike: readonly RunInfo[] }) {

@@ -46,7 +46,11 @@ export function RunLog({ id, streamed, everyMs = 0 }: RunLogProps) {
       </p>
       <ol>
         {shown.map((entry, i) => (
-          <LogRow key={entry.n || found.length - i} entry={entry} withDay={spansDays && formatDay(entry) !== formatDay(shown[i - 1])} />
+          <LogRow
+            key={entry.n || found.length - i}
+            entry={entry}
+            withDay={spansDays && formatDay(entry) !== formatDay(shown[i - 1])}
+          />
         ))}
       </ol>
       <Command text={`muster log ${id}`} />
@@ -87,7 +91,10 @@ export function LogRow({ entry, withDay }: { readonly entry: LogEntry; readonly 
   const failed = command && command.outcome !== "" && (command.outcome !== "exited" || command.exit !== 0);
   return (
     <li class={failed ? "bad" : ""}>
-      <time dateTime={new Date(atMs).toISOString()}>{withDay && `${formatDay(entry)} `}{timeOfDay(atMs)}</time>
+      <time dateTime={new Date(atMs).toISOString()}>
+        {withDay && `${formatDay(entry)} `}
+        {timeOfDay(atMs)}
+      </time>
       <div>
         {node !== "" && <strong>{node} </strong>}
         {says}

@@ -1,5 +1,16 @@
 /** A bar of a timeline, and its figures. Each kind of time has its own pattern as well as its own colour. */
-import { appendSpan, formatShare, formatSpan, rasterizeSpans, readTime, type Span, TIME_KINDS, TIME_LABELS, type Timed, type TimeKind } from "../../../shared/timeline/spans.ts";
+import {
+  appendSpan,
+  formatShare,
+  formatSpan,
+  rasterizeSpans,
+  readTime,
+  type Span,
+  TIME_KINDS,
+  TIME_LABELS,
+  type Timed,
+  type TimeKind,
+} from "../../../shared/timeline/spans.ts";
 
 /** More would be narrower than their patterns. */
 const MOST_SPANS = 200;
@@ -21,7 +32,9 @@ export function TimeBar({ spans, scaleMs, phases = [] }: TimeBarProps) {
           key={fromMs}
           data-time={kind}
           style={{ left: percent(fromMs), width: percent(toMs - fromMs) }}
-          title={[phases[phase]?.name, TIME_LABELS[kind as TimeKind], isExact && formatSpan(toMs - fromMs)].filter(Boolean).join(" · ")}
+          title={[phases[phase]?.name, TIME_LABELS[kind as TimeKind], isExact && formatSpan(toMs - fromMs)]
+            .filter(Boolean)
+            .join(" · ")}
         />
       ))}
     </span>

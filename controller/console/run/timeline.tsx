@@ -1,7 +1,17 @@
 /** Where the time of a run or order went. Of many rows the longest are shown, and the others can be searched. */
 import type { ComponentChildren } from "preact";
 import { useRef, useState } from "preact/hooks";
-import { areBarsTiny, findLongestMs, formatSpan, keepLongest, readTime, stackTimes, TIME_KINDS, type Timed, UNKNOWN_NOTE } from "../../../shared/timeline/spans.ts";
+import {
+  areBarsTiny,
+  findLongestMs,
+  formatSpan,
+  keepLongest,
+  readTime,
+  stackTimes,
+  TIME_KINDS,
+  type Timed,
+  UNKNOWN_NOTE,
+} from "../../../shared/timeline/spans.ts";
 import { useRead } from "../app/use-read.ts";
 import { encoded } from "../live/api.ts";
 import type { Timeline } from "../messages.ts";

@@ -4,7 +4,7 @@ import { z } from "zod";
 import { LIMITS } from "../../../shared/limits.ts";
 import { encodePlanOptions } from "../../api/messages/plan-options.ts";
 import { PlanRefusedError } from "../http-error.ts";
-import { KEY_HEADER, keyIn, name, nothing, planOptions, startShape, words } from "./inputs.ts";
+import { KEY_HEADER, keyIn, name, nothing, ofCluster, planOptions, startShape, words } from "./inputs.ts";
 import { callRoute, type Route } from "./route.ts";
 
 const orderShape = {
@@ -47,6 +47,13 @@ export const ORDER_ROUTES: readonly Route[] = [
       if (!order) throw new PlanRefusedError(plan?.plans.flatMap(({ refused }) => refused) ?? []);
       return { body: order, headers: { location: `/v1/orders/${order.id}` } };
     },
+  }),
+  callRoute("GET", "/v1/orders", {
+    says: "The newest 50 orders and every open one, newest first.",
+    rpc: "ListOrders",
+    query: ofCluster.extend({ open: z.stringbool().default(false).describe("Only those that have not ended.") }),
+    body: null,
+    request: ({ cluster, open }) => ({ cluster, open }),
   }),
   callRoute("GET", "/v1/orders/{order}", {
     says: "An order, with the run of each cluster.",

@@ -1,12 +1,12 @@
 /** Where the time of a run went, from its journal. docs/run-log.md defines the kinds of time. Pure. */
+
+import { appendSpan, type Span, type TimeKind } from "../../../shared/timeline/spans.ts";
 import { planFromJournal } from "../../plan/journalled-plan.ts";
 import type { Plan } from "../../plan/plan-types.ts";
 import type { Ended, RunEvent } from "../model/run-events.ts";
 import { phaseName } from "./run-log.ts";
-import { appendSpan, type Span, type TimeKind } from "../../../shared/timeline/spans.ts";
 
 export interface Timeline {
-  readonly totalMs: number;
   /** Every moment exactly once, in order. */
   readonly spans: readonly Span[];
   /** By node, in the order of their first commands. A node has no span while it waits for other nodes. */
@@ -18,7 +18,7 @@ export interface Timeline {
 /** `nowMs`: wall time, up to which an open run is shown. */
 export function buildTimeline(events: readonly RunEvent[], nowMs: number): Timeline {
   const [first, ...rest] = events.filter((event) => !("ignorable" in event));
-  if (first?.type !== "run-created") return { totalMs: 0, spans: [], rows: new Map(), phases: [] };
+  if (first?.type !== "run-created") return { spans: [], rows: new Map(), phases: [] };
   const builder = new TimelineBuilder(first, rest);
   let lastMs = first.atMs;
   for (const event of rest) {
@@ -31,7 +31,7 @@ export function buildTimeline(events: readonly RunEvent[], nowMs: number): Timel
 }
 
 /** A command that never started was only being delivered. Of one whose end was not seen, the duration is unknown. */
-const KIND_BY_OUTCOME: Readonly<Record<Ended["outcome"], TimeKind>> = {
+export const KIND_BY_OUTCOME: Readonly<Record<Ended["outcome"], TimeKind>> = {
   exited: "command",
   signalled: "command",
   refused: "muster",
@@ -146,7 +146,7 @@ class TimelineBuilder {
     for (const id of this.#commands.keys()) this.#endCommand(id);
     this.#endPhase(this.#phase);
     const phases = this.#plan.phases.map((_, index) => phaseName(this.#plan, index));
-    return { totalMs: this.#atMs, spans: this.#spans, rows: this.#rows, phases };
+    return { spans: this.#spans, rows: this.#rows, phases };
   }
 
   /** `hidesCommands`: the run's own bar shows this kind even while a command is open. */

@@ -1,15 +1,20 @@
 /** A timeline for the terminal: the totals, a bar for each node, and the longest phases. */
-import type { Timeline } from "../../../../shared/wire/generated/muster/controller/v1/Timeline.ts";
+
 import {
-areBarsTiny, findLongestMs, readTime, stackTimes, formatShare,
+  areBarsTiny,
+  findLongestMs,
+  formatShare,
   formatSpan,
   keepLongest,
   rasterizeSpans,
+  readTime,
+  stackTimes,
   TIME_KINDS,
   TIME_LABELS,
   type TimeKind,
   UNKNOWN_NOTE,
 } from "../../../../shared/timeline/spans.ts";
+import type { Timeline } from "../../../../shared/wire/generated/muster/controller/v1/Timeline.ts";
 import { columns } from "../text/columns.ts";
 import { titleLines } from "../text/parts.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";
@@ -23,6 +28,7 @@ const MARKS: Readonly<Record<TimeKind, readonly [Tone, string]>> = {
   database: ["good", "="],
   muster: ["bold", "+"],
   paused: ["warn", "."],
+  queued: ["dim", "~"],
   unknown: ["dim", "?"],
 };
 const MOST_PHASES = 20;
@@ -34,13 +40,15 @@ export function renderTimeline(message: Timeline, style: TextStyle): string {
   const timeline = sanitizeMessage(message);
   const { run, verb, state, startedMs, times, rows, totalRows } = timeline;
   const totalMs = readTime(timeline, "total");
-  const kinds = TIME_KINDS.filter((kind) => kind !== "unknown" || times?.unknownMs);
+  const kinds = TIME_KINDS.filter((kind) => [timeline, ...rows].some((row) => readTime(row, kind) > 0));
   const legend = kinds.map((kind) => {
     const ms = readTime(timeline, kind);
     return `${paint(style, ...MARKS[kind])} ${TIME_LABELS[kind]}: ${formatSpan(ms)} (${formatShare(ms, totalMs)})`;
   });
   const notes = [
-...(areBarsTiny(timeline) ? ["The bars below the first compare durations; they are too short for its time axis."] : []),
+    ...(areBarsTiny(timeline)
+      ? ["The bars below the first compare durations; they are too short for its time axis."]
+      : []),
     ...(rows.length < totalRows
       ? [`The ${rows.length} longest of ${totalRows}. Others: --match TEXT, or -o json.`]
       : []),
@@ -66,7 +74,10 @@ function renderBars(timeline: Timeline, style: TextStyle): string[] {
   const width = Math.max(1, Math.min(WIDEST_BAR, isStacked ? free : free - nameWidth));
   const compares = areBarsTiny(timeline);
   return rows.flatMap((row, i) => {
-    const cells = compares && i > 0 ? rasterizeSpans(stackTimes(row), findLongestMs(timeline.rows), width) : rasterizeSpans(row.spans, readTime(timeline, "total"), width);
+    const cells =
+      compares && i > 0
+        ? rasterizeSpans(stackTimes(row), findLongestMs(timeline.rows), width)
+        : rasterizeSpans(row.spans, readTime(timeline, "total"), width);
     const marks = cells.map((kind) => (kind === null ? " " : paint(style, ...MARKS[kind]))).join("");
     const bar = `|${marks}|${formatSpan(readTime(row, "total")).padStart(timeWidth)}`;
     return isStacked ? [...wrap(row.name, style.width), bar] : [padTo(row.name, nameWidth) + bar];

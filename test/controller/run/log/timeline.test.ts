@@ -1,8 +1,8 @@
 /** Timelines of whole runs in virtual time, judged by the delays that the tests cause. */
 import { describe, expect, test } from "vitest";
-import { sumSpans } from "../../../../shared/timeline/spans.ts";
 import { buildTimeline, type Timeline } from "../../../../controller/run/log/timeline.ts";
 import type { RunEvent } from "../../../../controller/run/model/run-events.ts";
+import { sumSpans } from "../../../../shared/timeline/spans.ts";
 import type { Fleet } from "../../../simulation/cases/fleet.ts";
 import { atscaleScene, type Scene, type SceneOptions } from "../../../simulation/cases/scenes.ts";
 import { product, THREE } from "../../../simulation/products/atscale.ts";

@@ -1,0 +1,139 @@
+/** An order: a procedure over several clusters, or a drain, return or patch. Each run among its steps has its own page. */
+import { useEffect, useState } from "preact/hooks";
+import { took } from "../../../shared/duration-text.ts";
+import { announce } from "../app/announce.ts";
+import { to } from "../app/router.ts";
+import { useRead } from "../app/use-read.ts";
+import { DrainedHosts } from "../fleet/drained-hosts.tsx";
+import { encoded } from "../live/api.ts";
+import { useStatus } from "../live/status.ts";
+import type { Order } from "../messages.ts";
+import { Labelled, Loading, PageFoot, Title, Up } from "../parts/page-parts.tsx";
+import { ProblemNote } from "../parts/problem.tsx";
+import { nameStep, upper } from "../parts/sentence.ts";
+import { State, toneOf } from "../parts/state.tsx";
+import { dateAndTime } from "../parts/times.ts";
+import { isHostVerb } from "../plan/plan-options.ts";
+import { Controls } from "../run/ask-button.tsx";
+import { Paused } from "../run/paused.tsx";
+import { RunLog } from "../run/run-log.tsx";
+import { RunTimeline } from "../run/timeline.tsx";
+
+const AGAIN_MS = 1_000;
+/** A larger order is read less often. */
+const STEPS_PER_INTERVAL = 500;
+const FIRST_STEPS = 30;
+const MOST_NAMED = 4;
+const FINISHED = ["done", "skipped", "unneeded"];
+const QUIET = [...FINISHED, "waiting", "untouched"];
+
+export function OrderPage({ id }: { readonly id: string }) {
+  const status = useStatus();
+  const path = `/v1/orders/${encoded(id)}`;
+  const [everyMs, setEveryMs] = useState(AGAIN_MS);
+  const { value: order, problem } = useRead<Order>(path, everyMs);
+  const { state = "", verdict = "", steps = [], endedMs = 0 } = order ?? {};
+  // Open runs outlast an aborted order.
+  const isLive = endedMs === 0 || steps.some((step) => ["running", "paused", "aborting"].includes(step.state));
+  const wantedMs = isLive ? AGAIN_MS * (1 + Math.floor(steps.length / STEPS_PER_INTERVAL)) : 0;
+  useEffect(() => setEveryMs(wantedMs), [wantedMs]);
+  useEffect(() => {
+    if (state !== "") announce(`${id} is ${state}. ${verdict}`);
+  }, [id, state, verdict]);
+  if (!order) return problem ? <ProblemNote problem={problem} /> : <Loading what={id} />;
+  const { verb, who, reason, ticket, startedMs, pause } = order;
+  const collect = (key: "host" | "cluster") => [...new Set(steps.flatMap((step) => step[key] || []))];
+  const subject = isHostVerb(verb) ? "host" : "cluster";
+  const names = collect(subject);
+  const title = names.length > MOST_NAMED ? `${names.length} ${subject}s` : names.join(", ");
+  const target = { run: id, clusters: collect("cluster") };
+  const running = steps.filter((step) => step.state === "running").map(nameStep);
+  return (
+    <div class="order">
+      <Up href="/">Clusters</Up>
+      <div class="title-line">
+        <Title tab={`${verb} ${title}: ${state}`}>
+          <span class="verb">{verb}</span> {title}
+        </Title>
+        <State is={state} />
+      </div>
+      <p class="about">
+        {id} · began {dateAndTime(startedMs)}
+        {endedMs > 0 && ` · took ${took(endedMs - startedMs)}`}
+      </p>
+      <Labelled facts={{ User: who, Reason: reason, Ticket: ticket }} />
+      {problem && <ProblemNote problem={problem} />}
+      {pause ? (
+        <Paused
+          target={target}
+          pause={pause}
+          meanwhile={running.length > 0 ? `Still running: ${running.join(", ")}.` : "No further step begins."}
+        />
+      ) : (
+        <p class={`sentence-box ${toneOf(state)}`}>{verdict || upper(order.sentence)}</p>
+      )}
+      {steps
+        .filter((step) => step.state === "paused")
+        .map(({ run, sentence }) => (
+          <p key={run} class="note warn">
+            <a href={to("runs", run)}>{run} needs a decision.</a> {sentence}
+          </p>
+        ))}
+      {endedMs === 0 && !pause && <Controls target={target} />}
+      {endedMs > 0 && <DrainedHosts drained={status?.drained.filter((host) => host.order === id) ?? []} />}
+      <RunTimeline id={id} isOpen={isLive} events={steps.length} rowsAre="steps" />
+      <div class="columns">
+        <StepList steps={steps} />
+        <RunLog id={id} everyMs={2 * everyMs} />
+      </div>
+      <PageFoot command={`muster explain ${id}`} path={path} />
+    </div>
+  );
+}
+
+/** Of many steps: those around the first unfinished one, and all that run or have failed. */
+function StepList({ steps }: Pick<Order, "steps">) {
+  const [showsAll, setShowsAll] = useState(false);
+  const next = steps.findIndex(({ state }) => !FINISHED.includes(state));
+  const from = Math.max(0, Math.min(next - 1, steps.length - FIRST_STEPS));
+  const shown = [...steps.entries()].filter(
+    ([i, { state }]) => showsAll || (i >= from && i < from + FIRST_STEPS) || !QUIET.includes(state),
+  );
+  const isDue = (after: readonly number[]) =>
+    after.every((i) => !["waiting", "untouched"].includes(steps[i]?.state ?? ""));
+  return (
+    <section aria-label="Steps">
+      <h2>
+        Steps{" "}
+        <span class="dim">
+          {steps.filter(({ state }) => FINISHED.includes(state)).length} of {steps.length} finished
+        </span>
+      </h2>
+      <ol class="rows order-steps">
+        {shown.map(([index, step]) => (
+          <li key={index} class="row">
+            {step.run ? (
+              <a data-row class="name" href={to("runs", step.run)}>
+                {nameStep(step)} <span class="dim">{step.run}</span>
+              </a>
+            ) : (
+              <span class="name">{nameStep(step)}</span>
+            )}
+            <span>
+              <State is={step.state} /> <span class="dim">{step.elapsedMs >= 0 && took(step.elapsedMs)}</span>
+            </span>
+            {step.sentence && isDue(step.after) && <span class="sentence">{step.sentence}</span>}
+          </li>
+        ))}
+      </ol>
+      {shown.length < steps.length && (
+        <p class="cut">
+          {shown.length} of {steps.length} steps.
+          <button type="button" onClick={() => setShowsAll(true)}>
+            Show all steps
+          </button>
+        </p>
+      )}
+    </section>
+  );
+}
