@@ -45,7 +45,7 @@ function pausedOrder(order: Order): Notice[] {
       title: `${id}, ${verb} of ${clusters.length === 1 ? first : `${clusters.length} clusters`}, paused`,
       text: sanitize(life.reason),
       command: `muster why ${id}`,
-      page: "/",
+      page: `/runs/${id}`,
       atMs: life.atMs,
     },
   ];

@@ -48,6 +48,7 @@ describe.skipIf(whySkipped !== "")(`the web console${whySkipped}`, { timeout: 2 
 
     await page.getByRole("button", { name: "Ask for approval" }).waitFor();
     expect(await scene.begun()).toEqual([]);
+    expect(await page.locator(".options ~ form.start").count(), "the options come before Start").toBe(1);
     await tabTo(page, /^Reason/);
     await page.keyboard.type("kernel update");
     await tabTo(page, /^Type bi-pair/);

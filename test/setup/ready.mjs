@@ -149,7 +149,8 @@ function needsConsole() {
 }
 
 function testsConsole() {
-  return target === "test" && (!namesFiles() || args.some((arg) => arg.startsWith("test/console")));
+  if (target !== "test" && target !== "long") return false;
+  return !namesFiles() || args.some((arg) => /^test\/(long\/)?console/.test(arg));
 }
 
 /** For what only one test file needs: all others can run without it. */

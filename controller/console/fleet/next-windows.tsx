@@ -7,10 +7,12 @@ const AGAIN_MS = 30_000;
 
 export function NextWindows({ cluster }: { readonly cluster: string }) {
   const { value } = useRead<WindowList>(`/v1/clusters/${encoded(cluster)}/windows`, AGAIN_MS);
-  if (!value?.zone) return null;
+  if (!value) return null;
   const { zone, openNow, windows } = value;
   const [first] = windows;
   if (!first) return <p class="note warn">No maintenance window lies ahead.</p>;
+  // Nothing restricts this cluster.
+  if (openNow && first.closesMs === 0) return null;
   const formatEnd = (ms: number) => (ms === 0 ? "further notice" : formatInZone(ms, zone));
   return (
     <details class="options">

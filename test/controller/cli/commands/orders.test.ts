@@ -9,7 +9,7 @@ import { choiceOf, planOf, WALL_MS } from "../support/messages.ts";
 import { json, muster, musterInTerminal } from "../support/run-cli.ts";
 
 const orderPlan = (given: Partial<OrderPlan> = {}): OrderPlan => ({
-  ...{ id: "0a0b0c0d", verb: "stop", warnings: [] },
+  ...{ id: "0a0b0c0d", verb: "stop", warnings: [], needsApproval: false },
   steps: [
     { cluster: "bi", verb: "stop", after: [], host: "", argv: [] },
     { cluster: "wh", verb: "stop", after: [0], host: "", argv: [] },

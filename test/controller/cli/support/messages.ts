@@ -61,6 +61,7 @@ export function phaseOf(given: Partial<PlannedPhase> = {}): PlannedPhase {
 export function runOf(given: Partial<Run> = {}): Run {
   return {
     id: "bi-prod.42",
+    order: "",
     cluster: "bi-prod",
     product: "atscale",
     verb: "stop",
