@@ -42,7 +42,10 @@ export function sumSpans(spans: readonly Span[]): Record<`${TimeKind | "total"}M
   return sums;
 }
 
-/** Divides a bar into cells, and gives each the kind that fills most of it. Null for a cell that no span touches. */
+/**
+ * Divides a bar into cells, null where no span touches. A kind that loses a cell keeps its time as credit for the next,
+ * so that a thousand short waits show with their true share.
+ */
 export function rasterizeSpans(spans: readonly Span<string>[], totalMs: number, width: number): (TimeKind | null)[] {
   const cells = Array.from({ length: width }, () => new Map<TimeKind, number>());
   for (const span of totalMs > 0 ? spans : []) {
@@ -51,7 +54,14 @@ export function rasterizeSpans(spans: readonly Span<string>[], totalMs: number, 
     for (let i = Math.floor(from); i < Math.min(to, width); i++)
       cells[i]?.set(kind, (cells[i]?.get(kind) ?? 0) + Math.min(to, i + 1) - Math.max(from, i));
   }
-  return cells.map((cell) => [...cell].sort((a, b) => b[1] - a[1])[0]?.[0] ?? null);
+const credits = new Map<TimeKind, number>();
+const readCredit = (kind: TimeKind) => credits.get(kind) ?? 0;
+return cells.map((cell) => {
+for (const [kind, part] of cell) credits.set(kind, readCredit(kind) + part);
+const [winner = null] = [...cell.keys()].sort((a, b) => readCredit(b) - readCredit(a));
+if (winner) credits.set(winner, readCredit(winner) - [...cell.values()].reduce((sum, part) => sum + part));
+return winner;
+});
 }
 
 /** The `limit` longest, in their original order. */

@@ -10,8 +10,10 @@ import { terminalPage } from "./terminal-page.ts";
 
 const ROOT = new URL("../../", import.meta.url);
 const picture = (name: string) => fileURLToPath(new URL(`docs/images/${name}.png`, ROOT));
-/** Slow enough that the run is still under way when its picture is taken. */
-const SPEED = 10;
+/** Slow enough that the run is still under way when its picture is taken, and that probes, which take real time, do not dominate it. */
+const SPEED = 3;
+/** Simulated time: long enough to show in the timeline. */
+const PAUSE_MS = 20_000;
 const WITHIN_MS = 240_000;
 
 const browser = await chromium.launch({ executablePath: process.env.MUSTER_BROWSER ?? "chromium" });
@@ -34,16 +36,19 @@ async function drawConsole(browser: Browser): Promise<void> {
   const text = readFileSync(new URL("docs/examples/bi-prod.yaml", ROOT), "utf8");
   await using scene = await rehearsed({ text, leader: "bi-02", speed: SPEED });
   const { link } = await scene.call<{ link: string }>("openConsole", { who: "ann" });
-  const wide = await browser.newContext({ viewport: { width: 1200, height: 760 }, colorScheme: "light" });
+  const wide = await browser.newContext({ viewport: { width: 1200, height: 1000 }, colorScheme: "light" });
   wide.setDefaultTimeout(WITHIN_MS);
   const page = await wide.newPage();
   await page.goto(link);
   await page.getByRole("link", { name: "bi-prod", exact: true }).waitFor();
-  const { run } = await scene.begin("restart");
-  await page.goto(new URL(`/runs/${run?.id}`, page.url()).href);
+  const asked = { cluster: "bi-prod", verb: "restart", who: "ann", reason: "new certificates", ticket: "CHG-1042" };
+  await scene.until("it starts", async () => (await scene.call<{ run: unknown }>("startRun", asked)).run !== null);
+  await page.goto(new URL("/runs/bi-prod.1", page.url()).href);
   await page.getByText("Waiting for bi-03").first().waitFor();
   await page.screenshot({ path: picture("console") });
-  await scene.ask("pause");
+  const address = page.url();
+  await page.close();
+  await scene.call("pause", { run: "bi-prod", who: "ann", reason: "checking the load balancer" });
   const phone = await browser.newContext({
     viewport: { width: 360, height: 760 },
     colorScheme: "dark",
@@ -51,7 +56,16 @@ async function drawConsole(browser: Browser): Promise<void> {
   });
   phone.setDefaultTimeout(WITHIN_MS);
   const small = await phone.newPage();
-  await small.goto(page.url());
+  await small.goto(address);
   await small.getByText("Paused for").waitFor();
   await small.screenshot({ path: picture("console-phone") });
+  await phone.close();
+  await scene.pass(PAUSE_MS);
+  await scene.resume();
+  const { state, sentence } = await scene.settled();
+  if (state !== "done") throw new Error(`the restart is ${state}: ${sentence}`);
+  const sharp = await browser.newPage({ viewport: { width: 1000, height: 800 }, deviceScaleFactor: 1.5, storageState: await wide.storageState() });
+  await sharp.goto(address);
+  const { y = 0, height = 0 } = (await sharp.locator(".timeline").boundingBox({ timeout: WITHIN_MS })) ?? {};
+  await sharp.screenshot({ path: picture("timeline"), clip: { x: 0, y: 0, width: 1000, height: y + height + 16 } });
 }

@@ -29,7 +29,7 @@ export function RunLog({ id, streamed, everyMs = 0 }: RunLogProps) {
   const shown = found.slice(-limit).reverse();
   const isComplete = whole !== null || entries[0]?.n === 1;
   const count = `${shown.length < found.length ? `The newest ${shown.length} of ` : ""}${found.length}`;
-  const partial = wantsAll && !problem ? "Reading the whole log …" : "Only the newest entries were read.";
+  const partial = wantsAll && !problem ? "Reading the whole log …" : "Only the newest entries are shown.";
   const spansDays = formatDay(entries[0]) !== formatDay(entries.at(-1));
   return (
     <section class="log" aria-label="Log">

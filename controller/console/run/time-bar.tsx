@@ -13,7 +13,8 @@ import {
 } from "../../../shared/timeline/spans.ts";
 
 /** More would be narrower than their patterns. */
-const MOST_SPANS = 200;
+const MOST_SPANS = 300;
+const COARSE_CELLS = 60;
 
 interface TimeBarProps {
   readonly spans: readonly Span<string>[];
@@ -43,8 +44,8 @@ export function TimeBar({ spans, scaleMs, phases = [] }: TimeBarProps) {
 
 function coarsenSpans(spans: readonly Span<string>[], scaleMs: number): Span[] {
   const coarse: Span[] = [];
-  const cellMs = scaleMs / MOST_SPANS;
-  for (const [i, kind] of rasterizeSpans(spans, scaleMs, MOST_SPANS).entries())
+  const cellMs = scaleMs / COARSE_CELLS;
+  for (const [i, kind] of rasterizeSpans(spans, scaleMs, COARSE_CELLS).entries())
     if (kind) appendSpan(coarse, { kind, phase: -1, fromMs: i * cellMs, toMs: (i + 1) * cellMs });
   return coarse;
 }
@@ -55,7 +56,7 @@ export function TimeFigures({ of, drawn }: { readonly of: Timed; readonly drawn?
     <ul class="time-figures">
       {TIME_KINDS.filter((kind) => readTime(of, kind) > 0 || drawn?.includes(kind)).map((kind) => (
         <li key={kind}>
-          <i data-time={kind} /> {TIME_LABELS[kind]} <strong>{formatSpan(readTime(of, kind))}</strong>{" "}
+          <i data-time={kind} /> {TIME_LABELS[kind]} <strong>{formatSpan(readTime(of, kind))}</strong>&nbsp;
           <span class="dim">{formatShare(readTime(of, kind), readTime(of, "total"))}</span>
         </li>
       ))}
