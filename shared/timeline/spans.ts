@@ -54,14 +54,14 @@ export function rasterizeSpans(spans: readonly Span<string>[], totalMs: number, 
     for (let i = Math.floor(from); i < Math.min(to, width); i++)
       cells[i]?.set(kind, (cells[i]?.get(kind) ?? 0) + Math.min(to, i + 1) - Math.max(from, i));
   }
-const credits = new Map<TimeKind, number>();
-const readCredit = (kind: TimeKind) => credits.get(kind) ?? 0;
-return cells.map((cell) => {
-for (const [kind, part] of cell) credits.set(kind, readCredit(kind) + part);
-const [winner = null] = [...cell.keys()].sort((a, b) => readCredit(b) - readCredit(a));
-if (winner) credits.set(winner, readCredit(winner) - [...cell.values()].reduce((sum, part) => sum + part));
-return winner;
-});
+  const credits = new Map<TimeKind, number>();
+  const readCredit = (kind: TimeKind) => credits.get(kind) ?? 0;
+  return cells.map((cell) => {
+    for (const [kind, part] of cell) credits.set(kind, readCredit(kind) + part);
+    const [winner = null] = [...cell.keys()].sort((a, b) => readCredit(b) - readCredit(a));
+    if (winner) credits.set(winner, readCredit(winner) - [...cell.values()].reduce((sum, part) => sum + part));
+    return winner;
+  });
 }
 
 /** The `limit` longest, in their original order. */

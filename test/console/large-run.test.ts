@@ -26,7 +26,10 @@ const at = servedEach();
 beforeEach(() => {
   const nodes = Array.from({ length: 1_000 }, (_, i) => `db-${i}`);
   const [small, stop] = [clusterOf(), planned("stop")];
-  const cluster = { ...small, nodes: small.nodes.slice(0, 1).flatMap((one) => nodes.map((name) => ({ ...one, name }))) };
+  const cluster = {
+    ...small,
+    nodes: small.nodes.slice(0, 1).flatMap((one) => nodes.map((name) => ({ ...one, name }))),
+  };
   const plan = { ...stop, phases: stop.phases.slice(1, 2).map((phase) => ({ ...phase, nodes })) };
   const events: RunEvent[] = [];
   const add = (afterMs: number, event: RunEventBody, databaseMs = 0) =>
@@ -50,16 +53,23 @@ beforeEach(() => {
 test("muster log --timeline fits the screen, keeps the slowest node, and has every node as JSON", async () => {
   const print = async (...flags: string[]) => {
     const lines: string[] = [];
-    const terminal = { ...processTerminal(true), env: {}, out: (text: string) => void lines.push(text), style: () => ({ width: 60, colour: false }) };
-const fleet = openSession(at.served.address, undefined);
-await runCommandLine(["log", RUN, "--timeline", ...flags], terminal, (settings, command) => command({ terminal, settings, fleet: async () => fleet })).finally(fleet.close);
+    const terminal = {
+      ...processTerminal(true),
+      env: {},
+      out: (text: string) => void lines.push(text),
+      style: () => ({ width: 60, colour: false }),
+    };
+    const fleet = openSession(at.served.address, undefined);
+    await runCommandLine(["log", RUN, "--timeline", ...flags], terminal, (settings, command) =>
+      command({ terminal, settings, fleet: async () => fleet }),
+    ).finally(fleet.close);
     return lines.join("\n");
   };
   const text = await print();
   expect(text).toMatch(/^db-500 +\|#{2,3}={30,}\| +32\.1 s$/m);
-const whole = /^whole run \|(.*)\|/m.exec(text)?.[1] ?? "";
-expect(whole.replaceAll(/[^=]/g, "").length / whole.length, "short waits keep their share").toBeCloseTo(1 / 3, 1);
-expect(text).toContain("The 40 longest of 1000.");
+  const whole = /^whole run \|(.*)\|/m.exec(text)?.[1] ?? "";
+  expect(whole.replaceAll(/[^=]/g, "").length / whole.length, "short waits keep their share").toBeCloseTo(1 / 3, 1);
+  expect(text).toContain("The 40 longest of 1000.");
   expect(text.split("\n").filter((line) => line.length > 60)).toEqual([]);
   expect((await print("--match", "DB-999")).match(/^db-\d+/gm)).toEqual(["db-999"]);
   const { times, rows } = JSON.parse(await print("-o", "json"));
@@ -67,35 +77,46 @@ expect(text).toContain("The 40 longest of 1000.");
   expect(rows).toHaveLength(1_000);
 });
 
-test.skipIf(whySkipped !== "")(`the console finds any node and any log entry${whySkipped}`, { timeout: WITHIN_MS }, async () => {
-  await using browser = await openBrowser();
-  const page = await browser.newPage({ viewport: { width: 320, height: 800 } });
-  page.setDefaultTimeout(WITHIN_MS);
-  await page.goto(await serveConsole());
-  const timeline = page.getByRole("region", { name: "Timeline" });
-  await timeline.getByText("The 12 longest of 1000 nodes.").waitFor();
-  expect(await page.locator(".labelled div").allTextContents()).toEqual(["User ann", "Reason new disks", "Ticket CHG-7"]);
+test.skipIf(whySkipped !== "")(
+  `the console finds any node and any log entry${whySkipped}`,
+  { timeout: WITHIN_MS },
+  async () => {
+    await using browser = await openBrowser();
+    const page = await browser.newPage({ viewport: { width: 320, height: 800 } });
+    page.setDefaultTimeout(WITHIN_MS);
+    await page.goto(await serveConsole());
+    const timeline = page.getByRole("region", { name: "Timeline" });
+    await timeline.getByText("The 12 longest of 1000 nodes.").waitFor();
+    expect(await page.locator(".labelled div").allTextContents()).toEqual([
+      "User ann",
+      "Reason new disks",
+      "Ticket CHG-7",
+    ]);
 
-  await timeline.getByText("db-500").click();
-  await timeline.getByText("waiting for the database 30.0 s").waitFor();
-  const [command, database, muster] = await timeline.locator("[open] .time-bar i").evaluateAll((spans) =>
-    spans.map((span) => ({ width: span.getBoundingClientRect().width, pattern: getComputedStyle(span).backgroundImage.split("(")[0] })),
-  );
-  expect(Number(database?.width) / Number(command?.width)).toBeCloseTo(15, 0);
-  expect(new Set([command?.pattern, database?.pattern, muster?.pattern]).size).toBe(3);
-  expect(await overflow(page)).toBe(0);
-  await timeline.getByLabel("Find nodes").fill("db-999");
-  await timeline.getByText("db-999").waitFor();
+    await timeline.getByText("db-500").click();
+    await timeline.getByText("waiting for the database 30.0 s").waitFor();
+    const [command, database, muster] = await timeline.locator("[open] .time-bar i").evaluateAll((spans) =>
+      spans.map((span) => ({
+        width: span.getBoundingClientRect().width,
+        pattern: span.ownerDocument.defaultView.getComputedStyle(span).backgroundImage.split("(")[0],
+      })),
+    );
+    expect(Number(database?.width) / Number(command?.width)).toBeCloseTo(15, 0);
+    expect(new Set([command?.pattern, database?.pattern, muster?.pattern]).size).toBe(3);
+    expect(await overflow(page)).toBe(0);
+    await timeline.getByLabel("Find nodes").fill("db-999");
+    await timeline.getByText("db-999").waitFor();
 
-  const log = page.getByRole("region", { name: "Log" });
-  await log.getByText("Only the newest entries").waitFor();
-  await log.getByLabel("Search the log").fill("LOCK stale");
-  await log.getByText("1 matching entry.").waitFor();
-  expect(await log.getByRole("listitem").textContent()).toMatch(/db-3 .*<b>stale<\/b> lock/);
-  await log.getByRole("searchbox").fill("");
-  await log.getByRole("button", { name: "Show earlier entries" }).click();
-  await log.getByText("The newest 525 of 2004 entries.").waitFor();
-});
+    const log = page.getByRole("region", { name: "Log" });
+    await log.getByText("Only the newest entries").waitFor();
+    await log.getByLabel("Search the log").fill("LOCK stale");
+    await log.getByText("1 matching entry.").waitFor();
+    expect(await log.getByRole("listitem").textContent()).toMatch(/db-3 .*<b>stale<\/b> lock/);
+    await log.getByRole("searchbox").fill("");
+    await log.getByRole("button", { name: "Show earlier entries" }).click();
+    await log.getByText("The newest 525 of 2004 entries.").waitFor();
+  },
+);
 
 /** Returns a link that logs in at the run's page. */
 async function serveConsole(): Promise<string> {

@@ -64,7 +64,11 @@ async function drawConsole(browser: Browser): Promise<void> {
   await scene.resume();
   const { state, sentence } = await scene.settled();
   if (state !== "done") throw new Error(`the restart is ${state}: ${sentence}`);
-  const sharp = await browser.newPage({ viewport: { width: 1000, height: 800 }, deviceScaleFactor: 1.5, storageState: await wide.storageState() });
+  const sharp = await browser.newPage({
+    viewport: { width: 1000, height: 800 },
+    deviceScaleFactor: 1.5,
+    storageState: await wide.storageState(),
+  });
   await sharp.goto(address);
   const { y = 0, height = 0 } = (await sharp.locator(".timeline").boundingBox({ timeout: WITHIN_MS })) ?? {};
   await sharp.screenshot({ path: picture("timeline"), clip: { x: 0, y: 0, width: 1000, height: y + height + 16 } });

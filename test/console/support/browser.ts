@@ -18,15 +18,15 @@ export async function barriers(page: Page, rules: readonly string[] = []): Promi
 
 /** How many pixels the page is wider than its window. */
 export const overflow = (page: Page): Promise<number> =>
-  page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
+  page.locator("html").evaluate((html) => html.scrollWidth - html.clientWidth);
 
 /** Presses Tab until an element with this text has the focus, as somebody without a mouse does. */
 export async function tabTo(page: Page, name: RegExp): Promise<void> {
   for (let presses = 0; presses < MOST_TABS; presses += 1) {
     await page.keyboard.press("Tab");
-    const text = await page.evaluate(() => {
-      const { activeElement } = document;
-      const label = activeElement instanceof HTMLInputElement ? activeElement.labels?.[0] : null;
+    const text = await page.locator("html").evaluate((html) => {
+      const { activeElement } = html.ownerDocument;
+      const label = activeElement?.labels?.[0];
       return (label ?? activeElement)?.textContent ?? "";
     });
     if (name.test(text.trim())) return;

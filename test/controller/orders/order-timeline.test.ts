@@ -26,5 +26,8 @@ test("an order's timeline has its wait for a window, its runs, both attempts of 
   expect(spans.map(({ kind, fromMs, toMs }) => `${kind} ${toMs - fromMs}`).join(", ")).toBe(
     "queued 100, unknown 10, database 40, command 50, paused 100, command 20",
   );
-  expect([...rows].map(([name, own]) => `${name}: ${own.length}`)).toEqual(["1. drain pg on db-1: 1", "2. patch db-1: 2"]);
+  expect([...rows].map(([name, own]) => `${name}: ${own.length}`)).toEqual([
+    "1. drain pg on db-1: 1",
+    "2. patch db-1: 2",
+  ]);
 });

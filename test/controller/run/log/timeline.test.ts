@@ -35,14 +35,14 @@ describe("the timeline", () => {
     expect(sumSpans(timeline.spans)).toMatchObject({ musterMs: seconds(0.1, 15), pausedMs: 0, unknownMs: 0 });
   });
 
-test("gives each node of a parallel phase its own wait", async () => {
-const { fleet } = atscaleScene({ start: "stopped", faults: ["q2:slow-engine"] });
-await fleet.start("start");
-const timeline = await finish(fleet);
-expect(fleet.run.phases.some(({ plan }) => plan.mode === "parallel" && String(plan.nodes) === "q1,q2")).toBe(true);
-expect(sumNode(timeline, "q2").databaseMs).toEqual(seconds(170, 220));
-expect(sumNode(timeline, "q1").databaseMs).toEqual(seconds(10, 60));
-});
+  test("gives each node of a parallel phase its own wait", async () => {
+    const { fleet } = atscaleScene({ start: "stopped", faults: ["q2:slow-engine"] });
+    await fleet.start("start");
+    const timeline = await finish(fleet);
+    expect(fleet.run.phases.some(({ plan }) => plan.mode === "parallel" && String(plan.nodes) === "q1,q2")).toBe(true);
+    expect(sumNode(timeline, "q2").databaseMs).toEqual(seconds(170, 220));
+    expect(sumNode(timeline, "q1").databaseMs).toEqual(seconds(10, 60));
+  });
 
   test("charges lost probe results to Muster", async () => {
     const { fleet } = await startStop();
