@@ -9,9 +9,9 @@ import type { OrderPlan } from "../../../shared/wire/generated/muster/controller
 import { encodePlanOptions } from "../../api/messages/plan-options.ts";
 import { startOrAsk } from "../client/ask-approval.ts";
 import type { FleetSession } from "../client/session.ts";
+import { renderPatchPlan, summarizePatchPlan } from "../output/patch/render-patch-plan.ts";
 import { planDocument } from "../output/plan/plan-document.ts";
 import { summaryLines } from "../output/plan/plan-summary.ts";
-import { renderPatchPlan, summarizePatchPlan } from "../output/plan/render-patch-plan.ts";
 import { clusters, renderOrderPlan } from "../output/run/render-order.ts";
 import { shownOrder } from "../output/run/shown-order.ts";
 import { type PlanFlags, planOptions } from "./plan-flags.ts";

@@ -143,7 +143,7 @@ export class Witness {
     const place = parseSubject(subject);
     if (subject.startsWith("muster.lease.")) this.onRecovery(nameOf(life), "takeover");
     if (!place) return;
-    if (/^order\.|\.(facts|inventory|approvals)$/.test(place.log)) return;
+    if (/\.(facts|inventory|approvals)$/.test(place.log)) return;
     const body = Buffer.from(bytes).toString();
     if (place.log.startsWith("order.")) {
       this.#takeOrderEvent(`${place.log}.${place.n}`, body);

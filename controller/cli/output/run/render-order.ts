@@ -5,6 +5,7 @@ import type { Order } from "../../../../shared/wire/generated/muster/controller/
 import type { OrderPlan } from "../../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
 import type { OrderStep } from "../../../../shared/wire/generated/muster/controller/v1/OrderStep.ts";
 import { nameStep } from "../../../orders/order-events.ts";
+import { condensePatch } from "../patch/patch-steps.ts";
 import { renderPlan } from "../plan/render-plan.ts";
 import { columns } from "../text/columns.ts";
 import { quotedReason, titleLines } from "../text/parts.ts";
@@ -12,7 +13,6 @@ import { sanitizeMessage } from "../text/sanitize-message.ts";
 import { paint, type TextStyle, toneOf } from "../text/style.ts";
 import { timeOfDay } from "../text/times.ts";
 import { wrap, wrapUnder } from "../text/wrap.ts";
-import { condensePatch } from "./patch-steps.ts";
 import { pauseOptionLines } from "./pause-option-lines.ts";
 
 /** The order, then the plan of each cluster. */

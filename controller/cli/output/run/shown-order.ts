@@ -1,7 +1,7 @@
 /** What `muster` prints about an order of several clusters. */
 
 import type { Order } from "../../../../shared/wire/generated/muster/controller/v1/Order.ts";
-import { listReachedSteps } from "./patch-steps.ts";
+import { listReachedSteps } from "../patch/patch-steps.ts";
 import { orderStepKey, renderOrder, renderOrderLine } from "./render-order.ts";
 import type { RunOrOrder } from "./run-or-order.ts";
 

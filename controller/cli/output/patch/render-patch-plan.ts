@@ -1,14 +1,14 @@
 /** The plan of a patch: one row for each host, the commands, then what matters of each cluster. */
 import type { OrderPlan } from "../../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
 import { shortList } from "../../../run/model/truncate-evidence.ts";
-import { groupByHost } from "../run/patch-steps.ts";
+import { bindingLines, LABEL } from "../plan/binding-lines.ts";
+import { refusedBlock } from "../plan/refusal-lines.ts";
+import { commands } from "../plan/render-plan.ts";
 import { columns } from "../text/columns.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";
 import { paint, type TextStyle } from "../text/style.ts";
 import { wrapUnder } from "../text/wrap.ts";
-import { bindingLines, LABEL } from "./binding-lines.ts";
-import { refusedBlock } from "./refusal-lines.ts";
-import { commands } from "./render-plan.ts";
+import { groupByHost } from "./patch-steps.ts";
 
 export function renderPatchPlan(message: OrderPlan, footer: readonly string[], style: TextStyle): string {
   const { steps, plans } = sanitizeMessage(message);
