@@ -125,3 +125,13 @@ test("a roll of one restart command is replaced by a stop and a start; a definit
   expect(await exits(0, "host return b --yes")).toContain("b was drained by ann");
   expect(commands()).toEqual(["a flush", "b flush", "b stop", "b start"]);
 });
+
+test("the health of a cluster is judged only after the one that it needs has returned", async () => {
+  const { exits, apply, fleet, session } = await open("patroni");
+  await exits(0, "host drain b --yes");
+  await apply(`${writeCluster("top", "patroni", THREE)}needs: [db]\n`);
+  for (const host of ["a", "c"]) fleet.cutOff(host);
+  const { plans } = await session.call("PlanOrder", { verb: "return", options: { hosts: ["b"] } });
+  expect(plans.map(({ refused }) => refused.map(({ rule }) => rule))).toEqual([["cluster-down", "somebody-leads"], []]);
+  expect(plans[1]?.warnings.join()).toContain("no node of top is seen up");
+});
