@@ -54,3 +54,9 @@ export async function renewSession(): Promise<void> {
   const current = await read<Session>("/v1/session").catch(() => null);
   if (current) access.value = { is: "in", session: current };
 }
+
+/** A standby may take over at any time. */
+const STANDBY_AGAIN_MS = 3_000;
+setInterval(() => {
+  if (!document.hidden && session.value?.leads === false) void renewSession();
+}, STANDBY_AGAIN_MS);

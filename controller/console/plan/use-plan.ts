@@ -2,22 +2,29 @@
 import { useEffect, useState } from "preact/hooks";
 import type { Reading } from "../app/use-read.ts";
 import { ApiError, send } from "../live/api.ts";
+import { renewSession, session } from "../live/session.ts";
 
 /** `again`: another number has the same planned once more. */
 export function usePlan<T>(path: string, request: object, again: number): Reading<T> {
   const body = JSON.stringify(request);
+  // A standby cannot plan, so the plan is repeated once this controller leads.
+  const leads = session.value?.leads;
   const [reading, set] = useState<Reading<T>>(NOTHING);
   useEffect(() => {
     let here = true;
     set(NOTHING);
     send<T>(path, JSON.parse(body)).then(
       (value) => here && set({ value, problem: null }),
-      (error) => here && error instanceof ApiError && set({ value: null, problem: error.problem }),
+      (error) => {
+if (!here || !(error instanceof ApiError)) return;
+set({ value: null, problem: error.problem });
+if (error.problem.status === 421) void renewSession();
+},
     );
     return () => {
       here = false;
     };
-  }, [path, body, again]);
+  }, [path, body, again, leads]);
   return reading;
 }
 

@@ -1,0 +1,207 @@
+/** Hosts, windows and orders in Chromium, with a real controller and agents. Judged by the simulator's record, and by axe. */
+import { readFileSync } from "node:fs";
+import type { Browser, Page } from "playwright-core";
+import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { barriers, openBrowser, overflow, whySkipped } from "../../console/support/browser.ts";
+import { PAIR } from "../../scenarios/atscale-clusters.ts";
+import { type Rehearsed, rehearsed } from "../../support/rehearsed.ts";
+
+const WITHIN_MS = 240_000;
+const ETCD = readFileSync(new URL("../../../docs/examples/etcd-lab.yaml", import.meta.url), "utf8");
+const WIDE = { width: 1200, height: 800 };
+const PHONE = { width: 320, height: 800 };
+
+describe.skipIf(whySkipped !== "")(`a patch night in the console${whySkipped}`, { timeout: 4 * WITHIN_MS }, () => {
+  let scene: Rehearsed;
+  let browser: Browser;
+  let page: Page;
+  const faults: string[] = [];
+
+  beforeAll(async () => {
+    browser = await openBrowser();
+    scene = await rehearsed({ text: ETCD, beside: [PAIR], faults: ["etcd-2:patch-fails"], speed: 10 });
+    page = await logIn("ann");
+  }, 4 * WITHIN_MS);
+  afterEach(async () => expect([...faults.splice(0), ...(await scene.stage.judge()).harm]).toEqual([]));
+  afterAll(async () => {
+    await browser?.close();
+    await scene?.[Symbol.asyncDispose]();
+  });
+
+  test("checks hosts, drains one, refuses a second, and returns the first", async () => {
+    await visit("/hosts");
+    await page.getByRole("checkbox", { name: "etcd-2" }).check();
+    await press("OK to stop?");
+    await see("Yes: etcd-2 can go down.");
+    await page.getByRole("checkbox", { name: "etcd-3" }).check();
+    expect(await page.getByText("Yes:").count(), "the answer was about other hosts").toBe(0);
+    await press("OK to stop?");
+    await see("No: etcd-2, etcd-3 cannot go down together.");
+    await inspect();
+
+    await follow("Drain etcd-2");
+    await page.getByText("Options", { exact: true }).click();
+    await page.getByLabel("The job").fill("disks");
+    await page.getByLabel("to continue").fill("etcd-2");
+    expect(await page.getByRole("button", { name: "Start the drain" }).isDisabled(), "the job is not planned yet").toBe(
+      true,
+    );
+    await press("Plan with these");
+    await see(/--job disks --plan/);
+    await start("etcd-2", "Start the drain");
+    await reach("done");
+    expect(await scene.begun()).toEqual([expect.stringMatching(/^etcd-2 .*stop/)]);
+
+    await visit("/hosts");
+    await follow("Drain etcd-3");
+    await see("Refused by");
+    await visit("/");
+    await see("Drained hosts");
+    await inspect();
+    await follow("Return etcd-2");
+    await start("etcd-2", "Start the return");
+    await reach("done");
+    expect((await scene.status()).drained).toEqual([]);
+  });
+
+  test("waits for a window, pauses, resumes and aborts there, and overrides it only with a reason", async () => {
+    const day = new Date(Date.now() + 3 * 86_400_000).toUTCString().slice(0, 3);
+    await apply(`windows: { zone: Europe/Berlin, open: ["${day} 22:00 for 6h"] }`);
+    const before = await scene.begun();
+    await visit("/clusters/etcd-lab");
+    await see(new RegExp(`Next maintenance window: ${day}.* 22:00 CES?T`));
+    await follow(/^roll/i);
+    await see("Refused by");
+    await inspect();
+    await press("Wait for the window");
+    await start("etcd-lab", "Start the roll");
+    await see("waiting for a window or turn");
+    await inspect();
+    await visit("/");
+    await follow(/^roll order/);
+    await confirm(/^Pause/);
+    await confirm(/^Resume/);
+    await confirm(/^Abort/);
+    await reach("aborted");
+    expect(await scene.begun()).toEqual(before);
+
+    await visit("/clusters/etcd-lab/plan/roll?node=etcd-3");
+    await press("Override this rule");
+    await page
+      .getByLabel(/^Reason/)
+      .and(page.locator(":invalid"))
+      .waitFor();
+    await start("etcd-lab", "Start the roll");
+    await reach("done");
+    await page.getByLabel("Search the log").fill("overrode window");
+    await see("1 matching entry.");
+  });
+
+  test("patches once a second person approves, and goes on without a host whose patch fails", async () => {
+    await apply("approval: [stop]");
+    await visit("/clusters/etcd-lab");
+    await follow(/^patch/i);
+    await page.getByRole("combobox", { name: "Reboot" }).selectOption("always");
+    await press("Plan with these");
+    await see(/--reboot always --plan/);
+    await inspect();
+    await start("etcd-lab", "Ask for approval");
+    await see("Withdraw");
+    const bob = await logIn("bob");
+    await bob.getByRole("link", { name: /ann asks to patch/ }).click();
+    await bob.getByText(/Asked for: .*--reboot always/).waitFor();
+    await confirm(/^Approve/, bob);
+    await bob.close();
+
+    await reach("paused");
+    await inspect();
+    await confirm(/without etcd-2/);
+    await page.locator(".about", { hasText: "took" }).waitFor();
+    await inspect();
+    const reboots = page.locator(".order-steps li", { hasText: /^reboot etcd-\d.*✔ done/ }).locator(".name");
+    expect((await reboots.allTextContents()).sort()).toEqual(["reboot etcd-1", "reboot etcd-3"]);
+    expect((await scene.status()).drained).toEqual([]);
+  });
+
+  test("offers an outage for a product that cannot roll", async () => {
+    await visit("/clusters/bi-pair/plan/patch");
+    await press("Plan with an outage of bi-pair");
+    await see("Start the patch");
+    await see("OUTAGE: bi-pair");
+  });
+
+  // Everybody is an admin in a rehearsal, so the session's answer is replaced. test/controller/api tests the refusals.
+  test.each([
+    { role: "viewer", clusters: [] },
+    { role: "approver", clusters: [] },
+    { role: "operator", clusters: ["bi-pair"] },
+  ])("offers no start to the role $role for $clusters", async (rights) => {
+    const json = { name: "ann", controller: "ctl", leads: true, leader: "", ...rights };
+    await page.route("**/v1/session", (route) => route.fulfill({ json }), { times: 1 });
+    await visit("/plan/drain?host=etcd-3");
+    await see("takes the operator role for etcd-lab");
+    expect(await page.locator("form.start").count()).toBe(0);
+  });
+
+test("plans by itself once a standby has taken over", async () => {
+const json = { name: "ann", controller: "ctl", leads: false, leader: "", role: "admin", clusters: [] };
+const problem = { status: 421, title: "Another controller leads", detail: "", code: "not-leader", remedy: "" };
+await page.route("**/v1/session", (route) => route.fulfill({ json }), { times: 2 });
+await page.route("**/plans", (route) => route.fulfill({ status: 421, json: problem }), { times: 1 });
+await visit("/clusters/bi-pair/plan/stop");
+await see("Start the stop");
+});
+
+  test("stops several clusters, and links the order and its runs to each other", async () => {
+    await apply("");
+    await visit("/");
+    await page.getByText("Several clusters at once").click();
+    await page.getByLabel("All clusters").check();
+    await follow(/^stop/i);
+    await start("stop 2 clusters", "Start the stop");
+    await reach("done");
+    await inspect();
+    await follow(/^stop bi-pair/);
+    await follow(/^order\./);
+    await see("2 of 2 finished");
+    await visit("/history");
+    await see(/^stop order\./);
+  });
+
+  const visit = (path: string) => page.goto(new URL(path, page.url()).href);
+  const press = (name: string) => page.getByRole("button", { name }).click();
+  const follow = (name: string | RegExp) => page.getByRole("link", { name }).first().click();
+  const see = (text: string | RegExp) => page.getByText(text).first().waitFor();
+  const reach = (state: string) => page.locator(".title-line .state", { hasText: state }).waitFor();
+  const apply = (keys: string) => scene.call("apply", { file: "etcd.yaml", text: `${ETCD}${keys}\n`, who: "ann" });
+
+  async function logIn(who: string): Promise<Page> {
+    const opened = await (await browser.newContext({ viewport: WIDE })).newPage();
+    opened.setDefaultTimeout(WITHIN_MS);
+    opened.on("pageerror", (error) => faults.push(error.message));
+    await opened.goto((await scene.call<{ link: string }>("openConsole", { who })).link);
+    await opened.locator(".page-foot").waitFor();
+    return opened;
+  }
+
+  async function start(typed: string, button: string): Promise<void> {
+    await page.getByLabel(/^Reason/).fill("kernel update");
+    await page.getByLabel("to continue").fill(typed);
+    await press(button);
+  }
+
+  async function confirm(name: RegExp, on = page): Promise<void> {
+    await on.getByRole("button", { name }).click();
+    const dialog = on.getByRole("dialog");
+    for (const reason of await dialog.getByRole("textbox").all()) await reason.fill("as agreed");
+    await dialog.locator("[type=submit]").click();
+    await dialog.waitFor({ state: "hidden" });
+  }
+
+  async function inspect(): Promise<void> {
+    await page.setViewportSize(PHONE);
+    faults.push(...(await barriers(page)));
+    if ((await overflow(page)) > 0) faults.push(`${page.url()} is wider than a phone`);
+    await page.setViewportSize(WIDE);
+  }
+});
