@@ -73,7 +73,7 @@ export function keepLongest<T>(items: readonly T[], limit: number, measure: (ite
 /** "85 ms", "12.3 s", "3 min 5 s". */
 export function formatSpan(ms: number): string {
   if (ms < 1_000) return `${Math.round(ms)} ms`;
-  return ms < 59_950 ? `${(ms / 1_000).toFixed(1)} s` : inTwoUnits(ms);
+  return ms < 60_000 ? `${(ms / 1_000).toFixed(1)} s` : inTwoUnits(ms - (ms % 1_000));
 }
 
 export function formatShare(ms: number, totalMs: number): string {

@@ -41,20 +41,20 @@ export function PlanPage({ cluster = "", verb }: { readonly cluster?: string; re
       ) : (
         <Up href={cluster ? to("clusters", cluster) : "/"}>{cluster || "Clusters"}</Up>
       )}
-      <Title tab={`Plan: ${verb} ${subjects}`}>
-        Plan: <span class="verb">{verb}</span> {subjects}
-      </Title>
+      <div class="title-line">
+        <Title tab={`Plan: ${verb} ${subjects}`}>
+          Plan: <span class="verb">{verb}</span> {subjects}
+        </Title>
+        <button type="button" onClick={() => (again.value += 1)}>
+          Plan again
+        </button>
+      </div>
       {problem && <ProblemNote problem={problem} />}
       {!made && !problem && <p class="dim">Checking every node. Nothing is changed …</p>}
       {made && (
         <PlanView made={made} refusals={(plan) => <RefusedPlan plan={plan} request={request} change={change} />} />
       )}
       <PlanOptionsForm key={String(query)} request={request} edited={() => (isEdited.value = true)} change={change} />
-      <p>
-        <button type="button" onClick={() => (again.value += 1)}>
-          Plan again
-        </button>
-      </p>
       {made && !isRefused(made) && mayActOn(affected) && (
         <StartForm plan={made} request={request} isEdited={isEdited.value} changed={() => (again.value += 1)} />
       )}

@@ -74,7 +74,7 @@ function ChoiceRow({
           kind={number === 1 ? "main" : "plain"}
           keyName={String(number)}
         >
-          {capitalize(does)}
+          {asks === "abort" ? "Abort" : capitalize(does)}
         </AskButton>
       ) : (
         <span class="does">{capitalize(does)}</span>

@@ -96,9 +96,8 @@ export function LogRow({ entry, withDay }: { readonly entry: LogEntry; readonly 
         {timeOfDay(atMs)}
       </time>
       <div>
-        {node !== "" && <strong>{node} </strong>}
+        {(who || node) && <strong>{who || node} </strong>}
         {says}
-        {who !== "" && <span class="dim"> by {who}</span>}
         {reason !== "" && !says.includes(reason) && <span class="dim"> “{reason}”</span>}
         {phase !== "" && <span class="dim"> · {phase}</span>}
         {command && command.output.length > 0 && (

@@ -82,13 +82,18 @@ export function RunTimeline({ id, isOpen, events, rowsAre }: RunTimelineProps) {
             </button>
           </p>
         )}
-        {drawn.includes("unknown") && <p class="dim">{UNKNOWN_NOTE}</p>}
         {problem && <p class="dim">Not up to date: {problem.detail}</p>}
         <div class="time-views">
           <label class="check">
             <input type="checkbox" checked={compares} onChange={() => setChosen(!compares)} /> Compare durations
           </label>
           <PhaseTimes phases={phases} />
+          {(isOpen || drawn.includes("unknown")) && (
+            <details>
+              <summary>What is not attributed?</summary>
+              {UNKNOWN_NOTE}
+            </details>
+          )}
         </div>
       </div>
     </section>

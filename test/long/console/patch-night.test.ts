@@ -81,6 +81,7 @@ describe.skipIf(whySkipped !== "")(`a patch night in the console${whySkipped}`, 
     await follow(/^roll order/);
     await confirm(/^Pause/);
     await confirm(/^Resume/);
+    await reach("running");
     await confirm(/^Abort/);
     await reach("aborted");
     expect(await scene.begun()).toEqual(before);
@@ -143,14 +144,14 @@ describe.skipIf(whySkipped !== "")(`a patch night in the console${whySkipped}`, 
     expect(await page.locator("form.start").count()).toBe(0);
   });
 
-test("plans by itself once a standby has taken over", async () => {
-const json = { name: "ann", controller: "ctl", leads: false, leader: "", role: "admin", clusters: [] };
-const problem = { status: 421, title: "Another controller leads", detail: "", code: "not-leader", remedy: "" };
-await page.route("**/v1/session", (route) => route.fulfill({ json }), { times: 2 });
-await page.route("**/plans", (route) => route.fulfill({ status: 421, json: problem }), { times: 1 });
-await visit("/clusters/bi-pair/plan/stop");
-await see("Start the stop");
-});
+  test("plans by itself once a standby has taken over", async () => {
+    const json = { name: "ann", controller: "ctl", leads: false, leader: "", role: "admin", clusters: [] };
+    const problem = { status: 421, title: "Another controller leads", detail: "", code: "not-leader", remedy: "" };
+    await page.route("**/v1/session", (route) => route.fulfill({ json }), { times: 2 });
+    await page.route("**/plans", (route) => route.fulfill({ status: 421, json: problem }), { times: 1 });
+    await visit("/clusters/bi-pair/plan/stop");
+    await see("Start the stop");
+  });
 
   test("stops several clusters, and links the order and its runs to each other", async () => {
     await apply("");
