@@ -114,7 +114,7 @@ async function within<T>(promise: Promise<T>, ms: number, signal: AbortSignal): 
   try {
     return await Promise.race([promise, late]);
   } finally {
-    done.abort();
+    done.abort("over");
   }
 }
 

@@ -30,9 +30,10 @@ export const intervalByCost = (tookMs: number, watched = 1): number =>
 /** Milliseconds from the start of the last execution to the start of the next. */
 export function computeInterval(
   pace: Exclude<ProbePace, "never">,
-  { tookMs, yields }: { readonly tookMs: number; readonly yields: Yield },
+  { durations, yields }: { readonly durations: readonly number[]; readonly yields: Yield },
   { watched, waitedMs }: { readonly watched: number; readonly waitedMs: number },
 ): number {
+  const tookMs = Math.min(...durations);
   const ms =
     pace === "by-cost" ? Math.max(intervalByCost(tookMs, watched), Math.min(SLOWEST_MS, waitedMs * WAIT_SHARE)) : pace;
   // A refused login needs a person, and many of them may lock the account.

@@ -13,6 +13,9 @@ import { computeInterval, type ProbePace, SLOWEST_MS } from "../probes/probe-pac
 /** Without a reason, each abort creates an exception with a stack trace. */
 const CANCELLED = "cancelled";
 
+/** The cost of a probe is the shortest of so many durations: one slow answer of a server that is starting says little. */
+const COST_SAMPLES = 3;
+
 interface Target {
   readonly node: NodeRef;
   readonly probe: string;
@@ -24,6 +27,12 @@ interface Sample {
   readonly tookMs: number;
   readonly token: number;
   readonly yields: Yield;
+}
+
+interface History extends Sample {
+  readonly durations: readonly number[];
+  /** Its result differs from the one before. */
+  readonly changed: boolean;
 }
 
 interface Watch extends Target {
@@ -46,7 +55,7 @@ export class ProbeWatches {
   readonly #dependencies: ProbeWatchesDependencies;
   readonly #watches = new Map<string, Watch>();
   /** The last sample of each recent probe, oldest first: a new watch keeps its distance from it. */
-  readonly #samples = new Map<string, Sample>();
+  readonly #samples = new Map<string, History>();
   /** Cancels the next repetition. */
   readonly #timers = new Map<string, AbortController>();
 
@@ -82,14 +91,20 @@ export class ProbeWatches {
    */
   record(job: Target & { readonly repeated?: boolean }, sample: Sample): boolean {
     const key = keyOf(job);
+    const before = this.#samples.get(key);
     this.#samples.delete(key);
     for (const [name, { beganMs }] of this.#samples) {
       if (sample.beganMs - beganMs <= LIMITS.watchMs) break;
       this.#samples.delete(name);
     }
-    this.#samples.set(key, sample);
     const watch = this.#watches.get(key);
+    const changed = watch !== undefined && before !== undefined && !sameValue(before.yields, sample.yields);
+    const durations = [...(before?.durations ?? []), sample.tookMs].slice(-COST_SAMPLES);
+    this.#samples.set(key, { ...sample, durations, changed });
     if (!watch) return true;
+    // The node's other probes are likely to change too. A value that changes every time, such as a counter, is no such sign.
+    if (changed && !before.changed)
+      for (const [name, other] of this.#watches) if (other.node === watch.node) this.#schedule(name, other, true);
     const nextMs = this.#schedule(key, watch);
     const { reported } = watch;
     const isKnown = reported?.token === sample.token && sameValue(reported.yields, sample.yields);
@@ -98,12 +113,12 @@ export class ProbeWatches {
     return true;
   }
 
-  /** Returns when the next repetition is due. */
-  #schedule(key: string, watch: Watch): number {
+  /** Returns when the next repetition is due. `urgent`: as soon as its own cost allows. */
+  #schedule(key: string, watch: Watch, urgent = false): number {
     const { clock, repeat } = this.#dependencies;
     const now = clock.now();
     const last = this.#samples.get(key);
-    const load = { watched: this.#watches.size, waitedMs: now - watch.sinceMs };
+    const load = urgent ? { watched: 1, waitedMs: 0 } : { watched: this.#watches.size, waitedMs: now - watch.sinceMs };
     const dueMs = last ? last.beganMs + Math.max(watch.atLeastMs, computeInterval(watch.pace, last, load)) : now;
     const timer = new AbortController();
     this.#timers.get(key)?.abort(CANCELLED);

@@ -17,14 +17,19 @@ const keptSchema = z.object({
 
 /** Records these groups in this file while they run. If the file cannot be written, only the cleanup is lost. */
 export function recordedProbeGroups(file: string, boot: string): ProbeProcessGroups {
+  let length = 0;
   return new ProbeProcessGroups((leaders) => {
     const groups = [...leaders].flatMap((leader) => {
       const startTicks = startTicksOf(leader);
       return startTicks === null ? [] : [{ leader, startTicks }];
     });
     try {
-      writeFileSync(file, JSON.stringify({ boot, groups } satisfies z.infer<typeof keptSchema>), { mode: 0o600 });
+      // Overwritten in place: ext4 flushes a file that was truncated, which blocks every probe for milliseconds.
+      const text = JSON.stringify({ boot, groups } satisfies z.infer<typeof keptSchema>).padEnd(length);
+      writeFileSync(file, text, { mode: 0o600, flag: length > 0 ? "r+" : "w" });
+      length = text.length;
     } catch {
+      length = 0;
       // Most likely a full disk. Probes continue, because a stop needs them most.
     }
   });

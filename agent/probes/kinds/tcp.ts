@@ -32,19 +32,22 @@ export async function tcpProbe(
 ): Promise<ProbeAnswer> {
   const deadline = AbortSignal.any([signal, AbortSignal.timeout(withinMs)]);
   const listed = listeners?.(true);
-  const ports = await Promise.all(
+  const answers = await Promise.all(
     targets.map(async (text) => {
       const target = parseTarget(text, address);
       const own = listeners !== null && target.address === address;
       // Servers log and count a connection that ends before the login.
       const isListed = own && listed?.kind === "known" && listed.ports.has(target.port);
       const answer: Answer = isListed ? { state: "open" } : await connect(target, deadline);
-      return {
-        port: target.port,
-        ...(answer.state === "closed" && own ? doubleCheck(target.port, listeners()) : answer),
-      };
+      return { port: target.port, answer, isDoubtful: answer.state === "closed" && own };
     }),
   );
+  // Once for all ports: the kernel takes some milliseconds to list its sockets, however few there are.
+  const all = answers.some(({ isDoubtful }) => isDoubtful) ? listeners?.() : undefined;
+  const ports = answers.map(({ port, answer, isDoubtful }) => ({
+    port,
+    ...(isDoubtful && all ? doubleCheck(port, all) : answer),
+  }));
   return { yields: seen({ ports } satisfies PortsValue) };
 }
 

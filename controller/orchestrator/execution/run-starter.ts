@@ -108,7 +108,8 @@ export class RunStarter {
       );
     this.#starting.add(name);
     try {
-      const made = await planner.plan(name, request.verb, request.options);
+      const pin = request.order || approval ? "" : request.pin;
+      const made = await planner.plan(name, request.verb, request.options, new Set(), pin);
       // An order checks windows before each unit, and finishes a unit that it has begun.
       const plan = request.order ? { ...made, refused: made.refused.filter(({ rule }) => rule !== WINDOW_RULE) } : made;
       if (plan.refused.length > 0) return { run: null, plan };

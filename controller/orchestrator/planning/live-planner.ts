@@ -29,6 +29,8 @@ const INTRUSIVE_WITHIN_MS = 40_000;
 export interface PlannerDependencies extends ProbeAllDependencies {
   /** Gives the age of recorded bindings, for display. */
   readonly wall?: () => number;
+  /** Observations with this token or a later one serve as the first round of a plan. */
+  readonly shownFloor?: number | undefined;
 }
 
 export async function livePlan(
@@ -43,12 +45,13 @@ export async function livePlan(
   const began = now();
   const beganReally = technical.now();
   let mode = USUAL;
-  const probe = () => probeForPlan(dependencies, cluster, definition, facts, { ...options, verb }, mode);
+  const probe = (floor?: number) =>
+    probeForPlan(dependencies, cluster, definition, facts, { ...options, verb }, mode, floor);
   const wallMs = dependencies.wall?.();
   const about = { cluster, definition, verb, facts, options, ...(wallMs === undefined ? {} : { wallMs }) };
   const made = (readObservation: ObservationReader) => plan({ ...about, readObservation, probing: "live" });
-  for (;;) {
-    const readObservation = await probe();
+  for (let floor = dependencies.shownFloor; ; floor = undefined) {
+    const readObservation = await probe(floor);
     const awaited = listAwaited({ cluster, definition, readObservation, baseline: facts.baseline }, verb, options);
     if (awaited.length > 0) {
       // Any other refusal would advise on copies that are only about to be read.
@@ -113,11 +116,13 @@ export async function probeForPlan(
   { baseline }: Facts,
   { without, verb }: Pick<PlanOptions, "without"> & { readonly verb: string },
   mode: ProbeMode = USUAL,
+  floor?: number,
 ): Promise<ObservationReader> {
   const listings = Object.values(definition.bindings).map((binding) => binding.probe);
   const isWanted = (probe: string) => definition.probes[probe]?.verbs?.includes(verb) ?? true;
   const { read } = await probeAll(dependencies, cluster, definition, {
     mode,
+    floor,
     nodes: cluster.nodes.filter((node) => !without.includes(node.name)),
     listProbes: (node) => [...probesOf(definition, node).filter(isWanted), ROLL_CALL_PROBE],
     isEnough: (node, missing, readObservation) =>

@@ -50,19 +50,37 @@ export interface PlannerDependencies {
   readonly onChange: (handler: () => void) => () => void;
 }
 
+/** With `--yes` the start follows its plan within this time. A person who reads the plan takes longer. */
+const STARTED_WITHIN_MS = 500;
+/** The first answers of a slower plan are not used again. */
+const PLANNED_WITHIN_MS = 5_000;
+
+interface ShownPlan {
+  /** The plan and everything that its observations depend on. */
+  readonly key: string;
+  readonly floor: number;
+  readonly untilMs: number;
+}
+
 export class Planner {
+  /** The last plan of any cluster. */
+  #shown: ShownPlan | null = null;
   readonly #dependencies: PlannerDependencies;
 
   constructor(dependencies: PlannerDependencies) {
     this.#dependencies = dependencies;
   }
 
-  /** `handled`: clusters that the same order stops or starts first, so that their current state causes no refusal. */
+  /**
+   * `handled`: clusters that the same order stops or starts first, so that their current state causes no refusal. `pin`: the plan that is
+   * being started. If it was made a moment ago, the nodes are not probed a second time; the run probes before each command anyway.
+   */
   async plan(
     name: string,
     verb: string,
     options: PlanOptions,
     handled: ReadonlySet<string> = new Set(),
+    pin = "",
   ): Promise<Plan> {
     const { clusters, runs, clock, facts } = this.#dependencies;
     const { observations } = this.#dependencies;
@@ -78,7 +96,12 @@ export class Planner {
     clusters.review(name);
     const known = clusters.get(name);
     const forRun = { ...known, cluster: withRunOptions(known.cluster, known.definition, options.set) };
-    const made = await planWithDependencyCheck(planning, forRun, {
+    const context = JSON.stringify([known.text, options, runs.all(name)[0]?.id, runs.openOf(name)?.id]);
+    const beganMs = clock.now();
+    const shown = this.#shown;
+    const shownFloor = shown?.key === `${pin} ${context}` && beganMs <= shown.untilMs ? shown.floor : undefined;
+    const floor = planning.nextToken();
+    const made = await planWithDependencyCheck({ ...planning, shownFloor }, forRun, {
       verb,
       options: resolvePlanOptions(known.cluster, known.definition, options),
       handled,
@@ -86,6 +109,8 @@ export class Planner {
     const usualMs = typicalDuration(made, runs.all(name))?.medianMs ?? null;
     // A freeze may have been applied while the nodes were probed.
     const plan = applyWindowRule(made, clusters.get(name).cluster, options, usualMs, clock.wall());
+    const untilMs = Math.min(clock.now() + STARTED_WITHIN_MS, beganMs + PLANNED_WITHIN_MS);
+    this.#shown = pin === "" ? { key: `${plan.id} ${context}`, floor, untilMs } : null;
     const hosts = known.cluster.nodes.map(({ host }) => host);
     const { product, file, warnings = [] } = known.definition;
     const used = known.cluster.nodes.flatMap((node) => (plan.without.includes(node.name) ? [] : node.host));

@@ -41,6 +41,8 @@ export interface ProbeAllDependencies {
 
 export interface ProbeRound {
   readonly mode: ProbeMode;
+  /** The token of a round that has just ended: its answers count, and only missing ones are requested. */
+  readonly floor?: number | undefined;
   /** Default: all. */
   readonly nodes?: readonly ClusterNode[];
   /** Default: those of the definition. */
@@ -75,7 +77,7 @@ export async function probeAll(
     isEnough,
     beatMs = RUN_HEARTBEAT_MS,
   } = round;
-  const floor = nextToken();
+  const floor = round.floor ?? nextToken();
   const wanted = nodes.map((declared) => ({ declared, node: declared.name, probes: listProbes(declared), floor }));
   const findDeadline = computeDeadlines(definition, nodes);
   // No age limit: the slowest probe may take long.
@@ -113,7 +115,7 @@ export async function probeAll(
   };
   const forget = mode.raw ? onChange?.(keepAll) : undefined;
   try {
-    probeScheduler.request(cluster, definition, wanted, beatMs, mode);
+    probeScheduler.request(cluster, definition, round.floor === undefined ? wanted : listAwaited(wanted), beatMs, mode);
     while (!signal.aborted) {
       awaited = listAwaited(awaited);
       // An agent that has restarted meanwhile says nothing about its earlier answer.

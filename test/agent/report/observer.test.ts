@@ -204,3 +204,24 @@ test.each<[string, number, (observer: Observer) => unknown]>([
   expect(lastMs).toBeLessThanOrEqual(endMs);
   expect(lastMs).toBeGreaterThan(endMs - 500);
 });
+
+test.each([
+  ["a change brings forward", (nowMs: number) => nowMs > 20_000, 1],
+  ["a counter does not bring forward", (nowMs: number) => nowMs, 0],
+])("%s the other watched probes of its node", async (_, valueAt, early) => {
+  const clock = new SimClock();
+  const times: number[] = [];
+  const { observer } = bench("start-1", folder(), {
+    clock,
+    paceOf: (_, probe) => (probe === "port" ? 10 : "by-cost"),
+    probe: async (_, probe) => {
+      if (probe !== "port" && clock.now() > 19_000) times.push(clock.now());
+      return { yields: { result: "seen", value: probe === "port" && valueAt(clock.now()) } };
+    },
+  });
+  const looks = [{ node: node(), probes: ["port", "services"] }];
+  observer.request(order(7, { watch: { cluster: node().cluster, looks, forMs: 30_000, atLeastMs: 0 } }));
+  await clock.run(21_000);
+  // By then the usual interval is 1% of 19 s.
+  expect(times.filter((atMs, i) => atMs - (times[i - 1] ?? 0) < 190)).toHaveLength(early);
+});

@@ -12,6 +12,7 @@ import { currentObservations } from "../current-observations.ts";
 import { scaledDeadline } from "../deadlines.ts";
 import type { Decision, DecisionInput, Effect } from "../decision.ts";
 import { pause } from "../pause-run.ts";
+import { readExpression } from "../step/evaluate-node.ts";
 import { decideStep, type StepDecision, sentenceOf } from "../step/node-step.ts";
 import { type Timers, waitingEach, watching } from "../timers.ts";
 import { checkCopiesBeforeCommand, endPhase } from "./copies-recheck.ts";
@@ -130,13 +131,20 @@ function listEarlyProbes(run: Run, input: DecisionInput, phase: RunPhase, nodes:
   const next = nodes.find((node) => steps.get(node)?.is === "ahead");
   if (plan.kind !== "act" || next === undefined || plan.already.includes(next)) return [];
   const read = currentObservations(run, input);
-  return [checkRoles(run, input, phase), checkRules(run, input, phase), checkRequirements(run, input, phase, [next])]
-    .flatMap((check) => check?.effects ?? [])
-    .flatMap((effect) => {
-      if (effect.do !== "probe") return [];
-      const probes = effect.probes.filter((probe) => !hasEnded(read(effect.node, probe)));
-      return probes.length > 0 ? [{ ...effect, probes }] : [];
-    });
+  const checks = [
+    checkRoles(run, input, phase),
+    checkRules(run, input, phase),
+    checkRequirements(run, input, phase, [next]),
+  ];
+  const given = Object.values(input.definition.actions[plan.action]?.given ?? {}).flatMap((expression) => {
+    const value = readExpression(run, input, next, expression);
+    return value.known ? [] : (value.probeRequest ?? []);
+  });
+  return [...checks.flatMap((check) => check?.effects ?? []), ...given].flatMap((effect) => {
+    if (effect.do !== "probe") return [];
+    const probes = effect.probes.filter((probe) => !hasEnded(read(effect.node, probe)));
+    return probes.length > 0 ? [{ ...effect, probes }] : [];
+  });
 }
 
 /** More nodes than this are summarized: each has a line of its own next to the sentence. */

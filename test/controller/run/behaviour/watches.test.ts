@@ -112,8 +112,9 @@ test.each([
     12,
   ],
 ])("the pace of %s", async (_, probe, behaviour, times) => {
-  const { hosts, countDuring } = await waitAtGate({ probe });
+  const { fleet, hosts, countDuring } = await waitAtGate({ probe });
   Object.assign(hosts, behaviour);
+  await fleet.pass(3_000);
   expect((await countDuring(12_000)).probes).toBe(times);
 });
 
@@ -196,4 +197,32 @@ test("a node and the requirements of its command are probed in one round", async
   const beganMs = fleet.clock.nowMs;
   await fleet.until(() => fleet.hosts.begun.length > 0, "the first command");
   expect(fleet.clock.nowMs - beganMs).toBeLessThan(800);
+});
+
+test("one slow answer does not slow down the next probe", async () => {
+  const { fleet, hosts, stopNode } = await waitAtGate();
+  const { length } = hosts.probed;
+  hosts.probeMs = 300;
+  await fleet.until(() => hosts.probed.length > length, "the slow probe");
+  hosts.probeMs = 2;
+  expect(await stopNode()).toBeLessThan(450);
+});
+
+test.each([
+  ["at once", 0, true, 0],
+  ["after a second", 1_000, true, 1],
+  ["without naming it", 0, false, 1],
+])("a plan that is started %s", async (_, afterMs, isPinned, probes) => {
+  const text = writeCluster("toy", "toy", { n1: ["member"], n2: ["member"] });
+  const fleet = new Fleet(define({}), text, (site) => new Hosts(site));
+  await fleet.pass(40_000);
+  const { id } = await fleet.plan("stop");
+  await fleet.pass(afterMs);
+  const { length } = fleet.hosts.probed;
+  const options = { overrides: [], without: [], leader: null };
+  const about = { cluster: "toy", verb: "stop", who: "a test", reason: "a test", ticket: "" };
+  void fleet.controller.office?.start({ ...about, options, onPause: "ask", pin: isPinned ? id : "" });
+  await fleet.journalled("the run", ({ type }) => type === "run-created");
+  // The run itself begins with a probe of n1.
+  expect(fleet.hosts.probed.slice(length).filter(({ node }) => node === "n2")).toHaveLength(probes);
 });
