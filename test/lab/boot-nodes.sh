@@ -270,7 +270,8 @@ node_exec() { # NODE CMD...
   # The id of a node that is off may be reused, and a node that boots still has the machine's root: the command would reach the machine.
   [ "/proc/$pid/root" -ef "$LAB_DIR/$1/root" ] || { echo "$1 is off" >&2; exit 1; }
   shift
-  exec nsenter -t "$pid" -a -- env -i HOME=/root LANG=C.UTF-8 PATH="$NODE_PATH_ENV" "$@"
+  # sh forks in nsenter's place. A shutdown stops all processes for a moment; nsenter would stop too, never reap its child, and block the reboot.
+  exec nsenter -t "$pid" -a --no-fork -- /bin/sh -c '"$@"; exit' sh /usr/bin/env -i HOME=/root LANG=C.UTF-8 PATH="$NODE_PATH_ENV" "$@"
 }
 
 init_pid() { cat "$LAB_DIR/$1/init"; }
