@@ -16,7 +16,7 @@ test("the collection has the version of the Muster that it comes with", () => {
 });
 
 test("the page lists every variable of the roles, and no other", () => {
-  const declared = ["agent", "controller"].flatMap((role) =>
+  const declared = ["agent", "controller", "drained"].flatMap((role) =>
     Object.keys(read(`roles/${role}/meta/argument_specs.yml`).argument_specs.main.options),
   );
   const page = readFileSync(join(COLLECTION, "../../docs/configuration-management.md"), "utf8");
