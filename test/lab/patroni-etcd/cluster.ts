@@ -28,7 +28,7 @@ export function patroniWithEtcd(variant: Variant): LabCluster {
     async installMuster(hosts, clone) {
       await installMuster(hosts, clone, {
         admin: ADMIN,
-        members: MEMBERS,
+        members: [...MEMBERS, ADMIN],
         cluster: STORE,
         file: await formatStore(hosts),
       });
@@ -42,7 +42,7 @@ export function patroniWithEtcd(variant: Variant): LabCluster {
   };
 }
 
-async function formatStore(hosts: Hosts): Promise<string> {
+export async function formatStore(hosts: Hosts): Promise<string> {
   const endpoints = `--endpoints=${MEMBERS.map((host) => `${host}:2379`).join(",")}`;
   const rows = (await hosts.run(ADMIN, ["etcdctl", endpoints, "member", "list"], LONG)).split("\n");
   const nodes = rows

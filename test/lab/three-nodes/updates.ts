@@ -3,7 +3,7 @@
  */
 import type { Hosts } from "../hosts.ts";
 
-export const REPOSITORY_FOLDER = "/srv/updates";
+const REPOSITORY_FOLDER = "/srv/updates";
 /** Installed on each host, with a configuration file that was edited there. */
 const PACKAGE = "lab-system";
 export const EDITED_FILE = `/etc/${PACKAGE}.conf`;
