@@ -1,6 +1,7 @@
 /** More of the simulation than `npm test` has time for. */
 import { expect, test } from "vitest";
-import { bugs } from "../simulation/bugs/bugs.ts";
+import { bugs, nightBugs } from "../simulation/bugs/bugs.ts";
+import { simulateNight } from "../simulation/nights/simulate-night.ts";
 import { crashEverywhere } from "../simulation/crash-points.ts";
 import { allProducts, loadProduct } from "../simulation/products/all.ts";
 import { catchBug, simulate } from "../simulation/simulate.ts";
@@ -36,4 +37,24 @@ test.each(Object.keys(bugs))("the bug %s is caught, by a seed that passes withou
   const caught = await catchBug(bug, product, 2_000);
   console.log(`${bug}: ${product.name}, seed ${caught?.seed}: ${caught?.faults[0]}`);
   expect(caught && (await simulate(caught.seed, product)).faults).toEqual([]);
+});
+
+test("random patch nights keep every promise, and a seed repeats exactly", LONG, async () => {
+  const first = 1_000_000 + Math.floor(Math.random() * 1e8);
+  for (let seed = first; seed < first + 20; seed += 1)
+    expect((await simulateNight(seed)).faults, `npm run -s simulate -- --nights --seed ${seed} --trace`).toEqual([]);
+  const traces: string[][] = [[], []];
+  for (const trace of traces) await simulateNight(first, { tell: (line) => trace.push(line) });
+  expect(traces[1]).toEqual(traces[0]);
+});
+
+test.each(Object.entries(nightBugs))("patch nights catch the bug %s", LONG, async (bug, flaws) => {
+  for (let seed = 1; seed <= 100; seed += 1) {
+    const [fault] = (await simulateNight(seed, { flaws })).faults;
+    if (fault === undefined) continue;
+    console.log(`${bug}: seed ${seed}: ${fault}`);
+    expect(fault).toMatch(bug.includes("drain") ? /quorum: / : /window: /);
+    return expect((await simulateNight(seed)).faults).toEqual([]);
+  }
+  expect.fail("no seed catches it");
 });
