@@ -137,7 +137,7 @@ export function connectParts(given: OrchestratorDependencies) {
   };
   const planner = new Planner(shared);
   const occupancy = new Occupancy(store);
-  const windows = new WindowGate({ ...shared, occupancy });
+  const windows = new WindowGate({ ...shared, planner, occupancy });
   const approved = approvalCheck(shared);
   const starter = new RunStarter({ ...shared, planner, occupancy, windows, mustBeApproved: approved.ofRun });
   const orders: OrderExecutor = new OrderExecutor({
@@ -154,7 +154,9 @@ export function connectParts(given: OrchestratorDependencies) {
     planHosts: (scope) => planHostOrder({ ...shared, planner }, scope),
     hostCommands: new HostCommandRunner(shared),
     // The key is the order's own: a restart has two runs of one cluster.
-    begin: ({ key: _, ...order }, step, of) => {
+    begin: async ({ key: _, ...order }, step, of) => {
+      const refused = await windows.recheckUnit(order, of.step);
+      if (refused.length > 0) return { run: null, plan: { refused } };
       const { cluster, verb, nodes } = step;
       const startRun = () => {
         const options = selectRunOptions(order, clusters.get(cluster).cluster, nodes);

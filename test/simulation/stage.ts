@@ -23,6 +23,8 @@ export interface StageOptions {
   readonly dice: Dice;
   readonly controllers: number;
   readonly looksOnBeat?: boolean;
+  /** Events from one snapshot to the next. */
+  readonly snapshotEvery?: number;
   readonly flaws?: Flaws;
   readonly tell?: (line: string) => void;
 }
@@ -80,6 +82,7 @@ export class Stage {
         hosts: this.hosts,
         definition: model.definition,
         witness: this.witness,
+        snapshotEvery: options.snapshotEvery,
         flaws,
         dice: dice.fork(),
       };

@@ -2,6 +2,8 @@
  * Applies maintenance windows to orders: says whether a unit may begin. It reads the wall clock and the cluster files at every call
  * and sets no timer, so a stepped clock or a new freeze takes effect at once. A unit that has begun is never held.
  */
+import { selectRunOptions } from "../../orders/hosts/host-scope.ts";
+import type { Planner } from "./planner.ts";
 import { hash } from "node:crypto";
 import type { Clock } from "../../../shared/clock.ts";
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
@@ -10,7 +12,7 @@ import { memoizeLast } from "../../../shared/memoize-last.ts";
 import type { Order } from "../../orders/order.ts";
 import { estimateUnit, measureUnits, type UnitSample } from "../../orders/windows/unit-duration.ts";
 import { listUnits, type Unit, waitsForWindows } from "../../orders/windows/units.ts";
-import type { Plan, PlanOptions } from "../../plan/plan-types.ts";
+import type { Plan, PlanOptions, Refusal } from "../../plan/plan-types.ts";
 import { typicalDuration } from "../../run/earlier/typical-duration.ts";
 import type { OfOrder } from "../../run/model/run-events.ts";
 import type { ClusterRegistry } from "../../store/cluster-registry.ts";
@@ -26,6 +28,7 @@ interface WindowGateDependencies {
   readonly store: { readonly state: StoredState };
   readonly clusters: ClusterRegistry;
   readonly runs: RunRegistry;
+  readonly planner: Planner;
   readonly occupancy: Occupancy;
   readonly clock: Pick<Clock, "wall">;
 }
@@ -94,6 +97,22 @@ export class WindowGate {
       if (hold) for (const step of steps) holds.set(step, hold);
     }
     return holds;
+  }
+
+  /** After a wait, no cluster of a unit goes down if another one would be refused. */
+  async recheckUnit(order: Order, index: number): Promise<Refusal[]> {
+    const { planner, clusters } = this.#dependencies;
+    const unit = waitsForWindows(order) && listUnits(order.steps).find(({ steps }) => steps.includes(index));
+    if (!unit || unit.steps.length === 1 || this.#orders.hasBegun(order, unit)) return [];
+    const plans = unit.steps.flatMap((i) => {
+      const step = order.steps[i];
+      // The drains of a patch are checked with its host.
+      const goesDown = step?.verb === "stop" || order.verb === "drain";
+      if (!step || !goesDown || order.skipped.has(i)) return [];
+      const options = selectRunOptions(order, clusters.get(step.cluster).cluster, step.nodes);
+      return planner.plan(step.cluster, order.verb === "restart" ? order.verb : step.verb, options, new Set(unit.clusters));
+    });
+    return (await Promise.all(plans)).flatMap(({ refused }) => refused);
   }
 
   /** Right before a step is journalled, because planning takes time. Throws wrong-run-state. */

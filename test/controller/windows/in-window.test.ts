@@ -117,7 +117,7 @@ test("a waiting restart lets an emergency stop pass, and does not undo it", asyn
   expect(fleet.ran.toSorted()).toEqual(["stop store-h1", "stop store-h2", "stop store-h3"]);
 });
 
-test("a waiting drain obeys a new freeze, asks about a new cluster, and checks the quorum again", async () => {
+test("a waiting drain obeys a new freeze, asks about a changed cluster, and checks the quorum again", async () => {
   const fleet = await openFleet(STORE, DB);
   await fleet.order("drain", { ...WAIT, hosts: ["h1"] });
   await fleet.apply({ ...STORE, ...opening("Sat 22:00 for 1h", ["2027-05-01"]) });

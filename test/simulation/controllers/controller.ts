@@ -48,6 +48,7 @@ export interface ControllerPorts {
   readonly watch: PortWatch;
   readonly witness: Witness;
   readonly flaws: Flaws;
+  readonly snapshotEvery: number | undefined;
 }
 
 /** Several in each run, so that most takeovers begin with one. */
@@ -183,7 +184,7 @@ export class SimController {
         observations,
         clock,
         speed: 1,
-        snapshotEvery: SNAPSHOT_EVERY,
+        snapshotEvery: this.#ports.snapshotEvery ?? SNAPSHOT_EVERY,
         definitions,
         held,
         log,

@@ -64,7 +64,7 @@ export class SharedHosts implements ProductWorld, HostRecord {
     };
     const model = { name: first.definition.product, definition: first.definition, draw: () => scene, measured: scene };
     const otherProducts = [...new Set(parts.map((part) => part.definition))].slice(1);
-    this.stage = new Stage({ ...options, model, scene, otherProducts });
+    this.stage = new Stage({ ...options, model, scene, otherProducts, snapshotEvery: 50 });
   }
 
   /** Steps every wall clock, so that the first controller's shows this time. Days pass at no cost. */
