@@ -49,7 +49,9 @@ function addDrain(group: Command, act: RunCommand, verb: "drain" | "return", des
     .option("--wait <duration>", "while it is refused, keep trying for so long, such as 30m", parseWait)
     .option("--job <name>", "names your work: other jobs can neither drain nor return this host meanwhile")
     .option("--dry-run", "only show the plan");
-  addChangeFlags(command, verb === "drain" ? "quiesce" : "start").action(
+  addChangeFlags(command, verb === "drain" ? "quiesce" : "start");
+  command.options.find(({ long }) => long === "--in-window")?.hideHelp(verb === "return");
+  command.action(
     (host: string, flags: DrainFlags, self: Command) =>
       act(self, async (context) => (await import("./drain-host.ts")).drainHost(context, verb, host, flags)),
   );

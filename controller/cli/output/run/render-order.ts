@@ -20,7 +20,7 @@ export function renderOrderPlan(message: OrderPlan, footer: readonly string[], s
   const { verb, steps, plans, warnings } = sanitizeMessage(message);
   const title = `${verb.toUpperCase()} ${clusters(plans.length)} · in this order`;
   const rows = steps.map((step, i) => ({
-    cells: [String(i + 1), nameStep(step), afterWords(step.after)],
+    cells: [String(i + 1), nameStep(step), step.after.length === 0 && warnings.some((text) => text.startsWith("Waits until")) ? "in its window" : afterWords(step.after)],
   }));
   return [
     paint(style, "bold", title),

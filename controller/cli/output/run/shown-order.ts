@@ -7,6 +7,8 @@ import type { RunOrOrder } from "./run-or-order.ts";
 
 export function shownOrder(order: Order): RunOrOrder {
   const { id, state, verdict, ...rest } = order;
+  // What a due step waits for, such as the next window, changes while its state does not.
+  const held = new Set(listReachedSteps(order).filter((step) => step.state === "waiting" && order.sentence.includes(step.sentence)));
   return {
     id,
     state,
@@ -19,7 +21,7 @@ export function shownOrder(order: Order): RunOrOrder {
       ].join("\n"),
     lines: (wallMs) =>
       (order.verb === "patch" ? listReachedSteps(order) : order.steps).map((step) => ({
-        key: orderStepKey(step),
+        key: held.has(step) ? `${orderStepKey(step)} ${step.sentence}` : orderStepKey(step),
         text: renderOrderLine(order, step, wallMs),
       })),
     outcome: (liveIsShown, wallMs, style) =>
