@@ -1,8 +1,8 @@
 /** More of the simulation than `npm test` has time for. */
 import { expect, test } from "vitest";
 import { bugs, nightBugs } from "../simulation/bugs/bugs.ts";
-import { simulateNight } from "../simulation/nights/simulate-night.ts";
 import { crashEverywhere } from "../simulation/crash-points.ts";
+import { simulateNight } from "../simulation/nights/simulate-night.ts";
 import { allProducts, loadProduct } from "../simulation/products/all.ts";
 import { catchBug, simulate } from "../simulation/simulate.ts";
 

@@ -51,9 +51,8 @@ function addDrain(group: Command, act: RunCommand, verb: "drain" | "return", des
     .option("--dry-run", "only show the plan");
   addChangeFlags(command, verb === "drain" ? "quiesce" : "start");
   command.options.find(({ long }) => long === "--in-window")?.hideHelp(verb === "return");
-  command.action(
-    (host: string, flags: DrainFlags, self: Command) =>
-      act(self, async (context) => (await import("./drain-host.ts")).drainHost(context, verb, host, flags)),
+  command.action((host: string, flags: DrainFlags, self: Command) =>
+    act(self, async (context) => (await import("./drain-host.ts")).drainHost(context, verb, host, flags)),
   );
   command.options.find(({ long }) => long === "--in-window")?.hideHelp(verb !== "drain");
 }

@@ -2,13 +2,13 @@
  * Applies maintenance windows to orders: says whether a unit may begin. It reads the wall clock and the cluster files at every call
  * and sets no timer, so a stepped clock or a new freeze takes effect at once. A unit that has begun is never held.
  */
-import { selectRunOptions } from "../../orders/hosts/host-scope.ts";
-import type { Planner } from "./planner.ts";
+
 import { hash } from "node:crypto";
 import type { Clock } from "../../../shared/clock.ts";
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { memoizeLast } from "../../../shared/memoize-last.ts";
+import { selectRunOptions } from "../../orders/hosts/host-scope.ts";
 import type { Order } from "../../orders/order.ts";
 import { estimateUnit, measureUnits, type UnitSample } from "../../orders/windows/unit-duration.ts";
 import { listUnits, type Unit, waitsForWindows } from "../../orders/windows/units.ts";
@@ -23,6 +23,7 @@ import { OrderRegistry } from "../order-registry.ts";
 import type { RunRegistry } from "../run-registry.ts";
 import type { Occupancy } from "./occupancy.ts";
 import type { PlannedOrder } from "./order-planner.ts";
+import type { Planner } from "./planner.ts";
 
 interface WindowGateDependencies {
   readonly store: { readonly state: StoredState };
@@ -110,7 +111,12 @@ export class WindowGate {
       const goesDown = step?.verb === "stop" || order.verb === "drain";
       if (!step || !goesDown || order.skipped.has(i)) return [];
       const options = selectRunOptions(order, clusters.get(step.cluster).cluster, step.nodes);
-      return planner.plan(step.cluster, order.verb === "restart" ? order.verb : step.verb, options, new Set(unit.clusters));
+      return planner.plan(
+        step.cluster,
+        order.verb === "restart" ? order.verb : step.verb,
+        options,
+        new Set(unit.clusters),
+      );
     });
     return (await Promise.all(plans)).flatMap(({ refused }) => refused);
   }

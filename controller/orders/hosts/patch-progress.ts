@@ -65,10 +65,14 @@ export function findOverdue(order: Order, wallMs: number): { step: number; rule:
   if (!command) return null;
   const { step, action, withinMs } = command;
   return action === "reboot"
-    ? { step, rule: "host-down", why: `its agent has not answered with a new boot id within ${inTwoUnits(withinMs)}` }
+    ? {
+        step,
+        rule: "host-down",
+        why: `its agent has not answered with a new boot id within ${inTwoUnits(withinMs)}. If the host never went down, reboot it yourself, then resume`,
+      }
     : {
         step,
         rule: "command-overdue",
-        why: `no result within ${inTwoUnits(withinMs)}; the command may still be running`,
+        why: `no result within ${inTwoUnits(withinMs)}; the command may still be running. If you see on the host that it is not, reboot it yourself, then resume`,
       };
 }

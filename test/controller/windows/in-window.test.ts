@@ -10,7 +10,12 @@ import { dice } from "../../simulation/kernel/dice.ts";
 import { type SharedCluster, SharedHosts, writeSharedCluster } from "../../simulation/nights/shared-hosts.ts";
 
 const opening = (text: string, closed: string[] = []) => ({ windows: { zone: "UTC", open: [text], closed } });
-const STORE: SharedCluster = { name: "store", product: "etcd", hosts: ["h1", "h2", "h3"], ...opening("Sat 22:00 for 1h") };
+const STORE: SharedCluster = {
+  name: "store",
+  product: "etcd",
+  hosts: ["h1", "h2", "h3"],
+  ...opening("Sat 22:00 for 1h"),
+};
 const DB: SharedCluster = { ...STORE, name: "db", needs: ["store"], ...opening("daily 22:30 for 1h") };
 const APART: SharedCluster = { ...STORE, name: "apart", hosts: ["h4", "h5", "h6"], ...opening("daily 22:00 for 2h") };
 const WAIT = { inWindow: true };
@@ -30,7 +35,10 @@ async function openFleet(...clusters: SharedCluster[]) {
   const call = async <M extends UnaryMethod>(method: M, request: RequestOf<M>) => {
     await until(() => true);
     const handlers = fleetHandlers(office(), silentLogger(), new AbortController().signal, stage.leader?.process.clock);
-    const answer = localCalls(() => {}, (name) => handlers[name]).call(method, { who: "ann", ...request }, LOCAL);
+    const answer = localCalls(
+      () => {},
+      (name) => handlers[name],
+    ).call(method, Object.assign({ who: "ann" }, request), LOCAL);
     const settled: unknown[] = [];
     void Promise.allSettled([answer]).then((result) => settled.push(result));
     await until(() => settled.length > 0);
@@ -72,7 +80,7 @@ test("outside a window everything disruptive is refused with the next opening, u
   await fleet.run("stop", NOW, "flood");
   const { entries } = await fleet.call("GetLog", { run: "store.1" });
   expect(entries[0]?.says).toMatch(/flood.*overrode window/);
-  expect((await fleet.order("patch", {})).plan?.plans[0]?.refused).toMatchObject(refusal);
+  expect((await fleet.order("patch", { reboot: "never" })).plan?.plans[0]?.refused).toMatchObject(refusal);
   await fleet.order("start", WAIT);
   await fleet.until(fleet.isWhole);
 });
@@ -136,7 +144,10 @@ test("a waiting drain obeys a new freeze, asks about a changed cluster, and chec
 test("a host whose clusters are never open together is refused", async () => {
   const fleet = await openFleet(STORE, { ...DB, ...opening("Sun 22:00 for 1h") });
   const { order, plan } = await fleet.order("patch", WAIT);
-  expect([order, plan?.plans[0]?.refused[0]?.message]).toEqual([null, "db and store have no maintenance window in common"]);
+  expect([order, plan?.plans[0]?.refused[0]?.message]).toEqual([
+    null,
+    "db and store have no maintenance window in common",
+  ]);
 });
 
 test("a patch begins no host that does not fit, and asks when none ever will", async () => {
@@ -159,4 +170,24 @@ test("without --in-window a patch pauses at the window's end, but only when ever
   await fleet.order("patch", { reboot: "always" });
   await fleet.reaches("paused");
   expect([(await fleet.read()).pause?.rule, fleet.world.patched.length, fleet.isWhole()]).toEqual(["window", 2, true]);
+});
+
+test("a reboot whose agent died right before it is not repeated, and the pause's advice ends the patch", async () => {
+  const fleet = await openFleet(STORE);
+  const { stage, patched } = fleet.world;
+  stage.watch = (_, kind) => {
+    if (kind !== "units.startTransient" || patched.length === 0) return;
+    stage.watch = () => undefined;
+    stage.hosts.get("h1")?.killAgent();
+  };
+  await fleet.order("patch", { ...NOW, hosts: ["h1"], reboot: "always" }, "urgent");
+  await fleet.until(() => patched.length > 0);
+  await fleet.read();
+  fleet.setTime("01T13:00");
+  expect((await fleet.read()).pause?.reason).toContain("reboot it yourself");
+  expect(stage.hosts.get("h1")?.boots).toBe(1);
+  stage.hosts.get("h1")?.losePower();
+  await fleet.call("AskOrder", { order: "order.1", what: "resume" });
+  await fleet.reaches("ended");
+  expect(fleet.isWhole()).toBe(true);
 });

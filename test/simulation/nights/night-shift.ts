@@ -87,8 +87,12 @@ export class NightShift extends Operator {
             : ({ do: "resume", who: WHO, accept: [] } as const);
       void this.#call((leader) => leader.request(run.id, request));
     }
-    for (const { id, life } of office?.orders.all() ?? [])
-      if (life.is === "paused") void this.#call((leader) => leader.orders.request(id, { do: "resume", who: WHO }));
+    for (const { id, life, steps } of office?.orders.all() ?? []) {
+      if (life.is !== "paused") continue;
+      const host = steps[life.step ?? -1]?.host ?? "";
+      if (life.reason.includes("reboot it yourself")) this.#world.stage.hosts.get(host)?.losePower();
+      void this.#call((leader) => leader.orders.request(id, { do: "resume", who: WHO }));
+    }
   }
 
   /** Null without an answer. Somebody else runs the clock. */

@@ -11,7 +11,7 @@ export function renderLogMarkdown(message: Log): string {
   const log = sanitizeMessage(message);
   const rows = logRows(log.entries);
   const decisions = rows.filter(({ decision }) => decision);
-  const of = [log.verb, log.cluster || "several clusters"].join(" ");
+  const of = [log.verb, log.cluster || "in order"].join(" ");
   return [
     `## ${text(log.run)}: ${text(of)}, ${text(log.state)}`,
     "",

@@ -13,7 +13,7 @@ export function renderLog(message: Log, style: TextStyle): string {
   const log = sanitizeMessage(message);
   const { verb, cluster, title, run, who, reason, ticket, state, startedMs, endedMs } = log;
   const parts = [
-    `${verb.toUpperCase()} ${cluster || (isHostOrder(verb) ? "hosts" : "several clusters")}`,
+    `${verb.toUpperCase()} ${cluster || (isHostOrder(verb) ? "hosts" : "in order")}`,
     title,
     run,
     who,

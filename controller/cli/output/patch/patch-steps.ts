@@ -7,6 +7,10 @@ export function groupByHost<T extends { readonly host: string }>(steps: readonly
   return [...Map.groupBy(steps, ({ host }, i) => host || i).values()];
 }
 
+/** When a step begins that follows no other. `warnings`: of the order's plan. */
+export const describeBegin = (warnings: readonly string[]): string =>
+  warnings.some((text) => text.startsWith("Waits until")) ? "in its window" : "at once";
+
 const isOver = ({ state }: OrderStep): boolean => state === "done" || state === "skipped" || state === "unneeded";
 
 /** Without steps that only wait for the one before. */

@@ -8,7 +8,7 @@ import { columns } from "../text/columns.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";
 import { paint, type TextStyle } from "../text/style.ts";
 import { wrapUnder } from "../text/wrap.ts";
-import { groupByHost } from "./patch-steps.ts";
+import { describeBegin, groupByHost } from "./patch-steps.ts";
 
 export function renderPatchPlan(message: OrderPlan, footer: readonly string[], style: TextStyle): string {
   const { steps, plans } = sanitizeMessage(message);
@@ -17,7 +17,8 @@ export function renderPatchPlan(message: OrderPlan, footer: readonly string[], s
   const rows = groups.map((group, row) => {
     const [{ host = "", after = [] } = {}] = group;
     const does = group.flatMap(({ verb, cluster }) => (verb === "reboot-needed" ? [] : `${verb} ${cluster}`.trim()));
-    const begins = after.length === 0 ? "at once" : `after ${after.map((step) => rowOf[step]).join(" and ")}`;
+    const begins =
+      after.length === 0 ? describeBegin(message.warnings) : `after ${after.map((step) => rowOf[step]).join(" and ")}`;
     return { cells: [String(row + 1), host || "-", begins, does.join(", ")] };
   });
   const lines = Map.groupBy(

@@ -5,7 +5,7 @@ import type { Order } from "../../../../shared/wire/generated/muster/controller/
 import type { OrderPlan } from "../../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
 import type { OrderStep } from "../../../../shared/wire/generated/muster/controller/v1/OrderStep.ts";
 import { nameStep } from "../../../orders/order-events.ts";
-import { condensePatch } from "../patch/patch-steps.ts";
+import { condensePatch, describeBegin } from "../patch/patch-steps.ts";
 import { renderPlan } from "../plan/render-plan.ts";
 import { columns } from "../text/columns.ts";
 import { quotedReason, titleLines } from "../text/parts.ts";
@@ -20,7 +20,7 @@ export function renderOrderPlan(message: OrderPlan, footer: readonly string[], s
   const { verb, steps, plans, warnings } = sanitizeMessage(message);
   const title = `${verb.toUpperCase()} ${clusters(plans.length)} · in this order`;
   const rows = steps.map((step, i) => ({
-    cells: [String(i + 1), nameStep(step), step.after.length === 0 && warnings.some((text) => text.startsWith("Waits until")) ? "in its window" : afterWords(step.after)],
+    cells: [String(i + 1), nameStep(step), step.after.length === 0 ? describeBegin(warnings) : afterWords(step.after)],
   }));
   return [
     paint(style, "bold", title),
@@ -102,5 +102,5 @@ function pausedLines({ pause, steps, verb }: Order, wallMs: number, style: TextS
 }
 
 function afterWords(after: readonly number[]): string {
-  return after.length === 0 ? "at once" : `after ${after.map((i) => i + 1).join(" and ")}`;
+  return `after ${after.map((i) => i + 1).join(" and ")}`;
 }
