@@ -139,6 +139,9 @@ export class PatchNight {
     const { hosts, database } = this;
     for (const host of [ADMIN, ...database.nodes])
       if ((await hosts.exec(host, ["true"])).exitCode !== 0) await hosts.start(host);
+    // Hosts inherit this machine's login scripts. One that a reboot interrupts can leave a lock that delays every later login.
+    for (const host of [ADMIN, ...database.nodes])
+      for (const file of [".bashrc", ".bash_profile"]) await hosts.write(host, `/root/${file}`, "");
     const status = await until("a controller leads", LONG.deadlineMs, async () => {
       const { exitCode, stdout } = await muster(hosts, "status -o json");
       return exitCode === 0 && stdout;
