@@ -130,8 +130,10 @@ class Night implements Storm {
     if (isTooShort) {
       this.#longerMs = 2 * this.#longerMs + 120_000;
       Object.assign(this.#clusters, drawNight(dice(this.#layout), this.#longerMs).clusters);
-      for (const cluster of this.#clusters) await this.operator.apply(writeSharedCluster(cluster));
     }
+    // NATS may lose the files before a controller without a copy takes over.
+    if (isTooShort || (office && office.clusters().length < this.#clusters.length))
+      for (const cluster of this.#clusters) await this.operator.apply(writeSharedCluster(cluster));
     await this.operator.choose();
   }
 
