@@ -16,7 +16,7 @@ export interface ConditionInput {
   /** For captures: a probe that was not recorded drops its clauses instead of making everything unknown. */
   readonly forgiving?: boolean;
   /** Read as `node.down`: the nodes that are about to stop together, and drained ones. */
-  readonly down?: readonly string[];
+  readonly down?: readonly string[] | undefined;
   /** Extra fields of `node`, for example the actions that a roll call checks. */
   readonly about?: Readonly<Record<string, unknown>>;
 }

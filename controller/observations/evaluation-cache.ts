@@ -19,7 +19,8 @@ interface Known {
   readonly judged: Evaluation;
 }
 
-const newest = new WeakMap<ConditionDefinition, Map<string, Known>>();
+/** By cluster, then by node: a joined key would have to be built and hashed at each call. */
+const newest = new WeakMap<ConditionDefinition, Map<string, Map<string, Known>>>();
 
 export function cachedEvaluation(
   condition: ConditionDefinition,
@@ -27,12 +28,12 @@ export function cachedEvaluation(
   readings: Known["readings"],
   judge: () => Evaluation,
 ): Evaluation {
-  let nodes = newest.get(condition);
+  let nodes = newest.get(condition)?.get(question.cluster.name);
   if (!nodes) {
     nodes = new Map();
-    newest.set(condition, nodes);
+    newest.set(condition, (newest.get(condition) ?? new Map()).set(question.cluster.name, nodes));
   }
-  const key = `${question.cluster.name}/${question.node.name}`;
+  const key = question.node.name;
   const known = nodes.get(key);
   if (known && sameQuestion(known.question, question) && sameReadings(known.readings, readings)) return known.judged;
   const evaluation = judge();

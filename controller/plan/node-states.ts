@@ -51,12 +51,18 @@ export function evaluateState(snapshot: ClusterSnapshot, node: ClusterNode, cond
   const definition = condition === null ? null : snapshot.definition.conditions[condition];
   if (!definition) return noCondition;
   const probes = probesOn(snapshot.definition, node, definition);
-  return evaluateOnNode({ ...snapshot, node, baseline: snapshot.baseline[node.name] ?? {} }, definition, probes);
+  const { cluster, readObservation, forgiving = false, down } = snapshot;
+  const baseline = snapshot.baseline[node.name] ?? NO_BASELINE;
+  // Runs for thousands of nodes, where a spread is slow.
+  const input = { cluster, definition: snapshot.definition, readObservation, forgiving, down, node, baseline };
+  return evaluateOnNode(input, definition, probes);
 }
 
 /** The condition was evaluated and does not hold, now or ever. */
 export const isSeenFalse = ({ verdict }: ConditionOnNode): boolean =>
   verdict.holds === "no" || verdict.holds === "hopeless";
+
+const NO_BASELINE: Baseline = {};
 
 const noCondition: ConditionOnNode = {
   verdict: { holds: "unknown", evidence: ["there is no condition for it"] },

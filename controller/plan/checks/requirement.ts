@@ -43,10 +43,10 @@ export interface RequirementResult {
 type Shows = "yes" | "no" | "unknown";
 
 export function evaluateRequirement(question: RequirementInput, requirement: RequirementDefinition): RequirementResult {
-  const shown = membersOf(question, requirement).map((node) => ({
-    node: node.name,
-    ...shows(question, requirement, node),
-  }));
+  const shown = membersOf(question, requirement).map((node) => {
+    const result = shows(question, requirement, node);
+    return { node: node.name, shows: result.shows, says: result.says };
+  });
   const of = (what: Shows) => shown.filter((one) => one.shows === what).map((one) => one.node);
   const tally: Tally = { yes: of("yes"), no: of("no"), unknown: of("unknown") };
   const { holds, needed, counted } = decided(

@@ -44,7 +44,7 @@ export function askProbe(
 }
 
 export const sayElsewhere = ({ name, host }: ClusterNode): HandLine =>
-  say(`Type the next command on the host ${host}, for its node ${name}:`);
+  say(`For the following, change to the host ${host}. There "this node" is ${name}:`);
 
 /** Repeated for each value of a column that another statement returns. */
 function askEach(sql: SqlQuestion, { each, statement }: Repeated, ask: (text: string) => HandLine[]): HandLine[] {

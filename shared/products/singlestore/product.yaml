@@ -264,7 +264,7 @@ actions:
       leafPort: { pattern: "[0-9]{1,5}", why: "as SHOW LEAVES lists it" }
     given: &leaf-given { masterId: "@masterId", leafHost: "@leaf.host", leafPort: "@leaf.port" }
     goal: detached
-    owes: { what: attachment, was: "@leaf.state", paidBy: attached }
+    owes: { what: attachment, was: '"attached"', paidBy: attached }
     expected: 10m
     source: W
   # Never FORCE, which orphans conflicting data. NO REBALANCE, since another leaf of its host may still be down.

@@ -54,10 +54,10 @@ export function ocientScene(options: Options & { readonly setup?: Partial<Ocient
 }
 
 export function singlestoreScene(
-  options: Options & { readonly attachDelaySeconds?: number; readonly keepsServing?: boolean },
+  options: Options & { readonly attachDelaySeconds?: number },
 ): SingleStoreScene {
   const { text, start = "up", attachDelaySeconds = 120, faults, looksOnBeat } = options;
-  const setup = { start, attachDelaySeconds, keepsServing: options.keepsServing ?? false };
+  const setup = { start, attachDelaySeconds };
   return buildCase(new Fleet(singlestore, text, (site) => new SingleStoreHosts(site, setup), looksOnBeat), faults);
 }
 

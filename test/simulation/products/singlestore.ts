@@ -4,7 +4,7 @@ import { askStatements } from "../../../agent/probes/kinds/sql.ts";
 import { Refused } from "../../../agent/probes/kinds/sql-connection.ts";
 import { seen, unknown } from "../../../agent/probes/probe-answer.ts";
 import { seenProcess } from "../../../agent/probes/process-summary.ts";
-import { setupOf, worldSchema } from "../../../controller/simulator/products/singlestore/config.ts";
+import { keepsServing, setupOf, worldSchema } from "../../../controller/simulator/products/singlestore/config.ts";
 import { beginWorld } from "../../../controller/simulator/products/singlestore/world/begin.ts";
 import { SQL_PORT } from "../../../controller/simulator/products/singlestore/world/calls.ts";
 import { faults } from "../../../controller/simulator/products/singlestore/world/faults.ts";
@@ -72,12 +72,18 @@ export class SingleStoreHosts extends ModelHosts<World, OwnEffect> {
     super.revived(node);
   }
 
-  switchedOff = (): string[] =>
-    Object.keys(this.world.nodes).filter((node) =>
-      this.world.setup.keepsServing
-        ? this.world.metadata.leaves[node]?.state === "detached"
-        : !this.world.hosts[this.#findHost(node)]?.autostart,
+  /** A roll and a stop have different judges. */
+  beginRun(verb: string): void {
+    Object.assign(this.world.setup, { keepsServing: keepsServing(verb) });
+  }
+
+  switchedOff(): string[] {
+    const { nodes, hosts, metadata, faults } = this.world;
+    const hadAutostart = faults.some(({ name }) => name.startsWith("autostart"));
+    return Object.keys(nodes).filter(
+      (node) => metadata.leaves[node]?.state === "detached" || (hadAutostart && !hosts[this.#findHost(node)]?.autostart),
     );
+  }
 
   summary = (): string => JSON.stringify(summarize(this.world));
 
@@ -157,12 +163,12 @@ export const product: ProductModel = {
 
 function draw(dice: Dice): ProductScene {
   const verb = dice.pick(["stop", "restart", "restart", "start", "roll", "roll"]);
-  const keepsServing = verb === "roll";
-  const nodes = dice.pick(keepsServing ? [FOUR, FOUR, WITH_MASTER, SIX] : [THREE, FOUR, FOUR, SHARED, SIX]);
+  const rolls = verb === "roll";
+  const nodes = dice.pick(rolls ? [FOUR, FOUR, WITH_MASTER, SIX] : [THREE, FOUR, FOUR, SHARED, SIX]);
   const autostart = dice.chance(0.4);
   const text = writeCluster("wh", "singlestore", nodes, {
-    redundancy: keepsServing ? 2 : nodes === SHARED ? 1 : dice.pick([1, 2]),
-    holdAutostart: autostart && dice.chance(0.7),
+    redundancy: rolls ? 2 : nodes === SHARED ? 1 : dice.pick([1, 2]),
+    holdAutostart: autostart && nodes !== WITH_MASTER && dice.chance(0.7),
     snapshot: dice.chance(0.7),
   });
   return buildScene(singlestore, { text, verb }, (site) => {
@@ -170,7 +176,6 @@ function draw(dice: Dice): ProductScene {
     const setup = {
       seed: dice.below(1e9),
       start,
-      keepsServing,
       snapshotted: true,
       attachDelaySeconds: dice.pick([2, 2, 2, 20]),
     } as const;
@@ -178,7 +183,7 @@ function draw(dice: Dice): ProductScene {
     hosts.inStorm = true;
     if (autostart) hosts.fault("*:autostart");
     if (dice.chance(0.5)) hosts.fault("*:stop-lingers");
-    if (keepsServing && dice.chance(0.3)) hosts.fault("*:attaches-itself");
+    if (rolls && dice.chance(0.3)) hosts.fault("*:attaches-itself");
     return hosts;
   });
 }

@@ -54,6 +54,8 @@ export type WorldConfig = z.input<typeof worldSchema>;
 /** With all defaults filled in. */
 export type FullWorldConfig = z.output<typeof worldSchema>;
 
+export const keepsServing = (procedure = ""): boolean => ["roll", "drain", "return"].includes(procedure);
+
 export function setupOf(config: FullWorldConfig, epochMs: number): Setup {
   const { cluster, seed, start, pendingShownAs, password, attachDelaySeconds } = config;
   const leaves = Object.values(config.nodes).filter(({ roles }) => roles[0] === "leaf").length;
@@ -67,7 +69,7 @@ export function setupOf(config: FullWorldConfig, epochMs: number): Setup {
     epochMs,
     attachDelaySeconds,
     nodes: nodesOf(config),
-    keepsServing: ["roll", "drain", "return"].includes(config.procedure ?? ""),
+    keepsServing: keepsServing(config.procedure),
     redundancy: asked === 1 || asked === 2 ? asked : leaves > 1 ? 2 : 1,
     databases: config.databases ?? { sales: 2 * leaves, hr: leaves },
     // After a prepared stop; a running cluster has had no snapshot for days.

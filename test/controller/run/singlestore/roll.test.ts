@@ -16,7 +16,7 @@ nodes:
 
 /** With short recoveries: each simulated second costs a round of probes. */
 const createScene = (text: string, faults: string[] = [], attachDelaySeconds = 4): SingleStoreScene =>
-  singlestoreScene({ text, faults: ["*:slow-recovery=8", ...faults], attachDelaySeconds, keepsServing: true });
+  singlestoreScene({ text, faults: ["*:slow-recovery=8", ...faults], attachDelaySeconds });
 const listRefusals = async ({ fleet }: SingleStoreScene): Promise<string[]> => [
   ...new Set((await fleet.plan("roll")).refused.map(({ rule }) => rule)),
 ];
