@@ -72,7 +72,11 @@ export function nodeScope(
 ): Scope {
   const { cluster, definition, node, baseline, about, marks = {}, down = [] } = question;
   const scope: ScopeAt<"node"> = {
-    node: Object.assign(describeNode(node), { mayBear: candidateBindings(node, cluster, definition), without: [], down }, about),
+    node: Object.assign(
+      describeNode(node),
+      { mayBear: candidateBindings(node, cluster, definition), without: [], down },
+      about,
+    ),
     option: cluster.options,
     declared: cluster.nodes,
     baseline,

@@ -307,7 +307,7 @@ actions:
       masterId: { pattern: "[0-9A-Fa-f]{10,40}", why: "the master aggregator's MemSQL ID" }
       database: { pattern: "[^`\r\n\u0000]{1,64}", why: "a user database" }
     given: { masterId: "@masterId" }
-    each: { parameter: database, of: "@allLeavesOnline ? cluster.databases.map(d, d.database_name) : []" }
+    each: { parameter: database, of: "@running && @allLeavesOnline ? cluster.databases.map(d, d.database_name) : []" }
     expected: 1h
     source: "ATTACH LEAF"
   hold-autostart:
@@ -733,7 +733,7 @@ conditions:
       needs.rebalance: no row
       needs.restore: no row
     all:
-      - that: "!@allLeavesOnline || @copies < 2.0 || size(@unbalanced) == 0"
+      - that: "@allLeavesOnline ? @copies < 2.0 || size(@unbalanced) == 0 : true"
         says: '@allLeavesOnline ? "balanced" : "not rebalanced while a leaf is away"'
         else: '"partitions of " + @unbalanced.join(", ") + " are not balanced"'
         source: W

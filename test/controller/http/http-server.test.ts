@@ -140,3 +140,13 @@ test("answers differ from -o json as docs/http-api.md says", async () => {
   for (const name of ["status", "hosts", "clusters", "products", "runs", "approvals"])
     expect(await print(name), name).toEqual((await call(`/v1/${name}`)).body);
 });
+
+test("ok-to-stop takes hosts separated by commas, and a no is a normal answer", async () => {
+  at.office.okToStop = async (hosts) => {
+    const reason = { cluster: "pg", rule: "member-floor", message: hosts.join(" and "), passesWhen: "" };
+    return { ok: false, reasons: [reason], notes: [], clusters: ["pg"] };
+  };
+  const body = { ok: false, reasons: [{ cluster: "pg", message: "a and b" }] };
+  expect(await call("/v1/ok-to-stop?hosts=a,b")).toMatchObject({ status: 200, body });
+  expect((await call("/v1/ok-to-stop?hosts=,")).status).toBe(400);
+});

@@ -53,9 +53,7 @@ export function ocientScene(options: Options & { readonly setup?: Partial<Ocient
   return buildCase(new Fleet(ocient, text, (site) => new OcientHosts(site, { start, ...setup }), looksOnBeat), faults);
 }
 
-export function singlestoreScene(
-  options: Options & { readonly attachDelaySeconds?: number },
-): SingleStoreScene {
+export function singlestoreScene(options: Options & { readonly attachDelaySeconds?: number }): SingleStoreScene {
   const { text, start = "up", attachDelaySeconds = 120, faults, looksOnBeat } = options;
   const setup = { start, attachDelaySeconds };
   return buildCase(new Fleet(singlestore, text, (site) => new SingleStoreHosts(site, setup), looksOnBeat), faults);

@@ -81,7 +81,8 @@ export class SingleStoreHosts extends ModelHosts<World, OwnEffect> {
     const { nodes, hosts, metadata, faults } = this.world;
     const hadAutostart = faults.some(({ name }) => name.startsWith("autostart"));
     return Object.keys(nodes).filter(
-      (node) => metadata.leaves[node]?.state === "detached" || (hadAutostart && !hosts[this.#findHost(node)]?.autostart),
+      (node) =>
+        metadata.leaves[node]?.state === "detached" || (hadAutostart && !hosts[this.#findHost(node)]?.autostart),
     );
   }
 

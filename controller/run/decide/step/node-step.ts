@@ -8,7 +8,7 @@ import { memoizeLast } from "../../../../shared/memoize-last.ts";
 import { ROLL_CALL_ACTION } from "../../../plan/roll-call.ts";
 import { spokenState } from "../../../plan/spoken-state.ts";
 import { copyAlways, type EditMap } from "../../edit-maps.ts";
-import type { Run, RunPhase, Step } from "../../model/run.ts";
+import { getActingNode, type Run, type RunPhase, type Step } from "../../model/run.ts";
 import type { Ended } from "../../model/run-events.ts";
 import { shortList, truncateEvidence } from "../../model/truncate-evidence.ts";
 import { scaledDeadline } from "../deadlines.ts";
@@ -60,7 +60,7 @@ export function decideStep(
     case "open":
       return waitForCommand(context, step);
     case "ended":
-      return afterCommand(context, step.ended);
+      return afterCommand(context, step.ended, getActingNode(step.command));
     case undefined:
     case "already":
     case "seen":
@@ -156,8 +156,7 @@ function seenSoFar({ run, view: input, phase, node }: Context): string {
   return `; seen so far: ${truncateEvidence(evaluateNode(run, input, node, phase.plan.until, 0).verdict.evidence)}`;
 }
 
-function afterCommand(context: Context, ended: Ended): StepDecision {
-  const { node } = context;
+function afterCommand(context: Context, ended: Ended, node: string): StepDecision {
   switch (ended.outcome) {
     case "refused":
       return verify(context, { rule: "command-refused", says: `${node} refused: ${ended.reason}` });

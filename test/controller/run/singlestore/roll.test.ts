@@ -39,8 +39,13 @@ test("a roll detaches, restarts and attaches each leaf through the master, which
   }
   expect((await scene.fleet.settled()).life).toMatchObject({ how: "done" });
   const restart = (node: string) => [`${node} stop-node`, `${node} start-node`];
-  const rebalance = "m1 rebalance partitions";
-  const rollLeaf = (node: string) => ["m1 detach leaf", ...restart(node), "m1 attach leaf", rebalance, rebalance];
+  const rebalance = ["m1 rebalance partitions sales", "m1 rebalance partitions hr"];
+  const rollLeaf = (node: string) => [
+    `m1 detach leaf ${node}`,
+    ...restart(node),
+    `m1 attach leaf ${node}`,
+    ...rebalance,
+  ];
   expect(scene.begun()).toEqual([...rollLeaf("l1"), ...rollLeaf("l2"), ...restart("c1"), ...restart("m1")]);
   expect(scene.hosts.world.metadata).toMatchObject({ failovers: 0, partitions: before });
   expect(listDebts(scene)).toEqual([]);
@@ -76,7 +81,7 @@ test("a leaf that the master attaches by itself gets no ATTACH LEAF, and one tha
   const scene = createScene(WH_PAIR, ["l1:attaches-itself", "l2:attach-fails"]);
   await scene.fleet.start("roll");
   expect((await scene.fleet.settled()).life).toMatchObject({ is: "paused", rule: "command-failed", node: "l2" });
-  expect(scene.begun().filter((command) => command === "m1 attach leaf")).toHaveLength(1);
+  expect(scene.begun().filter((command) => command.includes("attach"))).toEqual(["m1 attach leaf l2"]);
   expect(listDebts(scene)).toEqual(["l2 attachment"]);
   expect(await scene.fleet.listStopRules("m1")).toContain("run-open");
   clean(scene);
@@ -105,7 +110,7 @@ test("a host with the master and a leaf must be drained, and returns although it
   const scene = createScene(WITH_MASTER);
   expect(await scene.fleet.listStopRules("wh-b")).toEqual(["detach-first"]);
   await scene.fleet.runOnHost("drain", "wh-b");
-  expect(scene.begun()).toEqual(["m detach leaf", "l1 stop-node", "m stop-node"]);
+  expect(scene.begun()).toEqual(["m detach leaf l1", "l1 stop-node", "m stop-node"]);
   scene.hosts.fault("m:autostart-race");
   await scene.fleet.pass(11_000);
   await scene.fleet.runOnHost("return", "wh-b");

@@ -8,7 +8,7 @@ import { isDead } from "./faults.ts";
 import type { Scene } from "./scene.ts";
 import { beginSql } from "./sql/calls.ts";
 import { sqlCommand } from "./sql/command.ts";
-import type { Call } from "./state.ts";
+import type { Call, Setup } from "./state.ts";
 import { answerUnit, beginUnit, unitCommand } from "./systemctl.ts";
 import { answerLook, beginTool, targetsOf, toolCommand } from "./tool.ts";
 
@@ -20,7 +20,7 @@ export function beginCall(scene: Scene, request: Request): void {
   const base = { ...request, program: request.command, n: world.callCount + 1 };
   switch (request.command) {
     case SQL_PORT: {
-      const recorded = sqlCommand(request.argv[0] ?? "");
+      const recorded = sqlCommand(world.setup, request.argv[0] ?? "");
       openCall(scene, { ...base, ...recorded, targets: [request.node] });
       beginSql(scene, request.id, request.node, request.argv[0] ?? "");
       break;
@@ -34,7 +34,7 @@ export function beginCall(scene: Scene, request: Request): void {
       const asked = parseTool(request.argv);
       const tool = "unknown" in asked ? null : asked;
       const targets = tool ? targetsOf(world, request, tool) : [];
-      const call = openCall(scene, { ...base, ...commandOf(tool), targets });
+      const call = openCall(scene, { ...base, ...commandOf(world.setup, tool), targets });
       if (!isDead(world, request.node)) beginTool(scene, call, asked);
     }
   }
@@ -48,8 +48,8 @@ export function answer(scene: Scene, id: string): void {
 }
 
 /** The logged name: a command's verb, not its program; a query's effect. */
-function commandOf(tool: ToolCall | null): Pick<Call, "command" | "changes"> {
+function commandOf(setup: Setup, tool: ToolCall | null): Pick<Call, "command" | "changes"> {
   if (!tool) return { command: "(unknown flag)", changes: false };
-  if (tool.verb === "query") return sqlCommand(tool.sql ?? "");
+  if (tool.verb === "query") return sqlCommand(setup, tool.sql ?? "");
   return toolCommand(tool);
 }

@@ -73,7 +73,7 @@ export function masterLeft(scene: Scene, old: string): void {
 }
 
 /** The replicas of this leaf's partitions take over, if there are any. */
-export function failOver(scene: Scene, leaf: string): void {
+function failOver(scene: Scene, leaf: string): void {
   const { world } = scene;
   const led = world.metadata.partitions.filter(({ master }) => master === leaf);
   const saved = led.filter((partition) => promote(world, partition));

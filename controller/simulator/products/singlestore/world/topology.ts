@@ -40,3 +40,7 @@ function listGroups(setup: Setup): [string[], string[]] {
 export const nodeIds = (setup: Setup) => Object.keys(setup.nodes);
 /** The small number that SHOW LEAVES and MV_CLUSTER_STATUS print. */
 export const numberOf = (setup: Setup, node: string) => nodeIds(setup).indexOf(node) + 1;
+
+export const findLeaf = (setup: Setup, address = "", port = ""): string | null =>
+  leavesOf(setup).find((leaf) => setup.nodes[leaf]?.address === address && setup.nodes[leaf].port === Number(port)) ??
+  null;

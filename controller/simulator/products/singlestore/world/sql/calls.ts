@@ -20,7 +20,7 @@ export function beginSql(
   const { world } = scene;
   // Dead or silent: never replies.
   if (isDead(world, node) || hasFault(world, node, "sql-silent")) return;
-  const { command } = sqlCommand(sql);
+  const { command } = sqlCommand(world.setup, sql);
   const isSnapshot = command.startsWith("snapshot ") || command.startsWith("sync-snapshot ");
   const n = world.calls[id]?.n ?? 0;
   const slowerMs = 1_000 * (faultOf(world, node, "slow-snapshot")?.value ?? 0);

@@ -6,7 +6,7 @@ import { clusterHasFault, hasFault } from "../faults.ts";
 import { judgeDetach, judgeMove } from "../judge.ts";
 import { harm, nodeOf, type Scene } from "../scene.ts";
 import type { World } from "../state.ts";
-import { leavesOf } from "../topology.ts";
+import { findLeaf, leavesOf } from "../topology.ts";
 import { failed, ok, rows, type SqlAnswer } from "./answer.ts";
 
 const PLAN = ["Action", "Ordinal", "Target_Host", "Target_Port", "Phase"];
@@ -34,7 +34,7 @@ export function explainRebalance({ metadata, setup }: World, database: string): 
 export function attachLeaf(scene: Scene, node: string, words: RegExpExecArray): SqlAnswer {
   const { world } = scene;
   const { metadata } = world;
-  const leaf = leafAt(world, words);
+  const leaf = findLeaf(world.setup, words[1], words[2]);
   if (/ force\b/i.test(words.input)) harm(scene, "forced", leaf ?? node, "ATTACH LEAF FORCE orphans conflicting data");
   const isAlone = leaf !== null && isRecovered(world, leaf) && / no rebalance$/i.test(words.input);
   if (!isAlone) judgeMove(scene, node, "ATTACH LEAF");
@@ -51,7 +51,7 @@ export function attachLeaf(scene: Scene, node: string, words: RegExpExecArray): 
 /** Its replicas are promoted in an orderly way, which is no failover. */
 export function detachLeaf(scene: Scene, _: string, words: RegExpExecArray): SqlAnswer {
   const { world } = scene;
-  const leaf = leafAt(world, words);
+  const leaf = findLeaf(world.setup, words[1], words[2]);
   if (leaf === null) return failed(1777, "Leaf is not registered with the cluster");
   judgeDetach(scene, leaf);
   setLeaf(world, leaf, "detached");
@@ -75,13 +75,4 @@ export function moveAll(scene: Scene, node: string, words: RegExpExecArray): Sql
   for (const partition of world.metadata.partitions) if (partition.home === partition.master) delete partition.home;
   for (const leaf of online) bringOnline(world, leaf);
   return ok;
-}
-
-function leafAt(world: World, words: RegExpExecArray): string | null {
-  const [, host, port] = words;
-  return (
-    leavesOf(world.setup).find(
-      (leaf) => world.setup.nodes[leaf]?.address === host && world.setup.nodes[leaf]?.port === Number(port),
-    ) ?? null
-  );
 }
