@@ -44,6 +44,7 @@ const SHAPES: Readonly<Record<string, Shape>> = {
   "SingleStore with one aggregator": {
     product: "singlestore",
     nodes: { ...of("master-aggregator", "m1"), ...of("leaf", "l1", "l2") },
+    refused: ["roll"],
   },
   "SingleStore with redundancy": {
     product: "singlestore",
@@ -55,13 +56,13 @@ const SHAPES: Readonly<Record<string, Shape>> = {
   },
 };
 
-/** The other vendors document no rolling procedure. */
+/** AtScale documents no rolling procedure. */
 const verbsOf = ({ product }: Shape) => [
   "stop",
   "start",
   "restart",
   "patch",
-  ...(product === "ocient" ? ["roll"] : []),
+  ...(product === "atscale" ? [] : ["roll"]),
 ];
 
 describe.each(Object.entries(SHAPES))("%s", (_, shape) => {

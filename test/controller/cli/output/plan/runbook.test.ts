@@ -108,7 +108,12 @@ describe("the runbook of every procedure", () => {
     const plan = made(name, shape, verb);
     const book = renderRunbook(plan, { width: 100, colour: false });
     const { phases, refused } = planDocument(plan);
-    expect(refused.filter(({ rule }) => !["no-procedure", "no-spare", "no-selection"].includes(rule))).toEqual([]);
+    const rules = refused
+      .map(({ rule }) => rule)
+      .filter((rule) => !["no-procedure", "no-spare", "no-selection"].includes(rule));
+    expect(rules).toEqual(
+      verb === "roll" && name === "SingleStore, one leaf" ? ["leaf-floor", "another-aggregator"] : [],
+    );
     const steps = stepsOf(book);
     expect(steps.map(({ title }) => title)).toEqual(titles(phases));
     expect(steps.map(({ number }) => number)).toEqual(phases.map((_, i) => i));
