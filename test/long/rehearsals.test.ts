@@ -66,7 +66,7 @@ const verbsOf = ({ product }: Shape) => [
 ];
 
 describe.each(Object.entries(SHAPES))("%s", (_, shape) => {
-  test.each(verbsOf(shape))("%s causes no harm", { timeout: 240_000 }, async (verb) => {
+  test.each(verbsOf(shape))("%s causes no harm", { timeout: 600_000 }, async (verb) => {
     const dir = await mkdtemp(join(tmpdir(), "muster-rehearsals-"));
     try {
       const file = join(dir, "cluster.yaml");

@@ -62,8 +62,7 @@ test("a roll is refused during a freeze, waits for its end, and then restarts ea
 });
 
 test("a roll of SingleStore that can rest between nodes runs the same commands as one that cannot", async () => {
-  const create = () =>
-    singlestoreScene({ text: WH_PAIR, faults: ["*:slow-recovery=8"], attachDelaySeconds: 4, keepsServing: true });
+  const create = () => singlestoreScene({ text: WH_PAIR, faults: ["*:slow-recovery=8"], attachDelaySeconds: 4 });
   const [whole, cut] = [create(), create()];
   await whole.fleet.start("roll");
   await whole.fleet.settled();
