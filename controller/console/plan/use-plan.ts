@@ -16,10 +16,10 @@ export function usePlan<T>(path: string, request: object, again: number): Readin
     send<T>(path, JSON.parse(body)).then(
       (value) => here && set({ value, problem: null }),
       (error) => {
-if (!here || !(error instanceof ApiError)) return;
-set({ value: null, problem: error.problem });
-if (error.problem.status === 421) void renewSession();
-},
+        if (!here || !(error instanceof ApiError)) return;
+        set({ value: null, problem: error.problem });
+        if (error.problem.status === 421) void renewSession();
+      },
     );
     return () => {
       here = false;

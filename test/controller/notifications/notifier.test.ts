@@ -161,7 +161,7 @@ test("a paused run: each service gets a body that it takes, with a link to the r
 
 /** What the three services get when `who` asks for an approval. */
 async function askApproval(who: string, reason: string) {
-  const wants = { kind: "run", clusters: ["bi-prod"], verb: "stop", who, reason, ticket: "" };
+  const wants = { kind: "run", clusters: ["bi-prod"], verb: "stop", who, reason, ticket: "", options: {} };
   const approval = { id: "9f3a2c11", wants, askedAtMs: WALL, untilMs: WALL + 1, life: { is: "waiting" } };
   orchestrator.approvals = { ...noApprovals, all: () => [approval as unknown as Approval] };
   await arrivals(leader({ oncall: PAGERDUTY(), ...CHATS() }), 3);

@@ -5,7 +5,8 @@ import { judgeWindow, warnOfRareWindows } from "../../../controller/windows/judg
 import { windowsSchema } from "../../../shared/cluster/windows.ts";
 
 const HOUR_MS = 3_600_000;
-const read = (open?: string[], closed: string[] = [], zone = "Europe/Berlin") => windowsSchema.parse({ zone, open, closed });
+const read = (open?: string[], closed: string[] = [], zone = "Europe/Berlin") =>
+  windowsSchema.parse({ zone, open, closed });
 const show = (ms: number) => (Number.isFinite(ms) ? new Date(ms).toISOString().slice(5, 16) : "..");
 
 // biome-ignore format: a table
@@ -36,11 +37,18 @@ test("common windows are exactly the hours that every cluster has opened and non
     const weekday = (hour: number) => new Date(mondayMs + hour * HOUR_MS).toUTCString().slice(0, 3);
     const hours = Array.from({ length: 336 }, (_, hour) => hour);
     const expected = hours.filter((at) =>
-      clusters.every(({ open, frozen }) => Math.floor(at / 24) !== frozen && open.some(({ hour, length }) => (at - hour + 168) % 168 < length)),
+      clusters.every(
+        ({ open, frozen }) =>
+          Math.floor(at / 24) !== frozen && open.some(({ hour, length }) => (at - hour + 168) % 168 < length),
+      ),
     );
     fc.pre(expected.length > 0);
     const all = clusters.map(({ open, frozen }) =>
-      read(open.map(({ hour, length }) => `${weekday(hour)} ${hour % 24}:00 for ${length}h`), [`2027-02-0${frozen + 1}`], "UTC"),
+      read(
+        open.map(({ hour, length }) => `${weekday(hour)} ${hour % 24}:00 for ${length}h`),
+        [`2027-02-0${frozen + 1}`],
+        "UTC",
+      ),
     );
     const spans = [...listWindows(all, mondayMs).take(15)];
     const isOpen = (ms: number) => spans.some(({ opensMs, closesMs }) => opensMs <= ms && ms < closesMs);
@@ -51,7 +59,8 @@ test("common windows are exactly the hours that every cluster has opened and non
 
 test("work waits for the first window that is long enough", () => {
   const pg = { name: "pg", windows: read(["daily 22:00 for 1h", "Sun 01:00 for 4h"], [], "UTC") };
-  const judge = (hours: number | null, time: string) => judgeWindow([pg], hours && hours * HOUR_MS, Date.parse(`2027-02-01T${time}Z`));
+  const judge = (hours: number | null, time: string) =>
+    judgeWindow([pg], hours && hours * HOUR_MS, Date.parse(`2027-02-01T${time}Z`));
   expect([judge(0.5, "22:30"), judge(null, "22:45")]).toEqual([{ is: "open" }, { is: "open" }]);
   expect(judge(0.5, "22:31")).toMatchObject({ opens: "Tue 2027-02-02 22:00 UTC" });
   expect(judge(null, "22:46")).toMatchObject({ opens: "Tue 2027-02-02 22:00 UTC" });
@@ -65,12 +74,22 @@ test("a long time without a window is a warning", () => {
   expect(warnOfRareWindows(pg, Date.parse("2027-02-22"))).toEqual([expect.stringContaining("Sun 2027-04-18 01:00")]);
 });
 
-test.each(["saturday  22:00 for 6 hours", "every SAT at 22:00 for 360 min", "Saturdays\u00a022:00 for 5h60m"])("reads %s", (text) => {
-  expect(read([text])).toEqual(read(["Sat 22:00 for 6h"]));
-});
+test.each(["saturday  22:00 for 6 hours", "every SAT at 22:00 for 360 min", "Saturdays\u00a022:00 for 5h60m"])(
+  "reads %s",
+  (text) => {
+    expect(read([text])).toEqual(read(["Sat 22:00 for 6h"]));
+  },
+);
 
 test.each([
-  ...["Sat 22:00", "Sat 24:00 for 1h", "Sat 22:00 for 6", "Sat 22:00 for 0h", "Sat 22:00 for 1M", "Sat 22:00 for 8d"].map((text) => ({ open: [text] })),
+  ...[
+    "Sat 22:00",
+    "Sat 24:00 for 1h",
+    "Sat 22:00 for 6",
+    "Sat 22:00 for 0h",
+    "Sat 22:00 for 1M",
+    "Sat 22:00 for 8d",
+  ].map((text) => ({ open: [text] })),
   ...["Sam", "every second Sat", "first Sat-Sun", "sixth Sun"].map((days) => ({ open: [`${days} 22:00 for 1h`] })),
   ...["2027-02-30", "01/02/2027", "2027-01-04 to 2026-12-18", "2027-01-04 12:00"].map((text) => ({ closed: [text] })),
   ...["BST", "+01:00", "Europe/Berln", undefined].map((zone) => ({ zone })),
