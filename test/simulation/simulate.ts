@@ -71,6 +71,7 @@ export async function simulate(seed: number, model: ProductModel, options: Simul
     stage.say("the weather clears");
     await toItsEnd(storm);
   };
+  if (!diskFaults && paces.chance(0.25)) await abortWhileOwing(storm);
   await finishRun();
   if (diskFaults) await diskFaults.startCluster(finishRun);
   else if (operator.aborted || draw.chance(0.15)) await again(storm, draw);
@@ -123,6 +124,15 @@ async function blowOver(storm: Storm, draw: Dice, mayBeRough: boolean): Promise<
     storm.rough ||= rough;
     await blow(storm);
   }
+}
+
+/** An abort at a random time almost never meets a debt. */
+async function abortWhileOwing({ stage, operator }: Storm): Promise<void> {
+  const { actions } = stage.model.definition;
+  if (!operator.open?.run.plan.phases.some(({ action }) => actions[action]?.owes !== undefined)) return;
+  const owes = () => (stage.world.switchedOff?.().length ?? 0) > 0;
+  await stage.clock.until(owes, 60_000);
+  if (owes()) await operator.ask({ do: "abort", who: "a person of the storm", reason: "enough" });
 }
 
 async function forceRecovery(storm: Storm, rough: boolean): Promise<void> {
