@@ -14,13 +14,16 @@ const KINDS = [
   ...["agent: disk.create", "agent: disk.makeFolder", "agent: disk.freeBytes", "agent: disk.unlink"],
   ...["agent: probe.roll-call", "agent: probe.run"],
   ...["agent: units.release", "agent: units.startTransient", "agent: units.state"],
-  ...["controller: agent.CloseRun", "controller: agent.Execute", "controller: agent.Look", "controller: agent.Watch"],
+  ...["controller: agent.CloseRun", "controller: agent.Execute", "controller: agent.Look"],
   ...["controller: bus.create", "controller: bus.last", "controller: bus.put"],
   ...["controller: bus.readAll", "controller: files.append"],
 ];
+/** Only for a command that outlasts the wait of Execute. */
+const WATCH = "controller: agent.Watch";
 /** Additional ones of single products. */
 const BESIDES: Readonly<Record<string, readonly string[]>> = {
   atscale: [
+    WATCH,
     "agent: probe.file",
     "agent: probe.http",
     "agent: probe.owned",
@@ -28,8 +31,8 @@ const BESIDES: Readonly<Record<string, readonly string[]>> = {
     "agent: probe.sql",
     "agent: probe.tcp",
   ],
-  ocient: ["agent: probe.lines", "agent: probe.processes", "agent: probe.tcp"],
-  singlestore: ["agent: probe.lines", "agent: probe.processes", "agent: probe.sql"],
+  ocient: [WATCH, "agent: probe.lines", "agent: probe.processes", "agent: probe.tcp"],
+  singlestore: [WATCH, "agent: probe.lines", "agent: probe.processes", "agent: probe.sql"],
 };
 
 describe.each(await allProducts())("a whole restart of $name", (product) => {

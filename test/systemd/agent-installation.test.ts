@@ -21,7 +21,15 @@ afterAll(() => rmSync(root, { recursive: true, force: true }));
 
 test("a host with only an agent gets the agent, and no controller, simulator or command line", () => {
   expect(list("usr/bin")).toEqual(["muster-agent"]);
-  expect(list("usr/lib/muster")).toEqual(["agent", "node", "package.json", "proto", "shared"]);
+  expect(list("usr/lib/muster")).toEqual([
+    "agent",
+    "node",
+    "package.json",
+    "patch-apt",
+    "patch-dnf",
+    "proto",
+    "shared",
+  ]);
   // The name of each source precedes its code.
   const sources = execFileSync("grep", ["-rhoE", "--include=*.js", "^// .*\\.ts$", join(root, "usr/lib/muster")], {
     encoding: "utf8",

@@ -35,8 +35,11 @@ test.each(SAMPLES)("$file is valid with all comment signs removed", ({ file, sch
 test.each(SAMPLES)("$file shows each default as it is", ({ file, schema }) => {
   const shown = uncommented(file);
   const defaults = schema.parse({}) as Json;
-  for (const key of Object.keys(defaults).filter((name) => !DEFAULTS_OF_THE_MACHINE.includes(name)))
-    expect({ [key]: shown[key] }).toMatchObject({ [key]: defaults[key] });
+  for (const key of Object.keys(defaults).filter((name) => !DEFAULTS_OF_THE_MACHINE.includes(name))) {
+    // Its durations are written with a unit, and read as milliseconds.
+    const value = key === "patching" ? (schema.parse({ [key]: shown[key] }) as Json)[key] : shown[key];
+    expect({ [key]: value }).toMatchObject({ [key]: defaults[key] });
+  }
 });
 
 test.each(SAMPLES)("$file explains each option", ({ file }) => {

@@ -52,7 +52,8 @@ describe("stop without a terminal", () => {
       onPause: "ask",
     });
     const flags = { overrides: ["replica-lag:bi-03"], without: ["bi-05", "bi-06"], leader: "bi-02" };
-    expect(start?.options).toEqual({ ...flags, inWindow: false, nodes: [], setJson: "" });
+    const ofHosts = { hosts: [], job: "", outage: [], parallel: 0, reboot: "" };
+    expect(start?.options).toEqual({ ...flags, ...ofHosts, inWindow: false, nodes: [], setJson: "" });
     expect(start?.who).toMatch(/^ann@/);
   });
 
