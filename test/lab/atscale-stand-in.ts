@@ -25,14 +25,22 @@ export async function installAtScale(lab: Lab, host: string, role: keyof typeof 
   const postgres = `require("net").createServer((caller) => caller.destroy()).listen(10520)`;
   const serve =
     role === "engine"
-      ? `setsid /usr/bin/node-of-the-lab -e '${ping}; ${postgres}' >/dev/null 2>&1 & echo $! >${ROOT}/ping.pid`
+      ? `setsid /usr/bin/node-of-the-lab -e '${ping}; ${postgres}' >/dev/null 2>&1 & echo $! >>${ROOT}/pids`
       : ":";
-  await lab.write(host, `${ROOT}/bin/atscale_start`, `#!/bin/sh\n${serve}\ntouch ${ROOT}/up\necho started\n`, "755");
-  const quiet = `[ ! -e ${ROOT}/ping.pid ] || kill "$(cat ${ROOT}/ping.pid)"`;
+  // Without a process under the root, periodic probes report the supervisor as down, and one may arrive during a plan.
+  await lab.run(host, ["cp", "/usr/bin/sleep", `${ROOT}/bin/supervisord`]);
+  const supervise = `setsid ${ROOT}/bin/supervisord infinity >/dev/null 2>&1 & echo $! >${ROOT}/pids`;
+  await lab.write(
+    host,
+    `${ROOT}/bin/atscale_start`,
+    `#!/bin/sh\n${supervise}\n${serve}\ntouch ${ROOT}/up\necho started\n`,
+    "755",
+  );
+  const quiet = `[ ! -e ${ROOT}/pids ] || kill $(cat ${ROOT}/pids)`;
   await lab.write(
     host,
     `${ROOT}/bin/atscale_stop`,
-    `#!/bin/sh\nrm -f ${ROOT}/up\n${quiet}\nrm -f ${ROOT}/ping.pid\necho stopped as "$(id -un)"\n`,
+    `#!/bin/sh\nrm -f ${ROOT}/up\n${quiet}\nrm -f ${ROOT}/pids\necho stopped as "$(id -un)"\n`,
     "755",
   );
   await lab.copy(process.execPath, host, "/usr/bin/node-of-the-lab", "755");
