@@ -7,8 +7,8 @@ log=$root/var/log/etcd.log
 pidfile=$root/run/etcd.pid
 stopping=$root/run/stopping
 
-# A process that is gone, or a zombie, has no command line.
-alive() { pid=$(cat "$pidfile" 2>/dev/null) && [ -n "$pid" ] && grep -qsF "$conf" "/proc/$pid/cmdline"; }
+# Not gone and no zombie. The command line would not do: it is empty for a moment during exec.
+alive() { pid=$(cat "$pidfile" 2>/dev/null) && [ -n "$pid" ] && grep -qs '^State:.[^ZX]' "/proc/$pid/status"; }
 ready() { grep -qs 'ready to serve client requests' "$log"; }
 record() { echo "$(basename "$root") $1 $2" >>"$root/../commands.log"; }
 
