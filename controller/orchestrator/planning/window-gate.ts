@@ -132,7 +132,7 @@ export class WindowGate {
     const changed = clusters.find((cluster) => order.digests?.[cluster.name] !== this.#digest(cluster, order.verb));
     if (changed) {
       const what = order.verb === "restart" ? "was stopped or started, or its file has changed" : "has a new file";
-      const reason = `${changed.name} ${what} since this was asked for. A resume keeps the planned steps; to plan anew, abort and ask again`;
+      const reason = `${changed.name} ${what} since this was asked for. A resume keeps the planned steps; for a new plan, abort and ask again`;
       return { rule: CLUSTER_CHANGED, reason };
     }
     if (verdict.is === "never")
@@ -210,7 +210,7 @@ export class WindowGate {
 
 const listHosts = memoizeLast(({ nodes }: Cluster) => new Set(nodes.map(({ host }) => host)));
 
-/** What the steps of an order were derived from. Each run reads the options anew. */
+/** What the steps of an order were derived from. Each run reads the options again. */
 const digestLayout = memoizeLast(({ product, nodes, needs }: Cluster) =>
   hash("sha256", JSON.stringify([product, nodes, needs])).slice(0, 12),
 );
