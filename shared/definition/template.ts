@@ -51,9 +51,15 @@ export function templateContext(
 
 const PLACEHOLDER = /\{([A-Za-z][A-Za-z0-9_-]*)\}/g;
 
+/**
+ * `{literal_word}` stands for the text `{word}`. No option or parameter has an underscore, so older versions refuse it. Doubled braces or
+ * a backslash would change what valid templates mean.
+ */
+const LITERAL = "literal_";
+
 /** The names that a template reads. */
 export const placeholders = (template: string): string[] =>
-  [...template.matchAll(PLACEHOLDER)].map(([, name]) => name ?? "");
+  [...template.matchAll(PLACEHOLDER)].map(([, name]) => name ?? "").filter((name) => !name.startsWith(LITERAL));
 
 /**
  * Replaces each `{name}` once: a value that looks like a placeholder stays as it is. Throws MusterError("bad-parameter") for an unknown
@@ -61,6 +67,7 @@ export const placeholders = (template: string): string[] =>
  */
 export function resolveTemplate(template: string, context: TemplateContext): string {
   const text = template.replaceAll(PLACEHOLDER, (_, name: string) => {
+    if (name.startsWith(LITERAL)) return `{${name.slice(LITERAL.length)}}`;
     const value = Object.hasOwn(context, name) ? context[name] : undefined;
     if (value === undefined)
       throw new MusterError("bad-parameter", `"${template}" reads {${name}}, which this node does not have`);

@@ -152,7 +152,10 @@ function unfilled(text: string): Wrong | null {
   const unknown = placeholders(text).find((name) => !FILLED.includes(name));
   return unknown === undefined
     ? null
-    : { message: `nothing fills {${unknown}}`, fix: `one of: ${FILLED.map((name) => `{${name}}`).join(", ")}` };
+    : {
+        message: `nothing fills {${unknown}}`,
+        fix: `one of: ${FILLED.map((name) => `{${name}}`).join(", ")}; for the text itself, write {literal_${unknown}}`,
+      };
 }
 
 /** Refuses what is evidently meant as a placeholder and would be searched for literally. */

@@ -21,7 +21,7 @@ export function badTemplates({ file, lineOf, value }: ReadDocument<DefinitionFil
       file,
       line: lineOf(path),
       message: `nothing fills {${name}}`,
-      fix: `one of: ${known.join(", ") || "none"}`,
+      fix: `one of: ${known.join(", ") || "none"}; for the text itself, write {literal_${name}}`,
     }));
   };
   const ofNodes = [...ofActions(value), ...ofProbes(value), ...byHand(value)];

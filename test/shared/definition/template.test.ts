@@ -4,10 +4,12 @@ import { loadDefinition } from "../../../shared/definition/load-definition.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import {
   checkParameters,
+  placeholders,
   resolveOptions,
   resolveTemplate,
   templateContext,
 } from "../../../shared/definition/template.ts";
+import { withOptions } from "../../../shared/definition/with-options.ts";
 
 const atscale = loadDefinition(
   fileURLToPath(new URL("../../../shared/products/atscale/product.yaml", import.meta.url)),
@@ -86,6 +88,17 @@ describe("templates", () => {
 
   test("braces without a name are left alone", () => {
     expect(resolveTemplate('{"a":{}} { } {1}', {})).toBe('{"a":{}} { } {1}');
+  });
+
+  test.each([
+    ["{literal_print} %{literal_http_code}", "{print} %{http_code}", []],
+    ["{literal_user}={user}", "{user}=x", ["user"]],
+    ["{literal_literal_user}", "{literal_user}", []],
+    ["{{user}} \\{user}", "{x} \\x", ["user", "user"]],
+  ])("%s yields %s", (template, text, read) => {
+    expect(resolveTemplate(template, { user: "x" })).toBe(text);
+    expect(withOptions(template, { user: "x" })).toBe(text);
+    expect(placeholders(template)).toEqual(read);
   });
 
   test.each(["{nonsense}", "{id}", "{services}", "{constructor}", "{toString}"])(

@@ -25,7 +25,7 @@ test("all errors of a definition are reported at once, each with its line and th
   expect(errors.map(({ message, fix }) => `${message} - ${fix}`)).toEqual([
     'the default of option patience is "ten minutes" - write a duration such as 90s, 10m or 1h30m',
     expect.stringMatching(/^invalid pattern: .*\[a-z.* - correct it$/),
-    "nothing fills {unti} - one of: unit, patience, words, limit, node, member, id, port, address",
+    "nothing fills {unti} - one of: unit, patience, words, limit, node, member, id, port, address; for the text itself, write {literal_unti}",
     "the action drain has `underway` and no `goal`: nothing shows when it is done - name the condition it makes true as `goal`",
     'there is no parameter "querry" - one of: query',
     'there is no probe "units" - one of: unit, health',
