@@ -99,7 +99,7 @@ probes:
       key: "{tlsKey}"
       serverName: "{tlsServerName}"
   settings:
-    beats: false # read by a roll alone
+    beats: false # read only by runs
     http:
       url: "{scheme}://{address}:{restPort}/config"
       authority: "{tlsCa}"
@@ -160,6 +160,10 @@ values:
   synchronousMode: >-
     has(settings.json.synchronous_mode) && settings.json.synchronous_mode != null &&
     string(settings.json.synchronous_mode).lowerAscii() in ["true", "on", "yes", "1", "quorum"]
+  mayBeSynchronous: >-
+    @members.filter(m, m.role == "replica" &&
+    !(has(m.tags) && (["nosync", "nostream", "replicatefrom"].exists(tag, tag in m.tags && m.tags[tag] != false) ||
+    has(m.tags.sync_priority) && double(m.tags.sync_priority) <= 0.0)))
   # The tag nofailover overrules failover_priority, also where it is false.
   able: >-
     @members.filter(m, m.role in (@synchronous ? ["sync_standby", "quorum_standby"] : ["replica"]) &&
@@ -342,6 +346,16 @@ conditions:
       - that: "!@synchronousMode || @synchronous"
         else: '"synchronous_mode is on and no replica is synchronous"'
 
+  # Until then there is no failover or switchover, and in strict mode no commit.
+  synchronous-chosen:
+    says: a synchronous replica, where Patroni is set to choose one
+    all:
+      - that: >-
+          @synchronous || !@synchronousMode || @leaders.exists(m, m.role == "standby_leader") ||
+          has(cluster.json.pause) && cluster.json.pause || !@mayBeSynchronous.exists(m, postgres.copies.exists(c, c.name == m.name))
+        says: '@synchronous ? "a replica is synchronous" : "needs no synchronous replica"'
+        else: '"Patroni has not chosen a synchronous replica yet"'
+
 standing: { up: up, stopped: stopped, goingUp: starting, goingDown: stopping }
 
 bindings:
@@ -394,7 +408,7 @@ requirements:
     enough: all
     waits: "{othersWithin}"
     says: a replica that can take over
-    passesWhen: a replica streams from the leader, its tags let it lead, and in synchronous mode it is synchronous (no tag nosync)
+    passesWhen: a replica streams from the leader, its tags let it lead, and in synchronous mode it is synchronous (no tag nosync; after a switchover, wait for Patroni's loop_wait)
   somebody-leads:
     of: { roles: [member] }
     show: leads
@@ -453,9 +467,8 @@ rules:
     passes: >-
       !@synchronousMode || !has(settings.json.synchronous_mode_strict) ||
       !(string(settings.json.synchronous_mode_strict).lowerAscii() in ["true", "on", "yes", "1"]) ||
-      @members.exists(m, m.name != row.name && (m.role in ["sync_standby", "quorum_standby", "standby_leader"] || m.role == "replica" &&
-      !(has(m.tags) && (["nosync", "nostream", "replicatefrom"].exists(tag, tag in m.tags && m.tags[tag] != false) ||
-      has(m.tags.sync_priority) && double(m.tags.sync_priority) <= 0.0))))
+      @members.exists(m, m.name != row.name && m.role in ["sync_standby", "quorum_standby", "standby_leader"]) ||
+      @mayBeSynchronous.exists(m, m.name != row.name)
     unknown: pass # a member that is down holds up no commit by being restarted
     says: '"is the only replica that can be synchronous: with synchronous_mode_strict every commit waits while it is down"'
     passesWhen: another replica can be synchronous
@@ -514,6 +527,12 @@ procedures:
         mode: parallel
         within: 15m
         why: "they follow the leader that is up"
+      - phase: Replication
+        on: all
+        do: check-replication
+        until: synchronous-chosen
+        within: 5m
+        why: "in synchronous mode only a synchronous replica can take over"
   restart: { parts: [stop, start] }
   roll:
     each: { on: all, last: leader }

@@ -98,6 +98,21 @@ describe("a roll", () => {
   });
 });
 
+describe("a start", () => {
+  test.each([
+    ["quorum", LEADER, REPLICA, "no"],
+    [true, LEADER, { ...REPLICA, role: "sync_standby" }, "yes"],
+    [false, LEADER, REPLICA, "yes"],
+    [true, LEADER, tag({ nosync: true }), "yes"],
+    [true, LEADER, { ...REPLICA, state: "stopped" }, "yes"],
+    [true, { ...LEADER, role: "standby_leader" }, REPLICA, "yes"],
+  ])("with synchronous_mode %s, %j and %j may end: %s", (mode, leader, replica, holds) => {
+    const seen = observe([leader, replica], { settings: answer({ synchronous_mode: mode }) });
+    const { until = "up" } = definition.procedures.start.phases.at(-1);
+    expect(seen.judge(until)[0]?.holds).toBe(holds);
+  });
+});
+
 describe("up", () => {
   const { lag: _lag, ...withoutLag } = REPLICA;
   const archive = { state: "in archive recovery", lag: 9_000_000 };

@@ -39,7 +39,7 @@ test("a stop and a start in the definition's order do no harm", () => {
   for (const node of ["b", "c", "a"]) members.act(node, "stop");
   expect(members.shows("a")).toEqual(["stopped"]);
   for (const node of ["a", "b", "c"]) members.act(node, "start");
-  expect(members.shows("b")).toEqual(["up", "leads", "has-successor"]);
+  expect(members.shows("b")).toEqual(["up", "leads", "has-successor", "synchronous-chosen"]);
   expect(members.harms).toEqual([]);
 });
 
