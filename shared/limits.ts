@@ -91,6 +91,8 @@ export const LIMITS = {
   hostsPerOrder: 1000,
   /** How long one call may wait for a plan to pass. It goes on probing even if its caller has left. */
   planWaitSeconds: 300,
+  /** The deadline of a stop, until which a refused cluster is probed again and again. */
+  withinSeconds: 86_400,
   /** Command ids in one request. No run has more. */
   commandIds: 10_000,
   /** The highest epoch of a controller: tokens are epoch * 2^32 + counter and must stay safe integers. Each start of a leader takes one. */

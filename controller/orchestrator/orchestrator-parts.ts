@@ -12,6 +12,7 @@ import type { Journal } from "../journal/journal.ts";
 import { ROLL_CALL_PROBE } from "../observations/node-evaluation.ts";
 import type { ObservationStore } from "../observations/observation-store.ts";
 import { hostsWithout } from "../observations/upgrades/held-by-host.ts";
+import { hasDeadline } from "../orders/deadline/deadline.ts";
 import { resolveScope, selectRunOptions } from "../orders/hosts/host-scope.ts";
 import { type Facts, noFacts } from "../plan/plan-types.ts";
 import { ClusterRegistry } from "../store/cluster-registry.ts";
@@ -19,6 +20,8 @@ import { listDrainedHosts } from "../store/drained-hosts.ts";
 import { EventStore } from "../store/event-store.ts";
 import { Approvals } from "./approvals.ts";
 import { Changes } from "./changes.ts";
+import { DeadlineKeeper } from "./deadline/deadline-keeper.ts";
+import { planWithin } from "./deadline/plan-within.ts";
 import { approvalCheck } from "./execution/approval-check.ts";
 import { closeRun } from "./execution/close-run.ts";
 import { ExecutorRegistry } from "./execution/executor-registry.ts";
@@ -140,11 +143,15 @@ export function connectParts(given: OrchestratorDependencies) {
   const windows = new WindowGate({ ...shared, planner, occupancy });
   const approved = approvalCheck(shared);
   const starter = new RunStarter({ ...shared, planner, occupancy, windows, mustBeApproved: approved.ofRun });
+  const deadlines = new DeadlineKeeper(shared);
   const orders: OrderExecutor = new OrderExecutor({
     ...dependencies,
     store,
     windows,
     mustBeApproved: approved.ofOrder,
+    technical,
+    deadlines,
+    planWithin: (scope, planSteps) => planWithin({ ...shared, planner, occupancy }, scope, planSteps),
     needs: () => needsAmong(clusters.known),
     plan: (cluster, verb, options, handled) => planner.plan(cluster, verb, options, handled),
     mustLead: () => leadership.mustLead(),
@@ -159,7 +166,11 @@ export function connectParts(given: OrchestratorDependencies) {
       if (refused.length > 0) return { run: null, plan: { refused } };
       const { cluster, verb, nodes } = step;
       const startRun = () => {
-        const options = selectRunOptions(order, clusters.get(cluster).cluster, nodes);
+        const options = deadlines.chooseOptions(
+          order,
+          of.step,
+          selectRunOptions(order, clusters.get(cluster).cluster, nodes),
+        );
         return starter.start({ ...order, cluster, verb, options, pin: "", order: of });
       };
       if (order.verb !== "patch") return startRun();
@@ -179,8 +190,8 @@ export function connectParts(given: OrchestratorDependencies) {
   const approvals = new Approvals({
     ...shared,
     mustLead: () => leadership.mustLead(),
-    mustBeFree: ({ kind, clusters: names, verb }) => {
-      for (const name of names)
+    mustBeFree: ({ kind, clusters: names, verb, options }) => {
+      for (const name of hasDeadline(options) ? [] : names)
         if (kind === "order") occupancy.mustAdmitOrder(clusters.get(name).cluster.name, verb);
         else occupancy.mustBeFree(clusters.get(name).cluster.name, { order: null });
     },

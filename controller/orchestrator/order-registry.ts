@@ -58,6 +58,8 @@ export class OrderRegistry {
   /** The open order with an unfinished step of this cluster; one that rests only if there is no other. */
   holding(cluster: string): HeldStep | null {
     let resting: HeldStep | null = null;
+    // An order with a deadline is admitted beside older ones, and waits for those that run.
+    let queued: HeldStep | null = null;
     for (const order of this.allOpen()) {
       const runOf = this.runOf(order);
       const index = order.steps.findIndex((step, i) => {
@@ -67,10 +69,12 @@ export class OrderRegistry {
       });
       const step = order.steps[index];
       if (!step) continue;
-      if (!this.isResting(order, cluster)) return { order, step, index };
-      resting = { order, step, index, rests: true };
+      if (queued && order.life.is === "paused") continue;
+      if (order.deadline) queued = { order, step, index };
+      else if (this.isResting(order, cluster)) resting = { order, step, index, rests: true };
+      else return { order, step, index };
     }
-    return resting;
+    return queued ?? resting;
   }
 
   /** Also if its runs are being repeated. */

@@ -5,8 +5,10 @@
  */
 
 import { capitalize } from "../../shared/text.ts";
+import type { StopOutline } from "../run/earlier/run-outline.ts";
 import type { Life } from "../run/model/run.ts";
 import { listed } from "../run/model/truncate-evidence.ts";
+import { accountFor } from "./deadline/account.ts";
 import { admitUnits, summarizePatch } from "./hosts/patch-progress.ts";
 import type { Order } from "./order.ts";
 import { nameStep, type OrderEventBody } from "./order-events.ts";
@@ -16,6 +18,7 @@ import type { SequencedStep } from "./sequence.ts";
 export interface StepRun {
   readonly id: string;
   readonly life: Life;
+  readonly stop?: StopOutline;
 }
 export type RunOfStep = (step: number) => StepRun | null;
 
@@ -25,6 +28,7 @@ export type StepNow =
   | { readonly is: "done"; readonly run: StepRun }
   | { readonly is: "broken"; readonly run: StepRun; readonly how: "failed" | "aborted" }
   | { readonly is: "unneeded" }
+  | { readonly is: "given-up"; readonly reason: string }
   | { readonly is: "skipped"; readonly reason: string };
 
 type OrderEffect =
@@ -49,14 +53,16 @@ export function decideOrder(
   if (order.life.is === "paused")
     return { sentence: `Paused: ${order.life.reason}. No further cluster is touched.${goesOn(open)}`, effects: [] };
   const broken = steps.findIndex((step) => step.is === "broken");
-  if (broken >= 0 && ahead.length > 0) return whyHeld(order, broken, steps[broken], ahead);
+  if (broken >= 0 && !order.deadline && ahead.length > 0) return whyHeld(order, broken, steps[broken], ahead);
   if (ahead.length === 0 && open.length === 0) return end(order, steps);
   const { due = [], held = [] } = Object.groupBy(listDue(order, steps), (i) => (order.waiting?.[i] ? "held" : "due"));
+  // With a deadline, a step that was refused is planned again and again.
+  const retried = order.deadline ? held : [];
   const ready = order.verb === "patch" ? admitUnits(order, steps, due, isBeginning) : due;
   const sentences = [
     ...ready.map((i) => `Beginning to ${named(order, i)}.`),
     ...(open.length > 0 ? [`Under way: ${open.join(", ")}.`] : []),
-    ...new Set(held.map((i) => `${order.waiting?.[i]}.`)),
+    ...new Set(held.map((i) => `${order.deadline ? `Cannot ${named(order, i)} yet: ` : ""}${order.waiting?.[i]}.`)),
     ...order.steps.flatMap((step, i) =>
       steps[i]?.is === "ahead" && !step.unit && !ready.includes(i) && !held.includes(i)
         ? [`${waits(order, runOf, step)}.`]
@@ -64,7 +70,7 @@ export function decideOrder(
     ),
     ...(order.verb === "patch" ? [`${summarizePatch(order, steps)}.`] : []),
   ];
-  return { sentence: sentences.join(" "), effects: ready.map((step) => ({ do: "begin", step })) };
+  return { sentence: sentences.join(" "), effects: [...ready, ...retried].map((step) => ({ do: "begin", step })) };
 }
 
 export function stepNow(order: Order, runOf: RunOfStep, index: number): StepNow {
@@ -74,6 +80,10 @@ export function stepNow(order: Order, runOf: RunOfStep, index: number): StepNow 
   if (check?.action === "reboot-needed" && check.exit === 1) return { is: "unneeded" };
   const command = order.commands?.get(index);
   const run = command && !order.forgotten.has(command.id) ? command : runOf(index);
+  const reason = order.givenUp?.[index];
+  // A person may have resumed its run since.
+  const hasRecovered = run?.life.is === "ended" ? run.life.how === "done" : run?.life.is === "running" && !command;
+  if (reason !== undefined && !hasRecovered) return { is: "given-up", reason };
   if (!run) return { is: "ahead" };
   if (run.life.is !== "ended") return { is: "open", run };
   return run.life.how === "done" ? { is: "done", run } : { is: "broken", run, how: run.life.how };
@@ -86,7 +96,7 @@ export function waits(order: Order, runOf: RunOfStep, step: SequencedStep): stri
   if (step.unit) return `Waiting for ${listed(step.after.map((i) => named(order, i))) || "its turn"}`;
   const first = step.after.flatMap((i) => {
     const now = stepNow(order, runOf, i);
-    if (now.is === "done" || now.is === "skipped" || now.is === "unneeded") return [];
+    if (now.is === "done" || now.is === "skipped" || now.is === "unneeded" || now.is === "given-up") return [];
     return [now.is === "ahead" ? `the ${order.steps[i]?.verb} of ${order.steps[i]?.cluster}` : now.run.id];
   });
   const many = first.join(" and ") || "its turn";
@@ -96,9 +106,11 @@ export function waits(order: Order, runOf: RunOfStep, step: SequencedStep): stri
 /** A step of a unit is passed only with all before it: a skipped host, or a repeated drain, lets nothing overtake. */
 export function listDue(order: Order, steps: readonly StepNow[]): number[] {
   const passed = new Set<number>();
-  return order.steps.flatMap(({ after, unit }, i) => {
+  return order.steps.flatMap(({ after, unit, cluster }, i) => {
     const is = steps[i]?.is;
-    const isFree = after.every((before) => passed.has(before));
+    const isFree = after.every((before) => passed.has(before) || (cluster !== "" && order.overtaken?.includes(before)));
+    // What must not follow it was given up with it.
+    if (is === "given-up") passed.add(i);
     if ((is === "done" || is === "skipped" || is === "unneeded") && (isFree || !unit)) passed.add(i);
     return is === "ahead" && isFree ? [i] : [];
   });
@@ -129,6 +141,10 @@ function whyHeld(
 }
 
 function end(order: Order, steps: readonly StepNow[]): OrderDecision {
+  if (order.deadline) {
+    const { isComplete, text } = accountFor(order, steps);
+    return ending(isComplete ? "done" : "failed", text);
+  }
   const list = (is: StepNow["is"]) => order.steps.flatMap((_, i) => (steps[i]?.is === is ? [named(order, i)] : []));
   const done = list("done");
   const broken = list("broken");

@@ -23,6 +23,15 @@ export function occupied(
   if (open) return runHasIt(open);
   if (!held || (held.rests && wanting !== "a removal")) return null;
   const { order, step } = held;
+  // A person may stop by hand what an order with a deadline cannot.
+  if (
+    order.deadline &&
+    !order.options.unattended &&
+    order.waiting?.[order.steps.indexOf(step)] &&
+    typeof wanting !== "string" &&
+    wanting.order === null
+  )
+    return null;
   if (wanting === "a return" && order.life.is === "paused" && listOpenCommands(order).length === 0) return null;
   if (wanting === "a removal" && order.life.is === "paused") return null;
   if (typeof wanting !== "string" && (order.id === wanting.order || order.life.is === "paused")) return null;

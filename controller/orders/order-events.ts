@@ -3,10 +3,12 @@
  * that run's own `run-created`, so that no crash can separate the two. Event shapes never change: later versions must
  * read the logs of this one.
  */
+
 import type { HostAction } from "../../shared/config/patching.ts";
 import type { GivenApproval } from "../approvals/approval-events.ts";
 import type { PlanOptions } from "../plan/plan-types.ts";
 import type { Ended } from "../run/model/run-events.ts";
+import type { Deadline } from "./deadline/deadline.ts";
 import type { HostOrderVerb } from "./hosts/host-scope.ts";
 import type { OrderVerb, SequencedStep } from "./sequence.ts";
 
@@ -15,10 +17,11 @@ export type OrderEvent = { readonly atMs: number } & OrderEventBody;
 export type OrderEventBody =
   | {
       /** Orders of hosts, and others that wait for windows, have their own types, so that a version without them refuses to lead. */
-      readonly type: "order-created" | "host-order-created" | "window-order-created";
+      readonly type: "order-created" | "host-order-created" | "window-order-created" | "deadline-order-created";
       /** If it waits for windows: by cluster, a digest of what its steps were derived from. */
       readonly digests?: Readonly<Record<string, string>>;
       readonly order: string;
+      readonly deadline?: Deadline;
       /** Only if numbers were skipped: the number of the order before, 0 if there is none. */
       readonly follows?: number;
       readonly verb: OrderVerb | HostOrderVerb | "roll";
@@ -49,6 +52,10 @@ export type OrderEventBody =
     }
   /** A step that is due does not begin, and needs nobody. An empty `reason` ends that. */
   | { readonly type: "order-waiting"; readonly step: number; readonly reason: string }
+  /** With a deadline: the order no longer tries this step. A run or command that is open stays so. */
+  | { readonly type: "order-gave-up"; readonly step: number; readonly reason: string }
+  /** With a deadline: the stops that follow no longer wait for this one. */
+  | { readonly type: "order-overtook"; readonly step: number; readonly reason: string }
   /** `anew`: failed runs that no longer count, so that their steps are repeated. */
   | { readonly type: "order-resumed"; readonly who: string; readonly anew: readonly string[] }
   | {

@@ -2,6 +2,7 @@
  * The history of an order: operator requests, and when each run started and ended. Each run has a log of its own. Pure.
  */
 
+import { formatDuration } from "../../shared/duration-text.ts";
 import type { RunOutline } from "../run/earlier/run-outline.ts";
 import { commandEntry } from "../run/log/command-entry.ts";
 import { approvedEntry, because, type LogEntry } from "../run/log/log-entry.ts";
@@ -30,6 +31,7 @@ function entryOf(
   switch (event.type) {
     case "host-order-created":
     case "window-order-created":
+    case "deadline-order-created":
     case "order-created": {
       const { who, reason, ticket, steps } = event;
       const { text, ...approved } = approvedEntry(event.approval);
@@ -39,6 +41,7 @@ function entryOf(
         .join(", ");
       const { overrides, inWindow } = event.options;
       const given = [...(inWindow ? ["--in-window"] : []), ...overrides.map((rule) => `--override ${rule}`)];
+      if (event.deadline) given.unshift(`--within ${formatDuration(event.options.withinMs ?? 0)}`);
       const says = [`asked for, in this order: ${asked}${because(reason, ticket)}`, ...given, ...text].join("; ");
       return { type: "requested", who, reason, ...approved, says };
     }
@@ -52,6 +55,13 @@ function entryOf(
     }
     case "order-waiting":
       return { type: "waiting", says: `${step(event.step)}: ${event.reason || "the wait is over"}` };
+    case "order-gave-up":
+      return { type: "skipped", says: `gave up on ${step(event.step)}: ${event.reason}` };
+    case "order-overtook":
+      return {
+        type: "waiting",
+        says: `time is short, so no stop waits for ${step(event.step)} any longer: ${event.reason}`,
+      };
     case "order-resumed":
       return { type: "resumed", who: event.who, says: `resumed the order${again(event.anew)}` };
     case "order-skipped": {

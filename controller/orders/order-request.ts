@@ -1,6 +1,7 @@
 /** Validates operator requests for an order, and returns the event to record. */
 
 import { MusterError } from "../../shared/errors.ts";
+import { accountFor } from "./deadline/account.ts";
 import { nameRun, type RunOfStep, stepNow } from "./decide-order.ts";
 import { summarizePatch } from "./hosts/patch-progress.ts";
 import type { Order } from "./order.ts";
@@ -103,6 +104,14 @@ function aborted(
   const now = order.steps.map((step, i) => ({ step, now: stepNow(order, runOf, i) }));
   const ahead = now.flatMap(({ step, now: { is } }) => (is === "ahead" ? [nameStep(step)] : []));
   const open = now.flatMap(({ now: step }, i) => (step.is === "open" ? [nameRun(order, i, step.run)] : []));
+  const by = `Aborted by ${who}${reason === "" ? "" : ` (${reason})`}`;
+  if (order.deadline)
+    return `${by}. ${
+      accountFor(
+        order,
+        now.map((one) => one.now),
+      ).text
+    }`;
   const goes = open.length > 0 ? `; still running: ${open.join(", ")}` : "";
   const left =
     order.verb === "patch"
@@ -111,5 +120,5 @@ function aborted(
           now.map((one) => one.now),
         )
       : `not begun: ${ahead.join(", ") || "nothing"}`;
-  return `Aborted by ${who}${reason === "" ? "" : ` (${reason})`}; ${left}${goes}`;
+  return `${by}; ${left}${goes}`;
 }

@@ -83,6 +83,10 @@ function listPeriods(events: readonly OrderEvent[]): Period[] {
         }
         end("pause");
         break;
+      case "order-gave-up":
+        end(`command ${event.step}`, "unknown");
+        end(`wait ${event.step}`);
+        break;
       case "order-resumed":
         end("pause");
         break;

@@ -2,6 +2,7 @@
 
 import type { GivenApproval } from "../approvals/approval-events.ts";
 import type { PlanOptions } from "../plan/plan-types.ts";
+import type { Deadline } from "./deadline/deadline.ts";
 import type { HostOrderVerb } from "./hosts/host-scope.ts";
 import type { IssuedCommand, OrderEvent } from "./order-events.ts";
 import type { OrderVerb, SequencedStep } from "./sequence.ts";
@@ -54,6 +55,11 @@ export interface Order {
   readonly repeatedFor?: readonly number[];
   /** By step: why it waits although it is due; empty once that is over. */
   readonly waiting?: Readonly<Record<number, string>>;
+  readonly deadline?: Deadline;
+  /** These three only with a deadline. By step: since when it waits, and why it was given up. */
+  readonly waitingSince?: Readonly<Record<number, number>>;
+  readonly givenUp?: Readonly<Record<number, string>>;
+  readonly overtaken?: readonly number[];
   /** See `order-created`. */
   readonly digests?: Readonly<Record<string, string>>;
   /** Deadlines of commands count from here at the earliest. */
@@ -78,7 +84,15 @@ function changed(order: Order, event: Exclude<OrderEvent, { steps: unknown }>): 
         ...(order.waiting && { waiting: {} }),
       };
     case "order-waiting":
-      return { waiting: { ...order.waiting, [event.step]: event.reason } };
+      return {
+        waiting: { ...order.waiting, [event.step]: event.reason },
+        ...(order.deadline &&
+          !order.waiting?.[event.step] && { waitingSince: { ...order.waitingSince, [event.step]: event.atMs } }),
+      };
+    case "order-gave-up":
+      return { givenUp: { ...order.givenUp, [event.step]: event.reason } };
+    case "order-overtook":
+      return { overtaken: [...(order.overtaken ?? []), event.step] };
     case "order-resumed":
       return {
         life: { is: "running" },
@@ -139,5 +153,7 @@ export const listClusters = ({ clusters, steps }: Order): readonly string[] =>
   clusters ?? [...new Set(steps.map(({ cluster }) => cluster))];
 
 /** Those that the order waits for. */
-export const listOpenCommands = ({ commands, skipped }: Order): HostCommand[] =>
-  [...(commands?.values() ?? [])].filter(({ life, step }) => life.is === "running" && !skipped.has(step));
+export const listOpenCommands = ({ commands, skipped, givenUp }: Order): HostCommand[] =>
+  [...(commands?.values() ?? [])].filter(
+    ({ life, step }) => life.is === "running" && !skipped.has(step) && givenUp?.[step] === undefined,
+  );

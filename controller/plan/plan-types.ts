@@ -20,6 +20,10 @@ export interface PlanOptions {
   readonly without: readonly string[];
   /** Of an order: it waits for maintenance windows. */
   readonly inWindow?: boolean;
+  /** Of an order: its deadline, counted from the request. */
+  readonly withinMs?: number;
+  /** With `withinMs`: nobody is there to answer. Only the controller sets it. */
+  readonly unattended?: true;
   /** The leader that a person named. */
   readonly leader: string | null;
   /** Names the work that a host is drained for. Only the same job may drain it again or return it. */

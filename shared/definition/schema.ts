@@ -35,6 +35,16 @@ const valueByHandSchema = z.strictObject({
   user: template.optional(),
 });
 
+/** What a stop with a deadline may do to save time, or to get past a rule. */
+const shortcutSchema = z.strictObject({
+  /** Flag options with `perRun`, set when time is short. */
+  set: z.record(z.string(), z.boolean()).default({}),
+  /** Rules that do not refuse such a stop. */
+  overrides: z.array(name).default([]),
+  /** Shown in the plan. */
+  cost: z.string().min(1),
+});
+
 export const definitionSchema = z.strictObject({
   product: name,
   title: z.string(),
@@ -63,6 +73,7 @@ export const definitionSchema = z.strictObject({
   /** By role, CEL over a host's probes: whether the host has that role. `muster discover` uses it for hosts without a cluster file. */
   discover: z.record(name, expression).default({}),
   procedures: z.record(name, procedureSchema),
+  shortcuts: z.record(name, shortcutSchema).optional(),
 });
 
 export type DefinitionFile = z.infer<typeof definitionSchema>;

@@ -13,11 +13,13 @@ import type { StartOrderResponseInput } from "../../../shared/wire/generated/mus
 import { needsApproval } from "../../approvals/second-person.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import type { PlannedOrder } from "../../orchestrator/planning/order-planner.ts";
+import { hasDeadline } from "../../orders/deadline/deadline.ts";
 import { resolveScope } from "../../orders/hosts/host-scope.ts";
 import { isOthersTurn, mayPassLater, TURN_EVERY_MS } from "../../orders/hosts/turn.ts";
 import { listClusters } from "../../orders/order.ts";
 import type { OperatorOrderRequest } from "../../orders/order-request.ts";
 import { type ApiContext, leading, namingLeader, requireFields } from "../context.ts";
+import { NO_AGE } from "../messages/age.ts";
 import { orderView } from "../messages/order-message.ts";
 import { planView } from "../messages/plan-message.ts";
 import { decodePlanOptions } from "../messages/plan-options.ts";
@@ -91,7 +93,7 @@ async function planNow(
   requireFields({ verb });
   const asked = { verb, clusters: namesOf(orchestrator, clusters, all), options: decodePlanOptions(options) };
   const scope = resolveScope(asked, orchestrator.clusters());
-  if (toRun) mustBeFree(orchestrator, scope.clusters);
+  if (toRun && !hasDeadline(scope.options)) mustBeFree(orchestrator, scope.clusters);
   return orderPlanView(
     context,
     await namingLeader(orchestrator, () => orchestrator.orders.plan(scope.clusters, verb, scope.options)),
@@ -129,7 +131,7 @@ export function namesOf(orchestrator: OrchestratorApi, clusters: readonly string
 
 function orderPlanView(
   context: ApiContext,
-  { id, verb, steps, plans, warnings }: PlannedOrder,
+  { id, verb, steps, plans, warnings, forecast }: PlannedOrder,
   hasStarted = false,
 ): OrderPlanInput {
   const { orchestrator } = context;
@@ -138,6 +140,7 @@ function orderPlanView(
     verb,
     needsApproval: plans.some(({ cluster }) => needsApproval(orchestrator.cluster(cluster).cluster, verb)),
     warnings: [...warnings],
+    ...(forecast && { deadline: { ...forecast, expectedMs: Math.round(forecast.expectedMs ?? NO_AGE) } }),
     steps: steps.map(({ cluster, verb, after, host = "", argv = [] }) => ({
       cluster,
       verb,
@@ -146,7 +149,7 @@ function orderPlanView(
       argv: [...argv],
     })),
     plans: plans.map((made) => {
-      const plan = hasStarted ? made : refusedWhileOccupied(orchestrator, made);
+      const plan = hasStarted || forecast ? made : refusedWhileOccupied(orchestrator, made);
       const known = orchestrator.cluster(plan.cluster);
       return planView(plan, known.cluster, known.definition, aboutPlan(context, known, plan));
     }),

@@ -26,6 +26,7 @@ export function orderView(orchestrator: OrchestratorApi, order: Order, wallMs: n
     ticket,
     steps,
     startedMs: startedAtMs,
+    deadlineMs: Math.round(order.deadline?.atMs ?? 0),
     state: wholeState(order, steps),
     endedMs: life.is === "ended" ? life.atMs : 0,
     sentence: sanitize(decideOrder(order, orchestrator.orders.runOf(order)).sentence),
@@ -81,7 +82,7 @@ function stepView(orchestrator: OrchestratorApi, order: Order, index: number, wa
   const now = stepNow(order, orchestrator.orders.runOf(order), index);
   switch (now.is) {
     case "ahead": {
-      const beginning = orchestrator.orders.isBeginning({ id: order.id, step: index });
+      const beginning = !order.waiting?.[index] && orchestrator.orders.isBeginning({ id: order.id, step: index });
       const refusal = orchestrator.orders.whyRefused({ id: order.id, step: index });
       const checking = step.cluster ? "Checking it and planning." : "Checking the host.";
       const sentence = beginning
@@ -97,6 +98,11 @@ function stepView(orchestrator: OrchestratorApi, order: Order, index: number, wa
     }
     case "skipped":
       return { ...about, state: "skipped", sentence: sanitize(now.reason), elapsedMs: NO_AGE };
+    case "given-up": {
+      const run = orchestrator.orders.runOf(order)(index);
+      const reached = run ? runOfStep(orchestrator, step.cluster, run, wallMs) : { elapsedMs: NO_AGE };
+      return { ...about, ...reached, state: "failed", sentence: sanitize(`Given up: ${now.reason}`) };
+    }
     case "unneeded":
       return { ...about, state: "unneeded", sentence: "", elapsedMs: NO_AGE };
     case "open":
@@ -140,8 +146,14 @@ function runOfStep(orchestrator: OrchestratorApi, cluster: string, { id }: StepR
   };
 }
 
-function wholeState({ life }: Order, steps: readonly OrderStepInput[]): string {
+function wholeState({ life, deadline, options, waiting }: Order, steps: readonly OrderStepInput[]): string {
   if (life.is === "ended") return life.how;
+  // Whoever watches leaves at a pause, and should first see the other clusters to their end.
+  const isDue = ({ state, after = [] }: OrderStepInput, i: number) =>
+    state === "waiting" && !waiting?.[i] && after.every((before) => steps[before]?.state === "done");
+  const isMoving = () =>
+    steps.some((step, i) => step.state === "running" || step.state === "beginning" || isDue(step, i));
+  if (deadline && life.is === "running" && (options.unattended || isMoving())) return "running";
   return life.is === "paused" || steps.some(({ state }) => state === "paused") ? "paused" : "running";
 }
 

@@ -1,6 +1,6 @@
 /** `muster host add|remove|drain|return|dead HOST`: lets a host join the fleet, or not any more; takes its nodes down and up; declares it dead, so that open runs continue without it. */
 
-import { type Command, InvalidArgumentError } from "commander";
+import type { Command } from "commander";
 import type { CliContext, RunCommand } from "../context/cli-context.ts";
 import { currentUser } from "../context/current-user.ts";
 import { examples } from "../context/examples.ts";
@@ -8,6 +8,7 @@ import { EXIT } from "../context/exit-codes.ts";
 import { printResult } from "../context/print-result.ts";
 import { UsageError } from "../context/usage-error.ts";
 import { addChangeFlags, type DrainFlags } from "./change-flags.ts";
+import { parseWait } from "./plan-flags.ts";
 import { addMemberCommands, shareFlags } from "./subcommands.ts";
 
 const HOST = "the host, as cluster files name it";
@@ -55,13 +56,6 @@ function addDrain(group: Command, act: RunCommand, verb: "drain" | "return", des
     act(self, async (context) => (await import("./drain-host.ts")).drainHost(context, verb, host, flags)),
   );
   command.options.find(({ long }) => long === "--in-window")?.hideHelp(verb !== "drain");
-}
-
-function parseWait(text: string): number {
-  const [whole, hours = 0, minutes = 0, seconds = 0] =
-    /^(?:(\d{1,3})h)?(?:(\d{1,5})m)?(?:(\d{1,6})s)?$/.exec(text) ?? [];
-  if (!whole) throw new InvalidArgumentError("write a duration such as 90s, 30m or 1h30m");
-  return ((Number(hours) * 60 + Number(minutes)) * 60 + Number(seconds)) * 1000;
 }
 
 async function hostDead(context: CliContext, host: string, reason: string): Promise<number> {

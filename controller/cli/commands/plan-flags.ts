@@ -11,6 +11,8 @@ export interface PlanFlags {
   readonly override?: readonly string[];
   readonly without?: readonly string[];
   readonly inWindow?: boolean;
+  /** Milliseconds. */
+  readonly within?: number;
   readonly leader?: string;
   readonly nodes?: readonly string[];
   readonly hosts?: readonly string[];
@@ -50,6 +52,12 @@ export function addPlanFlags(command: Command, verb?: Procedure | "patch"): Comm
       .option("--outage <cluster,...>", "patch: stop, patch and start these instead of rolling them", commaListed)
       .option("--parallel <n>", "patch: at most so many unrelated hosts at once; default: 10", parseCount);
   only([...STOPS, "roll", "patch"], new Option("--in-window", "wait for maintenance windows, and rest between them"));
+  only(
+    ["stop"],
+    new Option("--within <duration>", "stop: by this deadline, with the product's shortcuts if needed").argParser(
+      parseDeadline,
+    ),
+  );
   only(["roll"], new Option("--nodes <node,...>", "roll, quiesce: only these").argParser(commaListed));
   only(STOPS, new Option("--graceful", "stop: let running work finish first, if supported"));
   only(STOPS, new Option("--no-snapshot", "stop: skip the snapshot, if the product takes one"));
@@ -71,6 +79,7 @@ export const planOptions = (flags: PlanFlags): PlanOptions => ({
   without: flags.without ?? [],
   leader: flags.leader ?? null,
   ...(flags.inWindow && { inWindow: true }),
+  ...(flags.within && { withinMs: flags.within }),
   ...(flags.hosts && { hosts: flags.hosts }),
   ...(flags.reboot && { reboot: flags.reboot }),
   ...(flags.outage && { outage: flags.outage }),
@@ -100,6 +109,18 @@ function setOf(flags: PlanFlags): Record<string, unknown> {
 function parseHosts(text: string, previous?: readonly string[]): string[] {
   if (commaListed(text).length === 0) throw new InvalidArgumentError("name a host");
   return commaListed(text, previous);
+}
+
+export function parseWait(text: string): number {
+  const [whole, hours = 0, minutes = 0, seconds = 0] =
+    /^(?:(\d{1,3})h)?(?:(\d{1,5})m)?(?:(\d{1,6})s)?$/.exec(text) ?? [];
+  if (!whole) throw new InvalidArgumentError("write a duration such as 90s, 30m or 1h30m");
+  return ((Number(hours) * 60 + Number(minutes)) * 60 + Number(seconds)) * 1000;
+}
+
+function parseDeadline(text: string): number {
+  if (parseWait(text) === 0) throw new InvalidArgumentError("write at least 1s");
+  return parseWait(text);
 }
 
 function parseCount(text: string): number {

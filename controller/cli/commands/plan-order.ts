@@ -4,16 +4,19 @@
  */
 
 import type { Procedure } from "../../../shared/definition/procedures.ts";
+import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import type { RequestOf } from "../../../shared/wire/fleet-methods.ts";
 import type { OrderPlan } from "../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
 import { encodePlanOptions } from "../../api/messages/plan-options.ts";
 import { startOrAsk } from "../client/ask-approval.ts";
 import type { FleetSession } from "../client/session.ts";
+import { UsageError } from "../context/usage-error.ts";
 import { renderPatchPlan, summarizePatchPlan } from "../output/patch/render-patch-plan.ts";
 import { planDocument } from "../output/plan/plan-document.ts";
 import { summaryLines } from "../output/plan/plan-summary.ts";
 import { clusters, renderOrderPlan } from "../output/run/render-order.ts";
 import { shownOrder } from "../output/run/shown-order.ts";
+import { wrap } from "../output/text/wrap.ts";
 import { type PlanFlags, planOptions } from "./plan-flags.ts";
 import type { PlannedChange, Started } from "./planned-change.ts";
 import type { Several } from "./several-clusters.ts";
@@ -38,12 +41,14 @@ export const planOrderOf = async (
 ): Promise<PlannedChange> => plannedOrder(fleet, request, await fleet.call("PlanOrder", { ...request, toRun }));
 
 export function plannedOrder(fleet: FleetSession, request: RequestOf<"PlanOrder">, plan: OrderPlan): PlannedChange {
-  const { id, verb, steps, warnings, plans } = plan;
+  const { id, verb, steps, warnings, plans, deadline } = plan;
+  if (request.options?.withinSeconds && !deadline)
+    throw new UsageError("this controller does not know --within, and would ignore it", "upgrade the controller");
   const refused = plans.filter((each) => each.refused.length > 0).map(({ cluster }) => cluster);
   return {
     kind: "order",
     id,
-    document: { id, verb, steps, warnings, plans: plans.map(planDocument) },
+    document: { id, verb, steps, warnings, plans: plans.map(planDocument), ...(deadline && { deadline }) },
     refusal: refused.length > 0 ? `${verb} of ${refused.join(", ")} is refused` : null,
     confirmation: `${verb} ${clusters(plans.length)}`,
     changed: "The plans changed since they were shown.",
@@ -51,7 +56,12 @@ export function plannedOrder(fleet: FleetSession, request: RequestOf<"PlanOrder"
     render: (ending, style) =>
       (verb === "patch" ? renderPatchPlan : renderOrderPlan)(plan, ["", `Order ${id}.${ending}`], style),
     summary: (style) =>
-      verb === "patch" ? summarizePatchPlan(plan, style) : plans.flatMap((each) => summaryLines(each, style)),
+      verb === "patch"
+        ? summarizePatchPlan(plan, style)
+        : [
+            ...plans.flatMap((each) => summaryLines(each, style)),
+            ...(deadline ? warnings.flatMap((text) => wrap(sanitize(text), style.width)) : []),
+          ],
     start: async ({ withoutApproval, ...asked }) => {
       const pinned = { ...request, pin: id, ...asked };
       const begin = async (): Promise<Started> => {

@@ -39,6 +39,11 @@ export async function showPlan(
         "the plan of a patch needs the hosts' agents",
         `without them: muster rehearse patch -f ${flags.file}`,
       );
+    if (flags.within)
+      throw new UsageError(
+        "--within needs the controller's earlier runs",
+        `without them: muster rehearse stop -f ${flags.file} --within ...`,
+      );
     if (cluster !== undefined)
       throw new UsageError(`both a cluster (${cluster}) and -f ${flags.file}`, "give one of them");
     const { offlinePlan } = await import("../offline/offline-plan.ts");

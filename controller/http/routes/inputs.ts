@@ -21,6 +21,12 @@ export const planOptions = z
     overrides: names.default([]).describe("Rules to override: RULE or RULE:NODE."),
     without: names.default([]).describe("Nodes to leave out."),
     inWindow: z.boolean().default(false).describe("Only for orders: wait for maintenance windows."),
+    withinSeconds: z
+      .int()
+      .min(0)
+      .max(LIMITS.withinSeconds)
+      .default(0)
+      .describe("Only for orders that stop: the deadline; 0: none."),
     job: name.default("").describe("Of drain and return: names the work. A drained host is refused to other jobs."),
     leader: name.default("").describe("The leader, if none is recorded."),
     hosts: z.array(name).max(LIMITS.hostsPerOrder).default([]).describe("drain, return: the host. patch: only these."),

@@ -1,14 +1,17 @@
 /** Checks right before a run or an order starts whether a second person has approved it, where a cluster needs one. No start goes around it. */
+
 import type { Clock } from "../../../shared/clock.ts";
 import type { GivenApproval } from "../../approvals/approval-events.ts";
 import { approvalNeeded, mustBeApproved, needsApproval } from "../../approvals/second-person.ts";
+import { hasDeadline } from "../../orders/deadline/deadline.ts";
 import type { ClusterRegistry } from "../../store/cluster-registry.ts";
 import type { StoredState } from "../../store/projection.ts";
+import { listReadable } from "../deadline/plan-within.ts";
 import type { StartOrderRequest, StartRunRequest } from "../orchestrator-api.ts";
 
 export interface ApprovalCheckDependencies {
   readonly store: { readonly state: StoredState };
-  readonly clusters: Pick<ClusterRegistry, "get">;
+  readonly clusters: Pick<ClusterRegistry, "get" | "known" | "listUnusable">;
   readonly clock: Pick<Clock, "wall">;
 }
 
@@ -27,7 +30,8 @@ export function approvalCheck({ store, clusters, clock }: ApprovalCheckDependenc
   };
   return {
     ofRun: (request) => (request.order ? ofStep(request, request.order.id) : alone([request.cluster], request)),
-    ofOrder: (request) => alone(request.clusters, request),
+    ofOrder: (request) =>
+      alone(hasDeadline(request.options) ? listReadable(clusters, request.clusters) : request.clusters, request),
   };
 
   /** An order is approved as a whole, before its first run. A cluster may have begun to need it since. */

@@ -13,9 +13,9 @@ const MOST_TRIES_IN_PATCH = 36;
 export const STILL_STARTING = "still-starting";
 const MOST_TRIES_FOR_START = 240;
 /** Interval between these attempts: longer than a slow probe takes. */
-const AGAIN_MS = 5_000;
+export const AGAIN_MS = 5_000;
 /** Errors that say nothing about the step: the next leader will start it. */
-const NOT_OURS: readonly string[] = ["not-leader", "lease-lost"];
+export const NOT_OURS: readonly string[] = ["not-leader", "lease-lost"];
 
 export interface BeginStepDependencies {
   readonly clock: Pick<Clock, "sleep">;
@@ -58,5 +58,5 @@ async function tryAgain({ clock, signal, begin, isWanted, isPatch }: BeginStepDe
   }
 }
 
-const refusedFor = ({ refused }: BegunStep["plan"]) =>
+export const refusedFor = ({ refused }: BegunStep["plan"]) =>
   refused.map(({ rule, message, passesWhen }) => `${rule}: ${message} (passes when ${passesWhen})`).join("; ");

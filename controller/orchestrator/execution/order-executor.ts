@@ -7,6 +7,8 @@ import type { Clock } from "../../../shared/clock.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import type { Logger } from "../../../shared/log.ts";
 import type { GivenApproval } from "../../approvals/approval-events.ts";
+import { accountFor } from "../../orders/deadline/account.ts";
+import { hasDeadline } from "../../orders/deadline/deadline.ts";
 import { decideOrder, listDue, type RunOfStep, stepNow } from "../../orders/decide-order.ts";
 import { type HostOrderVerb, isHostOrder, type OrderScope } from "../../orders/hosts/host-scope.ts";
 import { findDeadline, findOverdue } from "../../orders/hosts/patch-progress.ts";
@@ -21,6 +23,9 @@ import { REVERIFY_GAP_MS } from "../../run/decide/reverify.ts";
 import type { OfOrder } from "../../run/model/run-events.ts";
 import { type StoredState, stepKey } from "../../store/projection.ts";
 import { validateWindowOptions } from "../../windows/window-rule.ts";
+import { beginWithin } from "../deadline/begin-within.ts";
+import type { DeadlineKeeper } from "../deadline/deadline-keeper.ts";
+import type { PlanSteps } from "../deadline/plan-within.ts";
 import type { HostCommandRunner } from "../hosts/host-command-runner.ts";
 import type { OrderApi, StartOrderRequest } from "../orchestrator-api.ts";
 import { type HeldStep, OrderRegistry } from "../order-registry.ts";
@@ -55,6 +60,10 @@ export interface OrderExecutorDependencies {
   readonly planHosts: (scope: OrderScope & { readonly verb: HostOrderVerb }) => Promise<PlannedOrder>;
   readonly hostCommands: Pick<HostCommandRunner, "follow" | "close">;
   readonly windows: Pick<WindowGate, "reviewPlan" | "digestClusters" | "findHolds">;
+  readonly planWithin: (scope: OrderScope, planSteps: PlanSteps) => Promise<PlannedOrder>;
+  readonly deadlines: Pick<DeadlineKeeper, "attend">;
+  /** Real time, even in a rehearsal. */
+  readonly technical: Pick<Clock, "sleep">;
   readonly onChange: () => void;
   /** Aborts all waiting. */
   readonly signal: AbortSignal;
@@ -92,11 +101,20 @@ export class OrderExecutor implements OrderApi {
    * Probes and plans every cluster in sequence. Changes nothing. Throws needs-cycle, bad-input, and planning errors.
    */
   async plan(clusters: readonly string[], verb: string, options: PlanOptions): Promise<PlannedOrder> {
+    if (hasDeadline(options))
+      return await this.#dependencies.planWithin({ clusters, verb, options }, (names, plan) =>
+        this.#planSteps(names, verb, options, plan),
+      );
     return this.#dependencies.windows.reviewPlan(await this.#planSteps(clusters, verb, options), options);
   }
 
-  async #planSteps(clusters: readonly string[], verb: string, options: PlanOptions): Promise<PlannedOrder> {
-    const { needs, plan, planHosts, resolveScope } = this.#dependencies;
+  async #planSteps(
+    clusters: readonly string[],
+    verb: string,
+    options: PlanOptions,
+    plan = this.#dependencies.plan,
+  ): Promise<PlannedOrder> {
+    const { needs, planHosts, resolveScope } = this.#dependencies;
     if (isHostOrder(verb)) return await planHosts(resolveScope({ verb, clusters, options }));
     if (verb === "roll" && options.inWindow && clusters.length === 1)
       return planRollOrder(await plan(clusters[0] ?? "", verb, options, new Set()));
@@ -129,7 +147,9 @@ export class OrderExecutor implements OrderApi {
     const request = this.#dependencies.resolveScope(asked);
     const { clusters, pin, approval: _, ...about } = request;
     this.#dependencies.mustLead();
-    for (const name of clusters) this.#dependencies.mustBeFree(name, about.verb);
+    const deadlineMs = this.#dependencies.clock.wall() + (about.options.withinMs ?? 0);
+    const locked = hasDeadline(about.options) ? [] : clusters;
+    for (const name of locked) this.#dependencies.mustBeFree(name, about.verb);
     validateWindowOptions(request, true);
     const waits = waitsForWindows(request);
     if (waits) this.#mustNotWaitTwice(request);
@@ -142,7 +162,7 @@ export class OrderExecutor implements OrderApi {
         `the order is ${plan.id} now, not ${pin}: the state of the cluster has changed`,
       );
     // Planning takes time, and somebody may have started a run of one of the clusters meanwhile.
-    for (const name of clusters) this.#dependencies.mustBeFree(name, about.verb);
+    for (const name of locked) this.#dependencies.mustBeFree(name, about.verb);
     const { id, ...gap } = this.#orders.nextId();
     const { verb, steps } = plan;
     await this.#write(id, {
@@ -150,6 +170,7 @@ export class OrderExecutor implements OrderApi {
         ? { type: "host-order-created", clusters }
         : { type: waits ? "window-order-created" : "order-created" }),
       ...(waits && { digests: this.#dependencies.windows.digestClusters(plan) }),
+      ...(plan.deadline && { type: "deadline-order-created", deadline: { ...plan.deadline, atMs: deadlineMs } }),
       order: id,
       ...gap,
       ...about,
@@ -194,7 +215,19 @@ export class OrderExecutor implements OrderApi {
       if (listOpenCommands(order).some((one) => this.#dependencies.clock.wall() < findDeadline(order, one))) continue;
       const text = gapMs < 0 ? "the clock ran backwards" : `${Math.round(gapMs / 60_000)} min have passed`;
       const reason = `no controller led meanwhile: ${text} since its last event`;
-      await this.#write(order.id, { type: "order-paused", rule: "resume-gap", reason, step: null });
+      if (!order.deadline)
+        await this.#write(order.id, { type: "order-paused", rule: "resume-gap", reason, step: null });
+      else if (order.verb === "stop") {
+        const { text: account } = accountFor(
+          order,
+          order.steps.map((_, step) => stepNow(order, this.runOf(order), step)),
+        );
+        await this.#write(order.id, {
+          type: "order-ended",
+          how: "failed",
+          verdict: `Given up, because ${reason}. ${account}`,
+        });
+      }
     }
   }
 
@@ -206,11 +239,12 @@ export class OrderExecutor implements OrderApi {
   }
 
   async #turnOf(id: string): Promise<void> {
-    if (!this.#dependencies.mayIssue()) return;
+    if (!this.#dependencies.mayIssue() || this.get(id).life.is === "ended") return;
     this.#followCommands(id);
     const overdue = findOverdue(this.get(id), this.#dependencies.clock.wall());
     if (overdue) await this.#pause(id, overdue.step, overdue.rule, overdue.why);
-    await this.#recordHolds(this.get(id));
+    if (this.get(id).deadline) await this.#dependencies.deadlines.attend(id, (log, event) => this.#write(log, event));
+    else await this.#recordHolds(this.get(id));
     const order = this.get(id);
     const { effects } = decideOrder(order, this.runOf(order), (step) => this.isBeginning({ id, step }));
     for (const effect of effects) {
@@ -242,7 +276,10 @@ export class OrderExecutor implements OrderApi {
     if (!step || this.isBeginning(of)) return;
     this.#beginning.set(stepKey(of), "");
     const { begin, clock, signal } = this.#dependencies;
-    const isWanted = () => this.get(order.id).life.is === "running" && !this.get(order.id).skipped.has(index);
+    const isWanted = () =>
+      this.get(order.id).life.is === "running" &&
+      !this.get(order.id).skipped.has(index) &&
+      this.get(order.id).givenUp?.[index] === undefined;
     const isHeld = () => this.#dependencies.windows.findHolds(this.get(order.id), [index]).size > 0;
     const attempt = async (): Promise<BegunStep> => {
       const begun = await begin(this.get(order.id), step, of);
@@ -259,7 +296,16 @@ export class OrderExecutor implements OrderApi {
         });
       return begun;
     };
-    beginStep({ clock, signal, isWanted, begin: attempt, isPatch: order.verb === "patch" })
+    const beginning = { clock, signal, isWanted, begin: attempt, isPatch: order.verb === "patch" };
+    const recordWait = (reason: string) =>
+      this.#inTurn(async () => {
+        if (isWanted() && this.#dependencies.mayIssue())
+          await this.#write(order.id, { type: "order-waiting", step: index, reason });
+      });
+    (order.deadline && step.cluster
+      ? beginWithin(beginning, this.#dependencies.technical, order.waiting?.[index] ?? "", recordWait)
+      : beginStep(beginning)
+    )
       .then(async (stop) => {
         // The window has closed meanwhile, or other work came first: the next turn says so.
         if (
@@ -291,8 +337,9 @@ export class OrderExecutor implements OrderApi {
   }
 
   async #pause(id: string, index: number, rule: string, why: string): Promise<void> {
-    const { life, steps, skipped, onPause } = this.get(id);
+    const { life, steps, skipped, onPause, deadline } = this.get(id);
     if (life.is !== "running" || skipped.has(index)) return;
+    if (deadline) return await this.#write(id, { type: "order-gave-up", step: index, reason: why });
     const reason = `${nameStep(steps[index])}: ${why}`;
     if (onPause === "abort") {
       const verdict = `Aborted instead of pausing: ${reason}`;

@@ -86,7 +86,7 @@ export class RunStarter {
   async #start(request: StartRunRequest): Promise<StartedRun> {
     const { leadership, clusters, runs, planner, occupancy, mustBeApproved } = this.#dependencies;
     const lease = leadership.mustLead();
-    validateWindowOptions(request, request.order !== undefined);
+    if (!request.order) validateWindowOptions(request, false);
     // Only an order covers every cluster of the host, and keeps older controllers from misreading the journal.
     if (
       isRollHalf(request.verb) &&
@@ -110,8 +110,9 @@ export class RunStarter {
     try {
       const pin = request.order || approval ? "" : request.pin;
       const made = await planner.plan(name, request.verb, request.options, new Set(), pin);
-      // An order checks windows before each unit, and finishes a unit that it has begun.
-      const plan = request.order ? { ...made, refused: made.refused.filter(({ rule }) => rule !== WINDOW_RULE) } : made;
+      // An order checks windows before each unit, and finishes a unit that it has begun. One with a deadline has no units.
+      const isOfUnit = request.order && !this.#dependencies.store.state.orders.get(request.order.id)?.deadline;
+      const plan = isOfUnit ? { ...made, refused: made.refused.filter(({ rule }) => rule !== WINDOW_RULE) } : made;
       if (plan.refused.length > 0) return { run: null, plan };
       if (request.pin !== "" && request.pin !== plan.id)
         throw new MusterError(

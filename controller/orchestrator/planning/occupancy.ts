@@ -52,8 +52,9 @@ export class Occupancy {
 
   /** A person may have paused or ended the order while its step was planned. Throws wrong-run-state. */
   mustStillWant({ id, step }: OfOrder): void {
-    const { life, skipped } = this.#orders.get(id);
-    if (skipped.has(step)) throw new MusterError("wrong-run-state", `that step of ${id} was skipped`);
+    const { life, skipped, givenUp } = this.#orders.get(id);
+    if (skipped.has(step) || givenUp?.[step] !== undefined)
+      throw new MusterError("wrong-run-state", `that step of ${id} was skipped`);
     if (life.is !== "running") throw new MusterError("wrong-run-state", `${id} is already ${life.is}`);
   }
 }

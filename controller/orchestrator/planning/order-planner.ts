@@ -2,6 +2,8 @@
 
 import { createHash } from "node:crypto";
 import { MusterError } from "../../../shared/errors.ts";
+import type { Deadline } from "../../orders/deadline/deadline.ts";
+import type { Forecast } from "../../orders/deadline/forecast.ts";
 import type { HostOrderVerb } from "../../orders/hosts/host-scope.ts";
 import { type Needs, unknownNeeds } from "../../orders/needs.ts";
 import { ORDER_VERBS, type OrderVerb, type SequencedStep, sequenceClusters } from "../../orders/sequence.ts";
@@ -16,6 +18,9 @@ export interface PlannedOrder {
   /** One per cluster, in the order in which the steps begin. */
   readonly plans: readonly Plan[];
   readonly warnings: readonly string[];
+  /** With a deadline: what is shown of it, and what the order records. */
+  readonly forecast?: Forecast;
+  readonly deadline?: Omit<Deadline, "atMs">;
 }
 
 /** A roll that waits for windows: one run for each node, so that it can rest between them. */

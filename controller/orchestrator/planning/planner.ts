@@ -93,6 +93,11 @@ export class Planner {
       openRun: (other: string) => runs.openOf(other)?.id ?? null,
     };
     mustFitVerb(verb, options);
+    if (options.withinMs !== undefined)
+      throw new MusterError(
+        "bad-input",
+        "only an order has a deadline; start one with this cluster: StartOrder, or POST /v1/orders",
+      );
     clusters.review(name);
     const known = clusters.get(name);
     const forRun = { ...known, cluster: withRunOptions(known.cluster, known.definition, options.set) };

@@ -89,7 +89,7 @@ export class WindowGate {
     const holds = new Map<number, Hold>();
     // All units of such an order begin together, right after its plans passed the rule.
     const isAdmitted = !order.options.inWindow && order.verb !== "patch" && order.lastAtMs === order.startedAtMs;
-    if (isAdmitted || order.options.overrides.includes(WINDOW_RULE)) return holds;
+    if (isAdmitted || order.deadline || order.options.overrides.includes(WINDOW_RULE)) return holds;
     const asked = new Set(due.filter((i) => isDisruptive(order.steps[i]?.verb ?? "")));
     const judge = this.#createJudge(order);
     for (const unit of listUnits(order.steps)) {

@@ -7,6 +7,7 @@ import { MusterError } from "../../../shared/errors.ts";
 import { LIMITS } from "../../../shared/limits.ts";
 import { PATCH_JOB } from "../../plan/drain/drained-nodes.ts";
 import type { PlanOptions } from "../../plan/plan-types.ts";
+import { validateDeadline } from "../deadline/deadline.ts";
 
 const HOST_ORDER_VERBS = ["drain", "return", "patch"] as const;
 export type HostOrderVerb = (typeof HOST_ORDER_VERBS)[number];
@@ -25,6 +26,7 @@ export interface OrderScope {
 export function resolveScope<T extends OrderScope>(request: T, fleet: readonly { readonly cluster: Cluster }[]): T {
   const { verb, options } = request;
   mustFitVerb(verb, options);
+  validateDeadline(verb, options);
   if (!isHostOrder(verb)) return request;
   const known = fleet.map(({ cluster }) => cluster);
   const named = request.clusters.map((name) => {

@@ -1,9 +1,11 @@
 /**
  * The outline of a run, all that a controller remembers once it has ended: enough for lists, orders and estimates. Everything else is in the run's log. Pure.
  */
+
 import type { Plan } from "../../plan/plan-types.ts";
 import { currentPhase, type Life, type Run, type RunPhase } from "../model/run.ts";
 import type { OfOrder } from "../model/run-events.ts";
+import { listUnverified } from "../model/run-summary.ts";
 
 export interface RunOutline {
   readonly id: string;
@@ -30,6 +32,18 @@ export interface RunOutline {
   readonly shape: string;
   /** The duration of each phase, null if it has not ended. */
   readonly phaseMs: readonly (number | null)[];
+  /** Of a stop or restart that ended done. */
+  readonly stop?: StopOutline;
+}
+
+export interface StopOutline {
+  /** The flag options that it ran with, and the rules that it went against. */
+  readonly flags: Readonly<Record<string, boolean>>;
+  readonly overridden: readonly string[];
+  /** Nodes that were not seen stopped. */
+  readonly unverified: readonly string[];
+  /** If it stopped every node without a pause: by how much each phase lengthened it. */
+  readonly whole?: { readonly nodes: number; readonly phases: readonly (readonly [name: string, ms: number])[] };
 }
 
 export function outlineOf(run: Run): RunOutline {
@@ -46,7 +60,31 @@ export function outlineOf(run: Run): RunOutline {
     phases: last + first,
     shape: shapeOf(plan),
     phaseMs: run.phases.map(spanOf),
+    ...(life.is === "ended" && life.how === "done" && plan.phases[0]?.part === "stop" && { stop: outlineStop(run) }),
     ...(run.key === undefined ? {} : { key: run.key }),
+  };
+}
+
+function outlineStop(run: Run): StopOutline {
+  const { cluster, plan, overrides } = run;
+  const flags = Object.entries(cluster.options).flatMap(([name, value]) =>
+    typeof value === "boolean" ? [[name, value] as const] : [],
+  );
+  let atMs = run.startedAtMs;
+  const phases = run.phases
+    .filter((phase) => phase.plan.part === "stop")
+    .map(({ plan: { name }, endedAtMs }) => {
+      const ms = (endedAtMs ?? atMs) - atMs;
+      atMs += ms;
+      return [name, ms] as const;
+    });
+  const wasUp = plan.without.length === 0 && plan.nodes.every(({ isNow }) => isNow === "up");
+  const isWhole = wasUp && run.pauses === 0 && phases.every(([, ms]) => ms >= 0);
+  return {
+    flags: Object.fromEntries(flags),
+    overridden: overrides.flatMap(({ rule, wasNeeded }) => (wasNeeded ? rule : [])),
+    unverified: listUnverified(run),
+    ...(isWhole && { whole: { nodes: cluster.nodes.length, phases } }),
   };
 }
 

@@ -9,11 +9,15 @@ export function summaryOf(run: Run, definition: Definition, how: "done" | "faile
   return [reached(run, definition, how), ...remarked(run)].join(". ");
 }
 
+export const listUnverified = (run: Run, { skipped, unverified } = count(run)): string[] => [
+  ...new Set([...skipped, ...unverified, ...run.plan.without]),
+];
+
 function reached(run: Run, definition: Definition, how: "done" | "failed" | "aborted"): string {
   const counts = count(run);
   if (how !== "done")
     return `${how === "aborted" ? "Aborted" : "Failed"}: ${stands(run, definition)}. Continue with: ${goOnCommand(run)}`;
-  const left = [...new Set([...counts.skipped, ...counts.unverified, ...run.plan.without])];
+  const left = listUnverified(run, counts);
   const last = run.phases.at(-1)?.plan.part;
   if (last === "stop") {
     return left.length === 0

@@ -21,9 +21,9 @@ export const LOOK = "--look";
 
 /** What is not copied reads values that only the real product has. */
 export function rehearsedDefinition(definition: DefinitionFile): object {
-  const { product, title, source, support, roles, options, standing } = definition;
+  const { product, title, source, support, roles, options, standing, shortcuts } = definition;
   return {
-    ...{ product, title, source, support, roles, standing },
+    ...{ product, title, source, support, roles, standing, shortcuts },
     options: {
       ...options,
       simulatedProgram: { type: "path", default: PROGRAM, decidedBy: "host", why: "stands for the product's programs" },

@@ -25,7 +25,27 @@ export function badOptions(document: ReadDocument<DefinitionFile>): Problem[] {
     message: `the default of ${message}`,
     fix,
   }));
-  return [...patterns.map(({ path: _, ...problem }) => problem), ...defaults];
+  return [...patterns.map(({ path: _, ...problem }) => problem), ...defaults, ...findBadShortcuts(document)];
+}
+
+function* findBadShortcuts({ file, lineOf, value }: ReadDocument<DefinitionFile>): Generator<Problem> {
+  for (const [name, { set, overrides }] of Object.entries(value.shortcuts ?? {})) {
+    const report = (what: string, fix: string, ...path: string[]): Problem => ({
+      file,
+      line: lineOf(["shortcuts", name, ...path]),
+      message: `the shortcut ${name} ${what}`,
+      fix,
+    });
+    const flags = Object.keys(set);
+    if ((flags.length === 0) === (overrides.length === 0))
+      yield report("needs either set or overrides", "give exactly one of them");
+    for (const flag of flags)
+      if (value.options[flag]?.type !== "flag" || !value.options[flag].perRun)
+        yield report(`cannot set "${flag}"`, "name an option with type: flag and perRun: true", "set", flag);
+    for (const rule of overrides)
+      if (!value.rules[rule]?.overridable)
+        yield report(`cannot override "${rule}"`, "name an overridable rule of this definition", "overrides");
+  }
 }
 
 function* patternsOf({ options, actions }: DefinitionFile): Generator<{ path: string[]; pattern: string }> {

@@ -443,6 +443,11 @@ discover:
     services.supervisor != "up" ? unknown("no supervisor answers, and only a started node shows its services") :
     services.services.exists(s, s.name == "database") && !services.services.exists(s, s.name == "engine")
 
+shortcuts:
+  no-catch-up:
+    overrides: [replica-lag]
+    cost: "a Replica that lags is stopped as it is, so only the Leader's disk has the last writes"
+
 procedures:
   stop:
     warns:

@@ -647,6 +647,11 @@ notes:
     on: all
     says: 'rolehostd.active == "failed" && rolehostd.result == "signal" ? ["was killed (SIGKILL), which is how the system is stopped"] : []'
 
+shortcuts:
+  kill:
+    set: { graceful: false }
+    cost: "SIGKILL in place of the quiesce, so running queries and loads fail"
+
 procedures:
   start:
     adopts: true

@@ -1037,6 +1037,14 @@ discover:
     @found.exists(n, n.role == "leaf") ? true :
     @found.exists(n, n.role == "unknown") ? unknown("a stopped node does not tell its role") : false
 
+shortcuts:
+  no-snapshot:
+    set: { snapshot: false }
+    cost: "the next start takes longer, because it replays the whole log since the last snapshot"
+  no-repair:
+    overrides: [orphans, redundancy-needed, balance-needed]
+    cost: "orphan, unpaired or unbalanced partitions are left for after the next start"
+
 procedures:
   stop:
     warns:

@@ -13,7 +13,11 @@ export function needSecondPerson(office: FakeOffice): void {
   const state = emptyState();
   const write = async (_: string, event: object) => applyApprovalEvent(state.approvals, event as ApprovalEvent);
   office.known = office.known.map((known) => ({ ...known, cluster: { ...known.cluster, approval: ["stop"] } }));
-  const { ofRun } = approvalCheck({ store: { state }, clusters: { get: (name) => office.cluster(name) }, clock });
+  const { ofRun } = approvalCheck({
+    store: { state },
+    clusters: { known: new Map(), listUnusable: () => [], get: (name) => office.cluster(name) },
+    clock,
+  });
   const startAtOnce = office.start.bind(office);
   const start = async (request: StartRunRequest) => {
     const approval = ofRun(request);

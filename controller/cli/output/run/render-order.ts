@@ -51,6 +51,9 @@ export function renderOrder(
     quotedReason(order.reason),
     order.ticket,
     ended ? `${order.state} after ${time}` : `${time} so far`,
+    order.deadlineMs > 0 && !ended
+      ? `deadline ${timeOfDay(order.deadlineMs)}${wallMs > order.deadlineMs ? " PASSED" : ""}`
+      : "",
   ];
   const steps = order.verb === "patch" ? condensePatch(order, mostHosts) : order.steps;
   const rows = steps.map((step) => ({ cells: cellsOf(step), tone: toneOf(step.state) }));

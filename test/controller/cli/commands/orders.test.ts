@@ -9,6 +9,7 @@ import { choiceOf, planOf, WALL_MS } from "../support/messages.ts";
 import { json, muster, musterInTerminal } from "../support/run-cli.ts";
 
 const orderPlan = (given: Partial<OrderPlan> = {}): OrderPlan => ({
+  deadline: null,
   ...{ id: "0a0b0c0d", verb: "stop", warnings: [], needsApproval: false },
   steps: [
     { cluster: "bi", verb: "stop", after: [], host: "", argv: [] },
@@ -33,6 +34,7 @@ const step = (cluster: string, state: string, given: Partial<OrderStep> = {}): O
   ...given,
 });
 const order = (state: string, steps: OrderStep[], given: Partial<Order> = {}): Order => ({
+  deadlineMs: 0,
   ...{ id: "order.7", verb: "stop", state, who: "ann@desk", reason: "", ticket: "", startedMs: WALL_MS },
   ...{ endedMs: 0, sentence: "", verdict: "", steps, pause: null },
   ...given,

@@ -82,6 +82,9 @@ class Life {
     const log = silentLogger();
     this.store = new EventStore({ journal, log, onLost: () => undefined });
     this.orders = new OrderExecutor({
+      technical: { sleep: async () => {} },
+      deadlines: { attend: async () => {} },
+      planWithin: () => Promise.reject(new Error("no deadline here")),
       windows: { reviewPlan: (plan) => plan, digestClusters: () => ({}), findHolds: () => new Map() },
       ...{
         store: this.store,
