@@ -13,6 +13,7 @@
 #   boot-nodes.sh poweroff NODE       clean shutdown, in the order of the units
 #   boot-nodes.sh crash NODE          loss of power: the kernel ends every process of the node at once
 #   boot-nodes.sh cut|heal NODE       pull the network cable, put it back
+#   boot-nodes.sh outlets             let simulated BMCs switch nodes, by writing "on NODE" or "off NODE" to /run/lab/outlets
 #
 # environment: LAB_DIR (state; made by hold and removed by it), LAB_PREFIX (names namespaces and control groups, at most 8
 # characters), LAB_NET (first three numbers of a network, e.g. 10.77.0), LAB_BINDS (folders bound read-only into each node),
@@ -48,9 +49,10 @@ main() {
     start) boot "$1" && await_running "$1" ;;
     reboot) reboot_node "$1" ;;
     poweroff) kill -s RTMIN+4 "$(init_pid "$1")" && wait_off "$1" ;;
-    crash) is_off "$1" || { kill -s KILL "$(init_pid "$1")" && wait_off "$1"; } ;;
+    crash) is_off "$1" || { log_power "$1" cut && kill -s KILL "$(init_pid "$1")" && wait_off "$1"; } ;;
     cut) ip -n "$LAB_PREFIX" link set "port-$1" down ;;
     heal) ip -n "$LAB_PREFIX" link set "port-$1" up ;;
+    outlets) serve_outlets ;;
     power) power "$1" ;;   # not for people: boots the node again whenever it reboots
     inside) inside "$1" ;; # not for people: the first process in a node's namespaces
     *) sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//;p}' "$SELF" >&2 && exit 2 ;;
@@ -185,10 +187,28 @@ has_init_or_ended() { [ -s "$LAB_DIR/$1/init" ] || ! kill -0 "$2" 2>/dev/null; }
 # In a pid namespace reboot(2) ends only the namespace's first process: with SIGHUP for a reboot, with SIGINT for a power-off.
 power() { # NODE
   local status=129
+  log_power "$1" on
   while [ $status = 129 ]; do
     status=0
     nsenter --net="/run/netns/$LAB_PREFIX-$1" unshare --fork --pid --mount --uts --ipc --cgroup "$SELF" inside "$1" || status=$?
   done
+  log_power "$1" off
+}
+log_power() { echo "$(date +%s.%3N) $1 $2" >>"$LAB_DIR/.shared/power.log"; } # NODE EVENT
+
+# Returns at once; its background process ends with the lab. Only this lab's nodes can be switched.
+serve_outlets() {
+  local pipe=$LAB_DIR/.shared/outlets wanted node
+  [ ! -p "$pipe" ] || return 0
+  mkfifo -m 600 "$pipe"
+  set -m # its own process group, so that it outlives the caller's
+  while [ -p "$pipe" ]; do
+    read -r -t 2 wanted node && grep -qxF -- "$node" <<<"$(nodes)" || continue
+    case $wanted in
+      on) ! is_off "$node" || boot "$node" || true ;;
+      off) main crash "$node" || true ;;
+    esac
+  done <>"$pipe" >/dev/null 2>&1 &
 }
 
 reboot_node() { # NODE

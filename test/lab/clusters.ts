@@ -6,6 +6,7 @@ import type { Image } from "./image.ts";
 import { ocient } from "./ocient/cluster.ts";
 import { patroni } from "./patroni/database.ts";
 import { patroniWithEtcd } from "./patroni-etcd/cluster.ts";
+import { poweredSite } from "./power/cluster.ts";
 import { rabbitmq } from "./rabbitmq/database.ts";
 import { singlestore } from "./singlestore/cluster.ts";
 import { clusterOf } from "./three-nodes/cluster.ts";
@@ -42,6 +43,7 @@ export const listClusters = (variant: Variant): Readonly<Record<string, LabClust
   singlestore,
   patroni: clusterOf(patroni, variant),
   "patroni-etcd": patroniWithEtcd(variant),
+  power: poweredSite(variant),
   galera: clusterOf(galera, variant),
   rabbitmq: clusterOf(rabbitmq, variant),
   etcd: clusterOf(etcd, variant),

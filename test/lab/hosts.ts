@@ -71,6 +71,8 @@ export interface Hosts {
   cut(node: string): Promise<void>;
   /** Reconnects it. */
   heal(node: string): Promise<void>;
+  /** Lets programs on the nodes switch the nodes' power, through /run/lab/outlets. */
+  serveOutlets(): Promise<void>;
 }
 
 export function hostsAt(place: Place): Hosts {
@@ -116,6 +118,7 @@ export function hostsAt(place: Place): Hosts {
     reboot: (node) => script("reboot", node),
     cut: (node) => script("cut", node),
     heal: (node) => script("heal", node),
+    serveOutlets: () => script("outlets", ""),
   };
 }
 

@@ -3,6 +3,7 @@
  */
 import type { LabCluster } from "../clusters.ts";
 import { installMuster } from "../install-muster.ts";
+import { BMC_PACKAGES, RACK } from "../power/bmcs.ts";
 import { SIMULATOR } from "../stand-in/begin.ts";
 import { standIn } from "../stand-in/image.ts";
 import { startFirstTime } from "./first-start.ts";
@@ -16,9 +17,9 @@ ${HOSTS.map((host) => `  ${host}: { roles: [${ROLES[host].join(", ")}] }\n`).joi
 
 export const ocient: LabCluster = {
   says: "Ocient, simulated: rolehostd and lat are real units, which quiesce and time out",
-  nodes: [...HOSTS, ADMIN, SIMULATOR],
+  nodes: [...HOSTS, ADMIN, SIMULATOR, RACK],
   domain: "corp.example",
-  image: standIn,
+  image: { ...standIn, packages: [...standIn.packages, ...BMC_PACKAGES] },
   start: startFirstTime,
   installMuster: (hosts, clone) =>
     installMuster(hosts, clone, { admin: ADMIN, members: HOSTS, cluster: CLUSTER, file: FILE }),

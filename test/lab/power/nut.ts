@@ -1,0 +1,71 @@
+/**
+ * Debian's NUT on the rack: `dummy-ups`, `upsd` and a primary `upsmon`, whose shutdown command only writes a file.
+ */
+import type { Hosts } from "../hosts.ts";
+import { until } from "../until.ts";
+import { RACK } from "./bmcs.ts";
+
+export const NUT_PACKAGES = ["nut-server", "nut-client"];
+export const UPS = { name: "ups", username: "muster", password: "nut-s3cret" };
+const SHUTDOWN_FILE = "/run/primary-shut-down";
+const SERVED_WITHIN_MS = 60_000;
+
+export interface Battery {
+  readonly status: string;
+  readonly charge: number;
+  /** In seconds. */
+  readonly runtime: number;
+}
+export const CHARGED: Battery = { status: "OL", charge: 100, runtime: 3600 };
+
+const listFiles = (hosts: Hosts) => ({
+  "nut.conf": "MODE=netserver\n",
+  "ups.conf": `pollinterval = 1\n[${UPS.name}]\ndriver = dummy-ups\nport = battery.seq\n`,
+  "upsd.conf": `LISTEN ${hosts.address(RACK)}\n`,
+  "upsd.users": `[primary]\npassword = primary\nupsmon primary\n[${UPS.username}]\npassword = ${UPS.password}\nupsmon secondary\n`,
+  "upsmon.conf": `MONITOR ${UPS.name}@${RACK} 1 primary primary primary
+SHUTDOWNCMD "date +%s%3N >${SHUTDOWN_FILE}"
+POWERDOWNFLAG /run/killpower
+HOSTSYNC 600
+FINALDELAY 0
+POLLFREQ 1
+POLLFREQALERT 1
+`,
+});
+
+/** As after a boot of the primary: a forced shutdown is cleared. */
+export async function restartNut(hosts: Hosts, battery = CHARGED): Promise<void> {
+  await hosts.run(RACK, ["systemctl", "stop", "nut-monitor", "nut-server"]);
+  await hosts.run(RACK, ["rm", "-f", SHUTDOWN_FILE, "/run/killpower"]);
+  for (const [name, text] of Object.entries(listFiles(hosts))) await hosts.write(RACK, `/etc/nut/${name}`, text);
+  await writeBattery(hosts, battery);
+  await hosts.run(RACK, ["systemctl", "restart", `nut-driver@${UPS.name}`]);
+  await hosts.run(RACK, ["systemctl", "start", "nut-server"]);
+  await setBattery(hosts, battery);
+  await hosts.run(RACK, ["systemctl", "start", "nut-monitor"]);
+}
+
+/** Resolves once upsd serves the values. */
+export async function setBattery(hosts: Hosts, battery: Battery): Promise<void> {
+  const lines = await writeBattery(hosts, battery);
+  await until(`upsd reports ${battery.status}`, SERVED_WITHIN_MS, async () => {
+    const { stdout } = await hosts.exec(RACK, ["upsc", `${UPS.name}@${RACK}`]);
+    return lines.every((line) => stdout.replace("FSD ", "").split("\n").includes(line));
+  });
+}
+
+async function writeBattery(hosts: Hosts, { status, charge, runtime }: Battery): Promise<string[]> {
+  const lines = [`battery.charge: ${charge}`, `battery.runtime: ${runtime}`, `ups.status: ${status}`];
+  await hosts.write(RACK, "/etc/nut/battery.seq", `${lines.join("\n")}\n`);
+  return lines;
+}
+
+/** When the primary ran its shutdown command, after which a real UPS cuts the power. Null if it has not. */
+export async function readShutdownMs(hosts: Hosts): Promise<number | null> {
+  return Number((await hosts.exec(RACK, ["cat", SHUTDOWN_FILE])).stdout) || null;
+}
+
+export async function isLoggedIn(hosts: Hosts, host: string): Promise<boolean> {
+  const { stdout } = await hosts.exec(RACK, ["upsc", "-c", `${UPS.name}@${RACK}`]);
+  return stdout.split("\n").includes(hosts.address(host));
+}
