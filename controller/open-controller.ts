@@ -13,6 +13,7 @@ import { askerOf } from "../shared/state/observation.ts";
 import type { Notifier } from "../shared/systemd-notify.ts";
 import { type Agents, connectAgents } from "./agents/agents.ts";
 import { judgeRefusal } from "./agents/judge-refusal.ts";
+import { connectPower } from "./agents/power-devices.ts";
 import { PresenceCollector } from "./agents/presence-collector.ts";
 import { ProbeScheduler } from "./agents/probe-scheduler.ts";
 import { tellRemovals } from "./agents/tell-removals.ts";
@@ -87,9 +88,11 @@ export async function openController(setup: ControllerSetup): Promise<Controller
   const speed = config.rehearsal?.speed ?? 1;
   const clock = compressedClock(speed);
   const onLost = (reason: unknown) => stopping.abort(reason);
+  const natsHosts = natsOf(config).servers.map((server) => server.replace(/^.*[/@]/, "").replace(/:\d+$/, ""));
   const orchestrator = new Orchestrator({
     name: config.name,
     journal,
+    power: connectPower({ ...config.power, last: [...config.power.last, ...natsHosts] }),
     agents,
     fleet,
     observations,

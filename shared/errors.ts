@@ -131,7 +131,7 @@ const catalogue = {
   },
   "cannot-patch": {
     status: status.FAILED_PRECONDITION,
-    remedy: "Correct `patching` in that host's agent.yaml, and restart its agent.",
+    remedy: "Correct `patching` or `power` in that host's agent.yaml, and restart its agent.",
   },
   "node-busy": {
     status: status.FAILED_PRECONDITION,

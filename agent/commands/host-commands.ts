@@ -1,5 +1,5 @@
 /**
- * Resolves the commands that patch and reboot this host. They come from agent.yaml alone, and have no defaults.
+ * Resolves the commands that patch, reboot and power off this host. They come from agent.yaml alone, and have no defaults.
  * An agent in a rehearsal must never run the configured ones.
  */
 import { existsSync, lstatSync } from "node:fs";
@@ -10,10 +10,11 @@ import { MusterError } from "../../shared/errors.ts";
 import type { HostCommand } from "../../shared/wire/generated/muster/agent/v1/HostCommand.ts";
 import { whyUnsafeForRoot } from "../host/unsafe-for-root.ts";
 
-export type Patching = AgentConfig["patching"] & {
-  /** Null if the command may run now. */
-  readonly whyUnsafe?: (argv: readonly string[]) => string | null;
-};
+export type Patching = AgentConfig["patching"] &
+  Partial<AgentConfig["power"]> & {
+    /** Null if the command may run now. */
+    readonly whyUnsafe?: (argv: readonly string[]) => string | null;
+  };
 
 export interface HostCommandRequest {
   readonly id: string;
@@ -24,7 +25,7 @@ export interface HostCommandRequest {
 
 /** `file`: from which the configuration was just read. */
 export function loadPatching(
-  { patching, rehearsal }: Pick<AgentConfig, "patching" | "rehearsal">,
+  { patching, power, rehearsal }: Pick<AgentConfig, "patching" | "power" | "rehearsal">,
   file: string | null,
 ): Patching {
   if (rehearsal) {
@@ -33,12 +34,13 @@ export function loadPatching(
     const scripts = HOST_ACTIONS.flatMap((action) =>
       sysroot ? [[PATCHING_KEYS[action], [join(sysroot, SIMULATED_COMMANDS, action)]]] : [],
     );
-    return { patchWithin, rebootWithin, ...Object.fromEntries(scripts) };
+    return { patchWithin, rebootWithin, powerOffWithin: power.powerOffWithin, ...Object.fromEntries(scripts) };
   }
   // Checked once: a later chown says nothing about who wrote what was read.
   const unsafeFile = file === null ? "the configuration is not from a file" : whyUnsafeForRoot(resolve(file));
   return {
     ...patching,
+    ...power,
     whyUnsafe: ([program = "", ...rest]) => {
       // An argument may be the script that an interpreter runs.
       const files = [program, ...rest.filter((word) => word.startsWith("/") && existsSync(word))];
@@ -51,10 +53,12 @@ export function loadPatching(
 export function describeHostCommand(patching: Patching | undefined, action: HostAction): HostCommand {
   const key = PATCHING_KEYS[action];
   const argv = patching?.[key];
-  if (!argv) return { action, argv: [], withinMs: 0, problem: `agent.yaml does not set patching.${key}` };
+  const path = `${action === "power-off" ? "power" : "patching"}.${key}`;
+  if (!argv) return { action, argv: [], withinMs: 0, problem: `agent.yaml does not set ${path}` };
   const unsafe = patching.whyUnsafe?.(argv);
-  const withinMs = action === "patch" ? patching.patchWithin : patching.rebootWithin;
-  return { action, argv: [...argv], withinMs, problem: unsafe ? `patching.${key}: ${unsafe}` : "" };
+  const { patchWithin, rebootWithin, powerOffWithin = rebootWithin } = patching;
+  const withinMs = action === "patch" ? patchWithin : action === "power-off" ? powerOffWithin : rebootWithin;
+  return { action, argv: [...argv], withinMs, problem: unsafe ? `${path}: ${unsafe}` : "" };
 }
 
 /** Throws MusterError: bad-parameter, cannot-patch. */
@@ -65,7 +69,8 @@ export function resolveHostCommand(request: HostCommandRequest, patching: Patchi
   const [program, ...rest] = argv;
   if (problem !== "" || program === undefined) throw new MusterError("cannot-patch", problem);
   if (request.boot !== boot) throw new MusterError("too-late", "the host has rebooted since its nodes were checked");
-  return { argv: [program, ...rest], user: null, login: false, ends: action === "reboot" ? "reboot" : "exit" } as const;
+  const ends = action === "reboot" || action === "power-off" ? "reboot" : "exit";
+  return { argv: [program, ...rest], user: null, login: false, ends } as const;
 }
 
 const CONTROL_UNITS = ["muster-controller.service", "muster-nats.service", "nats-server.service", "nats.service"];

@@ -11,7 +11,7 @@ import type { FleetMethod } from "../../shared/wire/fleet-client.ts";
 import type { PlanOptions } from "../../shared/wire/generated/muster/controller/v1/PlanOptions.ts";
 import { mayAct, type Rights, type Role } from "../identity/roles.ts";
 import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
-import { isHostOrder, resolveScope } from "../orders/hosts/host-scope.ts";
+import { isHostOrder, listNeighbours, resolveScope } from "../orders/hosts/host-scope.ts";
 import { listClusters } from "../orders/order.ts";
 import { approvalIn, mayGoWithout, mustProvePerson } from "./approver-access.ts";
 import { decodePlanOptions } from "./messages/plan-options.ts";
@@ -169,6 +169,8 @@ function clustersOf(orchestrator: Orchestrator, request: ClusterFields): readonl
   const { verb = "", clusters, all, options = null } = request;
   if (clusters && !all && isHostOrder(verb))
     return resolveScope({ verb, clusters, options: decodePlanOptions(options) }, orchestrator.clusters()).clusters;
+  if (clusters?.length && (options?.powerOff || options?.powerOn))
+    return listNeighbours(clusters, options.keepOn, orchestrator.clusters());
   if (request.clusters && request.clusters.length > 0) return request.clusters;
   return [request.cluster || null];
 }

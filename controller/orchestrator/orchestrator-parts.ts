@@ -1,10 +1,12 @@
 /** Creates the parts of the orchestrator and connects them. Each knows only those that were created before it. */
 
 import { type Clock, systemClock } from "../../shared/clock.ts";
+import { powerSchema } from "../../shared/config/power.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import type { Logger } from "../../shared/log.ts";
 import { type HeldDefinitions, onlyInstalled } from "../../shared/products/held-definitions.ts";
 import type { Agents } from "../agents/agents.ts";
+import { connectPower, type PowerSetup } from "../agents/power-devices.ts";
 import type { PresenceCollector } from "../agents/presence-collector.ts";
 import type { ProbeScheduler } from "../agents/probe-scheduler.ts";
 import type { FleetIdentity } from "../identity/fleet-identity.ts";
@@ -14,6 +16,7 @@ import type { ObservationStore } from "../observations/observation-store.ts";
 import { hostsWithout } from "../observations/upgrades/held-by-host.ts";
 import { hasDeadline } from "../orders/deadline/deadline.ts";
 import { resolveScope, selectRunOptions } from "../orders/hosts/host-scope.ts";
+import { isPowerStep } from "../orders/power/power-account.ts";
 import { type Facts, noFacts } from "../plan/plan-types.ts";
 import { ClusterRegistry } from "../store/cluster-registry.ts";
 import { listDrainedHosts } from "../store/drained-hosts.ts";
@@ -41,12 +44,16 @@ import { NodeRefresher } from "./planning/node-refresher.ts";
 import { Occupancy } from "./planning/occupancy.ts";
 import { Planner } from "./planning/planner.ts";
 import { WindowGate } from "./planning/window-gate.ts";
+import { addPowerSteps } from "./power/plan-power.ts";
+import { PowerSteps } from "./power/power-steps.ts";
 import { findOpenRun, RunRegistry } from "./run-registry.ts";
 
 export interface OrchestratorDependencies {
   readonly name: string;
   readonly journal: Journal;
   readonly agents: Agents;
+  /** Default: no power devices. */
+  readonly power?: PowerSetup;
   /** Null or left out where there are no members, as in a rehearsal. */
   readonly fleet?: Pick<FleetIdentity, "members" | "audit"> | null;
   readonly probeScheduler: ProbeScheduler;
@@ -128,6 +135,7 @@ export function connectParts(given: OrchestratorDependencies) {
   };
   const shared = {
     ...dependencies,
+    power: given.power ?? connectPower(powerSchema.parse({})),
     technical,
     leadership,
     store,
@@ -144,6 +152,7 @@ export function connectParts(given: OrchestratorDependencies) {
   const approved = approvalCheck(shared);
   const starter = new RunStarter({ ...shared, planner, occupancy, windows, mustBeApproved: approved.ofRun });
   const deadlines = new DeadlineKeeper(shared);
+  const powerSteps = new PowerSteps({ ...shared, planner, occupancy });
   const orders: OrderExecutor = new OrderExecutor({
     ...dependencies,
     store,
@@ -159,9 +168,11 @@ export function connectParts(given: OrchestratorDependencies) {
     mustBeFree: (cluster, verb) => occupancy.mustAdmitOrder(clusters.get(cluster).cluster.name, verb),
     resolveScope: (request) => resolveScope(request, clusters.all()),
     planHosts: (scope) => planHostOrder({ ...shared, planner }, scope),
+    addPower: (planned, options) => addPowerSteps({ ...shared, planner, occupancy }, planned, options),
     hostCommands: new HostCommandRunner(shared),
     // The key is the order's own: a restart has two runs of one cluster.
     begin: async ({ key: _, ...order }, step, of) => {
+      if (isPowerStep(step)) return await powerSteps.begin(order, step, of.step);
       const refused = await windows.recheckUnit(order, of.step);
       if (refused.length > 0) return { run: null, plan: { refused } };
       const { cluster, verb, nodes } = step;
@@ -171,7 +182,8 @@ export function connectParts(given: OrchestratorDependencies) {
           of.step,
           selectRunOptions(order, clusters.get(cluster).cluster, nodes),
         );
-        return starter.start({ ...order, cluster, verb, options, pin: "", order: of });
+        const overrides = [...options.overrides, ...(step.overrides ?? [])];
+        return starter.start({ ...order, cluster, verb, options: { ...options, overrides }, pin: "", order: of });
       };
       if (order.verb !== "patch") return startRun();
       return beginPatchStep({

@@ -63,9 +63,14 @@ export class OrderRegistry {
     for (const order of this.allOpen()) {
       const runOf = this.runOf(order);
       const index = order.steps.findIndex((step, i) => {
-        if (step.cluster !== cluster) return false;
+        if (
+          step.cluster !== cluster &&
+          !(step.verb === "power-off" && !step.leftOn && step.clusters?.includes(cluster))
+        )
+          return false;
         const { is } = stepNow(order, runOf, i);
-        return is === "ahead" || is === "open";
+        // A cluster that only shares the host is held while that host goes down.
+        return is === "open" || (is === "ahead" && order.steps.some((one) => one.cluster === cluster));
       });
       const step = order.steps[index];
       if (!step) continue;

@@ -12,6 +12,7 @@ import { accountFor } from "./deadline/account.ts";
 import { admitUnits, summarizePatch } from "./hosts/patch-progress.ts";
 import type { Order } from "./order.ts";
 import { nameStep, type OrderEventBody } from "./order-events.ts";
+import { isPowerStep } from "./power/power-account.ts";
 import type { SequencedStep } from "./sequence.ts";
 
 /** The newest run of a step that still counts. */
@@ -64,7 +65,7 @@ export function decideOrder(
     ...(open.length > 0 ? [`Under way: ${open.join(", ")}.`] : []),
     ...new Set(held.map((i) => `${order.deadline ? `Cannot ${named(order, i)} yet: ` : ""}${order.waiting?.[i]}.`)),
     ...order.steps.flatMap((step, i) =>
-      steps[i]?.is === "ahead" && !step.unit && !ready.includes(i) && !held.includes(i)
+      steps[i]?.is === "ahead" && !step.unit && !isPowerStep(step) && !ready.includes(i) && !held.includes(i)
         ? [`${waits(order, runOf, step)}.`]
         : [],
     ),
@@ -85,7 +86,7 @@ export function stepNow(order: Order, runOf: RunOfStep, index: number): StepNow 
   const hasRecovered = run?.life.is === "ended" ? run.life.how === "done" : run?.life.is === "running" && !command;
   if (reason !== undefined && !hasRecovered) return { is: "given-up", reason };
   if (!run) return { is: "ahead" };
-  if (run.life.is !== "ended") return { is: "open", run };
+  if (run.life.is !== "ended") return { is: command?.last ? "done" : "open", run };
   return run.life.how === "done" ? { is: "done", run } : { is: "broken", run, how: run.life.how };
 }
 
@@ -97,10 +98,11 @@ export function waits(order: Order, runOf: RunOfStep, step: SequencedStep): stri
   const first = step.after.flatMap((i) => {
     const now = stepNow(order, runOf, i);
     if (now.is === "done" || now.is === "skipped" || now.is === "unneeded" || now.is === "given-up") return [];
+    if (isPowerStep(order.steps[i])) return [named(order, i)];
     return [now.is === "ahead" ? `the ${order.steps[i]?.verb} of ${order.steps[i]?.cluster}` : now.run.id];
   });
-  const many = first.join(" and ") || "its turn";
-  return `Waiting for ${many}${first.length > 0 ? " to be done" : ""} before anything of ${step.cluster} is touched`;
+  const many = (first.length > 3 ? listed(first) : first.join(" and ")) || "its turn";
+  return `Waiting for ${many}${first.length > 0 ? " to be done" : ""} before anything of ${step.cluster || step.host} is touched`;
 }
 
 /** A step of a unit is passed only with all before it: a skipped host, or a repeated drain, lets nothing overtake. */
@@ -129,11 +131,12 @@ function whyHeld(
 ): OrderDecision {
   const how = step?.is === "broken" ? `${step.run.id} ended ${step.how}` : `${named(order, index)} is not done`;
   const left = [
-    ...new Set(ahead.flatMap(({ cluster, unit, opens }) => (unit && !opens ? [] : (unit ?? cluster)))),
+    ...new Set(ahead.flatMap(({ cluster, host, unit, opens }) => (unit && !opens ? [] : (unit ?? (cluster || host))))),
   ].join(", ");
   const life = order.commands?.get(index)?.life;
   const failure = life?.is === "ended" ? `${named(order, index)} failed: ${life.verdict}` : how;
-  const reason = order.steps[index]?.unit ? failure : `${how}, and ${left} ${left.includes(",") ? "wait" : "waits"}`;
+  const reason =
+    order.steps[index]?.unit || life ? failure : `${how}, and ${left} ${left.includes(",") ? "wait" : "waits"}`;
   if (order.onPause === "abort")
     return ending("aborted", `Aborted instead of pausing: ${reason}; not touched: ${left || "no other host"}`);
   const event = { type: "order-paused" as const, rule: "predecessor-failed", reason, step: index };
@@ -146,7 +149,8 @@ function end(order: Order, steps: readonly StepNow[]): OrderDecision {
     return ending(isComplete ? "done" : "failed", text);
   }
   const list = (is: StepNow["is"]) => order.steps.flatMap((_, i) => (steps[i]?.is === is ? [named(order, i)] : []));
-  const done = list("done");
+  // The account of the hosts follows the verdict.
+  const done = list("done").filter((name) => !name.startsWith("power-"));
   const broken = list("broken");
   const skipped = list("skipped");
   if (order.verb === "patch") return ending(broken.length > 0 ? "failed" : "done", summarizePatch(order, steps));
@@ -155,7 +159,7 @@ function end(order: Order, steps: readonly StepNow[]): OrderDecision {
     ...(skipped.length > 0 ? [`skipped: ${skipped.join(", ")}`] : []),
     ...(broken.length > 0 ? [`not done: ${broken.join(", ")}`] : []),
   ].join("; ");
-  return ending(broken.length > 0 ? "failed" : "done", capitalize(text));
+  return ending(broken.length > 0 ? "failed" : "done", capitalize(text || "nothing was left to stop"));
 }
 
 const ending = (how: "done" | "failed" | "aborted", verdict: string): OrderDecision => ({

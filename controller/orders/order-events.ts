@@ -17,7 +17,7 @@ export type OrderEvent = { readonly atMs: number } & OrderEventBody;
 export type OrderEventBody =
   | {
       /** Orders of hosts, and others that wait for windows, have their own types, so that a version without them refuses to lead. */
-      readonly type: "order-created" | "host-order-created" | "window-order-created" | "deadline-order-created";
+      readonly type: "order-created" | "host-order-created" | "window-order-created" | "deadline-order-created" | "power-order-created";
       /** If it waits for windows: by cluster, a digest of what its steps were derived from. */
       readonly digests?: Readonly<Record<string, string>>;
       readonly order: string;
@@ -82,14 +82,34 @@ export type OrderEventBody =
       readonly tail: readonly string[];
       readonly how: "done" | "failed";
       readonly verdict: string;
+      readonly power?: Power;
+      /** It was seen to have had no effect, so the step begins again. */
+      readonly again?: true;
     }
+  /** A power step ends without a command. */
+  | {
+      readonly type: "power-checked";
+      readonly step: number;
+      readonly how: "done" | "failed" | "skipped";
+      readonly power: Power;
+      readonly verdict: string;
+    }
+  | { readonly type: "hard-off-asked"; readonly step: number; readonly who: string; readonly reason: string }
   | { readonly type: "order-ended"; readonly how: "done" | "failed" | "aborted"; readonly verdict: string };
+
+export type Power = "on" | "off" | "unconfirmed";
 
 export interface IssuedCommand {
   readonly step: number;
   readonly id: string;
   readonly host: string;
-  readonly action: HostAction;
+  /** The agent runs a HostAction. The controller carries out the others. */
+  readonly action: HostAction | "power-on" | "hard-off" | "await-agent";
+  /** Sent only after the order has ended, because the journal goes down with this host. */
+  readonly last?: true;
+  readonly hasDevice?: boolean;
+  /** Of await-agent: why nothing is switched. */
+  readonly note?: string;
   readonly attempt: number;
   /** The host's boot id before the command. */
   readonly boot: string;

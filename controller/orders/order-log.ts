@@ -16,6 +16,8 @@ export function orderLog(events: readonly OrderEvent[], runs: readonly RunOutlin
   const entries = events.flatMap((event): LogEntry[] => {
     const { atMs } = event;
     if (event.type !== "host-command-issued") return [{ atMs, ...entryOf(event, step) }];
+    if (event.action === "await-agent")
+      return [{ atMs, type: "waiting", says: `${step(event.step)}: waiting for its agent; ${event.note}` }];
     const command = commandEntry(event, ends.get(event.id), { argv: event.argv, user: "" }, undefined);
     return [{ atMs, type: "command", node: event.host, ...command }];
   });
@@ -29,6 +31,7 @@ function entryOf(
   step: (index: number) => string,
 ): Omit<LogEntry, "atMs"> {
   switch (event.type) {
+    case "power-order-created":
     case "host-order-created":
     case "window-order-created":
     case "deadline-order-created":
@@ -75,6 +78,12 @@ function entryOf(
     }
     case "order-repeated":
       return { type: "rechecked", says: `before ${step(event.step)}: ${event.reason}${again(event.anew)}` };
+    case "power-checked":
+      return { type: "seen", says: `${step(event.step)}: ${event.verdict}` };
+    case "hard-off-asked": {
+      const { who, reason } = event;
+      return { type: "resumed", who, reason, says: `${step(event.step)}: decided to cut the power${because(reason)}` };
+    }
     case "host-command-ended": {
       const file = `; all its output is in commands/${event.id.replaceAll("/", ":")}.out in that agent's state folder`;
       return {

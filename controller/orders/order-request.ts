@@ -6,11 +6,12 @@ import { nameRun, type RunOfStep, stepNow } from "./decide-order.ts";
 import { summarizePatch } from "./hosts/patch-progress.ts";
 import type { Order } from "./order.ts";
 import { nameStep, type OrderEventBody } from "./order-events.ts";
+import { isPowerStep, mayCutPower } from "./power/power-account.ts";
 
 export type OperatorOrderRequest =
   | { readonly do: "pause"; readonly who: string; readonly reason: string }
   | { readonly do: "resume"; readonly who: string }
-  | { readonly do: "skip"; readonly who: string; readonly cluster: string; readonly reason: string }
+  | { readonly do: "skip" | "hard-off"; readonly who: string; readonly cluster: string; readonly reason: string }
   | { readonly do: "abort"; readonly who: string; readonly reason: string };
 
 /** Null if there is nothing to do. Throws wrong-run-state, not-found. */
@@ -39,6 +40,16 @@ export function validateOrderRequest(
           : { step: skippable(order, request.cluster, runOf) }),
         reason: request.reason,
       };
+    case "hard-off": {
+      const { cluster: host, who, reason } = request;
+      const step = order.steps.findIndex((one) => one.verb === "power-off" && one.host === host);
+      if (step < 0) throw new MusterError("not-found", `${order.id} powers off no host ${host}`);
+      if (mayCutPower(order, step)) return { type: "hard-off-asked", step, who, reason };
+      throw new MusterError(
+        "wrong-run-state",
+        `the power of ${host} is cut only in a pause of ${order.id}, if the host has a power device, its nodes were seen stopped, and its shutdown has not ended`,
+      );
+    }
     case "abort":
       return { type: "order-ended", how: "aborted", verdict: aborted(order, request, runOf) };
   }
@@ -55,11 +66,11 @@ function skippable(order: Order, cluster: string, runOf: RunOfStep): number {
   // Whoever waits for a drain takes its end as leave to reboot.
   if (order.verb === "drain")
     throw new MusterError("wrong-run-state", `a drain cannot leave a cluster running: resume or abort ${order.id}`);
-  const its = order.steps.flatMap((step, i) => (step.cluster === cluster ? [i] : []));
+  const its = order.steps.flatMap((step, i) => ((isPowerStep(step) ? step.host : step.cluster) === cluster ? [i] : []));
   if (its.length === 0) throw new MusterError("not-found", `${order.id} has no step of ${cluster}`);
   const next = its.find((i) => {
     const { is } = stepNow(order, runOf, i);
-    return is === "ahead" || is === "broken";
+    return is === "ahead" || is === "broken" || (is === "open" && isPowerStep(order.steps[i]));
   });
   if (next === undefined)
     throw new MusterError("wrong-run-state", `${order.id} has no step of ${cluster} left to skip`);

@@ -87,6 +87,7 @@ function listPeriods(events: readonly OrderEvent[]): Period[] {
         end(`command ${event.step}`, "unknown");
         end(`wait ${event.step}`);
         break;
+      case "hard-off-asked":
       case "order-resumed":
         end("pause");
         break;

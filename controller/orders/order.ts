@@ -5,6 +5,7 @@ import type { PlanOptions } from "../plan/plan-types.ts";
 import type { Deadline } from "./deadline/deadline.ts";
 import type { HostOrderVerb } from "./hosts/host-scope.ts";
 import type { IssuedCommand, OrderEvent } from "./order-events.ts";
+import { evolvePower, type KnownPower, switchesPower } from "./power/power-account.ts";
 import type { OrderVerb, SequencedStep } from "./sequence.ts";
 
 type OrderLife =
@@ -51,6 +52,10 @@ export interface Order {
   readonly forgotten: ReadonlySet<string>;
   /** By step: its newest command on a host. */
   readonly commands?: ReadonlyMap<number, HostCommand>;
+  /** By power step. */
+  readonly power?: Readonly<Record<number, KnownPower>>;
+  /** By step: when a person decided to cut its host's power. Removed once that is issued. */
+  readonly hardOff?: Readonly<Record<number, number>>;
   /** The steps for which nodes were stopped again since the last resume, once for each time. */
   readonly repeatedFor?: readonly number[];
   /** By step: why it waits although it is due; empty once that is over. */
@@ -72,7 +77,7 @@ export interface Order {
 export function evolveOrder(order: Order | null, event: OrderEvent): Order {
   if ("steps" in event) return created(event);
   if (!order) throw new TypeError("the order's log does not begin with order-created");
-  return { ...order, ...changed(order, event), lastAtMs: event.atMs };
+  return { ...order, ...changed(order, event), ...evolvePower(order, event), lastAtMs: event.atMs };
 }
 
 function changed(order: Order, event: Exclude<OrderEvent, { steps: unknown }>): Partial<Order> {
@@ -97,7 +102,7 @@ function changed(order: Order, event: Exclude<OrderEvent, { steps: unknown }>): 
       return {
         life: { is: "running" },
         forgotten: new Set([...order.forgotten, ...event.anew]),
-        ...(order.verb === "patch" && { resumedAtMs: event.atMs, repeatedFor: [] }),
+        ...((order.verb === "patch" || switchesPower(order.options)) && { resumedAtMs: event.atMs, repeatedFor: [] }),
       };
     case "order-skipped": {
       const steps = [event.step, ...(event.also ?? [])].map((step) => [step, event.reason] as const);
@@ -107,6 +112,25 @@ function changed(order: Order, event: Exclude<OrderEvent, { steps: unknown }>): 
       return {
         forgotten: new Set([...order.forgotten, ...event.anew]),
         repeatedFor: [...(order.repeatedFor ?? []), event.step],
+      };
+    case "power-checked": {
+      const { step, how, verdict, atMs } = event;
+      if (how === "skipped") return { skipped: new Map(order.skipped).set(step, verdict) };
+      // Kept like a command, so that a resume repeats it.
+      const attempt = (order.commands?.get(step)?.attempt ?? 0) + 1;
+      const check: HostCommand = {
+        ...{ step, attempt, id: `${order.id}/${step + 1}/host/check/${attempt}`, host: order.steps[step]?.host ?? "" },
+        ...{ action: "await-agent", boot: "", argv: [], withinMs: 0, startedAtMs: atMs, exit: null },
+        life: { is: "ended", how, verdict, atMs },
+      };
+      return { commands: new Map(order.commands).set(step, check) };
+    }
+    case "hard-off-asked":
+      return {
+        life: { is: "running" },
+        resumedAtMs: event.atMs,
+        forgotten: new Set(order.forgotten).add(order.commands?.get(event.step)?.id ?? ""),
+        hardOff: { ...order.hardOff, [event.step]: event.atMs },
       };
     case "host-command-issued": {
       const { type: _, atMs: startedAtMs, ...issued } = event;
@@ -130,7 +154,9 @@ function changed(order: Order, event: Exclude<OrderEvent, { steps: unknown }>): 
         life: { is: "ended", how, verdict, atMs },
       });
       // It never started and never will, so the step begins again.
-      return ended.outcome === "void" ? { commands, forgotten: new Set(order.forgotten).add(id) } : { commands };
+      return ended.outcome === "void" || event.again
+        ? { commands, forgotten: new Set(order.forgotten).add(id) }
+        : { commands };
     }
     case "order-ended":
       return { life: { is: "ended", how: event.how, verdict: event.verdict, atMs: event.atMs } };
@@ -150,7 +176,7 @@ function created({ type: _, order, atMs, ...about }: Extract<OrderEvent, { steps
 }
 
 export const listClusters = ({ clusters, steps }: Order): readonly string[] =>
-  clusters ?? [...new Set(steps.map(({ cluster }) => cluster))];
+  clusters ?? [...new Set(steps.flatMap((step) => step.clusters ?? step.cluster))];
 
 /** Those that the order waits for. */
 export const listOpenCommands = ({ commands, skipped, givenUp }: Order): HostCommand[] =>

@@ -14,12 +14,24 @@ export type OrderVerb = (typeof ORDER_VERBS)[number];
 export interface SequencedStep {
   /** Empty for a command on a host. Every other step is a run. */
   readonly cluster: string;
-  readonly verb: OrderVerb | HostAction | "roll" | "drain" | "return";
+  readonly verb: OrderVerb | HostAction | "power-on" | "roll" | "drain" | "return";
   readonly host?: string;
   /** The run acts only on these. */
   readonly nodes?: readonly string[];
   /** Of a command, as planned. For display: the host decides what runs. */
   readonly argv?: readonly string[];
+  /** Rules that its run goes against, besides those of the order. */
+  readonly overrides?: readonly string[];
+  /** Of a power step: all with a node on its host. */
+  readonly clusters?: readonly string[];
+  /** Of a power step: the host's boot id when it was planned. No later boot is powered off. */
+  readonly boot?: string;
+  /** Of a power-off: why the host gets no command. */
+  readonly leftOn?: string;
+  /** Of a power-off: a controller or NATS runs there. */
+  readonly last?: boolean;
+  /** Of a power-on: earlier hosts that hold the newest copy of one of its clusters. */
+  readonly leaderHosts?: readonly string[];
   /** Shared by the steps that lead from whole clusters to whole clusters: those of one host, or of one outage. */
   readonly unit?: string;
   /** The first step of its unit. */

@@ -37,6 +37,12 @@ export interface PlanOptions {
   readonly outage?: readonly string[];
   /** How many hosts a patch takes at once. */
   readonly parallel?: number;
+  /** Of an order that stops or starts clusters: it switches their hosts too. */
+  readonly powerOff?: boolean;
+  readonly powerOn?: boolean;
+  readonly keepOn?: readonly string[];
+  /** Set by the controller for `--all`: hosts of controllers and NATS are switched even if they have no node. */
+  readonly wholeSite?: true;
   /** Only these nodes, for procedures that go node by node. Empty: all. */
   readonly nodes?: readonly string[];
   /** Options of the definition, set for this run only. */

@@ -7,7 +7,7 @@ import { judgeWindow, type WindowedCluster, type WindowVerdict } from "./judge-w
 export const WINDOW_RULE = "window";
 
 /** Whatever else a definition calls a procedure may take something down. */
-export const isDisruptive = (verb: string): boolean => verb !== "start" && verb !== "return";
+export const isDisruptive = (verb: string): boolean => !["start", "return", "power-on"].includes(verb);
 
 /** With `inWindow` nothing is refused here: the order waits. */
 export function applyWindowRule(

@@ -43,6 +43,8 @@ export const agentConfigSchema = z.strictObject({
       rebootWithin: deadlineSchema.prefault("15m"),
     })
     .prefault({}),
+  /** What `muster stop --power-off` runs on this host. Without it, Muster never powers this host off. */
+  power: z.strictObject({ powerOff: hostCommandSchema, powerOffWithin: deadlineSchema.prefault("5m") }).prefault({}),
   /** Only in rehearsals and tests. */
   rehearsal: rehearsalSchema.optional(),
   logLevel: z.enum(["debug", "info", "warn", "error", "silent"]).default("info"),

@@ -25,7 +25,8 @@ export function checkInstallation(
   ];
 }
 
-const FILE_KEY = /(?:^|\.)tls\.(?:ca|cert|key)$|^(?:notifications|alertmanager)\..*File$/;
+const FILE_KEY =
+  /^power\.devices\..*\.(?:agent|secretFiles\.[\w-]+)$|(?:^|\.)tls\.(?:ca|cert|key)$|^(?:notifications|alertmanager)\..*File$/;
 
 /** Certificates and secrets that cannot be read, and characters that came with pasting. */
 function warnOfValues(value: unknown, path = ""): string[] {

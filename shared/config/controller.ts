@@ -6,6 +6,7 @@ import { z } from "zod";
 import { TCP_ENDPOINT } from "./endpoint.ts";
 import { alertmanagerSchema, notificationsSchema } from "./notifications.ts";
 import { endpointSchema, natsSchema, productsSchema, rehearsalSchema, tlsSchema } from "./parts.ts";
+import { powerSchema } from "./power.ts";
 
 export const DEFAULT_NATS_USERS = "/var/lib/muster/nats-users.conf";
 
@@ -54,6 +55,7 @@ export const controllerConfigSchema = z.strictObject({
       addresses: z.record(z.string(), endpointSchema).default({}),
     })
     .prefault({}),
+  power: powerSchema.prefault({}),
   notifications: notificationsSchema.prefault({}),
   /** Where alerts of a cluster are silenced while a run moves there. Default: nowhere. */
   alertmanager: alertmanagerSchema.optional(),

@@ -81,7 +81,7 @@ function wantedBy(orchestrator: OrchestratorApi, request: AskApproval): WantedCh
   return {
     kind: several ? "order" : "run",
     clusters: several ? namesOf(orchestrator, clusters, all) : [cluster],
-    options: decodePlanOptions(request.options),
+    options: decodePlanOptions(request.options, all),
     onPause: onPauseOf(request.onPause),
     ...{ verb, who, reason, ticket },
   };

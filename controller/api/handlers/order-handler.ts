@@ -91,7 +91,7 @@ async function planNow(
 ): Promise<OrderPlanInput> {
   const { orchestrator } = context;
   requireFields({ verb });
-  const asked = { verb, clusters: namesOf(orchestrator, clusters, all), options: decodePlanOptions(options) };
+  const asked = { verb, clusters: namesOf(orchestrator, clusters, all), options: decodePlanOptions(options, all) };
   const scope = resolveScope(asked, orchestrator.clusters());
   if (toRun && !hasDeadline(scope.options)) mustBeFree(orchestrator, scope.clusters);
   return orderPlanView(
@@ -106,7 +106,7 @@ async function start(context: ApiContext, request: StartOrder): Promise<StartOrd
   requireFields({ verb, who });
   const { order, plan } = await orchestrator.orders.start({
     clusters: namesOf(orchestrator, clusters, all),
-    options: decodePlanOptions(request.options),
+    options: decodePlanOptions(request.options, all),
     onPause: onPauseOf(request.onPause),
     ...withoutApproval(request),
     verb,
@@ -164,10 +164,14 @@ function askOf({ what, who, reason, cluster }: AskOrder): OperatorOrderRequest {
     case "resume":
       return { do: "resume", who };
     case "skip":
+    case "hard-off":
       requireFields({ cluster, reason });
-      return { do: "skip", who, cluster, reason };
+      return { do: what, who, cluster, reason };
     default:
-      throw new MusterError("bad-input", `an order cannot be asked to "${what}"; write pause, resume, skip or abort`);
+      throw new MusterError(
+        "bad-input",
+        `an order cannot be asked to "${what}"; write pause, resume, skip, hard-off or abort`,
+      );
   }
 }
 

@@ -10,6 +10,7 @@ import type { RunInput as RunMessage } from "../../../shared/wire/generated/must
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import { decideOrder, type StepRun, stepNow, waits } from "../../orders/decide-order.ts";
 import type { HostCommand, Order } from "../../orders/order.ts";
+import { GOES_LAST, isPowerStep, listHostPower, mayCutPower } from "../../orders/power/power-account.ts";
 import { typedFlags } from "../../plan/typed-flags.ts";
 import { NO_AGE, wireAge } from "./age.ts";
 import { stateOf } from "./run-message.ts";
@@ -24,6 +25,7 @@ export function orderView(orchestrator: OrchestratorApi, order: Order, wallMs: n
     who,
     reason,
     ticket,
+    hosts: listHostPower(order).map((one) => ({ ...one, detail: sanitize(one.detail) })),
     steps,
     startedMs: startedAtMs,
     deadlineMs: Math.round(order.deadline?.atMs ?? 0),
@@ -117,17 +119,27 @@ function stepView(orchestrator: OrchestratorApi, order: Order, index: number, wa
   }
 }
 
+const AWAITED: Partial<Record<HostCommand["action"], string>> = {
+  reboot: "the agent to answer with a new boot id",
+  "power-off": "the host to go off",
+  "hard-off": "its power device to say off",
+  "power-on": "its agent to answer",
+  "await-agent": "its agent to answer",
+};
+
 function describeCommand(
   order: Order,
-  { life, action, argv, startedAtMs, withinMs }: HostCommand,
+  { life, action, argv, startedAtMs, withinMs, last, note }: HostCommand,
   wallMs: number,
 ): OrderStepInput {
   if (life.is === "ended")
     return { state: life.how, sentence: sanitize(life.verdict), elapsedMs: wireAge(life.atMs - startedAtMs) };
+  if (last && !(order.life.is === "ended" && order.life.how === "aborted"))
+    return { state: "done", sentence: GOES_LAST, elapsedMs: NO_AGE };
   if (order.life.is === "ended")
     return { state: "aborted", sentence: "Its result is unknown; it was not killed.", elapsedMs: NO_AGE };
-  const awaited = action === "reboot" ? "the agent to answer with a new boot id" : `${argv.join(" ")} to end`;
-  const sentence = sanitize(`Waiting for ${awaited}, at most ${inTwoUnits(withinMs)}.`);
+  const awaited = AWAITED[action] ?? `${argv.join(" ")} to end`;
+  const sentence = sanitize(`Waiting for ${awaited}, at most ${inTwoUnits(withinMs)}${note ? `; ${note}` : ""}.`);
   return { state: "running", sentence, elapsedMs: wireAge(wallMs - startedAtMs) };
 }
 
@@ -157,8 +169,11 @@ function wholeState({ life, deadline, options, waiting }: Order, steps: readonly
   return life.is === "paused" || steps.some(({ state }) => state === "paused") ? "paused" : "running";
 }
 
-function pauseView(order: Order, { rule, reason, atMs }: Extract<Order["life"], { is: "paused" }>): PauseInput {
-  const choices = order.clusters ? listHostChoices(order) : choicesOf(order);
+function pauseView(order: Order, { rule, reason, step, atMs }: Extract<Order["life"], { is: "paused" }>): PauseInput {
+  const choices = [
+    ...(order.clusters || isPowerStep(order.steps[step ?? -1]) ? listHostChoices(order) : choicesOf(order)),
+    ...(rule === "asked" ? [] : listHardOffChoices(order)),
+  ];
   return {
     rule,
     reason: sanitize(reason),
@@ -209,6 +224,22 @@ function choicesOf({ id, life, steps, options }: Order): ChoiceInput[] {
   ];
 }
 
+const listHardOffChoices = (order: Order): ChoiceInput[] =>
+  order.steps
+    .filter(
+      (_, i) =>
+        mayCutPower(order, i) &&
+        order.life.is === "paused" &&
+        (order.life.rule === "still-on" || order.life.step === i),
+    )
+    .map(({ host = "" }) => ({
+      does: `cut the power of ${host}`,
+      command: `muster retry ${order.id} ${host} --hard-off --reason "..."`,
+      asks: "hard-off",
+      node: host,
+      follows: "its nodes were seen stopped, but whatever its disks have not written yet is lost",
+    }));
+
 function listHostChoices({ id, verb, life, steps, commands }: Order): ChoiceInput[] {
   const index = life.is === "paused" ? (life.step ?? -1) : -1;
   const step = steps[index];
@@ -218,12 +249,13 @@ function listHostChoices({ id, verb, life, steps, commands }: Order): ChoiceInpu
     command: `muster skip ${id} ${step?.host} --reason "..."`,
     asks: "skip",
     node: step?.host ?? "",
-    follows:
-      isOpen || step?.verb === "return"
+    follows: isPowerStep(step)
+      ? "it is left as it is"
+      : isOpen || step?.verb === "return"
         ? "it stays drained, and counts as down"
         : "its nodes run again, without a further patch or reboot",
   };
-  const maySkip = verb === "patch" && step?.host && !(isOpen && step.unit !== step.host);
+  const maySkip = isPowerStep(step) || (verb === "patch" && step?.host && !(isOpen && step.unit !== step.host));
   return [
     { does: "see what ran, and its output", command: `muster log ${id}`, follows: "" },
     {
@@ -237,7 +269,9 @@ function listHostChoices({ id, verb, life, steps, commands }: Order): ChoiceInpu
       does: "leave it here",
       command: `muster abort ${id}`,
       asks: "abort",
-      follows: "what is down stays down until muster host return, or muster start",
+      follows: isPowerStep(step)
+        ? "no further host is switched; nothing is undone"
+        : "what is down stays down until muster host return, or muster start",
     },
   ];
 }

@@ -15,6 +15,9 @@ export const encodePlanOptions = ({
   reboot,
   outage = [],
   parallel = 0,
+  powerOff = false,
+  powerOn = false,
+  keepOn = [],
   job = "",
   nodes = [],
   set = {},
@@ -29,19 +32,26 @@ export const encodePlanOptions = ({
   reboot: reboot ?? "",
   outage: [...outage],
   parallel,
+  powerOff,
+  powerOn,
+  keepOn: [...keepOn],
   job,
   nodes: [...nodes],
   setJson: Object.keys(set).length === 0 ? "" : JSON.stringify(set),
 });
 
-/** Throws MusterError("bad-input"). */
-export function decodePlanOptions(message: OptionsMessage | null): PlanOptions {
+/** `all`: the request is for every cluster. Throws MusterError("bad-input"). */
+export function decodePlanOptions(message: OptionsMessage | null, all = false): PlanOptions {
   if (!message) return { overrides: [], without: [], leader: null };
   const { overrides, without, leader, nodes, setJson } = message;
   return {
     overrides,
     without,
     leader: leader || null,
+    ...(message.powerOff && { powerOff: true }),
+    ...(message.powerOn && { powerOn: true }),
+    ...(message.keepOn.length > 0 && { keepOn: message.keepOn }),
+    ...(all && (message.powerOff || message.powerOn) && { wholeSite: true }),
     ...decodeHostOptions(message),
     ...(message.withinSeconds > 0 && { withinMs: message.withinSeconds * 1000 }),
     ...(message.inWindow && { inWindow: true }),

@@ -6,6 +6,7 @@ import type { CliContext } from "../context/cli-context.ts";
 import { currentUser } from "../context/current-user.ts";
 import { EXIT } from "../context/exit-codes.ts";
 import { printResult } from "../context/print-result.ts";
+import { UsageError } from "../context/usage-error.ts";
 import type { RunOrOrder } from "../output/run/run-or-order.ts";
 import { shownOrder } from "../output/run/shown-order.ts";
 import { shownRun } from "../output/run/shown-run.ts";
@@ -16,7 +17,7 @@ export type OperatorRequest =
   | { readonly what: "resume"; readonly accept: readonly string[] }
   | { readonly what: "retry"; readonly node: string }
   /** `node`: of an order, the cluster whose next step is left out. */
-  | { readonly what: "skip"; readonly node: string; readonly reason: string };
+  | { readonly what: "skip" | "hard-off"; readonly node: string; readonly reason: string };
 
 export async function sendRequest(context: CliContext, name: string, request: OperatorRequest): Promise<number> {
   const { terminal } = context;
@@ -48,6 +49,8 @@ function askRun(
       return fleet.call("Resume", { run, who, accept: [...request.accept] });
     case "retry":
       return fleet.call("Retry", { run, node: request.node, who });
+    case "hard-off":
+      throw new UsageError("--hard-off is for an order", "name it: muster retry order.7 HOST --hard-off");
     case "skip":
       return fleet.call("Skip", { run, node: request.node, reason: request.reason, who });
   }

@@ -19,6 +19,9 @@ export interface PlanFlags {
   readonly reboot?: RebootPolicy;
   readonly outage?: readonly string[];
   readonly parallel?: number;
+  readonly powerOff?: boolean;
+  readonly powerOn?: boolean;
+  readonly keepOn?: readonly string[];
   readonly set?: readonly string[];
   readonly graceful?: boolean;
   readonly snapshot?: boolean;
@@ -45,6 +48,11 @@ export function addPlanFlags(command: Command, verb?: Procedure | "patch"): Comm
     )
     .option("--without <node,...>", "plan as if these nodes were down", commaListed)
     .option("--leader <node>", "the leader, if it cannot be detected");
+  if (verb === undefined || verb === "stop")
+    command
+      .option("--power-off", "stop: then shut down each host whose nodes are all seen stopped")
+      .option("--keep-on <host,...>", "stop: with --power-off, leave these hosts on", parseHosts);
+  if (verb === undefined || verb === "start") command.option("--power-on", "start: first power the hosts on, in order");
   if (verb === undefined || verb === "patch")
     command
       .addOption(new Option("--reboot <when>", "patch: when to reboot; default: if-needed").choices(REBOOT_POLICIES))
@@ -84,6 +92,9 @@ export const planOptions = (flags: PlanFlags): PlanOptions => ({
   ...(flags.reboot && { reboot: flags.reboot }),
   ...(flags.outage && { outage: flags.outage }),
   ...(flags.parallel && { parallel: flags.parallel }),
+  ...(flags.powerOff && { powerOff: true }),
+  ...(flags.powerOn && { powerOn: true }),
+  ...(flags.keepOn && { keepOn: flags.keepOn }),
   nodes: flags.nodes ?? [],
   set: setOf(flags),
 });

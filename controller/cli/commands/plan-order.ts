@@ -8,6 +8,7 @@ import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import type { RequestOf } from "../../../shared/wire/fleet-methods.ts";
 import type { OrderPlan } from "../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
 import { encodePlanOptions } from "../../api/messages/plan-options.ts";
+import { isPowerStep } from "../../orders/power/power-account.ts";
 import { startOrAsk } from "../client/ask-approval.ts";
 import type { FleetSession } from "../client/session.ts";
 import { UsageError } from "../context/usage-error.ts";
@@ -45,12 +46,14 @@ export function plannedOrder(fleet: FleetSession, request: RequestOf<"PlanOrder"
   if (request.options?.withinSeconds && !deadline)
     throw new UsageError("this controller does not know --within, and would ignore it", "upgrade the controller");
   const refused = plans.filter((each) => each.refused.length > 0).map(({ cluster }) => cluster);
+  if ((request.options?.powerOff || request.options?.powerOn) && !steps.some(isPowerStep) && refused.length === 0)
+    throw new UsageError("the controller has planned no host's power", "upgrade it if it is older than this command");
   return {
     kind: "order",
     id,
     document: { id, verb, steps, warnings, plans: plans.map(planDocument), ...(deadline && { deadline }) },
     refusal: refused.length > 0 ? `${verb} of ${refused.join(", ")} is refused` : null,
-    confirmation: `${verb} ${clusters(plans.length)}`,
+    confirmation: `${request.options?.powerOff ? "power off" : verb} ${clusters(plans.length)}`,
     changed: "The plans changed since they were shown.",
     called: (name) => name,
     render: (ending, style) =>

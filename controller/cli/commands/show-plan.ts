@@ -43,6 +43,11 @@ export async function showPlan(
       throw new UsageError(
         "--within needs the controller's earlier runs",
         `without them: muster rehearse stop -f ${flags.file} --within ...`,
+);
+    if (flags.powerOff || flags.powerOn || flags.keepOn)
+      throw new UsageError(
+        "a plan that switches power needs the controller",
+        `without it: muster rehearse ${wanted} -f ${flags.file} --power-${flags.powerOn ? "on" : "off"}`,
       );
     if (cluster !== undefined)
       throw new UsageError(`both a cluster (${cluster}) and -f ${flags.file}`, "give one of them");
@@ -55,6 +60,8 @@ export async function showPlan(
   }
   if (wanted === "patch" && byHand)
     throw new UsageError("a patch has no runbook", "see: muster plan roll CLUSTER -o runbook");
+  if ((flags.powerOff || flags.powerOn) && byHand)
+    throw new UsageError("a runbook does not switch power", "leave out --power-off and --power-on");
   const several = severalOf(wanted, clusters, flags.all === true, flags);
   if (several && context.settings.output === "runbook")
     throw new UsageError(

@@ -9,7 +9,10 @@ export function addSkip(program: Command, act: RunCommand): void {
     .command("skip")
     .summary("continue without a node, with a reason")
     .argument("<run>", "CLUSTER.42, or the cluster; or an order, order.7")
-    .argument("<node>", "the node; for an order, the cluster whose next step is skipped; for a patch, the host")
+    .argument(
+      "<node>",
+      "the node; for an order, the cluster whose next step is skipped; for a patch or a power step, the host",
+    )
     .requiredOption("--reason <text>", "why, recorded with the run");
   examples(command, [
     ['muster skip bi-prod bi-04 --reason "host is being replaced"', "the run ends with bi-04 not verified"],

@@ -25,7 +25,7 @@ export function renderApprovals(message: readonly Approval[], style: TextStyle):
 
 /** "stop bi-prod". */
 const changeOf = ({ verb, clusters, options }: Approval) =>
-  `${verb} ${(verb !== "patch" && options?.hosts.length ? options.hosts : clusters).join(" ")}`;
+  `${verb} ${(verb !== "patch" && options?.hosts.length ? options.hosts : clusters).join(" ")}${options?.powerOff ? " --power-off" : ""}${options?.powerOn ? " --power-on" : ""}`;
 
 /** Shown to the person who may approve, under the plan. */
 export function askedBy(message: Approval, style: TextStyle): string {

@@ -33,6 +33,9 @@ export const planOptions = z
     reboot: z.enum(REBOOT_POLICIES).exactOptional().describe("patch: when to reboot. Default: if-needed."),
     outage: names.default([]).describe("patch: clusters that are stopped, patched and started instead of rolled."),
     parallel: z.int().min(0).max(LIMITS.hostsPerOrder).default(0).describe("patch: hosts at once; 0: the default."),
+    powerOff: z.boolean().default(false).describe("The order stop: shut hosts down once their nodes are seen stopped."),
+    powerOn: z.boolean().default(false).describe("The order start: first power the hosts on."),
+    keepOn: names.default([]).describe("With powerOff: hosts that stay on."),
     nodes: names.default([]).describe("Only these nodes, if the procedure handles nodes one by one."),
     set: z.record(name, z.unknown()).default({}).describe("Options of the definition, for this run only."),
   })

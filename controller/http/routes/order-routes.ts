@@ -63,12 +63,16 @@ export const ORDER_ROUTES: readonly Route[] = [
     request: ({ order }) => ({ order }),
   }),
   callRoute("POST", "/v1/orders/{order}/{what}", {
-    says: "Asks something of an order: pause, resume, skip or abort.",
+    says: "Asks something of an order: pause, resume, skip, abort, or hard-off for a host whose shutdown hangs.",
     rpc: "AskOrder",
     query: nothing,
     body: z.strictObject({
       reason: words.default("").describe("Why, for the log."),
-      cluster: name.default("").describe("For skip: the cluster whose next step is skipped; of a patch, the host."),
+      cluster: name
+        .default("")
+        .describe(
+          "For skip: the cluster whose next step is skipped; of a patch or a power step, and for hard-off, the host.",
+        ),
     }),
     request: (input, { who }) => ({
       order: input.order,

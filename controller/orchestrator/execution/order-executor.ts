@@ -10,12 +10,13 @@ import type { GivenApproval } from "../../approvals/approval-events.ts";
 import { accountFor } from "../../orders/deadline/account.ts";
 import { hasDeadline } from "../../orders/deadline/deadline.ts";
 import { decideOrder, listDue, type RunOfStep, stepNow } from "../../orders/decide-order.ts";
-import { type HostOrderVerb, isHostOrder, type OrderScope } from "../../orders/hosts/host-scope.ts";
+import { type HostOrderVerb, isHostOrder, type OrderScope, omitPower } from "../../orders/hosts/host-scope.ts";
 import { findDeadline, findOverdue } from "../../orders/hosts/patch-progress.ts";
 import type { Needs } from "../../orders/needs.ts";
 import { listClusters, listOpenCommands, type Order } from "../../orders/order.ts";
 import { nameStep, type OrderEventBody } from "../../orders/order-events.ts";
 import { type OperatorOrderRequest, validateOrderRequest } from "../../orders/order-request.ts";
+import { summarizePower, switchesPower } from "../../orders/power/power-account.ts";
 import type { SequencedStep } from "../../orders/sequence.ts";
 import { waitsForWindows } from "../../orders/windows/units.ts";
 import type { Plan, PlanOptions } from "../../plan/plan-types.ts";
@@ -31,6 +32,7 @@ import type { OrderApi, StartOrderRequest } from "../orchestrator-api.ts";
 import { type HeldStep, OrderRegistry } from "../order-registry.ts";
 import { type PlannedOrder, planOrder, planRollOrder } from "../planning/order-planner.ts";
 import { CLUSTER_CHANGED, type WindowGate } from "../planning/window-gate.ts";
+import { withdrawCommand } from "../power/follow-power.ts";
 import { type BegunStep, beginStep } from "./begin-step.ts";
 import { type RequestedBefore, RequestKeys } from "./request-keys.ts";
 
@@ -58,6 +60,7 @@ export interface OrderExecutorDependencies {
   readonly begin: (order: Order, step: SequencedStep, of: OfOrder) => Promise<BegunStep>;
   readonly resolveScope: <T extends OrderScope>(request: T) => T;
   readonly planHosts: (scope: OrderScope & { readonly verb: HostOrderVerb }) => Promise<PlannedOrder>;
+  readonly addPower: (planned: PlannedOrder, options: PlanOptions) => Promise<PlannedOrder>;
   readonly hostCommands: Pick<HostCommandRunner, "follow" | "close">;
   readonly windows: Pick<WindowGate, "reviewPlan" | "digestClusters" | "findHolds">;
   readonly planWithin: (scope: OrderScope, planSteps: PlanSteps) => Promise<PlannedOrder>;
@@ -115,6 +118,8 @@ export class OrderExecutor implements OrderApi {
     plan = this.#dependencies.plan,
   ): Promise<PlannedOrder> {
     const { needs, planHosts, resolveScope } = this.#dependencies;
+    if (switchesPower(options))
+      return await this.#dependencies.addPower(await this.#planSteps(clusters, verb, omitPower(options), plan), options);
     if (isHostOrder(verb)) return await planHosts(resolveScope({ verb, clusters, options }));
     if (verb === "roll" && options.inWindow && clusters.length === 1)
       return planRollOrder(await plan(clusters[0] ?? "", verb, options, new Set()));
@@ -169,6 +174,7 @@ export class OrderExecutor implements OrderApi {
       ...(isHostOrder(verb)
         ? { type: "host-order-created", clusters }
         : { type: waits ? "window-order-created" : "order-created" }),
+      ...(switchesPower(about.options) && { type: "power-order-created" }),
       ...(waits && { digests: this.#dependencies.windows.digestClusters(plan) }),
       ...(plan.deadline && { type: "deadline-order-created", deadline: { ...plan.deadline, atMs: deadlineMs } }),
       order: id,
@@ -208,6 +214,8 @@ export class OrderExecutor implements OrderApi {
   /** Called before runs are taken over: an order that had no leader for long waits for a person. */
   async takeOver(): Promise<void> {
     for (const order of this.#orders.allOpen()) {
+      for (const command of listOpenCommands(order))
+        if (command.last) await this.#write(order.id, withdrawCommand(command));
       const gapMs = this.#dependencies.clock.wall() - this.#orders.lastAtMs(order);
       if (order.life.is === "paused" || (gapMs >= 0 && gapMs < REVERIFY_GAP_MS)) continue;
       if (this.#orders.isResting(order)) continue;
@@ -296,7 +304,8 @@ export class OrderExecutor implements OrderApi {
         });
       return begun;
     };
-    const beginning = { clock, signal, isWanted, begin: attempt, isPatch: order.verb === "patch" };
+const isPatch = order.verb === "patch" || order.options.powerOn === true;
+    const beginning = { clock, signal, isWanted, begin: attempt, isPatch };
     const recordWait = (reason: string) =>
       this.#inTurn(async () => {
         if (isWanted() && this.#dependencies.mayIssue())
@@ -351,7 +360,8 @@ export class OrderExecutor implements OrderApi {
   }
 
   async #write(id: string, event: OrderEventBody): Promise<void> {
-    await this.#dependencies.store.write(id, { atMs: this.#dependencies.clock.wall(), ...event });
+    const account = event.type === "order-ended" && { verdict: event.verdict + summarizePower(this.get(id)) };
+    await this.#dependencies.store.write(id, { atMs: this.#dependencies.clock.wall(), ...event, ...account });
     this.#dependencies.log.info({ order: id, type: event.type }, event.type);
     if (event.type === "order-ended") this.#dependencies.hostCommands.close(this.get(id));
     this.#dependencies.onChange();

@@ -1,14 +1,24 @@
 /** Keeps one delivery going for each open host command of the journal, also for those of an earlier leader. */
 import type { Clock } from "../../../shared/clock.ts";
+import { switchesPower } from "../../orders/power/power-account.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import type { Logger } from "../../../shared/log.ts";
 import type { Agents } from "../../agents/agents.ts";
-import type { HostCommand, Order } from "../../orders/order.ts";
+import { type CommandDelivery, sendCommand } from "../../agents/command-delivery.ts";
+import type { PowerSetup } from "../../agents/power-devices.ts";
+import { type HostCommand, listOpenCommands, type Order } from "../../orders/order.ts";
 import type { OrderEventBody } from "../../orders/order-events.ts";
+import { followPowerOff, followPowerOn, holdCommand } from "../power/follow-power.ts";
 import { followHostCommand } from "./follow-host-command.ts";
+
+/** Lets those who watch an order receive its end before the controller's host goes down. */
+const LAST_DELAY_MS = 1_000;
+/** From its intent: a last power-off that has not been sent by then never is. */
+const LAST_WITHIN_MS = 15_000;
 
 export interface HostCommandDependencies {
   readonly agents: Agents;
+  readonly power: PowerSetup;
   /** Real time, even in a rehearsal. */
   readonly technical: Clock;
   readonly log: Logger;
@@ -18,7 +28,7 @@ export interface HostCommandDependencies {
 
 export class HostCommandRunner {
   readonly #dependencies: HostCommandDependencies;
-  readonly #following = new Map<string, AbortController>();
+  readonly #following = new Map<string, { readonly over: AbortController; readonly sendByMs: number }>();
 
   constructor(dependencies: HostCommandDependencies) {
     this.#dependencies = dependencies;
@@ -26,27 +36,62 @@ export class HostCommandRunner {
 
   /** Does nothing if the command is followed already. After a failure, the next call begins again. */
   follow(command: HostCommand, maySend: () => boolean, record: (end: OrderEventBody) => Promise<void>): void {
-    const { agents, technical: clock, log, onLost } = this.#dependencies;
+    const { agents, technical: clock, log, onLost, power } = this.#dependencies;
     const { id, host } = command;
     if (this.#following.has(id)) return;
     const over = new AbortController();
-    this.#following.set(id, over);
+    this.#following.set(id, { over, sendByMs: clock.now() + (maySend() ? LAST_WITHIN_MS : 0) });
     const signal = AbortSignal.any([over.signal, this.#dependencies.signal]);
-    followHostCommand({ agents, host, id, signal, clock, onAway: () => undefined }, command, maySend)
+    const delivery = { agents, host, id, signal, clock, onAway: () => undefined };
+    followCommand(delivery, power, command, maySend)
       .then((end) => end && record(end))
       .catch((err: unknown) => {
         if (err instanceof MusterError && (err.code === "stale-epoch" || err.code === "other-journal")) onLost(err);
         else log.error({ cmd: id, err }, "cannot follow a command");
       })
-      .finally(() => this.#following.delete(id));
+      .finally(() => {
+        over.abort();
+        this.#following.delete(id);
+      });
   }
 
   /** The order has ended: its agents start none of its commands any more, and may forget those that have ended. */
-  close({ id, commands }: Order): void {
+  close(order: Order): void {
     const { agents, log } = this.#dependencies;
+    const { id, commands, life } = order;
+    const last = life.is === "ended" && life.how !== "aborted" ? listOpenCommands(order).filter((one) => one.last) : [];
+    for (const command of last)
+      this.#sendLast(command).catch((err: unknown) => log.error({ cmd: command.id, err }, "cannot power off"));
+    for (const [command, { over }] of this.#following) if (command.startsWith(`${id}/`)) over.abort();
+    const warn = (host: string) => (err: unknown) => log.warn({ host, order: id, err }, "cannot close an order");
     const issued = [...(commands?.values() ?? [])];
-    for (const command of issued) this.#following.get(command.id)?.abort();
-    for (const host of new Set(issued.map((command) => command.host)))
-      agents.closeRun(host, id).catch((err: unknown) => log.warn({ host, order: id, err }, "cannot close an order"));
+    // Closing an order closes all earlier ones on that host, such as a patch that waits for its window.
+    if (switchesPower(order.options)) {
+      const open = issued.filter((one) => one.action === "power-off" && one.life.is === "running" && !one.last);
+      for (const one of open) agents.settle(one.host, [one.id]).catch(warn(one.host));
+    } else for (const host of new Set(issued.map((one) => one.host))) agents.closeRun(host, id).catch(warn(host));
   }
+
+  /** Only the process that issued it can send it, so it never fires after a restart. Its result goes to the log alone. */
+  async #sendLast({ id, host, action, boot }: HostCommand): Promise<void> {
+    const { agents, technical: clock, log } = this.#dependencies;
+    const sendByMs = this.#following.get(id)?.sendByMs ?? 0;
+    const over = new AbortController();
+    const signal = AbortSignal.any([over.signal, this.#dependencies.signal]);
+    await clock.sleep(LAST_DELAY_MS, signal);
+    const delivery = { agents, host, id, signal, clock, onAway: () => undefined };
+    const sending = sendCommand(delivery, { node: {}, action, parameters: { boot } }, () => clock.now() < sendByMs);
+    const outcome = await Promise.race([sending, clock.sleep(LAST_WITHIN_MS, signal).catch(() => null)]).finally(() =>
+      over.abort(),
+    );
+    log.warn({ cmd: id, host, ...outcome }, "power-off of a host that Muster depends on");
+  }
+}
+
+function followCommand(delivery: CommandDelivery, { devices }: PowerSetup, command: HostCommand, maySend: () => boolean) {
+  const { action, last } = command;
+  if (last) return holdCommand(delivery, command, maySend);
+  if (action === "power-off" || action === "hard-off") return followPowerOff(delivery, devices, command, maySend);
+  if (action === "power-on" || action === "await-agent") return followPowerOn(delivery, devices, command, maySend);
+  return followHostCommand(delivery, command, maySend);
 }

@@ -78,7 +78,8 @@ async function refuseBusyHosts(
     const last = commands.findLast((command) => command.host === host);
     if (last?.life.is !== "running") return [];
     const agent = await agents.describe(host).catch(() => null);
-    const isOpen = last.action === "reboot" || agent?.open.some(({ id }) => id === last.id);
+    const isOpen =
+      last.action === "reboot" || last.action === "power-off" || agent?.open.some(({ id }) => id === last.id);
     if (agent && (agent.boot !== last.boot || !isOpen)) return [];
     return {
       rule: "host-busy",

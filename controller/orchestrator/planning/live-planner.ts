@@ -81,17 +81,20 @@ function listAwaited(snapshot: ClusterSnapshot, verb: string, { without }: PlanO
   return pending.filter(({ running }) => running || !serves);
 }
 
-/** The current state of every node, from new observations, without a plan. */
+/** The current state of every node, or of those on `hosts`, from new observations, without a plan. */
 export async function liveNodes(
   dependencies: PlannerDependencies,
   cluster: Cluster,
   definition: Definition,
   facts: Facts,
+  hosts?: readonly string[],
 ): Promise<PlannedNode[]> {
-  const readObservation = await probeForPlan(dependencies, cluster, definition, facts, { without: [], verb: "" });
-  return cluster.nodes.map((node) =>
-    nodeStateNow({ cluster, definition, readObservation, baseline: facts.baseline }, node),
+  const { nodes = [], others = [] } = Object.groupBy(cluster.nodes, ({ host }) =>
+    !hosts || hosts.includes(host) ? "nodes" : "others",
   );
+  const without = others.map(({ name }) => name);
+  const readObservation = await probeForPlan(dependencies, cluster, definition, facts, { without, verb: "" });
+  return nodes.map((node) => nodeStateNow({ cluster, definition, readObservation, baseline: facts.baseline }, node));
 }
 
 /** How long disagreeing listings may need to agree, in the clock's milliseconds. They are probed again until then. */

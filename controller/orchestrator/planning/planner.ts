@@ -12,10 +12,11 @@ import type { PresenceCollector } from "../../agents/presence-collector.ts";
 import type { ProbeScheduler } from "../../agents/probe-scheduler.ts";
 import { agentPresence } from "../../observations/agent-presence.ts";
 import type { DiscoveredHost } from "../../observations/discover-roles.ts";
-import type { ObservationReader } from "../../observations/observation-reader.ts";
+import { noObservations, type ObservationReader } from "../../observations/observation-reader.ts";
 import type { ObservationStore } from "../../observations/observation-store.ts";
 import { versionGaps } from "../../observations/upgrades/version-gap.ts";
 import { mustFitVerb } from "../../orders/hosts/host-scope.ts";
+import { plan as createPlan } from "../../plan/create-plan.ts";
 import type { Facts, Plan, PlannedNode, PlanOptions, Refusal } from "../../plan/plan-types.ts";
 import { resolvePlanOptions, withRunOptions } from "../../plan/run-options.ts";
 import { typicalDuration } from "../../run/earlier/typical-duration.ts";
@@ -145,10 +146,31 @@ export class Planner {
     });
 
   /** The state of each node, from new observations. */
-  async observeNodes(name: string): Promise<PlannedNode[]> {
+  async observeNodes(name: string, hosts?: readonly string[]): Promise<PlannedNode[]> {
     const { clusters, clock, facts } = this.#dependencies;
     const { cluster, definition } = clusters.get(name);
-    return await liveNodes({ ...this.#probing(), wall: () => clock.wall() }, cluster, definition, facts(name));
+    return await liveNodes({ ...this.#probing(), wall: () => clock.wall() }, cluster, definition, facts(name), hosts);
+  }
+
+  /** The start of a cluster whose hosts cannot be asked, from its file and from who was last seen leading. */
+  previewStart(name: string, asked: PlanOptions): Plan {
+    const { cluster: declared, definition } = this.#dependencies.clusters.get(name);
+    const cluster = withRunOptions(declared, definition, asked.set);
+    const facts = this.#dependencies.facts(name);
+    const options = resolvePlanOptions(declared, definition, asked);
+    const request = {
+      cluster,
+      definition,
+      facts,
+      verb: "start",
+      readObservation: noObservations,
+      probing: "none",
+    } as const;
+    const made = createPlan({ ...request, options });
+    const [remembered] = Object.values(facts.bindings);
+    if (!remembered || made.bindings[remembered.binding]) return made;
+    const { phases } = createPlan({ ...request, options: { ...options, leader: remembered.node } });
+    return { ...made, phases };
   }
 
   /** What every probe prints on every node. */

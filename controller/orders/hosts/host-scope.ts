@@ -25,7 +25,10 @@ export interface OrderScope {
  */
 export function resolveScope<T extends OrderScope>(request: T, fleet: readonly { readonly cluster: Cluster }[]): T {
   const { verb, options } = request;
-  mustFitVerb(verb, options);
+  mustFitVerb(verb, omitPower(options));
+  if ((options.powerOff && verb !== "stop") || (options.powerOn && verb !== "start"))
+    throw new MusterError("bad-input", `--power-off is for stop and --power-on for start; this is a ${verb}`);
+  if (options.keepOn?.length && !options.powerOff) throw new MusterError("bad-input", "--keep-on needs --power-off");
   validateDeadline(verb, options);
   if (!isHostOrder(verb)) return request;
   const known = fleet.map(({ cluster }) => cluster);
@@ -69,7 +72,10 @@ export function resolveScope<T extends OrderScope>(request: T, fleet: readonly {
 }
 
 /** A stop that ignored `hosts` would take the whole cluster. Throws bad-input. */
-export function mustFitVerb(verb: string, { hosts, reboot, outage, parallel }: PlanOptions): void {
+export function mustFitVerb(verb: string, options: PlanOptions): void {
+  const { hosts, reboot, outage, parallel } = options;
+  if (options.powerOff || options.powerOn || options.keepOn?.length)
+    throw new MusterError("bad-input", "only an order switches power: plan and start one, also for a single cluster");
   if (verb !== "patch" && (reboot || parallel || outage?.length || (hosts?.length && !isHostOrder(verb))))
     throw new MusterError("bad-input", `the options hosts, reboot, outage and parallel are for patch, not for ${verb}`);
 }
@@ -80,7 +86,7 @@ export function selectRunOptions(
   cluster: Cluster,
   nodes?: readonly string[],
 ): PlanOptions {
-  if (!isHostOrder(verb)) return nodes ? { ...options, nodes } : options;
+  if (!isHostOrder(verb)) return { ...omitPower(options), ...(nodes && { nodes }) };
   const { hosts: _hosts, reboot: _reboot, outage: _outage, parallel: _parallel, ...shared } = options;
   return {
     ...shared,
@@ -90,6 +96,26 @@ export function selectRunOptions(
     leader: findNodes(cluster, options.leader ? [options.leader] : [])[0]?.name ?? null,
     nodes: nodes ?? [],
   };
+}
+
+/** The order switches power; its runs know nothing of that. */
+export const omitPower = ({
+  powerOff: _off,
+  powerOn: _on,
+  keepOn: _kept,
+  wholeSite: _all,
+  ...options
+}: PlanOptions): PlanOptions => options;
+
+/** These clusters, and all that share a host with them other than those `spared`. */
+export function listNeighbours(
+  names: readonly string[],
+  spared: readonly string[],
+  fleet: readonly { readonly cluster: Cluster }[],
+): string[] {
+  const known = fleet.map(({ cluster }) => cluster);
+  const hosts = listHosts(known.filter(({ name }) => names.includes(name))).filter((host) => !spared.includes(host));
+  return [...new Set([...names, ...known.flatMap((one) => (listNodesOn(one, hosts).length > 0 ? one.name : []))])];
 }
 
 const listHosts = (clusters: readonly Cluster[]): string[] =>

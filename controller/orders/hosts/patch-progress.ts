@@ -64,6 +64,14 @@ export function findOverdue(order: Order, wallMs: number): { step: number; rule:
   const command = listOpenCommands(order).find((one) => wallMs > findDeadline(order, one));
   if (!command) return null;
   const { step, action, withinMs } = command;
+  if (order.steps[step]?.verb === "power-off")
+    return { step, rule: "still-on", why: `it has not gone off within ${inTwoUnits(withinMs)}` };
+  if (order.steps[step]?.verb === "power-on")
+    return {
+      step,
+      rule: "host-down",
+      why: `its agent has not answered within ${inTwoUnits(withinMs)}${command.note ? `; ${command.note}` : ""}. Check its power device and its console, then resume`,
+    };
   return action === "reboot"
     ? {
         step,

@@ -21,7 +21,8 @@ export const waitsForWindows = ({ verb, options }: { readonly verb: string } & P
 /** Steps that name no unit form one with all that they wait for: clusters that need each other go down and up together. */
 export const listUnits = memoizeLast((steps: readonly SequencedStep[]): readonly Unit[] => {
   let names: string[] = [];
-  for (const { unit, cluster, after } of steps) {
+  for (const { unit, cluster: own, host, after } of steps) {
+    const cluster = own || `host ${host}`;
     if (unit === undefined) {
       const joined = after.map((i) => names[i]);
       names = names.map((name) => (joined.includes(name) ? cluster : name));

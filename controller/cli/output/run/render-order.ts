@@ -105,5 +105,8 @@ function pausedLines({ pause, steps, verb }: Order, wallMs: number, style: TextS
 }
 
 function afterWords(after: readonly number[]): string {
+  const [first = 0] = after;
+  if (after.length > 2 && after.every((i, n) => i === first + n))
+    return `after ${first + 1} to ${first + after.length}`;
   return `after ${after.map((i) => i + 1).join(" and ")}`;
 }

@@ -102,7 +102,8 @@ class Life {
       },
       resolveScope: (request) => request,
       planHosts: () => Promise.reject(new Error("these orders have no hosts")),
-      hostCommands: { follow: () => undefined, close: () => undefined },
+      addPower: async (planned) => planned,
+hostCommands: { follow: () => undefined, close: () => undefined },
       plan: async (cluster, verb) => this.#plan(cluster, verb),
       begin: (_, { cluster, verb }, of) => this.#begin(cluster, verb, of),
     });

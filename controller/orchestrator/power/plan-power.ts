@@ -1,0 +1,250 @@
+/** Adds the power of hosts to a planned stop or start, from what agents and power devices say now. Changes nothing. */
+import { hash } from "node:crypto";
+import { listNames } from "../../../shared/document/nearest.ts";
+import { MusterError } from "../../../shared/errors.ts";
+import { LIMITS } from "../../../shared/limits.ts";
+import { needsApproval } from "../../approvals/second-person.ts";
+import { listNodesOn } from "../../orders/hosts/host-scope.ts";
+import { type PoweredHost, sequencePowerOff, sequencePowerOn } from "../../orders/power/sequence-power.ts";
+import { sequenceClusters } from "../../orders/sequence.ts";
+import { applyOverrides } from "../../plan/checks/overrides.ts";
+import type { Plan, PlanOptions, Refusal } from "../../plan/plan-types.ts";
+import { listed } from "../../run/model/truncate-evidence.ts";
+import { refuseUnreadClusters } from "../hosts/plan-host-order.ts";
+import { needsAmong } from "../planning/dependency-check.ts";
+import type { PlannedOrder } from "../planning/order-planner.ts";
+import {
+  describeAgent,
+  findLastSwitch,
+  type InspectedHost,
+  inspectPower,
+  isControlHost,
+  listClustersOn,
+  listUnstopped,
+  type PowerDependencies,
+  whyCannotPowerOff,
+} from "./inspect-power.ts";
+
+/** Refusals of a start that no boot ends. The others are checked when the hosts are up. */
+const LASTING = ["no-procedure", "no-such-node", "no-selection", "definition-invalid", "host-drained", "needs-down"];
+
+interface Review {
+  readonly step: PoweredHost;
+  readonly refused: readonly Refusal[];
+  /** Follow the host's name. */
+  readonly warnings: readonly string[];
+}
+
+/** Throws bad-input, not-found. */
+export async function addPowerSteps(
+  dependencies: PowerDependencies,
+  planned: PlannedOrder,
+  options: PlanOptions,
+): Promise<PlannedOrder> {
+  const names = await listHosts(dependencies, planned, options);
+  // With a deadline, a device that does not answer must not delay the stop.
+  const asksDevice = options.withinMs === undefined;
+  const hosts = await Promise.all(names.map((host) => inspectPower(dependencies, host, asksDevice)));
+  const review = options.powerOff ? reviewPowerOff : reviewPowerOn;
+  const reviews = await Promise.all(hosts.map((host) => review(dependencies, planned, options, host)));
+  const powered = reviews.map(({ step }) => step);
+  const { steps, plans } = options.powerOff
+    ? planStops(dependencies, planned, hosts, powered)
+    : planStarts(dependencies, planned, hosts, powered, options);
+  const said = reviews.flatMap(({ step, warnings }) => warnings.map((text) => ({ host: step.host, text })));
+  const warnings = [...Map.groupBy(said, ({ text }) => text)].map(
+    ([text, some]) => `${listed(some.map(({ host }) => host))}: ${text}.`,
+  );
+  const unread = options.powerOff && asksDevice ? refuseUnreadClusters(dependencies.clusters, options.overrides) : [];
+  const shownWith = Map.groupBy(
+    reviews,
+    ({ step }) => plans.find(({ cluster }) => step.clusters.includes(cluster)) ?? plans[0],
+  );
+  const decisive = [steps.map(({ boot: _, ...step }) => step), plans.map(({ id }) => id)];
+  return {
+    ...planned,
+    id: hash("sha256", JSON.stringify(decisive)).slice(0, 8),
+    steps,
+    plans: plans.map((plan) => {
+      const judged = applyOverrides(shownWith.get(plan)?.flatMap(({ refused }) => refused) ?? [], options.overrides);
+      const overridden = [...plan.overridden, ...judged.overridden];
+      return { ...plan, overridden, refused: [...plan.refused, ...unread, ...judged.refused] };
+    }),
+    warnings: [...planned.warnings, ...warnings],
+  };
+}
+
+async function listHosts(dependencies: PowerDependencies, { plans }: PlannedOrder, options: PlanOptions) {
+  const ofNodes = plans.flatMap(({ nodes, without }) =>
+    nodes.flatMap(({ node, host }) =>
+      options.powerOn && options.without.length > 0 && without.includes(node) ? [] : host,
+    ),
+  );
+  const hosts = [...new Set([...ofNodes, ...(options.wholeSite ? await listControlHosts(dependencies, options) : [])])];
+  const unknown = options.keepOn?.find((host) => !hosts.includes(host));
+  if (unknown !== undefined)
+    throw new MusterError("not-found", `--keep-on ${unknown}: the hosts of this stop are ${listNames(hosts)}`);
+  if (hosts.length > LIMITS.hostsPerOrder && !options.unattended)
+    throw new MusterError(
+      "bad-input",
+      `${hosts.length} hosts are more than ${LIMITS.hostsPerOrder}: name fewer clusters`,
+    );
+  return hosts;
+}
+
+/** Those without a node. A start takes the ones that Muster has powered off. */
+async function listControlHosts(dependencies: PowerDependencies, { powerOff }: PlanOptions): Promise<string[]> {
+  const { store, observations, clusters, agents, power } = dependencies;
+  const isBare = (host: string) => listClustersOn(clusters, host).length === 0;
+  if (!powerOff)
+    return [...store.state.orders.values()]
+      .flatMap(({ steps }) => steps.flatMap(({ last, host = "" }) => (last ? host : [])))
+      .filter((host) => isBare(host) && power.devices.programOf(host) && findLastSwitch(store.state, host)?.last);
+  const found = [...observations.agents.keys()]
+    .filter(isBare)
+    .map(async (host) => (isControlHost(dependencies, host, await describeAgent(agents, host)) ? [host] : []));
+  return (await Promise.all(found)).flat().sort();
+}
+
+async function reviewPowerOff(
+  dependencies: PowerDependencies,
+  planned: PlannedOrder,
+  options: PlanOptions,
+  { host, clusters, agent, device }: InspectedHost,
+): Promise<Review> {
+  const step = { host, clusters, ...(agent && { boot: agent.boot }) };
+  const leave = (leftOn: string) => ({
+    step: { ...step, leftOn },
+    refused: [],
+    warnings: [`not powered off: ${leftOn}`],
+  });
+  const last = isControlHost(dependencies, host, agent);
+  if (options.keepOn?.includes(host)) return leave("--keep-on");
+  if (!agent) return leave(device?.is === "off" ? "it is off already" : "its agent is silent");
+  if (last && options.unattended) return leave("Muster needs it to start the site again");
+  const isLeftOut = ({ nodes, without }: Plan) => nodes.some((one) => one.host === host && without.includes(one.node));
+  if (planned.plans.some(isLeftOut)) return leave("a node there is left out of the stop");
+  const others = listOthers(planned, clusters);
+  const cannot = whyCannotPowerOff(agent);
+  const problems = [
+    ...(cannot
+      ? [refuse("cannot-power-off", cannot, "that is corrected and its agent is restarted (muster docs power)")]
+      : []),
+    ...(await listUnstopped(dependencies, host, others)).map(({ cluster, message }) =>
+      refuse("host-shared", message, `${cluster} is stopped or named too`),
+    ),
+    ...refuseUnapproved(dependencies, others, "stop"),
+  ];
+  if (problems[0] && (options.withinMs !== undefined || clusters.length === 0)) return leave(problems[0].message);
+  const argv = agent.hostCommands.find(({ action }) => action === "power-off")?.argv ?? [];
+  const unmanaged = last ? listOthers(planned, [...dependencies.clusters.known.keys()]) : [];
+  return {
+    step: { ...step, argv, ...(last && { last }) },
+    refused: problems.map((one) =>
+      refuse(one.rule, `${host}: ${one.message}`, `${one.passesWhen}, or with --keep-on ${host}`),
+    ),
+    warnings: [
+      ...(last
+        ? ["Muster depends on it, so it goes last, unconfirmed. Switch it on yourself before the next start"]
+        : []),
+      ...(unmanaged.length > 0 ? [`without it Muster may be unable to manage ${listed(unmanaged)}`] : []),
+      ...(others.length > 0 ? [`also carries stopped nodes of ${listed(others)}`] : []),
+      ...(device?.is === "unknown" && !last ? [`Muster cannot confirm "off" or power it on: ${device.reason}`] : []),
+      ...(device?.is === "off" ? ['its agent answers, but its device says "off": correct power.devices'] : []),
+    ],
+  };
+}
+
+function reviewPowerOn(
+  dependencies: PowerDependencies,
+  planned: PlannedOrder,
+  options: PlanOptions,
+  { host, clusters, agent, device }: InspectedHost,
+): Review {
+  const program = dependencies.power.devices.programOf(host);
+  const step = { host, clusters, ...(agent && { boot: agent.boot }), ...(program && { argv: [program] }) };
+  if (agent) return { step, refused: [], warnings: ["on already"] };
+  const others = listOthers(planned, clusters);
+  const warnings = others.length > 0 ? [`also carries nodes of ${listed(others)}, which may start at boot`] : [];
+  const refused = options.unattended ? [] : refuseUnapproved(dependencies, others, "start");
+  if (device?.is === "on") warnings.push("on already, but its agent is silent; Muster waits for it");
+  if (device?.is === "unknown" && options.withinMs !== undefined) warnings.push(`not powered on: ${device.reason}`);
+  else if (device?.is === "unknown")
+    refused.push({
+      rule: "cannot-power-on",
+      message: `${host} is silent, and ${device.reason}`,
+      passesWhen: `its agent answers, or power.devices.${host} in controller.yaml works (muster docs power)`,
+      override: `cannot-power-on:${host}`,
+      risk: "waits for you to switch it on",
+    });
+  return { step, refused, warnings };
+}
+
+const refuse = (rule: string, message: string, passesWhen: string): Refusal => ({
+  rule,
+  message,
+  passesWhen,
+  override: null,
+});
+
+const listOthers = ({ plans }: PlannedOrder, clusters: readonly string[]) =>
+  clusters.filter((name) => !plans.some(({ cluster }) => cluster === name));
+
+const refuseUnapproved = ({ clusters }: PowerDependencies, others: readonly string[], verb: string): Refusal[] =>
+  others
+    .filter((name) => needsApproval(clusters.get(name).cluster, verb))
+    .map((name) =>
+      refuse("host-shared", `${name} shares a host, and its ${verb} needs a second person`, `${name} is named too`),
+    );
+
+/** A cluster that an earlier attempt has left stopped and partly off needs no stop, and could not be probed for one. */
+function planStops(
+  { clusters }: PowerDependencies,
+  planned: PlannedOrder,
+  hosts: readonly InspectedHost[],
+  powered: readonly PoweredHost[],
+) {
+  const needs = needsAmong(clusters.known);
+  const off = new Set(hosts.flatMap(({ host, agent, device }) => (!agent && device?.is === "off" ? host : [])));
+  const isDown = ({ nodes }: Plan) =>
+    nodes.some(({ host }) => off.has(host)) && nodes.every(({ host, isNow }) => off.has(host) || isNow === "stopped");
+  const overrides = planned.plans.filter(isDown).map(({ cluster }) => `needed-by:${cluster}`);
+  const running = planned.plans.flatMap((plan) => (isDown(plan) ? [] : plan.cluster));
+  const stops =
+    overrides.length === 0
+      ? planned.steps
+      : sequenceClusters("stop", running, needs).map((step) => ({ ...step, overrides }));
+  const notes = ["Nothing to stop: each node is stopped, or its host is off."];
+  return {
+    steps: sequencePowerOff(stops, powered, needs),
+    plans: planned.plans.map((plan) =>
+      isDown(plan) ? { ...plan, phases: [], refused: [], warnings: [], notes } : plan,
+    ),
+  };
+}
+
+function planStarts(
+  { clusters, planner }: PowerDependencies,
+  planned: PlannedOrder,
+  hosts: readonly InspectedHost[],
+  powered: readonly PoweredHost[],
+  options: PlanOptions,
+) {
+  const silent = hosts.flatMap(({ host, agent }) => (agent ? [] : host));
+  const plans = planned.plans.map((live): Plan => {
+    const cluster = clusters.known.get(live.cluster)?.cluster;
+    if (!cluster || listNodesOn(cluster, silent).length === 0) return live;
+    const draft = planner.previewStart(live.cluster, options);
+    const later = draft.refused.filter(({ rule }) => !LASTING.includes(rule));
+    return {
+      ...draft,
+      refused: live.refused.filter(({ rule }) => LASTING.includes(rule)),
+      notes: ["A preview: the start is planned again, with all checks, once the agents answer."],
+      warnings: [
+        ...draft.warnings,
+        ...later.map(({ message }) => `The order pauses if this still holds after the boot: ${message}`),
+      ],
+    };
+  });
+  return { steps: sequencePowerOn(planned.steps, powered, plans), plans };
+}

@@ -1,0 +1,64 @@
+/** What an order knows about the power of its hosts. Only a power device proves that a host is off. Pure. */
+import type { PlanOptions } from "../../plan/plan-types.ts";
+import { listed } from "../../run/model/truncate-evidence.ts";
+import type { Order } from "../order.ts";
+import type { OrderEvent, Power } from "../order-events.ts";
+
+export const switchesPower = ({ powerOff, powerOn }: PlanOptions): boolean => powerOff === true || powerOn === true;
+export const isPowerStep = (step?: { readonly verb: string }): boolean =>
+  step?.verb === "power-off" || step?.verb === "power-on";
+
+export interface KnownPower {
+  readonly power: Power;
+  /** All its nodes were seen stopped before it was told to shut down. */
+  readonly stopped: boolean;
+  readonly detail: string;
+}
+
+export const GOES_LAST =
+  "unconfirmed: it is told to shut down after this order has ended, because Muster depends on it";
+
+export function evolvePower({ steps, power, commands, hardOff }: Order, event: OrderEvent): Partial<Order> {
+  const record = (step: number, now: Power, detail: string, stopped: boolean) => ({
+    power: { ...power, [step]: { power: now, stopped, detail } },
+  });
+  if (event.type === "host-command-issued" && isPowerStep(steps[event.step])) {
+    const { step, action, last } = event;
+    const { [step]: _, ...undone } = hardOff ?? {};
+    const detail = last ? GOES_LAST : (event.note ?? `${action} has no result`);
+    return {
+      ...record(step, "unconfirmed", detail, steps[step]?.verb === "power-off"),
+      ...(hardOff && { hardOff: undone }),
+    };
+  }
+  if (!("power" in event) || ("id" in event && commands?.get(event.step)?.id !== event.id)) return {};
+  return record(event.step, event.power, event.verdict, event.power !== "on" && power?.[event.step]?.stopped === true);
+}
+
+export function listHostPower(order: Order): (KnownPower & { readonly host: string })[] {
+  return order.steps.flatMap((step, i) => {
+    if (!isPowerStep(step)) return [];
+    const { host = "", boot } = step;
+    const known = order.power?.[i] ?? {
+      power: boot ? "on" : "unconfirmed",
+      stopped: false,
+      detail: `not touched; its agent ${boot ? "answered" : "was silent"} when this was planned`,
+    };
+    return { host, ...known };
+  });
+}
+
+/** ". Hosts off: a, b; on: c", to follow a verdict. Empty for an order that switches no power. */
+export function summarizePower(order: Order): string {
+  const byPower = Map.groupBy(listHostPower(order), ({ power }) => power);
+  const parts = [...byPower].map(([power, hosts]) => `${power}: ${listed(hosts.map(({ host }) => host))}`);
+  return parts.length > 0 ? `. Hosts ${parts.sort().join("; ")}` : "";
+}
+
+/** Only a host with a device that was told to shut down, with its nodes seen stopped, and only once the order has paused. */
+export function mayCutPower({ life, power, commands, skipped, hardOff }: Order, index: number): boolean {
+  const command = commands?.get(index);
+  if (!command?.hasDevice || command.last || skipped.has(index) || !power?.[index]?.stopped) return false;
+  const isStuck = command.life.is === "running" || (command.action === "hard-off" && command.life.how === "failed");
+  return isStuck && (life.is === "paused" || hardOff !== undefined);
+}
