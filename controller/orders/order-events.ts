@@ -17,7 +17,12 @@ export type OrderEvent = { readonly atMs: number } & OrderEventBody;
 export type OrderEventBody =
   | {
       /** Orders of hosts, and others that wait for windows, have their own types, so that a version without them refuses to lead. */
-      readonly type: "order-created" | "host-order-created" | "window-order-created" | "deadline-order-created" | "power-order-created";
+      readonly type:
+        | "order-created"
+        | "host-order-created"
+        | "window-order-created"
+        | "deadline-order-created"
+        | "power-order-created";
       /** If it waits for windows: by cluster, a digest of what its steps were derived from. */
       readonly digests?: Readonly<Record<string, string>>;
       readonly order: string;

@@ -43,7 +43,7 @@ export async function showPlan(
       throw new UsageError(
         "--within needs the controller's earlier runs",
         `without them: muster rehearse stop -f ${flags.file} --within ...`,
-);
+      );
     if (flags.powerOff || flags.powerOn || flags.keepOn)
       throw new UsageError(
         "a plan that switches power needs the controller",

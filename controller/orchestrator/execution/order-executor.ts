@@ -119,7 +119,10 @@ export class OrderExecutor implements OrderApi {
   ): Promise<PlannedOrder> {
     const { needs, planHosts, resolveScope } = this.#dependencies;
     if (switchesPower(options))
-      return await this.#dependencies.addPower(await this.#planSteps(clusters, verb, omitPower(options), plan), options);
+      return await this.#dependencies.addPower(
+        await this.#planSteps(clusters, verb, omitPower(options), plan),
+        options,
+      );
     if (isHostOrder(verb)) return await planHosts(resolveScope({ verb, clusters, options }));
     if (verb === "roll" && options.inWindow && clusters.length === 1)
       return planRollOrder(await plan(clusters[0] ?? "", verb, options, new Set()));
@@ -304,7 +307,7 @@ export class OrderExecutor implements OrderApi {
         });
       return begun;
     };
-const isPatch = order.verb === "patch" || order.options.powerOn === true;
+    const isPatch = order.verb === "patch" || order.options.powerOn === true;
     const beginning = { clock, signal, isWanted, begin: attempt, isPatch };
     const recordWait = (reason: string) =>
       this.#inTurn(async () => {

@@ -1,6 +1,5 @@
 /** Keeps one delivery going for each open host command of the journal, also for those of an earlier leader. */
 import type { Clock } from "../../../shared/clock.ts";
-import { switchesPower } from "../../orders/power/power-account.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import type { Logger } from "../../../shared/log.ts";
 import type { Agents } from "../../agents/agents.ts";
@@ -8,6 +7,7 @@ import { type CommandDelivery, sendCommand } from "../../agents/command-delivery
 import type { PowerSetup } from "../../agents/power-devices.ts";
 import { type HostCommand, listOpenCommands, type Order } from "../../orders/order.ts";
 import type { OrderEventBody } from "../../orders/order-events.ts";
+import { switchesPower } from "../../orders/power/power-account.ts";
 import { followPowerOff, followPowerOn, holdCommand } from "../power/follow-power.ts";
 import { followHostCommand } from "./follow-host-command.ts";
 
@@ -88,7 +88,12 @@ export class HostCommandRunner {
   }
 }
 
-function followCommand(delivery: CommandDelivery, { devices }: PowerSetup, command: HostCommand, maySend: () => boolean) {
+function followCommand(
+  delivery: CommandDelivery,
+  { devices }: PowerSetup,
+  command: HostCommand,
+  maySend: () => boolean,
+) {
   const { action, last } = command;
   if (last) return holdCommand(delivery, command, maySend);
   if (action === "power-off" || action === "hard-off") return followPowerOff(delivery, devices, command, maySend);

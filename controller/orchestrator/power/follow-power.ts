@@ -60,20 +60,41 @@ export async function followPowerOff(
 }
 
 /** Null while it may still go off. */
-function judgeShutdown(command: HostCommand, outcome: Outcome | null, { agent, device }: Pick<InspectedHost, "agent" | "device">, staysSilent: boolean): OrderEventBody | null {
+function judgeShutdown(
+  command: HostCommand,
+  outcome: Outcome | null,
+  { agent, device }: Pick<InspectedHost, "agent" | "device">,
+  staysSilent: boolean,
+): OrderEventBody | null {
   const { ended, tail } = outcome ?? { ended: UNKNOWN, tail: [] };
-  const end = (how: "done" | "failed", power: Power, verdict: string) => ({ ...endCommand(command, ended, how, power, verdict), tail });
-  if (device?.is === "off") return end("done", "off", `off${command.action === "hard-off" ? " by force" : ""}, says its power device`);
+  const end = (how: "done" | "failed", power: Power, verdict: string) => ({
+    ...endCommand(command, ended, how, power, verdict),
+    tail,
+  });
+  if (device?.is === "off")
+    return end("done", "off", `off${command.action === "hard-off" ? " by force" : ""}, says its power device`);
   if (agent && agent.boot !== command.boot) return end("failed", "on", "it has booted again, and stays on");
-  if (ended.outcome === "void" || ended.outcome === "refused" || (agent && ended.outcome === "exited" && ended.code !== 0))
-    return end("failed", agent ? "on" : "unconfirmed", [outcomeOf({ ended }), ...tail.slice(-1)].join(": ").slice(0, 300));
+  if (
+    ended.outcome === "void" ||
+    ended.outcome === "refused" ||
+    (agent && ended.outcome === "exited" && ended.code !== 0)
+  )
+    return end(
+      "failed",
+      agent ? "on" : "unconfirmed",
+      [outcomeOf({ ended }), ...tail.slice(-1)].join(": ").slice(0, 300),
+    );
   if (device?.is !== "unknown" || !staysSilent) return null;
   const told = outcome ? "was told to shut down" : "may not have got the command";
   return end("done", "unconfirmed", `unconfirmed: it ${told} and is silent, but ${device.reason}`);
 }
 
 /** Waits for the end of the order, which aborts the signal, for as long as the command's checks hold. */
-export async function holdCommand(delivery: CommandDelivery, command: HostCommand, maySend: () => boolean): Promise<OrderEventBody | null> {
+export async function holdCommand(
+  delivery: CommandDelivery,
+  command: HostCommand,
+  maySend: () => boolean,
+): Promise<OrderEventBody | null> {
   while (maySend() && !delivery.signal.aborted) await pause(delivery, TRY_AGAIN_MS);
   return delivery.signal.aborted ? null : withdrawCommand(command);
 }
@@ -91,7 +112,9 @@ export async function followPowerOn(
   const switched = command.action === "power-on" && maySend() ? await devices.call(host, "on", maySend) : null;
   // The next attempt reads the device first.
   if (switched?.is === "unknown")
-    return command.attempt % SWITCH_TRIES === 0 ? endCommand(command, UNKNOWN, "failed", "unconfirmed", switched.reason) : again("unconfirmed", switched.reason);
+    return command.attempt % SWITCH_TRIES === 0
+      ? endCommand(command, UNKNOWN, "failed", "unconfirmed", switched.reason)
+      : again("unconfirmed", switched.reason);
   let askAtMs = 0;
   while (!signal.aborted) {
     const agent = await describeAgent(agents, host);

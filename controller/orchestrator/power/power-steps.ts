@@ -146,7 +146,13 @@ async function preparePowerOn(dependencies: PowerDependencies, at: PowerStep): P
   const device = await power.devices.call(host, "status");
   const isOff = device.is === "off";
   return issue(at, {
-    ...(isOff && program ? { action: "power-on", argv: [program] } : { action: "await-agent", argv: [], note: device.is === "unknown" ? device.reason : "its power device says on" }),
+    ...(isOff && program
+      ? { action: "power-on", argv: [program] }
+      : {
+          action: "await-agent",
+          argv: [],
+          note: device.is === "unknown" ? device.reason : "its power device says on",
+        }),
     boot,
     withinMs: power.bootWithinMs,
   });

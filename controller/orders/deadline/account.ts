@@ -20,7 +20,7 @@ export function accountFor(order: Order, steps: readonly StepNow[]): { isComplet
   for (const [i, now] of steps.entries()) {
     const cluster = order.steps[i]?.cluster;
     if (!cluster) {
-      if (now.is !== "done" && now.is !== "unneeded") undone.push(nameStep(order.steps[i]));
+      if (now.is !== "done" && now.is !== "unneeded" && !order.steps[i]?.leftOn) undone.push(nameStep(order.steps[i]));
     } else if (now.is === "done") {
       const unverified = now.run.stop?.unverified ?? [];
       if (unverified.length > 0) partly.push(`${cluster} (${unverified.join(", ")})`);

@@ -103,7 +103,7 @@ class Life {
       resolveScope: (request) => request,
       planHosts: () => Promise.reject(new Error("these orders have no hosts")),
       addPower: async (planned) => planned,
-hostCommands: { follow: () => undefined, close: () => undefined },
+      hostCommands: { follow: () => undefined, close: () => undefined },
       plan: async (cluster, verb) => this.#plan(cluster, verb),
       begin: (_, { cluster, verb }, of) => this.#begin(cluster, verb, of),
     });
