@@ -25,6 +25,7 @@ import { markJournalFormat } from "./journal/journal-format.ts";
 import { checkStoredFormat } from "./leadership/epochs.ts";
 import { emptyObservations } from "./observations/observation-store.ts";
 import { Orchestrator } from "./orchestrator/orchestrator.ts";
+import { NutClient } from "./orchestrator/ups/nut-client.ts";
 
 /** What a controller is started with. */
 export interface ControllerSetup {
@@ -105,6 +106,7 @@ export async function openController(setup: ControllerSetup): Promise<Controller
     signal,
     onLost,
     probeScheduler: new ProbeScheduler({ agents, observations, clock, log, speed, onLost }),
+    ups: config.ups && { config: config.ups, port: new NutClient(config.ups) },
     degraded: status.degraded,
     // In a rehearsal, all hosts are on this machine.
     busIsLocal: () => !config.rehearsal && bus.listensOn !== null && isLoopback(bus.listensOn),

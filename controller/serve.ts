@@ -94,6 +94,7 @@ async function answerCalls(
   http: HttpServer | null,
 ): Promise<void> {
   await orchestrator.replay();
+  void orchestrator.ups.watch();
   held.prune(orchestrator.definitionsInUse());
   api.begin(orchestrator);
   http?.begin(orchestrator, () => status.leaderConsole);

@@ -20,6 +20,8 @@ export const LIMITS = {
   parsedBytes: 32 * MIB,
   /** A member list that is printed as YAML. Agents parse it, with little memory. */
   listedYaml: { bytes: 256 * KIB, tokens: 50_000 },
+  /** A line from or to NUT's upsd, whose own limit is 512 bytes. */
+  upsLineBytes: 4 * KIB,
   /** Why something is unknown, for people. The longest reason of Muster's own has 200 characters. */
   reasonCharacters: 2000,
   /** The body of an HTTP answer that is published as text. A status page has less than 6 KiB. A longer one is left out. */

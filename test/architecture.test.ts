@@ -25,6 +25,7 @@ const LAYERS = [
   "orchestrator",
   "store",
   "agents",
+  "ups",
   "orders",
   "run",
   "approvals",

@@ -58,6 +58,9 @@ const ROLE_FOR: Readonly<Record<FleetMethod, Role>> = {
   Decline: "approver",
   // A cluster file says which programs run on its hosts.
   Apply: "admin",
+  GetUps: "viewer",
+  ArmUps: "admin",
+  DisarmUps: "admin",
   ListMembers: "viewer",
   OpenConsole: "viewer",
   Invite: "admin",

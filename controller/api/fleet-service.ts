@@ -22,6 +22,7 @@ import { surveyCalls } from "./handlers/probe-all-handler.ts";
 import { runCalls } from "./handlers/run-handler.ts";
 import { statusCalls } from "./handlers/status-handler.ts";
 import { timelineCalls } from "./handlers/timeline-handler.ts";
+import { upsCalls } from "./handlers/ups-handler.ts";
 
 /** Answered also before there is an orchestrator. */
 type EarlyMethod = keyof ReturnType<typeof memberCalls> | keyof ReturnType<typeof consoleCalls>;
@@ -50,6 +51,7 @@ export function fleetHandlers(
     ...orderCalls(context),
     ...approvalCalls(context),
     ...surveyCalls(context),
+    ...upsCalls(context),
   };
   return handlers as unknown as UntypedServiceImplementation;
 }

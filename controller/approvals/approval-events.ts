@@ -34,4 +34,6 @@ export type ApprovalEventBody =
 /** Part of `run-created` and `order-created` where a cluster needs a second person. `without`: root went past it. */
 export type GivenApproval =
   | { readonly is: "given"; readonly id: string; readonly who: string }
+  /** The UPS acts, and this admin has armed it. */
+  | { readonly is: "armed"; readonly who: string }
   | { readonly is: "without" };

@@ -39,7 +39,7 @@ export function mustBeApproved(
     mayApprove(approval, claimed.who, wallMs);
     return claimed;
   }
-  if (needing.length === 0) return null;
+  if (needing.length === 0 && claimed?.is !== "armed") return null;
   if (claimed) return claimed;
   throw approvalNeeded(verb, needing);
 }

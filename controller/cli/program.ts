@@ -53,6 +53,7 @@ import type { RunCommand, RunCommandLine } from "./context/cli-context.ts";
 import { examples } from "./context/examples.ts";
 import { helpStyle } from "./context/help.ts";
 import { addGlobalOptions } from "./context/settings.ts";
+import { addUps } from "./commands/ups.ts";
 
 type Add = (program: Command, act: RunCommand, runCommandLine: RunCommandLine) => void;
 
@@ -62,7 +63,7 @@ const changes: readonly Add[] = PROCEDURES.map((verb) =>
 
 /** In the order in which a new user needs them. */
 const GROUPS: readonly (readonly [heading: string, commands: readonly Add[]])[] = [
-  ["Status:", [addStatus, addHosts, addRuns, addWindows, addDoctor]],
+  ["Status:", [addStatus, addHosts, addRuns, addWindows, addUps, addDoctor]],
   ["Plan and practise (no host is changed):", [addPlan, addOkToStop, addRehearse]],
   ["Bring a cluster down or up:", [...changes, (program, act) => addChange(program, act, "patch")]],
   ["Approvals:", [addApprovals, addApprove, addDecline]],

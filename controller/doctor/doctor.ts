@@ -47,6 +47,7 @@ export class Doctor {
     const state = !orchestrator ? "starting" : orchestrator.leading().leads ? "leading" : "not-leading";
     return judgeFacts({
       ...{ ...installation, fleet, atMs: systemClock.wall(), version: BUILD },
+      ups: orchestrator?.ups.describe(),
       invalidFiles: (orchestrator?.listUnusable() ?? [])
         .filter((one) => cluster === "" || one.cluster === cluster)
         .map((one) => ({ name: `definition or file of ${one.cluster || "a product"}`, error: one.message })),

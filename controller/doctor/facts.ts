@@ -4,6 +4,7 @@ import { describeError } from "../../shared/text.ts";
 import type { HostFacts } from "../agents/agents.ts";
 import type { Reading } from "../observations/observation-reader.ts";
 import type { PlannedNode } from "../plan/plan-types.ts";
+import type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.ts";
 
 /** `error` is text of other programs: it may hold anything. */
 export type Attempt<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: string };
@@ -24,6 +25,7 @@ export interface Facts extends InstallationFacts {
   readonly controller: ControllerFact;
   /** Null if no controller could ask the agents. */
   readonly fleet: FleetFacts | null;
+  readonly ups?: Ups | undefined;
 }
 
 export interface ControllerFact {

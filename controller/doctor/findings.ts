@@ -63,6 +63,18 @@ const CATALOGUE = {
   "cluster-in-run": ["clusters", "skipped", "a run is open", "muster why CLUSTER says what it waits for."],
   "cluster-down": ["clusters", "warning", "not every node is up", "muster why CLUSTER shows each node and what to do."],
   "cluster-unknown": ["clusters", "unknown", "the state of some nodes is unknown", "Resolve the failures above. muster why CLUSTER shows each node."],
+  "ups-unreachable": ["ups", "failed", "cannot be read", "On the controller's host: upsc NAME@SERVER. Check LISTEN in upsd.conf and the firewall (default port 3493)."],
+  "ups-hindered": ["ups", "failed", "Muster may be unable to act in a power cut", "Correct what the reason names."],
+  "ups-on-battery": ["ups", "warning", "is on battery or in forced shutdown", "muster ups says what happens next."],
+  "ups-not-stopped": ["ups", "failed", "not every cluster was seen stopped", "muster why CLUSTER says what is in the way."],
+  "ups-not-started": ["ups", "failed", "not every cluster was started after the power cut", "muster plan start CLUSTER says what is in the way."],
+  "ups-armed": ["ups", "ok", "armed"],
+  "ups-not-armed": ["ups", "warning", "not armed: a power cut is only reported", "As an admin: muster ups arm"],
+  "ups-fits": ["ups", "ok", "the site fits its battery"],
+  "ups-battery-short": ["ups", "warning", "the site does not fit its battery", "Let it recharge, replace or enlarge it, or reduce the load. Until then the stop is due as soon as power fails."],
+  "ups-fit-unknown": ["ups", "unknown", "unknown whether the site fits its battery", "Stop each cluster once with Muster to measure it. If the UPS reports no battery.runtime, set ups.onBatteryFor."],
+  "ups-hostsync": ["ups", "skipped", "NUT's primary needs HOSTSYNC {} or more, which Muster cannot check", "Set it in upsmon.conf there, and restart nut-monitor. A secondary upsmon on a host of the fleet would halt that host before the stop ends."],
+  "ups-hostsync-guessed": ["ups", "unknown", "NUT's primary needs HOSTSYNC {} until every stop is measured", "Set it in upsmon.conf there, or more if a stop takes longer, and restart nut-monitor."],
 } as const satisfies Record<string, Entry>;
 
 export type FindingCode = keyof typeof CATALOGUE;
@@ -71,7 +83,7 @@ export interface Result {
   readonly code: FindingCode;
   /** The name of a host, node, server or certificate. */
   readonly subject: string;
-  /** Only names of probes, or a version: it goes into bundles. */
+  /** Only names of probes, a version or a number: it goes into bundles. */
   readonly about?: string;
   /** Any text. It never goes into a bundle. */
   readonly detail?: string;

@@ -17,6 +17,8 @@ import type {
   NodeFact,
 } from "./facts.ts";
 import { type FindingCode, findWorstVerdict, groupResults, type Result } from "./findings.ts";
+import type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.ts";
+import type { UpsAlarm } from "../ups/describe-ups.ts";
 
 const MIB = 1024 ** 2;
 /** Below this share of free space a disk is low, unless that is still plenty, and full if it is next to nothing. */
@@ -33,6 +35,7 @@ export function judgeFacts(facts: Facts): Diagnosis {
   const findings = groupResults([
     judgeController(controller),
     ...judgeInstallation(facts, atMs),
+    ...(facts.ups ? judgeUps(facts.ups) : []),
     ...(fleet ? judgeFleet(fleet, facts) : [{ code: "fleet-unchecked", subject: "fleet" } as const]),
   ]);
   return {
@@ -64,6 +67,21 @@ export function judgeInstallation(
 function judgeController({ name: subject, state, problem: detail }: ControllerFact): Result {
   if (state !== "leading") return { code: `controller-${state}`, subject, detail };
   return { code: detail === "" ? "controller-leads" : "controller-hindered", subject, detail };
+}
+
+function judgeUps(ups: Ups): Result[] {
+  const subject = ups.name || "ups";
+  const results = ups.alarms.map(({ reason, message }): Result => ({ code: reason as UpsAlarm, subject, detail: message }));
+  if (ups.name === "") return results;
+  if (ups.power === "unknown" && !results.some(({ code }) => code === "ups-unreachable"))
+    results.push({ code: "ups-unreachable", subject, detail: ups.sentence });
+  if (ups.fits !== "no")
+    results.push({ code: ups.fits === "yes" ? "ups-fits" : "ups-fit-unknown", subject, detail: ups.fitSentence });
+  return [
+    ...results,
+    { code: ups.armed ? "ups-armed" : "ups-not-armed", subject },
+    { code: ups.stopMs < 0 ? "ups-hostsync-guessed" : "ups-hostsync", subject, about: String(ups.hostsyncSeconds) },
+  ];
 }
 
 function judgeNats({ server: subject, answer }: NatsFact): Result[] {

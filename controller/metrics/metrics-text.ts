@@ -9,6 +9,7 @@ import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
 import type { PlannedNode } from "../plan/plan-types.ts";
 import { type AllSamples, exposition, type Histogram, type Sample } from "./exposition.ts";
 import { runSamples } from "./run-samples.ts";
+import type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.ts";
 
 const STATES: Readonly<Record<PlannedNode["isNow"], true>> = {
   up: true,
@@ -31,6 +32,7 @@ export function metricsText(orchestrator: OrchestratorApi, validUntil: ValidUnti
     muster_agents: agents(orchestrator, hosts),
     ...clusterSamples(statusView(orchestrator, "", wallMs)),
     ...runSamples(orchestrator),
+    ...upsSamples(orchestrator.ups.describe()),
     muster_host_drained_since_timestamp_seconds: [...orchestrator.drainedHosts().values()].map(
       ({ host, state, atMs }) => ({ labels: { host, state }, value: atMs / 1000 }),
     ),
@@ -42,6 +44,17 @@ export function metricsText(orchestrator: OrchestratorApi, validUntil: ValidUnti
 }
 
 const flag = (holds: boolean) => ({ labels: {}, value: holds ? 1 : 0 });
+
+/** None without a UPS. */
+function upsSamples(ups: Ups): Pick<AllSamples, keyof AllSamples & `muster_ups_${string}`> {
+  return {
+    muster_ups_armed: ups.name ? [flag(ups.armed)] : [],
+    muster_ups_power: ups.name ? [{ labels: { state: ups.power }, value: 1 }] : [],
+    muster_ups_runtime_seconds: ups.runtimeMs < 0 ? [] : [{ labels: {}, value: ups.runtimeMs / 1000 }],
+    muster_ups_needed_seconds: ups.stopMs < 0 ? [] : [{ labels: {}, value: (ups.stopMs + ups.reserveMs) / 1000 }],
+    muster_ups_fits: ups.name ? [flag(ups.fits === "yes")] : [],
+  };
+}
 
 /** Those that clusters declare, and those whose agent reported. */
 function hostsOf({ clusters, observations }: OrchestratorApi): ReadonlySet<string> {

@@ -4,6 +4,9 @@ import type { NoticeEvent } from "../../shared/config/notifications.ts";
 /** critical wakes somebody; info is what somebody did on purpose. */
 export type Severity = "critical" | "warning" | "info";
 
+/** `cluster` of a notice about the UPS. No cluster can have this name. */
+export const FLEET = "_fleet";
+
 export interface Notice {
   /** The same at every controller, and of nothing else: `bi-prod.4/paused/2`. */
   readonly id: string;
@@ -34,6 +37,7 @@ export function overNotice({ id, event, cluster }: Pick<Notice, "id" | "event" |
     text: "No action is needed any more.",
     command: `muster status ${cluster}`,
     page: `/clusters/${cluster}`,
+    ...(cluster === FLEET && { title: `UPS: ${id.slice(FLEET.length + 1)} is over`, command: "muster ups", page: "/" }),
   };
 }
 

@@ -14,6 +14,7 @@ import { ClusterNotices, LASTS_MS } from "./cluster-notices.ts";
 import type { Notice } from "./notice.ts";
 import { Receiver } from "./receiver.ts";
 import { finishedNotices, finishedPatchNotices, pausedNotices, TOLD_WITHIN_MS } from "./run-notices.ts";
+import { upsNotices } from "./ups-notices.ts";
 
 /** As often as agents at rest report. */
 const CLUSTERS_EVERY_MS = 30_000;
@@ -57,6 +58,7 @@ export class Notifier {
     const now = clock.now();
     this.#beganAt ??= now;
     const current = [
+      ...upsNotices(orchestrator.ups.describe(), clock.wall()),
       ...pausedNotices(orchestrator),
       ...approvalNotices(orchestrator, clock.wall()),
       ...finishedPatchNotices(orchestrator.orders.all(), clock.wall()),

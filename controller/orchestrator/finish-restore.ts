@@ -2,6 +2,7 @@
 import { numberOf } from "../journal/chain.ts";
 import type { EventStore } from "../store/event-store.ts";
 import { FLEET_LOG, type FleetEvent, type Restore } from "../store/fleet-events.ts";
+import { isArmed, UPS_LOG, type UpsEvent } from "../ups/ups-state.ts";
 
 /**
  * Run numbers skipped for each epoch since the backup. A restore skips at least 100 epochs beyond what agents of any version report, so
@@ -22,6 +23,11 @@ export async function finishRestore(store: EventStore, restore: Restore, epoch: 
   for (const { id, life } of [...orders.values()])
     if (life.is !== "ended") await store.write(id, { type: "order-ended", ...ended });
   for (const id of [...runs.keys()]) await store.write(id, { type: "run-ended", ...ended });
+  // An admin may have disarmed it after the backup, and an outage of that time is long over.
+  if (isArmed(store.state.ups)) {
+    const by = { atMs, who: restore.who, reason: "restored from a backup" };
+    await store.write(UPS_LOG, { type: "ups-disarmed", ...by, byRestore: true } satisfies UpsEvent);
+  }
   const numbers = [...newest.values(), ...orders.keys().map((id) => numberOf(id).number ?? 0)];
   const highest = numbers.reduce((most, number) => Math.max(most, number), restored?.skipTo ?? 0);
   const skipped = Math.min((epoch - restore.epoch) * RUNS_PER_EPOCH, MOST_SKIPPED);

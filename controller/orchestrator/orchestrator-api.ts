@@ -23,6 +23,7 @@ import type { Notified } from "../store/notified.ts";
 import type { RunResults } from "../store/run-results.ts";
 import type { CapturedNode } from "./planning/live-capture.ts";
 import type { PlannedOrder } from "./planning/order-planner.ts";
+import type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.ts";
 
 export interface RunRecord {
   readonly run: Run;
@@ -88,6 +89,14 @@ export interface ApprovalApi {
   approve(name: string, by: { readonly who: string; readonly shown: string }): Promise<Approval>;
   /** Throws approval-over. */
   decline(name: string, by: { readonly who: string; readonly reason: string }): Promise<Approval>;
+}
+
+export interface UpsApi {
+  /** Also if none is configured. */
+  describe(): Ups;
+  /** Throws not-leader, ups-not-ready. */
+  arm(who: string, reason: string): Promise<void>;
+  disarm(who: string, reason: string): Promise<void>;
 }
 
 export interface DiscoveryRequest {
@@ -162,6 +171,7 @@ export interface OrchestratorApi {
   start(request: StartRunRequest): Promise<{ readonly run: RunRecord | null; readonly plan: Plan }>;
   readonly orders: OrderApi;
   readonly approvals: ApprovalApi;
+  readonly ups: UpsApi;
   /** The open runs. `cluster`: only that of this one, which has at most one. */
   openRuns(cluster: string | null): readonly RunRecord[];
   /** The open runs and the last that have ended, newest first. */

@@ -47,6 +47,8 @@ import { WindowGate } from "./planning/window-gate.ts";
 import { addPowerSteps } from "./power/plan-power.ts";
 import { PowerSteps } from "./power/power-steps.ts";
 import { findOpenRun, RunRegistry } from "./run-registry.ts";
+import { UpsExecutor } from "./ups/ups-executor.ts";
+import type { UpsSetup } from "./ups/ups-monitor.ts";
 
 export interface OrchestratorDependencies {
   readonly name: string;
@@ -74,6 +76,7 @@ export interface OrchestratorDependencies {
   readonly definitions: ReadonlyMap<string, Definition>;
   /** Also those of earlier versions; only the installed if left out. */
   readonly held?: HeldDefinitions;
+  readonly ups?: UpsSetup | undefined;
   readonly log: Logger;
   /** What hinders this controller, such as a missing NATS or lease. For display. */
   readonly degraded: () => string;
@@ -233,5 +236,6 @@ export function connectParts(given: OrchestratorDependencies) {
   });
   const bindings = new BindingRecorder(shared);
   const refresher = new NodeRefresher(shared);
-  return { ...shared, announce, planner, starter, orders, approvals, occupancy, bindings, refresher };
+  const ups = new UpsExecutor({ ...shared, planner, orders, announce });
+  return { ...shared, announce, ups, planner, starter, orders, approvals, occupancy, bindings, refresher };
 }

@@ -39,6 +39,7 @@ export class Orchestrator implements OrchestratorApi {
   readonly observations: ObservationStore;
   readonly orders: OrchestratorParts["orders"];
   readonly approvals: OrchestratorParts["approvals"];
+  readonly ups: OrchestratorParts["ups"];
   readonly #dependencies: OrchestratorDependencies;
   readonly #parts: OrchestratorParts;
   /** By host: the definitions that it has said it holds. */
@@ -51,6 +52,7 @@ export class Orchestrator implements OrchestratorApi {
     this.observations = dependencies.observations;
     this.orders = this.#parts.orders;
     this.approvals = this.#parts.approvals;
+    this.ups = this.#parts.ups;
   }
 
   /** Folds the journal, or only its new events, so that a standby can answer questions too. */
@@ -78,6 +80,7 @@ export class Orchestrator implements OrchestratorApi {
     if (restore) await finishRestore(this.#parts.store, restore, lease.epoch, this.#dependencies.clock.wall());
     leadership.begin(lease);
     await this.orders.takeOver();
+    await this.ups.takeOver();
     for (const run of runs.allOpen()) await starter.takeOver(run, lease);
     this.orders.turn();
     announce();
@@ -89,6 +92,7 @@ export class Orchestrator implements OrchestratorApi {
     const { journal, log } = this.#dependencies;
     const filing = journal.fileEndedRuns(signal);
     filing.catch((err: unknown) => log.warn({ err }, "cannot copy earlier runs to this disk; the next leader will"));
+    void this.ups.attend();
     while (!signal.aborted) {
       this.orders.turn();
       try {

@@ -8,10 +8,11 @@ import type { FactEvent } from "../run/model/facts.ts";
 import type { RunEvent } from "../run/model/run-events.ts";
 import type { FleetEvent } from "./fleet-events.ts";
 import type { NotifiedEvent } from "./notified.ts";
+import type { UpsEvent } from "../ups/ups-state.ts";
 
 const KNOWN: Readonly<
   Record<
-    | (RunEvent | OrderEvent | FactEvent | NotifiedEvent | ApprovalEvent | FleetEvent)["type"]
+    | (RunEvent | OrderEvent | FactEvent | NotifiedEvent | ApprovalEvent | FleetEvent | UpsEvent)["type"]
     | "applied"
     | "cluster-removed",
     true
@@ -64,6 +65,14 @@ const KNOWN: Readonly<
   "approval-asked": true,
   "approval-declined": true,
   "approval-outdated": true,
+  "ups-armed": true,
+  "ups-disarmed": true,
+  "ups-power-changed": true,
+  "ups-would-stop": true,
+  "ups-stop-decided": true,
+  "ups-stop-ended": true,
+  "ups-start-decided": true,
+  "ups-outage-ended": true,
 };
 
 /** Its type, if a newer version wrote it. An event that changes nothing for older versions says so: `ignorable`. */

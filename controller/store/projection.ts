@@ -23,6 +23,7 @@ import { FLEET_LOG, type FleetEvent } from "./fleet-events.ts";
 import { isKnown, newerType } from "./known-events.ts";
 import { applyNotified, type Notified, type NotifiedEvent } from "./notified.ts";
 import { countResult, type RunResults } from "./run-results.ts";
+import { evolveUps, NO_UPS_STATE, UPS_LOG, type UpsEvent, type UpsState } from "../ups/ups-state.ts";
 
 /** An event of CLUSTER.inventory, the log of a cluster's files. */
 export type InventoryEvent = { readonly atMs: number; readonly who: string } & (
@@ -58,6 +59,7 @@ export interface StoredState {
   readonly follows: Map<string, number>;
   /** The newest restore from a backup. */
   restored: Extract<FleetEvent, { type: "restored" }> | null;
+  ups: UpsState;
   readonly orders: Map<string, Order>;
   /** By plan: what a second person is or was to approve, oldest first. */
   readonly approvals: Map<string, Approval>;
@@ -81,6 +83,7 @@ export const emptyState = (): StoredState => ({
   removed: new Map(),
   follows: new Map(),
   restored: null,
+  ups: NO_UPS_STATE,
   orders: new Map(),
   approvals: new Map(),
   orderRuns: new Map(),
@@ -127,6 +130,7 @@ export function applyEvent(
     if (!isOfRun && !isKnown(event)) return;
     if (isOrderId(log)) applyOrderEvent(state, log, event as OrderEvent);
     else if (log === FLEET_LOG) applyFleetEvent(state, event as FleetEvent);
+    else if (log === UPS_LOG) state.ups = evolveUps(state.ups, event as UpsEvent);
     else if (kind === "approvals") applyApprovalEvent(state.approvals, event as ApprovalEvent);
     else if (kind === "facts")
       state.facts.set(cluster, applyFact(state.facts.get(cluster) ?? noFacts, event as FactEvent));

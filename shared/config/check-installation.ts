@@ -26,7 +26,7 @@ export function checkInstallation(
 }
 
 const FILE_KEY =
-  /^power\.devices\..*\.(?:agent|secretFiles\.[\w-]+)$|(?:^|\.)tls\.(?:ca|cert|key)$|^(?:notifications|alertmanager)\..*File$/;
+  /^power\.devices\..*\.(?:agent|secretFiles\.[\w-]+)$|(?:^|\.)tls\.(?:ca|cert|key)$|^(?:notifications|alertmanager|ups)\..*File$/;
 
 /** Certificates and secrets that cannot be read, and characters that came with pasting. */
 function warnOfValues(value: unknown, path = ""): string[] {

@@ -17,9 +17,13 @@ export function statusView(orchestrator: OrchestratorApi, cluster: string, wallM
   const lastSeen = lastSeenMs(orchestrator.observations, orchestrator.now());
   const unreachable = new Set(unreachableHosts(orchestrator));
   const drained = cluster === "" ? orchestrator.drainedHosts() : orchestrator.facts(cluster).drained;
+  const ups = orchestrator.ups.describe();
+  const isFed = cluster === "" || ups.clusters.includes(cluster);
   return {
+    ...(isFed && ups.name !== "" && { ups }),
     clusters: current.map((now) => clusterView(orchestrator, now, lastSeen, wallMs)),
     attention: [
+      ...(isFed ? ups.alarms : []),
       ...listUnusable(orchestrator).filter((one) => cluster === "" || one.cluster === cluster),
       ...current.flatMap((now) => attention(orchestrator, now, unreachable, wallMs)),
     ],

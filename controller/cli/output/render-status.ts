@@ -22,6 +22,7 @@ export function renderStatus(message: Status, detailed: boolean, style: TextStyl
     ...(status.clusters.length === 0 ? [NO_CLUSTERS] : table(status.clusters, style)),
     ...(detailed ? status.clusters.flatMap((cluster) => ["", ...details(cluster, style)]) : []),
     ...drainedLines(status.drained, style),
+    ...(status.ups ? wrapUnder("UPS  ", `${status.ups.sentence} ${status.ups.fitSentence}`, style.width) : []),
     ...(mayReassure || status.attention.length > 0 ? attention(status, style) : []),
     ...status.clusters.flatMap((cluster) => debtLines(cluster.debts, style, cluster.name)),
   ].join("\n");
@@ -89,8 +90,9 @@ function details(cluster: ClusterStatus, style: TextStyle): string[] {
 /** False if a run is open or the state is unknown: other rows cover those. */
 const isAtRest = ({ state, run }: ClusterStatus) => run === "" && (state === "up" || state === "stopped");
 
-function attention({ attention, clusters, degraded, drained }: Status, style: TextStyle): string[] {
+function attention({ attention, clusters, degraded, drained, ups }: Status, style: TextStyle): string[] {
   if (attention.length === 0) {
+    if (ups && ups.phase !== "idle") return [];
     if (degraded !== "" || drained.length > 0 || clusters.length === 0 || !clusters.every(isAtRest)) return [];
     const stopped = clusters.filter(({ state }) => state === "stopped").map(({ name }) => name);
     if (stopped.length === 0) return ["Nothing to do."];

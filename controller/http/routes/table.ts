@@ -6,6 +6,7 @@ import { ORDER_ROUTES } from "./order-routes.ts";
 import { READ_ROUTES } from "./read-routes.ts";
 import type { Route } from "./route.ts";
 import { RUN_ROUTES } from "./run-routes.ts";
+import { UPS_ROUTES } from "./ups-routes.ts";
 
 export const ROUTES: readonly Route[] = [
   ...READ_ROUTES,
@@ -14,4 +15,5 @@ export const ROUTES: readonly Route[] = [
   ...CHANGE_ROUTES,
   ...ORDER_ROUTES,
   ...APPROVAL_ROUTES,
+  ...UPS_ROUTES,
 ];

@@ -18,7 +18,7 @@ interface Alert {
 
 const needsPerson = (reasons: string) => `max by (cluster, reason) (muster_needs_person{${reasons}}) > 0`;
 /** These have rules of their own. */
-const NAMED = "run-paused|order-paused|cluster-stopped|agent-silent|debt";
+const NAMED = "run-paused|order-paused|cluster-stopped|agent-silent|debt|ups-.*";
 const CLUSTER = "{{ $labels.cluster }}";
 
 const ALERTS: readonly Alert[] = [
@@ -86,6 +86,33 @@ const ALERTS: readonly Alert[] = [
     summary: `${CLUSTER} needs a person: {{ $labels.reason }}`,
     description: "The command says what is the matter, and what to type next.",
     command: `muster status ${CLUSTER}`,
+  },
+  {
+    alert: "MusterPowerCut",
+    expr: needsPerson('reason=~"ups-on-battery|ups-not-stopped|ups-not-started"'),
+    for: "15s",
+    severity: "critical",
+    summary: "A power cut affects the site: {{ $labels.reason }}",
+    description: "The command says what is stopped, and what Muster does next.",
+    command: "muster ups",
+  },
+  {
+    alert: "MusterUpsUnusable",
+    expr: needsPerson('reason=~"ups-unreachable|ups-hindered"'),
+    for: "2m",
+    severity: "warning",
+    summary: "Muster may miss a power cut: {{ $labels.reason }}",
+    description: "A controller cannot read the UPS, log in to upsd, or act. The command gives the reason.",
+    command: "muster ups",
+  },
+  {
+    alert: "MusterBatteryTooSmall",
+    expr: "max(muster_ups_fits) < 1",
+    for: "1h",
+    severity: "warning",
+    summary: "The site is not known to fit its battery",
+    description: "The stop and its reserve take longer than the battery lasts, or one of the two is unknown.",
+    command: "muster ups",
   },
   {
     alert: "MusterCertificateEnds",

@@ -35,6 +35,8 @@ import { readCluster } from "../../../shared/cluster/load-cluster.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { atscale, clusterOf, sightOf, Unseen, upWorld, type World } from "../../support/atscale-sight.ts";
+import { describeMissingUps } from "../../../controller/ups/describe-ups.ts";
+import { NO_UPS_STATE } from "../../../controller/ups/ups-state.ts";
 
 /** Monotonic and wall time of all tests here. */
 export const NOW = 1_000_000;
@@ -184,6 +186,7 @@ export class FakeOffice implements OrchestratorApi {
 
   orders: OrderApi = noOrders;
   approvals: ApprovalApi = noApprovals;
+  ups: OrchestratorApi["ups"] = { describe: () => describeMissingUps(NO_UPS_STATE), arm: async () => {}, disarm: async () => {} };
 
   cluster(name: string): KnownCluster {
     const found = this.known.find((known) => known.cluster.name === name);

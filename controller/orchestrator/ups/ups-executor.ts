@@ -1,0 +1,223 @@
+/** Carries out the decisions about the UPS: writes their events, and starts and aborts their orders. */
+import type { Clock } from "../../../shared/clock.ts";
+import { MusterError } from "../../../shared/errors.ts";
+import type { Logger } from "../../../shared/log.ts";
+import { describeError } from "../../../shared/text.ts";
+import type { Ups } from "../../../shared/wire/generated/muster/controller/v1/Ups.ts";
+import { latestObservations, type ObservationStore } from "../../observations/observation-store.ts";
+import { estimateStop } from "../../orders/deadline/estimate.ts";
+import { nodeStateNow } from "../../plan/node-states.ts";
+import type { Facts } from "../../plan/plan-types.ts";
+import type { RunOutline } from "../../run/earlier/run-outline.ts";
+import type { ClusterRegistry } from "../../store/cluster-registry.ts";
+import type { EventStore } from "../../store/event-store.ts";
+import { type ClusterView, decideUps, listOpenOrders, type UpsAction } from "../../ups/decide-ups.ts";
+import { type DescribedSite, describeMissingUps, describeUps } from "../../ups/describe-ups.ts";
+import { isArmed, UPS_ACTOR, UPS_LOG, type UpsEventBody } from "../../ups/ups-state.ts";
+import type { OrderExecutor } from "../execution/order-executor.ts";
+import type { Leadership } from "../leadership.ts";
+import type { UpsApi } from "../orchestrator-api.ts";
+import type { Planner } from "../planning/planner.ts";
+import type { RunRegistry } from "../run-registry.ts";
+import { POLL_MS, UpsMonitor, type UpsSetup } from "./ups-monitor.ts";
+
+/** A host that hangs must not use up the battery: after this, earlier observations count. */
+const PROBE_WITHIN_MS = 3_000;
+/** After an order that could not be created. */
+const AGAIN_MS = 5_000;
+
+interface UpsExecutorDependencies {
+  readonly ups?: UpsSetup | undefined;
+  readonly store: EventStore;
+  readonly leadership: Leadership;
+  readonly clusters: ClusterRegistry;
+  readonly runs: RunRegistry;
+  readonly orders: OrderExecutor;
+  readonly planner: Planner;
+  readonly observations: ObservationStore;
+  readonly facts: (cluster: string) => Facts;
+  readonly natsAwaySince: () => number | null;
+  /** The clock of `observations`. */
+  readonly clock: Clock;
+  /** Real time, as a battery needs it. */
+  readonly technical: Clock;
+  readonly log: Logger;
+  readonly signal: AbortSignal;
+  readonly announce: () => void;
+}
+
+export class UpsExecutor implements UpsApi {
+  readonly #dependencies: UpsExecutorDependencies;
+  readonly #monitor: UpsMonitor | undefined;
+  /** Why the last turn failed; empty if it did not. */
+  #failure = "";
+
+  constructor(dependencies: UpsExecutorDependencies) {
+    this.#dependencies = dependencies;
+    const { ups, technical, store } = dependencies;
+    this.#monitor = ups && new UpsMonitor(ups, technical, () => store.state.ups);
+  }
+
+  describe(): Ups {
+    const site = this.#readSite();
+    return site ? describeUps(site) : describeMissingUps(this.#dependencies.store.state.ups);
+  }
+
+  async arm(who: string, reason: string): Promise<void> {
+    this.#dependencies.leadership.mustLead();
+    const site = this.#readSite();
+    if (!site) throw new MusterError("ups-not-ready", "this controller has no `ups` in controller.yaml");
+    const [problem = site.power.problem] = this.#listUnknownClusters();
+    if (problem) throw new MusterError("ups-not-ready", problem);
+    if (site.power.reading?.source === "forced" && !isArmed(site.state))
+      throw new MusterError("ups-not-ready", "NUT has set forced shutdown; if that is left from a test, restart upsd");
+    await this.#write({ type: "ups-armed", who, reason, settings: site.config });
+  }
+
+  async disarm(who: string, reason: string): Promise<void> {
+    const { leadership, store } = this.#dependencies;
+    leadership.mustLead();
+    // The first such event keeps older controllers from leading.
+    if (store.state.ups.arming) await this.#write({ type: "ups-disarmed", who, reason });
+  }
+
+  /** Polls until the controller stops. Call it on standbys too, once the journal is read. */
+  watch = async (): Promise<void> => await this.#monitor?.watch(this.#dependencies.log, this.#dependencies.signal);
+
+  /** Before orders continue: a stop that the loss of power has interrupted must not go on after the reboot. */
+  async takeOver(): Promise<void> {
+    const stops = listOpenOrders(this.#dependencies.orders.all()).filter(({ verb }) => verb === "stop");
+    if (stops.length === 0) return;
+    await this.#monitor?.polled;
+    if (this.#monitor?.view.reading?.source !== "mains") return;
+    for (const { id } of stops) await this.#carryOut({ do: "abort", order: id, reason: "mains power is back" });
+  }
+
+  /** Acts until the controller stops. Never rejects. */
+  async attend(): Promise<void> {
+    const { technical, signal, log } = this.#dependencies;
+    while (this.#monitor && !signal.aborted) {
+      try {
+        await this.#turn();
+        this.#failure = "";
+      } catch (error) {
+        this.#failure = describeError(error);
+        if (!signal.aborted) log.error({ err: error }, "cannot act on the state of the UPS; trying again");
+      }
+      await technical.sleep(this.#failure ? AGAIN_MS : POLL_MS, signal).catch(() => undefined);
+    }
+  }
+
+  async #turn(): Promise<void> {
+    const { planner, technical } = this.#dependencies;
+    let isProbed = false;
+    for (let action = this.#decide(); action; action = this.#decide()) {
+      if (isProbed || action.do !== "append" || action.event.type === "ups-power-changed") {
+        await this.#carryOut(action);
+        continue;
+      }
+      // The event says what runs and what does not.
+      const probing = Promise.allSettled(this.#listNames().map((name) => planner.observeNodes(name)));
+      await Promise.race([probing, technical.sleep(PROBE_WITHIN_MS)]);
+      isProbed = true;
+    }
+  }
+
+  #decide(): UpsAction | null {
+    const { leadership, store, signal } = this.#dependencies;
+    const { outage, power } = store.state.ups;
+    const isQuiet = !outage && [power, this.#monitor?.view.reading].every((one) => !one || one.source === "mains");
+    const site = !isQuiet && !signal.aborted && leadership.mayIssue() ? this.#readSite() : null;
+    return site && decideUps(site);
+  }
+
+  async #carryOut(action: UpsAction): Promise<void> {
+    const { orders, store, ups } = this.#dependencies;
+    if (action.do === "append") return await this.#write(action.event);
+    if (action.do === "abort") {
+      await orders.request(action.order, { do: "abort", who: UPS_ACTOR, reason: action.reason });
+      return;
+    }
+    const { do: verb, clusters, without, withinMs, reason } = action;
+    // The other clusters are stopped already, or on other power and about to lose what they need either way.
+    const others = verb === "stop" ? [...store.state.files.keys()].filter((name) => !clusters.includes(name)) : [];
+    const overrides = others.map((name) => `needed-by:${name}`);
+    const power = ups?.config.powerOff && (verb === "stop" ? { powerOff: true } : { powerOn: true });
+    const { order, plan } = await orders.start({
+      ...{ verb, clusters, reason, who: UPS_ACTOR, pin: "", ticket: "", onPause: "ask" },
+      options: { overrides, without, leader: null, withinMs, unattended: true, ...power },
+      approval: { is: "armed", who: store.state.ups.arming?.who ?? "" },
+    });
+    const [refusal] = plan.plans.flatMap(({ refused }) => refused);
+    if (!order) throw new MusterError("plan-refused", `the ${verb} is refused: ${refusal?.message}`);
+  }
+
+  async #write(event: UpsEventBody): Promise<void> {
+    const { store, clock, log, announce } = this.#dependencies;
+    await store.write(UPS_LOG, { atMs: clock.wall(), ...event });
+    log.warn({ event }, event.type);
+    announce();
+  }
+
+  #listNames(): string[] {
+    const { store, ups } = this.#dependencies;
+    return [...store.state.files.keys()].filter((name) => ups?.config.clusters?.includes(name) ?? true);
+  }
+
+  #listUnknownClusters(): string[] {
+    const { store, ups } = this.#dependencies;
+    const unknown = ups?.config.clusters?.filter((name) => !store.state.files.has(name)) ?? [];
+    return unknown.map((name) => `ups.clusters names "${name}", and there is no such cluster`);
+  }
+
+  #readSite(): DescribedSite | null {
+    const { ups, store, clusters, runs, orders, natsAwaySince } = this.#dependencies;
+    if (!ups || !this.#monitor) return null;
+    const names = this.#listNames();
+    const byCluster = Map.groupBy(runs.all(null), ({ cluster }) => cluster);
+    // By number: a clock that was without power may have jumped.
+    const listRuns = (name: string) =>
+      (byCluster.get(name) ?? []).toSorted((a, b) => b.id.length - a.id.length || (a.id < b.id ? 1 : -1));
+    const known = names.flatMap((name) => clusters.known.get(name) ?? []);
+    const { fullMs, unmeasured } = estimateStop(known, listRuns, ups.config.powerOff);
+    return {
+      ...{ config: ups.config, power: this.#monitor.view, state: store.state.ups, stopMs: fullMs, unmeasured },
+      clusters: names.map((name) => this.#viewCluster(name, listRuns(name))),
+      orders: orders.all(),
+      hindrances: [
+        ...this.#listUnknownClusters(),
+        ...names.flatMap((name) => (clusters.known.has(name) ? [] : `${name} is invalid, so it cannot be stopped`)),
+        ...(natsAwaySince() === null ? [] : ["NATS is away, so nothing can be stopped or started"]),
+        ...(this.#failure ? [this.#failure] : []),
+      ],
+    };
+  }
+
+  #viewCluster(name: string, runs: readonly RunOutline[]): ClusterView {
+    const held = this.#dependencies.orders.holding(name);
+    const work = [held?.rests ? undefined : held?.order, runs[0]];
+    const intent = work.find((one) => one && one.who !== UPS_ACTOR && one.life.is !== "ended")?.verb ?? null;
+    let nodes: ClusterView["nodes"] | undefined;
+    const viewNodes = () => (nodes ??= this.#viewNodes(name));
+    return {
+      ...{ name, runs, intent },
+      // Only an outage needs them, and every status would pay for them.
+      get nodes() {
+        return viewNodes();
+      },
+    };
+  }
+
+  #viewNodes(name: string): ClusterView["nodes"] {
+    const { clusters, observations, clock, facts } = this.#dependencies;
+    const known = clusters.known.get(name);
+    if (!known) return [];
+    const { cluster, definition } = known;
+    const { baseline, drained } = facts(name);
+    const readObservation = latestObservations(observations, name, clock.now(), definition);
+    return cluster.nodes.map((node) => ({
+      ...nodeStateNow({ cluster, definition, readObservation, baseline }, node),
+      isDrained: drained?.has(node.host) ?? false,
+    }));
+  }
+}

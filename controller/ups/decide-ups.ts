@@ -1,0 +1,219 @@
+/** Decides what follows from the state of the power: one event or order at a time, so that a new leader can continue anywhere. Pure. */
+import { numberOf } from "../journal/chain.ts";
+import { listClusters, listOpenCommands, type Order } from "../orders/order.ts";
+import { clusterState } from "../plan/cluster-state.ts";
+import type { PlannedNode } from "../plan/plan-types.ts";
+import type { RunOutline } from "../run/earlier/run-outline.ts";
+import { type Battery, findRuntimeLeft, findStartObstacle, findStopReason, isMainsBack } from "./judge-battery.ts";
+import { isPowerCut } from "./nut-protocol.ts";
+import { isArmed, type Outage, type StoppedCluster, UPS_ACTOR, type UpsEventBody, type UpsState } from "./ups-state.ts";
+
+/** A second order takes what the first did not reach: a battery often outlasts its estimate. */
+const MOST_STOP_ORDERS = 2;
+/** The deadline if neither the runtime nor the duration is known. */
+export const BLIND_STOP_MS = 600_000;
+/** Even with an empty battery, trying is better than giving up. */
+const SHORTEST_STOP_MS = 30_000;
+/** How long a start waits for hosts, agents and needed clusters. */
+const START_WITHIN_MS = 3_600_000;
+
+export interface ClusterView {
+  readonly name: string;
+  readonly nodes: readonly (Pick<PlannedNode, "node" | "isNow"> & { readonly isDrained: boolean })[];
+  /** Newest first. */
+  readonly runs: readonly RunOutline[];
+  /** The verb of the order or run that a person has under way there. */
+  readonly intent: string | null;
+}
+
+export interface Site extends Battery {
+  readonly state: UpsState;
+  /** Those that the UPS feeds. */
+  readonly clusters: readonly ClusterView[];
+  /** Newest first. */
+  readonly orders: readonly Order[];
+}
+
+export type UpsAction =
+  | { readonly do: "append"; readonly event: UpsEventBody }
+  | { readonly do: "abort"; readonly order: string; readonly reason: string }
+  | {
+      readonly do: "stop" | "start";
+      readonly clusters: readonly string[];
+      readonly without: readonly string[];
+      readonly withinMs: number;
+      readonly reason: string;
+    };
+
+/** Null: nothing is to be done now. */
+export function decideUps(site: Site): UpsAction | null {
+  const { state, power, clusters } = site;
+  const { outage } = state;
+  if (power.isCurrent && power.reading && power.reading.source !== (state.power?.source ?? "mains")) {
+    const { source, runtimeMs } = power.reading;
+    return append({ type: "ups-power-changed", ignorable: true, source, runtimeMs });
+  }
+  const reason = findStopReason(site);
+  if (!isArmed(state)) {
+    if (outage) return abandonOutage(site);
+    if (reason === null || !state.power || state.power.isReported) return null;
+    const verdict = `Not armed. Muster would have stopped ${joinNames(clusters.filter(needsStop))}: ${reason}`;
+    return append({ type: "ups-would-stop", ignorable: true, verdict });
+  }
+  if (reason !== null && !isStopCurrent(site)) return recordStop(site, reason);
+  if (!outage) return null;
+  if (outage.phase === "stopping") return continueStop(site, outage);
+  if (outage.phase === "starting") return continueStart(site, outage);
+  if (findStartObstacle(site) !== null) return null;
+  return append({ type: "ups-start-decided", afterOrder: readNumber(site.orders[0]) });
+}
+
+function isStopCurrent({ state: { outage }, clusters }: Site): boolean {
+  if (!outage || outage.isOutdated || outage.phase === "starting") return false;
+  return outage.phase === "stopping" || clusters.filter(isActive).every(({ name }) => outage.stop?.running.includes(name));
+}
+
+const recordStop = (site: Site, reason: string): UpsAction =>
+  append({ type: "ups-stop-decided", reason, clusters: listUnrecorded(site), afterOrder: readNumber(site.orders[0]) });
+
+/** An earlier record stays: by now the UPS itself may have stopped some of the nodes. */
+function listUnrecorded({ state, clusters }: Site): StoppedCluster[] {
+  return clusters.filter(needsStop).flatMap((view) => {
+    const known = state.outage?.clusters.find(({ cluster }) => cluster === view.name);
+    if (known && !isTakenOver(view, known)) return [];
+    const isServing = view.intent === null && view.nodes.some(({ isNow }) => isNow === "up");
+    const down = view.nodes.filter(({ isNow, isDrained }) =>
+      isNow === "stopped" ? isDrained || isServing : isDrained && isNow === "unknown",
+    );
+    return {
+      cluster: view.name,
+      afterRun: readNumber(view.runs[0]),
+      without: down.map(({ node }) => node),
+      was: view.intent === "stop" ? "stopping" : isActive(view) ? "running" : "unknown",
+    };
+  });
+}
+
+function continueStop(site: Site, outage: Outage): UpsAction | null {
+  const { clusters, power } = site;
+  const open = listOpenOrders(site.orders);
+  if (isMainsBack(site) && open[0])
+    // A host that is shutting down still answers, and would not be powered on.
+    return listOpenCommands(open[0]).length > 0 ? null : abort(open[0], "mains power is back");
+  const earlier = open.find((one) => one.verb !== "stop" || (one.life.is === "paused" && !isOfPhase(one, outage)));
+  if (earlier) return abort(earlier, outage.reason);
+  if (open.length > 0) return null;
+  const made = site.orders.filter((one) => isOfPhase(one, outage));
+  const left = clusters.filter((view) =>
+    made.length === 0 ? needsStop(view) : isActive(view) && !made.some(({ id }) => id === view.runs[0]?.order?.id),
+  );
+  const mayOrder = made.length < MOST_STOP_ORDERS && !made.some((one) => hasEnded(one, "aborted"));
+  if (left.length > 0 && mayOrder && isPowerCut(power.reading?.source)) {
+    if (listUnrecorded(site).length > 0) return recordStop(site, outage.reason);
+    const names = left.map(({ name }) => name);
+    return { do: "stop", clusters: names, without: [], withinMs: chooseDeadline(site), reason: outage.reason };
+  }
+  if (clusters.some(isStopping)) return null;
+  const running = clusters.filter(isActive);
+  const unknown = clusters.filter((view) => !isActive(view) && !isSeenStopped(view));
+  const stopped = clusters.filter((view) => !isActive(view) && isSeenStopped(view));
+  return append({
+    type: "ups-stop-ended",
+    verdict: `Stopped: ${joinNames(stopped)}${listUnder("not stopped", running)}${listUnder("not seen stopped on every node", unknown)}`,
+    running: running.map(({ name }) => name),
+    unknown: unknown.map(({ name }) => name),
+  });
+}
+
+/** Never longer than the HOSTSYNC that doctor asks for. */
+function chooseDeadline({ config, power, stopMs }: Battery): number {
+  const leftMs = findRuntimeLeft(power);
+  const blindMs = power.reading?.source === "forced" ? BLIND_STOP_MS : (leftMs ?? BLIND_STOP_MS);
+  const neededMs = stopMs === null ? blindMs : stopMs + config.reserve;
+  return Math.round(Math.max(SHORTEST_STOP_MS, Math.min(leftMs ?? neededMs, neededMs)));
+}
+
+function continueStart(site: Site, outage: Outage): UpsAction | null {
+  const ordered = new Set(site.orders.filter((one) => isOfPhase(one, outage)).flatMap(listClusters));
+  const owed = listOwed(site);
+  const left = owed.filter(({ name }) => !ordered.has(name));
+  if (left.length > 0) {
+    if (findStartObstacle(site) !== null) return null;
+    // `without` names nodes of one cluster, which therefore gets its own order.
+    const whole = left.filter(({ without }) => without.length === 0);
+    const next = whole.length > 0 ? whole : left.slice(0, 1);
+    const about = { clusters: next.map(({ name }) => name), without: next[0]?.without ?? [] };
+    return { do: "start", ...about, withinMs: START_WITHIN_MS, reason: "mains power is back" };
+  }
+  if (listOpenOrders(site.orders).length > 0 || owed.some(({ runs }) => runs[0]?.life.is === "running")) return null;
+  const { started = [], failed = [] } = Object.groupBy(owed, ({ runs }) =>
+    isDone(runs.find(isWhole), "start") && readNumber(runs.find(isWhole)?.order) > outage.afterOrder
+      ? "started"
+      : "failed",
+  );
+  const others = site.clusters.filter((view) => !owed.some(({ name }) => name === view.name));
+  return append({
+    type: "ups-outage-ended",
+    verdict: `Power is back. Started: ${joinNames(started)}${listUnder("not started", failed)}${listUnder("left alone", others)}`,
+    failed: failed.map(({ name }) => name),
+  });
+}
+
+function abandonOutage(site: Site): UpsAction | null {
+  const [open] = listOpenOrders(site.orders);
+  if (open) return abort(open, "it was disarmed");
+  if (site.clusters.some(isStopping)) return null;
+  const left = listOwed(site).filter(({ nodes }) => clusterState(nodes) !== "up");
+  const verdict = `Disarmed during an outage${listUnder("left for a person to start", left)}`;
+  return append({ type: "ups-outage-ended", verdict, failed: left.map(({ name }) => name) });
+}
+
+/** The clusters that are started when power is back: also those that the battery did not last for. */
+export function listOwed({ state, clusters }: Site): (ClusterView & Pick<StoppedCluster, "without">)[] {
+  return clusters.flatMap((view) => {
+    const known = state.outage?.clusters.find(({ cluster }) => cluster === view.name);
+    if (!known || known.was === "stopping" || isTakenOver(view, known)) return [];
+    const since = view.runs.filter((run) => readNumber(run) > known.afterRun);
+    if (known.was === "unknown" && !since.some(({ unattended }) => unattended?.foundRunning)) return [];
+    const wanted = view.nodes.filter(({ node }) => !known.without.includes(node));
+    if (since.length === 0 && clusterState(wanted) === "up") return [];
+    return { ...view, without: known.without.filter((name) => view.nodes.some(({ node }) => node === name)) };
+  });
+}
+
+export const listOpenOrders = (orders: readonly Order[]): Order[] =>
+  orders.filter(({ who, life }) => who === UPS_ACTOR && life.is !== "ended");
+
+/** A person has stopped or started it since. */
+const isTakenOver = ({ runs }: ClusterView, { afterRun }: StoppedCluster): boolean =>
+  runs.some((run) => readNumber(run) > afterRun && run.who !== UPS_ACTOR && isWhole(run));
+
+/** Some node runs, or is about to. */
+const isActive = ({ nodes, runs: [last], intent }: ClusterView): boolean =>
+  nodes.some(({ isNow }) => isNow !== "stopped" && isNow !== "unknown") ||
+  intent === "start" ||
+  intent === "restart" ||
+  (last?.life.is === "running" && last.verb !== "stop" && last.verb !== "drain");
+
+/** Hosts that are silent after a finished stop may be off. */
+const needsStop = (view: ClusterView): boolean =>
+  isActive(view) || (clusterState(view.nodes) !== "stopped" && !isDone(view.runs.find(isWhole), "stop"));
+
+function isSeenStopped({ nodes, runs }: ClusterView): boolean {
+  const last = runs.find(isWhole);
+  const wasSeen = (node: string) => isDone(last, "stop") && !last?.unattended?.leftOut.includes(node);
+  return nodes.length > 0 && nodes.every(({ node, isNow }) => isNow === "stopped" || wasSeen(node));
+}
+
+const isStopping = ({ runs: [last] }: ClusterView): boolean => last?.verb === "stop" && last.life.is === "running";
+const isWhole = ({ verb }: RunOutline): boolean => ["stop", "start", "restart"].includes(verb);
+const isDone = (run: RunOutline | undefined, verb: string): boolean => run?.verb === verb && hasEnded(run, "done");
+const hasEnded = ({ life }: Order | RunOutline, how: string): boolean => life.is === "ended" && life.how === how;
+const isOfPhase = (order: Order, { afterOrder }: Outage): boolean =>
+  order.who === UPS_ACTOR && readNumber(order) > afterOrder;
+const readNumber = (one?: { readonly id: string } | null): number => (one ? (numberOf(one.id).number ?? 0) : 0);
+const append = (event: UpsEventBody): UpsAction => ({ do: "append", event });
+const abort = ({ id }: Order, reason: string): UpsAction => ({ do: "abort", order: id, reason });
+const joinNames = (views: readonly ClusterView[]): string => views.map(({ name }) => name).join(", ") || "nothing";
+const listUnder = (label: string, views: readonly ClusterView[]): string =>
+  views.length > 0 ? `; ${label}: ${joinNames(views)}` : "";

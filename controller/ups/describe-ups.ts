@@ -1,0 +1,128 @@
+/** What status, metrics, notifications and doctor say about the UPS. Pure. */
+import { toTheSecond } from "../../shared/duration-text.ts";
+import type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.ts";
+import { clusterState } from "../plan/cluster-state.ts";
+import { listed } from "../run/model/truncate-evidence.ts";
+import { BLIND_STOP_MS, listOpenOrders, listOwed, type Site } from "./decide-ups.ts";
+import { DEAD_AFTER_MS, findStartObstacle, findStopReason, judgeFit } from "./judge-battery.ts";
+import { isPowerCut } from "./nut-protocol.ts";
+import { isArmed, type UpsState } from "./ups-state.ts";
+
+/** Beyond the stop's deadline: for noticing the forced shutdown, probing and logging out. */
+const HOSTSYNC_MARGIN_MS = 30_000;
+
+/** Alerts and scripts go by these, so they never change. */
+export type UpsAlarm =
+  | "ups-on-battery"
+  | "ups-unreachable"
+  | "ups-hindered"
+  | "ups-battery-short"
+  | "ups-not-stopped"
+  | "ups-not-started";
+
+export interface DescribedSite extends Site {
+  /** Clusters without an earlier stop to measure. */
+  readonly unmeasured: readonly string[];
+  /** What keeps this controller from acting. */
+  readonly hindrances: readonly string[];
+}
+
+/** For a controller without `ups` in its configuration. */
+export function describeMissingUps(state: UpsState): Ups {
+  const { arming, outage, last } = state;
+  const sentence = "This controller has no `ups` in controller.yaml.";
+  const message = `the UPS is armed, but this controller has no \`ups\` in controller.yaml: add it, or disarm`;
+  return {
+    ...{ name: "", power: "unknown", flags: [], loggedIn: false, charge: -1, runtimeMs: -1 },
+    ...{ stopMs: -1, reserveMs: 0, fits: "unknown", fitSentence: "", hostsyncSeconds: 0 },
+    ...{ armed: isArmed(state), who: arming?.who ?? "", reason: arming?.reason ?? "", atMs: arming?.atMs ?? 0 },
+    ...{ phase: outage?.phase ?? "idle", sentence, clusters: [], powerOff: false, toStart: [], orders: [] },
+    lastVerdict: last?.verdict ?? "",
+    lastAtMs: last?.atMs ?? 0,
+    alarms: isArmed(state) ? [raise("ups-hindered", message)] : [],
+  };
+}
+
+export function describeUps(site: DescribedSite): Ups {
+  const { config, power, stopMs } = site;
+  const reading = power.isCurrent ? power.reading : null;
+  const deadlineMs = stopMs === null ? BLIND_STOP_MS : stopMs + config.reserve;
+  return {
+    ...describeMissingUps(site.state),
+    name: `${config.name}@${config.server}`,
+    power: reading?.source ?? "unknown",
+    flags: [...(reading?.flags ?? [])],
+    loggedIn: power.loggedIn,
+    charge: reading?.charge ?? -1,
+    runtimeMs: reading?.runtimeMs ?? -1,
+    stopMs: Math.round(stopMs ?? -1),
+    reserveMs: config.reserve,
+    fits: judgeFit(site),
+    fitSentence: describeFit(site),
+    hostsyncSeconds: Math.ceil((deadlineMs + HOSTSYNC_MARGIN_MS) / 60_000) * 60,
+    sentence: `${describePower(site)}. ${describeNext(site)}.`,
+    clusters: site.clusters.map(({ name }) => name),
+    powerOff: config.powerOff,
+    toStart: listOwed(site).map(({ name }) => name),
+    orders: listOpenOrders(site.orders).map(({ id }) => id),
+    alarms: listAlarms(site),
+  };
+}
+
+const SOURCES = { mains: "On mains", test: "In a self-test", battery: "On battery", forced: "In forced shutdown" };
+
+function describePower({ power: { isCurrent, reading, problem } }: Site): string {
+  if (!isCurrent || !reading) return `No contact: ${problem || "upsd does not answer"}`;
+  return `${SOURCES[reading.source]}${reading.charge === null ? "" : `, ${reading.charge}% charged`}`;
+}
+
+function describeNext(site: Site): string {
+  const { state, config, power, stopMs } = site;
+  const { outage } = state;
+  if (outage?.phase === "stopping") return `Stopping: ${outage.reason}`;
+  if (outage?.phase === "starting") return `Starting ${listed(listOwed(site).map(({ name }) => name)) || "nothing"}`;
+  if (outage) return `${outage.stop?.verdict}. The start waits for ${findStartObstacle(site) ?? "the leader"}`;
+  const reason = findStopReason(site);
+  const trigger =
+    stopMs === null || power.reading?.runtimeMs === null
+      ? `after ${toTheSecond(config.onBatteryFor)} on battery`
+      : `when ${toTheSecond(stopMs + config.reserve)} of battery are left`;
+  return `${isArmed(state) ? "Armed: the stop begins" : "Not armed: the stop would begin"} ${reason ? `now (${reason})` : trigger}`;
+}
+
+function describeFit(site: DescribedSite): string {
+  const { config, power, stopMs, unmeasured } = site;
+  const runtimeMs = power.isCurrent ? (power.reading?.runtimeMs ?? null) : null;
+  const has = runtimeMs === null ? "the runtime is unknown" : `it lasts ${toTheSecond(runtimeMs)}`;
+  const needs =
+    stopMs === null ? `no stop of ${listed(unmeasured)} was measured yet` : `the stop takes ${toTheSecond(stopMs)}`;
+  const verdict = { yes: "The site fits", no: "The site does not fit", unknown: "Unknown whether the site fits" };
+  return `${verdict[judgeFit(site)]} its battery: ${has}, ${needs}, the reserve is ${toTheSecond(config.reserve)}.`;
+}
+
+function listAlarms(site: DescribedSite): Ups["alarms"] {
+  const { state, power, clusters } = site;
+  const { outage, last, arming } = state;
+  const alarms: Ups["alarms"] = [];
+  if (isPowerCut(power.reading?.source))
+    alarms.push(raise("ups-on-battery", `${describePower(site)}. ${describeNext(site)}`));
+  else if (!outage && power.reading?.source === "mains" && judgeFit(site) === "no")
+    alarms.push(raise("ups-battery-short", describeFit(site)));
+  if (power.silentMs >= DEAD_AFTER_MS) alarms.push(raise("ups-unreachable", describePower(site)));
+  const hindrances = [...site.hindrances];
+  if (power.isCurrent && power.problem) hindrances.push(`not logged in, so NUT will not wait: ${power.problem}`);
+  if (arming?.type === "ups-disarmed" && arming.byRestore)
+    hindrances.push("disarmed by the restore from a backup: run muster ups arm, or disarm to confirm it");
+  if (hindrances.length > 0) alarms.push(raise("ups-hindered", hindrances.join("; ")));
+  const stop = outage?.phase === "stopped" && isPowerCut(power.reading?.source) ? outage.stop : null;
+  if (stop && stop.running.length + stop.unknown.length > 0) alarms.push(raise("ups-not-stopped", stop.verdict));
+  if (outage || last?.type !== "ups-outage-ended") return alarms;
+  const down = clusters
+    .filter(({ name, runs }) => last.failed.includes(name) && (runs[0]?.startedAtMs ?? 0) <= last.atMs)
+    .flatMap(({ name, nodes }) => (clusterState(nodes) === "up" ? [] : name));
+  if (down.length === 0) return alarms;
+  const message = `not started after the power cut: ${listed(down)}`;
+  return [...alarms, raise("ups-not-started", message, `muster plan start ${down.join(" ")}`)];
+}
+
+const raise = (reason: UpsAlarm, message: string, command = "muster ups") => ({ cluster: "", reason, message, command });
