@@ -48,6 +48,10 @@ const catalogue = {
     status: status.FAILED_PRECONDITION,
     remedy: "Take it out of their `needs:` and apply their files, or remove them first.",
   },
+  "ups-not-ready": {
+    status: status.FAILED_PRECONDITION,
+    remedy: "Correct that, then arm it again. The controller reads controller.yaml when it starts.",
+  },
   "state-not-empty": {
     status: status.FAILED_PRECONDITION,
     remedy: "That state may be newer than the backup. To move it aside and restore anyway, add --replace.",

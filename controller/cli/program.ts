@@ -45,6 +45,7 @@ import { addSkip } from "./commands/skip.ts";
 import { addStatus } from "./commands/status.ts";
 import { addToken } from "./commands/token.ts";
 import { addTrace } from "./commands/trace.ts";
+import { addUps } from "./commands/ups.ts";
 import { addUser } from "./commands/user.ts";
 import { addVersion } from "./commands/version.ts";
 import { addWatch } from "./commands/watch.ts";
@@ -53,7 +54,6 @@ import type { RunCommand, RunCommandLine } from "./context/cli-context.ts";
 import { examples } from "./context/examples.ts";
 import { helpStyle } from "./context/help.ts";
 import { addGlobalOptions } from "./context/settings.ts";
-import { addUps } from "./commands/ups.ts";
 
 type Add = (program: Command, act: RunCommand, runCommandLine: RunCommandLine) => void;
 

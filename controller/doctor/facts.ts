@@ -1,10 +1,10 @@
 /** What `muster doctor` has seen, before any of it is judged. */
 
 import { describeError } from "../../shared/text.ts";
+import type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.ts";
 import type { HostFacts } from "../agents/agents.ts";
 import type { Reading } from "../observations/observation-reader.ts";
 import type { PlannedNode } from "../plan/plan-types.ts";
-import type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.ts";
 
 /** `error` is text of other programs: it may hold anything. */
 export type Attempt<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: string };

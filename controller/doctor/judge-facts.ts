@@ -1,9 +1,11 @@
 /** Turns facts into findings. What was not seen is never ok. Pure. */
 
 import type { Diagnosis } from "../../shared/wire/generated/muster/controller/v1/Diagnosis.ts";
+import type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.ts";
 import { hasEnded } from "../observations/observation-reader.ts";
 import { workTogether } from "../observations/upgrades/version-gap.ts";
 import { clusterState } from "../plan/cluster-state.ts";
+import type { UpsAlarm } from "../ups/describe-ups.ts";
 import type {
   CertificateFact,
   ClusterFact,
@@ -17,8 +19,6 @@ import type {
   NodeFact,
 } from "./facts.ts";
 import { type FindingCode, findWorstVerdict, groupResults, type Result } from "./findings.ts";
-import type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.ts";
-import type { UpsAlarm } from "../ups/describe-ups.ts";
 
 const MIB = 1024 ** 2;
 /** Below this share of free space a disk is low, unless that is still plenty, and full if it is next to nothing. */
@@ -71,7 +71,9 @@ function judgeController({ name: subject, state, problem: detail }: ControllerFa
 
 function judgeUps(ups: Ups): Result[] {
   const subject = ups.name || "ups";
-  const results = ups.alarms.map(({ reason, message }): Result => ({ code: reason as UpsAlarm, subject, detail: message }));
+  const results = ups.alarms.map(
+    ({ reason, message }): Result => ({ code: reason as UpsAlarm, subject, detail: message }),
+  );
   if (ups.name === "") return results;
   if (ups.power === "unknown" && !results.some(({ code }) => code === "ups-unreachable"))
     results.push({ code: "ups-unreachable", subject, detail: ups.sentence });

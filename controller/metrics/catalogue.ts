@@ -72,10 +72,26 @@ export const METRICS = {
     labels: ["host"],
     help: "When certificates end: of this controller and of the agents that it has called, as seconds since 1970.",
   },
-  muster_ups_armed: { type: "gauge", labels: [], help: "1 if Muster stops the site in a power cut, 0 if it only reports." },
-  muster_ups_power: { type: "gauge", labels: ["state"], help: "1 for the state of the UPS: mains, battery, forced, test or unknown." },
-  muster_ups_runtime_seconds: { type: "gauge", labels: [], help: "How long the battery lasts, as the UPS estimates it. Absent if unknown." },
-  muster_ups_needed_seconds: { type: "gauge", labels: [], help: "The expected duration of the whole stop plus the reserve. Absent if unknown." },
+  muster_ups_armed: {
+    type: "gauge",
+    labels: [],
+    help: "1 if Muster stops the site in a power cut, 0 if it only reports.",
+  },
+  muster_ups_power: {
+    type: "gauge",
+    labels: ["state"],
+    help: "1 for the state of the UPS: mains, battery, forced, test or unknown.",
+  },
+  muster_ups_runtime_seconds: {
+    type: "gauge",
+    labels: [],
+    help: "How long the battery lasts, as the UPS estimates it. Absent if unknown.",
+  },
+  muster_ups_needed_seconds: {
+    type: "gauge",
+    labels: [],
+    help: "The expected duration of the whole stop plus the reserve. Absent if unknown.",
+  },
   muster_ups_fits: { type: "gauge", labels: [], help: "1 if the site is known to fit its battery, otherwise 0." },
 } as const satisfies Record<`muster_${string}`, Metric>;
 

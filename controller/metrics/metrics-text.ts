@@ -2,6 +2,7 @@
 import { BUILD } from "../../shared/version.ts";
 import type { ClusterStatusInput } from "../../shared/wire/generated/muster/controller/v1/ClusterStatus.ts";
 import type { StatusInput } from "../../shared/wire/generated/muster/controller/v1/Status.ts";
+import type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.ts";
 import { statusView } from "../api/messages/status-message.ts";
 import { BUCKETS_SECONDS } from "../journal/append-times.ts";
 import { agentPresence } from "../observations/agent-presence.ts";
@@ -9,7 +10,6 @@ import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
 import type { PlannedNode } from "../plan/plan-types.ts";
 import { type AllSamples, exposition, type Histogram, type Sample } from "./exposition.ts";
 import { runSamples } from "./run-samples.ts";
-import type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.ts";
 
 const STATES: Readonly<Record<PlannedNode["isNow"], true>> = {
   up: true,

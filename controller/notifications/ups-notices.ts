@@ -22,5 +22,8 @@ export function upsNotices({ alarms, lastVerdict, lastAtMs }: Ups, wallMs: numbe
   });
   if (lastVerdict === "" || wallMs - lastAtMs > TOLD_WITHIN_MS) return notices;
   const report = { id: `${FLEET}/ups/${lastAtMs}`, title: "UPS: report of a power cut", text: lastVerdict };
-  return [...notices, { ...about, ...report, event: "finished", severity: "info", command: "muster ups", atMs: lastAtMs }];
+  return [
+    ...notices,
+    { ...about, ...report, event: "finished", severity: "info", command: "muster ups", atMs: lastAtMs },
+  ];
 }

@@ -1,6 +1,7 @@
 /** What the API needs from the orchestrator. Tests provide their own implementation. */
 import type { Definition } from "../../shared/definition/schema.ts";
 import type { MusterError } from "../../shared/errors.ts";
+import type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.ts";
 import type { HostFacts } from "../agents/agents.ts";
 import type { Approval } from "../approvals/approval.ts";
 import type { GivenApproval, WantedChange } from "../approvals/approval-events.ts";
@@ -23,7 +24,6 @@ import type { Notified } from "../store/notified.ts";
 import type { RunResults } from "../store/run-results.ts";
 import type { CapturedNode } from "./planning/live-capture.ts";
 import type { PlannedOrder } from "./planning/order-planner.ts";
-import type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.ts";
 
 export interface RunRecord {
   readonly run: Run;

@@ -6,9 +6,9 @@ import type { ApprovalEvent } from "../approvals/approval-events.ts";
 import type { OrderEvent } from "../orders/order-events.ts";
 import type { FactEvent } from "../run/model/facts.ts";
 import type { RunEvent } from "../run/model/run-events.ts";
+import type { UpsEvent } from "../ups/ups-state.ts";
 import type { FleetEvent } from "./fleet-events.ts";
 import type { NotifiedEvent } from "./notified.ts";
-import type { UpsEvent } from "../ups/ups-state.ts";
 
 const KNOWN: Readonly<
   Record<

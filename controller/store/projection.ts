@@ -18,12 +18,12 @@ import { evolve } from "../run/model/evolve-run.ts";
 import { applyFact, type FactEvent, learnFromRun } from "../run/model/facts.ts";
 import type { Run } from "../run/model/run.ts";
 import type { OfOrder, RunEvent } from "../run/model/run-events.ts";
+import { evolveUps, NO_UPS_STATE, UPS_LOG, type UpsEvent, type UpsState } from "../ups/ups-state.ts";
 import { learnDrains } from "./drained-hosts.ts";
 import { FLEET_LOG, type FleetEvent } from "./fleet-events.ts";
 import { isKnown, newerType } from "./known-events.ts";
 import { applyNotified, type Notified, type NotifiedEvent } from "./notified.ts";
 import { countResult, type RunResults } from "./run-results.ts";
-import { evolveUps, NO_UPS_STATE, UPS_LOG, type UpsEvent, type UpsState } from "../ups/ups-state.ts";
 
 /** An event of CLUSTER.inventory, the log of a cluster's files. */
 export type InventoryEvent = { readonly atMs: number; readonly who: string } & (

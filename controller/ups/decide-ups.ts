@@ -6,7 +6,7 @@ import type { PlannedNode } from "../plan/plan-types.ts";
 import type { RunOutline } from "../run/earlier/run-outline.ts";
 import { type Battery, findRuntimeLeft, findStartObstacle, findStopReason, isMainsBack } from "./judge-battery.ts";
 import { isPowerCut } from "./nut-protocol.ts";
-import { isArmed, type Outage, type StoppedCluster, UPS_ACTOR, type UpsEventBody, type UpsState } from "./ups-state.ts";
+import { isArmed, type Outage, type StoppedCluster, type UpsEventBody, type UpsState } from "./ups-state.ts";
 
 /** A second order takes what the first did not reach: a battery often outlasts its estimate. */
 const MOST_STOP_ORDERS = 2;
@@ -21,7 +21,7 @@ export interface ClusterView {
   readonly name: string;
   readonly nodes: readonly (Pick<PlannedNode, "node" | "isNow"> & { readonly isDrained: boolean })[];
   /** Newest first. */
-  readonly runs: readonly RunOutline[];
+  readonly runs: readonly (RunOutline & { readonly byUps: boolean })[];
   /** The verb of the order or run that a person has under way there. */
   readonly intent: string | null;
 }
@@ -70,7 +70,9 @@ export function decideUps(site: Site): UpsAction | null {
 
 function isStopCurrent({ state: { outage }, clusters }: Site): boolean {
   if (!outage || outage.isOutdated || outage.phase === "starting") return false;
-  return outage.phase === "stopping" || clusters.filter(isActive).every(({ name }) => outage.stop?.running.includes(name));
+  return (
+    outage.phase === "stopping" || clusters.filter(isActive).every(({ name }) => outage.stop?.running.includes(name))
+  );
 }
 
 const recordStop = (site: Site, reason: string): UpsAction =>
@@ -104,9 +106,13 @@ function continueStop(site: Site, outage: Outage): UpsAction | null {
   if (earlier) return abort(earlier, outage.reason);
   if (open.length > 0) return null;
   const made = site.orders.filter((one) => isOfPhase(one, outage));
-  const left = clusters.filter((view) =>
-    made.length === 0 ? needsStop(view) : isActive(view) && !made.some(({ id }) => id === view.runs[0]?.order?.id),
-  );
+  // A stop that has failed is planned anew only as the last chance, not at each flap.
+  const isLastChance = made.length === 0 && power.reading?.source === "forced";
+  const isStuck = ({ runs: [last] }: ClusterView) =>
+    last?.byUps && last.verb === "stop" && last.startedAtMs >= outage.sinceMs && last.life.is === "paused";
+  const left = clusters
+    .filter(made.length === 0 ? needsStop : isActive)
+    .filter((view) => isLastChance || !isStuck(view));
   const mayOrder = made.length < MOST_STOP_ORDERS && !made.some((one) => hasEnded(one, "aborted"));
   if (left.length > 0 && mayOrder && isPowerCut(power.reading?.source)) {
     if (listUnrecorded(site).length > 0) return recordStop(site, outage.reason);
@@ -174,19 +180,22 @@ export function listOwed({ state, clusters }: Site): (ClusterView & Pick<Stopped
     const known = state.outage?.clusters.find(({ cluster }) => cluster === view.name);
     if (!known || known.was === "stopping" || isTakenOver(view, known)) return [];
     const since = view.runs.filter((run) => readNumber(run) > known.afterRun);
-    if (known.was === "unknown" && !since.some(({ unattended }) => unattended?.foundRunning)) return [];
+    if (known.was === "unknown" && !since.some(({ verb, foundStopped }) => verb === "stop" && !foundStopped)) return [];
     const wanted = view.nodes.filter(({ node }) => !known.without.includes(node));
     if (since.length === 0 && clusterState(wanted) === "up") return [];
     return { ...view, without: known.without.filter((name) => view.nodes.some(({ node }) => node === name)) };
   });
 }
 
+/** Not by `who`: a user may have any name. */
+export const isByUps = (order: Order | undefined): boolean => order?.approval?.is === "armed";
+
 export const listOpenOrders = (orders: readonly Order[]): Order[] =>
-  orders.filter(({ who, life }) => who === UPS_ACTOR && life.is !== "ended");
+  orders.filter((order) => isByUps(order) && order.life.is !== "ended");
 
 /** A person has stopped or started it since. */
 const isTakenOver = ({ runs }: ClusterView, { afterRun }: StoppedCluster): boolean =>
-  runs.some((run) => readNumber(run) > afterRun && run.who !== UPS_ACTOR && isWhole(run));
+  runs.some((run) => readNumber(run) > afterRun && !run.byUps && isWhole(run));
 
 /** Some node runs, or is about to. */
 const isActive = ({ nodes, runs: [last], intent }: ClusterView): boolean =>
@@ -201,7 +210,7 @@ const needsStop = (view: ClusterView): boolean =>
 
 function isSeenStopped({ nodes, runs }: ClusterView): boolean {
   const last = runs.find(isWhole);
-  const wasSeen = (node: string) => isDone(last, "stop") && !last?.unattended?.leftOut.includes(node);
+  const wasSeen = (node: string) => isDone(last, "stop") && !last?.stop?.unverified.includes(node);
   return nodes.length > 0 && nodes.every(({ node, isNow }) => isNow === "stopped" || wasSeen(node));
 }
 
@@ -209,8 +218,7 @@ const isStopping = ({ runs: [last] }: ClusterView): boolean => last?.verb === "s
 const isWhole = ({ verb }: RunOutline): boolean => ["stop", "start", "restart"].includes(verb);
 const isDone = (run: RunOutline | undefined, verb: string): boolean => run?.verb === verb && hasEnded(run, "done");
 const hasEnded = ({ life }: Order | RunOutline, how: string): boolean => life.is === "ended" && life.how === how;
-const isOfPhase = (order: Order, { afterOrder }: Outage): boolean =>
-  order.who === UPS_ACTOR && readNumber(order) > afterOrder;
+const isOfPhase = (order: Order, { afterOrder }: Outage): boolean => isByUps(order) && readNumber(order) > afterOrder;
 const readNumber = (one?: { readonly id: string } | null): number => (one ? (numberOf(one.id).number ?? 0) : 0);
 const append = (event: UpsEventBody): UpsAction => ({ do: "append", event });
 const abort = ({ id }: Order, reason: string): UpsAction => ({ do: "abort", order: id, reason });

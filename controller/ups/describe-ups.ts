@@ -125,4 +125,9 @@ function listAlarms(site: DescribedSite): Ups["alarms"] {
   return [...alarms, raise("ups-not-started", message, `muster plan start ${down.join(" ")}`)];
 }
 
-const raise = (reason: UpsAlarm, message: string, command = "muster ups") => ({ cluster: "", reason, message, command });
+const raise = (reason: UpsAlarm, message: string, command = "muster ups") => ({
+  cluster: "",
+  reason,
+  message,
+  command,
+});

@@ -2,7 +2,7 @@
 import { isPowerCut, type PowerSource } from "./nut-protocol.ts";
 
 export const UPS_LOG = "_fleet.ups";
-/** `who` of the orders that the UPS causes. No user's name has a space. */
+/** `who` of the orders that the UPS causes. */
 export const UPS_ACTOR = "the UPS";
 
 /** A cluster that was not known to be stopped when the stop was decided. */

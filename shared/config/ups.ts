@@ -48,7 +48,8 @@ export const upsSchema = z
   })
   .refine(({ server, tls }) => tls !== undefined || !isServer(server) || isLoopback(parseUpsServer(server).host), {
     path: ["server"],
-    error: "whoever can answer in place of upsd can stop the site: add `tls: {ca: FILE}`, or `tls: false` to accept that",
+    error:
+      "whoever can answer in place of upsd can stop the site: add `tls: {ca: FILE}`, or `tls: false` to accept that",
   });
 
 export type UpsConfig = z.infer<typeof upsSchema>;

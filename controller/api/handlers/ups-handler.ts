@@ -4,7 +4,10 @@ import type { ArmUpsRequest } from "../../../shared/wire/generated/muster/contro
 import type { FleetHandlers } from "../../../shared/wire/generated/muster/controller/v1/Fleet.ts";
 import { type ApiContext, leading, requireFields } from "../context.ts";
 
-export function upsCalls({ orchestrator, onFault }: ApiContext): Pick<FleetHandlers, "GetUps" | "ArmUps" | "DisarmUps"> {
+export function upsCalls({
+  orchestrator,
+  onFault,
+}: ApiContext): Pick<FleetHandlers, "GetUps" | "ArmUps" | "DisarmUps"> {
   const change = (how: "arm" | "disarm", { who, reason }: ArmUpsRequest) =>
     leading(orchestrator, async () => {
       requireFields({ who });

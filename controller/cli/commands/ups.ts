@@ -31,7 +31,11 @@ export function addUps(program: Command, act: RunCommand): void {
       );
 }
 
-async function callUps(context: CliContext, method: "GetUps" | "ArmUps" | "DisarmUps", reason: string): Promise<number> {
+async function callUps(
+  context: CliContext,
+  method: "GetUps" | "ArmUps" | "DisarmUps",
+  reason: string,
+): Promise<number> {
   const { renderUps } = await import("../output/render-ups.ts");
   const request = method === "GetUps" ? {} : { who: currentUser(context.terminal.env), reason };
   const ups = await (await context.fleet()).call(method, request);

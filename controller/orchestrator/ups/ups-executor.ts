@@ -11,7 +11,7 @@ import type { Facts } from "../../plan/plan-types.ts";
 import type { RunOutline } from "../../run/earlier/run-outline.ts";
 import type { ClusterRegistry } from "../../store/cluster-registry.ts";
 import type { EventStore } from "../../store/event-store.ts";
-import { type ClusterView, decideUps, listOpenOrders, type UpsAction } from "../../ups/decide-ups.ts";
+import { type ClusterView, decideUps, isByUps, listOpenOrders, type UpsAction } from "../../ups/decide-ups.ts";
 import { type DescribedSite, describeMissingUps, describeUps } from "../../ups/describe-ups.ts";
 import { isArmed, UPS_ACTOR, UPS_LOG, type UpsEventBody } from "../../ups/ups-state.ts";
 import type { OrderExecutor } from "../execution/order-executor.ts";
@@ -139,13 +139,10 @@ export class UpsExecutor implements UpsApi {
       return;
     }
     const { do: verb, clusters, without, withinMs, reason } = action;
-    // The other clusters are stopped already, or on other power and about to lose what they need either way.
-    const others = verb === "stop" ? [...store.state.files.keys()].filter((name) => !clusters.includes(name)) : [];
-    const overrides = others.map((name) => `needed-by:${name}`);
     const power = ups?.config.powerOff && (verb === "stop" ? { powerOff: true } : { powerOn: true });
     const { order, plan } = await orders.start({
       ...{ verb, clusters, reason, who: UPS_ACTOR, pin: "", ticket: "", onPause: "ask" },
-      options: { overrides, without, leader: null, withinMs, unattended: true, ...power },
+      options: { overrides: [], without, leader: null, withinMs, unattended: true, ...power },
       approval: { is: "armed", who: store.state.ups.arming?.who ?? "" },
     });
     const [refusal] = plan.plans.flatMap(({ refused }) => refused);
@@ -179,9 +176,15 @@ export class UpsExecutor implements UpsApi {
     const listRuns = (name: string) =>
       (byCluster.get(name) ?? []).toSorted((a, b) => b.id.length - a.id.length || (a.id < b.id ? 1 : -1));
     const known = names.flatMap((name) => clusters.known.get(name) ?? []);
-    const { fullMs, unmeasured } = estimateStop(known, listRuns, ups.config.powerOff);
+    const { fullMs, shortestMs, unmeasured } = estimateStop(known, listRuns, ups.config.powerOff);
     return {
-      ...{ config: ups.config, power: this.#monitor.view, state: store.state.ups, stopMs: fullMs, unmeasured },
+      ...{
+        config: ups.config,
+        power: this.#monitor.view,
+        state: store.state.ups,
+        stopMs: fullMs ?? shortestMs,
+        unmeasured,
+      },
       clusters: names.map((name) => this.#viewCluster(name, listRuns(name))),
       orders: orders.all(),
       hindrances: [
@@ -193,10 +196,12 @@ export class UpsExecutor implements UpsApi {
     };
   }
 
-  #viewCluster(name: string, runs: readonly RunOutline[]): ClusterView {
-    const held = this.#dependencies.orders.holding(name);
-    const work = [held?.rests ? undefined : held?.order, runs[0]];
-    const intent = work.find((one) => one && one.who !== UPS_ACTOR && one.life.is !== "ended")?.verb ?? null;
+  #viewCluster(name: string, outlines: readonly RunOutline[]): ClusterView {
+    const { orders, store } = this.#dependencies;
+    const runs = outlines.map((run) => ({ ...run, byUps: isByUps(store.state.orders.get(run.order?.id ?? "")) }));
+    const held = orders.holding(name);
+    const work = [held && !held.rests && { ...held.order, byUps: isByUps(held.order) }, runs[0]].filter((one) => !!one);
+    const intent = work.find((one) => !one.byUps && one.life.is !== "ended")?.verb ?? null;
     let nodes: ClusterView["nodes"] | undefined;
     const viewNodes = () => (nodes ??= this.#viewNodes(name));
     return {

@@ -6,7 +6,6 @@ import type { Plan } from "../../plan/plan-types.ts";
 import { currentPhase, type Life, type Run, type RunPhase } from "../model/run.ts";
 import type { OfOrder } from "../model/run-events.ts";
 import { listUnverified } from "../model/run-summary.ts";
-import { skippedIn } from "../model/skipped-nodes.ts";
 
 export interface RunOutline {
   readonly id: string;
@@ -19,8 +18,8 @@ export interface RunOutline {
   readonly order: OfOrder | null;
   /** Of the request that started it, if its caller chose one. */
   readonly key?: string;
-  /** Only if nobody attended it: whether its plan found a node running, and the nodes that it did not see. */
-  readonly unattended?: { readonly foundRunning: boolean; readonly leftOut: readonly string[] };
+  /** Of a step of an order: its plan saw every node stopped, or not at all. */
+  readonly foundStopped?: true;
   readonly life: Life;
   /** How often the run has paused. */
   readonly pauses: number;
@@ -56,12 +55,7 @@ export function outlineOf(run: Run): RunOutline {
   const last = run.phases.length - 1;
   return {
     ...about,
-    ...(run.options?.unattended && {
-      unattended: {
-        foundRunning: plan.nodes.some(({ isNow }) => isNow !== "stopped" && isNow !== "unknown"),
-        leftOut: [...plan.without, ...skippedIn(run)],
-      },
-    }),
+    ...(order && plan.nodes.every(({ isNow }) => isNow === "stopped" || isNow === "unknown") && { foundStopped: true }),
     startedAtMs,
     lastAtMs,
     floor,

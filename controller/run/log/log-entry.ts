@@ -78,7 +78,10 @@ export interface LoggedCommand {
 export function approvedEntry(approval: GivenApproval | undefined): { approvedBy?: string; text: readonly string[] } {
   if (!approval) return { text: [] };
   if (approval.is === "without") return { text: ["root bypassed the approval by a second person"] };
-  return { approvedBy: approval.who, text: [`${approval.who} approved it${approval.is === "armed" ? " by arming the UPS" : ""}`] };
+  return {
+    approvedBy: approval.who,
+    text: [`${approval.who} approved it${approval.is === "armed" ? " by arming the UPS" : ""}`],
+  };
 }
 
 /** ` "kernel update", CHG-7`. Empty if there is neither. */

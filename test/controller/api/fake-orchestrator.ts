@@ -30,13 +30,13 @@ import { type OperatorRequest, validateRequest } from "../../../controller/run/o
 import type { KnownCluster } from "../../../controller/store/cluster-registry.ts";
 import { applyNotified, type Notified } from "../../../controller/store/notified.ts";
 import type { RunResults } from "../../../controller/store/run-results.ts";
+import { describeMissingUps } from "../../../controller/ups/describe-ups.ts";
+import { NO_UPS_STATE } from "../../../controller/ups/ups-state.ts";
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import { readCluster } from "../../../shared/cluster/load-cluster.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { atscale, clusterOf, sightOf, Unseen, upWorld, type World } from "../../support/atscale-sight.ts";
-import { describeMissingUps } from "../../../controller/ups/describe-ups.ts";
-import { NO_UPS_STATE } from "../../../controller/ups/ups-state.ts";
 
 /** Monotonic and wall time of all tests here. */
 export const NOW = 1_000_000;
@@ -186,7 +186,11 @@ export class FakeOffice implements OrchestratorApi {
 
   orders: OrderApi = noOrders;
   approvals: ApprovalApi = noApprovals;
-  ups: OrchestratorApi["ups"] = { describe: () => describeMissingUps(NO_UPS_STATE), arm: async () => {}, disarm: async () => {} };
+  ups: OrchestratorApi["ups"] = {
+    describe: () => describeMissingUps(NO_UPS_STATE),
+    arm: async () => {},
+    disarm: async () => {},
+  };
 
   cluster(name: string): KnownCluster {
     const found = this.known.find((known) => known.cluster.name === name);

@@ -1,5 +1,6 @@
 /** All parsers of programs' output, and of HTTP answers. */
 import { readFileSync } from "node:fs";
+import { parseError, parseReading, parseVariable } from "../../../controller/ups/nut-protocol.ts";
 import { yieldOf } from "../../../shared/parsers/parser.ts";
 import { parsers } from "../../../shared/parsers/registry.ts";
 import { httpBody } from "../../../shared/state/http-body.ts";
@@ -45,5 +46,12 @@ const ofParser = (name: string): Target => {
 
 export const readers: Targets = {
   ...Object.fromEntries(Object.keys(parsers).map((name) => [name, ofParser(name)])),
+  upsd: (seed, length) =>
+    hostileTexts(['VAR a b "FSD OB \\"LB\\""', "ERR DATA-STALE", "1200.50"], length, seed, TEXTS).map((line) => [
+      parseError(line),
+      parseVariable(line, "a", "b"),
+      parseVariable(`VAR a b "${line}"`, "a", "b"),
+      parseReading(`OB ${line}`, line, line),
+    ]),
   http: (seed, length) => JSON.stringify(hostileTexts(COMMON, length, seed, 1).map(httpBody)),
 };

@@ -16,6 +16,7 @@ import {
 } from "../../../controller/observations/observation-store.ts";
 import { assignNodesOnRestart } from "../../../controller/orchestrator/node-assignment.ts";
 import { Orchestrator } from "../../../controller/orchestrator/orchestrator.ts";
+import type { UpsSetup } from "../../../controller/orchestrator/ups/ups-monitor.ts";
 import { decide } from "../../../controller/run/decide/decide-run.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { MusterError } from "../../../shared/errors.ts";
@@ -70,6 +71,8 @@ export class SimController {
   lease: Lease | null = null;
   /** False loses the observation on its way. */
   receives: (observation: Observation, retained: boolean) => boolean = () => true;
+  /** Connects each new process to a UPS. Set it before time passes. */
+  connectUps: ((process: SimProcess) => UpsSetup) | null = null;
   readonly #ports: ControllerPorts;
   readonly #disk: ControllerDisk = blankDisk();
   #hearer: Hearer | null = null;
@@ -198,9 +201,11 @@ export class SimController {
         natsAwaySince: () => null,
         leader: () => null,
       },
+      ups: this.connectUps?.(process),
       onLost,
     });
     await orchestrator.replay();
+    void orchestrator.ups.watch();
     this.#listen(process, life, observations, orchestrator, (observation, retained) =>
       flaws.observation(observation, retained, innards),
     );

@@ -179,7 +179,7 @@ describe("the status", () => {
       reason: "run-paused",
     },
   ];
-  const status = { clusters: [cluster], attention, controller: "c1", epoch: 3, drained: [], degraded: "" };
+  const status = { clusters: [cluster], attention, controller: "c1", epoch: 3, drained: [], ups: null, degraded: "" };
 
   it("has a row a cluster, what needs a person with the next command, and the debts", () => {
     const text = renderStatus(status, false, WIDE);

@@ -47,7 +47,7 @@ test("the status shows how many are up, and who is not", () => {
     ...{ order: "", orderSentence: "", quorums: [], seenAgeMs: 999 },
   };
   const screen = renderStatus(
-    { clusters: [cluster], attention: [], controller: "m", epoch: 1, drained: [], degraded: "" },
+    { clusters: [cluster], attention: [], controller: "m", epoch: 1, drained: [], ups: null, degraded: "" },
     true,
     STYLE,
   );

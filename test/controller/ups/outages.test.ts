@@ -1,0 +1,81 @@
+/** Power cuts on simulated hosts, judged by what the hosts ran. Rarer cases: test/long/ups-outages.test.ts. */
+import { expect, test } from "vitest";
+import { statusView } from "../../../controller/api/messages/status-message.ts";
+import { judgeFacts } from "../../../controller/doctor/judge-facts.ts";
+import { metricsText } from "../../../controller/metrics/metrics-text.ts";
+import { upsNotices } from "../../../controller/notifications/ups-notices.ts";
+import { NODES, openSite } from "./site.ts";
+
+test("stops when the runtime falls to the measured duration plus the reserve, and starts after the recharge and a reboot", async () => {
+  const { upsd, ups, ran, running, order, hold, reach, office, stage, alarms } = await openSite();
+  expect(ups().fits).toBe("unknown");
+  await order(["app", "db"], {}, "restart");
+  ran.length = 0;
+  const neededSeconds = Math.ceil(ups().stopMs / 1000) + 120;
+  expect(metricsText(office(), new Map(), 0)).toContain("muster_ups_fits 1");
+  const { findings } = judgeFacts({
+    ...{ ups: ups(), atMs: 0, version: "", fleet: null, invalidFiles: [], nats: [], disks: [], certificates: [] },
+    controller: { name: "m1", state: "leading", problem: "" },
+  });
+  expect(Number(/HOSTSYNC (\d+) or more/.exec(JSON.stringify(findings))?.[1])).toBeGreaterThan(neededSeconds);
+
+  upsd.runtimeSeconds = neededSeconds + 1;
+  await hold("OB", 70);
+  expect(ran).toEqual([]);
+  expect(upsNotices(ups(), 0)).toMatchObject([{ severity: "critical", title: "UPS: power cut" }]);
+  Object.assign(upsd, { runtimeSeconds: neededSeconds - 1, charge: 79 });
+  await reach("OB", "stopped");
+  expect([ran[0], running(), upsd.logins]).toEqual(["stop app-d", [], 1]);
+
+  stage.leader?.kill();
+  await hold("OL CHRG", 30);
+  expect([running(), ups().sentence]).toEqual([[], expect.stringContaining("a charge of 80% (now 79%)")]);
+  upsd.charge = 80;
+  await reach("OL CHRG", "idle");
+  expect([ran.length, ran.at(-1), running()]).toEqual([8, "start app-d", NODES]);
+  expect([statusView(office(), "", 0).ups?.fits, alarms()]).toEqual(["no", ["ups-battery-short"]]);
+});
+
+test("a forced shutdown overrides windows and approvals, and a login lasts until all is stopped although the leader dies", async () => {
+  const more = 'approval: [stop, start]\nwindows: {zone: UTC, open: ["Tue 03:00 for 1h"]}\n';
+  const { upsd, ran, running, desk, stage, hold, reach, office } = await openSite({ controllers: 2, more });
+  upsd.status = "FSD OL";
+  await desk.until(() => ran.length > 0);
+  stage.leader?.stop();
+  await desk.until(() => upsd.logins === 0);
+  expect(running()).toEqual([]);
+  expect(office().orders.all()).toMatchObject([{ approval: { is: "armed", who: "ann" } }]);
+  await hold("FSD OL", 20);
+  expect(running()).toEqual([]);
+  await reach("OL", "idle");
+  expect([running(), upsd.logins]).toEqual([NODES, 1]);
+});
+
+test("until it is armed it only reports, and does not hold the power", async () => {
+  const { upsd, ups, ran, hold, desk } = await openSite({ armed: false });
+  await hold("FSD OB LB", 10);
+  expect([ran, upsd.logins, ups().lastVerdict]).toEqual([[], 0, expect.stringContaining("would have stopped db, app")]);
+  await expect(desk.call((office) => office.ups.arm("ann", ""))).rejects.toThrow("restart upsd");
+});
+
+test("a self-test and lost contact stop nothing, unless the UPS was last seen on battery, also by another leader", async () => {
+  const { ran, hold, reach, alarms, running, stage } = await openSite();
+  await hold("OB LB CAL", 5);
+  await hold("OL", 2);
+  await hold(null, 30);
+  expect([ran, alarms()]).toEqual([[], ["ups-unreachable"]]);
+  await hold("OB", 3);
+  stage.leader?.kill();
+  await reach(null, "stopped");
+  expect(running()).toEqual([]);
+});
+
+test("what a person had stopped or drained stays down", async () => {
+  const { order, reach, running } = await openSite();
+  await order(["app"], {}, "stop");
+  await order([], { hosts: ["c"] }, "drain");
+  await reach("OB LB", "stopped");
+  expect(running()).toEqual([]);
+  await reach("OL", "idle");
+  expect(running()).toEqual(["db-a", "db-b"]);
+});

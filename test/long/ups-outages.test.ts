@@ -1,0 +1,135 @@
+/** Power cuts in which something else happens too, in virtual time. */
+import { expect, test } from "vitest";
+import { finishRestore } from "../../controller/orchestrator/finish-restore.ts";
+import type { EventStore } from "../../controller/store/event-store.ts";
+import { applyEvent, emptyState } from "../../controller/store/projection.ts";
+import { decodeState, encodeState } from "../../controller/store/state-snapshot.ts";
+import { isArmed, UPS_LOG } from "../../controller/ups/ups-state.ts";
+import { silentLogger } from "../../shared/log.ts";
+import { NODES, openSite } from "../controller/ups/site.ts";
+
+test("without a runtime, flapping adds up to onBatteryFor and causes one stop and one start", async () => {
+  const { upsd, hold, ran, running, reach } = await openSite({ settings: { onlineFor: "20s" } });
+  upsd.runtimeSeconds = null;
+  await hold("OB", 50);
+  await hold("OL", 25);
+  for (let flap = 0; flap < 14; flap += 1) {
+    if (flap === 5) expect(ran).toEqual([]);
+    await hold("OB", 10);
+    await hold("OL", 10);
+  }
+  expect(running()).toEqual([]);
+  await reach("OL", "idle");
+  expect([ran.length, running()]).toEqual([8, NODES]);
+});
+
+test.each([false, true])("power that returns half-way spares the rest (controller restarted: %s)", async (restarts) => {
+  const { upsd, desk, ran, reach, stage, world } = await openSite({ settings: { onlineFor: restarts ? "1m" : "0s" } });
+  world.setFault("app-d", "commands-return-late", true);
+  upsd.status = "OB LB";
+  await desk.until(() => ran.length > 0);
+  if (restarts) stage.leader?.kill();
+  await reach("OL", "idle");
+  expect(ran).toEqual(["stop app-d", "start app-d"]);
+});
+
+test("a second cut during the start stops again, and forgets no cluster", async () => {
+  const { upsd, desk, ran, reach, running } = await openSite();
+  await reach("FSD OB", "stopped");
+  upsd.status = "OL";
+  await desk.until(() => ran.length > 4);
+  upsd.status = "FSD OB";
+  await desk.until(() => upsd.logins === 0);
+  expect(running()).toEqual([]);
+  await reach("OL", "idle");
+  expect(running()).toEqual(NODES);
+});
+
+test("a node that starts on battery is stopped again, and a cluster that a person stops meanwhile stays down", async () => {
+  const { world, ran, reach, running, until, order, ups } = await openSite();
+  await reach("OB LB", "stopped");
+  world.startByHand("db-a");
+  await until(() => ran.length > 4 && ups().phase === "stopped");
+  expect(running()).toEqual([]);
+  await order(["app"], {}, "stop");
+  await reach("OL", "idle");
+  expect(running()).toEqual(["db-a", "db-b", "db-c"]);
+});
+
+test.each([
+  ["restart", NODES],
+  ["stop", []],
+])("a person's open %s decides what runs afterwards", async (verb, after) => {
+  const { desk, ran, reach, running } = await openSite();
+  await desk.start(["app", "db"], {}, verb);
+  await desk.until(() => ran.length > 1);
+  await reach("FSD OB", "stopped");
+  expect(running()).toEqual([]);
+  await reach("OL", "idle");
+  expect(running()).toEqual(after);
+});
+
+test("a silent host is reported, and the start waits for it", async () => {
+  const { stage, reach, running, ups, alarms, hold } = await openSite();
+  for (const other of ["nats", "m1"]) stage.network.cut("c", other);
+  await reach("FSD OB", "stopped");
+  expect([running(), alarms()]).toEqual([["db-c"], ["ups-on-battery", "ups-not-stopped"]]);
+  expect(ups().sentence).toContain("Stopped: app; not seen stopped on every node: db");
+  await hold("OL", 60);
+  expect(running()).toEqual(["db-c"]);
+  for (const other of ["nats", "m1"]) stage.network.join("c", other);
+  await reach("OL", "idle");
+  expect(running()).toEqual(NODES);
+});
+
+test("a stop command that fails is reported, and tried again only at the forced shutdown", async () => {
+  const { world, upsd, reach, ran, ups, until, hold } = await openSite();
+  world.setFault("app-d", "commands-fail", true);
+  upsd.runtimeSeconds = 100;
+  await reach("OB", "stopped");
+  await hold("OL", 2);
+  await hold("OB", 30);
+  expect(ran.filter((one) => one === "stop app-d")).toHaveLength(1);
+  upsd.status = "FSD OB";
+  await until(() => upsd.logins === 0);
+  expect(ups().sentence).toContain("Stopped: db; not stopped: app");
+  expect(ran.filter((one) => one === "stop app-d")).toHaveLength(2);
+});
+
+test("without NATS it keeps the login, and stops when NATS is back", async () => {
+  const { stage, upsd, hold, ran, until, running } = await openSite();
+  stage.network.cut("m1", "nats");
+  await hold("FSD OB", 60);
+  expect([ran, upsd.logins]).toEqual([[], 1]);
+  stage.network.join("m1", "nats");
+  await until(() => upsd.logins === 0);
+  expect(running()).toEqual([]);
+});
+
+test("a person's abort holds until the shutdown is forced", async () => {
+  const { upsd, desk, ran, hold, running, until } = await openSite();
+  upsd.status = "OB LB";
+  await desk.until(() => ran.length > 0);
+  await desk.ask("abort");
+  await hold("OB LB", 60);
+  expect(ran).toEqual(["stop app-d"]);
+  upsd.status = "FSD OB LB";
+  await until(() => upsd.logins === 0);
+  expect(running()).toEqual([]);
+});
+
+test("disarming ends an outage, and so does a restore; only the configured clusters take part", async () => {
+  const { desk, reach, hold, running, alarms } = await openSite({ settings: { clusters: ["db"] } });
+  await reach("OB LB", "stopped");
+  const state = emptyState();
+  const write = async (log: string, event: unknown) => applyEvent(state, log, 1, event, silentLogger());
+  for (const event of await desk.call((office) => office.events(UPS_LOG))) await write(UPS_LOG, event);
+  expect(decodeState(JSON.parse(JSON.stringify(encodeState(state))), []).ups).toEqual(state.ups);
+  expect(isArmed(state.ups)).toBe(true);
+  await finishRestore({ state, write } as unknown as EventStore, { id: "a", who: "root", takenMs: 0, epoch: 1 }, 2, 0);
+  expect(isArmed(state.ups)).toBe(false);
+
+  await desk.call(({ ups }) => ups.disarm("ann", ""));
+  await hold("OL", 30);
+  expect([running(), alarms()]).toEqual([["app-d"], ["ups-not-started"]]);
+});
