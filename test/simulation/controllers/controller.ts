@@ -4,6 +4,7 @@
 
 import type { Agents } from "../../../controller/agents/agents.ts";
 import { nodeMessage } from "../../../controller/agents/node-message.ts";
+import type { PowerSetup } from "../../../controller/agents/power-devices.ts";
 import { ProbeScheduler } from "../../../controller/agents/probe-scheduler.ts";
 import { type Journal, openJournal } from "../../../controller/journal/journal.ts";
 import { type Lease, takeLease } from "../../../controller/leadership/lease.ts";
@@ -66,6 +67,8 @@ export class SimController {
   /** The definitions that it has, the installed one first. */
   onDisk: OnDisk;
   process: SimProcess;
+  /** Gives each new process its power devices. */
+  connectPower: ((process: SimProcess) => PowerSetup) | null = null;
   /** Null until it has read the journal. */
   office: Orchestrator | null = null;
   lease: Lease | null = null;
@@ -179,6 +182,7 @@ export class SimController {
       return decision;
     };
     const orchestrator = new Orchestrator({
+      ...(this.connectPower && { power: this.connectPower(process) }),
       ...{
         name,
         journal,

@@ -60,6 +60,8 @@ const PATCHING = {
   reboot: ["/simulated/reboot"],
   patchWithin: 3_600_000,
   rebootWithin: 900_000,
+  powerOff: ["/simulated/power-off"],
+  powerOffWithin: 120_000,
 };
 
 const log = silentLogger();

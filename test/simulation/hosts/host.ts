@@ -71,6 +71,7 @@ export class SimHost {
   /** Start times of the probes whose observations are in the outbox, which stores only their bytes. */
   readonly #held = new Map<string, number>();
   #life: AgentLife | null = null;
+  #cancelBoot: (() => void) | null = null;
   boots = 1;
   #starts = 0;
 
@@ -123,13 +124,31 @@ export class SimHost {
   /** Everything stops; only data on disk survives. */
   losePower(forMs = BOOT_MS): void {
     if (!this.powered) return;
+    this.switchOff();
+    this.switchOn(forMs);
+  }
+
+  /** Neither running nor booting. */
+  get isOff(): boolean {
+    return !this.powered && !this.#cancelBoot;
+  }
+
+  switchOff(): void {
+    this.#cancelBoot?.();
+    this.#cancelBoot = null;
+    if (!this.powered) return;
     this.powered = false;
     this.#end();
     if (this.#ports.honestDisk) this.disk.losePower(this.#ports.dice);
     else this.disk.loseAll();
     this.units.reboot();
     for (const node of this.#ports.nodesHere) this.#ports.world.killed?.(node);
-    this.#ports.clock.after(forMs, () => {
+  }
+
+  switchOn(bootMs: number): void {
+    if (!this.isOff) return;
+    this.#cancelBoot = this.#ports.clock.after(bootMs, () => {
+      this.#cancelBoot = null;
       this.boots += 1;
       for (const node of this.#ports.nodesHere) this.#ports.world.revived?.(node);
       this.powered = true;

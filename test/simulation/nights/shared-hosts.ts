@@ -22,6 +22,7 @@ export function writeSharedCluster({ name, product, hosts, needs = [], windows }
 }
 
 const SPEED = 6;
+const SHUTDOWN_MS = 4_000;
 const BOOT_MS = 8_000;
 const definitions = new Map<string, Definition>();
 
@@ -34,6 +35,7 @@ export class SharedHosts implements ProductWorld, HostRecord {
   readonly startsAtBoot = new Set<string>();
   readonly startsAtPatch = new Set<string>();
   readonly failsOnce = new Set<string>();
+  readonly hangsAtShutdown = new Set<string>();
   readonly patched: string[] = [];
   readonly needsReboot = new Set<string>();
   /** Called before a command changes anything. */
@@ -110,6 +112,10 @@ export class SharedHosts implements ProductWorld, HostRecord {
     const boots = host?.boots;
     this.onCommand(name, action, null);
     if (action === "reboot-needed") return this.needsReboot.has(name) ? 0 : 1;
+    if (action === "power-off") {
+      if (!this.hangsAtShutdown.has(name)) clock.after(SHUTDOWN_MS, () => host?.boots === boots && host?.switchOff());
+      return 0;
+    }
     if (action === "reboot") {
       clock.after(500, () => host?.losePower(BOOT_MS));
       return 0;
