@@ -13,7 +13,7 @@ import { MusterError } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/log.ts";
 import { candidates } from "../observations/bindings.ts";
 import { definitionFile, writeRehearsedDefinition } from "../simulator/any-product/write-definition.ts";
-import { HOST_FAULTS, installHostCommands } from "../simulator/calls/host-commands.ts";
+import { FENCE_AGENT, HOST_FAULTS, installHostCommands, OFF_FILE } from "../simulator/calls/host-commands.ts";
 import { parseFault } from "../simulator/world/faults.ts";
 import { type Daemon, startDaemon } from "./daemon.ts";
 import { type Judgement, judge } from "./judge.ts";
@@ -44,6 +44,8 @@ export interface StagedCluster {
 export interface StageOptions extends StagedCluster {
   /** More clusters for the same controller, with their own hosts. */
   readonly beside?: readonly StagedCluster[];
+  /** Hosts begin without power, and so without agents. */
+  readonly poweredOff?: boolean;
   readonly speed: number;
   readonly seed: number;
   /** Number of controllers that share the journal; default one. */
@@ -123,7 +125,8 @@ export async function setStage(options: StageOptions): Promise<Stage> {
     );
     const agentOf = (host: string) =>
       keep(startAgent(options, dir, scenes, network, host, servers.urls, addresses[host] ?? ""));
-    for (const [host, agent] of await Promise.all(hosts.map(async (h) => [h, await agentOf(h)] as const)))
+    if (options.poweredOff) for (const host of hosts) await writeFile(join(sysrootOf(scenes, host), OFF_FILE), "");
+    else     for (const [host, agent] of await Promise.all(hosts.map(async (h) => [h, await agentOf(h)] as const)))
       agents.set(host, agent);
     const controllers: Daemon[] = [];
     const controllerAt = (index: number) =>
@@ -155,12 +158,13 @@ export async function setStage(options: StageOptions): Promise<Stage> {
     };
     for (const host of hosts) {
       const sysroot = sysrootOf(scenes, host);
+      const halt = async () => await agents.get(host)?.kill();
       const restart = async () => {
-        await agents.get(host)?.kill();
+        await halt();
         await stage.restartAgent(host);
       };
       reboots.push(
-        followReboots({ sysroot, restart }, striking.signal).catch((error: unknown) =>
+        followReboots({ sysroot, restart, halt }, striking.signal).catch((error: unknown) =>
           options.log.error({ error, host }, "cannot start the agent of a rebooted host"),
         ),
       );
@@ -288,6 +292,7 @@ async function startAgent(
   const state = join(dir, "agents", host);
   await mkdir(state, { recursive: true });
   const config = join(state, "agent.yaml");
+  const hasFault = (fault: string) => scenes.some((one) => listHostFaults(one, host).includes(fault));
   const settings = {
     host,
     state,
@@ -298,8 +303,9 @@ async function startAgent(
     products: [PRODUCTS, productsIn(dir)],
     // Real time, in which a new agent process must start.
     patching: {
-      rebootWithin: scenes.some((one) => listHostFaults(one, host).includes("never-reboots")) ? "5s" : "15m",
+      rebootWithin: hasFault("never-reboots") ? "5s" : "15m",
     },
+    power: { powerOffWithin: hasFault("shutdown-hangs") ? "5s" : "5m" },
     rehearsal: { speed, address, sysroot: sysrootOf(scenes, host) },
   };
   await writeFile(config, JSON.stringify(settings));
@@ -329,6 +335,7 @@ async function startController(
   await mkdir(state, { recursive: true });
   for (const { cluster, text } of scenes) await writeFile(join(clusters, `${cluster.name}.yaml`), text);
   const config = join(dir, `${name}.yaml`);
+  const devices = Object.keys(addresses).map((host) => [host, { agent: join(sysrootOf(scenes, host), FENCE_AGENT) }]);
   const settings = {
     name: index === 0 ? "rehearsal" : `rehearsal-${index + 1}`,
     listen: `unix:${join(dir, `${name}.sock`)}`,
@@ -337,6 +344,7 @@ async function startController(
     state,
     clusters,
     agents: { addresses },
+    power: { devices: Object.fromEntries(devices) },
     products: [PRODUCTS, productsIn(dir)],
     rehearsal: { speed },
     logLevel: "info",

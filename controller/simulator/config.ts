@@ -11,7 +11,7 @@ export interface AnyConfig {
   readonly dir: string;
   readonly speed: number;
   readonly seed: number;
-  readonly nodes: Readonly<Record<string, { readonly address: string }>>;
+  readonly nodes: Readonly<Record<string, { readonly address: string; readonly host?: string | undefined }>>;
   readonly faults: readonly string[];
 }
 

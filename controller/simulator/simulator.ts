@@ -17,6 +17,8 @@ export interface Simulator<W extends AnyWorld, C extends AnyConfig, X extends An
   step(world: W, event: WorldEvent, nowMs: number): { readonly world: W; readonly effects: readonly (Effect | X)[] };
   /** The call by which a host reboots, if the model knows reboots. */
   readonly reboot?: Pick<Request, "command" | "argv">;
+  /** Whether anything of the product runs on this node. */
+  isRunning(world: W, node: string): boolean;
   /** A summary of the world for state.json. */
   summarize(world: W): object;
   /** `world` returns the current world. */

@@ -13,7 +13,7 @@ import type { CliContext } from "../context/cli-context.ts";
 import type { Terminal } from "../context/terminal.ts";
 
 /** What runs and orders have in common. */
-export type Progress = Pick<Run, "id" | "state" | "verdict" | "pause">;
+export type Progress = Pick<Run, "id" | "state" | "verdict" | "pause"> & Partial<Pick<Order, "hosts">>;
 
 export interface RecordingSession {
   readonly shell: CliContext;

@@ -67,6 +67,7 @@ export function documentOf(rehearsed: RehearsalResult): object {
     knows: rehearsed.unchecked === null ? "the order and the product" : "the order, not the product",
     unchecked: rehearsed.unchecked ?? [],
     verdict: run?.verdict ?? "",
+    ...(run?.hosts?.length && { hosts: run.hosts }),
     pause: run?.pause ?? null,
     refused: planned?.refused ?? [],
     warnings: planned?.warnings ?? [],

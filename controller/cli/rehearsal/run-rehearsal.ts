@@ -147,12 +147,13 @@ async function perform(
   const { verb, speed, faults, flags } = options;
   const { boundNodes, ...sources } = cast;
   const start = verb === "start" ? "stopped" : "up";
+  const poweredOff = verb === "start" && flags.powerOn === true;
   const log = createLogger("warn", { service: "muster-rehearsal" });
   const procedure = verb !== "patch" && !isRollHalf(verb) ? verb : flags.outage ? "restart" : "roll";
   const judged = {
     simulator: hasOwnSimulator(cast.cluster.product) ? { procedure } : { procedure, leftOut: flags.without ?? [] },
   };
-  const stage = await setStage({ ...sources, ...judged, boundNodes, start, speed, seed: SEED, faults, log, signal });
+  const stage = await setStage({ ...sources, ...judged, poweredOff, boundNodes, start, speed, seed: SEED, faults, log, signal });
   try {
     return await runOnStage(options, cast, stage, terminal, signal);
   } finally {

@@ -9,6 +9,8 @@ import { installScript } from "../install.ts";
 import type { Simulator } from "../simulator.ts";
 import { type FullWorldConfig, worldSchema } from "./config.ts";
 import { PROGRAM } from "./rehearsed-definition.ts";
+import { standing } from "./world/goals.ts";
+import { holds } from "./world/shows.ts";
 import { faults } from "./world/faults.ts";
 import { beginWorld, type World } from "./world/state.ts";
 import { step } from "./world/step.ts";
@@ -19,6 +21,7 @@ export const simulator: Simulator<World, FullWorldConfig> = {
   faults,
   step,
   summarize,
+  isRunning: (world, node) => !holds(world, node, standing(world.setup.definition, "stop") ?? ""),
   prepare: async ({ dir, nodes }) => {
     for (const node of Object.keys(nodes))
       installScript(join(sysroot(dir, node), PROGRAM), commandScript(dir, node, "simulated"));

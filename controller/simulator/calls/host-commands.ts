@@ -1,9 +1,10 @@
-/** The patch and the reboot of a simulated host, whatever its product. A reboot replaces a file in its tree, and nothing else. */
+/** The patch, the reboot and the power of a simulated host, whatever its product. They change files in its tree, and nothing else. */
 import { randomUUID } from "node:crypto";
-import { existsSync, mkdirSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { HOST_ACTIONS, SIMULATED_COMMANDS } from "../../../shared/config/patching.ts";
 import { BOOT_ID_FILE } from "../../../shared/proc-stat.ts";
+import { quoteForShell } from "../../../shared/text.ts";
 import { installScript } from "../install.ts";
 import type { Effect, Request } from "../model.ts";
 import { readCommands } from "../records.ts";
@@ -13,27 +14,54 @@ export const HOST_FAULTS = {
   "patch-fails": "the patch command of its host fails the first time",
   "needs-no-reboot": "its host needs no reboot after the patch",
   "never-reboots": "its host accepts the reboot, and never shows a new boot id",
+  "shutdown-hangs": "its host accepts the power-off, and stays on",
+  "bmc-refuses": "the power device of its host refuses the login",
 } as const;
+
+/** In a host's file tree: exists while it is off. */
+export const OFF_FILE = join(dirname(BOOT_ID_FILE), "off");
+export const FENCE_AGENT = join(SIMULATED_COMMANDS, "fence_simulated");
 
 /** Scripts call the world as `host:ACTION[:FAULT...]`. */
 export const HOST_CALL = "host:";
 
 /** `node`: the one whose name the host's file tree has. */
 export function installHostCommands(dir: string, node: string, faults: readonly string[]): void {
-  for (const action of HOST_ACTIONS) {
+  for (const action of [...HOST_ACTIONS, "power-on", "hard-off"]) {
     const script = commandScript(dir, node, `${HOST_CALL}${[action, ...faults].join(":")}`);
     installScript(join(dir, "hosts", node, SIMULATED_COMMANDS, action), script);
   }
+  const tree = join(dir, "hosts", node);
+  installScript(join(tree, FENCE_AGENT), fenceScript(tree, faults.includes("bmc-refuses")));
   if (!existsSync(join(dir, "hosts", node, BOOT_ID_FILE))) replaceBootId(dir, node);
 }
 
-/** `rebootInModel` returns false if the product's model knows no reboots. */
-export function answerHostCommand(dir: string, request: Request, atMs: number, rebootInModel: () => boolean): Effect[] {
+const fenceScript = (tree: string, refuses: boolean) => `#!/bin/sh
+tree=${quoteForShell(tree)}
+read -r request
+${refuses ? "echo 'simulated: the login is refused' >&2; exit 1" : ""}
+case $request in
+  action=on) exec "$tree/${SIMULATED_COMMANDS}/power-on" ;;
+  action=off) exec "$tree/${SIMULATED_COMMANDS}/hard-off" ;;
+esac
+[ -e "$tree/${OFF_FILE}" ] && { echo 'Status: OFF'; exit 2; }
+echo 'Status: ON'
+`;
+
+/** `rebootInModel` returns false if the product's model knows no reboots. `running`: the host's nodes that are not stopped. */
+export function answerHostCommand(dir: string, request: Request, atMs: number, rebootInModel: () => boolean, running: readonly string[]): Effect[] {
   const [, command = "", ...faults] = request.command.split(":");
   const has = (fault: keyof typeof HOST_FAULTS) => faults.includes(fault);
   if (command === "reboot" && !has("never-reboots")) {
     if (rebootInModel()) return [];
     replaceBootId(dir, request.node);
+  }
+  const { node } = request;
+  const goesOff = command === "hard-off" || (command === "power-off" && !has("shutdown-hangs"));
+  if (goesOff) writeFileSync(join(dir, "hosts", node, OFF_FILE), "");
+  if (command === "power-on") {
+    rmSync(join(dir, "hosts", node, OFF_FILE), { force: true });
+    replaceBootId(dir, node);
   }
   const earlier = readCommands(dir);
   const isFirst = !earlier.some((one) => one.node === request.node && one.command === command);
@@ -42,6 +70,7 @@ export function answerHostCommand(dir: string, request: Request, atMs: number, r
   const call = { ...request, command, n: -1 - earlier.length, changes: command !== "reboot-needed" };
   return [
     { type: "began", atMs, call },
+    ...(goesOff ? running : []).map((one): Effect => ({ type: "harm", atMs, harm: "powered-off-alive", node: one, message: `${one} ran when its host went off` })),
     ...(fails
       ? [{ type: "said", atMs, call: call.id, stream: "err", text: "simulated: the patch fails\n" } as const]
       : []),

@@ -12,6 +12,8 @@ test("a product without a simulator of its own has the faults that any product c
     "patch-fails",
     "needs-no-reboot",
     "never-reboots",
+    "shutdown-hangs",
+    "bmc-refuses",
   ]);
   expect(parseFault("e1:silent", ["e1"])).not.toBeNull();
   expect(parseFault("e1:stop-fails", ["e1"])).toBeNull();

@@ -16,6 +16,7 @@ import { COMMANDS, installRoot, programPath, strangerHome, strangerPath } from "
 import { postgresPort } from "./postgres-port.ts";
 import { installCommand, prepareHosts } from "./prepare.ts";
 import { beginWorld } from "./world/begin.ts";
+import { aliveOn } from "./world/scene.ts";
 import { faults } from "./world/faults.ts";
 import { askCopy } from "./world/receiver.ts";
 import type { World } from "./world/state.ts";
@@ -30,6 +31,7 @@ export const simulator: Simulator<World, FullWorldConfig> = {
   faults,
   step,
   summarize,
+  isRunning: (world, node) => aliveOn(world, node) !== null,
   prepare: prepareHosts,
   machine: machineOf,
   begin: (config, epochMs) => beginWorld(setupOf(config, epochMs)),

@@ -21,7 +21,7 @@ import { bootId } from "./world/boot.ts";
 import { faults } from "./world/faults.ts";
 import { isLoading } from "./world/lat.ts";
 import { firstLog } from "./world/log.ts";
-import type { LogEffect } from "./world/scene.ts";
+import { isAlive, type LogEffect } from "./world/scene.ts";
 import type { World } from "./world/state.ts";
 import { step } from "./world/step.ts";
 import { summarize } from "./world/summary.ts";
@@ -37,6 +37,7 @@ export const simulator: Simulator<World, FullWorldConfig, LogEffect> = {
   faults,
   step,
   summarize,
+  isRunning: (world, node) => isAlive(world, node) || isAlive(world, node, "lat"),
   reboot: { command: "systemctl", argv: ["reboot"] },
   prepare: prepareHosts,
   machine: machineOf,

@@ -33,6 +33,7 @@ export const simulatorOn = (keep: typeof keepHosts): Simulator<World, FullWorldC
   faults,
   step,
   summarize,
+  isRunning: (world, node) => world.nodes[node]?.phase !== "off",
   prepare: prepareHosts,
   machine: (config, world, news) => machineOf(config, world, news, keep),
   begin: (config, epochMs) => beginWorld(setupOf(config, epochMs)),
