@@ -70,7 +70,7 @@ async function runFenceAgent(device: PowerConfig["devices"][string], action: Dev
   const output = secrets.reduce((text, [, secret]) => text.replaceAll(secret, "***"), `${stdout}\n${stderr}`);
   const lines = sanitize(output).split("\n");
   const last = lines.findLast((line) => line.trim() !== "" && !line.includes("for usage")) ?? "no output";
-  return unknown(`${name} exited with ${exitCode}: ${last.slice(0, 240).replace(/^[\d :,-]+ERROR: /, "")}`);
+  return unknown(`${name} exited with ${exitCode}: ${last.slice(0, 240).replace(/^[\d :,-]+ERROR: /, "")} (check its address, user and password)`);
 }
 
 /** With the tools that the fence agent has started. */

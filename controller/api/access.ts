@@ -172,6 +172,7 @@ function clustersOf(orchestrator: Orchestrator, request: ClusterFields): readonl
   const { verb = "", clusters, all, options = null } = request;
   if (clusters && !all && isHostOrder(verb))
     return resolveScope({ verb, clusters, options: decodePlanOptions(options) }, orchestrator.clusters()).clusters;
+  if (options?.wholeSite) return [null];
   if (clusters?.length && (options?.powerOff || options?.powerOn))
     return listNeighbours(clusters, options.keepOn, orchestrator.clusters());
   if (request.clusters && request.clusters.length > 0) return request.clusters;

@@ -41,8 +41,8 @@ export interface PlanOptions {
   readonly powerOff?: boolean;
   readonly powerOn?: boolean;
   readonly keepOn?: readonly string[];
-  /** Set by the controller for `--all`: hosts of controllers and NATS are switched even if they have no node. */
-  readonly wholeSite?: true;
+  /** Implied by `--all`: hosts of controllers and NATS are switched even if they have no node. */
+  readonly wholeSite?: boolean;
   /** Only these nodes, for procedures that go node by node. Empty: all. */
   readonly nodes?: readonly string[];
   /** Options of the definition, set for this run only. */

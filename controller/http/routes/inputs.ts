@@ -35,6 +35,7 @@ export const planOptions = z
     parallel: z.int().min(0).max(LIMITS.hostsPerOrder).default(0).describe("patch: hosts at once; 0: the default."),
     powerOff: z.boolean().default(false).describe("The order stop: shut hosts down once their nodes are seen stopped."),
     powerOn: z.boolean().default(false).describe("The order start: first power the hosts on."),
+    wholeSite: z.boolean().default(false).describe("With every cluster named: switch controllers' own hosts too."),
     keepOn: names.default([]).describe("With powerOff: hosts that stay on."),
     nodes: names.default([]).describe("Only these nodes, if the procedure handles nodes one by one."),
     set: z.record(name, z.unknown()).default({}).describe("Options of the definition, for this run only."),
