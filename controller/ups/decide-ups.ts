@@ -19,6 +19,7 @@ const START_WITHIN_MS = 3_600_000;
 
 export interface ClusterView {
   readonly name: string;
+  /** Empty if its file or definition is invalid. */
   readonly nodes: readonly (Pick<PlannedNode, "node" | "isNow"> & { readonly isDrained: boolean })[];
   /** Newest first. */
   readonly runs: readonly (RunOutline & { readonly byUps: boolean })[];
@@ -41,6 +42,7 @@ export type UpsAction =
       readonly do: "stop" | "start";
       readonly clusters: readonly string[];
       readonly without: readonly string[];
+      readonly overrides: readonly string[];
       readonly withinMs: number;
       readonly reason: string;
     };
@@ -91,6 +93,7 @@ function listUnrecorded({ state, clusters }: Site): StoppedCluster[] {
       cluster: view.name,
       afterRun: readNumber(view.runs[0]),
       without: down.map(({ node }) => node),
+      draining: view.nodes.flatMap((one) => (one.isDrained && !down.includes(one) ? one.node : [])),
       was: view.intent === "stop" ? "stopping" : isActive(view) ? "running" : "unknown",
     };
   });
@@ -112,12 +115,12 @@ function continueStop(site: Site, outage: Outage): UpsAction | null {
     last?.byUps && last.verb === "stop" && last.startedAtMs >= outage.sinceMs && last.life.is === "paused";
   const left = clusters
     .filter(made.length === 0 ? needsStop : isActive)
-    .filter((view) => isLastChance || !isStuck(view));
+    .filter((view) => view.nodes.length > 0 && (isLastChance || !isStuck(view)));
   const mayOrder = made.length < MOST_STOP_ORDERS && !made.some((one) => hasEnded(one, "aborted"));
   if (left.length > 0 && mayOrder && isPowerCut(power.reading?.source)) {
     if (listUnrecorded(site).length > 0) return recordStop(site, outage.reason);
     const names = left.map(({ name }) => name);
-    return { do: "stop", clusters: names, without: [], withinMs: chooseDeadline(site), reason: outage.reason };
+    return { do: "stop", clusters: names, without: [], overrides: [], withinMs: chooseDeadline(site), reason: outage.reason };
   }
   if (clusters.some(isStopping)) return null;
   const running = clusters.filter(isActive);
@@ -142,14 +145,15 @@ function chooseDeadline({ config, power, stopMs }: Battery): number {
 function continueStart(site: Site, outage: Outage): UpsAction | null {
   const ordered = new Set(site.orders.filter((one) => isOfPhase(one, outage)).flatMap(listClusters));
   const owed = listOwed(site);
-  const left = owed.filter(({ name }) => !ordered.has(name));
+  const left = owed.filter(({ name, nodes }) => nodes.length > 0 && !ordered.has(name));
   if (left.length > 0) {
     if (findStartObstacle(site) !== null) return null;
     // `without` names nodes of one cluster, which therefore gets its own order.
     const whole = left.filter(({ without }) => without.length === 0);
     const next = whole.length > 0 ? whole : left.slice(0, 1);
     const about = { clusters: next.map(({ name }) => name), without: next[0]?.without ?? [] };
-    return { do: "start", ...about, withinMs: START_WITHIN_MS, reason: "mains power is back" };
+    const overrides = next.flatMap(({ draining }) => draining.map((node) => `host-drained:${node}`));
+    return { do: "start", ...about, overrides, withinMs: START_WITHIN_MS, reason: "mains power is back" };
   }
   if (listOpenOrders(site.orders).length > 0 || owed.some(({ runs }) => runs[0]?.life.is === "running")) return null;
   const { started = [], failed = [] } = Object.groupBy(owed, ({ runs }) =>
@@ -175,7 +179,7 @@ function abandonOutage(site: Site): UpsAction | null {
 }
 
 /** The clusters that are started when power is back: also those that the battery did not last for. */
-export function listOwed({ state, clusters }: Site): (ClusterView & Pick<StoppedCluster, "without">)[] {
+export function listOwed({ state, clusters }: Site): (ClusterView & Pick<StoppedCluster, "without" | "draining">)[] {
   return clusters.flatMap((view) => {
     const known = state.outage?.clusters.find(({ cluster }) => cluster === view.name);
     if (!known || known.was === "stopping" || isTakenOver(view, known)) return [];
@@ -183,7 +187,7 @@ export function listOwed({ state, clusters }: Site): (ClusterView & Pick<Stopped
     if (known.was === "unknown" && !since.some(({ verb, foundStopped }) => verb === "stop" && !foundStopped)) return [];
     const wanted = view.nodes.filter(({ node }) => !known.without.includes(node));
     if (since.length === 0 && clusterState(wanted) === "up") return [];
-    return { ...view, without: known.without.filter((name) => view.nodes.some(({ node }) => node === name)) };
+    return { ...view, draining: known.draining, without: known.without.filter((name) => view.nodes.some(({ node }) => node === name)) };
   });
 }
 

@@ -12,6 +12,8 @@ export interface StoppedCluster {
   readonly afterRun: number;
   /** Nodes that were down on purpose, and stay down. */
   readonly without: readonly string[];
+  /** Nodes that still ran on a drained host, as in an unfinished drain. One of them may hold the newest data. */
+  readonly draining: readonly string[];
   /** `stopping`: by a person, so it stays down. `unknown`: it is started only if the stop finds it running. */
   readonly was: "running" | "stopping" | "unknown";
 }

@@ -69,6 +69,18 @@ test.each([
   expect(running()).toEqual(after);
 });
 
+test("a node that still runs in an unfinished drain is started again", async () => {
+  const { world, desk, reach, running, until, office } = await openSite();
+  world.setFault("db-c", "commands-fail", true);
+  await desk.start([], { hosts: ["c"] }, "drain");
+  await until(() => office().openRuns("db")[0]?.run.life.is === "paused");
+  world.clearFaults();
+  await reach("FSD OB", "stopped");
+  expect(running()).toEqual([]);
+  await reach("OL", "idle");
+  expect(running()).toEqual(NODES);
+});
+
 test("a silent host is reported, and the start waits for it", async () => {
   const { stage, reach, running, ups, alarms, hold } = await openSite();
   for (const other of ["nats", "m1"]) stage.network.cut("c", other);

@@ -14,6 +14,7 @@ import { readWithImports } from "./ready/imports.mjs";
 import { ensureAlertmanager, ensurePromtool } from "./ready/monitoring-tools.mjs";
 import { ensureNatsServer } from "./ready/nats-server.mjs";
 import { NotReady, say } from "./ready/not-ready.mjs";
+import { ensureNut } from "./ready/nut.mjs";
 import { ensurePackages } from "./ready/packages.mjs";
 import { ensurePackagingTools } from "./ready/packaging-tools.mjs";
 import { checkPlatform } from "./ready/platform.mjs";
@@ -85,6 +86,7 @@ async function runTarget() {
   if (outage) await ensureSshAndAnsible(root);
   if (target === "package" || target === "lab" || outage) await ensurePackagingTools(root);
   else if (testsUse(/tools\/packaging/)) await ifAny(ensurePackagingTools);
+  if (target === "long" && testsUse(/tools\/nut/)) await ensureNut(root);
   const browser = needsBrowser() ? await ifAny(ensureBrowser) : null;
   if (needsConsole()) await ensureConsole(root);
   const bundled = target === "test" && !namesFiles();

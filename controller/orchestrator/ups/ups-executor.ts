@@ -20,6 +20,8 @@ import type { UpsApi } from "../orchestrator-api.ts";
 import type { Planner } from "../planning/planner.ts";
 import type { RunRegistry } from "../run-registry.ts";
 import { POLL_MS, UpsMonitor, type UpsSetup } from "./ups-monitor.ts";
+import { parseUpsServer } from "../../../shared/config/ups.ts";
+import type { PowerDependencies } from "../power/inspect-power.ts";
 
 /** A host that hangs must not use up the battery: after this, earlier observations count. */
 const PROBE_WITHIN_MS = 3_000;
@@ -34,6 +36,7 @@ interface UpsExecutorDependencies {
   readonly runs: RunRegistry;
   readonly orders: OrderExecutor;
   readonly planner: Planner;
+  readonly power: PowerDependencies["power"];
   readonly observations: ObservationStore;
   readonly facts: (cluster: string) => Facts;
   readonly natsAwaySince: () => number | null;
@@ -138,15 +141,31 @@ export class UpsExecutor implements UpsApi {
       await orders.request(action.order, { do: "abort", who: UPS_ACTOR, reason: action.reason });
       return;
     }
-    const { do: verb, clusters, without, withinMs, reason } = action;
-    const power = ups?.config.powerOff && (verb === "stop" ? { powerOff: true } : { powerOn: true });
+    const { do: verb, clusters, without, overrides, withinMs, reason } = action;
+    const power = ups?.config.powerOff && (verb === "stop" ? { powerOff: true, keepOn: this.#listKeptOn(clusters) } : { powerOn: true });
     const { order, plan } = await orders.start({
       ...{ verb, clusters, reason, who: UPS_ACTOR, pin: "", ticket: "", onPause: "ask" },
-      options: { overrides: [], without, leader: null, withinMs, unattended: true, ...power },
+      options: { overrides, without, leader: null, withinMs, unattended: true, ...power },
       approval: { is: "armed", who: store.state.ups.arming?.who ?? "" },
     });
     const [refusal] = plan.plans.flatMap(({ refused }) => refused);
     if (!order) throw new MusterError("plan-refused", `the ${verb} is refused: ${refusal?.message}`);
+  }
+
+  /** Hosts that the start would not power on again, unless their power goes anyway; and upsd's, which must switch the UPS. */
+  #listKeptOn(names: readonly string[]): string[] {
+    const { clusters, store, power, ups } = this.#dependencies;
+    const { outage, power: seen } = store.state.ups;
+    const upsd = parseUpsServer(ups?.config.server ?? "").host.toLowerCase();
+    const nodes = names.flatMap((name) => {
+      const { without = [] } = outage?.clusters.find(({ cluster }) => cluster === name) ?? {};
+      return clusters.get(name).cluster.nodes.map((node) => ({ ...node, staysDown: without.includes(node.name) }));
+    });
+    return [...Map.groupBy(nodes, ({ host }) => host)].flatMap(([host, there]) => {
+      const staysOff = !power.devices.programOf(host) || there.every(({ staysDown }) => staysDown);
+      const runsUpsd = `${upsd}.`.startsWith(`${host.toLowerCase()}.`) || host.toLowerCase().startsWith(`${upsd}.`);
+      return runsUpsd || (staysOff && seen?.source !== "forced") ? host : [];
+    });
   }
 
   async #write(event: UpsEventBody): Promise<void> {
@@ -200,7 +219,7 @@ export class UpsExecutor implements UpsApi {
     const { orders, store } = this.#dependencies;
     const runs = outlines.map((run) => ({ ...run, byUps: isByUps(store.state.orders.get(run.order?.id ?? "")) }));
     const held = orders.holding(name);
-    const work = [held && !held.rests && { ...held.order, byUps: isByUps(held.order) }, runs[0]].filter((one) => !!one);
+    const work = [held?.order.life.is === "running" && !held.rests && { ...held.order, byUps: isByUps(held.order) }, runs[0]].filter((one) => !!one);
     const intent = work.find((one) => !one.byUps && one.life.is !== "ended")?.verb ?? null;
     let nodes: ClusterView["nodes"] | undefined;
     const viewNodes = () => (nodes ??= this.#viewNodes(name));
