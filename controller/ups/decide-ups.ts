@@ -120,9 +120,18 @@ function continueStop(site: Site, outage: Outage): UpsAction | null {
   if (left.length > 0 && mayOrder && isPowerCut(power.reading?.source)) {
     if (listUnrecorded(site).length > 0) return recordStop(site, outage.reason);
     const names = left.map(({ name }) => name);
-    return { do: "stop", clusters: names, without: [], overrides: [], withinMs: chooseDeadline(site), reason: outage.reason };
+    return {
+      do: "stop",
+      clusters: names,
+      without: [],
+      overrides: [],
+      withinMs: chooseDeadline(site),
+      reason: outage.reason,
+    };
   }
-  if (clusters.some(isStopping)) return null;
+  // A run whose hosts have lost their power cannot end before the start has powered them on.
+  const isCutOff = ({ nodes }: ClusterView) => isMainsBack(site) && nodes.some(({ isNow }) => isNow === "unknown");
+  if (clusters.some((view) => isStopping(view) && !isCutOff(view))) return null;
   const running = clusters.filter(isActive);
   const unknown = clusters.filter((view) => !isActive(view) && !isSeenStopped(view));
   const stopped = clusters.filter((view) => !isActive(view) && isSeenStopped(view));
@@ -187,7 +196,11 @@ export function listOwed({ state, clusters }: Site): (ClusterView & Pick<Stopped
     if (known.was === "unknown" && !since.some(({ verb, foundStopped }) => verb === "stop" && !foundStopped)) return [];
     const wanted = view.nodes.filter(({ node }) => !known.without.includes(node));
     if (since.length === 0 && clusterState(wanted) === "up") return [];
-    return { ...view, draining: known.draining, without: known.without.filter((name) => view.nodes.some(({ node }) => node === name)) };
+    return {
+      ...view,
+      draining: known.draining,
+      without: known.without.filter((name) => view.nodes.some(({ node }) => node === name)),
+    };
   });
 }
 

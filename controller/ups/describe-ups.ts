@@ -1,5 +1,5 @@
 /** What status, metrics, notifications and doctor say about the UPS. Pure. */
-import { toTheSecond } from "../../shared/duration-text.ts";
+import { inTwoUnits } from "../../shared/duration-text.ts";
 import type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.ts";
 import { clusterState } from "../plan/cluster-state.ts";
 import { listed } from "../run/model/truncate-evidence.ts";
@@ -85,19 +85,19 @@ function describeNext(site: Site): string {
   const reason = findStopReason(site);
   const trigger =
     stopMs === null || power.reading?.runtimeMs === null
-      ? `after ${toTheSecond(config.onBatteryFor)} on battery`
-      : `when ${toTheSecond(stopMs + config.reserve)} of battery are left`;
+      ? `after ${inTwoUnits(config.onBatteryFor)} on battery`
+      : `when ${inTwoUnits(stopMs + config.reserve)} of battery are left`;
   return `${isArmed(state) ? "Armed: the stop begins" : "Not armed: the stop would begin"} ${reason ? `now (${reason})` : trigger}`;
 }
 
 function describeFit(site: DescribedSite): string {
   const { config, power, stopMs, unmeasured } = site;
   const runtimeMs = power.isCurrent ? (power.reading?.runtimeMs ?? null) : null;
-  const has = runtimeMs === null ? "the runtime is unknown" : `it lasts ${toTheSecond(runtimeMs)}`;
+  const has = runtimeMs === null ? "the runtime is unknown" : `it lasts ${inTwoUnits(runtimeMs)}`;
   const needs =
-    stopMs === null ? `no stop of ${listed(unmeasured)} was measured yet` : `the stop takes ${toTheSecond(stopMs)}`;
+    stopMs === null ? `no stop of ${listed(unmeasured)} was measured yet` : `the stop takes ${inTwoUnits(stopMs)}`;
   const verdict = { yes: "The site fits", no: "The site does not fit", unknown: "Unknown whether the site fits" };
-  return `${verdict[judgeFit(site)]} its battery: ${has}, ${needs}, the reserve is ${toTheSecond(config.reserve)}.`;
+  return `${verdict[judgeFit(site)]} its battery: ${has}, ${needs}, the reserve is ${inTwoUnits(config.reserve)}.`;
 }
 
 function listAlarms(site: DescribedSite): Ups["alarms"] {

@@ -1,6 +1,6 @@
 /** When the battery calls for a stop, and when it allows a start. Pure. */
 import type { UpsConfig } from "../../shared/config/ups.ts";
-import { toTheSecond } from "../../shared/duration-text.ts";
+import { inTwoUnits } from "../../shared/duration-text.ts";
 import type { UpsReading } from "./nut-protocol.ts";
 
 /** Silence counts as lost contact after this: NUT's default DEADTIME. */
@@ -41,10 +41,10 @@ export function findStopReason({ config, power, stopMs }: Battery): string | nul
   if (reading.flags.includes("LB")) return "the UPS reports a low battery";
   if (!power.isCurrent && silentMs >= DEAD_AFTER_MS) return "contact with the UPS was lost while it was on battery";
   const leftMs = findRuntimeLeft(power);
-  if (leftMs !== null && leftMs <= (stopMs ?? 0) + config.reserve) return `${toTheSecond(leftMs)} of battery left`;
+  if (leftMs !== null && leftMs <= (stopMs ?? 0) + config.reserve) return `${inTwoUnits(leftMs)} of battery left`;
   if ((leftMs !== null && stopMs !== null) || onBatteryMs < config.onBatteryFor) return null;
   const unknown = leftMs === null ? "the UPS reports no runtime" : "the duration of the stop is unknown";
-  return `on battery for ${toTheSecond(onBatteryMs)}, and ${unknown}`;
+  return `on battery for ${inTwoUnits(onBatteryMs)}, and ${unknown}`;
 }
 
 export const isMainsBack = ({ config, power }: Battery): boolean =>
@@ -56,7 +56,7 @@ export function findStartObstacle(battery: Battery): string | null {
   if (!power.isCurrent || !power.reading) return "contact with the UPS";
   const { source, flags, charge } = power.reading;
   if (source === "forced") return "the end of the forced shutdown, which lasts until upsd restarts";
-  if (!isMainsBack(battery)) return `mains power that holds for ${toTheSecond(config.onlineFor)}`;
+  if (!isMainsBack(battery)) return `mains power that holds for ${inTwoUnits(config.onlineFor)}`;
   if (flags.includes("OFF")) return "the UPS to switch its outlets on";
   if (charge !== null && charge < config.startAtCharge) return `a charge of ${config.startAtCharge}% (now ${charge}%)`;
   const isCharging = charge === null && flags.includes("CHRG") && config.startAtCharge > 0;

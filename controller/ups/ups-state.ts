@@ -106,7 +106,7 @@ export function evolveUps(state: UpsState, event: UpsEvent): UpsState {
     case "ups-start-decided":
       return change({ phase: "starting", afterOrder: event.afterOrder });
     case "ups-outage-ended":
-      return { ...state, outage: null, last: event };
+      return { ...state, outage: null, last: event, power: power && { ...power, isReported: true } };
   }
 }
 

@@ -47,6 +47,8 @@ test("a role changes without a new login and keeps its clusters; only admins of 
   const jobs = [
     "user role ann admin --cluster shop",
     "token list",
+    "ups arm",
+    "ups disarm",
     "token withdraw x",
     "cluster remove shop",
     `backup ${path("no")}`,

@@ -86,7 +86,8 @@ async function runTarget() {
   if (outage) await ensureSshAndAnsible(root);
   if (target === "package" || target === "lab" || outage) await ensurePackagingTools(root);
   else if (testsUse(/tools\/packaging/)) await ifAny(ensurePackagingTools);
-  if (target === "long" && testsUse(/tools\/nut/)) await ensureNut(root);
+  if (target === "long" && (!namesFiles() || args.some((arg) => "test/long/ups-nut.test.ts".startsWith(arg))))
+    await ifAny(ensureNut);
   const browser = needsBrowser() ? await ifAny(ensureBrowser) : null;
   if (needsConsole()) await ensureConsole(root);
   const bundled = target === "test" && !namesFiles();

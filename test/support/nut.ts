@@ -25,8 +25,16 @@ export async function prepareNut() {
   };
   const run = (line: string) => {
     const [name = "", ...args] = line.split(" ");
-    const places = [tree, ""].flatMap((root) => ["lib/nut", "usr/lib/nut", "usr/bin"].map((at) => `${root}/${at}/${name}`));
-    return execa(places.find(existsSync) ?? name, args, { ...user, env, extendEnv: false, cwd: folder, timeout: 900_000 });
+    const places = [tree, ""].flatMap((root) =>
+      ["lib/nut", "usr/lib/nut", "usr/bin"].map((at) => `${root}/${at}/${name}`),
+    );
+    return execa(places.find(existsSync) ?? name, args, {
+      ...user,
+      env,
+      extendEnv: false,
+      cwd: folder,
+      timeout: 900_000,
+    });
   };
   const start = (line: string) => {
     const daemon = run(line);
@@ -51,14 +59,20 @@ export async function prepareNut() {
   free.close();
   const server = `127.0.0.1:${port}`;
   await run("certutil -N -d . --empty-password");
-  await run("openssl req -x509 -newkey rsa:2048 -nodes -keyout key.pem -out ca.pem -subj /CN=upsd -addext subjectAltName=IP:127.0.0.1");
+  await run(
+    "openssl req -x509 -newkey rsa:2048 -nodes -keyout key.pem -out ca.pem -subj /CN=upsd -addext subjectAltName=IP:127.0.0.1",
+  );
   await run("openssl pkcs12 -export -in ca.pem -inkey key.pem -name upsd -out upsd.p12 -passout pass:x");
   await run("pk12util -i upsd.p12 -d . -W x");
   setUps("OL");
   write("ups.conf", "pollinterval = 1", "[rack]", "driver = dummy-ups", "port = ups.seq");
   write("upsd.conf", `LISTEN 127.0.0.1 ${port}`, `CERTPATH ${folder}`, "CERTIDENT upsd x");
   write("password", 'a "b" #c\\d=e');
-  write("upsd.users", "[primary]\npassword = p\nupsmon primary", '[muster]\npassword = "a \\"b\\" \\#c\\\\d=e"\nupsmon secondary');
+  write(
+    "upsd.users",
+    "[primary]\npassword = p\nupsmon primary",
+    '[muster]\npassword = "a \\"b\\" \\#c\\\\d=e"\nupsmon secondary',
+  );
   write(
     "upsmon.conf",
     `MONITOR rack@${server} 1 primary p primary`,

@@ -1,9 +1,11 @@
 /** Carries out the decisions about the UPS: writes their events, and starts and aborts their orders. */
 import type { Clock } from "../../../shared/clock.ts";
+import { parseUpsServer } from "../../../shared/config/ups.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import type { Logger } from "../../../shared/log.ts";
 import { describeError } from "../../../shared/text.ts";
 import type { Ups } from "../../../shared/wire/generated/muster/controller/v1/Ups.ts";
+import { agentPresence } from "../../observations/agent-presence.ts";
 import { latestObservations, type ObservationStore } from "../../observations/observation-store.ts";
 import { estimateStop } from "../../orders/deadline/estimate.ts";
 import { nodeStateNow } from "../../plan/node-states.ts";
@@ -18,10 +20,9 @@ import type { OrderExecutor } from "../execution/order-executor.ts";
 import type { Leadership } from "../leadership.ts";
 import type { UpsApi } from "../orchestrator-api.ts";
 import type { Planner } from "../planning/planner.ts";
+import type { PowerDependencies } from "../power/inspect-power.ts";
 import type { RunRegistry } from "../run-registry.ts";
 import { POLL_MS, UpsMonitor, type UpsSetup } from "./ups-monitor.ts";
-import { parseUpsServer } from "../../../shared/config/ups.ts";
-import type { PowerDependencies } from "../power/inspect-power.ts";
 
 /** A host that hangs must not use up the battery: after this, earlier observations count. */
 const PROBE_WITHIN_MS = 3_000;
@@ -142,7 +143,9 @@ export class UpsExecutor implements UpsApi {
       return;
     }
     const { do: verb, clusters, without, overrides, withinMs, reason } = action;
-    const power = ups?.config.powerOff && (verb === "stop" ? { powerOff: true, keepOn: this.#listKeptOn(clusters) } : { powerOn: true });
+    const power =
+      ups?.config.powerOff &&
+      (verb === "stop" ? { powerOff: true, keepOn: this.#listKeptOn(clusters) } : { powerOn: true });
     const { order, plan } = await orders.start({
       ...{ verb, clusters, reason, who: UPS_ACTOR, pin: "", ticket: "", onPause: "ask" },
       options: { overrides, without, leader: null, withinMs, unattended: true, ...power },
@@ -219,7 +222,10 @@ export class UpsExecutor implements UpsApi {
     const { orders, store } = this.#dependencies;
     const runs = outlines.map((run) => ({ ...run, byUps: isByUps(store.state.orders.get(run.order?.id ?? "")) }));
     const held = orders.holding(name);
-    const work = [held?.order.life.is === "running" && !held.rests && { ...held.order, byUps: isByUps(held.order) }, runs[0]].filter((one) => !!one);
+    const work = [
+      held?.order.life.is === "running" && !held.rests && { ...held.order, byUps: isByUps(held.order) },
+      runs[0],
+    ].filter((one) => !!one);
     const intent = work.find((one) => !one.byUps && one.life.is !== "ended")?.verb ?? null;
     let nodes: ClusterView["nodes"] | undefined;
     const viewNodes = () => (nodes ??= this.#viewNodes(name));
@@ -241,6 +247,7 @@ export class UpsExecutor implements UpsApi {
     const readObservation = latestObservations(observations, name, clock.now(), definition);
     return cluster.nodes.map((node) => ({
       ...nodeStateNow({ cluster, definition, readObservation, baseline }, node),
+      ...(agentPresence(observations, node.host, clock.now()).is === "silent" && { isNow: "unknown" as const }),
       isDrained: drained?.has(node.host) ?? false,
     }));
   }

@@ -81,6 +81,32 @@
 # LABEL=VALUE of the alerts to silence, all of them; {cluster} is the cluster's name, {hosts} any of its hosts with or without a port.
 #  labels: ["cluster={cluster}"]
 
+# The UPS to watch through NUT's upsd. Muster only reports until: muster ups arm. See: muster docs ups. Default: none.
+#ups:
+# Its section in ups.conf.
+#  name: rack
+# Where upsd listens.
+#  server: 127.0.0.1:3493
+# A user with "upsmon secondary" in upsd.users.
+#  user: muster
+# The file with that user's password.
+#  passwordFile: /etc/muster/secrets/upsd
+# STARTTLS; true trusts the system's authorities, false is plain text. Required unless upsd is on loopback.
+#  tls:
+#    ca: /etc/muster/upsd-ca.pem
+# The clusters that this UPS feeds. Default: all.
+#  clusters: [bi-prod]
+# Runtime that should be left after the stop.
+#  reserve: 2m
+# Time on battery before the stop, if the runtime or the stop's duration is unknown.
+#  onBatteryFor: 1m
+# How long mains power must hold to count as back.
+#  onlineFor: 1m
+# The charge in percent that the start waits for.
+#  startAtCharge: 80
+# Whether hosts are powered off and on too.
+#  powerOff: false
+
 # Only for rehearsals and tests. Default: none.
 #rehearsal:
 # Divides heartbeat intervals, hold times and deadlines; 1 to 1000.

@@ -72,6 +72,9 @@ describe.skipIf(promtool === null)("Prometheus", () => {
     ["silent agents", { [matter("agent-silent")]: "1x200" }, ["MusterAgentSilent"]],
     ["a debt", { [matter("debt")]: "1x200" }, ["MusterDebtUnpaid"]],
     ["any other matter", { [matter("binding-disputed")]: "1x200" }, ["MusterNeedsAttention"]],
+    ["a power cut", { [matter("ups-on-battery")]: "1x200" }, ["MusterPowerCut"]],
+    ["a silent UPS", { [matter("ups-unreachable")]: "1x200" }, ["MusterUpsUnusable"]],
+    ["a small battery", { muster_ups_fits: "0x200" }, ["MusterBatteryTooSmall"]],
     ["no leader", { 'muster_leader{instance="a"}': "0x200" }, ["MusterNoLeader"]],
     ["a controller without NATS", { 'muster_nats_connected{instance="b"}': "0x200" }, ["MusterNatsAway"]],
     [
