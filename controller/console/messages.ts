@@ -28,6 +28,7 @@ export type { RunNode } from "../../shared/wire/generated/muster/controller/v1/R
 export type { RunStep } from "../../shared/wire/generated/muster/controller/v1/RunStep.ts";
 export type { Status } from "../../shared/wire/generated/muster/controller/v1/Status.ts";
 export type { Timeline } from "../../shared/wire/generated/muster/controller/v1/Timeline.ts";
+export type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.ts";
 export type { WindowList } from "../../shared/wire/generated/muster/controller/v1/WindowList.ts";
 
 export type { RunPhase };

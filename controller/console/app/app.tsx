@@ -15,6 +15,7 @@ const PLACES = [
   { path: "/", name: "Clusters", holds: ["clusters", "runs", "approvals"] },
   { path: "/history", name: "History", holds: ["history"] },
   { path: "/hosts", name: "Hosts", holds: ["hosts"] },
+  { path: "/power", name: "Power", holds: ["power"] },
 ] as const;
 
 export function App() {

@@ -7,6 +7,7 @@ export const KEYS: readonly (readonly [keys: string, does: string])[] = [
   ["g c", "clusters, and what needs a person"],
   ["g h", "history"],
   ["g o", "hosts"],
+  ["g p", "power and the UPS"],
   ["j  k", "next or previous row"],
   ["Enter", "open the row"],
   ["u", "up: from a node to its run, from a run to its cluster"],
@@ -27,7 +28,7 @@ export function turnKeys(off: boolean): void {
   else localStorage.removeItem(STORED);
 }
 
-const PLACES: Readonly<Record<string, string>> = { c: "/", h: "/history", o: "/hosts" };
+const PLACES: Readonly<Record<string, string>> = { c: "/", h: "/history", o: "/hosts", p: "/power" };
 let first = { key: "", atMs: 0 };
 
 addEventListener("keydown", (event) => {

@@ -8,6 +8,7 @@ import { OrderPage } from "../pages/order.tsx";
 import { Overview } from "../pages/overview.tsx";
 import { PhasePage } from "../pages/phase.tsx";
 import { PlanPage } from "../pages/plan.tsx";
+import { PowerPage } from "../pages/power.tsx";
 import { RunPage } from "../pages/run.tsx";
 import { isOrderId } from "../run/ask.ts";
 import { address } from "./router.ts";
@@ -19,6 +20,7 @@ export function Page() {
   if (first === undefined) return <Overview />;
   if (first === "history" && parts.length === 1) return <HistoryPage />;
   if (first === "hosts" && parts.length === 1) return <HostsPage />;
+  if (first === "power" && parts.length === 1) return <PowerPage />;
   if (first === "approvals" && parts.length === 1) return <ApprovalsPage />;
   if (first === "approvals" && parts.length === 2) return <ApprovalPage key={one} name={one} />;
   if (first === "clusters" && parts.length === 2) return <ClusterPage key={one} name={one} />;

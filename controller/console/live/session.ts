@@ -23,6 +23,8 @@ export function mayApproveOn(affected: readonly string[]): boolean {
 export const mayActOn = (affected: readonly string[]): boolean =>
   mayApproveOn(affected) && session.value?.role !== "approver";
 
+export const isFleetAdmin = (): boolean => session.value?.role === "admin" && session.value.clusters.length === 0;
+
 export async function logIn(): Promise<void> {
   const { hash, pathname, search } = location;
   const link = hash.startsWith(LINK) ? hash.slice(LINK.length) : "";

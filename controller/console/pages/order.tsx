@@ -10,9 +10,9 @@ import { useStatus } from "../live/status.ts";
 import type { Order } from "../messages.ts";
 import { Labelled, Loading, PageFoot, Title, Up } from "../parts/page-parts.tsx";
 import { ProblemNote } from "../parts/problem.tsx";
-import { nameStep, upper } from "../parts/sentence.ts";
+import { nameStep, sentence, upper } from "../parts/sentence.ts";
 import { State, toneOf } from "../parts/state.tsx";
-import { dateAndTime } from "../parts/times.ts";
+import { dateAndTime, timeOfDay } from "../parts/times.ts";
 import { isHostVerb } from "../plan/plan-options.ts";
 import { Controls } from "../run/ask-button.tsx";
 import { Paused } from "../run/paused.tsx";
@@ -41,11 +41,12 @@ export function OrderPage({ id }: { readonly id: string }) {
     if (state !== "") announce(`${id} is ${state}. ${verdict}`);
   }, [id, state, verdict]);
   if (!order) return problem ? <ProblemNote problem={problem} /> : <Loading what={id} />;
-  const { verb, who, reason, ticket, startedMs, pause } = order;
+  const { verb, who, reason, ticket, startedMs, deadlineMs, hosts, pause } = order;
   const collect = (key: "host" | "cluster") => [...new Set(steps.flatMap((step) => step[key] || []))];
   const subject = isHostVerb(verb) ? "host" : "cluster";
   const names = collect(subject);
   const title = names.length > MOST_NAMED ? `${names.length} ${subject}s` : names.join(", ");
+  const leftMs = deadlineMs - Date.now();
   const target = { run: id, clusters: collect("cluster") };
   const running = steps.filter((step) => step.state === "running").map(nameStep);
   return (
@@ -60,6 +61,8 @@ export function OrderPage({ id }: { readonly id: string }) {
       <p class="about">
         {id} · began {dateAndTime(startedMs)}
         {endedMs > 0 && ` · took ${took(endedMs - startedMs)}`}
+        {deadlineMs > 0 && ` · deadline ${timeOfDay(deadlineMs)}`}
+        {deadlineMs > 0 && endedMs === 0 && (leftMs > 0 ? `, ${took(leftMs)} left` : ", passed")}
       </p>
       <Labelled facts={{ User: who, Reason: reason, Ticket: ticket }} />
       {problem && <ProblemNote problem={problem} />}
@@ -81,6 +84,7 @@ export function OrderPage({ id }: { readonly id: string }) {
         ))}
       {endedMs === 0 && !pause && <Controls target={target} />}
       {endedMs > 0 && <DrainedHosts drained={status?.drained.filter((host) => host.order === id) ?? []} />}
+      {hosts.length > 0 && <HostPower hosts={hosts} />}
       <RunTimeline id={id} isOpen={isLive} events={steps.length} rowsAre="steps" />
       <div class="columns">
         <StepList steps={steps} />
@@ -88,6 +92,29 @@ export function OrderPage({ id }: { readonly id: string }) {
       </div>
       <PageFoot command={`muster explain ${id}`} path={path} />
     </div>
+  );
+}
+
+function HostPower({ hosts }: Pick<Order, "hosts">) {
+  const counts = ["off", "on", "unconfirmed"].flatMap((state) => {
+    const { length } = hosts.filter(({ power }) => power === state);
+    return length > 0 ? `${length} ${state}` : [];
+  });
+  return (
+    <details class="options host-power" open={hosts.length <= FIRST_STEPS}>
+      <summary>Hosts, as this order last saw them: {counts.join(", ")}</summary>
+      <ul class="rows order-steps">
+        {hosts.map(({ host, power, stopped, detail }) => (
+          <li key={host} class="row">
+            <span class="name">{host}</span>
+            <State is={power} />
+            <span class="sentence">
+              {sentence(detail)} {stopped && "Its nodes were seen stopped."}
+            </span>
+          </li>
+        ))}
+      </ul>
+    </details>
   );
 }
 

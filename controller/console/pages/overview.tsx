@@ -15,7 +15,7 @@ import { OpenOrders } from "../run/run-list.tsx";
 export function Overview() {
   const status = useStatus();
   if (!status) return <Loading what="the clusters" />;
-  const { attention, clusters, degraded } = status;
+  const { attention, clusters, degraded, ups } = status;
   return (
     <>
       <Title tab={attention.length > 0 ? `(${attention.length}) Clusters` : "Clusters"}>
@@ -28,6 +28,11 @@ export function Overview() {
             <AttentionRow key={`${one.cluster} ${one.message}`} about={one} clusters={clusters} />
           ))}
         </ul>
+      )}
+      {ups?.fitSentence && ups.alarms.length === 0 && (
+        <p class={`note ${ups.fits === "yes" && ups.armed ? "good" : "warn"}`}>
+          <a href="/power">UPS</a>: {ups.sentence} {ups.fitSentence}
+        </p>
       )}
       <OpenOrders />
       <DrainedHosts drained={status.drained} />
@@ -57,10 +62,11 @@ function AttentionRow({
 }) {
   const run = clusters.find(({ name }) => name === cluster)?.[reason === "order-paused" ? "order" : "run"] ?? "";
   const place = reason === "approval-waiting" ? "approvals" : "clusters";
+  const isUps = reason.startsWith("ups-");
   return (
     <li>
-      <a data-row href={run === "" ? to(place, cluster) : to("runs", run)}>
-        <strong>{cluster}</strong> {message}
+      <a data-row href={isUps ? "/power" : run === "" ? to(place, cluster) : to("runs", run)}>
+        <strong>{isUps ? "UPS" : cluster}</strong> {message}
       </a>
       {command !== "" && <Command text={command} />}
     </li>

@@ -9,7 +9,7 @@ import { useStatus } from "../live/status.ts";
 import type { OrderPlan, Plan } from "../messages.ts";
 import { PageFoot, Title, Up } from "../parts/page-parts.tsx";
 import { ProblemNote } from "../parts/problem.tsx";
-import { addressRequest, isHostVerb, linkPlan, nameSubjects, optionsIn, typeRequest } from "../plan/plan-options.ts";
+import { addressRequest, isHostVerb, linkPlan, namePower, nameSubjects, optionsIn, typeRequest } from "../plan/plan-options.ts";
 import { PlanOptionsForm } from "../plan/plan-options-form.tsx";
 import { isRefused, listPlans, PlanView } from "../plan/plan-view.tsx";
 import { RefusedPlan } from "../plan/refused-plan.tsx";
@@ -43,7 +43,7 @@ export function PlanPage({ cluster = "", verb }: { readonly cluster?: string; re
       )}
       <div class="title-line">
         <Title tab={`Plan: ${verb} ${subjects}`}>
-          Plan: <span class="verb">{verb}</span> {subjects}
+          Plan: <span class="verb">{namePower(request.options) || verb}</span> {subjects}
         </Title>
         <button type="button" onClick={() => (again.value += 1)}>
           Plan again

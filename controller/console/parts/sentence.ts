@@ -2,7 +2,7 @@
 
 import { capitalize } from "../../../shared/text.ts";
 import type { Approval } from "../messages.ts";
-import { isHostVerb } from "../plan/plan-options.ts";
+import { isHostVerb, namePower } from "../plan/plan-options.ts";
 
 export const upper = (text: string): string => (/^[a-z]+[ ,;:]/.test(text) ? capitalize(text) : text);
 
@@ -14,4 +14,4 @@ export const nameStep = ({ verb, cluster, host }: Readonly<Record<"verb" | "clus
 
 /** "restart bi-prod", "drain db-1 (etcd, pg)". */
 export const nameApproval = ({ verb, clusters, options }: Pick<Approval, "verb" | "clusters" | "options">): string =>
-  isHostVerb(verb) ? `${verb} ${options?.hosts.join(", ")} (${clusters.join(", ")})` : `${verb} ${clusters.join(", ")}`;
+  isHostVerb(verb) ? `${verb} ${options?.hosts.join(", ")} (${clusters.join(", ")})` : `${(options && namePower(options)) || verb} ${clusters.join(", ")}`;

@@ -24,6 +24,12 @@ export function PlanOptionsForm({ request: { verb, clusters, options }, edited, 
       <form onSubmit={plan} onInput={edited}>
         <div class="fields">
           {verb === "patch" && <PatchFields options={options} />}
+          {verb === "stop" && (
+            <label class="field">
+              Deadline, in minutes
+              <input name="minutes" type="number" min={0.1} step="any" defaultValue={String(options.withinSeconds / 60 || "")} />
+            </label>
+          )}
           {isHostVerb(verb) && <Field name="job" label="The job that holds the host" value={options.job} />}
           {(verb === "roll" || verb === "quiesce") && (
             <Field name="node" label="Only these nodes" value={options.nodes.join(", ")} />
@@ -37,10 +43,11 @@ export function PlanOptionsForm({ request: { verb, clusters, options }, edited, 
           <Field name="override" label="Override these rules" value={options.overrides.join(", ")} />
         </div>
         {!["start", "return", "quiesce"].includes(verb) && (
-          <label class="check">
-            <input type="checkbox" name="in-window" defaultChecked={options.inWindow} /> Wait for maintenance windows
-          </label>
+          <Check name="in-window" label="Wait for maintenance windows" isSet={options.inWindow} />
         )}
+        {verb === "stop" && <PowerOffFields options={options} />}
+        {verb === "start" && <Check name="power-on" label="First power the hosts on" isSet={options.powerOn} />}
+        {options.wholeSite && <input type="hidden" name="site" value="true" />}
         <button type="submit">Plan with these</button>
       </form>
     </details>
@@ -66,6 +73,26 @@ function PatchFields({ options: { reboot = "if-needed", hosts, parallel, outage 
       </label>
       <Field name="outage" label="Accept an outage of these clusters" value={outage.join(", ")} />
     </>
+  );
+}
+
+function PowerOffFields({ options: { powerOff, keepOn } }: Pick<PlanRequest, "options">) {
+  const [isSet, set] = useState(powerOff);
+  return (
+    <>
+      <label class="check">
+        <input type="checkbox" name="power-off" checked={isSet} onInput={(event) => set(event.currentTarget.checked)} /> Then power the hosts off
+      </label>
+      {isSet && <Field name="keep-on" label="Keep these hosts on" value={keepOn.join(", ")} />}
+    </>
+  );
+}
+
+function Check({ name, label, isSet }: Readonly<{ name: string; label: string; isSet: boolean }>) {
+  return (
+    <label class="check">
+      <input type="checkbox" name={name} defaultChecked={isSet} /> {label}
+    </label>
   );
 }
 

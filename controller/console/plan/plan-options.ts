@@ -1,4 +1,5 @@
 /** What to plan, as the page's address holds it, the API takes it, and a person types it. */
+import { formatDuration } from "../../../shared/duration-text.ts";
 import { quoteForShell } from "../../../shared/text.ts";
 import { encoded } from "../live/api.ts";
 
@@ -14,6 +15,13 @@ export interface PlanOptions {
   readonly reboot: string | undefined;
   readonly outage: readonly string[];
   readonly parallel: number;
+  readonly powerOff: boolean;
+  readonly powerOn: boolean;
+  /** Also switches the hosts of controllers and NATS that carry no node. */
+  readonly wholeSite: boolean;
+  readonly keepOn: readonly string[];
+  /** 0: no deadline. */
+  readonly withinSeconds: number;
 }
 
 export interface PlanRequest {
@@ -26,7 +34,11 @@ export interface PlanRequest {
 export const isHostVerb = (verb: string): boolean => verb === "drain" || verb === "return";
 
 export const isOrder = ({ verb, clusters, options }: PlanRequest): boolean =>
-  clusters.length !== 1 || verb === "patch" || isHostVerb(verb) || options.inWindow;
+  clusters.length !== 1 || verb === "patch" || isHostVerb(verb) || options.inWindow || namePower(options) !== "" || options.withinSeconds !== 0;
+
+/** Empty if no power is switched. */
+export const namePower = ({ powerOff, powerOn }: Pick<PlanOptions, "powerOff" | "powerOn">): string =>
+  powerOff ? "power off" : powerOn ? "power on" : "";
 
 export const nameSubjects = ({ verb, clusters, options }: PlanRequest): readonly string[] =>
   isHostVerb(verb) ? options.hosts : clusters;
@@ -51,14 +63,21 @@ export function optionsIn(fields: URLSearchParams | FormData): PlanOptions {
     reboot: read("reboot")[0],
     outage: read("outage"),
     parallel: Number(read("parallel")[0] ?? 0),
+    powerOff: fields.has("power-off"),
+    powerOn: fields.has("power-on"),
+    wholeSite: fields.has("site") && (fields.has("power-off") || fields.has("power-on")),
+    keepOn: read("keep-on"),
+    withinSeconds: Math.round(Number(read("minutes")[0] ?? 0) * 60),
   };
 }
 
 /** The address of the plan's page. */
 export function linkPlan(verb: string, clusters: readonly string[], options: Partial<PlanOptions> = {}): string {
-  const { overrides: override, nodes: node, hosts: host, inWindow, ...others } = options;
+  const { overrides: override, nodes: node, hosts: host, inWindow, ...rest } = options;
+  const { powerOff, powerOn, keepOn, wholeSite: site, withinSeconds = 0, ...others } = rest;
+  const power = { "power-off": powerOff, "power-on": powerOn, "keep-on": keepOn, site, minutes: withinSeconds / 60 };
   const only = clusters.length === 1 ? clusters[0] : undefined;
-  const fields = { cluster: only ? [] : clusters, host, node, override, "in-window": inWindow, ...others };
+  const fields = { cluster: only ? [] : clusters, host, node, override, "in-window": inWindow, ...power, ...others };
   const query = new URLSearchParams(
     Object.entries(fields).flatMap(([name, values]) =>
       [values].flat().flatMap((one) => (one ? [[name, String(one)]] : [])),
@@ -70,14 +89,16 @@ export function linkPlan(verb: string, clusters: readonly string[], options: Par
 /** The words after `muster`. */
 export function typeRequest(request: PlanRequest): string {
   const { verb, options } = request;
-  const { overrides, inWindow, hosts, ...others } = options;
-  const flags = Object.entries({ hosts: isHostVerb(verb) ? [] : hosts, ...others });
+  const { overrides, inWindow, hosts, powerOff, powerOn, keepOn, wholeSite, withinSeconds, ...others } = options;
+  const within = withinSeconds && formatDuration(withinSeconds * 1000);
+  const switches = Object.entries({ "--in-window": inWindow, "--power-off": powerOff, "--power-on": powerOn });
+  const flags = Object.entries({ hosts: isHostVerb(verb) ? [] : hosts, ...others, within, "keep-on": keepOn });
   return [
     ...(isHostVerb(verb) ? ["host", verb] : [verb]),
-    ...nameSubjects(request),
+    ...(wholeSite ? ["--all"] : nameSubjects(request)),
     ...overrides.flatMap((rule) => ["--override", rule]),
     ...flags.flatMap(([name, value]) => (value && String(value) ? [`--${name}`, String(value)] : [])),
-    ...(inWindow ? ["--in-window"] : []),
+    ...switches.flatMap(([flag, isSet]) => (isSet ? flag : [])),
   ]
     .map((word) => (/^[\w@:,./-]+$/.test(word) ? word : quoteForShell(word)))
     .join(" ");

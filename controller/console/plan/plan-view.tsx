@@ -12,6 +12,8 @@ export const isRefused = (made: Plan | OrderPlan): boolean => listPlans(made).so
 /** A longer list begins folded. */
 const MOST_STEPS = 40;
 
+const FORECAST_TONES: Readonly<Record<string, string>> = { fits: "good", "does-not-fit": "bad" };
+
 interface PlanViewProps {
   readonly made: Plan | OrderPlan;
   readonly refusals: (plan: Plan) => ComponentChildren;
@@ -29,7 +31,7 @@ export function PlanView({ made, refusals }: PlanViewProps) {
   return (
     <>
       {made.warnings.map((text) => (
-        <p key={text} class="note warn">
+        <p key={text} class={`note ${(text === made.deadline?.sentence && FORECAST_TONES[made.deadline.verdict]) || "warn"}`}>
           {text}
         </p>
       ))}

@@ -25,7 +25,9 @@ export function StartForm({ plan, request, isEdited, changed }: StartFormProps) 
   const { id, needsApproval } = plan;
   const { verb, clusters, options } = request;
   const subjects = nameSubjects(request);
-  const confirmation = subjects.length === 1 ? subjects[0] : `${verb} ${listPlans(plan).length} clusters`;
+  const subject = subjects.length === 1 ? subjects[0] : `${listPlans(plan).length} clusters`;
+  const confirmation = options.powerOff ? `power off ${subject}` : subjects.length === 1 ? subject : `${verb} ${subject}`;
+  const does = options.powerOff ? "Stop and power off" : options.powerOn ? "Power on and start" : `Start the ${verb}`;
   const needsReason = options.overrides.includes("window");
   const [typed, reason, ticket] = [useSignal(""), useSignal(""), useSignal("")];
   const busy = useSignal(false);
@@ -97,7 +99,7 @@ export function StartForm({ plan, request, isEdited, changed }: StartFormProps) 
       {isEdited && <p class="note warn">The options have changed. Press “Plan with these” first.</p>}
       {problem.value && <ProblemNote problem={problem.value} />}
       <button type="submit" class="main" disabled={busy.value || isEdited || typed.value !== confirmation}>
-        {busy.value ? "Checking once more …" : needsApproval ? "Ask for approval" : `Start the ${verb}`}
+        {busy.value ? "Checking once more …" : needsApproval ? "Ask for approval" : does}
       </button>
       <Command text={`muster ${typeRequest(request)} --plan ${id}${also}`} />
     </form>

@@ -23,6 +23,7 @@ const DOES: Readonly<Record<Ask["does"], string>> = {
   retry: "Run it again",
   skip: "Continue without it",
   "host-dead": "It is dead",
+  "hard-off": "Cut the power",
 };
 
 export function Controls({ target }: { readonly target: AskTarget }) {

@@ -11,7 +11,7 @@ export interface AskTarget {
 export const isOrderId = (id: string): boolean => /^order\.\d+$/.test(id);
 
 export interface Ask extends AskTarget {
-  readonly does: "pause" | "resume" | "abort" | "retry" | "skip" | "host-dead";
+  readonly does: "pause" | "resume" | "abort" | "retry" | "skip" | "host-dead" | "hard-off";
   readonly accept?: readonly string[];
   readonly node?: string;
   readonly host?: string;
@@ -28,5 +28,5 @@ export function askRun({ does, run, accept, node, host }: Ask, reason: string): 
 }
 
 /** Without a reason the controller refuses these. */
-export const needsReason = (does: Ask["does"]): boolean => does === "skip" || does === "host-dead";
+export const needsReason = (does: Ask["does"]): boolean => ["skip", "host-dead", "hard-off"].includes(does);
 export const takesReason = (does: Ask["does"]): boolean => needsReason(does) || does === "pause" || does === "abort";

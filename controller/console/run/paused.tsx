@@ -71,7 +71,7 @@ function ChoiceRow({
           ask={{ ...target, does: asks, accept, node, host }}
           command={command}
           follows={follows}
-          kind={number === 1 ? "main" : "plain"}
+          kind={number === 1 && asks !== "hard-off" ? "main" : "plain"}
           keyName={String(number)}
         >
           {asks === "abort" ? "Abort" : capitalize(does)}
@@ -85,5 +85,5 @@ function ChoiceRow({
   );
 }
 
-const ASKS = ["resume", "abort", "retry", "skip", "host-dead"] as const;
+const ASKS = ["resume", "abort", "retry", "skip", "host-dead", "hard-off"] as const;
 const isAsk = (asks: string): asks is (typeof ASKS)[number] => (ASKS as readonly string[]).includes(asks);
