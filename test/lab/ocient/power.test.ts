@@ -2,8 +2,10 @@
 import { expect, test } from "vitest";
 import { hostsAt, type Place } from "../hosts.ts";
 import { listHostsOff, readPowerEvents, startBmcs } from "../power/bmcs.ts";
-import { configurePower, expectExit, STAGGER_MS, waitUntilWhole } from "../power/configure.ts";
+import { configurePower, expectExit, STAGGER_MS } from "../power/configure.ts";
 import { recordedHarm } from "../stand-in/harm.ts";
+import { untilPresent } from "../install-muster.ts";
+import { ADMIN } from "../three-nodes/database.ts";
 import { LIMIT } from "../three-nodes/patching.ts";
 import { CLUSTER, HOSTS, type Host, ROLES } from "./hosts.ts";
 
@@ -23,7 +25,7 @@ async function readEnd(host: string): Promise<{ host: string; atMs: number }> {
 test("Ocient is powered off, and on again in the vendor's order, staggered", LIMIT, async () => {
   await startBmcs(hosts, HOSTS);
   await configurePower(hosts, HOSTS);
-  await waitUntilWhole(hosts);
+  await untilPresent(hosts, ADMIN, HOSTS);
   const beganMs = Date.now();
   await expectExit(hosts, 0, `stop ${CLUSTER} --power-off --yes`);
   expect(await listHostsOff(hosts)).toEqual(HOSTS);
