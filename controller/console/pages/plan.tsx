@@ -9,7 +9,15 @@ import { useStatus } from "../live/status.ts";
 import type { OrderPlan, Plan } from "../messages.ts";
 import { PageFoot, Title, Up } from "../parts/page-parts.tsx";
 import { ProblemNote } from "../parts/problem.tsx";
-import { addressRequest, isHostVerb, linkPlan, namePower, nameSubjects, optionsIn, typeRequest } from "../plan/plan-options.ts";
+import {
+  addressRequest,
+  isHostVerb,
+  linkPlan,
+  namePower,
+  nameSubjects,
+  optionsIn,
+  typeRequest,
+} from "../plan/plan-options.ts";
 import { PlanOptionsForm } from "../plan/plan-options-form.tsx";
 import { isRefused, listPlans, PlanView } from "../plan/plan-view.tsx";
 import { RefusedPlan } from "../plan/refused-plan.tsx";

@@ -14,4 +14,6 @@ export const nameStep = ({ verb, cluster, host }: Readonly<Record<"verb" | "clus
 
 /** "restart bi-prod", "drain db-1 (etcd, pg)". */
 export const nameApproval = ({ verb, clusters, options }: Pick<Approval, "verb" | "clusters" | "options">): string =>
-  isHostVerb(verb) ? `${verb} ${options?.hosts.join(", ")} (${clusters.join(", ")})` : `${(options && namePower(options)) || verb} ${clusters.join(", ")}`;
+  isHostVerb(verb)
+    ? `${verb} ${options?.hosts.join(", ")} (${clusters.join(", ")})`
+    : `${(options && namePower(options)) || verb} ${clusters.join(", ")}`;

@@ -27,7 +27,13 @@ export function PlanOptionsForm({ request: { verb, clusters, options }, edited, 
           {verb === "stop" && (
             <label class="field">
               Deadline, in minutes
-              <input name="minutes" type="number" min={0.1} step="any" defaultValue={String(options.withinSeconds / 60 || "")} />
+              <input
+                name="minutes"
+                type="number"
+                min={0.1}
+                step="any"
+                defaultValue={String(options.withinSeconds / 60 || "")}
+              />
             </label>
           )}
           {isHostVerb(verb) && <Field name="job" label="The job that holds the host" value={options.job} />}
@@ -81,7 +87,8 @@ function PowerOffFields({ options: { powerOff, keepOn } }: Pick<PlanRequest, "op
   return (
     <>
       <label class="check">
-        <input type="checkbox" name="power-off" checked={isSet} onInput={(event) => set(event.currentTarget.checked)} /> Then power the hosts off
+        <input type="checkbox" name="power-off" checked={isSet} onInput={(event) => set(event.currentTarget.checked)} />{" "}
+        Then power the hosts off
       </label>
       {isSet && <Field name="keep-on" label="Keep these hosts on" value={keepOn.join(", ")} />}
     </>

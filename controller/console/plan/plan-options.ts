@@ -34,7 +34,12 @@ export interface PlanRequest {
 export const isHostVerb = (verb: string): boolean => verb === "drain" || verb === "return";
 
 export const isOrder = ({ verb, clusters, options }: PlanRequest): boolean =>
-  clusters.length !== 1 || verb === "patch" || isHostVerb(verb) || options.inWindow || namePower(options) !== "" || options.withinSeconds !== 0;
+  clusters.length !== 1 ||
+  verb === "patch" ||
+  isHostVerb(verb) ||
+  options.inWindow ||
+  namePower(options) !== "" ||
+  options.withinSeconds !== 0;
 
 /** Empty if no power is switched. */
 export const namePower = ({ powerOff, powerOn }: Pick<PlanOptions, "powerOff" | "powerOn">): string =>

@@ -31,7 +31,10 @@ export function PlanView({ made, refusals }: PlanViewProps) {
   return (
     <>
       {made.warnings.map((text) => (
-        <p key={text} class={`note ${(text === made.deadline?.sentence && FORECAST_TONES[made.deadline.verdict]) || "warn"}`}>
+        <p
+          key={text}
+          class={`note ${(text === made.deadline?.sentence && FORECAST_TONES[made.deadline.verdict]) || "warn"}`}
+        >
           {text}
         </p>
       ))}

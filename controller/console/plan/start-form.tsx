@@ -26,7 +26,11 @@ export function StartForm({ plan, request, isEdited, changed }: StartFormProps) 
   const { verb, clusters, options } = request;
   const subjects = nameSubjects(request);
   const subject = subjects.length === 1 ? subjects[0] : `${listPlans(plan).length} clusters`;
-  const confirmation = options.powerOff ? `power off ${subject}` : subjects.length === 1 ? subject : `${verb} ${subject}`;
+  const confirmation = options.powerOff
+    ? `power off ${subject}`
+    : subjects.length === 1
+      ? subject
+      : `${verb} ${subject}`;
   const does = options.powerOff ? "Stop and power off" : options.powerOn ? "Power on and start" : `Start the ${verb}`;
   const needsReason = options.overrides.includes("window");
   const [typed, reason, ticket] = [useSignal(""), useSignal(""), useSignal("")];

@@ -27,6 +27,9 @@ export async function startFirstTime(hosts: Hosts): Promise<void> {
 /** The simulator writes the logs and answers the vendor's command line. */
 const LINKS = `ln -s "$1/usr/local/bin/pyocient" /usr/local/bin/pyocient
 mkdir -p /var/opt && ln -s "$1/var/opt/ocient" /var/opt/ocient
+# The unit ignores SIGTERM, which would make every shutdown take 90 s.
+mkdir /etc/systemd/system/host.service.d
+printf '[Service]\\nKillSignal=SIGKILL\\n' >/etc/systemd/system/host.service.d/stop.conf
 systemctl enable --quiet --now host
 systemctl enable --quiet rolehostd`;
 

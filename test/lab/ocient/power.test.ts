@@ -1,10 +1,10 @@
 /** From running to powered off and back. Judged by the hosts' power, their journals and the simulator's record of harm. */
 import { expect, test } from "vitest";
 import { hostsAt, type Place } from "../hosts.ts";
+import { untilPresent } from "../install-muster.ts";
 import { listHostsOff, readPowerEvents, startBmcs } from "../power/bmcs.ts";
 import { configurePower, expectExit, STAGGER_MS } from "../power/configure.ts";
 import { recordedHarm } from "../stand-in/harm.ts";
-import { untilPresent } from "../install-muster.ts";
 import { ADMIN } from "../three-nodes/database.ts";
 import { LIMIT } from "../three-nodes/patching.ts";
 import { CLUSTER, HOSTS, type Host, ROLES } from "./hosts.ts";
@@ -18,7 +18,13 @@ const listRoles = (events: readonly { host: string; atMs: number }[]) =>
 
 /** When rolehostd ended before the host's last shutdown. */
 async function readEnd(host: string): Promise<{ host: string; atMs: number }> {
-  const log = await hosts.run(host, ["journalctl", "--quiet", "--output=short-unix", "UNIT=rolehostd.service", "EXIT_CODE=killed"]);
+  const log = await hosts.run(host, [
+    "journalctl",
+    "--quiet",
+    "--output=short-unix",
+    "UNIT=rolehostd.service",
+    "EXIT_CODE=killed",
+  ]);
   return { host, atMs: Number.parseFloat(log.split("\n").at(-1) ?? "") * 1000 };
 }
 

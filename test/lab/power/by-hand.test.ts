@@ -8,7 +8,17 @@ import { muster } from "../three-nodes/shared-cluster.ts";
 import { until } from "../until.ts";
 import { BMC_LOGIN, listHostsOff } from "./bmcs.ts";
 import { allowPowerOff, BMC_PASSWORD_FILE, expectExit, waitUntilWhole, writeSecret } from "./configure.ts";
-import { checkAccount, FED, forAllMembers, HELD_STOP, holdStop, listPowerEvents, runOrder, useSite, WITHIN_MS } from "./site.ts";
+import {
+  checkAccount,
+  FED,
+  forAllMembers,
+  HELD_STOP,
+  holdStop,
+  listPowerEvents,
+  runOrder,
+  useSite,
+  WITHIN_MS,
+} from "./site.ts";
 
 useSite();
 
@@ -19,7 +29,11 @@ test("the controller's host goes off last, and starts the site after its boot", 
   expect((await listPowerEvents("off")).at(-1)?.host).toBe(ADMIN);
 
   await hosts.start(ADMIN);
-  await until("a controller leads", WITHIN_MS, async () => (await muster(hosts, "plan start --all --power-on")).exitCode === 0);
+  await until(
+    "a controller leads",
+    WITHIN_MS,
+    async () => (await muster(hosts, "plan start --all --power-on")).exitCode === 0,
+  );
   expect(await checkAccount(stop)).toEqual({ ...forAllMembers("off"), [ADMIN]: "unconfirmed" });
   await expectExit(hosts, 0, "status");
   expect(await checkAccount(await runOrder(0, "start --all --power-on"))).toMatchObject(forAllMembers("on"));

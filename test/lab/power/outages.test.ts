@@ -11,7 +11,19 @@ import { until } from "../until.ts";
 import { BMC_LOGIN, listHostsOff, RACK } from "./bmcs.ts";
 import { BMC_PASSWORD_FILE, expectExit, writeSecret } from "./configure.ts";
 import { CHARGED, isLoggedIn, readShutdownMs, restartNut, setBattery } from "./nut.ts";
-import { checkAccount, FED, forAllMembers, holdStop, listLogTimes, listPowerEvents, listRunning, releaseStops, useSite, WITHIN_MS, waitForUps } from "./site.ts";
+import {
+  checkAccount,
+  FED,
+  forAllMembers,
+  holdStop,
+  listLogTimes,
+  listPowerEvents,
+  listRunning,
+  releaseStops,
+  useSite,
+  WITHIN_MS,
+  waitForUps,
+} from "./site.ts";
 
 const AMPLE = { status: "OB DISCHRG", charge: 95, runtime: 3000 };
 /** Within the reserve. */
@@ -30,7 +42,8 @@ const hasAlarm = (name: string) => (ups: Ups) => ups.alarms.some(({ reason }) =>
 const waitForPower = (source: string) => waitForUps(`the power is ${source}`, ({ power }) => power === source);
 const waitForPrimary = () => until("NUT's primary shuts down", WITHIN_MS, () => readShutdownMs(hosts));
 const cutAllPower = () => Promise.all(FED.map((host) => hosts.crash(host)));
-const expectUntouched = async () => expect(await listLogTimes(STOPPING, "UNIT=patroni.service", "UNIT=etcd.service")).toEqual([]);
+const expectUntouched = async () =>
+  expect(await listLogTimes(STOPPING, "UNIT=patroni.service", "UNIT=etcd.service")).toEqual([]);
 
 async function waitForOrder(wanted: string): Promise<string> {
   const { orders } = await waitForUps(`it is ${wanted}`, (ups) => ups.phase === wanted && ups.orders.length > 0);
@@ -52,7 +65,10 @@ async function expectSiteBack(started = BOTH): Promise<void> {
 
 /** By the hosts' own journals: PostgreSQL everywhere, then etcd, then the hosts. */
 async function expectOrderlyStop(): Promise<void> {
-  for (const [first, next] of [["patroni", "etcd"], ["etcd", "muster-agent"]]) {
+  for (const [first, next] of [
+    ["patroni", "etcd"],
+    ["etcd", "muster-agent"],
+  ]) {
     const ended = await listLogTimes(STOPPED, `UNIT=${first}.service`);
     const begun = await listLogTimes(STOPPING, `UNIT=${next}.service`);
     expect([ended.length, begun.length], `stops of ${first} and ${next}`).toEqual([MEMBERS.length, MEMBERS.length]);
@@ -173,7 +189,10 @@ test("upsd goes away: an alarm on mains, a stop on battery", LIMIT, async () => 
   const stopUpsd = () => hosts.run(RACK, ["systemctl", "stop", "nut-server"]);
   await arm();
   await stopUpsd();
-  expect(await waitForUps("it raises the alarm", hasAlarm("ups-unreachable"))).toMatchObject({ power: "unknown", phase: "idle" });
+  expect(await waitForUps("it raises the alarm", hasAlarm("ups-unreachable"))).toMatchObject({
+    power: "unknown",
+    phase: "idle",
+  });
   await restartNut(hosts, AMPLE);
   await waitForPower("battery");
   await expectUntouched();
@@ -214,27 +233,31 @@ test("upsd answers garbage: an alarm, and nothing is stopped", LIMIT, async () =
   expect(await readPid()).toBe(pid);
 });
 
-test("a battery that is too small is reported beforehand, and the stop that it cuts short is not called done", LIMIT, async () => {
-  await arm();
-  await setBattery(hosts, { ...CHARGED, runtime: 20 });
-  expect((await waitForUps("it warns", hasAlarm("ups-battery-short"))).fits).toBe("no");
-  await holdStop("patroni", () => setBattery(hosts, { ...SHORT, runtime: 20 }));
-  const stop = await waitForOrder("stopping");
-  await checkAccount(stop);
-  expect((await listRunning())[SCOPE]).toEqual(MEMBERS);
-  await cutAllPower();
-  await releaseStops();
+test(
+  "a battery that is too small is reported beforehand, and the stop that it cuts short is not called done",
+  LIMIT,
+  async () => {
+    await arm();
+    await setBattery(hosts, { ...CHARGED, runtime: 20 });
+    expect((await waitForUps("it warns", hasAlarm("ups-battery-short"))).fits).toBe("no");
+    await holdStop("patroni", () => setBattery(hosts, { ...SHORT, runtime: 20 }));
+    const stop = await waitForOrder("stopping");
+    await checkAccount(stop);
+    expect((await listRunning())[SCOPE]).toEqual(MEMBERS);
+    await cutAllPower();
+    await releaseStops();
 
-  await restartNut(hosts, { status: "OL CHRG", charge: 5, runtime: 1 });
-  await hosts.start(ADMIN);
-  const { sentence } = await waitForUps("it gives its account", ({ phase }) => phase === "stopped");
-  expect(sentence).not.toMatch(/Stopped: [^;]*pg-prod/);
-  expect(sentence).toMatch(/not (seen )?stopped[^;]*pg-prod/);
-  await expectExit(hosts, 1, `watch ${stop}`);
-  await setBattery(hosts, CHARGED);
-  await expectSiteBack();
-  expect(await listPowerEvents("off"), "no power-off fires late").toHaveLength(FED.length);
-});
+    await restartNut(hosts, { status: "OL CHRG", charge: 5, runtime: 1 });
+    await hosts.start(ADMIN);
+    const { sentence } = await waitForUps("it gives its account", ({ phase }) => phase === "stopped");
+    expect(sentence).not.toMatch(/Stopped: [^;]*pg-prod/);
+    expect(sentence).toMatch(/not (seen )?stopped[^;]*pg-prod/);
+    await expectExit(hosts, 1, `watch ${stop}`);
+    await setBattery(hosts, CHARGED);
+    await expectSiteBack();
+    expect(await listPowerEvents("off"), "no power-off fires late").toHaveLength(FED.length);
+  },
+);
 
 test("until it is armed, it only reports", LIMIT, async () => {
   await setBattery(hosts, LOW);

@@ -122,7 +122,9 @@ export async function waitForUps(what: string, holds: (ups: Ups) => boolean): Pr
     await setTimeout(ASK_EVERY_MS);
     return null;
   });
-  console.log([`UPS: ${what}`, ups.sentence, ups.lastVerdict, ...ups.alarms.map(({ message }) => message)].join("\n  "));
+  console.log(
+    [`UPS: ${what}`, ups.sentence, ups.lastVerdict, ...ups.alarms.map(({ message }) => message)].join("\n  "),
+  );
   return ups;
 }
 
@@ -132,7 +134,8 @@ export async function checkAccount(id: string): Promise<Record<string, string>> 
   console.log((await muster(hosts, `explain ${id}`)).stdout);
   const [running, off] = [await listRunning(), await listHostsOff(hosts)];
   for (const { cluster, verb, state } of order.steps)
-    if (cluster && state === "done") expect(running[cluster], `${verb} ${cluster}`).toEqual(verb === "stop" ? [] : MEMBERS);
+    if (cluster && state === "done")
+      expect(running[cluster], `${verb} ${cluster}`).toEqual(verb === "stop" ? [] : MEMBERS);
   for (const { host, power } of order.hosts)
     if (power !== "unconfirmed") expect(power, host).toBe(off.includes(host) ? "off" : "on");
   return Object.fromEntries(order.hosts.map(({ host, power }) => [host, power]));
