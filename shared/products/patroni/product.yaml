@@ -84,9 +84,10 @@ probes:
   unit: { unit: "{unit}" }
   ports: { tcp: ["{restPort}", "{postgresPort}"] }
   # GET needs no login, even with restapi.authentication.
+  # /patroni has the same body, but sleeps for 1 to 1.8 s if it is asked while PostgreSQL starts.
   patroni:
     http:
-      url: "{scheme}://{address}:{restPort}/patroni"
+      url: "{scheme}://{address}:{restPort}/health"
       authority: "{tlsCa}"
       certificate: "{tlsCert}"
       key: "{tlsKey}"
@@ -483,6 +484,11 @@ notes:
       (size(processes.processes) == 0 ? ["runs no PostgreSQL from " + option.programs + ": set the option programs"] : [])
 
 discover: { member: unit.loaded == "loaded" }
+
+shortcuts:
+  no-catch-up:
+    overrides: [replica-lag]
+    cost: "a replica that lags is stopped as it is, so only the leader's disk has the last writes"
 
 procedures:
   stop:

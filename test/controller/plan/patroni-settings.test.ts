@@ -108,7 +108,8 @@ describe("a start", () => {
     [true, { ...LEADER, role: "standby_leader" }, REPLICA, "yes"],
   ])("with synchronous_mode %s, %j and %j may end: %s", (mode, leader, replica, holds) => {
     const seen = observe([leader, replica], { settings: answer({ synchronous_mode: mode }) });
-    const { until = "up" } = definition.procedures.start.phases.at(-1);
+    const { start } = definition.procedures;
+    const { until = "up" } = (start && "phases" in start && start.phases.at(-1)) || {};
     expect(seen.judge(until)[0]?.holds).toBe(holds);
   });
 });
