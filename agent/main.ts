@@ -10,7 +10,7 @@ import { createLogger } from "../shared/log.ts";
 import { BUILD } from "../shared/version.ts";
 import { acceptJournal } from "./accept-journal.ts";
 import { runAgent } from "./run-agent.ts";
-import type { SqlStatement } from "./run-statement.ts";
+import type { SqlLogin } from "./run-statement.ts";
 
 const DEFAULT_CONFIG = "/etc/muster/agent.yaml";
 const NAME = "muster-agent";
@@ -30,8 +30,10 @@ program
   )
   .action(guarded(NAME, join));
 program
-  .command("sql <statement>")
-  .description("run one SQL statement on a database of this host, as an action of a product's definition does")
+  .command("sql <statements...>")
+  .description(
+    "run SQL statements, until one fails, on a database of this host, as an action of a product's definition does",
+  )
   .addOption(
     new Option("--protocol <name>", "what the server speaks").choices(["mysql", "postgres"]).makeOptionMandatory(),
   )
@@ -48,6 +50,7 @@ program
   .option("--tls-cert <file>", "the client certificate")
   .option("--tls-key <file>", "its key")
   .option("--tls-server-name <name>", "the name in the server's certificate, if it is not the address")
+  .option("--finally <statement>", "run this last, on a new connection, even if a statement has failed")
   .action(guarded(NAME, sql));
 program
   .command("probe <definition> <node>")
@@ -80,14 +83,15 @@ async function join(controller: string, { newAuthority = false }: { newAuthority
   console.log(await joinAsAgent(configuration().config, controller, newAuthority));
 }
 
-async function sql(statement: string, server: Omit<SqlStatement, "statement">): Promise<void> {
-  const { runStatement } = await import("./run-statement.ts");
-  try {
-    console.log(await runStatement({ ...server, statement }));
-  } catch (error) {
-    console.error(`${NAME}: ${server.address}:${server.port}: ${(error as Error).message}`);
-    process.exitCode = 1;
-  }
+async function sql(statements: string[], { finally: last, ...server }: SqlLogin & { finally?: string }): Promise<void> {
+  const { runStatements } = await import("./run-statement.ts");
+  for (const batch of last === undefined ? [statements] : [statements, [last]])
+    try {
+      await runStatements(server, batch, console.log);
+    } catch (error) {
+      console.error(`${NAME}: ${server.address}:${server.port}: ${(error as Error).message}`);
+      process.exitCode = 1;
+    }
 }
 
 /** Ends with its caller: that closes stdin. */

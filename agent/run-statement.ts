@@ -1,6 +1,6 @@
 /**
- * `muster-agent sql`: runs one SQL statement, for actions of definitions. It is a program like any other: it runs in a unit of its own, at most
- * once, and its exit code tells whether the server accepted the statement.
+ * `muster-agent sql`: runs SQL statements, for actions of definitions. It is a program like any other: it runs in a unit of its own, at most
+ * once, and its exit code tells whether the server accepted them.
  */
 import type { SqlQuestion } from "../shared/definition/schema/probe-schema.ts";
 import { systemAccounts } from "./host/accounts.ts";
@@ -11,8 +11,7 @@ import { explainTlsFailure } from "./probes/kinds/tls.ts";
 /** For reaching the server. The statement itself takes as long as it takes. */
 const CONNECT_WITHIN_MS = 30_000;
 
-export type SqlStatement = Omit<SqlQuestion, "ask" | "tls"> & {
-  readonly statement: string;
+export type SqlLogin = Omit<SqlQuestion, "ask" | "tls"> & {
   readonly tlsCa?: string;
   readonly tlsCert?: string;
   readonly tlsKey?: string;
@@ -20,7 +19,11 @@ export type SqlStatement = Omit<SqlQuestion, "ask" | "tls"> & {
 };
 
 /** Rejects with the error of the server or the system. */
-export async function runStatement({ statement, ...server }: SqlStatement): Promise<string> {
+export async function runStatements(
+  server: SqlLogin,
+  statements: readonly string[],
+  report: (line: string) => void,
+): Promise<void> {
   const connect = await CONNECT[server.protocol]();
   const late = new AbortController();
   const timer = setTimeout(() => late.abort(new Error("no answer from the server")), CONNECT_WITHIN_MS);
@@ -41,8 +44,10 @@ export async function runStatement({ statement, ...server }: SqlStatement): Prom
     })
     .finally(() => clearTimeout(timer));
   try {
-    const rows = await connection.query(statement);
-    return rows === null ? "done" : `done, ${rows.length} rows`;
+    for (const statement of statements) {
+      const rows = await connection.query(statement);
+      report(rows === null ? "done" : `done, ${rows.length} rows`);
+    }
   } finally {
     connection.destroy();
   }

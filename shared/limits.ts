@@ -32,6 +32,8 @@ export const LIMITS = {
   answerBytes: MIB,
   /** Rows of one SQL statement. A status view has one row for each partition: some hundreds. */
   sqlRows: 5000,
+  /** A set of transactions, such as a GTID set: some 5,000 sources. */
+  rangeSetCharacters: 256 * 1024,
   /** All that a database sends for one probe. Views of all partitions have some hundred KiB. */
   sqlBytes: 4 * MIB,
   /** Maps and lists within each other, in JSON and YAML. Definitions have nine levels. */

@@ -5,6 +5,13 @@
 import type { Cluster, ClusterNode } from "../../shared/cluster/cluster.ts";
 import { type Evaluated, evaluate, freeNames } from "../../shared/definition/conditions/expression.ts";
 import { variableOf } from "../../shared/definition/conditions/probe-variable.ts";
+import {
+  countSet,
+  formatSet,
+  parseRangeSet,
+  type RangeSet,
+  subtractSet,
+} from "../../shared/definition/conditions/range-set.ts";
 import type { Definition, FurthestDefinition } from "../../shared/definition/schema.ts";
 import { sanitize } from "../../shared/parsers/sanitize.ts";
 import { candidates } from "./bindings.ts";
@@ -15,8 +22,10 @@ export interface Copy {
   readonly node: string;
   /** What the data is a copy of, null if the definition does not say. */
   readonly of: string | null;
-  /** Most significant first. */
+  /** Most significant first. Empty with `set`. */
   readonly by: readonly number[];
+  /** The transactions that it holds, where copies are only partly ordered. */
+  readonly set?: string;
   /** The copy may be more recent than the last value of `by` says. */
   readonly atLeast: boolean;
   /** For display. */
@@ -71,12 +80,30 @@ export function copiesOf(
     if ("reason" in copy) unread.push({ node: node.name, ...copy });
     else read.push(copy);
   }
-  return { read: read.toSorted((a, b) => comparePositions(b.by, a.by)), unread };
+  const rank = (a: Copy, b: Copy) => comparePositions(b.by, a.by) || Number(countSet(setOf(b)) - countSet(setOf(a)));
+  return { read: read.toSorted(rank), unread };
+}
+
+const setOf = ({ set = "" }: Copy): RangeSet => parseRangeSet(set) ?? new Map();
+
+/** The transactions of `mine` that `theirs` lacks. Empty if there are none, and for copies without a set. */
+export const listExtra = (mine: Copy, theirs: Copy): string => formatSet(subtractSet(setOf(mine), setOf(theirs)));
+
+/** The largest copy, and one with transactions that it lacks. Null if one copy contains all others. */
+export function findDiverged({ read }: Copies): readonly [Copy, Copy] | null {
+  const [top] = read;
+  const other = top && read.find((copy) => copy.of === top.of && listExtra(copy, top) !== "");
+  return top && other ? [top, other] : null;
 }
 
 /** The probes that show how recent a copy is. */
-export function probesOfCopies({ probes }: Definition, { of, by, atLeast, says, empty }: FurthestDefinition): string[] {
-  const names = new Set([of, by, atLeast, says, empty].flatMap((source) => (source ? [...freeNames(source)] : [])));
+export function probesOfCopies(
+  { probes }: Definition,
+  { of, by, set, atLeast, says, empty }: FurthestDefinition,
+): string[] {
+  const names = new Set(
+    [of, by, set, atLeast, says, empty].flatMap((source) => (source ? [...freeNames(source)] : [])),
+  );
   return Object.keys(probes).filter((probe) => names.has(variableOf(probe)));
 }
 
@@ -95,6 +122,8 @@ export function furthest({ read, unread }: Copies): Furthest {
   if (first && other) return undecided(`${first.node} and ${other.node} do not hold copies of the same`);
   const nodes = read.filter((copy) => read.every((one) => one === copy || lacks(copy, one) === "no"));
   if (nodes.length > 0) return { is: "decided", nodes: nodes.map(({ node }) => node) };
+  const diverged = findDiverged({ read, unread });
+  if (diverged) return undecided(`${diverged[0].node} and ${diverged[1].node} have diverged`);
   const open = read.filter(({ atLeast }) => atLeast).map(({ node }) => node);
   return undecided(`${open.join(" and ")} may be newer than the disk shows`);
 }
@@ -110,12 +139,15 @@ export function betterThan({ read }: Copies, node: string): Copy | null {
   const mine = read.find((copy) => copy.node === node);
   if (!mine) return null;
   const better = (one: Copy) =>
-    one.of === mine.of && (lacks(mine, one) === "yes" || (lacks(mine, one) === "unknown" && lacks(one, mine) === "no"));
+    one.of === mine.of &&
+    listExtra(mine, one) === "" &&
+    (lacks(mine, one) === "yes" || (lacks(mine, one) === "unknown" && lacks(one, mine) === "no"));
   return read.find(better) ?? null;
 }
 
 /** Whether one copy lacks data that the other has. */
 function lacks(mine: Copy, theirs: Copy): "yes" | "no" | "unknown" {
+  if (mine.set !== undefined) return listExtra(theirs, mine) === "" ? "no" : "yes";
   const last = Math.max(mine.by.length, theirs.by.length) - 1;
   const before = comparePositions(mine.by.slice(0, last), theirs.by.slice(0, last));
   if (before !== 0) return before > 0 ? "no" : "yes";
@@ -139,7 +171,7 @@ function readCopy(
   node: ClusterNode,
   readObservation: ObservationReader,
 ): Copy | Omit<UnreadCopy, "node"> {
-  const { of, by, atLeast, says, empty } = declared;
+  const { of, by, set, atLeast, says, empty } = declared;
   const readings = probesOfCopies(definition, declared).map((probe) => ({
     probe,
     reading: readObservation(node.name, probe),
@@ -152,17 +184,21 @@ function readCopy(
     return { is: "empty", reason: "it holds no data of any cluster", look: false };
   if (!isEmpty.known && readings.some(({ reading }) => !reading.seen && reading.why === "stale"))
     return why(readings, isEmpty);
-  const values = [read(of, null), read(by, []), read(atLeast, false), read(says, "")];
+  const values = [read(of, null), read(by ?? set, []), read(atLeast, false), read(says, "")];
   const failed = values.find((value) => !value.known);
   if (failed && !failed.known) return why(readings, failed);
   const [whose, far, open, said] = values.map((value) => (value.known ? value.value : null));
   const numbers = Array.isArray(far) ? far.map(Number) : [];
-  if (numbers.length === 0 || numbers.some(Number.isNaN))
+  const held = set !== undefined && typeof far === "string" ? parseRangeSet(far) : null;
+  if (set !== undefined && !held)
+    return { is: "unread", reason: "its transactions are not a set of the form SOURCE:1-5:8", look: false };
+  if (!held && (numbers.length === 0 || numbers.some(Number.isNaN)))
     return { is: "unread", reason: "its position is not a list of numbers", look: false };
   return {
     node: node.name,
     of: whose === null ? null : String(whose),
     by: numbers,
+    ...(held ? { set: formatSet(held) } : {}),
     atLeast: open === true,
     says: sanitize(String(said)),
   };

@@ -199,7 +199,7 @@ export interface PlannedBinding {
   readonly node: string;
   readonly identity: string | null;
   readonly detail: string;
-  readonly standing: "seen" | "confirmed-at-stop" | "remembered" | "given" | "only" | "furthest";
+  readonly standing: "seen" | "confirmed-at-stop" | "remembered" | "given" | "only" | "furthest" | "provisional";
   readonly by: readonly string[];
   readonly ageMs: number | null;
   /** By node, for display: how the listing describes each candidate. Missing in older logs, like `about`. */

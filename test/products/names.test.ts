@@ -12,6 +12,8 @@ const NAMES: Readonly<Record<string, RegExp>> = {
   // These stand in examples, and others have Patroni inside: only the product itself is called so as a whole word in quotes.
   etcd: /["'`]etcd["'`]/i,
   galera: /["'`]galera["'`]/i,
+  // Also the name of a protocol, which several products speak.
+  mysql: /group[ _]replication/i,
   ocient: /ocient/i,
   patroni: /["'`]patroni["'`]/i,
   rabbitmq: /rabbitmq/i,

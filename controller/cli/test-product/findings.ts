@@ -73,7 +73,7 @@ export function findingsOf(subject: Subject, probed: ReadonlyMap<string, Probed>
         answer?.result === "seen"
           ? told(binding.rows, listingScope(cluster, binding, node, answer.value))
           : { unknown: answer?.reason ?? "not probed" };
-      const { by } = binding.furthest ?? {};
+      const by = binding.furthest?.by ?? binding.furthest?.set;
       return { rows, furthest: by === undefined ? null : told(by) };
     }),
     rules: Object.fromEntries(

@@ -14,6 +14,7 @@ import {
   anotherDatabase,
   behind,
   contradicted,
+  refuseDiverged,
   refuseRunning,
   unconfirmed,
   unknownBinding,
@@ -41,7 +42,7 @@ export function copiesToGoBy(
 ): CopyEvidence | null {
   const { cluster, definition, options, facts } = request;
   const binding = definition.bindings[name];
-  if (!binding?.furthest || request.probing === "none") return null;
+  if (!binding?.furthest || binding.furthest.afterStart || request.probing === "none") return null;
   if (!binding.furthest.whileRunning) {
     if (!parts.includes("start")) return null;
     if (parts[0] !== "start" && !candidates(cluster, binding).every((node) => isStopped(snapshot, node))) return null;
@@ -71,6 +72,8 @@ export function checkCopies(
 
 function checkFirstCopy(chosen: Outcome, evidence: CopyEvidence, { facts, options }: PlanRequest): Outcome {
   const { name, copies, recorded } = evidence;
+  const diverged = refuseDiverged(name, copies);
+  if (diverged) return refuse(diverged);
   const fact = facts.bindings[name];
   const last = fact && (fact.standing === "confirmed-at-stop" || fact.copies) ? fact.node : null;
   // Only a person gives up the writes of the node that stopped last.

@@ -1,7 +1,16 @@
 /** Refusals about bindings. Each first says what is safe, and which node the copies on disk suggest. */
 import { inOneUnit } from "../../../shared/duration-text.ts";
 import type { ObservedBinding } from "../../observations/bindings.ts";
-import { betterThan, type Copies, describeCopies, differentCopy, furthest } from "../../observations/furthest.ts";
+import {
+  betterThan,
+  type Copies,
+  type Copy,
+  describeCopies,
+  differentCopy,
+  findDiverged,
+  furthest,
+  listExtra,
+} from "../../observations/furthest.ts";
 import type { ObservationReader } from "../../observations/observation-reader.ts";
 import type { BindingFact, Refusal } from "../plan-types.ts";
 import { listCopies } from "./first-copy.ts";
@@ -107,6 +116,7 @@ export function unknownBinding(name: string, copies: Copies): Refusal {
 function namesLast(name: string, advised: string | null, { read, unread }: Copies): string {
   if (advised !== null)
     return `you name the last ${name}; of the copies that can be read, that of ${advised} is the newest`;
+  if (findDiverged({ read, unread })) return `one copy contains all others, or you name the last ${name}`;
   const [top] = read;
   if (!top || read.some(({ of }) => of !== top.of))
     return `all hold copies of one database, or you name the last ${name}`;
@@ -122,10 +132,31 @@ export function refuseRunning(
   isStopped: (node: string) => boolean,
 ): Refusal | null {
   const read = copies.read.filter((copy) => copy.node === node || isStopped(copy.node));
-  const [refusal] = behind(name, node, { ...copies, read });
+  const refusal = refuseDiverged(name, { ...copies, read }) ?? behind(name, node, { ...copies, read })[0];
   if (!refusal) return null;
   const passesWhen = `the cluster runs on the right copy. If that of ${node} is not, stop the cluster and plan the start again; if it is, leave the other node out or move its data aside`;
   return { ...refusal, message: `${node} runs, but ${refusal.message}`, passesWhen };
+}
+
+/** Enough for a few sources. */
+const SHOWN_SET_LENGTH = 200;
+
+/** Null unless each of two copies has transactions that the other lacks. It advises neither: the larger one need not be the right one. */
+export function refuseDiverged(name: string, copies: Copies): Refusal | null {
+  const [a, b] = findDiverged(copies) ?? [];
+  if (!a || !b) return null;
+  const describe = (mine: Copy, theirs: Copy) => {
+    const extra = listExtra(mine, theirs);
+    const shown = extra.length > SHOWN_SET_LENGTH ? `${extra.slice(0, SHOWN_SET_LENGTH)}...` : extra;
+    return `${mine.node} has ${shown}, which ${theirs.node} lacks`;
+  };
+  return {
+    rule: `${name}-diverged`,
+    message: `the copies have diverged: ${describe(a, b)}; ${describe(b, a)}`,
+    passesWhen:
+      "one copy contains all others. Back up both, then apply the missing transactions to one of them, or plan a new start --without the nodes whose transactions you give up",
+    override: null,
+  };
 }
 
 /** Why this node must not be bound first, as far as the copies show. */
@@ -168,7 +199,7 @@ export function advisedOf(copies: Copies, fact: BindingFact | undefined): string
   const far = furthest(copies);
   if (far.is === "decided") return far.nodes.find((node) => node === fact?.node) ?? far.nodes[0] ?? null;
   const [top] = copies.read;
-  if (!top || copies.read.some(({ of }) => of !== top.of)) return null;
+  if (!top || findDiverged(copies) || copies.read.some(({ of }) => of !== top.of)) return null;
   return copies.unread.length === 0 || top.node === fact?.node ? top.node : null;
 }
 

@@ -2,7 +2,14 @@
  * Whether a node's copy may be the one that a cluster starts from, and what is lost if it is. The others replace their data with it, so
  * a copy that was not read never passes while another one can be read. For the plan, and again right before the command. Pure.
  */
-import { type Copies, type Copy, comparePositions, describeCopies } from "../../observations/furthest.ts";
+import {
+  type Copies,
+  type Copy,
+  comparePositions,
+  describeCopies,
+  findDiverged,
+  listExtra,
+} from "../../observations/furthest.ts";
 import type { Refusal } from "../plan-types.ts";
 import { findRollback } from "./recorded-copies.ts";
 
@@ -39,6 +46,7 @@ function findDefect({ copies, recorded, identity }: CopyEvidence, node: string):
 /** The newest copy of the cluster's data that can be read. Null if there is none, or if it is unknown which data are the cluster's. */
 export function findSurvivor({ copies, identity }: CopyEvidence): Copy | null {
   const own = copies.read.filter(({ of }) => identity === null || of === null || of === identity);
+  if (findDiverged({ ...copies, read: own })) return null;
   return own.every(({ of }) => of === own[0]?.of) ? (own[0] ?? null) : null;
 }
 
@@ -87,7 +95,11 @@ function describeFallback(evidence: CopyEvidence, node: string, how: string): st
 export function hasPassedRecord({ copies, recorded }: CopyEvidence, node: string): boolean {
   const copy = copies.read.find((one) => one.node === node);
   if (!copy || recorded.length === 0) return false;
-  return recorded.every(({ of, by }) => of === copy.of && comparePositions(copy.by, by) > 0);
+  const hasPassed = (before: Copy) =>
+    copy.set === undefined || before.set === undefined
+      ? comparePositions(copy.by, before.by) > 0
+      : copy.set !== before.set && listExtra(before, copy) === "";
+  return recorded.every((before) => before.of === copy.of && hasPassed(before));
 }
 
 /** What a start from this node may lose. `last`: the node that is known to have stopped last. */

@@ -1,9 +1,10 @@
 /** Compares the copies on the disks with what was recorded of them, to find a replaced disk or a restored snapshot. Pure. */
-import { type Copies, type Copy, comparePositions } from "../../observations/furthest.ts";
+import { type Copies, type Copy, comparePositions, listExtra } from "../../observations/furthest.ts";
 
 /** The record that this copy has fallen behind. Null if it has not, or if nothing was recorded of it. */
 export function findRollback(copy: Copy, recorded: readonly Copy[]): Copy | null {
   const before = recorded.find(({ node, of }) => node === copy.node && of === copy.of);
+  if (before && copy.set !== undefined) return listExtra(before, copy) === "" ? null : before;
   // Another definition may count differently.
   if (!before || before.by.length !== copy.by.length || comparePositions(copy.by, before.by) >= 0) return null;
   // With `atLeast` the last number is the position. If that has not gone back, the node has only run in another role since.

@@ -12,6 +12,7 @@ import { byCopies, checkCopies, copiesToGoBy, isStopped } from "./binding-by-cop
 import { accept, fromFact, type Outcome, refuse, remembered, unseen } from "./binding-outcome.ts";
 import { contradicted, notACandidate, silentProbe, unconfirmed } from "./binding-refusals.ts";
 import { type CopyEvidence, findSurvivor, listCopies } from "./first-copy.ts";
+import { isChosenInRun, planStartedCopies, refuseRestart } from "./started-copies.ts";
 
 export interface ResolvedBindings {
   readonly boundNodes: BoundNodes;
@@ -38,7 +39,7 @@ export function resolveBindings(
     warnings.push(...(outcome.warnings ?? []));
     if (!evidence && parts[0] === "start" && outcome.bound)
       warnings.push(...warnOfOtherFirst(request, name, outcome.bound));
-    refused.push(...outcome.refused);
+    refused.push(...outcome.refused, ...refuseRestart(request, name, parts));
     notes.push(...outcome.notes);
     if (!outcome.bound) continue;
     if (parts.includes("start")) refused.push(...leftOut(request, name, outcome.bound, evidence));
@@ -71,6 +72,8 @@ function resolveOne(
       ),
     );
   if (seen.is === "seen") return seenNow(name, seen, fact, options.leader);
+  if (seen.is === "unknown" && isChosenInRun(request, name, parts))
+    return planStartedCopies(request, name, parts, able.map(nameOf));
   const [only] = able;
   if (only && able.length === 1) return accept({ ...unseen, node: only.name, standing: "only" });
   if (evidence && evidence.copies.read.length > 0) return byCopies({ ...evidence, request, seen, fact });
@@ -149,8 +152,13 @@ function leftOut(
 }
 
 /** For a product whose copies cannot be compared. */
-function warnOfOtherFirst({ facts }: PlanRequest, name: string, { node, standing }: PlannedBinding): string[] {
+function warnOfOtherFirst(
+  { definition, facts }: PlanRequest,
+  name: string,
+  { node, standing }: PlannedBinding,
+): string[] {
   const fact = facts.bindings[name];
+  if (definition.bindings[name]?.furthest?.afterStart) return [];
   if (standing !== "given" || fact?.standing !== "confirmed-at-stop" || fact.node === node) return [];
   return [`The last writes are lost: ${fact.node} took writes after ${node} had stopped.`];
 }

@@ -8,13 +8,15 @@ import { askProbe } from "./probe-lines.ts";
 import { type HandWork, type RunbookInput, say, see } from "./runbook-types.ts";
 import { filled } from "./typed-command.ts";
 
-export function copiesWork(input: RunbookInput): HandWork[] {
+/** `started`: the binding whose copies can be read now that its servers run. Null before the first phase. */
+export function copiesWork(input: RunbookInput, started: string | null = null): HandWork[] {
   const { definition, plan, snapshot } = input;
-  if (partsOf(definition, plan.verb)[0] !== "start") return [];
+  if (started === null && partsOf(definition, plan.verb)[0] !== "start") return [];
   return Object.entries(plan.bindings).flatMap(([name, bound]) => {
     const { furthest, title } = definition.bindings[name] ?? {};
     const binding = definition.bindings[name];
-    if (!binding || !furthest || bound.standing === "only" || bound.standing === "seen") return [];
+    if (!binding || !furthest || bound.standing === "only") return [];
+    if (started === null ? furthest.afterStart || bound.standing === "seen" : started !== name) return [];
     const able = candidates(snapshot.cluster, binding)
       .filter((node) => !plan.without.includes(node.name))
       .toSorted((a, b) => Number(b.name === bound.node) - Number(a.name === bound.node));

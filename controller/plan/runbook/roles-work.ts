@@ -12,6 +12,7 @@ import { ruleNodes } from "../checks/evaluate-rule.ts";
 import { appliesTo } from "../drain/roll-halves.ts";
 import { bindingOf } from "../phases/select.ts";
 import type { PlannedPhase } from "../plan-types.ts";
+import { copiesWork } from "./copies-work.ts";
 import { spoken } from "./group-by-node.ts";
 import { askProbe } from "./probe-lines.ts";
 import { boundNodesOf, type HandWork, type RunbookInput, say, see } from "./runbook-types.ts";
@@ -23,6 +24,8 @@ export function rolesWork(input: RunbookInput, phase: PlannedPhase): HandWork[] 
   const binding = name === null ? undefined : definition.bindings[name];
   const bound = name === null ? undefined : plan.bindings[name];
   if (!binding || !bound || bound.standing === "only" || phase.nodes.length === 0) return [];
+  if (phase.part === "start" && binding.furthest?.afterStart && phase.on !== "all" && phase.on.is === name)
+    return copiesWork(input, name);
   if (phase.part === "start" && !ranBefore(input, phase, bound.node)) return [];
   const boundNode = nodeNamed(snapshot.cluster, bound.node);
   const lines = [

@@ -5,8 +5,9 @@ import { parseOverride } from "../../plan/checks/overrides.ts";
 import { bindingOf, select } from "../../plan/phases/select.ts";
 import { itemOf } from "./evolve-command.ts";
 import { isOnDeadHost } from "./evolve-host-dead.ts";
-import { getActingNode, type Run, type RunPhase, type Step } from "./run.ts";
+import { type BoundNow, getActingNode, type Run, type RunPhase, type Step } from "./run.ts";
 import type { RunEvent } from "./run-events.ts";
+import { skippedIn } from "./skipped-nodes.ts";
 import { withPhase, withStep } from "./update-run.ts";
 
 type EventOf<T extends RunEvent["type"]> = Extract<RunEvent, { type: T }>;
@@ -78,12 +79,18 @@ function waived(run: Run, { accept: rules, who }: EventOf<"resumed">): Run {
 function accept(run: Run, rules: readonly string[]): Run {
   if (!run.seenInstead || !rules.includes("roles-changed")) return run;
   const { binding, ...now } = run.seenInstead;
+  return rebind(run, binding, now);
+}
+
+/** Selects the nodes of unfinished phases again, with this node bound. */
+export function rebind(run: Run, binding: string, now: BoundNow): Run {
+  const without = [...run.plan.without, ...skippedIn(run)];
   const bound = { ...run.bound, [binding]: now };
   const boundNodes = Object.fromEntries(Object.entries(bound).map(([name, b]) => [name, b.node]));
   const phases = run.phases.map((phase): RunPhase => {
     if (phase.state === "done" || bindingOf(phase.plan.on) !== binding) return phase;
     const names = select(run.cluster, phase.plan.on, boundNodes).map((n) => n.name);
-    const nodes = names.filter((name) => !run.plan.without.includes(name));
+    const nodes = names.filter((name) => !without.includes(name));
     const plan = { ...phase.plan, nodes, already: [] };
     return phase.state === "begun" ? { ...phase, plan, steps: reselected(phase.steps, nodes) } : { ...phase, plan };
   });

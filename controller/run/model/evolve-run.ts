@@ -3,7 +3,7 @@ import { copyAlways, copyOnce, type EditMap } from "../edit-maps.ts";
 import { begin } from "./begin-run.ts";
 import { commandEnded, commandIssued } from "./evolve-command.ts";
 import { hostDead } from "./evolve-host-dead.ts";
-import { resumed, retryAsked, skipped } from "./evolve-request.ts";
+import { rebind, resumed, retryAsked, skipped } from "./evolve-request.ts";
 import type { Achieved, Run, Step } from "./run.ts";
 import type { RunEvent } from "./run-events.ts";
 import { withPhase, withStep } from "./update-run.ts";
@@ -37,7 +37,7 @@ export function evolve(run: Run, event: RunEvent, edit: EditMap = copyAlways): R
       return {
         ...next,
         bound: event.bound ? { ...run.bound, [event.bound.binding]: boundOnly(event.bound) } : run.bound,
-        phases: withPhase(run, event.phase, (phase) => ({
+        phases: withPhase(followBinding(run, event.bound), event.phase, (phase) => ({
           ...phase,
           state: "begun",
           beganAtMs: event.atMs,
@@ -82,8 +82,10 @@ export function evolve(run: Run, event: RunEvent, edit: EditMap = copyAlways): R
         remembered: recordCopies(run, event),
         phases: withPhase(run, event.phase, (phase) => ({ ...phase, state: "done", endedAtMs: event.atMs })),
       };
-    case "remembered":
-      return { ...next, remembered: { ...run.remembered, [event.binding]: { ...boundOnly(event), atMs: event.atMs } } };
+    case "remembered": {
+      const last = { ...boundOnly(event), atMs: event.atMs, ...(event.copies ? { copies: event.copies } : {}) };
+      return { ...next, remembered: { ...run.remembered, [event.binding]: last } };
+    }
     case "debt-owed": {
       const { node, what, was, paidBy } = event;
       return {
@@ -124,6 +126,12 @@ export function evolve(run: Run, event: RunEvent, edit: EditMap = copyAlways): R
       // Of a newer version. A controller does not lead then, and shows the run without it.
       return next;
   }
+}
+
+/** A phase begins with another node than the planned one where the run itself compares the copies. */
+export function followBinding(run: Run, bound: Extract<RunEvent, { type: "phase-began" }>["bound"]): Run {
+  const planned = bound && run.bound[bound.binding];
+  return planned && planned.node !== bound.node ? rebind(run, bound.binding, boundOnly(bound)) : run;
 }
 
 function recordCopies(run: Run, { phase, copies }: Extract<RunEvent, { type: "phase-ended" }>): Run["remembered"] {

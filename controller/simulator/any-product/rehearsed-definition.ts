@@ -59,7 +59,7 @@ function conditionCopy({ says, state, of, steady }: ConditionDefinition, name: s
   return { says, state, of, all: [shown], steady: { for: time(steady.for), looks: steady.looks } };
 }
 
-function bindingCopy({ title, among, others, disagreesFor }: BindingDefinition, name: string): object {
+function bindingCopy({ title, among, others, disagreesFor, furthest }: BindingDefinition, name: string): object {
   return {
     ...{ title, among, others },
     disagreesFor: time(disagreesFor),
@@ -67,8 +67,19 @@ function bindingCopy({ title, among, others, disagreesFor }: BindingDefinition, 
     rows: "simulated.listing",
     match: ["name"],
     is: `${JSON.stringify(name)} in row.holds`,
+    furthest: hasModelledCopies(furthest)
+      ? {
+          set: "simulated.copy",
+          says: "simulated.copy",
+          afterStart: furthest?.afterStart,
+          whileRunning: furthest?.whileRunning,
+        }
+      : undefined,
   };
 }
+
+const hasModelledCopies = (furthest: BindingDefinition["furthest"]): boolean =>
+  furthest?.set !== undefined || furthest?.afterStart === true;
 
 const phaseCopy = ({ withinSeconds: _, held: _held, within, ...phase }: PhaseDefinition) => ({
   ...phase,

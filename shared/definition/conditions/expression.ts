@@ -8,6 +8,7 @@ import { LIMITS } from "../../limits.ts";
 import { describeError } from "../../text.ts";
 import { parseDuration } from "../duration.ts";
 import { explainAbsence, explainFailure } from "./explain-failure.ts";
+import { countSet, formatSet, parseRangeSet, type RangeSet, subtractSet } from "./range-set.ts";
 import { COMPREHENSIONS, requiredVariables } from "./required-variables.ts";
 import { beginCounting, counted, countingRows, visitedTooMany } from "./visited-rows.ts";
 
@@ -28,6 +29,10 @@ environment.registerFunction("inWords(double): string", (seconds: number) =>
   formatDuration(Math.round(seconds) * 1000),
 );
 environment.registerFunction("abridged(string): string", abridged);
+environment.registerFunction("setSize(string): double", (set: string) => Number(countSet(readSet(set))));
+environment.registerFunction("setMinus(string, string): string", (mine: string, theirs: string) =>
+  formatSet(subtractSet(readSet(mine), readSet(theirs))),
+);
 // A probe's value may itself be undecided (a port that did not answer): `unknown("why")` makes the expression unknown.
 environment.registerFunction("unknown(string): dyn", (reason: string) => {
   throw new Undecided(reason);
@@ -191,6 +196,12 @@ function uptimeSeconds(detail: string): number {
   if (!match) throw new TypeError("no uptime in it");
   const [, days = "0", hours, minutes, seconds] = match;
   return Number(days) * 86_400 + Number(hours) * 3600 + Number(minutes) * 60 + Number(seconds);
+}
+
+function readSet(text: string): RangeSet {
+  const set = parseRangeSet(text);
+  if (!set) throw new Undecided(`"${abridged(text)}" is not a set of the form SOURCE:1-5:8, or is too long`);
+  return set;
 }
 
 /** 2467 -> `00:41:07`. */

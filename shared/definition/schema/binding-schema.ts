@@ -7,25 +7,37 @@ import { expression, name, template } from "./parts.ts";
  * If no node holds the binding, each node's copy shows how far it has come, and the furthest is the next to hold it. All of these are CEL
  * over the node's values.
  */
-export const furthestSchema = z.strictObject({
-  /** What it is a copy of, as in `identity`: copies of different things are never compared. */
-  of: expression.optional(),
-  /** A list of numbers, the most significant first: how far the copy has come. */
-  by: expression,
-  /** True if the last of these numbers is a lower bound: the node crashed and reports its last checkpoint, so it may have come further. */
-  atLeast: expression.optional(),
-  /** True if the node is known to hold no data of any cluster, as after a replaced disk. It is refused as the first. */
-  empty: expression.optional(),
-  /** For people: what is compared. */
-  says: expression,
-  /**
-   * True if these also tell of a node that runs, as where SQL says how far it came, and a file once it is stopped. Then a stop goes by them too
-   * where no listing shows who is bound. Left out: only what is stopped is compared.
-   */
-  whileRunning: z.boolean().default(false),
-  /** For runbooks: what a person must see of every other copy. Left out: the person compares them to find the furthest. */
-  byHand: template.optional(),
-});
+export const furthestSchema = z
+  .strictObject({
+    /** What it is a copy of, as in `identity`: copies of different things are never compared. */
+    of: expression.optional(),
+    /** A list of numbers, the most significant first: how far the copy has come. */
+    by: expression.optional(),
+    /** In place of `by`, for copies that are only partly ordered: the transactions that it holds, as text such as `a:1-5:8,b:1-3`. */
+    set: expression.optional(),
+    /** True if a copy can be read only once an earlier phase of the start has started its server. The run then chooses the node. */
+    afterStart: z.boolean().optional(),
+    /** True if the last of these numbers is a lower bound: the node crashed and reports its last checkpoint, so it may have come further. */
+    atLeast: expression.optional(),
+    /** True if the node is known to hold no data of any cluster, as after a replaced disk. It is refused as the first. */
+    empty: expression.optional(),
+    /** For people: what is compared. */
+    says: expression,
+    /**
+     * True if these also tell of a node that runs, as where SQL says how far it came, and a file once it is stopped. Then a stop goes by them too
+     * where no listing shows who is bound. Left out: only what is stopped is compared.
+     */
+    whileRunning: z.boolean().default(false),
+    /** For runbooks: what a person must see of every other copy. Left out: the person compares them to find the furthest. */
+    byHand: template.optional(),
+  })
+  .refine(({ by, set }) => (by === undefined) !== (set === undefined), {
+    error: "furthest needs either `by` (a list of numbers) or `set` (a set of transactions)",
+  })
+  .refine(({ set, atLeast }) => set === undefined || atLeast === undefined, {
+    path: ["atLeast"],
+    error: "`atLeast` belongs to `by`: let `set` be unknown where it may be incomplete",
+  });
 
 /** A role that moves by itself and is read, never declared, such as the leader. */
 export const bindingSchema = z.strictObject({

@@ -126,8 +126,8 @@ function* written(d: DefinitionFile): Generator<Written> {
   for (const [name, { probe, rows, is, identity, detail, row, about, furthest }] of Object.entries(d.bindings)) {
     yield* all(["bindings", name], { rows, identity, about }, [variableOf(probe), ...READABLE.listing.names]);
     yield* all(["bindings", name], { is, detail, row }, [variableOf(probe), ...READABLE.listedRow.names]);
-    const { of, by, atLeast, says, empty } = furthest ?? {};
-    yield* all(["bindings", name, "furthest"], { of, by, atLeast, says, empty });
+    const { of, by, set, atLeast, says, empty } = furthest ?? {};
+    yield* all(["bindings", name, "furthest"], { of, by, set, atLeast, says, empty });
   }
   for (const [name, note] of Object.entries(d.notes)) yield* one(["notes", name, "says"], note.says);
   for (const [name, { passes, agree, says }] of Object.entries(d.rules))

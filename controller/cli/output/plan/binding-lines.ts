@@ -34,5 +34,6 @@ const SAID: Readonly<Record<string, string>> = {
   given: "set by --leader",
   only: "the only candidate",
   furthest: "has the newest data",
+  provisional: "provisional: a start takes the newest copy once the servers run",
   unknown: "not known",
 };

@@ -4,9 +4,10 @@
  */
 import { betterThan, type Copies, copiesOf, furthest, probesOfCopies } from "../../../observations/furthest.ts";
 import type { ObservationReader } from "../../../observations/observation-reader.ts";
-import { refuseRunning } from "../../../plan/bindings/binding-refusals.ts";
+import { refuseDiverged, refuseRunning } from "../../../plan/bindings/binding-refusals.ts";
 import { type CopyEvidence, refuseDefect } from "../../../plan/bindings/first-copy.ts";
 import { rankWithRecord } from "../../../plan/bindings/recorded-copies.ts";
+import { chooseFirst } from "../../../plan/bindings/started-copies.ts";
 import { listPendingProbes, refusePending } from "../../../plan/intrusive-probes.ts";
 import type { Refusal } from "../../../plan/plan-types.ts";
 import type { BoundNow, Run, RunPhase } from "../../model/run.ts";
@@ -30,7 +31,8 @@ const RECORD_WITHIN_MS = 10_000;
 /** Ends a phase. If it stopped the bound node, the event records every copy that can be read. */
 export function endPhase(run: Run, input: DecisionInput, phase: RunPhase, index: number): Decision {
   const { remembers: binding, name, gate, part } = phase.plan;
-  const records = binding !== null && part === "stop" && run.remembered[binding] !== undefined;
+  const records =
+    binding !== null && part === "stop" && run.remembered[binding] !== undefined && !isReadAfterStart(input, binding);
   const copies = records ? readCopies(run, input, binding, "stop") : null;
   const waiting = listAwaited(copies);
   if (records && waiting.length > 0) {
@@ -50,11 +52,53 @@ export function endPhase(run: Run, input: DecisionInput, phase: RunPhase, index:
 /** Before each command of the first node, also after a pause or for a retry. Null if the command may run. */
 export function checkCopiesBeforeCommand(run: Run, input: DecisionInput, phase: RunPhase): Decision | null {
   const binding = findFirstBinding(phase);
+  if (binding !== null && isReadAfterStart(input, binding)) {
+    // After the first such phase the node serves, and its copy grows.
+    const isFounding = (one: RunPhase) => findFirstBinding(one) === binding && !one.plan.hook;
+    if (run.phases.find(isFounding)?.state === "done") return null;
+    const chosen = chooseStartedCopy(run, input, phase, binding);
+    if ("effects" in chosen) return chosen;
+    if (chosen.node === run.bound[binding]?.node) return null;
+    const reason = `the newest copy is now that of ${describeBound(chosen)}`;
+    return pause(input, "roles-changed", reason, chosen.node, { binding, ...chosen });
+  }
   // A hook after the start finds the node running, and its copy in use.
   const started = binding === null ? undefined : run.achieved.get(run.bound[binding]?.node ?? "");
   if (binding === null || (started?.part === "start" && !started.hook)) return null;
   return checkCopies(run, input, phase, false);
 }
+
+export const isReadAfterStart = ({ definition }: DecisionInput, binding: string): boolean =>
+  definition.bindings[binding]?.furthest?.afterStart === true;
+
+/** The node with the newest copy, now that the servers run; otherwise a wait or a pause. */
+export function chooseStartedCopy(
+  run: Run,
+  input: DecisionInput,
+  phase: RunPhase,
+  binding: string,
+): BoundNow | Decision {
+  const evidence = gatherEvidence(run, input, binding);
+  if (!evidence) throw new TypeError(`the binding ${binding} compares no copies`);
+  const waiting = evidence.copies.unread.filter(({ is }) => is === "unread").map(({ node }) => node);
+  const heldBackMs = input.timers.heldBackMs ?? input.now;
+  if (waiting.length > 0 && input.now - heldBackMs <= scaledDeadline(COPIES_WITHIN_MS, input.speed))
+    return {
+      sentence: `Comparing the copies, right before ${phase.plan.name}: waiting for ${shortList(waiting)}.`,
+      timers: { ...input.timers, heldBackMs },
+      effects: requestCopies(run, input, binding, waiting, "start"),
+    };
+  // In a restart, --leader names the node that stops last.
+  const isGiven = run.plan.bindings[binding]?.standing === "given" && run.phases[0]?.plan.part === "start";
+  const { first, refused } = chooseFirst(evidence, run.bound[binding]?.node ?? "", isGiven);
+  const refusal = refused.find((one) => !isWaived(run, one));
+  if (refusal) return pauseFor(input, refusal, waiting[0] ?? refusal.override?.split(":")[1] ?? first);
+  const copy = evidence.copies.read.find(({ node }) => node === first);
+  return { node: first, identity: copy?.of ?? null, detail: copy?.says ?? "" };
+}
+
+const isWaived = (run: Run, { rule, override }: Refusal): boolean =>
+  override !== null && isOverridden(run, rule, override.split(":")[1] ?? null);
 
 /** Null if the start may go on with the planned node. `running`: a listing shows it bound, so somebody else has started it. */
 export function checkCopies(run: Run, input: DecisionInput, phase: RunPhase, running: boolean): Decision | null {
@@ -68,8 +112,9 @@ export function checkCopies(run: Run, input: DecisionInput, phase: RunPhase, run
   if (recovering) return recovering;
   const found = running
     ? refuseRunning(binding, expected.node, evidence.copies, (node) => isStopped(run, input, node))
-    : refuseDefect(evidence, expected.node, `abort and run muster start ${run.cluster.name}`);
-  const refusal = found && !isOverridden(run, found.rule, found.override?.split(":")[1] ?? null) ? found : null;
+    : (refuseDiverged(binding, evidence.copies) ??
+      refuseDefect(evidence, expected.node, `abort and run muster start ${run.cluster.name}`));
+  const refusal = found && !isWaived(run, found) ? found : null;
   const failed = evidence.copies.unread.filter(({ node, is }) => refusal && node === expected.node && is === "unread");
   const awaited = listAwaited(evidence.copies);
   const withinMs = awaited.length > 0 ? COPIES_WITHIN_MS : RETRY_WITHIN_MS;
@@ -119,7 +164,7 @@ export function copiesConfirm(run: Run, input: DecisionInput, phase: RunPhase): 
 
 export const describeBound = ({ node, detail }: BoundNow): string => (detail === "" ? node : `${node} ${detail}`);
 
-const findFirstBinding = ({ plan: { on, part } }: RunPhase): string | null =>
+export const findFirstBinding = ({ plan: { on, part } }: RunPhase): string | null =>
   part === "start" && on !== "all" ? (on.is ?? null) : null;
 
 function gatherEvidence(run: Run, input: DecisionInput, name: string): CopyEvidence | null {
@@ -137,7 +182,7 @@ function isAsked({ definition }: DecisionInput, probe: string, part: "stop" | "s
   return part === "start" || !(declared && "intrusive" in declared && declared.intrusive);
 }
 
-function readCopies(run: Run, input: DecisionInput, binding: string, part: "stop" | "start"): Copies | null {
+export function readCopies(run: Run, input: DecisionInput, binding: string, part: "stop" | "start"): Copies | null {
   const current = currentObservations(run, input);
   const read: ObservationReader = (node, probe) =>
     isAsked(input, probe, part) ? current(node, probe) : { seen: false, why: "not-asked", reason: "not run in a stop" };

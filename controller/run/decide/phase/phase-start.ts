@@ -5,6 +5,7 @@
 import { candidates, resolveBinding } from "../../../observations/bindings.ts";
 import type { ObservationReader } from "../../../observations/observation-reader.ts";
 import { bindingOf } from "../../../plan/phases/select.ts";
+import { followBinding } from "../../model/evolve-run.ts";
 import type { BoundNow, Run, RunPhase } from "../../model/run.ts";
 import { shortList } from "../../model/truncate-evidence.ts";
 import { currentObservations } from "../current-observations.ts";
@@ -14,7 +15,15 @@ import { isStopped } from "../is-stopped.ts";
 import { pause, type SeenInstead } from "../pause-run.ts";
 import { evaluateNode } from "../step/evaluate-node.ts";
 import { watching } from "../timers.ts";
-import { checkCopies, copiesConfirm, describeBound } from "./copies-recheck.ts";
+import {
+  checkCopies,
+  chooseStartedCopy,
+  copiesConfirm,
+  describeBound,
+  findFirstBinding,
+  isReadAfterStart,
+  readCopies,
+} from "./copies-recheck.ts";
 import { phaseItems } from "./phase-items.ts";
 
 /** Long enough for a listing that times out once and is requested again. */
@@ -38,13 +47,7 @@ export function startPhase(run: Run, input: DecisionInput, index: number): Decis
     const sentence = `Checking again who is ${binding}, right before ${phase.plan.name}: waiting for ${shortList(probed.waiting)}.`;
     return { sentence, timers, effects: probed.looks };
   }
-  if (seen.is === "seen") {
-    if (expected && differs(expected, seen)) {
-      const reason = `the ${binding} has changed: planned ${describeBound(expected)}, now ${describeBound(seen)}`;
-      return pause(at, "roles-changed", reason, seen.node, { binding, ...now(seen) });
-    }
-    return checkCopies(run, at, phase, true) ?? begun(run, at, phase, index, { binding, ...now(seen), seen: true });
-  }
+  if (seen.is === "seen") return startSeen(run, at, phase, index, { binding, ...now(seen) });
   // In a start nothing is bound yet: the remembered node stands unless an observation contradicts it. In a stop that was planned without a
   // listing none is waited for.
   const stands =
@@ -77,11 +80,27 @@ export function startPhase(run: Run, input: DecisionInput, index: number): Decis
   };
 }
 
+function startSeen(run: Run, input: DecisionInput, phase: RunPhase, index: number, seen: SeenInstead): Decision {
+  const expected = run.bound[seen.binding];
+  // Such a plan promises no particular node: the rest join whichever leads the same data.
+  const follows = phase.plan.part === "start" && isReadAfterStart(input, seen.binding);
+  if (expected && differs(follows ? { ...expected, node: seen.node } : expected, seen)) {
+    const reason = `the ${seen.binding} has changed: planned ${describeBound(expected)}, now ${describeBound(seen)}`;
+    return pause(input, "roles-changed", reason, seen.node, seen);
+  }
+  const heldBack = follows ? null : checkCopies(run, input, phase, true);
+  return heldBack ?? begun(run, input, phase, index, { ...seen, seen: true });
+}
+
 /** No listing names the bound node: the planned one stands, unless the copies speak against it. */
 function startUnseen(run: Run, input: DecisionInput, index: number, expected: SeenInstead): Decision {
   const phase = run.phases[index];
   if (!phase) throw new TypeError(`run ${run.id} has no phase ${index}`);
   const { binding } = expected;
+  if (findFirstBinding(phase) === binding && isReadAfterStart(input, binding)) {
+    const chosen = chooseStartedCopy(run, input, phase, binding);
+    return "effects" in chosen ? chosen : begun(run, input, phase, index, { binding, ...chosen, seen: false });
+  }
   const heldBack = checkCopies(run, input, phase, false);
   if (heldBack) return heldBack;
   if (isUnconfirmed(run, binding) && !copiesConfirm(run, input, phase)) {
@@ -101,7 +120,8 @@ function begun(
   bound: Extract<UnstampedEvent, { type: "phase-began" }>["bound"],
   because = "",
 ): Decision {
-  const names = new Set([...phase.plan.nodes, ...phase.plan.already]);
+  const { plan } = followBinding(run, bound).phases[index] ?? phase;
+  const names = new Set([...plan.nodes, ...plan.already]);
   const { owing } = phase.plan;
   const debtors = new Set(run.debts.flatMap((debt) => (debt.what === owing ? [debt.node] : [])));
   const owes = (name: string) => owing === undefined || debtors.has(name);
@@ -116,12 +136,14 @@ function begun(
   // Record the fact first: after a crash between the two events the binding is read again, and nothing is lost.
   const wasObserved = bound !== null && (bound.seen || (because !== "" && wasSeen(run, bound)));
   if (phase.plan.remembers !== null && wasObserved && !isRemembered(run, bound)) {
+    const copies = isReadAfterStart(input, bound.binding) ? readCopies(run, input, bound.binding, "stop") : null;
     events.push({
       type: "remembered",
       binding: bound.binding,
       node: bound.node,
       identity: bound.identity,
       detail: bound.detail,
+      ...(copies ? { copies: copies.read } : {}),
     });
   }
   events.push({ type: "phase-began", phase: index, nodes, bound, ...(listed.values ? { values: listed.values } : {}) });
@@ -194,7 +216,7 @@ const wasSeen = (run: Run, bound: { readonly binding: string; readonly node: str
 
 /** No listing showed who is bound when the plan was made: a person named the node, or the copies did. */
 const isUnlisted = (run: Run, binding: string) =>
-  ["given", "furthest"].includes(run.plan.bindings[binding]?.standing ?? "");
+  ["given", "furthest", "provisional"].includes(run.plan.bindings[binding]?.standing ?? "");
 
 /** The nodes stopped by themselves after the plan. Another one may have taken over meanwhile without a record. */
 const isUnconfirmed = (run: Run, binding: string) =>

@@ -6,6 +6,7 @@ export const faults: Readonly<Record<string, string>> = {
   "never-reaches": "its commands exit 0, and their goal is never reached",
   silent: "no check answers once a command has begun on it",
   "takes-over": "becomes leader, or what else moves by itself, soon after the first command of the run",
+  diverged: "takes a write of its own once it is down; only for products whose copies are sets",
   "dead-host":
     "power loss: the node is stopped and nothing answers there. Cleared, the host is back with nothing started",
 };

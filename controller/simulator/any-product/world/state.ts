@@ -32,6 +32,8 @@ export interface Host {
   doing: string | null;
   /** Commands that have begun here. */
   commands: number;
+  /** Its copy holds the cluster's writes up to this one. */
+  writes: number;
 }
 
 export type Due =
@@ -44,6 +46,9 @@ export type Scene = AnyScene<World>;
 
 export function beginWorld(setup: Setup): World {
   const reached = goalsAtFirst(setup.definition, setup.start);
-  const hosts = Object.keys(setup.nodes).map((node) => [node, { reached: [...reached], doing: null, commands: 0 }]);
+  const hosts = Object.keys(setup.nodes).map((node) => {
+    const writes = setup.start === "up" || Object.values(setup.boundNodes).includes(node) ? 2 : 1;
+    return [node, { reached: [...reached], doing: null, commands: 0, writes }];
+  });
   return { ...beginState(), setup, hosts: Object.fromEntries(hosts), bound: { ...setup.boundNodes } };
 }

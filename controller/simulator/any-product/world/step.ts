@@ -9,6 +9,7 @@ import { endCall, killCalls, openCall, say, schedule } from "../../world/scene.t
 import { stepBy } from "../../world/step.ts";
 import { LOOK } from "../rehearsed-definition.ts";
 import { elect, takeOver } from "./bindings.ts";
+import { describeCopy, foundCluster, replicateWrite } from "./copies.ts";
 import { goalsAtFirst, goalsLeft, partOf, phasesOf } from "./goals.ts";
 import { judgeCommand } from "./judge.ts";
 import { hostOf, look } from "./shows.ts";
@@ -43,7 +44,7 @@ function called(scene: Scene, request: Request): void {
   if (hasFault(world, node, "dead-host")) return;
   if (changes) act(scene, call.id, node, action);
   else if (!hasFault(world, node, "silent") || hostOf(world, node).commands === 0) {
-    say(scene, call.id, "out", `${JSON.stringify(look(world, node))}\n`);
+    say(scene, call.id, "out", `${JSON.stringify({ ...look(world, node), ...describeCopy(world, node) })}\n`);
     endCall(scene, call.id, 0);
   }
 }
@@ -51,6 +52,8 @@ function called(scene: Scene, request: Request): void {
 function act(scene: Scene, call: string, node: string, action: string): void {
   const { world } = scene;
   const host = hostOf(world, node);
+  replicateWrite(world);
+  foundCluster(scene, node, action);
   judgeCommand(scene, node, action);
   if (!hasBegun(world)) for (const fault of world.faults) if (fault.name === "takes-over") takesOver(scene, fault);
   host.commands += 1;
@@ -94,6 +97,7 @@ function reaches(world: World, node: string, action: string): void {
   if (host.doing !== action || goal === undefined) return;
   host.doing = null;
   host.reached.push(goal);
+  replicateWrite(world);
   if (handsOver(world, node, action)) elect(world, node);
 }
 

@@ -1,0 +1,121 @@
+/**
+ * Chooses the first node where a copy can be read only after its server has started (`furthest.afterStart`). The plan names a provisional
+ * node, and the run compares the copies. No copy is taken for older unless it was read or a person gives it up by name. Pure.
+ */
+import { candidates } from "../../observations/bindings.ts";
+import { copiesOf, describeCopies, furthest } from "../../observations/furthest.ts";
+import type { Part, PlannedBinding, PlanRequest, Refusal } from "../plan-types.ts";
+import { type Outcome, unseen } from "./binding-outcome.ts";
+import { behind, refuseDiverged } from "./binding-refusals.ts";
+import { type CopyEvidence, listCopies } from "./first-copy.ts";
+import { findRollback } from "./recorded-copies.ts";
+
+export function isChosenInRun({ definition, probing }: PlanRequest, name: string, [first]: readonly Part[]): boolean {
+  // From files alone a stop has no order: the bound node may well be running.
+  const applies = first === "start" || (first === "stop" && probing !== "none");
+  return applies && definition.bindings[name]?.furthest?.afterStart === true;
+}
+
+/** A restart that leaves a copy out is refused now, not when everything is down. */
+export function refuseRestart({ cluster, definition, options }: PlanRequest, name: string, parts: readonly Part[]): Refusal[] {
+  const binding = definition.bindings[name];
+  if (!binding?.furthest?.afterStart || parts.indexOf("start") <= 0) return [];
+  const able = candidates(cluster, binding).map((node) => node.name);
+  return refuseLeftOut(name, able.filter((node) => options.without.includes(node)));
+}
+
+/** For a stop or a start while no listing names the bound node. `able`: the candidates. */
+export function planStartedCopies(
+  { cluster, definition, facts, options, readObservation }: PlanRequest,
+  name: string,
+  parts: readonly Part[],
+  able: readonly string[],
+): Outcome {
+  const fact = facts.bindings[name];
+  const present = able.filter((node) => !options.without.includes(node));
+  const absent = able.filter((node) => !present.includes(node));
+  const node = options.leader ?? present.find((one) => one === fact?.node) ?? present[0] ?? able[0] ?? "";
+  const [identity, recorded] = [fact?.identity ?? null, fact?.copies ?? []];
+  const isGiven = options.leader !== null;
+  const standing = isGiven ? "given" : "provisional";
+  const bound: PlannedBinding = { ...unseen, node, identity, copies: recorded, standing };
+  const copies = copiesOf(cluster, definition, name, readObservation, options.without);
+  if (parts[0] !== "start" || !copies || copies.unread.some(({ is }) => is === "unread"))
+    return { bound, refused: parts[0] === "start" ? refuseLeftOut(name, absent) : [], notes: [] };
+  const { first, refused } = chooseFirst({ name, copies, recorded, identity }, node, isGiven);
+  const rows = describeCopies(copies);
+  const isNewest = !isGiven && refused.length === 0;
+  return {
+    bound: { ...bound, node: first, rows, detail: rows[first] ?? "", standing: isNewest ? "furthest" : standing },
+    refused,
+    notes: [],
+  };
+}
+
+const refuseLeftOut = (name: string, nodes: readonly string[]): Refusal[] =>
+  nodes.map((node) => ({
+    rule: `${name}-uncompared`,
+    message: `${node} is left out, so its copy is not compared: it may be the newest, and it may still take writes`,
+    passesWhen: `${node} is not left out`,
+    override: `${name}-uncompared:${node}`,
+    risk: `loses the writes that only ${node} has. It must be off, and must get a new copy before it joins again`,
+  }));
+
+/** `first` may start once every refusal is overridden. It is `preferred` if that is as new as any, or if a person named it. */
+export function chooseFirst(
+  evidence: CopyEvidence,
+  preferred: string,
+  isGiven: boolean,
+): { readonly first: string; readonly refused: readonly Refusal[] } {
+  const { name, copies } = evidence;
+  const far = furthest({ ...copies, unread: [] });
+  const newest = far.is === "decided" ? far.nodes : [];
+  const first = isGiven || newest.includes(preferred) ? preferred : (newest[0] ?? preferred);
+  const unread = copies.unread.flatMap(({ node, is, reason }) =>
+    is === "unread"
+      ? {
+          rule: `${name}-unread`,
+          message: `the copy of ${node} cannot be read, and may be the newest: ${reason}`,
+          passesWhen: `it can be read. If it is lost for good, plan a new start with --without ${node}`,
+          override: null,
+        }
+      : [],
+  );
+  const isBest = newest.includes(first) || copies.read.length === 0;
+  return { first, refused: [...unread, ...(isBest ? [] : [refuseChoice(evidence, first)]), ...refuseLosses(evidence)] };
+}
+
+/** Never overridden: the node whose writes are given up must stay out. */
+function refuseChoice({ name, copies }: CopyEvidence, node: string): Refusal {
+  const diverged = refuseDiverged(name, copies);
+  if (diverged) return diverged;
+  const [found] = behind(name, node, copies);
+  return {
+    rule: found?.rule ?? `${name}-behind`,
+    message: found?.message ?? `${node} is not known to have the newest copy. ${listCopies(copies)}`,
+    passesWhen: found?.passesWhen ?? "the start is planned without --leader, and every copy tells its exact position",
+    override: null,
+  };
+}
+
+/** Copies that may have held the newest writes and no longer show them. */
+function refuseLosses({ name, copies, recorded, identity }: CopyEvidence): Refusal[] {
+  const refuseLoss = (kind: string, node: string, says: string): Refusal => ({
+    rule: `${name}-${kind}`,
+    message: `the copy of ${node} ${says}. ${listCopies(copies)}`,
+    passesWhen: `${node} runs on its latest data: check that the right volume is mounted`,
+    override: `${name}-${kind}:${node}`,
+    risk: `starts from the newest copy that is left, and loses the writes that only ${node} had`,
+  });
+  const listUnread = (kind: string) => copies.unread.filter(({ is }) => is === kind).map(({ node }) => node);
+  const outdated = copies.read.filter((copy) => findRollback(copy, recorded)).map(({ node }) => node);
+  const foreign = copies.read.filter(({ of }) => identity !== null && of !== null && of !== identity);
+  return [
+    ...refuseLeftOut(name, listUnread("left-out")),
+    ...listUnread("empty").map((node) => refuseLoss("empty", node, "is empty")),
+    ...[...outdated, ...listUnread("outdated")].map((node) =>
+      refuseLoss("outdated", node, "is older than it was at the last stop"),
+    ),
+    ...foreign.map(({ node, of }) => refuseLoss("foreign", node, `belongs to ${of}, not to ${identity}`)),
+  ];
+}

@@ -1,0 +1,514 @@
+# MySQL 8.0.17 or newer with Group Replication, one systemd unit on each host. What to prepare: docs/products/mysql.md
+product: mysql
+title: MySQL Group Replication
+source: dev.mysql.com/doc/refman/8.4/en/group-replication.html
+
+roles:
+  member: { min: 1, max: 9, title: Member, why: "holds a whole copy, and votes" }
+
+options:
+  systemctl: { type: path, default: /usr/bin/systemctl, decidedBy: host, why: "starts and stops the unit" }
+  agent: { type: path, default: /usr/bin/muster-agent, decidedBy: host, why: "sends the SQL statements" }
+  unit: { type: text, pattern: "[A-Za-z0-9@._-]+", default: mysql, why: "mysqld in RPM packages" }
+  user: { type: user, default: mysql, decidedBy: host, why: "runs MySQL" }
+  port: { type: port, default: 3306, why: "SQL" }
+  sqlUser: { type: text, pattern: "[A-Za-z0-9_]+", default: muster, why: "reads the group's state, and starts it" }
+  passwordFile: { type: path, default: /etc/muster/mysql.password, decidedBy: host, why: "its password" }
+  tlsCa: { type: path, default: "", decidedBy: host, why: "the CA of the server's certificate; if set, SQL uses TLS" }
+  tlsCert: { type: path, default: "", decidedBy: host, why: "the client certificate, for a login with REQUIRE X509" }
+  tlsKey: { type: path, default: "", decidedBy: host, why: "its key" }
+  tlsServerName:
+    { type: text, pattern: "[A-Za-z0-9._:-]*", default: "", decidedBy: host, why: "a name in the server's certificate" }
+  readOnlyAtBoot: { type: flag, default: false, why: "my.cnf sets super_read_only=ON, which SQL does not show" }
+  otherUnits: { type: names, default: [], why: "services on these hosts that run an unrelated mysqld" }
+  backlogLimit: { type: number, default: 1000, why: "a roll waits while another member has more transactions queued" }
+  handOverSeconds: { type: number, default: 60, why: "how long a hand-over waits for open transactions; from 8.0.29" }
+  othersWithin: { type: duration, default: 10m, why: "how long a roll waits before each member for the others" }
+
+actions:
+  start: { run: ["{systemctl}", start, "{unit}"], goal: running, underway: coming-up, expected: 15m }
+  stop: { run: ["{systemctl}", stop, "{unit}"], goal: stopped, underway: stopping, expected: 15m }
+  # STOP ends the state ERROR, and does nothing on an OFFLINE member. A member in ERROR may have set offline_mode, which outlasts a rejoin.
+  bootstrap:
+    run:
+      - "{agent}"
+      - sql
+      - --protocol=mysql
+      - --port={port}
+      - --user={sqlUser}
+      - --password-file={passwordFile}
+      - --served-by={user}
+      - --tls-ca={tlsCa}
+      - --tls-cert={tlsCert}
+      - --tls-key={tlsKey}
+      - --tls-server-name={tlsServerName}
+      - STOP GROUP_REPLICATION
+      - SET GLOBAL group_replication_bootstrap_group = ON
+      - START GROUP_REPLICATION
+      - SET GLOBAL group_replication_bootstrap_group = OFF, GLOBAL offline_mode = OFF
+      - --finally=SET GLOBAL group_replication_bootstrap_group = OFF
+    goal: up
+    underway: joining
+    requires: [no-group]
+    expected: 5m
+    source: "Reference Manual: Restarting a Group"
+  join:
+    run:
+      - "{agent}"
+      - sql
+      - --protocol=mysql
+      - --port={port}
+      - --user={sqlUser}
+      - --password-file={passwordFile}
+      - --served-by={user}
+      - --tls-ca={tlsCa}
+      - --tls-cert={tlsCert}
+      - --tls-key={tlsKey}
+      - --tls-server-name={tlsServerName}
+      - STOP GROUP_REPLICATION
+      - SET GLOBAL group_replication_bootstrap_group = OFF
+      - START GROUP_REPLICATION
+      - SET GLOBAL offline_mode = OFF
+    goal: up
+    underway: joining
+    expected: 5m
+  clear-flag:
+    run:
+      - "{agent}"
+      - sql
+      - --protocol=mysql
+      - --port={port}
+      - --user={sqlUser}
+      - --password-file={passwordFile}
+      - --served-by={user}
+      - --tls-ca={tlsCa}
+      - --tls-cert={tlsCert}
+      - --tls-key={tlsKey}
+      - --tls-server-name={tlsServerName}
+      - SET GLOBAL group_replication_bootstrap_group = OFF
+    goal: flag-off
+    expected: 1m
+  hand-over:
+    run:
+      - "{agent}"
+      - sql
+      - --protocol=mysql
+      - --port={port}
+      - --user={sqlUser}
+      - --password-file={passwordFile}
+      - --served-by={user}
+      - --tls-ca={tlsCa}
+      - --tls-cert={tlsCert}
+      - --tls-key={tlsKey}
+      - --tls-server-name={tlsServerName}
+      - SELECT group_replication_set_as_primary('{successor}' /*!80029 , {handOverSeconds} */)
+    parameters:
+      successor: { pattern: "[0-9a-f-]{36}", why: "server_uuid of the next primary" }
+    given: { successor: "@successor" }
+    goal: handed-over
+    expected: 2m
+    source: "Reference Manual: Changing the Primary"
+
+probes:
+  unit: { unit: "{unit}" }
+  ports: { tcp: ["{port}"] }
+  processes: { processes: { named: [mysqld, mysqld-debug, mysqld_safe, mariadbd] } }
+  sql:
+    sql:
+      port: "{port}"
+      user: "{sqlUser}"
+      passwordFile: "{passwordFile}"
+      servedBy: "{user}"
+      tls: { authority: "{tlsCa}", certificate: "{tlsCert}", key: "{tlsKey}", serverName: "{tlsServerName}" }
+      ask:
+        server: >-
+          SELECT VERSION() AS version,
+          (SELECT COUNT(*) FROM information_schema.plugins WHERE plugin_name = 'group_replication' AND plugin_status = 'ACTIVE') AS plugin
+        # Before `members`: a join that ends in between then shows in one of the two.
+        own: >-
+          SELECT @@server_uuid AS id, COALESCE(@@group_replication_group_name, '') AS name, @@group_replication_single_primary_mode AS single,
+          @@group_replication_bootstrap_group AS bootstrap, @@group_replication_start_on_boot AS on_boot, @@offline_mode AS offline,
+          @@super_read_only AS fenced,
+          (SELECT COUNT(*) FROM performance_schema.threads WHERE name = 'thread/group_rpl/THD_delayed_initialization'
+          OR processlist_info LIKE 'START GROUP_REPLICATION%') AS joining
+        members: >-
+          SELECT member_id AS id, member_host AS host, member_state AS state, member_role AS role, INET_ATON(member_version) AS version,
+          COALESCE(count_transactions_in_queue + count_transactions_remote_in_applier_queue, 0) AS backlog,
+          SUBSTRING_INDEX(view_id, ':', 1) AS incarnation
+          FROM performance_schema.replication_group_members LEFT JOIN performance_schema.replication_group_member_stats USING (member_id)
+          ORDER BY member_host
+        # What it has applied, and what waits in its relay log: START GROUP_REPLICATION applies that first.
+        copy: >-
+          SELECT REPLACE(CONCAT_WS(',', (SELECT received_transaction_set FROM performance_schema.replication_connection_status
+          WHERE channel_name = 'group_replication_applier'), @@GLOBAL.gtid_executed), CHAR(10 USING ascii), '') AS gtids
+        persisted: >-
+          SELECT variable_name AS name, UPPER(variable_value) IN ('ON', '1', 'TRUE') AS enabled FROM performance_schema.persisted_variables
+          WHERE variable_name IN ('super_read_only', 'group_replication_bootstrap_group', 'group_replication_start_on_boot')
+    within: 10s
+
+values:
+  down: unit.active in ["inactive", "failed"]
+  shut: >-
+    ports.ports[0].state == "unknown" ? unknown("its port gave no answer") : ports.ports[0].state == "closed"
+  # Every server process but those of other instances.
+  servers: >-
+    processes.processes.filter(p, !has(p.unit) || p.unit == unit.unit ||
+      !(p.unit.matches("^(mariadb|mysqld?)(@.+)?[.]service$") || option.otherUnits.exists(u, p.unit == u + ".service")))
+  pids: '@servers.map(p, p.name + " (pid " + string(int(p.pid)) + ")").join(", ")'
+
+  own: "has(sql.own) ? sql.own[0] : unknown(sql.failed.own)"
+  members: "has(sql.members) ? sql.members : unknown(sql.failed.members)"
+  gtids: "has(sql.copy) ? sql.copy[0].gtids : unknown(sql.failed.copy)"
+  # Before its first START, an old server lists one row without an id.
+  me: '(@members.filter(m, m.id == @own.id) + [{"state": "OFFLINE", "role": ""}])[0]'
+  outside: '@me.state in ["OFFLINE", "ERROR"]'
+  majority: '2 * size(@members.filter(m, m.state in ["ONLINE", "RECOVERING"])) > size(@members)'
+  online: '@me.state == "ONLINE" && @majority'
+  # A member without a majority keeps listing the old primary.
+  listed: '@online ? sql.members : unknown("it is not ONLINE in a group with a majority")'
+  oldest: "@members.filter(m, m.id != @own.id && sql.members.all(other, m.version <= other.version))"
+  successor: >-
+    [@oldest.filter(m, m.state == "ONLINE")].map(able, size(able) == 0 ? unknown("no other member that may be primary is ONLINE") :
+      able.filter(m, able.all(other, m.backlog <= other.backlog))[0].id)[0]
+  unsupported: >-
+    sql.server[0].version.contains("MariaDB") ? "runs MariaDB, which has no Group Replication; for Galera use the product galera" :
+    sql.server[0].version.matches("^(5[.]|8[.]0[.](1[0-6]|[0-9])([^0-9]|$))") ? "runs MySQL " + sql.server[0].version + ", older than 8.0.17" :
+    sql.server[0].plugin == 0 || has(sql.own) && sql.own[0].name == ""
+    ? "runs without Group Replication: a single server or plain source-replica replication is not supported" : ""
+  bootsFenced: '@own.on_boot == 1 && !sql.persisted.exists(v, v.name == "group_replication_start_on_boot" && v.enabled == 0)'
+  groupCopies: >-
+    peers.filter(p, has(p.sql) && has(p.sql.copy) && has(p.sql.members) &&
+      2 * size(p.sql.members.filter(m, m.state == "ONLINE")) > size(p.sql.members)).map(p, p.sql.copy[0].gtids)
+  extra: 'setMinus(@gtids, @groupCopies.join(","))'
+  failures: 'sql.failed.map(name, sql.failed[name]).join("; ")'
+
+byHand:
+  successor: { what: "MEMBER_ID of an ONLINE secondary", is: "@successor" }
+
+conditions:
+  running:
+    says: its server answers
+    byHand: { unit: the unit is active, sql.copy: it answers }
+    all:
+      - &unit-active
+        that: unit.active == "active" && unit.mainPid > 0
+        says: '"unit up, pid " + string(int(unit.mainPid))'
+        else: '"the unit is " + unit.active + " (" + unit.sub + ")"'
+      - &listens
+        that: unit.active != "active" || !@shut
+        else: '"its port is closed"'
+      - that: '@unsupported == "" && @failures == ""'
+        else: '"its state cannot be read"'
+    blocked:
+      - &unsupported
+        that: unit.active == "active" && @unsupported != ""
+        says: '"it " + @unsupported'
+        passesWhen: it runs MySQL 8.0.17 or newer, with the plugin group_replication and a group_replication_group_name
+      - that: unit.active == "active" && @unsupported == "" && @failures.contains("denied")
+        says: "@failures"
+        passesWhen: "{sqlUser} has SELECT on performance_schema.*"
+    hopeless:
+      - that: unit.loaded == "not-found"
+        says: '"this host has no unit " + option.unit'
+      - that: unit.active == "failed"
+        says: '"the unit has failed: see the error log of MySQL, and check that the data volume is mounted"'
+    flaps: { of: unit.restarts, most: 3 }
+
+  up:
+    says: ONLINE in a group with a majority
+    byHand:
+      unit: the unit is active
+      sql.members: its own state is ONLINE, and fewer than half are UNREACHABLE
+      sql.own: offline is 0
+    all:
+      - *unit-active
+      - *listens
+      - that: "@online"
+        says: '"ONLINE, " + @me.role + " in a group of " + string(size(@members))'
+        else: >-
+          @outside ? "it is " + @me.state + (@own.joining > 0 ? ", and looks for its group" : "") :
+          @majority ? "it is " + @me.state :
+          "its group has lost the majority, and commits wait. Reconnect the members; if none has a majority, muster restart"
+      - that: "@own.offline == 0"
+        else: '"offline_mode is ON"'
+    blocked:
+      - *unsupported
+      - that: unit.active == "active" && @online && @own.offline == 1
+        says: '"it is ONLINE, but offline_mode keeps clients out"'
+        passesWhen: SET GLOBAL offline_mode = OFF was run there
+    hopeless:
+      - that: unit.active == "active" && @outside && @own.joining == 0
+        says: '"it is " + @me.state + ", in no group" + (@own.fenced == 0 ? ", and takes writes of its own" : "")'
+    lastError: '"The error log of MySQL says why. After a clone the server restarts outside the group: retry"'
+    # For the rule missed-bootstrap. Each bootstrap gives the group's view id a new first part.
+    keeps:
+      incarnation: "@me.incarnation"
+      foundedWithout: 'size(@members) == 1 ? node.without : unknown("it has not founded the group")'
+
+  caught-up:
+    says: ONLINE, with a short queue
+    byHand: { sql.members: "its own state is ONLINE, with a backlog of at most {backlogLimit}" }
+    all:
+      - *unit-active
+      - that: "@online && @own.offline == 0"
+        else: '"it is " + @me.state + (@own.offline == 1 ? ", in offline_mode" : @outside || @majority ? "" : ", without a majority")'
+      - that: "@outside || @me.backlog <= option.backlogLimit"
+        else: '"it has " + string(int(@me.backlog)) + " transactions queued"'
+
+  in-group:
+    says: in a group, with or without a majority
+    all:
+      - that: "!@shut && !@outside"
+        says: '"it is " + @me.state + (@majority ? "" : ", without a majority")'
+
+  # With group_replication_start_on_boot a server looks for its group for about a minute, and takes no START or STOP meanwhile.
+  joining:
+    says: it is joining a group
+    all:
+      [{ that: 'unit.active == "activating" || unit.active == "active" && (@shut || @own.joining > 0 || !@outside)' }]
+
+  flag-off:
+    says: group_replication_bootstrap_group OFF
+    state: without the bootstrap flag
+    all: [{ that: "@shut || @own.bootstrap == 0", else: '"group_replication_bootstrap_group is ON"' }]
+
+  # MySQL lets only a member of the group's lowest version be primary. The last one of an upgrade just stops, and the others elect.
+  handed-over:
+    says: not the only primary, unless no other member may be
+    state: relieved as primary
+    all:
+      - that: '@own.single == 0 || @me.role != "PRIMARY" || size(@oldest) == 0'
+        says: '@own.single == 0 ? "multi-primary" : @me.role == "PRIMARY" ? "no other member has as low a version" : "not primary"'
+        else: '"it is the primary"'
+
+  coming-up: { says: its unit runs, all: [{ that: 'unit.active in ["active", "activating"]' }] }
+  starting:
+    says: its unit is starting, or it recovers
+    all:
+      [
+        {
+          that: 'unit.active == "activating" || unit.active == "active" && (@own.joining > 0 || @me.state == "RECOVERING")',
+        },
+      ]
+  stopping: { says: its unit is stopping, all: [{ that: unit.active == "deactivating" }] }
+
+  stopped:
+    says: unit down, no process, port shut
+    all:
+      - that: "@down && unit.mainPid == 0"
+        says: '"unit down"'
+        else: '"the unit is " + unit.active + " (" + unit.sub + ")"'
+      - { that: size(@servers) == 0, says: '"no process"', else: '@pids + " still runs"' }
+      - { that: "@shut", says: '"port shut"', else: '"its port is still open"' }
+    steady: { looks: 2, apart: 50ms }
+
+standing: { up: up, stopped: stopped, goingUp: starting, goingDown: stopping }
+
+bindings:
+  # Of several primaries, the first by name.
+  primary:
+    title: Primary
+    among: [member]
+    probe: sql
+    rows: "@listed"
+    match: [host]
+    is: row.id == sql.members.filter(m, m.role == "PRIMARY")[0].id
+    identity: sql.own[0].name
+    disagreesFor: 15s
+    row: 'row.role + " " + row.state'
+    about: 'sql.own[0].single == 1 ? "single-primary" : "multi-primary"'
+    furthest:
+      afterStart: true
+      of: "@own.name"
+      set: "@gtids"
+      empty: setSize(@gtids) == 0.0
+      says: 'string(setSize(@gtids)) + " transactions"'
+      byHand: no GTID that the primary lacks, as GTID_SUBSET() tells. Otherwise bootstrap the member that has them all
+
+requirements:
+  no-group:
+    of: { roles: [member] }
+    show: in-group
+    enough: none
+    says: no member in a group
+    passesWhen: every member answers and is OFFLINE, in ERROR or stopped. If the group has lost its majority, reconnect its members, or use muster restart
+  majority-stays:
+    of: { roles: [member] }
+    show: up
+    enough: majority
+    self: down
+    waits: "{othersWithin}"
+    status: members
+    overridable: true
+    says: a majority of the declared members ONLINE without this one
+    passesWhen: enough other members are ONLINE
+  others-caught-up:
+    of: { roles: [member] }
+    show: caught-up
+    enough: all
+    self: out
+    waits: "{othersWithin}"
+    overridable: true
+    says: every other member ONLINE and caught up
+    passesWhen: every other member is ONLINE and within backlogLimit; muster start joins those that are OFFLINE or in ERROR
+  group-lives:
+    of: { roles: [member] }
+    show: up
+    enough: 1
+    self: out
+    waits: 1m
+    says: a group to return to
+    passesWhen: another member is ONLINE in a group with a majority
+
+rules:
+  unsupported:
+    verbs: [stop, start, restart, roll]
+    on: all
+    about: every
+    passes: '@unsupported == ""'
+    unknown: pass # a stopped server does not tell; its start checks again
+    overridable: false
+    says: "@unsupported"
+    passesWhen: it runs MySQL 8.0.17 or newer, with the plugin group_replication and a group_replication_group_name
+  unreadable:
+    verbs: [stop, restart, roll]
+    on: all
+    passes: '@down || @shut || @unsupported != "" || @failures == ""'
+    says: '"does not tell its state: " + @failures'
+    passesWhen: "{sqlUser} can log in, and has SELECT on performance_schema.*"
+  two-groups:
+    verbs: [stop, start, restart, roll]
+    on: all
+    about: every
+    passes: >-
+      !@online || !peers.exists(p, has(p.sql) && has(p.sql.members) && p.sql.members.exists(m, m.state == "ONLINE") &&
+        !p.sql.members.exists(m, sql.members.exists(mine, mine.id == m.id)))
+    unknown: pass # a member that is down is in no group
+    says: '"is in a group of " + @members.map(m, m.host).join(", ") + ", and other members form a second one"'
+    passesWhen: only one group runs. Both use the same GTIDs for different writes, so back up one, stop it by hand, and give its members new copies
+  runs-outside-unit:
+    verbs: [start, stop, restart, roll]
+    on: all
+    about: every
+    passes: "!@down || @shut && size(@servers) == 0"
+    unknown: pass # it does not count as stopped then
+    overridable: false
+    says: '"runs " + (size(@servers) > 0 ? @pids : "a server on its port") + ", although its unit is " + unit.active'
+    passesWhen: that process has ended (mysqladmin shutdown), or the option unit names its service
+  writable-at-boot:
+    verbs: [restart, roll]
+    on: all
+    passes: >-
+      sql.persisted.exists(v, v.name == "super_read_only") ? sql.persisted.exists(v, v.name == "super_read_only" && v.enabled == 1) || @bootsFenced :
+      option.readOnlyAtBoot || @bootsFenced
+    unknown: pass # a stopped server does not tell
+    says: '"would accept writes between its start and its join, and the group would never get them"'
+    passesWhen: SET PERSIST_ONLY super_read_only = ON was run there; or my.cnf sets it, and the cluster file has the option readOnlyAtBoot
+  bootstrap-flag:
+    verbs: [stop, restart, roll]
+    on: all
+    passes: '@own.bootstrap == 0 && !sql.persisted.exists(v, v.name == "group_replication_bootstrap_group" && v.enabled == 1)'
+    unknown: pass # a stopped server does not tell
+    says: '"has group_replication_bootstrap_group ON, and may come back as a second group"'
+    passesWhen: SET PERSIST group_replication_bootstrap_group = OFF was run there, and my.cnf does not set it
+  # Only outside the group does a copy hold still while the others are read.
+  ahead-of-group:
+    verbs: [start, restart, roll]
+    on: all
+    passes: "!@outside || @own.joining > 0 || size(@groupCopies) == 0 || @extra == ''"
+    unknown: pass # MySQL checks it too, when the member joins
+    recheck: true
+    overridable: false
+    says: '"has transactions that the running group lacks: " + @extra'
+    passesWhen: you have saved them (mysqlbinlog --include-gtids) and given it a new copy, or it is left out
+  # The group has given the GTIDs of that member's last writes to new ones, so MySQL would let it join with different rows.
+  missed-bootstrap:
+    verbs: [start, restart, roll]
+    on: all
+    passes: >-
+      !peers.exists(p, has(p.baseline.foundedWithout) && node.name in p.baseline.foundedWithout &&
+        !(has(baseline.incarnation) && baseline.incarnation == p.baseline.incarnation)) || !@down && @online
+    says: '"was left out when the group was bootstrapped: it may hold other writes under the same GTIDs, which MySQL does not notice"'
+    passesWhen: you have backed up its data and given it a new copy, and then override this rule
+
+discover: { member: 'unit.loaded == "loaded" && !unit.unit.startsWith("mariadb")' }
+
+procedures:
+  stop:
+    adopts: true
+    warns: ["From the primary's stop until the next start all reads and writes fail."]
+    phases:
+      - &roll-call
+        phase: Roll call
+        on: all
+        do: check-roll-call
+        within: 1m
+        why: "every host must answer and be allowed to run its commands"
+      - phase: Secondaries
+        on: { isNot: primary }
+        do: stop
+        within: 15m
+        why: "one by one, so that the group shrinks and keeps its majority"
+      - phase: Primary
+        on: { is: primary }
+        do: stop
+        within: 15m
+        remembers: primary
+        why: "it takes writes until it stops, and nobody is elected"
+  start:
+    adopts: true
+    phases:
+      - *roll-call
+      - phase: Servers
+        on: all
+        do: start
+        mode: parallel
+        within: 30m
+        why: "only a running server tells which transactions it holds"
+      - phase: Bootstrap
+        on: { is: primary }
+        do: bootstrap
+        within: 30m
+        why: "the member whose GTID set contains all others founds the group"
+      - phase: Join
+        on: { isNot: primary }
+        do: join
+        meanwhile: [group-lives]
+        within: 60m
+        why: "one by one: each fetches what it lacks from a donor"
+      - phase: Bootstrap flag
+        on: all
+        do: clear-flag
+        mode: parallel
+        within: 1m
+        why: "a bootstrap that was killed leaves it on, and the member's next join would found a second group"
+  restart: { parts: [stop, start] }
+  roll:
+    each: { on: all, last: primary }
+    warns: ["Writes fail for a moment during the hand-over."]
+    phases:
+      - *roll-call
+      - phase: Hand over
+        on: { is: primary }
+        do: hand-over
+        requires: [majority-stays, others-caught-up]
+        within: 15m
+        why: "open transactions finish, and the successor applies its queue first"
+      - phase: Stop
+        on: all
+        do: stop
+        requires: [majority-stays, others-caught-up]
+        within: 15m
+        why: "the others keep the majority"
+      - phase: Start
+        on: all
+        do: start
+        meanwhile: [group-lives]
+        within: 30m
+        why: "its server must run before it can join"
+      - phase: Join
+        on: all
+        do: join
+        meanwhile: [group-lives]
+        within: 60m
+        why: "the next member may stop only when this one is ONLINE"
