@@ -3,6 +3,7 @@ import { etcd } from "./etcd/database.ts";
 import { galera } from "./galera/database.ts";
 import type { Hosts } from "./hosts.ts";
 import type { Image } from "./image.ts";
+import { mysql } from "./mysql/database.ts";
 import { ocient } from "./ocient/cluster.ts";
 import { patroni } from "./patroni/database.ts";
 import { patroniWithEtcd } from "./patroni-etcd/cluster.ts";
@@ -45,6 +46,7 @@ export const listClusters = (variant: Variant): Readonly<Record<string, LabClust
   "patroni-etcd": patroniWithEtcd(variant),
   power: poweredSite(variant),
   galera: clusterOf(galera, variant),
+  mysql: clusterOf(mysql, variant),
   rabbitmq: clusterOf(rabbitmq, variant),
   etcd: clusterOf(etcd, variant),
 });

@@ -10,6 +10,7 @@ import { etcd } from "../../lab/etcd/database.ts";
 import { galera } from "../../lab/galera/database.ts";
 import { hostsAt, REPOSITORY } from "../../lab/hosts.ts";
 import { labPossible } from "../../lab/lab.ts";
+import { mysql } from "../../lab/mysql/database.ts";
 import { patroni } from "../../lab/patroni/database.ts";
 import { rabbitmq } from "../../lab/rabbitmq/database.ts";
 import { recall } from "../../lab/running.ts";
@@ -31,6 +32,7 @@ interface Product {
 const PRODUCTS: Readonly<Record<string, Product>> = {
   patroni: { of: patroni, cycleMs: 10_000 },
   galera: { of: galera },
+  mysql: { of: mysql },
   rabbitmq: { of: rabbitmq },
   etcd: { of: etcd },
 };
