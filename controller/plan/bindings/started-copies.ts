@@ -17,11 +17,18 @@ export function isChosenInRun({ definition, probing }: PlanRequest, name: string
 }
 
 /** A restart that leaves a copy out is refused now, not when everything is down. */
-export function refuseRestart({ cluster, definition, options }: PlanRequest, name: string, parts: readonly Part[]): Refusal[] {
+export function refuseRestart(
+  { cluster, definition, options }: PlanRequest,
+  name: string,
+  parts: readonly Part[],
+): Refusal[] {
   const binding = definition.bindings[name];
   if (!binding?.furthest?.afterStart || parts.indexOf("start") <= 0) return [];
   const able = candidates(cluster, binding).map((node) => node.name);
-  return refuseLeftOut(name, able.filter((node) => options.without.includes(node)));
+  return refuseLeftOut(
+    name,
+    able.filter((node) => options.without.includes(node)),
+  );
 }
 
 /** For a stop or a start while no listing names the bound node. `able`: the candidates. */

@@ -128,7 +128,8 @@ async function isInStep(hosts: Hosts): Promise<boolean> {
 
 /** By MySQL's own comparison. */
 async function findNewest(hosts: Hosts): Promise<string> {
-  const received = "select group_concat(received_transaction_set) from performance_schema.replication_connection_status";
+  const received =
+    "select group_concat(received_transaction_set) from performance_schema.replication_connection_status";
   const sets = await onAll((host) => query(hosts, host, `select concat_ws(',', @@gtid_executed, (${received}))`));
   for (const [index, host] of NODES.entries())
     if ((await query(hosts, host, `select gtid_subset('${sets.join()}', '${sets[index]}')`)) === "1") return host;
