@@ -13,6 +13,8 @@ const UTILITY = /^(sed|awk|(ba|da)?sh|env|python[\d.]*|perl|node|curl|tee|touch|
 /** Names a step whose program, such as sed or sh, does not say what it does: "stop (stop.sh)". Null for other programs. */
 export function nameUtilityStep(action: string, [program = "", ...rest]: readonly string[]): string | null {
   const utility = program.split("/").at(-1) ?? "";
+  // The first of several statements would mislead.
+  if (rest[0] === "sql" && rest.filter((word) => word.includes(" ")).length > 1) return `${action} (SQL)`;
   if (!UTILITY.test(utility)) return null;
   const file = rest
     .find((word) => /^\/[\w./-]+\w$/.test(word))

@@ -62,18 +62,10 @@ function resolveOne(
   const able = candidates(cluster, binding);
   const seen = resolveBinding(cluster, definition, name, request.readObservation);
   const fact = request.facts.bindings[name];
-  const misnamed = options.leader !== null && !able.some((node) => node.name === options.leader);
-  if (misnamed)
-    return refuse(
-      notACandidate(
-        name,
-        options.leader ?? "",
-        able.map((n) => n.name),
-      ),
-    );
+  if (options.leader !== null && !able.map(nameOf).includes(options.leader))
+    return refuse(notACandidate(name, options.leader, able.map(nameOf)));
   if (seen.is === "seen") return seenNow(name, seen, fact, options.leader);
-  if (seen.is === "unknown" && isChosenInRun(request, name, parts))
-    return planStartedCopies(request, name, parts, able.map(nameOf));
+  if (isChosenInRun(request, name, parts, seen)) return planStartedCopies(request, name, parts, able.map(nameOf));
   const [only] = able;
   if (only && able.length === 1) return accept({ ...unseen, node: only.name, standing: "only" });
   if (evidence && evidence.copies.read.length > 0) return byCopies({ ...evidence, request, seen, fact });

@@ -2,7 +2,7 @@
  * Chooses the first node where a copy can be read only after its server has started (`furthest.afterStart`). The plan names a provisional
  * node, and the run compares the copies. No copy is taken for older unless it was read or a person gives it up by name. Pure.
  */
-import { candidates } from "../../observations/bindings.ts";
+import { candidates, type ObservedBinding } from "../../observations/bindings.ts";
 import { copiesOf, describeCopies, furthest } from "../../observations/furthest.ts";
 import type { Part, PlannedBinding, PlanRequest, Refusal } from "../plan-types.ts";
 import { type Outcome, unseen } from "./binding-outcome.ts";
@@ -10,10 +10,15 @@ import { behind, refuseDiverged } from "./binding-refusals.ts";
 import { type CopyEvidence, listCopies } from "./first-copy.ts";
 import { findRollback } from "./recorded-copies.ts";
 
-export function isChosenInRun({ definition, probing }: PlanRequest, name: string, [first]: readonly Part[]): boolean {
+export function isChosenInRun(
+  { definition, probing }: PlanRequest,
+  name: string,
+  [first]: readonly Part[],
+  seen: ObservedBinding,
+): boolean {
   // From files alone a stop has no order: the bound node may well be running.
   const applies = first === "start" || (first === "stop" && probing !== "none");
-  return applies && definition.bindings[name]?.furthest?.afterStart === true;
+  return applies && seen.is === "unknown" && definition.bindings[name]?.furthest?.afterStart === true;
 }
 
 /** A restart that leaves a copy out is refused now, not when everything is down. */
@@ -115,7 +120,10 @@ function refuseLosses({ name, copies, recorded, identity }: CopyEvidence): Refus
     risk: `starts from the newest copy that is left, and loses the writes that only ${node} had`,
   });
   const listUnread = (kind: string) => copies.unread.filter(({ is }) => is === kind).map(({ node }) => node);
-  const outdated = copies.read.filter((copy) => findRollback(copy, recorded)).map(({ node }) => node);
+  // Nothing is lost if another copy holds what the node held.
+  const outdated = copies.read
+    .map(({ node }) => node)
+    .filter((node) => copies.read.every((copy) => findRollback({ ...copy, node }, recorded)));
   const foreign = copies.read.filter(({ of }) => identity !== null && of !== null && of !== identity);
   return [
     ...refuseLeftOut(name, listUnread("left-out")),

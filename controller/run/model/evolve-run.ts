@@ -82,10 +82,8 @@ export function evolve(run: Run, event: RunEvent, edit: EditMap = copyAlways): R
         remembered: recordCopies(run, event),
         phases: withPhase(run, event.phase, (phase) => ({ ...phase, state: "done", endedAtMs: event.atMs })),
       };
-    case "remembered": {
-      const last = { ...boundOnly(event), atMs: event.atMs, ...(event.copies ? { copies: event.copies } : {}) };
-      return { ...next, remembered: { ...run.remembered, [event.binding]: last } };
-    }
+    case "remembered":
+      return { ...next, remembered: { ...run.remembered, [event.binding]: { ...boundOnly(event), atMs: event.atMs } } };
     case "debt-owed": {
       const { node, what, was, paidBy } = event;
       return {

@@ -59,7 +59,7 @@ export function learnFromRun(known: Facts, run: Run, event: RunEvent): Facts {
       // At once, since a restart or an aborted stop never confirms it.
       const binding = run.phases[event.phase]?.plan.remembers ?? "";
       const last = run.remembered[binding];
-      return last?.copies ? withBinding(facts, { binding, ...last, standing: "seen", run: run.id }) : facts;
+      return last && event.copies ? withBinding(facts, { binding, ...last, standing: "seen", run: run.id }) : facts;
     }
     case "step-seen": {
       if (!event.keeps) return facts;

@@ -144,8 +144,6 @@ export type RunEventBody =
       readonly node: string;
       readonly identity: string | null;
       readonly detail: string;
-      /** Where stopped copies cannot be read: what they held at least. */
-      readonly copies?: readonly Copy[];
     }
   | {
       readonly type: "debt-owed";

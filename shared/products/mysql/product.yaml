@@ -72,6 +72,23 @@ actions:
     goal: up
     underway: joining
     expected: 5m
+  # A server that is shut down while it commits leaves the group first, and then waits a minute for that commit.
+  leave:
+    run:
+      - "{agent}"
+      - sql
+      - --protocol=mysql
+      - --port={port}
+      - --user={sqlUser}
+      - --password-file={passwordFile}
+      - --served-by={user}
+      - --tls-ca={tlsCa}
+      - --tls-cert={tlsCert}
+      - --tls-key={tlsKey}
+      - --tls-server-name={tlsServerName}
+      - STOP GROUP_REPLICATION
+    goal: left
+    expected: 2m
   clear-flag:
     run:
       - "{agent}"
@@ -133,7 +150,7 @@ probes:
           OR processlist_info LIKE 'START GROUP_REPLICATION%') AS joining
         members: >-
           SELECT member_id AS id, member_host AS host, member_state AS state, member_role AS role, INET_ATON(member_version) AS version,
-          COALESCE(count_transactions_in_queue + count_transactions_remote_in_applier_queue, 0) AS backlog,
+          CAST(COALESCE(count_transactions_in_queue + count_transactions_remote_in_applier_queue, 0) AS SIGNED) AS backlog,
           SUBSTRING_INDEX(view_id, ':', 1) AS incarnation
           FROM performance_schema.replication_group_members LEFT JOIN performance_schema.replication_group_member_stats USING (member_id)
           ORDER BY member_host
@@ -260,6 +277,16 @@ conditions:
     all:
       - that: "!@shut && !@outside"
         says: '"it is " + @me.state + (@majority ? "" : ", without a majority")'
+
+  left:
+    says: OFFLINE, in ERROR or down
+    state: out of the group
+    byHand: { sql.members: its own state is OFFLINE or ERROR }
+    all:
+      - that: "@shut || @outside"
+        says: '"in no group"'
+        else: '"it is " + @me.state'
+        unknown: pass # without a login, the shutdown makes it leave
 
   # With group_replication_start_on_boot a server looks for its group for about a minute, and takes no START or STOP meanwhile.
   joining:
@@ -433,10 +460,15 @@ rules:
 
 discover: { member: 'unit.loaded == "loaded" && !unit.unit.startsWith("mariadb")' }
 
+shortcuts:
+  unchecked-stop:
+    overrides: [unreadable, bootstrap-flag]
+    cost: "a member is stopped although its state cannot be read or its bootstrap flag is on: check it before the next start"
+
 procedures:
   stop:
     adopts: true
-    warns: ["From the primary's stop until the next start all reads and writes fail."]
+    warns: ["Once the primary has left, all reads and writes fail until the next start."]
     phases:
       - &roll-call
         phase: Roll call
@@ -446,15 +478,21 @@ procedures:
         why: "every host must answer and be allowed to run its commands"
       - phase: Secondaries
         on: { isNot: primary }
-        do: stop
+        do: leave
         within: 15m
         why: "one by one, so that the group shrinks and keeps its majority"
       - phase: Primary
         on: { is: primary }
-        do: stop
+        do: leave
         within: 15m
         remembers: primary
-        why: "it takes writes until it stops, and nobody is elected"
+        why: "it takes writes until it leaves, and nobody is elected"
+      - phase: Servers
+        on: all
+        do: stop
+        mode: parallel
+        within: 15m
+        why: "none takes writes any more"
   start:
     adopts: true
     phases:
@@ -494,6 +532,12 @@ procedures:
         requires: [majority-stays, others-caught-up]
         within: 15m
         why: "open transactions finish, and the successor applies its queue first"
+      - phase: Leave
+        on: all
+        do: leave
+        requires: [majority-stays, others-caught-up]
+        within: 15m
+        why: "its last commits finish while it is still a member"
       - phase: Stop
         on: all
         do: stop

@@ -75,6 +75,8 @@ function readAgain(plan: Plan, phase: Phase): Row[] {
   const binding = plan.bindings.find(({ name }) => name === phase.reads);
   if (!binding || binding.standing === "only") return [];
   const title = binding.title || binding.name;
+  if (binding.standing === "provisional" && phase.part === "start")
+    return [{ cells: [], line: `   -- the node with the newest copy is ${title}, whichever it is --`, tone: "dim" }];
   const only =
     phase.part === "start"
       ? `continues unless a node other than ${binding.node} is seen as ${title}`

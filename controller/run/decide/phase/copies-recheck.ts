@@ -31,8 +31,7 @@ const RECORD_WITHIN_MS = 10_000;
 /** Ends a phase. If it stopped the bound node, the event records every copy that can be read. */
 export function endPhase(run: Run, input: DecisionInput, phase: RunPhase, index: number): Decision {
   const { remembers: binding, name, gate, part } = phase.plan;
-  const records =
-    binding !== null && part === "stop" && run.remembered[binding] !== undefined && !isReadAfterStart(input, binding);
+  const records = binding !== null && part === "stop" && run.remembered[binding] !== undefined;
   const copies = records ? readCopies(run, input, binding, "stop") : null;
   const waiting = listAwaited(copies);
   if (records && waiting.length > 0) {
@@ -182,7 +181,7 @@ function isAsked({ definition }: DecisionInput, probe: string, part: "stop" | "s
   return part === "start" || !(declared && "intrusive" in declared && declared.intrusive);
 }
 
-export function readCopies(run: Run, input: DecisionInput, binding: string, part: "stop" | "start"): Copies | null {
+function readCopies(run: Run, input: DecisionInput, binding: string, part: "stop" | "start"): Copies | null {
   const current = currentObservations(run, input);
   const read: ObservationReader = (node, probe) =>
     isAsked(input, probe, part) ? current(node, probe) : { seen: false, why: "not-asked", reason: "not run in a stop" };

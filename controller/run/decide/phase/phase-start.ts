@@ -22,7 +22,6 @@ import {
   describeBound,
   findFirstBinding,
   isReadAfterStart,
-  readCopies,
 } from "./copies-recheck.ts";
 import { phaseItems } from "./phase-items.ts";
 
@@ -136,14 +135,12 @@ function begun(
   // Record the fact first: after a crash between the two events the binding is read again, and nothing is lost.
   const wasObserved = bound !== null && (bound.seen || (because !== "" && wasSeen(run, bound)));
   if (phase.plan.remembers !== null && wasObserved && !isRemembered(run, bound)) {
-    const copies = isReadAfterStart(input, bound.binding) ? readCopies(run, input, bound.binding, "stop") : null;
     events.push({
       type: "remembered",
       binding: bound.binding,
       node: bound.node,
       identity: bound.identity,
       detail: bound.detail,
-      ...(copies ? { copies: copies.read } : {}),
     });
   }
   events.push({ type: "phase-began", phase: index, nodes, bound, ...(listed.values ? { values: listed.values } : {}) });
