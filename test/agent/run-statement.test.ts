@@ -28,3 +28,9 @@ test("a statement runs once, with the password of a file, and its exit code tell
   expect(served.asked).toEqual(["SNAPSHOT DATABASE a", "SHOW x"]);
   expect(served.logins.map(({ secret }) => secret)).toEqual([true, false]);
 });
+
+test("statements run until one fails, and that of --finally runs all the same", async () => {
+  const served = await sqlServer({ "DO 1": "ok", "DO 2": { error: "no", code: 3092 }, "DO 3": "ok", "DO 4": "ok" });
+  await expect(sql(served.port, "DO 3", "--finally=DO 4", "DO 1", "DO 2")).rejects.toMatchObject({ code: 1 });
+  expect(served.asked).toEqual(["DO 1", "DO 2", "DO 4"]);
+});

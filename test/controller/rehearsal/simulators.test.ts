@@ -8,6 +8,7 @@ test("a product without a simulator of its own has the faults that any product c
     "never-reaches",
     "silent",
     "takes-over",
+    "diverged",
     "dead-host",
     "patch-fails",
     "needs-no-reboot",

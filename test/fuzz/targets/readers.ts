@@ -1,6 +1,7 @@
 /** All parsers of programs' output, and of HTTP answers. */
 import { readFileSync } from "node:fs";
 import { parseError, parseReading, parseVariable } from "../../../controller/ups/nut-protocol.ts";
+import { formatSet, parseRangeSet, subtractSet } from "../../../shared/definition/conditions/range-set.ts";
 import { yieldOf } from "../../../shared/parsers/parser.ts";
 import { parsers } from "../../../shared/parsers/registry.ts";
 import { httpBody } from "../../../shared/state/http-body.ts";
@@ -53,5 +54,10 @@ export const readers: Targets = {
       parseVariable(`VAR a b "${line}"`, "a", "b"),
       parseReading(`OB ${line}`, line, line),
     ]),
+  "range-set": (seed, length) => {
+    const gaps = `a${Array.from({ length: length / 10 }, (_, i) => `:${2 * i}`).join("")}`;
+    const texts = hostileTexts(["a-1:1-5:8:tag:9007199254740993,\nb:2"], length / 2, seed, TEXTS);
+    for (const set of [...texts, gaps].map(parseRangeSet)) if (set) formatSet(subtractSet(set, set));
+  },
   http: (seed, length) => JSON.stringify(hostileTexts(COMMON, length, seed, 1).map(httpBody)),
 };

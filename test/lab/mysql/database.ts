@@ -66,7 +66,7 @@ export function mysql(variant: Variant): Database {
     // Only what every member has.
     async held(hosts) {
       const all = await onAll((host) => readRows(hosts, host, "set group_replication_consistency = 'BEFORE';"));
-      return all.reduce((common, rows) => new Set([...common].filter((number) => rows.has(number))));
+      return new Set([...(all[0] ?? [])].filter((number) => all.every((rows) => rows.has(number))));
     },
 
     readVersion: async (hosts) => `MySQL ${/Ver ([\d.]+)/.exec(await hosts.run("my-1", ["mysqld", "--version"]))?.[1]}`,

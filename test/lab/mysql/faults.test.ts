@@ -1,5 +1,6 @@
 /** The traps of Group Replication. The naive way runs on a copy of the data folder, which is then put back. */
 import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
+import { CLIENT } from "../three-nodes/database.ts";
 import { judge, untilItWrites } from "../three-nodes/judge.ts";
 import { muster, restore, sharedCluster } from "../three-nodes/shared-cluster.ts";
 import { until } from "../until.ts";
@@ -60,11 +61,12 @@ async function tryOnCopy(host: string, trial: () => Promise<void>): Promise<void
   try {
     await startServer(hosts, host);
     // The client must not be promised anything by a copy that is thrown away.
-    await query(hosts, host, "set global offline_mode = on");
+    await hosts.run(CLIENT, ["systemctl", "kill", "--signal=STOP", "writer"]);
     await trial();
   } finally {
     await killServer(hosts, host);
     await hosts.run(host, ["sh", "-ec", `rm -r ${DATA}; mv ${DATA}-aside ${DATA}`], LONG);
+    await hosts.run(CLIENT, ["systemctl", "kill", "--signal=CONT", "writer"]);
   }
 }
 

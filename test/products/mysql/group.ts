@@ -1,0 +1,74 @@
+/** Three servers that answer the definition's statements as MySQL 9.6 does. */
+import { ScriptedHosts, scriptScene } from "../../simulation/cases/scripted.ts";
+import { loadBundled } from "../../simulation/products/model.ts";
+
+interface Member {
+  state: string;
+  gtids: string;
+  version: number;
+  backlog: number;
+  /** Replace the usual answers. */
+  own?: object;
+  answers?: object;
+}
+
+export const idOf = (node: string): string => node.slice(1).repeat(36);
+
+class Group extends ScriptedHosts {
+  readonly #members = this.names.map((): Member => ({ state: "ONLINE", gtids: "g:1-5", version: 9, backlog: 0 }));
+  primary = "n1";
+  #incarnation = 1;
+
+  member = (node: string): Member => this.#members[this.names.indexOf(node)] as Member;
+  listCommands = (pattern: RegExp): string[] => this.begun.filter((command) => pattern.test(command));
+
+  /** All are down, with these sets. */
+  crash(...sets: string[]): void {
+    for (const [index, node] of this.names.entries()) {
+      this.units[node] = "inactive";
+      Object.assign(this.member(node), { state: "OFFLINE", gtids: sets[index] ?? "g:1-5" });
+    }
+  }
+
+  protected async act(action: string, node: string): Promise<number> {
+    const member = this.member(node);
+    if (action === "start" || action === "stop") this.units[node] = action === "start" ? "active" : "inactive";
+    if (action === "leave") member.state = "OFFLINE";
+    if (action === "clear-flag") member.own = {};
+    if (action === "bootstrap") [this.primary, this.#incarnation] = [node, this.#incarnation + 1];
+    if (action === "bootstrap" || action === "join")
+      Object.assign(member, { state: "ONLINE", gtids: this.member(this.primary).gtids });
+    if (node === this.primary && ["leave", "hand-over"].includes(action))
+      this.primary = this.#listGroup().find((other) => other !== node) ?? node;
+    return 0;
+  }
+
+  #listGroup = (): string[] => this.names.filter((node) => !["OFFLINE", "ERROR"].includes(this.member(node).state));
+
+  protected show(probe: string, node: string): unknown {
+    if (probe === "ports") return this.ports(node, 3306);
+    if (probe === "processes") return { processes: [] };
+    if (!this.isUp(node)) return undefined;
+    const { gtids, own, answers } = this.member(node);
+    const isInside = this.#listGroup().includes(node);
+    const members = (isInside ? this.#listGroup() : [node]).map((host) => {
+      const { state, version, backlog } = this.member(host);
+      const role = isInside ? (host === this.primary ? "PRIMARY" : "SECONDARY") : "";
+      return { id: idOf(host), host, state, role, version, backlog, incarnation: `${this.#incarnation}` };
+    });
+    return {
+      server: [{ version: "9.6.0", plugin: 1 }],
+      own: [
+        { id: idOf(node), name: "g", single: 1, bootstrap: 0, on_boot: 0, offline: 0, fenced: 1, joining: 0, ...own },
+      ],
+      members,
+      copy: [{ gtids }],
+      persisted: [{ name: "super_read_only", enabled: 1 }],
+      failed: {},
+      ...answers,
+    };
+  }
+}
+
+const definition = loadBundled("mysql");
+export const openGroup = () => scriptScene(definition, Group);
