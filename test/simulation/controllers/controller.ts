@@ -81,6 +81,7 @@ export class SimController {
   #hearer: Hearer | null = null;
   #stopping = new AbortController();
   #lives = 0;
+  #cancelRestart = (): void => undefined;
 
   constructor(ports: ControllerPorts) {
     this.#ports = ports;
@@ -100,7 +101,7 @@ export class SimController {
   kill(): void {
     if (!this.process.alive) return;
     this.stop();
-    this.#ports.clock.after(RESTART_MS, () => this.start());
+    this.#cancelRestart = this.#ports.clock.after(RESTART_MS, () => this.start());
   }
 
   start(): void {
@@ -109,6 +110,7 @@ export class SimController {
 
   /** Kills it, and nobody starts it again. */
   stop(): void {
+    this.#cancelRestart();
     this.process.kill();
     if (this.#hearer) this.#ports.nats.hearers.delete(this.#hearer);
     this.office = null;
@@ -213,6 +215,14 @@ export class SimController {
     this.#listen(process, life, observations, orchestrator, (observation, retained) =>
       flaws.observation(observation, retained, innards),
     );
+    // Like replayOnStandby, for the one log by which a standby acts.
+    const standby = new AbortController();
+    void (async () => {
+      while (this.connectUps && !standby.signal.aborted) {
+        await orchestrator.replay({ log: "_fleet.ups", signal: standby.signal }).catch(() => undefined);
+        await clock.sleep(2_000);
+      }
+    })();
     const taken = flaws.lease(
       await takeLease({
         ...{ bus, clock, journalId: journal.id, name, address: name, directory: name, log, signal },
@@ -220,6 +230,7 @@ export class SimController {
         atLeast: (known) => highestEpoch(observations, journal.id, known),
       }),
     );
+    standby.abort();
     lease = taken;
     witness.leads(life, taken.epoch);
     taken.lost.addEventListener("abort", () => stopping.abort(taken.lost.reason), { once: true });

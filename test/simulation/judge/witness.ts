@@ -3,6 +3,7 @@
  * Checks, while it happens, what docs/internals/how-it-keeps-its-promises.md promises.
  */
 
+import type { UpsEvent } from "../../../controller/ups/ups-state.ts";
 import { parseSubject } from "../../../controller/journal/journal-entry.ts";
 import type { OrderEvent } from "../../../controller/orders/order-events.ts";
 import type { UnstampedEvent } from "../../../controller/run/decide/decision.ts";
@@ -51,7 +52,8 @@ export class Witness {
   onRecovery: (controller: string, recovery: "takeover" | "repair") => void = () => undefined;
   /** Called when a run's event is in the stream for the first time, before its writer knows. */
   readonly onEvent = new Set<(log: string, n: number, event: RunEvent) => void>();
-  readonly onOrderEvent = new Set<(event: OrderEvent) => void>();
+  readonly onOrderEvent = new Set<(event: OrderEvent, log: string) => void>();
+  readonly onUpsEvent = new Set<(event: UpsEvent) => void>();
   /** Every text that was stored in the log of an order, and the commands that they issued. */
   readonly #ofOrders = new Set<string>();
   readonly #hostCommands = new Set<string>();
@@ -145,7 +147,7 @@ export class Witness {
     if (!place) return;
     if (/\.(facts|inventory|approvals)$/.test(place.log)) return;
     const body = Buffer.from(bytes).toString();
-    if (place.log.startsWith("order.")) {
+    if (place.log.startsWith("order.") || place.log === "_fleet.ups") {
       this.#takeOrderEvent(`${place.log}.${place.n}`, body);
       return;
     }
@@ -167,11 +169,13 @@ export class Witness {
   #takeOrderEvent(place: string, body: string): void {
     if (this.#ofOrders.has(body)) return;
     this.#ofOrders.add(body);
-    const { event } = JSON.parse(body) as { event: OrderEvent };
+    const { event } = JSON.parse(body) as { event: OrderEvent | UpsEvent };
     this.#ports.tell(`${place} ${JSON.stringify({ ...event, steps: undefined, atMs: undefined })}`);
     if (event.type === "host-command-issued") this.#hostCommands.add(event.id);
-    if (event.type === "host-command-ended") this.#judgeOutcome(event.id, event.ended.outcome);
-    for (const handler of this.onOrderEvent) handler(event);
+    // A power device, not the host, carries out the others.
+    if (event.type === "host-command-ended" && !/power-on|hard-off/.test(event.id)) this.#judgeOutcome(event.id, event.ended.outcome);
+    if (isOfUps(event)) for (const handler of this.onUpsEvent) handler(event);
+    else for (const handler of this.onOrderEvent) handler(event, place.slice(0, place.lastIndexOf(".")));
   }
 
   /** A host started a command. */
@@ -294,6 +298,8 @@ export class Witness {
       this.fault(`outcome: ${id} is said to have ${outcome}, and it was never started`);
   }
 }
+
+const isOfUps = (event: OrderEvent | UpsEvent): event is UpsEvent => event.type.startsWith("ups-");
 
 /** `m1-2` is a process of m1. */
 const nameOf = (life: string) => life.split("-")[0] ?? life;
