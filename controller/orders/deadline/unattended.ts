@@ -1,5 +1,5 @@
 /** What an unattended order does in a person's place. It never retries a command, skips a node or declares a host dead. Pure. */
-import { currentPhase, type Run } from "../../run/model/run.ts";
+import { currentPhase, type Run, type Step } from "../../run/model/run.ts";
 
 /** A pause is checked again after this time. */
 const RESUME_AFTER_MS = 10_000;
@@ -15,15 +15,14 @@ interface PauseContext {
   readonly wallMs: number;
 }
 
-/** A new plan would repeat a command whose goal was not seen. While there is one, the run only checks again. */
+/** A new plan would repeat a command whose goal was not seen, or that has none. While there is one, the run only checks again. */
 export function answerPause(run: Run, { runs, silent, dropped, wallMs }: PauseContext): "replan" | "resume" | null {
   if (run.life.is !== "paused" || run.life.rule === "asked") return null;
-  const wouldRepeat = run.phases.some(
-    ({ state, plan, steps }) =>
-      state !== "done" &&
-      !dropped.includes(plan.name) &&
-      [...steps].some(([node, { is }]) => is === "ended" && !silent.includes(node)),
-  );
+  const wouldRepeat = run.phases.some(({ plan, steps }) => {
+    const isUnproven = (step: Step) =>
+      step.is === "ended" || (plan.until === null && step.is === "seen" && step.command !== null);
+    return !dropped.includes(plan.name) && [...steps].some(([node, step]) => isUnproven(step) && !silent.includes(node));
+  });
   if (currentPhase(run) && run.open.size === 0 && !wouldRepeat && runs < MOST_RUNS) return "replan";
   // Which copy starts first is a person's decision.
   if (run.life.rule === "roles-changed" && run.plan.verb !== "stop") return null;
