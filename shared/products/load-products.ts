@@ -1,8 +1,9 @@
 /**
  * Loads every product definition found: `FOLDER/PRODUCT/product.yaml`. An invalid one does not affect other products.
  */
-import { existsSync, lstatSync, readdirSync } from "node:fs";
+import { existsSync, lstatSync, readdirSync, realpathSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { BUNDLED_PRODUCTS } from "../config/parts.ts";
 import { loadDefinition } from "../definition/load-definition.ts";
 import type { Definition } from "../definition/schema.ts";
 import { listEntries, parseYaml } from "../document/parse-yaml.ts";
@@ -29,12 +30,16 @@ export interface ProductsInUse extends LoadedProducts {
   readonly problems: Problem[];
 }
 
-/** A missing folder is fine. A later folder's definition replaces an earlier one of the same product, even if it is invalid. */
+/**
+ * A missing folder is fine. A later folder's definition replaces an earlier one of the same product, even if it is invalid. The bundled
+ * folder counts as the first: an upgrade may bring a product with the name of a user's own.
+ */
 export function loadProducts(folders: readonly string[], log?: Pick<Logger, "warn" | "error">): ProductsInUse {
   const invalid = new Map<string, readonly Problem[]>();
   const definitions = Object.assign(new Map<string, Definition>(), { invalid });
   const problems: Problem[] = [];
-  for (const file of folders.flatMap(definitionFiles)) {
+  const ordered = folders.toSorted((a, b) => Number(isBundled(b)) - Number(isBundled(a)));
+  for (const file of ordered.flatMap(definitionFiles)) {
     try {
       const definition = loadDefinition(file);
       definitions.set(definition.product, definition);
@@ -51,6 +56,8 @@ export function loadProducts(folders: readonly string[], log?: Pick<Logger, "war
   for (const problem of problems) log?.error(problem, "invalid product definition");
   return { definitions, problems };
 }
+
+export const isBundled = (folder: string): boolean => existsSync(folder) && realpathSync(folder) === BUNDLED_PRODUCTS;
 
 /** Its first problem as a sentence; null if it has none. */
 export function describeInvalid({ invalid }: Definitions, product: string): string | null {

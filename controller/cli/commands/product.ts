@@ -9,8 +9,8 @@ import type { TestFlags } from "../test-product/test-product.ts";
 export function addProduct(program: Command, act: RunCommand): void {
   const command = program.command("product").summary("write the definition of a product of your own");
   examples(command, [
-    ["muster product new redis", "asks some questions, and writes a definition that works"],
-    ["muster product test products/redis/product.yaml", "what its probes see on this host, while you edit it"],
+    ["muster product new keydb", "asks some questions, and writes a definition that works"],
+    ["muster product test products/keydb/product.yaml", "what its probes see on this host, while you edit it"],
   ]);
   addNew(command, act);
   addTest(command, act);
@@ -31,9 +31,9 @@ function addNew(parent: Command, act: RunCommand): void {
     .option("--in <folder>", "where to write: FOLDER/products/NAME/product.yaml and FOLDER/my-NAME.yaml", ".");
   for (const { flag, does } of QUESTIONS) command.option(flag, does);
   examples(command, [
-    ["muster product new redis", "asks"],
+    ["muster product new keydb", "asks"],
     [
-      'muster product new redis --type primary --port 6379 --role "redis-cli -p {port} info replication" --leader-says role:master',
+      'muster product new keydb --type primary --port 6379 --role "keydb-cli -p {port} info replication" --leader-says role:master',
       "asks nothing",
     ],
   ]);
@@ -58,8 +58,8 @@ function addTest(parent: Command, act: RunCommand): void {
     .option("--node <name>", "which node of the cluster file; left out: the one on this host")
     .option("--once", "check once and exit");
   examples(command, [
-    ["muster product test products/redis/product.yaml", "beside your editor"],
-    ["muster product test my-redis.yaml --once", "with the options of a cluster file"],
+    ["muster product test products/keydb/product.yaml", "beside your editor"],
+    ["muster product test my-keydb.yaml --once", "with the options of a cluster file"],
   ]);
   command.action((file: string, flags: TestFlags, self: Command) =>
     act(self, async (context) => {

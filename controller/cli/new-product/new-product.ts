@@ -1,6 +1,8 @@
 /** `muster product new`: questions, two files, and what to do next. */
 import { existsSync } from "node:fs";
+import { dirname } from "node:path";
 import { InputError } from "../../../shared/errors.ts";
+import { isBundled } from "../../../shared/products/load-products.ts";
 import type { CliContext } from "../context/cli-context.ts";
 import { printResult } from "../context/print-result.ts";
 import { UsageError } from "../context/usage-error.ts";
@@ -16,8 +18,10 @@ export async function newProduct(context: CliContext, name: string, flags: Typed
   if (!/^[a-z][a-z0-9-]{0,40}$/.test(name))
     throw new UsageError(`"${name}" cannot name a product`, "use lower-case letters, digits and hyphens");
   const known = installedProducts().definitions.get(name);
-  if (known) throw new UsageError(`there is a product ${name} already`, `see ${known.file}, or choose another name`);
+  if (known && !isBundled(dirname(dirname(known.file))))
+    throw new UsageError(`there is a product ${name} already`, `see ${known.file}, or choose another name`);
   if (!existsSync(folder)) throw new UsageError(`there is no folder ${folder}`, "create it, or choose another --in");
+  if (known) terminal.err(`Muster comes with a product ${name}. Yours replaces it wherever you install it.`);
   const typed = await complete(name, flags, terminal);
   if (typed === null) {
     terminal.err("Nothing was written.");
