@@ -65,8 +65,9 @@ export function readProcess(
 /** The systemd service or scope that a process runs in; "" if there is none, or the process is gone. */
 export function readUnit(proc: string, pid: number): string {
   try {
-    const path = /^(?:0:|\d+:name=systemd):(.*)$/m.exec(readFileSync(join(proc, String(pid), "cgroup"), "utf8"))?.[1];
-    return path?.split("/").findLast((part) => /\.(service|scope)$/.test(part)) ?? "";
+    // A host may have both hierarchies, and systemd use only one.
+    const paths = readFileSync(join(proc, String(pid), "cgroup"), "utf8").match(/^(?:0:|\d+:name=systemd):.*$/gm);
+    return paths?.flatMap((path) => path.split("/")).findLast((part) => /\.(service|scope)$/.test(part)) ?? "";
   } catch {
     return "";
   }
