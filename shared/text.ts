@@ -14,3 +14,7 @@ export function describeRunningCommands(steps: readonly { readonly node: string;
   if (nodes.length === 0) return "No command is running; Muster starts nothing new.";
   return `Still running: the command on ${nodes.join(", ")}; it finishes and its result is recorded. Muster starts nothing new.`;
 }
+
+/** A command line for a screen. A script that begins with a comment is shown as that comment. */
+export const formatArgv = (argv: readonly string[]): string =>
+  argv.map((word) => word.replace(/^# (.+)\n[\s\S]+/, "[script: $1]")).join(" ");

@@ -6,6 +6,7 @@ import type { Cluster, ClusterNode } from "../../shared/cluster/cluster.ts";
 import { evaluate, freeNames, type Scope } from "../../shared/definition/conditions/expression.ts";
 import { variableOf } from "../../shared/definition/conditions/probe-variable.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
+import { memoizeLast } from "../../shared/memoize-last.ts";
 import { matchRow, type Row } from "./match-member.ts";
 import { nodeScope } from "./node-evaluation.ts";
 import type { ObservationReader } from "./observation-reader.ts";
@@ -29,12 +30,7 @@ export function discoverHost(
   host: ClusterNode,
   readObservation: ObservationReader,
 ): DiscoveredHost {
-  const readings = Object.keys(definition.probes).map((probe) => ({
-    probe,
-    reading: readObservation(host.name, probe),
-  }));
-  const question = { cluster: hosts, definition, node: host, readObservation, baseline: {} };
-  const scope = nodeScope(question, readings);
+  const { readings, scope } = readHost(hosts, definition, host, readObservation);
   const roles: string[] = [];
   const unresolved: { role: string; reason: string }[] = [];
   for (const [role, expression] of Object.entries(definition.discover)) {
@@ -52,7 +48,7 @@ export function discoverHost(
     ([reason, about]) => `unknown whether it is ${about.map(({ role }) => role).join(", ")}: ${reason}`,
   );
   const nothing = roles.length === 0 && unknown.length === 0 ? [`nothing of ${definition.title} was seen`] : [];
-  unknown.push(...unmatchedMembers(hosts, definition, scope));
+  unknown.push(...unmatchedMembers(hosts, definition, scope, readObservation));
   const member = memberOf(scope, definition, host);
   return {
     host: host.host,
@@ -62,6 +58,25 @@ export function discoverHost(
     unknown,
   };
 }
+
+function readHost(cluster: Cluster, definition: Definition, node: ClusterNode, readObservation: ObservationReader) {
+  const readings = Object.keys(definition.probes).map((probe) => ({
+    probe,
+    reading: readObservation(node.name, probe),
+  }));
+  return { readings, scope: nodeScope({ cluster, definition, node, readObservation, baseline: {} }, readings) };
+}
+
+/** The hosts with the member names that each reports of itself: a listing may name the others only by those. */
+const addMembers = memoizeLast(
+  (hosts: Cluster, definition: Definition, readObservation: ObservationReader): Cluster => ({
+    ...hosts,
+    nodes: hosts.nodes.map((host) => ({
+      ...host,
+      member: memberOf(readHost(hosts, definition, host, readObservation).scope, definition, host),
+    })),
+  }),
+);
 
 /**
  * The first key of the match is the name in the listing. It is declared only if it does not match the host by itself.
@@ -79,11 +94,19 @@ function memberOf(scope: Scope, definition: Definition, host: ClusterNode): stri
 }
 
 /** Rows of the listing that match none of the hosts: members whose agents did not report. */
-function unmatchedMembers(hosts: Cluster, definition: Definition, scope: Scope): string[] {
+function unmatchedMembers(
+  hosts: Cluster,
+  definition: Definition,
+  scope: Scope,
+  readObservation: ObservationReader,
+): string[] {
   return Object.values(definition.bindings).flatMap(({ probe, rows: expression, match }) => {
     const rows = evaluate(expression, scope);
     if (!rows.known || !Array.isArray(rows.value)) return [];
-    const unknown = (rows.value as Row[]).filter((row) => !matchRow(hosts, row, match).node);
+    const unknown = (rows.value as Row[]).filter(
+      (row) =>
+        !matchRow(hosts, row, match).node && !matchRow(addMembers(hosts, definition, readObservation), row, match).node,
+    );
     return unknown.map((row) => {
       const names = [...new Set(match.map((key) => String(row[key] ?? "")))].filter((name) => name !== "");
       return `${probe} lists ${names.join(", ")}, which is not one of the checked hosts`;

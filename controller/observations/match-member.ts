@@ -41,4 +41,8 @@ function sameHost(left: string, right: string): boolean {
   return oneIsShort && a.split(".", 1)[0] === b.split(".", 1)[0];
 }
 
-const bare = (name: string) => name.trim().toLowerCase().replace(/:\d+$/, "");
+/** Without the port. The last group of an IPv6 address is none. */
+function bare(name: string): string {
+  const text = name.trim().toLowerCase();
+  return /^[\da-f]*(:[\da-f]*){2,7}$/.test(text) ? text : text.replace(/:\d+$/, "");
+}

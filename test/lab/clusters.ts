@@ -9,6 +9,7 @@ import { patroni } from "./patroni/database.ts";
 import { patroniWithEtcd } from "./patroni-etcd/cluster.ts";
 import { poweredSite } from "./power/cluster.ts";
 import { rabbitmq } from "./rabbitmq/database.ts";
+import { redis } from "./redis/database.ts";
 import { singlestore } from "./singlestore/cluster.ts";
 import { clusterOf } from "./three-nodes/cluster.ts";
 import type { Variant } from "./variant.ts";
@@ -47,6 +48,7 @@ export const listClusters = (variant: Variant): Readonly<Record<string, LabClust
   power: poweredSite(variant),
   galera: clusterOf(galera, variant),
   mysql: clusterOf(mysql, variant),
+  redis: clusterOf(redis, variant),
   rabbitmq: clusterOf(rabbitmq, variant),
   etcd: clusterOf(etcd, variant),
 });

@@ -17,6 +17,7 @@ const NAMES: Readonly<Record<string, RegExp>> = {
   ocient: /ocient/i,
   patroni: /["'`]patroni["'`]/i,
   rabbitmq: /rabbitmq/i,
+  redis: /["'`](redis|valkey)["'`]/i,
   singlestore: /singlestore|memsql/i,
 };
 

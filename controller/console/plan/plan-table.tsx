@@ -1,4 +1,5 @@
 /** The phases in order: which nodes, what is run there, and what must be seen before the next. */
+import { formatArgv } from "../../../shared/text.ts";
 import type { Plan, PlannedPhase } from "../messages.ts";
 
 /** More names than this are counted. */
@@ -27,7 +28,7 @@ export function PlanTable({ plan }: { readonly plan: Plan }) {
 
 function PlannedRow({ phase, number }: { readonly phase: PlannedPhase; readonly number: number }) {
   const { name, nodes, already, gate, does, mode } = phase;
-  const command = does[0]?.argv.join(" ") ?? "";
+  const command = formatArgv(does[0]?.argv ?? []);
   const user = does[0]?.user ?? "";
   const named = nodes.length > MOST_NAMED ? `${nodes.length} nodes` : nodes.join(", ");
   const how = nodes.length > 1 ? (mode === "parallel" ? " (all together)" : " (one at a time)") : "";

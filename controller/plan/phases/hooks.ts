@@ -47,9 +47,10 @@ export function phasesOn(snapshot: ClusterSnapshot, phase: PhaseDefinition, over
 
 /**
  * Whether only some nodes need the hook, which files alone do not show: the plan then names it in a warning. An action
- * that switches something off is needed on every node that is up.
+ * that switches something off is needed on every node that is up, and one without a goal always runs.
  */
-const isForSome = ({ actions }: ClusterSnapshot["definition"], action: string) => actions[action]?.owes === undefined;
+const isForSome = ({ actions }: ClusterSnapshot["definition"], action: string) =>
+  actions[action]?.goal !== undefined && actions[action].owes === undefined;
 
 /** When the hook runs, the debt that selected the nodes of the phase is paid. The hook still applies to all of them. */
 const afterwards = (phase: PhaseDefinition): PhaseDefinition => ({ ...phase, owing: undefined });

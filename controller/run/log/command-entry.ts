@@ -1,5 +1,7 @@
 /** A command in the log: its literal command line if known, its duration and its result. Pure. */
+
 import { inTwoUnits } from "../../../shared/duration-text.ts";
+import { formatArgv } from "../../../shared/text.ts";
 import type { Holder, RunEvent } from "../model/run-events.ts";
 import type { LogEntry } from "./log-entry.ts";
 
@@ -22,7 +24,7 @@ export function commandEntry(
 ): Pick<LogEntry, "says" | "command" | "held"> {
   const { id, action, remedy } = issued;
   const { argv = [], user = "" } = invoked ?? {};
-  const line = `${argv.join(" ") || action}${user === "" ? "" : ` (as ${user})`}`;
+  const line = `${formatArgv(argv) || action}${user === "" ? "" : ` (as ${user})`}`;
   const tookMs = end ? Math.max(0, end.atMs - issued.atMs) : null;
   const ended = end?.ended;
   const wentWell = ended?.outcome === "exited" && ended.code === 0;

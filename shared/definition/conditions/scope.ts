@@ -27,6 +27,8 @@ export const READABLE = {
   listedRow: { names: ["node", "declared", "option", "row"], nodeFields: DECLARED_FIELDS },
   /** Conditions, and whatever else the controller evaluates for one node. */
   node: { names: CONTROLLER_NAMES, nodeFields: CONTROLLER_FIELDS },
+  /** An action's `given`. There `bearer` has only `node`. */
+  given: { names: [...CONTROLLER_NAMES, "bearer"], nodeFields: CONTROLLER_FIELDS },
   /** Rules and notes. */
   rule: { names: [...CONTROLLER_NAMES, "bearer", "peers"], nodeFields: CONTROLLER_FIELDS },
   /** A phase's `held`. */

@@ -72,6 +72,7 @@ export function findCommandLines({ value, lineOf }: ReadDocument<DefinitionFile>
 function findPlace([section, , key, , part]: readonly PropertyKey[]): Place {
   if (section === "values") return "value";
   if (section === "probes") return "probe";
+  if (section === "actions" && key === "given") return "given";
   if (section === "rules" || section === "notes") return "rule";
   if (section === "bindings" && key !== "furthest") return "listedRow";
   return section === "procedures" && part === "held" ? "held" : "node";

@@ -13,6 +13,7 @@ import { labPossible } from "../../lab/lab.ts";
 import { mysql } from "../../lab/mysql/database.ts";
 import { patroni } from "../../lab/patroni/database.ts";
 import { rabbitmq } from "../../lab/rabbitmq/database.ts";
+import { redis } from "../../lab/redis/database.ts";
 import { recall } from "../../lab/running.ts";
 import { clusterOf } from "../../lab/three-nodes/cluster.ts";
 import type { DatabaseOf } from "../../lab/three-nodes/database.ts";
@@ -33,6 +34,7 @@ const PRODUCTS: Readonly<Record<string, Product>> = {
   patroni: { of: patroni, cycleMs: 10_000 },
   galera: { of: galera },
   mysql: { of: mysql },
+  redis: { of: redis },
   rabbitmq: { of: rabbitmq },
   etcd: { of: etcd },
 };

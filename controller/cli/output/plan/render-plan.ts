@@ -1,5 +1,7 @@
 /** A plan for display: the bindings, what is done on which nodes in which order, and the gates in between. */
+
 import { age, between, spelled, took } from "../../../../shared/duration-text.ts";
+import { formatArgv } from "../../../../shared/text.ts";
 import type { Plan } from "../../../../shared/wire/generated/muster/controller/v1/Plan.ts";
 import { shortList } from "../../../run/model/truncate-evidence.ts";
 import { alike, nameOfGroup } from "../text/alike.ts";
@@ -89,7 +91,7 @@ export function commands(plan: Plan, style: TextStyle): string[] {
   for (const { does } of plan.phases) {
     for (const { node, argv, user, each } of does) {
       const repeated = each.length === 0 ? "" : `   for ${each.join(", ")}`;
-      const line = `${argv.join(" ")}${user === "" ? "" : `   as ${user}`}${repeated}`;
+      const line = `${formatArgv(argv)}${user === "" ? "" : `   as ${user}`}${repeated}`;
       byLine.set(line, [...(byLine.get(line) ?? []), node]);
     }
   }

@@ -1,5 +1,6 @@
 /** Issues the command of a step, with its values, what to record right before it, and what it will owe. Pure. */
 
+import { findNode } from "../../../../shared/cluster/cluster.ts";
 import { findActingNode } from "../../../../shared/definition/coordinator.ts";
 import { commandId, currentPhase, type Run, type RunPhase } from "../../model/run.ts";
 import type { DecisionInput, Effect, UnstampedEvent } from "../decision.ts";
@@ -40,7 +41,8 @@ export function issueCommand(run: Run, input: DecisionInput, phase: RunPhase, at
   const { marks: marked = {}, given: wanted = {} } = input.definition.actions[action] ?? {};
   const marks = readAll(run, input, node, action, marked);
   if (marks.is === "waits") return marks;
-  const given = readAll(run, input, node, action, wanted);
+  const bound = findNode(run.cluster, Object.values(run.bound)[0]?.node ?? "");
+  const given = readAll(run, input, node, action, wanted, bound ? { bearer: { node: bound } } : {});
   if (given.is === "waits") return given;
   const holders = phase.plan.held ? holdersNow(run, input, phase, node) : null;
   if (holders?.is === "waiting")
@@ -87,12 +89,13 @@ function readAll(
   node: string,
   action: string,
   expressions: Readonly<Record<string, string>>,
+  about: Readonly<Record<string, unknown>> = {},
 ): ReadAll {
   const values: Record<string, unknown> = {};
   const probeRequests: Effect[] = [];
   const reasons: string[] = [];
   for (const [name, expression] of Object.entries(expressions)) {
-    const read = readExpression(run, input, node, expression);
+    const read = readExpression(run, input, node, expression, run.floor, about);
     if (read.known) values[name] = read.value;
     else {
       reasons.push(read.reason);

@@ -1,0 +1,108 @@
+/** Parses what redis-cli prints for the commands of the probes `server` and `sentinel`. It exits 0 after errors, so only the content counts. */
+import { readFields } from "../../../parsers/fields.ts";
+import { firstOutputLine } from "../../../parsers/first-output-line.ts";
+import type { ParseResult } from "../../../parsers/parser.ts";
+import { sanitizeLines } from "../../../parsers/sanitize.ts";
+import type { RawOutput } from "../../../state/observation.ts";
+
+type Fields = Readonly<Record<string, string | undefined>>;
+
+const SETTINGS = [
+  "save",
+  "dir",
+  "dbfilename",
+  "shutdown-on-sigterm",
+  "min-replicas-to-write",
+  "replica-read-only",
+  "replica-priority",
+  "replica-announce-ip",
+];
+
+export function readServer(raw: RawOutput): ParseResult<object> {
+  const [info, lines] = [readInfo(raw), sanitizeLines(raw.stdout)];
+  const offset = parseCount(info.master_repl_offset);
+  const isReplica = info.role === "slave" && info.master_host !== undefined;
+  const hasFlags = [info.loading, info.aof_enabled, info.cluster_enabled].every((flag) => flag === "0" || flag === "1");
+  if (!(isReplica || info.role === "master") || offset === null || !hasFlags || !lines.includes("# Keyspace"))
+    return explainFailure(raw, "login, passwordFile");
+  const config = readPairs(lines, SETTINGS);
+  const appendOnly = info.aof_enabled === "1";
+  const settings = config && parseSettings(config);
+  const saves = [
+    ...(settings?.savesAtStop === false ? [] : [info.rdb_last_bgsave_status]),
+    ...(appendOnly ? [info.aof_last_write_status, info.aof_last_bgrewrite_status] : []),
+  ];
+  const value = {
+    role: isReplica ? "replica" : "master",
+    // Its own end of a replication link; "" without one.
+    address: config?.["replica-announce-ip"] || (/ laddr=\[?([\da-f.:]{1,45})\]?:\d+ /.exec(raw.stdout)?.[1] ?? ""),
+    master: info.master_host ?? null,
+    linked: info.master_link_status === "up",
+    syncing: info.master_sync_in_progress === "1",
+    replicas: lines.flatMap((line) => /^slave\d+:ip=([^,]+),port=[1-9]/.exec(line)?.[1] ?? []),
+    offset,
+    loading: info.loading === "1" || info.async_loading === "1",
+    cluster: info.cluster_enabled === "1",
+    empty: !lines.some((line) => /^db\d+:keys=[1-9]/.test(line)),
+    appendOnly,
+    rewriting: info.aof_rewrite_in_progress !== "0" || info.aof_rewrite_scheduled !== "0",
+    saveFailed: saves.some((status) => status !== "ok"),
+    saveSeconds: parseCount(info.rdb_last_bgsave_time_sec) ?? 0,
+    settings,
+  };
+  return { ok: true, value };
+}
+
+function parseSettings(config: Fields) {
+  const onSignal = config["shutdown-on-sigterm"]?.split(" ") ?? [];
+  return {
+    savesAtStop: onSignal.includes("save") || (config.save !== "" && !onSignal.includes("nosave")),
+    path: `${config.dir?.replace(/\/$/, "")}/${config.dbfilename}`,
+    minReplicas: parseCount(config["min-replicas-to-write"]),
+    readOnlyReplica: config["replica-read-only"] === "yes",
+    priority: parseCount(config["replica-priority"]),
+  };
+}
+
+export function readSentinel(raw: RawOutput): ParseResult<object> {
+  const [info, lines] = [readInfo(raw), sanitizeLines(raw.stdout)];
+  const monitored = lines.flatMap((line) => /^master\d+:name=([^,]+),/.exec(line)?.[1] ?? []);
+  if (lines.some((line) => line.startsWith("ERR No such master")))
+    return { ok: false, reason: `Sentinel monitors ${monitored.join(", ") || "nothing"}: set the option masterName` };
+  const master = readPairs(lines, ["ip", "flags", "quorum", "num-other-sentinels"]);
+  const [quorum, others] = [parseCount(master?.quorum), parseCount(master?.["num-other-sentinels"])];
+  const check = lines.find((line) => /^(OK|NOQUORUM) \d+ usable/.test(line));
+  if (!master || quorum === null || others === null || !check || info.sentinel_tilt === undefined)
+    return explainFailure(raw, "sentinelLogin, sentinelPasswordFile");
+  const health = { flags: master.flags, hasQuorum: check.startsWith("OK"), tilt: info.sentinel_tilt !== "0" };
+  return { ok: true, value: { master: master.ip, monitored, quorum, known: others + 1, ...health } };
+}
+
+function readInfo(raw: RawOutput): Fields {
+  const read = readFields(raw);
+  return read.ok ? read.value : {};
+}
+
+/** Of a reply in which each value is on the line after its name. Null unless all names are there. */
+function readPairs(lines: readonly string[], names: readonly string[]): Fields | null {
+  const pairs: Record<string, string | undefined> = {};
+  for (let at = 0; at < lines.length; at++) {
+    const name = lines[at] ?? "";
+    if (names.includes(name)) pairs[name] = lines[++at];
+  }
+  return names.every((name) => pairs[name] !== undefined) ? pairs : null;
+}
+
+const parseCount = (text = ""): number | null => (/^\d{1,16}$/.test(text) ? Number(text) : null);
+
+function explainFailure(raw: RawOutput, loginOptions: string): ParseResult<never> {
+  const error = /^(ERR|NOPERM|NOAUTH|BUSY|LOADING|DENIED) .*/m.exec(raw.stdout)?.[0];
+  const said = firstOutputLine({ stderr: raw.stderr, stdout: error ?? raw.stdout });
+  const remedies: readonly (readonly [RegExp, string])[] = [
+    [/AUTH|WRONGPASS|NOPERM/, `check the user's rights and the options ${loginOptions}`],
+    [/SSL|TLS|reset by peer|closed the connection|I\/O error/, "check the options tlsCa, tlsCert, tlsKey"],
+    [/syntax error/, "Redis 7.0 or newer is needed"],
+  ];
+  const remedy = remedies.find(([pattern]) => pattern.test(said))?.[1];
+  return { ok: false, reason: remedy ? `${said} (${remedy})` : `no complete reply: ${said}` };
+}

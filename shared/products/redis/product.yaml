@@ -1,0 +1,747 @@
+# Redis 7.0 or newer, or Valkey, with Sentinel. A node is a server, a Sentinel or both, each in a systemd unit. See docs/products/redis.md
+# The scripts are constant text: values reach them only as arguments and variables. redis-cli exits 0 after an error, so they check its replies.
+# Those of actions have no braces after a dollar sign, which systemd would expand.
+product: redis
+title: Redis
+source: valkey.io/topics/sentinel
+
+roles:
+  server: { min: 1, title: Server, why: "the master, or a replica" }
+  sentinel: { min: 1, title: Sentinel, why: "tells clients who is master, and promotes a replica" }
+
+options:
+  systemctl: { type: path, default: /usr/bin/systemctl, decidedBy: host, why: "starts and stops the units" }
+  unit:
+    type: text
+    pattern: &unit-name "([A-Za-z0-9][A-Za-z0-9@._-]*)?(redis|valkey|sentinel)[A-Za-z0-9@._-]*"
+    default: redis-server
+    why: "the server's unit"
+  sentinelUnit: { type: text, pattern: *unit-name, default: redis-sentinel, why: "Sentinel's unit" }
+  user: { type: user, default: redis, decidedBy: host, why: "runs both, and owns their files" }
+  cli: { type: path, default: /usr/bin/redis-cli, decidedBy: host, why: "redis-cli or valkey-cli" }
+  config: { type: path, default: /etc/redis/redis.conf, decidedBy: host, why: "the server's configuration" }
+  sentinelConfig: { type: path, default: /etc/redis/sentinel.conf, decidedBy: host, why: "Sentinel's configuration" }
+  masterName: { type: text, pattern: "[A-Za-z0-9._-]+", default: mymaster, why: "the name after `sentinel monitor`" }
+  serverPort: { type: port, default: 6379, why: "the port of every server; with TLS its tls-port" }
+  sentinelPort: { type: port, default: 26379, why: "the port of every Sentinel; with TLS its tls-port" }
+  sentinelHosts:
+    type: text
+    pattern: "[A-Za-z0-9:][A-Za-z0-9.: -]*"
+    default: 127.0.0.1
+    why: "the Sentinels that a hand-over tries, separated by spaces; needed if a server's host has none"
+  login: { type: text, pattern: "[A-Za-z0-9._-]+", default: "", why: "ACL user on servers; not set: default" }
+  passwordFile: { type: path, default: "", decidedBy: host, why: "holds its password" }
+  sentinelLogin: { type: text, pattern: "[A-Za-z0-9._-]+", default: "", why: "ACL user on Sentinels; not set: default" }
+  sentinelPasswordFile: { type: path, default: "", decidedBy: host, why: "holds its password" }
+  tlsCa: { type: path, default: "", decidedBy: host, why: "the CA of the servers' certificates; if set, TLS is used" }
+  tlsCert: { type: path, default: "", decidedBy: host, why: "the client certificate, for tls-auth-clients" }
+  tlsKey: { type: path, default: "", decidedBy: host, why: "its key; `user` must be able to read it" }
+  pauseSeconds: { type: number, min: 2, default: 3, why: "how long a hand-over holds writes for replicas to catch up" }
+  othersWithin: { type: duration, default: 10m, why: "how long a roll waits before each node for the others" }
+
+actions:
+  # A node with one role names its unit twice.
+  start:
+    run: ["{systemctl}", start, "{firstUnit}", "{lastUnit}"]
+    parameters: &units
+      firstUnit: { pattern: *unit-name, why: "the server's unit, or else Sentinel's" }
+      lastUnit: { pattern: *unit-name, why: "Sentinel's unit, or else the server's" }
+    given: { firstUnit: "@firstUnit", lastUnit: "@lastUnit" }
+    goal: up
+    underway: coming-up
+    expected: 15m
+  stop:
+    run: ["{systemctl}", stop, "{firstUnit}", "{lastUnit}"]
+    parameters: *units
+    given: { firstUnit: "@firstUnit", lastUnit: "@lastUnit" }
+    goal: stopped
+    underway: stopping
+    expected: 15m
+  # A node that missed a failover still has the old master in its files. Its server would take writes that are then lost, and its Sentinel
+  # would make the newest copy a replica of an old one. The higher epoch convinces Sentinels that come back later.
+  set-master:
+    run:
+      - /bin/sh
+      - -euc
+      - |
+        # write the master's address into the configuration, if it differs
+        case $ROLES in *server*)
+          if [ "$1" = "$SELF" ]; then wanted="no one"; else wanted="$1 $PORT"; fi
+          found=$(awk 'BEGIN { is = "no one" } { gsub(/["\r]/, ""); key = tolower($1) }
+            key == "include" { is = "" } key ~ /^(replica|slave)of$/ { is = $2 " " $3 } END { print is }' "$CONFIG")
+          if [ "$found" != "$wanted" ]; then
+            printf '\nreplicaof %s\n' "$wanted" >>"$CONFIG"
+            sync "$CONFIG"
+            echo "$CONFIG: replicaof $wanted"
+          fi
+        esac
+        case $ROLES in *sentinel*)
+          file=$(readlink -f "$SENTINEL_CONFIG")
+          old=$(awk 'tolower($1 $2) == "sentinelmonitor" && $3 == ENVIRON["NAME"] { print $4 }' "$file")
+          [ -n "$old" ] || { echo "$file has no line: sentinel monitor $NAME" >&2; exit 1; }
+          if [ "$old" != "$1" ]; then
+            cp -p "$file" "$file.muster"
+            awk -v old="$old" -v new="$1" '
+              NR == FNR { if ($1 $2 == "sentinelcurrent-epoch") epoch = $3; next }
+              tolower($1) == "sentinel" && $3 == ENVIRON["NAME"] {
+                if (tolower($2) == "monitor") $4 = new
+                if ($2 ~ /^known-(replica|slave)$/ && $4 == new) $4 = old
+                if ($2 == "config-epoch") $4 = ($4 > epoch ? $4 : epoch) + 1
+              }
+              { print }' "$file" "$file" >"$file.muster"
+            sync "$file.muster"
+            mv "$file.muster" "$file"
+            echo "$file: $NAME is $1, not $old"
+          fi
+        esac
+      - sh
+      - "{master}"
+    user: "{user}"
+    env:
+      CONFIG: "{config}"
+      SENTINEL_CONFIG: "{sentinelConfig}"
+      NAME: "{masterName}"
+      PORT: "{serverPort}"
+      SELF: "{ownAddress}"
+      ROLES: "{roles}"
+    parameters:
+      master: { pattern: &address "[A-Za-z0-9:][A-Za-z0-9.:_-]*", why: "the master's address" }
+      ownAddress: { pattern: *address, why: "this node's address" }
+      roles: { pattern: "[a-z,]+", why: "this node's roles" }
+    given: { master: "@masterAddress", ownAddress: "@address", roles: 'node.roles.join(",")' }
+    expected: 1m
+  # SENTINEL FAILOVER alone leaves the old master writable for seconds. A pause may expire at any moment, so it only spares clients errors
+  # while the replicas catch up. What protects writes is that the master becomes a read-only replica of nothing before Sentinel is asked.
+  # If this script dies then, Sentinel fails over by itself, 20 s after down-after-milliseconds.
+  hand-over:
+    run:
+      - /bin/sh
+      - -c
+      - |
+        # pause writes, wait for the replicas, demote the master, SENTINEL FAILOVER
+        call() (
+          [ -z "$1" ] || export REDISCLI_AUTH="$1"
+          user=$2
+          shift 2
+          [ -z "$user" ] || set -- --user "$user" "$@"
+          [ -z "$CA" ] || set -- --tls --cacert "$CA" "$@"
+          [ -z "$CERT" ] || set -- --cert "$CERT" --key "$KEY" "$@"
+          timeout 10 "$CLI" "$@" 2>&1 | tr -d '\r'
+        )
+        server() { call "$PASSWORD" "$LOGIN" -p "$PORT" "$@"; }
+        sentinel() { call "$SENTINEL_PASSWORD" "$SENTINEL_LOGIN" -h "$host" -p "$SENTINEL_PORT" SENTINEL "$1" "$NAME"; }
+        fail() { echo "$*" >&2; exit 1; }
+        must() { reply=$(server "$@"); case $reply in OK*) ;; *) fail "$*: $reply" ;; esac; }
+        now() { IFS=". " read -r seconds hundredths _ </proc/uptime; echo "$seconds$hundredths"; }
+        within() { end=$(($(now) + $1 * 100)); until "$2"; do [ "$(now)" -lt "$end" ] || return 1; sleep 0.05; done; }
+        field() { echo "$info" | sed -n "s/^$1://p"; }
+        online() { echo "$info" | sed -n "s/^slave[0-9]*:ip=\(.*\),port=\([0-9]*\),state=online,offset=$1,.*/\1 \2/p" | sort; }
+        named() { [ "$(sentinel MASTER | sed -n '/^runid$/,+3p' | paste -sd' ')" = "runid $(field run_id) flags master" ]; }
+        # Sentinel may promote any replica that it reaches, even one that is cut off from the master.
+        ready() {
+          info=$(server INFO)
+          replicas=$(online '[0-9]*')
+          for host in $SENTINELS; do
+            [ -n "$replicas" ] && named && [ "$replicas" = "$(sentinel REPLICAS |
+              awk 'NR % 2 { key = $0; next } { is[key] = $0 } key == "flags" && $0 == "slave" { print is["ip"], is["port"] }' | sort)" ] && return
+          done
+        }
+        caught_up() { info=$(server INFO); [ "$(online "$(field master_repl_offset)")" = "$replicas" ]; }
+        promoted() { new=$(sentinel GET-MASTER-ADDR-BY-NAME | paste -sd' '); echo "$replicas" | grep -qxF -e "$new"; }
+        undo() {
+          named || fail "$*. It stays read-only until Sentinel has promoted a replica"
+          must REPLICAOF NO ONE
+          fail "$*. It is still the master"
+        }
+
+        PAUSE=$(printf %.0f "$PAUSE")
+        within 15 ready ||
+          fail "Nothing was changed: no Sentinel of $SENTINELS shows this master with exactly its replicas," $replicas "($(sentinel CKQUORUM))"
+        [ "$(field role)" = master ] || fail "Nothing was changed: it is not the master"
+        [ "$(server CONFIG GET replica-read-only | tail -n 1)" = yes ] || fail "Nothing was changed: replica-read-only must be yes"
+        must CONFIG REWRITE
+        trap 'server CLIENT UNPAUSE >/dev/null' EXIT
+        trap 'exit 1' HUP INT TERM
+        must CLIENT PAUSE $((PAUSE * 1000)) WRITE
+        within "$PAUSE" caught_up || fail "The replicas did not catch up within $PAUSE s (pauseSeconds). It is still the master"
+        must REPLICAOF 127.0.0.1 0
+        server CLIENT UNPAUSE >/dev/null
+        within "$PAUSE" caught_up || undo "The replicas lack its last writes"
+        answer=$(sentinel FAILOVER)
+        case $answer in NOGOODSLAVE* | NOPERM* | ERR*) undo "SENTINEL FAILOVER: $answer" ;; esac
+        within 60 promoted || fail "SENTINEL FAILOVER: $answer, but no replica was promoted. It stays read-only until one is: see Sentinel's log on $host"
+        must REPLICAOF $new
+        must CONFIG REWRITE
+        server CLIENT KILL TYPE normal >/dev/null
+        echo "$new is the master"
+    user: "{user}"
+    env:
+      CLI: "{cli}"
+      CA: "{tlsCa}"
+      CERT: "{tlsCert}"
+      KEY: "{tlsKey}"
+      PORT: "{serverPort}"
+      LOGIN: "{login}"
+      SENTINELS: "{sentinelHosts}"
+      SENTINEL_PORT: "{sentinelPort}"
+      SENTINEL_LOGIN: "{sentinelLogin}"
+      NAME: "{masterName}"
+      PAUSE: "{pauseSeconds}"
+    secrets: { PASSWORD: "{passwordFile}", SENTINEL_PASSWORD: "{sentinelPasswordFile}" }
+    goal: follows
+    expected: 2m
+
+probes:
+  unit: { unit: "{unit}", on: [server] }
+  watcher: { unit: "{sentinelUnit}", on: [sentinel] }
+  ports: { tcp: ["{serverPort}", "{sentinelPort}"] }
+  processes: { processes: { named: [redis-server, redis-sentinel, valkey-server, valkey-sentinel] } }
+  # Only while the unit runs: otherwise anybody may listen on the port, and would get the password.
+  server:
+    on: [server]
+    askIf: { probe: unit, that: unit.mainPid > 0 }
+    run:
+      - /bin/sh
+      - -c
+      - &ask printf '%s\n' "$@" | "$0" -p "$PORT" ${LOGIN:+--user $LOGIN} ${CA:+--tls --cacert $CA} ${CERT:+--cert $CERT} ${KEY:+--key $KEY}
+      - "{cli}"
+      - INFO server persistence replication cluster keyspace
+      - CLIENT LIST TYPE master
+      - CLIENT LIST TYPE replica
+      - CONFIG GET save dir dbfilename shutdown-on-sigterm min-replicas-to-write replica-read-only replica-priority replica-announce-ip
+    user: "{user}"
+    env: { PORT: "{serverPort}", LOGIN: "{login}", CA: "{tlsCa}", CERT: "{tlsCert}", KEY: "{tlsKey}" }
+    secrets: { REDISCLI_AUTH: "{passwordFile}" }
+    format: redis-server
+    within: 5s
+  sentinel:
+    on: [sentinel]
+    askIf: { probe: watcher, that: watcher.mainPid > 0 }
+    run: [/bin/sh, -c, *ask, "{cli}", INFO sentinel, "SENTINEL MASTER {masterName}", "SENTINEL CKQUORUM {masterName}"]
+    user: "{user}"
+    env: { PORT: "{sentinelPort}", LOGIN: "{sentinelLogin}", CA: "{tlsCa}", CERT: "{tlsCert}", KEY: "{tlsKey}" }
+    secrets: { REDISCLI_AUTH: "{sentinelPasswordFile}" }
+    format: redis-sentinel
+    within: 5s
+  # What the next start would load. It prints no password, and cuts a snapshot's header after its last field, aof-base, before any key.
+  disk:
+    on: [server]
+    beats: false
+    run:
+      - /bin/sh
+      - -ec
+      - |
+        settings() {
+          [ -r "$1" ] && [ "$2" -lt 8 ] || { echo "unreadable $1"; return; }
+          sed -nE 's/["\x27\r]//g; s/\s+$//; s/^\s*slaveof/replicaof/I
+            s/^\s*(include|dir|dbfilename|append(only|dirname|filename)|replicaof|replica-announce-ip|cluster-enabled)\s+/\L\1 /Ip' "$1" |
+            while read -r key value || [ -n "$key" ]; do
+              [ "$key" = include ] || { echo "$key $value"; continue; }
+              for file in $value; do case $file in *\**) ;; *) settings "$file" $(($2 + 1)) ;; esac; done
+            done
+        }
+        header() { od -An -v -tx1 -w512 -N512 "$1" | sed -nE 's/( 61 6f 66 2d (62 61 73|70 72 65 61 6d 62 6c) 65 c0 0. ..).*/\1/p'; }
+        cd /
+        all=$(settings "$1" 0)
+        dir=. dbfilename=dump.rdb appenddirname=appendonlydir appendfilename=appendonly.aof
+        while read -r key value; do
+          case $key in dir) dir=$value ;; dbfilename) dbfilename=$value ;; appenddirname) appenddirname=$value ;; appendfilename) appendfilename=$value ;; esac
+        done <<END
+        $all
+        END
+        echo "$all"
+        echo "addresses $(hostname -I)"
+        # By their modes: probes see /etc read-only.
+        [ -n "$(find -H "$1" "${1%/*}" -maxdepth 0 ! -writable ! \( -uid "$(id -u)" -perm -200 -o -gid "$(id -g)" -perm -020 \))" ] || echo "rewritable yes"
+        if [ -e "$dir" ]; then
+          cd -P "$dir"
+          stat -f -c "filesystem %T" .
+          echo "path ${PWD%/}/$dbfilename"
+          [ ! -w . ] || echo "writable yes"
+          [ ! -e "$dbfilename" ] || echo "snapshot $(header "$dbfilename")"
+          manifest=$appenddirname/$appendfilename.manifest
+          [ ! -e "$appenddirname" ] || ls "$appenddirname" >/dev/null
+          if [ -e "$manifest" ]; then
+            names=$(awk '$1 == "file" && $6 != "h" { print $2 }' "$manifest")
+            for name in $names; do echo "log $(stat -Lc '%s %.3Y' "$appenddirname/$name") $(header "$appenddirname/$name")"; done
+          elif [ -e "$appendfilename" ]; then
+            stat -Lc 'log %s %.3Y' "$appendfilename"
+          fi
+        fi
+        echo end
+      - sh
+      - "{config}"
+    user: "{user}"
+    format: redis-disk
+  # The master that this Sentinel will name when it starts.
+  noted:
+    on: [sentinel]
+    beats: false
+    run:
+      - /usr/bin/awk
+      - -v
+      - name={masterName}
+      - >-
+        tolower($1) == "sentinel" && $3 == name { is[tolower($2)] = $4 }
+        END { print "master=" is["monitor"]; print "epoch=" is["config-epoch"] + 0 }
+      - "{sentinelConfig}"
+    user: "{user}"
+    format: properties
+
+values:
+  hasServer: '"server" in node.roles'
+  hasSentinel: '"sentinel" in node.roles'
+  firstUnit: "@hasServer ? option.unit : option.sentinelUnit"
+  lastUnit: "@hasSentinel ? option.sentinelUnit : option.unit"
+  units: "(@hasServer ? [unit] : []) + (@hasSentinel ? [watcher] : [])"
+  unitStates: >-
+    ((@hasServer ? [option.unit + " is " + unit.active] : []) + (@hasSentinel ? [option.sentinelUnit + " is " + watcher.active] : [])).join(", ")
+  address: "node.member != null ? node.member : node.host"
+  masterAddress: "bearer.node.member != null ? bearer.node.member : bearer.node.host"
+  down: unit.mainPid == 0
+  leads: '!@down && server.role == "master"'
+  linked: '!@down && server.role == "replica" && server.linked'
+  # replicaof may give a host name where Sentinel has the address.
+  upstream: (declared.filter(n, n.member != null && n.host.split(".")[0] == server.master.split(".")[0] && !server.master.matches("^[0-9.]+$")).map(n, n.member) + [server.master])[0]
+  # A service with such a name is this node's, or another instance.
+  strays: processes.processes.filter(p, has(p.unit) && !p.unit.matches("(redis|valkey|sentinel).*[.]service$"))
+  ownProcesses: >-
+    @strays + processes.processes.filter(p, !has(p.unit) || [@firstUnit, @lastUnit].exists(name, p.unit in [name, name + ".service"]))
+  ownPorts: "ports.ports.filter(p, p.port == option.serverPort ? @hasServer : @hasSentinel)"
+  otherServers: peers.filter(p, "server" in p.node.roles && !(p.node.name in node.without))
+  stayingServers: "@otherServers.filter(p, !(p.node.name in node.down) && has(p.server))"
+  settings: 'server.settings != null ? server.settings : unknown("CONFIG GET failed: allow it for the login")'
+  live: "!@down && !server.loading"
+  # How strongly its files say that it is the master.
+  claim: "@hasSentinel ? (noted.master == @address ? 2.0 + double(noted.epoch) : 0.0) : disk.master == null ? 1.0 : 0.0"
+  epoch: 'declared.all(n, "sentinel" in n.roles) ? double(noted.epoch) : 0.0'
+  offset: '@live ? server.offset : disk.offset != null ? disk.offset : unknown("its snapshot has no replication offset")'
+  # The masters in the Sentinels' files of the highest epoch.
+  elected: >-
+    [peers.filter(p, "sentinel" in p.node.roles && !(p.node.name in node.without)).map(p, p.noted) + (@hasSentinel ? [noted] : [])]
+    .map(all, all.filter(one, all.all(other, double(one.epoch) >= double(other.epoch))).map(one, one.master))[0]
+  whyLost: >-
+    !server.appendOnly && !@settings.savesAtStop ? "it has no append-only file, and saves no snapshot when it stops" :
+    server.appendOnly != disk.appendOnly ? "appendonly differs between the running server and " + option.config :
+    @settings.path != disk.path ? "it saves to " + @settings.path + ", but " + option.config + " names another place" :
+    disk.filesystem in ["tmpfs", "ramfs"] ? "its data folder is in memory (" + disk.filesystem + ")" :
+    !server.appendOnly && unit.stopTimeoutSeconds != null && unit.stopTimeoutSeconds > 0.0 && unit.stopTimeoutSeconds < 2.0 * server.saveSeconds
+    ? "a snapshot takes " + inWords(server.saveSeconds) + ", and systemd kills it after " + inWords(unit.stopTimeoutSeconds) + " (TimeoutStopSec)" : ""
+
+byHand:
+  firstUnit: { what: its unit, is: "@firstUnit" }
+  lastUnit: { what: its unit, is: "@lastUnit" }
+  ownAddress: { what: its address, is: "@address" }
+  roles: { what: its roles, is: 'node.roles.join(",")' }
+  master: { what: "the master's address, as `member` in the cluster file" }
+
+conditions:
+  up:
+    says: the server is master or linked to it, and Sentinel sees that master
+    byHand:
+      server: "loading:0, and role:master or master_link_status:up"
+      sentinel: flags is master and nothing else, and ip is the master's address
+    all:
+      - &units-up
+        that: '@units.all(u, u.active == "active" && u.mainPid > 0)'
+        says: '"units up"'
+        else: "@unitStates"
+      - &server-up
+        on: [server]
+        that: '!server.cluster && !server.loading && (server.role == "master" || server.linked)'
+        says: 'server.role == "master" ? "master" : "replica of " + server.master'
+        else: >-
+          server.cluster ? "it is part of a Redis Cluster, which is not supported" : server.loading ? "it is loading its data" :
+          server.syncing ? "it is copying the data of " + server.master : "its link to " + server.master + " is down"
+      - &sentinel-up
+        on: [sentinel]
+        that: >-
+          sentinel.flags == "master" && (!@hasServer || (server.role == "master" ? sentinel.master in [@address, server.address] : sentinel.master == @upstream))
+        says: '"Sentinel names " + sentinel.master'
+        else: '"Sentinel names " + sentinel.master + " (" + sentinel.flags + ")"'
+    hopeless:
+      - {
+          that: '@units.exists(u, u.loaded == "not-found")',
+          says: '"this host lacks a unit: check the options unit and sentinelUnit"',
+        }
+    steady: { looks: 2, apart: 50ms, same: '@units.map(u, string(u.mainPid)).join(" ")' }
+    flaps: { of: '@units.map(u, string(u.restarts)).join(" ")', most: 3 }
+
+  ready:
+    says: up, and Sentinel can fail over
+    all:
+      - *units-up
+      - *server-up
+      - *sentinel-up
+      - on: [sentinel]
+        that: sentinel.hasQuorum && !sentinel.tilt
+        else: 'sentinel.tilt ? "Sentinel is in TILT mode" : "Sentinel reaches too few others (SENTINEL CKQUORUM)"'
+
+  coming-up: { says: its units run, all: [{ that: '@units.all(u, u.active in ["active", "activating"])' }] }
+  starting: { says: a unit is starting, all: [{ that: '@units.exists(u, u.active == "activating")' }] }
+  stopping:
+    says: its units are stopping
+    all:
+      [
+        {
+          that: '@units.exists(u, u.active == "deactivating") && !@units.exists(u, u.active in ["active", "activating"])',
+        },
+      ]
+
+  stopped:
+    says: units down, no process, ports shut
+    all: &stopped
+      - that: '@units.all(u, u.active in ["inactive", "failed"] && u.mainPid == 0)'
+        says: '"units down"'
+        else: "@unitStates"
+      - that: size(@ownProcesses) == 0
+        says: '"no process"'
+        else: '@ownProcesses.map(p, p.name + " still runs as pid " + string(int(p.pid))).join(", ")'
+      - that: >-
+          @ownPorts.exists(p, p.state == "open") ? false : @ownPorts.exists(p, p.state == "unknown") ? unknown("a port gave no answer") : true
+        says: '"ports shut"'
+        else: '"a port is still open"'
+    lastError: &does-not-exit >-
+      @hasServer && unit.active == "deactivating"
+      ? "A server that cannot save does not exit. Do not kill it: fix what its log names, then send it SHUTDOWN" : ""
+
+  # Sentinel may have promoted the node since the roll was planned.
+  replica-stopped:
+    says: units down, no process, ports shut
+    state: stopped
+    all: *stopped
+    lastError: *does-not-exit
+    blocked:
+      - on: [server]
+        that: unit.active == "active" && @leads
+        says: '"it is the master now"'
+        passesWhen: it is a replica. Abort, and begin again, so that it hands over first
+
+  leads:
+    says: is the master
+    all: [{ that: "@leads && !server.loading", else: '"it is not the master"' }]
+
+  may-lead:
+    says: a linked replica that may be promoted
+    all:
+      - { that: "@linked", else: '"it is no linked replica"' }
+      - { that: "@settings.priority > 0.0", else: '"it has replica-priority 0"' }
+
+  follows:
+    says: a replica of the new master
+    state: following another master
+    all:
+      - { that: "@linked", says: '"replica of " + server.master', else: '"it follows no other master"' }
+      - { that: size(server.replicas) == 0, else: '"a replica still copies from it"' }
+      - { that: disk.master == server.master, else: '"its configuration does not name the new master: CONFIG REWRITE"' }
+      - *sentinel-up
+
+standing: { up: up, stopped: stopped, goingUp: starting, goingDown: stopping }
+
+bindings:
+  leader:
+    title: Master
+    among: [server]
+    probe: server
+    rows: >-
+      server.role == "replica" && !server.linked ? unknown("its link to the master is down") :
+      [{"address": server.address, "name": @address, "role": server.role}] +
+      (server.role == "master" ? [] : [{"address": @upstream, "name": "", "role": "master"}]) +
+      server.replicas.map(address, {"address": address, "name": "", "role": "replica"})
+    match: [address, name]
+    is: row.role == "master"
+    others: replica
+    row: row.role
+    disagreesFor: 30s # Sentinel needs up to 20 s to demote an old master
+    # Snapshots hold a replication offset. An append-only file holds none and ranks above them. A master writes it before its replicas get the
+    # write, so the last master's is the newest. The time of the last write reveals a restored copy; with atLeast it never decides between hosts.
+    furthest:
+      by: "disk.appendOnly ? [9007199254740991.0, @epoch, @claim, disk.writtenMs] : [@offset, 0.0, @claim, @offset]"
+      atLeast: disk.appendOnly
+      empty: "!@live && disk.empty"
+      says: >-
+        (disk.appendOnly ? "append-only file of " + disk.written : "offset " + string(int(@offset))) +
+        (@claim > 1.0 ? ", master in epoch " + noted.epoch : @claim > 0.0 ? ", configured as master" : "")
+      whileRunning: true
+      byHand: no higher epoch with another master; without appendonly, no higher repl-offset in what redis-check-rdb prints of its snapshot
+
+requirements:
+  others-ready:
+    of: all
+    show: ready
+    enough: all
+    self: out
+    waits: "{othersWithin}"
+    overridable: true
+    says: every other node up
+    passesWhen: every other server is master or linked to it, and every other Sentinel can fail over
+  sentinel-majority:
+    of: { roles: [sentinel] }
+    show: ready
+    enough: majority
+    self: down
+    waits: "{othersWithin}"
+    overridable: true
+    says: a majority of the Sentinels up without it
+    passesWhen: more than half of the declared Sentinels stay up
+  successor:
+    of: { roles: [server] }
+    show: may-lead
+    enough: 1
+    self: out
+    waits: "{othersWithin}"
+    says: a replica that can take over
+    passesWhen: a replica with a replica-priority above 0 is linked to the master
+  somebody-leads:
+    of: { roles: [server] }
+    show: leads
+    enough: 1
+    self: out
+    waits: 2m
+    says: another server that is master
+    passesWhen: one of the other servers is master
+
+rules:
+  redis-cluster:
+    verbs: [stop, start, restart, roll]
+    on: { roles: [server] }
+    about: every
+    passes: "!disk.cluster && (@down || !server.cluster)"
+    unknown: pass # other rules refuse what cannot be read
+    overridable: false
+    says: '"is part of a Redis Cluster (cluster-enabled yes), which is not supported"'
+    passesWhen: the servers are one master and its replicas, with Sentinel
+  runs-outside-unit:
+    verbs: [stop, start, restart, roll]
+    on: all
+    about: every
+    passes: size(@strays) == 0
+    unknown: pass # it does not count as stopped then
+    overridable: false
+    says: '"runs " + @strays[0].name + " outside its units, pid " + string(int(@strays[0].pid))'
+    passesWhen: that process has ended; SHUTDOWN SAVE keeps a server's data
+  shared-sentinel:
+    verbs: [stop, restart]
+    on: { roles: [sentinel] }
+    passes: watcher.mainPid == 0 || size(sentinel.monitored) == 1
+    says: '"monitors " + sentinel.monitored.join(", ") + ": all of them lose this Sentinel"'
+    passesWhen: its Sentinel monitors only {masterName}
+
+  data-would-be-lost:
+    verbs: [stop, restart]
+    on: { roles: [server] }
+    passes: '@down || @linked || @whyLost == ""'
+    says: '"would lose its data: " + @whyLost'
+    passesWhen: it saves to a disk, and {config} says so (CONFIG SET appendonly yes, then CONFIG REWRITE). A roll needs no persistence
+    recheck: true
+  saves-fail:
+    verbs: [stop, restart, roll]
+    on: { roles: [server] }
+    passes: "@down || !server.appendOnly && !@settings.savesAtStop || !server.saveFailed && disk.writable"
+    says: '"cannot save its data: it would not exit, or lose writes"'
+    passesWhen: its data folder is writable and has room, and BGSAVE (with appendonly also BGREWRITEAOF) has succeeded
+    recheck: true
+  # INFO does not tell the first rewrite, after a full copy or CONFIG SET appendonly yes, from a routine one.
+  rewriting:
+    verbs: [stop, restart, roll]
+    on: { roles: [server] }
+    passes: "@down || !server.rewriting"
+    falls: { value: "server.rewriting ? 1 : 0", to: "0" }
+    says: '"is rewriting its append-only file, and would not exit if that is its first"'
+    passesWhen: aof_rewrite_in_progress and aof_rewrite_scheduled are 0 in INFO persistence
+    recheck: true
+  config-read-only:
+    verbs: [restart, roll]
+    on: { roles: [server] }
+    passes: disk.rewritable
+    says: '"cannot record a new master in " + option.config'
+    passesWhen: "{user} may write that file and its folder, as Sentinel needs too"
+
+  # Replicas are told to copy from this address.
+  wrong-member:
+    verbs: [start, restart]
+    on: { is: leader }
+    about: every
+    passes: "@address in disk.addresses"
+    overridable: false
+    says: '"is declared as " + @address + ", but its addresses are " + disk.addresses.join(", ")'
+    passesWhen: its `member` in the cluster file is the address that Sentinel lists, or its replica-announce-ip
+  replicas-run:
+    verbs: [start, restart]
+    on: { is: leader }
+    about: every
+    passes: "@leads || @down && @otherServers.all(p, p.unit.mainPid == 0)"
+    overridable: false
+    says: '"is not running as master while replicas run: a master that starts now replaces the data in their memory"'
+    passesWhen: Sentinel has promoted a replica, or muster stop has saved and stopped all servers
+    recheck: true
+  sentinel-differs:
+    verbs: [start, restart]
+    on: { is: leader }
+    about: every
+    passes: >-
+      (!@hasSentinel || watcher.mainPid == 0 || sentinel.master == @address) && peers.all(p,
+      !("sentinel" in p.node.roles) || p.node.name in node.without || p.watcher.mainPid == 0 || p.sentinel.master == @address)
+    overridable: false
+    says: '"is not the master that the running Sentinels name: they would replace its data"'
+    passesWhen: the failover has ended, or muster stop has stopped the Sentinels
+    recheck: true
+  # A deposed master lacks what its successor's replicas have. Offsets are comparable only within one replication id.
+  not-last-master:
+    verbs: [start, restart]
+    on: { is: leader }
+    about: every
+    passes: >-
+      !@down || (!disk.appendOnly || @claim == 0.0 || @address in @elected) &&
+      @elected.all(master, @otherServers.all(p, (p.node.member != null ? p.node.member : p.node.host) != master || p.disk.empty ||
+      !disk.appendOnly && !p.disk.appendOnly && disk.history != null && disk.history == p.disk.history))
+    says: '"may lack writes of " + @elected.filter(master, master != @address)[0] + ", the last master in the files of the Sentinels"'
+    passesWhen: --leader names that node or, if its data are lost, one of its replicas. Back up every data folder before you override a refusal
+  snapshot-only:
+    verbs: [stop, restart]
+    on: { is: leader }
+    passes: "disk.appendOnly || !@otherServers.exists(p, p.disk.appendOnly)"
+    says: '"has no append-only file, but a replica has: the next start could not tell which copy is newer"'
+    passesWhen: appendonly is yes there too (CONFIG SET, then CONFIG REWRITE)
+  snapshot-ignored:
+    verbs: [start, restart]
+    on: { is: leader }
+    about: every
+    passes: "!@down || !disk.ignoresSnapshot"
+    says: '"would start empty and ignore " + disk.path + ": appendonly is yes, but there is no append-only file"'
+    passesWhen: the append-only files are back, or {config} says appendonly no
+  empty-master:
+    verbs: [start, restart, roll]
+    on: { roles: [server] }
+    about: every
+    passes: '!@down || !peers.exists(p, has(p.server) && p.server.role == "master" && !p.server.loading && p.server.empty) || disk.empty'
+    says: '"has data, and would replace them with those of a master without any key"'
+    passesWhen: after muster stop, the cluster is started with --leader and this node
+
+  config-differs:
+    verbs: [roll, return]
+    on: { roles: [server] }
+    passes: '@down ? disk.master != null : server.role == "master" || disk.master == server.master'
+    says: '"would start as " + (disk.master == null ? "a second master" : "a replica of " + disk.master)'
+    passesWhen: replicaof in {config} names the master. CONFIG REWRITE does that on a running server, muster start on a stopped one
+  writable-replica:
+    verbs: [roll]
+    on: { is: leader }
+    passes: "@settings.readOnlyReplica"
+    overridable: false
+    says: '"would still take writes after its hand-over, and lose them"'
+    passesWhen: replica-read-only is yes there
+  no-local-sentinel:
+    verbs: [roll]
+    on: { is: leader }
+    passes: option.sentinelHosts != "127.0.0.1" || declared.exists(n, n.host == node.host && "sentinel" in n.roles)
+    overridable: false
+    says: '"has no Sentinel on its host to ask for the hand-over"'
+    passesWhen: the option sentinelHosts lists the addresses of the Sentinels
+  min-replicas:
+    verbs: [roll]
+    on: { roles: [server] }
+    passes: "@down || @stayingServers.all(p, p.server.settings.minReplicas < double(size(@stayingServers)))"
+    says: '"would leave fewer replicas than min-replicas-to-write: the master would refuse writes"'
+    passesWhen: enough replicas stay up, or min-replicas-to-write is lower
+  # A Sentinel counts every other one that it has ever seen.
+  sentinel-quorum:
+    verbs: [roll]
+    on: { roles: [sentinel] }
+    passes: >-
+      watcher.mainPid == 0 || [peers.filter(p, has(p.sentinel) && !(p.node.name in node.down))].all(staying,
+      staying.all(p, double(size(staying)) >= p.sentinel.quorum && 2.0 * double(size(staying)) > p.sentinel.known))
+    says: '"would leave too few Sentinels for a failover: the quorum is " + string(int(sentinel.quorum)) + ", and it knows " + string(int(sentinel.known))'
+    passesWhen: the quorum and a majority stay up. Declare every Sentinel; SENTINEL RESET {masterName} forgets those that are gone
+
+notes:
+  restarts-itself:
+    verbs: [stop, restart, roll]
+    on: { is: leader }
+    says: >-
+      server.appendOnly ? [] :
+      ["has no append-only file: if systemd restarts it after a crash or a boot, every replica falls back to its last snapshot. Set appendonly yes, or Restart=no and disable the unit"]
+
+# Some packages install both units, so only one that runs counts.
+discover:
+  server: >-
+    unit.loaded == "loaded" && (@down ? unknown("its server is stopped") : server.cluster ? unknown("Redis Cluster is not supported") : true)
+  sentinel: 'watcher.loaded == "loaded" && (watcher.mainPid == 0 ? unknown("its Sentinel is stopped") : sentinel.master != "")'
+
+shortcuts:
+  stop-shared-sentinels:
+    overrides: [shared-sentinel]
+    cost: "other masters that these Sentinels monitor lose them too"
+  mixed-persistence:
+    overrides: [snapshot-only]
+    cost: "the next start needs --leader"
+  no-rewrite-wait:
+    overrides: [rewriting]
+    cost: "a server that is writing its first append-only file does not exit"
+
+procedures:
+  stop:
+    adopts: true
+    warns: ["From the master's stop until the next start all reads and writes fail."]
+    phases:
+      - &roll-call
+        phase: Roll call
+        on: all
+        do: check-roll-call
+        within: 1m
+        why: "every host must answer and be allowed to run its commands"
+      - phase: Others
+        on: { isNot: leader }
+        do: stop
+        mode: parallel
+        within: 15m
+        why: "without replicas and Sentinels there is no failover"
+      - phase: Master
+        on: { is: leader }
+        do: stop
+        within: 15m
+        remembers: leader
+        why: "it takes writes until it stops, so its copy ends as the newest"
+  start:
+    adopts: true
+    phases:
+      - *roll-call
+      - phase: Master
+        on: { is: leader }
+        before: set-master
+        do: start
+        within: 30m
+        why: "the replicas replace their data with its data"
+      - phase: Others
+        on: { isNot: leader }
+        before: set-master
+        do: start
+        mode: parallel
+        within: 60m
+        why: "they follow the master that is up"
+  restart: { parts: [stop, start] }
+  roll:
+    each: { on: all, last: leader }
+    warns: ["Writes wait or fail for a few seconds during the hand-over."]
+    phases:
+      - *roll-call
+      - phase: Hand over
+        on: { is: leader }
+        do: hand-over
+        requires: [others-ready, sentinel-majority, successor]
+        within: 15m
+        why: "a replica takes over once it has every write"
+      - phase: Stop
+        on: all
+        do: stop
+        until: replica-stopped
+        requires: [others-ready, sentinel-majority]
+        meanwhile: [somebody-leads]
+        within: 15m
+        why: "one node at a time"
+      - phase: Start
+        on: all
+        do: start
+        meanwhile: [somebody-leads]
+        within: 60m
+        why: "the next node may stop only when this one has the master's data again"

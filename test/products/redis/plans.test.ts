@@ -1,0 +1,161 @@
+/** Plans of three nodes a, b and c, from real replies in which a is the master. Each case changes a few values. */
+import { readFileSync } from "node:fs";
+import { expect, test } from "vitest";
+import { discoverHost } from "../../../controller/observations/discover-roles.ts";
+import { copiesOf } from "../../../controller/observations/furthest.ts";
+import { matchRow } from "../../../controller/observations/match-member.ts";
+import type { ObservationReader } from "../../../controller/observations/observation-reader.ts";
+import { plan } from "../../../controller/plan/create-plan.ts";
+import { noFacts, type PlanRequest } from "../../../controller/plan/plan-types.ts";
+import { readCluster } from "../../../shared/cluster/load-cluster.ts";
+import type { Parser } from "../../../shared/parsers/parser.ts";
+import { readDisk } from "../../../shared/products/redis/parsers/disk.ts";
+import { readSentinel, readServer } from "../../../shared/products/redis/parsers/replies.ts";
+import { formatArgv } from "../../../shared/text.ts";
+import { loadBundled } from "../../simulation/products/model.ts";
+
+const definition = loadBundled("redis");
+const NAMES = ["a", "b", "c"];
+const ADDRESSES = ["10.0.4.11", "10.0.4.12", "10.0.4.13"];
+const [A, B] = ADDRESSES;
+const readFixture = (name: string) =>
+  readFileSync(new URL(`../../fixtures/redis/7.0-${name}.out`, import.meta.url), "utf8");
+const [MASTER = "", REPLICA = "", SENTINEL = ""] = ["master", "replica", "sentinel"].map(readFixture);
+const DISK = "appendonly yes\nrewritable yes\nwritable yes\npath /var/lib/redis/dump.rdb\nlog 100 1700000000\nend";
+
+function parse(parser: Parser, stdout: string): object {
+  const read = parser({ exit: 0, stdout, stderr: "" });
+  if (!read.ok) throw new Error(read.reason);
+  return read.value as object;
+}
+
+function declare(members: readonly string[] = ADDRESSES) {
+  const nodes = NAMES.map((name, i) => [name, { roles: ["server", "sentinel"], member: members[i] }]);
+  const file = JSON.stringify({ cluster: "kv", product: "redis", nodes: Object.fromEntries(nodes) });
+  return readCluster("kv.yaml", file, new Map([["redis", definition]])).cluster;
+}
+
+/** By probe; null: it yields nothing. */
+type Changes = Readonly<Record<string, object | null>>;
+const showPorts = (state: string) => ({ ports: [6379, 26379].map((port) => ({ port, state })) });
+const INACTIVE = { active: "inactive", mainPid: 0 };
+const DOWN: Changes = { unit: INACTIVE, watcher: INACTIVE, server: null, sentinel: null, ports: showPorts("closed") };
+const UNLINKED: Changes = { server: { linked: false } };
+
+function observe(changes: readonly Changes[]): ObservationReader {
+  const unit = { loaded: "loaded", active: "active", mainPid: 7, restarts: 0, stopTimeoutSeconds: null };
+  const usual = ADDRESSES.map(
+    (address, i): Changes => ({
+      ...{ unit, watcher: unit, ports: showPorts("open"), processes: { processes: [] } },
+      server: parse(readServer, i === 0 ? MASTER : REPLICA.replaceAll("10.0.4.12", address)),
+      sentinel: parse(readSentinel, SENTINEL),
+      disk: { ...parse(readDisk, DISK), addresses: [address], master: i === 0 ? null : A },
+      noted: { master: A, epoch: "0" },
+    }),
+  );
+  return (node, probe) => {
+    const [value, change] = [usual, changes].map((all) => all[NAMES.indexOf(node)]?.[probe]);
+    if (change === null) return { seen: false, why: "unknown", reason: "no answer" };
+    return { seen: true, value: { ...value, ...change }, ageMs: 0, id: "" };
+  };
+}
+
+const makePlan = (verb: string, changes: readonly Changes[], probing: PlanRequest["probing"] = "capture") =>
+  plan({
+    ...{ cluster: declare(), definition, verb, readObservation: observe(changes), probing, facts: noFacts },
+    options: { overrides: [], without: [], leader: probing === "none" ? "a" : null },
+  });
+
+const configure = (settings: Record<string, string>, appendOnly = true): Changes => {
+  let text = MASTER.replace("aof_enabled:1", `aof_enabled:${Number(appendOnly)}`);
+  for (const [name, value] of Object.entries(settings))
+    text = text.replace(new RegExp(`^${name}\n.*`, "m"), `${name}\n${value}`);
+  return { server: parse(readServer, text), disk: { appendOnly } };
+};
+const snapshotsOnly = (master: Changes) => [master, ...NAMES.slice(1).map(() => ({ disk: { appendOnly: false } }))];
+const saved = (offset: number, history = "one"): Changes => ({ ...DOWN, disk: { appendOnly: false, offset, history } });
+const AFTER_FAILOVER: Changes = { ...DOWN, noted: { master: B, epoch: "1" } };
+const SLOW_SAVE = {
+  server: { appendOnly: false, saveSeconds: 80 },
+  disk: { appendOnly: false },
+  unit: { stopTimeoutSeconds: 90 },
+};
+
+test.each<[string, string, Changes[], string]>([
+  ["restart", "a healthy cluster", [], "a"],
+  ["stop", "snapshots only", snapshotsOnly(configure({}, false)), "a"],
+  ["roll", "no persistence", [configure({ save: "" }, false)], "a"],
+  ["start", "a master that missed its failover", [DOWN, AFTER_FAILOVER, AFTER_FAILOVER], "b"],
+  ["start", "a replica with the newest snapshot", [saved(5), saved(6), saved(9)], "c"],
+  ["start", "equal snapshots", [saved(9), saved(9), saved(9)], "a"],
+])("%s with %s passes", (verb, _, changes, master) => {
+  expect(makePlan(verb, changes)).toMatchObject({ refused: [], bindings: { leader: { node: master } } });
+});
+
+test.each<[string, string, Changes[]]>([
+  ["stop", "data-would-be-lost", snapshotsOnly(configure({ save: "" }, false))],
+  ["stop", "data-would-be-lost", snapshotsOnly(configure({ "shutdown-on-sigterm": "nosave now" }, false))],
+  ["stop", "data-would-be-lost", [configure({ dir: "/srv" })]],
+  ["stop", "data-would-be-lost", [{ server: { appendOnly: false } }]],
+  ["stop", "data-would-be-lost", [{ server: { settings: null } }]],
+  ["stop", "data-would-be-lost", snapshotsOnly(SLOW_SAVE)],
+  ["restart", "data-would-be-lost", [{ disk: { filesystem: "tmpfs" } }]],
+  ["stop", "saves-fail", [{ server: parse(readServer, MASTER.replace("write_status:ok", "write_status:err")) }]],
+  ["stop", "rewriting", [{ server: { rewriting: true } }]],
+  ["stop", "shared-sentinel", [{ sentinel: { monitored: ["mymaster", "other"] } }]],
+  ["stop", "redis-cluster", [{ server: { cluster: true } }]],
+  ["stop", "undeclared-node", [{ server: { replicas: ["10.0.4.99"] } }]],
+  [
+    "stop",
+    "runs-outside-unit",
+    [{ processes: { processes: [{ pid: 9, name: "redis-server", unit: "session-1.scope" }] } }],
+  ],
+  ["start", "redis-cluster", [{ ...DOWN, disk: { cluster: true } }, DOWN, DOWN]],
+  ["start", "replicas-run", [DOWN, UNLINKED, UNLINKED]],
+  ["start", "sentinel-differs", [{ unit: INACTIVE, server: null }, AFTER_FAILOVER, AFTER_FAILOVER]],
+  ["start", "not-last-master", [saved(5), saved(6), saved(9, "other")]],
+  ["stop", "snapshot-only", [configure({}, false)]],
+  ["start", "wrong-member", [{ ...DOWN, disk: { addresses: ["10.9.9.9"] } }, DOWN, DOWN]],
+  ["start", "empty-master", [{ server: { empty: true } }, DOWN, DOWN]],
+  ["start", "leader-behind", [configure({}, false), saved(1e12), saved(1)]],
+  ["roll", "config-differs", [{}, { disk: { master: null } }]],
+  ["roll", "config-read-only", [{ disk: { rewritable: false } }]],
+  ["roll", "writable-replica", [configure({ "replica-read-only": "no" })]],
+  ["roll", "min-replicas", [configure({ "min-replicas-to-write": "2" })]],
+  ["roll", "sentinel-quorum", [{ sentinel: { quorum: 3 } }]],
+  ["roll", "sentinel-quorum", [{ sentinel: { known: 4 } }]],
+  ["roll", "others-ready sentinel-majority", [{}, { server: { loading: true } }]],
+])("%s is refused by %s (%#)", (verb, rules, changes) => {
+  expect([...new Set(makePlan(verb, changes).refused.map(({ rule }) => rule))].join(" ")).toBe(rules);
+});
+
+test("if the last master's disk is lost, its replica ranks above the master that it had replaced", () => {
+  const readObservation = observe([DOWN, { ...AFTER_FAILOVER, disk: { empty: true } }, AFTER_FAILOVER]);
+  expect(copiesOf(declare(), definition, "leader", readObservation, [])?.read[0]?.node).toBe("c");
+});
+
+test("an offline plan has set-master for every node, and a screen shows its script as one line", () => {
+  const phases = makePlan("start", [DOWN, DOWN, DOWN], "none").phases.filter(({ action }) => action === "set-master");
+  expect(phases.flatMap(({ nodes }) => nodes)).toEqual(NAMES);
+  expect(formatArgv(definition.actions["set-master"]?.run ?? [])).toMatch(
+    /^\/bin\/sh -euc \[script: write.*\] sh \{master\}$/,
+  );
+});
+
+test("discovery finds each server's address, and so knows the members that the others list", () => {
+  const hosts = declare([]);
+  expect(hosts.nodes.map((node) => discoverHost(hosts, definition, node, observe([])))).toMatchObject(
+    ADDRESSES.map((member) => ({ member, roles: ["server", "sentinel"], unknown: [] })),
+  );
+});
+
+test("IPv6 addresses that differ only in their last group are different members", () => {
+  expect(matchRow(declare(["fd00::1", "fd00::2", "fd00::3"]), { ip: "fd00::2" }, ["ip"]).node?.name).toBe("b");
+});
+
+test("an error or half a reply is no value, although redis-cli exits 0", () => {
+  expect(() => parse(readServer, "NOAUTH Authentication required.\n")).toThrow("passwordFile");
+  expect(() => parse(readServer, MASTER.slice(0, MASTER.indexOf("# Keyspace")))).toThrow("no complete reply");
+  expect(() => parse(readSentinel, SENTINEL.replace(/^OK .*/m, "NOPERM this user"))).toThrow("sentinelLogin");
+  expect(() => parse(readSentinel, "master0:name=shop,\nERR No such master with that name")).toThrow("monitors shop");
+});
