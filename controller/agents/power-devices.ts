@@ -68,9 +68,14 @@ async function runFenceAgent(device: PowerConfig["devices"][string], action: Dev
   // Python and shells also exit with 2 when they cannot run a script.
   if (action === "status" && exitCode === 2 && /^Status: OFF\b/im.test(stdout)) return { is: "off" };
   const output = secrets.reduce((text, [, secret]) => text.replaceAll(secret, "***"), `${stdout}\n${stderr}`);
+  return unknown(`${name} exited with ${exitCode}: ${findComplaint(output)} (check its address, user and password)`);
+}
+
+/** The last line that says something, without its time. */
+export function findComplaint(output: string): string {
   const lines = sanitize(output).split("\n");
   const last = lines.findLast((line) => line.trim() !== "" && !line.includes("for usage")) ?? "no output";
-  return unknown(`${name} exited with ${exitCode}: ${last.slice(0, 240).replace(/^[\d :,-]+ERROR: /, "")} (check its address, user and password)`);
+  return last.slice(0, 240).replace(/^[\d :,-]+ERROR: /, "");
 }
 
 /** With the tools that the fence agent has started. */

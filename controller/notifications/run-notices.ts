@@ -1,4 +1,5 @@
 /** What runs and orders have to tell: those that are paused now, and those that ended a short while ago. Pure. */
+import { switchesPower } from "../orders/power/power-account.ts";
 import { inTwoUnits } from "../../shared/duration-text.ts";
 import { sanitize } from "../../shared/parsers/sanitize.ts";
 import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
@@ -74,9 +75,9 @@ export function finishedNotices(
 
 /** Told with each of its clusters, because receivers choose by cluster. */
 export function finishedPatchNotices(orders: readonly Order[], wallMs: number): Notice[] {
-  const ended = orders.flatMap(({ id, life, verb, startedAtMs, clusters = [] }) =>
-    verb === "patch" && life.is === "ended"
-      ? clusters.map((cluster) => ({ id, life, verb, startedAtMs, cluster }))
+  const ended = orders.flatMap((order) =>
+    order.life.is === "ended" && (order.verb === "patch" || switchesPower(order.options))
+      ? listClusters(order).map((cluster) => ({ ...order, cluster }))
       : [],
   );
   return finishedNotices(ended, wallMs).map((notice) => ({ ...notice, id: `${notice.id}/${notice.cluster}` }));

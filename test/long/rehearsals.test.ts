@@ -62,6 +62,8 @@ const verbsOf = ({ product }: Shape) => [
   "start",
   "restart",
   "patch",
+  "stop --power-off",
+  "start --power-on",
   ...(product === "atscale" ? [] : ["roll"]),
 ];
 
@@ -76,7 +78,7 @@ describe.each(Object.entries(SHAPES))("%s", (_, shape) => {
       const args = [
         neededProgram("controller/cli/main.ts"),
         "rehearse",
-        verb,
+        ...verb.split(" "),
         "-f",
         file,
         "--speed",
@@ -85,10 +87,12 @@ describe.each(Object.entries(SHAPES))("%s", (_, shape) => {
         "json",
       ];
       const { exitCode, stdout } = await execa(process.execPath, args, { reject: false, env: { TMPDIR: dir } });
-      const told = JSON.parse(stdout) as { result: string; harm: unknown[]; commands: unknown[] };
+      const told = JSON.parse(stdout) as { result: string; harm: unknown[]; commands: { command: string }[] };
       expect(told.harm).toEqual([]);
       expect(exitCode, stdout).toBe(shape.refused?.includes(verb) ? REFUSED : DONE);
       expect(told.commands.length > 0).toBe(exitCode === DONE);
+      const switched = told.commands.filter(({ command }) => verb.endsWith(`--${command}`));
+      expect(switched).toHaveLength(verb.includes("--power") ? lines.length : 0);
     } finally {
       await rm(dir, { recursive: true, force: true });
     }

@@ -128,12 +128,13 @@ async function reviewPowerOff(
   const cannot = whyCannotPowerOff(agent);
   const problems = [
     ...(cannot
-      ? [refuse("cannot-power-off", cannot, "that is corrected and its agent is restarted (muster docs power)")]
+      ? [refuse("cannot-power-off", cannot, "that is corrected and its agent is restarted (muster docs host-power)")]
       : []),
     ...(await listUnstopped(dependencies, host, others)).map(({ cluster, message }) =>
       refuse("host-shared", message, `${cluster} is stopped or named too`),
     ),
     ...refuseUnapproved(dependencies, others, "stop"),
+    ...(device?.is === "off" ? [refuse("wrong-device", 'its agent answers, but its device says "off"', "power.devices names its own device")] : []),
   ];
   if (problems[0] && (options.withinMs !== undefined || clusters.length === 0)) return leave(problems[0].message);
   const argv = agent.hostCommands.find(({ action }) => action === "power-off")?.argv ?? [];
@@ -150,7 +151,6 @@ async function reviewPowerOff(
       ...(unmanaged.length > 0 ? [`without it Muster may be unable to manage ${listed(unmanaged)}`] : []),
       ...(others.length > 0 ? [`also carries stopped nodes of ${listed(others)}`] : []),
       ...(device?.is === "unknown" && !last ? [`Muster cannot confirm "off" or power it on: ${device.reason}`] : []),
-      ...(device?.is === "off" ? ['its agent answers, but its device says "off": correct power.devices'] : []),
     ],
   };
 }
@@ -173,7 +173,7 @@ function reviewPowerOn(
     refused.push({
       rule: "cannot-power-on",
       message: `${host} is silent, and ${device.reason}`,
-      passesWhen: `its agent answers, or power.devices.${host} in controller.yaml works (muster docs power)`,
+      passesWhen: `its agent answers, or power.devices.${host} in controller.yaml works (muster docs host-power)`,
       override: `cannot-power-on:${host}`,
       risk: "waits for you to switch it on",
     });

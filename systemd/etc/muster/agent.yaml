@@ -54,6 +54,13 @@
 # The same for a reboot, until the agent answers again.
 #  rebootWithin: 15m
 
+# What `muster stop --power-off` runs here, under the same conditions: docs/host-power.md.
+#power:
+# Default: none, so Muster never powers this host off.
+#  powerOff: [/usr/bin/systemctl, poweroff]
+# The order pauses if the host is not off by then.
+#  powerOffWithin: 5m
+
 # Only for rehearsals and tests: never set this on a host with a database. Default: none.
 #rehearsal:
 # Divides heartbeat intervals, hold times and deadlines; 1 to 1000.

@@ -65,6 +65,18 @@
 # HOST: address:port, if the host's name and the port above do not lead to its agent. Default: none.
 #  addresses: {}
 
+# How hosts are switched on, and seen to be off: docs/host-power.md.
+#power:
+# HOST: its fence agent. For example:
+# db-1: {agent: /usr/sbin/fence_ipmilan, options: {ip: db-1-bmc, username: muster, lanplus: 1}, secretFiles: {password: /etc/muster/secrets/bmc}}
+#  devices: {}
+# The pause between two hosts being switched on.
+#  stagger: 5s
+# The order pauses if a host's agent has not answered by then.
+#  bootWithin: 15m
+# Hosts that go off last, besides those on which Muster finds a controller or NATS.
+#  last: []
+
 # Who is told when a run pauses or ends, or a cluster needs a person: docs/notifications.md.
 #notifications:
 # NAME: a channel or service, with the file that holds its secret. For example:

@@ -93,11 +93,15 @@ test("root proves no name, so root cannot approve; but root alone may go without
   }
 });
 
-test("a patch needs the role for every cluster on its hosts, also for those that it does not name", () => {
+test.each([
+  { verb: "patch" },
+  { verb: "stop", options: { powerOff: true, keepOn: [] } },
+  { verb: "start", options: { powerOn: true, keepOn: [] } },
+])("$verb of hosts needs the role for every cluster on them, also for those that it does not name", (request) => {
   const office = new FakeOffice();
   const rules = { rightsOf: () => PEOPLE.ann ?? null, rightsNow: () => null };
   const ask = (method: string) =>
-    fleetAdmission(office, rules)(method, person("ann"), { verb: "patch", clusters: ["bi-prod"] }, "Fleet");
+    fleetAdmission(office, rules)(method, person("ann"), { ...request, clusters: ["bi-prod"] }, "Fleet");
   ask("StartOrder");
   office.known = office.known.flatMap((one) => [one, { ...one, cluster: { ...one.cluster, name: "beside" } }]);
   for (const method of ["StartOrder", "AskApproval"]) expect(() => ask(method)).toThrow("role for beside");

@@ -1,5 +1,6 @@
 /** All parsers of programs' output, and of HTTP answers. */
 import { readFileSync } from "node:fs";
+import { findComplaint } from "../../../controller/agents/power-devices.ts";
 import { parseError, parseReading, parseVariable } from "../../../controller/ups/nut-protocol.ts";
 import { formatSet, parseRangeSet, subtractSet } from "../../../shared/definition/conditions/range-set.ts";
 import { yieldOf } from "../../../shared/parsers/parser.ts";
@@ -62,5 +63,6 @@ export const readers: Targets = {
     const texts = hostileTexts(["a-1:1-5:8:tag:9007199254740993,\nb:2"], length / 2, seed, TEXTS);
     for (const set of [...texts, gaps].map(parseRangeSet)) if (set) formatSet(subtractSet(set, set));
   },
+  fence: (seed, length) => hostileTexts(["2026-01-01 00:00:00,000 ERROR: Failed\n\n"], length, seed, TEXTS).map(findComplaint),
   http: (seed, length) => JSON.stringify(hostileTexts(COMMON, length, seed, 1).map(httpBody)),
 };

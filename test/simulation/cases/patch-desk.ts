@@ -1,6 +1,7 @@
 /** Starts a patch on a stage and answers it, as an operator would. */
 import { orderView } from "../../../controller/api/messages/order-message.ts";
 import type { Orchestrator } from "../../../controller/orchestrator/orchestrator.ts";
+import { switchesPower } from "../../../controller/orders/power/power-account.ts";
 import type { PlanOptions } from "../../../controller/plan/plan-types.ts";
 import { dice } from "../kernel/dice.ts";
 import { type SharedCluster, SharedHosts, writeSharedCluster } from "../nights/shared-hosts.ts";
@@ -15,7 +16,7 @@ export class PatchDesk {
 
   get view() {
     const office = this.stage.leader?.office;
-    const order = office?.orders.all().find(({ verb }) => verb === "patch");
+    const order = office?.orders.all().find(({ verb, options }) => verb === "patch" || switchesPower(options));
     return office && order ? orderView(office, order, 0) : null;
   }
 
@@ -29,8 +30,8 @@ export class PatchDesk {
     return plan.plans.flatMap(({ refused }) => refused.map(({ rule, message }) => `${rule}: ${message}`));
   }
 
-  ask = (what: "pause" | "resume" | "skip" | "abort", host = "") =>
-    this.call((office) => office.orders.request("order.1", { do: what, who: "ann", cluster: host, reason: "test" }));
+  ask = (what: "pause" | "resume" | "skip" | "abort" | "hard-off", host = "") =>
+    this.call((office) => office.orders.request(this.view?.id ?? "order.1", { do: what, who: "ann", cluster: host, reason: "test" }));
 
   /** The verdict, or why it has paused. */
   async settle(): Promise<string> {
@@ -58,8 +59,9 @@ export class PatchDesk {
 }
 
 /** `ran`: what the hosts really ran, as "ACTION NODE" or "ACTION HOST". A patch or reboot under a running node is a fault. */
-export async function stageSharedHosts(clusters: readonly SharedCluster[], seed = 1) {
+export async function stageSharedHosts(clusters: readonly SharedCluster[], seed = 1, prepare?: (stage: Stage) => void) {
   const world = new SharedHosts(clusters, { dice: dice(seed), controllers: 1 });
+  prepare?.(world.stage);
   const desk = new PatchDesk(world.stage);
   const ran: string[] = [];
   world.onCommand = (host, action, node) => {

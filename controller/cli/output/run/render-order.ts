@@ -5,6 +5,8 @@ import type { Order } from "../../../../shared/wire/generated/muster/controller/
 import type { OrderPlan } from "../../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
 import type { OrderStep } from "../../../../shared/wire/generated/muster/controller/v1/OrderStep.ts";
 import { nameStep } from "../../../orders/order-events.ts";
+import { basename } from "node:path";
+import { isPowerStep } from "../../../orders/power/power-account.ts";
 import { condensePatch, describeBegin } from "../patch/patch-steps.ts";
 import { renderPlan } from "../plan/render-plan.ts";
 import { columns } from "../text/columns.ts";
@@ -20,7 +22,7 @@ export function renderOrderPlan(message: OrderPlan, footer: readonly string[], s
   const { verb, steps, plans, warnings } = sanitizeMessage(message);
   const title = `${verb.toUpperCase()} ${clusters(plans.length)} · in this order`;
   const rows = steps.map((step, i) => ({
-    cells: [String(i + 1), nameStep(step), step.after.length === 0 ? describeBegin(warnings) : afterWords(step.after)],
+    cells: [String(i + 1), describeStep(step), step.after.length === 0 ? describeBegin(warnings) : afterWords(step.after)],
   }));
   return [
     paint(style, "bold", title),
@@ -29,6 +31,13 @@ export function renderOrderPlan(message: OrderPlan, footer: readonly string[], s
     ...message.plans.flatMap((plan) => ["", renderPlan(plan, [], style)]),
     ...footer,
   ].join("\n");
+}
+
+/** A power step with what it runs. */
+function describeStep(step: OrderPlan["steps"][number]): string {
+  if (!isPowerStep(step)) return nameStep(step);
+  const [program = "no command", ...rest] = step.argv;
+  return `${nameStep(step)} (${[basename(program), ...rest].join(" ")})`;
 }
 
 export const clusters = (n: number) => `${n} cluster${n === 1 ? "" : "s"}`;
@@ -98,7 +107,7 @@ function pausedLines({ pause, steps, verb }: Order, wallMs: number, style: TextS
   const title = `PAUSED for ${age(wallMs - pause.sinceMs)}, since ${timeOfDay(pause.sinceMs)}`;
   return [
     ...wrap(title, style.width).map((line) => paint(style, "warn", line)),
-    ...wrap(`${pause.reason}. No further ${verb === "patch" ? "host" : "cluster"} is touched.`, style.width),
+    ...wrap(`${pause.reason}. No further ${verb === "patch" || steps.some(isPowerStep) ? "host" : "cluster"} is touched.`, style.width),
     ...runs.flatMap((line) => wrap(line, style.width)),
     ...pauseOptionLines(pause, style),
   ];

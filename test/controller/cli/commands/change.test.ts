@@ -53,7 +53,8 @@ describe("stop without a terminal", () => {
     });
     const flags = { overrides: ["replica-lag:bi-03"], without: ["bi-05", "bi-06"], leader: "bi-02" };
     const ofHosts = { hosts: [], job: "", outage: [], parallel: 0, reboot: "" };
-    expect(start?.options).toEqual({ ...flags, ...ofHosts, inWindow: false, nodes: [], setJson: "" });
+    const ofPower = { powerOff: false, powerOn: false, keepOn: [], wholeSite: false, withinSeconds: 0 };
+    expect(start?.options).toEqual({ ...flags, ...ofPower, ...ofHosts, inWindow: false, nodes: [], setJson: "" });
     expect(start?.who).toMatch(/^ann@/);
   });
 

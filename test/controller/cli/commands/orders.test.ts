@@ -80,6 +80,13 @@ describe("stop of several clusters", () => {
     });
   });
 
+  it("starts nothing if an older controller has ignored --power-off", async () => {
+    const fleet = await controller(showing(done));
+    const ran = await muster(["stop", "bi", "--power-off", "--yes", "--controller", fleet.address]);
+    expect(ran.exit).toBe(2);
+    expect(fleet.asked).toMatchObject([["PlanOrder", { clusters: ["bi"], options: { powerOff: true } }]]);
+  });
+
   const stop = (fleet: FakeFleet) => muster(["stop", "bi", "wh", "--yes", "--controller", fleet.address]);
 
   it("starts nothing and ends 3 where one of the plans is refused", async () => {
