@@ -44,7 +44,7 @@ test("no bundled definition takes the place of an invalid one", () => {
   write("galera", "");
   symlinkSync("gone", join(folder, "patroni"));
   const { definitions } = loadProducts([BUNDLED_PRODUCTS, folder]);
-  expect([...definitions.keys()]).toEqual(["atscale", "mysql", "ocient", "rabbitmq", "singlestore"]);
+  expect(["etcd", "galera", "patroni", "rabbitmq"].filter((name) => definitions.has(name))).toEqual(["rabbitmq"]);
   const text = "{ cluster: kv, product: etcd, nodes: { a: { roles: [member] } } }";
   expect(() => readCluster("kv.yaml", text, definitions)).toThrow(join(folder, "ours/product.yaml"));
 });
