@@ -14,8 +14,7 @@ export async function beginWithin(
 ): Promise<null> {
   let recorded = waiting;
   const report = async (reason: string): Promise<void> => {
-    // Ages and lags change at every attempt.
-    if (signal.aborted || reason.replaceAll(/[\d.]+/g, "") === recorded.replaceAll(/[\d.]+/g, "")) return;
+    if (signal.aborted || dropNumbers(reason) === dropNumbers(recorded)) return;
     recorded = reason;
     await record(reason);
   };
@@ -31,3 +30,6 @@ export async function beginWithin(
   }
   return null;
 }
+
+/** Ages and lags change at every attempt. Digits in names stay. */
+const dropNumbers = (text: string): string => text.replaceAll(/(?<=[ (])[\d.]+/g, "");

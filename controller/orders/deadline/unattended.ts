@@ -31,6 +31,7 @@ export function answerPause(run: Run, { runs, silent, dropped, wallMs }: PauseCo
 
 /** Whether a run that occupies a cluster is aborted. `isUnattended`: it belongs to an unattended order too. */
 export function mustYield({ life, plan }: Run, verb: string, isUnattended: boolean): boolean {
-  if (life.is === "paused") return verb === "stop" || (isUnattended && life.rule !== "asked");
+  // An unattended stop lets a person's stop go on, and the loss of power then pauses that.
+  if (life.is === "paused") return verb === "stop" || ((isUnattended || plan.verb === "stop") && life.rule !== "asked");
   return life.is === "running" && verb === "stop" && plan.verb !== "stop";
 }
