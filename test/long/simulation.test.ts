@@ -1,8 +1,11 @@
 /** More of the simulation than `npm test` has time for. */
+
 import { expect, test } from "vitest";
 import { bugs, nightBugs } from "../simulation/bugs/bugs.ts";
+import { powerBugs } from "../simulation/bugs/power-bugs.ts";
 import { crashEverywhere } from "../simulation/crash-points.ts";
 import { simulateNight } from "../simulation/nights/simulate-night.ts";
+import { simulatePower } from "../simulation/power/simulate-power.ts";
 import { allProducts, loadProduct } from "../simulation/products/all.ts";
 import { catchBug, simulate } from "../simulation/simulate.ts";
 
@@ -55,6 +58,26 @@ test.each(Object.entries(nightBugs))("patch nights catch the bug %s", LONG, asyn
     console.log(`${bug}: seed ${seed}: ${fault}`);
     expect(fault).toMatch(bug.includes("drain") ? /quorum: / : /window: /);
     return expect((await simulateNight(seed)).faults).toEqual([]);
+  }
+  expect.fail("no seed catches it");
+});
+
+test("random power cuts keep every promise, and a seed repeats exactly", LONG, async () => {
+  const first = 1_000_000 + Math.floor(Math.random() * 1e8);
+  for (let seed = first; seed < first + 20; seed += 1)
+    expect((await simulatePower(seed)).faults, `npm run -s simulate -- --power --seed ${seed} --trace`).toEqual([]);
+  const traces: string[][] = [[], []];
+  for (const trace of traces) await simulatePower(first, { tell: (line) => trace.push(line) });
+  expect(traces[1]).toEqual(traces[0]);
+});
+
+test.each(Object.entries(powerBugs))("power cuts catch the bug %s", LONG, async (bug, flaws) => {
+  for (let seed = 1; seed <= 100; seed += 1) {
+    const [fault] = (await simulatePower(seed, { flaws })).faults;
+    if (fault === undefined) continue;
+    console.log(`${bug}: seed ${seed}: ${fault}`);
+    expect(fault).toMatch(bug.startsWith("log") ? /logout: / : bug.startsWith("start") ? /start: / : /needs: /);
+    return expect((await simulatePower(seed)).faults).toEqual([]);
   }
   expect.fail("no seed catches it");
 });

@@ -1,5 +1,5 @@
 /**
- * npm run -s simulate -- [--nights | --product P | --definition FILE] [--cluster FILE]
+ * npm run -s simulate -- [--nights | --power | --product P | --definition FILE] [--cluster FILE]
  *   --seeds A..B [--upgrades] | --seed N --trace | --bugs | --bug NAME [--seeds A..B] | --pace
  */
 
@@ -10,8 +10,10 @@ import { loadDefinition } from "../../shared/definition/load-definition.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { bugs, nightBugs } from "./bugs/bugs.ts";
 import type { Flaws } from "./bugs/flaws.ts";
+import { powerBugs } from "./bugs/power-bugs.ts";
 import { simulateNight } from "./nights/simulate-night.ts";
 import { paceOf } from "./pace.ts";
+import { simulatePower } from "./power/simulate-power.ts";
 import { allProducts, loadProduct, PRODUCTS } from "./products/all.ts";
 import { modelDefinition } from "./products/any-product.ts";
 import { loadBundled, type ProductModel } from "./products/model.ts";
@@ -31,6 +33,7 @@ const { values } = parseArgs({
     bug: { type: "string" },
     bugs: { type: "boolean", default: false },
     nights: { type: "boolean", default: false },
+    power: { type: "boolean", default: false },
     pace: { type: "boolean", default: false },
     trace: { type: "boolean", default: false },
     upgrades: { type: "boolean", default: false },
@@ -44,12 +47,13 @@ process.exitCode = await main().catch((error: unknown) => {
 
 async function main(): Promise<number> {
   if (values.bugs) {
-    for (const name of Object.keys({ ...bugs, ...nightBugs })) console.log(name);
+    for (const name of Object.keys({ ...bugs, ...nightBugs, ...powerBugs })) console.log(name);
     return 0;
   }
   const named = await selectProducts();
   const range = rangeOf(values.seed ?? values.seeds ?? "1..100");
-  const flaws = values.bug === undefined ? undefined : (bugs[values.bug] ?? nightBugs[values.bug]);
+  const flaws =
+    values.bug === undefined ? undefined : (bugs[values.bug] ?? nightBugs[values.bug] ?? powerBugs[values.bug]);
   if (named.length === 0 || range === null || (values.bug !== undefined && !flaws)) {
     console.error(
       `Bad usage. Products: ${PRODUCTS.join(", ")}, or --definition FILE [--cluster FILE]. Bugs: --bugs lists them. Seeds: --seeds 1..100, or --seed 7 --trace.`,
@@ -57,6 +61,7 @@ async function main(): Promise<number> {
     return BAD_USAGE;
   }
   if (values.pace) return await pace(named);
+  if (values.power || (values.bug ?? "") in powerBugs) return await run([simulatePower], range, flaws);
   if (values.nights || (values.bug ?? "") in nightBugs) return await run([simulateNight], range, flaws);
   return await run(
     named.map((product) => (seed, options) => simulate(seed, product, options)),
@@ -132,9 +137,7 @@ function sayFailed({ seed, product, faults }: Simulated): void {
   const given = [
     values.definition
       ? `--definition ${values.definition}`
-      : product === "patch nights"
-        ? "--nights"
-        : `--product ${product}`,
+      : ({ "patch nights": "--nights", "power cuts": "--power" }[product] ?? `--product ${product}`),
     ...(values.cluster ? [`--cluster ${values.cluster}`] : []),
     ...(values.bug ? [`--bug ${values.bug}`] : []),
     ...(values.upgrades ? ["--upgrades"] : []),

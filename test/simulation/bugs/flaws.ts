@@ -43,6 +43,8 @@ export interface Flaws {
   readonly controller: () => ControllerFlaws;
   /** For a host's disk: false if it loses data that it reported as saved. */
   readonly honestDisks: boolean;
+  /** For the UPS: false if controllers log out as soon as the shutdown is forced. */
+  readonly keepsLogin?: boolean;
 }
 
 const same = <T>(value: T): T => value;

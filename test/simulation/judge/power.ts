@@ -1,0 +1,189 @@
+/** Judges power cuts by what hosts really ran and by the journal's events. It knows nothing of the controller's state. */
+import type { OrderEvent } from "../../../controller/orders/order-events.ts";
+import type { UpsEvent } from "../../../controller/ups/ups-state.ts";
+import type { HostRecord } from "./night.ts";
+
+interface FedCluster {
+  readonly name: string;
+  readonly hosts: readonly string[];
+  readonly needs?: readonly string[];
+}
+
+interface SeenOrder {
+  readonly clusters: readonly string[];
+  readonly atMs: number;
+  readonly verb: string;
+  readonly boots: ReadonlyMap<string, number>;
+  /** Clusters that it has stopped waiting for, and "ACTION NODE" for each command of its runs. */
+  readonly passed: Set<string>;
+  readonly ran: Set<string>;
+  /** An account that is written after a cut tells what was seen before it. */
+  offBeforeCut?: readonly string[];
+}
+
+/** A command may rest on observations of this age; see witness.ts. */
+const UNFORESEEN_MS = 72_000;
+
+export class PowerJudge {
+  /** Nothing but the power has failed, so nothing excuses giving up. */
+  isCalm = true;
+  hasPowerFailed = false;
+  /** Clusters that a person has stopped. */
+  readonly idle = new Set<string>();
+  /** Hosts that have crashed, or whose nodes have started behind Muster's back. */
+  readonly disturbed = new Set<string>();
+  isInOutage = false;
+  outages = 0;
+  readonly #world: HostRecord;
+  readonly #clusters: readonly FedCluster[];
+  readonly #orders = new Map<string, SeenOrder>();
+  readonly #orderOfRun = new Map<string, string>();
+  readonly #shutDown = new Set<string>();
+  /** Clusters and nodes that the journal says were given up or left out, since the last start. */
+  readonly #givenUp = new Set<string>();
+  /** Clusters that the last outage reported as not started. */
+  readonly #reported = new Set<string>();
+  /** Lost power before their stop had ended. The generic model has no data to compare, so only a person can name their leader. */
+  readonly #crashed = new Set<string>();
+  readonly #leaderless = new Set<string>();
+  /** The power went before any decision: Muster has stopped nothing, and starts nothing. */
+  #isUnnoticed = false;
+  #cutMs = Number.NEGATIVE_INFINITY;
+
+  constructor(world: HostRecord, clusters: readonly FedCluster[]) {
+    this.#world = world;
+    this.#clusters = clusters;
+    const { witness } = world.stage;
+    world.onCommand = (host, action, node) => {
+      const [log = ""] = witness.starts.at(-1)?.id.split("/") ?? [];
+      const order = this.#orders.get(this.#orderOfRun.get(log) ?? log);
+      if (order && node) this.#judgeCommand(order, action, node);
+      else if (order) this.#judgeShutdown(order, host);
+    };
+    witness.onEvent.add((log, _n, event) => {
+      if (event.type !== "run-created" || !event.order) return;
+      this.#orderOfRun.set(log, event.order.id);
+      for (const node of event.plan.verb === "stop" ? event.plan.without : []) this.#givenUp.add(node);
+    });
+    witness.onOrderEvent.add((event, log) => this.#takeOrderEvent(event, log));
+    witness.onUpsEvent.add((event) => this.#takeUpsEvent(event));
+  }
+
+  judgeLogout(): void {
+    for (const { name } of this.#clusters)
+      for (const node of this.#listRunning(name))
+        if (!this.#givenUp.has(name) && !this.#givenUp.has(node))
+          this.#fault(`logout: ${node} runs, and was not given up`);
+  }
+
+  /** `hadTime`: the battery was large enough. */
+  judgeCut(hadTime: boolean): void {
+    const running = this.#clusters.flatMap(({ name }) => this.#listRunning(name));
+    if (this.isCalm && hadTime && running.length > 0) this.#fault(`late: ${running} lost power while running`);
+    for (const { name, isOpen } of this.#world.stage.witness.logs.all()) if (isOpen) this.#crashed.add(name.split(".")[0] ?? "");
+    for (const node of running) this.#crashed.add(node.split("-")[0] ?? "");
+    for (const order of this.#orders.values()) {
+      order.ran.clear();
+      order.offBeforeCut = [
+        ...(order.offBeforeCut ?? []),
+        ...[...this.#world.stage.hosts].flatMap(([name, host]) => (host.isOff ? name : [])),
+      ];
+    }
+    this.#isUnnoticed ||= !this.isInOutage;
+    this.#cutMs = this.#world.stage.clock.nowMs;
+  }
+
+  judgeEnd(): void {
+    for (const { name } of this.#clusters) {
+      const isExcused =
+        this.idle.has(name) ||
+        this.#isUnnoticed ||
+        ((!this.isCalm || this.#leaderless.has(name)) && this.#reported.has(name));
+      if (!isExcused && this.#listDown(name).length > 0) this.#fault(`start: ${this.#listDown(name)} stayed down`);
+    }
+  }
+
+  #judgeCommand({ ran, passed }: SeenOrder, action: string, node: string): void {
+    const [name = ""] = node.split("-");
+    if (ran.has(`${action} ${node}`) && this.#listNodes(name).includes(node))
+      this.#fault(`once: one order ran ${action} twice on ${node}`);
+    ran.add(`${action} ${node}`);
+    if (!this.hasPowerFailed) this.#fault(`order: ${action} on ${node}, and the power has never failed`);
+    if (action === "start" && this.idle.has(name)) this.#fault(`start: ${node} was stopped by a person`);
+    const isForeseen = this.#world.stage.clock.nowMs > this.#cutMs + UNFORESEEN_MS || this.isCalm;
+    for (const { name: dependent, needs = [] } of this.#clusters) {
+      const running = this.#listRunning(dependent).filter((one) => !this.#givenUp.has(one));
+      if (action === "stop" && needs.includes(name) && running.length > 0 && !passed.has(dependent))
+        this.#fault(`needs: ${node} was stopped under ${running}`);
+      const down = needs.flatMap((needed) => this.#listDown(needed));
+      if (action === "start" && dependent === name && down.length > 0 && isForeseen)
+        this.#fault(`needs: ${node} was started without ${down}`);
+    }
+  }
+
+  #judgeShutdown({ boots }: SeenOrder, host: string): void {
+    const { stage, nodesOn, isStopped } = this.#world;
+    const running = nodesOn(host).filter((node) => !isStopped(node));
+    const boot = stage.hosts.get(host)?.boots;
+    if (running.length > 0) this.#fault(`shutdown: ${host} was shut down under ${running}`);
+    if (boot !== boots.get(host)) this.#fault(`shutdown: ${host} was shut down by an order from before its boot`);
+    const key = `${host} ${boot} ${stage.witness.starts.at(-1)?.id.split("/")[0]}`;
+    if (this.#shutDown.has(key)) this.#fault(`once: ${host} was told twice to shut down`);
+    this.#shutDown.add(key);
+  }
+
+  #takeOrderEvent(event: OrderEvent, log: string): void {
+    const { hosts } = this.#world.stage;
+    if ("steps" in event && event.options.unattended) {
+      const boots = new Map([...hosts].map(([name, host]) => [name, host.boots]));
+      this.#orders.set(log, {
+        clusters: event.steps.map(({ cluster }) => cluster),
+        verb: event.verb, atMs: this.#world.stage.clock.nowMs,
+        boots,
+        passed: new Set(),
+        ran: new Set(),
+      });
+    }
+    const order = this.#orders.get(log);
+    if (!order) return;
+    if (event.type === "order-paused") this.#fault(`liveness: ${log} waits for a person: ${event.reason}`);
+    if (event.type === "order-gave-up" || event.type === "order-overtook") {
+      const cluster = order.clusters[event.step] ?? "";
+      order.passed.add(cluster);
+      const isAtStake = (order.verb === "stop" ? this.#listRunning : this.#listDown)(cluster).length > 0;
+      if (event.type === "order-gave-up") this.#givenUp.add(cluster);
+      if (this.#crashed.has(cluster) && /^(no-leader|leader-)/.test(event.reason)) this.#leaderless.add(cluster);
+      else if (isAtStake && this.isCalm && this.#cutMs < order.atMs)
+        this.#fault(`calm: ${log} did not wait for ${cluster}: ${event.reason}`);
+    }
+    if (event.type === "order-ended") this.#judgeAccount(event.verdict, order.offBeforeCut);
+  }
+
+  #takeUpsEvent(event: UpsEvent): void {
+    if (event.type === "ups-stop-decided") this.isInOutage = true;
+    if (event.type === "ups-start-decided") this.#givenUp.clear();
+    if ("verdict" in event) this.#judgeAccount(event.verdict);
+    if (event.type !== "ups-outage-ended") return;
+    this.isInOutage = false;
+    this.outages += 1;
+    for (const name of event.failed) this.#reported.add(name);
+  }
+
+  #judgeAccount(verdict: string, wereOff: readonly string[] = []): void {
+    const read = (title: string) => new RegExp(`${title}: ([\\w, ]+)`).exec(verdict)?.[1]?.split(/, | and /) ?? [];
+    const untrue = [
+      ...read("Stopped").flatMap((name) => this.#listRunning(name)),
+      ...read("Started").flatMap((name) => this.#listDown(name)),
+      ...read("Hosts off").filter((host) => !this.#world.stage.hosts.get(host)?.isOff && !wereOff.includes(host)),
+    ];
+    if (untrue.length > 0) this.#fault(`account: not true of ${untrue}: ${verdict}`);
+  }
+
+  #listNodes = (cluster: string): string[] =>
+    this.#clusters
+      .find(({ name }) => name === cluster)
+      ?.hosts.flatMap((host) => (this.disturbed.has(host) ? [] : `${cluster}-${host}`)) ?? [];
+  #listRunning = (cluster: string): string[] => this.#listNodes(cluster).filter((node) => !this.#world.isStopped(node));
+  #listDown = (cluster: string): string[] => this.#listNodes(cluster).filter((node) => !this.#world.isUp(node));
+  #fault = (text: string): void => this.#world.stage.witness.fault(text);
+}
