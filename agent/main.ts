@@ -35,12 +35,14 @@ program
     "run SQL statements, until one fails, on a database of this host, as an action of a product's definition does",
   )
   .addOption(
-    new Option("--protocol <name>", "what the server speaks").choices(["mysql", "postgres"]).makeOptionMandatory(),
+    new Option("--protocol <name>", "what the server speaks")
+      .choices(["mysql", "postgres", "op-msg"])
+      .makeOptionMandatory(),
   )
   .requiredOption("--port <port>", "its port")
   .requiredOption("--user <name>", "who logs in there")
   .option("--address <address>", "where it listens", "127.0.0.1")
-  .option("--database <name>", "the database to use")
+  .option("--database <name>", "the database to use; with op-msg, the one that defines the user")
   .option(
     "--password-file <file>",
     "the password; sent only to a process of root or of --served-by, never in clear text",

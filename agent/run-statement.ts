@@ -46,7 +46,8 @@ export async function runStatements(
   try {
     for (const statement of statements) {
       const rows = await connection.query(statement);
-      report(rows === null ? "done" : `done, ${rows.length} rows`);
+      if (connection.hasDocuments) report(JSON.stringify(rows?.[0]));
+      else report(rows === null ? "done" : `done, ${rows.length} rows`);
     }
   } finally {
     connection.destroy();

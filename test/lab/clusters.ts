@@ -3,6 +3,7 @@ import { etcd } from "./etcd/database.ts";
 import { galera } from "./galera/database.ts";
 import type { Hosts } from "./hosts.ts";
 import type { Image } from "./image.ts";
+import { mongodb } from "./mongodb/database.ts";
 import { mysql } from "./mysql/database.ts";
 import { ocient } from "./ocient/cluster.ts";
 import { patroni } from "./patroni/database.ts";
@@ -49,6 +50,7 @@ export const listClusters = (variant: Variant): Readonly<Record<string, LabClust
   galera: clusterOf(galera, variant),
   mysql: clusterOf(mysql, variant),
   redis: clusterOf(redis, variant),
+  mongodb: clusterOf(mongodb, variant),
   rabbitmq: clusterOf(rabbitmq, variant),
   etcd: clusterOf(etcd, variant),
 });

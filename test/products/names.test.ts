@@ -14,6 +14,8 @@ const NAMES: Readonly<Record<string, RegExp>> = {
   galera: /["'`]galera["'`]/i,
   // Also the name of a protocol, which several products speak.
   mysql: /group[ _]replication/i,
+  // The name of a login mechanism on the wire.
+  mongodb: /mongo(?!DB-X509)/i,
   ocient: /ocient/i,
   patroni: /["'`]patroni["'`]/i,
   rabbitmq: /rabbitmq/i,

@@ -4,6 +4,8 @@ import type { SqlQuestion } from "../../../shared/definition/schema/probe-schema
 
 export interface SqlConnection {
   readonly socket: Socket;
+  /** Its rows are JSON documents, which are published as they are. */
+  readonly hasDocuments?: boolean;
   /**
    * The rows of a statement, by column name; null if it returns none. Throws Refused for an error of the statement, anything else if the
    * connection is no longer usable.

@@ -10,8 +10,8 @@ import { cannotAsk, noAnswer, type ProbeAnswer, seen, unknown } from "../probe-a
 import { type Connect, Refused, type SqlConnection, type SqlServer } from "./sql-connection.ts";
 import { explainTlsFailure } from "./tls.ts";
 
-/** A row by its column names in lower case. */
-type SqlRow = Readonly<Record<string, string | number | boolean | null>>;
+/** A row by its column names in lower case, or a document. */
+type SqlRow = Readonly<Record<string, unknown>>;
 /** Rows by statement name. `failed` says why a statement has none; an expression that reads those rows is unknown. */
 export type SqlValue = Readonly<Record<string, readonly SqlRow[] | Readonly<Record<string, string>>>>;
 
@@ -68,9 +68,10 @@ export const CONNECT: Readonly<Record<SqlQuestion["protocol"], () => Promise<Con
     await import("pg/lib/client.js");
     return (await import("./postgres.ts")).connectPostgres;
   },
+  "op-msg": async () => (await import("../op-msg/connect.ts")).connectOpMsg,
 };
 
-type Statements = Pick<SqlConnection, "query" | "quoted">;
+type Statements = Pick<SqlConnection, "query" | "quoted" | "hasDocuments">;
 
 class TooLate extends Error {}
 
@@ -108,7 +109,7 @@ async function forEach(
 ): Promise<SqlRow[]> {
   const rows = known[each.of];
   if (!rows) throw new Refused(`${each.of} is missing`);
-  const column = each.column.toLowerCase();
+  const column = connection.hasDocuments ? each.column : each.column.toLowerCase();
   if (rows.some((row) => typeof row[column] !== "string"))
     throw new Refused(`${each.of} has no text in ${each.column}`);
   const found: SqlRow[] = [];
@@ -123,7 +124,7 @@ async function rowsOf(connection: Statements, statement: string): Promise<SqlRow
   const rows = await connection.query(statement);
   if (rows === null) throw new Refused("it returned no rows");
   if (rows.length > LIMITS.sqlRows) throw new Refused(`it returned more than ${LIMITS.sqlRows} rows`);
-  return rows.map(rowOf);
+  return connection.hasDocuments ? (rows as SqlRow[]) : rows.map(rowOf);
 }
 
 const rowOf = (row: unknown): SqlRow =>

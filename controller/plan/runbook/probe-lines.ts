@@ -54,7 +54,7 @@ function askEach(sql: SqlQuestion, { each, statement }: Repeated, ask: (text: st
   const list = typeof source === "string" ? [stands, ...ask(source)] : [];
   return [
     ...list.map((line) => ({ finds: value, ...line })),
-    ...ask(statement.replaceAll("{each}", sql.protocol === "postgres" ? `"${value}"` : `\`${value}\``)),
+    ...ask(statement.replaceAll("{each}", sql.protocol !== "mysql" ? `"${value}"` : `\`${value}\``)),
   ];
 }
 
@@ -66,8 +66,19 @@ function statement(input: RunbookInput, node: ClusterNode, probe: ProbeDefinitio
   const fill = (template: string) => filled(input, node, template);
   const tls = expandFields(sql.tls, fill);
   const verified = tls.authority !== undefined && !fill(sql.address).startsWith("/") ? tls : null;
-  const command = sql.protocol === "postgres" ? buildPsql(sql, verified) : buildMysql(sql, verified);
+  const command = { postgres: buildPsql, mysql: buildMysql, "op-msg": buildAgentSql }[sql.protocol](sql, verified);
   return typedCommand(input, node, command, { statement: text });
+}
+
+/** It needs no running agent. */
+function buildAgentSql(sql: SqlQuestion, tls: TlsSettings | null): TypedCommand {
+  const { protocol, address, port, user, database } = sql;
+  const flags = Object.entries({
+    ...{ protocol, address, port, user, database, "password-file": sql.passwordFile, "served-by": sql.servedBy },
+    ...{ "tls-ca": tls?.authority, "tls-cert": tls?.certificate, "tls-key": tls?.key },
+    "tls-server-name": tls?.serverName,
+  }).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}=${value}`]));
+  return { argv: ["muster-agent", "sql", ...flags, "{statement}"] };
 }
 
 function buildPsql({ address, port, user, database = "postgres" }: SqlQuestion, tls: TlsSettings | null): TypedCommand {

@@ -172,7 +172,8 @@ const ownedProbe = z.strictObject({
 const sqlProbe = z.strictObject({
   ...whichNodes,
   sql: z.strictObject({
-    protocol: z.enum(["mysql", "postgres"]).default("mysql"),
+    /** With `op-msg` a statement is a command in JSON, and `database` is where the user is defined. */
+    protocol: z.enum(["mysql", "postgres", "op-msg"]).default("mysql"),
     /** For PostgreSQL also the folder of its socket. */
     address: template.default("{address}"),
     port: template,

@@ -10,6 +10,7 @@ import { etcd } from "../../lab/etcd/database.ts";
 import { galera } from "../../lab/galera/database.ts";
 import { hostsAt, REPOSITORY } from "../../lab/hosts.ts";
 import { labPossible } from "../../lab/lab.ts";
+import { mongodb } from "../../lab/mongodb/database.ts";
 import { mysql } from "../../lab/mysql/database.ts";
 import { patroni } from "../../lab/patroni/database.ts";
 import { rabbitmq } from "../../lab/rabbitmq/database.ts";
@@ -35,6 +36,7 @@ const PRODUCTS: Readonly<Record<string, Product>> = {
   galera: { of: galera },
   mysql: { of: mysql },
   redis: { of: redis },
+  mongodb: { of: mongodb },
   rabbitmq: { of: rabbitmq },
   etcd: { of: etcd },
 };

@@ -1,5 +1,6 @@
 /** All parsers of programs' output, and of HTTP answers. */
 import { readFileSync } from "node:fs";
+import { convertToJson, encodeCommand, readReply } from "../../../agent/probes/op-msg/messages.ts";
 import { findComplaint } from "../../../controller/agents/power-devices.ts";
 import { parseError, parseReading, parseVariable } from "../../../controller/ups/nut-protocol.ts";
 import { formatSet, parseRangeSet, subtractSet } from "../../../shared/definition/conditions/range-set.ts";
@@ -64,5 +65,13 @@ export const readers: Targets = {
     for (const set of [...texts, gaps].map(parseRangeSet)) if (set) formatSet(subtractSet(set, set));
   },
   fence: (seed, length) => hostileTexts(["2026-01-01 00:00:00,000 ERROR: Failed\n\n"], length, seed, TEXTS).map(findComplaint),
+  // A probe turns every error into unknown.
+  "op-msg": async (seed) => {
+    const valid = encodeCommand(0, JSON.parse(fixture("mongodb/8.3.7-secondary-server")));
+    for (let at = seed % 5; at < valid.length; at += 5)
+      await readReply(0, [Buffer.from(valid).fill((seed * at) % 256, at, at + 1)].values())
+        .then(convertToJson)
+        .catch(() => {});
+  },
   http: (seed, length) => JSON.stringify(hostileTexts(COMMON, length, seed, 1).map(httpBody)),
 };

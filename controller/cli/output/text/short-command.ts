@@ -11,6 +11,9 @@ const MOST_CHARACTERS = 32;
 export function shortCommand([program = "", ...rest]: readonly string[], each: readonly string[] = []): string {
   const statement = rest.find((word) => /^[A-Z_]+ /.test(word));
   if (statement !== undefined) return abridged(filled(statement.replaceAll("`", ""), each));
+  // A command in JSON, as in `sql {"ping": 1}`, is shown without its punctuation.
+  const command = rest[0] === "sql" ? rest.findLast((word) => word.startsWith('{"')) : undefined;
+  if (command !== undefined) return abridged(command.replaceAll(/\{\w+\}|["{}:]/g, "").trim());
   const words = rest.filter((word, i) => /^[\w@.][\w@.:=-]*$/.test(word) && !ID_OPTION.test(rest[i - 1] ?? ""));
   return abridged([basename(program), ...words].join(" "));
 }

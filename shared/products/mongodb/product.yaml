@@ -1,0 +1,557 @@
+# A replica set of MongoDB 5.0 or newer, with one unit on each host. Sharded clusters are refused.
+# `member` in the cluster file is the host as rs.conf() names it, where that is not the node's name.
+#
+# Each agent asks its own member at 127.0.0.1: let it listen there too. For logins and TLS, see docs/products/mongodb.md.
+product: mongodb
+title: MongoDB
+source: mongodb.com/docs/manual/tutorial/perform-maintenance-on-replica-set-members
+
+roles:
+  member: { min: 1, max: 7, title: Member, why: "holds a whole copy and votes; it may be hidden or delayed" }
+  non-voting: { title: Non-voting member, why: "holds a whole copy, with votes: 0" }
+  arbiter: { title: Arbiter, why: "votes, and holds no data" }
+
+options:
+  systemctl: { type: path, default: /usr/bin/systemctl, decidedBy: host, why: "starts and stops the unit" }
+  agent: { type: path, default: /usr/bin/muster-agent, decidedBy: host, why: "sends commands to the member" }
+  unit: { type: text, pattern: "[A-Za-z0-9@._-]+", default: mongod, why: "the vendor's name for it" }
+  user: { type: user, default: mongodb, decidedBy: host, why: "runs mongod; only its processes get the login" }
+  port: { type: port, default: 27017, why: "clients and members use it" }
+  dbPath: { type: path, default: /var/lib/mongodb, why: "without data here a member starts empty" }
+  config: { type: path, default: /etc/mongod.conf, decidedBy: host, why: "tells whether a stopped member is sharded" }
+  otherUnits: { type: names, default: [], why: "services on the same hosts that run a mongod of another set" }
+  login: { type: text, pattern: "[A-Za-z0-9@._-]+", default: muster, decidedBy: host, why: "the MongoDB user" }
+  passwordFile: { type: path, default: "", decidedBy: host, why: "holds the password of login" }
+  authSource:
+    type: text
+    pattern: "[$A-Za-z0-9_-]+"
+    default: ""
+    decidedBy: host
+    why: "the database of login, if not admin; $external logs in with tlsCert"
+  tlsCa: { type: path, default: "", decidedBy: host, why: "turns TLS on: the CA of the members' certificates" }
+  tlsCert: { type: path, default: "", decidedBy: host, why: "the client certificate" }
+  tlsKey: { type: path, default: "", decidedBy: host, why: "the key of tlsCert, unless that file holds it" }
+  tlsServerName:
+    type: text
+    pattern: "[A-Za-z0-9._-]+"
+    default: ""
+    decidedBy: host
+    why: "a name in the member's certificate, if that lacks 127.0.0.1"
+  lagSeconds: { type: number, default: 10, why: "how far a secondary may be behind and count as caught up" }
+  electionHold: { type: duration, default: 30m, why: "how long a start holds the election back for a late member" }
+  othersWithin: { type: duration, default: 10m, why: "how long a roll waits before each member for the others" }
+
+actions:
+  # Without --no-block, a slow recovery under Type=forking would delay the freeze of the other members.
+  start: { run: ["{systemctl}", start, --no-block, "{unit}"], goal: up, underway: unit-runs, expected: 5m }
+  stop: { run: ["{systemctl}", stop, "{unit}"], goal: stopped, underway: stopping, expected: 5m }
+  # Blocks writes until a majority and an electable secondary have them all. If that takes over 10 s it fails, and the primary stays.
+  step-down:
+    run:
+      - "{agent}"
+      - sql
+      - '{"replSetStepDown": 300}'
+      - --protocol=op-msg
+      - --address={address}
+      - --port={port}
+      - --user={login}
+      - --database={authSource}
+      - --password-file={passwordFile}
+      - --served-by={user}
+      - --tls-ca={tlsCa}
+      - --tls-cert={tlsCert}
+      - --tls-key={tlsKey}
+      - --tls-server-name={tlsServerName}
+    goal: follows
+    expected: 1m
+    source: replSetStepDown
+  # An election rolls back the w:1 writes that only an absent member holds. With that member present, the winner copies them first.
+  # Optional, because a pause would not keep the members from electing.
+  freeze:
+    run:
+      - "{agent}"
+      - sql
+      - '{"replSetFreeze": {seconds}}'
+      - --protocol=op-msg
+      - --address={address}
+      - --port={port}
+      - --user={login}
+      - --database={authSource}
+      - --password-file={passwordFile}
+      - --served-by={user}
+      - --tls-ca={tlsCa}
+      - --tls-cert={tlsCert}
+      - --tls-key={tlsKey}
+      - --tls-server-name={tlsServerName}
+    parameters: { seconds: { pattern: "[0-9]+", why: "how long it does not stand for election" } }
+    each:
+      parameter: seconds
+      of: >-
+        !("member" in node.roles) || @listens && (@seesPrimary || "passive" in @hello || "hidden" in @hello) ? [] :
+        [string(int(durationSeconds(option.electionHold)))]
+    marks: { frozen: "true" }
+    optional: true
+    expected: 1m
+    source: replSetFreeze
+  # Saves the election timeout, and a takeover by priority right after it. The others are still frozen, so it deposes nobody.
+  elect:
+    run:
+      - "{agent}"
+      - sql
+      - '{"replSetFreeze": 0}'
+      - '{"replSetStepUp": 1}'
+      - --protocol=op-msg
+      - --address={address}
+      - --port={port}
+      - --user={login}
+      - --database={authSource}
+      - --password-file={passwordFile}
+      - --served-by={user}
+      - --tls-ca={tlsCa}
+      - --tls-cert={tlsCert}
+      - --tls-key={tlsKey}
+      - --tls-server-name={tlsServerName}
+    parameters: { need: { pattern: now, why: "the command runs only where it is needed" } }
+    each:
+      parameter: need
+      of: '!@seesPrimary && @hello.secondary && @preferred ? ["now"] : []'
+    optional: true
+    expected: 1m
+    source: "[inferred]"
+  # Without a primary it also ends the freeze of an aborted run.
+  unfreeze:
+    run:
+      - "{agent}"
+      - sql
+      - '{"replSetFreeze": 0}'
+      - --protocol=op-msg
+      - --address={address}
+      - --port={port}
+      - --user={login}
+      - --database={authSource}
+      - --password-file={passwordFile}
+      - --served-by={user}
+      - --tls-ca={tlsCa}
+      - --tls-cert={tlsCert}
+      - --tls-key={tlsKey}
+      - --tls-server-name={tlsServerName}
+    parameters: { need: { pattern: now, why: "the command runs only where it is needed" } }
+    each: { parameter: need, of: '!@leads && (has(mark.frozen) || !@seesPrimary) ? ["now"] : []' }
+    optional: true
+    expected: 1m
+    source: replSetFreeze
+
+probes:
+  unit: { unit: "{unit}" }
+  ports: { tcp: ["{port}"] }
+  processes: { processes: { named: [mongod] } }
+  # Without a login: arbiters and members in their initial sync have no users.
+  server:
+    sql:
+      protocol: op-msg
+      port: "{port}"
+      user: "{login}"
+      tls: &tls { authority: "{tlsCa}", certificate: "{tlsCert}", key: "{tlsKey}", serverName: "{tlsServerName}" }
+      ask: { hello: '{"hello": 1}' }
+    every: 200ms # mongod logs each connection
+  set:
+    on: [member, non-voting]
+    sql:
+      protocol: op-msg
+      port: "{port}"
+      user: "{login}"
+      database: "{authSource}"
+      passwordFile: "{passwordFile}"
+      servedBy: "{user}"
+      tls: *tls
+      ask:
+        status: '{"replSetGetStatus": 1}'
+        config: '{"replSetGetConfig": 1}'
+        concern: '{"getDefaultRWConcern": 1, "inMemory": true}'
+    every: 250ms
+  data: { file: "{dbPath}/WiredTiger", beats: false }
+  # Only a count, since the file may hold passwords.
+  sharding:
+    run: [/bin/sh, -c, 'grep -sE "^[^#]*\b(clusterRole|configDB)\b" "$1" | wc -l', sh, "{config}"]
+    format: number
+    beats: false
+
+values:
+  # A member that shuts down answers with an error.
+  hello: "has(server.hello) ? server.hello[0] : unknown(server.failed.hello)"
+  members: "has(set.status) ? set.status[0].members : unknown(set.failed.status)"
+  config: set.config[0].config
+  me: "@members.filter(m, has(m.self))[0]"
+  myConfig: "@config.members.filter(c, c.host == @hello.me)[0]"
+  primaries: '@members.filter(m, m.stateStr == "PRIMARY")'
+  lag: '@primaries[0].optime.ts["$timestamp"].t - @me.optime.ts["$timestamp"].t'
+  inSet: '"setName" in @hello'
+  seesPrimary: '"primary" in @hello'
+  arbiter: '"arbiterOnly" in @hello'
+  delayed: '"secondaryDelaySecs" in @hello'
+  router: '"msg" in @hello'
+  listens: ports.ports[0].state == "open"
+  leads: "@seesPrimary && @hello.primary == @hello.me"
+  serves: "@inSet && (@hello.isWritablePrimary || @hello.secondary || @arbiter)"
+  state: >-
+    [@hello].map(h, has(h.msg) ? "a mongos: sharded clusters are not supported" :
+    has(h.isreplicaset) ? "in no replica set: it is empty and has heard of no other member, or was removed from rs.conf()" :
+    !has(h.setName) ? "a standalone server: set replication.replSetName" :
+    h.isWritablePrimary ? "PRIMARY" : has(h.arbiterOnly) ? "ARBITER" : !h.secondary ? "in initial sync, recovery or rollback" :
+    "SECONDARY" + (has(h.hidden) ? ", hidden" : "") + (has(h.secondaryDelaySecs) ? ", delayed" : ""))[0]
+  # A delayed member's lag says nothing: after an outage it exceeds the delay until that has passed.
+  caughtUp: >-
+    @hello.isWritablePrimary || @delayed ||
+    size(@primaries) == 1 && (@lag <= 0.0 || @lag <= option.lagSeconds && @me.syncSourceHost != "")
+  behind: >-
+    size(@primaries) != 1 ? "it follows no primary" :
+    string(int(@lag)) + " s behind" + (@me.syncSourceHost == "" ? ", with no sync source" : "")
+  # The first member of the highest priority, so that all members name the same one.
+  preferred: "@config.members.filter(c, c.priority > 0.0 && @config.members.all(o, o.priority <= c.priority))[0].host == @hello.me"
+  servers: processes.processes.filter(p, !option.otherUnits.exists(u, p.unit in [u, u + ".service"]))
+  stray: '"mongod runs outside its unit, pid " + @servers.map(p, string(int(p.pid))).join(", ")'
+  role: '@arbiter ? "arbiter" : @myConfig.votes > 0.0 ? "member" : "non-voting"'
+  discovered: >-
+    sharding.number > 0 || ("configsvr" in @hello) ? unknown("sharded clusters are not supported") :
+    @inSet ? @role : unknown("it is " + @state)
+  voters: size(@config.members.filter(c, c.votes > 0.0))
+  answering: peers.filter(p, has(p.server) && has(p.server.hello) && ("setName" in p.server.hello[0]))
+  anotherLeads: "@answering.exists(p, p.server.hello[0].isWritablePrimary)"
+  holders: peers.filter(p, !("arbiter" in p.node.roles) && !(p.node.name in node.without) && p.data.exists)
+  # Arbiters and delayed members vote, and acknowledge no write in time.
+  majorityStalls: >-
+    !@delayed && int(set.status[0].writeMajorityCount) >
+    size(@answering.filter(p, "member" in p.node.roles && !(p.node.name in node.down) && !("secondaryDelaySecs" in p.server.hello[0]) &&
+    (p.server.hello[0].secondary || p.server.hello[0].isWritablePrimary)))
+
+conditions:
+  running:
+    says: running as a member of its replica set
+    all:
+      - &unit-up
+        that: unit.active == "active" && unit.mainPid > 0
+        else: '"the unit is " + unit.active + " (" + unit.sub + ")"'
+      - { that: "@inSet", says: "@state", else: '"it is " + @state' }
+    # Not `hopeless`: the run would pause before it has frozen the other members.
+    stalls: &failed { after: 1m, while: 'unit.active in ["failed", "inactive"]', same: unit.active }
+
+  connected:
+    says: in contact with every member that was started
+    all:
+      - *unit-up
+      - that: >-
+          @seesPrimary || !@hello.secondary || size(@members.filter(m, m.health == 1.0)) >= size(declared) - size(node.without)
+        says: '"in contact"'
+        else: '"it cannot reach " + @members.filter(m, m.health != 1.0).map(m, m.name).join(", ")'
+
+  up:
+    says: the primary, or a secondary or arbiter that sees it
+    all:
+      - *unit-up
+      - { that: unit.mainPid > 0 || size(@servers) == 0, else: "@stray" }
+      - &serves { that: "@serves", says: "@state", else: '"it is " + @state' }
+      - &sees-primary
+        that: "@seesPrimary && (!@leads || @hello.isWritablePrimary)"
+        else: '"it sees no primary that takes writes"'
+
+  in-step:
+    says: up, and caught up unless it is delayed
+    all: [*unit-up, *serves, *sees-primary, { on: [member, non-voting], that: "@caughtUp", else: "@behind" }]
+
+  # A roll checks this again before later commands. An election or a burst of writes is then a reason to wait, not to pause: hence unknown.
+  rejoined:
+    says: caught up, and the primary if its priority is higher
+    all:
+      - *unit-up
+      - *serves
+      - that: '@seesPrimary && (!@leads || @hello.isWritablePrimary) ? true : unknown("it sees no primary yet")'
+      - { on: [member, non-voting], that: "@caughtUp ? true : unknown(@behind)" }
+      - on: [member]
+        that: >-
+          @config.members.exists(c, c.host == @hello.primary && c.priority >= @myConfig.priority) ? true :
+          unknown("it is about to take over, by its priority")
+    stalls: *failed
+
+  electable:
+    says: able to be the primary
+    all:
+      - *unit-up
+      - *serves
+      - { that: '"member" in node.roles && @myConfig.priority > 0.0', else: '"its priority is 0"' }
+      - { on: [member], that: "@caughtUp", else: "@behind" }
+
+  follows:
+    state: a secondary
+    says: a secondary of another primary
+    all:
+      - *unit-up
+      - that: "@hello.secondary && @seesPrimary && !@leads"
+        says: '"follows " + @hello.primary'
+        else: '@leads ? "it is the primary" : "it sees no primary"'
+
+  unit-runs: { says: its unit runs, all: [{ that: 'unit.active in ["active", "activating"]' }] }
+  starting: { says: its unit is starting, all: [{ that: unit.active == "activating" }] }
+  stopping: { says: its unit is stopping, all: [{ that: unit.active == "deactivating" }] }
+
+  stopped:
+    says: unit down, port shut
+    all:
+      - that: unit.active in ["inactive", "failed"] && unit.mainPid == 0
+        says: '"unit down"'
+        else: '"the unit is " + unit.active + " (" + unit.sub + ")"'
+      - that: 'ports.ports[0].state == "unknown" ? unknown("its port gave no answer") : !@listens'
+        says: '"port shut"'
+        else: '"its port is open"'
+      - { that: size(@servers) == 0, else: 'unit.mainPid > 0 ? "" : @stray' }
+    steady: { looks: 2, apart: 50ms }
+
+standing: { up: up, stopped: stopped, goingUp: starting, goingDown: stopping }
+
+bindings:
+  leader:
+    title: Primary
+    among: [member]
+    probe: server
+    # A hidden member is listed only by itself. `own` lets discovery find a member that is named by its address.
+    rows: >-
+      [@hello].map(h, !has(h.primary) ? unknown("it sees no primary") :
+      [{"name": h.me, "own": node.name}] + (h.hosts + (has(h.passives) ? h.passives : []) + (has(h.arbiters) ? h.arbiters : []))
+      .filter(name, name != h.me).map(name, {"name": name, "own": ""}))[0]
+    match: [name, own]
+    is: row.name == @hello.primary
+    others: secondary
+    row: 'row.name == @hello.primary ? "primary" : "secondary"'
+    detail: '"set " + @hello.setName'
+    disagreesFor: 30s
+
+requirements:
+  majority-up:
+    of: { roles: [member, arbiter] }
+    show: running
+    enough: majority
+    says: a majority of the voters running
+    passesWhen: a majority of the voters is in the plan
+  member-floor:
+    of: { roles: [member, arbiter] }
+    show: up
+    enough: majority
+    self: down
+    waits: "{othersWithin}"
+    overridable: true
+    says: a majority of the voters up without it
+    passesWhen: enough other voters are up
+  # Of all roles, so that ok-to-stop asks for no majority among the non-voting members.
+  successor:
+    of: all
+    show: electable
+    enough: 1
+    self: down
+    waits: "{othersWithin}"
+    overridable: true
+    says: another member that can be the primary
+    passesWhen: another member with a priority above 0 has caught up
+  others-in-step:
+    of: { roles: [member, arbiter] }
+    show: in-step
+    enough: all
+    self: out
+    waits: "{othersWithin}"
+    overridable: true
+    says: every other voter up and caught up
+    passesWhen: every other voter is up, and at most lagSeconds behind unless it is delayed
+
+rules:
+  sharded:
+    verbs: [start, stop, restart, roll]
+    on: all
+    about: every
+    passes: >-
+      sharding.number == 0 && !@router && !("configsvr" in @hello) &&
+      !(has(set.failed.concern) && set.failed.concern.contains("shard nodes"))
+    unknown: pass # a stopped member has only its file
+    says: '"belongs to a sharded cluster, which Muster does not support: its balancer, routers, shards and config servers have an order of their own"'
+    passesWhen: the nodes are a replica set without sharding
+    overridable: false
+  standalone:
+    verbs: [start, restart, roll]
+    on: all
+    passes: '@inSet || ("isreplicaset" in @hello) || @router'
+    unknown: pass
+    says: '"is a standalone server"'
+    passesWhen: it runs with replication.replSetName
+  no-such-unit:
+    verbs: [start, stop, restart, roll]
+    on: all
+    passes: unit.loaded != "not-found"
+    unknown: pass
+    says: '"has no unit " + option.unit'
+    passesWhen: the option unit names it
+    overridable: false
+  outside-unit:
+    verbs: [start, stop, restart, roll]
+    on: all
+    passes: '@servers.all(p, p.unit in [option.unit, option.unit + ".service"] || p.pid == unit.mainPid)'
+    unknown: pass
+    says: '"runs a mongod outside the unit " + option.unit'
+    passesWhen: that process is ended with SIGTERM; if it serves another set, the option otherUnits names its service
+  # Majorities are counted by the cluster file. This also refuses a login that does not work, before anything stops.
+  roles-differ:
+    verbs: [restart, roll]
+    on: all
+    passes: >-
+      unit.mainPid == 0 || !@inSet || node.roles == [@role] &&
+      (@arbiter || @voters == size(declared.filter(n, !("non-voting" in n.roles))))
+    says: 'node.roles != [@role] ? "needs roles: [" + @role + "]" : "counts " + string(@voters) + " voters, and the cluster file does not"'
+    passesWhen: the agents can log in, and the cluster file has every member of rs.conf() with its role
+  other-set:
+    verbs: [start, restart, roll]
+    on: { roles: [member, non-voting] }
+    agree: "@config.settings.replicaSetId"
+    unknown: pass
+    says: '"they belong to different replica sets, as after rs.initiate() on an empty member"'
+    passesWhen: the members of the wrong set are stopped, and their data folders moved aside
+  majority-writes:
+    verbs: [roll]
+    on: { roles: [member] }
+    passes: 'unit.mainPid == 0 || !@majorityStalls || !("defaultWriteConcern" in set.concern[0]) || string(set.concern[0].defaultWriteConcern.w) == "1"'
+    says: '"is needed for the default write concern: while it is down, writes wait"'
+    passesWhen: enough other voters stay up that hold data without a delay
+  no-catch-up:
+    verbs: [roll]
+    on: { is: leader }
+    passes: >-
+      @config.settings.catchUpTimeoutMillis != 0.0 || @config.members.exists(c, c.host != @hello.me && c.priority >= @myConfig.priority)
+    says: '"takes over again after its restart, and with catchUpTimeoutMillis: 0 that rolls back w:1 writes"'
+    passesWhen: settings.catchUpTimeoutMillis is -1, its default
+  newest-left-out:
+    verbs: [start, restart]
+    on: { roles: [member] }
+    about: left-out
+    passes: "@anotherLeads"
+    says: '"may hold writes that no other member has: an election without it rolls them back"'
+    passesWhen: it is in the plan. Override only if its data is gone, or if you accept that loss
+  data-missing:
+    verbs: [start, restart]
+    on: { roles: [member, non-voting] }
+    about: every
+    passes: unit.mainPid > 0 || data.exists || size(node.without) == 0 && size(@holders) == 0
+    says: '"has no data in " + option.dbPath + ", as after a replaced disk"'
+    passesWhen: >-
+      its volume is mounted, or the option dbPath names the right folder. If its data is gone, override: it then copies from the others.
+      Never run rs.initiate() on it
+    recheck: true
+  # It votes for anybody, and may copy from a stale member. With only one copy left there is no wrong choice.
+  empty-votes:
+    verbs: [start, restart]
+    on: { roles: [member] }
+    about: every
+    passes: unit.mainPid > 0 || data.exists || @anotherLeads || size(@holders) <= 1 || @holders.all(p, has(p.server))
+    says: '"is empty, and could elect a stale member before the newest one runs"'
+    passesWhen: >-
+      the members with data run: start them with --without for the empty ones or, if they are no majority, with systemctl start {unit}
+    recheck: true
+
+notes:
+  majority-writes:
+    verbs: [roll, ok-to-stop]
+    on: { roles: [member] }
+    says: '(size(node.down) == 0 || node.name in node.down) && @majorityStalls ? ["is needed for writes with w: majority: they wait while it is down"] : []'
+  no-data:
+    verbs: [start, restart, roll]
+    on: { roles: [member, non-voting] }
+    says: 'data.exists ? [] : ["has no data in " + option.dbPath + ". If it lies elsewhere, set the option dbPath"]'
+
+discover:
+  member: 'unit.loaded == "loaded" && @discovered == "member"'
+  non-voting: 'unit.loaded == "loaded" && @discovered == "non-voting"'
+  arbiter: 'unit.loaded == "loaded" && @discovered == "arbiter"'
+
+procedures:
+  stop:
+    adopts: true
+    warns: ["From phase 1 until the next start all reads and writes fail."]
+    phases:
+      - &roll-call
+        phase: Roll call
+        on: all
+        do: check-roll-call
+        within: 1m
+        why: "every host must answer and be allowed to run its commands"
+      - phase: Members
+        on: all
+        do: stop
+        mode: parallel
+        within: 10m
+        why: "the primary stops taking writes while the others still copy; left alone, it would acknowledge writes that nobody else gets"
+        source: "[inferred]"
+
+  start:
+    adopts: true
+    phases:
+      - *roll-call
+      - phase: Members
+        on: all
+        do: start
+        until: running
+        after: freeze
+        mode: parallel
+        within: 20m
+        why: "no election until all run: any of them may hold the last writes"
+        source: "[inferred]"
+      - phase: Contact
+        on: { roles: [member] }
+        do: check-contact
+        until: connected
+        within: 5m
+        why: "a new primary copies missing writes only from the members that it reaches"
+      - phase: Election
+        on: { roles: [member] }
+        do: elect
+        mode: parallel
+        within: 5m
+        why: "the member with the highest priority stands at once"
+      - phase: Unfreeze
+        on: { roles: [member] }
+        do: unfreeze
+        mode: parallel
+        within: 5m
+        why: "every member must be able to take over again"
+      - phase: Majority
+        on: { roles: [member, arbiter] }
+        do: check-majority
+        until: running
+        enough: [majority-up]
+        within: 5m
+        why: "an election takes a majority of the voters"
+      - phase: Every member
+        on: all
+        do: check-members
+        until: up
+        within: 30m
+        why: "without a primary nobody writes"
+
+  restart: { parts: [stop, start] }
+
+  roll:
+    each: { on: all, last: leader }
+    warns: ["Writes fail for a moment whenever the primary changes."]
+    phases:
+      - *roll-call
+      - phase: Step down
+        on: { is: leader }
+        do: step-down
+        requires: [member-floor, others-in-step, successor]
+        within: 5m
+        why: "it hands over only to a secondary that has every write; a stop gives up waiting for one"
+      - phase: Stop
+        on: all
+        do: stop
+        requires: [member-floor, others-in-step, successor]
+        within: 10m
+        why: "the others keep the majority"
+      - phase: Start
+        on: all
+        do: start
+        until: rejoined
+        within: 30m
+        why: "the next member may stop only when this one has caught up"

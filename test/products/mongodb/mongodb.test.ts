@@ -1,0 +1,201 @@
+/** Plans for MongoDB, from a real member's replies changed to each state. test/lab/mongodb brings real members into these states. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { shortCommand } from "../../../controller/cli/output/text/short-command.ts";
+import { discoverHost } from "../../../controller/observations/discover-roles.ts";
+import type { ObservationReader } from "../../../controller/observations/observation-reader.ts";
+import { plan } from "../../../controller/plan/create-plan.ts";
+import { evaluateState, readNow } from "../../../controller/plan/node-states.ts";
+import { noFacts } from "../../../controller/plan/plan-types.ts";
+import { readCluster } from "../../../shared/cluster/load-cluster.ts";
+import { BUNDLED_PRODUCTS } from "../../../shared/config/parts.ts";
+import { loadDefinition } from "../../../shared/definition/load-definition.ts";
+
+const definition = loadDefinition(join(BUNDLED_PRODUCTS, "mongodb/product.yaml"));
+const [SERVER, SET] = ["server", "set"].map((probe) =>
+  readFileSync(new URL(`../../fixtures/mongodb/8.3.7-secondary-${probe}.out`, import.meta.url), "utf8"),
+) as [string, string];
+
+/** How it differs from a healthy secondary. */
+interface Member {
+  readonly role?: string;
+  readonly leads?: boolean;
+  readonly down?: boolean;
+  readonly lag?: number;
+  readonly hello?: object;
+  readonly config?: object;
+  readonly settings?: object;
+  readonly w?: number;
+  readonly probes?: object;
+}
+
+const PRIMARY: Member = { leads: true };
+const STOPPED: Member = { down: true };
+const EMPTY: Member = { down: true, probes: { data: { exists: false } } };
+const ARBITER: Member = {
+  role: "arbiter",
+  hello: { secondary: false, arbiterOnly: true },
+  config: { priority: 0 },
+  probes: { set: undefined },
+};
+const PASSIVE: Member = { hello: { passive: true }, config: { priority: 0 } };
+const DELAYED: Member = { ...PASSIVE, lag: 9000, hello: { passive: true, hidden: true, secondaryDelaySecs: 3600 } };
+const NON_VOTING: Member = { ...PASSIVE, role: "non-voting", config: { priority: 0, votes: 0 } };
+const SYNCING: Member = { hello: { secondary: false }, probes: { set: undefined } };
+
+function buildProbes(members: readonly Member[], own: number): Record<string, unknown> {
+  const { leads = false, down, hello, settings, w = "majority", probes } = members[own] ?? {};
+  const hosts = members.map((_, n) => `n${n}:27017`);
+  const [server, set] = [JSON.parse(SERVER), JSON.parse(SET)];
+  const primary = hosts[members.findIndex((member) => member.leads)];
+  Object.assign(
+    server.hello[0],
+    { hosts, primary, me: hosts[own], isWritablePrimary: leads, secondary: !leads },
+    hello,
+  );
+  const { config } = set.config[0];
+  config.members = members.map((member, n) => ({ ...config.members[0], host: hosts[n], ...member.config }));
+  Object.assign(config.settings, settings);
+  set.concern[0].defaultWriteConcern.w = w;
+  set.status[0].members = members.map((member, n) => ({
+    ...set.status[0].members[1],
+    ...{ name: hosts[n], self: n === own || undefined, health: member.down ? 0 : 1 },
+    stateStr: member.leads ? "PRIMARY" : "SECONDARY",
+    optime: { ts: { $timestamp: { t: 10_000 - (member.lag ?? 0) } } },
+  }));
+  const values = {
+    unit: { loaded: "loaded", active: down ? "inactive" : "active", sub: "", mainPid: down ? 0 : 7 },
+    ports: { ports: [{ state: down ? "closed" : "open" }] },
+    processes: { processes: down ? [] : [{ pid: 7, unit: "mongod.service" }] },
+    ...{ data: { exists: true }, sharding: { number: 0 }, ...(down ? {} : { server, set }) },
+  };
+  return JSON.parse(JSON.stringify({ ...values, ...probes }));
+}
+
+function observe(members: readonly Member[]) {
+  const nodes = Object.fromEntries(members.map(({ role = "member" }, n) => [`n${n}`, { roles: [role] }]));
+  const file = JSON.stringify({ cluster: "docs", product: "mongodb", nodes });
+  const { cluster } = readCluster("docs.yaml", file, new Map([["mongodb", definition]]));
+  const all = members.map((_, n) => buildProbes(members, n));
+  const readObservation: ObservationReader = (node, probe) => {
+    const value = all[Number(node.slice(1))]?.[probe];
+    return value
+      ? { seen: true, value, ageMs: 0, id: `${node}/${probe}` }
+      : { seen: false, why: "unknown", reason: "no answer" };
+  };
+  return { cluster, definition, readObservation, baseline: {}, forgiving: false };
+}
+
+function createPlan(line: string, members: readonly Member[]) {
+  const [verb = "", ...without] = line.split(" --without ");
+  return plan({
+    ...observe(members),
+    verb,
+    probing: "capture",
+    facts: noFacts,
+    options: { without, overrides: [], leader: null },
+  });
+}
+
+const answerAlone = (hello: object): Member => ({ probes: { server: { hello: [hello], failed: {} }, set: undefined } });
+
+test.each<[string, string, Member[], string]>([
+  ["roll", "a healthy set", [PRIMARY, {}, {}], ""],
+  ["restart", "every kind of member", [PRIMARY, DELAYED, ARBITER, NON_VOTING], ""],
+  ["start", "stopped members", [STOPPED, STOPPED, STOPPED], ""],
+  ["stop", "a minority", [{}, STOPPED, STOPPED], ""],
+  ["roll", "a member down", [PRIMARY, {}, STOPPED], "majority-writes member-floor others-in-step"],
+  ["roll", "a member behind", [PRIMARY, {}, { lag: 11 }], "others-in-step"],
+  ["roll", "an arbiter", [{ ...PRIMARY, w: 1 }, { w: 1 }, ARBITER], ""],
+  ["roll", "an arbiter and majority writes", [PRIMARY, {}, ARBITER], "majority-writes"],
+  ["roll", "a delayed voter", [PRIMARY, {}, DELAYED], "majority-writes"],
+  ["roll", "no other electable member", [PRIMARY, PASSIVE, PASSIVE], "successor"],
+  ["roll", "a non-voting fourth", [PRIMARY, {}, {}, NON_VOTING], ""],
+  ["roll", "a non-voting third", [PRIMARY, {}, NON_VOTING], "majority-writes member-floor"],
+  ["roll", "a wrong role", [PRIMARY, {}, { ...NON_VOTING, role: "member" }], "roles-differ"],
+  [
+    "roll",
+    "a takeover without catch-up",
+    [{ ...PRIMARY, config: { priority: 2 }, settings: { catchUpTimeoutMillis: 0 } }, {}, {}],
+    "no-catch-up",
+  ],
+  ["restart", "a refused login", [PRIMARY, {}, { probes: { set: undefined } }], "roles-differ"],
+  ["restart", "two sets", [PRIMARY, {}, { settings: { replicaSetId: { $oid: "0" } } }], "other-set"],
+  ["restart", "a standalone server", [answerAlone({ isWritablePrimary: true })], "standalone"],
+  ["stop", "a mongos", [answerAlone({ isWritablePrimary: true, msg: "isdbgrid" })], "sharded"],
+  ["stop", "a config server", [{ ...PRIMARY, hello: { configsvr: 2 } }], "sharded"],
+  ["stop", "a shard", [{ probes: { set: { failed: { concern: "is not supported on shard nodes." } } } }], "sharded"],
+  ["start", "a stopped shard", [{ down: true, probes: { sharding: { number: 1 } } }], "sharded"],
+  [
+    "start",
+    "a process started by hand",
+    [{ down: true, probes: { processes: { processes: [{ pid: 9, unit: "" }] } } }],
+    "outside-unit",
+  ],
+  ["start --without n2", "no primary", [STOPPED, STOPPED, STOPPED], "newest-left-out"],
+  ["start --without n2", "a primary", [PRIMARY, {}, STOPPED], ""],
+  ["start", "an empty member", [STOPPED, STOPPED, EMPTY], "data-missing empty-votes"],
+  ["start", "an empty member beside a primary", [PRIMARY, {}, EMPTY], "data-missing"],
+  ["start", "two empty members", [STOPPED, EMPTY, EMPTY], "data-missing"],
+  ["start --without n0", "two empty members", [STOPPED, EMPTY, EMPTY], "data-missing newest-left-out"],
+  ["start --without n0 --without n1", "a minority", [STOPPED, STOPPED, STOPPED], "majority-up newest-left-out"],
+])("%s with %s", (line, _, members, rules) => {
+  const made = createPlan(line, members);
+  expect([...new Set(made.refused.map(({ rule }) => rule))].sort().join(" ")).toBe(rules);
+  expect(JSON.stringify(made)).not.toMatch(/unexpected output[^"]*/);
+});
+
+test.each<[string, Member[], string]>([
+  ["up", [PRIMARY, DELAYED, ARBITER, SYNCING, STOPPED], "yes yes yes no no"],
+  ["up", [{}, {}], "no no"],
+  ["running", [{}, SYNCING, answerAlone({ isreplicaset: true }), STOPPED], "yes yes no no"],
+  ["connected", [{}, SYNCING], "yes yes"],
+  ["connected", [{}, {}, STOPPED], "no no no"],
+  ["follows", [PRIMARY, {}], "no yes"],
+  [
+    "rejoined",
+    [PRIMARY, DELAYED, ARBITER, { lag: 11 }, { config: { priority: 2 } }, STOPPED],
+    "yes yes yes unknown unknown no",
+  ],
+])("the condition %s, case %#", (condition, members, expected) => {
+  const snapshot = observe(members);
+  const verdicts = snapshot.cluster.nodes.map((node) => evaluateState(snapshot, node, condition).verdict);
+  expect(verdicts.map(({ holds }) => holds).join(" ")).toBe(expected);
+  expect(JSON.stringify(verdicts)).not.toContain("unexpected output");
+});
+
+test.each<[string, Member[], number[]]>([
+  ["freeze", [{}, STOPPED, PASSIVE, ARBITER], [1, 1, 0, 0]],
+  ["elect", [{}, { config: { priority: 2 } }, { config: { priority: 2 } }, SYNCING], [0, 1, 0, 0]],
+  ["unfreeze", [{}, {}], [1, 1]],
+])("%s goes to the members that need it, and to none of a running set", (action, members, expected) => {
+  const count = (set: Member[]) =>
+    set.map((_, n) => (readNow(observe(set), `n${n}`, definition.actions[action]?.each?.of ?? "") as string[]).length);
+  expect(count(members)).toEqual(expected);
+  expect(count([{}, PRIMARY])).toEqual([0, 0]);
+});
+
+test("a roll steps the primary down last, and names the command", () => {
+  const steps = createPlan("roll", [PRIMARY, {}, {}]).phases.slice(-3);
+  expect(steps.map(({ action, nodes }) => `${shortCommand(definition.actions[action]?.run ?? [])} ${nodes}`)).toEqual([
+    "replSetStepDown 300 n0",
+    "{systemctl} stop n0",
+    "{systemctl} start n0",
+  ]);
+});
+
+test("discovery tells the roles, and the name of a member that is known by its address", () => {
+  const { cluster, readObservation } = observe([
+    PRIMARY,
+    { ...ARBITER, role: "member", hello: { arbiterOnly: true, me: "10.0.0.2:27017" } },
+    NON_VOTING,
+    STOPPED,
+  ]);
+  expect(cluster.nodes.map((node) => discoverHost(cluster, definition, node, readObservation))).toMatchObject([
+    { roles: ["member"], member: null },
+    { roles: ["arbiter"], member: "10.0.0.2:27017" },
+    { roles: ["non-voting"] },
+    { roles: [] },
+  ]);
+});
