@@ -165,8 +165,11 @@ function continueStart(site: Site, outage: Outage): UpsAction | null {
     return { do: "start", ...about, overrides, withinMs: START_WITHIN_MS, reason: "mains power is back" };
   }
   if (listOpenOrders(site.orders).length > 0 || owed.some(({ runs }) => runs[0]?.life.is === "running")) return null;
-  const { started = [], failed = [] } = Object.groupBy(owed, ({ runs }) =>
-    isDone(runs.find(isWhole), "start") && readNumber(runs.find(isWhole)?.order) > outage.afterOrder
+  const { started = [], failed = [] } = Object.groupBy(owed, ({ runs, nodes, without }) =>
+    // It may have lost its power again while other clusters were waited for.
+    nodes.every(({ node, isNow }) => isNow === "up" || without.includes(node)) &&
+    isDone(runs.find(isWhole), "start") &&
+    readNumber(runs.find(isWhole)?.order) > outage.afterOrder
       ? "started"
       : "failed",
   );

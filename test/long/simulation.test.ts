@@ -81,3 +81,10 @@ test.each(Object.entries(powerBugs))("power cuts catch the bug %s", LONG, async 
   }
   expect.fail("no seed catches it");
 });
+
+test.each([
+  [52, "a failed start is not repeated after the majority has come up"],
+  [266, "a cluster that has lost its power again is not reported as started"],
+])("power cut %i: %s", LONG, async (seed) => {
+  expect((await simulatePower(seed)).faults).toEqual([]);
+});

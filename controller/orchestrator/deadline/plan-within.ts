@@ -55,7 +55,7 @@ export async function planWithin(
   });
   const about = { needs: needsAmong(clusters.known), fixed: Object.keys(set) };
   const estimate = (stopped: readonly string[]) =>
-    estimateStop(verb === "stop" ? known : [], (name) => runs.all(name), "powerOff" in options, { ...about, stopped });
+    estimateStop(verb === "stop" ? known : [], (name) => runs.all(name), options.powerOff, { ...about, stopped });
   const held = new Map(unread.map((name) => [name, "its file or definition cannot be read; see muster status"]));
   const refusals = new Map<string, Plan["refused"]>();
   const assumed = estimate([]).clusters;

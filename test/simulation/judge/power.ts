@@ -162,7 +162,8 @@ export class PowerJudge {
   #takeUpsEvent(event: UpsEvent): void {
     if (event.type === "ups-stop-decided") this.isInOutage = true;
     if (event.type === "ups-start-decided") this.#givenUp.clear();
-    if ("verdict" in event) this.#judgeAccount(event.verdict);
+    // The account of an outage repeats that of its stop.
+    if ("verdict" in event) this.#judgeAccount(event.verdict.split("Power is back").at(-1) ?? "");
     if (event.type !== "ups-outage-ended") return;
     this.isInOutage = false;
     this.outages += 1;
