@@ -2,14 +2,12 @@
 import { readFileSync } from "node:fs";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { barriers, openBrowser, overflow, whySkipped } from "../../console/support/browser.ts";
+import { openBrowser, whySkipped } from "../../console/support/browser.ts";
+import { openConsole, operateConsole, WITHIN_MS } from "../../console/support/operate.ts";
 import { PAIR } from "../../scenarios/atscale-clusters.ts";
 import { type Rehearsed, rehearsed } from "../../support/rehearsed.ts";
 
-const WITHIN_MS = 240_000;
 const ETCD = readFileSync(new URL("../../../docs/examples/etcd-lab.yaml", import.meta.url), "utf8");
-const WIDE = { width: 1200, height: 800 };
-const PHONE = { width: 320, height: 800 };
 
 describe.skipIf(whySkipped !== "")(`a patch night in the console${whySkipped}`, { timeout: 4 * WITHIN_MS }, () => {
   let scene: Rehearsed;
@@ -169,40 +167,7 @@ describe.skipIf(whySkipped !== "")(`a patch night in the console${whySkipped}`, 
     await see(/^stop order\./);
   });
 
-  const visit = (path: string) => page.goto(new URL(path, page.url()).href);
-  const press = (name: string) => page.getByRole("button", { name }).click();
-  const follow = (name: string | RegExp) => page.getByRole("link", { name }).first().click();
-  const see = (text: string | RegExp) => page.getByText(text).first().waitFor();
-  const reach = (state: string) => page.locator(".title-line .state", { hasText: state }).waitFor();
+  const { visit, press, follow, see, reach, start, confirm, inspect } = operateConsole(() => page, faults);
+  const logIn = (who: string) => openConsole(browser, scene, who, faults);
   const apply = (keys: string) => scene.call("apply", { file: "etcd.yaml", text: `${ETCD}${keys}\n`, who: "ann" });
-
-  async function logIn(who: string): Promise<Page> {
-    const opened = await (await browser.newContext({ viewport: WIDE })).newPage();
-    opened.setDefaultTimeout(WITHIN_MS);
-    opened.on("pageerror", (error) => faults.push(error.message));
-    await opened.goto((await scene.call<{ link: string }>("openConsole", { who })).link);
-    await opened.locator(".page-foot").waitFor();
-    return opened;
-  }
-
-  async function start(typed: string, button: string): Promise<void> {
-    await page.getByLabel(/^Reason/).fill("kernel update");
-    await page.getByLabel("to continue").fill(typed);
-    await press(button);
-  }
-
-  async function confirm(name: RegExp, on = page): Promise<void> {
-    await on.getByRole("button", { name }).click();
-    const dialog = on.getByRole("dialog");
-    for (const reason of await dialog.getByRole("textbox").all()) await reason.fill("as agreed");
-    await dialog.locator("[type=submit]").click();
-    await dialog.waitFor({ state: "hidden" });
-  }
-
-  async function inspect(): Promise<void> {
-    await page.setViewportSize(PHONE);
-    faults.push(...(await barriers(page)));
-    if ((await overflow(page)) > 0) faults.push(`${page.url()} is wider than a phone`);
-    await page.setViewportSize(WIDE);
-  }
 });
