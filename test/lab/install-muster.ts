@@ -35,6 +35,8 @@ export async function installMuster(hosts: Hosts, from: string | Packages, fleet
   if ((await hosts.exec(admin, ["cat", INSTALLED])).stdout === digest) return;
   // An interrupted installation leaves a mixture of versions.
   await hosts.run(admin, ["rm", "-f", INSTALLED]);
+  // Hosts inherit this machine's login scripts, which can be slow, and which a power cut can leave locked.
+  await hosts.run(admin, ["truncate", "--size=0", "/root/.bashrc", "/root/.bash_profile"]);
   await installPart(hosts, admin, "controller", packages);
   await restart(hosts, admin, "muster-nats", "muster-controller");
   const installAgent = async (host: string) => {

@@ -30,8 +30,6 @@ export async function configurePower(hosts: Hosts, switched: readonly string[], 
 export async function allowPowerOff(hosts: Hosts, host: string, more: object = {}): Promise<void> {
   // Outside a pid namespace of its own, the command would switch this machine off.
   expect(await hosts.run(host, ["readlink", "/proc/1/ns/pid"])).not.toBe(await readlink("/proc/self/ns/pid"));
-  // Hosts inherit this machine's login scripts, which a shutdown can leave locked.
-  await hosts.run(host, ["truncate", "--size=0", "/root/.bashrc", "/root/.bash_profile"]);
   await changeSettings(hosts, host, "agent", { power: { powerOff: ["/usr/bin/systemctl", "poweroff"], ...more } });
 }
 
