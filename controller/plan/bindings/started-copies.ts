@@ -117,7 +117,7 @@ function refuseLosses({ name, copies, recorded, identity }: CopyEvidence): Refus
     message: `the copy of ${node} ${says}. ${listCopies(copies)}`,
     passesWhen: `${node} runs on its latest data: check that the right volume is mounted`,
     override: `${name}-${kind}:${node}`,
-    risk: `starts from the newest copy that is left, and loses the writes that only ${node} had`,
+    risk: `starts from the newest copy that is left, and loses the writes that only ${node} had. Its old data must not join again`,
   });
   const listUnread = (kind: string) => copies.unread.filter(({ is }) => is === kind).map(({ node }) => node);
   // Nothing is lost if another copy holds what the node held.

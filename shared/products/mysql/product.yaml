@@ -50,6 +50,7 @@ actions:
     goal: up
     underway: joining
     requires: [no-group]
+    marks: { founds: "true" }
     expected: 5m
     source: "Reference Manual: Restarting a Group"
   join:
@@ -145,7 +146,7 @@ probes:
         own: >-
           SELECT @@server_uuid AS id, COALESCE(@@group_replication_group_name, '') AS name, @@group_replication_single_primary_mode AS single,
           @@group_replication_bootstrap_group AS bootstrap, @@group_replication_start_on_boot AS on_boot, @@offline_mode AS offline,
-          @@super_read_only AS fenced,
+          @@super_read_only AS fenced, COALESCE(@@group_replication_group_seeds, '') AS seeds,
           (SELECT COUNT(*) FROM performance_schema.threads WHERE name = 'thread/group_rpl/THD_delayed_initialization'
           OR processlist_info LIKE 'START GROUP_REPLICATION%') AS joining
         members: >-
@@ -260,7 +261,7 @@ conditions:
     # For the rule missed-bootstrap. Each bootstrap gives the group's view id a new first part.
     keeps:
       incarnation: "@me.incarnation"
-      foundedWithout: 'size(@members) == 1 ? node.without : unknown("it has not founded the group")'
+      foundedWithout: 'has(mark.founds) ? node.without : unknown("it has not founded the group")'
 
   caught-up:
     says: ONLINE, with a short queue
@@ -413,6 +414,23 @@ rules:
     unknown: pass # a member that is down is in no group
     says: '"is in a group of " + @members.map(m, m.host).join(", ") + ", and other members form a second one"'
     passesWhen: only one group runs. Both use the same GTIDs for different writes, so back up one, stop it by hand, and give its members new copies
+  left-out-runs:
+    verbs: [restart]
+    on: all
+    about: left-out
+    passes: row.state == "UNREACHABLE"
+    unknown: pass # primary-uncompared asks a person then
+    overridable: false
+    says: '"is left out, but is " + row.state + ": a bootstrap would found a second group beside it"'
+    passesWhen: it is not left out, or it is stopped
+  undeclared-seeds:
+    verbs: [start, restart]
+    on: all
+    passes: size(@own.seeds.split(",").filter(seed, seed.trim() != "")) <= size(declared)
+    unknown: pass # a stopped server does not tell; it is checked again before the bootstrap
+    recheck: true
+    says: '"has more seeds than there are declared members (" + @own.seeds + "): an undeclared one may hold newer writes, or still run the group"'
+    passesWhen: every member is in the cluster file, and group_replication_group_seeds names no former one
   runs-outside-unit:
     verbs: [start, stop, restart, roll]
     on: all

@@ -92,8 +92,11 @@ export async function readRows(hosts: Hosts, host: string, prelude = ""): Promis
   return new Set((await query(hosts, host, `${prelude} select number from shop.writes`)).split("\n"));
 }
 
-export const readState = (hosts: Hosts, host: string): Promise<string> =>
+const readState = (hosts: Hosts, host: string): Promise<string> =>
   query(hosts, host, `select member_state from ${MEMBERS} where member_id in (@@server_uuid, '')`);
+
+export const awaitState = (hosts: Hosts, host: string, state: string): Promise<true> =>
+  until(`${host} is ${state}`, LONG.deadlineMs, async () => (await readState(hosts, host)) === state);
 
 export const killServer = (hosts: Hosts, host: string): Promise<string> =>
   hosts.run(host, ["sh", "-c", "systemctl kill -s KILL mysql; systemctl stop mysql"], LONG);
@@ -138,6 +141,7 @@ async function findNewest(hosts: Hosts): Promise<string> {
 
 async function startGroup(hosts: Hosts, first: string): Promise<void> {
   await query(hosts, first, BOOTSTRAP);
+  await awaitState(hosts, first, "ONLINE");
   await joinRest(hosts);
 }
 
@@ -146,6 +150,7 @@ async function joinRest(hosts: Hosts): Promise<void> {
     await query(hosts, host, "set global offline_mode = off, global group_replication_bootstrap_group = off");
     if (["OFFLINE", "ERROR"].includes(await readState(hosts, host)))
       await query(hosts, host, "stop group_replication; start group_replication");
+    await awaitState(hosts, host, "ONLINE");
   }
   await until("all members are ONLINE", LONG.deadlineMs, () => isInStep(hosts));
 }

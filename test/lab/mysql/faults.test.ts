@@ -7,6 +7,7 @@ import { until } from "../until.ts";
 import { readVariant } from "../variant.ts";
 import { DATA, NODES } from "./configuration.ts";
 import {
+  awaitState,
   BOOTSTRAP,
   findPrimary,
   killServer,
@@ -15,7 +16,6 @@ import {
   onAll,
   query,
   readRows,
-  readState,
   replaceDisk,
   startServer,
 } from "./database.ts";
@@ -51,9 +51,6 @@ async function runMuster(line: string, expectedExit = 0): Promise<string> {
   return `${stdout} ${stderr}`.replaceAll(/\s+/g, " ");
 }
 
-const awaitState = (host: string, state: string) =>
-  until(`${host} is ${state}`, LONG.deadlineMs, async () => (await readState(hosts, host)) === state);
-
 /** Leaves the member stopped, with the data that it had before. */
 async function tryOnCopy(host: string, trial: () => Promise<void>): Promise<void> {
   await killServer(hosts, host);
@@ -80,7 +77,7 @@ test(
     await onAll((host) => killServer(hosts, host));
     await tryOnCopy(primary, async () => {
       await query(hosts, primary, BOOTSTRAP);
-      await awaitState(primary, "ONLINE");
+      await awaitState(hosts, primary, "ONLINE");
       expect((await readRows(hosts, primary)).size).toBeLessThan(written.size);
       expect(await runMuster("start orders --yes", PAUSED)).toContain("that the running group lacks");
       await runMuster("abort orders");
@@ -160,7 +157,7 @@ test("a member in ERROR holds up a roll, and a start joins it although its boots
       `set global super_read_only = off; set sql_log_bin = 0; rename table shop.${from} to shop.${to}; set global super_read_only = on`,
     );
   await rename("writes", "hidden");
-  await awaitState(third, "ERROR");
+  await awaitState(hosts, third, "ERROR");
   const refusal = await runMuster("roll orders --yes", REFUSED).finally(() => rename("hidden", "writes"));
   expect(refusal).toContain("it is ERROR");
   for (const host of [primary, third]) await query(hosts, host, "set global group_replication_bootstrap_group = on");

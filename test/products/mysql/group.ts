@@ -59,7 +59,18 @@ class Group extends ScriptedHosts {
     return {
       server: [{ version: "9.6.0", plugin: 1 }],
       own: [
-        { id: idOf(node), name: "g", single: 1, bootstrap: 0, on_boot: 0, offline: 0, fenced: 1, joining: 0, ...own },
+        {
+          id: idOf(node),
+          name: "g",
+          seeds: "n1,n2,n3",
+          single: 1,
+          bootstrap: 0,
+          on_boot: 0,
+          offline: 0,
+          fenced: 1,
+          joining: 0,
+          ...own,
+        },
       ],
       members,
       copy: [{ gtids }],

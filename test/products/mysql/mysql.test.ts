@@ -69,7 +69,7 @@ test.each([
 test("a member that is left out is given up by name, and does not rejoin on its old copy", async () => {
   const { fleet, hosts } = openGroup();
   const without = ["n1"];
-  expect(await listRefusals(fleet, "restart", { without })).toContain("primary-uncompared");
+  expect(await listRefusals(fleet, "restart", { without })).toMatch(/primary-uncompared.*left-out-runs/s);
   hosts.crash();
   expect(await listRefusals(fleet, "start", { without })).toContain("primary-uncompared");
   expect(await run(fleet, "start", { without, overrides: ["primary-uncompared:n1"] })).toBe("done");
@@ -90,6 +90,14 @@ test("in a running group ERROR joins, RECOVERING is waited for, and a forgotten 
   hosts.member("n3").state = "ONLINE";
   expect(await settle(fleet)).toBe("done");
   expect(hosts.begun).toEqual(["join n2", "clear-flag n1"]);
+});
+
+test("nobody is bootstrapped while the seeds name a member that is not declared", async () => {
+  const { fleet, hosts } = openGroup();
+  hosts.crash();
+  hosts.member("n2").own = { seeds: "n1,n2,n3,n4" };
+  expect(await run(fleet, "start")).toBe("undeclared-seeds");
+  expect(hosts.listCommands(GROUP)).toEqual([]);
 });
 
 test("a group that has lost its majority gets no second bootstrap", async () => {
