@@ -59,6 +59,7 @@ actions:
     expected: 15m
   # A node that missed a failover still has the old master in its files. Its server would take writes that are then lost, and its Sentinel
   # would make the newest copy a replica of an old one. The higher epoch convinces Sentinels that come back later.
+  # Old lines are deleted: with `replicaof no one` after one of them, Redis 7.0 replicates from itself.
   set-master:
     run:
       - /bin/sh
@@ -66,13 +67,14 @@ actions:
       - |
         # write the master's address into the configuration, if it differs
         case $ROLES in *server*)
-          if [ "$1" = "$SELF" ]; then wanted="no one"; else wanted="$1 $PORT"; fi
-          found=$(awk 'BEGIN { is = "no one" } { gsub(/["\r]/, ""); key = tolower($1) }
-            key == "include" { is = "" } key ~ /^(replica|slave)of$/ { is = $2 " " $3 } END { print is }' "$CONFIG")
+          if [ "$1" = "$SELF" ]; then wanted=""; else wanted="$1 $PORT"; fi
+          found=$(awk '{ gsub(/["\r]/, ""); key = tolower($1) }
+            key == "include" && is { is = "?" } key ~ /^(replica|slave)of$/ { is = $2 " " $3 } END { print is }' "$CONFIG")
           if [ "$found" != "$wanted" ]; then
-            printf '\nreplicaof %s\n' "$wanted" >>"$CONFIG"
+            sed -i --follow-symlinks -E '/^\s*(replica|slave)of\s/Id' "$CONFIG"
+            [ -z "$wanted" ] || printf '\nreplicaof %s\n' "$wanted" >>"$CONFIG"
             sync "$CONFIG"
-            echo "$CONFIG: replicaof $wanted"
+            echo "$CONFIG: the master is $1"
           fi
         esac
         case $ROLES in *sentinel*)
@@ -236,6 +238,7 @@ probes:
           sed -nE 's/["\x27\r]//g; s/\s+$//; s/^\s*slaveof/replicaof/I
             s/^\s*(include|dir|dbfilename|append(only|dirname|filename)|replicaof|replica-announce-ip|cluster-enabled)\s+/\L\1 /Ip' "$1" |
             while read -r key value || [ -n "$key" ]; do
+              [ "$key" != replicaof ] || [ "$2" = 0 ] || [ "$value" = "no one" ] || echo "replicaof-in $1"
               [ "$key" = include ] || { echo "$key $value"; continue; }
               for file in $value; do case $file in *\**) ;; *) settings "$file" $(($2 + 1)) ;; esac; done
             done
@@ -273,6 +276,12 @@ probes:
       - "{config}"
     user: "{user}"
     format: redis-disk
+  boot:
+    on: [server]
+    beats: false
+    verbs: [stop]
+    run: ["{systemctl}", show, --property=UnitFileState, "{unit}"]
+    format: properties
   # The master that this Sentinel will name when it starts.
   noted:
     on: [sentinel]
@@ -566,6 +575,14 @@ rules:
     overridable: false
     says: '"is declared as " + @address + ", but its addresses are " + disk.addresses.join(", ")'
     passesWhen: its `member` in the cluster file is the address that Sentinel lists, or its replica-announce-ip
+  included-replicaof:
+    verbs: [start, restart]
+    on: { is: leader }
+    about: every
+    passes: disk.includedReplicaof == ""
+    overridable: false
+    says: '"would start as a replica: " + disk.includedReplicaof + " has a replicaof line"'
+    passesWhen: that line is removed. Neither Sentinel nor Muster rewrites an included file
   replicas-run:
     verbs: [start, restart]
     on: { is: leader }
@@ -655,6 +672,12 @@ rules:
     passesWhen: the quorum and a majority stay up. Declare every Sentinel; SENTINEL RESET {masterName} forgets those that are gone
 
 notes:
+  starts-at-boot:
+    verbs: [stop]
+    on: { roles: [server], isNot: leader }
+    says: >-
+      boot.UnitFileState != "enabled" ? [] :
+      ["starts at boot: if it is up long before the master, Sentinel may promote it without the last writes. Before a reboot: systemctl disable " + option.unit]
   restarts-itself:
     verbs: [stop, restart, roll]
     on: { is: leader }

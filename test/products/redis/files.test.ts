@@ -62,9 +62,9 @@ test("the configuration is read as the server reads it: includes, quotes, any ca
     "redis.conf",
     `dir /nowhere\r\n# replicaof a 1\r\ninclude ${folder}/conf.d/*.conf\r\n\tSlaveOf  10.0.0.2 6379 `,
   );
-  write("conf.d/a.conf", `DIR "${folder}/my data"\ndbfilename 'a.rdb'`);
+  write("conf.d/a.conf", `replicaof b 1\nDIR "${folder}/my data"\ndbfilename 'a.rdb'`);
   write("my data/a.rdb", "damaged");
-  expectDisk({ master: "10.0.0.2", path: expect.stringContaining("my data/a.rdb"), empty: false, offset: null });
+  expectDisk({ master: "10.0.0.2", includedReplicaof: join(folder, "conf.d/a.conf"), path: expect.stringContaining("my data/a.rdb"), empty: false, offset: null });
   write("redis.conf", `include ${folder}/redis.conf\n`);
   expect(readDisk(probeDisk())).toMatchObject({
     ok: false,
@@ -90,7 +90,7 @@ sentinel current-epoch 7
   expect(statSync(join(folder, "sentinel.conf")).mode & 0o777).toBe(0o600);
   expectDisk({ master: "10.0.0.2" });
   setMaster("10.0.0.1");
-  expectDisk({ master: null });
+  expect(readFileSync(join(folder, "redis.conf"), "utf8")).toBe("port 6379\n");
 });
 
 test("no action holds text that systemd would replace", () => {

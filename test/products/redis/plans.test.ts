@@ -111,6 +111,7 @@ test.each<[string, string, Changes[]]>([
     [{ processes: { processes: [{ pid: 9, name: "redis-server", unit: "session-1.scope" }] } }],
   ],
   ["start", "redis-cluster", [{ ...DOWN, disk: { cluster: true } }, DOWN, DOWN]],
+  ["restart", "included-replicaof", [{ disk: { includedReplicaof: "/etc/redis/a.conf" } }]],
   ["start", "replicas-run", [DOWN, UNLINKED, UNLINKED]],
   ["start", "sentinel-differs", [{ unit: INACTIVE, server: null }, AFTER_FAILOVER, AFTER_FAILOVER]],
   ["start", "not-last-master", [saved(5), saved(6), saved(9, "other")]],
@@ -132,6 +133,10 @@ test.each<[string, string, Changes[]]>([
 test("if the last master's disk is lost, its replica ranks above the master that it had replaced", () => {
   const readObservation = observe([DOWN, { ...AFTER_FAILOVER, disk: { empty: true } }, AFTER_FAILOVER]);
   expect(copiesOf(declare(), definition, "leader", readObservation, [])?.read[0]?.node).toBe("c");
+});
+
+test("a stop names a replica that would start at boot", () => {
+  expect(makePlan("stop", [{}, { boot: { UnitFileState: "enabled" } }]).notes).toEqual([expect.stringContaining("b starts at boot")]);
 });
 
 test("an offline plan has set-master for every node, and a screen shows its script as one line", () => {

@@ -26,6 +26,7 @@ export function readDisk(raw: RawOutput): ParseResult<object> {
   const [master = null, port = "one"] = find("replicaof") ?? [];
   const value = {
     master: port.toLowerCase() === "one" ? null : master,
+    includedReplicaof: find("replicaof-in")?.join(" ") ?? "",
     addresses: [...(find("replica-announce-ip") ?? []), ...(find("addresses") ?? [])],
     cluster: isOn("cluster-enabled"),
     rewritable: isOn("rewritable"),
