@@ -19,8 +19,8 @@ const NAMES = ["a", "b", "c"];
 const ADDRESSES = ["10.0.4.11", "10.0.4.12", "10.0.4.13"];
 const [A, B] = ADDRESSES;
 const readFixture = (name: string) =>
-  readFileSync(new URL(`../../fixtures/redis/7.0-${name}.out`, import.meta.url), "utf8");
-const [MASTER = "", REPLICA = "", SENTINEL = ""] = ["master", "replica", "sentinel"].map(readFixture);
+  readFileSync(new URL(`../../fixtures/redis/${name}.out`, import.meta.url), "utf8");
+const [MASTER = "", REPLICA = "", SENTINEL = ""] = ["master", "replica", "sentinel"].map((name) => readFixture(`redis-7.0-${name}`));
 const DISK = "appendonly yes\nrewritable yes\nwritable yes\npath /var/lib/redis/dump.rdb\nlog 100 1700000000\nend";
 
 function parse(parser: Parser, stdout: string): object {
@@ -156,6 +156,13 @@ test("discovery finds each server's address, and so knows the members that the o
 
 test("IPv6 addresses that differ only in their last group are different members", () => {
   expect(matchRow(declare(["fd00::1", "fd00::2", "fd00::3"]), { ip: "fd00::2" }, ["ip"]).node?.name).toBe("b");
+});
+
+test("Valkey's replies to the documented ACL users are read", () => {
+  const healthy = { address: "127.0.0.1", saveFailed: false, settings: { priority: 100, savesAtStop: true } };
+  expect(parse(readServer, readFixture("valkey-9.1-master"))).toMatchObject({ ...healthy, role: "master" });
+  expect(parse(readServer, readFixture("valkey-9.1-replica"))).toMatchObject({ ...healthy, linked: true });
+  expect(parse(readSentinel, readFixture("valkey-9.1-sentinel"))).toMatchObject({ flags: "master", hasQuorum: true });
 });
 
 test("an error or half a reply is no value, although redis-cli exits 0", () => {
