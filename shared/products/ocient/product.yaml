@@ -126,6 +126,14 @@ options:
 values:
   latLeft: 'lat_processes.processes.filter(p, p.name == "java")'
   unitDown: rolehostd.active in ["inactive", "failed"] && rolehostd.mainPid == 0
+  # Both times are read as written on the host. A log in another time zone falls outside the life of the process, and proves nothing.
+  readyAfter: >-
+    double((timestamp(log.line.substring(1, 20) + "Z") -
+    timestamp(unit.ExecMainStartTimestamp.substring(4, 14) + "T" + unit.ExecMainStartTimestamp.substring(15, 23) + "Z")).getSeconds())
+  loggedSinceStart: >-
+    has(unit.ExecMainStartTimestamp) && unit.ExecMainStartTimestamp.matches("^[A-Za-z]{3} [0-9-]{10} [0-9:]{8}") &&
+    has(log.line) && log.line != null && log.line.matches("^.[0-9-]{10}T[0-9:]{8}") &&
+    @readyAfter > 0.0 && @readyAfter <= age.number + 1.0
 
 actions:
   start-rolehostd:
@@ -243,7 +251,7 @@ probes:
     format: systemctl-show
   unit:
     {
-      run: ["{systemctl}", show, "{rolehostdUnit}", -p, "Restart,UnitFileState,ExecMainStartTimestampMonotonic"],
+      run: ["{systemctl}", show, "{rolehostdUnit}", -p, "Restart,UnitFileState,ExecMainStartTimestamp,ExecMainStartTimestampMonotonic"],
       format: properties,
     }
   lat:
@@ -300,16 +308,16 @@ conditions:
         says: '"rolehostd up, pid " + string(int(rolehostd.mainPid))'
         else: '"rolehostd is " + rolehostd.active + " (" + rolehostd.sub + ")"'
         source: "U1-U3"
-      # After a start by Muster, a log line written since then shows that the node is ready; after any other start, the line's age does. A
-      # node that an earlier run saw ready stays ready as long as its process is the same.
+      # After a start by Muster, a log line written since then shows that the node is ready; after any other start, such as at boot,
+      # the line's time or the age of the process does. A node that an earlier run saw ready stays ready as long as its process is the same.
       - &logged
         that: >-
           has(mark.logSize)
           ? log.exists && log.lastAt != null && (log.file != mark.logFile || log.lastAt >= mark.logSize)
           : has(baseline.process) && baseline.process == string(int(rolehostd.mainPid)) + "@" + unit.ExecMainStartTimestampMonotonic
           ? true
-          : age.number != null && age.number >= durationSeconds(option.readyLogGrace)
-        says: 'has(mark.logSize) ? "ready line in its log" : has(baseline.process) && baseline.process == string(int(rolehostd.mainPid)) + "@" + unit.ExecMainStartTimestampMonotonic ? "seen ready by Muster, the same process since" : "running since before the first check"'
+          : age.number != null && (age.number >= durationSeconds(option.readyLogGrace) || @loggedSinceStart)
+        says: 'has(mark.logSize) ? "ready line in its log" : has(baseline.process) && baseline.process == string(int(rolehostd.mainPid)) + "@" + unit.ExecMainStartTimestampMonotonic ? "seen ready by Muster, the same process since" : age.number < durationSeconds(option.readyLogGrace) ? "ready line in its log" : "running since before the first check"'
         else: 'has(mark.logSize) ? "not ready yet: may be waiting for a majority of administrators" : "started without Muster less than " + option.readyLogGrace + " ago"'
         source: "the log page's last line of a start"
       - &listens
@@ -348,7 +356,7 @@ conditions:
           ? log.exists && (log.lastAt == null || (log.file == mark.logFile && log.lastAt < mark.logSize))
           : has(baseline.process) && baseline.process == string(int(rolehostd.mainPid)) + "@" + unit.ExecMainStartTimestampMonotonic
           ? false
-          : age.number != null && age.number < durationSeconds(option.readyLogGrace)))
+          : age.number != null && age.number < durationSeconds(option.readyLogGrace) && !@loggedSinceStart))
 
   listening:
     says: SQL port open
