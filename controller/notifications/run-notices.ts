@@ -1,9 +1,10 @@
 /** What runs and orders have to tell: those that are paused now, and those that ended a short while ago. Pure. */
-import { switchesPower } from "../orders/power/power-account.ts";
+
 import { inTwoUnits } from "../../shared/duration-text.ts";
 import { sanitize } from "../../shared/parsers/sanitize.ts";
 import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
 import { listClusters, type Order } from "../orders/order.ts";
+import { switchesPower } from "../orders/power/power-account.ts";
 import type { RunOutline } from "../run/earlier/run-outline.ts";
 import type { Run } from "../run/model/run.ts";
 import type { Notice } from "./notice.ts";

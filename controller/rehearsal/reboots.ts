@@ -3,10 +3,10 @@
  * the host's file tree.
  */
 import { existsSync } from "node:fs";
-import { OFF_FILE } from "../simulator/calls/host-commands.ts";
 import { watch } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { BOOT_ID_FILE } from "../../shared/proc-stat.ts";
+import { OFF_FILE } from "../simulator/calls/host-commands.ts";
 
 export interface Rebooting {
   /** The file tree of the simulated host. */

@@ -126,8 +126,9 @@ export async function setStage(options: StageOptions): Promise<Stage> {
     const agentOf = (host: string) =>
       keep(startAgent(options, dir, scenes, network, host, servers.urls, addresses[host] ?? ""));
     if (options.poweredOff) for (const host of hosts) await writeFile(join(sysrootOf(scenes, host), OFF_FILE), "");
-    else     for (const [host, agent] of await Promise.all(hosts.map(async (h) => [h, await agentOf(h)] as const)))
-      agents.set(host, agent);
+    else
+      for (const [host, agent] of await Promise.all(hosts.map(async (h) => [h, await agentOf(h)] as const)))
+        agents.set(host, agent);
     const controllers: Daemon[] = [];
     const controllerAt = (index: number) =>
       keep(startController(options, dir, scenes, servers.urls, addresses, index, controllers[index]?.http));

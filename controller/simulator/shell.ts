@@ -149,8 +149,11 @@ class Shell<W extends AnyWorld, C extends AnyConfig, X extends AnyEffect> implem
       };
       const { nodes } = this.#config;
       const hostOf = (node: string) => nodes[node]?.host ?? node;
-      const running = Object.keys(nodes).filter((node) => hostOf(node) === hostOf(request.node) && this.#simulator.isRunning(this.#world, node));
-      for (const effect of answerHostCommand(this.dir, request, this.#simNow(), rebootInModel, running)) this.#perform(effect);
+      const running = Object.keys(nodes).filter(
+        (node) => hostOf(node) === hostOf(request.node) && this.#simulator.isRunning(this.#world, node),
+      );
+      for (const effect of answerHostCommand(this.dir, request, this.#simNow(), rebootInModel, running))
+        this.#perform(effect);
       return;
     }
     if (request.command !== "fault") {

@@ -18,7 +18,8 @@ export function severalOf(
   if (all && clusters.length > 0) throw new UsageError(`both --all and ${clusters.join(", ")}`, "give one of them");
   if (flags.within && verb !== "stop") throw new UsageError(`--within is for stop, not for ${verb}`, "leave it out");
   if (verb === "patch") return all || clusters.length > 0 ? { clusters, all } : null;
-  if ((flags.within || flags.powerOff || flags.powerOn || flags.keepOn) && clusters.length === 1) return { clusters, all };
+  if ((flags.within || flags.powerOff || flags.powerOn || flags.keepOn) && clusters.length === 1)
+    return { clusters, all };
   if (flags.inWindow && verb === "quiesce")
     throw new UsageError("a quiesce cannot wait for a window", "use muster host drain HOST --in-window");
   // Only an order can wait.

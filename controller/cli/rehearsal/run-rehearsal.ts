@@ -153,7 +153,18 @@ async function perform(
   const judged = {
     simulator: hasOwnSimulator(cast.cluster.product) ? { procedure } : { procedure, leftOut: flags.without ?? [] },
   };
-  const stage = await setStage({ ...sources, ...judged, poweredOff, boundNodes, start, speed, seed: SEED, faults, log, signal });
+  const stage = await setStage({
+    ...sources,
+    ...judged,
+    poweredOff,
+    boundNodes,
+    start,
+    speed,
+    seed: SEED,
+    faults,
+    log,
+    signal,
+  });
   try {
     return await runOnStage(options, cast, stage, terminal, signal);
   } finally {

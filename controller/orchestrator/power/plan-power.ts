@@ -134,7 +134,9 @@ async function reviewPowerOff(
       refuse("host-shared", message, `${cluster} is stopped or named too`),
     ),
     ...refuseUnapproved(dependencies, others, "stop"),
-    ...(device?.is === "off" ? [refuse("wrong-device", 'its agent answers, but its device says "off"', "power.devices names its own device")] : []),
+    ...(device?.is === "off"
+      ? [refuse("wrong-device", 'its agent answers, but its device says "off"', "power.devices names its own device")]
+      : []),
   ];
   if (problems[0] && (options.withinMs !== undefined || clusters.length === 0)) return leave(problems[0].message);
   const argv = agent.hostCommands.find(({ action }) => action === "power-off")?.argv ?? [];

@@ -29,7 +29,8 @@ export function resolveScope<T extends OrderScope>(request: T, fleet: readonly {
   if ((options.powerOff && verb !== "stop") || (options.powerOn && verb !== "start"))
     throw new MusterError("bad-input", `--power-off is for stop and --power-on for start; this is a ${verb}`);
   const unnamed = options.wholeSite && fleet.find(({ cluster }) => !request.clusters.includes(cluster.name));
-  if (unnamed) throw new MusterError("bad-input", `the whole site includes ${unnamed.cluster.name}: ask again with --all`);
+  if (unnamed)
+    throw new MusterError("bad-input", `the whole site includes ${unnamed.cluster.name}: ask again with --all`);
   if (options.keepOn?.length && !options.powerOff) throw new MusterError("bad-input", "--keep-on needs --power-off");
   validateDeadline(verb, options);
   if (!isHostOrder(verb)) return request;

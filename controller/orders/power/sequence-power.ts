@@ -44,7 +44,9 @@ export function sequencePowerOn(
   for (const host of hosts) if (host.clusters.length === 0) place(host, [], []);
   const leaders = new Map(plans.map((plan) => [plan.cluster, listLeaderHosts(plan)]));
   const moved: number[] = [];
-  for (const start of starts) {
+  // A cluster that needs nothing must not wait for the needs of one with which it shares a host.
+  const sorted = [...starts.entries()].sort(([, a], [, b]) => Math.sign(a.after.length) - Math.sign(b.after.length));
+  for (const [index, start] of sorted) {
     const needed = start.after.flatMap((i) => moved[i] ?? []);
     const plan = plans.find(({ cluster }) => cluster === start.cluster);
     // Another cluster on the same hosts may have a leader where this one has none.
@@ -58,7 +60,7 @@ export function sequencePowerOn(
         own.push(place(host, after, earlier));
       }
     }
-    moved.push(steps.push({ ...start, after: [...needed, ...own] }) - 1);
+    moved[index] = steps.push({ ...start, after: [...needed, ...own] }) - 1;
   }
   return steps;
 }

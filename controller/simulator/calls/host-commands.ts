@@ -49,7 +49,13 @@ echo 'Status: ON'
 `;
 
 /** `rebootInModel` returns false if the product's model knows no reboots. `running`: the host's nodes that are not stopped. */
-export function answerHostCommand(dir: string, request: Request, atMs: number, rebootInModel: () => boolean, running: readonly string[]): Effect[] {
+export function answerHostCommand(
+  dir: string,
+  request: Request,
+  atMs: number,
+  rebootInModel: () => boolean,
+  running: readonly string[],
+): Effect[] {
   const [, command = "", ...faults] = request.command.split(":");
   const has = (fault: keyof typeof HOST_FAULTS) => faults.includes(fault);
   if (command === "reboot" && !has("never-reboots")) {
@@ -70,7 +76,15 @@ export function answerHostCommand(dir: string, request: Request, atMs: number, r
   const call = { ...request, command, n: -1 - earlier.length, changes: command !== "reboot-needed" };
   return [
     { type: "began", atMs, call },
-    ...(goesOff ? running : []).map((one): Effect => ({ type: "harm", atMs, harm: "powered-off-alive", node: one, message: `${one} ran when its host went off` })),
+    ...(goesOff ? running : []).map(
+      (one): Effect => ({
+        type: "harm",
+        atMs,
+        harm: "powered-off-alive",
+        node: one,
+        message: `${one} ran when its host went off`,
+      }),
+    ),
     ...(fails
       ? [{ type: "said", atMs, call: call.id, stream: "err", text: "simulated: the patch fails\n" } as const]
       : []),

@@ -251,7 +251,14 @@ probes:
     format: systemctl-show
   unit:
     {
-      run: ["{systemctl}", show, "{rolehostdUnit}", -p, "Restart,UnitFileState,ExecMainStartTimestamp,ExecMainStartTimestampMonotonic"],
+      run:
+        [
+          "{systemctl}",
+          show,
+          "{rolehostdUnit}",
+          -p,
+          "Restart,UnitFileState,ExecMainStartTimestamp,ExecMainStartTimestampMonotonic",
+        ],
       format: properties,
     }
   lat:

@@ -38,7 +38,8 @@ test("an agent in a rehearsal ignores the configured commands", () => {
 
 test("a host has no power-off command unless it sets one, and never in a rehearsal", () => {
   const power = { powerOff: ["/bin/true"] };
-  const describe = (config: object) => describeHostCommand(loadPatching(agentConfigSchema.parse(config), ROOTS_FILE), "power-off");
+  const describe = (config: object) =>
+    describeHostCommand(loadPatching(agentConfigSchema.parse(config), ROOTS_FILE), "power-off");
   expect(describe({ patching })).toMatchObject({ argv: [], problem: "agent.yaml does not set power.powerOff" });
   expect(describe({ power })).toMatchObject({ argv: ["/bin/true"], problem: "", withinMs: 300_000 });
   expect(describe({ power, rehearsal: {} }).argv).toEqual([]);

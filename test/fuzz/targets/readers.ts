@@ -64,7 +64,8 @@ export const readers: Targets = {
     const texts = hostileTexts(["a-1:1-5:8:tag:9007199254740993,\nb:2"], length / 2, seed, TEXTS);
     for (const set of [...texts, gaps].map(parseRangeSet)) if (set) formatSet(subtractSet(set, set));
   },
-  fence: (seed, length) => hostileTexts(["2026-01-01 00:00:00,000 ERROR: Failed\n\n"], length, seed, TEXTS).map(findComplaint),
+  fence: (seed, length) =>
+    hostileTexts(["2026-01-01 00:00:00,000 ERROR: Failed\n\n"], length, seed, TEXTS).map(findComplaint),
   // A probe turns every error into unknown.
   "op-msg": async (seed) => {
     const valid = encodeCommand(0, JSON.parse(fixture("mongodb/8.3.7-secondary-server")));

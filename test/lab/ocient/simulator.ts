@@ -31,6 +31,10 @@ const simulator: Simulator<World, Config, LogEffect> = hearingFaults({
   },
 });
 
+/** The model's clock runs faster than that of the hosts, with which Muster compares the ready line. */
+const stampNow = (text: string) =>
+  text.replaceAll(/^\[[\d-]{10}T[\d:]{8}/gm, `[${new Date().toISOString().slice(0, 19)}`);
+
 function machineOf({ dir, nodes }: Config, world: () => World, news: ProcessNews): Machine<World, LogEffect> {
   const real = realEvents(news);
   /** By node and unit, with the run that the model gave it. */
@@ -95,7 +99,7 @@ function machineOf({ dir, nodes }: Config, world: () => World, news: ProcessNews
       await opened;
       see(now);
     },
-    perform: (effect) => performLog(dir, effect),
+    perform: (effect) => performLog(dir, "text" in effect ? { ...effect, text: stampNow(effect.text) } : effect),
     // Its caller has another host's process ids, and another loopback address.
     read: ({ node, argv, ...request }) => ({
       ...{ ...request, node, pid: 0 },

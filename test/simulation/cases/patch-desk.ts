@@ -31,7 +31,9 @@ export class PatchDesk {
   }
 
   ask = (what: "pause" | "resume" | "skip" | "abort" | "hard-off", host = "") =>
-    this.call((office) => office.orders.request(this.view?.id ?? "order.1", { do: what, who: "ann", cluster: host, reason: "test" }));
+    this.call((office) =>
+      office.orders.request(this.view?.id ?? "order.1", { do: what, who: "ann", cluster: host, reason: "test" }),
+    );
 
   /** The verdict, or why it has paused. */
   async settle(): Promise<string> {

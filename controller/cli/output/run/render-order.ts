@@ -1,11 +1,11 @@
 /** An order of several clusters: one line per cluster, and during a pause every option with its command. */
 
+import { basename } from "node:path";
 import { age, took } from "../../../../shared/duration-text.ts";
 import type { Order } from "../../../../shared/wire/generated/muster/controller/v1/Order.ts";
 import type { OrderPlan } from "../../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
 import type { OrderStep } from "../../../../shared/wire/generated/muster/controller/v1/OrderStep.ts";
 import { nameStep } from "../../../orders/order-events.ts";
-import { basename } from "node:path";
 import { isPowerStep } from "../../../orders/power/power-account.ts";
 import { condensePatch, describeBegin } from "../patch/patch-steps.ts";
 import { renderPlan } from "../plan/render-plan.ts";
@@ -22,7 +22,11 @@ export function renderOrderPlan(message: OrderPlan, footer: readonly string[], s
   const { verb, steps, plans, warnings } = sanitizeMessage(message);
   const title = `${verb.toUpperCase()} ${clusters(plans.length)} · in this order`;
   const rows = steps.map((step, i) => ({
-    cells: [String(i + 1), describeStep(step), step.after.length === 0 ? describeBegin(warnings) : afterWords(step.after)],
+    cells: [
+      String(i + 1),
+      describeStep(step),
+      step.after.length === 0 ? describeBegin(warnings) : afterWords(step.after),
+    ],
   }));
   return [
     paint(style, "bold", title),
@@ -107,7 +111,10 @@ function pausedLines({ pause, steps, verb }: Order, wallMs: number, style: TextS
   const title = `PAUSED for ${age(wallMs - pause.sinceMs)}, since ${timeOfDay(pause.sinceMs)}`;
   return [
     ...wrap(title, style.width).map((line) => paint(style, "warn", line)),
-    ...wrap(`${pause.reason}. No further ${verb === "patch" || steps.some(isPowerStep) ? "host" : "cluster"} is touched.`, style.width),
+    ...wrap(
+      `${pause.reason}. No further ${verb === "patch" || steps.some(isPowerStep) ? "host" : "cluster"} is touched.`,
+      style.width,
+    ),
     ...runs.flatMap((line) => wrap(line, style.width)),
     ...pauseOptionLines(pause, style),
   ];

@@ -16,9 +16,9 @@ import { COMMANDS, installRoot, programPath, strangerHome, strangerPath } from "
 import { postgresPort } from "./postgres-port.ts";
 import { installCommand, prepareHosts } from "./prepare.ts";
 import { beginWorld } from "./world/begin.ts";
-import { aliveOn } from "./world/scene.ts";
 import { faults } from "./world/faults.ts";
 import { askCopy } from "./world/receiver.ts";
+import { aliveOn } from "./world/scene.ts";
 import type { World } from "./world/state.ts";
 import { step } from "./world/step.ts";
 import { summarize } from "./world/summary.ts";

@@ -31,7 +31,10 @@ async function stagePower(clusters: readonly SharedCluster[] = [DB], last: reado
 }
 
 test("two clusters go off and come back by their needs, staggered, and a repeated request switches nothing", async () => {
-  const { world, desk, ran, devices, stage, stop, start, listOff } = await stagePower([DB, { ...DB, name: "app", hosts: ["h3"], needs: ["db"] }]);
+  const { world, desk, ran, devices, stage, stop, start, listOff } = await stagePower([
+    DB,
+    { ...DB, name: "app", hosts: ["h3"], needs: ["db"] },
+  ]);
   expect(await stop()).toBe("Done in order: stop app, stop db. Hosts off: h3, h1 and h2");
   expect(desk.view?.hosts?.[0]).toMatchObject({ host: "h3", power: "off", stopped: true });
   expect(listOff()).toEqual(["h1", "h2", "h3"]);
@@ -91,7 +94,8 @@ test("a shutdown that hangs pauses, and only a person's decision cuts the power"
 
 test("a controller that dies between intent and call switches each host once, and its own host last", async () => {
   const { ran, stage, stop, start, at, listOff } = await stagePower([DB], ["h1"]);
-  for (const id of ["2/host/power-off/1", "3/host/power-off/1", "host/power-on/1"]) at(id, () => stage.controllers[0]?.kill());
+  for (const id of ["2/host/power-off/1", "3/host/power-off/1", "host/power-on/1"])
+    at(id, () => stage.controllers[0]?.kill());
   at("order-ended", () => ran.push("ended"));
   expect(await stop()).toBe("Done in order: stop db. Hosts off: h2; unconfirmed: h1");
   await stage.pass(20_000);
