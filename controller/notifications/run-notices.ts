@@ -76,10 +76,10 @@ export function finishedNotices(
 
 /** Told with each of its clusters, because receivers choose by cluster. */
 export function finishedPatchNotices(orders: readonly Order[], wallMs: number): Notice[] {
-  const ended = orders.flatMap((order) =>
-    order.life.is === "ended" && (order.verb === "patch" || switchesPower(order.options))
-      ? listClusters(order).map((cluster) => ({ ...order, cluster }))
-      : [],
-  );
+  const ended = orders.flatMap((order) => {
+    const { life, verb, options } = order;
+    if (life.is !== "ended" || (verb !== "patch" && !switchesPower(options))) return [];
+    return listClusters(order).map((cluster) => ({ ...order, life, cluster }));
+  });
   return finishedNotices(ended, wallMs).map((notice) => ({ ...notice, id: `${notice.id}/${notice.cluster}` }));
 }
