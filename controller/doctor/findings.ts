@@ -73,7 +73,7 @@ const CATALOGUE = {
   "ups-fits": ["ups", "ok", "the site fits its battery"],
   "ups-battery-short": ["ups", "warning", "the site does not fit its battery", "Let it recharge, replace or enlarge it, or reduce the load. Until then the stop is due as soon as power fails."],
   "ups-fit-unknown": ["ups", "unknown", "unknown whether the site fits its battery", "Stop each cluster once with Muster to measure it. If the UPS reports no battery.runtime, set ups.onBatteryFor."],
-  "ups-hostsync": ["ups", "skipped", "NUT's primary needs HOSTSYNC {} or more, which Muster cannot check", "Set it in upsmon.conf there, and restart nut-monitor. A secondary upsmon on a host of the fleet would halt that host before the stop ends."],
+  "ups-hostsync": ["ups", "skipped", "NUT's primary needs HOSTSYNC {} or more in upsmon.conf, which Muster cannot check", "Set it in upsmon.conf there, and restart nut-monitor. A secondary upsmon on a host of the fleet would halt that host before the stop ends."],
   "ups-hostsync-guessed": ["ups", "unknown", "NUT's primary needs HOSTSYNC {} until every stop is measured", "Set it in upsmon.conf there, or more if a stop takes longer, and restart nut-monitor."],
 } as const satisfies Record<string, Entry>;
 

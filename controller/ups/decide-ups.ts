@@ -132,18 +132,34 @@ function continueStop(site: Site, outage: Outage): UpsAction | null {
   // A run whose hosts have lost their power cannot end before the start has powered them on.
   const isCutOff = ({ nodes }: ClusterView) => isMainsBack(site) && nodes.some(({ isNow }) => isNow === "unknown");
   if (clusters.some((view) => isStopping(view) && !isCutOff(view))) return null;
-  const running = clusters.filter(isActive);
-  const unknown = clusters.filter((view) => !isActive(view) && !isSeenStopped(view));
-  const stopped = clusters.filter((view) => !isActive(view) && isSeenStopped(view));
-  return append({
-    type: "ups-stop-ended",
-    verdict: `Stopped: ${joinNames(stopped)}${listUnder("not stopped", running)}${listUnder("not seen stopped on every node", unknown)}`,
-    running: running.map(({ name }) => name),
-    unknown: unknown.map(({ name }) => name),
-  });
+  return append(accountForStop(clusters, outage));
 }
 
-/** Never longer than the HOSTSYNC that doctor asks for. */
+function accountForStop(clusters: readonly ClusterView[], outage: Outage): UpsEventBody {
+  const groups = Object.groupBy(clusters, (view) => {
+    if (isActive(view)) return "running";
+    if (!isSeenStopped(view)) return "unknown";
+    // Nodes that have lost their power look stopped after the boot.
+    const known = outage.clusters.find(({ cluster }) => cluster === view.name);
+    const last = view.runs.find(isWhole);
+    const isFinished = isDone(last, "stop") && last?.stop?.unverified.every((node) => known?.without.includes(node));
+    return known?.was === "running" && !(isFinished && readNumber(last) > known.afterRun) ? "fallen" : "stopped";
+  });
+  const { running = [], unknown = [], fallen = [], stopped = [] } = groups;
+  const exceptions = [
+    listUnder("not stopped", running),
+    listUnder("not seen stopped on every node", unknown),
+    listUnder("down without a finished stop", fallen),
+  ];
+  return {
+    type: "ups-stop-ended",
+    verdict: `Stopped: ${joinNames(stopped)}${exceptions.join("")}`,
+    running: running.map(({ name }) => name),
+    unknown: [...unknown, ...fallen].map(({ name }) => name),
+  };
+}
+
+/** In a forced shutdown it is shorter than the HOSTSYNC that doctor asks for. */
 function chooseDeadline({ config, power, stopMs }: Battery): number {
   const leftMs = findRuntimeLeft(power);
   const blindMs = power.reading?.source === "forced" ? BLIND_STOP_MS : (leftMs ?? BLIND_STOP_MS);
@@ -176,7 +192,7 @@ function continueStart(site: Site, outage: Outage): UpsAction | null {
   const others = site.clusters.filter((view) => !owed.some(({ name }) => name === view.name));
   return append({
     type: "ups-outage-ended",
-    verdict: `Power is back. Started: ${joinNames(started)}${listUnder("not started", failed)}${listUnder("left alone", others)}`,
+    verdict: `${outage.stop?.verdict}. Power is back. Started: ${joinNames(started)}${listUnder("not started", failed)}${listUnder("left alone", others)}`,
     failed: failed.map(({ name }) => name),
   });
 }

@@ -6,6 +6,10 @@ import type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.t
 import { writeCluster } from "../simulation/products/model.ts";
 import { prepareNut } from "../support/nut.ts";
 import { leaderOf, rehearsed } from "../support/rehearsed.ts";
+import { runMuster } from "../security/command-line.ts";
+import { TestFleet } from "../security/fleet.ts";
+import { ask } from "../support/http-client.ts";
+import { startWebhooks } from "../support/webhooks.ts";
 
 const SLOWLY = { timeout: 180_000, interval: 500 };
 
@@ -68,6 +72,48 @@ test("real daemons: the primary waits for the stop although the leader is killed
   nut.setUps("OL");
   await upsd.stop();
   nut.startUpsd();
-  await reaches({ phase: "idle", loggedIn: true, lastVerdict: "Power is back. Started: db" });
+  await reaches({ phase: "idle", loggedIn: true, lastVerdict: "Stopped: db. Power is back. Started: db" });
   expect(await scene.stage.judge()).toMatchObject({ harm: [], twice: [] });
+}, 600_000);
+
+test("an admin's view: command line, HTTP, metrics, doctor, notifications, and a reboot while the cluster is down", async () => {
+  const nut = await prepareNut();
+  nut.startDriver();
+  nut.startUpsd();
+  await using hooks = await startWebhooks();
+  const fleet = await TestFleet.create(["h1"]);
+  onTestFinished(() => fleet.remove());
+  const as = await fleet.enrol("user", "ann", { role: "admin", clusters: null });
+  const notifications = { receivers: { hook: { type: "json", url: hooks.url } } };
+  const config = { ups: { ...nut.settings, onlineFor: "2s" }, notifications };
+  await fleet.startNats();
+  await Promise.all([fleet.startController("c1", { config }), fleet.startAgent("h1")]);
+  const url = `https://${fleet.addressOf("c1-http")}`;
+  const muster = (line: string, exit = 0) => runMuster(fleet, line, { exit, user: "root" });
+  const reaches = (ups: Partial<Ups>) =>
+    expect.poll(async () => (await ask(`${url}/v1/ups`, { as })).body, SLOWLY).toMatchObject(ups);
+  const isTold = (text: string) => expect.poll(() => JSON.stringify(hooks.arrived), SLOWLY).toContain(text);
+  await reaches({ loggedIn: true, power: "mains" });
+  expect(await muster("ups")).toContain("Not armed");
+  expect(await muster("doctor", 1)).toContain("HOSTSYNC 660");
+  const armed = await ask(`${url}/v1/ups/arm`, { as, method: "POST", body: { reason: "CHG-7" } });
+  expect(armed.body).toMatchObject({ armed: true, who: "ann" });
+
+  nut.setUps("OB", 100, 20);
+  await reaches({ phase: "stopped" });
+  expect(fleet.isUp("h1")).toBe(false);
+  expect(await muster("status --check", 1)).toContain("On battery");
+  await isTold("UPS: power cut");
+  await fleet.stop("c1");
+  await fleet.stopNats();
+  nut.setUps("OL");
+  await fleet.startNats();
+  await fleet.startController("c1", { config });
+  await isTold("Started: shop");
+  expect(fleet.isUp("h1")).toBe(true);
+  expect(JSON.stringify(await ask(`${url}/metrics`, { as }))).toContain("muster_ups_fits 1");
+  expect(await muster("log order.1")).toContain("ann approved it by arming");
+  expect(await muster("ups disarm")).toContain("The site fits");
+  expect(await muster("audit export _fleet")).toContain("ups-armed");
+  await muster("audit verify");
 }, 600_000);

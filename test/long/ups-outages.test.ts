@@ -81,6 +81,40 @@ test("a node that still runs in an unfinished drain is started again", async () 
   expect(running()).toEqual(NODES);
 });
 
+test("with powerOff, upsd's host and a host without a device stay on", async () => {
+  const settings = { powerOff: true, server: "a.example", tls: false };
+  const { stage, devices, reach, running, ups } = await openSite({ settings });
+  devices.missing.add("b");
+  await reach("OB LB", "stopped");
+  expect([...stage.hosts].flatMap(([name, { isOff }]) => (isOff ? name : []))).toEqual(["c", "d"]);
+  expect(ups().sentence).toContain("Stopped: db, app.");
+  await reach("OL", "idle");
+  expect(running()).toEqual(NODES);
+});
+
+test("if the battery dies during the stop, the report says so and everything is started again", async () => {
+  const { stage, upsd, desk, ran, reach, running, ups } = await openSite({ settings: { powerOff: true } });
+  upsd.status = "FSD OB LB";
+  await desk.until(() => ran.length > 1);
+  for (const host of stage.hosts.values()) host.switchOff();
+  stage.leader?.kill();
+  await reach("OL", "idle");
+  expect(running()).toEqual(NODES);
+  expect(ups().lastVerdict).toContain("not seen stopped on every node: db");
+});
+
+test("a cluster that lost its power and has booted again is not reported as stopped", async () => {
+  const { stage, upsd, desk, ran, reach, ups, hold } = await openSite();
+  upsd.status = "FSD OB LB";
+  await desk.until(() => ran.length > 0);
+  for (const host of stage.hosts.values()) host.losePower(5_000);
+  stage.leader?.stop();
+  await hold("OL", 30);
+  stage.controllers[0]?.start();
+  await reach("OL", "idle");
+  expect(ups().lastVerdict).toMatch(/down without a finished stop: db.*Started: db, app/);
+});
+
 test("a silent host is reported, and the start waits for it", async () => {
   const { stage, reach, running, ups, alarms, hold } = await openSite();
   for (const other of ["nats", "m1"]) stage.network.cut("c", other);

@@ -86,8 +86,7 @@ async function runTarget() {
   if (outage) await ensureSshAndAnsible(root);
   if (target === "package" || target === "lab" || outage) await ensurePackagingTools(root);
   else if (testsUse(/tools\/packaging/)) await ifAny(ensurePackagingTools);
-  if (target === "long" && (!namesFiles() || args.some((arg) => "test/long/ups-nut.test.ts".startsWith(arg))))
-    await ifAny(ensureNut);
+  if (needsNut()) await ifAny(ensureNut);
   const browser = needsBrowser() ? await ifAny(ensureBrowser) : null;
   if (needsConsole()) await ensureConsole(root);
   const bundled = target === "test" && !namesFiles();
@@ -116,6 +115,10 @@ function scanTests() {
   const selected = all.filter((path) => path.endsWith(".test.ts") && filters.some((part) => path.startsWith(part)));
   const texts = [...readWithImports(root, selected).values()];
   return (pattern) => texts.some((text) => pattern.test(text));
+}
+
+function needsNut() {
+  return target === "long" && (!namesFiles() || args.some((arg) => "test/long/ups-nut.test.ts".startsWith(arg)));
 }
 
 /** All long tests and the scenarios on real processes, or the given files. */

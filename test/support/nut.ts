@@ -37,7 +37,7 @@ export async function prepareNut() {
     });
   };
   const start = (line: string) => {
-    const daemon = run(line);
+    const daemon = run(`${line} -u nobody`);
     const ended = daemon.catch((error) => error.isTerminated || console.error(error.message));
     const stop = async () => {
       daemon.kill("SIGKILL");

@@ -39,6 +39,7 @@ test("stops when the runtime falls to the measured duration plus the reserve, an
 test("a forced shutdown overrides windows and approvals, and a login lasts until all is stopped although the leader dies", async () => {
   const more = 'approval: [stop, start]\nwindows: {zone: UTC, open: ["Tue 03:00 for 1h"]}\n';
   const { upsd, ran, running, desk, stage, hold, reach, office } = await openSite({ controllers: 2, more });
+  await hold("OL", 5);
   upsd.status = "FSD OL";
   await desk.until(() => ran.length > 0);
   stage.leader?.stop();

@@ -5,6 +5,7 @@ import { PatchDesk } from "../../simulation/cases/patch-desk.ts";
 import { SimUpsd } from "../../simulation/controllers/upsd.ts";
 import { dice } from "../../simulation/kernel/dice.ts";
 import { SharedHosts, writeSharedCluster } from "../../simulation/nights/shared-hosts.ts";
+import { SimPowerDevices } from "../../simulation/hosts/power-devices.ts";
 
 const CLUSTERS = [
   { name: "db", product: "etcd", hosts: ["a", "b", "c"] },
@@ -17,6 +18,7 @@ export async function openSite({ settings = {}, controllers = 1, armed = true, m
   const world = new SharedHosts(CLUSTERS, { dice: dice(1), controllers, looksOnBeat: true });
   const { stage } = world;
   const upsd = new SimUpsd(stage.controllers, { onlineFor: "5s", ...settings });
+  const devices = new SimPowerDevices(stage);
   const desk = new PatchDesk(stage);
   /** The stops and starts that the hosts really ran. */
   const ran: string[] = [];
@@ -33,7 +35,7 @@ export async function openSite({ settings = {}, controllers = 1, armed = true, m
     expect(stage.witness.faults).toEqual([]);
   };
   return {
-    ...{ world, stage, upsd, desk, ran, office, ups, until },
+    ...{ world, stage, upsd, devices, desk, ran, office, ups, until },
     running: () => NODES.filter((node) => !world.isStopped(node)),
     alarms: () => ups().alarms.map(({ reason }) => reason),
     /** Sets `ups.status`, and waits for the phase. */
