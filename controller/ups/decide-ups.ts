@@ -9,7 +9,9 @@ import { isPowerCut } from "./nut-protocol.ts";
 import { isArmed, type Outage, type StoppedCluster, type UpsEventBody, type UpsState } from "./ups-state.ts";
 
 /** A second order takes what the first did not reach: a battery often outlasts its estimate. */
-const MOST_STOP_ORDERS = 2;
+const MOST_DEADLINES = 2;
+/** Also those that ended early, as at a takeover by a controller whose clock is behind. */
+const MOST_STOP_ORDERS = 5;
 /** The deadline if neither the runtime nor the duration is known. */
 export const BLIND_STOP_MS = 600_000;
 /** Even with an empty battery, trying is better than giving up. */
@@ -112,11 +114,17 @@ function continueStop(site: Site, outage: Outage): UpsAction | null {
   // A stop that has failed is planned anew only as the last chance, not at each flap.
   const isLastChance = made.length === 0 && power.reading?.source === "forced";
   const isStuck = ({ runs: [last] }: ClusterView) =>
-    last?.byUps && last.verb === "stop" && last.startedAtMs >= outage.sinceMs && last.life.is === "paused";
+    last?.byUps &&
+    last.verb === "stop" &&
+    last.startedAtMs >= outage.sinceMs &&
+    last.life.is !== "running" &&
+    !hasEnded(last, "done");
   const left = clusters
     .filter(made.length === 0 ? needsStop : isActive)
     .filter((view) => view.nodes.length > 0 && (isLastChance || !isStuck(view)));
-  const mayOrder = made.length < MOST_STOP_ORDERS && !made.some((one) => hasEnded(one, "aborted"));
+  const overdue = made.filter(({ lastAtMs, deadline }) => lastAtMs >= (deadline?.atMs ?? 0));
+  const mayOrder =
+    overdue.length < MOST_DEADLINES && made.length < MOST_STOP_ORDERS && !made.some((one) => hasEnded(one, "aborted"));
   if (left.length > 0 && mayOrder && isPowerCut(power.reading?.source)) {
     if (listUnrecorded(site).length > 0) return recordStop(site, outage.reason);
     const names = left.map(({ name }) => name);

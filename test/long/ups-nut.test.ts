@@ -3,12 +3,12 @@ import { expect, onTestFinished, test } from "vitest";
 import { NutClient } from "../../controller/orchestrator/ups/nut-client.ts";
 import { upsSchema } from "../../shared/config/ups.ts";
 import type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.ts";
-import { writeCluster } from "../simulation/products/model.ts";
-import { prepareNut } from "../support/nut.ts";
-import { leaderOf, rehearsed } from "../support/rehearsed.ts";
 import { runMuster } from "../security/command-line.ts";
 import { TestFleet } from "../security/fleet.ts";
+import { writeCluster } from "../simulation/products/model.ts";
 import { ask } from "../support/http-client.ts";
+import { prepareNut } from "../support/nut.ts";
+import { leaderOf, rehearsed } from "../support/rehearsed.ts";
 import { startWebhooks } from "../support/webhooks.ts";
 
 const SLOWLY = { timeout: 180_000, interval: 500 };

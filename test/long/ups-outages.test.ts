@@ -115,6 +115,18 @@ test("a cluster that lost its power and has booted again is not reported as stop
   expect(ups().lastVerdict).toMatch(/down without a finished stop: db.*Started: db, app/);
 });
 
+test("takeovers with clocks that are behind do not end the stop", async () => {
+  const { stage, upsd, desk, reach, running, office } = await openSite();
+  upsd.status = "FSD OB";
+  for (const orders of [1, 2]) {
+    await desk.until(() => stage.leader !== null && office().orders.all().length === orders);
+    for (const controller of stage.controllers) controller.wallOffsetMs -= 60_000;
+    stage.leader?.kill();
+  }
+  await reach("FSD OB", "stopped");
+  expect(running()).toEqual([]);
+});
+
 test("a silent host is reported, and the start waits for it", async () => {
   const { stage, reach, running, ups, alarms, hold } = await openSite();
   for (const other of ["nats", "m1"]) stage.network.cut("c", other);

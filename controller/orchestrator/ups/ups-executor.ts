@@ -1,5 +1,6 @@
 /** Carries out the decisions about the UPS: writes their events, and starts and aborts their orders. */
 import type { Clock } from "../../../shared/clock.ts";
+import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
 import { parseUpsServer } from "../../../shared/config/ups.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import type { Logger } from "../../../shared/log.ts";
@@ -228,7 +229,7 @@ export class UpsExecutor implements UpsApi {
     ].filter((one) => !!one);
     const intent = work.find((one) => !one.byUps && one.life.is !== "ended")?.verb ?? null;
     let nodes: ClusterView["nodes"] | undefined;
-    const viewNodes = () => (nodes ??= this.#viewNodes(name));
+    const viewNodes = () => (nodes ??= this.#viewNodes(name, runs[0]));
     return {
       ...{ name, runs, intent },
       // Only an outage needs them, and every status would pay for them.
@@ -238,16 +239,21 @@ export class UpsExecutor implements UpsApi {
     };
   }
 
-  #viewNodes(name: string): ClusterView["nodes"] {
+  #viewNodes(name: string, last: RunOutline | undefined): ClusterView["nodes"] {
     const { clusters, observations, clock, facts } = this.#dependencies;
     const known = clusters.known.get(name);
     if (!known) return [];
     const { cluster, definition } = known;
     const { baseline, drained } = facts(name);
     const readObservation = latestObservations(observations, name, clock.now(), definition);
+    // Its last observation may still be young enough to be shown.
+    const isLost = (node: ClusterNode) => {
+      const { is } = agentPresence(observations, node.host, clock.now());
+      return is === "silent" || (is !== "present" && last?.stop?.unverified.includes(node.name));
+    };
     return cluster.nodes.map((node) => ({
       ...nodeStateNow({ cluster, definition, readObservation, baseline }, node),
-      ...(agentPresence(observations, node.host, clock.now()).is === "silent" && { isNow: "unknown" as const }),
+      ...(isLost(node) && { isNow: "unknown" as const }),
       isDrained: drained?.has(node.host) ?? false,
     }));
   }

@@ -45,7 +45,7 @@ test("a forced shutdown overrides windows and approvals, and a login lasts until
   stage.leader?.stop();
   await desk.until(() => upsd.logins === 0);
   expect(running()).toEqual([]);
-  expect(office().orders.all()).toMatchObject([{ approval: { is: "armed", who: "ann" } }]);
+  expect(office().orders.get("order.1").approval).toEqual({ is: "armed", who: "ann" });
   await hold("FSD OL", 20);
   expect(running()).toEqual([]);
   await reach("OL", "idle");
