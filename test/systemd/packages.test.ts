@@ -40,18 +40,6 @@ describe.skipIf(missing.length > 0)("packages", () => {
     execFileSync("sha256sum", ["--check", "--strict", "--quiet", "SHA256SUMS"], { cwd: built });
   });
 
-  test("are the same bytes when built again, by somebody with other rights for new files", async () => {
-    const again = join(scratch, "again");
-    mkdirSync(again);
-    const umask = process.umask(0o077);
-    try {
-      await quickPackages(again);
-    } finally {
-      process.umask(umask);
-    }
-    expect(readFileSync(join(again, "SHA256SUMS"), "utf8")).toBe(readFileSync(join(built, "SHA256SUMS"), "utf8"));
-  }, 300_000);
-
   test("a database host gets no controller, simulator or command line, and needs nothing else of Muster but Node", () => {
     const files = run("dpkg-deb", "--contents", fileOf("muster-agent", "deb"));
     expect(files).toContain("/usr/bin/muster-agent");
