@@ -64,7 +64,13 @@ test("the configuration is read as the server reads it: includes, quotes, any ca
   );
   write("conf.d/a.conf", `replicaof b 1\nDIR "${folder}/my data"\ndbfilename 'a.rdb'`);
   write("my data/a.rdb", "damaged");
-  expectDisk({ master: "10.0.0.2", includedReplicaof: join(folder, "conf.d/a.conf"), path: expect.stringContaining("my data/a.rdb"), empty: false, offset: null });
+  expectDisk({
+    master: "10.0.0.2",
+    includedReplicaof: join(folder, "conf.d/a.conf"),
+    path: expect.stringContaining("my data/a.rdb"),
+    empty: false,
+    offset: null,
+  });
   write("redis.conf", `include ${folder}/redis.conf\n`);
   expect(readDisk(probeDisk())).toMatchObject({
     ok: false,

@@ -20,7 +20,9 @@ const ADDRESSES = ["10.0.4.11", "10.0.4.12", "10.0.4.13"];
 const [A, B] = ADDRESSES;
 const readFixture = (name: string) =>
   readFileSync(new URL(`../../fixtures/redis/${name}.out`, import.meta.url), "utf8");
-const [MASTER = "", REPLICA = "", SENTINEL = ""] = ["master", "replica", "sentinel"].map((name) => readFixture(`redis-7.0-${name}`));
+const [MASTER = "", REPLICA = "", SENTINEL = ""] = ["master", "replica", "sentinel"].map((name) =>
+  readFixture(`redis-7.0-${name}`),
+);
 const DISK = "appendonly yes\nrewritable yes\nwritable yes\npath /var/lib/redis/dump.rdb\nlog 100 1700000000\nend";
 
 function parse(parser: Parser, stdout: string): object {
@@ -136,7 +138,9 @@ test("if the last master's disk is lost, its replica ranks above the master that
 });
 
 test("a stop names a replica that would start at boot", () => {
-  expect(makePlan("stop", [{}, { boot: { UnitFileState: "enabled" } }]).notes).toEqual([expect.stringContaining("b starts at boot")]);
+  expect(makePlan("stop", [{}, { boot: { UnitFileState: "enabled" } }]).notes).toEqual([
+    expect.stringContaining("b starts at boot"),
+  ]);
 });
 
 test("an offline plan has set-master for every node, and a screen shows its script as one line", () => {
