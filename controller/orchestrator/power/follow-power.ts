@@ -15,6 +15,7 @@ const SILENT_ROUNDS = 3;
 const SWITCH_TRIES = 3;
 
 const UNKNOWN: Ended = { outcome: "unknown", reason: "no result was received" };
+const WENT_OFF: Ended = { outcome: "unknown", reason: "the host was off before a result came, as is usual" };
 
 const endCommand = ({ step, id }: HostCommand, ended: Ended, how: "done" | "failed", power: Power, verdict: string) =>
   ({ type: "host-command-ended", step, id, ended, tail: [], how, power, verdict }) as const;
@@ -66,7 +67,7 @@ function judgeShutdown(
   { agent, device }: Pick<InspectedHost, "agent" | "device">,
   staysSilent: boolean,
 ): OrderEventBody | null {
-  const { ended, tail } = outcome ?? { ended: UNKNOWN, tail: [] };
+  const { ended, tail } = outcome ?? { ended: device?.is === "off" ? WENT_OFF : UNKNOWN, tail: [] };
   const end = (how: "done" | "failed", power: Power, verdict: string) => ({
     ...endCommand(command, ended, how, power, verdict),
     tail,
