@@ -4,8 +4,7 @@ import type { GivenApproval } from "../approvals/approval-events.ts";
 import type { PlanOptions } from "../plan/plan-types.ts";
 import type { Deadline } from "./deadline/deadline.ts";
 import type { HostOrderVerb } from "./hosts/host-scope.ts";
-import type { IssuedCommand, OrderEvent } from "./order-events.ts";
-import { evolvePower, type KnownPower, switchesPower } from "./power/power-account.ts";
+import type { IssuedCommand, OrderEvent, Power } from "./order-events.ts";
 import type { OrderVerb, SequencedStep } from "./sequence.ts";
 
 type OrderLife =
@@ -29,6 +28,13 @@ export interface HostCommand extends IssuedCommand {
   readonly startedAtMs: number;
   /** Null unless it has exited. */
   readonly exit: number | null;
+}
+
+export interface KnownPower {
+  readonly power: Power;
+  /** All its nodes were seen stopped before it was told to shut down. */
+  readonly stopped: boolean;
+  readonly detail: string;
 }
 
 export interface Order {
@@ -102,7 +108,10 @@ function changed(order: Order, event: Exclude<OrderEvent, { steps: unknown }>): 
       return {
         life: { is: "running" },
         forgotten: new Set([...order.forgotten, ...event.anew]),
-        ...((order.verb === "patch" || switchesPower(order.options)) && { resumedAtMs: event.atMs, repeatedFor: [] }),
+        ...((order.verb === "patch" || order.options.powerOff || order.options.powerOn) && {
+          resumedAtMs: event.atMs,
+          repeatedFor: [],
+        }),
       };
     case "order-skipped": {
       const steps = [event.step, ...(event.also ?? [])].map((step) => [step, event.reason] as const);
@@ -161,6 +170,26 @@ function changed(order: Order, event: Exclude<OrderEvent, { steps: unknown }>): 
     case "order-ended":
       return { life: { is: "ended", how: event.how, verdict: event.verdict, atMs: event.atMs } };
   }
+}
+
+export const GOES_LAST =
+  "unconfirmed: it is told to shut down after this order has ended, because Muster depends on it";
+
+function evolvePower({ steps, power, commands, hardOff }: Order, event: OrderEvent): Partial<Order> {
+  const record = (step: number, now: Power, detail: string, stopped: boolean) => ({
+    power: { ...power, [step]: { power: now, stopped, detail } },
+  });
+  if (event.type === "host-command-issued" && steps[event.step]?.verb.startsWith("power-")) {
+    const { step, action, last } = event;
+    const { [step]: _, ...undone } = hardOff ?? {};
+    const detail = last ? GOES_LAST : (event.note ?? `${action} has no result`);
+    return {
+      ...record(step, "unconfirmed", detail, steps[step]?.verb === "power-off"),
+      ...(hardOff && { hardOff: undone }),
+    };
+  }
+  if (!("power" in event) || ("id" in event && commands?.get(event.step)?.id !== event.id)) return {};
+  return record(event.step, event.power, event.verdict, event.power !== "on" && power?.[event.step]?.stopped === true);
 }
 
 function created({ type: _, order, atMs, ...about }: Extract<OrderEvent, { steps: unknown }>): Order {

@@ -9,8 +9,8 @@ import type { PauseInput } from "../../../shared/wire/generated/muster/controlle
 import type { RunInput as RunMessage } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import { decideOrder, type StepRun, stepNow, waits } from "../../orders/decide-order.ts";
-import type { HostCommand, Order } from "../../orders/order.ts";
-import { GOES_LAST, isPowerStep, listHostPower, mayCutPower } from "../../orders/power/power-account.ts";
+import { GOES_LAST, type HostCommand, type Order } from "../../orders/order.ts";
+import { isPowerStep, listHostPower, mayCutPower } from "../../orders/power/power-account.ts";
 import { typedFlags } from "../../plan/typed-flags.ts";
 import { NO_AGE, wireAge } from "./age.ts";
 import { stateOf } from "./run-message.ts";

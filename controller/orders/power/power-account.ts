@@ -1,39 +1,11 @@
 /** What an order knows about the power of its hosts. Only a power device proves that a host is off. Pure. */
 import type { PlanOptions } from "../../plan/plan-types.ts";
 import { listed } from "../../run/model/truncate-evidence.ts";
-import type { Order } from "../order.ts";
-import type { OrderEvent, Power } from "../order-events.ts";
+import type { KnownPower, Order } from "../order.ts";
 
 export const switchesPower = ({ powerOff, powerOn }: PlanOptions): boolean => powerOff === true || powerOn === true;
 export const isPowerStep = (step?: { readonly verb: string }): boolean =>
   step?.verb === "power-off" || step?.verb === "power-on";
-
-export interface KnownPower {
-  readonly power: Power;
-  /** All its nodes were seen stopped before it was told to shut down. */
-  readonly stopped: boolean;
-  readonly detail: string;
-}
-
-export const GOES_LAST =
-  "unconfirmed: it is told to shut down after this order has ended, because Muster depends on it";
-
-export function evolvePower({ steps, power, commands, hardOff }: Order, event: OrderEvent): Partial<Order> {
-  const record = (step: number, now: Power, detail: string, stopped: boolean) => ({
-    power: { ...power, [step]: { power: now, stopped, detail } },
-  });
-  if (event.type === "host-command-issued" && isPowerStep(steps[event.step])) {
-    const { step, action, last } = event;
-    const { [step]: _, ...undone } = hardOff ?? {};
-    const detail = last ? GOES_LAST : (event.note ?? `${action} has no result`);
-    return {
-      ...record(step, "unconfirmed", detail, steps[step]?.verb === "power-off"),
-      ...(hardOff && { hardOff: undone }),
-    };
-  }
-  if (!("power" in event) || ("id" in event && commands?.get(event.step)?.id !== event.id)) return {};
-  return record(event.step, event.power, event.verdict, event.power !== "on" && power?.[event.step]?.stopped === true);
-}
 
 export function listHostPower(order: Order): (KnownPower & { readonly host: string })[] {
   return order.steps.flatMap((step, i) => {
