@@ -55,6 +55,7 @@ export function PlanView({ made, refusals }: PlanViewProps) {
           {[...made.steps.entries()].map(([index, step]) => (
             <li key={index}>
               <span class="phase-name">{nameStep(step)}</span> <code>{step.argv.join(" ")}</code>{" "}
+              {step.verb === "power-off" && step.argv.length === 0 && "(left as it is) "}
               <span class="dim">{step.after.length > 0 && `after ${step.after.map((one) => one + 1).join(", ")}`}</span>
             </li>
           ))}

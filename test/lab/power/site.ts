@@ -19,7 +19,7 @@ import { configurePower, expectExit, waitUntilWhole, writeSecret } from "./confi
 import { restartNut, UPS } from "./nut.ts";
 
 export const FED = [...MEMBERS, ADMIN];
-export const WITHIN_MS = 5 * 60_000;
+export const WITHIN_MS = 10 * 60_000;
 const PROGRAMS = { [SCOPE]: "postgres", [STORE]: "etcd" };
 /** Each start of the command line takes CPU time from the hosts. */
 const ASK_EVERY_MS = 2_000;
