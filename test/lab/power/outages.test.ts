@@ -99,23 +99,6 @@ test("unattended: the site stops on battery, loses all power, and is back after 
   await expectOrderlyStop();
 });
 
-test("forced shutdown: NUT's primary waits until the hosts are off, and then all boot at once", LIMIT, async () => {
-  await arm();
-  await holdStop("patroni", () => setBattery(hosts, LOW));
-  await waitForPower("forced");
-  expect(await isLoggedIn(hosts, ADMIN)).toBe(true);
-  await releaseStops();
-  const shutdownMs = await waitForPrimary();
-  const before = (await listPowerEvents("off")).filter(({ atMs }) => atMs < shutdownMs);
-  expect(before.map(({ host }) => host)).toEqual(expect.arrayContaining([...MEMBERS]));
-  await cutAllPower();
-
-  await restartNut(hosts);
-  await Promise.all(FED.map((host) => hosts.start(host)));
-  await expectSiteBack();
-  await expectOrderlyStop();
-});
-
 test("power returns half-way: only what was stopped is started", LIMIT, async () => {
   await arm();
   await holdStop("patroni", () => setBattery(hosts, SHORT));
@@ -128,6 +111,32 @@ test("power returns half-way: only what was stopped is started", LIMIT, async ()
   expect(await listLogTimes(STOPPING, "UNIT=etcd.service")).toEqual([]);
   expect(await listPowerEvents("off")).toEqual([]);
 });
+
+test(
+  "a battery that is too small is reported beforehand, and the stop that it cuts short is not called done",
+  LIMIT,
+  async () => {
+    await arm();
+    await setBattery(hosts, { ...CHARGED, runtime: 20 });
+    expect((await waitForUps("it warns", hasAlarm("ups-battery-short"))).fits).toBe("no");
+    await holdStop("patroni", () => setBattery(hosts, { ...SHORT, runtime: 20 }));
+    const stop = await waitForOrder("stopping");
+    await checkAccount(stop);
+    expect((await listRunning())[SCOPE]).toEqual(MEMBERS);
+    await cutAllPower();
+    await releaseStops();
+
+    await restartNut(hosts, { status: "OL CHRG", charge: 5, runtime: 1 });
+    await hosts.start(ADMIN);
+    const { sentence } = await waitForUps("it gives its account", ({ phase }) => phase === "stopped");
+    expect(sentence).not.toMatch(/Stopped: [^;]*pg-prod/);
+    expect(sentence).toMatch(/not (seen )?stopped[^;]*pg-prod/);
+    await expectExit(hosts, 1, `watch ${stop}`);
+    await setBattery(hosts, CHARGED);
+    await expectSiteBack();
+    expect(await listPowerEvents("off"), "no power-off fires late").toHaveLength(FED.length);
+  },
+);
 
 test("power flaps: before the stop, during it, and while hosts are powered on", LIMIT, async () => {
   await arm();
@@ -233,31 +242,22 @@ test("upsd answers garbage: an alarm, and nothing is stopped", LIMIT, async () =
   expect(await readPid()).toBe(pid);
 });
 
-test(
-  "a battery that is too small is reported beforehand, and the stop that it cuts short is not called done",
-  LIMIT,
-  async () => {
-    await arm();
-    await setBattery(hosts, { ...CHARGED, runtime: 20 });
-    expect((await waitForUps("it warns", hasAlarm("ups-battery-short"))).fits).toBe("no");
-    await holdStop("patroni", () => setBattery(hosts, { ...SHORT, runtime: 20 }));
-    const stop = await waitForOrder("stopping");
-    await checkAccount(stop);
-    expect((await listRunning())[SCOPE]).toEqual(MEMBERS);
-    await cutAllPower();
-    await releaseStops();
+test("forced shutdown: NUT's primary waits until the hosts are off, and then all boot at once", LIMIT, async () => {
+  await arm();
+  await holdStop("patroni", () => setBattery(hosts, LOW));
+  await waitForPower("forced");
+  expect(await isLoggedIn(hosts, ADMIN)).toBe(true);
+  await releaseStops();
+  const shutdownMs = await waitForPrimary();
+  const before = (await listPowerEvents("off")).filter(({ atMs }) => atMs < shutdownMs);
+  expect(before.map(({ host }) => host)).toEqual(expect.arrayContaining([...MEMBERS]));
+  await cutAllPower();
 
-    await restartNut(hosts, { status: "OL CHRG", charge: 5, runtime: 1 });
-    await hosts.start(ADMIN);
-    const { sentence } = await waitForUps("it gives its account", ({ phase }) => phase === "stopped");
-    expect(sentence).not.toMatch(/Stopped: [^;]*pg-prod/);
-    expect(sentence).toMatch(/not (seen )?stopped[^;]*pg-prod/);
-    await expectExit(hosts, 1, `watch ${stop}`);
-    await setBattery(hosts, CHARGED);
-    await expectSiteBack();
-    expect(await listPowerEvents("off"), "no power-off fires late").toHaveLength(FED.length);
-  },
-);
+  await restartNut(hosts);
+  await Promise.all(FED.map((host) => hosts.start(host)));
+  await expectSiteBack();
+  await expectOrderlyStop();
+});
 
 test("until it is armed, it only reports", LIMIT, async () => {
   await setBattery(hosts, LOW);

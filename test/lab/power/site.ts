@@ -2,7 +2,7 @@
  * The site as each test finds it, and the comparison of Muster's account with the hosts' processes and power.
  */
 import { setTimeout } from "node:timers/promises";
-import { afterEach, beforeEach, expect } from "vitest";
+import { afterEach, beforeAll, beforeEach, expect } from "vitest";
 import type { Order } from "../../../shared/wire/generated/muster/controller/v1/Order.ts";
 import type { Ups } from "../../../shared/wire/generated/muster/controller/v1/Ups.ts";
 import { LONG } from "../patroni/database.ts";
@@ -15,7 +15,7 @@ import { LIMIT } from "../three-nodes/patching.ts";
 import { muster } from "../three-nodes/shared-cluster.ts";
 import { until } from "../until.ts";
 import { BMC_LOGIN, listHostsOff, RACK, readPowerEvents } from "./bmcs.ts";
-import { configurePower, expectExit, waitUntilWhole, writeSecret } from "./configure.ts";
+import { BMC_PASSWORD_FILE, configurePower, expectExit, waitUntilWhole, writeSecret } from "./configure.ts";
 import { restartNut, UPS } from "./nut.ts";
 
 export const FED = [...MEMBERS, ADMIN];
@@ -38,15 +38,14 @@ let beganMs = 0;
 
 /** Before each test everything runs, on mains and not armed. After it everything runs again, and no acknowledged write is missing. */
 export function useSite(): void {
+  beforeAll(configureSite, LIMIT.timeout);
   beforeEach(prepareSite, LIMIT.timeout);
   afterEach(async ({ task }) => {
     if (task.result?.state !== "fail") Object.assign(task.meta, { writes: await judgeSite() });
   }, LIMIT.timeout);
 }
 
-async function prepareSite(): Promise<void> {
-  await releaseStops();
-  await restartNut(hosts);
+async function configureSite(): Promise<void> {
   for (const host of await listHostsOff(hosts)) await hosts.start(host);
   for (const host of MEMBERS) {
     await hosts.write(host, "/etc/systemd/system/patroni.service.d/hold.conf", HELD_STOP);
@@ -54,6 +53,13 @@ async function prepareSite(): Promise<void> {
   }
   await writeSecret(hosts, UPS_SETTINGS.passwordFile, UPS.password);
   await configurePower(hosts, FED, { ups: UPS_SETTINGS });
+}
+
+async function prepareSite(): Promise<void> {
+  await releaseStops();
+  await restartNut(hosts);
+  for (const host of await listHostsOff(hosts)) await hosts.start(host);
+  await writeSecret(hosts, BMC_PASSWORD_FILE, BMC_LOGIN.password);
   await until("a controller leads", WITHIN_MS, async () => (await muster(hosts, "ups disarm")).exitCode === 0);
   if (!(await database.inStep(hosts))) await endLeftovers();
   await waitForUps("it is logged in", ({ phase, loggedIn }) => phase === "idle" && loggedIn);
