@@ -80,7 +80,8 @@ export class PowerJudge {
   judgeCut(hadTime: boolean): void {
     const running = this.#clusters.flatMap(({ name }) => this.#listRunning(name));
     if (this.isCalm && hadTime && running.length > 0) this.#fault(`late: ${running} lost power while running`);
-    for (const { name, isOpen } of this.#world.stage.witness.logs.all()) if (isOpen) this.#crashed.add(name.split(".")[0] ?? "");
+    for (const { name, isOpen } of this.#world.stage.witness.logs.all())
+      if (isOpen) this.#crashed.add(name.split(".")[0] ?? "");
     for (const node of running) this.#crashed.add(node.split("-")[0] ?? "");
     for (const order of this.#orders.values()) {
       order.ran.clear();
@@ -103,7 +104,7 @@ export class PowerJudge {
     }
   }
 
-  #judgeCommand({ ran, passed }: SeenOrder, action: string, node: string): void {
+  #judgeCommand({ ran, passed, clusters }: SeenOrder, action: string, node: string): void {
     const [name = ""] = node.split("-");
     if (ran.has(`${action} ${node}`) && this.#listNodes(name).includes(node))
       this.#fault(`once: one order ran ${action} twice on ${node}`);
@@ -113,7 +114,9 @@ export class PowerJudge {
     const isForeseen = this.#world.stage.clock.nowMs > this.#cutMs + UNFORESEEN_MS || this.isCalm;
     for (const { name: dependent, needs = [] } of this.#clusters) {
       const running = this.#listRunning(dependent).filter((one) => !this.#givenUp.has(one));
-      if (action === "stop" && needs.includes(name) && running.length > 0 && !passed.has(dependent))
+      // A second order takes what the first has missed, without what that has given up.
+      const isPassed = (clusters.includes(dependent) ? passed : this.#givenUp).has(dependent);
+      if (action === "stop" && needs.includes(name) && running.length > 0 && !isPassed)
         this.#fault(`needs: ${node} was stopped under ${running}`);
       const down = needs.flatMap((needed) => this.#listDown(needed));
       if (action === "start" && dependent === name && down.length > 0 && isForeseen)
@@ -138,7 +141,8 @@ export class PowerJudge {
       const boots = new Map([...hosts].map(([name, host]) => [name, host.boots]));
       this.#orders.set(log, {
         clusters: event.steps.map(({ cluster }) => cluster),
-        verb: event.verb, atMs: this.#world.stage.clock.nowMs,
+        verb: event.verb,
+        atMs: this.#world.stage.clock.nowMs,
         boots,
         passed: new Set(),
         ran: new Set(),

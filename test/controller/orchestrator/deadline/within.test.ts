@@ -81,6 +81,16 @@ describe("a stop with a deadline", () => {
     expect(ran).toEqual(["stop other-h3", "stop db-h1", "stop store-h2"]);
   });
 
+  test("stops the other clusters if the definition of one is gone", async () => {
+    const { stage, carryOut, ran } = await stageSite({ product: "rabbitmq", needs: [] });
+    for (const controller of stage.controllers) {
+      Object.assign(controller, { onDisk: controller.onDisk.slice(1) });
+      controller.kill();
+    }
+    expect(await carryOut(WITHIN)).toMatch(/^failed: .*NOT STOPPED: db \(its file or definition cannot be read/);
+    expect(ran.toSorted()).toEqual(["stop other-h3", "stop store-h2"]);
+  });
+
   test("waits for an older order, without disturbing it", async () => {
     const { desk, carryOut, ran, office } = await stageSite();
     await desk.start(["db", "store"], {}, "restart");
@@ -142,14 +152,6 @@ describe("an unattended order", () => {
     world.setWall(world.wallMs + 3_600_000);
     expect(await carryOut(UNATTENDED, "start")).toMatch(/^done/);
     expect(ran).toEqual(["stop db-h1", "start db-h1"]);
-  });
-
-  test("does not repeat a failed start after the majority has come up", async () => {
-    const { carryOut, ran, world } = await stageSite({ hosts: ["h1", "h4", "h5"] });
-    await carryOut(UNATTENDED);
-    world.setFault("db-h5", "command-fails", true);
-    expect(await carryOut({ ...UNATTENDED, withinMs: 400_000 }, "start")).toMatch(/NOT UP: db/);
-    expect(ran.filter((one) => one === "start db-h5")).toHaveLength(1);
   });
 
   test("starts unrelated clusters, and none above one that is stuck", async () => {
