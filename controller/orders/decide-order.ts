@@ -5,8 +5,6 @@
  */
 
 import { capitalize } from "../../shared/text.ts";
-import type { StopOutline } from "../run/earlier/run-outline.ts";
-import type { Life } from "../run/model/run.ts";
 import { listed } from "../run/model/truncate-evidence.ts";
 import { accountFor } from "./deadline/account.ts";
 import { admitUnits, summarizePatch } from "./hosts/patch-progress.ts";
@@ -14,23 +12,9 @@ import type { Order } from "./order.ts";
 import { nameStep, type OrderEventBody } from "./order-events.ts";
 import { isPowerStep } from "./power/power-account.ts";
 import type { SequencedStep } from "./sequence.ts";
+import type { StepNow, StepRun } from "./step-state.ts";
 
-/** The newest run of a step that still counts. */
-export interface StepRun {
-  readonly id: string;
-  readonly life: Life;
-  readonly stop?: StopOutline;
-}
 export type RunOfStep = (step: number) => StepRun | null;
-
-export type StepNow =
-  | { readonly is: "ahead" }
-  | { readonly is: "open"; readonly run: StepRun }
-  | { readonly is: "done"; readonly run: StepRun }
-  | { readonly is: "broken"; readonly run: StepRun; readonly how: "failed" | "aborted" }
-  | { readonly is: "unneeded" }
-  | { readonly is: "given-up"; readonly reason: string }
-  | { readonly is: "skipped"; readonly reason: string };
 
 type OrderEffect =
   | { readonly do: "begin"; readonly step: number }

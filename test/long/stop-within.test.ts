@@ -47,10 +47,9 @@ test("one cluster is stopped by its shortcut while another is refused", { timeou
   const plan = (await (await post("/v1/orders/plans", asked)).json()) as { id: string };
   expect(plan).toMatchObject({ deadline: { verdict: "unknown", held: [{ cluster: "managed" }] } });
   expect((await post("/v1/orders", { ...asked, plan: plan.id })).status).toBe(201);
-  const views = await Array.fromAsync(session.watch("WatchOrder", { order: "order.1" }, signal));
-  expect(views.at(-1)?.verdict).toMatch(
-    /^Stopped: own. NOT STOPPED: managed \(managed-system.*Shortcuts taken: own kill/,
-  );
+  let verdict = "";
+  for await (const view of session.watch("WatchOrder", { order: "order.1" }, signal)) verdict = view.verdict;
+  expect(verdict).toMatch(/^Stopped: own. NOT STOPPED: managed \(managed-system.*Shortcuts taken: own kill/);
   const began = async (name: string) =>
     JSON.stringify((await stage.judge(name)).commands.filter(({ event }) => event === "began"));
   expect(await began("own")).toContain("kill");

@@ -8,9 +8,10 @@ import type { OrderStepInput } from "../../../shared/wire/generated/muster/contr
 import type { PauseInput } from "../../../shared/wire/generated/muster/controller/v1/Pause.ts";
 import type { RunInput as RunMessage } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
-import { decideOrder, type StepRun, stepNow, waits } from "../../orders/decide-order.ts";
+import { decideOrder, stepNow, waits } from "../../orders/decide-order.ts";
 import { GOES_LAST, type HostCommand, type Order } from "../../orders/order.ts";
 import { isPowerStep, listHostPower, mayCutPower } from "../../orders/power/power-account.ts";
+import type { StepRun } from "../../orders/step-state.ts";
 import { typedFlags } from "../../plan/typed-flags.ts";
 import { NO_AGE, wireAge } from "./age.ts";
 import { stateOf } from "./run-message.ts";

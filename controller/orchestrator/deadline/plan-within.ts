@@ -31,12 +31,7 @@ interface PlanWithinDependencies {
   readonly technical: Clock;
 }
 
-export type PlanCluster = (
-  cluster: string,
-  verb: string,
-  options: PlanOptions,
-  handled: ReadonlySet<string>,
-) => Promise<Plan>;
+type PlanCluster = (cluster: string, verb: string, options: PlanOptions, handled: ReadonlySet<string>) => Promise<Plan>;
 export type PlanSteps = (clusters: readonly string[], planCluster: PlanCluster) => Promise<PlannedOrder>;
 
 export async function planWithin(

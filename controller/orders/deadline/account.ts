@@ -1,9 +1,9 @@
 /** The final account of an order with a deadline: what reached its goal, what did not and why, and at what cost. Pure. */
 import { inTwoUnits } from "../../../shared/duration-text.ts";
 import { capitalize } from "../../../shared/text.ts";
-import type { StepNow, StepRun } from "../decide-order.ts";
 import type { Order } from "../order.ts";
 import { nameStep } from "../order-events.ts";
+import type { StepNow, StepRun } from "../step-state.ts";
 import type { Shortcut } from "./estimate.ts";
 
 /** The order's steps and its log have the whole reason. */

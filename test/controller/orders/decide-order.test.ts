@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
-import { decideOrder, type StepRun } from "../../../controller/orders/decide-order.ts";
+import { decideOrder } from "../../../controller/orders/decide-order.ts";
 import { evolveOrder, type Order } from "../../../controller/orders/order.ts";
+import type { StepRun } from "../../../controller/orders/step-state.ts";
 
 /** a, then b; c in parallel. */
 const ORDER: Order = evolveOrder(null, {
