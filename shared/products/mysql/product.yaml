@@ -148,7 +148,8 @@ probes:
           @@group_replication_bootstrap_group AS bootstrap, @@group_replication_start_on_boot AS on_boot, @@offline_mode AS offline,
           @@super_read_only AS fenced, COALESCE(@@group_replication_group_seeds, '') AS seeds,
           (SELECT COUNT(*) FROM performance_schema.threads WHERE name = 'thread/group_rpl/THD_delayed_initialization'
-          OR processlist_info LIKE 'START GROUP_REPLICATION%') AS joining
+          OR UPPER(processlist_info) LIKE 'START GROUP_REPLICATION%') AS joining,
+          (SELECT COUNT(*) FROM performance_schema.threads WHERE UPPER(processlist_info) LIKE 'STOP GROUP_REPLICATION%') AS leaving
         members: >-
           SELECT member_id AS id, member_host AS host, member_state AS state, member_role AS role, INET_ATON(member_version) AS version,
           CAST(COALESCE(count_transactions_in_queue + count_transactions_remote_in_applier_queue, 0) AS SIGNED) AS backlog,
@@ -181,7 +182,8 @@ values:
   me: '(@members.filter(m, m.id == @own.id) + [{"state": "OFFLINE", "role": ""}])[0]'
   outside: '@me.state in ["OFFLINE", "ERROR"]'
   majority: '2 * size(@members.filter(m, m.state in ["ONLINE", "RECOVERING"])) > size(@members)'
-  online: '@me.state == "ONLINE" && @majority'
+  # While it leaves, a member lists itself as ONLINE in a group of one.
+  online: '@me.state == "ONLINE" && @majority && @own.leaving == 0'
   # A member without a majority keeps listing the old primary.
   listed: '@online ? sql.members : unknown("it is not ONLINE in a group with a majority")'
   oldest: "@members.filter(m, m.id != @own.id && sql.members.all(other, m.version <= other.version))"
@@ -245,6 +247,7 @@ conditions:
         says: '"ONLINE, " + @me.role + " in a group of " + string(size(@members))'
         else: >-
           @outside ? "it is " + @me.state + (@own.joining > 0 ? ", and looks for its group" : "") :
+          @own.leaving > 0 ? "it is leaving its group" :
           @majority ? "it is " + @me.state :
           "its group has lost the majority, and commits wait. Reconnect the members; if none has a majority, muster restart"
       - that: "@own.offline == 0"

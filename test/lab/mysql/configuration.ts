@@ -39,6 +39,9 @@ socket = /run/mysqld/mysqld.sock
 mysqlx = OFF
 innodb_buffer_pool_size = 32M
 innodb_redo_log_capacity = 8M
+# A power cut in the lab forgets no write, so syncing only costs time.
+innodb_flush_log_at_trx_commit = 2
+sync_binlog = 0
 performance_schema_digests_size = 0
 performance_schema_error_size = 0
 performance_schema_events_statements_history_long_size = 0

@@ -69,6 +69,7 @@ class Group extends ScriptedHosts {
           offline: 0,
           fenced: 1,
           joining: 0,
+          leaving: 0,
           ...own,
         },
       ],

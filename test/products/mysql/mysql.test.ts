@@ -128,6 +128,7 @@ test.each([
   ["writable-at-boot", { answers: { persisted: [] } }],
   ["bootstrap-flag", { own: { bootstrap: 1 } }],
   ["unreadable", { answers: { failed: { copy: "SELECT command denied" } } }],
+  ["it is leaving its group", { own: { leaving: 1 } }],
   ["5000 transactions queued", { backlog: 5000 }],
   ["the running group lacks: g:6", { state: "OFFLINE", gtids: "g:1-6" }],
   [
