@@ -22,7 +22,11 @@ const START_WITHIN_MS = 3_600_000;
 export interface ClusterView {
   readonly name: string;
   /** Empty if its file or definition is invalid. */
-  readonly nodes: readonly (Pick<PlannedNode, "node" | "isNow"> & { readonly isDrained: boolean })[];
+  readonly nodes: readonly (Pick<PlannedNode, "node" | "isNow"> & {
+    readonly isDrained: boolean;
+    /** Its host was powered on after the last run and has not reported yet: the node may have started at boot. */
+    readonly isBooting?: boolean;
+  })[];
   /** Newest first. */
   readonly runs: readonly (RunOutline & { readonly byUps: boolean })[];
   /** The verb of the order or run that a person has under way there. */
@@ -255,7 +259,7 @@ const needsStop = (view: ClusterView): boolean =>
 function isSeenStopped({ nodes, runs }: ClusterView): boolean {
   const last = runs.find(isWhole);
   const wasSeen = (node: string) => isDone(last, "stop") && !last?.stop?.unverified.includes(node);
-  return nodes.length > 0 && nodes.every(({ node, isNow }) => isNow === "stopped" || wasSeen(node));
+  return nodes.length > 0 && nodes.every(({ node, isNow, isBooting }) => !isBooting && (isNow === "stopped" || wasSeen(node)));
 }
 
 const isStopping = ({ runs: [last] }: ClusterView): boolean => last?.verb === "stop" && last.life.is === "running";

@@ -92,6 +92,17 @@ test("with powerOff, upsd's host and a host without a device stay on", async () 
   expect(running()).toEqual(NODES);
 });
 
+test("a host that is booting when power fails again does not count as stopped", async () => {
+  const { world, upsd, devices, reach, until, ran, running, ups } = await openSite({ settings: { powerOff: true } });
+  for (const host of ["a", "b", "c"]) world.startsAtBoot.add(host);
+  await reach("OB LB", "stopped");
+  devices.onSwitch = () => Object.assign(upsd, { status: "OB LB" });
+  upsd.status = "OL";
+  await until(() => upsd.status !== "OL" && ups().phase === "stopped");
+  expect(ups().sentence).toContain("Stopped: app; not seen stopped on every node: db");
+  await until(() => ran.length > NODES.length && running().length === 0);
+});
+
 test("if the battery dies during the stop, the report says so and everything is started again", async () => {
   const { stage, upsd, desk, ran, reach, running, ups } = await openSite({ settings: { powerOff: true } });
   upsd.status = "FSD OB LB";

@@ -118,7 +118,8 @@ function scanTests() {
 }
 
 function needsNut() {
-  return target === "long" && (!namesFiles() || args.some((arg) => "test/long/ups-nut.test.ts".startsWith(arg)));
+  const users = ["test/long/ups-nut.test.ts", "test/long/console/power.test.ts"];
+  return target === "long" && (!namesFiles() || args.some((arg) => users.some((file) => file.startsWith(arg))));
 }
 
 /** All long tests and the scenarios on real processes, or the given files. */

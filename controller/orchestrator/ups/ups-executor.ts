@@ -22,6 +22,7 @@ import type { Leadership } from "../leadership.ts";
 import type { UpsApi } from "../orchestrator-api.ts";
 import type { Planner } from "../planning/planner.ts";
 import type { PowerDependencies } from "../power/inspect-power.ts";
+import { findLastSwitch } from "../power/inspect-power.ts";
 import type { RunRegistry } from "../run-registry.ts";
 import { POLL_MS, UpsMonitor, type UpsSetup } from "./ups-monitor.ts";
 
@@ -240,7 +241,7 @@ export class UpsExecutor implements UpsApi {
   }
 
   #viewNodes(name: string, last: RunOutline | undefined): ClusterView["nodes"] {
-    const { clusters, observations, clock, facts } = this.#dependencies;
+    const { clusters, observations, clock, facts, store } = this.#dependencies;
     const known = clusters.known.get(name);
     if (!known) return [];
     const { cluster, definition } = known;
@@ -251,10 +252,19 @@ export class UpsExecutor implements UpsApi {
       const { is } = agentPresence(observations, node.host, clock.now());
       return is === "silent" || (is !== "present" && last?.stop?.unverified.includes(node.name));
     };
-    return cluster.nodes.map((node) => ({
-      ...nodeStateNow({ cluster, definition, readObservation, baseline }, node),
-      ...(isLost(node) && { isNow: "unknown" as const }),
-      isDrained: drained?.has(node.host) ?? false,
-    }));
+    return cluster.nodes.map((node) => {
+      const isNow = isLost(node) ? "unknown" : nodeStateNow({ cluster, definition, readObservation, baseline }, node).isNow;
+      return {
+        node: node.name,
+        isNow,
+        isDrained: drained?.has(node.host) ?? false,
+        // Reads all orders, and only the account of a stop needs it.
+        get isBooting() {
+          const command = findLastSwitch(store.state, node.host);
+          if (command?.action !== "power-on" || command.startedAtMs < (last?.startedAtMs ?? 0)) return false;
+          return isNow === "unknown" || command.life.is === "running";
+        },
+      };
+    });
   }
 }

@@ -12,7 +12,8 @@ export function listHostPower(order: Order): (KnownPower & { readonly host: stri
     if (!isPowerStep(step)) return [];
     const { host = "", boot } = step;
     const known = order.power?.[i] ?? {
-      power: boot ? "on" : "unconfirmed",
+      // The power may have failed since the plan.
+      power: "unconfirmed",
       stopped: false,
       detail: `not touched; its agent ${boot ? "answered" : "was silent"} when this was planned`,
     };
@@ -22,8 +23,9 @@ export function listHostPower(order: Order): (KnownPower & { readonly host: stri
 
 /** ". Hosts off: a, b; on: c", to follow a verdict. Empty for an order that switches no power. */
 export function summarizePower(order: Order): string {
-  const byPower = Map.groupBy(listHostPower(order), ({ power }) => power);
-  const parts = [...byPower].map(([power, hosts]) => `${power}: ${listed(hosts.map(({ host }) => host))}`);
+  const steps = [...order.steps.entries()].filter(([, step]) => isPowerStep(step));
+  const byPower = Map.groupBy(steps, ([i]) => order.power?.[i]?.power ?? "untouched");
+  const parts = [...byPower].map(([power, hosts]) => `${power}: ${listed(hosts.map(([, { host = "" }]) => host))}`);
   return parts.length > 0 ? `. Hosts ${parts.sort().join("; ")}` : "";
 }
 

@@ -64,6 +64,7 @@ test(`stops by a deadline, shows whether the site fits its battery, arms and dis
   await visit("/clusters/etcd-lab/plan/stop?minutes=soon");
   await see("withinSeconds");
   expect(await page.locator("form.start").count(), "a mistyped deadline is not dropped").toBe(0);
+  await page.getByText("Options", { exact: true }).click();
   await page.getByLabel("Deadline").fill("30");
   await press("Plan with these");
   await see("UNKNOWN whether it fits in 30 min");

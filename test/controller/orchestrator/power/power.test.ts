@@ -64,7 +64,7 @@ test("a node that is started by hand after the stop keeps its host on, and its p
   expect(await stop()).toContain("power-off h2: not-stopped: db-h2 of db is");
   await expect(desk.ask("hard-off", "h2")).rejects.toThrow("its nodes were seen stopped");
   await desk.ask("abort");
-  expect(await desk.settle()).toContain("Hosts off: h1; on: h2");
+  expect(await desk.settle()).toContain("Hosts off: h1; untouched: h2");
   expect(listOff()).toEqual(["h1"]);
 });
 
@@ -114,6 +114,15 @@ test("a power-off that is pending when the power fails does not fire after it is
   });
   expect(await stop()).toMatch(/it has booted since the plan|Hosts on: h1 and h2/);
   expect(ran.filter((line) => !line.includes("db-"))).toEqual([]);
+});
+
+test("hosts that lose their power before their step are not reported as on", async () => {
+  const { desk, stage } = await stagePower();
+  await desk.start(["db"], { powerOff: true }, "stop");
+  for (const host of stage.hosts.values()) host.switchOff();
+  await desk.ask("abort");
+  expect(desk.view?.verdict).toContain("Hosts untouched: h1 and h2");
+  expect(desk.view?.hosts).toMatchObject([{ power: "unconfirmed" }, { power: "unconfirmed" }]);
 });
 
 test("a start waits for a host that is still shutting down, and accepts services that start at boot", async () => {
