@@ -118,6 +118,9 @@ export class KeptDefinitions implements HeldDefinitions {
   /** Null if it is damaged, or this version of Muster does not understand it. */
   #readKept(product: string, digest: string): Definition | null {
     try {
+      // Validating all of them again would cost an upgraded agent 10 MB until its next restart.
+      const installed = this.#installed.get(product);
+      if (installed?.digest === digest && digestOf(readText(this.#path(product, digest))) === digest) return installed;
       const definition = loadDefinition(this.#path(product, digest));
       return definition.digest === digest && definition.product === product ? definition : null;
     } catch (error) {
