@@ -80,7 +80,7 @@ test("a set with an arbiter is discovered, rolled and restarted", LIMIT, async (
   await replaceThird({ arbiterOnly: true });
   expect(await listRefusals("roll docs")).toContain("roles-differ");
   expect(await run("discover mongodb --host mongo-1 --host mongo-2 --host mongo-3")).toMatch(
-    /mongo-2.*\[member\].*\n.*mongo-3.*\[arbiter\]/,
+    /mongo-2.*\[ member \].*\n.*mongo-3.*\[ arbiter \]/,
   );
   await declareThird("arbiter");
   expect(await run("roll docs --yes")).toContain("w: majority");

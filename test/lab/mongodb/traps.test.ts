@@ -27,11 +27,10 @@ async function delayStart(host: string): Promise<AsyncDisposable> {
   return { [Symbol.asyncDispose]: async () => void (await runShell(host, `rm ${file}; systemctl daemon-reload`)) };
 }
 
-/** Starts these members, the rest once they take writes, and forgets the writes that this has lost. */
+/** Starts these members without the third, and forgets the writes that this has lost. */
 async function expectLossAfterStarting(first: readonly string[]): Promise<void> {
   await runSystemctl(hosts, "start", first);
   await untilItWrites(hosts);
-  await database.revive(hosts);
   const { missing } = await judge(hosts, database);
   await runShell(CLIENT, `: >${ACKNOWLEDGED}`);
   console.log(`the naive way lost ${missing.length} writes`);
@@ -49,6 +48,7 @@ test("a primary that starts late loses writes if it stopped last, and none with 
   await untilItWrites(hosts);
   await runSystemctl(hosts, "stop", [primary]);
   await expectLossAfterStarting(others);
+  await database.revive(hosts);
 });
 
 test("after a loss of power the election waits for the only member with the last writes", LIMIT, async () => {
@@ -101,7 +101,11 @@ test("an empty member elects a stale one, and Muster does not start it first", L
   await run(`start docs --without ${empty} --override newest-left-out:${empty} --yes`);
   await run(`start docs --override data-missing:${empty} --yes`);
   await expectAllWrites();
-  await expectLossAfterStarting(await leaveOneNewCopy());
+  const first = await leaveOneNewCopy();
+  await expectLossAfterStarting(first);
+  // The third would crash rather than roll back what a majority had.
+  await Promise.all(NODES.filter((host) => !first.includes(host)).map(wipeDisk));
+  await database.revive(hosts);
 });
 
 test("two empty members do not outvote the one with data, even if it starts late", LIMIT, async () => {
