@@ -259,7 +259,10 @@ const needsStop = (view: ClusterView): boolean =>
 function isSeenStopped({ nodes, runs }: ClusterView): boolean {
   const last = runs.find(isWhole);
   const wasSeen = (node: string) => isDone(last, "stop") && !last?.stop?.unverified.includes(node);
-  return nodes.length > 0 && nodes.every(({ node, isNow, isBooting }) => !isBooting && (isNow === "stopped" || wasSeen(node)));
+  return (
+    nodes.length > 0 &&
+    nodes.every(({ node, isNow, isBooting }) => !isBooting && (isNow === "stopped" || wasSeen(node)))
+  );
 }
 
 const isStopping = ({ runs: [last] }: ClusterView): boolean => last?.verb === "stop" && last.life.is === "running";

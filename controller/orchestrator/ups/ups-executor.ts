@@ -253,7 +253,9 @@ export class UpsExecutor implements UpsApi {
       return is === "silent" || (is !== "present" && last?.stop?.unverified.includes(node.name));
     };
     return cluster.nodes.map((node) => {
-      const isNow = isLost(node) ? "unknown" : nodeStateNow({ cluster, definition, readObservation, baseline }, node).isNow;
+      const isNow = isLost(node)
+        ? "unknown"
+        : nodeStateNow({ cluster, definition, readObservation, baseline }, node).isNow;
       return {
         node: node.name,
         isNow,

@@ -7,14 +7,14 @@ export const WITHIN_MS = 240_000;
 const WIDE = { width: 1200, height: 800 };
 const PHONE = { width: 320, height: 800 };
 
-  export async function openConsole(browser: Browser, scene: Scene, who: string, faults: string[]): Promise<Page> {
-    const opened = await (await browser.newContext({ viewport: WIDE })).newPage();
-    opened.setDefaultTimeout(WITHIN_MS);
-    opened.on("pageerror", (error) => faults.push(error.message));
-    await opened.goto((await scene.call<{ link: string }>("openConsole", { who })).link);
-    await opened.locator(".page-foot").waitFor();
-    return opened;
-  }
+export async function openConsole(browser: Browser, scene: Scene, who: string, faults: string[]): Promise<Page> {
+  const opened = await (await browser.newContext({ viewport: WIDE })).newPage();
+  opened.setDefaultTimeout(WITHIN_MS);
+  opened.on("pageerror", (error) => faults.push(error.message));
+  await opened.goto((await scene.call<{ link: string }>("openConsole", { who })).link);
+  await opened.locator(".page-foot").waitFor();
+  return opened;
+}
 
 export function operateConsole(page: () => Page, faults: string[]) {
   const visit = (path: string) => page().goto(new URL(path, page().url()).href);
@@ -24,7 +24,9 @@ export function operateConsole(page: () => Page, faults: string[]) {
   const reach = (state: string) => page().locator(".title-line .state", { hasText: state }).waitFor();
 
   async function start(typed: string, button: string): Promise<void> {
-    await page().getByLabel(/^Reason/).fill("kernel update");
+    await page()
+      .getByLabel(/^Reason/)
+      .fill("kernel update");
     await page().getByLabel("to continue").fill(typed);
     await press(button);
   }

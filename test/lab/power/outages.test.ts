@@ -132,7 +132,7 @@ test(
     expect(sentence).not.toMatch(/Stopped: [^;]*pg-prod/);
     expect(sentence).toMatch(/not (seen )?stopped[^;]*pg-prod/);
     await expectExit(hosts, 1, `watch ${stop}`);
-  await checkAccount(stop);
+    await checkAccount(stop);
     await setBattery(hosts, CHARGED);
     await expectSiteBack();
     expect(await listPowerEvents("off"), "no power-off fires late").toHaveLength(FED.length);

@@ -11,7 +11,11 @@ const OPTIONS = { timeout: 4 * WITHIN_MS, skip: whySkipped !== "" };
 
 test(`powers the site off with an approval, cuts a hanging host, and powers it on${whySkipped}`, OPTIONS, async () => {
   await using browser = await openBrowser();
-  await using scene = await rehearsed({ text: `${ETCD}approval: [stop]\n`, faults: ["etcd-2:shutdown-hangs"], speed: 10 });
+  await using scene = await rehearsed({
+    text: `${ETCD}approval: [stop]\n`,
+    faults: ["etcd-2:shutdown-hangs"],
+    speed: 10,
+  });
   const faults: string[] = [];
   const page = await openConsole(browser, scene, "ann", faults);
   const { visit, press, follow, see, reach, start, confirm, inspect } = operateConsole(() => page, faults);
@@ -50,53 +54,57 @@ test(`powers the site off with an approval, cuts a hanging host, and powers it o
   expect([...faults, ...(await scene.stage.judge()).harm]).toEqual([]);
 });
 
-test(`stops by a deadline, shows whether the site fits its battery, arms and disarms${whySkipped}`, OPTIONS, async () => {
-  const nut = await prepareNut();
-  nut.startDriver();
-  nut.startUpsd();
-  await using browser = await openBrowser();
-  await using scene = await rehearsed({ text: ETCD, speed: 10, settings: { ups: nut.settings } });
-  const faults: string[] = [];
-  const page = await openConsole(browser, scene, "ann", faults);
-  const { visit, press, follow, see, reach, start, confirm, inspect } = operateConsole(() => page, faults);
+test(
+  `stops by a deadline, shows whether the site fits its battery, arms and disarms${whySkipped}`,
+  OPTIONS,
+  async () => {
+    const nut = await prepareNut();
+    nut.startDriver();
+    nut.startUpsd();
+    await using browser = await openBrowser();
+    await using scene = await rehearsed({ text: ETCD, speed: 10, settings: { ups: nut.settings } });
+    const faults: string[] = [];
+    const page = await openConsole(browser, scene, "ann", faults);
+    const { visit, press, follow, see, reach, start, confirm, inspect } = operateConsole(() => page, faults);
 
-  await see("Unknown whether the site fits its battery");
-  await visit("/clusters/etcd-lab/plan/stop?minutes=soon");
-  await see("withinSeconds");
-  expect(await page.locator("form.start").count(), "a mistyped deadline is not dropped").toBe(0);
-  await page.getByText("Options", { exact: true }).click();
-  await page.getByLabel("Deadline").fill("30");
-  await press("Plan with these");
-  await see("UNKNOWN whether it fits in 30 min");
-  await see("--within 30m --plan");
-  await inspect();
-  await start("etcd-lab", "Start the stop");
-  await reach("done");
-  await see(/deadline \d\d:\d\d/);
-  await scene.begin("start");
-  await scene.settled();
+    await see("Unknown whether the site fits its battery");
+    await visit("/clusters/etcd-lab/plan/stop?minutes=soon");
+    await see("withinSeconds");
+    expect(await page.locator("form.start").count(), "a mistyped deadline is not dropped").toBe(0);
+    await page.getByText("Options", { exact: true }).click();
+    await page.getByLabel("Deadline").fill("30");
+    await press("Plan with these");
+    await see("UNKNOWN whether it fits in 30 min");
+    await see("--within 30m --plan");
+    await inspect();
+    await start("etcd-lab", "Start the stop");
+    await reach("done");
+    await see(/deadline \d\d:\d\d/);
+    await scene.begin("start");
+    await scene.settled();
 
-  await visit("/");
-  await see("The site fits its battery");
-  await follow("UPS");
-  await confirm(/^Arm/);
-  await see("Armed by");
-  await inspect();
-  nut.setUps("OB", 100, 30);
-  await visit("/");
-  await see(/Stopped: etcd-lab/);
-  await inspect();
-  await follow(/^UPS On battery/);
-  await see("To start again");
-  await inspect();
-  await confirm(/^Disarm/);
-  await see("left for a person to start: etcd-lab");
-  expect(await scene.status()).toMatchObject({ ups: { armed: false, who: "ann", reason: "as agreed" } });
+    await visit("/");
+    await see("The site fits its battery");
+    await follow("UPS");
+    await confirm(/^Arm/);
+    await see("Armed by");
+    await inspect();
+    nut.setUps("OB", 100, 30);
+    await visit("/");
+    await see(/Stopped: etcd-lab/);
+    await inspect();
+    await follow(/^UPS On battery/);
+    await see("To start again");
+    await inspect();
+    await confirm(/^Disarm/);
+    await see("left for a person to start: etcd-lab");
+    expect(await scene.status()).toMatchObject({ ups: { armed: false, who: "ann", reason: "as agreed" } });
 
-  // Everybody is an admin in a rehearsal, so the session's answer is replaced.
-  const json = { name: "ann", controller: "ctl", leads: true, leader: "", role: "operator", clusters: [] };
-  await page.route("**/v1/session", (route) => route.fulfill({ json }));
-  await visit("/power");
-  expect(await page.getByRole("button", { name: /^Arm/ }).isDisabled()).toBe(true);
-  expect([...faults, ...(await scene.stage.judge()).harm]).toEqual([]);
-});
+    // Everybody is an admin in a rehearsal, so the session's answer is replaced.
+    const json = { name: "ann", controller: "ctl", leads: true, leader: "", role: "operator", clusters: [] };
+    await page.route("**/v1/session", (route) => route.fulfill({ json }));
+    await visit("/power");
+    expect(await page.getByRole("button", { name: /^Arm/ }).isDisabled()).toBe(true);
+    expect([...faults, ...(await scene.stage.judge()).harm]).toEqual([]);
+  },
+);
