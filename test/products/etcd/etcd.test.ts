@@ -83,6 +83,11 @@ test("healthy members may be rolled and stopped ones started, also from an old c
   }
 });
 
+test("a lone member that waits for its quorum can be stopped", () => {
+  const waiting = { unit: printUnit("activating", 77), health: REFUSED, alarms: REFUSED, raft: REFUSED };
+  expect(plan("stop", [waiting, STOPPED, STOPPED]).refused).toBe("");
+});
+
 test("members that speak only TLS are not called unhealthy, and the refusal names the option", () => {
   const tls = printJson({ status: 400, body: "Client sent an HTTP request to an HTTPS server.\n", reachable: "yes" });
   const { refused, text } = plan("roll", repeat({ ...OLD_CAPTURE, health: tls, raft: tls }));
