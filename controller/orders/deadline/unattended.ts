@@ -21,7 +21,9 @@ export function answerPause(run: Run, { runs, silent, dropped, wallMs }: PauseCo
   const wouldRepeat = run.phases.some(({ plan, steps }) => {
     const isUnproven = (step: Step) =>
       step.is === "ended" || (plan.until === null && step.is === "seen" && step.command !== null);
-    return !dropped.includes(plan.name) && [...steps].some(([node, step]) => isUnproven(step) && !silent.includes(node));
+    return (
+      !dropped.includes(plan.name) && [...steps].some(([node, step]) => isUnproven(step) && !silent.includes(node))
+    );
   });
   if (currentPhase(run) && run.open.size === 0 && !wouldRepeat && runs < MOST_RUNS) return "replan";
   // Which copy starts first is a person's decision.

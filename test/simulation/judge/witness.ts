@@ -3,11 +3,11 @@
  * Checks, while it happens, what docs/internals/how-it-keeps-its-promises.md promises.
  */
 
-import type { UpsEvent } from "../../../controller/ups/ups-state.ts";
 import { parseSubject } from "../../../controller/journal/journal-entry.ts";
 import type { OrderEvent } from "../../../controller/orders/order-events.ts";
 import type { UnstampedEvent } from "../../../controller/run/decide/decision.ts";
 import type { RunEvent } from "../../../controller/run/model/run-events.ts";
+import type { UpsEvent } from "../../../controller/ups/ups-state.ts";
 import type { Observation, Yield } from "../../../shared/state/observation.ts";
 import type { FenceInput } from "../../../shared/wire/generated/muster/agent/v1/Fence.ts";
 import type { SimClock } from "../kernel/clock.ts";
@@ -173,7 +173,8 @@ export class Witness {
     this.#ports.tell(`${place} ${JSON.stringify({ ...event, steps: undefined, atMs: undefined })}`);
     if (event.type === "host-command-issued") this.#hostCommands.add(event.id);
     // A power device, not the host, carries out the others.
-    if (event.type === "host-command-ended" && !/power-on|hard-off/.test(event.id)) this.#judgeOutcome(event.id, event.ended.outcome);
+    if (event.type === "host-command-ended" && !/power-on|hard-off/.test(event.id))
+      this.#judgeOutcome(event.id, event.ended.outcome);
     if (isOfUps(event)) for (const handler of this.onUpsEvent) handler(event);
     else for (const handler of this.onOrderEvent) handler(event, place.slice(0, place.lastIndexOf(".")));
   }
