@@ -115,7 +115,7 @@ function continueStop(site: Site, outage: Outage): UpsAction | null {
   if (earlier) return abort(earlier, outage.reason);
   if (open.length > 0) return null;
   const made = site.orders.filter((one) => isOfPhase(one, outage));
-  // A stop that has failed is planned anew only as the last chance, not at each flap.
+  // A stop that has failed is planned again only as the last chance, not at each flap.
   const isLastChance = made.length === 0 && power.reading?.source === "forced";
   const isStuck = ({ runs: [last] }: ClusterView) =>
     last?.byUps &&
