@@ -6,7 +6,7 @@
 import { describe, expect, test } from "vitest";
 import { crashEverywhere, runOnce, sortOf } from "./crash-points.ts";
 
-import { allProducts } from "./products/all.ts";
+import { loadProduct, PRODUCTS } from "./products/all.ts";
 
 /** The kinds of calls in a run of any product. A new kind must be added here, so that it is tested too. */
 const KINDS = [
@@ -35,7 +35,11 @@ const BESIDES: Readonly<Record<string, readonly string[]>> = {
   singlestore: [WATCH, "agent: probe.lines", "agent: probe.processes", "agent: probe.sql"],
 };
 
-describe.each(await allProducts())("a whole restart of $name", (product) => {
+const all = process.env.MUSTER_CRASH_POINTS === "all";
+/** The other products share etcd's model and kinds of calls. test/long/simulation.test.ts crashes each of them. */
+const names = all ? PRODUCTS : [...Object.keys(BESIDES), "etcd"];
+
+describe.each(await Promise.all(names.map(loadProduct)))("a whole restart of $name", (product) => {
   test("makes only the kinds of external calls that are listed here", async () => {
     const { points, ended, faults } = await runOnce(product, null);
     expect(ended).toBe("done");
@@ -46,7 +50,6 @@ describe.each(await allProducts())("a whole restart of $name", (product) => {
   });
 
   test("finishes, whatever call its process dies at, before or after the effect", { timeout: 3_600_000 }, async () => {
-    const all = process.env.MUSTER_CRASH_POINTS === "all";
     expect(await crashEverywhere(product, (calls) => calls.filter((_, i) => all || i === calls.length >> 1))).toEqual(
       [],
     );

@@ -8,11 +8,14 @@ export const PRODUCTS: readonly string[] = readdirSync(BUNDLED_PRODUCTS, { withF
   .flatMap((entry) => (entry.isDirectory() ? [entry.name] : []))
   .toSorted();
 
+/** What a drawn cluster needs, where each node has only one role. */
+const OPTIONS: Readonly<Record<string, object>> = { redis: { sentinelHosts: "sentinel1 sentinel2 sentinel3" } };
+
 export async function loadProduct(name: string): Promise<ProductModel> {
   const own = new URL(`${name}.ts`, import.meta.url);
   return existsSync(own)
     ? ((await import(own.href)) as { product: ProductModel }).product
-    : modelDefinition(loadBundled(name));
+    : modelDefinition(loadBundled(name), undefined, OPTIONS[name]);
 }
 
 export const allProducts = (): Promise<ProductModel[]> => Promise.all(PRODUCTS.map(loadProduct));

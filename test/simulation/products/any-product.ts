@@ -47,12 +47,12 @@ export class AnyHosts extends ModelHosts<World> {
   protected observe = (): Yield => unknown("this model has only commands");
 }
 
-/** Without a cluster file, clusters are drawn from the definition's roles. */
-export function modelDefinition(written: Definition, clusterText?: string): ProductModel {
+/** Without a cluster file, clusters are drawn from the definition's roles, with `options`. */
+export function modelDefinition(written: Definition, clusterText?: string, options: object = {}): ProductModel {
   const definition = readDefinition(written.file, JSON.stringify(rehearsedDefinition(written)));
   const verbs = VERBS.filter((verb) => verb in definition.procedures);
   const build = (draw: Dice, verb: string, size: number, speed: number): ProductScene => {
-    const text = clusterText ?? writeCluster("db", definition.product, declareNodes(definition, size));
+    const text = clusterText ?? writeCluster("db", definition.product, declareNodes(definition, size), options);
     return buildGenericScene(definition, text, draw, verb, speed);
   };
   return {
