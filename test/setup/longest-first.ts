@@ -6,7 +6,6 @@ const LONG = [
   "test/screens/screens",
   "test/console/",
   "test/systemd/packages",
-  "test/lab/first-cluster",
   "test/simulation/crash-points",
   "test/scenarios/",
   "test/lab/",

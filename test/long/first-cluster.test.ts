@@ -10,11 +10,11 @@ import { execa } from "execa";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { neededProgram } from "../../controller/rehearsal/programs.ts";
 import { quoteForShell } from "../../shared/text.ts";
+import { installAtScale, isUp } from "../lab/atscale-stand-in.ts";
+import { bootNodes, type Lab } from "../lab/lab.ts";
+import { describeOnRealHosts } from "../lab/on-real-hosts.ts";
+import { sshScript } from "../lab/ssh-script.ts";
 import { quickPackages } from "../support/packages.ts";
-import { installAtScale, isUp } from "./atscale-stand-in.ts";
-import { bootNodes, type Lab } from "./lab.ts";
-import { describeOnRealHosts } from "./on-real-hosts.ts";
-import { sshScript } from "./ssh-script.ts";
 
 const CLONE = fileURLToPath(new URL("../..", import.meta.url));
 /** Lab hosts that stand for the page's hosts. */
