@@ -4,12 +4,12 @@
  */
 import { existsSync, readdirSync, realpathSync } from "node:fs";
 import { join } from "node:path";
-import { setImmediate as nextTurn } from "node:timers/promises";
+import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import type { AccountLookup } from "../../host/accounts.ts";
 import { firstOf, type More } from "../capped-list.ts";
 import { type ProbeAnswer, seen, unknown } from "../probe-answer.ts";
 import type { ProbeDependencies } from "../probe-dependencies.ts";
-import { type ProcessEntry, type Program, readProcess, readUnit } from "../process-entry.ts";
+import { DENIED, type ProcessEntry, type Program, readProcess, readUnit } from "../process-entry.ts";
 import { isNamed, matchProcess } from "../process-match.ts";
 import { type SeenProcess, seenProcess } from "../process-summary.ts";
 
@@ -25,6 +25,9 @@ export interface ProcessesValue {
 const CHUNK = 64;
 /** A process that forks and ends during the scan is found through its child: new processes are scanned again, at most this many times. */
 const PASSES = 3;
+/** For all processes of one scan together. After them, an empty command line is taken as it is. */
+const LOADING_WAITS = 100;
+const LOADING_PAUSE_MS = 5;
 /** Other processes are only for people, who do not read more. */
 const OTHERS_SHOWN = 100;
 
@@ -137,6 +140,7 @@ async function visitAll(
 ): Promise<boolean> {
   const isProbe = ({ group, session }: ProcessEntry) => processGroups.has(group) || intrusive?.ownsSession(session);
   const visited = new Set([process.pid]);
+  let waits = LOADING_WAITS;
   for (let pass = 0; pass < PASSES; pass += 1) {
     const fresh = pids(proc).filter((pid) => !visited.has(pid));
     if (fresh.length === 0) return true;
@@ -144,12 +148,21 @@ async function visitAll(
       if (i % CHUNK === CHUNK - 1) await nextTurn();
       if (deadline.aborted) return false;
       visited.add(pid);
-      const entry = readProcess(proc, pid, isWanted);
+      const read = () => readProcess(proc, pid, (program) => isLoading(program) || isWanted(program));
+      let entry = read();
+      while (entry !== null && entry !== "denied" && isLoading(entry) && !isProbe(entry) && waits > 0) {
+        waits -= 1;
+        await sleep(LOADING_PAUSE_MS);
+        entry = read();
+      }
       if (entry === "denied" || (entry !== null && !isProbe(entry))) visit(entry);
     }
   }
   return true;
 }
+
+/** During exec the kernel shows the new executable before its arguments, which alone tell whose script an interpreter runs. */
+const isLoading = ({ exe, argv }: Program): boolean => exe !== DENIED && argv.length === 0;
 
 /** The root as given and with links resolved; null if permission is denied. A missing root has no real path. */
 function withRealPath(root: string): string[] | null {

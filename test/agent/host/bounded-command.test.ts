@@ -6,7 +6,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { runBounded } from "../../../agent/host/bounded-command.ts";
 import { ProbeProcessGroups } from "../../../agent/host/probe-process-groups.ts";
 import { LIMITS } from "../../../shared/limits.ts";
-import { calm, folder, script, until } from "../probes/support.ts";
+import { calm, folder, isRunning, script, until } from "../probes/support.ts";
 
 const run = (argv: [string, ...string[]], withinMs = 60_000, signal = calm()) =>
   runBounded({ argv, withinMs }, new ProbeProcessGroups(), signal);
@@ -125,15 +125,6 @@ test("aborting a probe ends its whole process group", async () => {
   const child = readFileSync(join(at, "child"), "utf8").trim();
   await until("the end of the child", () => !isRunning(child));
 });
-
-/** A zombie that waits for its parent is no longer running. */
-function isRunning(pid: string): boolean {
-  try {
-    return !/^\d+ \(.*\) Z/.test(readFileSync(`/proc/${pid}/stat`, "utf8"));
-  } catch {
-    return false;
-  }
-}
 
 test("a command's output is read even if this process was paused just as the command ended", async () => {
   const at = folder();

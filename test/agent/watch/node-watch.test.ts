@@ -1,11 +1,10 @@
 /** Judged by real processes: whether the agent probes again when one ends. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, readFileSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
 import { NodeWatch, type UnitWatch } from "../../../agent/watch/node-watch.ts";
 import { LOOK_EVERY_MS, LOOKS_AT_ONCE } from "../../../agent/watch/paced-looks.ts";
-import { until } from "../probes/support.ts";
+import { isRunning, until } from "../probes/support.ts";
 import { HandClock, settled } from "../report/support.ts";
 
 function bench() {
@@ -64,15 +63,11 @@ test("neither a server's workers nor a person's shell count", async () => {
   learn({ ...listed(server.pid, worker), others: [{ pid: shell.pid }] });
   process.kill(worker, "SIGKILL");
   shell.kill("SIGKILL");
-  await until("the worker's end", () => isOver(worker) && isOver(shell.pid));
+  await until("the worker's end", () => !isRunning(worker) && !isRunning(shell.pid));
   server.kill("SIGKILL");
   await until("a look", () => looks.length > 0);
   expect(looks).toEqual(["toys/toy-1"]);
 });
-
-function isOver(pid: number): boolean {
-  return !existsSync(`/proc/${pid}`) || readFileSync(`/proc/${pid}/stat`, "utf8").includes(") Z ");
-}
 
 test("the node of a unit that changes is probed, also when the unit starts again after its end", () => {
   const { looks, heard, learn } = bench();

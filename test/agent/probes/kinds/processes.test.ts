@@ -130,6 +130,16 @@ test("kernel threads and zombies do not count as processes", async () => {
   expect(value.visible).toBe("all");
 });
 
+test("a script is found although the kernel has not yet filled in its command line", async () => {
+  const proc = folder();
+  fake(proc, 1, { name: "init", exe: "/sbin/init", argv: ["/sbin/init"] });
+  fake(proc, 40, { name: "serve", exe: "/usr/bin/bash", argv: [] });
+  fake(proc, 41, { name: "databased", exe: "/opt/toy/databased", argv: [] });
+  const scanning = processesProbe({ root: "/opt/toy", user: null, withinMs: 60_000 }, ports({ proc }), calm());
+  writeFileSync(join(proc, "40/cmdline"), "/bin/bash\0/opt/toy/serve\0");
+  expect((await scanning).yields).toMatchObject({ value: { processes: [{ pid: 40 }, { pid: 41 }] } });
+});
+
 test("if process 1 is hidden, others are hidden too, and root's own view is partial at most", async () => {
   const proc = folder();
   fake(proc, 41, { name: "databased", exe: "/usr/bin/x", argv: ["/usr/bin/x"] });
