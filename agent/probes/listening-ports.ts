@@ -1,61 +1,56 @@
 /**
  * The TCP ports with a listener on this host, on any address, from /proc/net/tcp and tcp6.
  */
-import { closeSync, openSync, readFileSync, readSync } from "node:fs";
+import { closeSync, existsSync, openSync, readSync } from "node:fs";
 import { join } from "node:path";
 
 export type Listeners =
   | { readonly kind: "known"; readonly ports: ReadonlySet<number> }
   | { readonly kind: "unknown"; readonly reason: string };
 
-/** State column of a listening socket (include/net/tcp_states.h: TCP_LISTEN). */
-const LISTEN = "0A";
+/** Stops once it has found all of `wanted`: other ports may be missing from the result. */
+export type ReadListeners = (wanted: readonly number[]) => Listeners;
 
-/** One read of a table: a page of rows. Linux lists the listeners first, and a busy server has megabytes of connections after them. */
+/** The local port of a row in state 0A (include/net/tcp_states.h: TCP_LISTEN). */
+const LISTENER = /:([0-9A-F]{4}) \w+:\w{4} 0A /g;
+
+/**
+ * Linux lists the listeners first. To fill a larger read, it goes on to search its whole hash table of connections, which takes
+ * milliseconds even if that is empty. So the first reads ask for one row each.
+ */
+const ROW_BYTES = 150;
+const SINGLE_ROWS = 64;
 const PAGE_BYTES = 4096;
-const QUICK_PAGES = 8;
 
-/** `quick`: reads only the beginning of each table, so a port that is missing may still have a listener. */
-export function readListeners(proc: string, quick = false): Listeners {
+export function readListeners(proc: string, wanted?: readonly number[]): Listeners {
   const ports = new Set<number>();
   try {
     for (const file of ["tcp", "tcp6"])
-      for (const port of listening(readTable(join(proc, "net", file), quick))) ports.add(port);
+      for (const rows of readRows(join(proc, "net", file))) {
+        for (const [, port = ""] of rows.matchAll(LISTENER)) ports.add(Number.parseInt(port, 16));
+        if (wanted?.every((port) => ports.has(port))) return { kind: "known", ports };
+      }
     return { kind: "known", ports };
   } catch (error) {
     return { kind: "unknown", reason: `${join(proc, "net")} cannot be read: ${(error as NodeJS.ErrnoException).code}` };
   }
 }
 
-/** A host without IPv6 has no tcp6. Without tcp, proc is missing. */
-function readTable(file: string, quick: boolean): string {
-  try {
-    return quick ? readBeginning(file) : readFileSync(file, "utf8");
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT" && file.endsWith("6")) return "";
-    throw error;
-  }
-}
-
-function readBeginning(file: string): string {
+/** Whole rows, some at a time. A host without IPv6 has no tcp6. Without tcp, proc is missing. */
+function* readRows(file: string): Generator<string> {
+  if (file.endsWith("6") && !existsSync(file)) return;
   const handle = openSync(file, "r");
   try {
     const page = Buffer.alloc(PAGE_BYTES);
     let text = "";
-    for (let pages = 0, size = 1; pages < QUICK_PAGES && size > 0; pages += 1) {
-      size = readSync(handle, page);
+    for (let reads = 0, size = 1; size > 0; reads += 1) {
+      size = readSync(handle, page, { length: reads < SINGLE_ROWS ? ROW_BYTES : PAGE_BYTES });
       text += page.toString("latin1", 0, size);
+      const end = size === 0 ? text.length : text.lastIndexOf("\n") + 1;
+      yield text.slice(0, end);
+      text = text.slice(end);
     }
-    return text;
   } finally {
     closeSync(handle);
   }
-}
-
-function listening(table: string): number[] {
-  return table.split("\n").flatMap((line) => {
-    const [, local, , state] = line.trim().split(/\s+/);
-    if (state !== LISTEN || local === undefined) return [];
-    return [Number.parseInt(local.slice(local.lastIndexOf(":") + 1), 16)];
-  });
 }

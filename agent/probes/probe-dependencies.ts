@@ -6,7 +6,7 @@ import type { ProbeProcessGroups } from "../host/probe-process-groups.ts";
 import type { HostDefinitions } from "../node-definition.ts";
 import type { UnkillableProcesses } from "./execution/unkillable-processes.ts";
 import type { IntrusiveJobs } from "./intrusive/intrusive-jobs.ts";
-import type { Listeners } from "./listening-ports.ts";
+import type { ReadListeners } from "./listening-ports.ts";
 import type { ProbeCache } from "./probe-cache.ts";
 
 export interface ProbeDependencies extends HostDefinitions {
@@ -26,7 +26,7 @@ export interface ProbeDependencies extends HostDefinitions {
   readonly intrusive?: IntrusiveJobs | undefined;
   readonly cache: ProbeCache;
   /** Listening sockets of this host, on any address. */
-  readonly listeners: (quick?: boolean) => Listeners;
+  readonly listeners: ReadListeners;
   /** Where proc is mounted. */
   readonly proc: string;
   /** How commands run here, systemd or detached; reported in the roll call. */

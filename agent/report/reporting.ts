@@ -213,7 +213,7 @@ function probeDependencies({
     intrusive,
     unkillable: new UnkillableProcesses(),
     cache: new ProbeCache(systemClock),
-    listeners: (quick) => readListeners("/proc", quick),
+    listeners: (wanted) => readListeners("/proc", wanted),
     proc: "/proc",
     runner: runner ?? config.runner,
     ledgerRoom,

@@ -6,7 +6,7 @@ import { describeError } from "../../shared/text.ts";
 import { BusAway, Connection, DBusError } from "./connection.ts";
 import type { StartReply, TransientUnit, UnitManager, UnitState } from "./manager.ts";
 import { MANAGER, SYSTEMD } from "./names.ts";
-import { readState, type Variants } from "./unit-state.ts";
+import { readState, STATE_PROPERTIES } from "./unit-state.ts";
 
 const PROPERTIES = "org.freedesktop.DBus.Properties";
 const UNIT_EXISTS = `${SYSTEMD}.UnitExists`;
@@ -133,18 +133,13 @@ function properties(
 async function state(bus: Connection, manager: ManagerCall, name: string): Promise<UnitState | null> {
   try {
     const [path] = (await manager("GetUnit", "s", [name])).body;
-    const all = async (type: "Unit" | "Service") => {
-      const reply = await bus.call({
-        destination: SYSTEMD,
-        path: String(path),
-        interface: PROPERTIES,
-        member: "GetAll",
-        signature: "s",
-        body: [`${SYSTEMD}.${type}`],
-      });
-      return reply.body[0] as Variants;
-    };
-    return readState(await all("Unit"), await all("Service"));
+    const get = { destination: SYSTEMD, path: String(path), interface: PROPERTIES, member: "Get", signature: "ss" };
+    // Sent together, and answered in order. GetAll returns hundreds of properties, whose decoding takes longer than many a command.
+    const answers = STATE_PROPERTIES.map(async ([type, name]) => {
+      const reply = await bus.call({ ...get, body: [`${SYSTEMD}.${type}`, name] });
+      return [name, reply.body[0] as Variant] as const;
+    });
+    return readState(Object.fromEntries(await Promise.all(answers)));
   } catch (error) {
     if (error instanceof DBusError && GONE.has(error.type)) return null;
     throw error;

@@ -4,7 +4,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { SqlQuestion } from "../../../shared/definition/schema/probe-schema.ts";
-import type { Listeners } from "../listening-ports.ts";
+import type { ReadListeners } from "../listening-ports.ts";
 
 /**
  * Why a server that runs cannot be reached by a socket in `address`; null if it can, or if it does not run yet. It opens its port first, and
@@ -12,10 +12,10 @@ import type { Listeners } from "../listening-ports.ts";
  */
 export function whyNoSocket(
   { address, port }: Pick<SqlQuestion, "address" | "port">,
-  listeners: () => Listeners,
+  listeners: ReadListeners,
 ): string | null {
   if (!address.startsWith("/")) return null;
-  const open = listeners();
+  const open = listeners([Number(port)]);
   if (open.kind === "unknown" || !open.ports.has(Number(port))) return null;
   const socket = join(address, `.s.PGSQL.${port}`);
   return existsSync(socket)

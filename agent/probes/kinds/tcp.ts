@@ -3,7 +3,7 @@
  * unknown.
  */
 import { createConnection, type Socket } from "node:net";
-import type { Listeners } from "../listening-ports.ts";
+import type { Listeners, ReadListeners } from "../listening-ports.ts";
 import { type ProbeAnswer, seen } from "../probe-answer.ts";
 
 type PortState = "open" | "closed" | "unknown";
@@ -27,27 +27,19 @@ export async function tcpProbe(
   targets: readonly string[],
   address: string,
   withinMs: number,
-  listeners: ((quick?: boolean) => Listeners) | null,
+  listeners: ReadListeners | null,
   signal: AbortSignal,
 ): Promise<ProbeAnswer> {
   const deadline = AbortSignal.any([signal, AbortSignal.timeout(withinMs)]);
-  const listed = listeners?.(true);
-  const answers = await Promise.all(
-    targets.map(async (text) => {
-      const target = parseTarget(text, address);
-      const own = listeners !== null && target.address === address;
-      // Servers log and count a connection that ends before the login.
-      const isListed = own && listed?.kind === "known" && listed.ports.has(target.port);
-      const answer: Answer = isListed ? { state: "open" } : await connect(target, deadline);
-      return { port: target.port, answer, isDoubtful: answer.state === "closed" && own };
-    }),
+  const parsed = targets.map((text) => parseTarget(text, address));
+  const own = parsed.filter((target) => target.address === address);
+  const table = listeners?.(own.map(({ port }) => port));
+  const ports = await Promise.all(
+    parsed.map(async (target) => ({
+      port: target.port,
+      ...(await checkPort(target, own.includes(target) ? table : undefined, deadline)),
+    })),
   );
-  // Once for all ports: the kernel takes some milliseconds to list its sockets, however few there are.
-  const all = answers.some(({ isDoubtful }) => isDoubtful) ? listeners?.() : undefined;
-  const ports = answers.map(({ port, answer, isDoubtful }) => ({
-    port,
-    ...(isDoubtful && all ? doubleCheck(port, all) : answer),
-  }));
   return { yields: seen({ ports } satisfies PortsValue) };
 }
 
@@ -83,11 +75,9 @@ function connect(target: Target, deadline: AbortSignal): Promise<Answer> {
 const isOwnEcho = (socket: Socket) =>
   socket.localPort === socket.remotePort && socket.localAddress === socket.remoteAddress;
 
-function doubleCheck(port: number, listeners: Listeners): Answer {
-  switch (listeners.kind) {
-    case "unknown":
-      return { state: "unknown", reason: listeners.reason };
-    case "known":
-      return listeners.ports.has(port) ? { state: "open" } : { state: "closed" };
-  }
+async function checkPort(target: Target, table: Listeners | undefined, deadline: AbortSignal): Promise<Answer> {
+  // Servers log and count a connection that ends before the login.
+  if (table?.kind === "known" && table.ports.has(target.port)) return { state: "open" };
+  const answer = await connect(target, deadline);
+  return answer.state === "closed" && table?.kind === "unknown" ? { state: "unknown", reason: table.reason } : answer;
 }

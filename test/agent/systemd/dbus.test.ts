@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { DBusError, type Message, type MessageBus, type Variant } from "@jellybrick/dbus-next";
 import { execa } from "execa";
 import { expect, test } from "vitest";
+import { foundUnit } from "../../../agent/commands/execution/systemd-runner.ts";
 import { systemdManager } from "../../../agent/systemd/dbus.ts";
 import { createUnitTrial } from "../../../agent/systemd/trial-unit.ts";
 import { systemClock } from "../../../shared/clock.ts";
@@ -17,7 +18,10 @@ const UNIT = { description: "", argv: ["/bin/true"], user: "db", environment: {}
 
 function fakeSystemd(version: string, known: readonly string[]) {
   const started: Record<string, unknown>[] = [];
+  /** One is applied before each read of a property. */
+  const changes: object[] = [];
   const state = {
+    LoadState: "loaded",
     ActiveState: "active",
     SubState: "",
     Job: [0],
@@ -28,8 +32,10 @@ function fakeSystemd(version: string, known: readonly string[]) {
     ControlGroup: "",
   };
   const call = async ({ member, body }: Message) => {
-    if (member === "GetAll")
-      return { body: [Object.fromEntries(Object.entries(state).map(([name, value]) => [name, { value }]))] };
+    if (member === "Get" && body[1] !== "Version") {
+      Object.assign(state, changes.shift());
+      return { body: [{ value: state[body[1] as keyof typeof state] }] };
+    }
     if (member === "GetUnit") return { body: ["/unit"] };
     if (member !== "StartTransientUnit") return { body: [{ value: version }] };
     const properties = body[2] as [string, Variant][];
@@ -44,7 +50,7 @@ function fakeSystemd(version: string, known: readonly string[]) {
     setImmediate(() => bus.emit("connect"));
     return bus as unknown as MessageBus;
   });
-  return { manager, started, state };
+  return { manager, started, state, changes };
 }
 
 test.each([
@@ -84,4 +90,23 @@ test("the roll call starts a unit when asked; heartbeats repeat only a failed tr
 test("the roll call tells why systemd refuses a unit", async () => {
   const check = createUnitTrial(fakeSystemd("252", IN_239).manager, systemClock, () => null);
   expect(await check(false)).toContain("Cannot set property OOMPolicy");
+});
+
+test("a failing command is never read as successful or as not run, whenever its unit changes between two properties", async () => {
+  const queued = { ActiveState: "inactive", Job: [7], MainPID: 0, ExecMainCode: 0, ExecMainStatus: 0 };
+  const running = { ...queued, ActiveState: "activating", MainPID: 40 };
+  const failed = { ...queued, ActiveState: "failed", Job: [0], ExecMainCode: 1, ExecMainStatus: 3 };
+  const removed = { ...queued, Job: [0], LoadState: "not-found" };
+  const results = new Set<string>();
+  for (const [first, second, third] of [
+    [queued, running, failed],
+    [running, failed, removed],
+  ])
+    for (let i = 0; i < 100; i += 1) {
+      const { manager, changes } = fakeSystemd("252", []);
+      changes.push(...Array(i % 10).fill(first), ...Array(Math.floor(i / 10)).fill(second), { ...third });
+      const state = await manager.state("a.service");
+      results.add(state ? Object.values(foundUnit(state)).join(" ") : `gone ${third === removed}`);
+    }
+  expect(results).toEqual(new Set(["running", "exited 3", "gone true"]));
 });

@@ -66,6 +66,14 @@ test("a refused port is unknown if the host's listeners cannot be read", async (
   expect(answer.yields).toMatchObject({ value: { ports: [{ port: closed, state: "unknown" }] } });
 });
 
+test("each of many listeners is found, wherever a read ends in its row", async () => {
+  const open = await Promise.all(Array.from({ length: 120 }, () => listen(createServer())));
+  for (const wanted of [open, ...open.slice(0, 10).map((port) => [port])]) {
+    const found = readListeners("/proc", wanted);
+    expect(wanted.filter((port) => found.kind !== "known" || !found.ports.has(port))).toEqual([]);
+  }
+});
+
 test("listeners are read from both tables, and connections do not count", () => {
   const proc = folder();
   mkdirSync(join(proc, "net"));
@@ -160,7 +168,13 @@ test("a port that this host lists is open without a connection that its server w
   let connections = 0;
   const server = createServer((socket) => socket.end(String(++connections)));
   const port = await listen(server);
-  const answer = await tcpProbe([String(port)], "127.0.0.1", 30_000, (quick) => readListeners("/proc", quick), calm());
+  const answer = await tcpProbe(
+    [String(port)],
+    "127.0.0.1",
+    30_000,
+    (wanted) => readListeners("/proc", wanted),
+    calm(),
+  );
   expect(answer.yields).toMatchObject({ value: { ports: [{ port, state: "open" }] } });
   expect((await connect(port, "127.0.0.1").toArray()).join("")).toBe("1");
 });
