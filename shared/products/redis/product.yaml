@@ -226,6 +226,7 @@ probes:
     format: redis-sentinel
     within: 5s
   # What the next start would load. It prints no password, and cuts a snapshot's header after its last field, aof-base, before any key.
+  # Of the last logged command it prints 16 bits of a checksum.
   disk:
     on: [server]
     beats: false
@@ -236,7 +237,7 @@ probes:
         settings() {
           [ -r "$1" ] && [ "$2" -lt 8 ] || { echo "unreadable $1"; return; }
           sed -nE 's/["\x27\r]//g; s/\s+$//; s/^\s*slaveof/replicaof/I
-            s/^\s*(include|dir|dbfilename|append(only|dirname|filename)|replicaof|replica-announce-ip|cluster-enabled)\s+/\L\1 /Ip' "$1" |
+            s/^\s*(include|dir|dbfilename|append(only|dirname|filename|fsync)|replicaof|replica-announce-ip|cluster-enabled)\s+/\L\1 /Ip' "$1" |
             while read -r key value || [ -n "$key" ]; do
               [ "$key" != replicaof ] || [ "$2" = 0 ] || [ "$value" = "no one" ] || echo "replicaof-in $1"
               [ "$key" = include ] || { echo "$key $value"; continue; }
@@ -267,6 +268,9 @@ probes:
           if [ -e "$manifest" ]; then
             names=$(awk '$1 == "file" && $6 != "h" { print $2 }' "$manifest")
             for name in $names; do echo "log $(stat -Lc '%s %.3Y' "$appenddirname/$name") $(header "$appenddirname/$name")"; done
+            for name in $(awk '$1 == "file" && $6 == "i" { print $2 }' "$manifest"); do
+              [ ! -s "$appenddirname/$name" ] || tail -c 4096 "$appenddirname/$name" | tail -n 5 | cksum | awk '{ print "ending", $1 % 65536 }'
+            done
           elif [ -e "$appendfilename" ]; then
             stat -Lc 'log %s %.3Y' "$appendfilename"
           fi
@@ -329,6 +333,8 @@ values:
   elected: >-
     [peers.filter(p, "sentinel" in p.node.roles && !(p.node.name in node.without)).map(p, p.noted) + (@hasSentinel ? [noted] : [])]
     .map(all, all.filter(one, all.all(other, double(one.epoch) >= double(other.epoch))).map(one, one.master))[0]
+  laterCopies: >-
+    @otherServers.filter(p, has(p.disk) && p.disk.ending != null && p.disk.ending != disk.ending && p.disk.writtenMs > disk.writtenMs)
   whyLost: >-
     !server.appendOnly && !@settings.savesAtStop ? "it has no append-only file, and saves no snapshot when it stops" :
     server.appendOnly != disk.appendOnly ? "appendonly differs between the running server and " + option.config :
@@ -614,6 +620,18 @@ rules:
       !disk.appendOnly && !p.disk.appendOnly && disk.history != null && disk.history == p.disk.history))
     says: '"may lack writes of " + @elected.filter(master, master != @address)[0] + ", the last master in the files of the Sentinels"'
     passesWhen: --leader names that node or, if its data are lost, one of its replicas. Back up every data folder before you override a refusal
+  # A power loss takes what was not yet synced, and each host syncs at its own moment. Clocks differ too, so a person decides.
+  later-write:
+    verbs: [start]
+    on: { is: leader }
+    about: every
+    passes: "!@down || !disk.appendOnly || disk.empty || @claim == 0.0 || disk.syncsAlways || size(@laterCopies) == 0"
+    says: >-
+      "may have lost its last writes: its append-only file ends at " + disk.written + ", and another command was written later on " +
+      @laterCopies.map(p, p.node.name + " (" + p.disk.written + ")").join(" and ")
+    passesWhen: >-
+      the server whose file goes furthest is named. Back up every data folder, and compare the ends of the newest .incr.aof files with tail.
+      For a replica, give --leader NODE --override not-last-master --override leader-behind
   snapshot-only:
     verbs: [stop, restart]
     on: { is: leader }

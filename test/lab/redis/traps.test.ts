@@ -91,6 +91,26 @@ test("a master with a replaced disk wipes its replicas; Muster starts the one th
   expect(await countLost()).toBeGreaterThan(0);
 });
 
+test("a master whose disk forgot its last writes takes them from its replicas; Muster refuses it", limit, async () => {
+  // The lab's disks forget nothing, so the master's files are put back to an earlier moment.
+  const forgetWrites = async () => {
+    await recreate();
+    await runShell("red-1", `cp -a ${DATA}/appendonlydir ${DATA}/synced`);
+    await untilItWrites(hosts);
+    await signalWriter("STOP");
+    await runOnAll(`systemctl stop ${UNITS}`);
+    await runShell("red-1", `cd ${DATA}; rm -r appendonlydir; mv synced appendonlydir`);
+  };
+  await forgetWrites();
+  await database.revive(hosts);
+  expect(await countLost()).toBeGreaterThan(0);
+
+  await forgetWrites();
+  expect(await runMuster("start sessions --yes", REFUSED)).toContain("red-1 may have lost its last writes");
+  await runMuster("start sessions --leader red-2 --override not-last-master --override leader-behind --yes");
+  expect(await countLost()).toBe(0);
+});
+
 test("a server that cannot save does not exit; Muster refuses to stop it", limit, async () => {
   await recreate("appendonly no");
   await runShell("red-1", `rm -f ${DATA}/dump.rdb; mkdir ${DATA}/dump.rdb; lab-cli BGSAVE`);

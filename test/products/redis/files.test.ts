@@ -57,6 +57,21 @@ test.each([
   expectDisk({ empty: false });
 });
 
+test("logs end alike if their last command is the same, which is not printed", () => {
+  write("redis.conf", `dir ${folder}\nappendonly yes\nappendfsync Always`);
+  write("appendonlydir/appendonly.aof.manifest", "file one seq 1 type i\nfile two seq 2 type i\n");
+  write("appendonlydir/two", "");
+  const readEnding = (...keys: string[]) => {
+    write("appendonlydir/one", keys.map((key) => `*2\r\n$3\r\nDEL\r\n$${key.length}\r\n${key}\r\n`).join(""));
+    return /^ending .*/m.exec(probeDisk().stdout)?.[0];
+  };
+  expect(readEnding()).toBeUndefined();
+  expect(readEnding("a", "private")).toBe(readEnding("private"));
+  expect(readEnding("private", "a")).not.toBe(readEnding("private"));
+  expect(probeDisk().stdout).not.toContain("private");
+  expectDisk({ syncsAlways: true, ending: expect.stringMatching(/^\d+$/) });
+});
+
 test("the configuration is read as the server reads it: includes, quotes, any case, CRLF, and the last line wins", () => {
   write(
     "redis.conf",

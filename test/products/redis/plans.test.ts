@@ -76,6 +76,10 @@ const configure = (settings: Record<string, string>, appendOnly = true): Changes
 };
 const snapshotsOnly = (master: Changes) => [master, ...NAMES.slice(1).map(() => ({ disk: { appendOnly: false } }))];
 const saved = (offset: number, history = "one"): Changes => ({ ...DOWN, disk: { appendOnly: false, offset, history } });
+const logged = (writtenMs: number, ending: string | null, syncsAlways = false): Changes => ({
+  ...DOWN,
+  disk: { writtenMs, ending, syncsAlways },
+});
 const AFTER_FAILOVER: Changes = { ...DOWN, noted: { master: B, epoch: "1" } };
 const SLOW_SAVE = {
   server: { appendOnly: false, saveSeconds: 80 },
@@ -89,6 +93,9 @@ test.each<[string, string, Changes[], string]>([
   ["roll", "no persistence", [configure({ save: "" }, false)], "a"],
   ["start", "a master that missed its failover", [DOWN, AFTER_FAILOVER, AFTER_FAILOVER], "b"],
   ["start", "a replica with the newest snapshot", [saved(5), saved(6), saved(9)], "c"],
+  ["start", "the same last write, or an earlier one", [logged(5, "x"), logged(6, "x"), logged(4, "y")], "a"],
+  ["start", "a replica that only rewrote its file", [logged(5, "x"), logged(6, null), logged(5, "x")], "a"],
+  ["start", "a master that syncs every write", [logged(5, "x", true), logged(6, "y"), logged(6, "y")], "a"],
   ["start", "equal snapshots", [saved(9), saved(9), saved(9)], "a"],
 ])("%s with %s passes", (verb, _, changes, master) => {
   expect(makePlan(verb, changes)).toMatchObject({ refused: [], bindings: { leader: { node: master } } });
@@ -117,6 +124,7 @@ test.each<[string, string, Changes[]]>([
   ["start", "replicas-run", [DOWN, UNLINKED, UNLINKED]],
   ["start", "sentinel-differs", [{ unit: INACTIVE, server: null }, AFTER_FAILOVER, AFTER_FAILOVER]],
   ["start", "not-last-master", [saved(5), saved(6), saved(9, "other")]],
+  ["start", "later-write", [logged(5, "x"), logged(5, "x"), logged(6, "y")]],
   ["stop", "snapshot-only", [configure({}, false)]],
   ["start", "wrong-member", [{ ...DOWN, disk: { addresses: ["10.9.9.9"] } }, DOWN, DOWN]],
   ["start", "empty-master", [{ server: { empty: true } }, DOWN, DOWN]],

@@ -38,6 +38,8 @@ export function readDisk(raw: RawOutput): ParseResult<object> {
     ignoresSnapshot: appendOnly && logs.length === 0 && hasSnapshot,
     offset: /^\d{1,16}$/.test(offset) ? Number(offset) : null,
     history: snapshot?.fields.get("repl-id") ?? null,
+    syncsAlways: find("appendfsync")?.[0]?.toLowerCase() === "always",
+    ending: (appendOnly && find("ending")?.[0]) || null,
     writtenMs,
     written: new Date(writtenMs).toISOString(),
   };
