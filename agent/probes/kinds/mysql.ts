@@ -35,6 +35,8 @@ export async function connectMysql({ question, mayServe }: SqlServer, signal: Ab
       dateStrings: true,
       jsonStrings: true,
       disableEval: true,
+      // None is prepared, and the default cache takes half a megabyte for each connection.
+      maxPreparedStatements: 1,
     });
     // The caller gets this error as well; without a listener it would end the agent.
     connection.on("error", () => {});

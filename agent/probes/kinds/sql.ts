@@ -61,7 +61,8 @@ export async function sqlProbe(server: SqlServer, withinMs: number, signal: Abor
 /** Loaded once, and only on hosts whose definition has such a probe. */
 export const CONNECT: Readonly<Record<SqlQuestion["protocol"], () => Promise<Connect>>> = {
   mysql: async () => {
-    await import("mysql2");
+    // Only compiled row parsers use this cache, which is allocated in advance.
+    (await import("mysql2")).setMaxParserCache(1);
     return (await import("./mysql.ts")).connectMysql;
   },
   postgres: async () => {
