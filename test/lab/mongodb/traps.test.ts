@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { ACKNOWLEDGED } from "../three-nodes/cluster.ts";
 import { CLIENT } from "../three-nodes/database.ts";
 import { judge, untilItWrites } from "../three-nodes/judge.ts";
-import { planOfStart } from "../three-nodes/shared-cluster.ts";
+import { planOfStart, untilItRests } from "../three-nodes/shared-cluster.ts";
 import { findPrimary, HELLO, NODES, runSystemctl, send } from "./database.ts";
 import {
   database,
@@ -18,11 +18,12 @@ import {
 } from "./scene.ts";
 
 judgeEachTest();
+const PAUSED = 5;
 
 /** Starts the host's server later than an election takes, as a long recovery would. */
-async function delayStart(host: string): Promise<AsyncDisposable> {
+async function delayStart(host: string, command = "/bin/sleep 30"): Promise<AsyncDisposable> {
   const file = "/etc/systemd/system/mongod.service.d/late.conf";
-  await hosts.write(host, file, "[Service]\nExecStartPre=/bin/sleep 30\n");
+  await hosts.write(host, file, `[Service]\nExecStartPre=${command}\n`);
   await runShell(host, "systemctl daemon-reload");
   return { [Symbol.asyncDispose]: async () => void (await runShell(host, `rm ${file}; systemctl daemon-reload`)) };
 }
@@ -66,6 +67,20 @@ test("after a loss of power the election waits for the only member with the last
   } finally {
     await runShell(CLIENT, "systemctl kill --signal=CONT writer");
   }
+});
+
+test("a member that cannot start holds the election back until it is skipped", LIMIT, async () => {
+  const [broken = "", other = ""] = (await findPrimary(hosts)).others;
+  await run("stop docs --yes");
+  {
+    await using _ = await delayStart(broken, "/bin/false");
+    await run("start docs --yes", PAUSED);
+    expect(await send(hosts, other, HELLO, "setName")).not.toHaveProperty("primary");
+    await run(`skip docs ${broken} --reason "it cannot start"`);
+    expect((await untilItRests(hosts, database)).state).toBe("done");
+    await expectAllWrites();
+  }
+  await run("start docs --yes");
 });
 
 test("a roll with one member down ends all writes, and Muster refuses it", LIMIT, async () => {
