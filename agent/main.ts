@@ -1,15 +1,10 @@
 /**
- * muster-agent: wiring only.
+ * muster-agent: wiring only. Each subcommand loads only what it needs, because `sql` runs while clients wait.
  */
 import { Option } from "commander";
-import { type AgentConfig, agentConfigSchema } from "../shared/config/agent.ts";
-import { checkInstallation } from "../shared/config/check-installation.ts";
-import { loadConfig } from "../shared/config/load-config.ts";
+import type { AgentConfig } from "../shared/config/agent.ts";
 import { daemonCommand, guarded } from "../shared/daemon-command.ts";
-import { createLogger } from "../shared/log.ts";
 import { BUILD } from "../shared/version.ts";
-import { acceptJournal } from "./accept-journal.ts";
-import { runAgent } from "./run-agent.ts";
 import type { SqlLogin } from "./run-statement.ts";
 
 const DEFAULT_CONFIG = "/etc/muster/agent.yaml";
@@ -61,11 +56,14 @@ program
 await program.parseAsync();
 
 async function serve(): Promise<void> {
-  const { config, file } = configuration();
+  const { config, file } = await configuration();
   if (program.opts<{ check?: true }>().check) {
+    const { checkInstallation } = await import("../shared/config/check-installation.ts");
     for (const warning of checkInstallation(config)) console.error(`warning: ${warning}`);
     return console.log(`${file}: valid configuration`);
   }
+  const { createLogger } = await import("../shared/log.ts");
+  const { runAgent } = await import("./run-agent.ts");
   const log = createLogger(config.logLevel, { service: NAME, host: config.host });
   const stopping = new AbortController();
   for (const signal of ["SIGTERM", "SIGINT"] as const) process.on(signal, () => stopping.abort(new Error(signal)));
@@ -75,14 +73,15 @@ async function serve(): Promise<void> {
 }
 
 async function accept(journal: string): Promise<void> {
-  const { config } = configuration();
+  const { config } = await configuration();
+  const { acceptJournal } = await import("./accept-journal.ts");
   await acceptJournal(config.state, journal);
   console.log(`This host now follows the journal ${journal}.`);
 }
 
 async function join(controller: string, { newAuthority = false }: { newAuthority?: boolean }): Promise<void> {
   const { joinAsAgent } = await import("./join.ts");
-  console.log(await joinAsAgent(configuration().config, controller, newAuthority));
+  console.log(await joinAsAgent((await configuration()).config, controller, newAuthority));
 }
 
 async function sql(statements: string[], { finally: last, ...server }: SqlLogin & { finally?: string }): Promise<void> {
@@ -101,10 +100,12 @@ async function probe(definition: string, node: string): Promise<void> {
   const { probeOnce } = await import("./probe-once.ts");
   const left = new AbortController();
   process.stdin.on("end", () => left.abort()).resume();
-  await probeOnce(definition, node, configuration().config, left.signal, (line) => console.log(line));
+  await probeOnce(definition, node, (await configuration()).config, left.signal, (line) => console.log(line));
   process.stdin.destroy();
 }
 
-function configuration(): { config: AgentConfig; file: string } {
+async function configuration(): Promise<{ config: AgentConfig; file: string }> {
+  const { agentConfigSchema } = await import("../shared/config/agent.ts");
+  const { loadConfig } = await import("../shared/config/load-config.ts");
   return loadConfig(agentConfigSchema, program.opts<{ config?: string }>().config, DEFAULT_CONFIG);
 }
