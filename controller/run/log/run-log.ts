@@ -60,7 +60,12 @@ function entryOf(event: RunEvent, index: number, past: Past): EntryContent | nul
       if (event.held.length === 0) return null;
       return { ...at(past, event, "held", `may be held by ${holdersText(event.held)}`), held: event.held };
     case "step-already":
-      return at(past, event, "already", `skipped, already in the target state: ${event.evidence}`);
+      return at(
+        past,
+        event,
+        "already",
+        `skipped, already in the target state${event.evidence && `: ${event.evidence}`}`,
+      );
     case "command-issued":
       return {
         ...at(past, event, event.remedy ? "remedy" : "command", ""),
