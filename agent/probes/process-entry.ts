@@ -27,8 +27,8 @@ export interface ProcessEntry extends Program {
 export interface Program {
   /** The executable, as named in the process's own mount namespace. */
   readonly exe: Link;
-  /** Working directory. */
-  readonly cwd: () => Link;
+  /** Working directory; null if the process has ended since. */
+  readonly cwd: () => Link | null;
   readonly argv: readonly string[];
 }
 
@@ -46,7 +46,7 @@ export function readProcess(
     const exe = readLink(file("exe"));
     if (exe === null) return null;
     const argv = splitCommandLine(readFileSync(file("cmdline"), "utf8"));
-    const program: Program = { exe, argv, cwd: () => readLink(file("cwd")) ?? DENIED };
+    const program: Program = { exe, argv, cwd: () => readLink(file("cwd")) };
     if (!isWanted(program)) return null;
     const stat = parseProcStat(readFileSync(file("stat"), "utf8"));
     if (stat === null) return "denied";

@@ -27,7 +27,7 @@ export function matchProcess(
   if (script !== undefined && !isAbsolute(script)) {
     const cwd = process.cwd();
     if (cwd === DENIED) return "undecided";
-    if (lies(join(cwd, script))) return "under";
+    if (cwd !== null && lies(join(cwd, script))) return "under";
   }
   // A process can choose its own name (postgres does). Without its exe, only an absolute path shows where it came from.
   return exe === DENIED && !isAbsolute(command) ? "undecided" : "outside";

@@ -140,6 +140,14 @@ test("a script is found although the kernel has not yet filled in its command li
   expect((await scanning).yields).toMatchObject({ value: { processes: [{ pid: 40 }, { pid: 41 }] } });
 });
 
+test("a script that ends while it is read does not make the result unknown", async () => {
+  const proc = folder();
+  fake(proc, 1, { name: "init", exe: "/sbin/init", argv: ["/sbin/init"] });
+  // Its working directory is gone by the time that it is read.
+  fake(proc, 40, { name: "bash", exe: "/usr/bin/bash", argv: ["bash", "./backup"] });
+  expect(await scan("/opt/toy", { proc })).toMatchObject({ visible: "all", processes: [] });
+});
+
 test("if process 1 is hidden, others are hidden too, and root's own view is partial at most", async () => {
   const proc = folder();
   fake(proc, 41, { name: "databased", exe: "/usr/bin/x", argv: ["/usr/bin/x"] });
