@@ -11,6 +11,12 @@ export default defineConfig({
       ...(process.env.MUSTER_LONG ? [] : ["test/long/**"]),
       ...(process.env.MUSTER_LAB ? [] : ["test/lab/*/**"]),
     ],
+    tags: [
+      {
+        name: "long",
+        description: "A slow variant of the tests beside it. npm test runs it only if its file is named.",
+      },
+    ],
     // Node runs the sources as it does outside tests. Vite would transform each file first, and make every use of an import a call.
     experimental: { viteModuleRunner: false, nodeLoader: false },
     setupFiles: [fileURLToPath(new URL("test/setup/share-compiled.ts", import.meta.url))],

@@ -20,9 +20,7 @@ const allRoles = sharedScene(rehearsed, { text: ALL_ROLES, leader: "e2" });
 
 test(
   "a restart continues by itself after the controller was killed at five different points, and nothing starts twice",
-  {
-    timeout: 300_000,
-  },
+  { tags: ["long"], timeout: 300_000 },
   allRoles("up", async (scene) => {
     const { stage } = scene;
     const { run: begun } = await scene.begin("restart");

@@ -86,6 +86,7 @@ test(
 );
 
 test("a product installed elsewhere, on other ports, restarts; somebody else's process and a service that had exited are named, not waited for", {
+  tags: ["long"],
   timeout: 240_000,
 }, async () => {
   await using scene = await rehearsed({ text: ELSEWHERE, faults: ["e1:extra-process", "q1:exited-service"] });

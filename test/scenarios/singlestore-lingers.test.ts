@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { rehearsed } from "../support/rehearsed.ts";
 import { begun, SPEED, WH_ONE } from "./singlestore-clusters.ts";
 
-test("no leaf is stopped while the master's memsqld still runs", async () => {
+test("no leaf is stopped while the master's memsqld still runs", { tags: ["long"] }, async () => {
   await using scene = await rehearsed({ text: WH_ONE, speed: SPEED, faults: ["m1:stop-lingers"] });
   expect(await begun(scene, "stop", { set: { snapshot: false } })).toEqual([]);
   const down = await scene.settled();

@@ -97,7 +97,7 @@ test("one controller is left, and NATS has lost the journal", async () => {
   await stopsTheCluster("c2");
 });
 
-test("the authority's key is lost with all controllers' identities", async () => {
+test("the authority's key is lost with all controllers' identities", { tags: ["long"] }, async () => {
   await fleet.stop("c2");
   rmSync(join(fleet.stateOf("c2"), "identity"), { recursive: true });
   await fleet.startController("c2");

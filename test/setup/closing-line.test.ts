@@ -40,25 +40,25 @@ test("a test that would pass at a second try fails", async () => {
   expect(exitCode).not.toBe(0);
 });
 
-test("a clean run does not mention skipped tests", async () => {
-  const { exitCode, last } = await run(`test("a", () => {});`);
+test("a clean run does not mention skipped tests, nor the long ones that it left out", async () => {
+  const { exitCode, last } = await run(`test("a", () => {}); test("b", { tags: ["long"] }, () => { throw 1; });`);
   expect({ exitCode, last }).toEqual({ exitCode: 0, last: "1 passed, 0 failed" });
 });
 
-test("an error that no test awaits fails the run", async () => {
+test("an error that no test awaits fails the run", { tags: ["long"] }, async () => {
   const { exitCode, last } = await run(`
     test("a", async () => { Promise.reject(new Error("nobody awaits")); await new Promise((r) => setTimeout(r, 20)); });`);
   expect(last).toBe("1 passed, 1 failed");
   expect(exitCode).not.toBe(0);
 });
 
-test("a file that does not load is a failure", async () => {
+test("a file that does not load is a failure", { tags: ["long"] }, async () => {
   const { exitCode, last } = await run(`import "./missing.ts"; test("a", () => {});`);
   expect(last).toBe("0 passed, 1 failed");
   expect(exitCode).not.toBe(0);
 });
 
-test("a hook that fails is a failure", async () => {
+test("a hook that fails is a failure", { tags: ["long"] }, async () => {
   const { exitCode, last } = await run(`
     import { afterAll, describe } from "vitest";
     describe("x", () => { afterAll(() => { throw new Error("left behind"); }); test("a", () => {}); });`);
@@ -73,7 +73,8 @@ test("skipped ones are named only if there are any", () => {
 
 async function run(body: string) {
   writeFileSync(join(project, "test/some.test.ts"), `import { test } from "vitest";\n${body}\n`);
-  const { exitCode, stdout } = await execa(process.execPath, [join(root, "node_modules/vitest/vitest.mjs"), "run"], {
+  const words = [join(root, "node_modules/vitest/vitest.mjs"), "run", "--tagsFilter=!long"];
+  const { exitCode, stdout } = await execa(process.execPath, words, {
     cwd: project,
     reject: false,
     all: true,

@@ -102,14 +102,15 @@ async function runTarget() {
     ...(bundled ? { MUSTER_PROGRAMS: PROGRAMS } : {}),
   };
   if (target === "test") await runStages(root, testStages(), env);
-  else if (target === "long") await runStages(root, [longStage()], { ...env, MUSTER_LONG: "1" });
+  else if (target === "long") await runStages(root, [["vitest", "run", ...args]], { ...env, MUSTER_LONG: "1" });
   else if (target === "muster") await runHere(root, entries.muster, args, env);
   else await runStages(root, [["node", ...nodeFlags(), entries[target], ...args]], env);
 }
 
 /** Tells whether the selected tests, or what they import, mention a tool. Only those tools are downloaded. */
 function scanTests() {
-  if (target !== "test" || !namesFiles()) return () => target === "test";
+  const runsTests = target === "test" || target === "long";
+  if (!runsTests || !namesFiles()) return () => runsTests;
   const all = readdirSync(join(root, "test"), { recursive: true }).map((path) => `test/${path}`);
   const filters = args.filter((arg) => arg.startsWith("test/")).map((arg) => arg.replace(/:\d+$/, ""));
   const selected = all.filter((path) => path.endsWith(".test.ts") && filters.some((part) => path.startsWith(part)));
@@ -120,11 +121,6 @@ function scanTests() {
 function needsNut() {
   const users = ["test/long/ups-nut.test.ts", "test/long/console/power.test.ts"];
   return target === "long" && (!namesFiles() || args.some((arg) => users.some((file) => file.startsWith(arg))));
-}
-
-/** All long tests and the scenarios on real processes, or the given files. */
-function longStage() {
-  return ["vitest", "run", ...(namesFiles() ? [] : ["test/long", "test/scenarios"]), ...args];
 }
 
 function benchmark() {
@@ -179,7 +175,7 @@ function testStages() {
     ["knip", "--no-progress"],
     // Tests start what hosts run, not the sources: half of the suite's time was spent on starting programs.
     ["node", "systemd/bundle.ts", PROGRAMS, "agent", "controller"],
-    ["vitest", "run", ...args],
+    ["vitest", "run", "--tagsFilter=!long", ...args],
   ];
 }
 

@@ -167,7 +167,7 @@ describe("what is run", () => {
       "biome check .",
       "knip --no-progress",
       `bundle ${join(project, ".tools/programs")} agent controller`,
-      "vitest run",
+      "vitest run --tagsFilter=!long",
     ]);
     expect(all.exitCode).toBe(0);
     expect((await ready(["test", "test/some"])).stdout).toBe("vitest run test/some");
@@ -183,7 +183,10 @@ describe("what is run", () => {
     for (const check of ["tsc", "biome", "knip", "vitest"]) stage(check, 0);
     entry("systemd/bundle.ts", "");
     const { exitCode, stdout, stderr } = await ready(["test"]);
-    expect({ exitCode, last: stdout.split("\n").at(-1) }).toEqual({ exitCode: 0, last: "vitest run" });
+    expect({ exitCode, last: stdout.split("\n").at(-1) }).toEqual({
+      exitCode: 0,
+      last: "vitest run --tagsFilter=!long",
+    });
     expect(stderr).toContain("This needs etcd, and there is no apt-get here to fetch it with");
     for (const named of ["MUSTER_ETCD=/path/to/etcd", "MUSTER_PROMTOOL=/path/to/promtool"])
       expect(stderr).toContain(`export ${named}`);
@@ -198,12 +201,12 @@ describe("what is run", () => {
     expect((await ready(["test"])).stdout).toContain(join(tools, "etcd"));
   });
 
-  test("of the long ones is all of them, or the files that are named", async () => {
+  test("of the long ones is all tests, or the files that are named", async () => {
     program("nats-server", "true");
     await ready(["muster"]); // installs
     stage("vitest", 0);
     const last = async (...args: string[]) => (await ready(["long", ...args])).stdout.split("\n").at(-1);
-    expect(await last("--retry=0")).toBe("vitest run test/long test/scenarios --retry=0");
+    expect(await last("--retry=0")).toBe("vitest run --retry=0");
     expect(await last("test/long/orders.test.ts", "--retry=0")).toBe("vitest run test/long/orders.test.ts --retry=0");
   });
 

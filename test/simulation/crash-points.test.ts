@@ -35,6 +35,8 @@ const BESIDES: Readonly<Record<string, readonly string[]>> = {
   singlestore: [WATCH, "agent: probe.lines", "agent: probe.processes", "agent: probe.sql"],
 };
 
+/** Their restarts take several times as long as the others'. */
+const SLOW = ["atscale", "singlestore"];
 const all = process.env.MUSTER_CRASH_POINTS === "all";
 /** The other products share etcd's model and kinds of calls. test/long/simulation.test.ts crashes each of them. */
 const names = all ? PRODUCTS : [...Object.keys(BESIDES), "etcd"];
@@ -49,7 +51,8 @@ describe.each(await Promise.all(names.map(loadProduct)))("a whole restart of $na
     );
   });
 
-  test("finishes, whatever call its process dies at, before or after the effect", { timeout: 3_600_000 }, async () => {
+  const options = { timeout: 3_600_000, tags: SLOW.includes(product.name) ? ["long"] : [] };
+  test("finishes, whatever call its process dies at, before or after the effect", options, async () => {
     expect(await crashEverywhere(product, (calls) => calls.filter((_, i) => all || i === calls.length >> 1))).toEqual(
       [],
     );

@@ -50,11 +50,11 @@ async function main(): Promise<number> {
     for (const name of Object.keys({ ...bugs, ...nightBugs, ...powerBugs })) console.log(name);
     return 0;
   }
-  const named = await selectProducts();
   const range = rangeOf(values.seed ?? values.seeds ?? "1..100");
   const flaws =
     values.bug === undefined ? undefined : (bugs[values.bug] ?? nightBugs[values.bug] ?? powerBugs[values.bug]);
-  if (named.length === 0 || range === null || (values.bug !== undefined && !flaws)) {
+  const named = range === null || (values.bug !== undefined && !flaws) ? [] : await selectProducts();
+  if (named.length === 0 || range === null) {
     console.error(
       `Bad usage. Products: ${PRODUCTS.join(", ")}, or --definition FILE [--cluster FILE]. Bugs: --bugs lists them. Seeds: --seeds 1..100, or --seed 7 --trace.`,
     );

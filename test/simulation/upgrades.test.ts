@@ -8,7 +8,7 @@ import { simulate } from "./simulate.ts";
 import { Stage } from "./stage.ts";
 import { exchanged, newerThan, type OnDisk } from "./upgrades.ts";
 
-const SEEDS = [1, 2, 3];
+const SEEDS = process.env.MUSTER_LONG ? [1, 2, 3] : [1];
 const newer = newerThan(atscale.definition).digest;
 
 async function staged() {

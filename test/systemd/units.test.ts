@@ -67,7 +67,7 @@ test.each(["muster-agent", "muster-controller", "muster"])("%s runs from what is
   expect(help).toContain(name);
 });
 
-test("the same sources always give the same files, which do not tell where the clone was", () => {
+test("the same sources always give the same files, which do not tell where the clone was", { tags: ["long"] }, () => {
   const again = join(root, "again");
   execFileSync(process.execPath, [join(CLONE, "systemd/bundle.ts"), again, "agent", "controller"]);
   const lib = join(root, "usr/lib/muster");

@@ -85,7 +85,7 @@ it("rehearses a restart in the vendor's order and says so in one JSON document",
   expect(code).toBe(0);
 });
 
-it("starts the leader that was named before the other copy", { timeout: TIMEOUT_MS }, async () => {
+it("starts the leader that was named before the other copy", { tags: ["long"], timeout: TIMEOUT_MS }, async () => {
   const { code, stdout } = await rehearse(
     TWO_ENGINES,
     "start",
@@ -108,7 +108,10 @@ it("starts the leader that was named before the other copy", { timeout: TIMEOUT_
   expect(code).toBe(0);
 });
 
-it("goes on without the second person whom the cluster needs, and says so", { timeout: TIMEOUT_MS }, async () => {
+it("goes on without the second person whom the cluster needs, and says so", {
+  tags: ["long"],
+  timeout: TIMEOUT_MS,
+}, async () => {
   const { code, stderr } = await rehearse(`${SMALL}approval: true\n`, "stop", "-f", "FILE", "--speed", "40");
   expect(stderr).toContain("a second person must approve this stop; the rehearsal goes without");
   expect(code).toBe(0);

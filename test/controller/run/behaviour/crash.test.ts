@@ -8,6 +8,9 @@ import { atscaleScene, type Scene, type SceneOptions } from "../../../simulation
 import { THREE } from "../../../simulation/products/atscale.ts";
 import { gateFaults } from "../../../support/gate-judge.ts";
 
+/** npm test takes a sample of the events. */
+const STRIDE = process.env.MUSTER_LONG ? 1 : 4;
+
 async function goOn({ fleet }: Scene): Promise<void> {
   for (await fleet.settled(); !fleet.alive; await fleet.settled()) {
     await fleet.pass(TAKEOVER_MS);
@@ -29,14 +32,14 @@ describe("a controller killed right after an event was journalled", () => {
     ["a start of three nodes", "start", { nodes: THREE, leader: "e1", start: "stopped" }],
   ] as [string, string, SceneOptions][])(
     "goes on by itself, whichever event of %s it was",
-    { timeout: 120_000 },
+    { timeout: 600_000 },
     async (_, verb, options) => {
       const leader = verb === "start" ? { leader: options.leader ?? null } : {};
       const whole = atscaleScene(options);
       await whole.fleet.start(verb, leader);
       await whole.fleet.settled();
       const expected = whole.begun();
-      for (let n = 1; n < whole.fleet.log.length; n += 1) {
+      for (let n = 1; n < whole.fleet.log.length; n += STRIDE) {
         const scene = atscaleScene(options);
         scene.fleet.onWritten = (_log, at) => {
           if (at === n) scene.fleet.crash();

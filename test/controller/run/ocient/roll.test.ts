@@ -146,7 +146,9 @@ describe("a quiesce", () => {
     expect(scene.harms()).toEqual([]);
   });
 
-  test("is asked about as long before systemd kills when another controller took over half-way, and once", async () => {
+  test("is asked about as long before systemd kills when another controller took over half-way, and once", {
+    tags: ["long"],
+  }, async () => {
     const scene = ocientScene({ text: OC_SMALL, faults: ["f-1:query-holds"] });
     await scene.fleet.start("quiesce", { nodes: ["f-1"] });
     await scene.fleet.until(() => scene.fleet.sentence.includes("held by"), "what holds it is told");

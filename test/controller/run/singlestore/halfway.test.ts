@@ -27,7 +27,8 @@ describe.each([
   ["start", "Master aggregator"],
   ["start", "Every node online"],
 ])("after a %s aborted behind %s", (verb, phase) => {
-  test.each(["stop", "start"])("a %s continues from there, and then the other procedure", async (next) => {
+  const tags = ["Master aggregator", "Leaves"].includes(phase) ? [] : ["long"];
+  test.each(["stop", "start"])("a %s continues from there, and then the other procedure", { tags }, async (next) => {
     const scene = await abortedAfter(verb, phase);
     for (const then of [next, next === "stop" ? "start" : "stop"])
       expect(await done(scene, then)).toMatch(then === "stop" ? /^SAFE TO POWER OFF/ : /^UP: every node/);
