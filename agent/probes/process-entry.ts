@@ -1,7 +1,7 @@
 /**
  * Reads one process from /proc.
  */
-import { readFileSync, readlinkSync } from "node:fs";
+import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { join } from "node:path";
 import { type ProcStat, parseProcStat } from "../../shared/proc-stat.ts";
 
@@ -43,11 +43,8 @@ export function readProcess(
 ): ProcessEntry | null | "denied" {
   const file = (name: string) => `${proc}/${pid}/${name}`;
   try {
-    const exe = readLink(file("exe"));
-    if (exe === null) return null;
-    const argv = splitCommandLine(readFileSync(file("cmdline"), "utf8"));
-    const program: Program = { exe, argv, cwd: () => readLink(file("cwd")) };
-    if (!isWanted(program)) return null;
+    const program = readProgram(`${proc}/${pid}`) ?? readFromOtherThread(file("task"), pid);
+    if (program === null || !isWanted(program)) return null;
     const stat = parseProcStat(readFileSync(file("stat"), "utf8"));
     if (stat === null) return "denied";
     if (!runsProgram(stat)) return null;
@@ -60,6 +57,23 @@ export function readProcess(
     if (isDenied(error)) return "denied";
     throw error;
   }
+}
+
+/** `folder`: of a process or of one of its threads. */
+function readProgram(folder: string): Program | null {
+  const exe = readLink(`${folder}/exe`);
+  if (exe === null) return null;
+  const argv = splitCommandLine(readFileSync(`${folder}/cmdline`, "utf8"));
+  return { exe, argv, cwd: () => readLink(`${folder}/cwd`) };
+}
+
+/** Once its first thread has ended, a process looks like a zombie, and only its other threads show what it runs. */
+function readFromOtherThread(threads: string, pid: number): Program | null {
+  for (const thread of readdirSync(threads)) {
+    const program = thread === String(pid) ? null : readProgram(`${threads}/${thread}`);
+    if (program !== null) return program;
+  }
+  return null;
 }
 
 /** The systemd service or scope that a process runs in; "" if there is none, or the process is gone. */

@@ -130,6 +130,15 @@ test("kernel threads and zombies do not count as processes", async () => {
   expect(value.visible).toBe("all");
 });
 
+test("a server whose first thread has ended still runs while another one does", async () => {
+  const proc = folder();
+  fake(proc, 1, { name: "init", exe: "/sbin/init", argv: ["/sbin/init"] });
+  fake(proc, 40, { name: "databased", state: "Z", threads: 2, argv: [] });
+  mkdirSync(join(proc, "40/task/40"), { recursive: true });
+  fake(join(proc, "40/task"), 41, { name: "writer", exe: "/opt/toy/databased", argv: ["databased"] });
+  expect((await scan("/opt/toy", { proc })).processes).toMatchObject([{ pid: 40, name: "databased" }]);
+});
+
 test("a script is found although the kernel has not yet filled in its command line", async () => {
   const proc = folder();
   fake(proc, 1, { name: "init", exe: "/sbin/init", argv: ["/sbin/init"] });
@@ -198,15 +207,20 @@ interface Fake {
   state?: string;
   flags?: number;
   tty?: number;
+  threads?: number;
   exe?: string;
   argv: string[];
 }
-function fake(proc: string, pid: number, { name, state = "S", flags = 0, tty = 0, exe, argv }: Fake): void {
+function fake(
+  proc: string,
+  pid: number,
+  { name, state = "S", flags = 0, tty = 0, threads = 1, exe, argv }: Fake,
+): void {
   const at = join(proc, String(pid));
   mkdirSync(at);
   writeFileSync(
     join(at, "stat"),
-    `${pid} (${name}) ${state} 1 ${pid} ${pid} ${tty} -1 ${flags} 0 0 0 0 0 0 0 0 20 0 1 0 100 0 0`,
+    `${pid} (${name}) ${state} 1 ${pid} ${pid} ${tty} -1 ${flags} 0 0 0 0 0 0 0 0 20 0 ${threads} 0 100 0 0`,
   );
   writeFileSync(join(at, "status"), `Name:\t${name}\nUid:\t${process.getuid?.()}\t0\t0\t0\n`);
   writeFileSync(join(at, "cmdline"), argv.map((a) => `${a}\0`).join(""));
