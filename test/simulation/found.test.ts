@@ -1,8 +1,9 @@
 /**
  * Bugs that the simulation found, each with the smallest run that shows it.
  */
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { JOURNAL_STREAM } from "../../controller/journal/streams.ts";
+import { Leadership } from "../../controller/orchestrator/leadership.ts";
 import { dice } from "./kernel/dice.ts";
 import { Operator } from "./operator.ts";
 import { product, withBalancer } from "./products/atscale.ts";
@@ -140,6 +141,25 @@ test("when NATS loses the end of a run that the hosts have closed, its last comm
   await stage.clock.until(() => log.ended.has(id), 60_000);
   expect(log.ended.get(id)).toBe("interrupted");
   expect(stage.witness.faults).toEqual([]);
+});
+
+test("a debt that NATS lost is recorded again, although the next leader may not issue commands when it notices", async () => {
+  const { stage, operator } = await begun(2, withBalancer);
+  await stage.clock.until(() => stage.world.switchedOff?.().length === 1, 600_000);
+  const [node] = stage.world.switchedOff?.() ?? [];
+  const mayIssue = vi.spyOn(Leadership.prototype, "mayIssue");
+  onTestFinished(() => mayIssue.mockRestore());
+  stage.leader?.process.freeze();
+  const { length } = stage.nats.all(JOURNAL_STREAM, "muster.journal.bi.1.*");
+  stage.witness.logs.lost(stage.nats.loseTail(JOURNAL_STREAM, length - 2));
+  stage.witness.onEvent.add((_log, _n, { type }) => {
+    if (type === "looked-anew") mayIssue.mockReturnValue(false);
+  });
+  await stage.pass(40_000);
+  mayIssue.mockRestore();
+  await stage.clock.until(() => operator.run?.life.is === "ended", 600_000);
+  expect(stage.witness.logs.of("bi.1").events()).toContainEqual(expect.objectContaining({ type: "debt-paid", node }));
+  expect(stage.world.switchedOff?.()).toEqual([]);
 });
 
 test("a run that is aborted after NATS lost the record of a debt still owes it", async () => {

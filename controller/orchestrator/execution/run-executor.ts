@@ -17,7 +17,7 @@ import { decide } from "../../run/decide/decide-run.ts";
 import type { Effect, UnstampedEvent } from "../../run/decide/decision.ts";
 import { freshTimers, type Timers } from "../../run/decide/timers.ts";
 import { waitsForDatabase } from "../../run/log/database-wait.ts";
-import { needsCommandRight, probesMayFollow } from "../../run/model/event-rules.ts";
+import { probesMayFollow, selectWritable } from "../../run/model/event-rules.ts";
 import { currentPhase, getActingNode, type Run } from "../../run/model/run.ts";
 import type { RunEvent } from "../../run/model/run-events.ts";
 import { type OperatorRequest, validateRequest } from "../../run/operator-request.ts";
@@ -177,9 +177,8 @@ export class RunExecutor {
   async #perform(effects: readonly Effect[]): Promise<boolean> {
     // Operator requests take precedence over the next command.
     const mayIssue = this.#requests.isEmpty && this.#dependencies.mayIssue();
-    const drafts = effects
-      .flatMap((effect) => (effect.do === "append" ? [effect.event] : []))
-      .filter(({ type }) => mayIssue || !needsCommandRight(type));
+    const events = effects.flatMap((effect) => (effect.do === "append" ? [effect.event] : []));
+    const drafts = selectWritable(events, mayIssue);
     if (drafts.every(({ type }) => probesMayFollow(type))) {
       this.#run.note(drafts);
       return drafts.length > 0;

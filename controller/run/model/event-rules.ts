@@ -45,7 +45,11 @@ export const EVENT_RULES = {
   "run-ended": { token: false, needsCommandRight: false, probesMayFollow: false },
 } as const satisfies EventRules;
 
-export const needsCommandRight = (type: EventType): boolean => EVENT_RULES[type].needsCommandRight;
+/** A decision is written whole or not at all: a step that ended without the debt that was decided with it would never record it. */
+export const selectWritable = <E extends { readonly type: EventType }>(
+  events: readonly E[],
+  mayIssue: boolean,
+): readonly E[] => (mayIssue || !events.some(({ type }) => EVENT_RULES[type].needsCommandRight) ? events : []);
 
 export const takesToken = <E extends { readonly type: EventType }>(
   event: E,
