@@ -85,6 +85,7 @@ test.each(Object.entries(powerBugs))("power cuts catch the bug %s", LONG, async 
 test.each([
   [52, "a failed start is not repeated after the majority has come up"],
   [266, "a cluster that has lost its power again is not reported as started"],
+  [376667604, "a start whose node crashes after its command is given up, and reported"],
 ])("power cut %i: %s", LONG, async (seed) => {
   expect((await simulatePower(seed)).faults).toEqual([]);
 });

@@ -41,6 +41,8 @@ export class PowerJudge {
   readonly #shutDown = new Set<string>();
   /** Clusters and nodes that the journal says were given up or left out, since the last start. */
   readonly #givenUp = new Set<string>();
+  /** Clusters whose stop by the UPS has paused at a failed command, since the last start. */
+  readonly #failedToStop = new Set<string>();
   /** Clusters that the last outage reported as not started. */
   readonly #reported = new Set<string>();
   /** Lost power before their stop had ended. The generic model has no data to compare, so only a person can name their leader. */
@@ -61,6 +63,9 @@ export class PowerJudge {
       else if (order) this.#judgeShutdown(order, host);
     };
     witness.onEvent.add((log, _n, event) => {
+      const order = this.#orders.get(this.#orderOfRun.get(log) ?? "");
+      if (event.type === "paused" && event.rule === "command-failed" && order?.verb === "stop")
+        this.#failedToStop.add(log.split(".")[0] ?? "");
       if (event.type !== "run-created" || !event.order) return;
       this.#orderOfRun.set(log, event.order.id);
       for (const node of event.plan.verb === "stop" ? event.plan.without : []) this.#givenUp.add(node);
@@ -99,6 +104,8 @@ export class PowerJudge {
       const isExcused =
         this.idle.has(name) ||
         this.#isUnnoticed ||
+        // The UPS has stopped nothing: a fault has paused a person's restart.
+        (this.outages === 0 && !this.isCalm) ||
         ((!this.isCalm || this.#leaderless.has(name)) && this.#reported.has(name));
       if (!isExcused && this.#listDown(name).length > 0) this.#fault(`start: ${this.#listDown(name)} stayed down`);
     }
@@ -115,7 +122,9 @@ export class PowerJudge {
     for (const { name: dependent, needs = [] } of this.#clusters) {
       const running = this.#listRunning(dependent).filter((one) => !this.#givenUp.has(one));
       // A second order takes what the first has missed, without what that has given up.
-      const isPassed = (clusters.includes(dependent) ? passed : this.#givenUp).has(dependent);
+      const isPassed = clusters.includes(dependent)
+        ? passed.has(dependent)
+        : this.#givenUp.has(dependent) || this.#failedToStop.has(dependent);
       if (action === "stop" && needs.includes(name) && running.length > 0 && !isPassed)
         this.#fault(`needs: ${node} was stopped under ${running}`);
       const down = needs.flatMap((needed) => this.#listDown(needed));
@@ -165,7 +174,7 @@ export class PowerJudge {
 
   #takeUpsEvent(event: UpsEvent): void {
     if (event.type === "ups-stop-decided") this.isInOutage = true;
-    if (event.type === "ups-start-decided") this.#givenUp.clear();
+    if (event.type === "ups-start-decided") for (const set of [this.#givenUp, this.#failedToStop]) set.clear();
     // The account of an outage repeats that of its stop.
     if ("verdict" in event) this.#judgeAccount(event.verdict.split("Power is back").at(-1) ?? "");
     if (event.type !== "ups-outage-ended") return;

@@ -13,6 +13,8 @@ import { Rack, type RackSetup } from "./rack.ts";
 
 const TURN_MS = 4_000;
 const HOUR_MS = 3_600_000;
+/** Of 90 s each. A start is given up at its second pause, and a phase of Patroni pauses after 15 minutes. */
+const MOST_ROUNDS = 25;
 /** The rack switches the power, and with it NATS. */
 const BLOWS = Object.entries({ ...CALM, ...ROUGH }).filter(([name]) => !/power|person|socket|stranger|tail/.test(name));
 
@@ -86,7 +88,7 @@ class Site implements Storm {
     for (let round = 0; !(await stage.clock.until(isOver, 70_000)) || round < 1; round += 1) {
       if (!this.#rack.isDark) clear(stage);
       if (round >= 1) this.#world.setWall(this.#world.wallMs + HOUR_MS);
-      if (round > 12) stage.witness.fault(`liveness: ${stage.leader?.office?.ups.describe().sentence}`);
+      if (round > MOST_ROUNDS) stage.witness.fault(`liveness: ${stage.leader?.office?.ups.describe().sentence}`);
       await stage.pass(20_000);
     }
     if (stage.witness.faults.length > 0) return;
