@@ -222,7 +222,10 @@ conditions:
         else: '"port " + @open.join(", ") + " still open"'
     steady: { looks: 2, apart: 50ms }
 
-  vouched: { says: marked safe_to_bootstrap, all: [{ that: saved.safe_to_bootstrap == "1" }] }
+  vouched:
+    state: marked safe to bootstrap
+    says: marked safe_to_bootstrap
+    all: [{ that: saved.safe_to_bootstrap == "1" }]
 
 standing: { up: up, stopped: stopped, goingUp: starting, goingDown: stopping }
 

@@ -260,6 +260,7 @@ conditions:
 
   # A roll checks this again before later commands. An election or a burst of writes is then a reason to wait, not to pause: hence unknown.
   rejoined:
+    state: back in its replica set
     says: caught up, and the primary if its priority is higher
     all:
       - *unit-up

@@ -349,6 +349,7 @@ conditions:
 
   # Until then there is no failover or switchover, and in strict mode no commit.
   synchronous-chosen:
+    state: ready for a failover
     says: a synchronous replica, where Patroni is set to choose one
     all:
       - that: >-
