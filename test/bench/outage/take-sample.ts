@@ -43,7 +43,7 @@ export async function takeSample(hosts: Hosts, database: Database, trial: Trial,
   const [log, timeline] = hasLog ? await Promise.all(["", "--timeline"].map(readLog)) : [];
 
   if (outcome === "refused") await runOnAll("systemctl", "start", unit);
-  if (outcome === "failed") await restore(hosts, database);
+  if (outcome !== "done") await restore(hosts, database);
   await until("all members have caught up", LONG.deadlineMs, () => database.inStep(hosts));
   await untilItWrites(hosts);
   const writtenMs = (await readLines(ACKNOWLEDGED)).map((line) => Number.parseFloat(line) * 1000);
