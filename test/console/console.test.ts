@@ -2,7 +2,7 @@
 import type { Browser, BrowserContext, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { PAIR } from "../scenarios/atscale-clusters.ts";
-import { isLate, type Rehearsed, rehearsed } from "../support/rehearsed.ts";
+import { type Rehearsed, rehearsed } from "../support/rehearsed.ts";
 import { barriers, openBrowser, overflow, tabTo, whySkipped } from "./support/browser.ts";
 
 /** A busy machine is many times slower than a quiet one. */
@@ -73,13 +73,13 @@ describe.skipIf(whySkipped !== "")(`the web console${whySkipped}`, { timeout: 2 
     await resumed;
     await page.getByText("nothing heard for").waitFor({ state: "detached" });
 
+    // The new controller answers reads at once, and refuses requests until the old lease has run out.
+    const hasEvent = (type: string) => async () => (await scene.events("bi-pair.1")).some((one) => one.type === type);
+    await scene.until("the new controller leads", hasEvent("epoch-began"));
     await page.getByRole("button", { name: /^Resume/ }).waitFor();
     await page.keyboard.press("1");
     await page.keyboard.press("Enter");
-    await scene.until("the run is resumed", async () => {
-      const run = await scene.run();
-      return run.state !== "paused" || isLate(run);
-    });
+    await scene.until("the run is resumed", hasEvent("resumed"), () => page.locator("body").innerText());
     // On a busy machine it may pause again, at a deadline.
     const { state, sentence } = await scene.settled();
     expect(state, sentence).toBe("done");
