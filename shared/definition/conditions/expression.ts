@@ -59,7 +59,7 @@ export function evaluate(source: string, scope: Scope): Evaluated {
     const value = plain(runnable(source)(scope as Record<string, unknown>));
     return visitedTooMany() ? TOO_MANY_ROWS : { known: true, value };
   } catch (error) {
-    return visitedTooMany() ? TOO_MANY_ROWS : failure(error, source);
+    return visitedTooMany() ? TOO_MANY_ROWS : failure(error, source, scope);
   } finally {
     Error.stackTraceLimit = stackTraceLimit;
   }
@@ -67,12 +67,13 @@ export function evaluate(source: string, scope: Scope): Evaluated {
 
 const ABSENT = /^Unknown variable: (\w+)/;
 
-function failure(thrown: unknown, source: string): Evaluated {
+function failure(thrown: unknown, source: string, scope: Scope): Evaluated {
   const error = firstLine(thrown);
   if (thrown instanceof Undecided) return { known: false, reason: error };
   const absent = ABSENT.exec(error)?.[1];
   if (absent !== undefined) return { known: false, reason: explainAbsence(absent), absent };
-  return { known: false, reason: explainFailure(error, compiled.has(source) ? freeNames(source) : []), error };
+  const names = compiled.has(source) ? [...freeNames(source)] : [];
+  return { known: false, reason: explainFailure(error, names, scope), error };
 }
 
 const TOO_MANY_ROWS: Evaluated = {
