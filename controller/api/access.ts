@@ -76,7 +76,7 @@ const ROLE_FOR: Readonly<Record<FleetMethod, Role>> = {
 };
 
 export interface AccessRules {
-  /** Of a person by name, null for nobody. */
+  /** By a name in the journal, null for nobody. */
   readonly rightsNow: (name: string) => Rights | null;
   /** Returns null if this person does not belong to the fleet, or not any more. Null in a rehearsal, which keeps the names that callers give. */
   readonly rightsOf: ((person: Identity, key: string) => Rights | null) | null;

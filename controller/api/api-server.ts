@@ -21,7 +21,7 @@ import type { DiagnoseRequest } from "../../shared/wire/generated/muster/control
 import { JOINING_SERVICE } from "../../shared/wire/joining-client.ts";
 import type { Doctor } from "../doctor/doctor.ts";
 import type { FleetIdentity } from "../identity/fleet-identity.ts";
-import { rightsOf, rightsOfPerson } from "../identity/members.ts";
+import { rightsOf, rightsOfActor } from "../identity/members.ts";
 import type { Rights } from "../identity/roles.ts";
 import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
 import { fleetAdmission, rightsOfCaller } from "./access.ts";
@@ -93,7 +93,7 @@ export async function openApi(options: ApiOptions): Promise<Api> {
       fleet &&
       ((person, key) =>
         person.fleet === certificates?.identity.fleet ? rightsOf(fleet.members.all, person, key) : null),
-    rightsNow: (name) => (fleet ? rightsOfPerson(fleet.members.all, name) : null),
+    rightsNow: (name) => (fleet ? rightsOfActor(fleet.members.all, name) : null),
   } satisfies Parameters<typeof fleetAdmission>[1];
   const lookup: HandlerLookup = (method) => {
     const handler = handlers[method];

@@ -28,8 +28,8 @@ export function mayGoWithout(caller: Caller, request: { readonly withoutApproval
 }
 
 /**
- * The approver must be a person by name, and whoever asked must still have the right to. `rightsNow`: of a person by name, null if there is
- * none any more. Throws MusterError("not-allowed").
+ * The approver must be a person by name, and whoever asked must still have the right to. `rightsNow`: see rightsOfActor.
+ * Throws MusterError("not-allowed").
  */
 export function mustProvePerson(caller: Caller, { wants }: Approval, rightsNow: (name: string) => Rights | null): void {
   if (!isPerson(caller))
@@ -38,11 +38,7 @@ export function mustProvePerson(caller: Caller, { wants }: Approval, rightsNow: 
       "root on a controller's host proves no name: approve with a login of your own (muster login), or start it with --without-approval",
     );
   const { who, clusters } = wants;
-  const rights = isRoot(who) ? ROOT : rightsNow(who);
+  const rights = rightsNow(who);
   if (!rights || !clusters.every((cluster) => mayAct(rights, "operator", cluster)))
     throw new MusterError("not-allowed", `${who}, who asked for it, is no operator of ${clusters.join(", ")} any more`);
 }
-
-const ROOT: Rights = { role: "admin", clusters: null };
-/** `root`, `root@db-admin` or `root for ann@db-admin`, as access.ts writes it. */
-const isRoot = (who: string) => /^root($|[@ ])/.test(who);

@@ -83,6 +83,6 @@ export function howItEnded(approval: Approval, wallMs: number): string {
  * In a fleet a name is proven, except what root says about itself: `root for ann@db-admin`. In a rehearsal all names are `ann@db-admin`.
  * If in doubt it is the same person.
  */
-const isSamePerson = (one: string, other: string): boolean => personIn(one) === personIn(other);
+export const isSamePerson = (one: string, other: string): boolean => personIn(one) === personIn(other);
 
 const personIn = (who: string) => who.replace(/^root for /, "").replace(/@.*$/s, "");

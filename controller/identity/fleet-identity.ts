@@ -11,11 +11,13 @@ import { type Identity, identityIn, identityUri } from "../../shared/identity/id
 import { authorityHash, tokenText } from "../../shared/identity/join-token.ts";
 import { joinedFiles } from "../../shared/identity/own-certificates.ts";
 import type { Logger } from "../../shared/log.ts";
+import { sanitize } from "../../shared/parsers/sanitize.ts";
 import { replaceFileSync } from "../../shared/replace-file.ts";
+import { UPS_ACTOR } from "../ups/ups-state.ts";
 import { type AuditEntry, AuditQueue } from "./audit-queue.ts";
 import { formatTokenId, type Invitation, Invitations, type UnusedToken } from "./invitations.ts";
 import { MemberList } from "./member-list.ts";
-import { admit, type By, type Member, memberId, remove } from "./members.ts";
+import { admit, type By, isRoot, type Member, memberId, remove, rightsOfActor } from "./members.ts";
 import type { Role } from "./roles.ts";
 
 export interface Joining {
@@ -104,6 +106,11 @@ export class FleetIdentity {
 
   /** Returns the token. Needs neither NATS nor a leader. With an authority of the operator's own, the name belongs at once. */
   invite(about: Omit<Invitation, "untilMs">, nowMs: number): Invited {
+    this.#mustNotTakeName(about, nowMs);
+    // A limited admin's token must not take the name first.
+    const isOutranked = (token: UnusedToken): boolean =>
+      token.name === about.name && token.who !== about.who && this.#isLimited(token.who);
+    if (about.kind === "user") this.#withdraw(isOutranked, { who: about.who, atMs: nowMs });
     if (this.#vouchedFor) {
       const { kind, name, role, clusters, who } = about;
       const rights = role ? { role, clusters } : null;
@@ -122,6 +129,7 @@ export class FleetIdentity {
     const authority = this.#authority();
     const { issueCertificate } = await import("./issue-certificate.ts");
     const invitation = this.#invitations.redeemFor(secret, { kind, name }, nowMs);
+    this.#mustNotTakeName(invitation, nowMs);
     const { role, clusters, who } = invitation;
     const identity = { fleet: this.#fleet(), kind, name: invitation.name };
     const before = this.members.all.get(memberId(identity));
@@ -186,6 +194,23 @@ export class FleetIdentity {
     throw new MusterError("not-found", "this controller has no unused token with that id or name: muster token list");
   }
 
+  #isLimited = (who: string): boolean => (rightsOfActor(this.members.all, who)?.clusters ?? null) !== null;
+
+  /**
+   * A token replaces the key and the role of its name, and inherits what the journal records under it. So an admin of some clusters may
+   * only give out new names. Throws MusterError("not-allowed").
+   */
+  #mustNotTakeName({ name, who }: Pick<Invitation, "name" | "who">, nowMs: number): void {
+    if (!this.#isLimited(who)) return;
+    const invited = this.#invitations.list(nowMs).filter((token) => token.who !== who);
+    const taken = [...this.members.all.values(), ...invited, { name: "root" }, { name: UPS_ACTOR }];
+    if (!isRoot(name) && !taken.some((one) => foldName(one.name) === foldName(name))) return;
+    throw new MusterError(
+      "not-allowed",
+      `the name ${name} is taken, and ${who} is an admin of some clusters only: choose a new name, or have an admin of all clusters add it`,
+    );
+  }
+
   /** An older token must neither undo the change of a member, nor outlast the rights of the admin who made it. */
   #withdrawOutdated(changed: readonly Member[]): void {
     for (const member of changed) {
@@ -230,6 +255,9 @@ export class FleetIdentity {
     return own.fleet;
   }
 }
+
+/** Names that a reader would take for the same. */
+const foldName = (name: string): string => sanitize(name).normalize("NFKC").trim().toLowerCase();
 
 function newKey(): { readonly publicKey: Buffer; readonly privateKey: string } {
   const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });

@@ -92,6 +92,15 @@ export function rightsOfPerson(members: Members, name: string): Rights | null {
   return member?.role && !member.removed ? { role: member.role, clusters: member.clusters } : null;
 }
 
+/** `root`, `root@db-admin` or `root for ann@db-admin`, as the journal names root on a controller's host. */
+export const isRoot = (who: string): boolean => /^root($|[@ ])/.test(who);
+
+/** Of whoever the journal or a token names. A user may be called root too, and then has no more than that user's role. */
+export function rightsOfActor(members: Members, who: string): Rights | null {
+  const isUser = members.has(memberId({ kind: "user", name: who }));
+  return !isUser && isRoot(who) ? { role: "admin", clusters: null } : rightsOfPerson(members, who);
+}
+
 /** For agents, which know no other list. */
 export const removedControllerKeys = (members: Members): string[] =>
   [...members.values()].filter(({ kind }) => kind === "controller").flatMap(({ revoked }) => revoked);

@@ -1,6 +1,7 @@
 /** The state of an order, folded from its events. Without the state of its runs, which have logs of their own. */
 
 import type { GivenApproval } from "../approvals/approval-events.ts";
+import { RIGHTS_LOST } from "../approvals/lost-rights.ts";
 import type { PlanOptions } from "../plan/plan-types.ts";
 import type { Deadline } from "./deadline/deadline.ts";
 import type { HostOrderVerb } from "./hosts/host-scope.ts";
@@ -51,6 +52,8 @@ export interface Order {
   /** Of the request that started it, if its caller chose one. */
   readonly key?: string;
   readonly approval?: GivenApproval;
+  /** See Backing. */
+  readonly adoptedBy?: readonly string[];
   readonly life: OrderLife;
   /** By step: the reason why a person skipped it. */
   readonly skipped: ReadonlyMap<number, string>;
@@ -108,6 +111,8 @@ function changed(order: Order, event: Exclude<OrderEvent, { steps: unknown }>): 
       return {
         life: { is: "running" },
         forgotten: new Set([...order.forgotten, ...event.anew]),
+        ...(order.life.is === "paused" &&
+          order.life.rule === RIGHTS_LOST && { adoptedBy: [...(order.adoptedBy ?? []), event.who] }),
         ...((order.verb === "patch" || order.options.powerOff || order.options.powerOn) && {
           resumedAtMs: event.atMs,
           repeatedFor: [],

@@ -6,12 +6,14 @@ import { IDENTITY_KINDS, type IdentityKind } from "../../../shared/identity/iden
 import type { FleetHandlers } from "../../../shared/wire/generated/muster/controller/v1/Fleet.ts";
 import type { MemberInput as MemberMessage } from "../../../shared/wire/generated/muster/controller/v1/Member.ts";
 import type { TokenInput } from "../../../shared/wire/generated/muster/controller/v1/Token.ts";
+import { type Backing, findLostRights } from "../../approvals/lost-rights.ts";
 import { createBackup } from "../../backup/create-backup.ts";
 import type { FleetIdentity } from "../../identity/fleet-identity.ts";
 import { formatTokenId, type UnusedToken } from "../../identity/invitations.ts";
-import { type Member, rightsOfPerson } from "../../identity/members.ts";
-import { ROLES, type Role } from "../../identity/roles.ts";
+import { type Member, type Members, rightsOfActor, rightsOfPerson } from "../../identity/members.ts";
+import { mayAct, type Rights, ROLES, type Role } from "../../identity/roles.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
+import { listClusters } from "../../orders/order.ts";
 import { leading, requireFields } from "../context.ts";
 
 /** `fleet` null: a rehearsal, which nobody can join. `reachedAt`: this controller's HOST:PORT for other hosts. */
@@ -37,6 +39,15 @@ export function memberCalls(
     throw new MusterError("not-allowed", "a rehearsal has no members: everything runs as you");
   };
   const quiet = () => {};
+  const withWarnings = (member: Member): MemberMessage => ({
+    ...memberMessage(member),
+    warnings:
+      member.kind === "agent"
+        ? warnOfClusters(getOrchestrator(), member.name)
+        : member.kind === "user"
+          ? warnOfWork(getOrchestrator(), mustHave().members.all, member.name)
+          : [],
+  });
   return {
     ListMembers: unary(() => ({ members: [...mustHave().members.all.values()].map(memberMessage) }), quiet),
     Invite: unary(({ kind, name, role, clusters, who }) => {
@@ -51,14 +62,13 @@ export function memberCalls(
     }, quiet),
     RemoveMember: unary(({ kind, name, who }) => {
       requireFields({ kind, name, who });
-      const removed = mustHave().remove(kindOf(kind), name, who, clock.wall());
-      return { ...memberMessage(removed), warnings: kind === "agent" ? warnOfClusters(getOrchestrator(), name) : [] };
+      return withWarnings(mustHave().remove(kindOf(kind), name, who, clock.wall()));
     }, quiet),
     SetRole: unary(({ name, role, scope, allClusters, who }) => {
       requireFields({ name, who });
       if (allClusters && scope.length > 0) throw new MusterError("bad-input", "name some clusters or all, not both");
       const clusters = scope.length > 0 ? scope : allClusters ? null : undefined;
-      return memberMessage(mustHave().setRole(name, parseRole(role), clusters, { who, atMs: clock.wall() }));
+      return withWarnings(mustHave().setRole(name, parseRole(role), clusters, { who, atMs: clock.wall() }));
     }, quiet),
     ListTokens: unary(() => ({ tokens: mustHave().listTokens(clock.wall()).map(encodeToken) }), quiet),
     WithdrawToken: unary(({ id, who }) => {
@@ -71,7 +81,7 @@ export function memberCalls(
     }, quiet),
     Logout: unary(({ user }) => {
       if (user === "") throw new MusterError("bad-input", "root on a controller's host has no login to end");
-      return memberMessage(mustHave().remove("user", user, user, clock.wall()));
+      return withWarnings(mustHave().remove("user", user, user, clock.wall()));
     }, quiet),
     Backup: streaming(async function* ({ who }) {
       const orchestrator = getOrchestrator();
@@ -96,6 +106,33 @@ function warnOfClusters(orchestrator: OrchestratorApi | null, host: string): str
         .map(({ run }) => `${run.id} is open and may wait for that host: muster why ${name}`),
     ];
   });
+}
+
+/** What this person has asked for, approved or armed, and may not any more. */
+function warnOfWork(orchestrator: OrchestratorApi | null, members: Members, name: string): string[] {
+  if (!orchestrator) return [`Orders of ${name} may be open. Once NATS is back, see: muster runs`];
+  const rightsOf = (who: string): Rights | null => rightsOfActor(members, who);
+  const isAffected = (work: Backing, clusters: readonly string[]): boolean =>
+    [work.who, work.approval?.is === "given" && work.approval.who, ...(work.adoptedBy ?? [])].includes(name) &&
+    findLostRights(work, clusters, rightsOf) !== null;
+  const orders = orchestrator.orders
+    .all()
+    .filter((order) => order.life.is !== "ended" && isAffected(order, listClusters(order)))
+    .map((order) => {
+      const rest = order.onPause === "abort" ? "is aborted" : "waits for a person";
+      return `${order.id} (${order.verb} ${listClusters(order).join(", ")}) finishes what it has begun; whatever else it would take down ${rest}: muster why ${order.id}`;
+    });
+  const runs = orchestrator
+    .openRuns(null)
+    .filter(({ run }) => !run.order && isAffected({ who: run.who }, [run.cluster.name]))
+    .map(({ run }) => `${run.id}, which ${name} started, continues. To halt it: muster pause ${run.cluster.name}`);
+  const { armed, who } = orchestrator.ups.describe();
+  const rights = rightsOf(name);
+  const ups =
+    armed && who === name && !(rights && mayAct(rights, "admin", null))
+      ? [`${name} armed the UPS. It stays armed, so a power cut still stops the site. To confirm it: muster ups arm`]
+      : [];
+  return [...orders, ...runs, ...ups];
 }
 
 function encodeToken(token: UnusedToken): TokenInput {

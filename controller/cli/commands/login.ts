@@ -60,7 +60,8 @@ async function logOut(context: CliContext): Promise<number> {
     const { openSession } = await import("../client/session.ts");
     try {
       const session = openSession(settings.controller, stored.tls);
-      await session.call("Logout", {}).finally(session.close);
+      const { warnings } = await session.call("Logout", {}).finally(session.close);
+      for (const warning of warnings) terminal.err(sanitize(`! ${warning}`));
       revoked = true;
     } catch (error) {
       terminal.err(sanitize(`! The certificate was not revoked: ${(error as Error).message}`));

@@ -19,6 +19,10 @@ export function shareFlags(group: Command): void {
   });
 }
 
+/** To append to a result: one line each. */
+export const formatWarnings = (warnings: readonly string[]): string =>
+  warnings.map((warning) => `\n! ${sanitize(warning)}`).join("");
+
 interface InviteFlags {
   readonly role?: string;
   readonly cluster?: readonly string[];
@@ -46,8 +50,11 @@ export function addMemberCommands(group: Command, act: RunCommand, kind: Identit
       act(self, async (context) => {
         const who = currentUser(context.terminal.env);
         const member = await (await context.fleet()).call("RemoveMember", { kind, name, who });
-        const warnings = member.warnings.map((warning) => `\n! ${sanitize(warning)}`).join("");
-        printResult(context, member, () => `${name} does not belong to this fleet any more.${warnings}`);
+        printResult(
+          context,
+          member,
+          () => `${name} does not belong to this fleet any more.${formatWarnings(member.warnings)}`,
+        );
         return EXIT.done;
       }),
     );

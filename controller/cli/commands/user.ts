@@ -7,7 +7,7 @@ import { currentUser } from "../context/current-user.ts";
 import { examples } from "../context/examples.ts";
 import { EXIT } from "../context/exit-codes.ts";
 import { printResult } from "../context/print-result.ts";
-import { addMemberCommands, shareFlags } from "./subcommands.ts";
+import { addMemberCommands, formatWarnings, shareFlags } from "./subcommands.ts";
 
 interface ScopeFlags {
   readonly cluster?: string[];
@@ -43,8 +43,7 @@ async function setRole(context: CliContext, name: string, role: string, flags: S
   const { cluster: scope = [], allClusters = false } = flags;
   const who = currentUser(context.terminal.env);
   const member = await (await context.fleet()).call("SetRole", { name, role, scope, allClusters, who });
-  printResult(context, member, () =>
-    sanitize(`${name} is now ${role} of ${member.clusters.join(", ") || "all clusters"}.`),
-  );
+  const result = sanitize(`${name} is now ${role} of ${member.clusters.join(", ") || "all clusters"}.`);
+  printResult(context, member, () => `${result}${formatWarnings(member.warnings)}`);
   return EXIT.done;
 }

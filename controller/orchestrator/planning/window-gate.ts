@@ -8,8 +8,11 @@ import type { Clock } from "../../../shared/clock.ts";
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { memoizeLast } from "../../../shared/memoize-last.ts";
+import { findLostRights, RIGHTS_LOST } from "../../approvals/lost-rights.ts";
+import type { FleetIdentity } from "../../identity/fleet-identity.ts";
+import { rightsOfActor } from "../../identity/members.ts";
 import { selectRunOptions } from "../../orders/hosts/host-scope.ts";
-import type { Order } from "../../orders/order.ts";
+import { listClusters, type Order } from "../../orders/order.ts";
 import { estimateUnit, measureUnits, type UnitSample } from "../../orders/windows/unit-duration.ts";
 import { listUnits, type Unit, waitsForWindows } from "../../orders/windows/units.ts";
 import type { Plan, PlanOptions, Refusal } from "../../plan/plan-types.ts";
@@ -32,6 +35,8 @@ interface WindowGateDependencies {
   readonly planner: Planner;
   readonly occupancy: Occupancy;
   readonly clock: Pick<Clock, "wall">;
+  /** Null or left out where there are no members. */
+  readonly fleet?: Pick<FleetIdentity, "members"> | null;
 }
 
 interface Hold {
@@ -89,12 +94,15 @@ export class WindowGate {
     const holds = new Map<number, Hold>();
     // All units of such an order begin together, right after its plans passed the rule.
     const isAdmitted = !order.options.inWindow && order.verb !== "patch" && order.lastAtMs === order.startedAtMs;
-    if (isAdmitted || order.deadline || order.options.overrides.includes(WINDOW_RULE)) return holds;
+    if (isAdmitted || order.deadline) return holds;
+    const lost = this.#findLostRights(order);
+    if (!lost && order.options.overrides.includes(WINDOW_RULE)) return holds;
     const asked = new Set(due.filter((i) => isDisruptive(order.steps[i]?.verb ?? "")));
     const judge = this.#createJudge(order);
     for (const unit of listUnits(order.steps)) {
       const steps = unit.steps.filter((i) => asked.has(i));
-      const hold = steps.length > 0 && !this.#orders.hasBegun(order, unit) && this.#findHold(order, unit, judge(unit));
+      const isAhead = steps.length > 0 && !this.#orders.hasBegun(order, unit);
+      const hold = isAhead && (lost ?? this.#findHold(order, unit, judge(unit)));
       if (hold) for (const step of steps) holds.set(step, hold);
     }
     return holds;
@@ -125,6 +133,12 @@ export class WindowGate {
   mustBeOpen({ id, step }: OfOrder): void {
     const hold = this.findHolds(this.#orders.get(id), [step]).get(step);
     if (hold) throw new MusterError("wrong-run-state", hold.reason);
+  }
+
+  #findLostRights(order: Order): Hold | null {
+    const members = this.#dependencies.fleet?.members.all;
+    const reason = members && findLostRights(order, listClusters(order), (who) => rightsOfActor(members, who));
+    return reason ? { rule: RIGHTS_LOST, reason } : null;
   }
 
   #findHold(order: Order, unit: Unit, verdict: WindowVerdict): Hold | null {

@@ -8,7 +8,7 @@ import {
   memberId,
   remove,
   rightsOf,
-  rightsOfPerson,
+  rightsOfActor,
 } from "../../../controller/identity/members.ts";
 import type { Rights } from "../../../controller/identity/roles.ts";
 import { MusterError } from "../../../shared/errors.ts";
@@ -54,7 +54,7 @@ function admitted(caller: Caller, method: string, fields: object, { asker = "ann
   const all = members(removed);
   const rules = {
     rightsOf: (identity: Parameters<typeof rightsOf>[1], key: string) => rightsOf(all, identity, key),
-    rightsNow: (name: string) => rightsOfPerson(all, name),
+    rightsNow: (name: string) => rightsOfActor(all, name),
   };
   const request = { who: "somebody", ...fields };
   fleetAdmission(office, rules)(method, caller, request, "Fleet");

@@ -2,10 +2,10 @@
 import { generateKeyPairSync, X509Certificate } from "node:crypto";
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { beforeEach, expect, test } from "vitest";
+import { beforeEach, describe, expect, test } from "vitest";
 import { FleetIdentity } from "../../../controller/identity/fleet-identity.ts";
-import { GOOD_FOR_MS } from "../../../controller/identity/invitations.ts";
-import { memberOf, rightsOf } from "../../../controller/identity/members.ts";
+import { GOOD_FOR_MS, Invitations } from "../../../controller/identity/invitations.ts";
+import { admit, memberOf, rightsOf } from "../../../controller/identity/members.ts";
 import { keyFingerprint } from "../../../shared/identity/caller.ts";
 import { Certificates } from "../../../shared/identity/certificates.ts";
 import { authorityHash, parseToken } from "../../../shared/identity/join-token.ts";
@@ -87,4 +87,56 @@ test("a person has the role of the invitation until removed, and a new key repla
     false,
     true,
   ]);
+});
+
+describe.each(["Muster's own", "the operator's"])("with %s authority, an admin of some clusters", (authority) => {
+  const viewer = { kind: "user", role: "viewer", clusters: ["shop"], who: "cadm" } as const;
+  const byRoot = { who: "root", atMs: NOW };
+  beforeEach(() => {
+    if (authority === "the operator's")
+      fleet = new FleetIdentity(state, { fleet: "f", kind: "controller", name: "db-admin" });
+    const { all } = fleet.members;
+    fleet.members.merge([
+      admit(all, { kind: "user", name: "adm" }, null, { role: "admin", clusters: null }, byRoot),
+      admit(all, { kind: "user", name: "cadm" }, null, { role: "admin", clusters: ["shop"] }, byRoot),
+      admit(all, { kind: "user", name: "gone" }, null, { role: "operator", clusters: null }, byRoot),
+      admit(all, { kind: "agent", name: "bi-03" }, null, null, byRoot),
+    ]);
+    fleet.remove("user", "gone", "root", NOW);
+    fleet.invite({ ...viewer, name: "invited", who: "adm" }, NOW);
+  });
+
+  test.each(["adm", "Adm ", "cadm", "gone", "invited", "bi-03", "db-admin", "root", "root@db-admin", "the UPS"])(
+    'cannot give out the name "%s"',
+    (name) => {
+      const before = [fleet.members.all, fleet.listTokens(NOW)];
+      expect(() => fleet.invite({ ...viewer, name }, NOW)).toThrow(expect.objectContaining(refused));
+      expect([fleet.members.all, fleet.listTokens(NOW)]).toEqual(before);
+    },
+  );
+
+  test("adds a new name, and an admin of all clusters an existing one", () => {
+    for (const about of [{ name: "new" }, { name: "cadm", who: "adm" }]) {
+      const { token, identity } = fleet.invite({ ...viewer, ...about }, NOW);
+      expect(token || identity).not.toBe("");
+    }
+  });
+
+  if (authority === "the operator's") return;
+  const redeem = (secret: string) => fleet.join({ secret, kind: "user", name: "", publicKey: publicKey() }, NOW);
+
+  test("loses a token to a later one of the fleet's admin for that name", async () => {
+    const early = parseToken(fleet.invite({ ...viewer, name: "new" }, NOW).token);
+    const late = parseToken(fleet.invite({ ...viewer, name: "new", role: "admin", who: "adm" }, NOW).token);
+    await expect(redeem(early.secret)).rejects.toMatchObject(refused);
+    await redeem(late.secret);
+    expect(fleet.members.all.get("user/new")?.role).toBe("admin");
+  });
+
+  test("replaces nobody with a token that an earlier version made", async () => {
+    const tokens = new Invitations(join(state, "identity", "invitations"));
+    const { secret } = tokens.create((untilMs) => ({ ...viewer, name: "adm", untilMs }), NOW);
+    await expect(redeem(secret)).rejects.toMatchObject(refused);
+    expect(fleet.members.all.get("user/adm")).toMatchObject({ role: "admin", clusters: null, version: 1 });
+  });
 });

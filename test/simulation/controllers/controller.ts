@@ -6,6 +6,7 @@ import type { Agents } from "../../../controller/agents/agents.ts";
 import { nodeMessage } from "../../../controller/agents/node-message.ts";
 import type { PowerSetup } from "../../../controller/agents/power-devices.ts";
 import { ProbeScheduler } from "../../../controller/agents/probe-scheduler.ts";
+import type { FleetIdentity } from "../../../controller/identity/fleet-identity.ts";
 import { type Journal, openJournal } from "../../../controller/journal/journal.ts";
 import { type Lease, takeLease } from "../../../controller/leadership/lease.ts";
 import { highestEpoch } from "../../../controller/observations/highest-epoch.ts";
@@ -69,6 +70,8 @@ export class SimController {
   process: SimProcess;
   /** Gives each new process its power devices. */
   connectPower: ((process: SimProcess) => PowerSetup) | null = null;
+  /** Null: there are no members, and no rights to lose. */
+  fleet: FleetIdentity | null = null;
   /** Null until it has read the journal. */
   office: Orchestrator | null = null;
   lease: Lease | null = null;
@@ -184,6 +187,7 @@ export class SimController {
       return decision;
     };
     const orchestrator = new Orchestrator({
+      fleet: this.fleet,
       ...(this.connectPower && { power: this.connectPower(process) }),
       ...{
         name,
