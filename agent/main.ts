@@ -3,6 +3,7 @@
  */
 import { Option } from "commander";
 import type { AgentConfig } from "../shared/config/agent.ts";
+import type { LoadedConfig } from "../shared/config/load-config.ts";
 import { daemonCommand, guarded } from "../shared/daemon-command.ts";
 import { BUILD } from "../shared/version.ts";
 import type { SqlLogin } from "./run-statement.ts";
@@ -56,10 +57,11 @@ program
 await program.parseAsync();
 
 async function serve(): Promise<void> {
-  const { config, file } = await configuration();
+  const loaded = await configuration();
+  const { config, file } = loaded;
+  const { checkConfig, logMistakes } = await import("../shared/config/check-installation.ts");
   if (program.opts<{ check?: true }>().check) {
-    const { checkInstallation } = await import("../shared/config/check-installation.ts");
-    for (const warning of checkInstallation(config)) console.error(`warning: ${warning}`);
+    for (const warning of checkConfig(loaded)) console.error(`warning: ${warning}`);
     return console.log(`${file}: valid configuration`);
   }
   const { createLogger } = await import("../shared/log.ts");
@@ -68,6 +70,7 @@ async function serve(): Promise<void> {
   const stopping = new AbortController();
   for (const signal of ["SIGTERM", "SIGINT"] as const) process.on(signal, () => stopping.abort(new Error(signal)));
   log.info({ file, version: BUILD }, "starting");
+  logMistakes(loaded, log);
   await runAgent(config, log, stopping.signal, (ready) => console.log(JSON.stringify({ ready: true, ...ready })), file);
   log.info("stopped; running commands continue");
 }
@@ -104,7 +107,7 @@ async function probe(definition: string, node: string): Promise<void> {
   process.stdin.destroy();
 }
 
-async function configuration(): Promise<{ config: AgentConfig; file: string }> {
+async function configuration(): Promise<LoadedConfig<AgentConfig>> {
   const { agentConfigSchema } = await import("../shared/config/agent.ts");
   const { loadConfig } = await import("../shared/config/load-config.ts");
   return loadConfig(agentConfigSchema, program.opts<{ config?: string }>().config, DEFAULT_CONFIG);

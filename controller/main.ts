@@ -1,6 +1,6 @@
 /** Entry point of muster-controller. */
 
-import { checkInstallation } from "../shared/config/check-installation.ts";
+import { checkConfig, logMistakes } from "../shared/config/check-installation.ts";
 import { controllerConfigSchema } from "../shared/config/controller.ts";
 import { loadConfig } from "../shared/config/load-config.ts";
 import { daemonCommand, guarded } from "../shared/daemon-command.ts";
@@ -43,14 +43,16 @@ async function join(controller: string): Promise<void> {
 }
 
 async function main(): Promise<void> {
-  const { config, file } = configuration();
+  const loaded = configuration();
+  const { config, file } = loaded;
   checkJournalFormat(`${config.state}/journal`);
   if (program.opts<{ check?: true }>().check) {
-    for (const warning of checkInstallation(config)) console.error(`warning: ${warning}`);
+    for (const warning of checkConfig(loaded)) console.error(`warning: ${warning}`);
     return console.log(`${file}: valid configuration`);
   }
   const log = createLogger(config.logLevel, { service: NAME, controller: config.name });
   log.info({ file, version: BUILD }, "starting");
+  logMistakes(loaded, log);
   const stopping = new AbortController();
   for (const signal of ["SIGTERM", "SIGINT"] as const) process.on(signal, () => stopping.abort(new Error(signal)));
   process.exit(await serve(config, log, stopping));

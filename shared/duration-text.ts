@@ -1,12 +1,38 @@
-/**
- * Durations as text for people, one function for each precision that a text needs. Values are milliseconds. Definitions
- * are parsed by shared/definition/duration.ts.
- */
+/** Durations as text: the one reader of files, flags and forms, and one writer for each precision that a text needs. Values are milliseconds. */
 
 const SECOND_MS = 1_000;
 const MINUTE_MS = 60_000;
 const HOUR_MS = 3_600_000;
 const DAY_MS = 86_400_000;
+
+export const DURATION_FIX = "write a duration such as 90s, 10m or 1h30m";
+
+/** The notation that is stored and sent to agents. */
+const NOTATION = /^(?:\d+(?:ms|s|m|h))+$/;
+const PART = /(\d{1,15}(?:\.\d\d?)?)\s*([a-z]+)(?:\s*(?:,\s*)?(?:and\s+)?(?=\d))?/giy;
+const UNIT_NAMES: readonly (readonly [RegExp, number])[] = [
+  [/^(?:ms|msecs?|milliseconds?)$/i, 1],
+  [/^(?:s|secs?|seconds?)$/i, SECOND_MS],
+  [/^(?:m|mins?|minutes?)$/i, MINUTE_MS],
+  [/^(?:h|hrs?|hours?)$/i, HOUR_MS],
+  [/^(?:d|days?)$/i, DAY_MS],
+];
+
+/** "30 min" -> "30m", "1.5 hours" -> "90m". Null for what is ambiguous: `90`, `1:30`, `1.500 s` (thousands?), `1M` (months?). */
+export function readDuration(text: string): { readonly ms: number; readonly notation: string } | null {
+  let ms = 0;
+  let notation = "";
+  const rest = text.trim().replaceAll(PART, (_, count: string, unit: string) => {
+    const unitMs = (unit !== "M" && UNIT_NAMES.find(([names]) => names.test(unit))?.[1]) || Number.NaN;
+    const partMs = Math.round(Number(count) * unitMs);
+    ms += partMs;
+    // Keeps the written units where it can, because a pinned value is compared as text.
+    const one = formatDuration(unitMs);
+    notation += /^\d+$/.test(count) && one.startsWith("1") ? count + one.slice(1) : formatDuration(partMs);
+    return "";
+  });
+  return rest === "" && Number.isFinite(ms) && NOTATION.test(notation) ? { ms, notation } : null;
+}
 
 /** Exact, in the shortest notation of definitions: 600000 -> "10m", 90000 -> "90s", 5400000 -> "90m". */
 export function formatDuration(ms: number): string {

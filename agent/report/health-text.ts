@@ -7,12 +7,14 @@ import type { KnownNodes } from "./known-nodes.ts";
 export interface HealthInput {
   readonly definitions: LoadedProducts;
   readonly nodes: Pick<KnownNodes, "all" | "problem">;
+  /** Those of agent.yaml that cannot work. */
+  readonly settings?: readonly string[];
   /** Wall time in milliseconds since 1970; null while the bus is connected. */
   readonly busAwaySince: number | null;
 }
 
 /** Empty if nothing is wrong. */
-export function healthText({ definitions, nodes, busAwaySince }: HealthInput): string {
+export function healthText({ definitions, nodes, settings = [], busAwaySince }: HealthInput): string {
   const missing = new Set(
     nodes
       .all()
@@ -24,6 +26,7 @@ export function healthText({ definitions, nodes, busAwaySince }: HealthInput): s
     ...definitions.problems.map((p) => `${p.file}:${p.line}: ${p.message}`),
     ...[...missing].map((product) => `no definition of the product ${product}`),
     ...(nodes.problem ? [nodes.problem] : []),
+    ...settings,
   ];
   return parts.join("; ");
 }

@@ -5,6 +5,7 @@
 import type { Bus } from "../../shared/bus/bus.ts";
 import { type Clock, systemClock } from "../../shared/clock.ts";
 import type { AgentConfig } from "../../shared/config/agent.ts";
+import { listWrongSettings } from "../../shared/config/find-mistakes.ts";
 import { probeCommand } from "../../shared/definition/probe-command.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import type { Logger } from "../../shared/log.ts";
@@ -91,9 +92,10 @@ export function createReporting(options: ReportingOptions): Reporting {
   // In compressed time heartbeats alone come often enough.
   const realTime = speed === 1;
   const random = options.random ?? Math.random;
+  const settings = listWrongSettings(config);
   const degraded = () => {
     const awayMs = bus.awaySince === null ? null : (clock.now() - bus.awaySince) / speed;
-    return healthText({ definitions, nodes, busAwaySince: awayMs === null ? null : clock.wall() - awayMs });
+    return healthText({ definitions, nodes, settings, busAwaySince: awayMs === null ? null : clock.wall() - awayMs });
   };
 
   const probes = probeDependencies(options);

@@ -48,9 +48,11 @@ export class Doctor {
     return judgeFacts({
       ...{ ...installation, fleet, atMs: systemClock.wall(), version: BUILD },
       ups: orchestrator?.ups.describe(),
-      invalidFiles: (orchestrator?.listUnusable() ?? [])
-        .filter((one) => cluster === "" || one.cluster === cluster)
-        .map((one) => ({ name: `definition or file of ${one.cluster || "a product"}`, error: one.message })),
+      invalidFiles: installation.invalidFiles.concat(
+        (orchestrator?.listUnusable() ?? [])
+          .filter((one) => cluster === "" || one.cluster === cluster)
+          .map((one) => ({ name: `definition or file of ${one.cluster || "a product"}`, error: one.message })),
+      ),
       controller: { name: this.#config.name, state, problem: orchestrator?.degraded() ?? "" },
     });
   }

@@ -5,6 +5,7 @@ import { dialOptions } from "../../shared/bus/nats.ts";
 import { natsRequest } from "../../shared/bus/nats-request.ts";
 import type { AgentConfig } from "../../shared/config/agent.ts";
 import type { ControllerConfig } from "../../shared/config/controller.ts";
+import { findMistakes } from "../../shared/config/find-mistakes.ts";
 import type { NatsConfig, TlsConfig } from "../../shared/config/parts.ts";
 import { readText } from "../../shared/document/read-text.ts";
 import { Certificates, certificatesIn } from "../../shared/identity/certificates.ts";
@@ -27,7 +28,9 @@ export async function inspectInstallation(config: ControllerConfig | AgentConfig
     return [{ folder: config.state, freeBytes: bavail * bsize, sizeBytes: blocks * bsize }];
   });
   return {
-    invalidFiles: [],
+    invalidFiles: findMistakes(config)
+      .filter(({ is }) => is !== "doubtful")
+      .map(({ message, fix }) => ({ name: `configuration of ${host}`, error: `${message} (${fix})` })),
     disks: [{ host, disks }],
     nats: await Promise.all(
       nats.servers.map((server) => inspectNats(server, { ...nats, tls: nats.tls ?? own ?? false }, isController)),

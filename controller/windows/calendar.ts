@@ -61,20 +61,27 @@ function findWindow(windows: Windows, afterMs: number): Span {
 function findOpening({ zone, open }: Windows, afterMs: number): Span {
   if (!open) return ALWAYS;
   let span: Span | null = null;
-  // Ends, because every opening occurs at least four times a year.
+  // Ends, because every opening occurs at least twice a year.
   for (let dayMs = (Math.floor((afterMs - LONGEST_OPENING_MS) / DAY_MS) - 2) * DAY_MS; ; dayMs += DAY_MS) {
     const begun = open
       .filter((opening) => beginsOn(opening, dayMs))
-      .map(({ timeMs, lengthMs }) => ({ opensMs: resolveLocal(zone, dayMs + timeMs), lengthMs }))
+      .map((opening) => resolveOpening(zone, opening, dayMs))
+      // A clock change can skip a whole range.
+      .filter(({ opensMs, closesMs }) => opensMs < closesMs)
       .toSorted((a, b) => a.opensMs - b.opensMs);
-    for (const { opensMs, lengthMs } of begun) {
+    for (const { opensMs, closesMs } of begun) {
       if (span && opensMs <= span.closesMs)
-        span = { opensMs: Math.min(span.opensMs, opensMs), closesMs: Math.max(span.closesMs, opensMs + lengthMs) };
+        span = { opensMs: Math.min(span.opensMs, opensMs), closesMs: Math.max(span.closesMs, closesMs) };
       else if (span && span.closesMs > afterMs) return span;
-      else span = { opensMs, closesMs: opensMs + lengthMs };
+      else span = { opensMs, closesMs };
     }
     if (span && span.closesMs - span.opensMs > ENDLESS_MS) return ALWAYS;
   }
+}
+
+function resolveOpening(zone: string, { timeMs, lengthMs, endsByClock }: Opening, dayMs: number): Span {
+  const opensMs = resolveLocal(zone, dayMs + timeMs);
+  return { opensMs, closesMs: endsByClock ? resolveLocal(zone, dayMs + timeMs + lengthMs) : opensMs + lengthMs };
 }
 
 function beginsOn({ weekdays, nth }: Opening, dayMs: number): boolean {

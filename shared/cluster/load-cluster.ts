@@ -11,7 +11,7 @@ import { isNormalText, normalizeText } from "../document/decode-text.ts";
 import { oneOf, shorten } from "../document/nearest.ts";
 import { type Inspected, inspectDocument } from "../document/read.ts";
 import { readText } from "../document/read-text.ts";
-import { readName } from "../document/spellings.ts";
+import { isSingleWord, readName } from "../document/spellings.ts";
 import { InputError, type Problem } from "../errors.ts";
 import { LIMITS } from "../limits.ts";
 import { memoizeLast } from "../memoize-last.ts";
@@ -163,7 +163,8 @@ function roleProblems(file: string, document: Document, loose: PartialCluster, d
       if (problems.length > LIMITS.problems) return problems;
       const line = lineOf(["nodes", name, "roles", i]);
       if (!Object.hasOwn(definition.roles, role)) {
-        const fix = oneOf(role, Object.keys(definition.roles));
+        const known = oneOf(role, Object.keys(definition.roles));
+        const fix = isSingleWord(role) ? known : `for several roles write a list: [a, b]; ${known}`;
         problems.push({ file, line, message: `node ${name} has the unknown role "${shorten(role)}"`, fix });
       } else if (seen.has(role)) {
         problems.push({ file, line, message: `node ${name} has the role "${role}" twice`, fix: "keep one of them" });
@@ -171,7 +172,9 @@ function roleProblems(file: string, document: Document, loose: PartialCluster, d
       seen.add(role);
     }
   }
-  return loose.complete ? [...problems, ...roleCounts(file, document, loose, definition)] : problems;
+  // What may be several roles in one text cannot be counted.
+  const isCountable = loose.complete && loose.nodes.every((node) => node.roles.every(isSingleWord));
+  return isCountable ? [...problems, ...roleCounts(file, document, loose, definition)] : problems;
 }
 
 function roleCounts(file: string, { lineOf }: Document, { nodes }: PartialCluster, definition: Definition): Problem[] {

@@ -4,11 +4,12 @@
 
 import { z } from "zod";
 import { PROCEDURES } from "../definition/procedures.ts";
+import { allowPhrases } from "../document/fit-schema.ts";
 import { allowSpellings } from "../document/read.ts";
 import { windowsSchema } from "./windows.ts";
 
 /** Cluster names become one token of a NATS subject and the first part of a run's id. */
-const clusterName = z
+export const clusterName = z
   .string()
   .regex(/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/, "use lower-case letters, digits and hyphens, at most 63")
   .refine((name) => name !== "order", "choose another name: order.7 names an order of several clusters");
@@ -22,7 +23,7 @@ const nodeName = z
 const hostName = z.string().regex(/^[A-Za-z0-9]([A-Za-z0-9._-]{0,251}[A-Za-z0-9])?$/, "write a host name");
 
 const nodeSchema = z.strictObject({
-  roles: z.array(z.string()).min(1, "name at least one role"),
+  roles: z.array(allowPhrases(z.string())).min(1, "name at least one role"),
   /** Host of the node's agent; the node's name if left out. */
   host: hostName.optional(),
   /** The id with which the product identifies nodes on one host. Required if a host has several nodes. */

@@ -1,12 +1,18 @@
-/** What `--check` finds beyond the configuration file, so that it is known before a daemon is upgraded or restarted. Changes nothing. */
-import { accessSync, constants, existsSync, statSync } from "node:fs";
+/** What `--check` finds beyond the schema, so that it is known before a daemon is upgraded or restarted. Changes nothing. */
+import { existsSync } from "node:fs";
+import { z } from "zod";
 import { readOptionValues, resolveOptions } from "../definition/options.ts";
 import type { Definition } from "../definition/schema.ts";
-import { normalizeText } from "../document/decode-text.ts";
 import { oneOf } from "../document/nearest.ts";
+import { inspectDocument } from "../document/read.ts";
+import { InputError, type Problem } from "../errors.ts";
 import { Certificates } from "../identity/certificates.ts";
+import { LIMITS } from "../limits.ts";
+import type { Logger } from "../log.ts";
 import { loadProducts } from "../products/load-products.ts";
 import type { AgentConfig } from "./agent.ts";
+import { findMistakes, type Mistake } from "./find-mistakes.ts";
+import type { LoadedConfig } from "./load-config.ts";
 
 /** Returns warnings. Throws InputError for a certificate with which the daemon would not start. */
 export function checkInstallation(
@@ -16,7 +22,6 @@ export function checkInstallation(
   for (const files of [tls, nats.tls]) if (files && Object.values(files).every(existsSync)) new Certificates(files);
   const { definitions } = loadProducts(products);
   return [
-    ...warnOfValues(config),
     ...warnOfPins(pinnedOptions, definitions),
     ...[...definitions.invalid].flatMap(([product, problems]) =>
       problems.map((p) => `plans for ${product} will be refused: ${p.file}:${p.line}: ${p.message} (${p.fix})`),
@@ -25,26 +30,32 @@ export function checkInstallation(
   ];
 }
 
-const FILE_KEY =
-  /^power\.devices\..*\.(?:agent|secretFiles\.[\w-]+)$|(?:^|\.)tls\.(?:ca|cert|key)$|^(?:notifications|alertmanager|ups)\..*File$/;
+/** For `--check`. Returns warnings, and throws InputError for what cannot work. */
+export function checkConfig(loaded: LoadedConfig<Parameters<typeof checkInstallation>[0]>): string[] {
+  const { refused, warnings } = reviewSettings(loaded);
+  if (refused.length > 0) throw new InputError(refused);
+  return [...warnings, ...checkInstallation(loaded.config)];
+}
 
-/** Certificates and secrets that cannot be read, and characters that came with pasting. */
-function warnOfValues(value: unknown, path = ""): string[] {
-  if (typeof value === "object" && value !== null)
-    return Object.entries(value).flatMap(([key, inner]) => warnOfValues(inner, path === "" ? key : `${path}.${key}`));
-  if (typeof value !== "string") return [];
-  if (normalizeText(path + value) !== path + value || /^[‘“„]/.test(value))
-    return [`${path} contains a no-break space, an invisible character or typographic quotes: type it again`];
-  if (!FILE_KEY.test(path)) return [];
-  try {
-    accessSync(value, constants.R_OK);
-    return statSync(value).isDirectory() ? [`${path}: ${value} is a folder: name the file`] : [];
-  } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    return [
-      `${path}: ${value} ${code === "ENOENT" ? "does not exist" : `cannot be read (${code})`}: provide it, or correct the path`,
-    ];
-  }
+/** For a daemon that starts. */
+export function logMistakes(loaded: LoadedConfig<unknown>, log: Logger): void {
+  for (const problem of reviewSettings(loaded).refused) log.warn(problem, "a setting cannot work");
+}
+
+function reviewSettings({ config, file, text, lineOf, isInstalled }: LoadedConfig<unknown>): {
+  refused: Problem[];
+  warnings: string[];
+} {
+  const mistakes = findMistakes(config, inspectDocument(file, text, z.unknown()).raw);
+  // Configuration management checks a new file before it has installed the programs that the file names.
+  const isRefused = ({ is }: Mistake): boolean => is === "wrong" || (is === "missing" && isInstalled);
+  return {
+    refused: mistakes
+      .filter(isRefused)
+      .slice(0, LIMITS.problems)
+      .map(({ path, message, fix }) => ({ file, line: lineOf(path), message, fix })),
+    warnings: mistakes.filter((one) => !isRefused(one)).map(({ message, fix }) => `${message}: ${fix}`),
+  };
 }
 
 function warnOfPins(pins: AgentConfig["pinnedOptions"], definitions: ReadonlyMap<string, Definition>): string[] {

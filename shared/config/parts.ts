@@ -3,9 +3,18 @@
  */
 import { fileURLToPath } from "node:url";
 import { z } from "zod";
+import { readPercent } from "../document/spellings.ts";
 import { ENDPOINT } from "./endpoint.ts";
 
 export const endpointSchema = z.string().regex(ENDPOINT, "write address:port, or unix:/path");
+
+export const percentSchema = z.preprocess(
+  readPercent,
+  z.custom<number>(
+    (value) => typeof value === "number" && value >= 0 && value <= 100,
+    "write a percentage from 0% to 100%",
+  ),
+);
 
 export const tlsSchema = z.strictObject({
   /** PEM files. Both sides verify each other against this authority, and by the identity in the certificate. */

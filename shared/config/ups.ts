@@ -2,6 +2,7 @@
 import { z } from "zod";
 import { durationSchema } from "../definition/duration.ts";
 import { isLoopback } from "../loopback.ts";
+import { percentSchema } from "./parts.ts";
 
 const NUT_PORT = 3493;
 const SERVER = /^(?:\[([0-9a-fA-F:]+)\]|([\w.-]+))(?::(\d{1,5}))?$/;
@@ -42,7 +43,7 @@ export const upsSchema = z
     /** How long mains power must hold to count as back. */
     onlineFor: duration.prefault("1m"),
     /** In percent. */
-    startAtCharge: z.number().min(0).max(100).default(80),
+    startAtCharge: percentSchema.default(80),
     /** Also powers hosts off and on. */
     powerOff: z.boolean().default(false),
   })

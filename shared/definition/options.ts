@@ -4,7 +4,8 @@
  */
 import type { OptionValue } from "../cluster/cluster.ts";
 import { oneOf, shorten } from "../document/nearest.ts";
-import { readDuration, readFlag, readName, readNumeric } from "../document/spellings.ts";
+import { readFlag, readName, readNumeric } from "../document/spellings.ts";
+import { DURATION_FIX, readDuration } from "../duration-text.ts";
 import { LIMITS } from "../limits.ts";
 import type { Definition, OptionDefinition } from "./schema.ts";
 
@@ -46,18 +47,18 @@ export function resolveOptions(
 
 /** Options as a person wrote them, in the form that their types have. What is valid, unknown or ambiguous stays as it is. */
 export function readOptionValues(
-  { options }: Pick<Definition, "options">,
+  { options, roles = {} }: Pick<Definition, "options"> & Partial<Pick<Definition, "roles">>,
   given: Readonly<Record<string, unknown>>,
 ): Record<string, unknown> {
   return Object.fromEntries(
     Object.entries(given).map(([name, value]) => {
       const declaration = Object.hasOwn(options, name) ? options[name] : undefined;
-      return [name, declaration ? readOptionValue(declaration, value) : value];
+      return [name, declaration ? readOptionValue(declaration, value, Object.keys(roles)) : value];
     }),
   );
 }
 
-function readOptionValue(declaration: OptionDefinition, value: unknown): unknown {
+function readOptionValue(declaration: OptionDefinition, value: unknown, roles: readonly string[]): unknown {
   const text = toText(value);
   switch (declaration.type) {
     case "port":
@@ -66,14 +67,19 @@ function readOptionValue(declaration: OptionDefinition, value: unknown): unknown
     case "flag":
       return readFlag(value);
     case "duration":
-      return typeof value === "string" && !DURATION.test(value) ? readDuration(value) : value;
+      return typeof value === "string" ? (readDuration(value)?.notation ?? value) : value;
     case "choice":
       return typeof text === "string" ? readName(text, declaration.of) : value;
     case "names":
       return readNames(value);
     case "names-by-role":
       if (typeof value !== "object" || value === null || Array.isArray(value)) return value;
-      return Object.fromEntries(Object.entries(value).map(([role, names]) => [role, readNames(names)]));
+      return Object.fromEntries(
+        Object.entries(value).map(([typed, names]) => {
+          const role = readName(typed, roles);
+          return [Object.hasOwn(value, role) ? typed : role, readNames(names)];
+        }),
+      );
     default:
       // `user: false` hardly names a user.
       return typeof value === "number" ? text : value;
@@ -96,7 +102,6 @@ const mayBeUnset = (option: OptionDefinition): boolean =>
 /** Absolute, without `..`, because definitions append file names to it. */
 const PATH = /^\/[A-Za-z0-9._/-]+$/;
 const USER = /^[a-z_][a-z0-9_-]*$/;
-const DURATION = /^(\d+(ms|s|m|h))+$/;
 /** A name in a list, such as a service or database. Printable, and never an option of a command. */
 const NAME = /^[A-Za-z0-9_][A-Za-z0-9._:@/-]*$/;
 
@@ -118,7 +123,7 @@ function whatIsWrong(declaration: OptionDefinition, value: unknown): string | nu
     case "flag":
       return typeof value === "boolean" ? null : "write true or false";
     case "duration":
-      return isText(value, DURATION) ? null : "write a duration such as 90s, 10m or 1h30m";
+      return isDuration(value) ? null : DURATION_FIX;
     case "text":
       return isText(value, whole(declaration.pattern)) ? null : `write a text that matches ${declaration.pattern}`;
     case "choice":
@@ -136,6 +141,7 @@ function whatIsWrong(declaration: OptionDefinition, value: unknown): string | nu
 export const whole = (pattern: string): RegExp => new RegExp(`^(?:${pattern})$`, "u");
 
 const isText = (value: unknown, pattern: RegExp): value is string => typeof value === "string" && pattern.test(value);
+const isDuration = (value: unknown): boolean => typeof value === "string" && readDuration(value)?.notation === value;
 const isNames = (value: unknown) => Array.isArray(value) && value.every((name) => isText(name, NAME));
 const isNamesByRole = (value: unknown) =>
   typeof value === "object" && value !== null && !Array.isArray(value) && Object.values(value).every(isNames);

@@ -7,6 +7,14 @@ import { isSingleWord, readFlag, readName, readNumeric } from "./spellings.ts";
 
 type Schema = z.core.$ZodType;
 
+const phraseSchemas = new WeakSet<Schema>();
+
+/** An item that may have spaces and still stand for a list of one, because two items in one text would be refused later. */
+export function allowPhrases<Item extends Schema>(schema: Item): Item {
+  phraseSchemas.add(schema);
+  return schema;
+}
+
 /** From so many entries on each is validated alone, and reading ends after enough errors: a million of them would fill the memory. */
 const MANY_ENTRIES = 20_000;
 
@@ -67,9 +75,11 @@ export function fitSchema(root: YamlNode, rootSchema: Schema, forgiving: boolean
     if (def.type === "string") return source;
     if (def.type === "number") return readNumeric(value);
     if (def.type === "boolean") return readFlag(value);
-    if (isArray(def))
-      return typeof readFlag(value) !== "boolean" && isSingleWord(source) ? [fitNode(node, def.element)] : value;
-    return readChoice(value, source, def);
+    if (!isArray(def)) return readChoice(value, source, def);
+    const item = fitNode(node, def.element);
+    const isChoice = isEnum(unwrap(def.element)) && accepts(def.element, item);
+    const isOne = isSingleWord(source) || isChoice || phraseSchemas.has(def.element);
+    return isOne && typeof readFlag(value) !== "boolean" ? [item] : value;
   }
 
   return fitNode(root, rootSchema);

@@ -1,5 +1,4 @@
 /** The other ways in which people write a value. Each function returns its input unless that has exactly one meaning. Pure. */
-import { formatDuration } from "../duration-text.ts";
 
 export function readFlag(value: unknown): unknown {
   if (typeof value !== "string") return value;
@@ -23,29 +22,8 @@ export function readName(typed: string, names: readonly string[]): string {
   return other === undefined ? only : typed;
 }
 
-const UNITS: readonly (readonly [RegExp, number])[] = [
-  [/^(?:ms|msecs?|milliseconds?)$/i, 1],
-  [/^(?:s|secs?|seconds?)$/i, 1000],
-  [/^(?:m|mins?|minutes?)$/i, 60_000],
-  [/^(?:h|hrs?|hours?)$/i, 3_600_000],
-  [/^(?:d|days?)$/i, 86_400_000],
-];
-
-/** "30 min" -> "30m", "1.5 hours" -> "90m". Not `90`, `1:30`, `1.500 s` (thousands?) or `1M` (months?). */
-export function readDuration(text: string): string {
-  let ms = 0;
-  const parts: string[] = [];
-  const rest = text.trim().replaceAll(/(\d{1,9}(?:\.\d\d?)?)\s*([a-z]+)\s*/giy, (_, count: string, unit: string) => {
-    const unitMs = unit === "M" ? Number.NaN : (UNITS.find(([names]) => names.test(unit))?.[1] ?? Number.NaN);
-    ms += Math.round(Number(count) * unitMs);
-    // Keeps the written units where it can, because a pinned value is compared as text.
-    const short = formatDuration(unitMs);
-    parts.push(
-      /^\d+$/.test(count) && short.startsWith("1")
-        ? count + short.slice(1)
-        : formatDuration(Math.round(Number(count) * unitMs)),
-    );
-    return "";
-  });
-  return rest === "" && Number.isSafeInteger(ms) ? parts.join("") : text;
-}
+/** "80%" -> 80. */
+export const readPercent = (value: unknown): unknown =>
+  typeof value === "string"
+    ? readNumeric(/^(\d{1,3}(?:\.\d\d?)?)\s?(?:%|per ?cent)$/i.exec(value)?.[1] ?? value)
+    : value;

@@ -3,6 +3,7 @@
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { REBOOT_POLICIES, type RebootPolicy } from "../../../shared/config/patching.ts";
 import type { Procedure } from "../../../shared/definition/procedures.ts";
+import { DURATION_FIX, readDuration } from "../../../shared/duration-text.ts";
 import { capitalize } from "../../../shared/text.ts";
 import type { PlanOptions } from "../../plan/plan-types.ts";
 import { UsageError } from "../context/usage-error.ts";
@@ -123,15 +124,15 @@ function parseHosts(text: string, previous?: readonly string[]): string[] {
 }
 
 export function parseWait(text: string): number {
-  const [whole, hours = 0, minutes = 0, seconds = 0] =
-    /^(?:(\d{1,3})h)?(?:(\d{1,5})m)?(?:(\d{1,6})s)?$/.exec(text) ?? [];
-  if (!whole) throw new InvalidArgumentError("write a duration such as 90s, 30m or 1h30m");
-  return ((Number(hours) * 60 + Number(minutes)) * 60 + Number(seconds)) * 1000;
+  const duration = readDuration(text);
+  if (!duration) throw new InvalidArgumentError(DURATION_FIX);
+  return duration.ms;
 }
 
 function parseDeadline(text: string): number {
-  if (parseWait(text) === 0) throw new InvalidArgumentError("write at least 1s");
-  return parseWait(text);
+  const ms = parseWait(text);
+  if (ms === 0 || ms % 1000 !== 0) throw new InvalidArgumentError("write at least 1s, in whole seconds");
+  return ms;
 }
 
 function parseCount(text: string): number {

@@ -1,5 +1,6 @@
 import { useState } from "preact/hooks";
-import { isHostVerb, optionsIn, type PlanOptions, type PlanRequest } from "./plan-options.ts";
+import { DURATION_FIX, formatDuration } from "../../../shared/duration-text.ts";
+import { isHostVerb, optionsIn, type PlanOptions, type PlanRequest, readDeadline } from "./plan-options.ts";
 
 interface PlanOptionsFormProps {
   readonly request: PlanRequest;
@@ -26,13 +27,15 @@ export function PlanOptionsForm({ request: { verb, clusters, options }, edited, 
           {verb === "patch" && <PatchFields options={options} />}
           {verb === "stop" && (
             <label class="field">
-              Deadline, in minutes
+              Deadline
               <input
-                name="minutes"
-                type="number"
-                min={0.1}
-                step="any"
-                defaultValue={String(options.withinSeconds / 60 || "")}
+                name="within"
+                placeholder="8 min"
+                autocomplete="off"
+                defaultValue={options.withinSeconds ? formatDuration(options.withinSeconds * 1000) : ""}
+                onInput={({ currentTarget: field }) =>
+                  field.setCustomValidity(Number.isNaN(readDeadline(field.value)) ? DURATION_FIX : "")
+                }
               />
             </label>
           )}

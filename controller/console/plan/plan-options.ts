@@ -1,5 +1,5 @@
 /** What to plan, as the page's address holds it, the API takes it, and a person types it. */
-import { formatDuration } from "../../../shared/duration-text.ts";
+import { formatDuration, readDuration } from "../../../shared/duration-text.ts";
 import { quoteForShell } from "../../../shared/text.ts";
 import { encoded } from "../live/api.ts";
 
@@ -72,8 +72,18 @@ export function optionsIn(fields: URLSearchParams | FormData): PlanOptions {
     powerOn: fields.has("power-on"),
     wholeSite: fields.has("site") && (fields.has("power-off") || fields.has("power-on")),
     keepOn: read("keep-on"),
-    withinSeconds: Math.round(Number(read("minutes")[0] ?? 0) * 60),
+    // The form has `within`, the address `minutes`.
+    withinSeconds: fields.has("within")
+      ? readDeadline(String(fields.get("within")))
+      : Math.round(Number(read("minutes")[0] ?? 0) * 60),
   };
+}
+
+/** In seconds; 0 for none. NaN, which the API refuses, for a text that `--within` refuses. */
+export function readDeadline(text: string): number {
+  if (text.trim() === "") return 0;
+  const seconds = (readDuration(text)?.ms ?? 0) / 1000;
+  return seconds > 0 && Number.isInteger(seconds) ? seconds : Number.NaN;
 }
 
 /** The address of the plan's page. */
@@ -85,7 +95,7 @@ export function linkPlan(verb: string, clusters: readonly string[], options: Par
   const fields = { cluster: only ? [] : clusters, host, node, override, "in-window": inWindow, ...power, ...others };
   const query = new URLSearchParams(
     Object.entries(fields).flatMap(([name, values]) =>
-      [values].flat().flatMap((one) => (one ? [[name, String(one)]] : [])),
+      [values].flat().flatMap((one) => (one ? [[name, String(one)] as [string, string]] : [])),
     ),
   );
   return `${only ? `/clusters/${encoded(only)}` : ""}/plan/${encoded(verb)}${query.size === 0 ? "" : `?${query}`}`;

@@ -1,5 +1,6 @@
 /** What a cluster file, or a single run, can set. */
 import { z } from "zod";
+import { readDuration } from "../../duration-text.ts";
 
 const anyOption = {
   why: z.string(),
@@ -21,7 +22,11 @@ export const optionSchema = z.discriminatedUnion("type", [
   z.strictObject({ type: z.literal("port"), default: z.int().min(1).max(65535), ...anyOption }),
   z.strictObject({ type: z.literal("number"), default: z.number(), min: z.number().default(0), ...anyOption }),
   z.strictObject({ type: z.literal("flag"), default: z.boolean(), ...anyOption }),
-  z.strictObject({ type: z.literal("duration"), default: z.string(), ...anyOption }),
+  z.strictObject({
+    type: z.literal("duration"),
+    default: z.string().overwrite((text) => readDuration(text)?.notation ?? text),
+    ...anyOption,
+  }),
   z.strictObject({ type: z.literal("text"), default: z.string(), pattern: z.string(), ...anyOption }),
   z.strictObject({ type: z.literal("choice"), default: z.string(), of: z.array(z.string()).min(2), ...anyOption }),
   z.strictObject({ type: z.literal("names"), default: z.array(z.string()), ...anyOption }),

@@ -1,5 +1,6 @@
 /** One phase of a procedure: an action on some nodes, and what must hold before the next phase. */
 import { z } from "zod";
+import { readDuration } from "../../duration-text.ts";
 import { expression, name, selectorSchema, timeSchema } from "./parts.ts";
 
 /** What delays a node's step, as reported by another node, and what a person allowed Muster to do about it. */
@@ -35,8 +36,10 @@ export const phaseSchema = z.strictObject({
   do: name,
   mode: z
     .string()
-    .regex(
-      /^(serial|parallel(, stagger ((\d+(ms|s|m|h))+|\{[a-z][A-Za-z0-9]*\}))?)$/,
+    .refine(
+      (mode) =>
+        /^(serial|parallel(, stagger \{[a-z][A-Za-z0-9]*\})?)$/.test(mode) ||
+        readDuration(/^parallel, stagger (.+)$/.exec(mode)?.[1] ?? "") !== null,
       "write serial, parallel, parallel, stagger 3s, or parallel, stagger {option}",
     )
     .default("serial"),

@@ -13,6 +13,12 @@ const show = (ms: number) => (Number.isFinite(ms) ? new Date(ms).toISOString().s
 test.each([
   ["a night with a missing hour", read(["Sat 22:00 for 6h"]), "2027-03-27", "03-27T21:00/03-28T03:00 04-03T20:00/04-04T02:00"],
   ["a night with a doubled hour", read(["Sat 22:00 for 6h"]), "2027-10-30", "10-30T20:00/10-31T02:00 11-06T21:00/11-07T03:00"],
+  ["a range with a missing hour", read(["Sat 22:00-04:00"]), "2027-03-27", "03-27T21:00/03-28T02:00 04-03T20:00/04-04T02:00"],
+  ["a range with a doubled hour", read(["Sat 22:00-04:00"]), "2027-10-30", "10-30T20:00/10-31T03:00 11-06T21:00/11-07T03:00"],
+  ["a range that ends at a missing time", read(["Sun 01:00-02:30"]), "2027-03-27", "03-28T00:00/03-28T01:30 04-03T23:00/04-04T00:30"],
+  ["a range that ends at a doubled time", read(["Sun 01:00-02:30"]), "2027-10-30", "10-30T23:00/10-31T00:30 11-07T00:00/11-07T01:30"],
+  ["a range that is skipped", read(["Sun 02:00-03:00"]), "2027-03-27", "04-04T00:00/04-04T01:00 04-11T00:00/04-11T01:00"],
+  ["ranges that never close", read(["daily 00:00-24:00"]), "2026-12-01", "../.."],
   ["a missing time", read(["Sun 02:30 for 1h"]), "2027-03-27", "03-28T01:30/03-28T02:30 04-04T00:30/04-04T01:30"],
   ["a doubled time", read(["Sun 02:30 for 10m"]), "2027-10-30", "10-31T00:30/10-31T00:40 11-07T01:30/11-07T01:40"],
   ["a missing midnight", read(["Sun 00:00 for 1h"], [], "America/Havana"), "2027-03-13", "03-14T05:00/03-14T06:00 03-21T04:00/03-21T05:00"],
@@ -82,6 +88,42 @@ test.each(["saturday  22:00 for 6 hours", "every SAT at 22:00 for 360 min", "Sat
 );
 
 test.each([
+  ["Saturday 10pm for 6 hours", "Sat 22:00 for 6h"],
+  ["weekdays 02:00 for 1h", "Mon-Fri 02:00 for 1h"],
+  ["every weekday at 12:30 a.m. for 1 hour and 30 minutes", "Mon-Fri 00:30 for 90m"],
+  ["weekends noon to 5 PM", "Sat,Sun 12:00 for 5h"],
+  ["Sat and Sun 12pm-midnight", "Sat,Sun 12:00 for 12h"],
+  ["Mon to Fri from 22:00 until 4:00", "Mon-Fri 22:00 for 6h"],
+  ["Sat 10pm – 4am", "Sat 22:00 for 6h"],
+  ["Sat 09:00-05:00", "Sat 09:00 for 20h"],
+  ["Fri 22:00 - Mon 06:00", "Fri 22:00 for 56h"],
+  ["last Sun 1:00-5:00", "last Sun 01:00 for 4h"],
+])("%s is %s", (text, plain) => {
+  const list = (entry: string) => [...listWindows([read([entry], [], "UTC")], Date.UTC(2027, 0)).take(8)];
+  expect(list(text)).toEqual(list(plain));
+});
+
+test.each([
+  ...[" – ", "–", " - ", "-", "..", " through "].map((dash) => [`2026-12-05${dash}2026-12-13`, "05T00:00", "14T00:00"]),
+  ["2026-12-05 5pm — 2026-12-13 08:00", "05T17:00", "13T08:00"],
+  ["2026-12-05 17:00-20:00", "05T17:00", "05T20:00"],
+  ["2026-12-05T17:00 to 2026-12-13", "05T17:00", "14T00:00"],
+])("reads the freeze %s", (text, from, until) => {
+  expect(read(undefined, [text]).closed).toEqual([
+    { fromLocalMs: Date.parse(`2026-12-${from}Z`), untilLocalMs: Date.parse(`2026-12-${until}Z`) },
+  ]);
+});
+
+test.each([
+  ...["9:00-5:00", "10:00-11pm", "10-4am", "22:00-22:00", "22:00-Sat 04:00", "22:00-24:30"].map((times) => ({
+    open: [`Sat ${times}`],
+  })),
+  ...["midnight", "12am", "13pm", "10"].map((time) => ({ open: [`Sat ${time} for 1h`] })),
+  { open: ["Mon-Fri 22:00 - Sat 04:00"] },
+  { open: ["Sat 22:00-04:00, Sun 22:00-04:00"] },
+  ...["2026-12-05 22:00-04:00", "2026-12-05 - 13", "2026-12-05 to 17:00", "2026-12-05 to 2026-12-13 midnight"].map(
+    (text) => ({ closed: [text] }),
+  ),
   ...[
     "Sat 22:00",
     "Sat 24:00 for 1h",

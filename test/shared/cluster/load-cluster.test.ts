@@ -43,7 +43,7 @@ test.each([
   ["no coordinator", "e1: { roles: [engine] }", ["3: AtScale needs at least 1 coordinator, and this cluster has 0"]],
   ["no engine", "c1: { roles: [coordinator] }", ["3: AtScale needs at least 1 engine, and this cluster has 0"]],
   ["no roles", "c1: { roles: [] }", ["4: nodes.c1.roles: name at least one role"]],
-  ["roles of the wrong type", "c1: { roles: engine database }", ['4: nodes.c1.roles is "engine database"']],
+  ["roles of the wrong type", "c1: { roles: engine database }", ['4: node c1 has the unknown role "engine database"']],
   ["an empty node", "c1:", ["4: nodes.c1 is empty"]],
 ])("a cluster with %s is refused", (_, node, expected) => {
   expect(problemsOf(`cluster: bi\nproduct: atscale\nnodes:\n  ${node}`)).toEqual(expected);

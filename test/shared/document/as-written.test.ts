@@ -11,7 +11,7 @@ import { withRunOptions } from "../../../controller/plan/run-options.ts";
 import { loadCluster } from "../../../shared/cluster/load-cluster.ts";
 import { resolveNodeName, warnOfNearAgents } from "../../../shared/cluster/names.ts";
 import { agentConfigSchema } from "../../../shared/config/agent.ts";
-import { checkInstallation } from "../../../shared/config/check-installation.ts";
+import { checkConfig } from "../../../shared/config/check-installation.ts";
 import { controllerConfigSchema } from "../../../shared/config/controller.ts";
 import { loadConfig } from "../../../shared/config/load-config.ts";
 import { BUNDLED_PRODUCTS } from "../../../shared/config/parts.ts";
@@ -198,8 +198,8 @@ test.each([
 test.each([
   ["pinnedOptions: { atscale: { usr: bi } }", /"usr".*did you mean user/],
   ["pinnedOptions: { AtScale: { user: bi } }", /AtScale has no effect/],
-  ["tls: { ca: /absent/ca, cert: /absent/cert, key: /absent/key }", /tls.ca: .absent.ca does not exist/],
+  ["tls: { ca: /absent/ca, cert: /absent/cert, key: /absent/key }", /tls.ca is .absent.ca, which does not exist/],
   ["host: bi-01\u00a0", /host contains a no-break space/],
 ])("--check warns of %s", (text, warning) => {
-  expect(checkInstallation(loadConfig(agentConfigSchema, save(text), "").config).join()).toMatch(warning);
+  expect(checkConfig(loadConfig(agentConfigSchema, save(text), "")).join()).toMatch(warning);
 });
