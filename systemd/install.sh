@@ -59,6 +59,7 @@ install_tree() {
     "$node" "$source/systemd/bundle.ts" "$fresh" $(programs)
   fi
   install -m 755 "$node" "$fresh/node"
+  install -m 755 "$source/systemd/nut/after-stop" "$fresh"
   if programs | grep -q controller; then install -m 755 "$source/systemd/nats/newest-nats-server" "$fresh"; fi
   if programs | grep -q agent; then install -m 755 "$source"/systemd/patching/patch-* "$fresh"; fi
   chmod -R u=rwX,go=rX "$fresh"

@@ -7,6 +7,9 @@ type Entry =
   | readonly [check: string, verdict: "ok", message: string]
   | readonly [check: string, verdict: "skipped" | "warning" | "unknown" | "failed", message: string, remedy: string];
 
+const SECONDARIES =
+  "On hosts with a secondary upsmon, leave FINALDELAY at 5 and give the same seconds to /usr/lib/muster/after-stop in SHUTDOWNCMD (docs/power.md).";
+
 // biome-ignore format: a table
 const CATALOGUE = {
   "controller-leads": ["controller", "ok", "leads"],
@@ -73,8 +76,8 @@ const CATALOGUE = {
   "ups-fits": ["ups", "ok", "the site fits its battery"],
   "ups-battery-short": ["ups", "warning", "the site does not fit its battery", "Let it recharge, replace or enlarge it, or reduce the load. Until then the stop is due as soon as power fails."],
   "ups-fit-unknown": ["ups", "unknown", "unknown whether the site fits its battery", "Stop each cluster once with Muster to measure it. If the UPS reports no battery.runtime, set ups.onBatteryFor."],
-  "ups-hostsync": ["ups", "skipped", "NUT's primary needs HOSTSYNC {} or more in upsmon.conf, which Muster cannot check", "Set it in upsmon.conf there, and restart nut-monitor. A secondary upsmon on a host of the fleet would halt that host before the stop ends."],
-  "ups-hostsync-guessed": ["ups", "unknown", "NUT's primary needs HOSTSYNC {} until every stop is measured", "Set it in upsmon.conf there, or more if a stop takes longer, and restart nut-monitor."],
+  "ups-hostsync": ["ups", "skipped", "NUT's primary needs HOSTSYNC {} or more in upsmon.conf, which Muster cannot check", `Set it there, and restart nut-monitor. ${SECONDARIES}`],
+  "ups-hostsync-guessed": ["ups", "unknown", "NUT's primary needs HOSTSYNC {} until every stop is measured", `Set it in upsmon.conf there, or more if a stop takes longer, and restart nut-monitor. ${SECONDARIES}`],
 } as const satisfies Record<string, Entry>;
 
 export type FindingCode = keyof typeof CATALOGUE;

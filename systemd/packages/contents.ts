@@ -7,6 +7,7 @@ export type PackageName = (typeof PACKAGES)[number];
 
 const CONTENTS: Readonly<Record<PackageName, readonly string[]>> = {
   "muster-runtime": [
+    "usr/lib/muster/after-stop",
     "usr/lib/muster/node",
     "usr/lib/muster/package.json",
     "usr/lib/muster/proto",

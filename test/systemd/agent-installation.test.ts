@@ -22,6 +22,7 @@ afterAll(() => rmSync(root, { recursive: true, force: true }));
 test("a host with only an agent gets the agent, and no controller, simulator or command line", () => {
   expect(list("usr/bin")).toEqual(["muster-agent"]);
   expect(list("usr/lib/muster")).toEqual([
+    "after-stop",
     "agent",
     "node",
     "package.json",

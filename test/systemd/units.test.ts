@@ -76,6 +76,7 @@ test("the same sources always give the same files, which do not tell where the c
       "diff",
       [
         "-r",
+        "--exclude=after-stop",
         "--exclude=node",
         "--exclude=newest-nats-server",
         "--exclude=patch-apt",

@@ -13,6 +13,9 @@ export function renderUps(message: Ups, style: TextStyle): string {
     Battery: ups.fitSentence,
     Clusters: `${ups.clusters.join(", ")}${ups.powerOff ? "; their hosts are powered off and on" : ""}`,
     Armed: ups.armed ? `by ${by}` : ups.name && `no${ups.who && ` (${by})`}; to arm it: muster ups arm`,
+    NUT:
+      ups.name &&
+      `needs HOSTSYNC ${ups.hostsyncSeconds} on the primary. Secondaries need /usr/lib/muster/after-stop with ${ups.hostsyncSeconds} s in SHUTDOWNCMD, and the default FINALDELAY (docs/power.md)`,
     Follow: ups.orders.map((order) => `muster watch ${order}`).join("; "),
     "To start": ups.toStart.join(", "),
     Last: ups.lastVerdict && `${formatTime(ups.lastAtMs)}: ${ups.lastVerdict}`,

@@ -13,7 +13,8 @@ import type { UpsAnswer, UpsPort } from "./ups-monitor.ts";
 const POLL_WITHIN_MS = 10_000;
 
 const REMEDIES: Readonly<Record<string, string>> = {
-  "ACCESS-DENIED": "check ups.user and ups.passwordFile, and that upsd.users gives this user `upsmon secondary`",
+  "ACCESS-DENIED":
+    "check ups.user and ups.passwordFile, and that upsd.users gives this user `upsmon secondary` (before NUT 2.8: `upsmon slave`)",
   "UNKNOWN-UPS": "compare ups.name with ups.conf",
   "DATA-STALE": "the driver has lost the UPS: check its cable",
   "DRIVER-NOT-CONNECTED": "start NUT's driver",

@@ -57,7 +57,7 @@
 # What `muster stop --power-off` runs here, under the same conditions: docs/host-power.md.
 #power:
 # Default: none, so Muster never powers this host off.
-#  powerOff: [/usr/bin/systemctl, poweroff]
+#  powerOff: [/usr/bin/systemctl, poweroff, --ignore-inhibitors]
 # The order pauses if the host is not off by then.
 #  powerOffWithin: 5m
 

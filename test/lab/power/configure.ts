@@ -11,6 +11,7 @@ import { LIMIT } from "../three-nodes/patching.ts";
 import { muster } from "../three-nodes/shared-cluster.ts";
 import { until } from "../until.ts";
 import { BMC_LOGIN, findBmcPort, RACK } from "./bmcs.ts";
+import { readExample } from "./nut.ts";
 
 export const STAGGER_MS = 4_000;
 export const BMC_PASSWORD_FILE = "/etc/muster/bmc-password";
@@ -30,7 +31,9 @@ export async function configurePower(hosts: Hosts, switched: readonly string[], 
 export async function allowPowerOff(hosts: Hosts, host: string, more: object = {}): Promise<void> {
   // Outside a pid namespace of its own, the command would switch this machine off.
   expect(await hosts.run(host, ["readlink", "/proc/1/ns/pid"])).not.toBe(await readlink("/proc/self/ns/pid"));
-  await changeSettings(hosts, host, "agent", { power: { powerOff: ["/usr/bin/systemctl", "poweroff"], ...more } });
+  await changeSettings(hosts, host, "agent", {
+    power: { ...parse(readExample("yaml", "powerOff: [")).power, ...more },
+  });
 }
 
 export async function writeSecret(hosts: Hosts, path: string, secret: string): Promise<void> {

@@ -1,6 +1,8 @@
 /**
  * Debian's NUT on the rack: `dummy-ups`, `upsd` and a primary `upsmon`, whose shutdown command only writes a file.
+ * What docs/power.md prescribes is read from that page.
  */
+import { readFileSync } from "node:fs";
 import type { Hosts } from "../hosts.ts";
 import { until } from "../until.ts";
 import { RACK } from "./bmcs.ts";
@@ -18,19 +20,29 @@ export interface Battery {
 }
 export const CHARGED: Battery = { status: "OL", charge: 100, runtime: 3600 };
 
+/** The manual's example that contains `words`. */
+export function readExample(language: string, words: string): string {
+  const page = readFileSync(new URL("../../../docs/power.md", import.meta.url), "utf8");
+  const example = page.split("```").find((part) => part.startsWith(`${language}\n`) && part.includes(words));
+  if (!example) throw new Error(`docs/power.md has no example with ${words}`);
+  return example.slice(language.length + 1).replace("CHOOSE-ONE", UPS.password);
+}
+
+export async function startSecondary(hosts: Hosts, host: string): Promise<void> {
+  await hosts.write(host, "/etc/nut/nut.conf", "MODE=netclient\n");
+  await hosts.write(host, "/etc/nut/upsmon.conf", readExample("ini", "SHUTDOWNCMD"));
+  await hosts.run(host, ["sh", "-c", "systemctl enable nut.target nut-monitor && systemctl restart nut-monitor"]);
+}
+
 const listFiles = (hosts: Hosts) => ({
   "nut.conf": "MODE=netserver\n",
   "ups.conf": `pollinterval = 1\n[${UPS.name}]\ndriver = dummy-ups\nport = battery.seq\n`,
   "upsd.conf": `LISTEN ${hosts.address(RACK)}\n`,
-  "upsd.users": `[primary]\npassword = primary\nupsmon primary\n[${UPS.username}]\npassword = ${UPS.password}\nupsmon secondary\n`,
+  "upsd.users": `[primary]\npassword = primary\nupsmon primary\n${readExample("ini", "[muster]")}`,
   "upsmon.conf": `MONITOR ${UPS.name}@${RACK} 1 primary primary primary
 SHUTDOWNCMD "date +%s%3N >${SHUTDOWN_FILE}"
 POWERDOWNFLAG /run/killpower
-HOSTSYNC 600
-FINALDELAY 0
-POLLFREQ 1
-POLLFREQALERT 1
-`,
+${readExample("ini", "HOSTSYNC")}`,
 });
 
 /** As after a boot of the primary: a forced shutdown is cleared. */
@@ -65,7 +77,8 @@ export async function readShutdownMs(hosts: Hosts): Promise<number | null> {
   return Number((await hosts.exec(RACK, ["cat", SHUTDOWN_FILE])).stdout) || null;
 }
 
-export async function isLoggedIn(hosts: Hosts, host: string): Promise<boolean> {
-  const { stdout } = await hosts.exec(RACK, ["upsc", "-c", `${UPS.name}@${RACK}`]);
-  return stdout.split("\n").includes(hosts.address(host));
+/** The host of each login, sorted. */
+export async function listLogins(hosts: Hosts): Promise<string[]> {
+  const addresses = (await hosts.exec(RACK, ["upsc", "-c", `${UPS.name}@${RACK}`])).stdout.split("\n");
+  return addresses.flatMap((address) => hosts.nodes.filter((host) => hosts.address(host) === address)).sort();
 }

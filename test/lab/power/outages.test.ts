@@ -1,4 +1,5 @@
 /** Power cuts under constant writes. After `muster ups arm`, the tests only read from Muster. */
+import { setTimeout } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import type { Ups } from "../../../shared/wire/generated/muster/controller/v1/Ups.ts";
 import { MEMBERS, SCOPE } from "../patroni/hosts.ts";
@@ -10,7 +11,7 @@ import { muster } from "../three-nodes/shared-cluster.ts";
 import { until } from "../until.ts";
 import { BMC_LOGIN, listHostsOff, RACK } from "./bmcs.ts";
 import { BMC_PASSWORD_FILE, expectExit, writeSecret } from "./configure.ts";
-import { CHARGED, isLoggedIn, readShutdownMs, restartNut, setBattery } from "./nut.ts";
+import { CHARGED, readShutdownMs, restartNut, setBattery } from "./nut.ts";
 import {
   checkAccount,
   FED,
@@ -22,6 +23,7 @@ import {
   releaseStops,
   useSite,
   WITHIN_MS,
+  waitForLogins,
   waitForUps,
 } from "./site.ts";
 
@@ -33,6 +35,10 @@ const LOW = { status: "OB LB", charge: 10, runtime: 170 };
 /** systemd's ids of its messages. */
 const STOPPING = "MESSAGE_ID=de5b426a63be47a7b6ac3eaac82e2f6f";
 const STOPPED = "MESSAGE_ID=9d1aaa27d60140bd96365438aad20286";
+/** For a host's shutdown on a busy machine. The deadline of `after-stop` is several times as long. */
+const SOON_MS = 90_000;
+/** Longer than any of NUT's default delays. */
+const HELD_MS = 30_000;
 const BOTH = "pg-(prod, pg-store|store, pg-prod)";
 
 useSite();
@@ -44,6 +50,9 @@ const waitForPrimary = () => until("NUT's primary shuts down", WITHIN_MS, () => 
 const cutAllPower = () => Promise.all(FED.map((host) => hosts.crash(host)));
 const expectUntouched = async () =>
   expect(await listLogTimes(STOPPING, "UNIT=patroni.service", "UNIT=etcd.service")).toEqual([]);
+
+const waitUntilAllOff = () =>
+  until("every host has halted", SOON_MS, async () => (await listHostsOff(hosts)).length === FED.length);
 
 async function waitForOrder(wanted: string): Promise<string> {
   const { orders } = await waitForUps(`it is ${wanted}`, (ups) => ups.phase === wanted && ups.orders.length > 0);
@@ -86,7 +95,7 @@ test("unattended: the site stops on battery, loses all power, and is back after 
   await expectSiteOff(stop);
   await setBattery(hosts, LOW);
   await waitForPrimary();
-  await cutAllPower();
+  await waitUntilAllOff();
 
   await restartNut(hosts, { status: "OL CHRG", charge: 15, runtime: 200 });
   await hosts.start(ADMIN);
@@ -212,8 +221,12 @@ test("upsd goes away: an alarm on mains, a stop on battery", LIMIT, async () => 
   await expectUntouched();
   await stopUpsd();
   await expectSiteOff(await waitForOrder("stopping"));
+  const isWaiting = async () => (await hosts.exec(ADMIN, ["pgrep", "-x", "after-stop"])).exitCode === 0;
+  await until("upsmon gives up on the controller's host", WITHIN_MS, isWaiting);
   await restartNut(hosts);
   await expectSiteBack();
+  expect(await isWaiting(), "mains power calls the halt off").toBe(false);
+  await waitForLogins(RACK, ADMIN, ...FED);
   await expectOrderlyStop();
 });
 
@@ -235,6 +248,7 @@ test("upsd answers garbage: an alarm, and nothing is stopped", LIMIT, async () =
   await arm();
   const pid = await readPid();
   await hosts.write(RACK, "/root/garbage.py", GARBAGE);
+  await Promise.all(FED.map((host) => hosts.run(host, ["systemctl", "stop", "nut-monitor"])));
   await hosts.run(RACK, ["systemctl", "stop", "nut-monitor", "nut-server"]);
   await hosts.run(RACK, ["systemd-run", "--collect", "--unit=garbage", "python3", "/root/garbage.py"]);
   const ups = await waitForUps("it raises the alarm", hasAlarm("ups-unreachable"));
@@ -247,16 +261,27 @@ test("upsd answers garbage: an alarm, and nothing is stopped", LIMIT, async () =
   expect(await readPid()).toBe(pid);
 });
 
-test("forced shutdown: NUT's primary waits until the hosts are off, and then all boot at once", LIMIT, async () => {
+test("forced shutdown: hosts and NUT's primary halt soon after the stop has ended, and not before", LIMIT, async () => {
   await arm();
   await holdStop("patroni", () => setBattery(hosts, LOW));
   await waitForPower("forced");
-  expect(await isLoggedIn(hosts, ADMIN)).toBe(true);
+  // Every secondary has run its SHUTDOWNCMD.
+  await waitForLogins(RACK, ADMIN);
+  await setTimeout(HELD_MS);
+  expect([await listHostsOff(hosts), await readShutdownMs(hosts)]).toEqual([[], null]);
+  expect(await listLogTimes(STOPPING, "UNIT=muster-agent.service")).toEqual([]);
   await releaseStops();
   const shutdownMs = await waitForPrimary();
-  const before = (await listPowerEvents("off")).filter(({ atMs }) => atMs < shutdownMs);
-  expect(before.map(({ host }) => host)).toEqual(expect.arrayContaining([...MEMBERS]));
-  await cutAllPower();
+  await waitUntilAllOff();
+  const halts = await listPowerEvents("off");
+  expect(halts.at(-1)?.host).toBe(ADMIN);
+  const [stoppedMs = 0, haltedMs = 0] = halts.slice(-2).map(({ atMs }) => atMs);
+  console.log(
+    `after the last database host: ${ADMIN} ${haltedMs - stoppedMs} ms, primary ${shutdownMs - stoppedMs} ms`,
+  );
+  expect(shutdownMs).toBeGreaterThan(stoppedMs);
+  expect(Math.max(shutdownMs, haltedMs)).toBeLessThan(stoppedMs + SOON_MS);
+  expect(await listPowerEvents("cut")).toEqual([]);
 
   await restartNut(hosts);
   await Promise.all(FED.map((host) => hosts.start(host)));
@@ -264,10 +289,17 @@ test("forced shutdown: NUT's primary waits until the hosts are off, and then all
   await expectOrderlyStop();
 });
 
-test("until it is armed, it only reports", LIMIT, async () => {
-  await setBattery(hosts, LOW);
+test("until it is armed, it only reports, and NUT halts the hosts without waiting", LIMIT, async () => {
+  await setBattery(hosts, SHORT);
   await waitForUps("it reports", ({ lastVerdict }) => lastVerdict.includes("would have stopped"));
-  await waitForPrimary();
   await expectUntouched();
+  await expectExit(hosts, 0, "stop --all --yes");
+  await setBattery(hosts, LOW);
+  await waitUntilAllOff();
+  await waitForPrimary();
+
   await restartNut(hosts);
+  await Promise.all(FED.map((host) => hosts.start(host)));
+  const start = async () => (await muster(hosts, "start --all --yes", WITHIN_MS)).exitCode === 0;
+  await until("the site is started", WITHIN_MS, start);
 });

@@ -16,7 +16,7 @@ import { muster } from "../three-nodes/shared-cluster.ts";
 import { until } from "../until.ts";
 import { BMC_LOGIN, listHostsOff, RACK, readPowerEvents } from "./bmcs.ts";
 import { BMC_PASSWORD_FILE, configurePower, expectExit, waitUntilWhole, writeSecret } from "./configure.ts";
-import { restartNut, UPS } from "./nut.ts";
+import { listLogins, restartNut, startSecondary, UPS } from "./nut.ts";
 
 export const FED = [...MEMBERS, ADMIN];
 export const WITHIN_MS = 10 * 60_000;
@@ -59,14 +59,19 @@ async function prepareSite(): Promise<void> {
   await releaseStops();
   await restartNut(hosts);
   for (const host of await listHostsOff(hosts)) await hosts.start(host);
+  await Promise.all(FED.map((host) => startSecondary(hosts, host)));
   await writeSecret(hosts, BMC_PASSWORD_FILE, BMC_LOGIN.password);
   await until("a controller leads", WITHIN_MS, async () => (await muster(hosts, "ups disarm")).exitCode === 0);
   if (!(await database.inStep(hosts))) await endLeftovers();
   await waitForUps("it is logged in", ({ phase, loggedIn }) => phase === "idle" && loggedIn);
+  await waitForLogins(RACK, ADMIN, ...FED);
   await waitUntilWhole(hosts);
   await untilItWrites(hosts);
   beganMs = Date.now();
 }
+
+export const waitForLogins = (...wanted: string[]): Promise<true> =>
+  until(`upsd has logins of ${wanted}`, WITHIN_MS, async () => `${await listLogins(hosts)}` === `${wanted.sort()}`);
 
 /** Of a test that failed. */
 async function endLeftovers(): Promise<void> {
