@@ -11,6 +11,18 @@ const CALLS_AT_ONCE = 6;
 const OUTPUT_BYTES = 256 * 1024;
 const SECRET_BYTES = 8 * 1024;
 
+/** Switches of the package fence-agents that take no value. From 4.12 on, `NAME=0` turns most of them on, so "off" means leaving them out. */
+const SWITCHES = new Set(
+  `aptpl baremetalsolution crashdump disable_http_filter disable_ssl earlyexit force graceful help ignore_instance_state
+  ignore_tag_write_failure inet4_only inet6_only insecure invert_sg_removal load_on_activate missing_as_off msi network_fencing
+  no_shared_storage notls onfence_poweroff port_as_ip pve_node_auto quiet readonly secure skip_race_check ssh ssl_insecure ssl_secure
+  stackdriver_logging sudo suppress_errors unfence_ignore_restore usage use_cookies use_sudo verbose version`.split(
+    /\s+/,
+  ),
+);
+/** Some agents default these to on, and read their value. */
+const ON_BY_DEFAULT = new Set(["instance_filtering", "lanplus", "skip_os_shutdown", "ssl"]);
+
 export type PowerReading = { readonly is: "on" | "off" } | { readonly is: "unknown"; readonly reason: string };
 type DeviceAction = "status" | "on" | "off";
 
@@ -49,7 +61,8 @@ async function runFenceAgent(device: PowerConfig["devices"][string], action: Dev
   const { execa } = await import("execa");
   const secrets = Object.entries(device.secretFiles).map(([name, file]) => [name, readSecret(file)] as const);
   // The action comes first: with input that was cut short, a fence agent would take its default, a reboot.
-  const input = [["action", action], ...Object.entries(device.options), ...secrets]
+  const input = [["action", action] as const, ...Object.entries(device.options), ...secrets]
+    .filter(([name, value]) => !isSwitchedOff(name, value))
     .map(([name, value]) => `${name}=${typeof value === "boolean" ? Number(value) : value}\n`)
     .join("");
   const child = execa(device.agent, [], { input, reject: false, detached: true, maxBuffer: OUTPUT_BYTES });
@@ -69,6 +82,12 @@ async function runFenceAgent(device: PowerConfig["devices"][string], action: Dev
   if (action === "status" && exitCode === 2 && /^Status: OFF\b/im.test(stdout)) return { is: "off" };
   const output = secrets.reduce((text, [, secret]) => text.replaceAll(secret, "***"), `${stdout}\n${stderr}`);
   return unknown(`${name} exited with ${exitCode}: ${findComplaint(output)} (check its address, user and password)`);
+}
+
+/** For other options 0 is a value, as in `cipher: 0`. */
+function isSwitchedOff(name: string, value: string | number | boolean): boolean {
+  const key = name.replaceAll("-", "_");
+  return value === false ? !ON_BY_DEFAULT.has(key) : SWITCHES.has(key) && /^(0|no|off|false)$/i.test(`${value}`.trim());
 }
 
 /** The last line that says something, without its time. */

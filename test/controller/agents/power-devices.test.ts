@@ -6,13 +6,13 @@ import { expect, onTestFinished, test } from "vitest";
 import { connectPower } from "../../../controller/agents/power-devices.ts";
 import { powerSchema } from "../../../shared/config/power.ts";
 
-function createDevice(script: string, secret = "\ufeffs3cret\r\n", within = "1m") {
+function createDevice(script: string, secret = "\ufeffs3cret\r\n", within = "1m", more: object = {}) {
   const dir = mkdtempSync(join(tmpdir(), "muster-fence-"));
   onTestFinished(() => rmSync(dir, { recursive: true }));
   const [agent, password] = [join(dir, "fence"), join(dir, "password")];
   writeFileSync(agent, `#!/bin/sh\n{ echo "$# arguments"; cat; } > "$0.in"\n${script}\n`, { mode: 0o755 });
   writeFileSync(password, secret);
-  const h1 = { agent, within, options: { ipport: 623, lanplus: true }, secretFiles: { password } };
+  const h1 = { agent, within, options: { ipport: 623, lanplus: true, ...more }, secretFiles: { password } };
   return { ...connectPower(powerSchema.parse({ devices: { h1 } })).devices, input: `${agent}.in` };
 }
 
@@ -20,6 +20,13 @@ test("options and secrets go to standard input, and no secret comes back", async
   const { call, input } = createDevice('cat "$0.in" >&2; exit 1');
   expect(await call("h1", "on")).toEqual({ is: "unknown", reason: expect.stringContaining("with 1: password=*** ") });
   expect(readFileSync(input, "utf8")).toBe("0 arguments\naction=on\nipport=623\nlanplus=1\npassword=s3cret\n");
+});
+
+test("a switch that is off is left out in every spelling, and a 0 that the agent reads is sent", async () => {
+  const off = { ssl_insecure: false, "ssl-insecure": "No", missing_as_off: 0, notls: "0", newer_switch: false };
+  const { call, input } = createDevice("", "s3cret", "1m", { ...off, lanplus: false, cipher: 0, username: "no" });
+  await call("h1", "status");
+  expect(readFileSync(input, "utf8")).toContain("ipport=623\nlanplus=0\ncipher=0\nusername=no\npassword=");
 });
 
 test.each([
