@@ -1,5 +1,5 @@
 /** The packaged patch commands with real apt and dnf. They run on the controller's host, which can be rebooted at any time. */
-import { beforeAll, expect, test } from "vitest";
+import { beforeAll, expect, onTestFinished, test } from "vitest";
 import { LONG } from "../patroni/database.ts";
 import { hosts, WITHIN_MS } from "../patroni/operator.ts";
 import { ADMIN } from "../three-nodes/database.ts";
@@ -38,14 +38,24 @@ test("patch-apt keeps edited configuration, installs a new kernel, and wants one
   await expectExit(NEEDED, "patch-apt reboot-needed");
 });
 
-test("patch-apt waits for the lock of the lists, and fails if a repository is unreachable", limit, async () => {
-  await publishUpdate(hosts, ADMIN, {});
+test.for(["/var/lib/apt/lists/lock", "/var/cache/apt/archives/lock"])("patch-apt waits for %s", limit, async (lock) => {
+  const version = await publishUpdate(hosts, ADMIN, {});
   const holdLockUntilNoticed = `import fcntl, subprocess as s
-lock = open("/var/lib/apt/lists/lock", "w"); fcntl.lockf(lock, fcntl.LOCK_EX)
+lock = open("${lock}", "w"); fcntl.lockf(lock, fcntl.LOCK_EX)
 patch = s.Popen(["/root/patch-apt", "upgrade"], stderr=s.PIPE, text=True)
 assert any("Could not get lock" in line for line in patch.stderr)
 lock.close(); patch.communicate(); exit(patch.returncode)`;
   await hosts.run(ADMIN, ["python3", "-c", holdLockUntilNoticed], LONG);
+  expect(await isInstalled(hosts, ADMIN, version)).toBe(true);
+});
+
+test("patch-apt does not repeat a failed installation, and fails if a repository is unreachable", limit, async () => {
+  const complaint = "echo E: Could not get lock x >&2; echo E: Unable to lock directory x >&2";
+  await publishUpdate(hosts, ADMIN, { postinst: `echo ran >>/run/postinst; ${complaint}; exit 1` });
+  await expectExit(100, "patch-apt upgrade");
+  expect(await runShell("cat /run/postinst; rm /run/postinst")).toBe("ran");
+  await publishUpdate(hosts, ADMIN, {});
+  await expectExit(0, "patch-apt upgrade");
   await runShell(`echo 'deb [trusted=yes] ${UNREACHABLE} ./' >>/etc/apt/sources.list`);
   const said = await expectExit(100, "patch-apt upgrade -o Acquire::Retries=0 -o Acquire::http::Proxy=DIRECT");
   expect(said).toContain("Failed to fetch");
@@ -73,4 +83,21 @@ test("patch-dnf upgrades, tells a needed reboot from an error, and fails if a re
   await runShell("echo plugins=False >>/etc/dnf/dnf.conf; rm -r /srv/rpms");
   await expectExit(UNKNOWN, "patch-dnf reboot-needed");
   await expectExit(1, "patch-dnf upgrade");
+});
+
+/** Debian 12 has no dnf 5. This fails with its words for a held lock, and then for another reason. */
+const LOCKED_DNF = `#!/bin/sh
+[ -e /run/dnf-tried ] && { echo "Transaction failed: Rpm transaction failed." >&2; exit 1; }
+touch /run/dnf-tried
+echo "Transaction failed: Failed to obtain rpm transaction lock. Another transaction is in progress." >&2
+exit 1
+`;
+
+test("patch-dnf tries again only while another transaction holds the lock", limit, async () => {
+  onTestFinished(async () => void (await runShell("rm -f /usr/sbin/dnf /run/dnf-tried")));
+  await hosts.write(ADMIN, "/usr/sbin/dnf", LOCKED_DNF, "755");
+  expect((await expectExit(1, "patch-dnf upgrade")).match(/Transaction failed: \w+/g)).toEqual([
+    "Transaction failed: Failed",
+    "Transaction failed: Rpm",
+  ]);
 });
