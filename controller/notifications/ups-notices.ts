@@ -8,6 +8,8 @@ const ALARMS: Readonly<Record<UpsAlarm, readonly [Severity, title: string]>> = {
   "ups-on-battery": ["critical", "power cut"],
   "ups-unreachable": ["warning", "no contact"],
   "ups-hindered": ["warning", "Muster may be unable to act"],
+  "ups-degraded": ["warning", "it may not protect the site"],
+  "ups-start-blocked": ["warning", "the site may not start by itself"],
   "ups-battery-short": ["warning", "the battery is too small"],
   "ups-not-stopped": ["critical", "not everything is stopped"],
   "ups-not-started": ["critical", "not everything is started"],

@@ -4,7 +4,14 @@ import type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.t
 import { clusterState } from "../plan/cluster-state.ts";
 import { listed } from "../run/model/truncate-evidence.ts";
 import { BLIND_STOP_MS, listOpenOrders, listOwed, type Site } from "./decide-ups.ts";
-import { DEAD_AFTER_MS, findStartObstacle, findStopReason, judgeFit } from "./judge-battery.ts";
+import {
+  DEAD_AFTER_MS,
+  findBatteryFault,
+  findStartObstacle,
+  findStopReason,
+  isMainsBack,
+  judgeFit,
+} from "./judge-battery.ts";
 import { isPowerCut } from "./nut-protocol.ts";
 import { isArmed, type UpsState } from "./ups-state.ts";
 
@@ -16,6 +23,8 @@ export type UpsAlarm =
   | "ups-on-battery"
   | "ups-unreachable"
   | "ups-hindered"
+  | "ups-degraded"
+  | "ups-start-blocked"
   | "ups-battery-short"
   | "ups-not-stopped"
   | "ups-not-started";
@@ -97,7 +106,31 @@ function describeFit(site: DescribedSite): string {
   const needs =
     stopMs === null ? `no stop of ${listed(unmeasured)} was measured yet` : `the stop takes ${inTwoUnits(stopMs)}`;
   const verdict = { yes: "The site fits", no: "The site does not fit", unknown: "Unknown whether the site fits" };
-  return `${verdict[judgeFit(site)]} its battery: ${has}, ${needs}, the reserve is ${inTwoUnits(config.reserve)}.`;
+  const fault = power.isCurrent ? findBatteryFault(power) : null;
+  return `${verdict[judgeFit(site)]} its battery: ${has}, ${needs}, the reserve is ${inTwoUnits(config.reserve)}${fault ? `, but ${fault}` : ""}.`;
+}
+
+/** What the UPS reports on mains that would spoil the next stop or start. */
+function listWarnings(site: Site): Ups["alarms"] {
+  const { power, state } = site;
+  if (!power.isCurrent || power.reading?.source !== "mains") return [];
+  const { flags, charge } = power.reading;
+  const faults = [
+    findBatteryFault(power),
+    flags.includes("OB") && "the UPS reports both OL and OB, which counts as mains power: update NUT's driver",
+    // Some devices report DISCHRG all the time, with a full battery.
+    flags.includes("DISCHRG") &&
+      !flags.includes("OB") &&
+      charge !== 100 &&
+      "the battery discharges although the UPS reports mains power (OL DISCHRG), and nothing will be stopped. If this is a power cut, set the driver's onlinedischarge_battery (NUT 2.8.0: onlinedischarge)",
+  ].filter((fault) => !!fault);
+  // Recharging is no fault, and not every device reports CHRG.
+  const isStuck = isMainsBack(site) && (charge === 0 || !(state.outage || flags.includes("CHRG")));
+  const obstacle = isStuck ? findStartObstacle(site) : null;
+  return [
+    ...(faults.length > 0 ? [raise("ups-degraded", faults.join("; "))] : []),
+    ...(obstacle ? [raise("ups-start-blocked", `a start after a power cut waits for ${obstacle}`)] : []),
+  ];
 }
 
 function listAlarms(site: DescribedSite): Ups["alarms"] {
@@ -108,6 +141,7 @@ function listAlarms(site: DescribedSite): Ups["alarms"] {
     alarms.push(raise("ups-on-battery", `${describePower(site)}. ${describeNext(site)}`));
   else if (!outage && power.reading?.source === "mains" && judgeFit(site) === "no")
     alarms.push(raise("ups-battery-short", describeFit(site)));
+  alarms.push(...listWarnings(site));
   if (power.silentMs >= DEAD_AFTER_MS) alarms.push(raise("ups-unreachable", describePower(site)));
   const hindrances = [...site.hindrances];
   if (power.isCurrent && power.problem) hindrances.push(`not logged in, so NUT will not wait: ${power.problem}`);

@@ -67,5 +67,11 @@ export function judgeFit({ config, power, stopMs }: Battery): "yes" | "no" | "un
   const leftMs = power.isCurrent ? findRuntimeLeft(power) : null;
   if (leftMs === null) return "unknown";
   if (leftMs <= (stopMs ?? 0) + config.reserve) return "no";
-  return stopMs === null ? "unknown" : "yes";
+  return stopMs === null || findBatteryFault(power) !== null ? "unknown" : "yes";
+}
+
+/** Why the battery may not give the runtime that the UPS reports; null if the UPS names no such reason. */
+export function findBatteryFault({ reading }: PowerView): string | null {
+  if (reading?.flags.includes("BYPASS")) return "the UPS is on bypass (BYPASS), where the battery protects nothing";
+  return reading?.flags.includes("RB") ? "the UPS asks for a new battery (RB)" : null;
 }

@@ -32,7 +32,9 @@ export function parseVariable(line: string, ups: string, variable: string): stri
 /** Null if the status names no source of power, such as WAIT while the driver starts. */
 export function parseReading(status: string, runtime: string | null, charge: string | null): UpsReading | null {
   const flags = status.toUpperCase().split(" ").filter(Boolean);
-  const [, source] = SOURCES.find(([flag]) => flags.includes(flag)) ?? [];
+  // Older drivers for HP add OB for as long as mains power holds; in a cut OL goes. With LB, upsmon acts on it.
+  const doubted = flags.includes("OL") && !flags.includes("LB") ? "OB" : "";
+  const [, source] = SOURCES.find(([flag]) => flag !== doubted && flags.includes(flag)) ?? [];
   if (!source) return null;
   const seconds = parseNumber(runtime, LONGEST_RUNTIME_SECONDS);
   const runtimeMs = seconds === null || seconds === 65_535 ? null : Math.round(seconds * 1000);

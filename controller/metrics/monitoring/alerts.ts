@@ -98,11 +98,12 @@ const ALERTS: readonly Alert[] = [
   },
   {
     alert: "MusterUpsUnusable",
-    expr: needsPerson('reason=~"ups-unreachable|ups-hindered"'),
+    expr: needsPerson('reason=~"ups-unreachable|ups-hindered|ups-degraded|ups-start-blocked"'),
     for: "2m",
     severity: "warning",
     summary: "Muster may miss a power cut: {{ $labels.reason }}",
-    description: "A controller cannot read the UPS, log in to upsd, or act. The command gives the reason.",
+    description:
+      "A controller cannot read the UPS, log in to upsd, or act, or the UPS reports a fault. The command gives the reason.",
     command: "muster ups",
   },
   {

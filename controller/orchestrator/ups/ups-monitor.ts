@@ -41,6 +41,8 @@ export class UpsMonitor {
   #readAt: number;
   #onlineMs = 0;
   #onBatteryMs = 0;
+  /** Some devices always report a runtime of 0. It counts only after a higher one, with no 0 on mains in between. */
+  #measuresRuntime = false;
   /** Resolves when the poll that is under way has ended. */
   polled: Promise<unknown> = Promise.resolve();
 
@@ -83,12 +85,14 @@ export class UpsMonitor {
     const before = this.#reading?.source;
     this.#answer = answer;
     if (!answer.reading) return;
-    const { source } = answer.reading;
+    const { source, flags, runtimeMs } = answer.reading;
     this.#onlineMs = isCurrent && before === "mains" && source === "mains" ? this.#onlineMs + silentMs : 0;
     if (before === "battery") this.#onBatteryMs += silentMs;
     if (!before && source === "battery") this.#onBatteryMs = this.#recallCut()?.ageMs ?? 0;
     if (source === "mains" && this.#onlineMs >= this.#setup.config.onlineFor) this.#onBatteryMs = 0;
-    this.#reading = answer.reading;
+    if (runtimeMs) this.#measuresRuntime = true;
+    if (runtimeMs === 0 && source === "mains" && !flags.includes("LB")) this.#measuresRuntime = false;
+    this.#reading = { ...answer.reading, runtimeMs: this.#measuresRuntime ? runtimeMs : null };
     this.#readAt = this.#clock.now();
   }
 

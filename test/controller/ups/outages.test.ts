@@ -80,3 +80,56 @@ test("what a person had stopped or drained stays down", async () => {
   await reach("OL", "idle");
   expect(running()).toEqual(["db-a", "db-b"]);
 });
+
+test("a runtime that is 0 on mains is unknown, and one that falls to 0 on battery stops at once", async () => {
+  const { upsd, ups, ran, hold, reach, running, office } = await openSite();
+  upsd.runtimeSeconds = 0;
+  await hold("OL", 3);
+  await hold("OB", 50);
+  expect([ran, ups().fits]).toEqual([[], "unknown"]);
+  await reach("OB", "stopping");
+  expect(ups().sentence).toContain("reports no runtime");
+  await reach("OB", "stopped");
+  const { deadline, startedAtMs } = office().orders.get("order.1");
+  expect((deadline?.atMs ?? 0) - startedAtMs).toBeGreaterThan(120_000);
+
+  upsd.runtimeSeconds = 3600;
+  await reach("OL", "idle");
+  expect(running()).toEqual(NODES);
+  upsd.runtimeSeconds = 0;
+  await hold("OB", 10);
+  expect(ups().phase).not.toBe("idle");
+});
+
+test("what a UPS reports on mains raises an alarm if it would spoil a stop or a start, and stops nothing", async () => {
+  const { upsd, ups, ran, hold, order, alarms } = await openSite();
+  await order(["app", "db"], {}, "restart");
+  ran.length = 0;
+  for (const [status, charge, fits, ...expected] of [
+    ["OL BYPASS", 100, "unknown", "ups-degraded"],
+    ["ALARM OL CHRG RB", 100, "unknown", "ups-degraded"],
+    ["OL DISCHRG", 97, "yes", "ups-degraded"],
+    ["OL DISCHRG", 100, "yes"],
+    ["OL DISCHRG OB", 94, "yes", "ups-degraded"],
+    ["OL", 0, "yes", "ups-start-blocked"],
+    ["ALARM OL CHRG", 0, "yes", "ups-start-blocked"],
+    ["OL", 47, "yes", "ups-start-blocked"],
+    ["OL OFF", 100, "yes", "ups-start-blocked"],
+    ["OL CHRG", 47, "yes"],
+  ] as const) {
+    upsd.charge = charge;
+    await hold(status, 8);
+    expect([ups().fits, ...alarms()], `${status} at ${charge}%`).toEqual([fits, ...expected]);
+  }
+  expect(ran).toEqual([]);
+});
+
+test("a UPS that adds OB to OL on mains stops the site at a low battery, and starts it again", async () => {
+  const { ran, hold, reach, running } = await openSite();
+  await hold("OL OB", 70);
+  expect(ran).toEqual([]);
+  await reach("OL OB LB", "stopped");
+  expect(running()).toEqual([]);
+  await reach("OL OB", "idle");
+  expect(running()).toEqual(NODES);
+});
