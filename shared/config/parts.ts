@@ -8,13 +8,12 @@ import { ENDPOINT } from "./endpoint.ts";
 
 export const endpointSchema = z.string().regex(ENDPOINT, "write address:port, or unix:/path");
 
-export const percentSchema = z.preprocess(
-  readPercent,
-  z.custom<number>(
-    (value) => typeof value === "number" && value >= 0 && value <= 100,
-    "write a percentage from 0% to 100%",
-  ),
-);
+const PERCENT_FIX = "write a percentage from 0% to 100%";
+export const percentSchema = z
+  .unknown()
+  .transform(readPercent)
+  .refine((value) => typeof value === "number" && value >= 0 && value <= 100, PERCENT_FIX)
+  .pipe(z.number());
 
 export const tlsSchema = z.strictObject({
   /** PEM files. Both sides verify each other against this authority, and by the identity in the certificate. */

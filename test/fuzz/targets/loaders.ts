@@ -11,9 +11,11 @@ import { judgeWindow } from "../../../controller/windows/judge-window.ts";
 import { readCluster } from "../../../shared/cluster/load-cluster.ts";
 import { missingKeys } from "../../../shared/cluster/missing-keys.ts";
 import { agentConfigSchema } from "../../../shared/config/agent.ts";
+import { logMistakes } from "../../../shared/config/check-installation.ts";
 import { loadConfig } from "../../../shared/config/load-config.ts";
 import { readDefinition } from "../../../shared/definition/load-definition.ts";
 import { MusterError } from "../../../shared/errors.ts";
+import { createLogger } from "../../../shared/log.ts";
 import { readMachineRows } from "../../../shared/parsers/patronictl-machine.ts";
 import { loadProducts } from "../../../shared/products/load-products.ts";
 import { atscale, clusterOf } from "../../support/atscale-sight.ts";
@@ -22,7 +24,7 @@ import type { Target, Targets } from "../target.ts";
 
 const NODES = "nodes:\n  bi-01: { roles: [query-engine], host: a }\n  bi-02: { roles: [database, query-engine] }\n";
 const CLUSTER = `cluster: bi-prod\nproduct: atscale\n${NODES}options:\n  user: atscale\n`;
-const WINDOWS = `windows:\n  zone: Europe/Berlin\n  open: ["Mon-Fri 22:00 for 6h", "third Sun 02:30 for 4h"]\n  closed: ["2026-12-18 to 2027-01-04"]\n`;
+const WINDOWS = `windows:\n  zone: Europe/Berlin\n  open: ["Mon-Fri 10pm-4am", "third Sun 02:30 for 4h"]\n  closed: ["2026-12-18 to 2027-01-04"]\n`;
 const CAPTURE = "cluster: bi-prod\ntaken: now\nnodes:\n  bi-01:\n    services: { exit: 0, stdout: a }\n";
 const CONFIG = "host: a\nlisten: 127.0.0.1:7420\npinnedOptions:\n  atscale: { user: root }\nlogLevel: info\n";
 const DEFINITION = readFileSync(atscale.file, "utf8");
@@ -45,6 +47,10 @@ export const loaders: Targets = {
   "shared/config/load-config.ts": of(
     CONFIG,
     inFile((file) => loadConfig(agentConfigSchema, file, file)),
+  ),
+  "shared/config/check-installation.ts": of(
+    `${CONFIG}state: /absent\npatching:\n  patch: [/bin/true a, "&&", $b]\n  patchWithin: 1 h 30 min\n`,
+    inFile((file) => logMistakes(loadConfig(agentConfigSchema, file, file), createLogger("silent", {}))),
   ),
   "shared/parsers/patronictl-machine.ts": of(MEMBERS, (text) => readMachineRows(text.split("\n"))),
   "controller/plan/capture-file.ts": of(CAPTURE, (text) => readCapture("f", text, clusterOf(), atscale)),

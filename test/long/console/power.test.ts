@@ -72,7 +72,7 @@ test(
     await see("withinSeconds");
     expect(await page.locator("form.start").count(), "a mistyped deadline is not dropped").toBe(0);
     await page.getByText("Options", { exact: true }).click();
-    await page.getByLabel("Deadline").fill("30");
+    await page.getByLabel("Deadline").fill("30 min");
     await press("Plan with these");
     await see("UNKNOWN whether it fits in 30 min");
     await see("--within 30m --plan");
