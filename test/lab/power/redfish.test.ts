@@ -5,12 +5,13 @@ import { expect, onTestFinished, test } from "vitest";
 import { connectPower } from "../../../controller/agents/power-devices.ts";
 import { powerSchema } from "../../../shared/config/power.ts";
 import { createTemporaryFolder } from "../../support/temporary-folder.ts";
+import { hostsAt } from "../hosts.ts";
 import { LONG } from "../patroni/database.ts";
-import { hosts } from "../patroni/operator.ts";
 import { LIMIT } from "../three-nodes/patching.ts";
 import { until } from "../until.ts";
 import { BMC_LOGIN, RACK } from "./bmcs.ts";
 
+const hosts = hostsAt(JSON.parse(process.env.MUSTER_LAB ?? ""));
 const PORT = 8443;
 const REQUESTS = "/run/redfish-requests";
 const BMC = `
