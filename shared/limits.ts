@@ -63,6 +63,12 @@ export const LIMITS = {
   problems: 100,
   /** All texts of a definition with its named values filled in. The longest definition has 48,000 characters. */
   filledCharacters: 512 * KIB,
+  /** One expression with the names of its `let` filled in. */
+  localsCharacters: 16 * KIB,
+  /** A script beside a definition. It becomes one argument of a command, and Linux takes none above 128 KiB. */
+  scriptBytes: 32 * KIB,
+  /** Script files of one definition. */
+  scripts: 32,
 
   /** Members in a product's own list of its cluster. The largest has some dozens. */
   listedRows: 1000,

@@ -24,7 +24,7 @@ type Programs = Readonly<Record<string, string>>;
 type Together = readonly (readonly [name: string, ...modules: string[]])[];
 
 /** What programs read at run time, at the same place as in a clone. */
-const DATA = ["proto", "shared/products/*/*.yaml{,.gz}"];
+const DATA = ["proto", "shared/products/*/*.{yaml,yaml.gz,sh,sql,erl,awk}"];
 /** The agent, and a program that it starts when somebody asks for facts about its host. */
 const AGENT: Programs = { "agent/main": "agent/main.ts", "agent/report/host-facts": "agent/report/host-facts.ts" };
 const CONTROLLER_DATA = [
@@ -75,7 +75,7 @@ async function writeManifest(folder: string): Promise<void> {
 
 function writeCheckedDefinitions(folder: string): void {
   for (const path of globSync("shared/products/*/product.yaml", { cwd: folder })) {
-    const { file: _, ...definition } = readDefinition(path, readFileSync(join(folder, path), "utf8"));
+    const { file: _, ...definition } = readDefinition(join(folder, path), readFileSync(join(folder, path), "utf8"));
     const text = JSON.stringify(definition);
     if (!isDeepStrictEqual(JSON.parse(text), definition)) throw new Error(`JSON loses a part of ${path}`);
     writeFileSync(join(folder, checkedFile(path)), text);

@@ -35,12 +35,14 @@ export function withRunOptions(
   return { ...cluster, options: resolved.values };
 }
 
-/** With nodes and values spelled as the cluster and the definition spell them. The plan refuses a name that fits no node, or several. */
+/** With nodes, rules and values spelled as the cluster and the definition spell them. The plan refuses a name that fits no node, or several. */
 export function resolvePlanOptions(cluster: Cluster, definition: Definition, typed: PlanOptions): PlanOptions {
   const resolve = (name: string): string => resolveNodeName(cluster, name);
+  const reported = new Map(Object.entries(definition.reportedAs ?? {}));
+  const report = (rule: string): string => reported.get(rule) ?? rule;
   return {
     ...typed,
-    overrides: typed.overrides.map((override) => override.replace(/(?<=:).+/, resolve)),
+    overrides: typed.overrides.map((override) => override.replace(/(?<=:).+/, resolve).replace(/^[^:]+/, report)),
     without: typed.without.map(resolve),
     leader: typed.leader === null ? null : resolve(typed.leader),
     ...(typed.nodes && { nodes: typed.nodes.map(resolve) }),

@@ -9,14 +9,13 @@ import { BUNDLED_PRODUCTS } from "../config/parts.ts";
 import type { Definition } from "./schema.ts";
 
 /**
- * Null if the YAML must be read: it has changed since, or does not come with Muster. A copy of a bundled folder may have been checked by an
+ * Null if the YAML must be read: it does not come with Muster. A copy of a bundled folder may have been checked by an
  * older version.
  */
-export function checkedDefinition(file: string, digest: string): Definition | null {
+export function checkedDefinition(file: string): Definition | null {
   const checked = checkedFile(file);
   if (dirname(dirname(file)) !== BUNDLED_PRODUCTS || !existsSync(checked)) return null;
-  const definition = JSON.parse(readFileSync(checked, "utf8")) as Definition;
-  return definition.digest === digest ? { ...definition, file } : null;
+  return { ...(JSON.parse(readFileSync(checked, "utf8")) as Definition), file };
 }
 
 export const checkedFile = (file: string) => join(dirname(file), "product.json");

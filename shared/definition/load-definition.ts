@@ -4,12 +4,16 @@
  * It must never run anything that a definition names.
  */
 import { createHash } from "node:crypto";
-import { type ReadDocument, readDocument } from "../document/read.ts";
+import { dirname, join } from "node:path";
+import { inspectData, inspectDocument, type ReadDocument, readDocument } from "../document/read.ts";
 import { readText } from "../document/read-text.ts";
 import { InputError } from "../errors.ts";
+import { LIMITS } from "../limits.ts";
 import { checkedDefinition } from "./checked-definition.ts";
-import { withValues } from "./conditions/named-values.ts";
+import { asEvaluatedOnce, withValues } from "./conditions/named-values.ts";
+import { shortSchema } from "./schema/short-schema.ts";
 import { type Definition, type DefinitionFile, definitionSchema } from "./schema.ts";
+import { type Expanded, expandShortForms } from "./short-forms.ts";
 import { contradictions } from "./validation/contradictions.ts";
 import { upgradeDefinition } from "./validation/earlier-forms.ts";
 import { badExpressions, findCommandLines } from "./validation/expressions.ts";
@@ -25,22 +29,30 @@ const loaded = new Map<string, Definition>();
 
 export function loadDefinition(file: string): Definition {
   const text = readText(file);
-  const digest = digestOf(text);
   const last = loaded.get(file);
-  if (last?.digest === digest) return last;
-  const definition = checkedDefinition(file, digest) ?? readDefinition(file, text);
+  if (last && isCurrent(last, text)) return last;
+  const checked = checkedDefinition(file);
+  const definition = checked && isCurrent(checked, text) ? checked : readDefinition(file, text);
   if (file.endsWith("/product.yaml")) loaded.set(file, definition);
   return definition;
 }
 
+function isCurrent(definition: Definition, text: string): boolean {
+  try {
+    return definition.digest === digestOf(text, readScripts(definition));
+  } catch (error) {
+    if (error instanceof InputError) return false;
+    throw error;
+  }
+}
+
 /** Throws InputError with every problem at once. */
 export function readDefinition(file: string, text: string): Definition {
-  const written = writtenDefinition(file, text);
+  const { scripts, reportedAs, isShort, ...written } = writtenDefinition(file, text);
   const { value, warnings } = upgradeDefinition(written);
   const document = { ...written, value };
   const unfit = badValues(document);
-  const filled =
-    unfit.length > 0 ? document : { ...document, value: withValues(document.value, document.value.values) };
+  const filled = unfit.length > 0 ? document : { ...document, value: fillValues(value, isShort) };
   // Without its values no expression is complete.
   const expressions = unfit.length > 0 ? unfit : [...badRechecks(filled), ...badExpressions(filled)];
   const cycles = expressions.length > 0 ? [] : findProbeCycles(filled);
@@ -48,12 +60,58 @@ export function readDefinition(file: string, text: string): Definition {
   const problems = [...names, ...badOptions(filled), ...badTemplates(filled), ...expressions, ...cycles];
   if (problems.length > 0) throw new InputError(problems.toSorted((a, b) => a.line - b.line));
   warnings.push(...findCommandLines(document));
-  return { ...filled.value, digest: digestOf(text), file, ...(warnings.length > 0 ? { warnings } : {}) };
+  return {
+    ...filled.value,
+    digest: digestOf(text, scripts),
+    file,
+    ...(scripts.size > 0 ? { scripts: [...scripts.keys()] } : {}),
+    ...(Object.keys(reportedAs).length > 0 ? { reportedAs } : {}),
+    ...(warnings.length > 0 ? { warnings } : {}),
+  };
 }
 
-/** As it was written, without its values filled in, with the line of each part. Throws InputError if it does not fit the schema. */
-export const writtenDefinition = (file: string, text: string): ReadDocument<DefinitionFile> =>
-  readDocument(file, text, definitionSchema);
+/** In format 2 an `@` in a command or statement is the program's own, as in `@@version`. */
+function fillValues(written: DefinitionFile, isShort: boolean): DefinitionFile {
+  if (!isShort) return withValues(written, written.values);
+  const filled = withValues(written, written.values, asEvaluatedOnce);
+  for (const section of ["actions", "probes"] as const)
+    for (const [name, one] of Object.entries<object>(written[section]))
+      for (const [key, kept] of Object.entries(one)) {
+        const target: Record<string, unknown> = filled[section][name] ?? {};
+        if (key === "run" || key === "sql") target[key] = kept;
+        if (key === "shortcut") target[key] = { ...(target[key] as object), run: kept.run };
+      }
+  return filled;
+}
 
-/** Of a definition: sha256 of its text, first 12 hex digits. */
-export const digestOf = (text: string) => createHash("sha256").update(text).digest("hex").slice(0, 12);
+export interface WrittenDefinition extends ReadDocument<DefinitionFile>, Pick<Expanded, "scripts" | "reportedAs"> {
+  /** It has `format: 2`. */
+  readonly isShort: boolean;
+}
+
+/** With its short forms written out, without its values filled in, with the line of each part. Throws InputError if it does not fit the schema. */
+export function writtenDefinition(file: string, text: string): WrittenDefinition {
+  // The pattern only spares files of the first format a second reading.
+  const short = /format["']?\s*:\s*["']?\d/.test(text) ? inspectDocument(file, text, shortSchema) : null;
+  if (!short || !Object.hasOwn(short.raw ?? {}, "format"))
+    return { ...readDocument(file, text, definitionSchema), scripts: new Map(), reportedAs: {}, isShort: false };
+  if (short.problems.length > 0) throw new InputError(short.problems);
+  const read = (name: string): string => readScript(file, name);
+  const { data, lineOf, ...more } = expandShortForms({ file, written: short.raw, lineOf: short.lineOf, read });
+  const { value, problems } = inspectData(file, data, definitionSchema, lineOf);
+  if (value === null) throw new InputError(problems);
+  return { value, file, text, lineOf, ...more, isShort: true };
+}
+
+const readScript = (file: string, name: string): string => readText(join(dirname(file), name), LIMITS.scriptBytes);
+
+/** By name, as they are on disk now. Throws InputError. */
+export const readScripts = ({ file, scripts = [] }: Definition): Map<string, string> =>
+  new Map(scripts.map((name) => [name, readScript(file, name)]));
+
+/** Of a definition: sha256 of its text and its scripts, first 12 hex digits. */
+export function digestOf(text: string, scripts: ReadonlyMap<string, string> = new Map()): string {
+  const hash = createHash("sha256").update(text);
+  for (const name of [...scripts.keys()].sort()) hash.update(`\0${JSON.stringify([name, scripts.get(name)])}`);
+  return hash.digest("hex").slice(0, 12);
+}

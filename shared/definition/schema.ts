@@ -92,9 +92,13 @@ export type OptionDefinition = DefinitionFile["options"][string];
 
 /** A loaded definition. */
 export interface Definition extends DefinitionFile {
-  /** sha256 of the file's bytes, first 12 hex digits. Controller and agents must have the same. */
+  /** sha256 of the file's bytes and its scripts, first 12 hex digits. Controller and agents must have the same. */
   readonly digest: string;
   readonly file: string;
+  /** Names of the script files beside it. Their texts are part of its commands. */
+  readonly scripts?: readonly string[];
+  /** By the name of a rule or requirement in the file: its `reportedAs`, which is its name everywhere else. */
+  readonly reportedAs?: Readonly<Record<string, string>>;
   /** Where it was written for an earlier version, and what that means now. */
   readonly warnings?: readonly string[];
 }

@@ -57,6 +57,9 @@ const PLACEHOLDER = /\{([A-Za-z][A-Za-z0-9_-]*)\}/g;
  */
 const LITERAL = "literal_";
 
+/** A template that yields this very text. */
+export const escapePlaceholders = (text: string): string => text.replaceAll(PLACEHOLDER, `{${LITERAL}$1}`);
+
 /** The names that a template reads. */
 export const placeholders = (template: string): string[] =>
   [...template.matchAll(PLACEHOLDER)].map(([, name]) => name ?? "").filter((name) => !name.startsWith(LITERAL));

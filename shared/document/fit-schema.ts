@@ -107,6 +107,7 @@ function isEmptySection(node: YamlNode, schema: Schema): boolean {
 const accepts = (schema: Schema, data: unknown): boolean => z.safeParse(schema, data).success;
 
 function unwrap({ _zod: { def } }: Schema): Def {
+  if (isLazy(def)) return unwrap(def.getter());
   return isWrapper(def) ? unwrap(def.innerType) : isPipe(def) ? unwrap(def.in) : def;
 }
 
@@ -127,6 +128,7 @@ export function knownKeys(schema: Schema, path: readonly PropertyKey[]): string[
 
 type Def = z.core.$ZodTypeDef;
 const isWrapper = (def: Def): def is z.core.$ZodDefaultDef => "innerType" in def;
+const isLazy = (def: Def): def is z.core.$ZodLazyDef => def.type === "lazy";
 const isPipe = (def: Def): def is z.core.$ZodPipeDef => def.type === "pipe";
 const isUnion = (def: Def): def is z.core.$ZodUnionDef => def.type === "union";
 const isObject = (def: Def): def is z.core.$ZodObjectDef => def.type === "object";

@@ -81,11 +81,18 @@ function inspectText<T>(file: string, text: string, schema: z.ZodType<T>, most: 
   };
   // A duplicate key leaves the rest readable; any other error does not.
   if (errors.some((error) => error.code !== "DUPLICATE_KEY")) return refuse(null, problems);
-  const raw = fitSchema(root, schema, forgivingSchemas.has(schema));
+  const checked = inspectData(file, fitSchema(root, schema, forgivingSchemas.has(schema)), schema, lineOf);
+  return checked.problems.length === 0
+    ? { ...checked, problems }
+    : refuse(checked.raw, [...problems, ...checked.problems]);
+}
+
+/** Validates data that were read from a file, or derived from them. */
+export function inspectData<T>(file: string, raw: unknown, schema: z.ZodType<T>, lineOf: LineOf): Inspected<T> {
   const result = schema.safeParse(raw, { reportInput: true });
-  if (result.success) return { problems, value: result.data, raw, lineOf };
+  if (result.success) return { problems: [], value: result.data, raw, lineOf };
   const wrong = result.error.issues.values().flatMap((issue) => explain(issue, file, lineOf, schema));
-  return refuse(raw, [...problems, ...wrong.take(LIMITS.problems)]);
+  return { problems: [...wrong.take(LIMITS.problems)], value: null, raw, lineOf };
 }
 
 /** Reads the file as well; an unreadable file is reported like other invalid input. */

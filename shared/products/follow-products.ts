@@ -1,9 +1,11 @@
 /**
  * Takes in definitions whose files change while a program runs. If one becomes invalid, probes and open runs go on with what was read before.
  */
-import { existsSync, statSync } from "node:fs";
+import { existsSync, globSync, statSync } from "node:fs";
+import { dirname, join } from "node:path";
 import type { Clock } from "../clock.ts";
 import { BUNDLED_PRODUCTS } from "../config/parts.ts";
+import { SCRIPT_NAME } from "../definition/schema/short-schema.ts";
 import type { Logger } from "../log.ts";
 import { definitionFiles, loadProducts, type ProductsInUse } from "./load-products.ts";
 
@@ -64,9 +66,17 @@ function changeInto({ definitions }: ProductsInUse, read: ProductsInUse): string
 export function readStamps(folders: readonly string[]): string {
   // Those that come with Muster change only with its code, at a restart.
   const own = folders.filter((folder) => folder !== BUNDLED_PRODUCTS);
-  const stamps = own.flatMap(definitionFiles).map((file) => {
-    const stat = existsSync(file) ? statSync(file, { throwIfNoEntry: false }) : undefined;
-    return `${file} ${stat?.ino} ${stat?.size} ${stat?.ctimeMs}`;
-  });
+  const stamps = own
+    .flatMap(definitionFiles)
+    .flatMap(withScripts)
+    .map((file) => {
+      const stat = existsSync(file) ? statSync(file, { throwIfNoEntry: false }) : undefined;
+      return `${file} ${stat?.ino} ${stat?.size} ${stat?.ctimeMs}`;
+    });
   return stamps.join("\n");
+}
+
+function withScripts(file: string): string[] {
+  const names = globSync("*", { cwd: dirname(file) }).filter((name) => SCRIPT_NAME.test(name));
+  return [file, ...names.sort().map((name) => join(dirname(file), name))];
 }

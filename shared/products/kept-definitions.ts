@@ -1,14 +1,14 @@
 /**
  * Keeps each definition that was installed here, in `STATE/definitions/PRODUCT/DIGEST.yaml`, because a package replaces the file that an
- * open run was planned with. `index.json` holds their order, and which of them this version of Muster can read.
+ * open run was planned with. One with scripts gets a folder, `DIGEST/`. `index.json` holds their order, and which of them this version of Muster can read.
  * It must never take a definition from anywhere but the folders of this host.
  */
 import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { z } from "zod";
 import { BUNDLED_PRODUCTS } from "../config/parts.ts";
-import { digestOf, loadDefinition, readDefinition } from "../definition/load-definition.ts";
+import { digestOf, loadDefinition, readDefinition, readScripts } from "../definition/load-definition.ts";
 import type { Definition } from "../definition/schema.ts";
 import { parseJson } from "../document/parse-json.ts";
 import { readText } from "../document/read-text.ts";
@@ -91,12 +91,13 @@ export class KeptDefinitions implements HeldDefinitions {
         product,
         kept.filter((one) => !gone.includes(one)),
       );
-      for (const { digest } of gone) rmSync(this.#path(product, digest), { force: true });
+      for (const name of gone.flatMap(({ digest }) => [digest, `${digest}.yaml`]))
+        rmSync(join(this.#folder, product, name), { force: true, recursive: true });
     }
     if (pruned) this.#save();
   }
 
-  /** The first release kept no definitions, so its bundled ones are shipped. One is held only once a run or a node names it. */
+  /** The bundled definitions of earlier releases are shipped for hosts that never kept them. One is held only once a run or a node names it. */
   #findReleased(product: string, digest: string): Definition | null {
     const name = `${product}/${digest}.yaml.gz`;
     const file = join(BUNDLED_PRODUCTS, name);
@@ -105,12 +106,15 @@ export class KeptDefinitions implements HeldDefinitions {
     return this.#released.get(name) ?? null;
   }
 
-  #copy(product: string, { file, digest }: Definition): void {
-    const text = readText(file);
+  #copy(product: string, definition: Definition): void {
+    const { file, digest } = definition;
+    const [text, scripts] = [readText(file), readScripts(definition)];
     // A package has just replaced it. The next `keep` copies what is there then.
-    if (digestOf(text) !== digest) return;
-    mkdirSync(join(this.#folder, product), { recursive: true, mode: 0o700 });
-    replaceFileSync(this.#path(product, digest), text);
+    if (digestOf(text, scripts) !== digest) return;
+    const copy = this.#path(product, digest, scripts.size > 0);
+    mkdirSync(dirname(copy), { recursive: true, mode: 0o700 });
+    for (const [name, script] of scripts) replaceFileSync(join(dirname(copy), name), script);
+    replaceFileSync(copy, text);
     const others = (this.#kept.get(product) ?? []).filter((kept) => kept.digest !== digest);
     this.#kept.set(product, [{ digest, readable: true }, ...others]);
   }
@@ -120,8 +124,10 @@ export class KeptDefinitions implements HeldDefinitions {
     try {
       // Validating all of them again would cost an upgraded agent 10 MB until its next restart.
       const installed = this.#installed.get(product);
-      if (installed?.digest === digest && digestOf(readText(this.#path(product, digest))) === digest) return installed;
-      const definition = loadDefinition(this.#path(product, digest));
+      const file = this.#path(product, digest, existsSync(join(this.#folder, product, digest)));
+      if (installed?.digest === digest && digestOf(readText(file), readScripts({ ...installed, file })) === digest)
+        return installed;
+      const definition = loadDefinition(file);
       return definition.digest === digest && definition.product === product ? definition : null;
     } catch (error) {
       this.#log.warn({ product, digest, err: error }, "cannot read an earlier definition");
@@ -163,7 +169,7 @@ export class KeptDefinitions implements HeldDefinitions {
     return join(this.#folder, "index.json");
   }
 
-  #path(product: string, digest: string): string {
-    return join(this.#folder, product, `${digest}.yaml`);
+  #path(product: string, digest: string, hasScripts: boolean): string {
+    return join(this.#folder, product, hasScripts ? `${digest}/definition.yaml` : `${digest}.yaml`);
   }
 }

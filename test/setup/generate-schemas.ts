@@ -9,13 +9,17 @@ import { z } from "zod";
 import { alertRules } from "../../controller/metrics/monitoring/alerts.ts";
 import { dashboard } from "../../controller/metrics/monitoring/dashboard.ts";
 import { clusterFileSchema } from "../../shared/cluster/schema.ts";
+import { shortSchema } from "../../shared/definition/schema/short-schema.ts";
 import { definitionSchema } from "../../shared/definition/schema.ts";
 import { VERSION } from "../../shared/version.ts";
 import { openApi } from "./open-api.ts";
 
 const [folder = "."] = process.argv.slice(2);
 const generated: Record<string, string> = {
-  "docs/schema/product.schema.json": jsonSchema("A product definition of Muster", definitionSchema),
+  "docs/schema/product.schema.json": jsonSchema(
+    "A product definition of Muster",
+    z.union([shortSchema, definitionSchema]),
+  ),
   "docs/schema/cluster.schema.json": jsonSchema("A cluster file of Muster", clusterFileSchema),
   "docs/schema/openapi.json": `${JSON.stringify(openApi(VERSION), null, 2)}\n`,
   "docs/monitoring/alerts.yaml": alertRules(),

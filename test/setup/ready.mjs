@@ -11,7 +11,7 @@ import { ensureConsole } from "./ready/console.mjs";
 import { ensureEtcd } from "./ready/etcd.mjs";
 import { ensureGenerated } from "./ready/generated.mjs";
 import { readWithImports } from "./ready/imports.mjs";
-import { ensureAlertmanager, ensurePromtool } from "./ready/monitoring-tools.mjs";
+import { ensureAlertmanager, ensurePromtool, ensureShellcheck } from "./ready/monitoring-tools.mjs";
 import { ensureNatsServer } from "./ready/nats-server.mjs";
 import { NotReady, say } from "./ready/not-ready.mjs";
 import { ensureNut } from "./ready/nut.mjs";
@@ -82,6 +82,7 @@ async function runTarget() {
   const etcd = testsUse(/MUSTER_ETCD/) ? await ifAny(ensureEtcd) : null;
   const promtool = testsUse(/MUSTER_PROMTOOL/) ? await ifAny(ensurePromtool) : null;
   const alertmanager = testsUse(/MUSTER_ALERTMANAGER/) ? await ifAny(ensureAlertmanager) : null;
+  if (testsUse(/MUSTER_SHELLCHECK/)) await ifAny(ensureShellcheck);
   const outage = entries.bench === benches.outage;
   if (outage) await ensureSshAndAnsible(root);
   if (target === "package" || target === "lab" || outage) await ensurePackagingTools(root);

@@ -67,15 +67,9 @@ const replacedText = ({ service }: Answers) => {
     steady: { looks: 2 }`;
 };
 
-const UNIT_RUNS = `      - that: unit.active == "active" && unit.mainPid > 0
-        says: '"unit up, pid " + string(int(unit.mainPid))'
-        else: '"the unit is " + unit.active + " (" + unit.sub + ")"'`;
+const UNIT_RUNS = "      - unit-active";
 
-/** Waiting would be pointless. */
-const NO_UNIT = `    hopeless: # waiting would not help: the run pauses at once
-      - that: unit.loaded == "not-found"
-        says: '"this host has no such unit"'
-`;
+const NO_UNIT = "    hopeless: [unit-missing] # waiting would not help: the run pauses at once\n";
 
 const PROCESSES_RUN = `      - that: "@running > 0"
         says: 'string(int(@running)) + " processes"'
@@ -86,28 +80,16 @@ const PORTS_SHUT = `      - that: "@shut"
         else: '"its port is still open"'
     steady: { looks: 2 } # what comes back by itself is not stopped`;
 
-const unitConditions = `  # \`underway\` of the start: the unit runs, and the rest is a matter of time. A second command would do nothing good.
-  coming-up: { says: its unit runs, all: [{ that: 'unit.active in ["active", "activating"]' }] }
-  starting: { says: its unit is starting, all: [{ that: unit.active == "activating" }] }
-  stopping: { says: its unit is stopping, all: [{ that: unit.active == "deactivating" }] }
-
-  stopped:
+const unitConditions = `  stopped:
     says: unit down, port shut
     all:
-      - that: unit.active in ["inactive", "failed"] && unit.mainPid == 0
-        says: '"unit down"'
-        else: '"the unit is " + unit.active + " (" + unit.sub + ")"'
+      - unit-down
       - that: size(@servers) == 0
         else: '@servers.map(p, p.name + " runs as pid " + string(int(p.pid))).join(", ")'
 ${PORTS_SHUT}
 
-# What \`muster status\` and plans call a node. A unit that runs and is not well is neither up nor starting: people must see that.
-standing: { up: up, stopped: stopped, goingUp: starting, goingDown: stopping }
-
 rules:
-  stray-process:
-    verbs: [start, stop, restart, roll]
-    on: all
+  outside-unit:
     passes: '!(unit.active in ["inactive", "failed"]) || size(@servers) == 0 && @shut'
     unknown: pass
     says: '"runs outside its unit: " + (size(@servers) > 0 ? "pid " + string(int(@servers[0].pid)) : "its port is open")'
@@ -116,7 +98,6 @@ rules:
 notes:
   unknown-program:
     verbs: [stop, restart, roll]
-    on: all
     once: true
     says: 'unit.active == "active" && size(@servers) == 0 ? ["runs no program that the probe processes names: correct the name, or only an open port shows a server outside its unit"] : []'`;
 

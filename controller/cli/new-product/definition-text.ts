@@ -24,16 +24,20 @@ export function definitionText(answers: Answers, file: string): string {
   return `${parts.filter((part) => part !== "").join("\n\n")}\n`;
 }
 
+const PRESET =
+  "\npresets: [systemd] # starts, stops and reads the unit, and has clauses such as unit-active: docs/definitions/short-forms.md";
+
 const header = (
-  { product }: Answers,
+  { product, service }: Answers,
   file: string,
 ) => `# How Muster brings ${product} down and up. \`muster product new\` wrote it from your answers; from here on it is yours.
 #   muster product test ${file}     on a host of it: what each probe sees, and what the conditions make of it
 #   muster check ${file}            every error, with its line
 # What each key means, and what else there is: docs/definitions/README.md
+format: 2
 product: ${product}
 title: ${flow(capitalize(product))}
-source: "[inferred]" # better: the page of its manual that gives the order
+source: "[inferred]" # better: the page of its manual that gives the order${"unit" in service ? PRESET : ""}
 
 roles:
   member: { min: 1, title: Member }`;
@@ -49,15 +53,12 @@ function optionsText(answers: Answers): string {
     "# What may differ from cluster to cluster: a cluster file sets it under `options`. {port} stands for it wherever a command is written.",
     "options:",
     ...("unit" in service
-      ? ['  systemctl: { type: path, default: /usr/bin/systemctl, decidedBy: host, why: "starts and stops the unit" }']
+      ? [
+          `  unit: { default: ${flow(service.unit.replaceAll(/[{}]/g, ""))} }${unitOf(answers) === "{unit}" ? "" : " # not used: each node has a unit of its own"}`,
+        ]
       : isFolder(service.processes)
         ? [`  folder: { type: path, default: ${flow(service.processes)}, decidedBy: host, why: "holds its programs" }`]
         : []),
-    ...("unit" in service && unitOf(answers) === "{unit}"
-      ? [
-          `  unit: { type: text, pattern: "[A-Za-z0-9@._-]+", default: ${flow(service.unit)}, why: "a node is this unit" }`,
-        ]
-      : []),
     ...(runsAs === null
       ? []
       : [`  user: { type: user, default: ${flow(runsAs)}, decidedBy: host, why: "runs its commands" }`]),
@@ -72,6 +73,11 @@ function actionsText(answers: Answers): string {
     "unit" in service
       ? `    run: ["{systemctl}", ${verb}, ${flow(unitOf(answers))}]`
       : `    run: ${flow(service[verb])}\n    user: "{user}"`;
+  if (unitOf(answers) === "{unit}")
+    return `# An exit code proves nothing: after each command Muster waits until the node is \`up\` or \`stopped\`.
+actions:
+  start: { expected: 5m } # then Muster says that it takes long; nothing is ever killed
+  stop: { expected: 5m }`;
   return `# An exit code proves nothing: after each command Muster waits until a probe shows \`goal\`. A node that shows it already gets no command, and
 # one that shows \`underway\` is waited for.
 actions:
@@ -93,8 +99,7 @@ function probesText(answers: Answers): string {
     "# What an agent looks at on its own host. Probes only read. One that fails, or is late, is unknown: neither up nor down.",
     "probes:",
     "unit" in service
-      ? `  unit: { unit: ${flow(unitOf(answers))} }
-  processes: { processes: { named: [${flow(service.program)}] } } # its server's name in ps, whoever started it`
+      ? `${unitOf(answers) === "{unit}" ? "" : `  unit: { unit: ${flow(unitOf(answers))} }\n`}  processes: { processes: { named: [${flow(service.program)}] } } # its server's name in ps, whoever started it`
       : isFolder(service.processes)
         ? '  processes: { processes: { under: "{folder}", user: "{user}" } }'
         : `  processes: { run: [/usr/bin/pgrep, -f, -c, ${flow(service.processes)}], format: number, within: 5s } # how many there are`,

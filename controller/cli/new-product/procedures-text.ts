@@ -8,26 +8,23 @@ export const proceduresText = ({ type, service, keeper }: Answers): string =>
 # \`muster discover\` finds its hosts by this.
 discover: { member: ${"unit" in service ? 'unit.loaded == "loaded"' : '"@running > 0"'} }
 
-# What \`muster stop\`, \`start\`, \`restart\` and \`roll\` do. A phase begins once everything before it was seen to be done.
+# What \`muster stop\`, \`start\`, \`restart\` and \`roll\` do. After a roll call, a phase begins once everything before it was seen to be done.
+# It is for all nodes, unless it has \`on\`.
 procedures:
   stop:
     warns: ["From phase 1 until the next start all reads and writes fail."]
     phases:
-${ROLL_CALL}
 ${STOP[type]}
   start:
     adopts: true # nodes that came up by themselves at boot are welcome
     phases:
-${ROLL_CALL}
 ${START[type]}
   restart: { parts: [stop, start] }
   roll: # one node after the other; the cluster goes on working
     each: { on: all${type === "peers" ? "" : ", last: leader"} }
     phases:
-${ROLL_CALL}
 ${type === "peers" ? ROLL_STOP : rollLeaderLast(keeper !== null)}
       - phase: Start
-        on: all
         do: start
         meanwhile: [others-serve]
         within: 10m
@@ -36,43 +33,25 @@ ${type === "peers" ? ROLL_STOP : rollLeaderLast(keeper !== null)}
 const requirements = (
   show: string,
 ) => `# What must hold of several nodes together. Phases name them: \`requires\` before each command, \`meanwhile\` while it runs.
+# These three names say how many: a majority, all others, one other. A person may decide otherwise: --override member-floor
 requirements:
   member-floor:
     of: { roles: [member] }
     show: up
-    enough: majority
-    self: down # counted as if it were stopped already
-    waits: "{othersWithin}"
-    overridable: true # a person may decide otherwise: --override member-floor
     says: a majority of the declared nodes up without it
     passesWhen: enough other nodes are up
-  others-ready:
+  others-up:
     of: { roles: [member] }
     show: ${show}
-    enough: all
-    self: out
-    waits: "{othersWithin}"
-    overridable: true
     says: every other node ${show === "up" ? "up" : "in step with the leader"}
     passesWhen: every other node is ${show === "up" ? "up" : "in step"}
   others-serve:
     of: { roles: [member] }
     show: up
-    enough: 1
-    self: out
-    waits: 1m
-    overridable: true
     says: another node that is up
     passesWhen: one of the others is up`;
 
-const ROLL_CALL = `      - phase: Roll call
-        on: all
-        do: check-roll-call
-        within: 1m
-        why: "every host must answer and be allowed to run its commands"`;
-
 const STOP_ALL = `      - phase: Nodes
-        on: all
         do: stop
         mode: parallel
         within: 10m`;
@@ -92,14 +71,12 @@ const STOP: Readonly<Record<ClusterType, string>> = {
         remembers: leader # the next start begins with it
         why: "it takes writes until it stops: the copies may lack the last ones"`,
   peers: `      - phase: Nodes
-        on: all
         do: stop
         within: 10m
         why: "one by one"`,
 };
 
 const START_ALL = `      - phase: Nodes
-        on: all
         do: start
         mode: parallel
         within: 10m`;
@@ -119,7 +96,6 @@ const START: Readonly<Record<ClusterType, string>> = {
         within: 10m
         why: "they follow the leader that is up"
       - phase: In step
-        on: all
         do: check-copies # changes nothing
         until: in-step
         within: 30m
@@ -129,12 +105,11 @@ const START: Readonly<Record<ClusterType, string>> = {
 };
 
 const BEFORE_STOP = `        do: stop
-        requires: [member-floor, others-ready]
+        requires: [member-floor, others-up]
         meanwhile: [others-serve]
         within: 10m`;
 
 const ROLL_STOP = `      - phase: Stop
-        on: all
 ${BEFORE_STOP}
         why: "the others keep working"`;
 

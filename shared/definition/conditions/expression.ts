@@ -40,6 +40,31 @@ environment.registerFunction("unknown(string): dyn", (reason: string) => {
 
 environment.registerFunction("counted(dyn): dyn", counted);
 
+/** By `once(...)` of a runnable expression: its text, unless it reads the variable of a loop around it and so differs from row to row. */
+const sharedAs = new WeakMap<object, string>();
+/** Of the evaluation that is running. */
+const results = new Map<string, { readonly value: unknown } | { readonly thrown: unknown }>();
+
+// Unlike `cel.bind` it evaluates nothing before it is needed: an unknown value in a branch that is not taken does no harm.
+environment.registerFunction("once(ast): dyn", ({ ast, args: [inner] }: { ast: object; args: unknown[] }) => ({
+  async: false,
+  typeCheck: (checker: { check(node: unknown, context: unknown): unknown }, _: unknown, context: unknown) =>
+    checker.check(inner, context),
+  evaluate(evaluator: { run(node: unknown, context: unknown): unknown }, _: unknown, context: unknown) {
+    const key = sharedAs.get(ast);
+    if (key === undefined) return evaluator.run(inner, context);
+    let result = results.get(key);
+    try {
+      result ??= { value: evaluator.run(inner, context) };
+    } catch (thrown) {
+      result = { thrown };
+    }
+    results.set(key, result);
+    if ("thrown" in result) throw result.thrown;
+    return result.value;
+  },
+}));
+
 const compiled = new Map<string, ParseResult>();
 /** What is evaluated, by expression. */
 const counting = new Map<string, ParseResult>();
@@ -62,6 +87,7 @@ export function evaluate(source: string, scope: Scope): Evaluated {
     return visitedTooMany() ? TOO_MANY_ROWS : failure(error, source, scope);
   } finally {
     Error.stackTraceLimit = stackTraceLimit;
+    if (results.size > 0) results.clear();
   }
 }
 
@@ -136,8 +162,7 @@ export function syntaxError(source: string): string | null {
 export function freeNames(source: string): ReadonlySet<string> {
   const known = read.get(source);
   if (known) return known;
-  const names = new Set<string>();
-  visit(compile(source).ast, new Set(), names);
+  const names = namesIn(compile(source).ast);
   read.set(source, names);
   return names;
 }
@@ -160,28 +185,60 @@ function runnable(source: string): ParseResult {
   let program = counting.get(source);
   if (!program) {
     program = compile(countingRows(source, compile(source).ast));
+    // Counting changes the text of a value within a loop, so the keys come from the expression as it was given.
+    const given = listValues(compile(source).ast);
+    for (const [i, { node, bound }] of listValues(program.ast).entries())
+      if (bound.size === 0 || ![...namesIn(node)].some((name) => bound.has(name)))
+        sharedAs.set(node, source.slice(given[i]?.node.start, given[i]?.node.end));
     counting.set(source, program);
   }
   return program;
 }
 
-function visit(node: unknown, bound: ReadonlySet<string>, names: Set<string>): void {
+interface SyntaxNode {
+  readonly op: string;
+  readonly args: unknown;
+  readonly start: number;
+  readonly end: number;
+}
+
+function namesIn(tree: unknown): Set<string> {
+  const names = new Set<string>();
+  visit(tree, new Set(), ({ op, args }, bound) => {
+    if (op === "id" && !bound.has(args as string)) names.add(args as string);
+  });
+  return names;
+}
+
+function listValues(tree: unknown): { node: SyntaxNode; bound: ReadonlySet<string> }[] {
+  const found: ReturnType<typeof listValues> = [];
+  visit(tree, new Set(), (node, bound) => {
+    if (node.op === "call" && (node.args as unknown[])[0] === "once") found.push({ node, bound });
+  });
+  return found;
+}
+
+/** `bound`: the variables of the loops around a node. */
+function visit(
+  node: unknown,
+  bound: ReadonlySet<string>,
+  see: (node: SyntaxNode, bound: ReadonlySet<string>) => void,
+): void {
   if (Array.isArray(node)) {
-    for (const item of node) visit(item, bound, names);
+    for (const item of node) visit(item, bound, see);
     return;
   }
   if (typeof node !== "object" || node === null || !("op" in node)) return;
-  const { op, args } = node as { op: string; args: unknown };
-  if (op === "id") {
-    if (!bound.has(args as string)) names.add(args as string);
-  } else if (op === "rcall") {
+  see(node as SyntaxNode, bound);
+  const { op, args } = node as SyntaxNode;
+  if (op === "rcall") {
     const [method, target, parameters] = args as [string, unknown, { op: string; args: unknown }[]];
-    visit(target, bound, names);
+    visit(target, bound, see);
     const variable = parameters[0];
     const inner =
       COMPREHENSIONS.has(method) && variable?.op === "id" ? new Set([...bound, variable.args as string]) : bound;
-    visit(parameters, inner, names);
-  } else if (op !== "value") visit(args, bound, names);
+    visit(parameters, inner, see);
+  } else if (op !== "value") visit(args, bound, see);
 }
 
 /** CEL integers are bigint; all numbers here are small. */

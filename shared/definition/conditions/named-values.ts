@@ -3,15 +3,37 @@
  * other code reads plain CEL. Pure.
  */
 
+import { LIMITS } from "../../limits.ts";
+
 const USE = /@([a-z][A-Za-z0-9]*)/g;
 /** Values may use other values; anything deeper counts as a cycle. */
-const DEEPEST = 10;
+const DEEPEST = 20;
 
 /** Replaces `@name` in every text of the document. `@` before an unknown name stays as it is. */
-export function withValues<T>(document: T, values: Readonly<Record<string, string>>): T {
+export function withValues<T>(document: T, values: Readonly<Record<string, string>>, enclose = inBrackets): T {
   if (Object.keys(values).length === 0) return document;
-  return filled(document, (text) => replaced(text, values, 0)) as T;
+  return filled(document, (text) => replaced(text, values, 0, enclose)) as T;
 }
+
+const inBrackets = (source: string): string => `(${source})`;
+
+/** `once` keeps its result for the other uses in the same expression. A path stays plain, because `has` takes nothing else. */
+export const asEvaluatedOnce = (source: string): string =>
+  /^[\w.()]+$/.test(source) && !/\w\(/.test(source) ? `(${source})` : `once(${source})`;
+
+/** Fills in the names of a `let`, and leaves the definition's values. Null if the result is too long. */
+export function withLocals(body: string, locals: Readonly<Record<string, string>>): string | null {
+  let text = body;
+  for (const [local, source] of Object.entries(locals).toReversed()) {
+    const uses = valuesUsed(text).filter((name) => name === local).length;
+    if (text.length + uses * source.length > LIMITS.localsCharacters) return null;
+    text = text.replaceAll(USE, (use, name) => (name === local ? asEvaluatedOnce(source) : use));
+  }
+  return text;
+}
+
+/** Plain CEL of the same syntax. */
+export const withoutUses = (source: string): string => source.replaceAll(USE, "_$1");
 
 /** How long all texts of the document become together, without filling them in. */
 export function filledLength(document: unknown, values: Readonly<Record<string, string>>): number {
@@ -38,11 +60,16 @@ export function circular(values: Readonly<Record<string, string>>): string[] {
   return Object.keys(values).filter((name) => reaches(name, name, values, new Set()));
 }
 
-function replaced(text: string, values: Readonly<Record<string, string>>, depth: number): string {
+function replaced(
+  text: string,
+  values: Readonly<Record<string, string>>,
+  depth: number,
+  enclose: (source: string) => string,
+): string {
   if (depth > DEEPEST) return text;
   return text.replaceAll(USE, (use, name: string) => {
     const value = Object.hasOwn(values, name) ? values[name] : undefined;
-    return value === undefined ? use : `(${replaced(value, values, depth + 1)})`;
+    return value === undefined ? use : enclose(replaced(value, values, depth + 1, enclose));
   });
 }
 

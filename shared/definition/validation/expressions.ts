@@ -13,7 +13,7 @@ import type { DefinitionFile } from "../schema.ts";
 
 export function badExpressions(document: ReadDocument<DefinitionFile>): Problem[] {
   const everywhere = [...Object.keys(document.value.probes).map(variableOf), ...READABLE.value.names];
-  return [...written(document.value)].flatMap(({ path, source, reads }) => {
+  return [...listExpressions(document.value)].flatMap(({ path, source, reads }) => {
     const at = { file: document.file, line: document.lineOf([...path]) };
     const wrong = syntaxError(source);
     if (wrong !== null) {
@@ -43,7 +43,7 @@ export function badExpressions(document: ReadDocument<DefinitionFile>): Problem[
  */
 export function findUnreadable(document: ReadDocument<DefinitionFile>): string[] {
   const probes = Object.keys(document.value.probes).map(variableOf);
-  return [...written(document.value)].flatMap(({ path, source }) => {
+  return [...listExpressions(document.value)].flatMap(({ path, source }) => {
     const { names, nodeFields } = READABLE[findPlace(path)];
     const known = new Set([...probes, ...TYPE_NAMES, ...names, ...nodeFields.map((field) => `node.${field}`)]);
     const fields = freeNames(source).has("node") ? [...fieldsRead(source, "node")] : [];
@@ -59,7 +59,7 @@ export function findUnreadable(document: ReadDocument<DefinitionFile>): string[]
 /** Warnings for expressions that read the command line of a process, which the first release published. */
 export function findCommandLines({ value, lineOf }: ReadDocument<DefinitionFile>): string[] {
   const fix = "Use its name or shown, or the probe's arguments or contains";
-  return [...written(value)]
+  return [...listExpressions(value)]
     .filter(
       ({ source }) => /\.(processes|others)\b/.test(source) && /(?<!arguments|contains|option)\.command\b/.test(source),
     )
@@ -103,7 +103,7 @@ interface Written {
 }
 
 /** Every expression of the file with its position. */
-function* written(d: DefinitionFile): Generator<Written> {
+export function* listExpressions(d: DefinitionFile): Generator<Written> {
   for (const [name, action] of Object.entries(d.actions)) {
     yield* one(["actions", name, "owes", "was"], action.owes?.was);
     yield* one(["actions", name, "each", "of"], action.each?.of);

@@ -1,42 +1,29 @@
 # MariaDB 10.4 or newer with Galera 4, one systemd unit on each host. What to prepare: docs/products/galera.md
+format: 2
 product: galera
 title: MariaDB Galera
 source: mariadb.com/docs/galera-cluster
+presets: [systemd, tls]
 
 roles:
   member: { min: 1, title: Member, why: "holds a whole copy, and takes writes" }
 
 options:
-  systemctl: { type: path, default: /usr/bin/systemctl, decidedBy: host, why: "starts and stops the unit" }
   newCluster: { type: path, default: /usr/bin/galera_new_cluster, decidedBy: host, why: "starts the first member" }
   recovery: { type: path, default: /usr/bin/galera_recovery, why: "recovers the last committed seqno" }
-  unit:
-    {
-      type: text,
-      pattern: "[A-Za-z0-9@._-]+",
-      default: mariadb,
-      why: "Debian's name for it; galera_new_cluster starts this one",
-    }
+  unit: { default: mariadb, why: "Debian's name for it; galera_new_cluster starts this one" }
   user: { type: user, default: mysql, decidedBy: host, why: "runs MariaDB, and owns its files" }
   state: { type: path, default: /var/lib/mysql/grastate.dat, why: "holds the seqno of a stopped member" }
   port: { type: port, default: 3306, why: "SQL" }
   galeraPort: { type: port, default: 4567, why: "port for traffic between members" }
   sqlUser: { type: text, pattern: "[A-Za-z0-9_]+", default: muster, why: "reads the state of the cluster" }
   passwordFile: { type: path, default: /etc/muster/galera.password, decidedBy: host, why: "its password" }
-  tlsCa: { type: path, default: "", decidedBy: host, why: "the CA of the server's certificate; if set, SQL uses TLS" }
-  tlsCert: { type: path, default: "", decidedBy: host, why: "the client certificate, for a login with REQUIRE X509" }
-  tlsKey: { type: path, default: "", decidedBy: host, why: "its key" }
-  tlsServerName:
-    {
-      type: text,
-      pattern: "[A-Za-z0-9.:-]*",
-      default: "",
-      decidedBy: host,
-      why: "the name in the server's certificate",
-    }
   otherUnits: { type: names, default: [], why: "services on these hosts that run an unrelated mariadbd or mysqld" }
   othersWithin:
     { type: duration, default: 10m, why: "how long a roll waits before each member for the others to be Synced" }
+
+endpoints:
+  server: { sql: { port: "{port}", user: "{sqlUser}", passwordFile: "{passwordFile}", servedBy: "{user}" } }
 
 actions:
   # A member that is started so takes writes without any other: with a second one beside it, each half would lose the other's rows.
@@ -56,19 +43,10 @@ actions:
     requires: [nobody-serves]
     expected: 1m
     source: "galeracluster.com: Restarting the Cluster, Safe to Bootstrap"
-  start:
-    run: ["{systemctl}", start, "{unit}"]
-    goal: up
-    underway: coming-up
-    expected: 15m
-  stop:
-    run: ["{systemctl}", stop, "{unit}"]
-    goal: stopped
-    underway: stopping
-    expected: 15m
+  start: { expected: 15m }
+  stop: { expected: 15m }
 
 probes:
-  unit: { unit: "{unit}" }
   ports: { tcp: ["{port}", "{galeraPort}"] }
   processes: { processes: { named: [mariadbd, mysqld] } }
   saved: { run: [/usr/bin/cat, "{state}"], user: "{user}", format: grastate, within: 5s }
@@ -84,30 +62,18 @@ probes:
     format: galera-recovery
     within: 30m
   wsrep:
-    sql:
-      port: "{port}"
-      user: "{sqlUser}"
-      passwordFile: "{passwordFile}"
-      servedBy: "{user}"
-      tls: { authority: "{tlsCa}", certificate: "{tlsCert}", key: "{tlsKey}", serverName: "{tlsServerName}" }
-      ask:
-        status: "SHOW GLOBAL STATUS WHERE Variable_name IN ('wsrep_local_state_comment', 'wsrep_cluster_status', 'wsrep_cluster_size', 'wsrep_last_committed', 'wsrep_ready', 'wsrep_cluster_state_uuid')"
-        variables: "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('wsrep_on', 'wsrep_reject_queries', 'wsrep_desync')"
-        members: "SELECT node_name AS name, node_incoming_address AS address FROM mysql.wsrep_cluster_members ORDER BY node_name"
-    within: 10s
+    endpoint: server
+    ask:
+      status: "SHOW GLOBAL STATUS WHERE Variable_name IN ('wsrep_local_state_comment', 'wsrep_cluster_status', 'wsrep_cluster_size', 'wsrep_last_committed', 'wsrep_ready', 'wsrep_cluster_state_uuid')"
+      variables: "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('wsrep_on', 'wsrep_reject_queries', 'wsrep_desync')"
+      members: "SELECT node_name AS name, node_incoming_address AS address FROM mysql.wsrep_cluster_members ORDER BY node_name"
   weight:
     beats: false
     verbs: [ok-to-stop, drain]
-    sql:
-      port: "{port}"
-      user: "{sqlUser}"
-      passwordFile: "{passwordFile}"
-      servedBy: "{user}"
-      tls: { authority: "{tlsCa}", certificate: "{tlsCert}", key: "{tlsKey}", serverName: "{tlsServerName}" }
-      ask:
-        own: "SELECT REGEXP_SUBSTR(@@wsrep_provider_options, '(?<=pc.weight = )[0-9]+') AS value"
-        total: "SHOW GLOBAL STATUS LIKE 'wsrep_cluster_weight'"
-    within: 10s
+    endpoint: server
+    ask:
+      own: "SELECT REGEXP_SUBSTR(@@wsrep_provider_options, '(?<=pc.weight = )[0-9]+') AS value"
+      total: "SHOW GLOBAL STATUS LIKE 'wsrep_cluster_weight'"
 
 values:
   down: unit.active in ["inactive", "failed"]
@@ -133,25 +99,37 @@ values:
   rejects: '@variables.exists(r, r.variable_name == "wsrep_reject_queries" && r.value != "NONE")'
   desynced: '@variables.exists(r, r.variable_name == "wsrep_desync" && r.value == "ON")'
   serves: '@component == "Primary" && @ready != "OFF" && !@rejects && !@standalone'
+  remedy:
+    cases:
+      - when: '@component == "non-Primary"'
+        then: '": it has no quorum and refuses queries. Reconnect it to the others; if no member is Primary, muster restart"'
+      - when: '@component == "Disconnected"'
+        then: '": it has left the cluster. MariaDB''s log says why; restart its unit to rejoin"'
+      - { when: '@ready == "OFF"', then: '": wsrep_ready is OFF, so it refuses queries until it is Synced"' }
+    otherwise: '""'
 
   # Outside the primary component the table still answers, with the members of the last one.
   listed: '@component == "Primary" ? wsrep.members : unknown("it is not in the primary component")'
   # An arbitrator has no client address. Neither has a server that listens only on loopback, so a declared node is never one.
-  arbitrators: >-
-    @listed.filter(m, (!has(m.address) || m.address == "") && !declared.exists(n,
-      (has(n.member) && n.member != null ? [n.member] : [n.name, n.host]).exists(name,
-        name.lowerAscii().split(".")[0] == m.name.lowerAscii().split(".")[0]))).map(m, m.name)
-  # The one-element list evaluates the arbitrators once, not for each row.
-  members: "[@arbitrators].map(names, wsrep.members.filter(m, !(m.name in names)))[0]"
+  arbitrators:
+    let:
+      isDeclared: >-
+        declared.exists(n, (has(n.member) && n.member != null ? [n.member] : [n.name, n.host])
+        .exists(name, name.lowerAscii().split(".")[0] == m.name.lowerAscii().split(".")[0]))
+    is: '@listed.filter(m, (!has(m.address) || m.address == "") && !@isDeclared).map(m, m.name)'
+  members: "@listed.filter(m, !(m.name in @arbitrators))"
 
   nameless: saved.uuid.startsWith("00000000-0000-0000-")
-  position: >-
-    @nameless ? unknown("grastate.dat names no cluster: the copy is new, inconsistent, or was interrupted in a state transfer or schema change") :
-    unit.active == "active" ? (@committed in ["", "-1"] ? unknown("it runs without replication, and reports no seqno") : double(@committed)) :
-    saved.seqno != "-1" ? double(saved.seqno) :
-    !@down ? unknown("its unit is " + unit.active + ", so its seqno cannot be recovered") :
-    recovered.uuid == saved.uuid && recovered.seqno >= 0.0 ? recovered.seqno :
-    unknown("its data hold no position in the cluster that grastate.dat names")
+  position:
+    cases:
+      - when: "@nameless"
+        then: 'unknown("grastate.dat names no cluster: the copy is new, inconsistent, or was interrupted in a state transfer or schema change")'
+      - when: unit.active == "active"
+        then: '@committed in ["", "-1"] ? unknown("it runs without replication, and reports no seqno") : double(@committed)'
+      - { when: saved.seqno != "-1", then: double(saved.seqno) }
+      - { when: "!@down", then: 'unknown("its unit is " + unit.active + ", so its seqno cannot be recovered")' }
+      - { when: recovered.uuid == saved.uuid && recovered.seqno >= 0.0, then: recovered.seqno }
+    otherwise: unknown("its data hold no position in the cluster that grastate.dat names")
 
 conditions:
   up:
@@ -161,19 +139,13 @@ conditions:
       wsrep.status: wsrep_local_state_comment is Synced or Donor/Desynced, wsrep_cluster_status is Primary, and wsrep_ready is ON
       wsrep.variables: wsrep_on is ON, and wsrep_reject_queries is NONE
     all:
-      - that: unit.active == "active" && unit.mainPid > 0
-        says: '"unit up, pid " + string(int(unit.mainPid))'
-        else: '"the unit is " + unit.active + " (" + unit.sub + ")"'
+      - unit-active
       - that: "!@down || size(@servers) == 0"
         else: '@pids + " runs without it: end that process"'
       # A donor serves, also while it catches up afterwards as Joined. A joiner is not ready before it is Synced.
       - that: '@serves && (@state in ["Synced", "Donor/Desynced"] || @state == "Joined" && @ready == "ON")'
         says: '@state + ", cluster of " + @size'
-        else: >-
-          "it is " + @state + ", component " + @component + (
-          @component == "non-Primary" ? ": it has no quorum and refuses queries. Reconnect it to the others; if no member is Primary, muster restart" :
-          @component == "Disconnected" ? ": it has left the cluster. MariaDB's log says why; restart its unit to rejoin" :
-          @ready == "OFF" ? ": wsrep_ready is OFF, so it refuses queries until it is Synced" : "")
+        else: '"it is " + @state + ", component " + @component + @remedy'
     blocked:
       - that: unit.active == "active" && @standalone
         says: '"it runs without replication (wsrep_on is OFF, or no wsrep_provider)"'
@@ -184,9 +156,7 @@ conditions:
       - that: unit.active == "active" && @rejects
         says: '"it rejects queries (wsrep_reject_queries)"'
         passesWhen: SET GLOBAL wsrep_reject_queries = NONE was run there
-    hopeless:
-      - that: unit.loaded == "not-found"
-        says: '"this host has no unit " + option.unit'
+    hopeless: [unit-missing]
     steady: { looks: 2, apart: 50ms, same: unit.mainPid }
 
   # The unit too: SQL alone is unknown on a member that is down.
@@ -196,38 +166,27 @@ conditions:
       - { that: unit.active == "active", else: '"its unit is " + unit.active' }
       - that: '@state == "Synced" && @serves'
         says: '"Synced"'
-        else: >-
-          @standalone ? "it runs without replication" :
-          @rejects ? "it rejects queries until SET GLOBAL wsrep_reject_queries = NONE" :
-          @desynced ? "it is desynced, as for a backup, until SET GLOBAL wsrep_desync = OFF" :
-          "it is " + @state + ", component " + @component + (@ready == "OFF" ? ", wsrep_ready OFF" : "")
-
-  coming-up: { says: its unit runs, all: [{ that: 'unit.active in ["active", "activating"]' }] }
-  starting: { says: its unit is starting, all: [{ that: unit.active == "activating" }] }
-  stopping: { says: its unit is stopping, all: [{ that: unit.active == "deactivating" }] }
+        else:
+          cases:
+            - { when: "@standalone", then: '"it runs without replication"' }
+            - { when: "@rejects", then: '"it rejects queries until SET GLOBAL wsrep_reject_queries = NONE"' }
+            - { when: "@desynced", then: '"it is desynced, as for a backup, until SET GLOBAL wsrep_desync = OFF"' }
+          otherwise: '"it is " + @state + ", component " + @component + (@ready == "OFF" ? ", wsrep_ready OFF" : "")'
 
   stopped:
     says: unit down, no process, ports shut
     all:
-      - that: unit.active in ["inactive", "failed"] && unit.mainPid == 0
-        says: '"unit down"'
-        else: '"the unit is " + unit.active + " (" + unit.sub + ")"'
+      - unit-down
       - that: size(@servers) == 0
         says: '"no process"'
         else: '@pids + " still runs"'
-      - that: >-
-          ports.ports.exists(p, p.state == "open") ? false :
-          ports.ports.exists(p, p.state == "unknown") ? unknown("a port gave no answer") : true
-        says: '"ports shut"'
-        else: '"port " + @open.join(", ") + " still open"'
+      - ports-shut
     steady: { looks: 2, apart: 50ms }
 
   vouched:
     state: marked safe to bootstrap
     says: marked safe_to_bootstrap
     all: [{ that: saved.safe_to_bootstrap == "1" }]
-
-standing: { up: up, stopped: stopped, goingUp: starting, goingDown: stopping }
 
 bindings:
   # Nobody leads in Galera. It is the member that is stopped last and started first: of a running cluster the first by name, of a stopped one, or
@@ -256,22 +215,15 @@ requirements:
     enough: planned
     says: every member stopped
     passesWhen: every member is stopped (muster stop). A member that runs without a primary component takes no writes, and its seqno cannot be read
-  others-synced:
+  others-up:
+    reportedAs: others-synced
     of: { roles: [member] }
     show: synced
-    enough: all
-    self: out
-    waits: "{othersWithin}"
-    overridable: true
     says: every other member Synced
     passesWhen: every other member is Synced
   others-serve:
     of: { roles: [member] }
     show: up
-    enough: 1
-    self: out
-    waits: 1m
-    overridable: true
     says: another member that takes writes
     passesWhen: one of the others is up, in the primary component
 
@@ -279,7 +231,6 @@ rules:
   # A member that leaves cleanly takes its weight out of the quorum, so any weight that stays is enough, also an arbitrator's.
   weight-stays:
     verbs: [ok-to-stop, drain]
-    on: all
     passes: >-
       size(node.down) < 2 && double(weight.own[0].value) < double(weight.total[0].value) ||
       peers.exists(p, !(p.node.name in node.down) && double(p.weight.own[0].value) > 0.0)
@@ -288,7 +239,6 @@ rules:
     source: "galeracluster.com: Weighted Quorum"
   two-clusters:
     verbs: [stop, restart, roll]
-    on: all
     agree: '@listed.map(m, m.name).join(", ")'
     unknown: pass # a member that is down, or has no primary component, does not tell
     says: '"is in a cluster of " + wsrep.members.map(m, m.name).join(", ")'
@@ -296,16 +246,14 @@ rules:
   # Its copy cannot be read meanwhile, so nobody knows who is the newest.
   starts-itself:
     verbs: [start]
-    on: all
     about: every
     passes: unit.active != "activating" || peers.exists(p, has(p.unit) && p.unit.active == "active")
     unknown: pass # a silent host does not tell
     says: '"is starting by itself, and waits indefinitely for every other member of its last component"'
     passesWhen: it is up, or stopped. It ignores SIGTERM, so where a host stays away, on this one systemctl stop --no-block {unit} and then systemctl kill -s KILL {unit}
   # The unit has SendSIGKILL=no, so it leaves its server running after a timeout.
-  runs-outside-unit:
-    verbs: [start, stop, restart, roll]
-    on: all
+  outside-unit:
+    reportedAs: runs-outside-unit
     about: every
     passes: "!@down || size(@open) == 0 && size(@servers) == 0"
     unknown: pass # it does not count as stopped then
@@ -315,14 +263,12 @@ rules:
   # Both histories have the same uuid, so Galera would add the newer writes on top of different ones without noticing.
   may-have-diverged:
     verbs: [start]
-    on: all
     passes: '!@down || @nameless || saved.safe_to_bootstrap == "0" || !peers.exists(p, has(p.unit) && p.unit.active == "active")'
     unknown: pass # without grastate.dat it takes a full copy
     says: '"is marked safe_to_bootstrap, but other members run without it: it may hold writes that they lack"'
     passesWhen: you have backed up its data folder and then removed {state} there. It joins with a full copy, and its own last writes are only in that backup
   left-out-runs:
     verbs: [start]
-    on: all
     about: left-out
     passes: peers.exists(p, p.unit.active == "active")
     unknown: pass # a silent host does not tell
@@ -332,26 +278,23 @@ rules:
 notes:
   half-the-weight:
     verbs: [ok-to-stop]
-    on: all
     says: >-
       node.name in node.down && 2.0 * double(weight.own[0].value) >= double(weight.total[0].value)
       ? ["has half of the quorum's weight or more: unless MariaDB shuts down cleanly, the others refuse queries"] : []
   arbitrators:
     verbs: [stop, restart]
-    on: all
     once: true
-    says: >-
-      @arbitrators.map(name, "lists " + name + ", taken for an arbitrator: it is not declared and shows no client address. If it holds data, declare it first. " +
-        "Muster does not manage garbd, which does not rejoin by itself: stop it now, and start it when the members are up again")
+    says:
+      let:
+        garbd: '"Muster does not manage garbd, which does not rejoin by itself: stop it now, and start it when the members are up again"'
+      is: '@arbitrators.map(name, "lists " + name + ", taken for an arbitrator: it is not declared and shows no client address. If it holds data, declare it first. " + @garbd)'
   members-unread:
     verbs: [stop, restart, roll]
-    on: all
     once: true
     says: >-
       @serves && has(wsrep.failed.members) ? ["cannot list the members (" + wsrep.failed.members + "): GRANT SELECT ON mysql.wsrep_cluster_members TO " + option.sqlUser + "@localhost"] : []
   interrupted:
     verbs: [start]
-    on: all
     says: >-
       @nameless && recovered.uuid != saved.uuid ? ["has data up to " + recovered["--wsrep_start_position"] + ", which may be inconsistent. Joining replaces them: back them up if no other copy is as new"] : []
 
@@ -361,11 +304,6 @@ procedures:
   stop:
     warns: ["From the last member's stop until the next start all reads and writes fail."]
     phases:
-      - phase: Roll call
-        on: all
-        do: check-roll-call
-        within: 1m
-        why: "every host must answer and be allowed to run its commands"
       - phase: Others
         on: { isNot: first }
         do: stop
@@ -380,11 +318,6 @@ procedures:
   start:
     adopts: true
     phases:
-      - phase: Roll call
-        on: all
-        do: check-roll-call
-        within: 1m
-        why: "every host must answer and be allowed to run its commands"
       - phase: Bootstrap
         on: { is: first }
         do: bootstrap
@@ -400,20 +333,13 @@ procedures:
   roll:
     each: { on: all }
     phases:
-      - phase: Roll call
-        on: all
-        do: check-roll-call
-        within: 1m
-        why: "every host must answer and be allowed to run its commands"
       - phase: Stop
-        on: all
         do: stop
-        requires: [others-serve, others-synced]
+        requires: [others-serve, others-up]
         meanwhile: [others-serve]
         within: 15m
         why: "the others take writes"
       - phase: Start
-        on: all
         do: start
         meanwhile: [others-serve]
         within: 60m

@@ -2,9 +2,11 @@
 # `member` in the cluster file is the host as rs.conf() names it, where that is not the node's name.
 #
 # Each agent asks its own member at 127.0.0.1: let it listen there too. For logins and TLS, see docs/products/mongodb.md.
+format: 2
 product: mongodb
 title: MongoDB
 source: mongodb.com/docs/manual/tutorial/perform-maintenance-on-replica-set-members
+presets: [systemd, tls]
 
 roles:
   member: { min: 1, max: 7, title: Member, why: "holds a whole copy and votes; it may be hidden or delayed" }
@@ -12,9 +14,7 @@ roles:
   arbiter: { title: Arbiter, why: "votes, and holds no data" }
 
 options:
-  systemctl: { type: path, default: /usr/bin/systemctl, decidedBy: host, why: "starts and stops the unit" }
-  agent: { type: path, default: /usr/bin/muster-agent, decidedBy: host, why: "sends commands to the member" }
-  unit: { type: text, pattern: "[A-Za-z0-9@._-]+", default: mongod, why: "the vendor's name for it" }
+  unit: { default: mongod, why: "the vendor's name for it" }
   user: { type: user, default: mongodb, decidedBy: host, why: "runs mongod; only its processes get the login" }
   port: { type: port, default: 27017, why: "clients and members use it" }
   dbPath: { type: path, default: /var/lib/mongodb, why: "without data here a member starts empty" }
@@ -28,61 +28,39 @@ options:
     default: ""
     decidedBy: host
     why: "the database of login, if not admin; $external logs in with tlsCert"
-  tlsCa: { type: path, default: "", decidedBy: host, why: "turns TLS on: the CA of the members' certificates" }
-  tlsCert: { type: path, default: "", decidedBy: host, why: "the client certificate" }
-  tlsKey: { type: path, default: "", decidedBy: host, why: "the key of tlsCert, unless that file holds it" }
-  tlsServerName:
-    type: text
-    pattern: "[A-Za-z0-9._-]+"
-    default: ""
-    decidedBy: host
-    why: "a name in the member's certificate, if that lacks 127.0.0.1"
+  tlsKey: { why: "the key of tlsCert, unless that file holds it" }
   lagSeconds: { type: number, default: 10, why: "how far a secondary may be behind and count as caught up" }
   electionHold: { type: duration, default: 30m, why: "how long a start holds the election back for a late member" }
   othersWithin: { type: duration, default: 10m, why: "how long a roll waits before each member for the others" }
 
+endpoints:
+  member:
+    sql:
+      protocol: op-msg
+      port: "{port}"
+      user: "{login}"
+      database: "{authSource}"
+      passwordFile: "{passwordFile}"
+      servedBy: "{user}"
+  # Arbiters and members in their initial sync have no users.
+  without-login: { sql: { protocol: op-msg, port: "{port}", user: "{login}" } }
+
 actions:
   # Without --no-block, a slow recovery under Type=forking would delay the freeze of the other members.
-  start: { run: ["{systemctl}", start, --no-block, "{unit}"], goal: up, underway: unit-runs, expected: 5m }
-  stop: { run: ["{systemctl}", stop, "{unit}"], goal: stopped, underway: stopping, expected: 5m }
+  start: { run: ["{systemctl}", start, --no-block, "{unit}"], expected: 5m }
+  stop: { expected: 5m }
   # Blocks writes until a majority and an electable secondary have them all. If that takes over 10 s it fails, and the primary stays.
   step-down:
-    run:
-      - "{agent}"
-      - sql
-      - '{"replSetStepDown": 300}'
-      - --protocol=op-msg
-      - --address={address}
-      - --port={port}
-      - --user={login}
-      - --database={authSource}
-      - --password-file={passwordFile}
-      - --served-by={user}
-      - --tls-ca={tlsCa}
-      - --tls-cert={tlsCert}
-      - --tls-key={tlsKey}
-      - --tls-server-name={tlsServerName}
+    endpoint: member
+    sql: ['{"replSetStepDown": 300}']
     goal: follows
     expected: 1m
     source: replSetStepDown
   # An election rolls back the w:1 writes that only an absent member holds. With that member present, the winner copies them first.
   # Optional, because a pause would not keep the members from electing.
   freeze:
-    run:
-      - "{agent}"
-      - sql
-      - '{"replSetFreeze": {seconds}}'
-      - --protocol=op-msg
-      - --address={address}
-      - --port={port}
-      - --user={login}
-      - --database={authSource}
-      - --password-file={passwordFile}
-      - --served-by={user}
-      - --tls-ca={tlsCa}
-      - --tls-cert={tlsCert}
-      - --tls-key={tlsKey}
-      - --tls-server-name={tlsServerName}
+    endpoint: member
+    sql: ['{"replSetFreeze": {seconds}}']
     parameters: { seconds: { pattern: "[0-9]+", why: "how long it does not stand for election" } }
     each:
       parameter: seconds
@@ -95,22 +73,8 @@ actions:
     source: replSetFreeze
   # Saves the election timeout, and a takeover by priority right after it. The others are still frozen, so it deposes nobody.
   elect:
-    run:
-      - "{agent}"
-      - sql
-      - '{"replSetFreeze": 0}'
-      - '{"replSetStepUp": 1}'
-      - --protocol=op-msg
-      - --address={address}
-      - --port={port}
-      - --user={login}
-      - --database={authSource}
-      - --password-file={passwordFile}
-      - --served-by={user}
-      - --tls-ca={tlsCa}
-      - --tls-cert={tlsCert}
-      - --tls-key={tlsKey}
-      - --tls-server-name={tlsServerName}
+    endpoint: member
+    sql: ['{"replSetFreeze": 0}', '{"replSetStepUp": 1}']
     parameters: { need: { pattern: now, why: "the command runs only where it is needed" } }
     each:
       parameter: need
@@ -120,21 +84,8 @@ actions:
     source: "[inferred]"
   # Without a primary it also ends the freeze of an aborted run.
   unfreeze:
-    run:
-      - "{agent}"
-      - sql
-      - '{"replSetFreeze": 0}'
-      - --protocol=op-msg
-      - --address={address}
-      - --port={port}
-      - --user={login}
-      - --database={authSource}
-      - --password-file={passwordFile}
-      - --served-by={user}
-      - --tls-ca={tlsCa}
-      - --tls-cert={tlsCert}
-      - --tls-key={tlsKey}
-      - --tls-server-name={tlsServerName}
+    endpoint: member
+    sql: ['{"replSetFreeze": 0}']
     parameters: { need: { pattern: now, why: "the command runs only where it is needed" } }
     each: { parameter: need, of: '!@leads && (has(mark.frozen) || !@seesPrimary) ? ["now"] : []' }
     optional: true
@@ -142,32 +93,19 @@ actions:
     source: replSetFreeze
 
 probes:
-  unit: { unit: "{unit}" }
   ports: { tcp: ["{port}"] }
   processes: { processes: { named: [mongod] } }
-  # Without a login: arbiters and members in their initial sync have no users.
   server:
-    sql:
-      protocol: op-msg
-      port: "{port}"
-      user: "{login}"
-      tls: &tls { authority: "{tlsCa}", certificate: "{tlsCert}", key: "{tlsKey}", serverName: "{tlsServerName}" }
-      ask: { hello: '{"hello": 1}' }
+    endpoint: without-login
+    ask: { hello: '{"hello": 1}' }
     every: 200ms # mongod logs each connection
   set:
     on: [member, non-voting]
-    sql:
-      protocol: op-msg
-      port: "{port}"
-      user: "{login}"
-      database: "{authSource}"
-      passwordFile: "{passwordFile}"
-      servedBy: "{user}"
-      tls: *tls
-      ask:
-        status: '{"replSetGetStatus": 1}'
-        config: '{"replSetGetConfig": 1}'
-        concern: '{"getDefaultRWConcern": 1, "inMemory": true}'
+    endpoint: member
+    ask:
+      status: '{"replSetGetStatus": 1}'
+      config: '{"replSetGetConfig": 1}'
+      concern: '{"getDefaultRWConcern": 1, "inMemory": true}'
     every: 250ms
   data: { file: "{dbPath}/WiredTiger", beats: false }
   # Only a count, since the file may hold passwords.
@@ -193,12 +131,16 @@ values:
   listens: ports.ports[0].state == "open"
   leads: "@seesPrimary && @hello.primary == @hello.me"
   serves: "@inSet && (@hello.isWritablePrimary || @hello.secondary || @arbiter)"
-  state: >-
-    [@hello].map(h, has(h.msg) ? "a mongos: sharded clusters are not supported" :
-    has(h.isreplicaset) ? "in no replica set: it is empty and has heard of no other member, or was removed from rs.conf()" :
-    !has(h.setName) ? "a standalone server: set replication.replSetName" :
-    h.isWritablePrimary ? "PRIMARY" : has(h.arbiterOnly) ? "ARBITER" : !h.secondary ? "in initial sync, recovery or rollback" :
-    "SECONDARY" + (has(h.hidden) ? ", hidden" : "") + (has(h.secondaryDelaySecs) ? ", delayed" : ""))[0]
+  state:
+    cases:
+      - { when: "@router", then: '"a mongos: sharded clusters are not supported"' }
+      - when: '"isreplicaset" in @hello'
+        then: '"in no replica set: it is empty and has heard of no other member, or was removed from rs.conf()"'
+      - { when: "!@inSet", then: '"a standalone server: set replication.replSetName"' }
+      - { when: "@hello.isWritablePrimary", then: '"PRIMARY"' }
+      - { when: "@arbiter", then: '"ARBITER"' }
+      - { when: "!@hello.secondary", then: '"in initial sync, recovery or rollback"' }
+    otherwise: '"SECONDARY" + ("hidden" in @hello ? ", hidden" : "") + (@delayed ? ", delayed" : "")'
   # A delayed member's lag says nothing: after an outage it exceeds the delay until that has passed.
   caughtUp: >-
     @hello.isWritablePrimary || @delayed ||
@@ -219,10 +161,12 @@ values:
   anotherLeads: "@answering.exists(p, p.server.hello[0].isWritablePrimary)"
   holders: peers.filter(p, !("arbiter" in p.node.roles) && !(p.node.name in node.without) && p.data.exists)
   # Arbiters and delayed members vote, and acknowledge no write in time.
-  majorityStalls: >-
-    !@delayed && int(set.status[0].writeMajorityCount) >
-    size(@answering.filter(p, "member" in p.node.roles && !(p.node.name in node.down) && !("secondaryDelaySecs" in p.server.hello[0]) &&
-    (p.server.hello[0].secondary || p.server.hello[0].isWritablePrimary)))
+  majorityStalls:
+    let:
+      acknowledging: >-
+        @answering.filter(p, "member" in p.node.roles && !(p.node.name in node.down) && !("secondaryDelaySecs" in p.server.hello[0]) &&
+        (p.server.hello[0].secondary || p.server.hello[0].isWritablePrimary))
+    is: "!@delayed && int(set.status[0].writeMajorityCount) > size(@acknowledging)"
 
 conditions:
   running:
@@ -290,23 +234,15 @@ conditions:
         says: '"follows " + @hello.primary'
         else: '@leads ? "it is the primary" : "it sees no primary"'
 
-  unit-runs: { says: its unit runs, all: [{ that: 'unit.active in ["active", "activating"]' }] }
-  starting: { says: its unit is starting, all: [{ that: unit.active == "activating" }] }
-  stopping: { says: its unit is stopping, all: [{ that: unit.active == "deactivating" }] }
-
   stopped:
     says: unit down, port shut
     all:
-      - that: unit.active in ["inactive", "failed"] && unit.mainPid == 0
-        says: '"unit down"'
-        else: '"the unit is " + unit.active + " (" + unit.sub + ")"'
+      - unit-down
       - that: 'ports.ports[0].state == "unknown" ? unknown("its port gave no answer") : !@listens'
         says: '"port shut"'
         else: '"its port is open"'
       - { that: size(@servers) == 0, else: 'unit.mainPid > 0 ? "" : @stray' }
     steady: { looks: 2, apart: 50ms }
-
-standing: { up: up, stopped: stopped, goingUp: starting, goingDown: stopping }
 
 bindings:
   leader:
@@ -314,10 +250,11 @@ bindings:
     among: [member]
     probe: server
     # A hidden member is listed only by itself. `own` lets discovery find a member that is named by its address.
-    rows: >-
-      [@hello].map(h, !has(h.primary) ? unknown("it sees no primary") :
-      [{"name": h.me, "own": node.name}] + (h.hosts + (has(h.passives) ? h.passives : []) + (has(h.arbiters) ? h.arbiters : []))
-      .filter(name, name != h.me).map(name, {"name": name, "own": ""}))[0]
+    rows:
+      let:
+        names: '@hello.hosts + ("passives" in @hello ? @hello.passives : []) + ("arbiters" in @hello ? @hello.arbiters : [])'
+      cases: [{ when: "!@seesPrimary", then: unknown("it sees no primary") }]
+      otherwise: '[{"name": @hello.me, "own": node.name}] + @names.filter(name, name != @hello.me).map(name, {"name": name, "own": ""})'
     match: [name, own]
     is: row.name == @hello.primary
     others: secondary
@@ -335,10 +272,6 @@ requirements:
   member-floor:
     of: { roles: [member, arbiter] }
     show: up
-    enough: majority
-    self: down
-    waits: "{othersWithin}"
-    overridable: true
     says: a majority of the voters up without it
     passesWhen: enough other voters are up
   # Of all roles, so that ok-to-stop asks for no majority among the non-voting members.
@@ -351,20 +284,15 @@ requirements:
     overridable: true
     says: another member that can be the primary
     passesWhen: another member with a priority above 0 has caught up
-  others-in-step:
+  others-up:
+    reportedAs: others-in-step
     of: { roles: [member, arbiter] }
     show: in-step
-    enough: all
-    self: out
-    waits: "{othersWithin}"
-    overridable: true
     says: every other voter up and caught up
     passesWhen: every other voter is up, and at most lagSeconds behind unless it is delayed
 
 rules:
   sharded:
-    verbs: [start, stop, restart, roll]
-    on: all
     about: every
     passes: >-
       sharding.number == 0 && !@router && !("configsvr" in @hello) &&
@@ -375,22 +303,12 @@ rules:
     overridable: false
   standalone:
     verbs: [start, restart, roll]
-    on: all
     passes: '@inSet || ("isreplicaset" in @hello) || @router'
     unknown: pass
     says: '"is a standalone server"'
     passesWhen: it runs with replication.replSetName
-  no-such-unit:
-    verbs: [start, stop, restart, roll]
-    on: all
-    passes: unit.loaded != "not-found"
-    unknown: pass
-    says: '"has no unit " + option.unit'
-    passesWhen: the option unit names it
-    overridable: false
+  no-such-unit: {}
   outside-unit:
-    verbs: [start, stop, restart, roll]
-    on: all
     passes: '@servers.all(p, p.unit in [option.unit, option.unit + ".service"] || p.pid == unit.mainPid)'
     unknown: pass
     says: '"runs a mongod outside the unit " + option.unit'
@@ -398,7 +316,6 @@ rules:
   # Majorities are counted by the cluster file. This also refuses a login that does not work, before anything stops.
   roles-differ:
     verbs: [restart, roll]
-    on: all
     passes: >-
       unit.mainPid == 0 || !@inSet || node.roles == [@role] &&
       (@arbiter || @voters == size(declared.filter(n, !("non-voting" in n.roles))))
@@ -472,14 +389,7 @@ procedures:
     adopts: true
     warns: ["From phase 1 until the next start all reads and writes fail."]
     phases:
-      - &roll-call
-        phase: Roll call
-        on: all
-        do: check-roll-call
-        within: 1m
-        why: "every host must answer and be allowed to run its commands"
       - phase: Members
-        on: all
         do: stop
         mode: parallel
         within: 10m
@@ -489,9 +399,7 @@ procedures:
   start:
     adopts: true
     phases:
-      - *roll-call
       - phase: Members
-        on: all
         do: start
         until: running
         after: freeze
@@ -525,7 +433,6 @@ procedures:
         within: 5m
         why: "an election takes a majority of the voters"
       - phase: Every member
-        on: all
         do: check-members
         until: up
         within: 30m
@@ -537,21 +444,18 @@ procedures:
     each: { on: all, last: leader }
     warns: ["Writes fail for a moment whenever the primary changes."]
     phases:
-      - *roll-call
       - phase: Step down
         on: { is: leader }
         do: step-down
-        requires: [member-floor, others-in-step, successor]
+        requires: [member-floor, others-up, successor]
         within: 5m
         why: "it hands over only to a secondary that has every write; a stop gives up waiting for one"
       - phase: Stop
-        on: all
         do: stop
-        requires: [member-floor, others-in-step, successor]
+        requires: [member-floor, others-up, successor]
         within: 10m
         why: "the others keep the majority"
       - phase: Start
-        on: all
         do: start
         until: rejoined
         within: 30m

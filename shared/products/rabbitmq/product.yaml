@@ -1,63 +1,61 @@
 # RabbitMQ 3.8 to 4.2, with Mnesia or Khepri and one unit on each host: docs/products/rabbitmq.md.
 # Quorum queues and streams keep every message through a roll. Classic queues live on one node and are away with it; mirrors are not checked.
+format: 2
 product: rabbitmq
 title: RabbitMQ
 source: rabbitmq.com/docs/clustering#restarting
+presets: [systemd]
 
 roles:
   member: { min: 1, title: Member, why: "keeps metadata, and copies of quorum queues" }
 
 options:
-  systemctl: { type: path, default: /usr/bin/systemctl, decidedBy: host, why: "starts and stops the unit" }
   ctl: { type: path, default: /usr/sbin/rabbitmqctl, why: "reports the cluster status" }
   erlCall:
     { type: path, default: /usr/bin/erl_call, why: "reads the status of a healthy node without starting an Erlang VM" }
   upgrade: { type: path, default: /usr/sbin/rabbitmq-upgrade, why: "waits for copies to catch up" }
-  unit: { type: text, pattern: "[A-Za-z0-9@._-]+", default: rabbitmq-server, why: "Debian's name for it" }
+  unit: { default: rabbitmq-server, why: "Debian's name for it" }
   user: { type: user, default: rabbitmq, decidedBy: host, why: "has the cookie, and owns the files" }
   data:
-    {
-      type: path,
-      default: /var/lib/rabbitmq/mnesia,
-      decidedBy: host,
-      why: "RABBITMQ_MNESIA_BASE: has a folder for each node",
-    }
+    type: path
+    default: /var/lib/rabbitmq/mnesia
+    decidedBy: host
+    why: "RABBITMQ_MNESIA_BASE: has a folder for each node"
   port: { type: port, default: 5672, why: "AMQP; 5671 where clients must use TLS" }
   clusterPort: { type: port, default: 25672, why: "port for traffic between members" }
   otherUnits: { type: names, default: [], why: "units of other RabbitMQ nodes on the same hosts" }
   othersWithin:
     { type: duration, default: 10m, why: "how long a roll waits before each member for the others to be up" }
 
+endpoints:
+  server:
+    # Without a running server and epmd, rabbitmqctl would create a cookie and start epmd.
+    askIf: { probe: unit, that: 'unit.active == "active" && size(@servers) > 0 && @hasEpmd' }
+    run: ["{ctl}", -q]
+    env:
+      ERL_CRASH_DUMP_SECONDS: "0" # no erl_crash.dump
+      ERL_AFLAGS: "+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none" # no busy-waiting thread on every core
+    user: "{user}"
+    within: 30s
+  data-folder: { beats: false, given: { folder: { probe: folders, is: "@folderName" } } }
+
 actions:
-  start:
-    run: ["{systemctl}", start, "{unit}"]
-    goal: up
-    underway: coming-up
-    expected: 10m
   # It returns once every quorum queue keeps its majority without this node. Nothing else shows that, so its exit code counts.
   await-copies:
     run: ["{upgrade}", await_online_quorum_plus_one, --timeout, "600"]
     user: "{user}"
     expected: 10m
     source: "rabbitmq.com/docs/rolling-upgrade"
-  stop:
-    run: ["{systemctl}", stop, "{unit}"]
-    goal: stopped
-    underway: stopping
-    expected: 10m
 
 probes:
-  unit: { unit: "{unit}" }
   ports: { tcp: ["{port}", "{clusterPort}"] }
   # The command line tools are Erlang VMs too: only a server boots the application.
   processes:
     { processes: { named: [beam.smp, beam, epmd], contains: { server: "-s rabbit boot", tls: "-proto_dist" } } }
   cluster:
-    # Without a running server and epmd, rabbitmqctl would create a cookie and start epmd.
-    askIf: { probe: unit, that: 'unit.active == "active" && size(@servers) > 0 && @hasEpmd' }
-    run: ["{ctl}", -q, cluster_status, --formatter, json]
-    # The functions that rabbitmqctl calls, at a hundredth of its cost. It prints only if the node is well: any other state, and any version
-    # without one of them, is left to rabbitmqctl. erl_call speaks only plain TCP. With -R the server reuses client names, so no atoms leak.
+    endpoint: server
+    run: [cluster_status, --formatter, json]
+    # erl_call speaks only plain TCP. With -R the server reuses client names, so no atoms leak.
     shortcut:
       askIf: { probe: processes, that: "!@servers.exists(p, p.contains.tls)" }
       run:
@@ -68,53 +66,15 @@ probes:
         - -fetch_stdout
         - -no_result_term
         - -a
-        - >-
-          erl_eval eval_str ["catch begin
-          true = rabbit:is_running(),
-          Status = case erlang:function_exported(rabbit_db_cluster, cli_cluster_status, 0) of
-          true -> rabbit_db_cluster:cli_cluster_status(); false -> rabbit_mnesia:status() end,
-          #{nodes := [{disc, Members}], running_nodes := Running} = maps:from_list(Status),
-          [] = proplists:get_value(partitions, Status, []),
-          {Alarms, []} = rpc:multicall(Running, rabbit, alarms, [], 1000),
-          [[]] = lists:usort(Alarms),
-          regular = rabbit_maintenance:status_local_read(node()),
-          true = lists:keymember({port}, 6, rabbit_networking:node_listeners(node())),
-          Flags = [#{name => khepri_db, state => enabled} || true =:= rabbit_feature_flags:is_enabled(khepri_db, non_blocking)],
-          io:put_chars(rabbit_json:encode(#{disk_nodes => Members, running_nodes => Running, feature_flags => Flags}))
-          end. "]
-    env:
-      ERL_CRASH_DUMP_SECONDS: "0" # no erl_crash.dump
-      ERL_AFLAGS: "+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none" # no busy-waiting thread on every core
-    user: "{user}"
+        - file: healthy-status.erl
     format: rabbitmq-status
-    within: 30s
     byHand: { run: ["{ctl}", cluster_status], user: "{user}" }
-  # The durable queues of all virtual hosts, one example for each placement. list_queues reads only one virtual host, and prints every queue.
   queues:
+    endpoint: server
     beats: false
     verbs: [ok-to-stop, drain]
-    askIf: { probe: unit, that: 'unit.active == "active" && size(@servers) > 0 && @hasEpmd' }
-    run:
-      - "{ctl}"
-      - -q
-      - eval
-      - --formatter
-      - json
-      - >-
-        Place = fun(Q) -> case amqqueue:get_type(Q) of
-        rabbit_classic_queue -> [false, [amqqueue:qnode(Q)], []];
-        T when T == rabbit_quorum_queue; T == rabbit_stream_queue ->
-        [true | [lists:sort(Nodes) || Key <- [members, online], {_, Nodes} <- rabbit_amqqueue:info(Q, [Key])]];
-        _ -> [false, [], []] end end,
-        Places = maps:from_list([{Place(Q), amqqueue:get_name(Q)} || Q <- rabbit_amqqueue:list(), amqqueue:is_durable(Q)]),
-        [maps:from_list([{replicated, R}, {members, M}, {online, O}, {name, element(4, N)}, {vhost, element(2, N)}])
-        || {[R, M, O], N} <- maps:to_list(Places)].
-    env:
-      ERL_CRASH_DUMP_SECONDS: "0"
-      ERL_AFLAGS: "+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none"
-    user: "{user}"
+    run: [eval, --formatter, json, { file: queues.erl }]
     format: json
-    within: 30s
   # The data folders, each named after its node. Others, such as lost+found, are not entered.
   folders:
     beats: false
@@ -145,18 +105,15 @@ probes:
     format: rabbitmq-folders
     byHand: { run: [ls, -l, "{data}"], user: "{user}" }
   flags:
-    beats: false
-    given: { folder: { probe: folders, is: "@folderName" } }
+    endpoint: data-folder
     lines: { file: "{data}/{folder}-feature_flags", find: khepri_db, user: "{user}" }
   # Mnesia's members. Khepri maintains neither this file nor the next.
   members:
-    beats: false
-    given: { folder: { probe: folders, is: "@folderName" } }
+    endpoint: data-folder
     lines: { file: "{data}/{folder}/cluster_nodes.config", find: "[", user: "{user}" }
   # Which nodes ran when this one went down: [rabbit@mq-2,rabbit@mq-3]. It waits for one of them at its next start.
   left:
-    beats: false
-    given: { folder: { probe: folders, is: "@folderName" } }
+    endpoint: data-folder
     lines: { file: "{data}/{folder}/nodes_running_at_shutdown", find: "[", user: "{user}" }
 
 values:
@@ -190,10 +147,12 @@ values:
     has(baseline.stores) && size(@ownFolders) > 0 && !@ownFolders[0].stores.exists(s, s in baseline.stores) &&
     peers.exists(p, has(p.folders) && has(p.baseline.booted) && p.folders.nodes.exists(f, f.booted == p.baseline.booted))
   # Replicated queues that have a replica here, and no majority without the nodes that go down.
-  criticalQueues: >-
-    (peers.exists(p, has(p.queues)) ? peers.filter(p, has(p.queues))[0].queues : queues).value.filter(q, q.replicated &&
-    q.members.exists(m, m.matches(@ownName)) && 2 * size(q.online.filter(m,
-    !declared.filter(d, d.name == node.name || d.name in node.down).exists(node, m.matches(@ownName)))) <= size(q.members))
+  criticalQueues:
+    let:
+      listing: "peers.exists(p, has(p.queues)) ? peers.filter(p, has(p.queues))[0].queues : queues"
+      goingDown: declared.filter(d, d.name == node.name || d.name in node.down)
+      staying: q.online.filter(m, !@goingDown.exists(node, m.matches(@ownName)))
+    is: "@listing.value.filter(q, q.replicated && q.members.exists(m, m.matches(@ownName)) && 2 * size(@staying) <= size(q.members))"
 
 baseline:
   stores: "@ownFolders[0].stores"
@@ -207,9 +166,7 @@ conditions:
       cluster: this node and a majority of the members run; it has no alarm and is not under maintenance; there are no partitions
       ports: port {port} is open
     all:
-      - that: unit.active == "active" && unit.mainPid > 0
-        says: '"unit up, pid " + string(int(unit.mainPid))'
-        else: '"the unit is " + unit.active + " (" + unit.sub + ")"'
+      - unit-active
       - that: "!@stray"
         else: '"RabbitMQ " + @strayText'
       - that: >-
@@ -255,83 +212,55 @@ conditions:
         says: >-
           "it listens on " + @amqpPorts.map(p, string(p)).join(", ") + ", but the option port is " + string(int(option.port))
         passesWhen: the option port in the cluster file names its AMQP listener
-    hopeless:
-      - that: unit.loaded == "not-found"
-        says: '"this host has no unit " + option.unit'
+    hopeless: [unit-missing]
     steady: { looks: 2, apart: 50ms, same: unit.mainPid }
-
-  coming-up: { says: its unit runs, all: [{ that: 'unit.active in ["active", "activating"]' }] }
-  starting: { says: its unit is starting, all: [{ that: unit.active == "activating" }] }
-  stopping: { says: its unit is stopping, all: [{ that: unit.active == "deactivating" }] }
 
   stopped:
     says: unit down, 0 processes, ports shut
     all:
-      - that: unit.active in ["inactive", "failed"] && unit.mainPid == 0
-        says: '"unit down"'
-        else: '"the unit is " + unit.active + " (" + unit.sub + ")"'
+      - unit-down
       - that: size(@servers) == 0
         says: '"0 processes"'
         else: '"RabbitMQ " + (@stray ? @strayText : "runs")'
-      - that: >-
-          ports.ports.exists(p, p.state == "open") ? false :
-          ports.ports.exists(p, p.state == "unknown") ? unknown("a port gave no answer") : true
-        says: '"ports shut"'
-        else: '"port " + ports.ports.filter(p, p.state == "open").map(p, string(int(p.port))).join(", ") + " still open"'
+      - ports-shut
     steady: { looks: 2, apart: 50ms }
-
-standing: { up: up, stopped: stopped, goingUp: starting, goingDown: stopping }
 
 requirements:
   member-floor:
     of: { roles: [member] }
     show: up
-    enough: majority
-    self: down
-    waits: "{othersWithin}"
-    overridable: true
     says: a majority of the declared members up without it
     passesWhen: enough other members are up
   others-up:
     of: { roles: [member] }
     show: up
-    enough: all
-    self: out
-    waits: "{othersWithin}"
-    overridable: true
     says: every other member up
     passesWhen: every other member is up
-  somebody-serves:
+  others-serve:
+    reportedAs: somebody-serves
     of: { roles: [member] }
     show: up
-    enough: 1
-    self: out
-    waits: 1m
-    overridable: true
     says: another member that takes clients
     passesWhen: one of the others is up
 
 rules:
   queue-majority:
     verbs: [ok-to-stop, drain]
-    on: all
     passes: size(@criticalQueues) == 0
     says: >-
       "holds queues that would lose their majority, such as " + @criticalQueues.map(q, q.name + " in " + q.vhost +
       " (" + string(size(q.online)) + " of " + string(size(q.members)) + " replicas online)")[0]
     passesWhen: their other replicas are online, or they have more (rabbitmq-queues grow, rabbitmq-streams add_replica)
   outside-unit:
-    verbs: [stop, start, restart, roll]
-    on: all
     passes: "!@stray"
     says: "@strayText"
     passesWhen: that process has ended. If it is another node, name its unit in the option otherUnits
     byHand: no beam.smp of RabbitMQ runs while the unit is down
 
   # It passes if no member has data and none ever had: the note `blank` tells of that.
-  no-data:
+  data-missing:
+    reportedAs: no-data
     verbs: [start, restart, roll]
-    on: all
     passes: >-
       size(@ownFolders) > 0 || unit.active == "active" ||
       !has(baseline.booted) && size(folders.nodes) == 0 && peers.all(p, !has(p.folders) || size(p.folders.nodes) == 0)
@@ -343,7 +272,6 @@ rules:
     recheck: true
   old-data:
     verbs: [start, restart, roll]
-    on: all
     passes: '!has(baseline.booted) || unit.active == "active" || size(@ownFolders) == 0 || @ownFolders[0].booted >= baseline.booted'
     says: '"has a data folder that is older than at the last stop, as after a restored snapshot"'
     passesWhen: >-
@@ -353,7 +281,6 @@ rules:
     recheck: true
   own-cluster:
     verbs: [start]
-    on: all
     passes: >-
       size(declared) == 1 || unit.active == "active" ||
       (flags.lastAt != null ? !@newStore : members.lastAt == null || members.line.split("]")[0].contains(","))
@@ -366,7 +293,6 @@ rules:
   # Only Mnesia is known to start without a majority. A capture without `flags` shows Mnesia by a list of several nodes.
   start-majority:
     verbs: [start]
-    on: all
     about: left-out
     passes: >-
       2 * size(@planned) > size(declared) || peers.exists(p,
@@ -379,18 +305,25 @@ rules:
   # With Mnesia all start together and wait for the member that stopped last. Without it they would wait in vain.
   awaited:
     verbs: [start]
-    on: all
     about: left-out
-    passes: >-
-      @planned.exists(p, p.unit.active == "active" || has(p.flags) && p.flags.lastAt != null ||
-      has(p.folders) && p.folders.nodes.exists(f, f.forced) ||
-      (has(p.left) ? p.left.line != null && !p.left.line.matches(@ownName) :
-      unknown("nodes_running_at_shutdown of " + p.node.name + " was not read")))
-    says: >-
-      @planned.all(p, p.left.line == null) ? "is left out, and none of the others has a record of who stopped last in " + option.data :
-      "is left out, and was still running when each of the others stopped: they wait for it, and give up after some minutes. " +
-      "Last of them to stop: " + @planned.filter(p, p.left.line != null &&
-      @planned.all(q, q.left.line == null || size(q.left.line.split(",")) >= size(p.left.line.split(",")))).map(p, p.node.name).join(" or ")
+    passes:
+      let:
+        needsNobody: p.unit.active == "active" || has(p.flags) && p.flags.lastAt != null || has(p.folders) && p.folders.nodes.exists(f, f.forced)
+        stoppedLater: >-
+          has(p.left) ? p.left.line != null && !p.left.line.matches(@ownName) :
+          unknown("nodes_running_at_shutdown of " + p.node.name + " was not read")
+      is: "@planned.exists(p, @needsNobody || @stoppedLater)"
+    says:
+      let:
+        last: >-
+          @planned.filter(p, p.left.line != null &&
+          @planned.all(q, q.left.line == null || size(q.left.line.split(",")) >= size(p.left.line.split(","))))
+      cases:
+        - when: "@planned.all(p, p.left.line == null)"
+          then: '"is left out, and none of the others has a record of who stopped last in " + option.data'
+      otherwise: >-
+        "is left out, and was still running when each of the others stopped: they wait for it, and give up after some minutes. " +
+        "Last of them to stop: " + @last.map(p, p.node.name).join(" or ")
     passesWhen: >-
       it is started with the others. Its messages and queues may be newer than theirs. Only if its disk is lost for good:
       {ctl} force_boot on the last of the others to stop, which gives up what changed after that
@@ -399,13 +332,10 @@ rules:
 notes:
   classic-queues:
     verbs: [ok-to-stop]
-    on: all
     says: >-
       queues.value.filter(q, node.name in node.down && !q.replicated && q.members.exists(m, m.matches(@ownName)))
       .map(q, "holds classic queues, such as " + q.name + " in " + q.vhost + ": unless mirrored, they are unavailable until it is back")
   blank:
-    verbs: [stop, start, restart, roll]
-    on: all
     says: >-
       size(@ownFolders) > 0 ? [] : [@noData + (unit.active == "active" ? "" : ", so it starts empty unless its data is elsewhere") +
       ". Pin the option data in agent.yaml if RABBITMQ_MNESIA_BASE differs"]
@@ -416,26 +346,14 @@ procedures:
   stop:
     warns: ["From the last member's stop until the next start no message is taken or delivered."]
     phases:
-      - phase: Roll call
-        on: all
-        do: check-roll-call
-        within: 1m
-        why: "every host must answer and be allowed to run its commands"
       - phase: Members
-        on: all
         do: stop
         within: 10m
         why: "one by one, so that the last node has the newest data"
   start:
     adopts: true
     phases:
-      - phase: Roll call
-        on: all
-        do: check-roll-call
-        within: 1m
-        why: "every host must answer and be allowed to run its commands"
       - phase: Members
-        on: all
         do: start
         mode: parallel # one by one, the first would wait for ever if it was not stopped last, or needs a majority
         within: 15m
@@ -444,27 +362,19 @@ procedures:
   roll:
     each: { on: all }
     phases:
-      - phase: Roll call
-        on: all
-        do: check-roll-call
-        within: 1m
-        why: "every host must answer and be allowed to run its commands"
       - phase: Copies
-        on: all
         do: await-copies
         requires: [member-floor, others-up]
         within: 15m
         why: "every quorum queue must keep its majority without this node"
       - phase: Stop
-        on: all
         do: stop
         requires: [member-floor, others-up]
-        meanwhile: [somebody-serves]
+        meanwhile: [others-serve]
         within: 10m
         why: "the others take clients meanwhile"
       - phase: Start
-        on: all
         do: start
-        meanwhile: [somebody-serves]
+        meanwhile: [others-serve]
         within: 15m
         why: "the next node may stop only when this one is in the cluster again"

@@ -12,3 +12,7 @@ export const ensureAlertmanager = (root) =>
     inside: "usr/bin",
     named: "MUSTER_ALERTMANAGER",
   });
+
+/** Path of shellcheck, which checks every shipped script; downloaded if this machine has none. */
+export const ensureShellcheck = (root) =>
+  ensureServer(root, { name: "shellcheck", from: "shellcheck", inside: "usr/bin", named: "MUSTER_SHELLCHECK" });

@@ -1,0 +1,80 @@
+/** What holds for every bundled definition, and for the scripts that Muster ships. */
+import { globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { gunzipSync } from "node:zlib";
+import { execa } from "execa";
+import { expect, test } from "vitest";
+import { parse } from "yaml";
+import { BUNDLED_PRODUCTS } from "../../shared/config/parts.ts";
+import { loadProducts } from "../../shared/products/load-products.ts";
+import { findTool } from "../support/monitoring-tools.ts";
+import { createTemporaryFolder } from "../support/temporary-folder.ts";
+
+const ROOT = join(import.meta.dirname, "../..");
+const LONGEST = 240;
+const NOT_REWRITTEN = ["atscale", "mysql", "ocient", "patroni", "redis", "singlestore"];
+/** Sentences for people. */
+const PROSE =
+  /\.(why|passesWhen|source|cost|what|does|refused|warns\.\d+(\.says)?)$|\.byHand(\.[\w.-]+)?(?<!\.is|\.run\.\d+)$/;
+
+/** The digests of the release 9ecb3e5. */
+const RELEASED: Readonly<Record<string, string>> = {
+  atscale: "eb703c67c4f9",
+  etcd: "c900067324fb",
+  galera: "cfbb53edd5b6",
+  mongodb: "37bb95e110fd",
+  mysql: "cd351c5566ff",
+  ocient: "3e3a3d0ab98c",
+  patroni: "7b76f200a220",
+  rabbitmq: "db6e3b9fa52a",
+  redis: "e1ea242e4eaf",
+  singlestore: "5809e6e219cc",
+};
+
+function findLong(part: unknown, at: string): string[] {
+  if (typeof part === "string") return part.length > LONGEST && !PROSE.test(at) ? [`${at}: ${part.length}`] : [];
+  return Object.entries(typeof part === "object" ? (part ?? {}) : {}).flatMap(([key, one]) =>
+    findLong(one, `${at}.${key}`),
+  );
+}
+
+test.each(Object.keys(RELEASED))(
+  "%s has no expression, statement or inline script of over 240 characters",
+  (product) => {
+    const long = findLong(parse(readFileSync(join(BUNDLED_PRODUCTS, product, "product.yaml"), "utf8")), product);
+    if (NOT_REWRITTEN.includes(product)) expect(long, "remove it from NOT_REWRITTEN").not.toEqual([]);
+    else expect(long).toEqual([]);
+  },
+);
+
+test("the definitions of 9ecb3e5 load as a user's own, with their digests and without any addition", () => {
+  const own = createTemporaryFolder();
+  const texts = Object.entries(RELEASED).map(([product, digest]) => {
+    const text = gunzipSync(readFileSync(join(BUNDLED_PRODUCTS, product, `${digest}.yaml.gz`))).toString();
+    mkdirSync(join(own, product));
+    writeFileSync(join(own, product, "product.yaml"), text);
+    return [product, parse(text)] as const;
+  });
+  const { definitions, problems } = loadProducts([own]);
+  expect(problems).toEqual([]);
+  for (const [product, written] of texts) {
+    const definition = definitions.get(product);
+    expect([definition?.digest, definition?.warnings]).toEqual([RELEASED[product], undefined]);
+    for (const section of ["options", "actions", "probes", "conditions", "rules"] as const)
+      expect(Object.keys(definition?.[section] ?? {})).toEqual(Object.keys(written[section]));
+    expect(JSON.stringify(definition)).not.toContain("once(");
+  }
+});
+
+const shellcheck = findTool("shellcheck", "MUSTER_SHELLCHECK", "the check of shipped scripts");
+
+test.skipIf(shellcheck === null)("shellcheck finds nothing in a shipped script", async () => {
+  const files = globSync("{agent,controller,shared,systemd}/**/*", { cwd: ROOT, withFileTypes: true });
+  const scripts = files
+    .filter((file) => file.isFile() && /^[^.]+(\.sh)?$/.test(file.name))
+    .map((file) => join(file.parentPath, file.name))
+    .filter((file) => file.endsWith(".sh") || /^#!.*\b(ba)?sh\b/.test(readFileSync(file, "utf8")));
+  expect(scripts).toContain(join(ROOT, "systemd/patching/patch-apt"));
+  const { all, failed } = await execa(shellcheck ?? "", ["--format=gcc", ...scripts], { reject: false, all: true });
+  expect([all, failed]).toEqual(["", false]);
+});
