@@ -31,7 +31,7 @@ ${runs}
       - that: "@open"
         says: '"port open"'
         else: '"no client can connect yet"'${health}
-${"unit" in service ? NO_UNIT : ""}    steady: { looks: 2${"unit" in service ? ", same: unit.mainPid" : ""} } # seen twice${"unit" in service ? ", of the same process" : ""}: one that starts and dies is not up`;
+${"unit" in service ? noUnitText(service.unit) : ""}    steady: { looks: 2${"unit" in service ? ", same: unit.mainPid" : ""} } # seen twice${"unit" in service ? ", of the same process" : ""}: one that starts and dies is not up`;
 }
 
 function inStepText({ leads, copyShows }: Answers): string {
@@ -69,7 +69,11 @@ const replacedText = ({ service }: Answers) => {
 
 const UNIT_RUNS = "      - unit-active";
 
-const NO_UNIT = "    hopeless: [unit-missing] # waiting would not help: the run pauses at once\n";
+/** The preset's clause names the option unit, which a unit of each node does not have. */
+const noUnitText = (unit: string): string =>
+  `    hopeless: [${unit.includes("{") ? OWN_UNIT_MISSING : "unit-missing"}] # waiting would not help: the run pauses at once\n`;
+
+const OWN_UNIT_MISSING = `{ that: unit.loaded == "not-found", says: '"this host has no such unit"' }`;
 
 const PROCESSES_RUN = `      - that: "@running > 0"
         says: 'string(int(@running)) + " processes"'

@@ -54,7 +54,7 @@ function optionsText(answers: Answers): string {
     "options:",
     ...("unit" in service
       ? [
-          `  unit: { default: ${flow(service.unit.replaceAll(/[{}]/g, ""))} }${unitOf(answers) === "{unit}" ? "" : " # not used: each node has a unit of its own"}`,
+          `  unit: { default: ${unitOf(answers) === "{unit}" ? `${flow(service.unit)} }` : '"" } # not used: each node has a unit of its own'}`,
         ]
       : isFolder(service.processes)
         ? [`  folder: { type: path, default: ${flow(service.processes)}, decidedBy: host, why: "holds its programs" }`]

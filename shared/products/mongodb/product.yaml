@@ -47,7 +47,7 @@ endpoints:
 
 actions:
   # Without --no-block, a slow recovery under Type=forking would delay the freeze of the other members.
-  start: { run: ["{systemctl}", start, --no-block, "{unit}"], expected: 5m }
+  start: { run: ["{systemctl}", start, --no-block, "{unit}"], underway: unit-runs, expected: 5m }
   stop: { expected: 5m }
   # Blocks writes until a majority and an electable secondary have them all. If that takes over 10 s it fails, and the primary stays.
   step-down:
@@ -233,6 +233,8 @@ conditions:
       - that: "@hello.secondary && @seesPrimary && !@leads"
         says: '"follows " + @hello.primary'
         else: '@leads ? "it is the primary" : "it sees no primary"'
+
+  unit-runs: { says: its unit runs, all: [{ that: 'unit.active in ["active", "activating"]' }] }
 
   stopped:
     says: unit down, port shut

@@ -145,7 +145,7 @@ function simplify(node: unknown, literals: unknown[]): unknown {
   const { op, args } = node;
   if (op === "value") literals.push(typeof args === "bigint" ? Number(args) : args);
   const parts = simplify(args, literals) as { op?: unknown; args?: unknown }[];
-  if (op === "call" && parts[0] === "once") return (parts[1] as unknown[])[0];
+  if (op === "call" && (args as unknown[])[0] === "once") return (parts[1] as unknown[])[0];
   return { op, args: op === "&&" || op === "||" ? parts.flatMap((one) => (one.op === op ? one.args : one)) : parts };
 }
 
