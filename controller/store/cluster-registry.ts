@@ -195,7 +195,8 @@ export class ClusterRegistry {
     if (used !== null && held.find(cluster.product, used)) return { digest: used, behind: [] };
     const behind = without(cluster, installed);
     if (behind.length === 0) return { digest: installed, behind };
-    const common = digests.find((digest) => without(cluster, digest).length === 0);
+    const isCommon = (digest: string): boolean => without(cluster, digest).length === 0;
+    const common = digests.find(isCommon) ?? held.listReleased?.(cluster.product).find(isCommon);
     return common === undefined ? { digest: installed, behind: [] } : { digest: common, behind };
   }
 }

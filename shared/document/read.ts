@@ -168,7 +168,8 @@ const rightKey = (key: string, known: readonly string[]) =>
 /** The branch of a union that the writer most likely meant: its issues lie deepest. */
 function nearest(issue: z.core.$ZodIssueInvalidUnion): readonly z.core.$ZodIssue[] {
   const depth = (branch: readonly z.core.$ZodIssue[]) => branch.reduce((most, i) => Math.max(most, i.path.length), 0);
-  const ranked = issue.errors.toSorted((a, b) => depth(b) - depth(a) || a.length - b.length);
+  const misfit = ([first]: readonly z.core.$ZodIssue[]) => Number(first?.code === "invalid_type");
+  const ranked = issue.errors.toSorted((a, b) => depth(b) - depth(a) || misfit(a) - misfit(b) || a.length - b.length);
   return ranked[0]?.slice(0, LIMITS.problems) ?? [];
 }
 

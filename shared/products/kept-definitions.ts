@@ -3,7 +3,7 @@
  * open run was planned with. One with scripts gets a folder, `DIGEST/`. `index.json` holds their order, and which of them this version of Muster can read.
  * It must never take a definition from anywhere but the folders of this host.
  */
-import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { z } from "zod";
@@ -64,6 +64,13 @@ export class KeptDefinitions implements HeldDefinitions {
     if (known) this.#read.set(digest, known);
     else this.#replace(product, digest, false);
     return known;
+  }
+
+  listReleased(product: string): readonly string[] {
+    const folder = join(BUNDLED_PRODUCTS, product);
+    // A user's own definition of that name is never replaced by a bundled one.
+    if (dirname(this.#installed.get(product)?.file ?? "") !== folder) return [];
+    return readdirSync(folder).flatMap((name) => /^([0-9a-f]{12})\.yaml\.gz$/.exec(name)?.[1] ?? []);
   }
 
   /** Copies what is installed now. Without disk space everything works, until the next upgrade. */

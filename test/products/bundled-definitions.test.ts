@@ -1,13 +1,13 @@
 /** What holds for every bundled definition, and for the scripts that Muster ships. */
 import { globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { gunzipSync } from "node:zlib";
 import { execa } from "execa";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { BUNDLED_PRODUCTS } from "../../shared/config/parts.ts";
 import { loadProducts } from "../../shared/products/load-products.ts";
 import { findTool } from "../support/monitoring-tools.ts";
+import { RELEASED, readReleased } from "../support/released-definitions.ts";
 import { createTemporaryFolder } from "../support/temporary-folder.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
@@ -16,20 +16,6 @@ const NOT_REWRITTEN = ["atscale", "mysql", "ocient", "patroni", "redis", "single
 /** Sentences for people. */
 const PROSE =
   /\.(why|passesWhen|source|cost|what|does|refused|warns\.\d+(\.says)?)$|\.byHand(\.[\w.-]+)?(?<!\.is|\.run\.\d+)$/;
-
-/** The digests of the release 9ecb3e5. */
-const RELEASED: Readonly<Record<string, string>> = {
-  atscale: "eb703c67c4f9",
-  etcd: "c900067324fb",
-  galera: "cfbb53edd5b6",
-  mongodb: "37bb95e110fd",
-  mysql: "cd351c5566ff",
-  ocient: "3e3a3d0ab98c",
-  patroni: "7b76f200a220",
-  rabbitmq: "db6e3b9fa52a",
-  redis: "e1ea242e4eaf",
-  singlestore: "5809e6e219cc",
-};
 
 function findLong(part: unknown, at: string): string[] {
   if (typeof part === "string") return part.length > LONGEST && !PROSE.test(at) ? [`${at}: ${part.length}`] : [];
@@ -49,8 +35,8 @@ test.each(Object.keys(RELEASED))(
 
 test("the definitions of 9ecb3e5 load as a user's own, with their digests and without any addition", () => {
   const own = createTemporaryFolder();
-  const texts = Object.entries(RELEASED).map(([product, digest]) => {
-    const text = gunzipSync(readFileSync(join(BUNDLED_PRODUCTS, product, `${digest}.yaml.gz`))).toString();
+  const texts = Object.keys(RELEASED).map((product) => {
+    const text = readReleased(product);
     mkdirSync(join(own, product));
     writeFileSync(join(own, product, "product.yaml"), text);
     return [product, parse(text)] as const;

@@ -3,15 +3,20 @@ import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { z } from "zod";
+import { readReleased } from "../support/released-definitions.ts";
 
 const read = (path: string) => readFileSync(fileURLToPath(new URL(`../../${path}`, import.meta.url)), "utf8");
 const published = (name: string) => z.fromJSONSchema(JSON.parse(read(`docs/schema/${name}.schema.json`)));
 const product = published("product");
-const atscale = () => parse(read("shared/products/atscale/product.yaml")) as Record<string, Record<string, unknown>>;
+const atscale = () => parse(readReleased("atscale")) as Record<string, Record<string, unknown>>;
 
-test("the bundled product and the example cluster are valid under the published schemas", () => {
+test("a released product and the example cluster are valid under the published schemas", () => {
   expect(product.safeParse(atscale()).error).toBeUndefined();
   expect(published("cluster").safeParse(parse(read("docs/examples/bi-prod.yaml"))).error).toBeUndefined();
+});
+
+test("so is a definition with short forms", () => {
+  expect(product.safeParse(parse(read("shared/products/rabbitmq/product.yaml"))).error).toBeUndefined();
 });
 
 test.each<[string, (file: ReturnType<typeof atscale>) => void]>([

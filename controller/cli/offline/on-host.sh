@@ -1,4 +1,6 @@
 # Runs on each host. Only reads, apart from a temporary directory that it removes.
+# A probe with secrets runs in a subshell, so that they are gone afterwards.
+# shellcheck shell=sh disable=SC2030,SC2031
 set -u
 export LANG=C.UTF-8 PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 unset LC_ALL
@@ -8,7 +10,7 @@ trap 'rm -rf "$work"' EXIT
 trap 'exit 1' HUP INT TERM
 tab=$(printf '\t') return=$(printf '\r') escape=$(printf '\033')
 most=1048576
-secret_names= secrets= MUSTER_TOKEN= MUSTER_PASSWORD=
+secret_names='' secrets='' MUSTER_TOKEN='' MUSTER_PASSWORD=''
 
 # FILE: escapes its content for a JSON string.
 quoted() {
@@ -169,7 +171,7 @@ owned() {
 # programs. Command lines may contain secrets, so only the values of these options are recorded, and whether they
 # contain these texts.
 processes() {
-  name=$1 user=$2 root=$3 list= programs=
+  name=$1 user=$2 root=$3 list='' programs=''
   shift 3
   for option do case $option in /?*) programs="$programs$option/" ;; esac; done
   real=$(cd -P "$root" 2>/dev/null && pwd -P) || real=$root
@@ -185,10 +187,12 @@ processes() {
       return
     fi
   fi
+  # shellcheck disable=SC2012 # one call gives the owner and program of every process
   ls -l /proc/[0-9]*/exe 2>/dev/null |
     sed -n 's#^[^ ]* *[0-9]* *\([^ ]*\) .* /proc/\([0-9]*\)/exe -> \(.*\)$#\2 \1 \3#p' >"$work/all"
   # One search for all processes: a host may have thousands.
   with_root=$(grep -lF -e "$root/" -e "$real/" /proc/[0-9]*/cmdline 2>/dev/null | tr '\n' ' ')
+  # shellcheck disable=SC2062 # the patterns come from stdin; the glob names files
   with_name=$(printf '%s' "$programs" | tr / '\n' | grep . | grep -lF -f - /proc/[0-9]*/cmdline 2>/dev/null)
   while read -r pid owner path; do
     if { read -r comm <"/proc/$pid/comm"; } 2>/dev/null &&
@@ -197,7 +201,7 @@ processes() {
       [ ${#comm} -lt 15 ] || case ${path##*/} in "$comm"*) comm=${path##*/} ;; esac
       printf '%s' "${comm% (deleted)}" >"$work/name"
       printf '%s' "$path" >"$work/path"
-      given= contains= unit=
+      given='' contains='' unit=''
       line=$({ tr '\000' ' ' <"/proc/$pid/cmdline"; } 2>/dev/null)
       if [ -n "$programs" ]; then
         grep -e '^0::' -e ':name=systemd:' "/proc/$pid/cgroup" 2>/dev/null | tr / '\n' | grep -E '\.(service|scope)$' |

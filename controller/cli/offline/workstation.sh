@@ -1,4 +1,5 @@
 # Runs on the workstation: calls every host over ssh and prints the capture.
+# shellcheck shell=sh
 set -u
 : "${SSH:=ssh -T -o BatchMode=yes -o ConnectTimeout=10 -o ServerAliveInterval=5 -o ServerAliveCountMax=3}"
 separator=

@@ -1,3 +1,4 @@
+# shellcheck shell=sh
 on_systemd() { [ -d /run/systemd/system ]; }
 
 # Reloading unit files starts and stops nothing.

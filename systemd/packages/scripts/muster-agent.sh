@@ -1,3 +1,4 @@
+# shellcheck shell=sh
 # Commands are units of their own and go on without the agent. Nothing here touches them, or a database.
 after_install() {
   reload_units

@@ -1,3 +1,4 @@
+# shellcheck shell=sh
 after_install() {
   reload_units
   echo "muster-controller is installed and not started. Next: systemctl enable --now muster-nats muster-controller"

@@ -1,3 +1,4 @@
+# shellcheck shell=sh
 after_install() {
   systemd-sysusers muster.conf
   # Earlier packages began with this list, which admits everybody.

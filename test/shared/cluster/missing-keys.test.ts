@@ -1,10 +1,10 @@
-import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { readCluster } from "../../../shared/cluster/load-cluster.ts";
 import { missingKeys } from "../../../shared/cluster/missing-keys.ts";
 import { readDefinition } from "../../../shared/definition/load-definition.ts";
+import { readReleased } from "../../support/released-definitions.ts";
 
-const etcd = readFileSync(new URL("../../../shared/products/etcd/product.yaml", import.meta.url), "utf8");
+const etcd = readReleased("etcd");
 
 function problemsOf(change: (definition: string) => string, node: string): string[] {
   const changed = change(etcd);

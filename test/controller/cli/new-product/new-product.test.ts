@@ -213,7 +213,7 @@ test.each([
         : { seen: false, why: "unknown", reason: "" },
   });
   expect(nodes).toMatchObject([{ isNow }]);
-  expect(refused.some(({ rule }) => rule === "stray-process")).toBe(isNow === "partial");
+  expect(refused.some(({ rule }) => rule === "outside-unit")).toBe(isNow === "partial");
 });
 
 test("without a terminal, missing answers are named as flags, all at once", async () => {

@@ -50,8 +50,8 @@ test("a probe that waits for its own result is an error", () => {
   expect(() => readDefinition("product.yaml", changed)).toThrow(/postgres needs its own result/);
 });
 
-const warningsOf = (source: string) =>
-  findUnreadable({ ...writtenDefinition("product.yaml", source), value: readDefinition("product.yaml", source) });
+const warningsOf = (source: string, file = "product.yaml") =>
+  findUnreadable({ ...writtenDefinition(file, source), value: readDefinition(file, source) });
 
 test.each([
   [`that: services.supervisor == "up" }`, "that: size(node.without) == 0 }", "node.without"],
@@ -64,5 +64,5 @@ test.each([
 test("bundled definitions read only what has a value", () => {
   const files = globSync(join(BUNDLED_PRODUCTS, "*/product.yaml"));
   expect(files.length).toBeGreaterThan(0);
-  expect(files.flatMap((file) => warningsOf(readFileSync(file, "utf8")))).toEqual([]);
+  expect(files.flatMap((file) => warningsOf(readFileSync(file, "utf8"), file))).toEqual([]);
 });
