@@ -33,7 +33,7 @@ actions:
   flush: { endpoint: db, sql: [{ file: flush.sql }, B], finally: C }
 values:
   big: state.rows.filter(r, r > 1)
-  above: r > state.least
+  each: { let: { above: r > state.least }, is: "state.rows.map(r, @above)" }
   shown:
     let: { first: "@big[0]" }
     cases:
@@ -105,8 +105,7 @@ test("a value is evaluated once and only if needed, and one that reads a loop's 
   const ofOneUse = reads;
   expect([evaluate(toy.values.shown ?? "", { state }), reads]).toEqual([{ known: true, value: "2" }, 2 * ofOneUse]);
   expect(evaluate(toy.values.shown ?? "", { state: { rows: [] } })).toEqual({ known: true, value: "none" });
-  const { values } = install(TOY.replace("values:", "values:\n  each: state.rows.map(r, @above)"));
-  expect(evaluate(values.each ?? "", { state })).toEqual({ known: true, value: [false, false, true] });
+  expect(evaluate(toy.values.each ?? "", { state })).toEqual({ known: true, value: [false, false, true] });
 });
 
 test.each([{}, { state: {} }, { state: { rows: "x" } }])(
