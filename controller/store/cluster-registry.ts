@@ -196,7 +196,9 @@ export class ClusterRegistry {
     const behind = without(cluster, installed);
     if (behind.length === 0) return { digest: installed, behind };
     const isCommon = (digest: string): boolean => without(cluster, digest).length === 0;
-    const common = digests.find(isCommon) ?? held.listReleased?.(cluster.product).find(isCommon);
+    const common =
+      digests.find(isCommon) ??
+      held.listReleased?.(cluster.product).find((digest) => isCommon(digest) && held.find(cluster.product, digest));
     return common === undefined ? { digest: installed, behind: [] } : { digest: common, behind };
   }
 }

@@ -93,7 +93,11 @@ async function addFiles(): Promise<void> {
     add(`keys of ${file}`, listSchemaKeys(z.toJSONSchema(schema, { io: "input", unrepresentable: "any" }) as Schema));
   const { parse } = await import("yaml");
   for (const file of globSync("shared/products/*/product.yaml")) {
-    const definition = parse(readFileSync(file, "utf8"));
+    const written = parse(readFileSync(file, "utf8"));
+    // Presets add options.
+    const definition = written.format
+      ? (await load("shared/definition/load-definition.ts")).loadDefinition(file)
+      : written;
     for (const part of ["roles", "options", "procedures"])
       add(
         `product ${definition.product}`,

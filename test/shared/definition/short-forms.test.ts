@@ -7,7 +7,8 @@ import { resolvePlanOptions } from "../../../controller/plan/run-options.ts";
 import { ClusterRegistry } from "../../../controller/store/cluster-registry.ts";
 import { readCluster } from "../../../shared/cluster/load-cluster.ts";
 import { evaluate } from "../../../shared/definition/conditions/expression.ts";
-import { loadDefinition, readDefinition } from "../../../shared/definition/load-definition.ts";
+import { digestOf, loadDefinition, readDefinition } from "../../../shared/definition/load-definition.ts";
+import * as presets from "../../../shared/definition/schema/presets.ts";
 import { resolveTemplate } from "../../../shared/definition/template.ts";
 import { createLogger } from "../../../shared/log.ts";
 import { readStamps } from "../../../shared/products/follow-products.ts";
@@ -171,4 +172,8 @@ test.each([
   const states = { scopes: [{ state: { rows: [1, 2] } }], requests: [] };
   const { differences } = compareDefinitions(toy, install(TOY.replace(right, wrong)), states);
   expect(differences.map((one) => one.split("\n")[0])).toEqual([place]);
+});
+
+test("the presets stay as they were released: hosts of other versions expand the same digest with theirs", () => {
+  expect(digestOf(JSON.stringify(presets))).toBe("07f472d81ee5");
 });

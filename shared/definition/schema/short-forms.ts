@@ -2,10 +2,10 @@
  * Writes out the short forms of a definition with `format: 2`: presets, defaults, endpoints, SQL actions, scripts and the roll call.
  * The result is a definition of the first format, so no other code knows them. Pure but for `read`.
  */
-import { InputError, type Problem } from "../errors.ts";
-import { LIMITS } from "../limits.ts";
+import { InputError, type Problem } from "../../errors.ts";
+import { LIMITS } from "../../limits.ts";
+import { escapePlaceholders, placeholders } from "../template.ts";
 import { AGENT, COMMON_REQUIREMENTS, PRESETS, ROLL_CALL, RULE_DEFAULTS, TLS } from "./presets.ts";
-import { escapePlaceholders, placeholders } from "./template.ts";
 
 type Path = readonly PropertyKey[];
 type Fields = Readonly<Record<string, unknown>>;

@@ -2,6 +2,7 @@
  * What a definition with `format: 2` need not write. None of it may change once it is released: it is no part of a digest, and hosts of
  * different versions must read a file alike. Add a preset under a new name instead.
  */
+
 type Entries = Readonly<Record<string, Readonly<Record<string, unknown>>>>;
 
 interface Preset {
