@@ -76,10 +76,11 @@ async function prepareCommand(context: PatchStep, action: HostAction, host: stri
     const message = running
       .map(({ cluster, node, isNow }) => `${node} of ${cluster} is ${isNow}, not stopped`)
       .join("; ");
-    const seen = running.flatMap(({ cluster, isNow }) => (isNow === "unknown" ? [] : [cluster]));
+    // An unknown node may be up, and need the one that is: its stop is repeated too, and comes first.
+    const again = running.some(({ isNow }) => isNow !== "unknown") ? running.map(({ cluster }) => cluster) : [];
     const passesWhen = "it is seen stopped, and nothing starts it again";
     return (
-      repeatStops(context, seen, message) ?? refuse([{ rule: "not-stopped", message, passesWhen, override: null }])
+      repeatStops(context, again, message) ?? refuse([{ rule: "not-stopped", message, passesWhen, override: null }])
     );
   }
   const attempt = (order.commands?.get(index)?.attempt ?? 0) + 1;

@@ -137,3 +137,16 @@ test("a cluster that only shares a host still needs its second person", async ()
   await expect(desk.start(["db"])).rejects.toThrow("must approve: patch kv");
   await expect(desk.start(["db"], { hosts: ["h1"] }, "stop")).rejects.toThrow("not for stop");
 });
+
+test("a repeated stop does not pass a dependent node whose state is unknown", async () => {
+  const { world, desk, ran } = await stageSharedHosts([
+    { name: "pg", product: "patroni", hosts, needs: ["dcs"] },
+    { name: "dcs", product: "etcd", hosts },
+  ]);
+  world.startsAtPatch.add("h1");
+  expect(await desk.start(["pg"], { hosts: ["h1"] })).toEqual([]);
+  await desk.until(() => ran.includes("patch h1"));
+  world.setFault("pg-h1", "probes-denied", true);
+  expect(await desk.settle()).toContain("pg-h1");
+  expect(ran.slice(ran.indexOf("patch h1"))).toEqual(["patch h1"]);
+});
