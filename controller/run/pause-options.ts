@@ -45,6 +45,7 @@ function ownChoices(run: Run, { rule, node, refusal }: Paused, definition: Defin
       abort(run),
     ];
   if (rule === "roles-changed") return [acceptRoles(run), abort(run)];
+  if (rule === "journal-behind") return [abort(run)];
   const remedies = remediesOf(run);
   if (rule === "asked")
     return [{ ...goOn(run), does: "resume", follows: "every node is checked first" }, ...remedies, abort(run)];

@@ -2,12 +2,19 @@
 
 import { expect, test, vi } from "vitest";
 import { TRY_AGAIN_MS } from "../../controller/agents/command-delivery.ts";
+import { JOURNAL_STREAM } from "../../controller/journal/streams.ts";
 import type { Lease } from "../../controller/leadership/lease.ts";
+import { choicesOf } from "../../controller/run/pause-options.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { OC_SMALL } from "../scenarios/ocient-clusters.ts";
 import { done } from "./cases/checks.ts";
 import { atscaleScene, ocientScene } from "./cases/scenes.ts";
+import { dice } from "./kernel/dice.ts";
+import { Operator } from "./operator.ts";
+import { modelDefinition } from "./products/any-product.ts";
 import { THREE } from "./products/atscale.ts";
+import { loadBundled } from "./products/model.ts";
+import { Stage } from "./stage.ts";
 
 const CANCELLING = { nodes: ["f-1"], set: { onHeld: "cancel" } };
 
@@ -79,4 +86,57 @@ test("a command that an agent refuses as too late is tried again only after a pa
   await fleet.until(() => begun().length === 1, "the first stop runs");
   const voided = fleet.log.filter(({ event }) => event.type === "command-ended");
   expect(voided.map(({ atMs }, i) => atMs - (refusedMs[i] ?? 0))).toEqual(Array(3).fill(TRY_AGAIN_MS));
+});
+
+test("a SIGKILL of a node that an aborted run left quiescing needs an override", async () => {
+  const { fleet, begun, harms } = ocientScene({ text: OC_SMALL, faults: ["f-1:query-holds"] });
+  await fleet.start("quiesce", { nodes: ["f-1"] });
+  await fleet.until(() => begun().includes("f-1 quiesce rolehostd"), "the quiesce");
+  await fleet.ask({ do: "abort", who: "test", reason: "enough" });
+  await fleet.settled();
+  for (const verb of ["stop", "restart"])
+    expect((await fleet.plan(verb)).refused).toMatchObject([{ rule: "quiescing", override: "quiescing:f-1" }]);
+  expect((await fleet.plan("stop", { overrides: ["quiescing:f-1"] })).refused).toEqual([]);
+  expect(harms()).toEqual([]);
+});
+
+async function startOnGenericModel(product: string, verb: string): Promise<{ stage: Stage; operator: Operator }> {
+  const model = modelDefinition(loadBundled(product));
+  let scene = model.measured;
+  for (let seed = 1; scene.verb !== verb; seed += 1) scene = model.draw(dice(seed));
+  const stage = new Stage({ model, scene, dice: dice(3), controllers: 2 });
+  for (const controller of stage.controllers) controller.wallOffsetMs = 0;
+  const operator = new Operator(stage, dice(4));
+  await stage.someoneLeads();
+  await operator.apply(scene.text);
+  await operator.start(verb, scene.leader);
+  return { stage, operator };
+}
+
+test("a command without a goal is not issued for a node that is not seen", async () => {
+  const { stage, operator } = await startOnGenericModel("redis", "start");
+  await stage.clock.until(() => stage.witness.starts.length > 0, 60_000);
+  stage.hosts.get("sentinel1")?.losePower(3_600_000);
+  await stage.pass(90_000);
+  expect(operator.sentence).toContain("Checking sentinel1 before set-master");
+  expect([...stage.witness.logs.of("db.1").issued.keys()].join()).not.toContain("sentinel1");
+});
+
+test("a run whose hosts are further than its journal does not repeat the lost steps", async () => {
+  const { stage, operator } = await startOnGenericModel("mysql", "restart");
+  const starts = () => stage.witness.starts.filter(({ id }) => id.includes("/start/"));
+  await stage.clock.until(() => starts().length === Object.keys(stage.scene.hosts).length, 600_000);
+  stage.leader?.process.freeze();
+  const events = stage.witness.logs.of("db.1").events();
+  const kept = events.findLastIndex((event) => event.type === "command-ended" && event.id.includes("/stop/")) + 1;
+  stage.witness.logs.lost(stage.nats.loseTail(JOURNAL_STREAM, events.length - kept));
+  await stage.pass(90_000);
+  const run = operator.open?.run;
+  expect(run?.life).toMatchObject({ rule: "journal-behind", reason: expect.stringContaining("has already run start") });
+  expect(run && choicesOf(run, stage.model.definition).map(({ asks }) => asks)).toEqual(["abort"]);
+  await operator.ask({ do: "abort", who: "test", reason: "as advised" });
+  await operator.start("start", stage.scene.declared.nodes[0]?.name ?? null);
+  await stage.clock.until(() => operator.open === null, 600_000);
+  expect(operator.run).toMatchObject({ id: "db.2", life: { how: "done" } });
+  expect([...stage.world.harms, ...stage.witness.faults]).toEqual([]);
 });

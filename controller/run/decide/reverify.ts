@@ -3,12 +3,13 @@
  * still holds.
  */
 import { spokenState } from "../../plan/spoken-state.ts";
-import { currentPhase, type Run } from "../model/run.ts";
+import { type Achieved, currentPhase, type Run } from "../model/run.ts";
 import { shortList } from "../model/truncate-evidence.ts";
 import { scaledDeadline } from "./deadlines.ts";
 import type { Decision, DecisionInput, Effect } from "./decision.ts";
 import { pause } from "./pause-run.ts";
 import { awaitsCurrentNode, evaluateNode } from "./step/evaluate-node.ts";
+import { hostHasStarted } from "./step/issue-command.ts";
 import { watching } from "./timers.ts";
 
 /** After a longer gap a person decides, because somebody may have finished the work by hand. */
@@ -27,7 +28,8 @@ export function reverify(run: Run, input: DecisionInput): Decision {
   const goals = goalsAhead(run);
   for (const name of nodesToSee(run, goals)) {
     const achieved = run.achieved.get(name);
-    const conditions = achieved ? [achieved.condition, achieved.also] : [goals.get(name) ?? null];
+    const goal = achieved ?? goals.get(name);
+    const conditions = [goal?.condition ?? null, achieved?.also ?? null];
     for (const condition of conditions.filter((one) => one !== null)) {
       const evaluation = evaluateNode(run, input, name, condition);
       if (awaitsCurrentNode(run, input, evaluation)) continue;
@@ -36,11 +38,10 @@ export function reverify(run: Run, input: DecisionInput): Decision {
         missing.push(name);
         waiting.push(`${name} (${verdict.evidence[0] ?? "not seen"})`);
         probeRequests.push(evaluation.probeRequest);
-      } else if (achieved && verdict.holds !== "yes") {
-        const { what, state } = spokenState(input.definition, name, condition);
-        const reason = `${what} was ${state}, and is no longer: ${verdict.evidence.join(", ")}`;
-        return pause(at, "changed", reason, name);
       }
+      const undone = verdict.holds === "no" || verdict.holds === "hopeless";
+      const paused = undone && pauseIfUndone(run, at, name, { condition, phase: goal?.phase ?? 0 }, verdict.evidence);
+      if (paused) return paused;
     }
   }
   if (waiting.length === 0)
@@ -63,6 +64,34 @@ export function reverify(run: Run, input: DecisionInput): Decision {
   };
 }
 
+/** For a node that does not show its goal. Null if it never has. */
+function pauseIfUndone(
+  run: Run,
+  input: DecisionInput,
+  node: string,
+  goal: Goal,
+  evidence: readonly string[],
+): Decision | null {
+  const { what, state } = spokenState(input.definition, node, goal.condition);
+  const reason = `${what} was ${state}, and is no longer: ${evidence.join(", ")}`;
+  const lost = findLostAction(run, input, node, goal.phase);
+  if (!lost) return run.achieved.has(node) ? pause(input, "changed", reason, node) : null;
+  const cause = `${node} has already run ${lost} in this run, but the journal has lost its record of that`;
+  return pause(input, "journal-behind", `${cause}; ${reason}`, node);
+}
+
+/**
+ * An action of a phase after `phase` that the node's host has started, unknown to the journal. If it has undone that
+ * phase's goal, the run cannot catch up: a retry would act out of order, and the later command's id is used up.
+ */
+function findLostAction(run: Run, input: DecisionInput, node: string, phase: number): string | undefined {
+  const known = run.phases.flatMap(({ plan, steps }) =>
+    (steps.get(node)?.is ?? "ahead") === "ahead" ? [] : plan.action,
+  );
+  const later = run.phases.slice(phase + 1).flatMap(({ plan }) => (plan.nodes.includes(node) ? plan.action : []));
+  return later.find((action) => !known.includes(action) && hostHasStarted(run, input, node, action));
+}
+
 /**
  * The first of these nodes that can be skipped. Otherwise a node that never answers again would leave only an abort.
  */
@@ -72,7 +101,7 @@ function mayLeaveOut(run: Run, missing: readonly string[]): string | null {
 }
 
 /** Every node of the plan, except those with an open command: they are checked when it has ended. */
-function nodesToSee(run: Run, goals: ReadonlyMap<string, string>): string[] {
+function nodesToSee(run: Run, goals: ReadonlyMap<string, Goal>): string[] {
   const busy = new Set([...run.open.values()].map((command) => command.node));
   const skipped = new Set(
     run.phases.flatMap((phase) => [...phase.steps].flatMap(([name, step]) => (step.is === "skipped" ? [name] : []))),
@@ -83,13 +112,17 @@ function nodesToSee(run: Run, goals: ReadonlyMap<string, string>): string[] {
     .filter((name) => !run.plan.without.includes(name));
 }
 
+type Goal = Pick<Achieved, "condition" | "phase">;
+
 /** By node: the goal of its current or next step, otherwise of its last one. */
-function goalsAhead(run: Run): ReadonlyMap<string, string> {
+function goalsAhead(run: Run): ReadonlyMap<string, Goal> {
   const current = currentPhase(run)?.index ?? 0;
-  const goals = new Map<string, string>();
+  const goals = new Map<string, Goal>();
+  const phases = [...run.phases.entries()];
   // The last phase that sets a node's goal wins: those ahead from the last to the next, after those behind in their order.
-  for (const { plan } of [...run.phases.slice(0, current), ...run.phases.slice(current).toReversed()])
-    if (plan.until !== null) for (const name of [...plan.nodes, ...plan.already]) goals.set(name, plan.until);
+  for (const [phase, { plan }] of [...phases.slice(0, current), ...phases.slice(current).toReversed()])
+    if (plan.until !== null)
+      for (const name of [...plan.nodes, ...plan.already]) goals.set(name, { condition: plan.until, phase });
   return goals;
 }
 

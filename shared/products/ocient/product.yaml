@@ -604,6 +604,16 @@ rules:
     byHand: LoadState=loaded
     overridable: false
     source: "[inferred]"
+  quiescing:
+    verbs: [stop, restart]
+    unless: graceful
+    on: all
+    passes: rolehostd.active != "deactivating"
+    unknown: pass
+    says: '"is quiescing: SIGKILL would cut the queries, loads or rebuild that it waits for"'
+    passesWhen: its quiesce has ended; systemd ends it at the limit of the unit
+    byHand: an ActiveState that is not deactivating
+    source: "[inferred]"
   stray-process:
     verbs: [start, stop, restart, roll, quiesce]
     on: all
@@ -663,6 +673,9 @@ notes:
     says: 'rolehostd.active == "failed" && rolehostd.result == "signal" ? ["was killed (SIGKILL), which is how the system is stopped"] : []'
 
 shortcuts:
+  cut-quiesce:
+    overrides: [quiescing]
+    cost: "a node that is still quiescing is killed, with the work that it waits for"
   kill:
     set: { graceful: false }
     cost: "SIGKILL in place of the quiesce, so running queries and loads fail"

@@ -131,17 +131,20 @@ export function findLostDebt(run: Run, input: DecisionInput): UnstampedEvent | u
       if ((phase.steps.get(node)?.is ?? "ahead") !== "ahead") continue;
       const acting = findActingNode({ ...input, cluster: run.cluster }, node, phase.plan.action);
       if (acting.name !== node && !mayHaveActedFor(run, input, phase, node)) continue;
-      const agent = input.observations.agents.get(acting.host);
-      const wasStarted = agent?.heartbeat.runs.some(({ cluster, started }) =>
-        started.some(
-          (one) => `${cluster}.${one.run}` === run.id && one.node === acting.name && one.action === phase.plan.action,
-        ),
-      );
+      const wasStarted = hostHasStarted(run, input, acting.name, phase.plan.action);
       const [debt] = wasStarted ? owedAlready(run, input, phase, node) : [];
       if (debt) return debt;
     }
   }
   return undefined;
+}
+
+/** By its agent's heartbeat, which lists what the ledger holds of open runs. */
+export function hostHasStarted(run: Run, { observations }: DecisionInput, node: string, action: string): boolean {
+  const runs = observations.agents.get(findNode(run.cluster, node)?.host ?? "")?.heartbeat.runs ?? [];
+  return runs.some(({ cluster, started }) =>
+    started.some((one) => `${cluster}.${one.run}` === run.id && one.node === node && one.action === action),
+  );
 }
 
 /** A host does not report for whom it acted. It may be the node whose turn it is, or the first one. */

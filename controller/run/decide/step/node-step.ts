@@ -5,6 +5,7 @@
 import { timeMs } from "../../../../shared/definition/duration-option.ts";
 import { formatDuration, toTheSecond } from "../../../../shared/duration-text.ts";
 import { memoizeLast } from "../../../../shared/memoize-last.ts";
+import { goalOf as goalOfPart } from "../../../plan/node-states.ts";
 import { ROLL_CALL_ACTION } from "../../../plan/roll-call.ts";
 import { spokenState } from "../../../plan/spoken-state.ts";
 import { copyAlways, type EditMap } from "../../edit-maps.ts";
@@ -72,8 +73,12 @@ export function decideStep(
 function ahead(context: Context, step: Step & { is: "ahead" }): StepDecision {
   const { run, view: input, phase, index, node } = context;
   const { until } = phase.plan;
-  // No condition shows the command's effect, or it has already run for its first value.
-  if (until === null || (step.item ?? 0) > 0) return issuing(context, step);
+  // No condition shows the command's effect, or it has already run for its first value. The node must still be seen.
+  if (until === null || (step.item ?? 0) > 0) {
+    const stopped = goalOfPart(input.definition, "stop");
+    const seen = stopped === null ? null : evaluateNode(run, input, node, stopped);
+    return seen?.verdict.holds === "unknown" ? waitUntilSeen(context, seen) : issuing(context, step);
+  }
   const evaluation = evaluateNode(run, input, node, until);
   const evidence = truncateEvidence(evaluation.verdict.evidence);
   switch (evaluation.verdict.holds) {
@@ -83,11 +88,8 @@ function ahead(context: Context, step: Step & { is: "ahead" }): StepDecision {
       const step = append(input, `${goalOf(context, "is already")}: no command.`, seen);
       return settling(context, { ...step, effects: [...owed, ...step.effects] });
     }
-    case "unknown": {
-      if (overdue(context))
-        return pausing(context, "unseen", `${node} cannot be checked, so it is not touched: ${evidence}`);
-      return idle(input, `Checking ${node} before ${phase.plan.action}: ${evidence}.`, [evaluation.probeRequest]);
-    }
+    case "unknown":
+      return waitUntilSeen(context, evaluation);
     case "no":
     case "hopeless": {
       const blocked = blockedNow(context, evaluation);
@@ -116,6 +118,14 @@ function ahead(context: Context, step: Step & { is: "ahead" }): StepDecision {
       return issuing(context, step);
     }
   }
+}
+
+function waitUntilSeen(context: Context, { verdict, probeRequest }: NodeEvaluation): StepDecision {
+  const { view: input, phase, node } = context;
+  const evidence = truncateEvidence(verdict.evidence);
+  if (overdue(context))
+    return pausing(context, "unseen", `${node} cannot be checked, so it is not touched: ${evidence}`);
+  return idle(input, `Checking ${node} before ${phase.plan.action}: ${evidence}.`, [probeRequest]);
 }
 
 function issuing(context: Context, step: Step & { is: "ahead" }): StepDecision {
