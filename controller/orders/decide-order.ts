@@ -10,7 +10,7 @@ import { accountFor } from "./deadline/account.ts";
 import { admitUnits, summarizePatch } from "./hosts/patch-progress.ts";
 import type { Order } from "./order.ts";
 import { nameStep, type OrderEventBody } from "./order-events.ts";
-import { isPowerStep } from "./power/power-account.ts";
+import { isPowerStep, listHostPower, summarizePower } from "./power/power-account.ts";
 import type { SequencedStep } from "./sequence.ts";
 import type { StepNow, StepRun } from "./step-state.ts";
 
@@ -145,6 +145,20 @@ function end(order: Order, steps: readonly StepNow[]): OrderDecision {
   ].join("; ");
   return ending(broken.length > 0 ? "failed" : "done", capitalize(text || "nothing was left to stop"));
 }
+
+/** Adds to any verdict what is known of the hosts' power and, with a deadline, the same facts for programs. */
+export function completeAccount(
+  order: Order,
+  runOf: RunOfStep,
+  verdict: string,
+): Pick<OrderEnded, "verdict" | "account"> {
+  const steps = order.steps.map((_, i) => stepNow(order, runOf, i));
+  const hostsOff = listHostPower(order).flatMap(({ host, power }) => (power === "off" ? host : []));
+  const account = order.deadline && { account: { reached: accountFor(order, steps).reached, hostsOff } };
+  return { verdict: verdict + summarizePower(order), ...account };
+}
+
+type OrderEnded = Extract<OrderEventBody, { type: "order-ended" }>;
 
 const ending = (how: "done" | "failed" | "aborted", verdict: string): OrderDecision => ({
   sentence: verdict,

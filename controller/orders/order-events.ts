@@ -100,7 +100,13 @@ export type OrderEventBody =
       readonly verdict: string;
     }
   | { readonly type: "hard-off-asked"; readonly step: number; readonly who: string; readonly reason: string }
-  | { readonly type: "order-ended"; readonly how: "done" | "failed" | "aborted"; readonly verdict: string };
+  | {
+      readonly type: "order-ended";
+      readonly how: "done" | "failed" | "aborted";
+      readonly verdict: string;
+      /** With a deadline: what the verdict calls stopped or up, and off. Missing in older logs. */
+      readonly account?: { readonly reached: readonly string[]; readonly hostsOff: readonly string[] };
+    };
 
 export type Power = "on" | "off" | "unconfirmed";
 

@@ -166,6 +166,7 @@ function accountForStop(clusters: readonly ClusterView[], outage: Outage): UpsEv
   return {
     type: "ups-stop-ended",
     verdict: `Stopped: ${joinNames(stopped)}${exceptions.join("")}`,
+    stopped: stopped.map(({ name }) => name),
     running: running.map(({ name }) => name),
     unknown: [...unknown, ...fallen].map(({ name }) => name),
   };
@@ -205,6 +206,7 @@ function continueStart(site: Site, outage: Outage): UpsAction | null {
   return append({
     type: "ups-outage-ended",
     verdict: `${outage.stop?.verdict}. Power is back. Started: ${joinNames(started)}${listUnder("not started", failed)}${listUnder("left alone", others)}`,
+    started: started.map(({ name }) => name),
     failed: failed.map(({ name }) => name),
   });
 }
@@ -215,7 +217,7 @@ function abandonOutage(site: Site): UpsAction | null {
   if (site.clusters.some(isStopping)) return null;
   const left = listOwed(site).filter(({ nodes }) => clusterState(nodes) !== "up");
   const verdict = `Disarmed during an outage${listUnder("left for a person to start", left)}`;
-  return append({ type: "ups-outage-ended", verdict, failed: left.map(({ name }) => name) });
+  return append({ type: "ups-outage-ended", verdict, started: [], failed: left.map(({ name }) => name) });
 }
 
 /** The clusters that are started when power is back: also those that the battery did not last for. */

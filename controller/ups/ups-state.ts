@@ -41,11 +41,19 @@ export type UpsEventBody =
   | {
       readonly type: "ups-stop-ended";
       readonly verdict: string;
+      /** Missing in older logs. */
+      readonly stopped?: readonly string[];
       readonly running: readonly string[];
       readonly unknown: readonly string[];
     }
   | { readonly type: "ups-start-decided"; readonly afterOrder: number }
-  | { readonly type: "ups-outage-ended"; readonly verdict: string; readonly failed: readonly string[] };
+  | {
+      readonly type: "ups-outage-ended";
+      readonly verdict: string;
+      /** Missing in older logs. */
+      readonly started?: readonly string[];
+      readonly failed: readonly string[];
+    };
 
 export type UpsEvent = { readonly atMs: number } & UpsEventBody;
 type EventOf<Type> = Extract<UpsEvent, { type: Type }>;

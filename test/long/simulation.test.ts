@@ -51,12 +51,20 @@ test("random patch nights keep every promise, and a seed repeats exactly", LONG,
   expect(traces[1]).toEqual(traces[0]);
 });
 
+const CAUGHT_AS: Record<string, RegExp> = {
+  "admit-a-second-drain": /quorum: /,
+  "drain-the-needed-first": /order: /,
+  "log-out-at-forced-shutdown": /logout: /,
+  "stop-all-at-once": /needs: /,
+  "report-everything-stopped": /account: /,
+};
+
 test.each(Object.entries(nightBugs))("patch nights catch the bug %s", LONG, async (bug, flaws) => {
   for (let seed = 1; seed <= 100; seed += 1) {
     const [fault] = (await simulateNight(seed, { flaws })).faults;
     if (fault === undefined) continue;
     console.log(`${bug}: seed ${seed}: ${fault}`);
-    expect(fault).toMatch(bug.includes("drain") ? /quorum: / : /window: /);
+    expect(fault).toMatch(CAUGHT_AS[bug] ?? /window: /);
     return expect((await simulateNight(seed)).faults).toEqual([]);
   }
   expect.fail("no seed catches it");
@@ -76,7 +84,7 @@ test.each(Object.entries(powerBugs))("power cuts catch the bug %s", LONG, async 
     const [fault] = (await simulatePower(seed, { flaws })).faults;
     if (fault === undefined) continue;
     console.log(`${bug}: seed ${seed}: ${fault}`);
-    expect(fault).toMatch(bug.startsWith("log") ? /logout: / : bug.startsWith("start") ? /start: / : /needs: /);
+    expect(fault).toMatch(CAUGHT_AS[bug] ?? /start: /);
     return expect((await simulatePower(seed)).faults).toEqual([]);
   }
   expect.fail("no seed catches it");

@@ -9,14 +9,14 @@ import type { Logger } from "../../../shared/log.ts";
 import type { GivenApproval } from "../../approvals/approval-events.ts";
 import { accountFor } from "../../orders/deadline/account.ts";
 import { hasDeadline } from "../../orders/deadline/deadline.ts";
-import { decideOrder, listDue, type RunOfStep, stepNow } from "../../orders/decide-order.ts";
+import { completeAccount, decideOrder, listDue, type RunOfStep, stepNow } from "../../orders/decide-order.ts";
 import { type HostOrderVerb, isHostOrder, type OrderScope, omitPower } from "../../orders/hosts/host-scope.ts";
 import { findDeadline, findOverdue } from "../../orders/hosts/patch-progress.ts";
 import type { Needs } from "../../orders/needs.ts";
 import { listClusters, listOpenCommands, type Order } from "../../orders/order.ts";
 import { nameStep, type OrderEventBody } from "../../orders/order-events.ts";
 import { type OperatorOrderRequest, validateOrderRequest } from "../../orders/order-request.ts";
-import { summarizePower, switchesPower } from "../../orders/power/power-account.ts";
+import { switchesPower } from "../../orders/power/power-account.ts";
 import type { SequencedStep } from "../../orders/sequence.ts";
 import { waitsForWindows } from "../../orders/windows/units.ts";
 import type { Plan, PlanOptions } from "../../plan/plan-types.ts";
@@ -363,7 +363,8 @@ export class OrderExecutor implements OrderApi {
   }
 
   async #write(id: string, event: OrderEventBody): Promise<void> {
-    const account = event.type === "order-ended" && { verdict: event.verdict + summarizePower(this.get(id)) };
+    const account =
+      event.type === "order-ended" && completeAccount(this.get(id), this.runOf(this.get(id)), event.verdict);
     await this.#dependencies.store.write(id, { atMs: this.#dependencies.clock.wall(), ...event, ...account });
     this.#dependencies.log.info({ order: id, type: event.type }, event.type);
     if (event.type === "order-ended") this.#dependencies.hostCommands.close(this.get(id));

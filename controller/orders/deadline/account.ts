@@ -9,7 +9,14 @@ import type { Shortcut } from "./estimate.ts";
 /** The order's steps and its log have the whole reason. */
 const REASON_CHARACTERS = 300;
 
-export function accountFor(order: Order, steps: readonly StepNow[]): { isComplete: boolean; text: string } {
+interface Account {
+  readonly isComplete: boolean;
+  /** The clusters that are stopped, or up, on every node. */
+  readonly reached: readonly string[];
+  readonly text: string;
+}
+
+export function accountFor(order: Order, steps: readonly StepNow[]): Account {
   const { deadline, verb, options } = order;
   const goal = verb === "stop" ? "stopped" : "up";
   const reached: string[] = [];
@@ -42,7 +49,7 @@ export function accountFor(order: Order, steps: readonly StepNow[]): { isComplet
     ...list("Shortcuts taken", shortcuts),
     ...(verb === "stop" && (isComplete || spareMs < 0) ? [`Ended ${margin}`] : []),
   ];
-  return { isComplete, text: parts.join(". ") };
+  return { isComplete, reached, text: parts.join(". ") };
 }
 
 function wasTaken({ set, overrides }: Shortcut, { stop }: StepRun): boolean {

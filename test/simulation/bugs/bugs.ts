@@ -71,6 +71,7 @@ export const bugs: Readonly<Record<string, Flaws>> = {
 /** Those that only drains and patches show. */
 export const nightBugs: Readonly<Record<string, Flaws>> = {
   "admit-a-second-drain": inController(() => ({ office: waivingQuorums })),
+  "drain-the-needed-first": inController(() => ({ office: reversingNeeds })),
   "begin-outside-the-window": inController(() => ({ office: forgettingWindows })),
   "ignore-clock-changes": inController(() => ({
     office: (office) =>
@@ -91,6 +92,17 @@ const waivingQuorums: ControllerFlaws["office"] = (office) => {
     });
   return office;
 };
+
+/** Takes the store for the cluster that needs the database. */
+const reversingNeeds: ControllerFlaws["office"] = (office) =>
+  patched(office, {
+    apply: (file, text, who) =>
+      office.apply(
+        file,
+        text.replace(/needs: \[(.*)\]/, (_, name) => `needs: [${name ? "" : "db"}]`),
+        who,
+      ),
+  });
 
 /** Windows count only until the first host is drained. */
 const forgettingWindows: ControllerFlaws["office"] = (office) => {

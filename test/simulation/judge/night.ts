@@ -32,8 +32,11 @@ export class NightJudge {
   hasJumped = false;
   readonly #world: HostRecord;
   readonly #clusters: readonly JudgedCluster[];
-  /** By host: until when its loss of power excuses what Muster could not know. */
-  readonly #excusedUntil = new Map<string, number>();
+  /** Nodes that a loss of power took down, and that have not been up since. */
+  readonly fallen = new Set<string>();
+  /** By node: when it fell, and when it came up again. Muster cannot know either at once. */
+  readonly #fellMs = new Map<string, number>();
+  readonly #recoveredMs = new Map<string, number>();
   /** By order: the hosts that it has begun. */
   readonly #begun = new Map<string, Set<string>>();
   /** Hosts with a patch that nobody has asked to repeat. */
@@ -61,17 +64,31 @@ export class NightJudge {
     });
   }
 
-  excuse(host: string, forMs: number): void {
-    this.#excusedUntil.set(host, this.#world.stage.clock.nowMs + forMs + UNFORESEEN_MS);
+  /** Right before a host loses power. */
+  notePowerLoss(host: string): void {
+    const { stage, nodesOn } = this.#world;
+    for (const node of nodesOn(host)) {
+      this.fallen.add(node);
+      this.#fellMs.set(node, stage.clock.nowMs);
+    }
+  }
+
+  /** Call this every few seconds. */
+  noteRecoveries(): void {
+    for (const node of this.fallen) {
+      if (!this.#world.isUp(node)) continue;
+      this.fallen.delete(node);
+      this.#recoveredMs.set(node, this.#world.stage.clock.nowMs);
+    }
   }
 
   /** A job was told that its drain is done. */
   lend(host: string): void {
     this.lent.add(host);
     for (const cluster of this.#clusters) {
-      const lent = cluster.hosts.filter((one) => this.lent.has(one));
-      // A node that lost power may be drained although another one is.
-      if (lent.length * 2 > cluster.hosts.length && !lent.some((one) => this.#excusedUntil.has(one)))
+      // A node that is down from a loss of power may be drained although another one is.
+      const lent = cluster.hosts.filter((one) => this.lent.has(one) && !this.#isFallen(`${cluster.name}-${one}`));
+      if (lent.length * 2 > cluster.hosts.length)
         this.#fault(`quorum: ${lent.join(" and ")} of ${cluster.name} are drained together`);
     }
   }
@@ -80,7 +97,8 @@ export class NightJudge {
   judgeRest(): void {
     const { stage, nodesOn, isUp } = this.#world;
     for (const host of stage.hosts.keys())
-      if (!this.#excusedUntil.has(host) && !nodesOn(host).every(isUp)) this.#fault(`rest: ${host} is left down`);
+      if (!nodesOn(host).every((node) => isUp(node) || this.fallen.has(node)))
+        this.#fault(`rest: ${host} is left down`);
   }
 
   judgePatched(mustReboot: boolean): void {
@@ -96,10 +114,13 @@ export class NightJudge {
     const { isUp } = this.#world;
     for (const { name, hosts, needs = [] } of this.#clusters.filter((one) => one.hosts.includes(host))) {
       const own = `${name}-${host}`;
-      if (needs.some((needed) => node === `${needed}-${host}`) && isUp(own) && !this.#excusedUntil.has(host))
+      if (needs.some((needed) => node === `${needed}-${host}`) && isUp(own) && !this.#isFallen(own))
         this.#fault(`order: ${node} was stopped under ${own}`);
       const left = hosts.filter(
-        (one) => one !== host && !this.lent.has(one) && (isUp(`${name}-${one}`) || this.#isExcused(one)),
+        (one) =>
+          one !== host &&
+          !this.lent.has(one) &&
+          (isUp(`${name}-${one}`) || this.#isRecent(this.#fellMs.get(`${name}-${one}`))),
       );
       if (node === own && left.length * 2 <= hosts.length)
         this.#fault(`quorum: the stop of ${node} leaves ${left.length} of ${hosts.length}`);
@@ -127,7 +148,9 @@ export class NightJudge {
     if (isPatch) this.nights.add(Math.floor(wallMs / 86_400_000));
   }
 
-  #isExcused = (host: string): boolean => this.#world.stage.clock.nowMs < (this.#excusedUntil.get(host) ?? 0);
+  /** As far as Muster can know. */
+  #isFallen = (node: string): boolean => this.fallen.has(node) || this.#isRecent(this.#recoveredMs.get(node));
+  #isRecent = (atMs = Number.NEGATIVE_INFINITY): boolean => this.#world.stage.clock.nowMs < atMs + UNFORESEEN_MS;
   #fault = (text: string): void => this.#world.stage.witness.fault(text);
 }
 

@@ -43,13 +43,15 @@ export class PowerJudge {
   readonly #givenUp = new Set<string>();
   /** Clusters whose stop by the UPS has paused at a failed command, since the last start. */
   readonly #failedToStop = new Set<string>();
-  /** Clusters that the last outage reported as not started. */
+  /** Clusters that an outage reported as not started, and that no later one has started. */
   readonly #reported = new Set<string>();
   /** Lost power before their stop had ended. The generic model has no data to compare, so only a person can name their leader. */
   readonly #crashed = new Set<string>();
   readonly #leaderless = new Set<string>();
   /** The power went before any decision: Muster has stopped nothing, and starts nothing. */
   #isUnnoticed = false;
+  /** By order of a person: its clusters, and its runs that are paused. The order's own name if it is paused itself. */
+  readonly #restarts = new Map<string, { readonly clusters: readonly string[]; readonly paused: Set<string> }>();
   #cutMs = Number.NEGATIVE_INFINITY;
 
   constructor(world: HostRecord, clusters: readonly FedCluster[]) {
@@ -66,6 +68,9 @@ export class PowerJudge {
       const order = this.#orders.get(this.#orderOfRun.get(log) ?? "");
       if (event.type === "paused" && event.rule === "command-failed" && order?.verb === "stop")
         this.#failedToStop.add(log.split(".")[0] ?? "");
+      const paused = this.#restarts.get(this.#orderOfRun.get(log) ?? "")?.paused;
+      if (event.type === "paused") paused?.add(log);
+      if (event.type === "resumed" || event.type === "run-ended") paused?.delete(log);
       if (event.type !== "run-created" || !event.order) return;
       this.#orderOfRun.set(log, event.order.id);
       for (const node of event.plan.verb === "stop" ? event.plan.without : []) this.#givenUp.add(node);
@@ -100,12 +105,15 @@ export class PowerJudge {
   }
 
   judgeEnd(): void {
+    const waitsForPerson = [...this.#restarts.values()].flatMap(({ clusters, paused }) =>
+      paused.size > 0 ? clusters : [],
+    );
     for (const { name } of this.#clusters) {
       const isExcused =
         this.idle.has(name) ||
         this.#isUnnoticed ||
         // The UPS has stopped nothing: a fault has paused a person's restart.
-        (this.outages === 0 && !this.isCalm) ||
+        (this.outages === 0 && !this.isCalm && waitsForPerson.includes(name)) ||
         ((!this.isCalm || this.#leaderless.has(name)) && this.#reported.has(name));
       if (!isExcused && this.#listDown(name).length > 0) this.#fault(`start: ${this.#listDown(name)} stayed down`);
     }
@@ -158,7 +166,10 @@ export class PowerJudge {
       });
     }
     const order = this.#orders.get(log);
-    if (!order) return;
+    if (!order) {
+      this.#followRestart(event, log);
+      return;
+    }
     if (event.type === "order-paused") this.#fault(`liveness: ${log} waits for a person: ${event.reason}`);
     if (event.type === "order-gave-up" || event.type === "order-overtook") {
       const cluster = order.clusters[event.step] ?? "";
@@ -169,28 +180,37 @@ export class PowerJudge {
       else if (isAtStake && this.isCalm && this.#cutMs < order.atMs)
         this.#fault(`calm: ${log} did not wait for ${cluster}: ${event.reason}`);
     }
-    if (event.type === "order-ended") this.#judgeAccount(event.verdict, order.offBeforeCut);
+    if (event.type !== "order-ended") return;
+    this.#judgeAccount(log, event.account?.reached, order.verb === "stop" ? this.#listRunning : this.#listDown);
+    const isOff = (host: string) => hosts.get(host)?.isOff || order.offBeforeCut?.includes(host);
+    this.#judgeAccount(log, event.account?.hostsOff, (host) => (isOff(host) ? [] : [host]));
+  }
+
+  #followRestart(event: OrderEvent, log: string): void {
+    if ("steps" in event && event.verb === "restart")
+      this.#restarts.set(log, { clusters: event.steps.map(({ cluster }) => cluster), paused: new Set() });
+    if (event.type === "order-paused") this.#restarts.get(log)?.paused.add(log);
+    if (event.type === "order-resumed") this.#restarts.get(log)?.paused.delete(log);
+    if (event.type === "order-ended") this.#restarts.delete(log);
   }
 
   #takeUpsEvent(event: UpsEvent): void {
     if (event.type === "ups-stop-decided") this.isInOutage = true;
     if (event.type === "ups-start-decided") for (const set of [this.#givenUp, this.#failedToStop]) set.clear();
-    // The account of an outage repeats that of its stop.
-    if ("verdict" in event) this.#judgeAccount(event.verdict.split("Power is back").at(-1) ?? "");
+    if (event.type === "ups-stop-ended") this.#judgeAccount(event.type, event.stopped, this.#listRunning);
     if (event.type !== "ups-outage-ended") return;
+    this.#judgeAccount(event.type, event.started, this.#listDown);
+    for (const name of event.started ?? []) this.#reported.delete(name);
     this.isInOutage = false;
     this.outages += 1;
     for (const name of event.failed) this.#reported.add(name);
   }
 
-  #judgeAccount(verdict: string, wereOff: readonly string[] = []): void {
-    const read = (title: string) => new RegExp(`${title}: ([\\w, ]+)`).exec(verdict)?.[1]?.split(/, | and /) ?? [];
-    const untrue = [
-      ...read("Stopped").flatMap((name) => this.#listRunning(name)),
-      ...read("Started").flatMap((name) => this.#listDown(name)),
-      ...read("Hosts off").filter((host) => !this.#world.stage.hosts.get(host)?.isOff && !wereOff.includes(host)),
-    ];
-    if (untrue.length > 0) this.#fault(`account: not true of ${untrue}: ${verdict}`);
+  /** `listUntrue`: the nodes or hosts that contradict the claim about this name. */
+  #judgeAccount(of: string, claimed: readonly string[] | undefined, listUntrue: (name: string) => string[]): void {
+    const untrue = claimed?.flatMap(listUntrue) ?? [];
+    if (!claimed) this.#fault(`account: ${of} has none`);
+    else if (untrue.length > 0) this.#fault(`account: what ${of} claims of ${claimed} is not true of ${untrue}`);
   }
 
   #listNodes = (cluster: string): string[] =>

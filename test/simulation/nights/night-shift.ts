@@ -80,7 +80,10 @@ export class NightShift extends Operator {
       const listed = choicesOf(run, definition).map(({ command }) => command.split(" "));
       const node = listed.find(([, does]) => does === "retry")?.[3];
       const request =
-        run.pauses > 3 || run.life.rule === "roles-changed" || this.#dice.chance(0.1)
+        run.pauses > 3 ||
+        !listed.some(([, does]) => does === "resume") ||
+        run.life.rule === "roles-changed" ||
+        this.#dice.chance(0.1)
           ? ({ do: "abort", who: WHO, reason: "to plan it again" } as const)
           : node
             ? ({ do: "retry", who: WHO, node } as const)

@@ -41,8 +41,6 @@ class Night implements Storm {
   readonly #layout: number;
   #longerMs = 0;
   readonly #clusters: ReturnType<typeof drawNight>["clusters"];
-  /** Hosts that lost power, and whose nodes nobody has started since. */
-  readonly #crashed = new Set<string>();
 
   constructor(draw: Dice, options: SimulateOptions) {
     this.#layout = draw.below(1e9);
@@ -77,6 +75,7 @@ class Night implements Storm {
     stage.network.weather = drawWeather(draw);
     for (let turn = 0; (ending === null || operator.jobs > 0) && stage.witness.faults.length === 0; turn += 1) {
       await stage.pass(TURN_MS);
+      this.judge.noteRecoveries();
       if (turn === jobsTurn && draw.chance(0.6)) this.#startJobs();
       if (turn < STORMY_TURNS && draw.chance(blowChance)) await this.#strike();
       if (turn === STORMY_TURNS) clear(stage);
@@ -108,8 +107,7 @@ class Night implements Storm {
     if (draw.chance(0.1)) {
       const [host, forMs] = [draw.pick([...stage.hosts.values()]), draw.between(5_000, 60_000)];
       stage.say(`${host.name} loses power`);
-      this.judge.excuse(host.name, 0);
-      this.#crashed.add(host.name);
+      this.judge.notePowerLoss(host.name);
       return host.losePower(forMs);
     }
     const [name, blow] = draw.pick(draw.chance(0.25) ? BLOWS.filter(([one]) => /killed|dies/.test(one)) : BLOWS);
@@ -120,9 +118,9 @@ class Night implements Storm {
 
   async #attend(): Promise<void> {
     const office = this.stage.leader?.office;
-    for (const host of this.#crashed)
-      if (office && this.stage.hosts.get(host)?.powered && !office.drainedHosts().has(host))
-        for (const node of this.#world.nodesOn(host)) this.#world.startByHand(node);
+    for (const [name, host] of this.stage.hosts)
+      if (office && host.powered && !office.drainedHosts().has(name))
+        for (const node of this.#world.nodesOn(name)) if (this.judge.fallen.has(node)) this.#world.startByHand(node);
     // Faults have made a host take longer than any window is.
     const isTooShort = office?.orders
       .all()
