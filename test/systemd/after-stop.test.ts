@@ -26,7 +26,8 @@ async function runScript(answers: readonly string[], seconds = "600") {
 test.each([
   ["no Muster is there", ["1 FSD OB LB", "1 FSD OB LB"], "halt after 1"],
   ["the controllers log out one by one", ["3 FSD OB LB", "2 FSD OL", "1 FSD OL", "0 FSD OL"], "halt after 3"],
-  ["no primary forces the shutdown", ["1 OB LB", "1 OB LB", "0 OB LB", "0 OB LB"], "halt after 3"],
+  ["the shutdown is not forced yet", ["1 OB LB", "1 OB LB", "1 FSD OB LB", "0 FSD"], "halt after 3"],
+  ["upsd is back before the controller", ["-", "0 WAIT", "0 OB", "2 FSD OB", "1 FSD OB", "0 FSD"], "halt after 5"],
   ["upsd misses one question", ["2 FSD OB LB", "-", "1 FSD OB LB", "0 FSD"], "halt after 3"],
   ["mains power is back", ["-", "2 OB", "2 OL CHRG"], "systemctl restart nut-monitor"],
 ])("if %s", async (_, answers, last) => {
@@ -36,6 +37,10 @@ test.each([
 test("a silent upsd means waiting for the deadline, unless it had a forced shutdown", { tags: ["long"] }, async () => {
   expect((await runScript([], "7")).stdout.slice(1)).toEqual([expect.stringContaining("within 7 s"), "halt after 0"]);
   expect((await runScript(["2 FSD OB"])).stdout.slice(1)).toEqual([expect.stringContaining("gone"), "halt after 1"]);
+});
+
+test("without a primary and without Muster it does not wait for the deadline", { tags: ["long"] }, async () => {
+  expect((await runScript(Array(20_000).fill("0 OB LB"))).stdout[1]).toBe("There is no login to wait for");
 });
 
 test("a deadline that is no number runs nothing", async () => {
