@@ -26,8 +26,11 @@ export interface PatroniList {
 export function readPatronictl(raw: RawOutput): ParseResult<PatroniList> {
   const lines = sanitizeLines(raw.stdout);
   const tables = readAsciiTables(lines, isMemberHeader, "member");
+  const rows = tables.length > 0 ? tables.flatMap((table) => table.rows) : readMachineRows(lines);
+  // Each Citus group is a Patroni cluster of its own, with its own leader, under one scope.
+  const groups = [...new Set(rows?.flatMap((row) => row.get("group") ?? []))];
+  if (groups.length > 1) return { ok: false, reason: severalClusters(groups.map((group) => `Citus group ${group}`)) };
   if (tables.length > 0) return fromTables(tables);
-  const rows = readMachineRows(lines);
   if (rows !== null) return fromRows(rows);
   return { ok: false, reason: `no member table in the output (exit ${raw.exit}): ${firstOutputLine(raw)}` };
 }
@@ -39,7 +42,7 @@ function fromTables(tables: readonly AsciiTable[]): ParseResult<PatroniList> {
   const table = tables.at(-1);
   if (!table) return { ok: false, reason: "no member table in the output" };
   if (table.broken) return { ok: false, reason: `the member table is broken off: ${table.broken}` };
-  const systemId = /\((\d{10,20})\)/.exec(table.title ?? "")?.[1] ?? null;
+  const systemId = /\((?:group: \d+, )?(\d{10,20})\)/.exec(table.title ?? "")?.[1] ?? null;
   const modes = table.footer.filter((line) => /^\W*maintenance.{0,12}mode/i.test(line));
   const paused = modes.some((line) => /mode\W+on\b/i.test(line));
   if (!paused && modes.some((line) => !/mode\W+off\b/i.test(line)))
