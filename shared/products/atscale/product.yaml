@@ -35,6 +35,21 @@ options:
       default: /opt/atscale/data/postgres,
       why: "data directory for pg_controldata (not documented by the vendor)",
     }
+  pgControldata:
+    type: text
+    pattern: &under-root "[A-Za-z0-9._][A-Za-z0-9._/+-]*"
+    default: current/bin/database/pg_controldata
+    why: "relative to root; shows which copy is the newest (not documented by the vendor)"
+  patronictl:
+    type: text
+    pattern: *under-root
+    default: current/bin/database/patronictl
+    why: "relative to root; only printed in remedies (not documented by the vendor)"
+  patroniConfig:
+    type: text
+    pattern: *under-root
+    default: conf/patroni.yml
+    why: "relative to root; the file that postgres_nodes passes to patronictl (not documented by the vendor)"
   postgresSocket:
     {
       type: path,
@@ -148,7 +163,7 @@ probes:
   controldata:
     on: [engine, database]
     beats: false
-    run: ["{root}/current/bin/database/pg_controldata", "{postgresData}"]
+    run: ["{root}/{pgControldata}", "{postgresData}"]
     user: "{user}"
     format: controldata
     within: 10s
@@ -170,7 +185,7 @@ probes:
 values:
   unelected: >-
     row.state in ["running", "in archive recovery"] && !postgres.members.exists(m, m.role in ["leader", "standby_leader"])
-  patronictl: 'option.root + "/current/bin/database/patronictl -c " + option.root + "/conf/patroni.yml"'
+  patronictl: 'option.root + "/" + option.patronictl + " -c " + option.root + "/" + option.patroniConfig'
 
 conditions:
   stopped:
@@ -286,7 +301,7 @@ conditions:
       - that: postgres.paused && row.state == "stopped"
         on: [database, engine]
         says: '"Patroni is in maintenance mode, and will not start Postgres"'
-        passesWhen: "Patroni is resumed: as {user} on an engine whose services run, {root}/current/bin/database/patronictl -c {root}/conf/patroni.yml resume"
+        passesWhen: "Patroni is resumed: as {user} on an engine whose services run, {root}/{patronictl} -c {root}/{patroniConfig} resume"
         source: "patroni docs, pause; the path is that of postgres_nodes, which wraps it [inferred]"
     hopeless:
       - that: services.services.exists(s, s.state == "FATAL" && (!has(baseline.services) || s.name in baseline.services))
@@ -355,7 +370,7 @@ rules:
     on: { is: leader }
     passes: "!postgres.paused"
     says: '"cannot be stopped: Patroni is in maintenance mode, and would leave Postgres running alone, taking writes"'
-    passesWhen: "postgres_nodes shows no line Maintenance mode: on; to end it, as {user} on an engine whose services run: {root}/current/bin/database/patronictl -c {root}/conf/patroni.yml resume"
+    passesWhen: "postgres_nodes shows no line Maintenance mode: on; to end it, as {user} on an engine whose services run: {root}/{patronictl} -c {root}/{patroniConfig} resume"
     byHand: "no line Maintenance mode: on"
     recheck: true
     source: "reference: patroni docs, pause"
@@ -366,7 +381,7 @@ rules:
     passes: "!peers.exists(p, has(p.postgres) && p.postgres.paused)"
     unknown: pass
     says: '"would stay without Postgres: Patroni is in maintenance mode, and will not start it"'
-    passesWhen: "Patroni is resumed: as {user} on an engine whose services run, {root}/current/bin/database/patronictl -c {root}/conf/patroni.yml resume"
+    passesWhen: "Patroni is resumed: as {user} on an engine whose services run, {root}/{patronictl} -c {root}/{patroniConfig} resume"
     source: "reference: patroni docs, pause"
   replica-lag:
     verbs: [stop, restart]

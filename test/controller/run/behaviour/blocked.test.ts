@@ -7,6 +7,7 @@ import { latestObservations } from "../../../../controller/observations/observat
 import { choicesOf } from "../../../../controller/run/pause-options.ts";
 import { atscaleScene } from "../../../simulation/cases/scenes.ts";
 import { THREE } from "../../../simulation/products/atscale.ts";
+import { writeCluster } from "../../../simulation/products/model.ts";
 
 const RESUME = "/opt/atscale/current/bin/database/patronictl -c /opt/atscale/conf/patroni.yml resume";
 
@@ -102,4 +103,13 @@ test("a start sees a Postgres that was left running as running: it is ahead of i
   expect((await fleet.settled()).life, fleet.sentence).toMatchObject({ is: "ended", how: "done" });
   const { refused } = await fleet.plan("start", { leader: "e2" });
   expect(refused.map(({ message }) => message)).toEqual(["e1 is already up, but c1 must start first"]);
+});
+
+test("the remedy uses the paths of the cluster file", async () => {
+  const options = { root: "/srv/as", patronictl: "py/ctl", patroniConfig: "p.yml" };
+  const { fleet } = atscaleScene({ text: writeCluster("bi", "atscale", THREE, options), faults: ["*:paused"] });
+  const { refused } = await fleet.plan("stop");
+  expect(refused.map(({ passesWhen }) => passesWhen)).toContainEqual(
+    expect.stringContaining("/srv/as/py/ctl -c /srv/as/p.yml resume"),
+  );
 });
