@@ -74,7 +74,7 @@ export function nodeScope(
   const scope: ScopeAt<"node"> = {
     node: Object.assign(
       describeNode(node),
-      { mayBear: candidateBindings(node, cluster, definition), without: [], down },
+      { mayBear: candidateBindings(node, cluster, definition), without: [], down, owed: [] },
       about,
     ),
     option: cluster.options,

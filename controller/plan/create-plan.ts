@@ -18,7 +18,7 @@ import { listDrainedNodes, staysStopped, warnOfDrains } from "./drain/drained-no
 import { procedureOf, renameOwnProcedure } from "./drain/roll-halves.ts";
 import { type ClusterSnapshot, evaluateState, goalOf, nodeStateNow } from "./node-states.ts";
 import { knownOrder } from "./phases/known-order.ts";
-import { buildPhases, partsOf } from "./phases/phases.ts";
+import { buildPhases, partsOf, warnOfUnchecked } from "./phases/phases.ts";
 import type { Facts, Part, Plan, PlannedNode, PlanRequest, Refusal } from "./plan-types.ts";
 import { probesOf } from "./required-probes.ts";
 import { rollCallSummary } from "./roll-call-summary.ts";
@@ -59,6 +59,7 @@ export function plan(request: PlanRequest): Plan {
     warnings: [
       ...bound.warnings,
       ...warnOfDrains(request, snapshot),
+      ...warnOfUnchecked(snapshot, request, bound.boundNodes),
       ...planWarnings(request, nodes, phases, bound.bindings, refused),
     ],
     notes: [

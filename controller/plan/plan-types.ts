@@ -112,6 +112,10 @@ export interface Debt {
   readonly atMs: number;
 }
 
+/** Whether the debt is of this `owes.what`. An action with `each` owes one for each value: `WHAT: VALUE`. */
+export const isDebtOf = (debt: Pick<Debt, "what">, what: string | undefined): boolean =>
+  what !== undefined && (debt.what === what || debt.what.startsWith(`${what}: `));
+
 export const noFacts: Facts = { bindings: {}, baseline: {}, debts: [], takenDown: false };
 
 export interface PlanRequest {

@@ -77,7 +77,8 @@ function repeatedFor(
   names: readonly string[],
 ): Pick<PlannedPhase, "each"> {
   const each = snapshot.definition.actions[phase.do]?.each;
-  if (!each) return {};
+  // What is owed is only known when the phase begins.
+  if (!each || phase.owing !== undefined) return {};
   const values = names.flatMap((name): [string, string[]][] => {
     const read = readNow(snapshot, name, each.of);
     return Array.isArray(read) ? [[name, read.map(String)]] : [];

@@ -8,8 +8,8 @@ import { phaseKind } from "../../../shared/definition/procedures.ts";
 import type { Definition, PhaseDefinition } from "../../../shared/definition/schema.ts";
 import { buildDrainPhases } from "../drain/drain-phases.ts";
 import { isRollHalf, procedureOf } from "../drain/roll-halves.ts";
-import type { ClusterSnapshot } from "../node-states.ts";
-import type { Part, PlannedPhase, PlanRequest } from "../plan-types.ts";
+import { type ClusterSnapshot, evaluateState, nodeStateNow } from "../node-states.ts";
+import { isDebtOf, type Part, type PlannedPhase, type PlanRequest } from "../plan-types.ts";
 import { ROLL_CALL_ACTION } from "../roll-call.ts";
 import { goalOf, showsGoal } from "./build-phase.ts";
 import { phasesWithHooks } from "./hooks.ts";
@@ -61,20 +61,58 @@ function membersOf(
   boundNodes: BoundNodes,
   first: boolean,
 ): string[] {
-  const owed = new Set(request.facts.debts.flatMap((debt) => (debt.what === phase.owing ? [debt.node] : [])));
-  if (!first) for (const name of mayOwe(snapshot, phase, boundNodes)) owed.add(name);
-  const owes = (name: string) => owed.has(name);
-  return select(snapshot.cluster, phase.on, boundNodes)
+  const owed = new Set(request.facts.debts.flatMap((debt) => (isDebtOf(debt, phase.owing) ? [debt.node] : [])));
+  if (!first) for (const name of mayOwe(snapshot, request, phase, boundNodes)) owed.add(name);
+  return selectNow(snapshot, request, phase, boundNodes).filter((name) => phase.owing === undefined || owed.has(name));
+}
+
+function selectNow(
+  snapshot: ClusterSnapshot,
+  { options, probing }: PlanRequest,
+  { on, firstWith }: PhaseDefinition,
+  boundNodes: BoundNodes,
+): string[] {
+  const names = select(snapshot.cluster, on, boundNodes)
     .map((node) => node.name)
-    .filter((name) => !request.options.without.includes(name))
-    .filter((name) => phase.owing === undefined || owes(name));
+    .filter((name) => !options.without.includes(name));
+  if (firstWith === undefined) return names;
+  return names.filter((name) => probing === "none" || showsGoal(snapshot, name, firstWith)).slice(0, 1);
+}
+
+/** Names the phases with `firstWith` that are left out although no node has said that they are not needed. */
+export function warnOfUnchecked(snapshot: ClusterSnapshot, request: PlanRequest, boundNodes: BoundNodes): string[] {
+  const { definition, cluster } = snapshot;
+  if (request.probing === "none") return [];
+  const phases = partsOf(definition, request.verb).flatMap((part) => {
+    const procedure = definition.procedures[part];
+    return procedure && "phases" in procedure ? procedure.phases : [];
+  });
+  return phases.flatMap(({ firstWith, ...phase }) => {
+    if (firstWith === undefined || phaseKind(phase.do) !== "act") return [];
+    if (!isEnabledHere(definition, phase, cluster.options)) return [];
+    const answers = select(cluster, phase.on, boundNodes)
+      .filter((node) => !request.options.without.includes(node.name))
+      .filter((node) => nodeStateNow(snapshot, node).isNow !== "stopped")
+      .map((node) => ({ name: node.name, ...evaluateState(snapshot, node, firstWith).verdict }));
+    const [first] = answers;
+    if (!first || answers.some(({ holds }) => holds !== "unknown")) return [];
+    const question = `whether ${definition.conditions[firstWith]?.says}`;
+    return [
+      `The phase "${phase.phase}" is left out: it is unknown ${question}. ${first.name}: ${first.evidence.join(", ")}`,
+    ];
+  });
 }
 
 /**
  * In a restart, the stop may switch off what this phase restores. Which nodes owe it is then only known when the phase
  * begins.
  */
-function mayOwe(snapshot: ClusterSnapshot, { owing }: PhaseDefinition, boundNodes: BoundNodes): string[] {
+function mayOwe(
+  snapshot: ClusterSnapshot,
+  request: PlanRequest,
+  { owing }: PhaseDefinition,
+  boundNodes: BoundNodes,
+): string[] {
   const { definition, cluster } = snapshot;
   const stop = definition.procedures.stop;
   if (owing === undefined || !stop || !("phases" in stop)) return [];
@@ -83,7 +121,7 @@ function mayOwe(snapshot: ClusterSnapshot, { owing }: PhaseDefinition, boundNode
       [phase.do, phase.before, phase.after].some((action) => definition.actions[action ?? ""]?.owes?.what === owing),
     )
     .filter((phase) => isEnabledHere(definition, phase, cluster.options))
-    .flatMap((phase) => select(cluster, phase.on, boundNodes).map((node) => node.name));
+    .flatMap((phase) => selectNow(snapshot, request, phase, boundNodes));
 }
 
 function actOnce(phases: readonly PhaseDefinition[], members: readonly (readonly string[])[], part: Part): string[][] {

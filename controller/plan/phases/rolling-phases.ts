@@ -6,7 +6,7 @@ import type { PhaseDefinition, RollDefinition } from "../../../shared/definition
 import { listDrainedNodes } from "../drain/drained-nodes.ts";
 import { checksWholeCluster } from "../drain/roll-halves.ts";
 import type { ClusterSnapshot } from "../node-states.ts";
-import type { PlannedPhase, PlanRequest } from "../plan-types.ts";
+import { type Debt, isDebtOf, type PlannedPhase, type PlanRequest } from "../plan-types.ts";
 import { goalOf, showsGoal } from "./build-phase.ts";
 import { phasesOn, phasesWithHooks } from "./hooks.ts";
 import { type BoundNodes, select } from "./select.ts";
@@ -59,10 +59,10 @@ export function buildNodePhases(
 ): PlannedPhase[] {
   let begun = false;
   const planned: PlannedPhase[] = [];
-  const owed = new Set(request.facts.debts.flatMap((debt) => (debt.node === node.name ? [debt.what] : [])));
+  const owed: Pick<Debt, "what">[] = request.facts.debts.filter((debt) => debt.node === node.name);
   for (const phase of phases) {
     if (!select(snapshot.cluster, phase.on, boundNodes).some((one) => one.name === node.name)) continue;
-    if (phase.owing !== undefined && !owed.has(phase.owing)) continue;
+    if (phase.owing !== undefined && !owed.some((debt) => isDebtOf(debt, phase.owing))) continue;
     const isCheck = phaseKind(phase.do) === "check";
     // Only the first step of a node starts from its current state.
     const already: boolean =
@@ -75,7 +75,7 @@ export function buildNodePhases(
     const steps = phasesOn(snapshot, phase, over);
     for (const { action, nodes } of steps) {
       const owes = snapshot.definition.actions[action]?.owes;
-      if (owes && nodes.length > 0) owed.add(owes.what);
+      if (owes && nodes.length > 0) owed.push(owes);
     }
     planned.push(...steps);
   }

@@ -20,8 +20,18 @@ function stepIssued(run: Run, event: Issued, edit: EditMap): Run {
   if (known && !known.hook && run.phases[phase]?.plan.hook) achieved.set(node, { ...known, also: null });
   else achieved.delete(node);
   const before = run.phases[phase]?.steps.get(node);
+  // The command may have passed over values that were no longer listed.
+  const from = itemOf(before).item ?? 0;
+  const given = Object.values(event.parameters ?? {});
+  const item = run.phases[phase]?.values[node]?.findIndex((value, i) => i >= from && given.includes(value)) ?? from;
   return {
-    ...withStep(run, phase, node, { is: "open", attempt, command: id, ...itemOf(before) }, edit),
+    ...withStep(
+      run,
+      phase,
+      node,
+      { is: "open", attempt, command: id, ...(item > from ? { item } : itemOf(before)) },
+      edit,
+    ),
     open: edit(run.open).set(id, open),
     waited: { issuedAtMs: event.atMs, beforeMs: 0, asked: false },
     achieved,

@@ -15,7 +15,7 @@ export const describeNode = ({ name, host, roles, id, port, member }: ClusterNod
 });
 
 const DECLARED_FIELDS = ["name", "host", "roles", "id", "port", "member"] as const satisfies (keyof ClusterNode)[];
-const CONTROLLER_FIELDS = [...DECLARED_FIELDS, "mayBear", "without", "down"] as const;
+const CONTROLLER_FIELDS = [...DECLARED_FIELDS, "mayBear", "without", "down", "owed"] as const;
 const CONTROLLER_NAMES = ["node", "declared", "option", "baseline", "mark", "row"] as const;
 
 export const READABLE = {
@@ -27,14 +27,14 @@ export const READABLE = {
   listedRow: { names: ["node", "declared", "option", "row"], nodeFields: DECLARED_FIELDS },
   /** Conditions, and whatever else the controller evaluates for one node. */
   node: { names: CONTROLLER_NAMES, nodeFields: CONTROLLER_FIELDS },
-  /** An action's `given`. There `bearer` has only `node`. */
-  given: { names: [...CONTROLLER_NAMES, "bearer"], nodeFields: CONTROLLER_FIELDS },
+  /** An action's `given`. There `bearer` has only `node`, and `node.each` is the value that the command is about. */
+  given: { names: [...CONTROLLER_NAMES, "bearer"], nodeFields: [...CONTROLLER_FIELDS, "each"] },
   /** Rules and notes. */
   rule: { names: [...CONTROLLER_NAMES, "bearer", "peers"], nodeFields: CONTROLLER_FIELDS },
   /** A phase's `held`. */
   held: { names: [...CONTROLLER_NAMES, "self"], nodeFields: CONTROLLER_FIELDS },
   /** A named value is judged again wherever it is used. */
-  value: { names: [...CONTROLLER_NAMES, "bearer", "peers", "self"], nodeFields: CONTROLLER_FIELDS },
+  value: { names: [...CONTROLLER_NAMES, "bearer", "peers", "self"], nodeFields: [...CONTROLLER_FIELDS, "each"] },
 } as const;
 
 export type Place = keyof typeof READABLE;

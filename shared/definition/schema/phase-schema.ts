@@ -32,6 +32,8 @@ export const phaseSchema = z.strictObject({
   unless: z.string().optional(),
   /** Only nodes with this debt (`owes.what` of an action), from an earlier run or an earlier phase of a restart or roll. */
   owing: z.string().optional(),
+  /** A condition: only the first node that shows it when the plan is made. For what any one node can do for the whole cluster. */
+  firstWith: name.optional(),
   /** An action; or a name that starts with `check`, for a phase that changes nothing. */
   do: name,
   mode: z

@@ -117,7 +117,7 @@ function ofPhase(d: DefinitionFile, need: Need, at: Path, phase: PhaseDefinition
   flags(d, need, at, phase);
   if (phaseKind(phase.do) === "act") need([...at, "do"], "action", phase.do, d.actions);
   for (const hook of ["before", "after"] as const) need([...at, hook], "action", phase[hook], d.actions);
-  need([...at, "until"], "condition", phase.until, d.conditions);
+  for (const key of ["until", "firstWith"] as const) need([...at, key], "condition", phase[key], d.conditions);
   need([...at, "owing"], "debt (`owes.what` of an action)", phase.owing, debtsOf(d));
   need([...at, "remembers"], "binding", phase.remembers, d.bindings);
   for (const kind of ["enough", "requires", "meanwhile"] as const)

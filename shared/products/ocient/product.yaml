@@ -10,7 +10,7 @@ roles:
     { min: 1, title: Administrator, why: "keeps metadata and compression dictionaries; a majority must run" }
   sql: { min: 1, title: SQL, why: "takes connections and queries" }
   foundation: { min: 1, title: Foundation, why: "stores the data and does most of the work of a query" }
-  loader: { title: Loader, why: "loads data, with LAT on the same host" }
+  loader: { title: Loader, why: "loads data, for pipelines or for LAT on the same host" }
 
 options:
   systemctl:
@@ -119,6 +119,13 @@ options:
       why: "what to do about queries that hold a quiesce; the vendor: kill the query",
     }
   graceful: { type: flag, default: false, perRun: true, why: "quiesce each node instead of SIGKILL" }
+  pipelines:
+    {
+      type: flag,
+      default: true,
+      perRun: true,
+      why: "stop running data pipelines before the nodes; the next start resumes them",
+    }
   withReboot: { type: flag, default: false, perRun: true, why: "reboot each host while its node is down" }
   managed:
     { type: flag, default: false, why: "a fully managed system is not started or stopped this way, the vendor says" }
@@ -134,6 +141,25 @@ values:
     has(unit.ExecMainStartTimestamp) && unit.ExecMainStartTimestamp.matches("^[A-Za-z]{3} [0-9-]{10} [0-9:]{8}") &&
     has(log.line) && log.line != null && log.line.matches("^.[0-9-]{10}T[0-9:]{8}") &&
     @readyAfter > 0.0 && @readyAfter <= age.number + 1.0
+  # Without those of the catalog, such as Muster's own. pyocient sends LIST ALL QUERIES in upper case.
+  userQueries: >-
+    queries.queries.filter(q, q.sql == null || !q.sql.lowerAscii().matches(r"\b(sys[.]|information_schema[.]pipeline_status)"))
+  # DATABASE.NAME; the status in upper case.
+  allPipelines: 'pipelines.rows.map(p, {"id": p.database_name + "." + p.pipeline_name, "status": p.status.upperAscii()})'
+  runningPipelines: '@allPipelines.filter(p, p.status == "RUNNING").map(p, p.id)'
+  owedPipelines: '@allPipelines.filter(p, ("pipeline: " + p.id) in node.owed)'
+  unstopped: '@allPipelines.filter(p, p.status == "RUNNING" || ("pipeline: " + p.id) in node.owed && !(p.status in ["STOPPED", "COMPLETED", "FAILED", "CREATED"]))'
+  unresumed: '@owedPipelines.filter(p, !(p.status in ["RUNNING", "COMPLETED", "FAILED", "CREATED"]))'
+  thisPipeline: 'pipelines.rows.filter(p, p.database_name + "." + p.pipeline_name == node.each)[0]'
+  # The vendor documents no escape inside a quoted name, and systemd expands a dollar sign. A person stops such a pipeline.
+  quotablePipelines: >-
+    pipelines.rows.filter(p, p.database_name.matches("^[A-Za-z0-9_-]{1,128}$") &&
+    p.pipeline_name.matches(r'^[^"$\\\x00-\x1f]{1,256}$')).map(p, p.database_name + "." + p.pipeline_name)
+  failedPipelines: '@owedPipelines.filter(p, p.status in ["FAILED", "CREATED"]).map(p, "pipeline " + p.id + " is " + p.status + ", and does not load: see sys.pipeline_events")'
+  # A debt without a name comes from a run that the journal has lost.
+  unlistedPipelines: >-
+    node.owed.filter(o, o.startsWith("pipeline") && !@allPipelines.exists(p, "pipeline: " + p.id == o)).map(o,
+    o == "pipeline" ? "a lost run stopped pipelines: start them by hand" : o + " is no longer listed, and was not started")
 
 actions:
   start-rolehostd:
@@ -190,6 +216,34 @@ actions:
     owes: { what: lat, was: lat.active, paidBy: lat-up }
     expected: 5m
     source: Q
+  # In the pipeline's own database. Not forced: a node that quiesces passes the statement on.
+  stop-pipeline:
+    run:
+      - "{pyocient}"
+      - -c
+      - "{pyocientConfig}"
+      - &pipeline-dsn "ocient://{address}:{sqlPort}/{pipelineDatabase}?force=false{dsnParameters}"
+      - STOP PIPELINE "{pipelineName}"
+    env: &trust { SSL_CERT_FILE: "{tlsCa}" }
+    parameters: &pipeline
+      pipeline: { pattern: '[^\x00-\x1f]{1,385}', why: "DATABASE.NAME, for the log" }
+      pipelineDatabase: { pattern: "[A-Za-z0-9_-]{1,128}", why: "the pipeline's database" }
+      pipelineName: { pattern: '[^"$\\\x00-\x1f]{1,256}', why: "its name; nothing in it can end the quotes" }
+    each: { parameter: pipeline, of: "@runningPipelines.filter(id, id in @quotablePipelines)" }
+    given: &this-pipeline
+      pipelineDatabase: "@thisPipeline.database_name"
+      pipelineName: "@thisPipeline.pipeline_name"
+    owes: { what: pipeline, paidBy: pipelines-resumed }
+    expected: 2m
+    source: docs.ocient.com/data-pipelines
+  start-pipeline:
+    run: ["{pyocient}", -c, "{pyocientConfig}", *pipeline-dsn, 'START PIPELINE "{pipelineName}"']
+    env: *trust
+    parameters: *pipeline
+    each: { parameter: pipeline, of: '@owedPipelines.filter(p, p.status == "STOPPED").map(p, p.id)' }
+    given: *this-pipeline
+    expected: 2m
+    source: docs.ocient.com/data-pipelines
   # The unit is enabled: a daemon started at boot is ready by its line in the log, as after a start by Muster.
   reboot:
     run: ["{systemctl}", reboot]
@@ -208,7 +262,7 @@ actions:
         &dsn "ocient://{address}:{sqlPort}/{database}?force=true{dsnParameters}",
         "CANCEL '{query}'",
       ]
-    env: &trust { SSL_CERT_FILE: "{tlsCa}" }
+    env: *trust
     parameters: &query { query: { pattern: "[0-9A-Fa-f-]{1,64}", why: "the query's id, as in sys.queries" } }
     expected: 1m
     source: "docs.ocient.com/query-management"
@@ -235,6 +289,8 @@ actions:
 # Values that Muster reads itself but a person has to find and type.
 byHand:
   query: { what: "the id of a query, as sys.queries shows it" }
+  pipelineDatabase: { what: "the pipeline's database_name in information_schema.pipeline_status" }
+  pipelineName: { what: "its pipeline_name there" }
 
 probes:
   rolehostd:
@@ -298,6 +354,22 @@ probes:
         *dsn,
         "SELECT status, count(*) AS n FROM sys.segment_groups GROUP BY status",
       ]
+    env: *trust
+    format: pyocient-rows
+    within: 15s
+  pipelines:
+    on: [sql]
+    beats: false
+    verbs: [stop, restart, roll, quiesce]
+    askIf: { probe: rolehostd, that: 'rolehostd.active == "active"' }
+    run:
+      - "{pyocient}"
+      - -c
+      - "{pyocientConfig}"
+      - -f
+      - json
+      - *dsn
+      - SELECT database_name, pipeline_name, status FROM information_schema.pipeline_status
     env: *trust
     format: pyocient-rows
     within: 15s
@@ -470,11 +542,35 @@ conditions:
       - that: >-
           @unitDown
           ? true
-          : size(queries.queries.filter(q, (q.sql == null || !q.sql.contains("sys.")))) == 0
+          : size(@userQueries) == 0
         says: 'rolehostd.active in ["inactive", "failed"] ? "no query: it does not run" : "no query runs"'
         else: >-
-          string(size(queries.queries.filter(q, (q.sql == null || !q.sql.contains("sys."))))) + " queries run, " +
-          queries.queries.filter(q, (q.sql == null || !q.sql.contains("sys."))).map(q, q.user + ": \"" + q.sql + "\"").join(", ")
+          string(size(@userQueries)) + " queries run, " +
+          @userQueries.map(q, q.user + ": \"" + q.sql + "\"").join(", ")
+  pipelines-running:
+    says: a data pipeline runs
+    all: [{ that: size(@runningPipelines) > 0 }]
+  pipelines-stopped:
+    says: no data pipeline runs
+    of: every data pipeline
+    state: stopped
+    byHand: { pipelines: no pipeline is RUNNING }
+    all:
+      - that: size(@unstopped) == 0
+        says: '"no pipeline runs"'
+        else: '@unstopped.map(p, p.id + " is " + p.status).join(", ")'
+    lastError: '"Run STOP PIPELINE for it and resume; or abort, and stop with --set pipelines=false"'
+  pipelines-resumed:
+    says: the data pipelines run again
+    of: every data pipeline that Muster stopped
+    state: running
+    byHand: { pipelines: each pipeline that was stopped for this is RUNNING or COMPLETED }
+    all:
+      - that: size(@unresumed) == 0
+        says: '@owedPipelines.map(p, p.id + " is " + p.status).join(", ")'
+        else: '@unresumed.map(p, p.id + " is " + p.status).join(", ")'
+    remarks: "@failedPipelines + @unlistedPipelines"
+    lastError: '"See sys.pipeline_events, run START PIPELINE for it and resume"'
   segments-whole:
     says: every segment INTACT
     byHand: { segments: no status but INTACT }
@@ -530,7 +626,7 @@ requirements:
     enough: none
     self: out
     says: no other node quiescing
-    passesWhen: no other node is quiescing
+    passesWhen: no other node is quiescing; if a query holds up a quiesce that a person began, CANCEL it by hand
     source: "Q: only quiesce one node at a time"
   # For the stop that keeps systemd from restarting a daemon, followed by the SIGKILL: a person may continue despite a hanging quiesce.
   nobody-quiescing:
@@ -620,7 +716,7 @@ rules:
     passes: "!@unitDown || age.number == null"
     unknown: pass
     says: '"runs " + option.rolehostdProcess + " outside its unit: systemctl would not stop it, and would start a second one"'
-    passesWhen: that process has ended; `ps -C {rolehostdProcess}` shows it, and SIGTERM quiesces it
+    passesWhen: that process has ended; `ps -C {rolehostdProcess}` shows it, and SIGTERM quiesces it, on one node at a time
     byHand: no process while the unit is inactive or failed
     source: "[inferred]"
   reboots-another:
@@ -642,10 +738,10 @@ notes:
     on: { roles: [sql] }
     says: >-
       ["reports: SIGKILL kills " +
-      (size(queries.queries.filter(q, q.sql == null || !q.sql.contains("sys."))) == 0 ? "no query" :
-      string(size(queries.queries.filter(q, q.sql == null || !q.sql.contains("sys.")))) +
-      (size(queries.queries.filter(q, q.sql == null || !q.sql.contains("sys."))) == 1 ? " query" : " queries") +
-      queries.queries.filter(q, (q.sql == null || !q.sql.contains("sys.")) && q.elapsedSeconds != null &&
+      (size(@userQueries) == 0 ? "no query" :
+      string(size(@userQueries)) +
+      (size(@userQueries) == 1 ? " query" : " queries") +
+      @userQueries.filter(q, q.elapsedSeconds != null &&
       queries.queries.all(o, o.elapsedSeconds == null || o.elapsedSeconds <= q.elapsedSeconds)).map(q,
       " (oldest " + clock(double(q.elapsedSeconds)) + ", " + (q.user == null ? "?" : q.user) + ": \"" + (q.sql == null ? "?" : abridged(q.sql)) + "\")").join("")) +
       " and " + string(size(peers.filter(p, has(p.lat) && p.lat.active == "active"))) +
@@ -658,6 +754,17 @@ notes:
     verbs: [stop, restart]
     on: { roles: [loader] }
     says: 'lat.active == "active" ? ["loads with LAT: its loads stop, and continue from their offsets at the next start"] : []'
+  pipelines:
+    verbs: [stop, restart]
+    when: pipelines
+    once: true
+    on: { roles: [sql] }
+    says: 'size(@runningPipelines) == 0 ? [] : ["lists running pipelines, to be stopped now and resumed by the next start: " + @runningPipelines.join(", ")]'
+  pipelines-stay:
+    verbs: [roll, quiesce]
+    once: true
+    on: { roles: [sql] }
+    says: 'size(@runningPipelines) == 0 ? [] : ["lists pipelines that keep running, and may hold up the quiesce of a Loader: " + @runningPipelines.join(", ")]'
   worst-case:
     verbs: [stop]
     when: graceful
@@ -679,6 +786,9 @@ shortcuts:
   kill:
     set: { graceful: false }
     cost: "SIGKILL in place of the quiesce, so running queries and loads fail"
+  leave-pipelines:
+    set: { pipelines: false }
+    cost: "data pipelines are not stopped first, so any that fail must be started by hand"
 
 procedures:
   start:
@@ -742,6 +852,21 @@ procedures:
           why: "the system is up once it answers queries",
           source: "[inferred]",
         }
+      - phase: Pipelines
+        on: { roles: [sql] }
+        owing: pipeline
+        do: start-pipeline
+        within: 5m
+        why: "those that Muster stopped continue from their last position"
+        source: "as U4 [inferred]"
+      - phase: Pipelines running
+        on: { roles: [sql] }
+        owing: pipeline
+        do: check-pipelines
+        until: pipelines-resumed
+        within: 5m
+        why: "the system loads again"
+        source: "[inferred]"
 
   stop:
     adopts: true # what is still starting is stopped all the same
@@ -763,6 +888,23 @@ procedures:
           within: 1m,
           why: "every host must answer and be allowed to run its commands",
         }
+      - phase: Pipelines
+        on: { roles: [sql] }
+        when: pipelines
+        firstWith: pipelines-running
+        do: stop-pipeline
+        within: 5m
+        why: "loading stops before the Loaders under it"
+        source: "as D1 [inferred]"
+      - phase: Pipelines stopped
+        on: { roles: [sql] }
+        when: pipelines
+        firstWith: pipelines-running
+        do: check-pipelines
+        until: pipelines-stopped
+        within: 5m
+        why: "a pipeline may take a while to stop"
+        source: "[inferred]"
       - {
           phase: LAT,
           on: { roles: [loader] },
@@ -839,7 +981,7 @@ procedures:
           ask: [sql]
           unless: quiescing
           by: >-
-            queries.queries.filter(q, q.id != null && (q.sql == null || !q.sql.contains("sys."))).map(q, {"id": q.id, "says":
+            @userQueries.filter(q, q.id != null).map(q, {"id": q.id, "says":
             "query " + q.id + " (" + (q.user == null ? "?" : q.user) + ", " +
             (q.elapsedSeconds == null ? "?" : clock(double(q.elapsedSeconds))) + ": " + (q.sql == null ? "?" : "\"" + abridged(q.sql) + "\"") + ")"})
           # The vendor's pages disagree: one says that interrupting a rebuild lets the quiesce finish, another that none can be cancelled.

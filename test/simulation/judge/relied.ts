@@ -24,6 +24,8 @@ const EVIDENCE: Readonly<Record<string, Readonly<Record<string, readonly string[
     ready: ["rolehostd", "port@sql"],
     listening: ["rolehostd", "port@sql"],
     stopped: ["rolehostd", "age", "lat@loader", "lat-processes@loader", "port@sql"],
+    "pipelines-stopped": ["pipelines"],
+    "pipelines-resumed": ["pipelines"],
     "lat-up": ["lat"],
     "lat-down": ["lat", "lat-processes"],
   },

@@ -10,8 +10,9 @@ import {
   isAlive,
   isQuiescing,
   type LogEffect,
+  nodesWith,
 } from "../../../controller/simulator/products/ocient/world/scene.ts";
-import type { Setup, World } from "../../../controller/simulator/products/ocient/world/state.ts";
+import type { Pipeline, Setup, World } from "../../../controller/simulator/products/ocient/world/state.ts";
 import { step } from "../../../controller/simulator/products/ocient/world/step.ts";
 import { summarize } from "../../../controller/simulator/products/ocient/world/summary.ts";
 import { portsOf, processesOf } from "../../../controller/simulator/products/ocient/world/wanted.ts";
@@ -42,6 +43,12 @@ const SIX = { a3: ["administrator"], ...FIVE };
 const EIGHT = { ...SIX, s2: ["sql"], f2: ["foundation"] };
 const SHARED = { a1: ["administrator", "sql"], f1: ["foundation"], f2: ["foundation"], l1: ["loader"] };
 
+const PIPELINES: readonly Pipeline[] = [
+  { database: "shop", name: "orders", node: "l1", state: "RUNNING" },
+  { database: "shop", name: "paused", node: "l1", state: "STOPPED" },
+  { database: "web", name: "It's; on", node: "l1", state: "RUNNING" },
+];
+
 export class OcientHosts extends ModelHosts<World, LogEffect> {
   readonly faults = [
     ...HOST_FAULTS,
@@ -50,6 +57,8 @@ export class OcientHosts extends ModelHosts<World, LogEffect> {
   ];
 
   #lastAction = "";
+  /** SQL nodes that have failed to list the pipelines. */
+  readonly #unlisted = new Set<string>();
 
   constructor(site: Site, setup: Partial<Setup>, speed = 1) {
     const { name: cluster, nodes: declared, options } = site.cluster;
@@ -85,6 +94,20 @@ export class OcientHosts extends ModelHosts<World, LogEffect> {
     return super.run(node, action, argv);
   }
 
+  /** SQL nodes through which a pipeline was stopped that is still stopped. */
+  switchedOff(): string[] {
+    const stopped = this.world.pipelines.filter(({ told }) => told).map(({ name }) => `stop-pipeline ${name}`);
+    return [
+      ...new Set(stopped.flatMap((command) => this.begun.findLast((one) => one.command === command)?.node ?? [])),
+    ];
+  }
+
+  override async probe(node: string, name: string): Promise<Yield> {
+    const result = await super.probe(node, name);
+    if (name === "pipelines" && result.result !== "seen") this.#unlisted.add(node);
+    return result;
+  }
+
   summary = (): string => JSON.stringify(summarize(this.world));
 
   /** Each host reaches itself at the same address. */
@@ -106,6 +129,8 @@ export class OcientHosts extends ModelHosts<World, LogEffect> {
   protected override isExcused(harm: string, node: string): boolean {
     const { world } = this;
     const { state, result } = hostOf(world, node).units.rolehostd;
+    // The plan warns that it leaves them running if no SQL node lists them.
+    if (harm === "pipeline-still-running") return nodesWith(world, "sql").every((one) => this.#unlisted.has(one));
     // systemd forces a quiesce at its limit.
     if (harm === "query-cut") return result === "timeout";
     // This stop only keeps systemd from undoing the vendor's SIGKILL, which cuts queries by design, as the plan warns.
@@ -153,7 +178,9 @@ function draw(dice: Dice): ProductScene {
   });
   return buildScene(ocient, { text, verb }, (site) => {
     const start = verb === "start" ? "stopped" : "up";
-    const hosts = new OcientHosts(site, { seed: dice.below(1e9), start, stopTimeoutMs: 90_000 * speed }, speed);
+    const seed = dice.below(1e9);
+    const pipelines = seed % 2 === 0 ? PIPELINES.filter(({ state }) => start === "up" || state === "STOPPED") : [];
+    const hosts = new OcientHosts(site, { seed, start, pipelines, stopTimeoutMs: 90_000 * speed }, speed);
     for (const { units } of Object.values(hosts.world.hosts))
       for (const unit of Object.values(units)) if (unit) unit.enabled = false;
     hosts.inStorm = true;

@@ -5,6 +5,7 @@
 import { candidates, resolveBinding } from "../../../observations/bindings.ts";
 import type { ObservationReader } from "../../../observations/observation-reader.ts";
 import { bindingOf } from "../../../plan/phases/select.ts";
+import { isDebtOf } from "../../../plan/plan-types.ts";
 import { followBinding } from "../../model/evolve-run.ts";
 import type { BoundNow, Run, RunPhase } from "../../model/run.ts";
 import { shortList } from "../../model/truncate-evidence.ts";
@@ -122,7 +123,7 @@ function begun(
   const { plan } = followBinding(run, bound).phases[index] ?? phase;
   const names = new Set([...plan.nodes, ...plan.already]);
   const { owing } = phase.plan;
-  const debtors = new Set(run.debts.flatMap((debt) => (debt.what === owing ? [debt.node] : [])));
+  const debtors = new Set(run.debts.flatMap((debt) => (isDebtOf(debt, owing) ? [debt.node] : [])));
   const owes = (name: string) => owing === undefined || debtors.has(name);
   const nodes = run.cluster.nodes.map((n) => n.name).filter((name) => names.has(name) && owes(name));
   const listed = phaseItems(run, input, phase, index, nodes);

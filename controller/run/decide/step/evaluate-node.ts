@@ -40,7 +40,7 @@ export function evaluateNode(
   const condition = conditionName === null ? rollCallCondition : input.definition.conditions[conditionName];
   if (!node || !condition) throw new TypeError(`run ${run.id}: unknown node ${name} or condition ${conditionName}`);
   const probes = conditionName === null ? [ROLL_CALL_PROBE] : probesOn(input.definition, node, condition);
-  const left = leftOut(skippedIn(run), run.plan.without);
+  const left = aboutNode(run, name);
   const about =
     conditionName === null
       ? { ...left, ...rollCallAbout(input.definition, actionsOf(run.plan).get(name) ?? []) }
@@ -73,7 +73,7 @@ export type ExpressionReading =
   /** `look`: the probe to request for an answer. Null if it has run and there still is none. */
   | { readonly known: false; readonly reason: string; readonly probeRequest: Effect | null };
 
-/** Evaluates an expression on one node's readings that carry at least `floor`. `about`: additional variables. */
+/** Evaluates an expression on one node's readings that carry at least `floor`. `about`: additional variables; `each`: `node.each`. */
 export function readExpression(
   run: Run,
   input: DecisionInput,
@@ -81,10 +81,12 @@ export function readExpression(
   expression: string,
   floor = run.floor,
   about: Readonly<Record<string, unknown>> = {},
+  each?: string,
 ): ExpressionReading {
   const node = findNode(run.cluster, name);
   if (!node) return { known: false, reason: `there is no node ${name}`, probeRequest: null };
-  const question = { ...conditionInput(run, input, node, floor), about: leftOut(skippedIn(run), run.plan.without) };
+  const fields = each === undefined ? aboutNode(run, name) : { ...aboutNode(run, name), each };
+  const question = { ...conditionInput(run, input, node, floor), about: fields };
   const probes = probesReadBy(input.definition, node, [expression]);
   const readings = probes.map((probe) => ({
     probe,
@@ -117,6 +119,15 @@ function conditionInput(run: Run, input: DecisionInput, node: ClusterNode, floor
     marks: run.marks.get(node.name) ?? {},
   };
 }
+
+/** The fields of `node` that only a run knows. */
+function aboutNode(run: Run, name: string): Readonly<Record<string, unknown>> {
+  const left = leftOut(skippedIn(run), run.plan.without);
+  const owed = debtsByNode(run.debts).get(name);
+  return owed ? { ...left, owed: owed.map(({ what }) => what) } : left;
+}
+
+const debtsByNode = memoizeLast((debts: Run["debts"]) => Map.groupBy(debts, ({ node }) => node));
 
 /** The same object as long as nothing changes, so that results cached for it can be found quickly. */
 const leftOut = memoizeLast((skipped: readonly string[], without: readonly string[]) => ({

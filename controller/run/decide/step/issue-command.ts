@@ -2,6 +2,8 @@
 
 import { findNode } from "../../../../shared/cluster/cluster.ts";
 import { findActingNode } from "../../../../shared/definition/coordinator.ts";
+import type { ActionDefinition } from "../../../../shared/definition/schema.ts";
+import { itemOf } from "../../model/evolve-command.ts";
 import { commandId, currentPhase, type Run, type RunPhase } from "../../model/run.ts";
 import type { DecisionInput, Effect, UnstampedEvent } from "../decision.ts";
 import { evaluateNode, observedValue, readExpression } from "./evaluate-node.ts";
@@ -11,8 +13,8 @@ export type Issue =
   | { readonly is: "issues"; readonly says: string; readonly events: readonly UnstampedEvent[] }
   /** Needs an observation first. */
   | { readonly is: "waits"; readonly says: string; readonly probeRequests: readonly Effect[] }
-  /** There are no values to run it for. */
-  | { readonly is: "nothing"; readonly says: string };
+  /** There are no values to run it for. `events`: debts that the journal lacks. */
+  | { readonly is: "nothing"; readonly says: string; readonly events: readonly UnstampedEvent[] };
 
 export interface Attempt {
   readonly index: number;
@@ -22,27 +24,17 @@ export interface Attempt {
 }
 
 export function issueCommand(run: Run, input: DecisionInput, phase: RunPhase, at: Attempt): Issue {
-  const { node, index, attempt, item } = at;
+  const { node, index, attempt } = at;
   const { action } = phase.plan;
-  const values = phase.values[node];
   const each = input.definition.actions[action]?.each;
-  const value = values?.[item];
-  if (each && value === undefined) return { is: "nothing", says: `no ${each.parameter} to ${action}` };
-  // Since the phase began the node may have gone down: a database there takes no snapshot, however often it is retried.
-  const still = each ? readExpression(run, input, node, each.of) : null;
-  if (each && still && !still.known)
-    return {
-      is: "waits",
-      says: `reading each ${each.parameter} on ${node}: ${still.reason}`,
-      probeRequests: still.probeRequest ? [still.probeRequest] : [],
-    };
-  if (each && still?.known && Array.isArray(still.value) && still.value.length === 0)
-    return { is: "nothing", says: `no ${each.parameter} to ${action} any more` };
+  const next = each ? findNextValue(run, input, phase, at, each) : null;
+  if (next && next.is !== "value") return next;
+  const value = next?.value;
   const { marks: marked = {}, given: wanted = {} } = input.definition.actions[action] ?? {};
   const marks = readAll(run, input, node, action, marked);
   if (marks.is === "waits") return marks;
   const bound = findNode(run.cluster, Object.values(run.bound)[0]?.node ?? "");
-  const given = readAll(run, input, node, action, wanted, bound ? { bearer: { node: bound } } : {});
+  const given = readAll(run, input, node, action, wanted, bound ? { bearer: { node: bound } } : {}, value);
   if (given.is === "waits") return given;
   const holders = phase.plan.held ? holdersNow(run, input, phase, node) : null;
   if (holders?.is === "waiting")
@@ -69,8 +61,40 @@ export function issueCommand(run: Run, input: DecisionInput, phase: RunPhase, at
   return {
     is: "issues",
     says: `Running ${action}${about} on ${acting}${acting === node ? "" : ` for ${node}`}.`,
-    events: [...owing(run, input, node, action), ...listing, issued],
+    events: [...(next?.lost ?? []), ...owing(run, input, node, action, value), ...listing, issued],
   };
+}
+
+interface NextValue {
+  readonly is: "value";
+  readonly value: string;
+  /** Debts that the journal lacks. */
+  readonly lost: readonly UnstampedEvent[];
+}
+
+/** The first of the step's remaining values that the node still lists. */
+function findNextValue(
+  run: Run,
+  input: DecisionInput,
+  phase: RunPhase,
+  { node, item }: Attempt,
+  { parameter, of }: NonNullable<ActionDefinition["each"]>,
+): NextValue | Issue {
+  const ahead = phase.values[node]?.slice(item) ?? [];
+  const none = `no ${parameter} to ${phase.plan.action}`;
+  if (ahead.length === 0) return { is: "nothing", says: none, events: findLostItems(run, input, phase, node, []) };
+  // Since the phase began the node may have gone down: a database there takes no snapshot, however often it is retried.
+  const still = readExpression(run, input, node, of);
+  if (!still.known)
+    return {
+      is: "waits",
+      says: `reading each ${parameter} on ${node}: ${still.reason}`,
+      probeRequests: still.probeRequest ? [still.probeRequest] : [],
+    };
+  const listed = Array.isArray(still.value) ? still.value.map(String) : ahead;
+  const value = ahead.find((one) => listed.includes(one));
+  const lost = findLostItems(run, input, phase, node, listed);
+  return value === undefined ? { is: "nothing", says: `${none} any more`, events: lost } : { is: "value", value, lost };
 }
 
 function parametersOf(given: Readonly<Record<string, unknown>>, each: Readonly<Record<string, string>>) {
@@ -90,12 +114,13 @@ function readAll(
   action: string,
   expressions: Readonly<Record<string, string>>,
   about: Readonly<Record<string, unknown>> = {},
+  each?: string,
 ): ReadAll {
   const values: Record<string, unknown> = {};
   const probeRequests: Effect[] = [];
   const reasons: string[] = [];
   for (const [name, expression] of Object.entries(expressions)) {
-    const read = readExpression(run, input, node, expression, run.floor, about);
+    const read = readExpression(run, input, node, expression, run.floor, about, each);
     if (read.known) values[name] = read.value;
     else {
       reasons.push(read.reason);
@@ -107,8 +132,8 @@ function readAll(
 }
 
 /** Records what the action switches off before it runs. Once, however often it is retried. */
-function owing(run: Run, input: DecisionInput, node: string, action: string): UnstampedEvent[] {
-  const owes = unrecorded(run, input, node, action);
+function owing(run: Run, input: DecisionInput, node: string, action: string, value?: string): UnstampedEvent[] {
+  const owes = unrecorded(run, input, node, action, value);
   if (!owes) return [];
   const was = owes.was === undefined ? "" : observedValue(run, input, node, owes.was);
   return [{ type: "debt-owed", node, what: owes.what, was, paidBy: owes.paidBy }];
@@ -126,17 +151,46 @@ export function owedAlready(run: Run, input: DecisionInput, phase: RunPhase, nod
 
 /** A debt of a step that has not begun according to the journal, although its host reports having started the command. */
 export function findLostDebt(run: Run, input: DecisionInput): UnstampedEvent | undefined {
-  for (const phase of run.phases) {
-    for (const node of Object.keys(phase.plan.wasOn ?? {})) {
-      if ((phase.steps.get(node)?.is ?? "ahead") !== "ahead") continue;
+  return run.phases.flatMap((phase) => [
+    // Without a new reading, only a step of which the journal has no command at all is known to lack its debts.
+    ...Object.keys(phase.plan.each ?? {}).flatMap((node) =>
+      hasCommand(run, phase, node) ? [] : findLostItems(run, input, phase, node, []),
+    ),
+    ...Object.keys(phase.plan.wasOn ?? {}).flatMap((node) => {
+      if ((phase.steps.get(node)?.is ?? "ahead") !== "ahead") return [];
       const acting = findActingNode({ ...input, cluster: run.cluster }, node, phase.plan.action);
-      if (acting.name !== node && !mayHaveActedFor(run, input, phase, node)) continue;
-      const wasStarted = hostHasStarted(run, input, acting.name, phase.plan.action);
-      const [debt] = wasStarted ? owedAlready(run, input, phase, node) : [];
-      if (debt) return debt;
-    }
-  }
-  return undefined;
+      if (acting.name !== node && !mayHaveActedFor(run, input, phase, node)) return [];
+      return wasStarted(run, input, phase, node) ? owedAlready(run, input, phase, node) : [];
+    }),
+  ])[0];
+}
+
+/**
+ * The debts of an action with `each` for values that are no longer `listed`, and of which the journal has no command.
+ * A host reports only that it has started the action, so each of them may be its work.
+ */
+function findLostItems(
+  run: Run,
+  input: DecisionInput,
+  phase: RunPhase,
+  node: string,
+  listed: readonly string[],
+): UnstampedEvent[] {
+  const { action, each } = phase.plan;
+  if (!input.definition.actions[action]?.owes || (phase.steps.get(node)?.is ?? "ahead") !== "ahead") return [];
+  if (!wasStarted(run, input, phase, node)) return [];
+  const values = hasCommand(run, phase, node)
+    ? phase.values[node]?.slice(itemOf(phase.steps.get(node)).item)
+    : each?.[node];
+  return (values ?? []).flatMap((value) => (listed.includes(value) ? [] : owing(run, input, node, action, value)));
+}
+
+const hasCommand = ({ issued }: Run, { plan }: RunPhase, node: string): boolean =>
+  issued.get(node)?.action === plan.action;
+
+/** Whether the host reports having started the phase's action in this run. */
+function wasStarted(run: Run, input: DecisionInput, { plan: { action } }: RunPhase, node: string): boolean {
+  return hostHasStarted(run, input, findActingNode({ ...input, cluster: run.cluster }, node, action).name, action);
 }
 
 /** By its agent's heartbeat, which lists what the ledger holds of open runs. */
@@ -154,7 +208,9 @@ function mayHaveActedFor(run: Run, input: DecisionInput, phase: RunPhase, node: 
   return phase === first || (holds === "unknown" ? phase === currentPhase(run)?.phase : holds === "yes");
 }
 
-function unrecorded({ debts }: Run, { definition }: DecisionInput, node: string, action: string) {
+function unrecorded({ debts }: Run, { definition }: DecisionInput, node: string, action: string, value?: string) {
   const owes = definition.actions[action]?.owes;
-  return owes && debts.some((debt) => debt.node === node && debt.what === owes.what) ? undefined : owes;
+  if (!owes) return undefined;
+  const what = value === undefined ? owes.what : `${owes.what}: ${value}`;
+  return debts.some((debt) => debt.node === node && debt.what === what) ? undefined : { ...owes, what };
 }

@@ -132,13 +132,14 @@ function issuing(context: Context, step: Step & { is: "ahead" }): StepDecision {
   const { run, view: input, phase, index, node } = context;
   const issued = issueCommand(run, input, phase, { index, node, attempt: step.attempt, item: step.item ?? 0 });
   switch (issued.is) {
-    case "nothing":
-      return append(input, `${node}: ${issued.says}.`, {
-        type: "step-already",
-        phase: index,
-        node,
-        evidence: issued.says,
-      });
+    case "nothing": {
+      const events = [...issued.events, { type: "step-already", phase: index, node, evidence: issued.says } as const];
+      return idle(
+        input,
+        `${node}: ${issued.says}.`,
+        events.map((event): Effect => ({ do: "append", event })),
+      );
+    }
     case "waits":
       if (overdue(context)) return pausing(context, "unseen", `${issued.says}, and that cannot be checked`);
       return idle(input, `Checking: ${issued.says}.`, issued.probeRequests);

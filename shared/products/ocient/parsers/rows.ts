@@ -44,7 +44,7 @@ const ERROR = /^(?:\S+ )?error:/i;
 /** sysexits.h, as the command uses it. */
 const EXITS = new Map([
   [64, "usage"],
-  [65, "an SQL error"],
+  [65, "an SQL or login error"],
   [69, "no connection"],
   [71, "an error of the system"],
   [74, "an I/O error"],

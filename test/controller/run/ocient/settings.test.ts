@@ -1,8 +1,10 @@
 /** Ocient in other versions and states than the usual ones, with a virtual clock. Judged by the simulated system's own records. */
 import { expect, test } from "vitest";
+import { evaluate } from "../../../../shared/definition/conditions/expression.ts";
 import { OC_SMALL } from "../../../scenarios/ocient-clusters.ts";
 import { clean, done } from "../../../simulation/cases/checks.ts";
 import { ocientScene } from "../../../simulation/cases/scenes.ts";
+import { ocient } from "../../../simulation/products/ocient.ts";
 
 test("before version 25 a query is cancelled by its id without quotes, and not killed", async () => {
   const scene = ocientScene({ text: OC_SMALL, faults: ["f-1:query-holds", "s-1:unquoted-ids"] });
@@ -38,4 +40,32 @@ test("a SQL node with an open port that answers no query is not up, and can stil
     { node: "s-2", evidence: expect.stringContaining("closed by the peer") },
   ]);
   expect(refused).toEqual([]);
+});
+
+test("the remedies work for a node that a person has quiesced", async () => {
+  const scene = ocientScene({ text: OC_SMALL, faults: ["f-1:query-holds"] });
+  const { fleet, hosts } = scene;
+  const roll = { nodes: ["f-2"] };
+  const refusals = async () => (await fleet.plan("roll", roll)).refused;
+  void hosts.call("f-1", "systemctl", "stop", "--no-block", "rolehostd");
+  await fleet.pass(1_000);
+  expect(await refusals()).toContainEqual(
+    expect.objectContaining({ passesWhen: expect.stringContaining("CANCEL it") }),
+  );
+  void hosts.call("s-1", "pyocient", "ocient://s-1/system", `CANCEL '${hosts.world.queries[0]?.id}'`);
+  await fleet.pass(10_000);
+  expect((await refusals()).map(({ rule }) => rule)).toEqual(["segments-whole"]);
+  await done(scene, "start");
+  await fleet.pass(20_000);
+  expect(await refusals()).toEqual([]);
+  clean(scene);
+});
+
+test.each([
+  ["SELECT * FROM SYS.QUERIES", true],
+  ["SELECT status FROM information_schema.pipeline_status", true],
+  ["SELECT * FROM billingsys.orders", false],
+])("while %s runs, the queries have ended: %s", (sql, value) => {
+  const scope = { rolehostd: { active: "active", mainPid: 1 }, queries: { queries: [{ sql }] } };
+  expect(evaluate(ocient.conditions["queries-ended"]?.all[0]?.that ?? "", scope)).toEqual({ known: true, value });
 });

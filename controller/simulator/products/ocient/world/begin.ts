@@ -12,7 +12,7 @@ export function beginWorld(setup: Setup): World {
     setup,
     hosts: Object.fromEntries(nodes.map((node) => [node, beginHost(setup, node)])),
     queries: [],
-    pipelines: [],
+    pipelines: (setup.pipelines ?? []).map((pipeline) => ({ ...pipeline })),
     waiting: {},
     agenda: [{ atMs: LOG_GROWS_MS, order: 0, due: { kind: "log-grows" } }],
     queryCount: 0,

@@ -11,6 +11,12 @@ export const faults: Readonly<Record<string, string>> = {
   "query-unkillable": "the same, and neither CANCEL nor KILL ends it, though both say OK",
   "load-holds":
     "the node is in the middle of loading while its LAT runs (without LAT: a pipeline); its quiesce waits for it",
+  "pipeline-runs": "a data pipeline runs on this Loader, and fails if that is killed under it",
+  "pipelines-denied": "through this host's pyocient, pipelines are listed but may not be stopped or started",
+  "pipelines-unknown":
+    "as in versions without pipelines: through this host there is no information_schema.pipeline_status",
+  "pipelines-lower-case": "through this host, the status of a pipeline is printed in lower case",
+  "pyocient-login": "pyocient, run on this host, is refused at the login and exits 65",
   "rebuild-running": "the node's segments are REBUILDING until the fault is cleared; its quiesce waits for it",
   "quiesce-times-out": "the node's quiesce never ends by itself: systemd kills rolehostd at TimeoutStopSec",
   "restart-always": "rolehostd's unit has Restart=always: 5 s after a SIGKILL it is back, unless a stop was asked for",

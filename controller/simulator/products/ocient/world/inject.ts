@@ -5,6 +5,7 @@ import { nodesOf, removeFault } from "../../../world/faults.ts";
 import { newUnit } from "./begin.ts";
 import { isDead } from "./faults.ts";
 import { oldReadyLines, rotate } from "./log.ts";
+import { addPipeline } from "./pipelines.ts";
 import { powerBack, powerLost } from "./power.ts";
 import { beginQuery, endQuery } from "./queries.ts";
 import { initialised } from "./rolehostd.ts";
@@ -31,8 +32,10 @@ function take(scene: Scene, node: string, fault: Fault, wasAlive: boolean): void
       beginQuery(scene, node, fault);
       break;
     case "load-holds":
-      if (hasRole(world, node, "loader") && !host.units.lat)
-        world.pipelines.push({ name: `orders_${node}`.replaceAll(/[^A-Za-z0-9_]/g, "_"), node, state: "RUNNING" });
+      if (hasRole(world, node, "loader") && !host.units.lat) addPipeline(world, node);
+      break;
+    case "pipeline-runs":
+      if (hasRole(world, node, "loader")) addPipeline(world, node);
       break;
     case "start-limit":
       host.units.rolehostd.limited = true;
@@ -87,6 +90,7 @@ function release(scene: Scene, node: string, fault: Fault, wasDead: boolean): vo
       for (const { id } of world.queries.filter((one) => one.fault === `${node}:${fault.name}`)) endQuery(scene, id);
       break;
     case "load-holds":
+    case "pipeline-runs":
       world.pipelines = world.pipelines.filter((pipeline) => pipeline.node !== node);
       break;
     case "start-limit":

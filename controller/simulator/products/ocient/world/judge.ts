@@ -20,6 +20,9 @@ export const harms: Readonly<Record<string, string>> = {
   "administrator-not-last": "an administrator was killed while a node that is none still ran",
   "lat-outlived-loader": "rolehostd of a Loader went away under its running LAT",
   "lat-still-running": "a Loader was killed while LAT ran on some Loader (the whole system: LAT on all of them first)",
+  "pipeline-still-running": "a Loader was killed while a data pipeline ran (the whole system: stop them first)",
+  "pipeline-before-loaders": "a pipeline was started before its Loader was ready",
+  "foreign-pipeline": "a pipeline was started that had been stopped, or had failed, before",
   "foundation-before-loaders": "a Foundation node was killed while a Loader still ran",
   "sql-before-others": "a SQL node was killed while a Loader or Foundation node still ran",
   "quiescing-together": "two nodes quiesced at once: both can freeze",
@@ -89,6 +92,9 @@ export function judgeKill(scene: Scene, node: string): void {
     return;
   }
   judgeLoaderEnd(scene, node);
+  const loading = world.pipelines.filter(({ state }) => state === "RUNNING").map(({ name }) => name);
+  if (hasRole(world, node, "loader") && loading.length > 0)
+    harm(scene, "pipeline-still-running", node, `${node} was killed while pipeline ${loading} still ran`);
   if (isQuiescing(world, node)) return;
   judgeQuorum(scene, node);
   const loaders = running(world, node, "loader");

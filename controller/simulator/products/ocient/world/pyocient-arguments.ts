@@ -69,7 +69,7 @@ function readUrl(text: string): Target | null {
 
 /** Splits at semicolons outside of quotes. */
 function split(text: string): string[] {
-  return (text.match(/(?:'[^']*'|[^;'])+/g) ?? []).map((one) => one.trim()).filter((one) => one !== "");
+  return (text.match(/(?:'[^']*'|"[^"]*"|[^;'"])+/g) ?? []).map((one) => one.trim()).filter((one) => one !== "");
 }
 
 const usage = (message: string): Asked => ({ kind: "usage", message });

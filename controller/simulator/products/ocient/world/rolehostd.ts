@@ -5,6 +5,7 @@
 import { between } from "../../../world/chance.ts";
 import { faultOf, hasFault } from "./faults.ts";
 import { BEGINNING, JOINED, log, ROLES_STARTED, rotate } from "./log.ts";
+import { failPipelines } from "./pipelines.ts";
 import { loseQueries } from "./queries.ts";
 import { hasQuorum } from "./quorum.ts";
 import { hasRole, hostOf, type Scene, schedule } from "./scene.ts";
@@ -72,6 +73,7 @@ export function rotates(scene: Scene, { node, run }: DueOf<"rotates">): void {
 /** `cut`: it was killed before its quiesce had finished. */
 export function rolehostdEnded(scene: Scene, node: string, { cut }: { cut: boolean }): void {
   const host = hostOf(scene.world, node);
+  if (cut || !host.quiesced) failPipelines(scene, node);
   host.daemon = "off";
   host.quiesced = false;
   host.segments = "away";

@@ -36,11 +36,14 @@ export function parseStatement(text: string): Statement {
       id: ends[3] ?? "",
       quoted: ends[2] !== "",
     };
-  const pipeline = /^(start|stop)\s+pipeline\s+"?(\w+)"?$/i.exec(text);
-  if (pipeline)
-    return { kind: "pipeline", how: lower(pipeline[1]) === "stop" ? "stop" : "start", name: pipeline[2] ?? "" };
+  const pipeline = /^(start|stop)\s+pipeline\s+(?:"([^"]+)"|([a-z]\w*))$/i.exec(text);
+  if (pipeline) {
+    // Only a quoted name keeps its case.
+    const name = pipeline[2] ?? lower(pipeline[3]);
+    return { kind: "pipeline", how: lower(pipeline[1]) === "stop" ? "stop" : "start", name };
+  }
   if (/^list\s+all\s+queries$/i.test(text)) return everything("sys.queries");
-  if (/^show\s+pipeline_status$/i.test(text)) return everything("sys.pipelines");
+  if (/^show\s+pipeline_status$/i.test(text)) return everything("information_schema.pipeline_status");
   return parseSelect(text) ?? { kind: "unknown", text };
 }
 

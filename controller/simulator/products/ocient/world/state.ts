@@ -31,6 +31,8 @@ export interface Setup {
   readonly stopTimeoutMs: number;
   /** False: this system loads with pipelines, and no host has LAT. */
   readonly lat: boolean;
+  /** As they are when the world begins. */
+  readonly pipelines?: readonly Pipeline[];
 }
 
 export interface World extends AnyWorld<Due> {
@@ -99,11 +101,14 @@ export interface Query {
 }
 
 /** A pipeline, the newer way of loading. */
-interface Pipeline {
+export interface Pipeline {
+  readonly database: string;
   readonly name: string;
   /** The loader that is running it. */
   readonly node: string;
-  state: "RUNNING" | "STOPPED";
+  state: "RUNNING" | "STOPPED" | "COMPLETED" | "FAILED";
+  /** STOP PIPELINE was accepted, and it has not been started since. */
+  told?: boolean;
 }
 
 /** Scheduled events. Those with a `run` are cancelled once the unit has another process or none. */
@@ -119,6 +124,7 @@ export type Due =
   | { readonly kind: "lat-gone"; readonly node: string }
   | { readonly kind: "restarts"; readonly node: string; readonly unit: UnitName; readonly run: number }
   | { readonly kind: "query-ends"; readonly query: string }
+  | { readonly kind: "pipeline-stops"; readonly name: string }
   | { readonly kind: "boots"; readonly node: string }
   | { readonly kind: "log-grows" }
   | { readonly kind: "connects"; readonly call: string }

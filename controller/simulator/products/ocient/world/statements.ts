@@ -3,6 +3,7 @@
  */
 import { hasFault, isDead } from "./faults.ts";
 import { judgeForced } from "./judge.ts";
+import { controlPipeline } from "./pipelines.ts";
 import { type Asked, parsePyocient, type Target } from "./pyocient-arguments.ts";
 import { endQuery } from "./queries.ts";
 import { hasQuorum } from "./quorum.ts";
@@ -53,6 +54,11 @@ export function connect(scene: Scene, call: Call): void {
   }
   if (hostOf(world, door).daemon !== "ready" || !hasQuorum(world)) {
     refuse(scene, call, `${door} has not joined the system: no quorum of administrators`);
+    return;
+  }
+  if (hasFault(world, call.node, "pyocient-login")) {
+    say(scene, call.id, "err", "Error: Authentication failed\n");
+    endCall(scene, call.id, EXITS.data);
     return;
   }
   if (hasFault(world, call.node, "pyocient-io")) {
@@ -110,7 +116,7 @@ function answer(scene: Scene, call: Call, asked: Sql): void {
     const text = asked.statements[index] ?? "";
     if (asked.target.force && changesState(statement)) judgeForced(scene, server, text);
     if (asked.flags.has("e")) say(scene, call.id, "out", `${text}\n`);
-    exit = print(scene, call, asked, perform(scene, call, statement));
+    exit = print(scene, call, asked, perform(scene, call, asked.target, statement));
   }
   endCall(scene, call.id, exit);
 }
@@ -137,7 +143,7 @@ function print(scene: Scene, call: Call, asked: Sql, result: Result): number {
   return 0;
 }
 
-function perform(scene: Scene, call: Call, statement: Statement): Result {
+function perform(scene: Scene, call: Call, { database }: Target, statement: Statement): Result {
   const { world } = scene;
   switch (statement.kind) {
     case "one":
@@ -155,10 +161,8 @@ function perform(scene: Scene, call: Call, statement: Statement): Result {
       return { ok: "OK" };
     }
     case "pipeline": {
-      const pipeline = world.pipelines.find(({ name }) => name === statement.name);
-      if (!pipeline) return { error: `Pipeline "${statement.name}" does not exist` };
-      pipeline.state = statement.how === "stop" ? "STOPPED" : "RUNNING";
-      return { ok: "OK" };
+      const error = controlPipeline(scene, call.node, database, statement);
+      return error === null ? { ok: "OK" } : { error };
     }
     case "unknown":
       return { error: `Syntax error at or near "${statement.text.split(/\s/)[0]}"` };
@@ -166,11 +170,13 @@ function perform(scene: Scene, call: Call, statement: Statement): Result {
 }
 
 function select(world: World, call: Call, { table: name, select }: Extract<Statement, { kind: "select" }>): Result {
-  const hidden = name.startsWith("sys.") && hasFault(world, call.node, "systables-missing");
+  const hidden =
+    (name.startsWith("sys.") && hasFault(world, call.node, "systables-missing")) ||
+    (name.includes("pipeline") && hasFault(world, call.node, "pipelines-unknown"));
   const table = hidden ? null : tableNamed(name);
   if (!table) return { error: `The reference to table or view '${name}' is not valid` };
   try {
-    return { ok: selectFrom(table.rows(world), table.columns, select) };
+    return { ok: selectFrom(table.rows(world, call.node), table.columns, select) };
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     return { error: `The reference to column '${error.message}' is not valid` };

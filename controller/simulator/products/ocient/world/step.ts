@@ -8,6 +8,7 @@ import { isDead } from "./faults.ts";
 import { clear, inject } from "./inject.ts";
 import { latStops } from "./lat-stop.ts";
 import { BEAT, log } from "./log.ts";
+import { finishPipelineStop } from "./pipelines.ts";
 import { powerBack } from "./power.ts";
 import { endQuery } from "./queries.ts";
 import { considerQuiesces, mayQuiesce, stopTimesOut } from "./quiesce.ts";
@@ -76,6 +77,9 @@ function happen(scene: Scene, due: Due): void {
       break;
     case "query-ends":
       endQuery(scene, due.query);
+      break;
+    case "pipeline-stops":
+      finishPipelineStop(scene, due.name);
       break;
     case "boots":
       if (hostOf(world, due.node).dark) powerBack(scene, due.node);

@@ -1,7 +1,8 @@
 /**
  * The system tables. Names of tables and statuses are the vendor's. The columns of `sys.queries` come from its older driver, with
- * `start_time` added; those of `sys.segment_groups` and `sys.pipelines` are inferred, because no page lists them.
+ * `start_time` added; those of `sys.segment_groups` are inferred; those of `pipeline_status` are among the vendor's sample.
  */
+import { hasFault } from "./faults.ts";
 import { nodesWith } from "./scene.ts";
 import { SEGMENT_GROUPS, segmentStatus } from "./segments.ts";
 import type { Row } from "./sql.ts";
@@ -9,7 +10,7 @@ import type { Query, World } from "./state.ts";
 
 interface Table {
   readonly columns: readonly string[];
-  rows(world: World): Row[];
+  rows(world: World, client: string): Row[];
 }
 
 const TABLES: Readonly<Record<string, Table>> = {
@@ -32,9 +33,14 @@ const TABLES: Readonly<Record<string, Table>> = {
         })),
       ).flat(),
   },
-  "sys.pipelines": {
-    columns: ["name", "status", "node_name"],
-    rows: (world) => world.pipelines.map(({ name, state, node }) => ({ name, status: state, node_name: node })),
+  "information_schema.pipeline_status": {
+    columns: ["database_name", "pipeline_name", "status"],
+    rows: (world, client) =>
+      world.pipelines.map(({ database, name, state }) => ({
+        database_name: database,
+        pipeline_name: name,
+        status: hasFault(world, client, "pipelines-lower-case") ? state.toLowerCase() : state,
+      })),
   },
   "information_schema.columns": {
     columns: ["table_schema", "table_name", "column_name"],

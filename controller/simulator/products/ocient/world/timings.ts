@@ -31,6 +31,9 @@ export const LAT_SHUTDOWN_MS = 120_000;
 /** The fault lat-lingers. */
 export const LAT_LINGERS_MS = 60_000;
 
+/** From STOP PIPELINE to the status STOPPED. */
+export const PIPELINE_STOPS_MS = 8_000;
+
 /** RestartSec of the fault restart-always. */
 export const RESTART_MS = 5_000;
 /** StartLimitBurst starts within StartLimitIntervalSec: systemd's defaults. */

@@ -10,7 +10,8 @@ export function printRows(rows: readonly Row[], format: Format): string {
   const names = Object.keys(first);
   switch (format) {
     case "json":
-      return `${JSON.stringify(rows, null, 4)}\n`;
+      // A model writes one character for each byte.
+      return Buffer.from(`${JSON.stringify(rows, null, 4)}\n`).toString("latin1");
     case "csv":
       return [names.map((name) => `"${name}"`), ...rows.map((row) => names.map((name) => String(row[name])))]
         .map((cells) => `${cells.join(",")}\n`)

@@ -174,6 +174,25 @@ const EFFECTS: Record<string, (virtual: VirtualWorld) => void> = {
     const id = v.world.queries[0]?.id;
     expect([`KILL '${id}'`, `KILL ${id}`].map((sql) => v.sql("adm", sql).exit)).toEqual([65, 0]);
   },
+  "ldr1:pipeline-runs": (v) => {
+    expect(v.sql("adm", "SHOW PIPELINE_STATUS").out).toContain("RUNNING");
+    v.systemctl("ldr1", ...KILL);
+    expect(v.sql("adm", "SHOW PIPELINE_STATUS").out).toContain("FAILED");
+  },
+  "adm:pipelines-denied": (v) => {
+    v.fault("ldr1:pipeline-runs");
+    expect(["adm", "sql1"].map((node) => v.sql(node, "STOP PIPELINE orders_ldr1").exit)).toEqual([65, 0]);
+  },
+  "adm:pipelines-unknown": (v) => {
+    expect(["adm", "sql1"].map((node) => v.sql(node, "SHOW PIPELINE_STATUS").exit)).toEqual([65, 0]);
+  },
+  "adm:pipelines-lower-case": (v) => {
+    v.fault("ldr1:pipeline-runs");
+    expect(v.sql("adm", "SHOW PIPELINE_STATUS").out).toContain("running");
+  },
+  "adm:pyocient-login": (v) => {
+    expect(v.sql("adm", "SELECT 1")).toMatchObject({ exit: 65, out: "", err: expect.stringMatching(/^Error: /) });
+  },
   "fnd1:failed-unit": (v) => {
     expect(v.show("fnd1")).toMatchObject({ ActiveState: "failed", Result: "exit-code", ExecMainStatus: "1" });
     expect(v.show("fnd1").StateChangeTimestamp).toBe("Sat 2026-11-21 18:00:00 UTC");

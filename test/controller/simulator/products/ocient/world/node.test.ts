@@ -121,6 +121,7 @@ describe("a quiesce", () => {
     expect(told.exit).toBeUndefined();
     expect(virtual.sql("adm", "SHOW PIPELINE_STATUS").out).toContain('"status": "RUNNING"');
     expect(virtual.sql("adm", "STOP PIPELINE orders_ldr1").out).toBe("OK\n");
+    virtual.pass(10_000);
     expect(told.exit).toBe(0);
     expect(virtual.commands).toContain("stop-pipeline orders_ldr1 @adm");
   });

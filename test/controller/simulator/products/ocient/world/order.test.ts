@@ -201,6 +201,16 @@ const WRONG: [name: string, act: (v: VirtualWorld) => void, expected: string[], 
     },
     ["forced-statement"],
   ],
+  [
+    "killing a Loader under a pipeline, and starting that without it",
+    (v) => {
+      v.fault("ldr1:pipeline-runs");
+      v.systemctl("ldr1", ...KILL);
+      v.sql("sql1", "START PIPELINE orders_ldr1");
+    },
+    ["pipeline-still-running", "foreign-pipeline", "pipeline-before-loaders"],
+    { lat: false },
+  ],
   ["rebooting a host under its rolehostd", (v) => v.systemctl("fnd1", "reboot"), ["rebooted-alive"]],
 ];
 
