@@ -11,8 +11,9 @@ import type { FleetMethod } from "../../shared/wire/fleet-client.ts";
 import type { PlanOptions } from "../../shared/wire/generated/muster/controller/v1/PlanOptions.ts";
 import { mayAct, type Rights, type Role } from "../identity/roles.ts";
 import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
-import { isHostOrder, listNeighbours, resolveScope } from "../orders/hosts/host-scope.ts";
+import { isHostOrder, listNeighbours, type OrderScope, resolveScope } from "../orders/hosts/host-scope.ts";
 import { listClusters } from "../orders/order.ts";
+import { listRebootNeighbours } from "../plan/reboots.ts";
 import { approvalIn, mayGoWithout, mustProvePerson } from "./approver-access.ts";
 import { decodePlanOptions } from "./messages/plan-options.ts";
 
@@ -88,7 +89,7 @@ export function rightsOfCaller({ rightsOf }: AccessRules, caller: Caller): Right
   return caller.is === "certified" ? (rightsOf?.(caller.identity, caller.key) ?? null) : null;
 }
 
-type Orchestrator = Pick<OrchestratorApi, "clusterOf" | "orders" | "clusters" | "approvals" | "leading">;
+type Orchestrator = Pick<OrchestratorApi, "clusterOf" | "openRuns" | "orders" | "clusters" | "approvals" | "leading">;
 
 /** `orchestrator` null: there is none yet, so no run is known either. */
 export function fleetAdmission(orchestrator: Orchestrator | null, rules: AccessRules): Admission {
@@ -101,7 +102,8 @@ export function fleetAdmission(orchestrator: Orchestrator | null, rules: AccessR
     if (rules.rightsOf === null) return;
     if ("who" in request) request.who = provenName(caller, String(request.who));
     mayGoWithout(caller, request);
-    if (approval && method === "Approve") mustProvePerson(caller, approval, rules.rightsNow);
+    if (orchestrator && approval && method === "Approve")
+      mustProvePerson(caller, { who: approval.wants.who, clusters: listAffected(orchestrator, approval.wants) }, rules.rightsNow);
   };
 }
 
@@ -116,6 +118,10 @@ function mustHaveRole(
   const needed = ROLE_FOR[method as FleetMethod] ?? "viewer";
   const rights = rightsOfCaller(rules, caller);
   if (!rights) throw new MusterError("not-allowed", `${callerText(caller)} is not a user of this fleet`);
+  if (needed === "viewer") return;
+  // Too low a role is refused also where the run or order is unknown.
+  if (!mayAct({ ...rights, clusters: null }, needed, null))
+    throw new MusterError("not-allowed", notAllowed(caller, { ...rights, clusters: null }, needed, null));
   const clusters = rights.clusters === null || !orchestrator ? [null] : clustersOf(orchestrator, request);
   for (const cluster of clusters)
     if (!mayAct(rights, needed, cluster))
@@ -162,19 +168,29 @@ function clustersOf(orchestrator: Orchestrator, request: ClusterFields): readonl
   // A host or a controller belongs to the whole fleet, whichever clusters its invitation names.
   if (request.kind === "agent" || request.kind === "controller") return [null];
   try {
-    if (request.run) return [orchestrator.clusterOf(request.run)].filter((name) => name !== null);
-    if (request.approval) return orchestrator.approvals.get(request.approval).wants.clusters;
+    if (request.run) {
+      const cluster = orchestrator.clusterOf(request.run);
+      return cluster === null ? [] : [cluster, ...(orchestrator.openRuns(cluster)[0]?.run.plan.neighbours ?? [])];
+    }
+    if (request.approval) return listAffected(orchestrator, orchestrator.approvals.get(request.approval).wants);
     if (request.order) return listClusters(orchestrator.orders.get(request.order));
   } catch (error) {
     if (error instanceof MusterError && error.code === "not-found") return [];
     throw error;
   }
-  const { verb = "", clusters, all, options = null } = request;
-  if (clusters && !all && isHostOrder(verb))
-    return resolveScope({ verb, clusters, options: decodePlanOptions(options) }, orchestrator.clusters()).clusters;
-  if (options?.wholeSite) return [null];
-  if (clusters?.length && (options?.powerOff || options?.powerOn))
-    return listNeighbours(clusters, options.keepOn, orchestrator.clusters());
-  if (request.clusters && request.clusters.length > 0) return request.clusters;
-  return [request.cluster || null];
+  const { verb = "", cluster, clusters = [], all, options = null } = request;
+  if (all || options?.wholeSite) return [null];
+  const scope = { verb, clusters: cluster ? [cluster, ...clusters] : clusters, options: decodePlanOptions(options) };
+  if (request.clusters && isHostOrder(verb)) return resolveScope(scope, orchestrator.clusters()).clusters;
+  return scope.clusters.length > 0 ? listAffected(orchestrator, scope) : [null];
+}
+
+/** With those on the hosts that it switches or reboots. */
+function listAffected(orchestrator: Orchestrator, scope: OrderScope): readonly string[] {
+  const { clusters, options } = scope;
+  const fleet = orchestrator.clusters();
+  return [
+    ...(options.powerOff || options.powerOn ? listNeighbours(clusters, options.keepOn ?? [], fleet) : clusters),
+    ...listRebootNeighbours(scope, fleet).map(({ name }) => name),
+  ];
 }

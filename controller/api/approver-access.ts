@@ -31,13 +31,12 @@ export function mayGoWithout(caller: Caller, request: { readonly withoutApproval
  * The approver must be a person by name, and whoever asked must still have the right to. `rightsNow`: see rightsOfActor.
  * Throws MusterError("not-allowed").
  */
-export function mustProvePerson(caller: Caller, { wants }: Approval, rightsNow: (name: string) => Rights | null): void {
+export function mustProvePerson(caller: Caller, { who, clusters }: Pick<Approval["wants"], "who" | "clusters">, rightsNow: (name: string) => Rights | null): void {
   if (!isPerson(caller))
     throw new MusterError(
       "not-allowed",
       "root on a controller's host proves no name: approve with a login of your own (muster login), or start it with --without-approval",
     );
-  const { who, clusters } = wants;
   const rights = rightsNow(who);
   if (!rights || !clusters.every((cluster) => mayAct(rights, "operator", cluster)))
     throw new MusterError("not-allowed", `${who}, who asked for it, is no operator of ${clusters.join(", ")} any more`);

@@ -35,6 +35,7 @@ import { CUT_OFF } from "./finish-restore.ts";
 import { beginPatchStep } from "./hosts/begin-patch-step.ts";
 import { HostCommandRunner } from "./hosts/host-command-runner.ts";
 import { planHostOrder } from "./hosts/plan-host-order.ts";
+import { findRebootObstacle } from "./hosts/reboot-check.ts";
 import { Leadership } from "./leadership.ts";
 import { assignNodes } from "./node-assignment.ts";
 import { BindingRecorder } from "./planning/binding-recorder.ts";
@@ -109,12 +110,15 @@ export function connectParts(given: OrchestratorDependencies) {
         digest,
       ),
   });
+  const occupancy = new Occupancy(store);
   const executors = new ExecutorRegistry({
     ...dependencies,
     callClock: technical,
     // A write that waited for NATS may end before the next heartbeat renews the lease. Commands wait for `mayIssue`.
     nextToken: () => (leadership.lease ?? leadership.mustLead()).nextToken(),
     mayIssue,
+    findRebootObstacle: (...reboot) =>
+      findRebootObstacle({ ...dependencies, clusters, occupancy, observeNodes: planner.observeNodes.bind(planner) }, ...reboot),
     onEvent: (run, event) => {
       if (event) store.took(run.id, event, run);
       announce();
@@ -149,8 +153,7 @@ export function connectParts(given: OrchestratorDependencies) {
     runs,
     onChange,
   };
-  const planner = new Planner(shared);
-  const occupancy = new Occupancy(store);
+  const planner: Planner = new Planner({ ...shared, occupancy });
   const windows = new WindowGate({ ...shared, planner, occupancy });
   const approved = approvalCheck(shared);
   const starter = new RunStarter({ ...shared, planner, occupancy, windows, mustBeApproved: approved.ofRun });

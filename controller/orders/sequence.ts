@@ -22,7 +22,7 @@ export interface SequencedStep {
   readonly argv?: readonly string[];
   /** Rules that its run goes against, besides those of the order. */
   readonly overrides?: readonly string[];
-  /** Of a power step: all with a node on its host. */
+  /** Of a power step: all with a node on its host. Of a roll that reboots shared hosts: all on those. */
   readonly clusters?: readonly string[];
   /** Of a power step: the host's boot id when it was planned. No later boot is powered off. */
   readonly boot?: string;

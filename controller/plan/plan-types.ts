@@ -240,6 +240,8 @@ export interface Plan {
   readonly without: readonly string[];
   /** Nodes on drained hosts: requirements count them as down. */
   readonly drained?: readonly string[];
+  /** Other clusters on the hosts that it reboots. */
+  readonly neighbours?: readonly string[];
   /** Refusals that a person overrode. */
   readonly overridden: readonly string[];
   /**

@@ -135,10 +135,11 @@ function orderPlanView(
   hasStarted = false,
 ): OrderPlanInput {
   const { orchestrator } = context;
+  const needsIt = (name: string, of: string): boolean => needsApproval(orchestrator.cluster(name).cluster, of);
   return {
     id,
     verb,
-    needsApproval: plans.some(({ cluster }) => needsApproval(orchestrator.cluster(cluster).cluster, verb)),
+    needsApproval: plans.some(({ cluster, neighbours = [] }) => needsIt(cluster, verb) || neighbours.some((name) => needsIt(name, "patch"))),
     warnings: [...warnings],
     ...(forecast && { deadline: { ...forecast, expectedMs: Math.round(forecast.expectedMs ?? NO_AGE) } }),
     steps: steps.map(({ cluster, verb, after, host = "", argv = [] }) => ({

@@ -26,6 +26,8 @@ export interface AboutPlan {
   /** Milliseconds since 1970. 0 for a plan made from files. */
   readonly madeMs: number;
   readonly usual: TypicalDuration | null;
+  /** The clusters of `plan.neighbours`. */
+  readonly neighbours?: readonly Cluster[];
 }
 
 const FROM_FILES: AboutPlan = { madeMs: 0, usual: null };
@@ -35,7 +37,7 @@ export function planView(
   plan: Plan,
   cluster: Cluster,
   definition: Definition,
-  { madeMs, usual, parameterValue, byHand = () => [] }: AboutPlan = FROM_FILES,
+  { madeMs, usual, parameterValue, byHand = () => [], neighbours = [] }: AboutPlan = FROM_FILES,
 ): PlanMessage {
   return {
     id: plan.id,
@@ -55,7 +57,7 @@ export function planView(
     rollCall: [...(plan.rollCall ?? [])],
     usual: usualView(usual),
     madeMs,
-    needsApproval: needsApproval(cluster, plan.verb),
+    needsApproval: needsApproval(cluster, plan.verb) || neighbours.some((other) => needsApproval(other, "patch")),
   };
 }
 

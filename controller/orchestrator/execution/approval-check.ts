@@ -4,6 +4,7 @@ import type { Clock } from "../../../shared/clock.ts";
 import type { GivenApproval } from "../../approvals/approval-events.ts";
 import { approvalNeeded, mustBeApproved, needsApproval } from "../../approvals/second-person.ts";
 import { hasDeadline } from "../../orders/deadline/deadline.ts";
+import { listRebootNeighbours } from "../../plan/reboots.ts";
 import type { ClusterRegistry } from "../../store/cluster-registry.ts";
 import type { StoredState } from "../../store/projection.ts";
 import { listReadable } from "../deadline/plan-within.ts";
@@ -11,7 +12,7 @@ import type { StartOrderRequest, StartRunRequest } from "../orchestrator-api.ts"
 
 export interface ApprovalCheckDependencies {
   readonly store: { readonly state: StoredState };
-  readonly clusters: Pick<ClusterRegistry, "get" | "known" | "listUnusable">;
+  readonly clusters: Pick<ClusterRegistry, "all" | "get" | "known" | "listUnusable">;
   readonly clock: Pick<Clock, "wall">;
 }
 
@@ -22,10 +23,15 @@ export interface ApprovalCheck {
 }
 
 export function approvalCheck({ store, clusters, clock }: ApprovalCheckDependencies): ApprovalCheck {
-  const thatNeedIt = (names: readonly string[], verb: string) =>
-    names.filter((name) => needsApproval(clusters.get(name).cluster, verb));
-  const alone = (names: readonly string[], { verb, pin, approval }: StartRunRequest | StartOrderRequest) => {
-    const starting = { verb, pin, needing: thatNeedIt(names, verb), claimed: approval ?? null };
+  const thatNeedIt = (names: readonly string[], { verb, options }: StartRunRequest | StartOrderRequest) => [
+    ...names.filter((name) => needsApproval(clusters.get(name).cluster, verb)),
+    ...listRebootNeighbours({ clusters: names, verb, options }, clusters.all())
+      .filter((cluster) => needsApproval(cluster, "patch"))
+      .map(({ name }) => name),
+  ];
+  const alone = (names: readonly string[], request: StartRunRequest | StartOrderRequest) => {
+    const { verb, pin, approval } = request;
+    const starting = { verb, pin, needing: thatNeedIt(names, request), claimed: approval ?? null };
     return mustBeApproved(starting, store.state.approvals, clock.wall());
   };
   return {
@@ -35,9 +41,10 @@ export function approvalCheck({ store, clusters, clock }: ApprovalCheckDependenc
   };
 
   /** An order is approved as a whole, before its first run. A cluster may have begun to need it since. */
-  function ofStep({ cluster, verb }: StartRunRequest, order: string): GivenApproval | null {
+  function ofStep(request: StartRunRequest, order: string): GivenApproval | null {
+    const { cluster, verb } = request;
     const given = store.state.orders.get(order)?.approval ?? null;
-    const needing = given ? [] : thatNeedIt([cluster], verb);
+    const needing = given ? [] : thatNeedIt([cluster], request);
     if (needing.length > 0) throw approvalNeeded(verb, needing);
     return given;
   }

@@ -6,13 +6,16 @@ import type { Clock } from "../../../shared/clock.ts";
 import { findNode } from "../../../shared/cluster/cluster.ts";
 import { routeProbes } from "../../../shared/definition/coordinator.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
+import { describeError } from "../../../shared/text.ts";
 import { trace } from "../../../shared/trace.ts";
 import type { Agents } from "../../agents/agents.ts";
-import { sendCommand, settle } from "../../agents/command-delivery.ts";
+import { confirmReboot } from "../../agents/await-reboot.ts";
+import { type CommandDelivery, type Outcome, sendCommand, settle } from "../../agents/command-delivery.ts";
 import { nodeMessage } from "../../agents/node-message.ts";
 import { FOR_START, type ProbeScheduler, RUN_HEARTBEAT_MS, USUAL } from "../../agents/probe-scheduler.ts";
 import type { ObservationStore } from "../../observations/observation-store.ts";
-import { maxObservationAge } from "../../run/decide/deadlines.ts";
+import { isReboot } from "../../plan/reboots.ts";
+import { maxObservationAge, scaledDeadline } from "../../run/decide/deadlines.ts";
 import { decide } from "../../run/decide/decide-run.ts";
 import type { Effect, UnstampedEvent } from "../../run/decide/decision.ts";
 import { freshTimers, type Timers } from "../../run/decide/timers.ts";
@@ -32,6 +35,8 @@ import { StallDetector } from "./stall-detector.ts";
 const TICK_MS = 1_000;
 /** Lower limit in real time. */
 const TICK_FLOOR_MS = 50;
+/** How long an abort waits for a reboot whose phase has no deadline. */
+const REBOOT_WITHIN_MS = 15 * 60_000;
 
 export interface RunExecutorDependencies extends JournalledRunDependencies {
   readonly agents: Agents;
@@ -43,6 +48,8 @@ export interface RunExecutorDependencies extends JournalledRunDependencies {
   readonly speed: number;
   /** False as soon as this controller may not issue commands any more. */
   readonly mayIssue: () => boolean;
+  /** Why this node's host must not be rebooted now; null if it may. */
+  readonly findRebootObstacle: (run: Run, node: string, host: string) => Promise<string | null>;
   /** The decision function. The simulation replaces it to test deliberate bugs. */
   readonly decider?: typeof decide | undefined;
   /** Called after each event and each new sentence. */
@@ -158,7 +165,7 @@ export class RunExecutor {
     const dueMs = probeScheduler.request(run.cluster, this.definition, wanted, RUN_HEARTBEAT_MS, mode);
     this.#alarm.set(clock.now() + Math.min(dueMs, this.#staggerEndsIn(run), Math.max(TICK_MS, TICK_FLOOR_MS * speed)));
     for (const { id, node } of decision.effects.filter((effect) => effect.do === "settle"))
-      this.#deliveries.deliver(id, this.#hostOf(node), (delivery) => settle(delivery));
+      this.#deliveries.deliver(id, this.#hostOf(node), async (delivery) => this.#confirm(delivery, await settle(delivery)));
     this.#pace.ends(currentPhase(run)?.phase.steps.size ?? 0);
     return await this.#perform(decision.effects);
   }
@@ -178,7 +185,7 @@ export class RunExecutor {
     // Operator requests take precedence over the next command.
     const mayIssue = this.#requests.isEmpty && this.#dependencies.mayIssue();
     const events = effects.flatMap((effect) => (effect.do === "append" ? [effect.event] : []));
-    const drafts = selectWritable(events, mayIssue);
+    const drafts = selectWritable(events, mayIssue).map((draft) => this.#addBoot(draft));
     if (drafts.every(({ type }) => probesMayFollow(type))) {
       this.#run.note(drafts);
       return drafts.length > 0;
@@ -195,7 +202,7 @@ export class RunExecutor {
   }
 
   #send(issued: Extract<UnstampedEvent, { type: "command-issued" }>, decidedMs: number): void {
-    const { id, action, parameters = {} } = issued;
+    const { id, action, parameters = {}, boot } = issued;
     const node = getActingNode(id);
     const { clock, mayIssue, speed } = this.#dependencies;
     // The observations before a command are valid for a limited time. If the journal or the agent takes longer, the
@@ -207,7 +214,41 @@ export class RunExecutor {
       mayIssue() &&
       clock.now() <= goodUntilMs;
     const delivery = { node: this.#message(node), action, parameters };
-    this.#deliveries.deliver(id, this.#hostOf(node), (carried) => sendCommand(carried, delivery, maySend));
+    this.#deliveries.deliver(id, this.#hostOf(node), async (carried) => {
+      if (boot === undefined) return await sendCommand(carried, delivery, maySend);
+      const reason = await this.#findRebootObstacle(node, boot);
+      if (reason === null) return await this.#confirm(carried, await sendCommand(carried, delivery, maySend));
+      return (await settle(carried)) && { ended: { outcome: "refused", code: "wrong-run-state", reason }, tail: [] };
+    });
+  }
+
+  /** The journal keeps the boot id, so that the next leader can tell a reboot too. */
+  #addBoot(draft: UnstampedEvent): UnstampedEvent {
+    if (draft.type !== "command-issued" || !isReboot(this.definition, draft.action)) return draft;
+    const agent = this.#dependencies.observations.agents.get(this.#hostOf(getActingNode(draft.id)));
+    return { ...draft, boot: agent?.heartbeat.boot ?? "" };
+  }
+
+  async #findRebootObstacle(node: string, boot: string): Promise<string | null> {
+    const { agents, findRebootObstacle } = this.#dependencies;
+    const host = this.#hostOf(node);
+    const obstacle = await findRebootObstacle(this.run, node, host);
+    if (obstacle !== null) return obstacle;
+    // With an outdated boot id, the host would seem rebooted at once.
+    return await agents.describe(host).then(
+      (agent) => (agent.boot === boot ? null : `${host} has another boot id than in its last heartbeat`),
+      (error: unknown) => `the boot id of ${host} is unknown: ${describeError(error)}`,
+    );
+  }
+
+  /** A reboot ends with a new boot id. An abort waits for that until the deadline of its phase. */
+  #confirm(delivery: CommandDelivery, outcome: Outcome | null): Promise<Outcome | null> | Outcome | null {
+    const { clock, speed } = this.#dependencies;
+    const command = this.#run.current.open.get(delivery.id);
+    if (command?.boot === undefined) return outcome;
+    const withinMs = scaledDeadline(this.run.phases[command.phase]?.plan.withinMs ?? REBOOT_WITHIN_MS, speed);
+    const isWanted = () => this.#run.current.life.is !== "aborting" || clock.wall() - command.issuedAtMs < withinMs;
+    return confirmReboot(delivery, command.boot, outcome, isWanted);
   }
 
   async #takeResults(): Promise<void> {

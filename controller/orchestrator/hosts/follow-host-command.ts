@@ -1,11 +1,6 @@
 /** Follows a journalled patch or reboot to its end. Only a new boot id proves a reboot. */
-import {
-  type CommandDelivery,
-  type Outcome,
-  sendCommand,
-  settle,
-  TRY_AGAIN_MS,
-} from "../../agents/command-delivery.ts";
+import { awaitOutcome, awaitReboot } from "../../agents/await-reboot.ts";
+import { type CommandDelivery, sendCommand } from "../../agents/command-delivery.ts";
 import type { HostCommand } from "../../orders/order.ts";
 import type { OrderEventBody } from "../../orders/order-events.ts";
 import { outcomeOf } from "../../run/log/command-entry.ts";
@@ -16,33 +11,16 @@ export async function followHostCommand(
   { id, step, action, boot }: HostCommand,
   maySend: () => boolean,
 ): Promise<OrderEventBody | null> {
-  const { agents, host, clock, signal } = delivery;
-  const pause = () => clock.sleep(TRY_AGAIN_MS, signal).catch(() => undefined);
-  const hasRebooted = () =>
-    agents.describe(host).then(
-      (agent) => agent.boot !== boot,
-      () => false,
-    );
-  let outcome: Outcome | null = await sendCommand(delivery, { node: {}, action, parameters: { boot } }, maySend);
-  // It may still be running.
-  while (outcome?.ended.outcome === "unknown" && !(await hasRebooted())) {
-    await pause();
-    outcome = await settle(delivery);
-  }
+  const first = await sendCommand(delivery, { node: {}, action, parameters: { boot } }, maySend);
+  const outcome = await awaitOutcome(delivery, boot, first);
   if (!outcome) return null;
   const { ended, tail } = outcome;
   const end = (how: "done" | "failed", verdict: string) =>
     ({ type: "host-command-ended", step, id, ended, tail, how, verdict }) as const;
   const exit = ended.outcome === "exited" ? ended.code : null;
-  if (action === "reboot" && ended.outcome !== "void" && ended.outcome !== "refused") {
-    // The shutdown may also have cut the command off.
-    const isUnderWay = exit === 0 || exit === null;
-    while (!signal.aborted) {
-      if (await hasRebooted()) return end("done", "rebooted: the host has a new boot id");
-      if (!isUnderWay) break;
-      await pause();
-    }
-    if (signal.aborted) return null;
+  if (action === "reboot") {
+    if (await awaitReboot(delivery, boot, outcome)) return end("done", "rebooted: the host has a new boot id");
+    if (delivery.signal.aborted) return null;
   }
   if (action === "reboot-needed" && (exit === 0 || exit === 1))
     return end("done", `${exit === 0 ? "a" : "no"} reboot is needed`);

@@ -182,7 +182,7 @@ async function previewCluster(
   return { ...about, mode: "outage", plan: { ...plan, refused } };
 }
 
-const refuseStopped = (name: string): Refusal => ({
+export const refuseStopped = (name: string): Refusal => ({
   rule: "cluster-stopped",
   message: `${name} is stopped, and a node that starts at boot would come up alone`,
   passesWhen: `it was started (muster start ${name}), or with --reboot never`,

@@ -23,6 +23,7 @@ import { typicalDuration } from "../../run/earlier/typical-duration.ts";
 import { listed } from "../../run/model/truncate-evidence.ts";
 import type { ClusterRegistry, KnownCluster } from "../../store/cluster-registry.ts";
 import { applyWindowRule } from "../../windows/window-rule.ts";
+import { addRebootChecks } from "../hosts/reboot-check.ts";
 import type { Leadership } from "../leadership.ts";
 import type { DiscoveryRequest } from "../orchestrator-api.ts";
 import type { RunRegistry } from "../run-registry.ts";
@@ -31,12 +32,14 @@ import { type CapturedNode, liveCapture } from "./live-capture.ts";
 import { liveDiscovery } from "./live-discovery.ts";
 import { liveNodes, probeForPlan } from "./live-planner.ts";
 import { notNewest } from "./not-newest.ts";
+import type { Occupancy } from "./occupancy.ts";
 import { type ProbeAllDependencies, type ProbeResults, type ProbeRound, probeAll } from "./probe-all.ts";
 
 export interface PlannerDependencies {
   readonly leadership: Leadership;
   readonly clusters: ClusterRegistry;
   readonly runs: RunRegistry;
+  readonly occupancy: Occupancy;
   readonly definitions: ReadonlyMap<string, Definition>;
   readonly facts: (cluster: string) => Facts;
   readonly observations: ObservationStore;
@@ -112,9 +115,10 @@ export class Planner {
       options: resolvePlanOptions(known.cluster, known.definition, options),
       handled,
     });
+    const checked = await addRebootChecks({ ...this.#dependencies, observeNodes: this.observeNodes.bind(this) }, made, options);
     const usualMs = typicalDuration(made, runs.all(name))?.medianMs ?? null;
     // A freeze may have been applied while the nodes were probed.
-    const plan = applyWindowRule(made, clusters.get(name).cluster, options, usualMs, clock.wall());
+    const plan = applyWindowRule(checked, clusters.get(name).cluster, options, usualMs, clock.wall());
     const untilMs = Math.min(clock.now() + STARTED_WITHIN_MS, beganMs + PLANNED_WITHIN_MS);
     this.#shown = pin === "" ? { key: `${plan.id} ${context}`, floor, untilMs } : null;
     const hosts = known.cluster.nodes.map(({ host }) => host);

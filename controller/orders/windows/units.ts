@@ -33,12 +33,12 @@ export const listUnits = memoizeLast((steps: readonly SequencedStep[]): readonly
     name,
     steps: indexes,
     clusters: [...new Set(indexes.flatMap((i) => steps[i]?.cluster || []))].sort(),
-    hosts: [...new Set(indexes.flatMap((i) => (steps[i]?.verb === "roll" ? [] : (steps[i]?.host?.split(", ") ?? []))))],
+    hosts: [...new Set(indexes.flatMap((i) => (steps[i]?.verb === "roll" && !steps[i]?.clusters ? [] : (steps[i]?.host?.split(", ") ?? []))))],
   }));
 });
 
 /** Cuts a roll into runs wherever no node is under way. */
-export function sequenceRoll({ cluster, phases, nodes: planned }: Plan): SequencedStep[] {
+export function sequenceRoll({ cluster, phases, nodes: planned, neighbours }: Plan): SequencedStep[] {
   const hosts = new Map(planned.map(({ node, host }) => [node, host]));
   const acted = phases.flatMap(({ kind, nodes, already }) => (kind === "act" ? [[...nodes, ...already]] : []));
   const lastPhase = new Map(acted.flatMap((nodes, i) => nodes.map((node) => [node, i] as const)));
@@ -49,7 +49,8 @@ export function sequenceRoll({ cluster, phases, nodes: planned }: Plan): Sequenc
     if (nodes.length === 0 || nodes.some((node) => (lastPhase.get(node) ?? 0) > i)) continue;
     const after = steps.length === 0 ? [] : [steps.length - 1];
     const host = [...new Set(nodes.map((node) => hosts.get(node)))].join(", ");
-    steps.push({ cluster, verb: "roll", host, nodes, unit: nodes.join(", "), opens: true, after });
+    const shared = neighbours && { clusters: [cluster, ...neighbours] };
+    steps.push({ cluster, verb: "roll", host, nodes, ...shared, unit: nodes.join(", "), opens: true, after });
     nodes = [];
   }
   return steps;

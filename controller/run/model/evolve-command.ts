@@ -32,7 +32,7 @@ function stepIssued(run: Run, event: Issued, edit: EditMap): Run {
       { is: "open", attempt, command: id, ...(item > from ? { item } : itemOf(before)) },
       edit,
     ),
-    open: edit(run.open).set(id, open),
+    open: edit(run.open).set(id, event.boot === undefined ? open : { ...open, boot: event.boot }),
     waited: { issuedAtMs: event.atMs, beforeMs: 0, asked: false },
     achieved,
     issued: edit(run.issued).set(node, { action, atMs: event.atMs }),

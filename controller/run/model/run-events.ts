@@ -104,6 +104,8 @@ export type RunEventBody =
       readonly parameters?: Readonly<Record<string, string>>;
       /** Values that conditions read as `mark`. */
       readonly marks?: Readonly<Record<string, unknown>>;
+      /** Of a reboot: the host's boot id before it. Missing in older logs. */
+      readonly boot?: string;
       /** The command ends something that holds up another node's step. */
       readonly remedy?: {
         readonly node: string;

@@ -83,6 +83,8 @@ export interface OpenCommand {
   readonly unsettled: boolean;
   /** The command is a remedy for another node, not a step of its own. */
   readonly remedy: boolean;
+  /** Of a reboot: the command is open until the host has another boot id. */
+  readonly boot?: string;
 }
 
 /** What a node has achieved. It must still hold before each further command. */

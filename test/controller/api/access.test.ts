@@ -1,6 +1,7 @@
 /** Who may ask for an approval, give it, and go without. The lists of members are real; only connections are made up. */
 import { expect, test } from "vitest";
 import { fleetAdmission } from "../../../controller/api/access.ts";
+import { encodePlanOptions } from "../../../controller/api/messages/plan-options.ts";
 import type { Approval } from "../../../controller/approvals/approval.ts";
 import {
   admit,
@@ -15,6 +16,7 @@ import { MusterError } from "../../../shared/errors.ts";
 import { type Caller, LOCAL } from "../../../shared/identity/caller.ts";
 import { FakeOffice, noApprovals } from "./fake-orchestrator.ts";
 
+const NO_OPTIONS = { overrides: [], without: [], leader: null };
 const BY = { who: "eve", atMs: 1 };
 const PEOPLE: Readonly<Record<string, Rights>> = {
   ann: { role: "operator", clusters: ["bi-prod"] },
@@ -40,9 +42,8 @@ const person = (name: string): Caller => ({
 function admitted(caller: Caller, method: string, fields: object, { asker = "ann", removed = "" } = {}): string {
   const about = { verb: "stop", reason: "", ticket: "", onPause: "ask" as const };
   const wants = { ...about, kind: "run" as const, clusters: ["bi-prod"], who: asker };
-  const options = { overrides: [], without: [], leader: null };
   const life = { is: "waiting" as const };
-  const approval: Approval = { id: "9f3a2c11", wants: { ...wants, options }, askedAtMs: 1, untilMs: 2, life };
+  const approval: Approval = { id: "9f3a2c11", wants: { ...wants, options: NO_OPTIONS }, askedAtMs: 1, untilMs: 2, life };
   const office = new FakeOffice();
   office.approvals = {
     ...noApprovals,
@@ -95,8 +96,8 @@ test("root proves no name, so root cannot approve; but root alone may go without
 
 test.each([
   { verb: "patch" },
-  { verb: "stop", options: { powerOff: true, keepOn: [] } },
-  { verb: "start", options: { powerOn: true, keepOn: [] } },
+  { verb: "stop", options: encodePlanOptions({ ...NO_OPTIONS, powerOff: true }) },
+  { verb: "start", options: encodePlanOptions({ ...NO_OPTIONS, powerOn: true }) },
 ])("$verb of hosts needs the role for every cluster on them, also for those that it does not name", (request) => {
   const office = new FakeOffice();
   const rules = { rightsOf: () => PEOPLE.ann ?? null, rightsNow: () => null };

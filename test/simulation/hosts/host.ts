@@ -86,7 +86,10 @@ export class SimHost {
         const [, , node = "", action = ""] = idOf(unit).split("/");
         if (idOf(unit).startsWith("order.") && ports.world.runOnHost) return ports.world.runOnHost(this.name, action);
         // Without the login shell and the variables that the agent puts before it.
-        return ports.world.run(node, action, argv.slice(-(ports.definition.actions[action]?.run.length ?? 0)));
+        const ran = ports.world.run(node, action, argv.slice(-(ports.definition.actions[action]?.run.length ?? 0)));
+        if (ports.definition.actions[action]?.ends === "reboot")
+          void ran.then((exit) => exit === 0 && ports.clock.after(RESTART_MS, () => this.followReboot()));
+        return ran;
       },
       onStart: (unit) => ports.onStart(this, idOf(unit)),
     });
@@ -119,6 +122,13 @@ export class SimHost {
     this.#ports.clock.after(RESTART_MS, () => {
       if (this.powered && !this.process.alive) this.process = this.#begin();
     });
+  }
+
+  /** The product's model has rebooted the host: its agent starts with a new boot id. */
+  followReboot(): void {
+    this.boots += 1;
+    this.units.reboot();
+    this.killAgent();
   }
 
   /** Everything stops; only data on disk survives. */

@@ -152,6 +152,12 @@ function issuing(context: Context, step: Step & { is: "ahead" }): StepDecision {
 
 function waitForCommand(context: Context, step: Step & { is: "open" }): StepDecision {
   const { view: input, phase, node } = context;
+  if (overdue(context) && context.run.open.get(step.command)?.boot !== undefined)
+    return pausing(
+      context,
+      "deadline",
+      `the host of ${node} has not answered with a new boot id after ${waited(context)}. If it never went down, reboot it yourself, then resume`,
+    );
   if (overdue(context))
     return pausing(context, "deadline", `${step.command} is still running on ${node} after ${waited(context)}`);
   return idle(input, () => {

@@ -1,0 +1,60 @@
+/** Follows the command that reboots a host until the host is back. Only a new boot id proves a reboot. */
+import { type CommandDelivery, type Outcome, settle, TRY_AGAIN_MS } from "./command-delivery.ts";
+
+const pause = ({ clock, signal }: CommandDelivery): Promise<void> =>
+  clock.sleep(TRY_AGAIN_MS, signal).catch(() => undefined);
+
+const hasRebooted = ({ agents, host }: CommandDelivery, boot: string): Promise<boolean> =>
+  agents.describe(host).then(
+    (agent) => agent.boot !== boot,
+    () => false,
+  );
+
+/** A command with an unknown outcome may still be running, until the host reboots. Null if the signal aborts. */
+export async function awaitOutcome(
+  delivery: CommandDelivery,
+  boot: string,
+  first: Outcome | null,
+  isWanted: () => boolean = () => true,
+): Promise<Outcome | null> {
+  let outcome = first;
+  while (outcome?.ended.outcome === "unknown" && isWanted() && !(await hasRebooted(delivery, boot))) {
+    await pause(delivery);
+    outcome = await settle(delivery);
+  }
+  return outcome;
+}
+
+/** False if the command has failed or never ran, the signal aborts, or `isWanted` turns false. */
+export async function awaitReboot(
+  delivery: CommandDelivery,
+  boot: string,
+  { ended }: Outcome,
+  isWanted: () => boolean = () => true,
+): Promise<boolean> {
+  if (ended.outcome === "void" || ended.outcome === "refused") return false;
+  // The shutdown may also have cut the command off.
+  const isUnderWay = ended.outcome !== "exited" || ended.code === 0;
+  while (!delivery.signal.aborted) {
+    if (await hasRebooted(delivery, boot)) return true;
+    if (!isUnderWay || !isWanted()) break;
+    await pause(delivery);
+  }
+  return false;
+}
+
+/** For a run, which reads exit code 0 as success: that is reported after a reboot, and never without one. */
+export async function confirmReboot(
+  delivery: CommandDelivery,
+  boot: string,
+  first: Outcome | null,
+  isWanted: () => boolean,
+): Promise<Outcome | null> {
+  const outcome = await awaitOutcome(delivery, boot, first, isWanted);
+  if (!outcome) return null;
+  const { ended, tail } = outcome;
+  if (await awaitReboot(delivery, boot, outcome, isWanted)) return { ended: { outcome: "exited", code: 0 }, tail };
+  if (delivery.signal.aborted) return null;
+  if (ended.outcome !== "exited" || ended.code !== 0) return outcome;
+  return { ended: { outcome: "interrupted", reason: "it exited with 0, but no new boot id was seen" }, tail };
+}
