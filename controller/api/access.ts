@@ -103,7 +103,11 @@ export function fleetAdmission(orchestrator: Orchestrator | null, rules: AccessR
     if ("who" in request) request.who = provenName(caller, String(request.who));
     mayGoWithout(caller, request);
     if (orchestrator && approval && method === "Approve")
-      mustProvePerson(caller, { who: approval.wants.who, clusters: listAffected(orchestrator, approval.wants) }, rules.rightsNow);
+      mustProvePerson(
+        caller,
+        { who: approval.wants.who, clusters: listAffected(orchestrator, approval.wants) },
+        rules.rightsNow,
+      );
   };
 }
 

@@ -100,7 +100,12 @@ export async function openApi(options: ApiOptions): Promise<Api> {
     if (handler) return handler;
     throw new MusterError("bus-away", "the controller is starting, and waits for NATS and the journal there");
   };
-  const fleetService: Service = { name: FLEET_SERVICE, definition: FleetClient.service, handlers: lookup };
+  const fleetService: Service = {
+    name: FLEET_SERVICE,
+    definition: FleetClient.service,
+    handlers: lookup,
+    readmits: true,
+  };
   const admit: Admission = (method, caller, request, service) => {
     if (service === JOINING_SERVICE) return;
     (admitToFleet ?? fleetAdmission(null, rules))(method, caller, request, service);

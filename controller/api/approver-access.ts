@@ -31,7 +31,11 @@ export function mayGoWithout(caller: Caller, request: { readonly withoutApproval
  * The approver must be a person by name, and whoever asked must still have the right to. `rightsNow`: see rightsOfActor.
  * Throws MusterError("not-allowed").
  */
-export function mustProvePerson(caller: Caller, { who, clusters }: Pick<Approval["wants"], "who" | "clusters">, rightsNow: (name: string) => Rights | null): void {
+export function mustProvePerson(
+  caller: Caller,
+  { who, clusters }: Pick<Approval["wants"], "who" | "clusters">,
+  rightsNow: (name: string) => Rights | null,
+): void {
   if (!isPerson(caller))
     throw new MusterError(
       "not-allowed",

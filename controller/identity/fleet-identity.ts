@@ -13,7 +13,6 @@ import { joinedFiles } from "../../shared/identity/own-certificates.ts";
 import type { Logger } from "../../shared/log.ts";
 import { sanitize } from "../../shared/parsers/sanitize.ts";
 import { replaceFileSync } from "../../shared/replace-file.ts";
-import { UPS_ACTOR } from "../ups/ups-state.ts";
 import { type AuditEntry, AuditQueue } from "./audit-queue.ts";
 import { formatTokenId, type Invitation, Invitations, type UnusedToken } from "./invitations.ts";
 import { MemberList } from "./member-list.ts";
@@ -45,6 +44,8 @@ export interface Joined {
 
 /** Also where a further controller keeps what it got when it joined. */
 export const authorityKeyFile = (state: string) => join(state, "identity", "authority.key");
+/** Those who act in the journal without being members. */
+const ACTORS = [{ name: "root" }, { name: "the UPS" }];
 const NEVER = "this fleet has an authority of your own: have it issue a certificate (docs/security.md)";
 
 export class FleetIdentity {
@@ -203,7 +204,7 @@ export class FleetIdentity {
   #mustNotTakeName({ name, who }: Pick<Invitation, "name" | "who">, nowMs: number): void {
     if (!this.#isLimited(who)) return;
     const invited = this.#invitations.list(nowMs).filter((token) => token.who !== who);
-    const taken = [...this.members.all.values(), ...invited, { name: "root" }, { name: UPS_ACTOR }];
+    const taken = [...this.members.all.values(), ...invited, ...ACTORS];
     if (!isRoot(name) && !taken.some((one) => foldName(one.name) === foldName(name))) return;
     throw new MusterError(
       "not-allowed",

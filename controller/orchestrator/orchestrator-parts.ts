@@ -118,7 +118,10 @@ export function connectParts(given: OrchestratorDependencies) {
     nextToken: () => (leadership.lease ?? leadership.mustLead()).nextToken(),
     mayIssue,
     findRebootObstacle: (...reboot) =>
-      findRebootObstacle({ ...dependencies, clusters, occupancy, observeNodes: planner.observeNodes.bind(planner) }, ...reboot),
+      findRebootObstacle(
+        { ...dependencies, clusters, occupancy, observeNodes: planner.observeNodes.bind(planner) },
+        ...reboot,
+      ),
     onEvent: (run, event) => {
       if (event) store.took(run.id, event, run);
       announce();

@@ -28,7 +28,11 @@ export const listOthersOn = (hosts: readonly string[], own: string, fleet: reado
  * Throws InputError for an option that cannot be set.
  */
 export function listRebootNeighbours(
-  { clusters, verb, options }: { readonly clusters: readonly string[]; readonly verb: string; readonly options: PlanOptions },
+  {
+    clusters,
+    verb,
+    options,
+  }: { readonly clusters: readonly string[]; readonly verb: string; readonly options: PlanOptions },
   fleet: readonly Known[],
 ): Cluster[] {
   if (isRollHalf(verb) && options.ofHost) return [];
@@ -37,7 +41,8 @@ export function listRebootNeighbours(
       return [];
     const flags = withRunOptions(cluster, definition, options.set).options;
     const procedure = definition.procedures[verb];
-    const parts = procedure && "parts" in procedure ? procedure.parts.map((part) => definition.procedures[part]) : [procedure];
+    const parts =
+      procedure && "parts" in procedure ? procedure.parts.map((part) => definition.procedures[part]) : [procedure];
     const { nodes = [], without } = resolvePlanOptions(cluster, definition, options);
     const hosts = parts.flatMap((part) => {
       if (!part || !("phases" in part)) return [];

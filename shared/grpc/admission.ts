@@ -17,7 +17,7 @@ type Call = ServerUnaryCall<object, unknown> | ServerWritableStream<object, unkn
 
 /** `local`: the calls come over a Unix socket that only root can open. */
 export function guardHandlers(
-  { name: service, definition, handlers }: Service,
+  { name: service, definition, handlers, readmits }: Service,
   admit: Admission,
   local: boolean,
 ): UntypedServiceImplementation {
@@ -28,6 +28,13 @@ export function guardHandlers(
         const caller = local ? LOCAL : callerWith(call.getAuthContext().sslPeerCertificate);
         // A call that streams its requests has none yet.
         admit(method, caller, call.request ?? {}, service);
+        if (readmits && "write" in call) {
+          const write = call.write.bind(call);
+          call.write = (message: unknown) => {
+            admit(method, caller, call.request, service);
+            return write(message);
+          };
+        }
         const handler = lookup(method);
         if (!handler) throw new MusterError("not-found", `${service} does not answer ${method}`);
         (handler as (call: Call, callback?: unknown) => void)(call, callback);

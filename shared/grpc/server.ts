@@ -53,9 +53,9 @@ export async function serve(options: ServeOptions): Promise<Served> {
   const server = new Server(OPTIONS);
   const health = new Health();
   server.addService(health.service.definition, health.service.handlers);
-  for (const { name, definition, handlers } of services) {
-    server.addService(definition, guardHandlers({ name, definition, handlers }, admit, local));
-    health.setStatus(name, "SERVING");
+  for (const service of services) {
+    server.addService(service.definition, guardHandlers(service, admit, local));
+    health.setStatus(service.name, "SERVING");
   }
   const port = await (local
     ? bindSocket(server, address)

@@ -7,6 +7,8 @@ export interface Service {
   readonly definition: ServiceDefinition;
   /** All of them, or a function that finds one at each call, and may throw a MusterError. */
   readonly handlers: UntypedServiceImplementation | HandlerLookup;
+  /** A stream is admitted again before each message, so that it ends when its caller is removed. */
+  readonly readmits?: true;
 }
 
 export type HandlerLookup = (method: string) => UntypedServiceImplementation[string] | undefined;

@@ -37,6 +37,12 @@ test.each(["remove ann", "role ann viewer"])("user %s voids the tokens for and b
   for (const token of tokens) await logIn(fleet, "bob", token, 3);
 });
 
+test("a viewer is told that --cluster hides nothing", async () => {
+  expect(await muster("user add vic --role viewer --cluster shop")).toContain("vic can read every cluster");
+  expect(await muster("user add vic --role operator --cluster shop")).not.toContain("!");
+  await muster("user remove vic");
+});
+
 test("a user who never logged in can be removed", async () => {
   const token = await makeToken(fleet, "eve");
   await muster("user remove eve");

@@ -139,7 +139,9 @@ function orderPlanView(
   return {
     id,
     verb,
-    needsApproval: plans.some(({ cluster, neighbours = [] }) => needsIt(cluster, verb) || neighbours.some((name) => needsIt(name, "patch"))),
+    needsApproval: plans.some(
+      ({ cluster, neighbours = [] }) => needsIt(cluster, verb) || neighbours.some((name) => needsIt(name, "patch")),
+    ),
     warnings: [...warnings],
     ...(forecast && { deadline: { ...forecast, expectedMs: Math.round(forecast.expectedMs ?? NO_AGE) } }),
     steps: steps.map(({ cluster, verb, after, host = "", argv = [] }) => ({

@@ -2,7 +2,7 @@
 import { type Command, Option } from "commander";
 import type { IdentityKind } from "../../../shared/identity/identity.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
-import type { RunCommand } from "../context/cli-context.ts";
+import type { CliContext, RunCommand } from "../context/cli-context.ts";
 import { currentUser } from "../context/current-user.ts";
 import { EXIT } from "../context/exit-codes.ts";
 import { printResult } from "../context/print-result.ts";
@@ -23,6 +23,14 @@ export function shareFlags(group: Command): void {
 export const formatWarnings = (warnings: readonly string[]): string =>
   warnings.map((warning) => `\n! ${sanitize(warning)}`).join("");
 
+/** `--cluster` limits what a user changes. It hides nothing. */
+export function warnOfScope({ terminal }: CliContext, name: string, role: string, clusters: readonly string[]): void {
+  if (role !== "viewer" || clusters.length === 0) return;
+  terminal.err(
+    sanitize(`! --cluster does not limit a viewer: ${name} can read every cluster, with its runs and logs.`),
+  );
+}
+
 interface InviteFlags {
   readonly role?: string;
   readonly cluster?: readonly string[];
@@ -39,7 +47,9 @@ export function addMemberCommands(group: Command, act: RunCommand, kind: Identit
     .action((name: string, { role = "", cluster = [], offline = false }: InviteFlags, self: Command) =>
       act(self, async (context) => {
         const { invite } = await import("../client/invite.ts");
-        return invite(context, { kind, name, role, clusters: cluster, offline });
+        const exit = await invite(context, { kind, name, role, clusters: cluster, offline });
+        warnOfScope(context, name, role, cluster);
+        return exit;
       }),
     );
   group

@@ -7,7 +7,7 @@ import { currentUser } from "../context/current-user.ts";
 import { examples } from "../context/examples.ts";
 import { EXIT } from "../context/exit-codes.ts";
 import { printResult } from "../context/print-result.ts";
-import { addMemberCommands, formatWarnings, shareFlags } from "./subcommands.ts";
+import { addMemberCommands, formatWarnings, shareFlags, warnOfScope } from "./subcommands.ts";
 
 interface ScopeFlags {
   readonly cluster?: string[];
@@ -45,5 +45,6 @@ async function setRole(context: CliContext, name: string, role: string, flags: S
   const member = await (await context.fleet()).call("SetRole", { name, role, scope, allClusters, who });
   const result = sanitize(`${name} is now ${role} of ${member.clusters.join(", ") || "all clusters"}.`);
   printResult(context, member, () => `${result}${formatWarnings(member.warnings)}`);
+  warnOfScope(context, name, role, member.clusters);
   return EXIT.done;
 }

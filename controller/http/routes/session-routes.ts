@@ -46,7 +46,13 @@ export function sessionRoutes({ access, url, rightsOf, cookie, leading }: Sessio
       method: "GET",
       says: "Who you are, and what you may do.",
       body: null,
-      answer: { is: "reply", reply: async (_, context) => ({ status: 200, body: about(context) }) },
+      answer: {
+        is: "reply",
+        reply: async (_, context) => {
+          context.calls.admit("WhoAmI", {}, context.caller);
+          return { status: 200, body: about(context) };
+        },
+      },
     },
     {
       ...common,
@@ -91,7 +97,8 @@ export function sessionRoutes({ access, url, rightsOf, cookie, leading }: Sessio
       status: 303,
       answer: {
         is: "reply",
-        reply: async ({ path }, { person }) => {
+        reply: async ({ path }, { person, calls, caller }) => {
+          calls.admit("WhoAmI", {}, caller);
           const { leader } = leading();
           if (leader === "") throw new HttpError(409, "not-leader", "this controller leads, or the leader is unknown");
           const link = person ? `#link=${access.handOver(person, leader)}` : "";

@@ -165,7 +165,9 @@ export class RunExecutor {
     const dueMs = probeScheduler.request(run.cluster, this.definition, wanted, RUN_HEARTBEAT_MS, mode);
     this.#alarm.set(clock.now() + Math.min(dueMs, this.#staggerEndsIn(run), Math.max(TICK_MS, TICK_FLOOR_MS * speed)));
     for (const { id, node } of decision.effects.filter((effect) => effect.do === "settle"))
-      this.#deliveries.deliver(id, this.#hostOf(node), async (delivery) => this.#confirm(delivery, await settle(delivery)));
+      this.#deliveries.deliver(id, this.#hostOf(node), async (delivery) =>
+        this.#confirm(delivery, await settle(delivery)),
+      );
     this.#pace.ends(currentPhase(run)?.phase.steps.size ?? 0);
     return await this.#perform(decision.effects);
   }

@@ -11,7 +11,8 @@ import type { SequencedStep } from "../../orders/sequence.ts";
 import type { PlannedNode, Refusal } from "../../plan/plan-types.ts";
 import { type BegunStep, STILL_STARTING } from "../execution/begin-step.ts";
 import type { Occupancy } from "../planning/occupancy.ts";
-import { type HostPlanDependencies, inspectHost, refuseUnreadClusters } from "./plan-host-order.ts";
+import { type HostPlanDependencies, inspectHost } from "./plan-host-order.ts";
+import { refuseUnreadClusters } from "./reboot-check.ts";
 
 /** Whatever starts a node more often than this before one step needs a person. */
 const MOST_REPEATS = 2;

@@ -20,6 +20,7 @@ import type { StoredState } from "../../store/projection.ts";
 import { needsAmong } from "../planning/dependency-check.ts";
 import type { PlannedOrder } from "../planning/order-planner.ts";
 import type { Planner } from "../planning/planner.ts";
+import { refuseStopped, refuseUnreadClusters } from "./reboot-check.ts";
 
 export interface HostPlanDependencies {
   /** Of this controller: by default its host's. */
@@ -53,19 +54,6 @@ export async function planHostOrder(
     plans: plans.map((plan) => ({ ...plan, refused: [...ofHosts, ...plan.refused] })),
     warnings: [...warnings, ...unknown],
   };
-}
-
-/** Where the nodes of a cluster are is unknown while its file cannot be read. */
-export function refuseUnreadClusters(clusters: ClusterRegistry, overrides: readonly string[]): readonly Refusal[] {
-  const unread = clusters.listUnusable().filter(({ cluster }) => cluster !== "" && !clusters.known.has(cluster));
-  const refusals = unread.map(({ cluster, message, command }) => ({
-    rule: "cluster-unread",
-    message: `${cluster} may have nodes on these hosts, and its ${message}`,
-    passesWhen: `that is corrected (${command})`,
-    override: `cluster-unread:${cluster}`,
-    risk: "its nodes on these hosts go down unchecked",
-  }));
-  return applyOverrides(refusals, overrides).refused;
 }
 
 /** An aborted or skipped patch may still be running, and an accepted reboot may still come. */
@@ -181,14 +169,6 @@ async function previewCluster(
   const refused = outage.includes(cluster.name) ? plan.refused : [refusal, ...plan.refused];
   return { ...about, mode: "outage", plan: { ...plan, refused } };
 }
-
-export const refuseStopped = (name: string): Refusal => ({
-  rule: "cluster-stopped",
-  message: `${name} is stopped, and a node that starts at boot would come up alone`,
-  passesWhen: `it was started (muster start ${name}), or with --reboot never`,
-  override: `cluster-stopped:${name}`,
-  risk: "only if none of its services starts at boot: an older copy could take the lead",
-});
 
 /** In the order of the hosts, which other clusters may have changed. */
 function sortPhases({ cluster, phases }: Plan, steps: readonly SequencedStep[]): PlannedPhase[] {

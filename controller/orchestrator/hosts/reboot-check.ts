@@ -1,4 +1,7 @@
-/** The checks of a patch, for a run that reboots hosts by its definition's own action. A run drains no other cluster, so it is refused where a patch would. */
+/**
+ * What other clusters allow on a host that goes down. A run that reboots by its definition's own action drains none of them, so it is
+ * refused where a patch would drain.
+ */
 import type { Clock } from "../../../shared/clock.ts";
 import { describeError } from "../../../shared/text.ts";
 import { applyOverrides } from "../../plan/checks/overrides.ts";
@@ -9,7 +12,6 @@ import type { Run } from "../../run/model/run.ts";
 import type { ClusterRegistry } from "../../store/cluster-registry.ts";
 import { applyWindowRule } from "../../windows/window-rule.ts";
 import type { Occupancy } from "../planning/occupancy.ts";
-import { refuseStopped, refuseUnreadClusters } from "./plan-host-order.ts";
 
 export interface RebootCheckDependencies {
   readonly clusters: ClusterRegistry;
@@ -48,7 +50,10 @@ export async function findRebootObstacle(
     const own = hasTwin ? await dependencies.observeNodes(cluster.name, [host]) : [];
     const { refused } = await judgeHosts(dependencies, cluster.name, [host], plan.overrides ?? []);
     const obstacles = [
-      ...listRunning(own.filter((one) => one.node !== node), cluster.name),
+      ...listRunning(
+        own.filter((one) => one.node !== node),
+        cluster.name,
+      ),
       ...refused.map(({ message }) => message),
     ];
     return obstacles.join("; ") || null;
@@ -67,9 +72,13 @@ async function judgeHosts(
     const nodes = await observeNodes(name);
     const busy = occupancy.findRefusal(name, { order: null });
     if (busy) return [{ rule: busy.code, message: busy.message, passesWhen: "that has ended", override: null }];
-    if (clusterState(nodes) === "stopped") return [{ ...refuseStopped(name), passesWhen: "its hosts are left out (--nodes)" }];
+    if (clusterState(nodes) === "stopped")
+      return [{ ...refuseStopped(name), passesWhen: "its hosts are left out (--nodes)" }];
     const passesWhen = `its host is left out (--nodes). To drain every cluster there, patch and reboot: muster patch ${own} --reboot always`;
-    return listRunning(nodes.filter(({ host }) => hosts.includes(host)), name).map((message) => ({
+    return listRunning(
+      nodes.filter(({ host }) => hosts.includes(host)),
+      name,
+    ).map((message) => ({
       rule: "host-shared",
       message,
       passesWhen,
@@ -84,3 +93,24 @@ const listRunning = (nodes: readonly PlannedNode[], cluster: string): string[] =
   nodes.flatMap(({ node, host, isNow }) =>
     isNow === "stopped" ? [] : `${node} of ${cluster} is ${isNow}, and the reboot of ${host} would take it down`,
   );
+
+/** Where the nodes of a cluster are is unknown while its file cannot be read. */
+export function refuseUnreadClusters(clusters: ClusterRegistry, overrides: readonly string[]): readonly Refusal[] {
+  const unread = clusters.listUnusable().filter(({ cluster }) => cluster !== "" && !clusters.known.has(cluster));
+  const refusals = unread.map(({ cluster, message, command }) => ({
+    rule: "cluster-unread",
+    message: `${cluster} may have nodes on these hosts, and its ${message}`,
+    passesWhen: `that is corrected (${command})`,
+    override: `cluster-unread:${cluster}`,
+    risk: "its nodes on these hosts go down unchecked",
+  }));
+  return applyOverrides(refusals, overrides).refused;
+}
+
+export const refuseStopped = (name: string): Refusal => ({
+  rule: "cluster-stopped",
+  message: `${name} is stopped, and a node that starts at boot would come up alone`,
+  passesWhen: `it was started (muster start ${name}), or with --reboot never`,
+  override: `cluster-stopped:${name}`,
+  risk: "only if none of its services starts at boot: an older copy could take the lead",
+});

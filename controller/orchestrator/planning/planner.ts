@@ -115,7 +115,11 @@ export class Planner {
       options: resolvePlanOptions(known.cluster, known.definition, options),
       handled,
     });
-    const checked = await addRebootChecks({ ...this.#dependencies, observeNodes: this.observeNodes.bind(this) }, made, options);
+    const checked = await addRebootChecks(
+      { ...this.#dependencies, observeNodes: this.observeNodes.bind(this) },
+      made,
+      options,
+    );
     const usualMs = typicalDuration(made, runs.all(name))?.medianMs ?? null;
     // A freeze may have been applied while the nodes were probed.
     const plan = applyWindowRule(checked, clusters.get(name).cluster, options, usualMs, clock.wall());

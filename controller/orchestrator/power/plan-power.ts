@@ -10,7 +10,7 @@ import { sequenceClusters } from "../../orders/sequence.ts";
 import { applyOverrides } from "../../plan/checks/overrides.ts";
 import type { Plan, PlanOptions, Refusal } from "../../plan/plan-types.ts";
 import { listed } from "../../run/model/truncate-evidence.ts";
-import { refuseUnreadClusters } from "../hosts/plan-host-order.ts";
+import { refuseUnreadClusters } from "../hosts/reboot-check.ts";
 import { needsAmong } from "../planning/dependency-check.ts";
 import type { PlannedOrder } from "../planning/order-planner.ts";
 import {

@@ -4,7 +4,7 @@ import type { Order } from "../../orders/order.ts";
 import type { IssuedCommand, Power } from "../../orders/order-events.ts";
 import type { SequencedStep } from "../../orders/sequence.ts";
 import { type BegunStep, STILL_STARTING } from "../execution/begin-step.ts";
-import { refuseUnreadClusters } from "../hosts/plan-host-order.ts";
+import { refuseUnreadClusters } from "../hosts/reboot-check.ts";
 import {
   describeAgent,
   findLastSwitch,

@@ -33,7 +33,13 @@ export const listUnits = memoizeLast((steps: readonly SequencedStep[]): readonly
     name,
     steps: indexes,
     clusters: [...new Set(indexes.flatMap((i) => steps[i]?.cluster || []))].sort(),
-    hosts: [...new Set(indexes.flatMap((i) => (steps[i]?.verb === "roll" && !steps[i]?.clusters ? [] : (steps[i]?.host?.split(", ") ?? []))))],
+    hosts: [
+      ...new Set(
+        indexes.flatMap((i) =>
+          steps[i]?.verb === "roll" && !steps[i]?.clusters ? [] : (steps[i]?.host?.split(", ") ?? []),
+        ),
+      ),
+    ],
   }));
 });
 

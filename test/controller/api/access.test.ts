@@ -43,7 +43,13 @@ function admitted(caller: Caller, method: string, fields: object, { asker = "ann
   const about = { verb: "stop", reason: "", ticket: "", onPause: "ask" as const };
   const wants = { ...about, kind: "run" as const, clusters: ["bi-prod"], who: asker };
   const life = { is: "waiting" as const };
-  const approval: Approval = { id: "9f3a2c11", wants: { ...wants, options: NO_OPTIONS }, askedAtMs: 1, untilMs: 2, life };
+  const approval: Approval = {
+    id: "9f3a2c11",
+    wants: { ...wants, options: NO_OPTIONS },
+    askedAtMs: 1,
+    untilMs: 2,
+    life,
+  };
   const office = new FakeOffice();
   office.approvals = {
     ...noApprovals,

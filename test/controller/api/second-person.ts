@@ -15,7 +15,12 @@ export function needSecondPerson(office: FakeOffice): void {
   office.known = office.known.map((known) => ({ ...known, cluster: { ...known.cluster, approval: ["stop"] } }));
   const { ofRun } = approvalCheck({
     store: { state },
-    clusters: { known: new Map(), listUnusable: () => [], get: (name) => office.cluster(name) },
+    clusters: {
+      known: new Map(),
+      all: () => office.known,
+      listUnusable: () => [],
+      get: (name) => office.cluster(name),
+    },
     clock,
   });
   const startAtOnce = office.start.bind(office);

@@ -6,6 +6,7 @@ import { beforeEach, describe, expect, test } from "vitest";
 import { FleetIdentity } from "../../../controller/identity/fleet-identity.ts";
 import { GOOD_FOR_MS, Invitations } from "../../../controller/identity/invitations.ts";
 import { admit, memberOf, rightsOf } from "../../../controller/identity/members.ts";
+import { UPS_ACTOR } from "../../../controller/ups/ups-state.ts";
 import { keyFingerprint } from "../../../shared/identity/caller.ts";
 import { Certificates } from "../../../shared/identity/certificates.ts";
 import { authorityHash, parseToken } from "../../../shared/identity/join-token.ts";
@@ -106,7 +107,7 @@ describe.each(["Muster's own", "the operator's"])("with %s authority, an admin o
     fleet.invite({ ...viewer, name: "invited", who: "adm" }, NOW);
   });
 
-  test.each(["adm", "Adm ", "cadm", "gone", "invited", "bi-03", "db-admin", "root", "root@db-admin", "the UPS"])(
+  test.each(["adm", "Adm ", "cadm", "gone", "invited", "bi-03", "db-admin", "root", "root@db-admin", UPS_ACTOR])(
     'cannot give out the name "%s"',
     (name) => {
       const before = [fleet.members.all, fleet.listTokens(NOW)];

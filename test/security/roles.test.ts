@@ -1,0 +1,321 @@
+/**
+ * Every role against every call, over TLS on loopback: gRPC and HTTP, with real certificates and members, and an orchestrator in memory.
+ * The tables are written by hand from docs/security.md. A call or route without a row fails.
+ */
+import { readFileSync } from "node:fs";
+import { Agent, request as httpsRequest } from "node:https";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { openApi } from "../../controller/api/api-server.ts";
+import type { Approval } from "../../controller/approvals/approval.ts";
+import { type HttpServer, openHttp } from "../../controller/http/http-server.ts";
+import { sessionRoutes } from "../../controller/http/routes/session-routes.ts";
+import { ROUTES } from "../../controller/http/routes/table.ts";
+import { watchRoutes } from "../../controller/http/routes/watch-routes.ts";
+import { ConsoleAccess } from "../../controller/http/sessions/console-access.ts";
+import { rehearsalSigner } from "../../controller/http/sessions/signer.ts";
+import { FleetIdentity } from "../../controller/identity/fleet-identity.ts";
+import { ROLES } from "../../controller/identity/roles.ts";
+import { evolveOrder } from "../../controller/orders/order.ts";
+import { systemClock } from "../../shared/clock.ts";
+import type { MusterError } from "../../shared/errors.ts";
+import { Certificates } from "../../shared/identity/certificates.ts";
+import { silentLogger } from "../../shared/log.ts";
+import { FleetClient, type FleetMethod } from "../../shared/wire/fleet-client.ts";
+import { FakeOffice, noApprovals, noOrders } from "../controller/api/fake-orchestrator.ts";
+import { openRun } from "../controller/api/served.ts";
+import { TestFleet } from "./fleet.ts";
+
+// ROLE-own is limited to bi-prod, which the requests are about, and ROLE-other to another cluster.
+const FLEET_ADMINS = ["controller", "admin"];
+const ADMINS = [...FLEET_ADMINS, "admin-own"];
+const FLEET_OPERATORS = [...FLEET_ADMINS, "operator"];
+const OPERATORS = [...ADMINS, "operator", "operator-own"];
+const APPROVERS = [...OPERATORS, "approver", "approver-own"];
+const NAMED_APPROVERS = APPROVERS.filter((name) => name !== "controller");
+const MEMBERS = [
+  ...APPROVERS,
+  ...["viewer", "viewer-own", "viewer-other", "approver-other", "operator-other", "admin-other"],
+];
+const CALLERS = [...MEMBERS, "removed", "host"];
+
+const cluster = "bi-prod";
+const clusters = [cluster];
+const RUN = { run: "bi-prod.42" };
+const NO_RUN = { run: "none.1" };
+const ORDER = { order: "order.1" };
+const APPROVAL = { approval: "9f3a2c11" };
+const STOP = { verb: "stop" };
+const PLANNED = { ...STOP, plan: "p" };
+
+type Row = readonly [allowed: readonly string[], request?: object];
+
+const CALLS: Readonly<Record<FleetMethod, readonly Row[]>> = {
+  ListClusters: [[MEMBERS]],
+  ListHosts: [[MEMBERS]],
+  ListWindows: [[MEMBERS, { cluster }]],
+  ListProducts: [[MEMBERS]],
+  GetStatus: [[MEMBERS, { cluster }]],
+  WatchStatus: [[MEMBERS, { cluster }]],
+  Diagnose: [[MEMBERS, { cluster }]],
+  MakePlan: [[MEMBERS, { cluster }]],
+  PlanOrder: [[MEMBERS, { clusters }]],
+  OkToStop: [[MEMBERS]],
+  ListRuns: [[MEMBERS, { cluster }]],
+  GetRun: [[MEMBERS, RUN]],
+  WatchRun: [[MEMBERS, RUN]],
+  GetRunNode: [[MEMBERS, RUN]],
+  GetLog: [[MEMBERS, RUN]],
+  WatchLog: [[MEMBERS, NO_RUN]],
+  GetTimeline: [[MEMBERS, RUN]],
+  ListOrders: [[MEMBERS]],
+  GetOrder: [[MEMBERS, ORDER]],
+  WatchOrder: [[MEMBERS, ORDER]],
+  ListApprovals: [[MEMBERS]],
+  GetApproval: [[MEMBERS, APPROVAL]],
+  WatchApproval: [[MEMBERS, APPROVAL]],
+  GetUps: [[MEMBERS]],
+  ListMembers: [[MEMBERS]],
+  WhoAmI: [[MEMBERS]],
+  OpenConsole: [[MEMBERS]],
+  Approve: [[NAMED_APPROVERS, APPROVAL]],
+  Decline: [[APPROVERS, APPROVAL]],
+  AskApproval: [
+    [OPERATORS, { ...STOP, cluster }],
+    [FLEET_OPERATORS, { ...STOP, all: true }],
+  ],
+  StartRun: [
+    [OPERATORS, { ...STOP, cluster }],
+    [["controller"], { ...STOP, cluster, withoutApproval: true }],
+  ],
+  StartOrder: [
+    [OPERATORS, { ...STOP, clusters }],
+    [OPERATORS, { verb: "drain", options: { hosts: ["bi-01"] } }],
+    [FLEET_OPERATORS, { ...STOP, clusters: [cluster, "other"] }],
+    [FLEET_OPERATORS, { ...STOP, all: true }],
+    [FLEET_OPERATORS, { ...STOP, clusters, options: { powerOff: true, wholeSite: true } }],
+    [["controller"], { ...STOP, clusters, withoutApproval: true }],
+  ],
+  AskOrder: [[OPERATORS, { ...ORDER, what: "skip", cluster: "other" }]],
+  Pause: [[OPERATORS, RUN]],
+  Resume: [[OPERATORS, RUN]],
+  Abort: [
+    [OPERATORS, RUN],
+    [OPERATORS, { run: cluster }],
+    [[...OPERATORS, "operator-other", "admin-other"], NO_RUN],
+  ],
+  Retry: [[OPERATORS, RUN]],
+  Skip: [[OPERATORS, RUN]],
+  HostDead: [[FLEET_OPERATORS, { host: "bi-01" }]],
+  Capture: [[OPERATORS, { cluster }]],
+  Discover: [[FLEET_OPERATORS, { hosts: ["bi-01"] }]],
+  ExportJournal: [
+    [OPERATORS, { cluster }],
+    [FLEET_OPERATORS, { cluster: "_fleet" }],
+    [FLEET_OPERATORS, {}],
+  ],
+  Apply: [[FLEET_ADMINS, { text: `cluster: ${cluster}` }]],
+  RemoveCluster: [[FLEET_ADMINS, { name: cluster }]],
+  ArmUps: [[FLEET_ADMINS]],
+  DisarmUps: [[FLEET_ADMINS]],
+  Invite: [
+    [ADMINS, { kind: "user", role: "admin", clusters }],
+    [FLEET_ADMINS, { kind: "user", role: "viewer" }],
+    [FLEET_ADMINS, { kind: "user", role: "operator", clusters: [cluster, "other"] }],
+    [FLEET_ADMINS, { kind: "user", name: "viewer", role: "viewer", clusters }],
+    [FLEET_ADMINS, { kind: "agent", clusters }],
+    [FLEET_ADMINS, { kind: "controller", clusters }],
+  ],
+  RemoveMember: [[FLEET_ADMINS, { kind: "user", name: "nobody" }]],
+  SetRole: [[FLEET_ADMINS, { name: "nobody", role: "viewer", scope: clusters }]],
+  ListTokens: [[FLEET_ADMINS]],
+  WithdrawToken: [[FLEET_ADMINS, { id: "nothing" }]],
+  Backup: [[FLEET_ADMINS]],
+  // Last, because it removes the caller.
+  Logout: [[MEMBERS]],
+};
+
+/** By method and path, with the body. */
+const HTTP: Readonly<Record<string, Row>> = {
+  "GET /healthz": [CALLERS],
+  "GET /leader": [CALLERS],
+  "GET /openapi.json": [CALLERS],
+  "POST /v1/session": [CALLERS, {}],
+  "DELETE /v1/session": [CALLERS],
+  "GET /v1/session": [MEMBERS],
+  "GET /v1/leader": [MEMBERS],
+  "GET /metrics": [MEMBERS],
+  "GET /v1/status": [MEMBERS],
+  "GET /v1/events": [MEMBERS],
+  "GET /v1/clusters": [MEMBERS],
+  "GET /v1/clusters/{cluster}/windows": [MEMBERS],
+  "GET /v1/hosts": [MEMBERS],
+  "GET /v1/ok-to-stop": [MEMBERS],
+  "GET /v1/doctor": [MEMBERS],
+  "GET /v1/products": [MEMBERS],
+  "GET /v1/members": [MEMBERS],
+  "GET /v1/runs": [MEMBERS],
+  "GET /v1/runs/{run}": [MEMBERS],
+  "GET /v1/runs/{run}/events": [MEMBERS],
+  "GET /v1/runs/{run}/nodes/{node}": [MEMBERS],
+  "GET /v1/runs/{run}/timeline": [MEMBERS],
+  "GET /v1/runs/{run}/log": [MEMBERS],
+  "GET /v1/orders": [MEMBERS],
+  "GET /v1/orders/{order}": [MEMBERS],
+  "GET /v1/approvals": [MEMBERS],
+  "GET /v1/approvals/{approval}": [MEMBERS],
+  "GET /v1/ups": [MEMBERS],
+  "POST /v1/clusters/{cluster}/plans": [MEMBERS, STOP],
+  "POST /v1/orders/plans": [MEMBERS, { ...STOP, clusters }],
+  "POST /v1/approvals/{approval}/approve": [NAMED_APPROVERS, { plan: "p" }],
+  "POST /v1/approvals/{approval}/decline": [APPROVERS, {}],
+  "POST /v1/approvals": [OPERATORS, { ...PLANNED, cluster }],
+  "POST /v1/clusters/{cluster}/runs": [OPERATORS, PLANNED],
+  "POST /v1/orders": [OPERATORS, { ...PLANNED, clusters }],
+  "POST /v1/orders/{order}/{what}": [OPERATORS, {}],
+  "POST /v1/runs/{run}/pause": [OPERATORS, {}],
+  "POST /v1/runs/{run}/resume": [OPERATORS, {}],
+  "POST /v1/runs/{run}/abort": [OPERATORS, {}],
+  "POST /v1/runs/{run}/retry": [OPERATORS, { node: "bi-01" }],
+  "POST /v1/runs/{run}/skip": [OPERATORS, { node: "bi-01" }],
+  "POST /v1/hosts/{host}/dead": [FLEET_OPERATORS, { reason: "seen" }],
+  "PUT /v1/clusters": [FLEET_ADMINS, { file: "f", text: `cluster: ${cluster}` }],
+  "DELETE /v1/clusters/{cluster}": [FLEET_ADMINS],
+  "GET /v1/tokens": [FLEET_ADMINS],
+  "POST /v1/ups/arm": [FLEET_ADMINS, {}],
+  "POST /v1/ups/disarm": [FLEET_ADMINS, {}],
+};
+const IN_PATHS = { cluster, ...RUN, ...ORDER, ...APPROVAL, node: "bi-01", host: "bi-01", what: "pause" };
+
+const stop = new AbortController();
+const clients = new Map<string, { readonly grpc: ReturnType<TestFleet["as"]>; readonly https: Agent }>();
+let fleet: TestFleet;
+let identity: FleetIdentity;
+let http: HttpServer;
+
+beforeAll(async () => {
+  fleet = await TestFleet.create(["host"]);
+  for (const role of ROLES)
+    for (const [suffix, scope] of Object.entries({ "": null, "-own": clusters, "-other": ["other"] }))
+      await fleet.enrol("user", `${role}${suffix}`, { role, clusters: scope });
+  for (const name of ["removed", "leaver"]) await fleet.enrol("user", name, { role: "admin", clusters: null });
+  const state = fleet.stateOf("c1");
+  identity = new FleetIdentity(state);
+  identity.remove("user", "removed", "root", 0);
+  const common = {
+    certificates: new Certificates(fleet.certificateOf("c1")),
+    log: silentLogger(),
+    signal: stop.signal,
+  };
+  const consoleLink = () => ({ link: "", untilMs: 0 });
+  const api = await openApi({
+    ...common,
+    listen: fleet.addressOf("c1"),
+    fleet: identity,
+    natsServers: [],
+    consoleLink,
+  });
+  const access = new ConsoleAccess({ signer: rehearsalSigner(state), state, clock: systemClock });
+  http = await openHttp({
+    ...{ ...common, listen: "127.0.0.1:0", browserCertificate: undefined, api, access, name: "c1" },
+    urlAt: (port) => `https://127.0.0.1:${port}`,
+  });
+  const office = createOffice();
+  api.begin(office);
+  http.begin(office, () => null);
+  for (const name of CALLERS) {
+    const owner = name === "controller" ? "c1" : name;
+    const { cert, key } = fleet.certificateOf(owner);
+    const tls = { cert: readFileSync(cert), key: readFileSync(key), rejectUnauthorized: false };
+    const grpc = fleet.as(owner);
+    // One handshake at a time: on a busy machine all at once would miss the client's deadline.
+    await grpc.call("WhoAmI", {}).catch(() => undefined);
+    clients.set(name, { grpc, https: new Agent({ ...tls, keepAlive: true }) });
+  }
+});
+afterAll(async () => {
+  for (const { https } of clients.values()) https.destroy();
+  stop.abort();
+  await fleet?.remove();
+});
+
+function createOffice(): FakeOffice {
+  const office = new FakeOffice();
+  const options = { overrides: [], without: [], leader: null };
+  const about = { verb: "stop", options, who: "root@ctl", reason: "", ticket: "", onPause: "ask" } as const;
+  const steps = [{ cluster, verb: "stop", after: [] }] as const;
+  const order = evolveOrder(null, { ...about, ...ORDER, type: "order-created", steps, atMs: 0 });
+  const wants = { ...about, kind: "run", clusters } as const;
+  const approval: Approval = { id: APPROVAL.approval, wants, askedAtMs: 0, untilMs: 1, life: { is: "waiting" } };
+  office.records = [openRun()];
+  office.orders = { ...noOrders, get: () => order };
+  office.approvals = { ...noApprovals, get: () => approval };
+  return office;
+}
+
+/** Whatever else a handler answers, the caller was let in. */
+async function mayCall(name: string, method: FleetMethod, request: object): Promise<boolean> {
+  const { grpc } = clients.get(name) ?? expect.unreachable();
+  const over = new AbortController();
+  const answer = FleetClient.service[method]?.responseStream
+    ? grpc
+        .watch(method as "WatchStatus", request, over.signal)
+        [Symbol.asyncIterator]()
+        .next()
+    : grpc.call(method as "GetStatus", request);
+  const error: MusterError | null = await answer.then(
+    () => null,
+    (thrown) => thrown,
+  );
+  over.abort();
+  expect(error?.code).not.toBe("controller-away");
+  return error?.code !== "not-allowed";
+}
+
+function mayRequest(name: string, route: string, body: object | undefined): Promise<boolean> {
+  const [method, pattern = ""] = route.split(" ");
+  const path = pattern.replace(/{(\w+)}/g, (_, key) => Reflect.get(IN_PATHS, key));
+  const url = `${http.url}${path}${path === "/v1/ok-to-stop" ? "?hosts=bi-01" : ""}`;
+  const headers = { origin: http.url, ...(body && { "content-type": "application/json" }) };
+  return new Promise((resolve, reject) => {
+    const call = httpsRequest(url, { method, headers, agent: clients.get(name)?.https }, (response) => {
+      if (path.endsWith("/events")) response.destroy();
+      else response.resume();
+      resolve(response.statusCode !== 401 && response.statusCode !== 403);
+    });
+    call.once("error", reject).end(body && JSON.stringify(body));
+  });
+}
+
+async function listAdmitted(may: (name: string) => Promise<boolean>): Promise<string[]> {
+  const answers = await Promise.all(CALLERS.map(may));
+  return CALLERS.filter((_, i) => answers[i]).sort();
+}
+
+test("every call and every route has a row", () => {
+  const routes = [...ROUTES, ...sessionRoutes({} as never), ...watchRoutes({} as never)];
+  expect(Object.keys(HTTP).sort()).toEqual(routes.map(({ method, path }) => `${method} ${path}`).sort());
+  expect(Object.keys(CALLS).sort()).toEqual(Object.keys(FleetClient.service).sort());
+});
+
+test("a removed user's open stream ends", async () => {
+  const frames = fleet.as("leaver").watch("WatchStatus", {}, stop.signal)[Symbol.asyncIterator]();
+  await frames.next();
+  identity.remove("user", "leaver", "root", 0);
+  const readOn = async () => {
+    for (let frame = 0; frame < 3; frame += 1) await frames.next();
+  };
+  await expect(readOn()).rejects.toMatchObject({ code: "not-allowed" });
+});
+
+test.each(Object.entries(HTTP))("%s", async (route, [allowed, body]) => {
+  expect(await listAdmitted((name) => mayRequest(name, route, body))).toEqual(allowed.toSorted());
+});
+
+test.each(Object.entries(CALLS))("%s", async (method, rows) => {
+  for (const [allowed, request = {}] of rows) {
+    const admitted = await listAdmitted((name) =>
+      mayCall(name, method as FleetMethod, method === "Invite" ? { name: `by-${name}`, ...request } : request),
+    );
+    expect(admitted, JSON.stringify(request)).toEqual(allowed.toSorted());
+  }
+});
