@@ -29,7 +29,7 @@ test("a stop snapshots, then takes the master, the child and the leaves down; a 
   expect(await begun(scene, "start")).toEqual([]);
   const up = await scene.settled();
   expect(up.state, up.sentence).toBe("done");
-  expect(up.sentence).toMatch(/partitions moved 0 of \d+, failovers 0/);
+  expect(up.sentence).toMatch(/partitions moved on 0 of \d+ leaves, failovers on 0/);
   const started = (await scene.begun()).slice(stopped.length);
   expect(started.slice(0, 2).toSorted()).toEqual(["l1 start-node", "l2 start-node"]);
   expect(started.slice(2)).toEqual(["c1 start-node", "m1 start-node"]);

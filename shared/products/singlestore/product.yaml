@@ -1,4 +1,4 @@
-# SingleStore (MemSQL), self-managed, 7.x to 9.x. The order is that of the vendor's page "Startup Sequence and Process in a Cluster":
+# SingleStore (MemSQL), self-managed, 7.x to 10. The order is that of the vendor's page "Startup Sequence and Process in a Cluster":
 # [D1, D2] its shutdown order, [U1..U3] its startup order, [1..13] its process sequence, [R] its section on auto rebalance. [T] is the
 # page on taking leaves offline with cluster downtime, [W] the one without. Where they leave something open, there is an option with a
 # reason, or the mark [inferred].
@@ -38,6 +38,13 @@ options:
   installRoot:
     { type: path, default: /opt, why: "memsqld and memsqld_safe run from a folder under it, named after the version" }
   dataRoot: { type: path, default: /var/lib/memsql, why: "no longer needed: nodeTool shows where a node's files are" }
+  logFolder:
+    {
+      type: path,
+      default: "",
+      decidedBy: host,
+      why: "the folder of memsql.log, if the engine variable tracelogsdir was changed; empty: tracelogs, beside memsql.cnf",
+    }
   systemctl:
     { type: path, default: /usr/bin/systemctl, decidedBy: host, why: "enable-nodes-autostart writes a systemd unit" }
   autostartUnit:
@@ -140,6 +147,7 @@ values:
     : unknown((size(rows) == 0 ? "list-nodes shows no such node" : "list-nodes shows several nodes that it could be") +
     ": declare its id, or its port and, as member, its host as listed"))[0]
   found: 'size(@local) > 0 || size(nodes.nodes) == 0 ? @local : unknown("the toolbox lists no host of this name")'
+  logFolder: 'option.logFolder != "" ? option.logFolder : config.folder + "/tracelogs"'
   lastError: >-
     errors.lastAt == null ? "" : "The newest error in its memsql.log: " + (has(errors.line) ? errors.line : errors.shown)
   running: >-
@@ -153,10 +161,19 @@ values:
   recovered: databases.databases.filter(d, d.state in option.recoveredStates)
   tally: string(size(@recovered)) + "/" + string(size(databases.databases)) + " databases recovered"
   online: '["online", "replicating"]'
-  partitions: >-
-    placement.status.filter(s, s.database_name != null && s.database_name.matches("_[0-9]+$") && s.role != null && s.role.lowerAscii() in ["master", "replica", "slave"])
-  placed: '@partitions.map(s, s.database_name + "@" + string(s.host) + ":" + string(s.port))'
-  led: '@partitions.filter(s, s.role.lowerAscii() == "master").map(s, s.database_name + "@" + string(s.host) + ":" + string(s.port))'
+  # Searched as one text: a leaf has hundreds of databases, too many to compare each with each.
+  onlineNames: '"`" + databases.databases.filter(d, d.state in @online).map(d, d.name).join("`") + "`"'
+  listedNames: '"`" + databases.databases.map(d, d.name).join("`") + "`"'
+  missing: >-
+    has(baseline.databases) ? [@listedNames].map(names, baseline.databases.filter(n, !names.contains("`" + n + "`")))[0] : []
+  # Whether the database `row` was offline before the stop too.
+  staysOffline: 'row.state == "offline" && has(baseline.databases) && !(row.name in baseline.databases)'
+  unsettled: databases.databases.filter(row, !(row.state in @online) && !@staysOffline)
+  # One text for each leaf, which changes with the partitions that it holds, or leads.
+  heldSums: 'placement.layout.map(l, string(l.host) + ":" + string(l.port) + " " + string(l.held))'
+  ledSums: 'placement.layout.map(l, string(l.host) + ":" + string(l.port) + " " + string(l.led))'
+  movedLeaves: "[@heldSums].map(now, baseline.holds.filter(sum, !(sum in now)))[0]"
+  failedOverLeaves: "[@ledSums].map(now, baseline.leads.filter(sum, !(sum in now)))[0]"
   leavesOnline: 'cluster.leaves.filter(l, l.state == "online").map(l, string(l.host) + ":" + string(l.port))'
   aggregatorsOnline: 'cluster.aggregators.filter(a, a.state == "online").map(a, string(a.host) + ":" + string(a.port))'
   healthy: 'cluster.databases.filter(d, d.summary.lowerAscii() == "healthy").map(d, d.database_name)'
@@ -167,6 +184,18 @@ values:
   away: >-
     [@planned.map(p, [p.node].map(node, [p.nodes].map(nodes, @me.id)[0]).map(id, p.numbers.numbers.filter(n, n.id == id)[0].number)[0])]
     .map(kept, @shown.filter(l, !(string(l.nodeid) in kept)))[0]
+  awayFound: >-
+    size(@away) + size(@planned) == size(@shown) &&
+    size(@away) == 1 + size(peers.filter(p, "leaf" in p.node.roles && p.node.name in node.without))
+  # An availability group has a copy of every partition, wherever the replicas are placed.
+  otherGroupWhole: >-
+    [@away].all(away, [@shown.filter(o, o.availability_group != away[0].availability_group)].all(others,
+    size(others) > 0 && others.all(o, o.state == "online" && !(o in away))))
+  pairsUp: >-
+    [@away].all(away, away.all(l, @shown.exists(o, o.host == l.pair_host && o.port == l.pair_port && o.state == "online" && !(o in away))))
+  paired: peers.exists(p, has(p.needs) && has(p.needs.fanout) && p.needs.fanout.all(v, v.value.lowerAscii() == "paired"))
+  copiesStay: >-
+    @awayFound ? @otherGroupWhole || (@paired && @pairsUp) : unknown("the plan's leaves are not all found in SHOW LEAVES")
   offline: >-
     cluster.databases.filter(d, d.summary.lowerAscii() == "offline" && (!has(baseline.healthy) || d.database_name in baseline.healthy))
   # Whether `row` of SHOW LEAVES is this leaf: by the number that its host reports, or without one by its declared name.
@@ -178,19 +207,42 @@ values:
     : unknown("SHOW LEAVES does not show it: declare its host, as listed there, as member"))[0]
   leafAddress: '[@leaf].map(l, string(l.host) + ":" + string(l.port))[0]'
   masterId: 'master.nodes.filter(n, n.role == "master")[0].id'
-  instances: >-
-    placement.status.filter(s, s.database_name != null && s.database_name.matches("_[0-9]+$") && s.role != null &&
-    s.role.lowerAscii().matches("master|replica|slave")).map(s, {"name": s.database_name, "at": string(s.host) + ":" + string(s.port),
-    "serves": s.state != null && s.state.lowerAscii() in @online && !s.role.lowerAscii().contains("detached")})
+  # About a `row` of placement.status.
+  role: 'row.role == null ? "" : row.role.lowerAscii()'
+  address: 'string(row.host) + ":" + string(row.port)'
+  isPartition: 'row.database_name.matches("_[0-9]+$") && !(@role in ["orphan", "reference"])'
+  partitionNames: 'row.database_name + (has(row.copies) && row.copies > 1 ? " and " + string(int(row.copies) - 1) + " more" : "")'
+  orphans: placement.status.filter(row, @role == "orphan")
+  # Captures of earlier releases have a row for every copy, without the column `copies`. For them the comparison is made here.
+  serves: >-
+    !has(row.copies) && @role.matches("master|replica|slave") && !@role.contains("detached") &&
+    row.state != null && row.state.lowerAscii() in @online
+  otherLeaves: "[@leafAddress].map(own, @leavesOnline.filter(l, l != own))[0]"
+  servedElsewhere: "[@otherLeaves].map(others, placement.status.filter(row, @serves && @address in others).map(row, row.database_name))[0]"
+  ownCopies: "[@leafAddress].map(own, placement.status.filter(row, @address == own && @isPartition))[0]"
   # This leaf's partitions that no other online leaf serves.
-  lastCopies: >-
-    [{"own": @leafAddress, "all": @instances, "leaves": @leavesOnline}].map(x,
-    [x.all.filter(i, i.serves && i.at != x.own && i.at in x.leaves).map(i, i.name)].map(kept,
-    x.all.filter(i, i.at == x.own && !(i.name in kept)).map(i, i.name))[0])[0]
+  lastCopies: "[@servedElsewhere].map(kept, @ownCopies.filter(row, !(row.database_name in kept)).map(row, @partitionNames))[0]"
   otherGroup: "[@leaf].map(own, cluster.leaves.filter(l, l.availability_group != own.availability_group))[0]"
+  # How SHOW LEAVES knows this leaf, as in isThisLeaf: its port, and its number or else its declared name. Empty unless it is seen running.
+  seenRunning: '[@listed].map(rows, rows.filter(me, size(rows) == 1 && me.process == "running"))[0]'
+  leafKey: >-
+    @seenRunning.map(me, numbers.numbers.filter(n, n.id == me.id).map(n, string(me.port) + " " +
+    (n.number != null ? "#" + n.number : node.member != null ? node.member : node.host)).join("")).join("")
+  stayingKeys: >-
+    @planned.filter(p, !(p.node.name in node.down) && has(p.nodes) && has(p.numbers))
+    .map(p, [p.node].map(node, [p.nodes].map(nodes, [p.numbers].map(numbers, @leafKey)[0])[0])[0])
+  otherGroupStays: >-
+    [@stayingKeys].all(keys, @otherGroup.all(l, string(l.port) + " #" + string(l.nodeid) in keys || string(l.port) + " " + l.host in keys))
   allLeavesOnline: cluster.leaves.all(l, l.state == "online")
   unbalanced: >-
     needs.databases.map(d, d.database_name).filter(d, needs.rebalance.exists(r, r.each == d) || needs.restore.exists(r, r.each == d))
+  toRestore: needs.databases.map(d, d.database_name).filter(d, needs.restore.exists(r, r.each == d))
+  toRebalance: needs.databases.map(d, d.database_name).filter(d, needs.rebalance.exists(r, r.each == d))
+  oneMaster: 'needs.consensus.all(v, v.value.lowerAscii() in ["off", "0", "false"])'
+  # Whether this child aggregator is the only aggregator that would be down.
+  aloneDown: >-
+    peers.all(p, "leaf" in p.node.roles || !(p.node.name in node.down)) &&
+    peers.all(p, !has(p.cluster) || p.cluster.aggregators.all(a, a.state == "online"))
   leavesDown: 'peers.filter(p, "leaf" in p.node.roles && p.node.name in node.down)'
 
 actions:
@@ -391,13 +443,13 @@ probes:
         databases: SHOW DATABASES EXTENDED
   log:
     on: [leaf]
-    given: { folder: { probe: config, is: config.folder } }
-    lines: { file: "{folder}/tracelogs/memsql.log", find: "{replayText}", user: "{user}" }
+    given: { folder: { probe: config, is: "@logFolder" } }
+    lines: { file: "{folder}/memsql.log", find: "{replayText}", user: "{user}" }
   # The newest line, which may be older than this start: it has a timestamp.
   errors:
     beats: false
-    given: { folder: { probe: config, is: config.folder } }
-    lines: { file: "{folder}/tracelogs/memsql.log", find: "ERROR:", user: "{user}" }
+    given: { folder: { probe: config, is: "@logFolder" } }
+    lines: { file: "{folder}/memsql.log", find: "ERROR:", user: "{user}" }
   # For the whole cluster, from the master.
   cluster:
     on: [master-aggregator]
@@ -412,9 +464,11 @@ probes:
       servedBy: "{user}"
       tls: *tls
       ask:
-        leaves: SHOW LEAVES
-        aggregators: SHOW AGGREGATORS
-        databases: "SELECT * FROM information_schema.MV_DISTRIBUTED_DATABASES_STATUS"
+        leaves: >-
+          SELECT HOST, PORT, AVAILABILITY_GROUP, PAIR_HOST, PAIR_PORT, LOWER(STATE) AS STATE, NODE_ID AS NODEID
+          FROM information_schema.LEAVES
+        aggregators: SELECT HOST, PORT, LOWER(STATE) AS STATE FROM information_schema.AGGREGATORS
+        databases: SELECT DATABASE_NAME, SUMMARY FROM information_schema.MV_DISTRIBUTED_DATABASES_STATUS
         delay: "SHOW VARIABLES LIKE 'attach_rebalance_delay_seconds'"
   # For the statements that the master runs for a leaf.
   master:
@@ -447,7 +501,27 @@ probes:
       passwordFile: "{passwordFile}"
       servedBy: "{user}"
       tls: *tls
-      ask: { status: SHOW CLUSTER STATUS }
+      # The view has a row for each copy of each partition, so the server counts. Its pages call a replica replica, slave or child.
+      ask:
+        # Orphans, and partitions that no other online leaf serves. HEX, since names may differ only in case.
+        status: >-
+          SELECT c.HOST, c.PORT, c.ROLE, MIN(c.DATABASE_NAME) AS DATABASE_NAME, COUNT(*) AS COPIES
+          FROM information_schema.MV_CLUSTER_STATUS c LEFT JOIN (
+          SELECT HEX(s.DATABASE_NAME) AS HEX_NAME, MIN(s.NODE_ID) AS LOW_ID, MAX(s.NODE_ID) AS HIGH_ID
+          FROM information_schema.MV_CLUSTER_STATUS s JOIN information_schema.LEAVES l ON l.NODE_ID = s.NODE_ID
+          WHERE LOWER(l.STATE) = 'online' AND LOWER(s.STATE) IN ('online', 'replicating')
+          AND LOWER(s.ROLE) REGEXP 'master|replica|slave|child' AND LOWER(s.ROLE) NOT LIKE '%detached%'
+          GROUP BY HEX(s.DATABASE_NAME)) served ON served.HEX_NAME = HEX(c.DATABASE_NAME)
+          WHERE LOWER(c.ROLE) = 'orphan' OR (c.DATABASE_NAME REGEXP '_[0-9]+$' AND LOWER(COALESCE(c.ROLE, '')) <> 'reference'
+          AND (served.HEX_NAME IS NULL OR (served.LOW_ID = c.NODE_ID AND served.HIGH_ID = c.NODE_ID)))
+          GROUP BY c.HOST, c.PORT, c.ROLE
+        # For each leaf, checksums of the partitions that it holds and of those that it leads.
+        layout: >-
+          SELECT l.HOST, l.PORT, COUNT(*) AS COPIES, SUM(CRC32(s.DATABASE_NAME)) AS HELD,
+          SUM(CASE WHEN LOWER(s.ROLE) = 'master' THEN CRC32(s.DATABASE_NAME) ELSE 0 END) AS LED
+          FROM information_schema.MV_CLUSTER_STATUS s JOIN information_schema.LEAVES l ON l.NODE_ID = s.NODE_ID
+          WHERE s.DATABASE_NAME REGEXP '_[0-9]+$' AND LOWER(s.ROLE) NOT IN ('orphan', 'reference')
+          GROUP BY l.HOST, l.PORT
     within: 30s
   needs:
     on: [master-aggregator]
@@ -465,7 +539,8 @@ probes:
       ask:
         consensus: "SHOW VARIABLES LIKE 'consensus_enabled'"
         redundancy: "SHOW VARIABLES LIKE 'redundancy_level'"
-        databases: "SELECT * FROM information_schema.MV_DISTRIBUTED_DATABASES_STATUS"
+        fanout: "SHOW VARIABLES LIKE 'leaf_failover_fanout'"
+        databases: SELECT DATABASE_NAME, SUMMARY FROM information_schema.MV_DISTRIBUTED_DATABASES_STATUS
         restore: { each: { of: databases, column: DATABASE_NAME }, statement: "EXPLAIN RESTORE REDUNDANCY ON {each}" }
         rebalance:
           { each: { of: databases, column: DATABASE_NAME }, statement: "EXPLAIN REBALANCE PARTITIONS ON {each}" }
@@ -542,9 +617,7 @@ conditions:
       # A node that accepts no connections is starting, recovering or hanging: whether it has recovered cannot be queried.
       - that: '@connectable ? true : unknown("it takes no connections")'
       # What was offline before the stop is not waited for.
-      - that: >-
-          databases.databases.all(d, d.state in option.recoveredStates ||
-          (d.state == "offline" && has(baseline.databases) && !(d.name in baseline.databases)))
+      - that: databases.databases.all(row, row.state in option.recoveredStates || @staysOffline)
         says: >-
           size(databases.databases) > 0 && databases.databases.all(d, d.state == "pending")
           ? "recovered (all databases pending)" : "recovered (" + @tally + ")"
@@ -605,14 +678,13 @@ conditions:
         source: "12"
       - that: >-
           has(baseline.databases)
-          ? baseline.databases.all(n, databases.databases.exists(d, d.name == n && d.state in @online))
+          ? [@onlineNames].all(names, baseline.databases.all(n, names.contains("`" + n + "`")))
           : databases.databases.all(d, d.state in @online)
         on: [leaf]
         says: 'string(size(databases.databases.filter(d, d.state in @online))) + " databases online"'
         else: >-
           (databases.databases.filter(d, !(d.state in @online)).map(d, d.name + " " + d.state) +
-          (has(baseline.databases) ? baseline.databases : []).filter(n, !databases.databases.exists(d, d.name == n))
-          .map(n, n + " is missing since the stop")).join(", ")
+          @missing.map(n, n + " is missing since the stop")).join(", ")
         source: "7"
       - that: size(@offline) == 0
         on: [master-aggregator]
@@ -673,14 +745,13 @@ conditions:
     of: the count of partitions and failovers
     state: known
     byHand:
-      placement.status: the partitions, masters and replicas, are on the nodes where they were before the stop. Write down which are not
+      placement.layout: HELD and LED of each leaf are as before the stop. Write down the leaves where they are not
     all:
-      - that: size(@partitions) >= 0
+      - that: size(placement.layout) >= 0
         says: >-
-          has(baseline.placed) && has(baseline.led)
-          ? "partitions moved " + string([@placed].map(now, size(baseline.placed.filter(p, !(p in now))))[0]) + " of " + string(size(baseline.placed)) +
-          ", failovers " + string([@led].map(now, size(baseline.led.filter(p, !(p in now))))[0])
-          : string(size(@partitions)) + " partitions; where they were before is not known"
+          has(baseline.holds)
+          ? "partitions moved on " + string(size(@movedLeaves)) + " of " + string(size(baseline.holds)) + " leaves, failovers on " + string(size(@failedOverLeaves))
+          : "where the partitions were before is not known"
         source: "no metadata changes happen, and partitions remain in the same places, with no failover"
 
   detached:
@@ -712,15 +783,15 @@ conditions:
   settled:
     says: its partitions serve, and no leaf has changed for the rebalance delay
     byHand:
-      databases: every database is online or replicating
+      databases: every database is online or replicating (one that was offline before the stop may be so)
       cluster.leaves: this leaf is online
       cluster.delay: for so many seconds (120 by default) no leaf changes its state; start again if one does
     all:
       - { that: "@running", else: '"stopped"' }
       - { that: '@leaf.state == "online"', else: '"the master lists it as " + @leaf.state' }
-      - that: databases.databases.all(d, d.state in @online)
-        says: 'string(size(databases.databases)) + " databases online"'
-        else: 'databases.databases.filter(d, !(d.state in @online)).map(d, d.name + " " + d.state).join(", ")'
+      - that: size(@unsettled) == 0
+        says: 'string(size(databases.databases.filter(d, d.state in @online))) + " databases online"'
+        else: '@unsettled.map(d, d.name + " " + d.state).join(", ")'
         source: R
     steady:
       looks: 3
@@ -742,7 +813,7 @@ conditions:
     byHand:
       needs.redundancy: "2"
       cluster.leaves: every leaf of the other availability group is online
-      placement.status: each partition of this leaf is online or replicating on another leaf
+      placement.status: no row has the HOST and PORT of this leaf
     all:
       - { that: "@copies >= 2.0", else: '"redundancy_level is 1"' }
       - that: '@otherGroup.all(l, l.state == "online")'
@@ -754,12 +825,12 @@ conditions:
   without-orphans:
     says: no orphan partition
     all:
-      - that: 'placement.status.all(s, s.role == null || s.role.lowerAscii() != "orphan")'
+      - that: size(@orphans) == 0
         else: '"SHOW CLUSTER STATUS lists orphans"'
   idle-master:
     says: consensus_enabled OFF, every leaf online or detached, no database offline
     all:
-      - that: 'needs.consensus.all(v, v.value.lowerAscii() in ["off", "0", "false"])'
+      - that: "@oneMaster"
         else: '"consensus_enabled is ON: the other aggregators would elect another master"'
       - that: 'cluster.leaves.all(l, l.state in ["online", "detached"])'
         else: 'cluster.leaves.filter(l, l.state != "online").map(l, "leaf " + string(l.host) + ":" + string(l.port) + " " + l.state).join(", ")'
@@ -771,7 +842,7 @@ conditions:
     state: "off"
     byHand: { unit: UnitFileState is not enabled }
     all:
-      - that: 'unit.UnitFileState in ["enabled", "enabled-runtime"] ? false : true'
+      - that: unit.UnitFileState != "enabled"
         says: '"autostart is off"'
         else: 'option.autostartUnit + " is " + unit.UnitFileState'
   autostart-restored:
@@ -791,8 +862,8 @@ baseline:
   healthy: "@healthy"
   leaves: "@leavesOnline"
   aggregators: "@aggregatorsOnline"
-  placed: "@placed"
-  led: "@led"
+  holds: "@heldSums"
+  leads: "@ledSums"
 
 requirements:
   last-copy:
@@ -802,7 +873,9 @@ requirements:
     self: only
     waits: 10m
     says: a second copy of each partition
-    passesWhen: redundancy_level is 2 and the other availability group is online. muster start brings back a leaf that an aborted roll left
+    passesWhen: >-
+      redundancy_level is 2 and the other availability group is online. muster start starts a stopped leaf, and attaches one that
+      Muster detached. One that was detached by hand needs ATTACH LEAF 'HOST':PORT on the master
     source: W
   leaf-floor:
     of: { roles: [leaf] }
@@ -869,9 +942,7 @@ rules:
     on: { roles: [leaf] }
     passes: >-
       !@running || [peers.filter(p, has(p.cluster))].all(masters, size(masters) == 0 ? unknown("the master does not answer") :
-      [masters[0].cluster].all(cluster, [@planned.filter(p, !(p.node.name in node.down) && has(p.nodes) && has(p.numbers))].all(staying,
-      @otherGroup.all(row, staying.exists(p, p.numbers.numbers.exists(n, n.number == null || n.number == string(row.nodeid)) &&
-      [p.node].all(node, [p.nodes].all(nodes, [p.numbers].all(numbers, @isThisLeaf && @running))))))))
+      [masters[0].cluster].all(cluster, @otherGroupStays))
     says: '"would be down together with a leaf of the other availability group, which may hold the same partitions"'
     passesWhen: every leaf of the other availability group is declared, is seen running, and stays up
     byHand: every leaf of the other availability group runs
@@ -892,6 +963,15 @@ rules:
     says: '"shares its host with a leaf, and without the master no leaf fails over"'
     passesWhen: muster host drain has detached and stopped that leaf first
     source: "[inferred]"
+  # Any child aggregator may be a voting member, and the master needs a majority of them.
+  voting-members:
+    verbs: [roll]
+    on: { roles: [child-aggregator] }
+    passes: "!@running || @aloneDown || peers.all(p, !has(p.needs) || [p.needs].all(needs, @oneMaster))"
+    says: '"would be down together with another aggregator, and consensus_enabled is ON: the master could lose its majority"'
+    passesWhen: every other aggregator is online, and stays up
+    byHand: consensus_enabled is OFF, or every other aggregator is online
+    source: "Master Aggregator Redundancy [inferred]"
   role-mismatch:
     verbs: [start, stop, restart, roll]
     on: all
@@ -917,7 +997,7 @@ rules:
   ma-redundancy:
     verbs: [stop, restart]
     on: { roles: [master-aggregator] }
-    passes: 'needs.consensus.all(v, v.value.lowerAscii() in ["off", "0", "false"])'
+    passes: "@oneMaster"
     says: '"has consensus_enabled = " + needs.consensus[0].value + ": when the master stops, the other aggregators elect another, under which the leaves would be stopped"'
     passesWhen: consensus_enabled is OFF; the vendor gives no order for a stop with it
     byHand: OFF
@@ -932,32 +1012,34 @@ rules:
     says: >-
       "sees not online: " + (cluster.leaves.filter(l, l.state != "online").map(l, "leaf " + string(l.host) + ":" + string(l.port) + " " + string(l.state)) +
       cluster.aggregators.filter(a, a.state != "online").map(a, "aggregator " + string(a.host) + ":" + string(a.port) + " " + string(a.state))).join(", ")
-    passesWhen: SHOW LEAVES and SHOW AGGREGATORS say online of every node
+    passesWhen: >-
+      SHOW LEAVES and SHOW AGGREGATORS say online of every node. muster start starts a stopped node, and attaches a leaf that
+      Muster detached. One that was detached by hand needs ATTACH LEAF 'HOST':PORT on the master
     byHand: every leaf and every aggregator is online
     recheck: true
     source: T
   orphans:
     verbs: [stop, restart]
     on: { roles: [master-aggregator] }
-    passes: 'placement.status.all(s, s.role == null || s.role.lowerAscii() != "orphan")'
-    says: '"has orphan partitions: " + placement.status.filter(s, s.role != null && s.role.lowerAscii() == "orphan").map(s, string(s.database_name)).join(", ")'
-    passesWhen: SHOW CLUSTER STATUS has no orphan
+    passes: size(@orphans) == 0
+    says: '"has orphan partitions: " + @orphans.map(row, @partitionNames + " on " + @address).join(", ")'
+    passesWhen: SHOW CLUSTER STATUS has no orphan. One may be the last copy; see the vendor's "Understanding Orphaned Partitions"
     byHand: no partition whose role is orphan
     source: T
   redundancy-needed:
     verbs: [stop, restart]
     on: { roles: [master-aggregator] }
     passes: "@copies < 2.0 || size(needs.restore) == 0"
-    says: '"would restore redundancy on " + needs.restore.map(r, r.each).join(", ")'
-    passesWhen: EXPLAIN RESTORE REDUNDANCY has nothing to do on any user database
+    says: '"would restore redundancy on " + @toRestore.join(", ")'
+    passesWhen: EXPLAIN RESTORE REDUNDANCY has nothing to do on any user database. Once every leaf is online, run RESTORE REDUNDANCY on those
     byHand: at redundancy_level 2 no row, for every user database
     source: T
   balance-needed:
     verbs: [stop, restart]
     on: { roles: [master-aggregator] }
     passes: size(needs.rebalance) == 0
-    says: '"would rebalance " + needs.rebalance.map(r, r.each).join(", ")'
-    passesWhen: EXPLAIN REBALANCE PARTITIONS has nothing to do on any user database
+    says: '"would rebalance " + @toRebalance.join(", ")'
+    passesWhen: EXPLAIN REBALANCE PARTITIONS has nothing to do on any user database. Once every leaf is online, run REBALANCE PARTITIONS on those
     byHand: no row, for every user database
     source: T
   aggregator-left-out:
@@ -983,21 +1065,18 @@ rules:
     verbs: [start, stop, restart]
     on: { roles: [leaf] }
     about: left-out
-    # If the master is down, nobody reports the pairs. Then one leaf may be missing, because its pair, whichever it is, is waited for.
+    # If the master is down, nobody reports the groups. Then one leaf may be missing, because all others are waited for.
     passes: >-
-      !peers.exists(p, has(p.cluster))
-      ? (peers.exists(p, "leaf" in p.node.roles && p.node.name in node.without) ? unknown("the master, which knows the pairs, is down") : true)
-      : size(@away) + size(@planned) != size(@shown) || size(@away) != 1 + size(peers.filter(p, "leaf" in p.node.roles && p.node.name in node.without))
-      ? unknown("the plan's leaves are not all found in SHOW LEAVES")
-      : [@away].map(away, away.all(l, !away.exists(o, o.host == l.pair_host && o.port == l.pair_port) &&
-      @shown.exists(o, o.host == l.pair_host && o.port == l.pair_port && o.state == "online")))[0]
+      peers.exists(p, has(p.cluster)) ? @copiesStay
+      : peers.exists(p, "leaf" in p.node.roles && p.node.name in node.without) ? unknown("the master, which knows the pairs, is down") : true
     says: >-
-      "is left out, and not every leaf that is left out has its pair up: " +
-      @away.map(l, string(l.host) + ":" + string(l.port) + " pairs with " +
-      (l.pair_host == null ? "none" : string(l.pair_host) + ":" + string(l.pair_port))).join(", ")
-    passesWhen: the pair of each leaf that is left out is in the plan, and online
+      "is left out, and the other copy of a partition may be down too. Left out: " +
+      @away.map(l, string(l.host) + ":" + string(l.port) + " of availability group " + string(l.availability_group)).join(", ")
+    passesWhen: >-
+      the other availability group is in the plan and online; with leaf_failover_fanout = paired, the pair of each leaf that is left
+      out is enough. A leaf that was detached by hand needs ATTACH LEAF 'HOST':PORT on the master
     overridable: false
-    source: "redundancy_level: availability groups, paired leaves"
+    source: "Enabling High Availability"
 
 notes:
   clients:
@@ -1019,6 +1098,12 @@ notes:
     when: snapshot
     on: { roles: [master-aggregator] }
     says: '@running ? [] : ["is down: no snapshot can be taken, and the next recovery replays longer logs"]'
+  leaf-detached:
+    verbs: [start]
+    on: { roles: [master-aggregator] }
+    says: >-
+      cluster.leaves.filter(l, l.state == "detached").map(l, "lists a leaf as detached. A start attaches it only if Muster detached it; otherwise run ATTACH LEAF '" +
+      string(l.host) + "':" + string(l.port) + " there")
   leaf-missing:
     verbs: [start, stop, restart]
     on: { roles: [master-aggregator] }
@@ -1167,7 +1252,7 @@ procedures:
         do: check-online
         until: up
         within: 1h
-        why: "partitions are attached after attach_rebalance_delay_seconds, which starts again when a node changes"
+        why: "partitions are attached after attach_rebalance_delay_seconds, which starts again when a node changes; a leaf that was detached by hand needs ATTACH LEAF"
         source: "3-12; R"
       - phase: As found
         on: { roles: [master-aggregator] }

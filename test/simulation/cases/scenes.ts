@@ -1,5 +1,7 @@
 /** Clusters of the modelled products for single cases, at their real speed. */
+
 import type { Setup as OcientSetup } from "../../../controller/simulator/products/ocient/world/state.ts";
+import type { Setup as SingleStoreSetup } from "../../../controller/simulator/products/singlestore/world/state.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { AtscaleHosts, product as atscale, FIVE, type Nodes } from "../products/atscale.ts";
 import { type ProductWorld, writeCluster } from "../products/model.ts";
@@ -53,9 +55,11 @@ export function ocientScene(options: Options & { readonly setup?: Partial<Ocient
   return buildCase(new Fleet(ocient, text, (site) => new OcientHosts(site, { start, ...setup }), looksOnBeat), faults);
 }
 
-export function singlestoreScene(options: Options & { readonly attachDelaySeconds?: number }): SingleStoreScene {
+export function singlestoreScene(
+  options: Options & { readonly attachDelaySeconds?: number; readonly setup?: Partial<SingleStoreSetup> },
+): SingleStoreScene {
   const { text, start = "up", attachDelaySeconds = 120, faults, looksOnBeat } = options;
-  const setup = { start, attachDelaySeconds };
+  const setup = { start, attachDelaySeconds, ...options.setup };
   return buildCase(new Fleet(singlestore, text, (site) => new SingleStoreHosts(site, setup), looksOnBeat), faults);
 }
 

@@ -179,6 +179,8 @@ function draw(dice: Dice): ProductScene {
       start,
       snapshotted: true,
       attachDelaySeconds: dice.pick([2, 2, 2, 20]),
+      fanout: dice.pick(["paired", "load_balanced"] as const),
+      replicaShownAs: dice.pick(["replica", "async replica", "Sync Slave", "child"]),
     } as const;
     const hosts = new SingleStoreHosts(site, setup, drawSpeed(dice, SPEED));
     hosts.inStorm = true;

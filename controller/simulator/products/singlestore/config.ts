@@ -30,6 +30,8 @@ export const worldSchema = z
     nodes: nodesSchema(nodeSchema),
     /** Copies of a partition; also read from the options. If neither is set: 2 if there are leaves to pair. */
     redundancy: z.union([z.literal(1), z.literal(2)]).optional(),
+    fanout: z.enum(["paired", "load_balanced"]).default("paired"),
+    replicaShownAs: z.enum(["replica", "Replica", "async replica", "Sync Slave", "child"]).default("replica"),
     /** Partitions by user database; `sales` and `hr` if left out. */
     databases: z.record(z.string().regex(/^\w+$/), z.int().min(1)).optional(),
     snapshotted: z.boolean().optional(),
@@ -57,7 +59,7 @@ export type FullWorldConfig = z.output<typeof worldSchema>;
 export const keepsServing = (procedure = ""): boolean => ["roll", "drain", "return"].includes(procedure);
 
 export function setupOf(config: FullWorldConfig, epochMs: number): Setup {
-  const { cluster, seed, start, pendingShownAs, password, attachDelaySeconds } = config;
+  const { cluster, seed, start, pendingShownAs, replicaShownAs, fanout, password, attachDelaySeconds } = config;
   const leaves = Object.values(config.nodes).filter(({ roles }) => roles[0] === "leaf").length;
   const asked = config.redundancy ?? config.options.redundancy;
   return {
@@ -65,6 +67,8 @@ export function setupOf(config: FullWorldConfig, epochMs: number): Setup {
     seed,
     start,
     pendingShownAs,
+    replicaShownAs,
+    fanout,
     password,
     epochMs,
     attachDelaySeconds,

@@ -13,7 +13,7 @@ import { squashed, textOf } from "./words.ts";
 
 interface ListedDatabase {
   readonly name: string;
-  /** Slaves are replicas. "unknown" for any other word; null if the cell is empty or NULL, or the column is missing. */
+  /** Slaves are replicas, whether sync or async. "unknown" for any other word; null if the cell is empty or NULL, or the column is missing. */
   readonly role: "master" | "replica" | "reference" | "orphan" | "unknown" | null;
   /** "unknown" if missing or not one of the vendor's states. */
   readonly state: string;
@@ -65,7 +65,7 @@ function databaseOf(cells: Cells): ListedDatabase | null {
   const state = squashed(textOf(cells.get("state")) ?? "");
   return {
     name,
-    role: role === null ? null : (ROLES.get(squashed(role)) ?? "unknown"),
+    role: role === null ? null : (ROLES.get(squashed(role).replace(/^a?sync/, "")) ?? "unknown"),
     state: state === "transitioning" ? "transition" : STATES.has(state) ? state : "unknown",
   };
 }

@@ -19,7 +19,7 @@ test("a stop snapshots, then takes the master, the child and the leaves down; a 
     ...["m1 stop-node", "c1 stop-node"],
   ]);
   expect(scene.begun().slice(6).toSorted()).toEqual(["l1 stop-node", "l2 stop-node"]);
-  expect(await done(scene, "start")).toContain("partitions moved 0 of 12, failovers 0");
+  expect(await done(scene, "start")).toContain("partitions moved on 0 of 2 leaves, failovers on 0");
   const started = scene.begun().slice(8);
   expect(started.slice(0, 2).toSorted()).toEqual(["l1 start-node", "l2 start-node"]);
   expect(started.slice(2)).toEqual(["c1 start-node", "m1 start-node"]);
@@ -102,7 +102,9 @@ describe.each([
 ])("%s", (_, text) => {
   test("a restart goes down and comes up as it was, and no node is commanded twice", async () => {
     const scene = singlestoreScene({ ...QUICK, text });
-    expect(await done(scene, "restart")).toMatch(/^UP: every node was seen up.*partitions moved 0 of \d+, failovers 0/);
+    expect(await done(scene, "restart")).toMatch(
+      /^UP: every node was seen up.*partitions moved on 0 of \d+ leaves, failovers on 0/,
+    );
     const nodes = Object.keys(scene.hosts.world.setup.nodes);
     for (const command of ["stop-node", "start-node"])
       expect(

@@ -4,7 +4,7 @@
 import { beginState } from "../../../world/state.ts";
 import type { Copy, Metadata, Node, Partition, Setup, World } from "./state.ts";
 import { RUNNING_FOR_MS, SNAPSHOT_AGE_MS, STOPPED_FOR_MS } from "./timings.ts";
-import { leavesOf, nodeIds, nodesWith, pairOf } from "./topology.ts";
+import { leavesOf, listBackups, nodeIds, nodesWith } from "./topology.ts";
 
 export function beginWorld(setup: Setup): World {
   const partitions = partitionsOf(setup);
@@ -20,13 +20,16 @@ export function beginWorld(setup: Setup): World {
 export const partitionName = ({ database, ordinal }: Pick<Partition, "database" | "ordinal">) =>
   `${database}_${ordinal}`;
 
-/** Masters are distributed over the leaves, replicas go to their pairs. */
+/** Masters are distributed over the leaves, replicas over the leaves that back them up. */
 function partitionsOf(setup: Setup): Partition[] {
   const leaves = leavesOf(setup);
+  const backups = new Map(leaves.map((leaf) => [leaf, listBackups(setup, leaf)]));
   return Object.entries(setup.databases).flatMap(([database, count]) =>
     Array.from({ length: count }, (_, ordinal) => {
       const master = leaves[ordinal % leaves.length] ?? "";
-      return { database, ordinal, master, replica: pairOf(setup, master) };
+      const others = backups.get(master) ?? [];
+      const turn = Math.floor(ordinal / leaves.length) + (ordinal % leaves.length);
+      return { database, ordinal, master, replica: others[turn % others.length] ?? null };
     }),
   );
 }
@@ -68,6 +71,7 @@ function beginMetadata(setup: Setup, partitions: Partition[]): Metadata {
       consensus_enabled: "OFF",
       auto_attach: "ON",
       redundancy_level: String(setup.redundancy),
+      leaf_failover_fanout: setup.fanout,
       leaf_failure_detection: "ON",
       aggregator_failure_detection: "ON",
       snapshot_trigger_size: "2147483648",

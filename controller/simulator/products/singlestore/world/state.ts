@@ -19,6 +19,10 @@ export interface Setup {
   readonly keepsServing?: boolean;
   /** 2: every partition has a replica on the leaf's pair. */
   readonly redundancy: 1 | 2;
+  /** leaf_failover_fanout. `load_balanced`: the replicas of a leaf are spread over the other availability group, and leaves have no pairs. */
+  readonly fanout: "paired" | "load_balanced";
+  /** The role of a replica in MV_CLUSTER_STATUS: the vendor's pages differ. */
+  readonly replicaShownAs: string;
   /** Number of partitions by user database. */
   readonly databases: Readonly<Record<string, number>>;
   /** Whether the user databases were snapshotted right before the world began (or was stopped). */

@@ -33,6 +33,8 @@ const standardSetup: Setup = {
   },
   start: "up",
   redundancy: 2,
+  fanout: "paired",
+  replicaShownAs: "replica",
   databases: { sales: 8, hr: 4 },
   snapshotted: true,
   pendingShownAs: "Recovering",

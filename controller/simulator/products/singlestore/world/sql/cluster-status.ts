@@ -1,12 +1,13 @@
 /**
  * What an aggregator reports about the cluster's nodes and their partitions.
  */
+import { crc32 } from "node:zlib";
 import { chance } from "../../../../world/chance.ts";
 import { hasFault } from "../faults.ts";
 import { nodeOf } from "../scene.ts";
 import type { Partition, World } from "../state.ts";
 import { aggregatorsOf, groupOf, leavesOf, numberOf, pairOf } from "../topology.ts";
-import { type Row, rows, type SqlAnswer } from "./answer.ts";
+import { type Cell, type Row, rows, type SqlAnswer, selectColumns } from "./answer.ts";
 import { heldBy, stateOf } from "./databases.ts";
 
 const STATUS = [
@@ -14,7 +15,58 @@ const STATUS = [
   ...["METADATA_MASTER_NODE_ID", "METADATA_MASTER_HOST", "METADATA_MASTER_PORT", "METADATA_ROLE", "DETAILS"],
 ];
 
+/** With the headings of the vendor's sample, which are not those of the view. */
 export function showClusterStatus(world: World): SqlAnswer {
+  const columns = "HOST AS Host, PORT AS Port, DATABASE_NAME AS Database, ROLE AS Role, STATE AS State";
+  return selectColumns(clusterStatusView(world), `${columns}, POSITION AS Position, DETAILS AS Details`);
+}
+
+export const clusterStatusView = (world: World): SqlAnswer => rows(STATUS, listCopies(world));
+
+/** Has the columns of SHOW LEAVES, except that the node's number is NODE_ID. */
+export function leavesView(world: World, node: string): SqlAnswer {
+  const columns = "HOST, PORT, AVAILABILITY_GROUP, PAIR_HOST, PAIR_PORT, STATE, OPENED_CONNECTIONS, NodeId AS NODE_ID";
+  return selectColumns(showLeaves(world, node), columns);
+}
+
+/** The definition's statement `status`: orphans, and partitions that no other online leaf serves, counted by node and role. */
+export function countExposed(world: World): SqlAnswer {
+  const copies = listCopies(world);
+  const online = leavesOf(world.setup).filter((leaf) => leafState(world, leaf) === "online");
+  const ids = new Set<Cell | undefined>(online.map((leaf) => numberOf(world.setup, leaf)));
+  const serving = Map.groupBy(
+    copies.filter((row) => isPartition(row) && ids.has(row.NODE_ID) && /^(online|replicating)$/.test(`${row.STATE}`)),
+    (row) => row.DATABASE_NAME,
+  );
+  const hasSpare = (row: Row) => serving.get(row.DATABASE_NAME)?.some((other) => other.NODE_ID !== row.NODE_ID);
+  const exposed = copies.filter((row) => row.ROLE === "orphan" || (isPartition(row) && !hasSpare(row)));
+  return rows(
+    ["HOST", "PORT", "ROLE", "DATABASE_NAME", "COPIES"],
+    [...Map.groupBy(exposed, (row) => `${row.NODE_ID} ${row.ROLE}`).values()].map((group) => {
+      const { HOST = null, PORT = null, ROLE = null } = group[0] ?? {};
+      const [first = null] = group.map((row) => String(row.DATABASE_NAME)).sort();
+      return { HOST, PORT, ROLE, DATABASE_NAME: first, COPIES: group.length };
+    }),
+  );
+}
+
+/** The definition's statement `layout`. A sum is a DECIMAL, which arrives as text. */
+export function sumLayout(world: World): SqlAnswer {
+  const sum = (group: readonly Row[]) => String(group.reduce((total, row) => total + crc32(`${row.DATABASE_NAME}`), 0));
+  return rows(
+    ["HOST", "PORT", "COPIES", "HELD", "LED"],
+    [...Map.groupBy(listCopies(world).filter(isPartition), (row) => row.NODE_ID).values()].map((group) => {
+      const { HOST = null, PORT = null } = group[0] ?? {};
+      const led = group.filter((row) => row.ROLE === "master");
+      return { HOST, PORT, COPIES: group.length, HELD: sum(group), LED: sum(led) };
+    }),
+  );
+}
+
+const isPartition = ({ DATABASE_NAME, ROLE }: Row): boolean =>
+  /_\d+$/.test(`${DATABASE_NAME}`) && ROLE !== "orphan" && ROLE !== "reference";
+
+function listCopies(world: World): Row[] {
   const held = heldBy(world).map(({ leaf, name, partition }) => partitionRow(world, leaf, name, partition));
   const orphans = leavesOf(world.setup)
     .filter((leaf) => hasFault(world, leaf, "orphans"))
@@ -39,7 +91,7 @@ export function showClusterStatus(world: World): SqlAnswer {
       }),
     );
   });
-  return rows(STATUS, [...references, ...held, ...orphans]);
+  return [...references, ...held, ...orphans];
 }
 
 export function showLeaves(world: World, node: string): SqlAnswer {
@@ -118,7 +170,12 @@ function leafState(world: World, leaf: string): string {
 function partitionRow(world: World, leaf: string, name: string, partition: Partition | null): Row {
   const role = partition?.master === leaf ? "master" : partition?.replica === leaf ? "replica" : "orphan";
   const master = role === "replica" ? (partition?.master ?? null) : null;
-  return statusRow(world, leaf, { name, role, state: stateOf(world, leaf, name), master });
+  return statusRow(world, leaf, {
+    name,
+    role: role === "replica" ? world.setup.replicaShownAs : role,
+    state: stateOf(world, leaf, name),
+    master,
+  });
 }
 
 function statusRow(

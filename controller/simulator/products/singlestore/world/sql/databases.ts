@@ -63,13 +63,14 @@ export function summaryOf(world: World, database: string): "healthy" | "degraded
   return mine.every((one) => one.replica === null || is(one.replica, one, "replicating")) ? "healthy" : "degraded";
 }
 
-/** REPLAY_ETA and REPLAY_STATUS are the documented columns; DATABASE_NAME is inferred. Only recovering databases have a row. */
+/** The columns and the texts of REPLAY_STATUS are documented; the form of REPLAY_ETA is inferred. Only recovering databases have a row. */
 export function recoveryStatus(world: World, node: string): SqlAnswer {
   const found = Object.entries(nodeOf(world, node).copies).flatMap(([name, copy]) => {
     const at = stageOf(copy);
     const leftMs = copy.recovery ? copy.recovery.snapshotMs + copy.recovery.logMs - copy.recovery.doneMs : 0;
     const eta = `${at?.percent}% (${Math.ceil(leftMs / 1_000)} s)`;
-    return at ? [{ DATABASE_NAME: name, REPLAY_STATUS: `replaying ${at.stage}`, REPLAY_ETA: eta }] : [];
+    const status = `Recovering ${at?.stage === "snapshot" ? "snapshot" : "log files"} from disk`;
+    return at ? [{ DATABASE_NAME: name, REPLAY_STATUS: status, REPLAY_ETA: eta }] : [];
   });
   return rows(["DATABASE_NAME", "REPLAY_STATUS", "REPLAY_ETA"], found);
 }
@@ -87,11 +88,11 @@ function summaryRow(world: World, database: string): Row {
 }
 
 function leafDatabases(world: World, node: string): Row[] {
+  const led = new Set(world.metadata.partitions.filter((one) => one.master === node).map(partitionName));
   return Object.entries(nodeOf(world, node).copies).map(([name, copy]) => {
-    const leads = world.metadata.partitions.some((one) => one.master === node && partitionName(one) === name);
     const at = stageOf(copy);
     const details = at ? `replaying ${at.stage}: ${at.percent}%` : "";
-    return databaseRow(name, leads ? "master" : "async replica", stateOf(world, node, name), details);
+    return databaseRow(name, led.has(name) ? "master" : "async replica", stateOf(world, node, name), details);
   });
 }
 
@@ -134,13 +135,11 @@ function degradedOf(world: World, leaf: string): string | null {
 }
 
 /** Every leaf's partitions in the order of the metadata. */
-export const heldBy = (
+export function heldBy(
   world: World,
-): readonly { readonly leaf: string; readonly name: string; readonly partition: Partition | null }[] =>
-  leavesOf(world.setup).flatMap((leaf) =>
-    Object.keys(nodeOf(world, leaf).copies).map((name) => ({
-      leaf,
-      name,
-      partition: world.metadata.partitions.find((one) => partitionName(one) === name) ?? null,
-    })),
+): readonly { readonly leaf: string; readonly name: string; readonly partition: Partition | null }[] {
+  const byName = new Map(world.metadata.partitions.map((one) => [partitionName(one), one]));
+  return leavesOf(world.setup).flatMap((leaf) =>
+    Object.keys(nodeOf(world, leaf).copies).map((name) => ({ leaf, name, partition: byName.get(name) ?? null })),
   );
+}

@@ -6,8 +6,16 @@ import { hasFault } from "../faults.ts";
 import type { Scene } from "../scene.ts";
 import type { World } from "../state.ts";
 import { isLeaf } from "../topology.ts";
-import { failed, rows, type SqlAnswer } from "./answer.ts";
-import { showAggregators, showClusterStatus, showLeaves } from "./cluster-status.ts";
+import { failed, rows, type SqlAnswer, selectColumns } from "./answer.ts";
+import {
+  clusterStatusView,
+  countExposed,
+  leavesView,
+  showAggregators,
+  showClusterStatus,
+  showLeaves,
+  sumLayout,
+} from "./cluster-status.ts";
 import { bare } from "./command.ts";
 import { distributedDatabases, recoveryStatus, showDatabases, showPartitions } from "./databases.ts";
 import { attachLeaf, detachLeaf, explainRebalance, explainRestore, moveAll } from "./moves.ts";
@@ -33,7 +41,10 @@ const look = (
 });
 
 const SCHEMA = "(?:information_schema\\.)?";
-const from = (table: string) => new RegExp(`^select .+ from ${SCHEMA}${table}\\b`, "i");
+const view = (name: string, where: Where, whole: (world: World, node: string) => SqlAnswer): Statement =>
+  look(new RegExp(`^select (.+) from ${SCHEMA}${name}\\b`, "i"), where, (world, node, words) =>
+    selectColumns(whole(world, node), words[1] ?? ""),
+  );
 
 /** The first match wins. WHERE and ORDER are ignored: callers filter the rows themselves. */
 const STATEMENTS: readonly Statement[] = [
@@ -45,14 +56,19 @@ const STATEMENTS: readonly Statement[] = [
     showVariables(world, words[1] ?? ""),
   ),
   look(/^show databases extended$/i, "anywhere", showDatabases),
-  look(from("lmv_recovery_status"), "anywhere", (world, node) =>
+  view("lmv_recovery_status", "anywhere", (world, node) =>
     hasFault(world, node, "lmv-missing")
       ? failed(1109, "Unknown table 'LMV_RECOVERY_STATUS' in information_schema")
       : recoveryStatus(world, node),
   ),
   look(/^select bit_and\(summary=/i, "aggregator", (world) => allHealthy(world)),
   look(/^show cluster status$/i, "aggregator", showClusterStatus),
-  look(from("mv_cluster_status"), "aggregator", showClusterStatus),
+  // These two are recognised, not executed: a change of their SQL must be checked on a real server.
+  look(/^select c\.host, c\.port, c\.role, min\(.+ group by c\.host, c\.port, c\.role$/i, "aggregator", countExposed),
+  look(/^select l\.host, l\.port, count\(.+ group by l\.host, l\.port$/i, "aggregator", sumLayout),
+  view("mv_cluster_status", "aggregator", clusterStatusView),
+  view("leaves", "aggregator", leavesView),
+  view("aggregators", "aggregator", (world, node) => showAggregators(world, node, false)),
   look(/^show leaves$/i, "aggregator", showLeaves),
   look(/^show aggregators( extended)?$/i, "aggregator", (world, node, words) =>
     showAggregators(world, node, words[1] !== undefined),
@@ -60,7 +76,7 @@ const STATEMENTS: readonly Statement[] = [
   look(/^show partitions( extended)? on (\S+)$/i, "aggregator", (world, _, words) =>
     known(world, words[2], (database) => showPartitions(world, database, words[1] !== undefined)),
   ),
-  look(from("mv_distributed_databases_status"), "aggregator", (world) => distributedDatabases(world)),
+  view("mv_distributed_databases_status", "aggregator", distributedDatabases),
   look(/^show rebalance status on (\S+)$/i, "master", (world, _, words) =>
     known(world, words[1], () => rows(REBALANCE, [])),
   ),

@@ -103,7 +103,7 @@ it("lists an orphan, a degraded database, a plan for redundancy, an offline leaf
   const virtual = new VirtualWorld();
   for (const fault of ["l1:orphans", "l2:degraded", "*:redundancy-needed", "l3:leaf-offline", "l4:unknown-state"])
     virtual.fault(fault);
-  const status = virtual.rows("m1", "SHOW CLUSTER STATUS");
+  const status = virtual.rows("m1", "SELECT * FROM information_schema.MV_CLUSTER_STATUS");
   expect(status.filter((row) => row.ROLE === "orphan")).toHaveLength(1);
   expect(status.filter((row) => row.STATE === "quiescing")).toHaveLength(1);
   expect(virtual.databases.sales).not.toBe("healthy");
@@ -147,7 +147,7 @@ it("has no LMV_RECOVERY_STATUS under lmv-missing, and otherwise shows both stage
   const ask = "select * from information_schema.LMV_RECOVERY_STATUS";
   expect(virtual.sql("l2", ask)).toMatchObject({ kind: "error", code: 1109 });
   expect(virtual.rows("l1", ask)[0]).toMatchObject({
-    REPLAY_STATUS: expect.stringMatching(/^replaying (snapshot|log)$/),
+    REPLAY_STATUS: expect.stringMatching(/^Recovering (snapshot|log files) from disk$/),
   });
 });
 

@@ -50,7 +50,7 @@ it("attaches only after the attach delay, and a flapping node restarts the delay
   virtual.pass(119_000);
   expect(virtual.databases.sales).toBe("offline");
   virtual.pass(1_500);
-  expect(virtual.rows("m1", "SHOW CLUSTER STATUS").some((row) => row.STATE === "transition")).toBe(true);
+  expect(virtual.rows("m1", "SHOW CLUSTER STATUS").some((row) => row.State === "transition")).toBe(true);
   virtual.healthy();
   expect(virtual.rows("m1", "show leaves").map((row) => row.State)).toEqual(Array(4).fill("online"));
 });
