@@ -13,6 +13,8 @@ export type ReadListeners = (wanted: readonly number[]) => Listeners;
 
 /** The local port of a row in state 0A (include/net/tcp_states.h: TCP_LISTEN). */
 const LISTENER = /:([0-9A-F]{4}) \w+:\w{4} 0A /g;
+/** The inode follows the queues, the timer, the retransmits, the uid and the timeout. */
+const LISTENER_INODE = new RegExp(`${LISTENER.source}(?:\\S+ +){5}(\\d+)`, "g");
 
 /**
  * Linux lists the listeners first. To fill a larger read, it goes on to search its whole hash table of connections, which takes
@@ -34,6 +36,16 @@ export function readListeners(proc: string, wanted?: readonly number[]): Listene
   } catch (error) {
     return { kind: "unknown", reason: `${join(proc, "net")} cannot be read: ${(error as NodeJS.ErrnoException).code}` };
   }
+}
+
+/** The inodes of the sockets that listen on these ports. Throws if the tables cannot be read. */
+export function readListeningSockets(proc: string, ports: readonly number[]): string[] {
+  const inodes: string[] = [];
+  for (const file of ports.length === 0 ? [] : ["tcp", "tcp6"])
+    for (const rows of readRows(join(proc, "net", file)))
+      for (const [, port = "", inode = ""] of rows.matchAll(LISTENER_INODE))
+        if (ports.includes(Number.parseInt(port, 16))) inodes.push(inode);
+  return inodes;
 }
 
 /** Whole rows, some at a time. A host without IPv6 has no tcp6. Without tcp, proc is missing. */

@@ -40,17 +40,22 @@ export const KERNEL_NAME = 15;
  * Whether it runs a program or script of one of these names. The kernel's name still matches after an upgrade has renamed or deleted the
  * executable, and the executable still matches after the process has changed its title.
  */
-export function isNamed(
-  { name, exe, argv }: Pick<ProcessEntry, "name" | "exe" | "argv">,
-  names: readonly string[],
-): boolean {
-  const program = exe === DENIED ? (argv[0] ?? "") : exe;
+export function isNamed(process: Named, names: readonly string[]): boolean {
+  return names.includes(basename(programOf(process))) || isStartedAs(process, names);
+}
+
+/** Not by its executable: a server and a tool may be links to one file. */
+export function isStartedAs(process: Named, names: readonly string[]): boolean {
+  const { name, argv } = process;
   const operand = firstOperand(argv);
   const isInline = argv.slice(1, argv.indexOf(operand ?? "", 1)).some((argument) => INLINE.test(argument));
-  const script = interpreterOf(program) !== null && !isInline ? operand : undefined;
-  const files = [program, script ?? ""].map((file) => basename(file));
-  return names.some((wanted) => files.includes(wanted) || name === wanted.slice(0, KERNEL_NAME));
+  const script = interpreterOf(programOf(process)) !== null && !isInline ? operand : undefined;
+  return names.some((wanted) => basename(script ?? "") === wanted || name === wanted.slice(0, KERNEL_NAME));
 }
+
+type Named = Pick<ProcessEntry, "name" | "exe" | "argv">;
+
+const programOf = ({ exe, argv }: Named): string => (exe === DENIED ? (argv[0] ?? "") : exe);
 
 const isUnder = (path: string, root: string) =>
   path === root || path.startsWith(root.endsWith("/") ? root : `${root}/`);

@@ -19,6 +19,8 @@ export interface SeenProcess {
   readonly tty: string;
   /** Only with `named`: its systemd service or scope, or "". */
   readonly unit?: string;
+  /** Only with `containers`: it runs in one, and uses the node's data or ports. */
+  readonly inContainer?: true;
 }
 
 /** The longest path in Linux. A longer value is left out, never cut. */

@@ -64,6 +64,11 @@ export const RUN_BY_KIND: ByProbeKind<ProbeContext, Promise<ProbeAnswer>> = {
     const scan = {
       root: processes.under === undefined ? undefined : expand(processes.under),
       named: processes.named?.map((name) => expand(name)).filter((name) => name !== ""),
+      except: processes.except,
+      containers: processes.containers && {
+        data: processes.containers.data.map((folder) => expand(folder)).filter((folder) => folder !== ""),
+        ports: processes.containers.ports.map((port) => Number(expand(port))),
+      },
       user: processes.user === undefined ? null : userOf(processes.user, context),
       host: dependencies.rehearsal?.sysroot,
       withinMs: within,

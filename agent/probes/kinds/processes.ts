@@ -5,12 +5,14 @@
 import { existsSync, readdirSync, realpathSync } from "node:fs";
 import { join } from "node:path";
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
+import { aborted } from "node:util";
 import type { AccountLookup } from "../../host/accounts.ts";
 import { firstOf, type More } from "../capped-list.ts";
+import { type NodeResources, selectUsers } from "../container-use.ts";
 import { type ProbeAnswer, seen, unknown } from "../probe-answer.ts";
 import type { ProbeDependencies } from "../probe-dependencies.ts";
 import { DENIED, type ProcessEntry, type Program, readProcess, readUnit } from "../process-entry.ts";
-import { isNamed, matchProcess } from "../process-match.ts";
+import { isNamed, isStartedAs, matchProcess } from "../process-match.ts";
 import { type SeenProcess, seenProcess } from "../process-summary.ts";
 
 export interface ProcessesValue {
@@ -35,6 +37,10 @@ export interface ProcessScan {
   readonly root?: string | undefined;
   /** Programs that count wherever they are installed and whoever runs them. */
   readonly named?: readonly string[] | undefined;
+  /** Clients and tools, which never count. */
+  readonly except?: readonly string[] | undefined;
+  /** If given, a process in a container counts exactly if it uses one of these. */
+  readonly containers?: NodeResources | undefined;
   /** Null without a root, and in a rehearsal, where everything runs as the agent's own user. */
   readonly user: string | null;
   /** In a rehearsal, the file tree of the simulated host; processes from elsewhere do not count. */
@@ -59,7 +65,13 @@ export async function processesProbe(
   const account = scan.user === null ? null : await dependencies.accounts.byName(scan.user, deadline);
   if (account?.kind === "unknown") return no(account.reason);
   const uid = productUid(account);
-  const survey: Survey = { processes: [], others: [], undecided: [], denied: !isVisible(dependencies.proc, 1) };
+  const survey: Survey = {
+    processes: [],
+    contained: [],
+    others: [],
+    undecided: [],
+    denied: !isVisible(dependencies.proc, 1),
+  };
   const { user, host, named } = scan;
   // In a rehearsal only processes of the simulated host are reported, and each of its many hosts scans all of them.
   const isWanted = (program: Program) =>
@@ -76,6 +88,8 @@ export async function processesProbe(
     );
   if (survey.denied && !seesAllOf(named === undefined ? uid : null))
     return no("other users' processes are hidden from the agent (proc is mounted with hidepid): run it as root");
+  const users = await selectContained(survey.contained, scan, dependencies.proc, deadline);
+  if (typeof users === "string") return no(users);
   const describe = (entry: ProcessEntry) => ({
     ...seenProcess(entry, dependencies.accounts.nameOf(entry.uid), scan.options ?? {}, scan.texts),
     ...(named === undefined ? {} : { unit: readUnit(dependencies.proc, entry.pid) }),
@@ -83,10 +97,31 @@ export async function processesProbe(
   const others = survey.others.filter((entry) => isTold(entry, scan, uid));
   const value: ProcessesValue = {
     visible: survey.denied || survey.undecided.length > 0 ? "partial" : "all",
-    processes: survey.processes.map(describe),
+    processes: [
+      ...survey.processes.map(describe),
+      ...users.map((entry) => ({ ...describe(entry), inContainer: true as const })),
+    ],
     others: firstOf(others, OTHERS_SHOWN, describe),
   };
   return { yields: seen(value) };
+}
+
+/** Those that use the node's data or ports, or why that is unknown. A folder may be on a mount that hangs. */
+async function selectContained(
+  contained: readonly ProcessEntry[],
+  { containers }: ProcessScan,
+  proc: string,
+  deadline: AbortSignal,
+): Promise<ProcessEntry[] | string> {
+  if (containers === undefined || contained.length === 0) return [];
+  const pids = contained.map(({ pid }) => pid);
+  try {
+    const users = await Promise.race([selectUsers(proc, pids, containers), aborted(deadline, contained)]);
+    if (users === undefined) throw deadline.reason;
+    return contained.filter(({ pid }) => users.has(pid));
+  } catch (error) {
+    return `${contained[0]?.name} runs in a container (pid ${pids[0]}), and its open files cannot be read: ${(error as Error).message}`;
+  }
 }
 
 /** Processes of the user, or of the simulated host's file tree. */
@@ -97,6 +132,8 @@ function isTold(entry: ProcessEntry, { user, host }: ProcessScan, uid: number | 
 
 interface Survey {
   readonly processes: ProcessEntry[];
+  /** They would count outside a container. */
+  readonly contained: ProcessEntry[];
   readonly others: ProcessEntry[];
   readonly undecided: ProcessEntry[];
   /** At least one process could not be inspected at all. */
@@ -106,11 +143,19 @@ interface Survey {
 function sort(
   entry: ProcessEntry | "denied",
   roots: readonly string[],
-  { named, host }: ProcessScan,
+  { named, except = [], containers, host }: ProcessScan,
   survey: Survey,
 ): void {
   if (entry === "denied") {
     survey.denied = true;
+    return;
+  }
+  if (isStartedAs(entry, except)) {
+    if (roots.length > 0) survey.others.push(entry);
+    return;
+  }
+  if (containers !== undefined && host === undefined && entry.inContainer) {
+    if (isNamed(entry, named ?? []) || matchProcess(entry, roots) === "under") survey.contained.push(entry);
     return;
   }
   const isHere = host === undefined ? !entry.inContainer : matchProcess(entry, [host]) === "under";

@@ -17,12 +17,13 @@ export type SqlValue = Readonly<Record<string, readonly SqlRow[] | Readonly<Reco
 
 /** The probe with every template filled in for the node. */
 export function sqlQuestion(question: SqlQuestion, expand: (template: string) => string): SqlQuestion {
-  const { protocol, address, port, user, passwordFile, servedBy, database, tls, ask } = question;
+  const { protocol, address, port, user, passwordFile, servedBy, database, tls, session, ask } = question;
   return {
     protocol,
     address: expand(address),
     port: expand(port),
     user: expand(user),
+    ...(session === undefined ? {} : { session }),
     ask,
     ...expandFields({ passwordFile, servedBy, database }, expand),
     ...(tls === undefined ? {} : { tls: expandFields(tls, expand) }),
@@ -87,9 +88,15 @@ function limitBytes(connection: SqlConnection, tooMuch: (error: Error) => void):
   });
 }
 
-export async function askStatements(connection: Statements, { ask }: SqlQuestion): Promise<SqlValue> {
+export async function askStatements(connection: Statements, { session = [], ask }: SqlQuestion): Promise<SqlValue> {
   const value: Record<string, readonly SqlRow[]> = {};
   const failed: Record<string, string> = {};
+  try {
+    for (const statement of session) await connection.query(statement);
+  } catch (error) {
+    if (!(error instanceof Refused)) throw error;
+    failed.session = reasonOf(error);
+  }
   for (const [name, asked] of Object.entries(ask)) {
     try {
       value[name] =

@@ -30,6 +30,8 @@ export interface Answers {
         readonly stop: Argv;
         /** A folder with programs, or a pattern of command lines. */
         readonly processes: string;
+        /** Names of programs that are not the server. */
+        readonly clients: readonly string[];
         readonly user: string;
       };
   readonly port: number;
@@ -73,7 +75,13 @@ export function answersOf(product: string, typed: Typed): Answers | readonly Pro
     type,
     nodes: nodesOf(text("nodes")),
     service: hasNoUnit(typed)
-      ? { start: argv("start"), stop: argv("stop"), processes: text("processes"), user: user ?? "root" }
+      ? {
+          start: argv("start"),
+          stop: argv("stop"),
+          processes: text("processes"),
+          clients: splitNames(text("clients")),
+          user: user ?? "root",
+        }
       : { unit: text("unit"), program: text("program") || product },
     port: Number(text("port")),
     well: sign("well", "wellSays"),
@@ -83,6 +91,8 @@ export function answersOf(product: string, typed: Typed): Answers | readonly Pro
     user,
   };
 }
+
+const splitNames = (text: string): string[] => text.split(/[\s,]+/).filter((name) => name !== "");
 
 /** Null if the answer can be used. */
 export function whatIsWrong(key: string, text: string): Wrong | null {
@@ -108,6 +118,10 @@ export function whatIsWrong(key: string, text: string): Wrong | null {
         : { message: `"${text}" is not a port`, fix: "write a number" };
     case "processes":
       return text === "" ? { message: "it is empty", fix: "write /opt/db, or db-server.*:{port}" } : unfilled(text);
+    case "clients":
+      return splitNames(text).every((name) => /^[\w.+-]+$/.test(name))
+        ? null
+        : { message: `"${text}" does not name programs`, fix: "write db-cli,db-dump, without folders" };
     case "user":
       return /^[a-z_][a-z0-9_-]*$/.test(text) ? null : { message: `"${text}" is no user`, fix: "write a user's name" };
     case "leaderSays":

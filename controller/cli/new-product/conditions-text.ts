@@ -30,7 +30,7 @@ function upText(answers: Answers): string {
 ${runs}
       - that: "@open"
         says: '"port open"'
-        else: '"no client can connect yet"'${health}
+        else: '"no client can connect yet"${"unit" in service ? "" : ' + @servers.map(one, ", " + one + " runs").join("")'}'${health}
 ${"unit" in service ? NO_UNIT : ""}    steady: { looks: 2${"unit" in service ? ", same: unit.mainPid" : ""} } # seen twice${"unit" in service ? ", of the same process" : ""}: one that starts and dies is not up`;
 }
 
@@ -69,7 +69,9 @@ const replacedText = ({ service }: Answers) => {
 
 const UNIT_RUNS = `      - that: unit.active == "active" && unit.mainPid > 0
         says: '"unit up, pid " + string(int(unit.mainPid))'
-        else: '"the unit is " + unit.active + " (" + unit.sub + ")"'`;
+        else: '"the unit is " + unit.active + " (" + unit.sub + ")"'
+      - that: unit.mainPid > 0 || size(@servers) == 0
+        else: '@servers.map(p, p.name + " runs as pid " + string(int(p.pid))).join(", ")'`;
 
 /** Waiting would be pointless. */
 const NO_UNIT = `    hopeless: # waiting would not help: the run pauses at once
@@ -132,7 +134,7 @@ const processConditions = `  # \`underway\` of the start: something runs, and th
     all:
       - that: "@running == 0"
         says: '"0 processes"'
-        else: 'string(int(@running)) + " processes left"'
+        else: '@servers.join(", ") + " left"'
 ${PORTS_SHUT}
 
 # What \`muster status\` and plans call a node.

@@ -94,10 +94,22 @@ function probesText(answers: Answers): string {
     "probes:",
     "unit" in service
       ? `  unit: { unit: ${flow(unitOf(answers))} }
-  processes: { processes: { named: [${flow(service.program)}] } } # its server's name in ps, whoever started it`
+  # Its server's name in ps, whoever started it. One in a container counts if it uses the port, or a folder that you add to \`data\`.
+  processes: { processes: { named: [${flow(service.program)}], containers: { data: [], ports: ["{port}"] } } }`
       : isFolder(service.processes)
-        ? '  processes: { processes: { under: "{folder}", user: "{user}" } }'
-        : `  processes: { run: [/usr/bin/pgrep, -f, -c, ${flow(service.processes)}], format: number, within: 5s } # how many there are`,
+        ? `  # Clients and tools are not the server: add yours to \`except\`. A process in a container counts if it uses the port or a folder of \`data\`.
+  processes:
+    processes:
+      under: "{folder}"
+      user: "{user}"
+      except: ${flow(service.clients)}
+      containers: { data: ["{folder}"], ports: ["{port}"] }`
+        : `  # A line for each, with its pid and name. pgrep exits with 1 if there is none.
+  processes:
+    run: [/bin/sh, -c, 'pgrep -f -l -- "$PATTERN" || [ $? = 1 ]']
+    env: { PATTERN: ${flow(service.processes)} }
+    format: text
+    within: 5s`,
     '  ports: { tcp: ["{port}"] } # on this host; more ports: ["{port}", "7001"]',
     ...(well && !isWellByRole(answers) ? [`  health: ${probeText(well, answers)}`] : []),
     ...(leads ? [`  role: ${probeText(leads, answers)}`] : []),
@@ -109,14 +121,41 @@ function probesText(answers: Answers): string {
   ].join("\n");
 }
 
+/** Their command lines name a server's log or configuration. */
+const READERS = [
+  "tail",
+  "less",
+  "more",
+  "grep",
+  "watch",
+  "journalctl",
+  "vi",
+  "vim",
+  "view",
+  "nano",
+  "emacs",
+  "ssh",
+  "sudo",
+];
+
+/** `@servers`: "pid 12 db" for each process of a node without a unit. */
+function writeProcesses(processes: string, clients: readonly string[]): string[] {
+  const servers = isFolder(processes)
+    ? [`  servers: 'processes.processes.map(p, "pid " + string(int(p.pid)) + " " + p.name)'`]
+    : [
+        `  clients: '${JSON.stringify([...clients, ...READERS])}' # not the server: add yours`,
+        `  servers: 'processes.text.split("\\n").filter(l, l != "" && !(l.split(" ")[1] in @clients)).map(l, "pid " + l)'`,
+      ];
+  return [...servers, "  running: size(@servers)"];
+}
+
 function valuesText({ leads, service, keeper }: Answers): string {
-  const counted = "unit" in service || isFolder(service.processes) ? "size(processes.processes)" : "processes.number";
   return [
     "# Expressions with a name: `@shut` stands for one wherever another is written. They are CEL (cel.dev).",
     "values:",
     `  open: 'ports.ports.exists(p, p.state == "unknown") ? unknown("a port gave no answer") : ports.ports.all(p, p.state == "open")'`,
     `  shut: 'ports.ports.exists(p, p.state == "open") ? false : ports.ports.all(p, p.state == "closed") || unknown("a port gave no answer")'`,
-    ...("unit" in service ? [writeServers(service.unit)] : [`  running: ${counted}`]),
+    ...("unit" in service ? [writeServers(service.unit)] : writeProcesses(service.processes, service.clients)),
     ...(keeper ? [NAMED] : []),
     // A leader that is not named any more is about to be made a copy.
     ...(leads ? [`  leads: ${flow(`${sees("role", leads)}${keeper ? " && node.name in @named" : ""}`)}`] : []),
@@ -128,7 +167,7 @@ function writeServers(unit: string): string {
   const instances = unit.replace(/\.service$/, "").replace(/@.*/, "@{id}");
   if (!instances.includes("{")) return "  servers: processes.processes";
   const pattern = `^${instances.replaceAll(/\{\w+\}/g, ".+")}[.]service$`;
-  return `  servers: 'processes.processes.filter(p, p.unit == unit.unit || !p.unit.matches("${pattern}"))' # not those of other instances`;
+  return `  servers: 'processes.processes.filter(p, p.unit == unit.unit || has(p.inContainer) || !p.unit.matches("${pattern}"))' # not those of other instances`;
 }
 
 /** Compared with the whole cluster file, so that a name that fits no node never reads as "another one leads". */

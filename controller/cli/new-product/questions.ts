@@ -85,6 +85,14 @@ nodes on a host, a text of their command lines that no other has (db-server.*:{p
     applies: hasNoUnit,
   },
   {
+    key: "clients",
+    flag: "--clients <names>",
+    does: "where it has no unit: its clients and tools, which do not count as the node's processes",
+    asks: "Which of its programs are clients or tools (db-cli,db-dump)? A stop does not wait for them.",
+    otherwise: () => "",
+    applies: hasNoUnit,
+  },
+  {
     key: "port",
     flag: "--port <port>",
     does: "the port that its clients use",

@@ -2,7 +2,9 @@
  * Creates a POSIX shell script that captures a cluster over ssh, for hosts without agents. Pure, except for reading its
  * own parts.
  */
+
 import { readFileSync } from "node:fs";
+import { posix } from "node:path";
 import type { Cluster, ClusterNode } from "../../../shared/cluster/cluster.ts";
 import { addVariables, expandEnvironment } from "../../../shared/definition/command-environment.ts";
 import { commandOf } from "../../../shared/definition/probe-command.ts";
@@ -106,11 +108,18 @@ const CALL_BY_KIND: ByProbeKind<CallContext, string> = {
   http: httpCall,
   file: ({ file }, { name, within, expand }) => `file ${words(name, within, expand(file))}`,
   lines: needsAgent,
-  processes: ({ processes: { user = "", under = "", named = [], arguments: options, contains } }, { name, expand }) => {
+  processes: ({ processes }, { name, expand }) => {
+    const { user = "", under = "", named = [], except = [], containers, arguments: options, contains } = processes;
     const written = [
       ...Object.entries(options).map(([key, option]) => `${key}=${option}`),
       ...Object.entries(contains).map(([key, text]) => `+${key}=${expand(text)}`),
       ...named.map((program) => `/${expand(program)}`),
+      ...except.map((program) => `!${program}`),
+      ...(containers === undefined ? [] : ["@"]),
+      ...(containers?.data ?? [])
+        .map(expand)
+        .flatMap((folder) => (folder === "" ? [] : [`@${posix.normalize(folder)}`])),
+      ...(containers?.ports ?? []).map((port) => `:${hex(Number(expand(port)))}`),
     ];
     return `processes ${words(name, expand(user), expand(under), ...written)}`;
   },

@@ -165,13 +165,20 @@ owned() {
   value "$name" "{\"strangers\":[$list]}"
 }
 
-# NAME USER ROOT [KEY=OPTION | +KEY=TEXT | /PROGRAM]...: records processes that run from under ROOT, or one of these
-# programs. Command lines may contain secrets, so only the values of these options are recorded, and whether they
-# contain these texts.
+# NAME USER ROOT [KEY=OPTION | +KEY=TEXT | /PROGRAM | !CLIENT | @[FOLDER] | :HEXPORT]...: records processes that run
+# from under ROOT, or one of these programs, but no client. With @, those of containers only if they use a folder or a
+# port. Command lines may contain secrets, so only the values of these options are recorded, and whether they contain
+# these texts.
 processes() {
-  name=$1 user=$2 root=$3 list= programs=
+  name=$1 user=$2 root=$3 list= programs= clients= containers=no
   shift 3
-  for option do case $option in /?*) programs="$programs$option/" ;; esac; done
+  for option do
+    case $option in
+      /?*) programs="$programs$option/" ;;
+      !*) clients="$clients/${option#?}/" ;;
+      @*) containers=yes ;;
+    esac
+  done
   real=$(cd -P "$root" 2>/dev/null && pwd -P) || real=$root
   visible=all
   if [ "$(id -u)" != 0 ]; then
@@ -189,10 +196,10 @@ processes() {
     sed -n 's#^[^ ]* *[0-9]* *\([^ ]*\) .* /proc/\([0-9]*\)/exe -> \(.*\)$#\2 \1 \3#p' >"$work/all"
   # One search for all processes: a host may have thousands.
   with_root=$(grep -lF -e "$root/" -e "$real/" /proc/[0-9]*/cmdline 2>/dev/null | tr '\n' ' ')
-  with_name=$(printf '%s' "$programs" | tr / '\n' | grep . | grep -lF -f - /proc/[0-9]*/cmdline 2>/dev/null)
+  with_name=$(printf '%s' "$programs$clients" | tr / '\n' | grep . | grep -lF -f - /proc/[0-9]*/cmdline 2>/dev/null)
   while read -r pid owner path; do
     if { read -r comm <"/proc/$pid/comm"; } 2>/dev/null &&
-      { is_named "$pid" "${path% (deleted)}" "$comm" || ours "$pid" "${path% (deleted)}"; }; then
+      counts "$pid" "${path% (deleted)}" "$comm" "$@"; then
       # The kernel truncates names to 15 characters.
       [ ${#comm} -lt 15 ] || case ${path##*/} in "$comm"*) comm=${path##*/} ;; esac
       printf '%s' "${comm% (deleted)}" >"$work/name"
@@ -206,7 +213,7 @@ processes() {
       fi
       for option do
         case $option in
-          /*) continue ;;
+          [/!@:]*) continue ;;
           +*)
             option=${option#+}
             case $line in *"${option#*=}"*) value=true ;; *) value=false ;; esac
@@ -217,7 +224,7 @@ processes() {
         if value_of "$pid" "${option#*=}"; then value="\"$(quoted "$work/value")\""; fi
         given="$given${given:+,}\"${option%%=*}\":$value"
       done
-      list="$list${list:+,}{\"pid\":$pid,\"name\":\"$(quoted "$work/name")\",\"shown\":\"$(quoted "$work/path")\",\"arguments\":{$given},\"contains\":{$contains}$unit,\"user\":\"$owner\",\"tty\":\"?\"}"
+      list="$list${list:+,}{\"pid\":$pid,\"name\":\"$(quoted "$work/name")\",\"shown\":\"$(quoted "$work/path")\",\"arguments\":{$given},\"contains\":{$contains}$unit$contained,\"user\":\"$owner\",\"tty\":\"?\"}"
     fi
   done <"$work/all"
   [ -n "$list" ] || [ -z "$root" ] || [ "$visible" != all ] || : >"$work/idle"
@@ -249,17 +256,45 @@ value_of() {
   return 1
 }
 
-# PID EXECUTABLE NAME: whether it runs one of the programs, or a script of that name, and is in no other container.
-is_named() {
-  [ -n "$programs" ] || return 1
-  interpreted=
+# PID EXECUTABLE NAME, and the words of `processes`: whether it is recorded. Sets `contained`.
+counts() {
+  interpreted= contained=
   case $with_name in *"/proc/$1/cmdline"*) executable=${2##*/} ;; *) executable= ;; esac
   case $executable in python* | perl* | ruby* | node* | bash | dash | sh | ksh* | zsh*)
     interpreted=$({ tr '\000' '\n' <"/proc/$1/cmdline"; } 2>/dev/null | sed -n -e 1d -e '/^-[a-z]*[cem]$/q' -e '/^-/d' -e 's#.*/##' -e p -e q) ;;
   esac
-  case $programs in *"/${2##*/}/"* | *"/${3:-?}/"* | *"/${interpreted:-?}/"*) ;; *) return 1 ;; esac
-  ! grep -q "^NSpid:$tab.*$tab" "/proc/$1/status" 2>/dev/null
+  started="/${3:-?}/"
+  # The kernel truncates names to 15 characters.
+  [ ${#3} -lt 15 ] || started="/$3"
+  case $clients in *"$started"* | *"/${interpreted:-?}/"*) return 1 ;; esac
+  case $programs in *"/${2##*/}/"* | *"$started"* | *"/${interpreted:-?}/"*) ;; *) ours "$1" "$2" || return 1 ;; esac
+  grep -q "^NSpid:$tab.*$tab" "/proc/$1/status" 2>/dev/null || return 0
+  [ "$containers" = yes ] || { ours "$1" "$2"; return; }
+  contained=',"inContainer":true'
+  uses "$@"
 }
+
+# PID, two words, and those of `processes`: whether it listens on a port of this host, or has a path open in one of the
+# folders. Folders are compared by device and inode, because a container mounts them where it likes.
+uses() (
+  at=/proc/$1
+  shift 3
+  top=$(readlink "$at/root")
+  find "$at/exe" "$at/cwd" "$at/fd" -maxdepth 1 -type l -printf '%l\n' >"$work/links"
+  while IFS= read -r link; do
+    case $link in "$top"/*) link=${link#"$top"} ;; /*) ;; *) continue ;; esac
+    while [ -n "$link" ]; do
+      printf '%s\0' "$at/root$link"
+      link=${link%/*}
+    done
+  done <"$work/links" | sort -zu | xargs -0r stat -Lc %d:%i >"$work/open"
+  for word do
+    case $word in
+      @?*) find -H "${word#@}" -maxdepth 1 -type d -printf '%D:%i\n' ;;
+      :*) cat /proc/net/tcp /proc/net/tcp6 | awk -v port="$word" '$4 == "0A" && $2 ~ port "$" { print "socket:[" $10 "]" }' ;;
+    esac
+  done | grep -qxF -f - "$work/links" "$work/open"
+) 2>/dev/null
 
 # PID EXECUTABLE: matches the executed file, the path in argv, or the script or classes that it interprets.
 ours() {

@@ -138,8 +138,14 @@ const processProbe = z.strictObject({
     .strictObject({
       under: template.optional(),
       user: template.optional(),
-      /** Names of programs, without folder: their processes count whoever started them, except in other containers. */
+      /** Names of programs, without folder: their processes count whoever started them; in a container only as `containers` says. */
       named: z.array(template).min(1).optional(),
+      /** Names of clients and tools, without folder: their processes never count. */
+      except: z.array(z.string().regex(/^[\w.+-]+$/, "write a program's name, without a folder")).optional(),
+      /** A process in a container counts only if it uses one of these folders of the host, or listens on one of these ports of the host. */
+      containers: z
+        .strictObject({ data: z.array(template).default([]), ports: z.array(template).default([]) })
+        .optional(),
       /** Options of the processes' command lines, by the name that expressions use: `arguments.NAME`. */
       arguments: z
         .record(
@@ -186,6 +192,8 @@ const sqlProbe = z.strictObject({
     /** TLS is used if `authority` is set, and the server is always verified. */
     tls: tlsSettings.optional(),
     /** By the name that expressions use for its rows. Constant text: nothing is inserted into a statement. */
+    /** Statements without rows that run first, such as `SET SESSION`. A refusal is listed as `failed.session`. */
+    session: z.array(z.string().min(1)).optional(),
     ask: z
       .record(
         z.string().regex(/^(?!failed$)[a-z][A-Za-z0-9_]*$/, "use letters, digits and underscores, and not `failed`"),

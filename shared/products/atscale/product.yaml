@@ -167,7 +167,13 @@ probes:
     user: "{user}"
     format: controldata
     within: 10s
-  processes: { processes: { under: "{root}", user: "{user}", contains: { backgroundWriter: background writer } } }
+  processes:
+    processes:
+      under: "{root}"
+      user: "{user}"
+      except: [psql, pg_dump, pg_dumpall, pg_restore, pg_isready, pg_controldata, pg_waldump, pgbench, vacuumdb, reindexdb, patronictl, supervisorctl, postgres_nodes]
+      containers: { data: ["{root}", "{postgresData}"], ports: ["{designCenterPort}", "{enginePort}", "{postgresPort}"] }
+      contains: { backgroundWriter: background writer }
   ports: { tcp: ["{designCenterPort}", "{enginePort}", "{postgresPort}"] }
   # Only the top levels; Postgres takes care of its own folders.
   owned: { owned: { under: ["{root}/log", "{root}/data"], user: "{user}" }, beats: false } # as config
@@ -192,7 +198,7 @@ conditions:
     says: 0 services, 0 processes, ports shut
     byHand:
       services: no service is RUNNING, STARTING, STOPPING, BACKOFF or UNKNOWN. That the supervisor does not answer is right too, it has stopped
-      processes: nothing (your own shell or editor does not count)
+      processes: nothing (your own shell, editor or psql does not count)
       ports: nothing
     all:
       - that: >-

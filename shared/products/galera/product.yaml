@@ -70,7 +70,8 @@ actions:
 probes:
   unit: { unit: "{unit}" }
   ports: { tcp: ["{port}", "{galeraPort}"] }
-  processes: { processes: { named: [mariadbd, mysqld] } }
+  processes:
+    processes: { named: [mariadbd, mysqld], containers: { data: ["{state}/.."], ports: ["{port}", "{galeraPort}"] } }
   saved: { run: [/usr/bin/cat, "{state}"], user: "{user}", format: grastate, within: 5s }
   # After a crash grastate.dat says -1, and only InnoDB has the position. Not without grastate.dat: the server would create a database in an
   # empty mount point. The option is "loose" because the script also passes it to my_print_defaults.
@@ -114,7 +115,7 @@ values:
   open: ports.ports.filter(p, p.state == "open").map(p, string(int(p.port)))
   # Every server process but those of other instances. mariadb@bootstrap is no other instance: it runs on the same data.
   servers: >-
-    processes.processes.filter(p, !has(p.unit) || p.unit == unit.unit || p.unit.endsWith("@bootstrap.service") ||
+    processes.processes.filter(p, !has(p.unit) || has(p.inContainer) || p.unit == unit.unit || p.unit.endsWith("@bootstrap.service") ||
       !(p.unit.matches("^(mariadb|mysqld?)(@.+)?[.]service$") || option.otherUnits.exists(u, p.unit == u + ".service")))
   pids: '@servers.map(p, p.name + " (pid " + string(int(p.pid)) + ")").join(", ")'
 

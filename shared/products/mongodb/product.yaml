@@ -144,7 +144,7 @@ actions:
 probes:
   unit: { unit: "{unit}" }
   ports: { tcp: ["{port}"] }
-  processes: { processes: { named: [mongod] } }
+  processes: { processes: { named: [mongod], containers: { data: ["{dbPath}"], ports: ["{port}"] } } }
   # Without a login: arbiters and members in their initial sync have no users.
   server:
     sql:
@@ -208,8 +208,10 @@ values:
     string(int(@lag)) + " s behind" + (@me.syncSourceHost == "" ? ", with no sync source" : "")
   # The first member of the highest priority, so that all members name the same one.
   preferred: "@config.members.filter(c, c.priority > 0.0 && @config.members.all(o, o.priority <= c.priority))[0].host == @hello.me"
-  servers: processes.processes.filter(p, !option.otherUnits.exists(u, p.unit in [u, u + ".service"]))
-  stray: '"mongod runs outside its unit, pid " + @servers.map(p, string(int(p.pid))).join(", ")'
+  servers: processes.processes.filter(p, has(p.inContainer) || !option.otherUnits.exists(u, p.unit in [u, u + ".service"]))
+  pids: '@servers.map(p, string(int(p.pid))).join(", ")'
+  stray: '"mongod runs outside its unit, pid " + @pids'
+  outsiders: '@servers.filter(p, !(p.unit in [option.unit, option.unit + ".service"]) && p.pid != unit.mainPid)'
   role: '@arbiter ? "arbiter" : @myConfig.votes > 0.0 ? "member" : "non-voting"'
   discovered: >-
     sharding.number > 0 || ("configsvr" in @hello) ? unknown("sharded clusters are not supported") :
@@ -303,7 +305,7 @@ conditions:
       - that: 'ports.ports[0].state == "unknown" ? unknown("its port gave no answer") : !@listens'
         says: '"port shut"'
         else: '"its port is open"'
-      - { that: size(@servers) == 0, else: 'unit.mainPid > 0 ? "" : @stray' }
+      - { that: size(@servers) == 0, else: 'unit.mainPid > 0 ? "mongod still runs as pid " + @pids : @stray' }
     steady: { looks: 2, apart: 50ms }
 
 standing: { up: up, stopped: stopped, goingUp: starting, goingDown: stopping }
@@ -391,9 +393,9 @@ rules:
   outside-unit:
     verbs: [start, stop, restart, roll]
     on: all
-    passes: '@servers.all(p, p.unit in [option.unit, option.unit + ".service"] || p.pid == unit.mainPid)'
+    passes: size(@outsiders) == 0
     unknown: pass
-    says: '"runs a mongod outside the unit " + option.unit'
+    says: '"runs a mongod outside the unit " + option.unit + ", pid " + @outsiders.map(p, string(int(p.pid))).join(", ")'
     passesWhen: that process is ended with SIGTERM; if it serves another set, the option otherUnits names its service
   # Majorities are counted by the cluster file. This also refuses a login that does not work, before anything stops.
   roles-differ:

@@ -12,6 +12,7 @@ options:
   unit: { type: text, pattern: "[A-Za-z0-9@._-]+", default: mysql, why: "mysqld in RPM packages" }
   user: { type: user, default: mysql, decidedBy: host, why: "runs MySQL" }
   port: { type: port, default: 3306, why: "SQL" }
+  data: { type: path, default: /var/lib/mysql, why: "`datadir`: a container that uses it runs this member" }
   sqlUser: { type: text, pattern: "[A-Za-z0-9_]+", default: muster, why: "reads the group's state, and starts it" }
   passwordFile: { type: path, default: /etc/muster/mysql.password, decidedBy: host, why: "its password" }
   tlsCa: { type: path, default: "", decidedBy: host, why: "the CA of the server's certificate; if set, SQL uses TLS" }
@@ -130,7 +131,10 @@ actions:
 probes:
   unit: { unit: "{unit}" }
   ports: { tcp: ["{port}"] }
-  processes: { processes: { named: [mysqld, mysqld-debug, mysqld_safe, mariadbd] } }
+  processes:
+    processes:
+      named: [mysqld, mysqld-debug, mysqld_safe, mariadbd]
+      containers: { data: ["{data}"], ports: ["{port}"] }
   sql:
     sql:
       port: "{port}"
@@ -138,6 +142,8 @@ probes:
       passwordFile: "{passwordFile}"
       servedBy: "{user}"
       tls: { authority: "{tlsCa}", certificate: "{tlsCert}", key: "{tlsKey}", serverName: "{tlsServerName}" }
+      # At a higher level a member in ERROR rejects queries, and one without a majority holds them.
+      session: ["/*!80014 SET SESSION group_replication_consistency = 'EVENTUAL' */"]
       ask:
         server: >-
           SELECT VERSION() AS version,
@@ -171,7 +177,7 @@ values:
     ports.ports[0].state == "unknown" ? unknown("its port gave no answer") : ports.ports[0].state == "closed"
   # Every server process but those of other instances.
   servers: >-
-    processes.processes.filter(p, !has(p.unit) || p.unit == unit.unit ||
+    processes.processes.filter(p, !has(p.unit) || has(p.inContainer) || p.unit == unit.unit ||
       !(p.unit.matches("^(mariadb|mysqld?)(@.+)?[.]service$") || option.otherUnits.exists(u, p.unit == u + ".service")))
   pids: '@servers.map(p, p.name + " (pid " + string(int(p.pid)) + ")").join(", ")'
 
@@ -242,6 +248,7 @@ conditions:
       sql.own: offline is 0
     all:
       - *unit-active
+      - { that: "!@down || size(@servers) == 0", else: '@pids + " runs without it"' }
       - *listens
       - that: "@online"
         says: '"ONLINE, " + @me.role + " in a group of " + string(size(@members))'

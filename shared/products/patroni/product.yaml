@@ -108,10 +108,19 @@ probes:
       key: "{tlsKey}"
       serverName: "{tlsServerName}"
       keys: [synchronous_mode, synchronous_mode_strict] # the rest may hold passwords
-  processes: { processes: { under: "{programs}", user: "{user}", contains: { backgroundWriter: background writer } } }
+  processes:
+    processes:
+      under: "{programs}"
+      user: "{user}"
+      containers: &own { data: ["{data}"], ports: ["{restPort}", "{postgresPort}"] }
+      contains: { backgroundWriter: background writer, data: "{data}" }
   # Whoever started them, from whatever path. A Patroni that waits for its store has no open port yet, and starts PostgreSQL later.
   servers:
-    processes: { named: [patroni, postgres, postmaster], contains: { config: "{config}" }, arguments: { data: -D } }
+    processes:
+      named: [patroni, postgres, postmaster]
+      containers: *own
+      contains: { config: "{config}" }
+      arguments: { data: -D }
   # What Patroni does not tell: whether a copy receives, and on the leader, who does and how much each has not written down yet.
   postgres:
     run:
@@ -195,8 +204,16 @@ values:
     patroni.json != null && patroni.json.state == "running" && patroni.json.role == "replica" &&
     has(patroni.json.cluster_unlocked) && patroni.json.cluster_unlocked
   unitDown: unit.active in ["inactive", "failed"] && unit.mainPid == 0
-  ownServers: 'servers.processes.filter(p, p.name in ["postgres", "postmaster"] ? p.arguments.data == option.data : p.contains.config)'
+  ownServers: >-
+    servers.processes.filter(p, has(p.inContainer) ||
+    (p.name in ["postgres", "postmaster"] ? p.arguments.data == option.data : p.contains.config))
+  # Clients such as psql lie in the same folder. A backend may outlive its postmaster, and a tool that writes the data its Patroni.
+  postgresProcesses: >-
+    processes.processes.filter(p, p.name in ["postgres", "postmaster"] ||
+    p.name in ["initdb", "pg_basebackup", "pg_checksums", "pg_resetwal", "pg_rewind", "pg_upgrade"] && p.contains.data)
   ownPatronis: '@ownServers.filter(p, !(p.name in ["postgres", "postmaster"]))'
+  leftovers: "@ownServers + @postgresProcesses.filter(p, !@ownServers.exists(own, own.pid == p.pid))"
+  pids: '@leftovers.map(p, "pid " + string(int(p.pid)) + " " + p.name).join(", ")'
 
 byHand:
   leaderFlag: { what: "word leader, with Patroni 2 master", is: "@leaderFlag", declared: leader }
@@ -213,8 +230,8 @@ conditions:
       - that: unit.active == "active" && unit.mainPid > 0
         says: '"unit up, pid " + string(int(unit.mainPid))'
         else: '"the unit is " + unit.active + " (" + unit.sub + ")"'
-      - that: "!@unitDown || @ownServers.size() == 0"
-        else: '"PostgreSQL runs without Patroni"'
+      - that: "!@unitDown || size(@leftovers) == 0"
+        else: '(size(@ownPatronis) > 0 ? "Patroni runs outside its unit: " : "PostgreSQL runs without Patroni: ") + @pids'
       - that: patroni.json != null && patroni.json.state == "running"
         else: >-
           patroni.json == null ? "Patroni does not answer" :
@@ -295,12 +312,10 @@ conditions:
       - that: "@unitDown"
         says: '"unit down"'
         else: '"the unit is " + unit.active + " (" + unit.sub + ")"'
-      - that: size(processes.processes) == 0
+      - that: size(@postgresProcesses) == 0 && size(@ownServers) == 0
         says: '"0 processes"'
-        else: 'string(size(processes.processes)) + " processes of PostgreSQL left"'
+        else: '@pids + " left"'
         source: "KillMode=process: PostgreSQL may outlive a Patroni that was killed"
-      - that: "@ownServers.size() == 0"
-        else: '@ownServers.map(p, p.name + " still runs as pid " + string(int(p.pid))).join(", ")'
       - that: >-
           ports.ports.exists(p, p.state == "open") ? false :
           ports.ports.exists(p, p.state == "unknown") ? unknown("a port gave no answer") : true
@@ -309,8 +324,8 @@ conditions:
     blocked:
       - *outside-its-unit
       # A PostgreSQL that is shutting down has no background writer any more.
-      - that: "@unitDown && processes.processes.exists(p, has(p.contains) && p.contains.backgroundWriter)"
-        says: '"PostgreSQL runs without Patroni"'
+      - that: "@unitDown && @postgresProcesses.exists(p, has(p.contains) && p.contains.backgroundWriter)"
+        says: '"PostgreSQL runs without Patroni: " + @pids'
         passesWhen: "it is shut down, which loses no commit: as {user} on that host, {programs}/pg_ctl stop -D {data} -m fast"
     steady: { looks: 2, apart: 50ms }
 
@@ -482,7 +497,7 @@ notes:
     says: >-
       (has(postgres.data) && postgres.data != null && postgres.data != option.data
       ? ["keeps its data in " + postgres.data + ": set the option data, or a start reads " + option.data] : []) +
-      (size(processes.processes) == 0 ? ["runs no PostgreSQL from " + option.programs + ": set the option programs"] : [])
+      (size(@postgresProcesses) == 0 ? ["runs no PostgreSQL from " + option.programs + ": set the option programs"] : [])
 
 discover: { member: unit.loaded == "loaded" }
 

@@ -51,7 +51,10 @@ probes:
   ports: { tcp: ["{port}", "{clusterPort}"] }
   # The command line tools are Erlang VMs too: only a server boots the application.
   processes:
-    { processes: { named: [beam.smp, beam, epmd], contains: { server: "-s rabbit boot", tls: "-proto_dist" } } }
+    processes:
+      named: [beam.smp, beam, epmd]
+      containers: { data: ["{data}"], ports: ["{port}", "{clusterPort}"] }
+      contains: { server: "-s rabbit boot", tls: "-proto_dist" }
   cluster:
     # Without a running server and epmd, rabbitmqctl would create a cookie and start epmd.
     askIf: { probe: unit, that: 'unit.active == "active" && size(@servers) > 0 && @hasEpmd' }
@@ -164,10 +167,12 @@ values:
   # A pattern for this node's Erlang name: its `member`, or else any name at its host.
   ownName: '(node.member != null && node.member.contains("@") ? node.member : "@" + @short) + "([^A-Za-z0-9_-]|$)"'
   servers: >-
-    processes.processes.filter(p, p.contains.server && !option.otherUnits.exists(u, p.unit == u || p.unit == u + ".service"))
+    processes.processes.filter(p, p.contains.server &&
+    (has(p.inContainer) || !option.otherUnits.exists(u, p.unit == u || p.unit == u + ".service")))
+  pids: '@servers.map(p, string(int(p.pid))).join(", ")'
   stray: 'unit.active in ["inactive", "failed"] && size(@servers) > 0'
   strayText: >-
-    "runs outside its unit (pid " + @servers.map(p, string(int(p.pid))).join(", ") + "): end it with rabbitmqctl shutdown"
+    "runs outside its unit (pid " + @pids + "): end it with rabbitmqctl shutdown"
   hasEpmd: processes.processes.exists(p, p.name == "epmd")
   listed: cluster.running_nodes.exists(n, n.matches(@ownName))
   clustered: >-
@@ -272,7 +277,7 @@ conditions:
         else: '"the unit is " + unit.active + " (" + unit.sub + ")"'
       - that: size(@servers) == 0
         says: '"0 processes"'
-        else: '"RabbitMQ " + (@stray ? @strayText : "runs")'
+        else: '"RabbitMQ " + (@stray ? @strayText : "runs as pid " + @pids)'
       - that: >-
           ports.ports.exists(p, p.state == "open") ? false :
           ports.ports.exists(p, p.state == "unknown") ? unknown("a port gave no answer") : true

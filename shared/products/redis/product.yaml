@@ -21,6 +21,7 @@ options:
   cli: { type: path, default: /usr/bin/redis-cli, decidedBy: host, why: "redis-cli or valkey-cli" }
   config: { type: path, default: /etc/redis/redis.conf, decidedBy: host, why: "the server's configuration" }
   sentinelConfig: { type: path, default: /etc/redis/sentinel.conf, decidedBy: host, why: "Sentinel's configuration" }
+  data: { type: path, default: /var/lib/redis, why: "the server's `dir`: a container that uses it runs this node" }
   masterName: { type: text, pattern: "[A-Za-z0-9._-]+", default: mymaster, why: "the name after `sentinel monitor`" }
   serverPort: { type: port, default: 6379, why: "the port of every server; with TLS its tls-port" }
   sentinelPort: { type: port, default: 26379, why: "the port of every Sentinel; with TLS its tls-port" }
@@ -139,17 +140,29 @@ actions:
         field() { echo "$info" | sed -n "s/^$1://p"; }
         online() { echo "$info" | sed -n "s/^slave[0-9]*:ip=\(.*\),port=\([0-9]*\),state=online,offset=$1,.*/\1 \2/p" | sort; }
         named() { [ "$(sentinel MASTER | sed -n '/^runid$/,+3p' | paste -sd' ')" = "runid $(field run_id) flags master" ]; }
+        # INFO may have a replica's name where Sentinel has its address, or the reverse.
+        spell() { echo "$1 $2"; timeout 5 getent ahosts "$1" | awk -v port="$2" '{ print $1, port }'; }
+        find_run_id() {
+          echo "$listed" | grep -F " $1 $2 " | cut -d' ' -f1 | grep . && return
+          echo "$listed" | while read -r id ip port; do ! spell "$ip" "$port" | grep -qxF -e "$(spell "$1" "$2")" || echo "$id"; done
+        }
         # Sentinel may promote any replica that it reaches, even one that is cut off from the master.
         ready() {
           info=$(server INFO)
           replicas=$(online '[0-9]*')
           for host in $SENTINELS; do
-            [ -n "$replicas" ] && named && [ "$replicas" = "$(sentinel REPLICAS |
-              awk 'NR % 2 { key = $0; next } { is[key] = $0 } key == "flags" && $0 == "slave" { print is["ip"], is["port"] }' | sort)" ] && return
+            [ -n "$replicas" ] && named || continue
+            listed=$(sentinel REPLICAS |
+              awk 'NR % 2 { key = $0; next } { is[key] = $0 } key == "flags" && $0 == "slave" { print is["runid"] "#", is["ip"], is["port"], "" }')
+            found=$(echo "$replicas" | while read -r ip port; do find_run_id "$ip" "$port" | grep -m 1 . || echo none; done | sort)
+            [ "$found" = "$(echo "$listed" | cut -d' ' -f1 | sort)" ] && [ -z "$(echo "$found" | uniq -d)" ] && return
           done
+          return 1
         }
+        # If it promoted that server under one address, it would make it a replica of itself under the other.
+        twice() { echo "$listed" | awk '$1 != "#" && seen[$1] { print "It lists " seen[$1] " also as " $2 ": send each Sentinel SENTINEL RESET", ENVIRON["NAME"] } { seen[$1] = $2 }'; }
         caught_up() { info=$(server INFO); [ "$(online "$(field master_repl_offset)")" = "$replicas" ]; }
-        promoted() { new=$(sentinel GET-MASTER-ADDR-BY-NAME | paste -sd' '); echo "$replicas" | grep -qxF -e "$new"; }
+        promoted() { new=$(sentinel GET-MASTER-ADDR-BY-NAME | paste -sd' '); echo "$listed" | grep -qF -e " $new "; }
         undo() {
           named || fail "$*. It stays read-only until Sentinel has promoted a replica"
           must REPLICAOF NO ONE
@@ -158,7 +171,7 @@ actions:
 
         PAUSE=$(printf %.0f "$PAUSE")
         within 15 ready ||
-          fail "Nothing was changed: no Sentinel of $SENTINELS shows this master with exactly its replicas," $replicas "($(sentinel CKQUORUM))"
+          fail "Nothing was changed: no Sentinel of $SENTINELS shows this master with exactly its replicas," $replicas "($(sentinel CKQUORUM))." "$(twice)"
         [ "$(field role)" = master ] || fail "Nothing was changed: it is not the master"
         [ "$(server CONFIG GET replica-read-only | tail -n 1)" = yes ] || fail "Nothing was changed: replica-read-only must be yes"
         must CONFIG REWRITE
@@ -197,7 +210,11 @@ probes:
   unit: { unit: "{unit}", on: [server] }
   watcher: { unit: "{sentinelUnit}", on: [sentinel] }
   ports: { tcp: ["{serverPort}", "{sentinelPort}"] }
-  processes: { processes: { named: [redis-server, redis-sentinel, valkey-server, valkey-sentinel] } }
+  processes:
+    processes:
+      named: [redis-server, redis-sentinel, valkey-server, valkey-sentinel]
+      except: [redis-check-aof, redis-check-rdb, valkey-check-aof, valkey-check-rdb] # links to the server
+      containers: { data: ["{data}"], ports: ["{serverPort}", "{sentinelPort}"] }
   # Only while the unit runs: otherwise anybody may listen on the port, and would get the password.
   server:
     on: [server]
@@ -219,7 +236,15 @@ probes:
   sentinel:
     on: [sentinel]
     askIf: { probe: watcher, that: watcher.mainPid > 0 }
-    run: [/bin/sh, -c, *ask, "{cli}", INFO sentinel, "SENTINEL MASTER {masterName}", "SENTINEL CKQUORUM {masterName}"]
+    run:
+      - /bin/sh
+      - -c
+      - *ask
+      - "{cli}"
+      - INFO sentinel
+      - SENTINEL MASTER {masterName}
+      - SENTINEL CKQUORUM {masterName}
+      - SENTINEL REPLICAS {masterName}
     user: "{user}"
     env: { PORT: "{sentinelPort}", LOGIN: "{sentinelLogin}", CA: "{tlsCa}", CERT: "{tlsCert}", KEY: "{tlsKey}" }
     secrets: { REDISCLI_AUTH: "{sentinelPasswordFile}" }
@@ -317,13 +342,18 @@ values:
   # replicaof may give a host name where Sentinel has the address.
   upstream: (declared.filter(n, n.member != null && n.host.split(".")[0] == server.master.split(".")[0] && !server.master.matches("^[0-9.]+$")).map(n, n.member) + [server.master])[0]
   # A service with such a name is this node's, or another instance.
-  strays: processes.processes.filter(p, has(p.unit) && !p.unit.matches("(redis|valkey|sentinel).*[.]service$"))
-  ownProcesses: >-
-    @strays + processes.processes.filter(p, !has(p.unit) || [@firstUnit, @lastUnit].exists(name, p.unit in [name, name + ".service"]))
+  strays: >-
+    processes.processes.filter(p, has(p.unit) && !(p.unit in @unitNames) &&
+    (has(p.inContainer) || !p.unit.matches("(redis|valkey|sentinel).*[.]service$")))
+  unitNames: '[@firstUnit, @lastUnit, @firstUnit + ".service", @lastUnit + ".service"]'
+  ownProcesses: "@strays + processes.processes.filter(p, !has(p.unit) || p.unit in @unitNames)"
+  pids: '@ownProcesses.map(p, p.name + " still runs as pid " + string(int(p.pid))).join(", ")'
   ownPorts: "ports.ports.filter(p, p.port == option.serverPort ? @hasServer : @hasSentinel)"
   otherServers: peers.filter(p, "server" in p.node.roles && !(p.node.name in node.without))
   stayingServers: "@otherServers.filter(p, !(p.node.name in node.down) && has(p.server))"
   settings: 'server.settings != null ? server.settings : unknown("CONFIG GET failed: allow it for the login")'
+  sentinels: "peers.filter(p, has(p.sentinel)).map(p, p.sentinel) + (@hasSentinel && watcher.mainPid > 0 ? [sentinel] : [])"
+  listedTwice: "@sentinels.filter(s, has(s.listedTwice) && size(s.listedTwice) > 0).map(s, s.listedTwice)"
   live: "!@down && !server.loading"
   # How strongly its files say that it is the master.
   claim: "@hasSentinel ? (noted.master == @address ? 2.0 + double(noted.epoch) : 0.0) : disk.master == null ? 1.0 : 0.0"
@@ -361,6 +391,7 @@ conditions:
         that: '@units.all(u, u.active == "active" && u.mainPid > 0)'
         says: '"units up"'
         else: "@unitStates"
+      - { that: "@units.all(u, u.mainPid > 0) || size(@strays) == 0", else: "@pids" }
       - &server-up
         on: [server]
         that: '!server.cluster && !server.loading && (server.role == "master" || server.linked)'
@@ -411,7 +442,7 @@ conditions:
         else: "@unitStates"
       - that: size(@ownProcesses) == 0
         says: '"no process"'
-        else: '@ownProcesses.map(p, p.name + " still runs as pid " + string(int(p.pid))).join(", ")'
+        else: "@pids"
       - that: >-
           @ownPorts.exists(p, p.state == "open") ? false : @ownPorts.exists(p, p.state == "unknown") ? unknown("a port gave no answer") : true
         says: '"ports shut"'
@@ -666,6 +697,15 @@ rules:
     overridable: false
     says: '"would still take writes after its hand-over, and lose them"'
     passesWhen: replica-read-only is yes there
+  # Sentinel would promote it under one address, and make it a replica of itself under the other.
+  listed-twice:
+    verbs: [roll]
+    on: { is: leader }
+    passes: size(@listedTwice) == 0
+    unknown: pass # the hand-over checks it again
+    overridable: false
+    says: '"cannot hand over safely: a Sentinel lists one replica as " + @listedTwice[0].join(" and ")'
+    passesWhen: each Sentinel got SENTINEL RESET {masterName}, 30 s apart. With announce-hostnames, give every server its name as replica-announce-ip
   no-local-sentinel:
     verbs: [roll]
     on: { is: leader }

@@ -37,7 +37,7 @@ options:
     }
   installRoot:
     { type: path, default: /opt, why: "memsqld and memsqld_safe run from a folder under it, named after the version" }
-  dataRoot: { type: path, default: /var/lib/memsql, why: "no longer needed: nodeTool shows where a node's files are" }
+  dataRoot: { type: path, default: /var/lib/memsql, why: "a memsqld in a container counts if it uses this folder" }
   logFolder:
     {
       type: path,
@@ -155,7 +155,7 @@ values:
   connectable: '[@me].map(me, me.connectable == null ? unknown("unknown whether it takes connections") : me.connectable)[0]'
   # Both programs name their node's memsql.cnf in their command line. On a host with one node, all of them belong to it.
   programs: >-
-    processes.processes.filter(p, p.name in ["memsqld", "memsqld_safe"] && (size(nodes.nodes) == 1 ||
+    processes.processes.filter(p, p.name in ["memsqld", "memsqld_safe"] && (size(nodes.nodes) == 1 || has(p.inContainer) ||
     (p.arguments.config == null ? unknown("the owner of " + p.name + " pid " + string(p.pid) + " is unknown") : p.arguments.config == config.path)))
   pid: '@programs.filter(p, p.name == "memsqld")[0].pid'
   recovered: databases.databases.filter(d, d.state in option.recoveredStates)
@@ -416,6 +416,7 @@ probes:
         under: "{installRoot}",
         user: "{user}",
         named: [memsqld, memsqld_safe],
+        containers: { data: ["{dataRoot}"] },
         arguments: { config: "--defaults-file" },
       }
   # From the node itself, so it also works if the master is down.

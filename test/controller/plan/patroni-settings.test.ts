@@ -168,6 +168,23 @@ test.each([
   expect(verdict?.holds).toBe(holds);
 });
 
+test.each([
+  ["psql", true, "yes"],
+  ["pg_dump", false, "yes"],
+  ["pg_basebackup", false, "yes"],
+  ["pg_basebackup", true, "no"],
+  ["postgres", false, "no"],
+])("stopped, beside a %s from PostgreSQL's folder (it names the data: %s), is %s", (name, data, holds) => {
+  const [verdict] = observe([REPLICA], {
+    unit: { loaded: "loaded", active: "inactive", sub: "dead", mainPid: 0 },
+    ports: { ports: [{ port: 5432, state: "closed" }] },
+    processes: { processes: [{ pid: 9, name, contains: { backgroundWriter: false, data } }] },
+    servers: { processes: [] },
+  }).judge("stopped");
+  expect(verdict?.holds).toBe(holds);
+  expect(JSON.stringify(verdict).includes(`pid 9 ${name}`)).toBe(holds === "no");
+});
+
 describe("while the listing lags", () => {
   const leader = { ...LEADER, port: 5432 };
   const starting = { role: "replica", state: "starting", lag: "unknown" };

@@ -97,6 +97,26 @@ test(
   },
 );
 
+test("with consistency BEFORE, a start rejoins a member in ERROR", limit, async () => {
+  const setLevel = (level: string) => query(hosts, third, `set global group_replication_consistency = '${level}'`);
+  const changeAlone = (statement: string) =>
+    query(
+      hosts,
+      third,
+      `set group_replication_consistency = 'EVENTUAL', sql_log_bin = 0; set global super_read_only = off; ${statement}; set global super_read_only = on`,
+    );
+  const number = Date.now();
+  await changeAlone(`insert into shop.writes values (${number})`);
+  await query(hosts, primary, `insert into shop.writes values (${number})`);
+  await awaitState(hosts, third, "ERROR");
+  await changeAlone(`delete from shop.writes where number = ${number}`);
+  await setLevel("BEFORE");
+  onTestFinished(async () => void (await setLevel("EVENTUAL")));
+  await expect(query(hosts, third, "select count(*) from information_schema.plugins")).rejects.toThrow();
+  await runMuster("start orders --yes");
+  expect(await readRows(hosts, third)).toContain(`${number}`);
+});
+
 test("after the primary's disk is replaced, rows that survive only in a relay log come back", limit, async () => {
   const lock = query(hosts, third, "lock tables shop.writes read; do sleep(280)").catch(() => "");
   await untilItWrites(hosts);

@@ -6,7 +6,7 @@ import { withOptions } from "../../../shared/definition/with-options.ts";
 import { loadProducts } from "../../../shared/products/load-products.ts";
 import type { Finished } from "../hosts.ts";
 import { untilItWrites } from "../three-nodes/judge.ts";
-import { countLost, database, hosts, limit, recreate, runShell } from "./scene.ts";
+import { countLost, database, flavor, hosts, limit, recreate, runOnAll, runShell } from "./scene.ts";
 
 const { definitions } = loadProducts([BUNDLED_PRODUCTS]);
 const { cluster, definition } = readCluster("lab.yaml", await database.clusterFile(hosts), definitions);
@@ -56,6 +56,30 @@ test.each([
   const ended = await handOver(command, disturbance);
   await runShell("red-1", HEAL);
   expect(ended).toMatchObject({ exitCode: 1, stderr: expect.stringContaining("It is still the master") });
+  await expectMaster(/red-1/);
+});
+
+/** Adds a line to the configuration of every Sentinel, and restarts it. */
+const configureSentinels = (line: string) =>
+  runOnAll(
+    `systemctl stop ${flavor}-sentinel; printf '\\n${line}\\n' >>/etc/${flavor}/sentinel.conf; systemctl start ${flavor}-sentinel`,
+  );
+
+test("replicas that announce names are recognized under their addresses", limit, async () => {
+  await configureSentinels("sentinel resolve-hostnames yes");
+  for (const host of ["red-2", "red-3"])
+    await runShell(host, `lab-cli CONFIG SET replica-announce-ip ${host}; lab-cli CLIENT KILL TYPE master`);
+  await runShell("red-1", `until [ "$(lab-cli INFO | grep -c 'ip=red-.*online')" = 2 ]; do sleep 0.2; done`);
+  expect(await handOver("nothing", ":")).toMatchObject({ exitCode: 0 });
+  await untilItWrites(hosts);
+  expect(await database.leader(hosts)).toMatch(/red-[23]/);
+});
+
+test("a replica that Sentinel lists by name and by address refuses the hand-over", limit, async () => {
+  await configureSentinels(
+    "sentinel resolve-hostnames yes\\nsentinel announce-hostnames yes\\nsentinel known-replica mymaster red-2 6379",
+  );
+  expect(await handOver("nothing", ":")).toMatchObject({ exitCode: 1, stderr: expect.stringContaining("also as") });
   await expectMaster(/red-1/);
 });
 

@@ -69,13 +69,31 @@ export function readSentinel(raw: RawOutput): ParseResult<object> {
   const monitored = lines.flatMap((line) => /^master\d+:name=([^,]+),/.exec(line)?.[1] ?? []);
   if (lines.some((line) => line.startsWith("ERR No such master")))
     return { ok: false, reason: `Sentinel monitors ${monitored.join(", ") || "nothing"}: set the option masterName` };
-  const master = readPairs(lines, ["ip", "flags", "quorum", "num-other-sentinels"]);
+  // The replicas follow the reply to CKQUORUM.
+  const at = lines.findIndex((line) => /^(OK|NOQUORUM) \d+ usable/.test(line));
+  const master = readPairs(lines.slice(0, at), ["ip", "flags", "quorum", "num-other-sentinels"]);
   const [quorum, others] = [parseCount(master?.quorum), parseCount(master?.["num-other-sentinels"])];
-  const check = lines.find((line) => /^(OK|NOQUORUM) \d+ usable/.test(line));
+  const check = lines[at];
   if (!master || quorum === null || others === null || !check || info.sentinel_tilt === undefined)
     return explainFailure(raw, "sentinelLogin, sentinelPasswordFile");
   const health = { flags: master.flags, hasQuorum: check.startsWith("OK"), tilt: info.sentinel_tilt !== "0" };
-  return { ok: true, value: { master: master.ip, monitored, quorum, known: others + 1, ...health } };
+  const listedTwice = findListedTwice(lines.slice(at + 1));
+  return { ok: true, value: { master: master.ip, monitored, quorum, known: others + 1, listedTwice, ...health } };
+}
+
+/** Two addresses of SENTINEL REPLICAS that have one run id, or none. */
+function findListedTwice(lines: readonly string[]): string[] {
+  const addresses = new Map<string, string>();
+  let address = "";
+  for (let at = 0; at < lines.length; at++) {
+    const [name, value = ""] = [lines[at], lines[at + 1]];
+    if (name === "ip") address = value;
+    if (name !== "runid" || value === "") continue;
+    const earlier = addresses.get(value);
+    if (earlier !== undefined) return [earlier, address];
+    addresses.set(value, address);
+  }
+  return [];
 }
 
 function readInfo(raw: RawOutput): Fields {

@@ -48,6 +48,21 @@ test("each statement's rows have its name, columns in lower case, over one conne
   await until("the connection's end", () => served.open() === 0);
 });
 
+test("the session's statements run first, and a refused one hides no rows", async () => {
+  const served = await sqlServer({ "USE a": "ok", "SHOW LEAVES": leaves });
+  const sql = { port: String(served.port), user: "muster", ask: { leaves: "SHOW LEAVES" } };
+  const probes = {
+    good: { sql: { ...sql, session: ["USE a"] } },
+    bad: { sql: { ...sql, session: ["USE b"] } },
+  };
+  const dependencies = ports({ definitions: new Map([["toy", definition({ probes })]]) });
+  expect((await runProbe(node(), "good", dependencies, calm())).yields).toHaveProperty("value.failed", {});
+  expect(served.asked).toEqual(["USE a", "SHOW LEAVES"]);
+  expect((await runProbe(node(), "bad", dependencies, calm())).yields).toMatchObject({
+    value: { leaves: [{}, {}], failed: { session: "no such statement: USE b" } },
+  });
+});
+
 test("cells fit into JSON: large numbers, dates and bytes as text", async () => {
   const columns = [
     { name: "small", type: TYPE.longlong },

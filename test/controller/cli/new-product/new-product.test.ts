@@ -1,7 +1,11 @@
 /** What `muster product new` writes is read by Muster as any definition. */
-import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { copyFileSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { userInfo } from "node:os";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
+import { runProbe } from "../../../../agent/probes/run-probe.ts";
 import type { Terminal } from "../../../../controller/cli/context/terminal.ts";
 import { type Answers, answersOf } from "../../../../controller/cli/new-product/answers.ts";
 import { complete } from "../../../../controller/cli/new-product/ask.ts";
@@ -17,6 +21,7 @@ import type { ClusterNode } from "../../../../shared/cluster/cluster.ts";
 import { loadCluster } from "../../../../shared/cluster/load-cluster.ts";
 import { missingKeys } from "../../../../shared/cluster/missing-keys.ts";
 import { loadDefinition } from "../../../../shared/definition/load-definition.ts";
+import { calm, node, ports } from "../../../agent/probes/support.ts";
 import { createTemporaryFolder } from "../../../support/temporary-folder.ts";
 
 const nobody = { interactive: false } as Terminal;
@@ -244,4 +249,48 @@ test("a command is split into words as typed, and one that needs a shell is refu
   expect(wordsOf(`redis-cli -p {port} "a b" 'it"s'`)).toEqual(["redis-cli", "-p", "{port}", "a b", 'it"s']);
   expect(() => wordsOf("echo srvr | nc localhost 2181")).toThrow("needs a shell");
   expect(() => wordsOf("say 'hello")).toThrow("a quote is not closed");
+});
+
+test.each(["a folder", "a pattern"])("with %s, a client is not the server, and a server is named", async (by) => {
+  const root = folder();
+  const processes = by === "a folder" ? root : `${root}/.*`;
+  const user = userInfo().username;
+  const made = await generate({
+    type: "peers",
+    nodes: "a",
+    ...NO_UNIT,
+    processes,
+    user,
+    clients: "shop-cli, shop-dump",
+  });
+  const start = async (name: string, ...words: string[]) => {
+    copyFileSync("/bin/cat", join(root, name));
+    const child = spawn(join(root, name), words);
+    onTestFinished(() => void child.stdin.end());
+    child.stdin.write("up");
+    await once(child.stdout, "data");
+    return child.pid;
+  };
+  const planStart = async () => {
+    const dependencies = ports({ definitions: new Map([["shop", made.definition]]) });
+    const { digest } = made.definition;
+    const ref = node({ product: "shop", digest, roles: ["member"], options: {} });
+    const { yields } = await runProbe(ref, "processes", dependencies, calm());
+    if (yields.result !== "seen") throw new Error(yields.reason);
+    const values: Record<string, unknown> = { processes: yields.value, ports: { ports: [{ state: "closed" }] } };
+    return plan({
+      ...{
+        ...made,
+        verb: "start",
+        probing: "live",
+        facts: noFacts,
+        options: { overrides: [], without: [], leader: null },
+      },
+      readObservation: (id, probe) => ({ seen: true, ageMs: 0, id, value: values[probe] ?? { text: "" } }),
+    }).nodes;
+  };
+  await Promise.all([start("shop-dump"), start("shop-cli")]);
+  expect(await planStart()).toMatchObject([{ isNow: "stopped" }]);
+  const pid = await start("shopd");
+  expect(await planStart()).toMatchObject([{ evidence: expect.stringContaining(`pid ${pid} shopd`) }]);
 });

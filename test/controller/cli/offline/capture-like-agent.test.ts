@@ -1,11 +1,12 @@
 /** A capture script and a runbook reach what an agent reaches: real processes, and a server that requires TLS and a login. */
-import { execFile, spawn } from "node:child_process";
+import { execFile, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { copyFileSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { createServer } from "node:https";
-import type { AddressInfo } from "node:net";
+import { type AddressInfo, createServer as listen, type Server } from "node:net";
 import { promisify } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
+import type { ProcessesValue } from "../../../../agent/probes/kinds/processes.ts";
 import { runProbe } from "../../../../agent/probes/run-probe.ts";
 import { captureScript } from "../../../../controller/cli/offline/capture-script.ts";
 import { askProbe } from "../../../../controller/plan/runbook/probe-lines.ts";
@@ -103,3 +104,71 @@ test("`named` finds a replaced program and a script, but neither a reader of tha
     expect(value).toHaveProperty("processes.length", 2);
   }
 });
+
+/** Runs a command that ends in cat. Resolves once that answers. */
+async function startCat(words: readonly string[], listener?: Server): Promise<void> {
+  const [program = "", ...rest] = words;
+  const inherited = listener ? [(listener as Server & { _handle: { fd: number } })._handle.fd] : [];
+  const child = spawn(program, rest, { stdio: ["pipe", "pipe", "inherit", ...inherited] });
+  onTestFinished(() => void child.stdin?.end());
+  child.stdin?.write("up");
+  await once(child.stdout ?? child, "data");
+}
+
+/** What an agent and a capture list, by the last word of each command line. */
+async function listBoth(processes: object, words: readonly string[]): Promise<string[][]> {
+  const contains = Object.fromEntries(words.map((word) => [word, `/${word}`]));
+  const toy = prepare({ servers: { processes: { ...processes, contains } } });
+  const seen = await toy.ask("servers");
+  const values = [seen.result === "seen" ? seen.value : seen, JSON.parse((await toy.capture()).probes.servers.stdout)];
+  return values.map((value: ProcessesValue) =>
+    value.processes.flatMap((one) => words.filter((word) => one.contains[word])).sort(),
+  );
+}
+
+const isRoot = process.getuid?.() === 0;
+
+test.skipIf(!isRoot)("a client is left out, also if it is a link to the server's program", async () => {
+  const root = folder();
+  copyFileSync("/bin/cat", `${root}/server`);
+  for (const link of ["client", "client-with-a-long-name"]) symlinkSync("server", `${root}/${link}`);
+  const programs = [`${root}/server`, `${root}/client`, `${root}/client-with-a-long-name`];
+  await Promise.all([...programs, script(`${root}/tool`, "cat; :")].map((program) => startCat([program])));
+  const except = ["client", "client-with-a-long-name", "tool"];
+  const listed = await listBoth({ under: root, user: "root", except }, ["server", "client", "tool"]);
+  expect(listed).toEqual([["server"], ["server"]]);
+});
+
+test.skipIf(!isRoot || spawnSync("unshare", ["-mnpf", "true"]).status !== 0).each(["named", "under"])(
+  "%s: a server in a container counts exactly if it uses the node's data or port",
+  async (by) => {
+    const [root, name] = [folder(), `db${process.pid}`];
+    for (const path of ["bin", "data/base/1", "unrelated", "inside"]) mkdirSync(`${root}/${path}`, { recursive: true });
+    copyFileSync("/bin/cat", `${root}/bin/${name}`);
+    const [own, other] = [listen(), listen()];
+    for (const server of [own, other]) {
+      await once(server.listen(0, "127.0.0.1"), "listening");
+      onTestFinished(() => void server.close());
+    }
+    const mount = (from: string, to = "inside") => `mount --bind ${root}/${from} ${root}/${to}; cd ${root}/${to}`;
+    const containers: Record<string, readonly [string, Server?]> = {
+      byFolder: [mount("data")],
+      byFile: [`${mount("data")}; exec 4>base/1/table; cd /`],
+      byParent: [`${mount("")}; cd data/base`],
+      byPart: [mount("data/base")],
+      byPort: ["cd /", own],
+      withSamePath: [mount("unrelated", "data")],
+      withOtherPort: [mount("unrelated"), other],
+    };
+    for (const [word, [line, listener]] of Object.entries(containers)) {
+      const run = `${line}; exec ${root}/bin/${name} - /dev/null/${word} 2>/dev/null`;
+      await startCat(["unshare", listener ? "-mpf" : "-mnpf", "sh", "-ec", run], listener);
+    }
+    const probe = {
+      ...(by === "named" ? { named: [name] } : { under: `${root}/bin`, user: "root" }),
+      containers: { data: [`${root}/data/state/..`], ports: [String((own.address() as AddressInfo).port)] },
+    };
+    const users = ["byFile", "byFolder", "byParent", "byPart", "byPort"];
+    expect(await listBoth(probe, Object.keys(containers))).toEqual([users, users]);
+  },
+);
