@@ -1,0 +1,71 @@
+/** A controller and agents of this version open the journal and ledgers that 9ecb3e5 left: see test/fixtures/released/README.md. */
+import { readFileSync } from "node:fs";
+import { brotliDecompressSync } from "node:zlib";
+import { expect, test } from "vitest";
+import { callAt, openSite, RECORDING, type Recording, showOrder } from "./order-site.ts";
+
+const { wallMs, streams, disks }: Recording = JSON.parse(
+  brotliDecompressSync(readFileSync(`${RECORDING}.json.br`)).toString(),
+);
+const SCREENS = new Map(
+  readFileSync(`${RECORDING}.txt`, "utf8")
+    .split(/^### /m)
+    .slice(1)
+    .map((part) => [part.slice(0, part.indexOf("\n")), part.slice(part.indexOf("\n") + 1)]),
+);
+
+/** The simulated disk has written before its promise is returned, so agents find everything when they start. */
+function openRecording() {
+  const site = openSite();
+  const { nats, hosts } = site.world.stage;
+  site.world.setWall(wallMs);
+  for (const [stream, messages] of Object.entries(streams)) {
+    nats.ensure(stream, false);
+    for (const [subject, message] of messages) nats.put(stream, subject, Buffer.from(message, "base64"));
+  }
+  for (const [name, { disk }] of hosts)
+    for (const [path, content] of Object.entries(disks[name] ?? {}))
+      void (content === null ? disk.makeFolder(path) : disk.create(path, Buffer.from(content, "base64")));
+  return site;
+}
+
+test("a drain, a deadline, a power cut, a waiting window and a patch show the same screens", async () => {
+  const { world, desk } = openRecording();
+  // No agent answers, so nothing changes.
+  for (const host of world.stage.hosts.values()) host.switchOff();
+  const { runs } = await callAt(desk, wallMs, "ListOrders", {});
+  expect(runs).toMatchObject(JSON.parse(SCREENS.get("list") ?? ""));
+  expect(runs).toHaveLength(9);
+  for (const { id } of runs) {
+    const [screens, json] = (await showOrder(desk, wallMs, id)).split(/\n(?=\{)/);
+    const [recorded, recordedJson] = (SCREENS.get(id) ?? "").split(/\n(?=\{)/);
+    expect(screens).toBe(recorded);
+    // Later versions may add keys.
+    expect(JSON.parse(json ?? "")).toMatchObject(JSON.parse(recordedJson ?? ""));
+  }
+});
+
+test("the paused patch finishes without patching a host twice, and the waiting restart begins in its window", async () => {
+  const { world, desk } = openRecording();
+  const stopping = world.run("db-h2", "stop");
+  const ran: string[] = [];
+  world.onCommand = (host, action, node) => /stop|start|patch/.test(action) && ran.push(`${action} ${node ?? host}`);
+  await desk.call(() => stopping);
+  const finish = async (order: string) => {
+    const isOpen = () =>
+      world.stage.leader?.office?.orders.all().some(({ id, life }) => id === order && life.is !== "ended");
+    await desk.until(() => isOpen() === false);
+    return (await callAt(desk, wallMs, "GetOrder", { order })).verdict;
+  };
+
+  await callAt(desk, wallMs, "AskOrder", { order: "order.9", what: "resume", who: "ann" });
+  expect(await finish("order.9")).toBe("3 of 3 hosts patched, 0 rebooted");
+  expect(ran.splice(0)).toEqual([
+    "start db-h2",
+    ...["h3", "h1"].flatMap((host) => [`stop db-${host}`, `patch ${host}`, `start db-${host}`]),
+  ]);
+
+  world.setWall(Date.parse("2027-05-01T22:00Z"));
+  expect(await finish("order.8")).toBe("Done in order: restart nightly");
+  expect(ran).toEqual(["stop nightly-h6", "start nightly-h6"]);
+});
