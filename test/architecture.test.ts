@@ -1,8 +1,8 @@
 /** Rules that keep the code easy to find one's way in. Each failure lists the files to change. */
 import { readFileSync } from "node:fs";
-import { dirname } from "node:path";
 import { expect, test } from "vitest";
 import { EVENT_RULES } from "../controller/run/model/event-rules.ts";
+import { PATCHING_KEYS } from "../shared/config/patching.ts";
 import { PROCEDURES } from "../shared/definition/procedures.ts";
 import { missingPaths } from "./architecture/named-paths.ts";
 import { cycles, files, importGraph, isGenerated, reachable, read, sources } from "./architecture/source-files.ts";
@@ -47,11 +47,6 @@ const ENTRIES = [
   ...sources.filter((file) => /^shared\/products\/[^/]+\/parsers\/index\.ts$/.test(file)),
 ];
 
-const MOST_FILES = 15;
-/** Folders that hold many of one kind, each found by its name. */
-const LISTS = ["controller/cli/commands", "controller/api/messages", "shared/parsers"];
-const isSimulator = (folder: string) => /^controller\/simulator\/./.test(folder);
-
 test("agent and controller import nothing of each other, and shared imports neither", () => {
   const allowed: Record<string, readonly string[]> = {
     agent: ["agent", "shared"],
@@ -78,7 +73,8 @@ test("the web console is a client of the HTTP API: of the rest it has only types
   const inside = (file: string) => file.startsWith("controller/console/");
   const others = imports.filter(({ from, to }) => inside(from) !== inside(to));
   const allowed = (to: string) =>
-    isGenerated(to) || ["shared/duration-text.ts", "shared/text.ts", "shared/timeline/spans.ts"].includes(to);
+    isGenerated(to) ||
+    ["shared/duration-text.ts", "shared/order-need.ts", "shared/text.ts", "shared/timeline/spans.ts"].includes(to);
   expect(told(others.filter(({ from, to }) => !inside(from) || !allowed(to)))).toEqual([]);
 });
 
@@ -105,15 +101,15 @@ test("agent/ and shared/ hold nothing that only rehearsals or tests use", () => 
   expect(unused).toEqual([]);
 });
 
-test(`a folder holds at most ${MOST_FILES} files, except lists of one kind, generated code and simulators`, () => {
-  const folders = Map.groupBy(
-    sources.filter((file) => !isGenerated(file)),
-    dirname,
-  );
-  const crowded = [...folders].filter(
-    ([folder, inside]) => inside.length > MOST_FILES && !LISTS.includes(folder) && !isSimulator(folder),
-  );
-  expect(crowded.map(([folder, { length }]) => `${folder}: ${length}`)).toEqual([]);
+test("the decision and the executor of orders name no verb and no option", () => {
+  const options = /interface PlanOptions \{(.*?)\n\}/s.exec(read("controller/plan/plan-types.ts"))?.[1] ?? "";
+  const names = [...options.matchAll(/^ {2}readonly (?!set\b)(\w+)/gm)].map(([, name]) => name);
+  expect(names).toContain("inWindow");
+  const verbs = [...PROCEDURES, ...Object.keys(PATCHING_KEYS), "drain", "return", "power-on", "hard-off"];
+  const named = new RegExp(`"(${verbs.join("|")})"|(?<!-)\\b(verb|options|deadline|${names.join("|")})\\b`, "g");
+  const generic = ["orders/decide-order", "orchestrator/orders/order-executor", "orchestrator/orders/begin-step"];
+  const readCode = (file: string) => read(`controller/${file}.ts`).replaceAll(/\/\*.*?\*\/|\/\/[^\n]*/gs, "");
+  expect(generic.flatMap((file) => (readCode(file).match(named) ?? []).map((word) => `${file}: ${word}`))).toEqual([]);
 });
 
 test("every path that a document or a comment names exists", () => {

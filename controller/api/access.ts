@@ -11,8 +11,9 @@ import type { FleetMethod } from "../../shared/wire/fleet-client.ts";
 import type { PlanOptions } from "../../shared/wire/generated/muster/controller/v1/PlanOptions.ts";
 import { mayAct, type Rights, type Role } from "../identity/roles.ts";
 import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
-import { isHostOrder, listNeighbours, type OrderScope, resolveScope } from "../orders/hosts/host-scope.ts";
-import { listClusters } from "../orders/order.ts";
+import { isHostOrder } from "../orders/order-events.ts";
+import type { OrderScope } from "../orders/plans/scope.ts";
+import { listNeighbours, resolveScope } from "../orders/plans/scope.ts";
 import { listRebootNeighbours } from "../plan/reboots.ts";
 import { approvalIn, mayGoWithout, mustProvePerson } from "./approver-access.ts";
 import { decodePlanOptions } from "./messages/plan-options.ts";
@@ -177,7 +178,7 @@ function clustersOf(orchestrator: Orchestrator, request: ClusterFields): readonl
       return cluster === null ? [] : [cluster, ...(orchestrator.openRuns(cluster)[0]?.run.plan.neighbours ?? [])];
     }
     if (request.approval) return listAffected(orchestrator, orchestrator.approvals.get(request.approval).wants);
-    if (request.order) return listClusters(orchestrator.orders.get(request.order));
+    if (request.order) return orchestrator.orders.find(request.order)?.clusters ?? [];
   } catch (error) {
     if (error instanceof MusterError && error.code === "not-found") return [];
     throw error;

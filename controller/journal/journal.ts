@@ -11,7 +11,7 @@ import { MusterError } from "../../shared/errors.ts";
 import { LIMITS } from "../../shared/limits.ts";
 import type { Logger } from "../../shared/log.ts";
 import { ALL_JOURNAL, clusterSubject, journalSubject, logSubject } from "../../shared/subjects.ts";
-import { readBody, writeEvent } from "./append-event.ts";
+import { readBody, readMessage, writeEvent } from "./append-event.ts";
 import { type DurationCounts, Durations } from "./append-times.ts";
 import { chainEntries, hashOf, logBefore } from "./chain.ts";
 import { contiguousEvents } from "./contiguous-events.ts";
@@ -81,6 +81,10 @@ export interface Journal {
   secure(): Promise<"whole" | "stale">;
   /** Call it when a run has ended: closes its file, and forgets the cluster's run before it. */
   finish(run: string): void;
+  /** The same for an order that ended long ago, and is not the newest. */
+  forget(order: string): void;
+  /** One event and its place in the stream; null if there is none. Fails with `bus-away`. */
+  peek(log: string, n: number): Promise<{ readonly sequence: number; readonly event: unknown } | null>;
   /** The events of one log, in order. */
   read(log: string): Promise<JournalEvent[]>;
   /** The same for display, without waiting: if NATS is away, reads this controller's file. Fails with `bus-away`. */
@@ -90,7 +94,10 @@ export interface Journal {
   /** The newest snapshot and what came after it; without one that fits, everything. */
   all(): Promise<WholeJournal>;
   /** Stores a snapshot of what `read` adds up to. */
-  keep(read: WholeJournal, folded: Pick<Snapshot, "heads" | "newest" | "open" | "state">): Promise<void>;
+  keep(
+    read: WholeJournal,
+    folded: Pick<Snapshot, "heads" | "newest" | "forgottenOrders" | "open" | "state">,
+  ): Promise<void>;
   /** Copies to this controller's disk the runs for which `begin` did not wait. Returns how many. */
   fileEndedRuns(signal: AbortSignal): Promise<number>;
   /** The events of a cluster, or all, exactly as the stream has them, for an audit. Does not wait: fails with `bus-away`. */
@@ -247,14 +254,25 @@ class StoredJournal implements Journal {
   }
 
   finish(run: string): void {
-    this.#files
-      .release(run)
-      .catch((error: unknown) => this.#log.warn({ run, err: error }, "cannot close the file of a run"));
+    this.#release(run);
     // Its own end is still needed: the next run names its hash.
     const before = logBefore(run);
-    if (before === null) return;
-    this.#leading?.heads.delete(before);
-    this.#written.delete(before);
+    if (before !== null) this.forget(before);
+  }
+
+  forget(log: string): void {
+    this.#release(log);
+    this.#leading?.heads.delete(log);
+    this.#written.delete(log);
+  }
+
+  #release(log: string): void {
+    this.#files.release(log).catch((err: unknown) => this.#log.warn({ log, err }, "cannot close the file of a log"));
+  }
+
+  async peek(log: string, n: number): ReturnType<Journal["peek"]> {
+    const found = await readMessage(this.#bus, journalSubject(checkLogName(log), n));
+    return found && { sequence: found.sequence, event: decodeBody(Buffer.from(found.bytes).toString()).event };
   }
 
   /**

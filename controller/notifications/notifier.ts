@@ -38,6 +38,8 @@ export class Notifier {
   /** By cluster: as it was when its ended runs were last read. */
   readonly #results = new Map<string, RunResults>();
   #finished: readonly Notice[] = [];
+  /** The ids of recent patches. */
+  #patches: ReadonlySet<string> = new Set();
   #lasting: readonly Notice[] = [];
   #beganAt: number | null = null;
   #lookedAt = Number.NEGATIVE_INFINITY;
@@ -61,7 +63,6 @@ export class Notifier {
       ...upsNotices(orchestrator.ups.describe(), clock.wall()),
       ...pausedNotices(orchestrator),
       ...approvalNotices(orchestrator, clock.wall()),
-      ...finishedPatchNotices(orchestrator.orders.all(), clock.wall()),
       ...this.#ended(clock.wall()),
       ...this.#lastingMatters(now, clock.wall()),
     ];
@@ -72,7 +73,11 @@ export class Notifier {
   /** Reads the runs of a cluster only after one has ended. */
   #ended(wallMs: number): readonly Notice[] {
     const { orchestrator } = this.#dependencies;
-    const patches = new Set(orchestrator.orders.all().flatMap(({ id, verb }) => (verb === "patch" ? id : [])));
+    const orders = orchestrator.orders.all();
+    // An order may be forgotten before its end was told.
+    const patches = new Set(orders.flatMap(({ id, verb }) => (verb === "patch" ? id : [])));
+    for (const { run } of this.#finished) if (run && this.#patches.has(run)) patches.add(run);
+    this.#patches = patches;
     const fresh = orchestrator.clusters().flatMap(({ cluster: { name } }) => {
       const results = orchestrator.results(name);
       if (this.#results.get(name) === results) return [];
@@ -81,7 +86,9 @@ export class Notifier {
       const runs = orchestrator.runs(name).filter(({ order }) => !order || !patches.has(order.id));
       return finishedNotices(runs, wallMs);
     });
-    const known = new Map([...this.#finished, ...fresh].map((notice) => [notice.id, notice]));
+    const known = new Map(
+      [...finishedPatchNotices(orders, wallMs), ...this.#finished, ...fresh].map((notice) => [notice.id, notice]),
+    );
     this.#finished = [...known.values()].filter(({ atMs }) => wallMs - atMs <= TOLD_WITHIN_MS);
     return this.#finished;
   }

@@ -3,8 +3,8 @@
 import { inTwoUnits } from "../../shared/duration-text.ts";
 import { sanitize } from "../../shared/parsers/sanitize.ts";
 import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
-import { listClusters, type Order } from "../orders/order.ts";
-import { switchesPower } from "../orders/power/power-account.ts";
+import type { Order } from "../orders/order.ts";
+import { switchesPower } from "../orders/plans/scope.ts";
 import type { RunOutline } from "../run/earlier/run-outline.ts";
 import type { Run } from "../run/model/run.ts";
 import type { Notice } from "./notice.ts";
@@ -35,9 +35,8 @@ function pausedRun({ id, life, pauses, cluster, plan }: Run): Notice[] {
 
 /** Told with the cluster of its first step. */
 function pausedOrder(order: Order): Notice[] {
-  const { id, life, verb } = order;
+  const { id, life, verb, clusters } = order;
   if (life.is !== "paused") return [];
-  const clusters = listClusters(order);
   const [first] = clusters;
   if (!first) return [];
   return [
@@ -77,9 +76,9 @@ export function finishedNotices(
 /** Told with each of its clusters, because receivers choose by cluster. */
 export function finishedPatchNotices(orders: readonly Order[], wallMs: number): Notice[] {
   const ended = orders.flatMap((order) => {
-    const { life, verb, options } = order;
+    const { id, life, verb, options, startedAtMs } = order;
     if (life.is !== "ended" || (verb !== "patch" && !switchesPower(options))) return [];
-    return listClusters(order).map((cluster) => ({ ...order, life, cluster }));
+    return order.clusters.map((cluster) => ({ id, verb, startedAtMs, life, cluster }));
   });
   return finishedNotices(ended, wallMs).map((notice) => ({ ...notice, id: `${notice.id}/${notice.cluster}` }));
 }

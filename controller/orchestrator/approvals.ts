@@ -7,11 +7,16 @@ import type { Clock } from "../../shared/clock.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { APPROVAL_WITHIN_MS, type Approval, approvalsLog, lifeNow } from "../approvals/approval.ts";
 import type { ApprovalEventBody, GivenApproval, WantedChange } from "../approvals/approval-events.ts";
-import { mayApprove, mustWait } from "../approvals/second-person.ts";
+import { approvalNeeded, mayApprove, mustBeApproved, mustWait, needsApproval } from "../approvals/second-person.ts";
+import { hasDeadline, mustFitRun } from "../orders/plans/scope.ts";
 import type { Plan } from "../plan/plan-types.ts";
+import { listRebootNeighbours } from "../plan/reboots.ts";
+import type { ClusterRegistry } from "../store/cluster-registry.ts";
+import { findOrder } from "../store/order-projection.ts";
 import type { StoredState } from "../store/projection.ts";
 import { validateWindowOptions } from "../windows/window-rule.ts";
-import type { ApprovalApi } from "./orchestrator-api.ts";
+import type { ApprovalApi, StartOrderRequest, StartRunRequest } from "./orchestrator-api.ts";
+import { listReadable } from "./orders/orders.ts";
 
 export interface ApprovalsDependencies {
   readonly store: { readonly state: StoredState; write(log: string, event: object): Promise<void> };
@@ -58,7 +63,8 @@ export class Approvals implements ApprovalApi {
   async ask(wants: WantedChange, pin: string): Promise<Approval> {
     const { clock, mustLead, mustBeFree, plan } = this.#dependencies;
     mustLead();
-    validateWindowOptions(wants, wants.kind === "order");
+    if (wants.kind === "run") mustFitRun(wants.verb, wants.options);
+    validateWindowOptions(wants);
     mustBeFree(wants);
     const { id, plans } = await plan(wants);
     mustNotBeRefused(plans);
@@ -117,4 +123,47 @@ function mustNotBeRefused(plans: readonly Plan[]): void {
     rules.map(({ rule, message, passesWhen }) => `${cluster}: ${rule}: ${message} (passes when ${passesWhen})`),
   );
   if (refused.length > 0) throw new MusterError("plan-refused", refused.join("; "));
+}
+
+export interface ApprovalCheckDependencies {
+  readonly store: { readonly state: StoredState };
+  readonly clusters: Pick<ClusterRegistry, "all" | "get" | "known" | "listUnusable">;
+  readonly clock: Pick<Clock, "wall">;
+}
+
+/** Both return what the journal records with the start, null if it needs nobody. They throw approval-needed, own-approval, approval-over. */
+export interface ApprovalCheck {
+  readonly ofRun: (request: StartRunRequest) => GivenApproval | null;
+  readonly ofOrder: (request: StartOrderRequest) => GivenApproval | null;
+}
+
+/**
+ * Checks right before a run or an order starts whether a second person has approved it, where a cluster needs one. No start goes around it.
+ */
+export function approvalCheck({ store, clusters, clock }: ApprovalCheckDependencies): ApprovalCheck {
+  const thatNeedIt = (names: readonly string[], { verb, options }: StartRunRequest | StartOrderRequest) => [
+    ...names.filter((name) => needsApproval(clusters.get(name).cluster, verb)),
+    ...listRebootNeighbours({ clusters: names, verb, options }, clusters.all())
+      .filter((cluster) => needsApproval(cluster, "patch"))
+      .map(({ name }) => name),
+  ];
+  const alone = (names: readonly string[], request: StartRunRequest | StartOrderRequest) => {
+    const { verb, pin, approval } = request;
+    const starting = { verb, pin, needing: thatNeedIt(names, request), claimed: approval ?? null };
+    return mustBeApproved(starting, store.state.approvals, clock.wall());
+  };
+  return {
+    ofRun: (request) => (request.order ? ofStep(request, request.order.id) : alone([request.cluster], request)),
+    ofOrder: (request) =>
+      alone(hasDeadline(request.options) ? listReadable(clusters, request.clusters) : request.clusters, request),
+  };
+
+  /** An order is approved as a whole, before its first run. A cluster may have begun to need it since. */
+  function ofStep(request: StartRunRequest, order: string): GivenApproval | null {
+    const { cluster, verb } = request;
+    const given = findOrder(store.state.orders, order)?.approval ?? null;
+    const needing = given ? [] : thatNeedIt([cluster], request);
+    if (needing.length > 0) throw approvalNeeded(verb, needing);
+    return given;
+  }
 }

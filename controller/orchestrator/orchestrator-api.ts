@@ -1,4 +1,5 @@
 /** What the API needs from the orchestrator. Tests provide their own implementation. */
+
 import type { Definition } from "../../shared/definition/schema.ts";
 import type { MusterError } from "../../shared/errors.ts";
 import type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.ts";
@@ -9,11 +10,11 @@ import type { DurationCounts } from "../journal/append-times.ts";
 import type { StoredEvent } from "../journal/journal-entry.ts";
 import type { DiscoveredHost } from "../observations/discover-roles.ts";
 import type { ObservationStore } from "../observations/observation-store.ts";
-import type { RunOfStep } from "../orders/decide-order.ts";
-import type { StopVerdict } from "../orders/ok-to-stop/decide-ok-to-stop.ts";
+import type { HeldStep } from "../orders/occupancy.ts";
+import type { StopVerdict } from "../orders/ok-to-stop.ts";
 import type { Order } from "../orders/order.ts";
 import type { OperatorOrderRequest } from "../orders/order-request.ts";
-import type { SequencedStep } from "../orders/sequence.ts";
+import type { PlannedOrder } from "../orders/plans/scope.ts";
 import type { DrainedHost, Facts, Plan, PlanOptions } from "../plan/plan-types.ts";
 import type { RunOutline } from "../run/earlier/run-outline.ts";
 import type { Run } from "../run/model/run.ts";
@@ -22,8 +23,7 @@ import type { OperatorRequest } from "../run/operator-request.ts";
 import type { KnownCluster, Unusable } from "../store/cluster-registry.ts";
 import type { Notified } from "../store/notified.ts";
 import type { RunResults } from "../store/run-results.ts";
-import type { CapturedNode } from "./planning/live-capture.ts";
-import type { PlannedOrder } from "./planning/order-planner.ts";
+import type { CapturedNode } from "./planning/probe-all.ts";
 
 export interface RunRecord {
   readonly run: Run;
@@ -58,18 +58,20 @@ export interface StartOrderRequest extends Omit<StartRunRequest, "cluster" | "or
 
 /** Plans, starts and reads orders, and accepts operator requests for them. */
 export interface OrderApi {
-  /** Newest first. */
+  /** The open orders and the last that have ended, newest first. */
   all(): readonly Order[];
-  /** Throws MusterError("not-found"). */
-  get(id: string): Order;
-  /** The newest run of each step that still counts. */
-  runOf(order: Order): RunOfStep;
+  /** Only among `all`. */
+  find(id: string): Order | undefined;
+  /** Any order; an old one is read from the journal. To follow one, call it again at each `onChange`. Throws not-found. */
+  read(id: string): Promise<Order>;
+  /** The open orders of a cluster, or of all, and its newest ones. Newest first. Old ones lack their runs. */
+  list(cluster: string | null): Promise<readonly Order[]>;
   /** Whether the run of this step is being planned now. */
   isBeginning(step: OfOrder): boolean;
   /** Why such a step is being planned again; empty at its first attempt. */
   whyRefused(step: OfOrder): string;
   /** The open order with an unfinished step of this cluster. */
-  holding(cluster: string): { readonly order: Order; readonly step: SequencedStep; readonly index: number } | null;
+  holding(cluster: string): HeldStep | null;
   /** Probes and plans every cluster in sequence. Changes nothing. Throws needs-cycle, bad-input, not-found. */
   plan(clusters: readonly string[], verb: string, options: PlanOptions): Promise<PlannedOrder>;
   /** `order` is null if a plan is refused. Throws run-open, in-order, plan-changed, and the errors of `plan`. */

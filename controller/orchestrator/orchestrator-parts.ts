@@ -14,40 +14,25 @@ import type { Journal } from "../journal/journal.ts";
 import { ROLL_CALL_PROBE } from "../observations/node-evaluation.ts";
 import type { ObservationStore } from "../observations/observation-store.ts";
 import { hostsWithout } from "../observations/upgrades/held-by-host.ts";
-import { hasDeadline } from "../orders/deadline/deadline.ts";
-import { resolveScope, selectRunOptions } from "../orders/hosts/host-scope.ts";
-import { isPowerStep } from "../orders/power/power-account.ts";
 import { type Facts, noFacts } from "../plan/plan-types.ts";
 import { ClusterRegistry } from "../store/cluster-registry.ts";
 import { listDrainedHosts } from "../store/drained-hosts.ts";
 import { EventStore } from "../store/event-store.ts";
-import { Approvals } from "./approvals.ts";
-import { Changes } from "./changes.ts";
-import { DeadlineKeeper } from "./deadline/deadline-keeper.ts";
-import { planWithin } from "./deadline/plan-within.ts";
-import { approvalCheck } from "./execution/approval-check.ts";
-import { closeRun } from "./execution/close-run.ts";
+import { Approvals, approvalCheck } from "./approvals.ts";
+import { closeRun } from "./execution/command-deliveries.ts";
 import { ExecutorRegistry } from "./execution/executor-registry.ts";
-import { OrderExecutor } from "./execution/order-executor.ts";
 import type { RunExecutorDependencies } from "./execution/run-executor.ts";
 import { RunStarter } from "./execution/run-starter.ts";
-import { CUT_OFF } from "./finish-restore.ts";
-import { beginPatchStep } from "./hosts/begin-patch-step.ts";
-import { HostCommandRunner } from "./hosts/host-command-runner.ts";
-import { planHostOrder } from "./hosts/plan-host-order.ts";
-import { findRebootObstacle } from "./hosts/reboot-check.ts";
 import { Leadership } from "./leadership.ts";
-import { assignNodes } from "./node-assignment.ts";
+import { assignNodes, NodeRefresher } from "./node-assignment.ts";
+import { OrderExecutor } from "./orders/order-executor.ts";
+import { OrderRegistry } from "./orders/order-registry.ts";
+import { Orders, planOrder } from "./orders/orders.ts";
+import { StepRunner } from "./orders/step-runner.ts";
 import { BindingRecorder } from "./planning/binding-recorder.ts";
-import { needsAmong } from "./planning/dependency-check.ts";
-import { addLostRuns } from "./planning/lost-runs.ts";
-import { NodeRefresher } from "./planning/node-refresher.ts";
-import { Occupancy } from "./planning/occupancy.ts";
 import { Planner } from "./planning/planner.ts";
-import { WindowGate } from "./planning/window-gate.ts";
-import { addPowerSteps } from "./power/plan-power.ts";
-import { PowerSteps } from "./power/power-steps.ts";
-import { findOpenRun, RunRegistry } from "./run-registry.ts";
+import { findRebootObstacle } from "./planning/reboot-check.ts";
+import { addLostRuns, findOpenRun, RunRegistry } from "./run-registry.ts";
 import { UpsExecutor } from "./ups/ups-executor.ts";
 import type { UpsSetup } from "./ups/ups-monitor.ts";
 
@@ -110,18 +95,14 @@ export function connectParts(given: OrchestratorDependencies) {
         digest,
       ),
   });
-  const occupancy = new Occupancy(store);
-  const executors = new ExecutorRegistry({
+  const executors: ExecutorRegistry = new ExecutorRegistry({
     ...dependencies,
     callClock: technical,
     // A write that waited for NATS may end before the next heartbeat renews the lease. Commands wait for `mayIssue`.
     nextToken: () => (leadership.lease ?? leadership.mustLead()).nextToken(),
     mayIssue,
     findRebootObstacle: (...reboot) =>
-      findRebootObstacle(
-        { ...dependencies, clusters, occupancy, observeNodes: planner.observeNodes.bind(planner) },
-        ...reboot,
-      ),
+      findRebootObstacle({ ...context, observeNodes: planner.observeNodes.bind(planner) }, ...reboot),
     onEvent: (run, event) => {
       if (event) store.took(run.id, event, run);
       announce();
@@ -132,12 +113,11 @@ export function connectParts(given: OrchestratorDependencies) {
   const facts = (cluster: string): Facts => {
     const stored = store.state.facts.get(cluster) ?? noFacts;
     const known = clusters.known.get(cluster);
-    const life = store.state.restored && runs.last(cluster)?.life;
     const journal = {
       id: dependencies.journal.id,
       newest: store.state.newest.get(cluster) ?? 0,
       skipTo: store.state.restored?.skipTo ?? 0,
-      isCutOff: life?.is === "ended" && life.verdict === CUT_OFF,
+      isCutOff: store.state.restored !== null && runs.last(cluster)?.isCutOff === true,
     };
     const all = known ? addLostRuns(stored, known, journal, observations.agents) : stored;
     const drained = listDrainedHosts(store.state, clusters.known, cluster);
@@ -156,65 +136,24 @@ export function connectParts(given: OrchestratorDependencies) {
     runs,
     onChange,
   };
-  const planner: Planner = new Planner({ ...shared, occupancy });
-  const windows = new WindowGate({ ...shared, planner, occupancy });
+  const orderRegistry = new OrderRegistry(shared);
+  const planner = new Planner({ ...shared, orderRegistry });
+  const context = { ...shared, planner, orderRegistry, mayIssue, announce, mustLead: () => leadership.mustLead() };
   const approved = approvalCheck(shared);
-  const starter = new RunStarter({ ...shared, planner, occupancy, windows, mustBeApproved: approved.ofRun });
-  const deadlines = new DeadlineKeeper(shared);
-  const powerSteps = new PowerSteps({ ...shared, planner, occupancy });
-  const orders: OrderExecutor = new OrderExecutor({
-    ...dependencies,
-    store,
-    windows,
+  const starter = new RunStarter({ ...context, mustBeApproved: approved.ofRun });
+  const executor = new OrderExecutor({ ...context, steps: new StepRunner({ ...context, starter }) });
+  const orders = new Orders({
+    ...context,
+    executor,
+    plan: (scope) => planOrder(context, scope),
     mustBeApproved: approved.ofOrder,
-    technical,
-    deadlines,
-    planWithin: (scope, planSteps) => planWithin({ ...shared, planner, occupancy }, scope, planSteps),
-    needs: () => needsAmong(clusters.known),
-    plan: (cluster, verb, options, handled) => planner.plan(cluster, verb, options, handled),
-    mustLead: () => leadership.mustLead(),
-    mayIssue,
-    mustBeFree: (cluster, verb) => occupancy.mustAdmitOrder(clusters.get(cluster).cluster.name, verb),
-    resolveScope: (request) => resolveScope(request, clusters.all()),
-    planHosts: (scope) => planHostOrder({ ...shared, planner }, scope),
-    addPower: (planned, options) => addPowerSteps({ ...shared, planner, occupancy }, planned, options),
-    hostCommands: new HostCommandRunner(shared),
-    // The key is the order's own: a restart has two runs of one cluster.
-    begin: async ({ key: _, ...order }, step, of) => {
-      if (isPowerStep(step)) return await powerSteps.begin(order, step, of.step);
-      const refused = await windows.recheckUnit(order, of.step);
-      if (refused.length > 0) return { run: null, plan: { refused } };
-      const { cluster, verb, nodes } = step;
-      const startRun = () => {
-        const options = deadlines.chooseOptions(
-          order,
-          of.step,
-          selectRunOptions(order, clusters.get(cluster).cluster, nodes),
-        );
-        const overrides = [...options.overrides, ...(step.overrides ?? [])];
-        return starter.start({ ...order, cluster, verb, options: { ...options, overrides }, pin: "", order: of });
-      };
-      if (order.verb !== "patch") return startRun();
-      return beginPatchStep({
-        ...shared,
-        planner,
-        occupancy,
-        order,
-        step,
-        index: of.step,
-        runOf: orders.runOf(order),
-        startRun,
-      });
-    },
-    onChange: announce,
   });
   const approvals = new Approvals({
-    ...shared,
-    mustLead: () => leadership.mustLead(),
-    mustBeFree: ({ kind, clusters: names, verb, options }) => {
-      for (const name of hasDeadline(options) ? [] : names)
-        if (kind === "order") occupancy.mustAdmitOrder(clusters.get(name).cluster.name, verb);
-        else occupancy.mustBeFree(clusters.get(name).cluster.name, { order: null });
+    ...context,
+    mustBeFree: (wants) => {
+      if (wants.kind === "order") orders.mustAdmit(wants);
+      else
+        for (const name of wants.clusters) orderRegistry.mustBeFree(clusters.get(name).cluster.name, { order: null });
     },
     plan: async ({ kind, clusters: names, verb, options }) => {
       if (kind === "order") return await orders.plan(names, verb, options);
@@ -237,11 +176,26 @@ export function connectParts(given: OrchestratorDependencies) {
     // is seconds away.
     assignNodes(shared, run.cluster.name, { probes: [ROLL_CALL_PROBE] });
     closeRun(dependencies, run);
-    orders.turn();
+    executor.turn();
     announce();
   });
   const bindings = new BindingRecorder(shared);
   const refresher = new NodeRefresher(shared);
-  const ups = new UpsExecutor({ ...shared, planner, orders, announce });
-  return { ...shared, announce, ups, planner, starter, orders, approvals, occupancy, bindings, refresher };
+  const ups = new UpsExecutor({ ...context, orders });
+  return { ...context, ups, starter, orders, executor, approvals, bindings, refresher };
+}
+
+/** Calls the handlers that want to know of every change: an observation, an event, a sentence. */
+class Changes {
+  readonly #handlers = new Set<() => void>();
+
+  /** Returns a function that removes the handler. */
+  onChange = (handler: () => void): (() => void) => {
+    this.#handlers.add(handler);
+    return () => this.#handlers.delete(handler);
+  };
+
+  announce = (): void => {
+    for (const handler of this.#handlers) handler();
+  };
 }

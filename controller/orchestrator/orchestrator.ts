@@ -3,13 +3,18 @@
  * The only place that decides when to act.
  * It must never act before the event that announces the act is in the journal.
  */
+
 import type { Definition } from "../../shared/definition/schema.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { VERSION } from "../../shared/version.ts";
+import type { Agents, HostFacts } from "../agents/agents.ts";
 import type { AuditEntry } from "../identity/audit-queue.ts";
 import { memberId } from "../identity/members.ts";
 import type { Lease } from "../leadership/lease.ts";
-import type { ObservationStore } from "../observations/observation-store.ts";
+import { agentPresence } from "../observations/agent-presence.ts";
+import type { ObservationStore, ReceivedHeartbeat } from "../observations/observation-store.ts";
+import { MISSED_HEARTBEATS } from "../observations/observation-store.ts";
+import { findRefusal } from "../orders/occupancy.ts";
 import type { Facts, Plan, PlanOptions } from "../plan/plan-types.ts";
 import type { OperatorRequest } from "../run/operator-request.ts";
 import type { KnownCluster, Unusable } from "../store/cluster-registry.ts";
@@ -18,15 +23,12 @@ import { FLEET_LOG, type FleetEvent, type Restore } from "../store/fleet-events.
 import type { NotifiedEvent } from "../store/notified.ts";
 import { notifiedLog } from "../store/projection.ts";
 import type { RunResults } from "../store/run-results.ts";
-import { storeClusterFile } from "./cluster-files.ts";
-import { declareHostDead } from "./execution/declare-host-dead.ts";
 import { finishRestore } from "./finish-restore.ts";
-import { askHostFacts } from "./host-facts.ts";
+import { releaseNodes, removeCluster, storeClusterFile } from "./inventory.ts";
 import { type Assignment, assignNodes } from "./node-assignment.ts";
-import type { OrchestratorApi, RunRecord } from "./orchestrator-api.ts";
+import type { HostDeadRequest, OrchestratorApi, RunRecord } from "./orchestrator-api.ts";
 import { connectParts, type OrchestratorDependencies, type OrchestratorParts } from "./orchestrator-parts.ts";
-import { checkOkToStop } from "./planning/live-ok-to-stop.ts";
-import { releaseNodes, removeCluster } from "./remove-cluster.ts";
+import { checkOkToStop } from "./planning/live-queries.ts";
 
 /** Interval for recording changed bindings. Plans do not depend on it, because they probe for themselves. */
 const FACTS_EVERY_MS = 2_000;
@@ -73,28 +75,28 @@ export class Orchestrator implements OrchestratorApi {
 
   /** Starts to lead with this lease: folds the journal and continues every open run. After a restore it ends them instead. */
   async lead(lease: Lease, restore: Restore | null = null): Promise<void> {
-    const { leadership, runs, starter, announce } = this.#parts;
+    const { leadership, runs, starter, executor, announce } = this.#parts;
     await this.replay();
     const newer = this.whyNotLead();
     if (newer !== null) throw new MusterError("newer-journal", newer);
     if (restore) await finishRestore(this.#parts.store, restore, lease.epoch, this.#dependencies.clock.wall());
     leadership.begin(lease);
-    await this.orders.takeOver();
+    await executor.takeOver();
     await this.ups.takeOver();
     for (const run of runs.allOpen()) await starter.takeOver(run, lease);
-    this.orders.turn();
+    executor.turn();
     announce();
   }
 
   /** Continues the orders and keeps the recorded bindings up to date until the signal aborts. */
   async attend(signal: AbortSignal): Promise<void> {
-    const { leadership, bindings, technical, store } = this.#parts;
+    const { leadership, bindings, technical, store, executor } = this.#parts;
     const { journal, log } = this.#dependencies;
     const filing = journal.fileEndedRuns(signal);
     filing.catch((err: unknown) => log.warn({ err }, "cannot copy earlier runs to this disk; the next leader will"));
     void this.ups.attend();
     while (!signal.aborted) {
-      this.orders.turn();
+      executor.turn();
       try {
         if (leadership.mayIssue()) await store.secure();
         if (leadership.mayIssue()) await bindings.record();
@@ -187,7 +189,7 @@ export class Orchestrator implements OrchestratorApi {
     const takenMs = clock.wall();
     await this.#writeAudit({ atMs: takenMs, who, action: "backup", subject: `controller/${this.name}` });
     const { files, runs, orders, heads } = store.state;
-    const open = [...runs.values(), ...orders.values()].filter(({ life }) => life.is !== "ended").map(({ id }) => id);
+    const open = [...runs.keys(), ...orders.open.keys()];
     return { takenMs, journal: journal.id, epoch, clusters: [...files.keys()], open, heads: new Map(heads) };
   };
 
@@ -209,7 +211,7 @@ export class Orchestrator implements OrchestratorApi {
   capture: OrchestratorApi["capture"] = (cluster) => this.#parts.planner.capture(cluster);
   discover: OrchestratorApi["discover"] = (request) => this.#parts.planner.discover(request);
 
-  occupied = (cluster: string): MusterError | null => this.#parts.occupancy.findRefusal(cluster, { order: null });
+  occupied = (cluster: string): MusterError | null => findRefusal(this.#parts.orderRegistry, cluster, { order: null });
   start: OrchestratorApi["start"] = (request) => this.#parts.starter.start(request);
   openRuns: OrchestratorApi["openRuns"] = (cluster) => this.#parts.runs.open(cluster);
   runs: OrchestratorApi["runs"] = (cluster) => this.#parts.runs.all(cluster);
@@ -246,4 +248,64 @@ export class Orchestrator implements OrchestratorApi {
   }
 
   hostDead: OrchestratorApi["hostDead"] = (request) => declareHostDead(this, this.#dependencies.agents, request);
+}
+
+/** Each call holds a connection, which a controller otherwise opens to the hosts of a run only. */
+const AT_ONCE = 64;
+
+/**
+ * Asks agents for facts about their hosts, some at a time.
+ * Each call has a deadline of its own. A host that does not answer is left out.
+ */
+async function askHostFacts(
+  agents: Pick<Agents, "hostFacts">,
+  hosts: readonly string[],
+): Promise<ReadonlyMap<string, HostFacts>> {
+  const known = new Map<string, HostFacts>();
+  const waiting = [...hosts];
+  const ask = async () => {
+    for (let host = waiting.shift(); host !== undefined; host = waiting.shift()) {
+      const facts = await agents.hostFacts(host).catch(() => null);
+      if (facts) known.set(host, facts);
+    }
+  };
+  await Promise.all(Array.from({ length: AT_ONCE }, ask));
+  return known;
+}
+
+type HostDeadContext = Pick<OrchestratorApi, "observations" | "now" | "clusters" | "openRuns" | "request">;
+type Callers = Pick<Agents, "describe">;
+
+/**
+ * `muster host dead`: records in every open run with a node there that a host is dead for good, unless its agent still answers.
+ * Returns the runs that continue without the host. Throws not-found, host-heard, wrong-run-state.
+ */
+export async function declareHostDead(
+  orchestrator: HostDeadContext,
+  agents: Callers,
+  request: HostDeadRequest,
+): Promise<readonly RunRecord[]> {
+  const { host } = request;
+  const declared = orchestrator.clusters().some(({ cluster }) => cluster.nodes.some((node) => node.host === host));
+  const open = orchestrator.openRuns(null).filter(({ run }) => run.cluster.nodes.some((n) => n.host === host));
+  if (!declared && open.length === 0) throw new MusterError("not-found", `no cluster has a node on a host "${host}"`);
+  if (open.length === 0)
+    throw new MusterError("wrong-run-state", `no open run has a node on ${host}: nothing waits for it`);
+  await mustBeSilent(orchestrator, agents, host);
+  const informed: RunRecord[] = [];
+  for (const { run } of open) informed.push(await orchestrator.request(run.id, { do: "host-dead", ...request }));
+  return informed;
+}
+
+/** Screens call a host silent after three pulses. To be declared dead it must have missed three heartbeats: it may only have been busy. */
+const deadAfterMs = ({ heartbeat }: ReceivedHeartbeat) => heartbeat.beatMs * MISSED_HEARTBEATS;
+
+/** Neither heartbeats nor a call may show a living agent: only the agent knows what became of its commands. */
+async function mustBeSilent(orchestrator: HostDeadContext, agents: Callers, host: string): Promise<void> {
+  const presence = agentPresence(orchestrator.observations, host, orchestrator.now());
+  if (presence.is !== "never-seen" && !presence.sighting.retained && presence.ageMs <= deadAfterMs(presence.sighting))
+    throw new MusterError("host-heard", `the agent on ${host} was heard ${Math.round(presence.ageMs / 1000)} s ago`);
+  const answer = await agents.describe(host).catch((error: unknown) => error);
+  if (answer instanceof MusterError && answer.code === "agent-away") return;
+  throw new MusterError("host-heard", `the agent on ${host} answers`);
 }

@@ -2,16 +2,20 @@
  * The runs of the journal as the API shows them. What a run does now is known only where it is executed. One that has
  * ended is read from its log when somebody asks.
  */
+
 import type { Definition } from "../../shared/definition/schema.ts";
 import { MusterError } from "../../shared/errors.ts";
+import { LIMITS } from "../../shared/limits.ts";
 import type { HeldDefinitions } from "../../shared/products/held-definitions.ts";
 import { numberNext, numberOf } from "../journal/chain.ts";
 import type { Journal } from "../journal/journal.ts";
-import { outlineOf, type RunOutline } from "../run/earlier/run-outline.ts";
+import type { ObservationStore } from "../observations/observation-store.ts";
+import type { Facts } from "../plan/plan-types.ts";
+import { compareNewestFirst, outlineOf, type RunOutline } from "../run/earlier/run-outline.ts";
 import { fold } from "../run/model/evolve-run.ts";
 import type { Run } from "../run/model/run.ts";
 import type { RunEvent } from "../run/model/run-events.ts";
-import type { ClusterRegistry } from "../store/cluster-registry.ts";
+import type { ClusterRegistry, KnownCluster } from "../store/cluster-registry.ts";
 import type { EventStore } from "../store/event-store.ts";
 import { outlineIn, type StoredState } from "../store/projection.ts";
 import type { ExecutorRegistry } from "./execution/executor-registry.ts";
@@ -19,7 +23,7 @@ import type { RunRecord } from "./orchestrator-api.ts";
 
 export interface RunRegistryDependencies {
   readonly store: EventStore;
-  readonly journal: Pick<Journal, "recount">;
+  readonly journal: Pick<Journal, "recount" | "peek">;
   readonly executors: ExecutorRegistry;
   readonly clusters: ClusterRegistry;
   readonly definitions: ReadonlyMap<string, Definition>;
@@ -41,7 +45,7 @@ export class RunRegistry {
     const ended = [...this.#dependencies.store.state.ended.values()];
     return [...this.allOpen().map(outlineOf), ...ended]
       .filter((run) => cluster === null || run.cluster === cluster)
-      .toSorted(newestFirst);
+      .toSorted(compareNewestFirst);
   }
 
   /** The open or last run of a cluster. */
@@ -55,12 +59,44 @@ export class RunRegistry {
     // The newest run of each cluster that is not listed yet.
     const next = await Promise.all(clusters.map((name) => this.#before(name, this.#newest(name) + 1)));
     for (;;) {
-      const [run] = next.filter((one) => one !== null).sort(newestFirst);
+      const [run] = next.filter((one) => one !== null).sort(compareNewestFirst);
       if (!run) return listed;
       listed.push(run);
       if (listed.length === most) return listed;
       next[next.indexOf(run)] = await this.#before(run.cluster, numberOf(run.id).number ?? 0);
     }
+  }
+
+  /**
+   * The runs of an order in one cluster, oldest first, from the journal. Its log does not name them, so they are searched among those that
+   * began between two places in the stream.
+   */
+  async readOfOrder(order: string, cluster: string, first: number, last: number): Promise<RunOutline[]> {
+    const peek = (n: number) => this.#dependencies.journal.peek(`${cluster}.${n}`, 1);
+    let [low, high] = [0, this.#newest(cluster) + 1];
+    while (high - low > 1) {
+      const middle = Math.floor((low + high) / 2);
+      if (((await peek(this.#skipGap(cluster, middle)))?.sequence ?? 0) > last) high = middle;
+      else low = middle;
+    }
+    const runs: RunOutline[] = [];
+    // From the first run after them, which may have been on its way when the order was aborted.
+    for (let n = high; n > 0; n = this.#skipGap(cluster, n - 1)) {
+      const { sequence = first, event } = (await peek(n)) ?? {};
+      if (sequence < first) break;
+      const run = (event as Partial<Run> | undefined)?.order?.id === order && (await this.#recount(`${cluster}.${n}`));
+      if (run) runs.unshift(outlineOf(run));
+    }
+    return runs;
+  }
+
+  /** This number, or the last one before it if a restore or a loss has skipped it. */
+  #skipGap(cluster: string, n: number): number {
+    for (const [id, before] of this.#dependencies.store.state.follows) {
+      const { series, number } = numberOf(id);
+      if (series === cluster && before < n && n < (number ?? 0)) return before;
+    }
+    return n;
   }
 
   /** By id, or the open or last one of a cluster by its name. Throws MusterError("not-found"). */
@@ -140,5 +176,41 @@ export class RunRegistry {
 export const findOpenRun = ({ runs }: StoredState, cluster: string): Run | null =>
   runs.values().find((run) => run.cluster.name === cluster) ?? null;
 
-const newestFirst = (a: RunOutline, b: RunOutline) =>
-  b.startedAtMs - a.startedAtMs || (numberOf(b.id).number ?? 0) - (numberOf(a.id).number ?? 0);
+/**
+ * Runs that the hosts' ledgers know and the journal does not: NATS lost them, or the journal comes from a backup. Their numbers must not be used again, and what they switched off is still owed. Pure.
+ * `journal.newest`: the number of the cluster's newest run in the journal. A host is believed only about its own nodes.
+ */
+export function addLostRuns(
+  facts: Facts,
+  { cluster, definition }: Pick<KnownCluster, "cluster" | "definition">,
+  journal: {
+    readonly id: string;
+    readonly newest: number;
+    /** A restore skipped the numbers up to this one. */
+    readonly skipTo?: number;
+    /** A restore ended the newest run, so the journal may lack its last commands. */
+    readonly isCutOff?: boolean;
+  },
+  agents: ObservationStore["agents"],
+): Facts {
+  let last = journal.newest;
+  const debts = [...facts.debts];
+  for (const { name, host } of cluster.nodes) {
+    const heartbeat = agents.get(host)?.heartbeat;
+    const runs = heartbeat?.journal === journal.id && heartbeat.runs.find((one) => one.cluster === cluster.name);
+    // The other hosts would refuse to close a run that is further ahead.
+    if (!runs || runs.newest >= Math.max(journal.newest, journal.skipTo ?? 0) + LIMITS.runsAhead) continue;
+    last = Math.max(last, runs.newest);
+    for (const { run, node, action, atMs } of runs.started) {
+      const isLost = run > journal.newest || (run === journal.newest && journal.isCutOff);
+      const owes = isLost && node === name && definition.actions[action]?.owes;
+      if (!owes || debts.some((debt) => debt.node === node && debt.what === owes.what)) continue;
+      debts.push({ node, what: owes.what, was: "", paidBy: owes.paidBy, run: `${cluster.name}.${run}`, atMs });
+    }
+  }
+  if (last === journal.newest && debts.length === facts.debts.length) return facts;
+  const unconfirmed = Object.values(facts.bindings).map(
+    (fact) => [fact.binding, { ...fact, standing: "seen" }] as const,
+  );
+  return { ...facts, bindings: Object.fromEntries(unconfirmed), debts, lastLostRun: last };
+}

@@ -1,169 +1,121 @@
 /**
- * Decides an order: from the order and the state of its runs, which runs start now, each with a sentence. Pure.
+ * Decides an order from its steps and its policy: which steps begin, and when it pauses or ends. Pure, and the same for every kind of order.
  * Recovery after a crash is folding the logs and calling this; there is no other recovery code.
- * It must never act itself.
  */
 
-import { capitalize } from "../../shared/text.ts";
-import { listed } from "../run/model/truncate-evidence.ts";
-import { accountFor } from "./deadline/account.ts";
-import { admitUnits, summarizePatch } from "./hosts/patch-progress.ts";
-import type { Order } from "./order.ts";
-import { nameStep, type OrderEventBody } from "./order-events.ts";
-import { isPowerStep, listHostPower, summarizePower } from "./power/power-account.ts";
-import type { SequencedStep } from "./sequence.ts";
-import type { StepNow, StepRun } from "./step-state.ts";
-
-export type RunOfStep = (step: number) => StepRun | null;
-
-type OrderEffect =
-  | { readonly do: "begin"; readonly step: number }
-  | { readonly do: "append"; readonly event: OrderEventBody };
+import { REVERIFY_GAP_MS } from "../run/decide/reverify.ts";
+import { isResting } from "./occupancy.ts";
+import type { Order, OrderStep } from "./order.ts";
+import { evolveOrder, isRun, listOpenCommands } from "./order.ts";
+import { FAILED_STEP_RULE, nameStep } from "./order-events.ts";
+import type { Decide, OrderEffect, Situation } from "./policies/policy.ts";
+import { append } from "./policies/policy.ts";
+import { selectPolicy } from "./policies/select-policy.ts";
+import type { Obstacle } from "./steps.ts";
+import {
+  describeWait,
+  endOrder,
+  explainOverdue,
+  findTimeLimit,
+  listDue,
+  listInState,
+  nameSubject,
+  nameWork,
+  withdrawCommand,
+} from "./steps.ts";
 
 export interface OrderDecision {
   readonly sentence: string;
   readonly effects: readonly OrderEffect[];
 }
 
+/** The decisions of one turn. Each is made on what those before it have written. */
+export const listDecisions = (order: Order): readonly Decide[] => [
+  decideOverdue,
+  ...selectPolicy(order).decisions,
+  (current, { isBeginning }) => decideOrder(current, (step) => isBeginning({ id: order.id, step })).effects,
+];
+
 /** `isBeginning`: whether a step is being checked and planned, which is not in the journal. */
-export function decideOrder(
-  order: Order,
-  runOf: RunOfStep,
-  isBeginning: (step: number) => boolean = () => false,
-): OrderDecision {
-  if (order.life.is === "ended") return { sentence: order.life.verdict, effects: [] };
-  const steps = order.steps.map((_, i) => stepNow(order, runOf, i));
-  const ahead = order.steps.filter((_, i) => steps[i]?.is === "ahead");
-  const open = steps.flatMap((step, i) => (step.is === "open" ? [nameRun(order, i, step.run)] : []));
-  if (order.life.is === "paused")
-    return { sentence: `Paused: ${order.life.reason}. No further cluster is touched.${goesOn(open)}`, effects: [] };
-  const broken = steps.findIndex((step) => step.is === "broken");
-  if (broken >= 0 && !order.deadline && ahead.length > 0) return whyHeld(order, broken, steps[broken], ahead);
-  if (ahead.length === 0 && open.length === 0) return end(order, steps);
-  const { due = [], held = [] } = Object.groupBy(listDue(order, steps), (i) => (order.waiting?.[i] ? "held" : "due"));
-  // With a deadline, a step that was refused is planned again and again.
-  const retried = order.deadline ? held : [];
-  const ready = order.verb === "patch" ? admitUnits(order, steps, due, isBeginning) : due;
-  const sentences = [
-    ...ready.map((i) => `Beginning to ${named(order, i)}.`),
-    ...(open.length > 0 ? [`Under way: ${open.join(", ")}.`] : []),
-    ...new Set(held.map((i) => `${order.deadline ? `Cannot ${named(order, i)} yet: ` : ""}${order.waiting?.[i]}.`)),
-    ...order.steps.flatMap((step, i) =>
-      steps[i]?.is === "ahead" && !step.unit && !isPowerStep(step) && !ready.includes(i) && !held.includes(i)
-        ? [`${waits(order, runOf, step)}.`]
-        : [],
-    ),
-    ...(order.verb === "patch" ? [`${summarizePatch(order, steps)}.`] : []),
-  ];
-  return { sentence: sentences.join(" "), effects: [...ready, ...retried].map((step) => ({ do: "begin", step })) };
-}
-
-export function stepNow(order: Order, runOf: RunOfStep, index: number): StepNow {
-  const skipped = order.skipped.get(index);
-  if (skipped !== undefined) return { is: "skipped", reason: skipped };
-  const check = order.commands?.get(index - 1);
-  if (check?.action === "reboot-needed" && check.exit === 1) return { is: "unneeded" };
-  const command = order.commands?.get(index);
-  const run = command && !order.forgotten.has(command.id) ? command : runOf(index);
-  const reason = order.givenUp?.[index];
-  // A person may have resumed its run since.
-  const hasRecovered = run?.life.is === "ended" ? run.life.how === "done" : run?.life.is === "running" && !command;
-  if (reason !== undefined && !hasRecovered) return { is: "given-up", reason };
-  if (!run) return { is: "ahead" };
-  if (run.life.is !== "ended") return { is: command?.last ? "done" : "open", run };
-  return run.life.how === "done" ? { is: "done", run } : { is: "broken", run, how: run.life.how };
-}
-
-/** "Waiting for bi-prod.31 to be done before anything of wh-prod is touched", without the full stop. */
-export function waits(order: Order, runOf: RunOfStep, step: SequencedStep): string {
-  const held = order.waiting?.[order.steps.indexOf(step)];
-  if (held) return held;
-  if (step.unit) return `Waiting for ${listed(step.after.map((i) => named(order, i))) || "its turn"}`;
-  const first = step.after.flatMap((i) => {
-    const now = stepNow(order, runOf, i);
-    if (now.is === "done" || now.is === "skipped" || now.is === "unneeded" || now.is === "given-up") return [];
-    if (isPowerStep(order.steps[i])) return [named(order, i)];
-    return [now.is === "ahead" ? `the ${order.steps[i]?.verb} of ${order.steps[i]?.cluster}` : now.run.id];
-  });
-  const many = (first.length > 3 ? listed(first) : first.join(" and ")) || "its turn";
-  return `Waiting for ${many}${first.length > 0 ? " to be done" : ""} before anything of ${step.cluster || step.host} is touched`;
-}
-
-/** A step of a unit is passed only with all before it: a skipped host, or a repeated drain, lets nothing overtake. */
-export function listDue(order: Order, steps: readonly StepNow[]): number[] {
-  const passed = new Set<number>();
-  return order.steps.flatMap(({ after, unit, cluster }, i) => {
-    const is = steps[i]?.is;
-    const isFree = after.every((before) => passed.has(before) || (cluster !== "" && order.overtaken?.includes(before)));
-    // What must not follow it was given up with it.
-    if (is === "given-up") passed.add(i);
-    if ((is === "done" || is === "skipped" || is === "unneeded") && (isFree || !unit)) passed.add(i);
-    return is === "ahead" && isFree ? [i] : [];
-  });
-}
-
-/** The id of a run; for a command on a host, what it does. */
-export const nameRun = (order: Order, index: number, { id }: StepRun): string =>
-  order.commands?.has(index) ? named(order, index) : id;
-
-/** A step failed: no other step starts until a person has decided. */
-function whyHeld(
-  order: Order,
-  index: number,
-  step: StepNow | undefined,
-  ahead: readonly SequencedStep[],
-): OrderDecision {
-  const how = step?.is === "broken" ? `${step.run.id} ended ${step.how}` : `${named(order, index)} is not done`;
-  const left = [
-    ...new Set(ahead.flatMap(({ cluster, host, unit, opens }) => (unit && !opens ? [] : (unit ?? (cluster || host))))),
-  ].join(", ");
-  const life = order.commands?.get(index)?.life;
-  const failure = life?.is === "ended" ? `${named(order, index)} failed: ${life.verdict}` : how;
-  const reason =
-    order.steps[index]?.unit || life ? failure : `${how}, and ${left} ${left.includes(",") ? "wait" : "waits"}`;
-  if (order.onPause === "abort")
-    return ending("aborted", `Aborted instead of pausing: ${reason}; not touched: ${left || "no other host"}`);
-  const event = { type: "order-paused" as const, rule: "predecessor-failed", reason, step: index };
-  return { sentence: `Pausing: ${reason}.`, effects: [{ do: "append", event }] };
-}
-
-function end(order: Order, steps: readonly StepNow[]): OrderDecision {
-  if (order.deadline) {
-    const { isComplete, text } = accountFor(order, steps);
-    return ending(isComplete ? "done" : "failed", text);
+export function decideOrder(order: Order, isBeginning: (step: number) => boolean = () => false): OrderDecision {
+  const { life } = order;
+  if (life.is === "ended") return { sentence: life.verdict, effects: [] };
+  const open = listInState(order, "open").map(nameWork).join(", ");
+  if (life.is === "paused") {
+    const rest = open && ` Still under way: ${open}.`;
+    return { sentence: `Paused: ${life.reason}. No further cluster is touched.${rest}`, effects: [] };
   }
-  const list = (is: StepNow["is"]) => order.steps.flatMap((_, i) => (steps[i]?.is === is ? [named(order, i)] : []));
-  // The account of the hosts follows the verdict.
-  const done = list("done").filter((name) => !name.startsWith("power-"));
-  const broken = list("broken");
-  const skipped = list("skipped");
-  if (order.verb === "patch") return ending(broken.length > 0 ? "failed" : "done", summarizePatch(order, steps));
-  const text = [
-    ...(done.length > 0 ? [`done in order: ${done.join(", ")}`] : []),
-    ...(skipped.length > 0 ? [`skipped: ${skipped.join(", ")}`] : []),
-    ...(broken.length > 0 ? [`not done: ${broken.join(", ")}`] : []),
-  ].join("; ");
-  return ending(broken.length > 0 ? "failed" : "done", capitalize(text || "nothing was left to stop"));
+  const policy = selectPolicy(order);
+  const ahead = listInState(order, "ahead");
+  const [broken] = listInState(order, "broken");
+  if (broken && !policy.persists && ahead.length > 0) return holdAfterFailure(order, broken, ahead);
+  if (ahead.length === 0 && open === "") return end(order, ...policy.conclude(order));
+  const { due = [], held = [] } = Object.groupBy(listDue(order), ({ waiting }) => (waiting ? "held" : "due"));
+  const ready = policy.admit(order, due, isBeginning);
+  const sentences = [
+    ...ready.map((step) => `Beginning to ${nameStep(step)}`),
+    ...(open ? [`Under way: ${open}`] : []),
+    ...new Set(held.map((step) => `${policy.persists ? `Cannot ${nameStep(step)} yet: ` : ""}${step.waiting?.reason}`)),
+    ...ahead
+      .filter((step) => step.kind === "run" && !step.unit && !ready.includes(step) && !held.includes(step))
+      .map((step) => describeWait(order, step)),
+    ...policy.describeProgress(order),
+  ];
+  return {
+    sentence: sentences.map((one) => `${one}.`).join(" "),
+    effects: [...ready, ...(policy.persists ? held : [])].map(({ index }) => ({ do: "begin", step: index })),
+  };
 }
 
-/** Adds to any verdict what is known of the hosts' power and, with a deadline, the same facts for programs. */
-export function completeAccount(
-  order: Order,
-  runOf: RunOfStep,
-  verdict: string,
-): Pick<OrderEnded, "verdict" | "account"> {
-  const steps = order.steps.map((_, i) => stepNow(order, runOf, i));
-  const hostsOff = listHostPower(order).flatMap(({ host, power }) => (power === "off" ? host : []));
-  const account = order.deadline && { account: { reached: accountFor(order, steps).reached, hostsOff } };
-  return { verdict: verdict + summarizePower(order), ...account };
+/** After a step could not begin, or its command is overdue. */
+export function decideObstacle(order: Order, index: number, obstacle: Obstacle): OrderEffect[] {
+  const step = order.steps[index];
+  if (order.life.is !== "running" || !step || step.state === "skipped") return [];
+  // Other work came first while the order rested: the next turn says so.
+  if (obstacle.rule === "run-open" && isResting(order, step.kind === "run" ? step.cluster : "")) return [];
+  return [append(selectPolicy(order).block(order, step, obstacle))];
 }
 
-type OrderEnded = Extract<OrderEventBody, { type: "order-ended" }>;
+function decideOverdue(order: Order, { wallMs }: Situation): OrderEffect[] {
+  const command = listOpenCommands(order).find((one) => wallMs > findTimeLimit(order, one));
+  return command ? decideObstacle(order, command.step, explainOverdue(command)) : [];
+}
 
-const ending = (how: "done" | "failed" | "aborted", verdict: string): OrderDecision => ({
+/** What a new leader does first: an order that had no leader for long does not simply go on. */
+export function decideTakeover(order: Order, { wallMs, findOpenRun }: Situation): OrderEffect[] {
+  const commands = listOpenCommands(order);
+  const withdrawals = commands.filter(({ last }) => last).map(withdrawCommand);
+  const withdrawn = withdrawals.map(append);
+  const times = order.steps.filter(isRun).map(({ cluster, work }) => {
+    const open = work?.life.is === "ended" ? null : findOpenRun(cluster);
+    return (open?.id === work?.id ? open : work)?.lastAtMs ?? 0;
+  });
+  const gapMs = wallMs - Math.max(order.lastAtMs, ...times);
+  if (order.life.is === "paused" || (gapMs >= 0 && gapMs < REVERIFY_GAP_MS) || isResting(order)) return withdrawn;
+  // The command may have restarted this controller, or rebooted its host.
+  if (commands.some((one) => wallMs < findTimeLimit(order, one))) return withdrawn;
+  const text = gapMs < 0 ? "the clock ran backwards" : `${Math.round(gapMs / 60_000)} min have passed`;
+  const settled = withdrawals.reduce((before, event) => evolveOrder(before, { ...event, atMs: wallMs }), order);
+  const reason = `no controller led meanwhile: ${text} since its last event`;
+  return [...withdrawn, ...selectPolicy(order).answerGap(settled, reason).map(append)];
+}
+
+/** No other step begins until a person has decided. */
+function holdAfterFailure(order: Order, step: OrderStep, ahead: readonly OrderStep[]): OrderDecision {
+  const left = [
+    ...new Set(ahead.flatMap((one) => (one.unit && !one.opens ? [] : (one.unit ?? nameSubject(one))))),
+  ].join(", ");
+  const { how = "", verdict = "" } = step.work?.life.is === "ended" ? step.work.life : {};
+  const waiting = step.unit ? "" : `, and ${left} ${left.includes(",") ? "wait" : "waits"}`;
+  const reason =
+    step.kind === "run" ? `${nameWork(step)} ended ${how}${waiting}` : `${nameStep(step)} failed: ${verdict}`;
+  if (order.onPause === "abort")
+    return end(order, "aborted", `Aborted instead of pausing: ${reason}; not touched: ${left || "no other host"}`);
+  const event = { type: "order-paused", rule: FAILED_STEP_RULE, reason, step: step.index } as const;
+  return { sentence: `Pausing: ${reason}.`, effects: [append(event)] };
+}
+
+const end = (order: Order, how: "done" | "failed" | "aborted", verdict: string): OrderDecision => ({
   sentence: verdict,
-  effects: [{ do: "append", event: { type: "order-ended", how, verdict } }],
+  effects: [append(endOrder(order, how, verdict))],
 });
-
-const named = (order: Order, index: number) => nameStep(order.steps[index]);
-const goesOn = (open: readonly string[]) => (open.length > 0 ? ` Still under way: ${open.join(", ")}.` : "");

@@ -1,4 +1,12 @@
-/** The graph of clusters and what they read from, from the `needs:` of cluster files. Pure. */
+/** What the `needs:` of cluster files mean: their graph, its cycles, and the refusals of a plan whose related clusters are in the wrong state. Pure. */
+
+import { clusterFileSchema } from "../../shared/cluster/schema.ts";
+import type { Procedure } from "../../shared/definition/procedures.ts";
+import { inspectDocument } from "../../shared/document/read.ts";
+import type { Problem } from "../../shared/errors.ts";
+import { LIMITS } from "../../shared/limits.ts";
+import { applyOverrides } from "../plan/checks/overrides.ts";
+import type { Plan, Refusal } from "../plan/plan-types.ts";
 
 /** By cluster: the clusters it reads from, known or not. */
 export type Needs = ReadonlyMap<string, readonly string[]>;
@@ -57,3 +65,92 @@ export const unknownNeeds = (needs: Needs, names: Iterable<string>): string[] =>
       .filter((needed) => !needs.has(needed))
       .map((needed) => `${name} needs ${needed}, and no such cluster is known: it is neither checked nor waited for`),
   );
+
+/** `needs`: of all clusters. An earlier entry of this cluster is ignored. */
+export function needsProblems(
+  file: string,
+  text: string,
+  cluster: { readonly name: string; readonly needs: readonly string[] },
+  needs: Needs,
+): Problem[] {
+  const cycle = cycleThrough(new Map([...needs, [cluster.name, cluster.needs]]), [cluster.name]);
+  if (!cycle) return [];
+  const line = inspectDocument(file, text, clusterFileSchema, LIMITS.clusterFile).lineOf(["needs"]);
+  const message = `dependency cycle between clusters: ${cycleText(cycle)}`;
+  return [{ file, line, message, fix: `remove ${cycle[1]} from needs, or break the cycle at another cluster` }];
+}
+
+export interface RelatedCluster {
+  readonly cluster: string;
+  /** From observations made for this plan. */
+  readonly state: "up" | "stopped" | "partial" | "unknown";
+  /** Its open run. The state may change at any time then, so it does not count. */
+  readonly run: string | null;
+}
+
+export interface RelatedClusters {
+  readonly dependents: readonly RelatedCluster[];
+  readonly needs: readonly RelatedCluster[];
+}
+
+/** Stopping a cluster interrupts its dependents. So does a restart, while it lasts. */
+const TAKES_DOWN: readonly string[] = ["stop", "restart"] satisfies Procedure[];
+const BRINGS_UP: readonly string[] = ["start", "restart"] satisfies Procedure[];
+
+export const checksNeeds = (verb: string): boolean => TAKES_DOWN.includes(verb) || BRINGS_UP.includes(verb);
+
+/** Adds the refusals caused by related clusters, and applies overrides. */
+export function withNeedsRefusals(
+  plan: Plan,
+  related: RelatedClusters,
+  warnings: readonly string[],
+  overrides: readonly string[],
+): Plan {
+  const { refused, overridden } = applyOverrides(needsRefusals(plan.verb, plan.cluster, related), overrides);
+  return {
+    ...plan,
+    warnings: [...plan.warnings, ...warnings],
+    refused: [...plan.refused, ...refused],
+    overridden: [...plan.overridden, ...overridden],
+  };
+}
+
+/** Unknown counts as running for a dependent, and as not up for a cluster that is needed. */
+export function needsRefusals(verb: string, cluster: string, { dependents, needs }: RelatedClusters): Refusal[] {
+  return [
+    ...(TAKES_DOWN.includes(verb)
+      ? dependents.filter((n) => !settled(n, "stopped")).map((n) => neededBy(verb, cluster, n))
+      : []),
+    ...(BRINGS_UP.includes(verb) ? needs.filter((n) => !settled(n, "up")).map((n) => needsDown(verb, cluster, n)) : []),
+  ];
+}
+
+const settled = ({ state, run }: RelatedCluster, wanted: RelatedCluster["state"]) => state === wanted && run === null;
+
+const neededBy = (verb: string, cluster: string, reader: RelatedCluster): Refusal => ({
+  rule: "needed-by",
+  message: `${reader.cluster} reads from ${cluster} and ${stands(reader)}`,
+  passesWhen: `${reader.cluster} is stopped first (muster stop ${reader.cluster}), or both are named: muster ${verb} ${reader.cluster} ${cluster}`,
+  override: `needed-by:${reader.cluster}`,
+});
+
+const needsDown = (verb: string, cluster: string, needed: RelatedCluster): Refusal => ({
+  rule: "needs-down",
+  message: `${cluster} reads from ${needed.cluster}, which ${stands(needed)}`,
+  passesWhen: `${needed.cluster} is up first (muster start ${needed.cluster}), or both are named: muster ${verb} ${needed.cluster} ${cluster}`,
+  override: `needs-down:${needed.cluster}`,
+});
+
+function stands({ state, run }: RelatedCluster): string {
+  if (run !== null) return `has the open run ${run}`;
+  switch (state) {
+    case "up":
+      return "is up";
+    case "stopped":
+      return "is stopped";
+    case "partial":
+      return "is partly up";
+    case "unknown":
+      return "is in an unknown state";
+  }
+}

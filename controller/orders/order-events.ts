@@ -3,14 +3,70 @@
  * that run's own `run-created`, so that no crash can separate the two. Event shapes never change: later versions must
  * read the logs of this one.
  */
-
 import type { HostAction } from "../../shared/config/patching.ts";
+import type { Procedure } from "../../shared/definition/procedures.ts";
 import type { GivenApproval } from "../approvals/approval-events.ts";
 import type { PlanOptions } from "../plan/plan-types.ts";
 import type { Ended } from "../run/model/run-events.ts";
-import type { Deadline } from "./deadline/deadline.ts";
-import type { HostOrderVerb } from "./hosts/host-scope.ts";
-import type { OrderVerb, SequencedStep } from "./sequence.ts";
+import type { ClusterTiming } from "./plans/estimate-stop.ts";
+
+/** Those that an order can carry out over several clusters. */
+export const CLUSTER_VERBS = ["stop", "start", "restart"] as const satisfies readonly Procedure[];
+export type ClusterVerb = (typeof CLUSTER_VERBS)[number];
+
+const HOST_ORDER_VERBS = ["drain", "return", "patch"] as const;
+export type HostOrderVerb = (typeof HOST_ORDER_VERBS)[number];
+export const isHostOrder = (verb: string): verb is HostOrderVerb => HOST_ORDER_VERBS.some((one) => one === verb);
+
+export type OrderVerb = ClusterVerb | HostOrderVerb | "roll";
+export type RunVerb = Exclude<OrderVerb, "patch">;
+
+/** A step as journals store it and plan ids hash it, with its keys in the order that they have there. `readSteps` gives it its kind. */
+export interface PlannedStep {
+  /** See NO_CLUSTER. */
+  readonly cluster: string;
+  readonly verb: RunVerb | HostAction | "power-on";
+  readonly host?: string;
+  /** The run acts only on these. */
+  readonly nodes?: readonly string[];
+  /** Of a command, as planned. For display: the host decides what runs. */
+  readonly argv?: readonly string[];
+  /** Rules that its run goes against, besides those of the order. */
+  readonly overrides?: readonly string[];
+  /** Of a power step: all with a node on its host. Of a roll that reboots shared hosts: all on those. */
+  readonly clusters?: readonly string[];
+  /** Of a power step: the host's boot id when it was planned. No later boot is powered off. */
+  readonly boot?: string;
+  /** Of a power-off: why the host gets no command. */
+  readonly leftOn?: string;
+  /** Of a power-off: a controller or NATS runs there. */
+  readonly last?: boolean;
+  /** Of a power-on: earlier hosts that hold the newest copy of one of its clusters. */
+  readonly leaderHosts?: readonly string[];
+  /** Shared by the steps that lead from whole clusters to whole clusters: those of one host, or of one outage. */
+  readonly unit?: string;
+  /** The first step of its unit. */
+  readonly opens?: boolean;
+  /** On the first step of a unit that waits for a window: how long earlier runs suggest that the unit takes. */
+  readonly usualMs?: number;
+  /** No other unit may be under way beside the one that it opens. */
+  readonly alone?: boolean;
+  /** Indexes of earlier steps that must be done before this one starts. */
+  readonly after: readonly number[];
+}
+
+/** How journals and messages write a step that is no run. */
+export const NO_CLUSTER = { cluster: "" } as const;
+
+/** What an order with a deadline records of it. */
+export interface Deadline {
+  /** Wall time. */
+  readonly atMs: number;
+  /** Of a stop, as planned: no run takes a shortcut that is not here. */
+  readonly clusters: Readonly<Record<string, ClusterTiming>>;
+  /** Clusters that were asked for and have no step, because their file or definition cannot be read. */
+  readonly unread: readonly string[];
+}
 
 export type OrderEvent = { readonly atMs: number } & OrderEventBody;
 
@@ -29,10 +85,10 @@ export type OrderEventBody =
       readonly deadline?: Deadline;
       /** Only if numbers were skipped: the number of the order before, 0 if there is none. */
       readonly follows?: number;
-      readonly verb: OrderVerb | HostOrderVerb | "roll";
+      readonly verb: OrderVerb;
       /** Of an order of hosts: every cluster on them. */
       readonly clusters?: readonly string[];
-      readonly steps: readonly SequencedStep[];
+      readonly steps: readonly PlannedStep[];
       readonly options: PlanOptions;
       readonly who: string;
       readonly reason: string;
@@ -108,6 +164,9 @@ export type OrderEventBody =
       readonly account?: { readonly reached: readonly string[]; readonly hostsOff: readonly string[] };
     };
 
+/** Of a pause after a step has failed. */
+export const FAILED_STEP_RULE = "predecessor-failed";
+
 export type Power = "on" | "off" | "unconfirmed";
 
 export interface IssuedCommand {
@@ -129,8 +188,12 @@ export interface IssuedCommand {
 }
 
 /** "stop bi-prod", "drain pg on db-1", "reboot db-1". */
-export const nameStep = (step?: { readonly verb: string; readonly cluster: string; readonly host?: string }): string =>
+export const nameStep = (step?: { readonly verb: string; readonly cluster?: string; readonly host?: string }): string =>
   `${step?.verb} ${[step?.cluster, step?.host].filter(Boolean).join(" on ")}`;
+
+/** For a step as it is stored or sent. */
+export const isPowerStep = ({ verb }: { readonly verb: string }): boolean =>
+  verb === "power-off" || verb === "power-on";
 
 /** Orders are named order.1, order.2 …, so no cluster may have this name. */
 export const ORDER = "order";

@@ -1,14 +1,13 @@
-/** The state of an order, folded from its events. Without the state of its runs, which have logs of their own. */
+/** The state of an order: its typed steps, folded from its own events and from the outlines of its runs. Pure. */
 
-import type { GivenApproval } from "../approvals/approval-events.ts";
+import type { HostAction } from "../../shared/config/patching.ts";
+import { isHostAction } from "../../shared/config/patching.ts";
+import type { Backing } from "../approvals/lost-rights.ts";
 import { RIGHTS_LOST } from "../approvals/lost-rights.ts";
-import type { PlanOptions } from "../plan/plan-types.ts";
-import type { Deadline } from "./deadline/deadline.ts";
-import type { HostOrderVerb } from "./hosts/host-scope.ts";
-import type { IssuedCommand, OrderEvent, Power } from "./order-events.ts";
-import type { OrderVerb, SequencedStep } from "./sequence.ts";
+import type { RunOutline } from "../run/earlier/run-outline.ts";
+import type { IssuedCommand, OrderEvent, PlannedStep, Power, RunVerb } from "./order-events.ts";
 
-type OrderLife =
+export type OrderLife =
   | { readonly is: "running" }
   | {
       readonly is: "paused";
@@ -17,18 +16,25 @@ type OrderLife =
       readonly step: number | null;
       readonly atMs: number;
     }
-  | {
-      readonly is: "ended";
-      readonly how: "done" | "failed" | "aborted";
-      readonly verdict: string;
-      readonly atMs: number;
-    };
+  | Ending;
+
+interface Ending {
+  readonly is: "ended";
+  readonly how: "done" | "failed" | "aborted";
+  readonly verdict: string;
+  readonly atMs: number;
+}
 
 export interface HostCommand extends IssuedCommand {
-  readonly life: Exclude<OrderLife, { is: "paused" }>;
+  readonly life: { readonly is: "running" } | Ending;
   readonly startedAtMs: number;
   /** Null unless it has exited. */
   readonly exit: number | null;
+}
+
+/** A power step that has ended without a command. Its id lets a resume repeat it. */
+interface PowerCheck extends Pick<HostCommand, "id" | "attempt" | "startedAtMs"> {
+  readonly life: Ending;
 }
 
 export interface KnownPower {
@@ -38,182 +44,277 @@ export interface KnownPower {
   readonly detail: string;
 }
 
-export interface Order {
+/** `open`, `done` and `broken` follow from the step's work. */
+export type StepState = "ahead" | "open" | "done" | "broken" | "unneeded" | "given-up" | "skipped";
+
+interface AnyStep extends Pick<PlannedStep, "after" | "unit" | "opens" | "alone" | "usualMs"> {
+  readonly index: number;
+  readonly state: StepState;
+  /** Why it was skipped, and why it was given up. */
+  readonly skipped?: string;
+  readonly givenUp?: string;
+  /** Why it waits although it is due. */
+  readonly waiting: { readonly reason: string; readonly sinceMs: number } | null;
+  /** The runs that follow no longer wait for it. */
+  readonly isOvertaken?: true;
+  /** How often runs were repeated for it since the last resume. */
+  readonly repeats: number;
+}
+
+export interface RunStep extends AnyStep, Pick<PlannedStep, "cluster" | "clusters" | "host" | "nodes" | "overrides"> {
+  readonly kind: "run";
+  readonly verb: RunVerb;
+  /** Oldest first, each as it was when it last began, paused, resumed or ended. */
+  readonly runs: readonly RunOutline[];
+  /** The newest of them that still counts. */
+  readonly work: RunOutline | null;
+}
+
+export interface CommandStep extends AnyStep {
+  readonly kind: "command";
+  readonly verb: Exclude<HostAction, "power-off">;
+  readonly host: string;
+  /** The newest, even if it no longer counts. */
+  readonly work: HostCommand | null;
+}
+
+export interface PowerStep extends AnyStep, Pick<PlannedStep, "boot" | "leftOn" | "last" | "leaderHosts"> {
+  readonly kind: "power";
+  readonly verb: "power-off" | "power-on";
+  readonly host: string;
+  readonly clusters: readonly string[];
+  /** The newest, even if it no longer counts. */
+  readonly work: HostCommand | PowerCheck | null;
+  readonly known?: KnownPower;
+  /** When a person decided to cut the power, until that is issued. */
+  readonly hardOffAtMs?: number | null;
+}
+
+export type OrderStep = RunStep | CommandStep | PowerStep;
+
+/** Steps that are finished once one has begun. An order rests only between units. */
+export interface Unit {
+  readonly name: string;
+  /** Indexes in the order. */
+  readonly steps: readonly number[];
+  /** Those in which it has a run. */
+  readonly clusters: readonly string[];
+  /** Those that it takes as a whole. */
+  readonly hosts: readonly string[];
+}
+
+type Created = Extract<OrderEvent, { steps: unknown }>;
+
+export interface Order
+  extends Omit<Created, "type" | "atMs" | "order" | "follows" | "steps">,
+    Pick<Backing, "adoptedBy"> {
   readonly id: string;
-  readonly verb: OrderVerb | HostOrderVerb | "roll";
-  /** Of an order of hosts: every cluster on them. */
-  readonly clusters?: readonly string[];
-  readonly steps: readonly SequencedStep[];
-  readonly options: PlanOptions;
-  readonly who: string;
-  readonly reason: string;
-  readonly ticket: string;
-  readonly onPause: "ask" | "abort";
-  /** Of the request that started it, if its caller chose one. */
-  readonly key?: string;
-  readonly approval?: GivenApproval;
-  /** See Backing. */
-  readonly adoptedBy?: readonly string[];
+  /** All that it concerns. */
+  readonly clusters: readonly string[];
+  readonly steps: readonly OrderStep[];
+  readonly units: readonly Unit[];
   readonly life: OrderLife;
-  /** By step: the reason why a person skipped it. */
-  readonly skipped: ReadonlyMap<number, string>;
-  /** Failed runs whose steps a person had repeated. */
+  /** Ids of work that no longer counts, so that its step is repeated. */
   readonly forgotten: ReadonlySet<string>;
-  /** By step: its newest command on a host. */
-  readonly commands?: ReadonlyMap<number, HostCommand>;
-  /** By power step. */
-  readonly power?: Readonly<Record<number, KnownPower>>;
-  /** By step: when a person decided to cut its host's power. Removed once that is issued. */
-  readonly hardOff?: Readonly<Record<number, number>>;
-  /** The steps for which nodes were stopped again since the last resume, once for each time. */
-  readonly repeatedFor?: readonly number[];
-  /** By step: why it waits although it is due; empty once that is over. */
-  readonly waiting?: Readonly<Record<number, string>>;
-  readonly deadline?: Deadline;
-  /** These three only with a deadline. By step: since when it waits, and why it was given up. */
-  readonly waitingSince?: Readonly<Record<number, number>>;
-  readonly givenUp?: Readonly<Record<number, string>>;
-  readonly overtaken?: readonly number[];
-  /** See `order-created`. */
-  readonly digests?: Readonly<Record<string, string>>;
-  /** Deadlines of commands count from here at the earliest. */
-  readonly resumedAtMs?: number;
+  /** Time limits of commands count from here at the earliest. */
+  readonly resumedAtMs: number;
   readonly startedAtMs: number;
   readonly lastAtMs: number;
-}
-
-/** Throws TypeError if the log does not begin with `order-created`. */
-export function evolveOrder(order: Order | null, event: OrderEvent): Order {
-  if ("steps" in event) return created(event);
-  if (!order) throw new TypeError("the order's log does not begin with order-created");
-  return { ...order, ...changed(order, event), ...evolvePower(order, event), lastAtMs: event.atMs };
-}
-
-function changed(order: Order, event: Exclude<OrderEvent, { steps: unknown }>): Partial<Order> {
-  switch (event.type) {
-    case "order-paused":
-      return {
-        life: { is: "paused", rule: event.rule, reason: event.reason, step: event.step, atMs: event.atMs },
-        ...(event.digests && { digests: event.digests }),
-        ...(order.waiting && { waiting: {} }),
-      };
-    case "order-waiting":
-      return {
-        waiting: { ...order.waiting, [event.step]: event.reason },
-        ...(order.deadline &&
-          !order.waiting?.[event.step] && { waitingSince: { ...order.waitingSince, [event.step]: event.atMs } }),
-      };
-    case "order-gave-up":
-      return { givenUp: { ...order.givenUp, [event.step]: event.reason } };
-    case "order-overtook":
-      return { overtaken: [...(order.overtaken ?? []), event.step] };
-    case "order-resumed":
-      return {
-        life: { is: "running" },
-        forgotten: new Set([...order.forgotten, ...event.anew]),
-        ...(order.life.is === "paused" &&
-          order.life.rule === RIGHTS_LOST && { adoptedBy: [...(order.adoptedBy ?? []), event.who] }),
-        ...((order.verb === "patch" || order.options.powerOff || order.options.powerOn) && {
-          resumedAtMs: event.atMs,
-          repeatedFor: [],
-        }),
-      };
-    case "order-skipped": {
-      const steps = [event.step, ...(event.also ?? [])].map((step) => [step, event.reason] as const);
-      return { life: { is: "running" }, skipped: new Map([...order.skipped, ...steps]) };
-    }
-    case "order-repeated":
-      return {
-        forgotten: new Set([...order.forgotten, ...event.anew]),
-        repeatedFor: [...(order.repeatedFor ?? []), event.step],
-      };
-    case "power-checked": {
-      const { step, how, verdict, atMs } = event;
-      if (how === "skipped") return { skipped: new Map(order.skipped).set(step, verdict) };
-      // Kept like a command, so that a resume repeats it.
-      const attempt = (order.commands?.get(step)?.attempt ?? 0) + 1;
-      const check: HostCommand = {
-        ...{ step, attempt, id: `${order.id}/${step + 1}/host/check/${attempt}`, host: order.steps[step]?.host ?? "" },
-        ...{ action: "await-agent", boot: "", argv: [], withinMs: 0, startedAtMs: atMs, exit: null },
-        life: { is: "ended", how, verdict, atMs },
-      };
-      return { commands: new Map(order.commands).set(step, check) };
-    }
-    case "hard-off-asked":
-      return {
-        life: { is: "running" },
-        resumedAtMs: event.atMs,
-        forgotten: new Set(order.forgotten).add(order.commands?.get(event.step)?.id ?? ""),
-        hardOff: { ...order.hardOff, [event.step]: event.atMs },
-      };
-    case "host-command-issued": {
-      const { type: _, atMs: startedAtMs, ...issued } = event;
-      return {
-        commands: new Map(order.commands).set(event.step, {
-          ...issued,
-          startedAtMs,
-          life: { is: "running" },
-          exit: null,
-        }),
-      };
-    }
-    case "host-command-ended": {
-      const { step, id, ended, how, verdict, atMs } = event;
-      const command = order.commands?.get(step);
-      if (command?.id !== id) return {};
-      const exit = ended.outcome === "exited" ? ended.code : null;
-      const commands = new Map(order.commands).set(step, {
-        ...command,
-        exit,
-        life: { is: "ended", how, verdict, atMs },
-      });
-      // It never started and never will, so the step begins again.
-      return ended.outcome === "void" || event.again
-        ? { commands, forgotten: new Set(order.forgotten).add(id) }
-        : { commands };
-    }
-    case "order-ended":
-      return { life: { is: "ended", how: event.how, verdict: event.verdict, atMs: event.atMs } };
-  }
 }
 
 export const GOES_LAST =
   "unconfirmed: it is told to shut down after this order has ended, because Muster depends on it";
 
-function evolvePower({ steps, power, commands, hardOff }: Order, event: OrderEvent): Partial<Order> {
-  const record = (step: number, now: Power, detail: string, stopped: boolean) => ({
-    power: { ...power, [step]: { power: now, stopped, detail } },
-  });
-  if (event.type === "host-command-issued" && steps[event.step]?.verb.startsWith("power-")) {
-    const { step, action, last } = event;
-    const { [step]: _, ...undone } = hardOff ?? {};
-    const detail = last ? GOES_LAST : (event.note ?? `${action} has no result`);
-    return {
-      ...record(step, "unconfirmed", detail, steps[step]?.verb === "power-off"),
-      ...(hardOff && { hardOff: undone }),
-    };
-  }
-  if (!("power" in event) || ("id" in event && commands?.get(event.step)?.id !== event.id)) return {};
-  return record(event.step, event.power, event.verdict, event.power !== "on" && power?.[event.step]?.stopped === true);
+/** Throws TypeError if the log does not begin with `order-created`. */
+export function evolveOrder(order: Order | null, event: OrderEvent): Order {
+  if ("steps" in event) return createOrder(event);
+  if (!order) throw new TypeError("the order's log does not begin with order-created");
+  return { ...applyEvent(order, event), lastAtMs: event.atMs };
 }
 
-function created({ type: _, order, atMs, ...about }: Extract<OrderEvent, { steps: unknown }>): Order {
+/** Call it whenever the life of one of its runs has changed. */
+export const recordRun = (order: Order, run: RunOutline): Order =>
+  changeSteps(order, [run.order?.step ?? -1], (step) => {
+    if (step.kind !== "run") return step;
+    const index = step.runs.findIndex(({ id }) => id === run.id);
+    return { ...step, runs: index < 0 ? [...step.runs, run] : step.runs.with(index, run) };
+  });
+
+function createOrder({ type: _type, follows: _follows, order: id, atMs, ...about }: Created): Order {
+  const steps = readSteps(about.steps);
   return {
-    id: order,
+    id,
     ...about,
+    clusters: about.clusters ?? [...new Set(about.steps.flatMap((step) => step.clusters ?? step.cluster))],
+    steps,
+    units: listUnits(steps),
     life: { is: "running" },
-    skipped: new Map(),
     forgotten: new Set(),
+    resumedAtMs: 0,
     startedAtMs: atMs,
     lastAtMs: atMs,
   };
 }
 
-export const listClusters = ({ clusters, steps }: Order): readonly string[] =>
-  clusters ?? [...new Set(steps.flatMap((step) => step.clusters ?? step.cluster))];
+export const readSteps = (planned: readonly PlannedStep[]): OrderStep[] =>
+  planned.map(({ cluster, verb, ...rest }, index) => {
+    const step = { ...rest, index, state: "ahead", waiting: null, repeats: 0, work: null } as const;
+    const { host = "", clusters = [] } = rest;
+    if (verb === "power-off" || verb === "power-on") return { ...step, kind: "power", verb, host, clusters };
+    if (isHostAction(verb)) return { ...step, kind: "command", verb, host };
+    return { ...step, kind: "run", verb, cluster, runs: [] };
+  });
 
-/** Those that the order waits for. */
-export const listOpenCommands = ({ commands, skipped, givenUp }: Order): HostCommand[] =>
-  [...(commands?.values() ?? [])].filter(
-    ({ life, step }) => life.is === "running" && !skipped.has(step) && givenUp?.[step] === undefined,
-  );
+/** Steps that name no unit form one with all that they wait for: clusters that need each other go down and up together. */
+export function listUnits(steps: readonly OrderStep[]): Unit[] {
+  let names: string[] = [];
+  for (const step of steps) {
+    const name = step.unit ?? (step.kind === "run" ? step.cluster : `host ${step.host}`);
+    const joined = step.unit === undefined ? step.after.map((i) => names[i]) : [];
+    if (joined.length > 0) names = names.map((other) => (joined.includes(other) ? name : other));
+    names.push(name);
+  }
+  return [...Map.groupBy(steps, ({ index }) => names[index] ?? "")].map(([name, own]) => ({
+    name,
+    steps: own.map(({ index }) => index),
+    clusters: [...new Set(own.filter(isRun).map(({ cluster }) => cluster))].sort(),
+    hosts: [
+      ...new Set(own.flatMap((step) => (step.verb === "roll" && !step.clusters ? [] : (step.host?.split(", ") ?? [])))),
+    ],
+  }));
+}
+
+function applyEvent(order: Order, event: Exclude<OrderEvent, Created>): Order {
+  const { atMs } = event;
+  const running = { ...order, life: { is: "running" } } as const;
+  switch (event.type) {
+    case "order-paused": {
+      const { rule, reason, step, digests } = event;
+      const steps = order.steps.map((one) => (one.waiting ? { ...one, waiting: null } : one));
+      return { ...order, steps, life: { is: "paused", rule, reason, step, atMs }, ...(digests && { digests }) };
+    }
+    case "order-waiting":
+      return changeSteps(order, [event.step], (step) => ({
+        ...step,
+        waiting: event.reason ? { reason: event.reason, sinceMs: step.waiting?.sinceMs ?? atMs } : null,
+      }));
+    case "order-gave-up":
+      return changeSteps(order, [event.step], (step) => ({ ...step, givenUp: event.reason }));
+    case "order-overtook":
+      return changeSteps(order, [event.step], (step) => ({ ...step, isOvertaken: true }));
+    case "order-resumed": {
+      const steps = order.steps.map((step) => (step.repeats > 0 ? { ...step, repeats: 0 } : step));
+      const isAdopted = order.life.is === "paused" && order.life.rule === RIGHTS_LOST;
+      const adoption = isAdopted && { adoptedBy: [...(order.adoptedBy ?? []), event.who] };
+      return forgetWork({ ...running, ...adoption, steps, resumedAtMs: atMs }, event.anew);
+    }
+    case "order-skipped":
+      return changeSteps(running, [event.step, ...(event.also ?? [])], (step) => ({ ...step, skipped: event.reason }));
+    case "order-repeated":
+      return changeSteps(forgetWork(order, event.anew), [event.step], (step) => ({
+        ...step,
+        repeats: step.repeats + 1,
+      }));
+    case "power-checked":
+      return changeSteps(order, [event.step], (step) => {
+        if (step.kind !== "power") return step;
+        const { how, verdict, power } = event;
+        const checked = learnPower(step, power, verdict);
+        if (how === "skipped") return { ...checked, skipped: verdict };
+        const life = { is: "ended", how, verdict, atMs } as const;
+        return { ...checked, work: { ...nameAttempt(order, step, "check"), startedAtMs: atMs, life } };
+      });
+    case "hard-off-asked": {
+      const resumed = forgetWork({ ...running, resumedAtMs: atMs }, [order.steps[event.step]?.work?.id ?? ""]);
+      return changeSteps(resumed, [event.step], (step) => ({ ...step, hardOffAtMs: atMs }));
+    }
+    case "host-command-issued": {
+      const { type: _, atMs: startedAtMs, ...issued } = event;
+      const work: HostCommand = { ...issued, startedAtMs, life: { is: "running" }, exit: null };
+      return changeSteps(order, [event.step], (step) => {
+        if (step.kind !== "power") return step.kind === "command" ? { ...step, work } : step;
+        const detail = work.last ? GOES_LAST : (work.note ?? `${work.action} has no result`);
+        const known = { power: "unconfirmed", stopped: step.verb === "power-off", detail } as const;
+        return { ...step, work, known, ...("hardOffAtMs" in step && { hardOffAtMs: null }) };
+      });
+    }
+    case "host-command-ended": {
+      const { id, ended, how, verdict, power } = event;
+      const changed = changeSteps(order, [event.step], (step) => {
+        const command = findCommand(step);
+        if (step.kind === "run" || command?.id !== id) return step;
+        const exit = ended.outcome === "exited" ? ended.code : null;
+        const work: HostCommand = { ...command, exit, life: { is: "ended", how, verdict, atMs } };
+        return { ...(step.kind === "power" && power ? learnPower(step, power, verdict) : step), work };
+      });
+      // It never started and never will, so the step begins again.
+      return ended.outcome === "void" || event.again ? forgetWork(changed, [id]) : changed;
+    }
+    case "order-ended":
+      return { ...order, life: { is: "ended", how: event.how, verdict: event.verdict, atMs } };
+  }
+}
+
+const learnPower = (step: PowerStep, power: Power, detail: string): PowerStep => ({
+  ...step,
+  known: { power, stopped: power !== "on" && step.known?.stopped === true, detail },
+});
+
+function forgetWork(order: Order, ids: readonly string[]): Order {
+  const forgotten = new Set([...order.forgotten, ...ids]);
+  const affected = order.steps.flatMap(({ work, index }) => (work && forgotten.has(work.id) ? index : []));
+  return changeSteps({ ...order, forgotten }, affected, (step) => step);
+}
+
+/** The only place that sets the state of a step. That of the next step may depend on it. */
+function changeSteps(order: Order, indexes: readonly number[], change: (step: OrderStep) => OrderStep): Order {
+  const steps = [...order.steps];
+  for (const index of indexes)
+    for (const step of steps.slice(Math.max(0, index), index + 2)) {
+      let next = step.index === index ? change(step) : step;
+      if (next.kind === "run")
+        next = { ...next, work: next.runs.findLast(({ id }) => !order.forgotten.has(id)) ?? null };
+      steps[step.index] = { ...next, state: deriveState(next, steps[step.index - 1], order.forgotten) };
+    }
+  return { ...order, steps };
+}
+
+function deriveState(step: OrderStep, before: OrderStep | undefined, forgotten: ReadonlySet<string>): StepState {
+  if (step.skipped !== undefined) return "skipped";
+  if (before?.kind === "command" && before.verb === "reboot-needed" && before.work?.exit === 1) return "unneeded";
+  const life = step.work && !forgotten.has(step.work.id) ? step.work.life : null;
+  // A person may have resumed its run since.
+  const hasRecovered = life?.is === "ended" ? life.how === "done" : life?.is === "running" && step.kind === "run";
+  if (step.givenUp !== undefined && !hasRecovered) return "given-up";
+  if (!life) return "ahead";
+  if (life.is !== "ended") return findCommand(step)?.last ? "done" : "open";
+  return life.how === "done" ? "done" : "broken";
+}
+
+export const isRun = (step: OrderStep): step is RunStep => step.kind === "run";
+export const isPower = (step: OrderStep): step is PowerStep => step.kind === "power";
+export const pickSteps = ({ steps }: Pick<Order, "steps">, indexes: readonly number[]): OrderStep[] =>
+  indexes.flatMap((index) => steps[index] ?? []);
+export const listRuns = ({ steps }: Order): RunOutline[] => steps.filter(isRun).flatMap(({ runs }) => runs);
+export const findCommand = ({ work }: OrderStep): HostCommand | null => (work && "action" in work ? work : null);
+
+/** Whether its state is that of its work. */
+export const hasWork = ({ state }: OrderStep): boolean => state === "open" || state === "done" || state === "broken";
+/** Whether it was neither skipped nor given up. */
+export const isWanted = ({ skipped, givenUp }: OrderStep): boolean => skipped === undefined && givenUp === undefined;
+
+/** Those that the order waits for, oldest first. */
+export const listOpenCommands = ({ steps }: Order): HostCommand[] =>
+  steps
+    .flatMap((step) => (step.work?.life.is === "running" && isWanted(step) && findCommand(step)) || [])
+    .sort((a, b) => a.startedAtMs - b.startedAtMs);
+
+/** Of the step's next command. Derived, so that no command can run twice. */
+export function nameAttempt(
+  { id }: Order,
+  { index, work }: CommandStep | PowerStep,
+  action: string,
+): { id: string; attempt: number } {
+  const attempt = (work?.attempt ?? 0) + 1;
+  return { id: `${id}/${index + 1}/host/${action}/${attempt}`, attempt };
+}

@@ -4,7 +4,6 @@
  */
 
 import type { Cluster } from "../../shared/cluster/cluster.ts";
-import type { Order } from "../orders/order.ts";
 import { halfOf } from "../plan/drain/roll-halves.ts";
 import type { DrainedHost, DrainRecord } from "../plan/plan-types.ts";
 import { hostsOfHalf } from "../run/advice.ts";
@@ -57,7 +56,7 @@ export function listDrainedHosts(
     readonly drained: ReadonlyMap<string, DrainRecord>;
     readonly files: ReadonlyMap<string, unknown>;
     readonly runs: ReadonlyMap<string, Run>;
-    readonly orders: ReadonlyMap<string, Order>;
+    readonly orders: { readonly open: ReadonlyMap<string, unknown> };
   },
   known: ReadonlyMap<string, { readonly cluster: Cluster }>,
   ofCluster?: string,
@@ -72,8 +71,7 @@ export function listDrainedHosts(
     });
     const marks = there.flatMap((name) => record.clusters[name] ?? []);
     if (marks.length === 0) continue;
-    const isOpen =
-      marks.some(({ run }) => state.runs.has(run)) || (state.orders.get(record.by)?.life.is ?? "ended") !== "ended";
+    const isOpen = marks.some(({ run }) => state.runs.has(run)) || state.orders.open.has(record.by);
     const isDown = marks.length === there.length && marks.every(({ down }) => down);
     const moving = record.verb === "drain" ? "draining" : "returning";
     hosts.set(host, { ...record, host, state: isDown ? "drained" : isOpen ? moving : "incomplete" });

@@ -7,6 +7,7 @@
 import { MusterError } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/log.ts";
 import type { Journal, WholeJournal } from "../journal/journal.ts";
+import { isOrderId } from "../orders/order-events.ts";
 import { copyOnce } from "../run/edit-maps.ts";
 import type { Run } from "../run/model/run.ts";
 import { applyEvent, emptyState, headOf, type StoredState } from "./projection.ts";
@@ -116,7 +117,10 @@ export class EventStore {
   /** Folds an event that is in the journal. `evolved`: the run after it, from the executor that has written it. */
   took(log: string, event: object, evolved?: Run): void {
     this.#uncovered += 1;
+    const { heads, orders } = this.#state;
+    const kept = isOrderId(log) ? [...orders.ended.keys()] : [];
     applyEvent(this.#state, log, this.#head(log) + 1, event, this.#dependencies.log, { evolved });
+    for (const order of kept) if (!heads.has(order)) this.#dependencies.journal.forget(order);
     if (!this.#state.runs.has(log)) this.#seal(log);
     if (this.#state.ended.has(log)) this.#dependencies.journal.finish(log);
   }

@@ -8,21 +8,24 @@ import type { Logger } from "../../shared/log.ts";
 import { type Approval, applyApprovalEvent, endApproval } from "../approvals/approval.ts";
 import type { ApprovalEvent, GivenApproval } from "../approvals/approval-events.ts";
 import { numberOf } from "../journal/chain.ts";
-import { evolveOrder, type Order } from "../orders/order.ts";
-import { isOrderId, type OrderEvent } from "../orders/order-events.ts";
+import { isOrderId, ORDER, type OrderEvent } from "../orders/order-events.ts";
+import { isRollHalf } from "../plan/drain/roll-halves.ts";
 import { type DrainRecord, type Facts, noFacts } from "../plan/plan-types.ts";
 import { outlineOf, type RunOutline } from "../run/earlier/run-outline.ts";
+import { RUNS_COUNTED } from "../run/earlier/typical-duration.ts";
 import { copyAlways, type EditMap } from "../run/edit-maps.ts";
 import { begin } from "../run/model/begin-run.ts";
 import { evolve } from "../run/model/evolve-run.ts";
 import { applyFact, type FactEvent, learnFromRun } from "../run/model/facts.ts";
 import type { Run } from "../run/model/run.ts";
-import type { OfOrder, RunEvent } from "../run/model/run-events.ts";
+import type { RunEvent } from "../run/model/run-events.ts";
 import { evolveUps, NO_UPS_STATE, UPS_LOG, type UpsEvent, type UpsState } from "../ups/ups-state.ts";
 import { learnDrains } from "./drained-hosts.ts";
 import { FLEET_LOG, type FleetEvent } from "./fleet-events.ts";
 import { isKnown, newerType } from "./known-events.ts";
 import { applyNotified, type Notified, type NotifiedEvent } from "./notified.ts";
+import type { StoredOrders } from "./order-projection.ts";
+import { applyOrderEvent, applyRunChange, emptyOrders } from "./order-projection.ts";
 import { countResult, type RunResults } from "./run-results.ts";
 
 /** An event of CLUSTER.inventory, the log of a cluster's files. */
@@ -32,16 +35,19 @@ export type InventoryEvent = { readonly atMs: number; readonly who: string } & (
 );
 
 /**
- * So many ended runs of a cluster are remembered. More than a list shows by default, and than estimates count. Those of
- * an order are remembered longer, because the order shows them.
+ * So many ended runs of a cluster are remembered. More than a list shows by default, and than estimates count.
  */
 export const RUNS_REMEMBERED = 50;
+/** Each node's drain and return is a kind of its own. */
+const EXAMPLES_OF_HALVES = 3;
 
 export interface StoredState {
   /** The open runs. */
   readonly runs: Map<string, Run>;
   /** The newest ended runs of each cluster. */
   readonly ended: Map<string, RunOutline>;
+  /** By cluster, newest first: the runs in `ended` that are older than that. See `keepExamples`. */
+  readonly examples: Map<string, readonly string[]>;
   /** By cluster: the number of its newest run. */
   readonly newest: Map<string, number>;
   /** By cluster: all that have ever ended. */
@@ -60,12 +66,10 @@ export interface StoredState {
   /** The newest restore from a backup. */
   restored: Extract<FleetEvent, { type: "restored" }> | null;
   ups: UpsState;
-  readonly orders: Map<string, Order>;
+  readonly orders: StoredOrders;
   /** By plan: what a second person is or was to approve, oldest first. */
   readonly approvals: Map<string, Approval>;
-  /** By step of an order: its runs, oldest first. */
-  readonly orderRuns: Map<string, readonly string[]>;
-  /** The number of events in each log. Those of runs that ended long ago are forgotten: see `headOf`. */
+  /** The number of events in each log. Those of runs and orders that ended long ago are forgotten: see `headOf`. */
   readonly heads: Map<string, number>;
   /** An event that only a newer version of Muster understands, for people; null if all were understood. */
   newer: string | null;
@@ -74,6 +78,7 @@ export interface StoredState {
 export const emptyState = (): StoredState => ({
   runs: new Map(),
   ended: new Map(),
+  examples: new Map(),
   newest: new Map(),
   results: new Map(),
   facts: new Map(),
@@ -84,9 +89,8 @@ export const emptyState = (): StoredState => ({
   follows: new Map(),
   restored: null,
   ups: NO_UPS_STATE,
-  orders: new Map(),
+  orders: emptyOrders(),
   approvals: new Map(),
-  orderRuns: new Map(),
   heads: new Map(),
   newer: null,
 });
@@ -95,10 +99,11 @@ export const factsLog = (cluster: string) => `${cluster}.facts`;
 export const inventoryLog = (cluster: string) => `${cluster}.inventory`;
 export const notifiedLog = (cluster: string) => `${cluster}.notified`;
 
-/** The number of events in a log. Infinite for a run that ended so long ago that nothing can follow. */
+/** The number of events in a log. Infinite for a run or order that ended so long ago that nothing can follow. */
 export function headOf(state: StoredState, log: string): number {
   const { series, number } = numberOf(log);
-  const isLongAgo = number !== null && number <= (state.newest.get(series) ?? 0) - RUNS_REMEMBERED;
+  const last = series === ORDER ? state.orders.forgotten : (state.newest.get(series) ?? 0) - RUNS_REMEMBERED;
+  const isLongAgo = number !== null && number <= last;
   return state.heads.get(log) ?? (isLongAgo ? Number.POSITIVE_INFINITY : 0);
 }
 
@@ -128,7 +133,7 @@ export function applyEvent(
   try {
     const isOfRun = numberOf(log).number !== null && !isOrderId(log);
     if (!isOfRun && !isKnown(event)) return;
-    if (isOrderId(log)) applyOrderEvent(state, log, event as OrderEvent);
+    if (isOrderId(log)) applyToOrder(state, log, event as OrderEvent);
     else if (log === FLEET_LOG) applyFleetEvent(state, event as FleetEvent);
     else if (log === UPS_LOG) state.ups = evolveUps(state.ups, event as UpsEvent);
     else if (kind === "approvals") applyApprovalEvent(state.approvals, event as ApprovalEvent);
@@ -143,8 +148,8 @@ export function applyEvent(
   }
 }
 
-function applyOrderEvent(state: StoredState, log: string, event: OrderEvent): void {
-  state.orders.set(log, evolveOrder(state.orders.get(log) ?? null, event));
+function applyToOrder(state: StoredState, log: string, event: OrderEvent): void {
+  for (const id of applyOrderEvent(state.orders, log, event, state.ups.outage)) state.heads.delete(id);
   if ("steps" in event) approved(state, log, event);
 }
 
@@ -160,18 +165,16 @@ function approved(
 
 function applyRunEvent(state: StoredState, log: string, event: RunEvent, evolved: Run | null, edit: EditMap): void {
   if (state.ended.has(log)) throw new TypeError("the run has ended before");
-  const run = evolved ?? runAfter(state.runs.get(log), event, edit);
+  const before = state.runs.get(log);
+  const run = evolved ?? runAfter(before, event, edit);
   if (!run) throw new TypeError("the run's log does not begin with run-created");
   state.runs.set(log, run);
   if (event.type === "run-created") {
     remember(state, log);
     if (event.follows !== undefined) state.follows.set(log, event.follows);
     approved(state, log, event);
-    if (event.order) {
-      const step = stepKey(event.order);
-      state.orderRuns.set(step, [...(state.orderRuns.get(step) ?? []), log]);
-    }
   }
+  if (run.order && run.life !== before?.life) applyRunChange(state.orders, outlineOf(run));
   const name = run.cluster.name;
   // After a loss, the end of a run may be stored behind the next run, whose debts it must not replace.
   const known = state.facts.get(name) ?? noFacts;
@@ -194,15 +197,35 @@ function remember(state: StoredState, log: string): void {
   const old = `${series}.${number - RUNS_REMEMBERED}`;
   if (state.runs.has(old)) return;
   state.heads.delete(old);
-  if (!state.ended.get(old)?.order) state.ended.delete(old);
+  if (state.ended.get(old)?.order) keepExamples(state, series, old);
+  else state.ended.delete(old);
+}
+
+/** One patch makes more runs than are remembered, and estimates and the UPS must still find the last stops: some of each kind stay. */
+function keepExamples({ ended, examples }: StoredState, cluster: string, added: string): void {
+  const nameKind = (id: string) => {
+    const { shape, life, pauses, stop } = ended.get(id) ?? {};
+    return JSON.stringify([
+      shape,
+      life?.is === "ended" && life.how === "done" && pauses === 0,
+      stop?.whole && stop.flags,
+    ]);
+  };
+  const kind = nameKind(added);
+  const most = isRollHalf(ended.get(added)?.verb ?? "") ? EXAMPLES_OF_HALVES : RUNS_COUNTED;
+  const all = [added, ...(examples.get(cluster) ?? [])];
+  const surplus = all.filter((id) => ended.get(id)?.shape === ended.get(added)?.shape && nameKind(id) === kind)[most];
+  examples.set(
+    cluster,
+    all.filter((id) => id !== surplus),
+  );
+  ended.delete(surplus ?? "");
 }
 
 function runAfter(before: Run | undefined, event: RunEvent, edit: EditMap): Run | null {
   if (event.type === "run-created") return begin(event);
   return before ? evolve(before, event, edit) : null;
 }
-
-export const stepKey = ({ id, step }: OfOrder) => `${id}/${step}`;
 
 function applyFileEvent(state: StoredState, cluster: string, event: InventoryEvent): void {
   const version = state.files.get(cluster)?.version ?? state.removed.get(cluster) ?? 0;
@@ -220,6 +243,12 @@ function applyFleetEvent(state: StoredState, event: FleetEvent): void {
   if (event.type !== "restored") return;
   state.restored = event;
   for (const cluster of state.files.keys()) doubtCluster(state, cluster, event.atMs);
+  // Only the restore can have ended a run of the backup after the backup was taken.
+  for (const [cluster, number] of state.newest) {
+    const run = state.ended.get(`${cluster}.${number}`);
+    if (run?.life.is === "ended" && run.life.how === "aborted" && run.life.atMs >= Math.min(event.takenMs, event.atMs))
+      state.ended.set(run.id, { ...run, isCutOff: true });
+  }
 }
 
 /** The journal misses a part of this cluster's life: its leaders may have changed, and its approvals may have been answered. */

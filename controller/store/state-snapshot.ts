@@ -8,11 +8,14 @@ import type { RunEvent } from "../run/model/run-events.ts";
 import { newerType } from "./known-events.ts";
 import type { StoredState } from "./projection.ts";
 
-export function encodeState(state: StoredState): Pick<Snapshot, "heads" | "newest" | "open" | "state"> {
+export function encodeState(
+  state: StoredState,
+): Pick<Snapshot, "heads" | "newest" | "forgottenOrders" | "open" | "state"> {
   const { heads, newest, runs, newer: _, ...rest } = state;
   return {
     heads: Object.fromEntries(heads),
     newest: Object.fromEntries(newest),
+    forgottenOrders: state.orders.forgotten,
     open: [...runs.keys()],
     state: encode(rest),
   };

@@ -1,6 +1,7 @@
 /** Decides what follows from the state of the power: one event or order at a time, so that a new leader can continue anywhere. Pure. */
 import { numberOf } from "../journal/chain.ts";
-import { listClusters, listOpenCommands, type Order } from "../orders/order.ts";
+import type { Order } from "../orders/order.ts";
+import { listOpenCommands } from "../orders/order.ts";
 import { clusterState } from "../plan/cluster-state.ts";
 import type { PlannedNode } from "../plan/plan-types.ts";
 import type { RunOutline } from "../run/earlier/run-outline.ts";
@@ -28,7 +29,7 @@ export interface ClusterView {
     readonly isBooting?: boolean;
   })[];
   /** Newest first. */
-  readonly runs: readonly (RunOutline & { readonly byUps: boolean })[];
+  readonly runs: readonly RunOutline[];
   /** The verb of the order or run that a person has under way there. */
   readonly intent: string | null;
 }
@@ -181,7 +182,7 @@ function chooseDeadline({ config, power, stopMs }: Battery): number {
 }
 
 function continueStart(site: Site, outage: Outage): UpsAction | null {
-  const ordered = new Set(site.orders.filter((one) => isOfPhase(one, outage)).flatMap(listClusters));
+  const ordered = new Set(site.orders.filter((one) => isOfPhase(one, outage)).flatMap(({ clusters }) => clusters));
   const owed = listOwed(site);
   const left = owed.filter(({ name, nodes }) => nodes.length > 0 && !ordered.has(name));
   if (left.length > 0) {

@@ -8,7 +8,7 @@ import {
   recordObservation,
 } from "../../controller/observations/observation-store.ts";
 import { needsOf } from "../../controller/orders/needs.ts";
-import { decideOkToStop, findClustersOn } from "../../controller/orders/ok-to-stop/decide-ok-to-stop.ts";
+import { decideOkToStop, findClustersOn } from "../../controller/orders/ok-to-stop.ts";
 import { noFacts } from "../../controller/plan/plan-types.ts";
 import type { Cluster } from "../../shared/cluster/cluster.ts";
 import { readCluster } from "../../shared/cluster/load-cluster.ts";

@@ -1,10 +1,17 @@
 /**
  * npm run bench -- status [CLUSTERS]: the CPU time of `GetStatus` for all clusters, 20 nodes each. Between two calls a second passes, in
- * which a 30th of the nodes reports, as with idle agents.
+ * which a 30th of the nodes reports, as with idle agents. It is measured without orders, and after 24,000 have ended.
  */
+
 import { statusView } from "../../controller/api/messages/status-message.ts";
 import { recordHeartbeat, recordObservation } from "../../controller/observations/observation-store.ts";
+import { OrderRegistry } from "../../controller/orchestrator/orders/order-registry.ts";
+import { Orders } from "../../controller/orchestrator/orders/orders.ts";
+import { RunRegistry } from "../../controller/orchestrator/run-registry.ts";
+import { applyEvent, emptyState } from "../../controller/store/projection.ts";
+import { silentLogger } from "../../shared/log.ts";
 import { FakeOffice } from "../controller/api/fake-orchestrator.ts";
+import { endedOrders } from "../support/ended-orders.ts";
 import { figures } from "./figures.ts";
 import { BEAT_S, idleCluster, reportOf } from "./idle-fleet.ts";
 
@@ -23,8 +30,21 @@ export interface StatusTimes {
   readonly neverHeard: CallTimes;
 }
 
-export function measureStatus(clusters: number): StatusTimes {
+/** Four years of patching 250 hosts. */
+const ENDED_ORDERS = 24_000;
+
+export async function measureStatus(clusters: number, orders = ENDED_ORDERS): Promise<StatusTimes> {
   const office = new FakeOffice();
+  const store = { state: emptyState() };
+  const [eventsOf, log] = [await endedOrders(), silentLogger()];
+  for (let n = 0; n < orders; n += 1)
+    for (const [name, event] of eventsOf(n + 1, `bi-${n % clusters}`, Math.floor(n / clusters) + 1))
+      applyEvent(store.state, name, 1, event, log);
+  if ((store.state.orders.newest[0] ?? 0) !== orders) throw new Error("the orders were not folded");
+  // A status reads only the stored state of both.
+  const runs = new RunRegistry({ store } as never);
+  office.orders = new Orders({ orderRegistry: new OrderRegistry({ store } as never) } as never);
+  office.runs = (cluster) => [...runs.all(cluster)];
   let now = 1_000_000;
   office.now = () => now;
   // As on a machine of its own: the controller then also looks for hosts that cannot reach NATS.
@@ -61,10 +81,15 @@ export function measureStatus(clusters: number): StatusTimes {
 
 if (import.meta.main) {
   const clusters = Number(process.argv[2] ?? 250);
-  const { nodes, reporting, silent, neverHeard } = measureStatus(clusters);
+  const without = await measureStatus(clusters, 0);
+  const { nodes, reporting, silent, neverHeard } = await measureStatus(clusters);
   const told = ({ firstMs, laterMs }: CallTimes) => `${firstMs.toFixed(0)} ms, ${laterMs.toFixed(0)} ms`;
-  console.log(`${nodes} nodes in ${clusters} clusters, CPU of one call: the first, and the median of later ones`);
+  console.log(
+    `${nodes} nodes in ${clusters} clusters after ${ENDED_ORDERS} orders, CPU of one call: the first, and the median of later ones`,
+  );
   console.log(
     `all report: ${told(reporting)}\nall are silent: ${told(silent)}\nnone ever reported: ${told(neverHeard)}`,
   );
+  const ratio = (reporting.laterMs / without.reporting.laterMs).toFixed(2);
+  console.log(`all report, without orders: ${told(without.reporting)}; with them it takes ${ratio} times as long`);
 }

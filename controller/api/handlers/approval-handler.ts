@@ -7,7 +7,8 @@ import type { FleetHandlers } from "../../../shared/wire/generated/muster/contro
 import type { Approval } from "../../approvals/approval.ts";
 import type { WantedChange } from "../../approvals/approval-events.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
-import { isHostOrder, resolveScope } from "../../orders/hosts/host-scope.ts";
+import { isHostOrder } from "../../orders/order-events.ts";
+import { resolveScope } from "../../orders/plans/scope.ts";
 import { type ApiContext, leading, requireFields } from "../context.ts";
 import { approvalView } from "../messages/approval-message.ts";
 import { decodePlanOptions } from "../messages/plan-options.ts";

@@ -6,7 +6,7 @@ import type { FleetHandlers } from "../../../shared/wire/generated/muster/contro
 import type { HostInfoInput } from "../../../shared/wire/generated/muster/controller/v1/HostInfo.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import { needsOf, unknownNeeds } from "../../orders/needs.ts";
-import { warnOfRareWindows } from "../../windows/judge-window.ts";
+import { warnOfRareWindows } from "../../windows/window-rule.ts";
 import { type ApiContext, leading, requireFields } from "../context.ts";
 import { clusterInfo } from "../messages/cluster-message.ts";
 import { hostsView } from "../messages/hosts-message.ts";

@@ -8,7 +8,7 @@ import type { LogPageInput } from "../../../shared/wire/generated/muster/control
 import type { OrchestratorApi, RunRecord } from "../../orchestrator/orchestrator-api.ts";
 import type { Order } from "../../orders/order.ts";
 import { isOrderId, type OrderEvent } from "../../orders/order-events.ts";
-import { orderLog } from "../../orders/order-log.ts";
+import { buildOrderLog } from "../../orders/order-history.ts";
 import type { LogEntry } from "../../run/log/log-entry.ts";
 import { runLog } from "../../run/log/run-log.ts";
 import type { RunEvent } from "../../run/model/run-events.ts";
@@ -63,10 +63,9 @@ const endOf = (life: RunRecord["run"]["life"] | Order["life"]) =>
   life.is === "ended" ? { endedMs: life.atMs, verdict: life.verdict } : { endedMs: 0, verdict: "" };
 
 async function ofOrder(orchestrator: OrchestratorApi, id: string): Promise<FullLog> {
-  const order = orchestrator.orders.get(id);
+  const order = await orchestrator.orders.read(id);
   const { verb, who, reason, ticket, life, startedAtMs } = order;
   const events = (await orchestrator.events(id)) as readonly OrderEvent[];
-  const runs = orchestrator.runs(null).filter(({ order }) => order?.id === id);
   return {
     run: id,
     cluster: "",
@@ -78,7 +77,7 @@ async function ofOrder(orchestrator: OrchestratorApi, id: string): Promise<FullL
     startedMs: startedAtMs,
     state: life.is === "ended" ? life.how : life.is,
     ...endOf(life),
-    entries: orderLog(events, runs),
+    entries: buildOrderLog(order, events),
   };
 }
 

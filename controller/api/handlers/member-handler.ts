@@ -13,7 +13,6 @@ import { formatTokenId, type UnusedToken } from "../../identity/invitations.ts";
 import { type Member, type Members, rightsOfActor, rightsOfPerson } from "../../identity/members.ts";
 import { mayAct, type Rights, ROLES, type Role } from "../../identity/roles.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
-import { listClusters } from "../../orders/order.ts";
 import { leading, requireFields } from "../context.ts";
 
 /** `fleet` null: a rehearsal, which nobody can join. `reachedAt`: this controller's HOST:PORT for other hosts. */
@@ -117,10 +116,10 @@ function warnOfWork(orchestrator: OrchestratorApi | null, members: Members, name
     findLostRights(work, clusters, rightsOf) !== null;
   const orders = orchestrator.orders
     .all()
-    .filter((order) => order.life.is !== "ended" && isAffected(order, listClusters(order)))
+    .filter((order) => order.life.is !== "ended" && isAffected(order, order.clusters))
     .map((order) => {
       const rest = order.onPause === "abort" ? "is aborted" : "waits for a person";
-      return `${order.id} (${order.verb} ${listClusters(order).join(", ")}) finishes what it has begun; whatever else it would take down ${rest}: muster why ${order.id}`;
+      return `${order.id} (${order.verb} ${order.clusters.join(", ")}) finishes what it has begun; whatever else it would take down ${rest}: muster why ${order.id}`;
     });
   const runs = orchestrator
     .openRuns(null)

@@ -12,12 +12,11 @@ import type { StartOrderRequest as StartOrder } from "../../../shared/wire/gener
 import type { StartOrderResponseInput } from "../../../shared/wire/generated/muster/controller/v1/StartOrderResponse.ts";
 import { needsApproval } from "../../approvals/second-person.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
-import type { PlannedOrder } from "../../orchestrator/planning/order-planner.ts";
-import { hasDeadline } from "../../orders/deadline/deadline.ts";
-import { resolveScope } from "../../orders/hosts/host-scope.ts";
-import { isOthersTurn, mayPassLater, TURN_EVERY_MS } from "../../orders/hosts/turn.ts";
-import { listClusters } from "../../orders/order.ts";
+import { isOthersTurn, mayPassLater, TURN_EVERY_MS } from "../../orders/occupancy.ts";
+import type { Order } from "../../orders/order.ts";
 import type { OperatorOrderRequest } from "../../orders/order-request.ts";
+import type { PlannedOrder } from "../../orders/plans/scope.ts";
+import { hasDeadline, resolveScope } from "../../orders/plans/scope.ts";
 import { type ApiContext, leading, namingLeader, requireFields } from "../context.ts";
 import { NO_AGE } from "../messages/age.ts";
 import { orderView } from "../messages/order-message.ts";
@@ -26,8 +25,6 @@ import { decodePlanOptions } from "../messages/plan-options.ts";
 import { streamView } from "../stream-view.ts";
 import { aboutPlan, keyOf, mustBeFree, onPauseOf, refusedWhileOccupied, withoutApproval } from "./plan-handler.ts";
 
-const ORDERS_LISTED = 50;
-
 export function orderCalls(
   context: ApiContext,
 ): Pick<FleetHandlers, "PlanOrder" | "StartOrder" | "ListOrders" | "GetOrder" | "WatchOrder" | "AskOrder"> {
@@ -35,24 +32,25 @@ export function orderCalls(
   return {
     PlanOrder: unary((request) => planInTurn(context, request), onFault),
     StartOrder: unary((request) => leading(orchestrator, () => start(context, request)), onFault),
-    ListOrders: unary(({ cluster, open }) => {
-      const runs = orchestrator.orders
-        .all()
-        .filter((order) => cluster === "" || listClusters(order).includes(cluster))
-        .filter(({ life }, index) => life.is !== "ended" || (!open && index < ORDERS_LISTED))
-        .map(({ id }) => {
-          const { steps: _steps, pause: _pause, verdict, sentence = "", ...about } = view(context, id);
-          return { ...about, sentence: verdict || sentence };
-        });
+    ListOrders: unary(async ({ cluster, open }) => {
+      const orders = open
+        ? orchestrator.orders
+            .all()
+            .filter(({ life, clusters }) => life.is !== "ended" && (cluster === "" || clusters.includes(cluster)))
+        : await orchestrator.orders.list(cluster || null);
+      const runs = orders.map((order) => {
+        const { steps: _steps, pause: _pause, verdict, sentence = "", ...about } = view(context, order);
+        return { ...about, sentence: verdict || sentence };
+      });
       return { runs };
     }, onFault),
-    GetOrder: unary(({ order }) => view(context, order), onFault),
+    GetOrder: unary(async ({ order }) => view(context, await orchestrator.orders.read(order)), onFault),
     WatchOrder: streaming(
-      ({ order }, signal) =>
-        streamView(context, signal, () => ({
-          view: view(context, order),
-          last: orchestrator.orders.get(order).life.is === "ended",
-        })),
+      ({ order: id }, signal) =>
+        streamView(context, signal, async () => {
+          const order = await orchestrator.orders.read(id);
+          return { view: view(context, order), last: order.life.is === "ended" };
+        }),
       onFault,
     ),
     AskOrder: unary(
@@ -60,8 +58,7 @@ export function orderCalls(
         leading(orchestrator, async () => {
           const { order, who } = request;
           requireFields({ order, who });
-          await orchestrator.orders.request(order, askOf(request));
-          return view(context, order);
+          return view(context, await orchestrator.orders.request(order, askOf(request)));
         }),
       onFault,
     ),
@@ -117,7 +114,7 @@ async function start(context: ApiContext, request: StartOrder): Promise<StartOrd
     ...keyOf(key),
   });
   const planned = orderPlanView(context, plan, order !== null);
-  return order ? { order: view(context, order.id), plan: planned } : { plan: planned };
+  return order ? { order: view(context, order), plan: planned } : { plan: planned };
 }
 
 export function namesOf(orchestrator: OrchestratorApi, clusters: readonly string[], all: boolean): readonly string[] {
@@ -178,5 +175,5 @@ function askOf({ what, who, reason, cluster }: AskOrder): OperatorOrderRequest {
   }
 }
 
-const view = ({ orchestrator, clock }: ApiContext, order: string): OrderMessage =>
-  orderView(orchestrator, orchestrator.orders.get(order), clock.wall());
+const view = ({ orchestrator, clock }: ApiContext, order: Order): OrderMessage =>
+  orderView(orchestrator, order, clock.wall());

@@ -5,9 +5,13 @@ import { keepLongest, type Span, sumSpans } from "../../../shared/timeline/spans
 import type { FleetHandlers } from "../../../shared/wire/generated/muster/controller/v1/Fleet.ts";
 import type { TimelineInput } from "../../../shared/wire/generated/muster/controller/v1/Timeline.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
+import type { Order } from "../../orders/order.ts";
+import { listRuns } from "../../orders/order.ts";
 import { isOrderId, type OrderEvent } from "../../orders/order-events.ts";
-import { buildOrderTimeline, type TimedRun } from "../../orders/order-timeline.ts";
+import type { TimedRun } from "../../orders/order-history.ts";
+import { buildOrderTimeline } from "../../orders/order-history.ts";
 import type { RunOutline } from "../../run/earlier/run-outline.ts";
+import { compareNewestFirst } from "../../run/earlier/run-outline.ts";
 import { buildTimeline, type Timeline } from "../../run/log/timeline.ts";
 import type { RunEvent } from "../../run/model/run-events.ts";
 import { type ApiContext, requireFields } from "../context.ts";
@@ -18,11 +22,11 @@ export function timelineCalls({ orchestrator, clock, onFault }: ApiContext): Pic
     GetTimeline: unary(async ({ run: name, match, limit }) => {
       requireFields({ run: name });
       if (isOrderId(name)) {
-        const order = orchestrator.orders.get(name);
+        const order = await orchestrator.orders.read(name);
         const { verb, life, startedAtMs: startedMs } = order;
         const nowMs = clock.wall();
         const events = (await orchestrator.events(name)) as readonly OrderEvent[];
-        const timeline = buildOrderTimeline(order, events, await readRuns(orchestrator, name, nowMs), nowMs);
+        const timeline = buildOrderTimeline(order, events, await readRuns(orchestrator, order, nowMs), nowMs);
         const about = { run: name, verb, state: life.is === "ended" ? life.how : life.is, startedMs };
         return { ...about, ...encodeTimeline(timeline, match, limit) };
       }
@@ -37,14 +41,13 @@ export function timelineCalls({ orchestrator, clock, onFault }: ApiContext): Pic
 /** A page that follows a long patch would otherwise read every finished run again and again. */
 const endedSpans = new WeakMap<RunOutline, readonly Span[]>();
 
-async function readRuns(orchestrator: OrchestratorApi, order: string, nowMs: number): Promise<TimedRun[]> {
+async function readRuns(orchestrator: OrchestratorApi, order: Order, nowMs: number): Promise<TimedRun[]> {
   const runs: TimedRun[] = [];
-  for (const run of orchestrator.runs(null)) {
-    if (run.order?.id !== order) continue;
+  for (const run of listRuns(order).sort(compareNewestFirst)) {
     const spans =
       endedSpans.get(run) ?? buildTimeline((await orchestrator.events(run.id)) as readonly RunEvent[], nowMs).spans;
     if (run.life.is === "ended") endedSpans.set(run, spans);
-    runs.push({ step: run.order.step, startedAtMs: run.startedAtMs, spans });
+    runs.push({ step: run.order?.step ?? 0, startedAtMs: run.startedAtMs, spans });
   }
   return runs;
 }

@@ -9,7 +9,7 @@ import { type AgentPresence, agentPresence } from "../../observations/agent-pres
 import { holdsDefinition } from "../../observations/upgrades/held-by-host.ts";
 import { versionGaps } from "../../observations/upgrades/version-gap.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
-import { notNewest } from "../../orchestrator/planning/not-newest.ts";
+import { notNewest } from "../../orchestrator/planning/planner.ts";
 import { describeDrain, returnCommand } from "../../plan/drain/drained-nodes.ts";
 import { isRollHalf } from "../../plan/drain/roll-halves.ts";
 import type { DrainedHost } from "../../plan/plan-types.ts";

@@ -1,6 +1,6 @@
 /** An order as a wire message: each step with its run and what it waits for. */
+
 import { inTwoUnits } from "../../../shared/duration-text.ts";
-import { MusterError } from "../../../shared/errors.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import type { ChoiceInput } from "../../../shared/wire/generated/muster/controller/v1/Choice.ts";
 import type { OrderInput as OrderMessage } from "../../../shared/wire/generated/muster/controller/v1/Order.ts";
@@ -8,18 +8,21 @@ import type { OrderStepInput } from "../../../shared/wire/generated/muster/contr
 import type { PauseInput } from "../../../shared/wire/generated/muster/controller/v1/Pause.ts";
 import type { RunInput as RunMessage } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
-import { decideOrder, stepNow, waits } from "../../orders/decide-order.ts";
-import { GOES_LAST, type HostCommand, type Order } from "../../orders/order.ts";
-import { isPowerStep, listHostPower, mayCutPower } from "../../orders/power/power-account.ts";
-import type { StepRun } from "../../orders/step-state.ts";
+import { decideOrder } from "../../orders/decide-order.ts";
+import type { HeldStep } from "../../orders/occupancy.ts";
+import type { OrderLife, OrderStep, RunStep } from "../../orders/order.ts";
+import { findCommand, GOES_LAST, type HostCommand, isPower, type Order } from "../../orders/order.ts";
+import { isHostOrder, NO_CLUSTER } from "../../orders/order-events.ts";
+import { describeWait, listHostPower, mayCutPower } from "../../orders/steps.ts";
 import { typedFlags } from "../../plan/typed-flags.ts";
+import type { RunOutline } from "../../run/earlier/run-outline.ts";
 import { NO_AGE, wireAge } from "./age.ts";
 import { stateOf } from "./run-message.ts";
 
 /** `wallMs`: milliseconds since 1970. */
 export function orderView(orchestrator: OrchestratorApi, order: Order, wallMs: number): OrderMessage {
   const { id, verb, who, reason, ticket, life, startedAtMs } = order;
-  const steps = order.steps.map((_, index) => stepView(orchestrator, order, index, wallMs));
+  const steps = order.steps.map((step) => stepView(orchestrator, order, step, wallMs));
   return {
     id,
     verb,
@@ -32,7 +35,7 @@ export function orderView(orchestrator: OrchestratorApi, order: Order, wallMs: n
     deadlineMs: Math.round(order.deadline?.atMs ?? 0),
     state: wholeState(order, steps),
     endedMs: life.is === "ended" ? life.atMs : 0,
-    sentence: sanitize(decideOrder(order, orchestrator.orders.runOf(order)).sentence),
+    sentence: sanitize(decideOrder(order).sentence),
     verdict: life.is === "ended" ? sanitize(life.verdict) : "",
     ...(life.is === "paused" ? { pause: pauseView(order, life) } : {}),
   };
@@ -56,7 +59,7 @@ export function waitingView(orchestrator: OrchestratorApi, name: string): RunMes
     ticket: order.ticket,
     startedMs: order.startedAtMs,
     leftMs: NO_AGE,
-    sentence: sentenceIn(orchestrator, order, step),
+    sentence: describeTurn(held),
   };
 }
 
@@ -65,58 +68,41 @@ export function inOrder(orchestrator: OrchestratorApi, name: string): { order: s
   const held = orchestrator.orders.holding(name);
   if (!held) return { order: "", orderSentence: "" };
   const waiting = waitingIn(orchestrator, name);
-  return { order: held.order.id, orderSentence: waiting ? sentenceIn(orchestrator, held.order, held.step) : "" };
+  return { order: held.order.id, orderSentence: waiting ? describeTurn(held) : "" };
 }
 
-function waitingIn(orchestrator: OrchestratorApi, name: string) {
+function waitingIn(orchestrator: OrchestratorApi, name: string): HeldStep | null {
   const held = orchestrator.orders.holding(name);
-  return held && stepNow(held.order, orchestrator.orders.runOf(held.order), held.index).is === "ahead" ? held : null;
+  return held?.step.state === "ahead" ? held : null;
 }
 
-function sentenceIn(orchestrator: OrchestratorApi, order: Order, step: Order["steps"][number]): string {
+function describeTurn({ order, step }: HeldStep): string {
   const paused = order.life.is === "paused" ? ` ${order.id} is paused: ${order.life.reason}.` : "";
-  return sanitize(`${waits(order, orchestrator.orders.runOf(order), step)} (${order.id}).${paused}`);
+  return sanitize(`${describeWait(order, step)} (${order.id}).${paused}`);
 }
 
-function stepView(orchestrator: OrchestratorApi, order: Order, index: number, wallMs: number): OrderStepInput {
-  const step = order.steps[index];
-  if (!step) throw new TypeError(`${order.id} has no step ${index}`);
-  const about = { cluster: step.cluster, verb: step.verb, host: step.host ?? "", after: [...step.after] };
-  const now = stepNow(order, orchestrator.orders.runOf(order), index);
-  switch (now.is) {
+function stepView(orchestrator: OrchestratorApi, order: Order, step: OrderStep, wallMs: number): OrderStepInput {
+  const { cluster, verb, host = "", after, skipped = "", givenUp } = { ...NO_CLUSTER, ...step };
+  const about = { cluster, verb, host, after: [...after], elapsedMs: NO_AGE };
+  const run = step.kind === "run" && step.work && describeRun(orchestrator, step.work, wallMs);
+  switch (step.state) {
     case "ahead": {
-      const beginning = !order.waiting?.[index] && orchestrator.orders.isBeginning({ id: order.id, step: index });
-      const refusal = orchestrator.orders.whyRefused({ id: order.id, step: index });
-      const checking = step.cluster ? "Checking it and planning." : "Checking the host.";
-      const sentence = beginning
-        ? sanitize(refusal ? `Checking again: ${refusal}.` : checking)
-        : sanitize(`${waits(order, orchestrator.orders.runOf(order), step)}.`);
-      const over = order.life.is === "ended";
-      return {
-        ...about,
-        state: over ? "untouched" : beginning ? "beginning" : "waiting",
-        sentence: over ? "" : sentence,
-        elapsedMs: NO_AGE,
-      };
+      if (order.life.is === "ended") return { ...about, state: "untouched", sentence: "" };
+      const of = { id: order.id, step: step.index };
+      if (step.waiting || !orchestrator.orders.isBeginning(of))
+        return { ...about, state: "waiting", sentence: sanitize(`${describeWait(order, step)}.`) };
+      const refusal = orchestrator.orders.whyRefused(of);
+      const checking = step.kind === "run" ? "Checking it and planning." : "Checking the host.";
+      return { ...about, state: "beginning", sentence: sanitize(refusal ? `Checking again: ${refusal}.` : checking) };
     }
     case "skipped":
-      return { ...about, state: "skipped", sentence: sanitize(now.reason), elapsedMs: NO_AGE };
-    case "given-up": {
-      const run = orchestrator.orders.runOf(order)(index);
-      const reached = run ? runOfStep(orchestrator, step.cluster, run, wallMs) : { elapsedMs: NO_AGE };
-      return { ...about, ...reached, state: "failed", sentence: sanitize(`Given up: ${now.reason}`) };
-    }
+      return { ...about, state: "skipped", sentence: sanitize(skipped) };
+    case "given-up":
+      return { ...about, ...run, state: "failed", sentence: sanitize(`Given up: ${givenUp}`) };
     case "unneeded":
-      return { ...about, state: "unneeded", sentence: "", elapsedMs: NO_AGE };
-    case "open":
-    case "done":
-    case "broken": {
-      const command = order.commands?.get(index);
-      return {
-        ...about,
-        ...(command ? describeCommand(order, command, wallMs) : runOfStep(orchestrator, step.cluster, now.run, wallMs)),
-      };
-    }
+      return { ...about, state: "unneeded", sentence: "" };
+    default:
+      return { ...about, ...(run || describeCommand(order, step, wallMs)) };
   }
 }
 
@@ -128,13 +114,13 @@ const AWAITED: Partial<Record<HostCommand["action"], string>> = {
   "await-agent": "its agent to answer",
 };
 
-function describeCommand(
-  order: Order,
-  { life, action, argv, startedAtMs, withinMs, last, note }: HostCommand,
-  wallMs: number,
-): OrderStepInput {
-  if (life.is === "ended")
+function describeCommand(order: Order, step: OrderStep, wallMs: number): OrderStepInput {
+  const { life, startedAtMs = 0 } = step.work ?? {};
+  if (life?.is === "ended")
     return { state: life.how, sentence: sanitize(life.verdict), elapsedMs: wireAge(life.atMs - startedAtMs) };
+  const command = findCommand(step);
+  if (!command) throw new TypeError(`step ${step.index} of ${order.id} has no command`);
+  const { action, argv, withinMs, last, note } = command;
   if (last && !(order.life.is === "ended" && order.life.how === "aborted"))
     return { state: "done", sentence: GOES_LAST, elapsedMs: NO_AGE };
   if (order.life.is === "ended")
@@ -144,9 +130,10 @@ function describeCommand(
   return { state: "running", sentence, elapsedMs: wireAge(wallMs - startedAtMs) };
 }
 
-function runOfStep(orchestrator: OrchestratorApi, cluster: string, { id }: StepRun, wallMs: number) {
-  const run = orchestrator.runs(cluster).find((one) => one.id === id);
-  if (!run) throw new MusterError("internal", `the run ${id} of an order is not remembered`);
+function describeRun(orchestrator: OrchestratorApi, known: RunOutline, wallMs: number): OrderStepInput {
+  const { id, cluster } = known;
+  // The order does not follow the phases of an open run.
+  const run = (known.life.is !== "ended" && orchestrator.runs(cluster).find((one) => one.id === id)) || known;
   const { life, phase, phases } = run;
   const until = life.is === "ended" ? life.atMs : wallMs;
   return {
@@ -159,21 +146,27 @@ function runOfStep(orchestrator: OrchestratorApi, cluster: string, { id }: StepR
   };
 }
 
-function wholeState({ life, deadline, options, waiting }: Order, steps: readonly OrderStepInput[]): string {
+function wholeState({ life, deadline, options, steps: own }: Order, steps: readonly OrderStepInput[]): string {
   if (life.is === "ended") return life.how;
   // Whoever watches leaves at a pause, and should first see the other clusters to their end.
   const isDue = ({ state, after = [] }: OrderStepInput, i: number) =>
-    state === "waiting" && !waiting?.[i] && after.every((before) => steps[before]?.state === "done");
+    state === "waiting" && !own[i]?.waiting && after.every((before) => steps[before]?.state === "done");
   const isMoving = () =>
     steps.some((step, i) => step.state === "running" || step.state === "beginning" || isDue(step, i));
   if (deadline && life.is === "running" && (options.unattended || isMoving())) return "running";
   return life.is === "paused" || steps.some(({ state }) => state === "paused") ? "paused" : "running";
 }
 
-function pauseView(order: Order, { rule, reason, step, atMs }: Extract<Order["life"], { is: "paused" }>): PauseInput {
+type Pause = Extract<OrderLife, { is: "paused" }>;
+
+function pauseView(order: Order, pause: Pause): PauseInput {
+  const { rule, reason, atMs } = pause;
+  const step = order.steps[pause.step ?? -1];
   const choices = [
-    ...(order.clusters || isPowerStep(order.steps[step ?? -1]) ? listHostChoices(order) : choicesOf(order)),
-    ...(rule === "asked" ? [] : listHardOffChoices(order)),
+    ...(isHostOrder(order.verb) || (step && step.kind !== "run")
+      ? listHostChoices(order, step)
+      : listClusterChoices(order, step)),
+    ...(rule === "asked" ? [] : listHardOffChoices(order, pause)),
   ];
   return {
     rule,
@@ -183,8 +176,7 @@ function pauseView(order: Order, { rule, reason, step, atMs }: Extract<Order["li
   };
 }
 
-function choicesOf({ id, life, steps, options }: Order): ChoiceInput[] {
-  const step = life.is === "paused" && life.step !== null ? steps[life.step] : undefined;
+function listClusterChoices({ id, options }: Order, step: RunStep | undefined): ChoiceInput[] {
   const about = step
     ? [
         {
@@ -225,15 +217,11 @@ function choicesOf({ id, life, steps, options }: Order): ChoiceInput[] {
   ];
 }
 
-const listHardOffChoices = (order: Order): ChoiceInput[] =>
+const listHardOffChoices = (order: Order, { rule, step }: Pause): ChoiceInput[] =>
   order.steps
-    .filter(
-      (_, i) =>
-        mayCutPower(order, i) &&
-        order.life.is === "paused" &&
-        (order.life.rule === "still-on" || order.life.step === i),
-    )
-    .map(({ host = "" }) => ({
+    .filter(isPower)
+    .filter((one) => mayCutPower(order, one) && (rule === "still-on" || step === one.index))
+    .map(({ host }) => ({
       does: `cut the power of ${host}`,
       command: `muster retry ${order.id} ${host} --hard-off --reason "..."`,
       asks: "hard-off",
@@ -241,22 +229,21 @@ const listHardOffChoices = (order: Order): ChoiceInput[] =>
       follows: "its nodes were seen stopped, but whatever its disks have not written yet is lost",
     }));
 
-function listHostChoices({ id, verb, life, steps, commands }: Order): ChoiceInput[] {
-  const index = life.is === "paused" ? (life.step ?? -1) : -1;
-  const step = steps[index];
-  const isOpen = commands?.get(index)?.life.is === "running";
+function listHostChoices({ id, verb }: Order, step: OrderStep | undefined): ChoiceInput[] {
+  const isOpen = step && findCommand(step)?.life.is === "running";
   const skip = {
     does: `go on without ${step?.host}`,
     command: `muster skip ${id} ${step?.host} --reason "..."`,
     asks: "skip",
     node: step?.host ?? "",
-    follows: isPowerStep(step)
-      ? "it is left as it is"
-      : isOpen || step?.verb === "return"
-        ? "it stays drained, and counts as down"
-        : "its nodes run again, without a further patch or reboot",
+    follows:
+      step?.kind === "power"
+        ? "it is left as it is"
+        : isOpen || step?.verb === "return"
+          ? "it stays drained, and counts as down"
+          : "its nodes run again, without a further patch or reboot",
   };
-  const maySkip = isPowerStep(step) || (verb === "patch" && step?.host && !(isOpen && step.unit !== step.host));
+  const maySkip = step?.kind === "power" || (verb === "patch" && step?.host && !(isOpen && step.unit !== step.host));
   return [
     { does: "see what ran, and its output", command: `muster log ${id}`, follows: "" },
     {
@@ -270,9 +257,10 @@ function listHostChoices({ id, verb, life, steps, commands }: Order): ChoiceInpu
       does: "leave it here",
       command: `muster abort ${id}`,
       asks: "abort",
-      follows: isPowerStep(step)
-        ? "no further host is switched; nothing is undone"
-        : "what is down stays down until muster host return, or muster start",
+      follows:
+        step?.kind === "power"
+          ? "no further host is switched; nothing is undone"
+          : "what is down stays down until muster host return, or muster start",
     },
   ];
 }

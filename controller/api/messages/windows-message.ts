@@ -4,7 +4,7 @@ import { shorten } from "../../../shared/document/nearest.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import type { WindowList } from "../../../shared/wire/generated/muster/controller/v1/WindowList.ts";
 import { listWindows } from "../../windows/calendar.ts";
-import type { WindowedCluster } from "../../windows/judge-window.ts";
+import type { WindowedCluster } from "../../windows/window-rule.ts";
 
 const LISTED = 5;
 

@@ -4,7 +4,7 @@ import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import type { DrainedHost } from "../../../shared/wire/generated/muster/controller/v1/DrainedHost.ts";
 import type { OrderPlan } from "../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
 import { encodePlanOptions } from "../../api/messages/plan-options.ts";
-import { isOthersTurn, mayPassLater, TURN_EVERY_MS } from "../../orders/hosts/turn.ts";
+import { isOthersTurn, mayPassLater, TURN_EVERY_MS } from "../../orders/occupancy.ts";
 import type { RollHalf } from "../../plan/drain/roll-halves.ts";
 import type { FleetSession } from "../client/session.ts";
 import { watch } from "../client/watch.ts";
@@ -27,8 +27,15 @@ interface Attempt {
   readonly mayWait: boolean;
 }
 
-/** Ends an attempt that is to be repeated. */
-class NotYet extends Error {}
+/** Ends an attempt that is to be repeated. `code`: the same for as long as the same thing is in the way. */
+class NotYet extends Error {
+  readonly code: string;
+
+  constructor(message: string, code: string) {
+    super(message);
+    this.code = code;
+  }
+}
 
 export async function drainHost(context: CliContext, verb: RollHalf, host: string, flags: DrainFlags): Promise<number> {
   const { terminal } = context;
@@ -44,11 +51,10 @@ export async function drainHost(context: CliContext, verb: RollHalf, host: strin
       const isAway =
         error instanceof MusterError && ["controller-away", "not-leader", "lease-lost"].includes(error.code);
       if (!mayWait || !(error instanceof NotYet || isOthersTurn(error) || isAway)) throw error;
-      const why = sanitize((error as Error).message);
-      // Ages and counts change at every attempt.
-      const kind = why.replaceAll(/\d+/g, "");
-      if (kind !== said) terminal.err(`Waiting to ${verb} ${host}: ${why}`);
-      said = kind;
+      // Ages and counts in the message change at every attempt.
+      const { code, message } = error as NotYet | MusterError;
+      if (code !== said) terminal.err(`Waiting to ${verb} ${host}: ${sanitize(message)}`);
+      said = code;
     }
     await terminal.clock.sleep(Math.max(0, Math.min(TURN_EVERY_MS, deadline - terminal.clock.now())));
   }
@@ -104,7 +110,7 @@ async function planNow({
   const planned = plannedOrder(fleet, request, plan);
   const start: PlannedChange["start"] = async (asked) => {
     const started = await planned.start(asked);
-    if (started.is === "refused" && mayWait) throw new NotYet(`${started.plan.refusal} by now`);
+    if (started.is === "refused" && mayWait) throw new NotYet(`${started.plan.refusal} by now`, "plan-refused");
     return started;
   };
   const refusal = planned.refusal && `${verb} of ${host} is refused`;
@@ -113,7 +119,8 @@ async function planNow({
 
 function waitIfRefused({ mayWait }: Attempt, { plans }: OrderPlan): void {
   const refused = plans.flatMap(({ cluster, refused }) => refused.map((one) => ({ ...one, cluster })));
-  if (mayWait && mayPassLater(refused)) throw new NotYet(`${refused[0]?.cluster}: ${refused[0]?.message}`);
+  const { cluster, rule, message } = refused[0] ?? {};
+  if (mayWait && mayPassLater(refused)) throw new NotYet(`${cluster}: ${message}`, `${cluster} ${rule}`);
 }
 
 /** Then no order is made, so neither a window nor a second person is needed. */

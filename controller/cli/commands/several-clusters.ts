@@ -1,5 +1,7 @@
-/** Whether a command line names several clusters, which need an order, or one, which needs a run. */
+/** Whether a command line asks for an order or for a run. */
+
 import type { Procedure } from "../../../shared/definition/procedures.ts";
+import { findOrderNeed } from "../../../shared/order-need.ts";
 import { UsageError } from "../context/usage-error.ts";
 import type { PlanFlags } from "./plan-flags.ts";
 
@@ -8,7 +10,7 @@ export interface Several {
   readonly all: boolean;
 }
 
-/** Null if at most one cluster is named. Throws UsageError. */
+/** Null for a run. Throws UsageError. */
 export function severalOf(
   verb: Procedure | "patch",
   clusters: readonly string[],
@@ -17,14 +19,11 @@ export function severalOf(
 ): Several | null {
   if (all && clusters.length > 0) throw new UsageError(`both --all and ${clusters.join(", ")}`, "give one of them");
   if (flags.within && verb !== "stop") throw new UsageError(`--within is for stop, not for ${verb}`, "leave it out");
-  if (verb === "patch") return all || clusters.length > 0 ? { clusters, all } : null;
-  if ((flags.within || flags.powerOff || flags.powerOn || flags.keepOn) && clusters.length === 1)
-    return { clusters, all };
-  if (flags.inWindow && verb === "quiesce")
+  const need = findOrderNeed({ ...flags, verb, clusters, hasDeadline: Boolean(flags.within) });
+  if (need === "window" && verb === "quiesce")
     throw new UsageError("a quiesce cannot wait for a window", "use muster host drain HOST --in-window");
-  // Only an order can wait.
-  if (flags.inWindow && verb !== "start" && clusters.length === 1) return { clusters, all };
-  if (!all && clusters.length < 2) return null;
+  if (need === null || (!all && clusters.length === 0)) return null;
+  if (verb === "patch" || clusters.length === 1) return { clusters, all };
   if (verb === "roll")
     throw new UsageError(
       `one cluster at a time: ${all ? "--all was given" : `${clusters.join(", ")} were named`}`,

@@ -14,10 +14,9 @@ import { readText } from "../../../shared/document/read-text.ts";
 import { InputError } from "../../../shared/errors.ts";
 import { LIMITS } from "../../../shared/limits.ts";
 import type { Definitions } from "../../../shared/products/load-products.ts";
-import { needsOf } from "../../orders/needs.ts";
-import { needsProblems } from "../../orders/needs-problems.ts";
+import { needsOf, needsProblems } from "../../orders/needs.ts";
 import { withoutSpare } from "../../plan/checks/no-spare.ts";
-import { warnOfRareWindows } from "../../windows/judge-window.ts";
+import { warnOfRareWindows } from "../../windows/window-rule.ts";
 import { knownProducts } from "./known-products.ts";
 
 const CLUSTERS = "/etc/muster/clusters";

@@ -2,12 +2,8 @@
 import { loadCluster } from "../../../shared/cluster/load-cluster.ts";
 import { noObservations } from "../../observations/observation-reader.ts";
 import { needsOf } from "../../orders/needs.ts";
-import {
-  decideOkToStop,
-  findClustersOn,
-  type ObservedCluster,
-  type StopVerdict,
-} from "../../orders/ok-to-stop/decide-ok-to-stop.ts";
+import type { ObservedCluster, StopVerdict } from "../../orders/ok-to-stop.ts";
+import { decideOkToStop, findClustersOn } from "../../orders/ok-to-stop.ts";
 import { loadCapture } from "../../plan/capture-file.ts";
 import { captureReader } from "../../plan/capture-reader.ts";
 import { noFacts } from "../../plan/plan-types.ts";

@@ -11,7 +11,7 @@ import { InputError, type Problem } from "../../../shared/errors.ts";
 import { createLogger } from "../../../shared/log.ts";
 import { needsApproval } from "../../approvals/second-person.ts";
 import { candidates } from "../../observations/bindings.ts";
-import { listNodesOn } from "../../orders/hosts/host-scope.ts";
+import { listNodesOn } from "../../orders/plans/scope.ts";
 import { canDrain, isRollHalf } from "../../plan/drain/roll-halves.ts";
 import { hasOwnSimulator, simulatorOf } from "../../rehearsal/simulators.ts";
 import { type Stage, setStage } from "../../rehearsal/stage.ts";

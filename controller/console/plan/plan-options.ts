@@ -1,5 +1,7 @@
 /** What to plan, as the page's address holds it, the API takes it, and a person types it. */
+
 import { formatDuration, readDuration } from "../../../shared/duration-text.ts";
+import { findOrderNeed } from "../../../shared/order-need.ts";
 import { quoteForShell } from "../../../shared/text.ts";
 import { encoded } from "../live/api.ts";
 
@@ -34,12 +36,7 @@ export interface PlanRequest {
 export const isHostVerb = (verb: string): boolean => verb === "drain" || verb === "return";
 
 export const isOrder = ({ verb, clusters, options }: PlanRequest): boolean =>
-  clusters.length !== 1 ||
-  verb === "patch" ||
-  isHostVerb(verb) ||
-  options.inWindow ||
-  namePower(options) !== "" ||
-  options.withinSeconds !== 0;
+  findOrderNeed({ ...options, verb, clusters, hasDeadline: options.withinSeconds !== 0 }) !== null;
 
 /** Empty if no power is switched. */
 export const namePower = ({ powerOff, powerOn }: Pick<PlanOptions, "powerOff" | "powerOn">): string =>

@@ -1,11 +1,11 @@
 /**
- * Copies the runs that had ended before a snapshot to this controller's disk. A takeover does not wait for it: nothing is added to their
+ * Copies the runs and orders that had ended before a snapshot to this controller's disk. A takeover does not wait for it: nothing is added to their
  * logs any more. The copy is there in case NATS loses its store.
  */
 import type { Bus } from "../../../shared/bus/bus.ts";
 import type { Logger } from "../../../shared/log.ts";
 import { ALL_JOURNAL, logSubject } from "../../../shared/subjects.ts";
-import { numberOf } from "../chain.ts";
+import { isRunLog, numberOf } from "../chain.ts";
 import { contiguousEvents } from "../contiguous-events.ts";
 import { type Entry, parseSubject } from "../journal-entry.ts";
 import type { JournalFiles } from "../journal-files.ts";
@@ -47,7 +47,9 @@ export async function fileEndedRuns(ports: FilingPorts, snapshot: Snapshot): Pro
 /** Takes out all but the newest run of each cluster, which may go on: the next one begins when it has ended. */
 function takeWhole(reading: Runs, beginning: string): Runs {
   const after = ({ series, number }: ReturnType<typeof numberOf>) => `${series}.${(number ?? 0) + 1}`;
-  const whole = [...reading].filter(([log]) => {
+  const whole = [...reading].filter(([log, entries]) => {
+    // Orders overlap.
+    if (!isRunLog(log)) return entries.at(-1)?.body.includes('"type":"order-ended"');
     const next = after(numberOf(log));
     return next === beginning || reading.has(next);
   });

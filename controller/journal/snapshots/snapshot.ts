@@ -3,11 +3,11 @@
  * whatever is wrong with it, the whole journal is read.
  */
 import { z } from "zod";
-import { hashOf, numberOf } from "../chain.ts";
+import { hashOf, isRunLog, numberOf } from "../chain.ts";
 import type { Entry, JournalEvent } from "../journal-entry.ts";
 
 /** Increase it whenever the meaning or the form of a state changes: snapshots of another version are ignored. */
-export const SNAPSHOT_VERSION = 6;
+export const SNAPSHOT_VERSION = 7;
 
 const waitingSchema = z.object({ log: z.string(), n: z.int(), sequence: z.int(), body: z.string() });
 
@@ -23,6 +23,8 @@ const snapshotSchema = z.object({
   heads: z.record(z.string(), z.int()),
   /** By cluster: the number of its newest run. */
   newest: z.record(z.string(), z.int()),
+  /** Orders up to this number have ended long ago, except those in `heads`. */
+  forgottenOrders: z.int(),
   /** The runs that had not ended. */
   open: z.array(z.string()),
   /** What all events together have led to. Only who folds them can read it. */
@@ -40,15 +42,18 @@ export function parseSnapshot(text: string): Snapshot | null {
 
 /**
  * Whether a run had ended and another one of its cluster had begun, so that nothing can follow in its log. The end of the newest run is
- * secured once more before the next one begins.
+ * secured once more before the next one begins. An order is over once it is forgotten.
  */
-export function isOver({ newest, open, waiting }: Snapshot, log: string): boolean {
+export function isOver({ newest, forgottenOrders, heads, open, waiting }: Snapshot, log: string): boolean {
   const { series, number } = numberOf(log);
-  if (number === null || number >= (newest[series] ?? 0)) return false;
-  return !open.includes(log) && !waiting.some((event) => event.log === log);
+  if (number === null) return false;
+  const isPast = isRunLog(log)
+    ? number < (newest[series] ?? 0) && !open.includes(log)
+    : number <= forgottenOrders && !(log in heads);
+  return isPast && !waiting.some((event) => event.log === log);
 }
 
-/** The number of events in a log until then. Infinite for a run that is over. */
+/** The number of events in a log until then. Infinite for one that is over. */
 export const headIn = (snapshot: Snapshot, log: string): number =>
   isOver(snapshot, log) ? Number.POSITIVE_INFINITY : (snapshot.heads[log] ?? 0);
 

@@ -14,7 +14,7 @@ import { evolve } from "../../run/model/evolve-run.ts";
 import type { Run } from "../../run/model/run.ts";
 import type { RunEvent } from "../../run/model/run-events.ts";
 import { stampEvent } from "../../store/stamp-event.ts";
-import { StallDetector } from "./stall-detector.ts";
+import { StallDetector } from "./pacing.ts";
 
 export interface JournalledRunDependencies {
   readonly journal: Pick<Journal, "append">;

@@ -2,10 +2,12 @@
  * Executes one run: decides, writes the journal, then acts, and feeds results and observations back. All decisions are
  * made in controller/run.
  */
+
 import type { Clock } from "../../../shared/clock.ts";
 import { findNode } from "../../../shared/cluster/cluster.ts";
 import { routeProbes } from "../../../shared/definition/coordinator.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
+import { MusterError } from "../../../shared/errors.ts";
 import { describeError } from "../../../shared/text.ts";
 import { trace } from "../../../shared/trace.ts";
 import type { Agents } from "../../agents/agents.ts";
@@ -24,12 +26,9 @@ import { probesMayFollow, selectWritable } from "../../run/model/event-rules.ts"
 import { currentPhase, getActingNode, type Run } from "../../run/model/run.ts";
 import type { RunEvent } from "../../run/model/run-events.ts";
 import { type OperatorRequest, validateRequest } from "../../run/operator-request.ts";
-import { Alarm } from "./alarm.ts";
 import { CommandDeliveries } from "./command-deliveries.ts";
-import { DecisionPace } from "./decision-pace.ts";
 import { JournalledRun, type JournalledRunDependencies } from "./journalled-run.ts";
-import { RequestQueue } from "./request-queue.ts";
-import { StallDetector } from "./stall-detector.ts";
+import { Alarm, DecisionPace, StallDetector } from "./pacing.ts";
 
 /** Interval for checking timers and deadlines when nothing else happens and no probe is due sooner. */
 const TICK_MS = 1_000;
@@ -279,4 +278,53 @@ export class RunExecutor {
   }
 
   #hostOf = (name: string): string => findNode(this.run.cluster, name)?.host ?? name;
+}
+
+interface Waiting {
+  readonly request: OperatorRequest;
+  readonly resolve: () => void;
+  readonly reject: (error: unknown) => void;
+}
+
+/**
+ * Operator requests that wait for the next turn of a run. Each is answered after the decision that follows it, so that
+ * the caller sees its result.
+ */
+class RequestQueue {
+  readonly #waiting: Waiting[] = [];
+  /** Carried out, but not answered yet. */
+  readonly #done: (() => void)[] = [];
+
+  get isEmpty(): boolean {
+    return this.#waiting.length === 0;
+  }
+
+  /** Resolves after `answer`. Rejects if the request is refused. */
+  add(request: OperatorRequest): Promise<void> {
+    return new Promise((resolve, reject) => {
+      this.#waiting.push({ request, resolve, reject });
+    });
+  }
+
+  /** Carries out all waiting requests in turn. Rejects only if the lease is lost. */
+  async carryOut(work: (request: OperatorRequest) => Promise<void>): Promise<void> {
+    for (const { request, resolve, reject } of this.#waiting.splice(0)) {
+      try {
+        await work(request);
+        this.#done.push(resolve);
+      } catch (error) {
+        reject(error);
+        if (error instanceof MusterError && error.code === "lease-lost") throw error;
+      }
+    }
+  }
+
+  answer(): void {
+    for (const resolve of this.#done.splice(0)) resolve();
+  }
+
+  /** Refuses everything that still waits. */
+  refuse(why: string): void {
+    for (const { reject } of this.#waiting.splice(0)) reject(new MusterError("wrong-run-state", why));
+  }
 }

@@ -8,6 +8,7 @@ import type { Logger } from "../../../shared/log.ts";
 import type { HeldDefinitions } from "../../../shared/products/held-definitions.ts";
 import type { GivenApproval } from "../../approvals/approval-events.ts";
 import type { Lease } from "../../leadership/lease.ts";
+import { mustFitRun } from "../../orders/plans/scope.ts";
 import { isRollHalf } from "../../plan/drain/roll-halves.ts";
 import type { Facts, Plan } from "../../plan/plan-types.ts";
 import { resolvePlanOptions, withRunOptions } from "../../plan/run-options.ts";
@@ -19,12 +20,10 @@ import { stampEvent } from "../../store/stamp-event.ts";
 import { validateWindowOptions, WINDOW_RULE } from "../../windows/window-rule.ts";
 import type { Leadership } from "../leadership.ts";
 import type { RunRecord, StartRunRequest } from "../orchestrator-api.ts";
-import type { Occupancy } from "../planning/occupancy.ts";
+import type { OrderRegistry } from "../orders/order-registry.ts";
 import type { Planner } from "../planning/planner.ts";
-import type { WindowGate } from "../planning/window-gate.ts";
 import type { RunRegistry } from "../run-registry.ts";
 import type { ExecutorRegistry } from "./executor-registry.ts";
-import { type RequestedBefore, RequestKeys } from "./request-keys.ts";
 
 export interface RunStarterDependencies {
   /** Name of this controller. */
@@ -38,8 +37,7 @@ export interface RunStarterDependencies {
   readonly clock: Pick<Clock, "wall">;
   readonly facts: (cluster: string) => Facts;
   readonly planner: Planner;
-  readonly occupancy: Occupancy;
-  readonly windows: WindowGate;
+  readonly orderRegistry: OrderRegistry;
   /** Null if the run needs no second person. Throws approval-needed, own-approval, approval-over. */
   readonly mustBeApproved: (request: StartRunRequest) => GivenApproval | null;
   readonly log: Logger;
@@ -84,9 +82,10 @@ export class RunStarter {
   }
 
   async #start(request: StartRunRequest): Promise<StartedRun> {
-    const { leadership, clusters, runs, planner, occupancy, mustBeApproved } = this.#dependencies;
+    const { leadership, clusters, runs, planner, orderRegistry, mustBeApproved } = this.#dependencies;
     const lease = leadership.mustLead();
-    if (!request.order) validateWindowOptions(request, false);
+    if (!request.order) mustFitRun(request.verb, request.options);
+    if (!request.order) validateWindowOptions(request);
     // Only an order covers every cluster of the host, and keeps older controllers from misreading the journal.
     if (
       isRollHalf(request.verb) &&
@@ -99,7 +98,7 @@ export class RunStarter {
     const { definition } = stored;
     const known = { ...stored, cluster: withRunOptions(stored.cluster, definition, request.options.set) };
     const { name } = known.cluster;
-    occupancy.mustBeFree(name, { order: request.order?.id ?? null });
+    orderRegistry.mustBeFree(name, { order: request.order?.id ?? null });
     const approval = mustBeApproved(request);
     if (this.#starting.has(name))
       throw new MusterError(
@@ -111,7 +110,7 @@ export class RunStarter {
       const pin = request.order || approval ? "" : request.pin;
       const made = await planner.plan(name, request.verb, request.options, new Set(), pin);
       // An order checks windows before each unit, and finishes a unit that it has begun. One with a deadline has no units.
-      const isOfUnit = request.order && !this.#dependencies.store.state.orders.get(request.order.id)?.deadline;
+      const isOfUnit = request.order && !orderRegistry.find(request.order.id)?.deadline;
       const plan = isOfUnit ? { ...made, refused: made.refused.filter(({ rule }) => rule !== WINDOW_RULE) } : made;
       if (plan.refused.length > 0) return { run: null, plan };
       if (request.pin !== "" && request.pin !== plan.id)
@@ -121,8 +120,7 @@ export class RunStarter {
         );
       if (clusters.get(name).definition.digest !== definition.digest)
         throw new MusterError("plan-changed", `the hosts of ${name} have another definition by now; plan again`);
-      if (request.order) occupancy.mustStillWant(request.order);
-      if (request.order) this.#dependencies.windows.mustBeOpen(request.order);
+      if (request.order) orderRegistry.mustStillWant(request.order);
       const id = await this.#create(lease, known, plan, { ...request, approval });
       return { run: await runs.get(id), plan };
     } finally {
@@ -193,5 +191,57 @@ export class RunStarter {
       run,
       stampEvent(draft, clock.wall(), () => lease.nextToken()),
     );
+  }
+}
+
+interface Keyed {
+  readonly key?: string;
+  readonly verb: string;
+  readonly who: string;
+}
+
+export interface RequestedBefore<Answer> {
+  readonly id: string;
+  readonly verb: string;
+  readonly who: string;
+  readonly answer: Answer;
+}
+
+/**
+ * A request that is sent again gets the answer of the first one, so that a lost answer never starts anything twice. Its key is in the journal with what
+ * it started.
+ */
+export class RequestKeys<Answer> {
+  /** Requests that are being answered. */
+  readonly #pending = new Map<string, Promise<Answer>>();
+
+  /** Throws MusterError("bad-input") if the key belongs to another request. */
+  async once(
+    request: Keyed,
+    before: () => Promise<RequestedBefore<Answer> | null>,
+    answer: () => Promise<Answer>,
+  ): Promise<Answer> {
+    if (request.key === undefined) return await answer();
+    const same = JSON.stringify(request);
+    const pending = this.#pending.get(same);
+    if (pending) return await pending;
+    const answering = this.#answer(request, before, answer);
+    this.#pending.set(same, answering);
+    try {
+      return await answering;
+    } finally {
+      this.#pending.delete(same);
+    }
+  }
+
+  async #answer(
+    { key, verb, who }: Keyed,
+    before: () => Promise<RequestedBefore<Answer> | null>,
+    answer: () => Promise<Answer>,
+  ): Promise<Answer> {
+    const found = await before();
+    if (!found) return await answer();
+    if (found.verb === verb && found.who === who) return found.answer;
+    throw new MusterError("bad-input", `the key "${key}" belongs to ${found.id}, ${found.verb} by ${found.who}`);
   }
 }

@@ -26,7 +26,7 @@ const TREND_MS = 5_000;
 /** How long a plan waits for intrusive probes: with one more round of probes, less than a client waits. Real time. */
 const INTRUSIVE_WITHIN_MS = 40_000;
 
-export interface PlannerDependencies extends ProbeAllDependencies {
+export interface LivePlannerDependencies extends ProbeAllDependencies {
   /** Gives the age of recorded bindings, for display. */
   readonly wall?: () => number;
   /** Observations with this token or a later one serve as the first round of a plan. */
@@ -34,7 +34,7 @@ export interface PlannerDependencies extends ProbeAllDependencies {
 }
 
 export async function livePlan(
-  dependencies: PlannerDependencies,
+  dependencies: LivePlannerDependencies,
   cluster: Cluster,
   definition: Definition,
   verb: string,
@@ -83,7 +83,7 @@ function listAwaited(snapshot: ClusterSnapshot, verb: string, { without }: PlanO
 
 /** The current state of every node, or of those on `hosts`, from new observations, without a plan. */
 export async function liveNodes(
-  dependencies: PlannerDependencies,
+  dependencies: LivePlannerDependencies,
   cluster: Cluster,
   definition: Definition,
   facts: Facts,
@@ -113,7 +113,7 @@ function planDeadlines(
 
 /** With the roll call, and without waiting for the listings of a stopped node: a listing hangs when its store is down. */
 export async function probeForPlan(
-  dependencies: PlannerDependencies,
+  dependencies: LivePlannerDependencies,
   cluster: Cluster,
   definition: Definition,
   { baseline }: Facts,

@@ -5,7 +5,7 @@ import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import { warnOfNearAgents } from "../../../shared/cluster/names.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { MusterError } from "../../../shared/errors.ts";
-import { INVALID_DIGEST } from "../../../shared/products/held-definitions.ts";
+import { definitionName, INVALID_DIGEST } from "../../../shared/products/held-definitions.ts";
 import { type Definitions, describeInvalid } from "../../../shared/products/load-products.ts";
 import { VERSION } from "../../../shared/version.ts";
 import type { PresenceCollector } from "../../agents/presence-collector.ts";
@@ -15,31 +15,33 @@ import type { DiscoveredHost } from "../../observations/discover-roles.ts";
 import { noObservations, type ObservationReader } from "../../observations/observation-reader.ts";
 import type { ObservationStore } from "../../observations/observation-store.ts";
 import { versionGaps } from "../../observations/upgrades/version-gap.ts";
-import { mustFitVerb } from "../../orders/hosts/host-scope.ts";
+import type { Needs, RelatedCluster, RelatedClusters } from "../../orders/needs.ts";
+import { checksNeeds, dependentsOf, needsOf, unknownNeeds, withNeedsRefusals } from "../../orders/needs.ts";
+import type { OpenWork } from "../../orders/occupancy.ts";
+import { mustFitRun } from "../../orders/plans/scope.ts";
+import { clusterState } from "../../plan/cluster-state.ts";
 import { plan as createPlan } from "../../plan/create-plan.ts";
 import type { Facts, Plan, PlannedNode, PlanOptions, Refusal } from "../../plan/plan-types.ts";
 import { resolvePlanOptions, withRunOptions } from "../../plan/run-options.ts";
 import { typicalDuration } from "../../run/earlier/typical-duration.ts";
 import { listed } from "../../run/model/truncate-evidence.ts";
-import type { ClusterRegistry, KnownCluster } from "../../store/cluster-registry.ts";
+import type { ClusterRegistry, KnownCluster, Unusable } from "../../store/cluster-registry.ts";
 import { applyWindowRule } from "../../windows/window-rule.ts";
-import { addRebootChecks } from "../hosts/reboot-check.ts";
 import type { Leadership } from "../leadership.ts";
 import type { DiscoveryRequest } from "../orchestrator-api.ts";
 import type { RunRegistry } from "../run-registry.ts";
-import { planWithDependencyCheck } from "./dependency-check.ts";
-import { type CapturedNode, liveCapture } from "./live-capture.ts";
-import { liveDiscovery } from "./live-discovery.ts";
-import { liveNodes, probeForPlan } from "./live-planner.ts";
-import { notNewest } from "./not-newest.ts";
-import type { Occupancy } from "./occupancy.ts";
-import { type ProbeAllDependencies, type ProbeResults, type ProbeRound, probeAll } from "./probe-all.ts";
+import type { LivePlannerDependencies } from "./live-planner.ts";
+import { liveNodes, livePlan, probeForPlan } from "./live-planner.ts";
+import { liveDiscovery } from "./live-queries.ts";
+import type { CapturedNode } from "./probe-all.ts";
+import { liveCapture, type ProbeAllDependencies, type ProbeResults, type ProbeRound, probeAll } from "./probe-all.ts";
+import { addRebootChecks } from "./reboot-check.ts";
 
 export interface PlannerDependencies {
   readonly leadership: Leadership;
   readonly clusters: ClusterRegistry;
   readonly runs: RunRegistry;
-  readonly occupancy: Occupancy;
+  readonly orderRegistry: OpenWork;
   readonly definitions: ReadonlyMap<string, Definition>;
   readonly facts: (cluster: string) => Facts;
   readonly observations: ObservationStore;
@@ -96,12 +98,8 @@ export class Planner {
       unusable: clusters.listUnusable(),
       openRun: (other: string) => runs.openOf(other)?.id ?? null,
     };
-    mustFitVerb(verb, options);
-    if (options.withinMs !== undefined)
-      throw new MusterError(
-        "bad-input",
-        "only an order has a deadline; start one with this cluster: StartOrder, or POST /v1/orders",
-      );
+    // A plan may show what an order would wait for.
+    mustFitRun(verb, { ...options, inWindow: false });
     clusters.review(name);
     const known = clusters.get(name);
     const forRun = { ...known, cluster: withRunOptions(known.cluster, known.definition, options.set) };
@@ -233,4 +231,112 @@ function refuseInvalidDefinition(
   const message = describeInvalid(definitions, product) ?? (affected.length > 0 ? onHosts : null);
   const passesWhen = "that file is corrected or removed; muster check FILE lists its errors";
   return message === null ? [] : [{ rule: "definition-invalid", message, passesWhen, override: null }];
+}
+
+/**
+ * Says why a cluster does not use the newest definition of its product. Pure.
+ * Empty if it does.
+ */
+export function notNewest({ cluster: { product }, definition, behind }: KnownCluster): string[] {
+  if (behind.length === 0) return [];
+  const lack = behind.length === 1 ? "does" : "do";
+  return [
+    `${listed(behind)} ${lack} not have the newest definition of ${product} yet: until then runs use ${definitionName(product, definition.digest)}`,
+  ];
+}
+
+interface DependencyCheckDependencies extends LivePlannerDependencies {
+  readonly known: ReadonlyMap<string, KnownCluster>;
+  /** Their state is unknown. */
+  readonly unusable: readonly Unusable[];
+  readonly facts: (name: string) => Facts;
+  readonly openRun: (name: string) => string | null;
+}
+
+interface PlanParameters {
+  readonly verb: string;
+  readonly options: PlanOptions;
+  /** Clusters that the same order stops or starts first: they are not probed. */
+  readonly handled: ReadonlySet<string>;
+}
+
+/**
+ * Probes the related clusters of a plan: those that the cluster needs and its dependents. Always probes again, because heartbeats may be half a minute old.
+ * Plans a cluster and adds refusals for the state of its related clusters.
+ */
+async function planWithDependencyCheck(
+  dependencies: DependencyCheckDependencies,
+  { cluster, definition }: KnownCluster,
+  { verb, options, handled }: PlanParameters,
+): Promise<Plan> {
+  const needs = new Map([
+    ...needsAmong(dependencies.known),
+    ...dependencies.unusable.map((one) => [one.cluster, one.needs] as const),
+  ]);
+  const { name } = cluster;
+  const [plan, related] = await Promise.all([
+    livePlan(dependencies, cluster, definition, verb, dependencies.facts(name), options),
+    checksNeeds(verb) ? relatedClusters(dependencies, needs, name, handled) : { dependents: [], needs: [] },
+  ]);
+  const followsNeeds = verb === "return" && cluster.needs.some((needed) => handled.has(needed));
+  return withNeedsRefusals(
+    followsNeeds ? deferHealth(plan, definition) : plan,
+    related,
+    unknownNeeds(needs, [name]),
+    options.overrides,
+  );
+}
+
+/** A cluster may be unwell only until the one under it has returned. Its step is planned again then, with all refusals. */
+function deferHealth(plan: Plan, { requirements }: KnownCluster["definition"]): Plan {
+  const later = plan.refused.filter(({ rule }) => rule === "cluster-down" || Object.hasOwn(requirements, rule));
+  return {
+    ...plan,
+    refused: plan.refused.filter((refusal) => !later.includes(refusal)),
+    warnings: [
+      ...plan.warnings,
+      ...later.map(({ message }) => `The order pauses if this still holds in its turn: ${message}`),
+    ],
+  };
+}
+
+export const needsAmong = (known: ReadonlyMap<string, KnownCluster>): Needs =>
+  needsOf([...known.values()].map(({ cluster }) => cluster));
+
+async function relatedClusters(
+  dependencies: DependencyCheckDependencies,
+  needs: Needs,
+  name: string,
+  handled: ReadonlySet<string>,
+): Promise<RelatedClusters> {
+  const findRelated = async (names: readonly string[]) => {
+    const others = names.filter((other) => other !== name && !handled.has(other));
+    const unusable = others.filter((other) => dependencies.unusable.some(({ cluster }) => cluster === other));
+    const known = others.flatMap((other) => (unusable.includes(other) ? [] : (dependencies.known.get(other) ?? [])));
+    return [
+      ...(await Promise.all(known.map((other) => relatedCluster(dependencies, other)))),
+      ...unusable.map((cluster): RelatedCluster => ({ cluster, state: "unknown", run: null })),
+    ];
+  };
+  const [readers, needed] = await Promise.all([
+    findRelated(dependentsOf(needs, name)),
+    findRelated(needs.get(name) ?? []),
+  ]);
+  return { dependents: readers, needs: needed };
+}
+
+async function relatedCluster(
+  dependencies: DependencyCheckDependencies,
+  { cluster, definition }: KnownCluster,
+): Promise<RelatedCluster> {
+  const nodes = await liveNodes(dependencies, cluster, definition, dependencies.facts(cluster.name));
+  const state = clusterState(nodes);
+  switch (state) {
+    case "up":
+    case "stopped":
+    case "partial":
+      return { cluster: cluster.name, state, run: dependencies.openRun(cluster.name) };
+    default:
+      return { cluster: cluster.name, state: "unknown", run: dependencies.openRun(cluster.name) };
+  }
 }

@@ -1,14 +1,16 @@
 /** Has the agents run all probes of a cluster once, and waits until they have answered or are not going to. */
+
 import { type Clock, systemClock } from "../../../shared/clock.ts";
 import { type Cluster, type ClusterNode, findNode } from "../../../shared/cluster/cluster.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { listAllInputs } from "../../../shared/definition/validation/probe-cycles.ts";
 import { isIntrusive } from "../../../shared/state/intrusive-probe.ts";
-import type { Observation } from "../../../shared/state/observation.ts";
+import type { Observation, RawOutput } from "../../../shared/state/observation.ts";
 import { type ProbeMode, type ProbeScheduler, RUN_HEARTBEAT_MS } from "../../agents/probe-scheduler.ts";
 import { agentPresence } from "../../observations/agent-presence.ts";
 import { hasEnded, type ObservationReader } from "../../observations/observation-reader.ts";
 import { freshObservations, type ObservationStore, observationKey } from "../../observations/observation-store.ts";
+import { readRaw } from "../../plan/capture-reader.ts";
 import { probesOf } from "../../plan/required-probes.ts";
 
 /** Even a quick probe gets this long on a busy host. All times here are real ones, also in a rehearsal. */
@@ -53,7 +55,7 @@ export interface ProbeRound {
   readonly beatMs?: number;
 }
 
-export type ProbeAnswer =
+type ProbeAnswer =
   | { readonly is: "answered"; readonly observation: Observation }
   | { readonly is: "silent"; readonly reason: string };
 
@@ -164,4 +166,48 @@ function computeDeadlines(definition: Definition, nodes: readonly ClusterNode[])
     const ms = runs * computeRunMs(name) + (isCommand(name) ? queueMs : 0) + TRANSIT_MS;
     return Math.min(Math.max(ms, SHORTEST_WAIT_MS), LONGEST_WAIT_MS);
   };
+}
+
+export interface CapturedNode {
+  readonly node: string;
+  readonly host: string;
+  readonly probes: readonly CapturedProbe[];
+}
+
+interface CapturedProbe {
+  readonly probe: string;
+  readonly output: RawOutput | { readonly missing: string };
+}
+
+/**
+ * Captures a cluster through its agents: what each probe printed on each node.
+ * In the order of the cluster file.
+ */
+export async function liveCapture(
+  dependencies: ProbeAllDependencies,
+  cluster: Cluster,
+  definition: Definition,
+): Promise<readonly CapturedNode[]> {
+  const surveyed = await probeAll(dependencies, cluster, definition, { mode: { raw: true, once: false } });
+  return cluster.nodes.map((node) => ({
+    node: node.name,
+    host: node.host,
+    probes: probesOf(definition, node).map((probe) => ({
+      probe,
+      output: outputOf(definition, probe, surveyed.findAnswer(node.name, probe)),
+    })),
+  }));
+}
+
+/**
+ * Leaves out outputs that the agent rejected for a reason that the text does not show (truncated or killed): a capture
+ * would read more from them than was observed.
+ */
+function outputOf(definition: Definition, probe: string, answer: ProbeAnswer): CapturedProbe["output"] {
+  if (answer.is === "silent") return { missing: answer.reason };
+  const { yields, raw } = answer.observation;
+  const declared = definition.probes[probe];
+  if (!raw || !declared) return { missing: yields.result === "unknown" ? yields.reason : "its output was too long" };
+  if (yields.result === "unknown" && readRaw(declared, raw).ok) return { missing: yields.reason };
+  return raw;
 }

@@ -1,4 +1,5 @@
 /** Carries out the decisions about the UPS: writes their events, and starts and aborts their orders. */
+
 import type { Clock } from "../../../shared/clock.ts";
 import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
 import { parseUpsServer } from "../../../shared/config/ups.ts";
@@ -6,9 +7,10 @@ import { MusterError } from "../../../shared/errors.ts";
 import type { Logger } from "../../../shared/log.ts";
 import { describeError } from "../../../shared/text.ts";
 import type { Ups } from "../../../shared/wire/generated/muster/controller/v1/Ups.ts";
+import type { PowerSetup } from "../../agents/power-devices.ts";
 import { agentPresence } from "../../observations/agent-presence.ts";
 import { latestObservations, type ObservationStore } from "../../observations/observation-store.ts";
-import { estimateStop } from "../../orders/deadline/estimate.ts";
+import { estimateStop } from "../../orders/plans/estimate-stop.ts";
 import { nodeStateNow } from "../../plan/node-states.ts";
 import type { Facts } from "../../plan/plan-types.ts";
 import type { RunOutline } from "../../run/earlier/run-outline.ts";
@@ -17,12 +19,10 @@ import type { EventStore } from "../../store/event-store.ts";
 import { type ClusterView, decideUps, isByUps, listOpenOrders, type UpsAction } from "../../ups/decide-ups.ts";
 import { type DescribedSite, describeMissingUps, describeUps } from "../../ups/describe-ups.ts";
 import { isArmed, UPS_ACTOR, UPS_LOG, type UpsEventBody } from "../../ups/ups-state.ts";
-import type { OrderExecutor } from "../execution/order-executor.ts";
 import type { Leadership } from "../leadership.ts";
-import type { UpsApi } from "../orchestrator-api.ts";
+import type { OrderApi, UpsApi } from "../orchestrator-api.ts";
+import type { OrderRegistry } from "../orders/order-registry.ts";
 import type { Planner } from "../planning/planner.ts";
-import type { PowerDependencies } from "../power/inspect-power.ts";
-import { findLastSwitch } from "../power/inspect-power.ts";
 import type { RunRegistry } from "../run-registry.ts";
 import { POLL_MS, UpsMonitor, type UpsSetup } from "./ups-monitor.ts";
 
@@ -37,9 +37,10 @@ interface UpsExecutorDependencies {
   readonly leadership: Leadership;
   readonly clusters: ClusterRegistry;
   readonly runs: RunRegistry;
-  readonly orders: OrderExecutor;
+  readonly orders: OrderApi;
+  readonly orderRegistry: OrderRegistry;
   readonly planner: Planner;
-  readonly power: PowerDependencies["power"];
+  readonly power: PowerSetup;
   readonly observations: ObservationStore;
   readonly facts: (cluster: string) => Facts;
   readonly natsAwaySince: () => number | null;
@@ -220,10 +221,8 @@ export class UpsExecutor implements UpsApi {
     };
   }
 
-  #viewCluster(name: string, outlines: readonly RunOutline[]): ClusterView {
-    const { orders, store } = this.#dependencies;
-    const runs = outlines.map((run) => ({ ...run, byUps: isByUps(store.state.orders.get(run.order?.id ?? "")) }));
-    const held = orders.holding(name);
+  #viewCluster(name: string, runs: readonly RunOutline[]): ClusterView {
+    const held = this.#dependencies.orders.holding(name);
     const work = [
       held?.order.life.is === "running" && !held.rests && { ...held.order, byUps: isByUps(held.order) },
       runs[0],
@@ -241,7 +240,7 @@ export class UpsExecutor implements UpsApi {
   }
 
   #viewNodes(name: string, last: RunOutline | undefined): ClusterView["nodes"] {
-    const { clusters, observations, clock, facts, store } = this.#dependencies;
+    const { clusters, observations, clock, facts, orderRegistry } = this.#dependencies;
     const known = clusters.known.get(name);
     if (!known) return [];
     const { cluster, definition } = known;
@@ -260,9 +259,9 @@ export class UpsExecutor implements UpsApi {
         node: node.name,
         isNow,
         isDrained: drained?.has(node.host) ?? false,
-        // Reads all orders, and only the account of a stop needs it.
+        // Reads the open orders, and only the account of a stop needs it.
         get isBooting() {
-          const command = findLastSwitch(store.state, node.host);
+          const command = orderRegistry.traceHost(node.host)?.switched;
           if (command?.action !== "power-on" || command.startedAtMs < (last?.startedAtMs ?? 0)) return false;
           return isNow === "unknown" || command.life.is === "running";
         },

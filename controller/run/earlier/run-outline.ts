@@ -2,6 +2,7 @@
  * The outline of a run, all that a controller remembers once it has ended: enough for lists, orders and estimates. Everything else is in the run's log. Pure.
  */
 
+import { numberOf } from "../../journal/chain.ts";
 import type { Plan } from "../../plan/plan-types.ts";
 import { currentPhase, type Life, type Run, type RunPhase } from "../model/run.ts";
 import type { OfOrder } from "../model/run-events.ts";
@@ -20,6 +21,10 @@ export interface RunOutline {
   readonly key?: string;
   /** Of a step of an order: its plan saw every node stopped, or not at all. */
   readonly foundStopped?: true;
+  /** Of a step of an order that the UPS has made. */
+  readonly byUps?: boolean;
+  /** A restore has ended it, so the journal may lack its last commands. */
+  readonly isCutOff?: true;
   readonly life: Life;
   /** How often the run has paused. */
   readonly pauses: number;
@@ -56,6 +61,7 @@ export function outlineOf(run: Run): RunOutline {
   return {
     ...about,
     ...(order && plan.nodes.every(({ isNow }) => isNow === "stopped" || isNow === "unknown") && { foundStopped: true }),
+    ...(run.approval?.is === "armed" && { byUps: true }),
     startedAtMs,
     lastAtMs,
     floor,
@@ -67,6 +73,9 @@ export function outlineOf(run: Run): RunOutline {
     ...(run.key === undefined ? {} : { key: run.key }),
   };
 }
+
+export const compareNewestFirst = (a: RunOutline, b: RunOutline): number =>
+  b.startedAtMs - a.startedAtMs || (numberOf(b.id).number ?? 0) - (numberOf(a.id).number ?? 0);
 
 function outlineStop(run: Run): StopOutline {
   const { cluster, plan, overrides } = run;

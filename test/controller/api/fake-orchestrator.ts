@@ -10,7 +10,7 @@ import {
   recordHeartbeat,
   recordObservation,
 } from "../../../controller/observations/observation-store.ts";
-import { declareHostDead } from "../../../controller/orchestrator/execution/declare-host-dead.ts";
+import { declareHostDead } from "../../../controller/orchestrator/orchestrator.ts";
 import type {
   ApprovalApi,
   HostDeadRequest,
@@ -19,7 +19,7 @@ import type {
   RunRecord,
   StartRunRequest,
 } from "../../../controller/orchestrator/orchestrator-api.ts";
-import { runHasIt } from "../../../controller/orders/occupied.ts";
+import { refuseByRun } from "../../../controller/orders/occupancy.ts";
 import { plan } from "../../../controller/plan/create-plan.ts";
 import { type Facts, noFacts, type Plan, type PlanOptions } from "../../../controller/plan/plan-types.ts";
 import { outlineOf } from "../../../controller/run/earlier/run-outline.ts";
@@ -147,7 +147,14 @@ const unexpected = () => {
 };
 export const noOrders: OrderApi = {
   ...{ all: () => [], holding: () => null, whyRefused: () => "", isBeginning: () => false },
-  ...{ get: unexpected, runOf: unexpected, plan: unexpected, start: unexpected, request: unexpected },
+  ...{
+    find: unexpected,
+    read: unexpected,
+    list: async () => [],
+    plan: unexpected,
+    start: unexpected,
+    request: unexpected,
+  },
 };
 
 export const noApprovals: ApprovalApi = {
@@ -234,7 +241,7 @@ export class FakeOffice implements OrchestratorApi {
 
   occupied(cluster: string): MusterError | null {
     const [open] = this.openRuns(cluster);
-    return open ? runHasIt(open.run) : null;
+    return open ? refuseByRun(open.run) : null;
   }
 
   openRuns = (cluster: string | null) =>

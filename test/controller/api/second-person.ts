@@ -1,8 +1,7 @@
 /** Makes the cluster of an in-memory orchestrator need a second person for its stop, with the real approvals. */
 import { applyApprovalEvent, endApproval } from "../../../controller/approvals/approval.ts";
 import type { ApprovalEvent } from "../../../controller/approvals/approval-events.ts";
-import { Approvals } from "../../../controller/orchestrator/approvals.ts";
-import { approvalCheck } from "../../../controller/orchestrator/execution/approval-check.ts";
+import { Approvals, approvalCheck } from "../../../controller/orchestrator/approvals.ts";
 import type { RunRecord, StartRunRequest } from "../../../controller/orchestrator/orchestrator-api.ts";
 import { emptyState } from "../../../controller/store/projection.ts";
 import { systemClock as clock } from "../../../shared/clock.ts";

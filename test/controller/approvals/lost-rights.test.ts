@@ -37,8 +37,8 @@ async function openFleet() {
     setRole: (role: string, scope: string[]) => call("SetRole", { name: "ann", role, scope, who: "root" }, LOCAL),
     resume: (who: string) => desk.call(({ orders }) => orders.request("order.1", { do: "resume", who })),
     settle: async () => {
-      await desk.until(() => office().orders.get("order.1").life.is !== "running");
-      return office().orders.get("order.1").life;
+      await desk.until(() => office().orders.find("order.1")?.life.is !== "running");
+      return office().orders.find("order.1")?.life;
     },
   };
 }

@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import type { Journal } from "../../../controller/journal/journal.ts";
 import { JOURNAL_STREAM, SNAPSHOT_STREAM } from "../../../controller/journal/streams.ts";
 import { EventStore } from "../../../controller/store/event-store.ts";
-import { type StoredState, stepKey } from "../../../controller/store/projection.ts";
+import type { StoredState } from "../../../controller/store/projection.ts";
 import { silentLogger } from "../../../shared/log.ts";
 import { finishedRuns, finishRuns } from "../../support/finished-runs.ts";
 import { event, journalScene } from "./journal-scene.ts";
@@ -46,7 +46,7 @@ test("a takeover reads only the events after the newest snapshot, and knows what
   const { state, read } = await takenOver("next", 2);
   expect(read).toBe(4);
   expect(state).toEqual(before);
-  expect(state.orderRuns.get(stepKey({ id: "order.1", step: 0 }))).toEqual(["bi.4"]);
+  expect(state.orders.earlyRuns.get("order.1")).toMatchObject([{ id: "bi.4" }]);
   scene.nats.streams.delete(SNAPSHOT_STREAM);
   const whole = await takenOver("another", 3);
   expect(whole.read).toBeGreaterThan(20);

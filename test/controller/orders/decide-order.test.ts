@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { decideOrder } from "../../../controller/orders/decide-order.ts";
-import { evolveOrder, type Order } from "../../../controller/orders/order.ts";
-import type { StepRun } from "../../../controller/orders/step-state.ts";
+import { evolveOrder, type Order, recordRun } from "../../../controller/orders/order.ts";
+import type { RunOutline } from "../../../controller/run/earlier/run-outline.ts";
 
 /** a, then b; c in parallel. */
 const ORDER: Order = evolveOrder(null, {
@@ -13,6 +13,7 @@ const ORDER: Order = evolveOrder(null, {
     { cluster: "c", verb: "stop", after: [] },
   ],
 });
+type StepRun = Pick<RunOutline, "id" | "life">;
 const running = (id: string): StepRun => ({ id, life: { is: "running" } });
 const paused = (id: string): StepRun => ({
   id,
@@ -23,10 +24,16 @@ const over = (id: string, how: "done" | "failed" | "aborted"): StepRun => ({
   life: { is: "ended", how, verdict: "", atMs: 1 },
 });
 
+const withRuns = (order: Order, ...runs: (StepRun | null)[]): Order =>
+  runs.reduce(
+    (before, run, step) => (run ? recordRun(before, { ...run, order: { id: order.id, step } } as RunOutline) : before),
+    order,
+  );
+
 /** The clusters that start now, or the recorded event. */
 const does = (order: Order, ...runs: (StepRun | null)[]) =>
-  decideOrder(order, (step) => runs[step] ?? null).effects.map((intent) =>
-    intent.do === "begin" ? order.steps[intent.step]?.cluster : intent.event.type,
+  decideOrder(withRuns(order, ...runs)).effects.map((effect) =>
+    effect.do === "begin" ? "abc"[effect.step] : effect.do === "append" && effect.event.type,
   );
 
 it("starts steps without dependencies at once, in parallel", () => {
@@ -38,7 +45,7 @@ it.each([
   ["paused", paused("a.1")],
 ] as const)("begins nothing behind a run that is %s", (_, run) => {
   expect(does(ORDER, run, null, running("c.1"))).toEqual([]);
-  const { sentence } = decideOrder(ORDER, (step) => (step === 0 ? run : step === 2 ? over("c.1", "done") : null));
+  const { sentence } = decideOrder(withRuns(ORDER, run, null, over("c.1", "done")));
   expect(sentence).toContain("Waiting for a.1 to be done before anything of b is touched.");
 });
 
@@ -58,9 +65,7 @@ it("ends when all have ended, failed where one of them did", () => {
   const all = [over("a.1", "done"), over("b.1", "done")];
   expect(does(ORDER, ...all, running("c.1"))).toEqual([]);
   const end = (how: "done" | "aborted") =>
-    decideOrder(ORDER, (step) => [...all, over("c.1", how)][step] ?? null).effects.map(
-      (i) => i.do === "append" && i.event,
-    );
+    decideOrder(withRuns(ORDER, ...all, over("c.1", how))).effects.map((i) => i.do === "append" && i.event);
   expect(end("done")).toMatchObject([{ type: "order-ended", how: "done" }]);
   expect(end("aborted")).toMatchObject([{ how: "failed", verdict: "Done in order: stop a, stop b; not done: stop c" }]);
 });

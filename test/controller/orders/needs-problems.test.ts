@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { needsProblems } from "../../../controller/orders/needs-problems.ts";
+import { needsProblems } from "../../../controller/orders/needs.ts";
 
 const TEXT = "cluster: bi\nproduct: atscale\nnodes: {}\nneeds: [wh]\n";
 

@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
-import { needsRefusals, type RelatedCluster, withNeedsRefusals } from "../../../controller/orders/needs-refusals.ts";
+import type { RelatedCluster } from "../../../controller/orders/needs.ts";
+import { needsRefusals, withNeedsRefusals } from "../../../controller/orders/needs.ts";
 import { planned } from "../api/fake-orchestrator.ts";
 
 const bi = (state: RelatedCluster["state"], run: string | null = null): RelatedCluster => ({

@@ -1,7 +1,10 @@
 /** The log of an order: requests of people, and its runs between them. */
+
 import { expect, test } from "vitest";
+import type { Order } from "../../../controller/orders/order.ts";
+import { evolveOrder, recordRun } from "../../../controller/orders/order.ts";
 import type { OrderEvent } from "../../../controller/orders/order-events.ts";
-import { orderLog } from "../../../controller/orders/order-log.ts";
+import { buildOrderLog } from "../../../controller/orders/order-history.ts";
 import { outlineOf } from "../../../controller/run/earlier/run-outline.ts";
 import { planned, runOf, WALL } from "../api/fake-orchestrator.ts";
 
@@ -14,7 +17,9 @@ test("an order's log has its people, their reasons and its runs in chronological
     { type: "order-paused", atMs: WALL - 30_000, rule: "asked", reason: "", step: null, who: "bob", said: "a call" },
     { type: "order-ended", atMs: WALL, how: "done", verdict: "Done in order: stop bi-prod" },
   ];
-  const told = orderLog(events, [outlineOf(runOf(planned("stop"), []))]).map(({ who = "-", says }) => `${who} ${says}`);
+  const run = { ...outlineOf(runOf(planned("stop"), [])), order: { id: "order.1", step: 0 } };
+  const order = recordRun(events.reduce(evolveOrder, null) as Order, run);
+  const told = buildOrderLog(order, events).map(({ who = "-", says }) => `${who} ${says}`);
   expect(told).toEqual([
     'ann asked for, in this order: stop bi-prod: "power", CHG-1',
     "- bi-prod.42 began: stop bi-prod",

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { evolveOrder, type Order } from "../../../controller/orders/order.ts";
 import type { OrderEvent } from "../../../controller/orders/order-events.ts";
-import { buildOrderTimeline } from "../../../controller/orders/order-timeline.ts";
+import { buildOrderTimeline } from "../../../controller/orders/order-history.ts";
 
 test("an order's timeline has its wait for a window, its runs, both attempts of a patch and the pause between them", () => {
   const steps = [

@@ -45,7 +45,7 @@ test("a forced shutdown overrides windows and approvals, and a login lasts until
   stage.leader?.stop();
   await desk.until(() => upsd.logins === 0);
   expect(running()).toEqual([]);
-  expect(office().orders.get("order.1").approval).toEqual({ is: "armed", who: "ann" });
+  expect(office().orders.find("order.1")?.approval).toEqual({ is: "armed", who: "ann" });
   await hold("FSD OL", 20);
   expect(running()).toEqual([]);
   await reach("OL", "idle");
@@ -90,7 +90,7 @@ test("a runtime that is 0 on mains is unknown, and one that falls to 0 on batter
   await reach("OB", "stopping");
   expect(ups().sentence).toContain("reports no runtime");
   await reach("OB", "stopped");
-  const { deadline, startedAtMs } = office().orders.get("order.1");
+  const { deadline, startedAtMs } = await office().orders.read("order.1");
   expect((deadline?.atMs ?? 0) - startedAtMs).toBeGreaterThan(120_000);
 
   upsd.runtimeSeconds = 3600;

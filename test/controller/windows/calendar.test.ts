@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { listWindows } from "../../../controller/windows/calendar.ts";
-import { judgeWindow, warnOfRareWindows } from "../../../controller/windows/judge-window.ts";
+import { judgeWindow, warnOfRareWindows } from "../../../controller/windows/window-rule.ts";
 import { windowsSchema } from "../../../shared/cluster/windows.ts";
 
 const HOUR_MS = 3_600_000;

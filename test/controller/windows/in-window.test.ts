@@ -62,7 +62,7 @@ async function openFleet(...clusters: SharedCluster[]) {
       await stage.pass(6_000);
       return await call("GetOrder", { order });
     },
-    reaches: (life: string, id = "order.1") => until(() => office().orders.get(id).life.is === life),
+    reaches: (life: string, id = "order.1") => until(() => office().orders.find(id)?.life.is === life),
     isWhole: () => Object.keys(stage.scene.hosts).every(world.isUp),
   };
 }

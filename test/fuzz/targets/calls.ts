@@ -44,7 +44,14 @@ const newFleet = async () => {
 
 const fleet = async (): Promise<Handlers> => {
   const office = new FakeOffice();
-  office.orders = { ...office.orders, get: unknown, plan: unknown, start: unknown, request: unknown };
+  office.orders = {
+    ...office.orders,
+    read: unknown,
+    find: () => undefined,
+    plan: unknown,
+    start: unknown,
+    request: unknown,
+  };
   office.approvals = { ...office.approvals, get: unknown, ask: unknown, approve: unknown, decline: unknown };
   const config = controllerConfigSchema.parse({ state: tmpdir(), rehearsal: {} });
   const doctor = new Doctor({ ...config, nats: { servers: [], replicas: 1 } });

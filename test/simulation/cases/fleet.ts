@@ -158,7 +158,7 @@ export class Fleet<H extends ProductWorld = ProductWorld> {
           ?.join(),
       );
     const { id } = started.order;
-    await this.until(() => this.#office.orders.get(id).life.is === "ended", `${id} ends`);
+    await this.until(() => this.#office.orders.find(id)?.life.is === "ended", `${id} ends`);
     const { life } = this.run;
     if (life.is !== "ended" || life.how !== "done") throw new Error(this.sentences.slice(-3).join("\n"));
   }

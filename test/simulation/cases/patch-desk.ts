@@ -1,7 +1,7 @@
 /** Starts a patch on a stage and answers it, as an operator would. */
 import { orderView } from "../../../controller/api/messages/order-message.ts";
 import type { Orchestrator } from "../../../controller/orchestrator/orchestrator.ts";
-import { switchesPower } from "../../../controller/orders/power/power-account.ts";
+import { switchesPower } from "../../../controller/orders/plans/scope.ts";
 import type { PlanOptions } from "../../../controller/plan/plan-types.ts";
 import { dice } from "../kernel/dice.ts";
 import { type SharedCluster, SharedHosts, writeSharedCluster } from "../nights/shared-hosts.ts";

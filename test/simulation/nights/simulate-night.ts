@@ -140,7 +140,7 @@ class Night implements Storm {
     const { stage, dice: draw, operator } = this;
     const orders = stage.leader?.office?.orders;
     const patch = orders?.all().find(({ verb, life }) => verb === "patch" && life.is === "running");
-    const reasons = Object.values(patch?.waiting ?? {});
+    const reasons = patch?.steps.flatMap(({ waiting }) => waiting?.reason ?? []) ?? [];
     const isBusy = ["db", "store"].some((name) => stage.leader?.office?.occupied(name));
     if (!patch || isBusy || !reasons.some((reason) => reason.startsWith("Waiting for the window"))) return;
     if (

@@ -1,7 +1,7 @@
 /** A run's log for the terminal: one line per event, in order. */
 
 import { took } from "../../../../shared/duration-text.ts";
-import { isHostOrder } from "../../../orders/hosts/host-scope.ts";
+import { isHostOrder } from "../../../orders/order-events.ts";
 import { columns, type Row } from "../text/columns.ts";
 import { quotedReason, titleLines } from "../text/parts.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";

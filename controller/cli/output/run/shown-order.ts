@@ -8,9 +8,7 @@ import type { RunOrOrder } from "./run-or-order.ts";
 export function shownOrder(order: Order): RunOrOrder {
   const { id, state, verdict, ...rest } = order;
   // What a due step waits for, such as the next window, changes while its state does not.
-  const held = new Set(
-    listReachedSteps(order).filter((step) => step.state === "waiting" && order.sentence.includes(step.sentence)),
-  );
+  const held = new Set(order.pause ? [] : listReachedSteps(order).filter((step) => step.state === "waiting"));
   return {
     id,
     state,

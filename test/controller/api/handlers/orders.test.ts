@@ -1,8 +1,9 @@
 import { expect, it } from "vitest";
 import { orderView, waitingView } from "../../../../controller/api/messages/order-message.ts";
 import { statusView } from "../../../../controller/api/messages/status-message.ts";
-import type { RunOfStep } from "../../../../controller/orders/decide-order.ts";
-import { evolveOrder, type Order } from "../../../../controller/orders/order.ts";
+import { findHolder } from "../../../../controller/orders/occupancy.ts";
+import { evolveOrder, type Order, recordRun } from "../../../../controller/orders/order.ts";
+import { outlineOf } from "../../../../controller/run/earlier/run-outline.ts";
 import { FakeOffice, noOrders, planned, record, runOf, WALL } from "../fake-orchestrator.ts";
 
 const ORDER = evolveOrder(null, {
@@ -14,22 +15,16 @@ const ORDER = evolveOrder(null, {
   ],
 });
 
-/** bi-prod waits for app, whose run `appRun` is. */
-function waiting(order: Order = ORDER, appRun: ReturnType<RunOfStep> = null): FakeOffice {
+/** bi-prod waits for app. */
+function waiting(order: Order = ORDER): FakeOffice {
   const orchestrator = new FakeOffice();
-  const runOf: RunOfStep = (step) => (step === 0 ? appRun : null);
-  const holding = (name: string) => {
-    const index = order.steps.findIndex(({ cluster }) => cluster === name);
-    const step = order.steps[index];
-    return step ? { order, step, index } : null;
-  };
-  orchestrator.orders = { ...noOrders, all: () => [order], get: () => order, runOf: () => runOf, holding };
+  orchestrator.orders = { ...noOrders, all: () => [order], holding: (name) => findHolder([order], name) };
   return orchestrator;
 }
 
 it("explain and status of a cluster that waits for its turn say what it waits for", () => {
   const open = record(runOf(planned("stop"), [], "app.3")).run;
-  const orchestrator = waiting(ORDER, { id: "app.3", life: open.life });
+  const orchestrator = waiting(recordRun(ORDER, { ...outlineOf(open), order: { id: "order.7", step: 0 } }));
   const said = "Waiting for app.3 to be done before anything of bi-prod is touched (order.7).";
   expect(waitingView(orchestrator, "bi-prod")).toMatchObject({
     state: "waiting",

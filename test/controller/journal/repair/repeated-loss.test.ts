@@ -126,7 +126,13 @@ test("a snapshot whose last event came back at its old place does not hide a del
   await journal.append(RUN, 1, event(1));
   await bus.create("muster.lease.1", Buffer.from("{}"));
   await journal.append(RUN, 2, event(2));
-  await journal.keep(await journal.all(), { heads: { [RUN]: 2 }, newest: { "bi-prod": 42 }, open: [RUN], state: {} });
+  await journal.keep(await journal.all(), {
+    heads: { [RUN]: 2 },
+    newest: { "bi-prod": 42 },
+    forgottenOrders: 0,
+    open: [RUN],
+    state: {},
+  });
   await journal.append(RUN, 3, event(3));
   const stream = scene.nats.streams.get(JOURNAL_STREAM);
   if (!stream) throw new TypeError("no stream");

@@ -95,7 +95,7 @@ describe("a stop with a deadline", () => {
     const { desk, carryOut, ran, office } = await stageSite();
     await desk.start(["db", "store"], {}, "restart");
     expect(await carryOut(WITHIN)).toMatch(/^done/);
-    expect(office().orders.get("order.1").life).toMatchObject({ how: "done" });
+    expect(office().orders.find("order.1")?.life).toMatchObject({ how: "done" });
     expect(ran.slice(-3)).toEqual(["start db-h1", "stop db-h1", "stop store-h2"]);
   });
 

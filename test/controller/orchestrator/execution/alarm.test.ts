@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { Alarm } from "../../../../controller/orchestrator/execution/alarm.ts";
+import { Alarm } from "../../../../controller/orchestrator/execution/pacing.ts";
 import { SimClock } from "../../../simulation/kernel/clock.ts";
 
 const HOUR_MS = 3_600_000;

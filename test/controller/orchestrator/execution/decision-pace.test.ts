@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { DecisionPace } from "../../../../controller/orchestrator/execution/decision-pace.ts";
+import { DecisionPace } from "../../../../controller/orchestrator/execution/pacing.ts";
 
 /** A clock on which only sleeping and deciding take time. */
 function paced() {

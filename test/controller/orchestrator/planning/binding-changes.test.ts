@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { bindingChanges } from "../../../../controller/orchestrator/planning/binding-changes.ts";
+import { bindingChanges } from "../../../../controller/orchestrator/planning/binding-recorder.ts";
 import { type Facts, noFacts } from "../../../../controller/plan/plan-types.ts";
 import { applyFact } from "../../../../controller/run/model/facts.ts";
 import { atscale, clusterOf, sightOf, stoppedWorld, upWorld, type World } from "../../../support/atscale-sight.ts";

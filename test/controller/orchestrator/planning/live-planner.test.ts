@@ -3,8 +3,8 @@
 import { expect, test } from "vitest";
 import type { ProbeScheduler } from "../../../../controller/agents/probe-scheduler.ts";
 import { emptyObservations, recordObservation } from "../../../../controller/observations/observation-store.ts";
-import { liveCapture } from "../../../../controller/orchestrator/planning/live-capture.ts";
 import { liveNodes } from "../../../../controller/orchestrator/planning/live-planner.ts";
+import { liveCapture } from "../../../../controller/orchestrator/planning/probe-all.ts";
 import { noFacts } from "../../../../controller/plan/plan-types.ts";
 import { systemClock } from "../../../../shared/clock.ts";
 import { readCluster } from "../../../../shared/cluster/load-cluster.ts";

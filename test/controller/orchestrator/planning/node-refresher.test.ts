@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import type { ProbeRequest } from "../../../../controller/agents/agents.ts";
 import { type ReceivedObservation, recordObservation } from "../../../../controller/observations/observation-store.ts";
-import { FRESH_MS, NodeRefresher } from "../../../../controller/orchestrator/planning/node-refresher.ts";
+import { FRESH_MS, NodeRefresher } from "../../../../controller/orchestrator/node-assignment.ts";
 import { MusterError } from "../../../../shared/errors.ts";
 import { SimClock } from "../../../simulation/kernel/clock.ts";
 import { upWorld } from "../../../support/atscale-sight.ts";

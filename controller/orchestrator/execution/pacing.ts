@@ -1,0 +1,121 @@
+/** When the loop of a run takes its next turn, and whether it has stood still. */
+import type { Clock } from "../../../shared/clock.ts";
+
+/** Lets a loop rest until something wakes it or a time has come. */
+export class Alarm {
+  readonly #clock: Clock;
+  readonly #over: AbortSignal;
+  #wake: () => void = () => undefined;
+  #woken = false;
+  #dueMs = 0;
+  /** When the current timer fires. */
+  #timerMs = Number.POSITIVE_INFINITY;
+
+  /** `over` ends the timers, but does not wake. */
+  constructor(clock: Clock, over: AbortSignal) {
+    this.#clock = clock;
+    this.#over = over;
+  }
+
+  wake(): void {
+    this.#woken = true;
+    this.#wake();
+  }
+
+  /** Forgets that it was woken. Call this before looking for what is new, so that nothing is missed. */
+  reset(): void {
+    this.#woken = false;
+  }
+
+  /** The time to wake at, by the clock. Replaces the one before. */
+  set(dueMs: number): void {
+    this.#dueMs = dueMs;
+  }
+
+  async rest(): Promise<void> {
+    this.#startTimer();
+    if (!this.#woken)
+      await new Promise<void>((resolve) => {
+        this.#wake = resolve;
+      });
+    this.#wake = () => undefined;
+    // Observations of several nodes often arrive together; one turn takes them all.
+    await this.#clock.sleep(0);
+  }
+
+  /** An earlier timer is kept, and starts the next one when it fires. */
+  #startTimer(): void {
+    if (this.#timerMs <= this.#dueMs) return;
+    const atMs = this.#dueMs;
+    this.#timerMs = atMs;
+    const fires = () => {
+      if (this.#timerMs !== atMs) return;
+      this.#timerMs = Number.POSITIVE_INFINITY;
+      if (this.#clock.now() >= this.#dueMs) this.wake();
+      else this.#startTimer();
+    };
+    this.#clock.sleep(Math.max(0, atMs - this.#clock.now()), this.#over).then(fires, () => undefined);
+  }
+}
+
+/** For each node of the phase: 20 ms for a thousand. A decision takes less than a tenth of it on an idle machine. */
+const REST_MS_PER_NODE = 0.02;
+/** Phases of fewer than a hundred nodes are decided about as soon as anything changes. */
+const SHORTEST_MS = 2;
+/** Nobody notices a longer one, and after a stall of the machine it would add to it. */
+const LONGEST_MS = 50;
+
+/**
+ * Lets a run rest between its decisions. One about a thousand nodes takes milliseconds, and their observations arrive one by one: whatever
+ * comes while the loop rests is taken together, so that a step costs the same in a small phase and in a big one.
+ */
+export class DecisionPace {
+  readonly #clock: Pick<Clock, "now" | "sleep">;
+  #beganMs = 0;
+  #nextMs = 0;
+
+  /** Real time, even in a rehearsal. */
+  constructor(clock: Pick<Clock, "now" | "sleep">) {
+    this.#clock = clock;
+  }
+
+  begins(): void {
+    this.#beganMs = this.#clock.now();
+  }
+
+  /** `nodes`: of the phase that the decision was about. A busy machine rests for at least as long as it has decided. */
+  ends(nodes: number): void {
+    const now = this.#clock.now();
+    this.#nextMs = now + Math.min(LONGEST_MS, Math.max(now - this.#beganMs, nodes * REST_MS_PER_NODE));
+  }
+
+  /** Resolves when the next decision may be made. */
+  async mayDecide(): Promise<void> {
+    const restMs = this.#nextMs - this.#clock.now();
+    if (restMs >= SHORTEST_MS) await this.#clock.sleep(restMs);
+  }
+}
+
+/** Longer than any turn takes otherwise. */
+const STALLED_MS = 5_000;
+/** Lower limit in real time. */
+const STALLED_FLOOR_MS = 2_000;
+
+/** Notices that a loop stood still because the process was suspended or NATS was away. */
+export class StallDetector {
+  readonly #clock: Pick<Clock, "now">;
+  readonly #stalledMs: number;
+  #turnedMs: number | null = null;
+
+  constructor(clock: Pick<Clock, "now">, speed: number) {
+    this.#clock = clock;
+    this.#stalledMs = Math.max(STALLED_MS, STALLED_FLOOR_MS * speed);
+  }
+
+  /** Call this at every turn. Returns whether the last one was too long ago. */
+  turn(): boolean {
+    const before = this.#turnedMs;
+    this.#turnedMs = this.#clock.now();
+    return before !== null && this.#turnedMs - before > this.#stalledMs;
+  }
+}

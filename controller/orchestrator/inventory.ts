@@ -1,0 +1,89 @@
+/** Adds clusters to the inventory, and removes them. A removed cluster's history, debts and run numbers stay, and no command goes to a host. */
+import type { Clock } from "../../shared/clock.ts";
+import { readCluster, readNeeds } from "../../shared/cluster/load-cluster.ts";
+import { missingKeys } from "../../shared/cluster/missing-keys.ts";
+import type { Definition } from "../../shared/definition/schema.ts";
+import { InputError, MusterError } from "../../shared/errors.ts";
+import { needsProblems } from "../orders/needs.ts";
+import type { ClusterRegistry } from "../store/cluster-registry.ts";
+import type { EventStore } from "../store/event-store.ts";
+import type { InventoryEvent } from "../store/projection.ts";
+import { inventoryLog } from "../store/projection.ts";
+import type { OrchestratorParts } from "./orchestrator-parts.ts";
+import { needsAmong } from "./planning/planner.ts";
+
+export interface ClusterFilesDependencies {
+  readonly store: EventStore;
+  readonly clusters: ClusterRegistry;
+  readonly definitions: ReadonlyMap<string, Definition>;
+  readonly clock: Pick<Clock, "wall">;
+}
+
+/**
+ * Stores a cluster file that an operator applies, and uses it from then on.
+ * Writes nothing if the file is stored already. Throws InputError if it is not valid.
+ */
+export async function storeClusterFile(
+  { store, clusters, definitions, clock }: ClusterFilesDependencies,
+  file: string,
+  text: string,
+  who: string,
+): Promise<{ readonly name: string; readonly changed: boolean }> {
+  const { cluster, definition } = readCluster(file, text, definitions);
+  const { name } = cluster;
+  if (store.state.files.get(name)?.text === text) return { name, changed: false };
+  const problems = [
+    ...missingKeys(file, text, cluster, definition),
+    ...needsProblems(file, text, cluster, needsAmong(clusters.known)),
+  ];
+  if (problems.length > 0) throw new InputError(problems);
+  await store.write(inventoryLog(name), { type: "applied", atMs: clock.wall(), who, file, text });
+  const stored = store.state.files.get(name);
+  if (stored) clusters.add(name, stored);
+  return { name, changed: true };
+}
+
+/** Throws not-found, run-open, in-order, cluster-needed. */
+export async function removeCluster(
+  parts: OrchestratorParts,
+  name: string,
+  who: string,
+  reason: string,
+): Promise<void> {
+  const { store, clusters, starter, clock } = parts;
+  // A cluster whose definition is gone is stored but not loaded, and can be removed too.
+  if (!store.state.files.has(name)) clusters.get(name);
+  parts.orderRegistry.mustBeFree(name, "a removal");
+  if (starter.isStarting(name)) throw new MusterError("run-open", `someone is starting a run of ${name} right now`);
+  const dependents = [...store.state.files].flatMap(([other, { file, text }]) => {
+    const needs = clusters.known.get(other)?.cluster.needs ?? readNeeds(file, text);
+    return other !== name && needs.includes(name) ? [other] : [];
+  });
+  if (dependents.length > 0) throw new MusterError("cluster-needed", `${name} is needed by ${dependents.join(", ")}`);
+  const hosts = new Set(clusters.known.get(name)?.cluster.nodes.map(({ host }) => host));
+  // Before the write, so that no run starts during it.
+  clusters.delete(name);
+  try {
+    const event: InventoryEvent = { type: "cluster-removed", atMs: clock.wall(), who, reason };
+    await store.write(inventoryLog(name), event);
+  } finally {
+    clusters.load(store.state.files);
+  }
+  for (const host of hosts) releaseNodes(parts, host, [name]);
+  parts.announce();
+}
+
+/** Tells an agent to stop probing the removed clusters that its heartbeat or `also` names. If the call fails, the next heartbeat repeats it. */
+export function releaseNodes(
+  { store, observations, leadership, agents }: OrchestratorParts,
+  host: string,
+  also: readonly string[] = [],
+): void {
+  const { removed } = store.state;
+  if (removed.size === 0 || !leadership.mayIssue()) return;
+  const probed = new Set(observations.agents.get(host)?.heartbeat.nodes.map((node) => node.split("/")[0] ?? ""));
+  const forget = [...new Set([...probed, ...also])].filter((cluster) => removed.has(cluster));
+  if (forget.length === 0) return;
+  const token = leadership.mustLead().nextToken();
+  agents.probe(host, { token, looks: [], beatMs: 0, raw: false, once: false, routine: true, forget }).catch(() => {});
+}

@@ -1,0 +1,121 @@
+/**
+ * Issues a patch or a reboot, and follows it to its end. A package or a boot may have started a node again, so finished drains and stops
+ * prove nothing: they are repeated where a node is seen running.
+ */
+
+import { awaitOutcome, awaitReboot } from "../../agents/await-reboot.ts";
+import type { CommandDelivery } from "../../agents/command-delivery.ts";
+import { sendCommand } from "../../agents/command-delivery.ts";
+import type { CommandStep, HostCommand, Order } from "../../orders/order.ts";
+import { nameAttempt } from "../../orders/order.ts";
+import type { OrderEventBody } from "../../orders/order-events.ts";
+import { selectRunOptions } from "../../orders/plans/scope.ts";
+import { repeatStops, STILL_STARTING } from "../../orders/policies/hosts.ts";
+import type { PlannedNode } from "../../plan/plan-types.ts";
+import { outcomeOf } from "../../run/log/command-entry.ts";
+import { refuseUnreadClusters } from "../planning/reboot-check.ts";
+import type { Attempt } from "./begin-step.ts";
+import { refuse } from "./begin-step.ts";
+import type { OrderContext } from "./inspect-hosts.ts";
+import { inspectHost } from "./inspect-hosts.ts";
+
+/** Throws run-open, in-order, and planning errors. */
+export async function attemptCommand(context: OrderContext, order: Order, step: CommandStep): Promise<Attempt> {
+  const { verb: action, host, index } = step;
+  // Before the probes: the agent refuses the command if it has rebooted since.
+  const { agent, refused } = await inspectHost(context.agents, host, [action]);
+  refused.push(...refuseUnreadClusters(context.clusters, order.options.overrides));
+  const command = agent?.hostCommands.find((one) => one.action === action);
+  if (!agent || !command || refused.length > 0)
+    return {
+      refused:
+        refused.length > 0
+          ? refused
+          : [refuse("cannot-patch", `${host}: its agent lacks ${action}`, "that agent is upgraded")],
+    };
+  const running = action === "reboot-needed" ? [] : await findRunningNodes(context, order, step);
+  if (running.length > 0 && running.every(({ isInOrder }) => isInOrder)) {
+    const message = `${running.map(({ node }) => node).join(", ")} started at boot, and is not up yet`;
+    return { refused: [refuse(STILL_STARTING, message, "it is up, or stopped")] };
+  }
+  if (running.length > 0) {
+    const message = running
+      .map(({ cluster, node, isNow }) => `${node} of ${cluster} is ${isNow}, not stopped`)
+      .join("; ");
+    // An unknown node may be up, and need the one that is: its stop is repeated too, and comes first.
+    const again = running.some(({ isNow }) => isNow !== "unknown") ? running.map(({ cluster }) => cluster) : [];
+    const event = repeatStops(order, step, again, message);
+    return event
+      ? { refused: [], event }
+      : { refused: [refuse("not-stopped", message, "it is seen stopped, and nothing starts it again")] };
+  }
+  const { id, attempt } = nameAttempt(order, step, action);
+  const { argv, withinMs } = command;
+  return {
+    refused: [],
+    event: { type: "host-command-issued", step: index, id, host, action, attempt, boot: agent.boot, argv, withinMs },
+  };
+}
+
+/**
+ * Of every cluster that is on the host now, planned or not. Where the order of a start matters, the whole of a stopped
+ * cluster counts: two nodes that have started at boot might elect the wrong leader.
+ */
+async function findRunningNodes({ clusters, planner, orderRegistry }: OrderContext, order: Order, step: CommandStep) {
+  const { host } = step;
+  const here = clusters.all().filter(({ cluster }) => cluster.nodes.some((node) => node.host === host));
+  const found = here.map(async ({ cluster, definition }) => {
+    const { name } = cluster;
+    const { start } = definition.procedures;
+    const isDrained = order.steps.some((one) => one.unit === step.unit && one.verb === "drain" && one.cluster === name);
+    const isWhole = !isDrained && !(start && "adopts" in start && start.adopts);
+    const { without } = selectRunOptions(order, cluster);
+    const nodes = await planner.observeNodes(name);
+    orderRegistry.mustBeFree(name, { order: order.id });
+    const isInOrder =
+      isWhole &&
+      hasStartedInOrder(
+        order,
+        step,
+        nodes.filter(({ node }) => !without.includes(node)),
+      );
+    return nodes
+      .filter((one) => !isInOrder || one.isNow !== "up")
+      .filter((one) => one.isNow !== "stopped" && (one.host === host || (isWhole && !without.includes(one.node))))
+      .map((one) => ({ ...one, cluster: name, isInOrder }));
+  });
+  return (await Promise.all(found)).flat();
+}
+
+/** Whether exactly the hosts before this one run. An outage of one cluster takes them in the order of its start. */
+function hasStartedInOrder(order: Order, step: CommandStep, nodes: readonly PlannedNode[]): boolean {
+  const steps = order.steps.filter(({ unit }) => unit === step.unit);
+  const hosts = steps.flatMap(({ verb, host }) => (verb === "patch" ? [host] : []));
+  const earlier = hosts.slice(0, hosts.indexOf(step.host));
+  if (steps.filter(({ verb }) => verb === "stop").length !== 1) return false;
+  return nodes.every(({ host, isNow }) => hosts.includes(host) && earlier.includes(host) === (isNow !== "stopped"));
+}
+
+/** Only a new boot id proves a reboot. `maySend` false: the command is only settled, so that it never starts on old observations. Null if the signal aborts. */
+export async function followHostCommand(
+  delivery: CommandDelivery,
+  { id, step, action, boot }: HostCommand,
+  maySend: () => boolean,
+): Promise<OrderEventBody | null> {
+  const first = await sendCommand(delivery, { node: {}, action, parameters: { boot } }, maySend);
+  const outcome = await awaitOutcome(delivery, boot, first);
+  if (!outcome) return null;
+  const { ended, tail } = outcome;
+  const end = (how: "done" | "failed", verdict: string) =>
+    ({ type: "host-command-ended", step, id, ended, tail, how, verdict }) as const;
+  const exit = ended.outcome === "exited" ? ended.code : null;
+  if (action === "reboot") {
+    if (await awaitReboot(delivery, boot, outcome)) return end("done", "rebooted: the host has a new boot id");
+    if (delivery.signal.aborted) return null;
+  }
+  if (action === "reboot-needed" && (exit === 0 || exit === 1))
+    return end("done", `${exit === 0 ? "a" : "no"} reboot is needed`);
+  if (exit === 0) return end("done", "patched");
+  const lastLine = tail.findLast((line) => line.trim() !== "")?.slice(0, 200);
+  return end("failed", `${outcomeOf(outcome)}${lastLine ? `: ${lastLine}` : ""}`);
+}

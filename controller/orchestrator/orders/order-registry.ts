@@ -1,0 +1,163 @@
+/** The orders of the journal, and which run or order has a cluster. An order that ended long ago is read from its log. Changes nothing. */
+
+import type { Clock } from "../../../shared/clock.ts";
+import { MusterError } from "../../../shared/errors.ts";
+import type { FleetIdentity } from "../../identity/fleet-identity.ts";
+import { rightsOfActor } from "../../identity/members.ts";
+import { numberNext } from "../../journal/chain.ts";
+import type { Journal } from "../../journal/journal.ts";
+import { agentPresence } from "../../observations/agent-presence.ts";
+import type { ObservationStore } from "../../observations/observation-store.ts";
+import type { OpenWork, Wanting } from "../../orders/occupancy.ts";
+import { findOrderRefusal, findRefusal } from "../../orders/occupancy.ts";
+import type { Order } from "../../orders/order.ts";
+import { evolveOrder, isPower, isWanted, listRuns, recordRun } from "../../orders/order.ts";
+import type { OrderEvent } from "../../orders/order-events.ts";
+import { isOrderId, ORDER } from "../../orders/order-events.ts";
+import { readOrderNumber, traceHost } from "../../orders/past-orders.ts";
+import type { Situation } from "../../orders/policies/policy.ts";
+import { selectPolicy } from "../../orders/policies/select-policy.ts";
+import type { Run } from "../../run/model/run.ts";
+import type { OfOrder } from "../../run/model/run-events.ts";
+import type { ClusterRegistry } from "../../store/cluster-registry.ts";
+import { isKnown } from "../../store/known-events.ts";
+import type { StoredOrders } from "../../store/order-projection.ts";
+import { findOrder } from "../../store/order-projection.ts";
+import type { StoredState } from "../../store/projection.ts";
+import type { RunRegistry } from "../run-registry.ts";
+import { findOpenRun } from "../run-registry.ts";
+
+export interface OrderRegistryDependencies {
+  readonly store: { readonly state: StoredState };
+  readonly journal: Pick<Journal, "recount" | "peek">;
+  readonly runs: Pick<RunRegistry, "readOfOrder">;
+  readonly clusters: Pick<ClusterRegistry, "known">;
+  readonly observations: ObservationStore;
+  readonly clock: Pick<Clock, "now" | "wall">;
+  /** Null or left out where there are no members. */
+  readonly fleet?: Pick<FleetIdentity, "members"> | null;
+}
+
+export class OrderRegistry implements OpenWork {
+  readonly #dependencies: OrderRegistryDependencies;
+  /** A screen asks for the same order several times. */
+  #lastRead: Order | undefined;
+
+  constructor(dependencies: OrderRegistryDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  get #orders(): StoredOrders {
+    return this.#dependencies.store.state.orders;
+  }
+
+  get openOrders(): readonly Order[] {
+    return [...this.#orders.open.values()].reverse();
+  }
+
+  findOpenRun = (cluster: string): Run | null => findOpenRun(this.#dependencies.store.state, cluster);
+
+  /** The open orders and the last that have ended, newest first. */
+  all = (): readonly Order[] =>
+    [...this.#orders.open.values(), ...this.#orders.ended.values()].sort(
+      (a, b) => readOrderNumber(b.id) - readOrderNumber(a.id),
+    );
+
+  /** Only among `all`. */
+  find = (id: string): Order | undefined => findOrder(this.#orders, id);
+
+  /** Any order, with its runs. Throws not-found, bus-away. */
+  async read(id: string): Promise<Order> {
+    const known = this.find(id) ?? (this.#lastRead?.id === id ? this.#lastRead : undefined);
+    if (known) return known;
+    const { journal, runs } = this.#dependencies;
+    const isOld = isOrderId(id) && readOrderNumber(id) <= this.#orders.forgotten;
+    const events = isOld ? await journal.recount(id) : [];
+    let order = foldOrder(events);
+    if (!order) throw new MusterError("not-found", `there is no order "${id}"`);
+    const [first, last] = await Promise.all([journal.peek(id, 1), journal.peek(id, events.length)]);
+    for (const cluster of order.clusters)
+      order = (await runs.readOfOrder(id, cluster, first?.sequence ?? 0, last?.sequence ?? 0)).reduce(recordRun, order);
+    if (listRuns(order).every(({ life }) => life.is === "ended")) this.#lastRead = order;
+    return order;
+  }
+
+  /** The open orders of a cluster, or of all, and its newest ones. Newest first. Those that are read from the journal lack their runs. */
+  async list(cluster: string | null): Promise<Order[]> {
+    const { newest, newestOf } = this.#orders;
+    const open = this.openOrders.filter(({ clusters }) => cluster === null || clusters.includes(cluster));
+    const numbers = new Set([
+      ...(cluster === null ? newest : (newestOf.get(cluster) ?? [])),
+      ...open.map(({ id }) => readOrderNumber(id)),
+    ]);
+    const ids = [...numbers].sort((a, b) => b - a).map((number) => `${ORDER}.${number}`);
+    const orders = ids.map(async (id) => this.find(id) ?? foldOrder(await this.#dependencies.journal.recount(id)));
+    return (await Promise.all(orders)).filter((order) => order !== null);
+  }
+
+  findIdByKey = (key: string): string | undefined => this.#orders.keys.get(key);
+
+  nextId = (): ReturnType<typeof numberNext> =>
+    numberNext(ORDER, this.#orders.newest[0] ?? 0, this.#dependencies.store.state.restored?.skipTo ?? 0);
+
+  /** What the orders have last done to a host. */
+  traceHost = (host: string): ReturnType<typeof traceHost> => traceHost(this.#orders, this.openOrders, host);
+
+  /** Those that an order has run a command on, or powered. */
+  listTracedHosts = (): string[] => [
+    ...new Set([
+      ...this.#orders.hosts.keys(),
+      ...this.openOrders.flatMap(({ steps }) => steps.filter(isPower).map(({ host }) => host)),
+    ]),
+  ];
+
+  readSituation(isBeginning: Situation["isBeginning"] = () => false): Situation {
+    const { store, clusters, observations, clock, fleet } = this.#dependencies;
+    return {
+      wallMs: clock.wall(),
+      clusters: clusters.known,
+      openOrders: this.openOrders,
+      past: this.#orders,
+      findOpenRun: this.findOpenRun,
+      isBeginning,
+      rightsOf: fleet ? (who) => rightsOfActor(fleet.members.all, who) : null,
+      isTakenDown: (cluster) => Boolean(store.state.facts.get(cluster)?.takenDown),
+      findPresence: (host) => agentPresence(observations, host, clock.now()).is,
+    };
+  }
+
+  /** Throws run-open or in-order. */
+  mustBeFree(cluster: string, wanting: Wanting): void {
+    const refusal = findRefusal(this, cluster, wanting);
+    if (refusal) throw refusal;
+  }
+
+  /** Throws run-open or in-order. */
+  mustAdmitOrder(cluster: string, verb: string): void {
+    const refusal = findOrderRefusal(this, cluster, verb);
+    if (refusal) throw refusal;
+  }
+
+  /** Whether the order still runs, and has neither skipped the step nor given it up. */
+  wants({ id, step }: OfOrder): boolean {
+    const { life, steps } = this.find(id) ?? {};
+    return life?.is === "running" && steps?.[step] !== undefined && isWanted(steps[step]);
+  }
+
+  /** Why the step must not begin now, such as a window that has closed; null if it may. */
+  findHold({ id, step }: OfOrder): string | null {
+    const order = this.find(id);
+    return order ? selectPolicy(order).findHold(order, step, this.readSituation()) : null;
+  }
+
+  /** Right before a run is journalled, because planning takes time. Throws wrong-run-state. */
+  mustStillWant(step: OfOrder): void {
+    const why = this.wants(step)
+      ? this.findHold(step)
+      : `${step.id} has paused, has ended or goes on without that step`;
+    if (why !== null) throw new MusterError("wrong-run-state", why);
+  }
+}
+
+const foldOrder = (events: readonly unknown[]): Order | null =>
+  (events.filter(isKnown) as OrderEvent[]).reduce<Order | null>(evolveOrder, null);

@@ -1,0 +1,265 @@
+/** Plans and creates orders, and passes the API's other calls on to the registry and the executor. */
+
+import type { Clock } from "../../../shared/clock.ts";
+import { MusterError } from "../../../shared/errors.ts";
+import type { GivenApproval } from "../../approvals/approval-events.ts";
+import { noObservations } from "../../observations/observation-reader.ts";
+import { unknownNeeds } from "../../orders/needs.ts";
+import { findHolder, findRefusal, waitsForWindows } from "../../orders/occupancy.ts";
+import type { Order } from "../../orders/order.ts";
+import { listUnits, readSteps } from "../../orders/order.ts";
+import { CLUSTER_VERBS, isHostOrder, NO_CLUSTER } from "../../orders/order-events.ts";
+import { describeForecast, estimateStop, forecastStop, needsShortcuts } from "../../orders/plans/estimate-stop.ts";
+import type { OrderScope, PlannedOrder } from "../../orders/plans/scope.ts";
+import { digestPlan, hasDeadline, omitPower, resolveScope, switchesPower } from "../../orders/plans/scope.ts";
+import { sequenceClusters, sequenceRoll } from "../../orders/plans/sequence-clusters.ts";
+import { applyShortcuts } from "../../orders/policies/deadline.ts";
+import { digestClusters, reviewWindows } from "../../orders/policies/windows.ts";
+import { overridesOf } from "../../plan/checks/overrides.ts";
+import { clusterState } from "../../plan/cluster-state.ts";
+import { plan as createPlan } from "../../plan/create-plan.ts";
+import type { Plan, PlanOptions } from "../../plan/plan-types.ts";
+import { withRunOptions } from "../../plan/run-options.ts";
+import type { ClusterRegistry } from "../../store/cluster-registry.ts";
+import { validateWindowOptions } from "../../windows/window-rule.ts";
+import type { RequestedBefore } from "../execution/run-starter.ts";
+import { RequestKeys } from "../execution/run-starter.ts";
+import type { OrderApi, StartOrderRequest } from "../orchestrator-api.ts";
+import { needsAmong } from "../planning/planner.ts";
+import { awaitWithin, describeRefusals, PLANNED_WITHIN_MS } from "./begin-step.ts";
+import type { OrderContext } from "./inspect-hosts.ts";
+import type { OrderExecutor } from "./order-executor.ts";
+import type { OrderRegistry } from "./order-registry.ts";
+import { planHostOrder } from "./plan-hosts.ts";
+import { addPowerSteps } from "./plan-power.ts";
+
+export interface OrdersDependencies {
+  readonly orderRegistry: OrderRegistry;
+  readonly executor: OrderExecutor;
+  readonly clusters: Pick<ClusterRegistry, "all" | "get">;
+  readonly plan: (scope: OrderScope) => Promise<PlannedOrder>;
+  readonly clock: Pick<Clock, "wall">;
+  /** Throws MusterError("not-leader"). */
+  readonly mustLead: () => void;
+  /** Null if no cluster needs a second person. Throws approval-needed, own-approval, approval-over. */
+  readonly mustBeApproved: (request: StartOrderRequest) => GivenApproval | null;
+}
+
+type StartedOrder = Awaited<ReturnType<OrderApi["start"]>>;
+
+export class Orders implements OrderApi {
+  readonly #dependencies: OrdersDependencies;
+  readonly #keys = new RequestKeys<StartedOrder>();
+  /** One order is created at a time, so that no two take the same cluster. */
+  #creating: Promise<unknown> = Promise.resolve();
+
+  constructor(dependencies: OrdersDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  all: OrderApi["all"] = () => this.#dependencies.orderRegistry.all();
+  find: OrderApi["find"] = (id) => this.#dependencies.orderRegistry.find(id);
+  read: OrderApi["read"] = (id) => this.#dependencies.orderRegistry.read(id);
+  list: OrderApi["list"] = (cluster) => this.#dependencies.orderRegistry.list(cluster);
+  holding: OrderApi["holding"] = (cluster) => findHolder(this.#dependencies.orderRegistry.openOrders, cluster);
+  isBeginning: OrderApi["isBeginning"] = (step) => this.#dependencies.executor.isBeginning(step);
+  whyRefused: OrderApi["whyRefused"] = (step) => this.#dependencies.executor.whyRefused(step);
+  request: OrderApi["request"] = (id, request) => this.#dependencies.executor.request(id, request);
+  plan: OrderApi["plan"] = (clusters, verb, options) => this.#dependencies.plan({ clusters, verb, options });
+
+  start(request: StartOrderRequest): Promise<StartedOrder> {
+    const started = this.#creating.then(() =>
+      this.#keys.once(
+        request,
+        () => this.#findCreated(request),
+        () => this.#create(request),
+      ),
+    );
+    this.#creating = started.catch(() => undefined);
+    return started;
+  }
+
+  /** Throws not-found, run-open, in-order. An order with a deadline waits for its clusters instead. */
+  mustAdmit({ clusters: names, verb, options }: OrderScope): void {
+    const { orderRegistry, clusters } = this.#dependencies;
+    for (const name of hasDeadline(options) ? [] : names)
+      orderRegistry.mustAdmitOrder(clusters.get(name).cluster.name, verb);
+  }
+
+  /** What the same request has started before. Its plan has been carried out: only its steps are still known. */
+  async #findCreated({ key = "" }: StartOrderRequest): Promise<RequestedBefore<StartedOrder> | null> {
+    this.#dependencies.mustLead();
+    const id = this.#dependencies.orderRegistry.findIdByKey(key);
+    if (id === undefined) return null;
+    const order = await this.read(id);
+    const steps = order.steps.map((step) => ({ ...NO_CLUSTER, ...step }));
+    return { ...order, answer: { order, plan: { id: "", verb: order.verb, steps, plans: [], warnings: [] } } };
+  }
+
+  async #create(asked: StartOrderRequest): Promise<StartedOrder> {
+    const { orderRegistry, executor, clock, mustLead, mustBeApproved } = this.#dependencies;
+    const request = resolveScope(asked, this.#dependencies.clusters.all());
+    const { clusters, pin, approval: _, ...about } = request;
+    mustLead();
+    const deadlineMs = clock.wall() + (about.options.withinMs ?? 0);
+    this.mustAdmit(request);
+    validateWindowOptions(request);
+    const waits = waitsForWindows(request);
+    if (waits) this.#mustNotWaitTwice(request);
+    const approval = mustBeApproved(request);
+    const plan = await this.plan(clusters, about.verb, about.options);
+    if (plan.plans.some(({ refused }) => refused.length > 0)) return { order: null, plan };
+    if (pin !== "" && pin !== plan.id)
+      throw new MusterError(
+        "plan-changed",
+        `the order is ${plan.id} now, not ${pin}: the state of the cluster has changed`,
+      );
+    // Planning takes time, and somebody may have started a run of one of the clusters meanwhile.
+    this.mustAdmit(request);
+    const { id, ...gap } = orderRegistry.nextId();
+    const { verb, steps } = plan;
+    await executor.write(id, {
+      ...(isHostOrder(verb)
+        ? { type: "host-order-created", clusters }
+        : { type: waits ? "window-order-created" : "order-created" }),
+      ...(switchesPower(about.options) && { type: "power-order-created" }),
+      ...(waits && {
+        digests: digestClusters({ verb, units: listUnits(readSteps(steps)) }, orderRegistry.readSituation()),
+      }),
+      ...(plan.deadline && { type: "deadline-order-created", deadline: { ...plan.deadline, atMs: deadlineMs } }),
+      order: id,
+      ...gap,
+      ...about,
+      verb,
+      steps,
+      ...(approval ? { approval } : {}),
+    });
+    executor.turn();
+    return { order: await this.read(id), plan };
+  }
+
+  /** A request that is sent again must not cause a second outage. Throws in-order. */
+  #mustNotWaitTwice({ verb, clusters, options: { hosts } }: OrderScope): void {
+    const overlaps = (order: Order) =>
+      hosts?.length
+        ? hosts.some((host) => order.options.hosts?.includes(host))
+        : order.clusters.some((name) => clusters.includes(name));
+    const { id } =
+      this.#dependencies.orderRegistry.openOrders.find(
+        (order) => order.verb === verb && waitsForWindows(order) && overlaps(order),
+      ) ?? {};
+    if (id)
+      throw new MusterError("in-order", `${id} already waits for a window to ${verb} there; see: muster why ${id}`);
+  }
+}
+
+type PlanCluster = (cluster: string, verb: string, options: PlanOptions, handled: ReadonlySet<string>) => Promise<Plan>;
+
+/** Throws needs-cycle, bad-input, and planning errors. */
+export async function planOrder(context: OrderContext, scope: OrderScope): Promise<PlannedOrder> {
+  const { planner, orderRegistry, runs } = context;
+  if (hasDeadline(scope.options)) return await planWithin(context, scope);
+  const planned = await planSteps(context, scope, (...asked) => planner.plan(...asked));
+  return reviewWindows(planned, scope.options, orderRegistry.readSituation(), (cluster) => runs.all(cluster));
+}
+
+async function planSteps(context: OrderContext, scope: OrderScope, planCluster: PlanCluster): Promise<PlannedOrder> {
+  const { verb, clusters: names, options } = scope;
+  if (switchesPower(options))
+    return await addPowerSteps(
+      context,
+      await planSteps(context, { ...scope, options: omitPower(options) }, planCluster),
+      options,
+    );
+  if (isHostOrder(verb)) return await planHostOrder(context, resolveScope({ ...scope, verb }, context.clusters.all()));
+  if (verb === "roll" && options.inWindow && names.length === 1) {
+    // One run for each node, so that it can rest between them.
+    const plan = await planCluster(names[0] ?? "", verb, options, new Set());
+    return { id: plan.id, verb, steps: sequenceRoll(plan), plans: [plan], warnings: [] };
+  }
+  const known = CLUSTER_VERBS.find((one) => one === verb);
+  if (!known)
+    throw new MusterError(
+      "bad-input",
+      `${verb} is for one cluster at a time; an order is one of: ${CLUSTER_VERBS.join(", ")}`,
+    );
+  if (names.length === 0) throw new MusterError("bad-input", "no cluster to act on: name one, or apply its file first");
+  const needs = needsAmong(context.clusters.known);
+  const steps = sequenceClusters(known, names, needs);
+  const clusters = [...new Set(steps.map(({ cluster }) => cluster))];
+  const plans = await Promise.all(clusters.map((cluster) => planCluster(cluster, known, options, new Set(clusters))));
+  const id = digestPlan(
+    steps,
+    plans.map((plan) => plan.id),
+  );
+  return { id, verb: known, steps, plans, warnings: unknownNeeds(needs, clusters) };
+}
+
+/** A cluster that is refused, occupied or slow to answer is reported, and refuses no other. */
+async function planWithin(context: OrderContext, scope: OrderScope): Promise<PlannedOrder> {
+  const { clusters, runs, planner, orderRegistry, technical, facts } = context;
+  const { verb, options } = scope;
+  const { withinMs = 0, unattended, set = {} } = options;
+  const names = listReadable(clusters, scope.clusters);
+  const unread = scope.clusters.filter((name) => !names.includes(name));
+  const known = names.map((name) => {
+    const { cluster, definition } = clusters.get(name);
+    return { definition, cluster: withRunOptions(cluster, definition, set) };
+  });
+  const about = { needs: needsAmong(clusters.known), fixed: Object.keys(set) };
+  const estimate = (stopped: readonly string[]) =>
+    estimateStop(verb === "stop" ? known : [], (name) => runs.all(name), options.powerOff, { ...about, stopped });
+  const held = new Map(unread.map((name) => [name, "its file or definition cannot be read; see muster status"]));
+  const refusals = new Map<string, Plan["refused"]>();
+  const assumed = estimate([]).clusters;
+
+  const planned = await planSteps(context, { ...scope, clusters: names }, async (name, _verb, given, handled) => {
+    const own = applyShortcuts(given, assumed[name], needsShortcuts(assumed[name], withinMs));
+    const busy = findRefusal(orderRegistry, name, { order: null });
+    // Nobody reads the plan of an unattended order, and each run is planned again in its turn.
+    const planning = unattended || busy ? null : planner.plan(name, verb, own, handled);
+    const live =
+      planning && (await (names.length > 1 ? awaitWithin(planning, PLANNED_WITHIN_MS, technical) : planning));
+    if (live?.refused.length === 0) return live;
+    if (live) refusals.set(name, live.refused);
+    if (!unattended)
+      held.set(name, live ? describeRefusals(live.refused) : (busy?.message ?? "its probes have not answered yet"));
+    const { cluster, definition } = clusters.get(name);
+    const fromFile = { cluster: withRunOptions(cluster, definition, own.set), definition, verb, options: own };
+    const shown =
+      live ?? createPlan({ ...fromFile, facts: facts(name), readObservation: noObservations, probing: "none" });
+    // Its state may keep changing, which must not outdate the order.
+    return { ...shown, id: cluster.fileDigest.slice(0, 8), refused: [] };
+  });
+
+  const plans = new Map(planned.plans.map((plan) => [plan.cluster, plan]));
+  const stopped = planned.plans.flatMap(({ cluster, nodes }) => (clusterState(nodes) === "stopped" ? cluster : []));
+  const shown = Object.entries(assumed).filter(([name]) => !stopped.includes(name));
+  const forecast = forecastStop(
+    { ...estimate(stopped), clusters: Object.fromEntries(shown) },
+    withinMs,
+    [...held].map(([cluster, reason]) => ({ cluster, reason })),
+    (name, rule) => overridesOf({ overridden: plans.get(name)?.overridden ?? [] }).some((one) => one.rule === rule),
+  );
+  const isRefused = refusals.size === names.length;
+  return {
+    ...planned,
+    id: digestPlan(planned.id, options, forecast.shortcuts),
+    plans: planned.plans.map((plan) =>
+      isRefused ? { ...plan, refused: [...plan.refused, ...(refusals.get(plan.cluster) ?? [])] } : plan,
+    ),
+    warnings: [...(verb === "stop" && !isRefused ? describeForecast(forecast) : []), ...planned.warnings],
+    forecast,
+    deadline: { clusters: Object.fromEntries(shown), unread },
+  };
+}
+
+/** Without the clusters that cannot be read, unless no other is left. */
+export function listReadable(
+  clusters: Pick<ClusterRegistry, "known" | "listUnusable">,
+  names: readonly string[],
+): readonly string[] {
+  const unusable = clusters.listUnusable().map(({ cluster }) => cluster);
+  const readable = [...new Set(names)].filter((name) => clusters.known.has(name) || !unusable.includes(name));
+  return readable.length > 0 ? readable : names;
+}

@@ -1,0 +1,172 @@
+/** Plans a drain, a return or a patch from new observations, and from what each agent says that it may run. Changes nothing. */
+
+import { findNode } from "../../../shared/cluster/cluster.ts";
+import { unknownNeeds } from "../../orders/needs.ts";
+import type { HostOrderVerb, PlannedStep } from "../../orders/order-events.ts";
+import type { OrderScope, PlannedOrder } from "../../orders/plans/scope.ts";
+import { digestPlan, listNodesOn, selectRunOptions } from "../../orders/plans/scope.ts";
+import type { PatchedCluster } from "../../orders/plans/sequence-hosts.ts";
+import { ACTIONS_FOR, sequenceDrain, sequencePatch } from "../../orders/plans/sequence-hosts.ts";
+import { applyOverrides } from "../../plan/checks/overrides.ts";
+import { clusterState } from "../../plan/cluster-state.ts";
+import { canDrain } from "../../plan/drain/roll-halves.ts";
+import type { Plan, PlannedPhase, Refusal } from "../../plan/plan-types.ts";
+import { listed } from "../../run/model/truncate-evidence.ts";
+import type { KnownCluster } from "../../store/cluster-registry.ts";
+import type { Planner } from "../planning/planner.ts";
+import { needsAmong } from "../planning/planner.ts";
+import { refuseStopped, refuseUnreadClusters } from "../planning/reboot-check.ts";
+import type { OrderContext } from "./inspect-hosts.ts";
+import { inspectHost } from "./inspect-hosts.ts";
+
+/** `scope` is resolved. Throws needs-cycle, and planning errors. */
+export async function planHostOrder(
+  context: OrderContext,
+  scope: OrderScope & { readonly verb: HostOrderVerb },
+): Promise<PlannedOrder> {
+  const { verb } = scope;
+  const { steps, plans, warnings } = await (verb === "patch"
+    ? planPatch(context, scope)
+    : planDrain(context, verb, scope));
+  const id = digestPlan(
+    steps,
+    plans.map((plan) => plan.id),
+    scope.options.parallel,
+  );
+  const unknown = unknownNeeds(needsAmong(context.clusters.known), scope.clusters);
+  const ofHosts =
+    verb === "return"
+      ? await refuseBusyHosts(context, scope)
+      : refuseUnreadClusters(context.clusters, scope.options.overrides);
+  return {
+    id,
+    verb,
+    steps,
+    plans: plans.map((plan) => ({ ...plan, refused: [...ofHosts, ...plan.refused] })),
+    warnings: [...warnings, ...unknown],
+  };
+}
+
+/** An aborted or skipped patch may still be running, and an accepted reboot may still come. */
+async function refuseBusyHosts(
+  { orderRegistry, agents }: OrderContext,
+  { options }: OrderScope,
+): Promise<readonly Refusal[]> {
+  const refusals = (options.hosts ?? []).map(async (host) => {
+    const last = orderRegistry.traceHost(host)?.unfinished;
+    if (!last) return [];
+    const agent = await agents.describe(host).catch(() => null);
+    const isOpen =
+      last.action === "reboot" || last.action === "power-off" || agent?.open.some(({ id }) => id === last.id);
+    if (agent && (agent.boot !== last.boot || !isOpen)) return [];
+    return {
+      rule: "host-busy",
+      message: `${last.action} on ${host} (${last.id}) has no result yet`,
+      passesWhen: last.action === "reboot" ? "the host has rebooted" : "that command has ended",
+      override: `host-busy:${host}`,
+      risk: "its nodes count as up, and may go down at any moment",
+    };
+  });
+  return applyOverrides((await Promise.all(refusals)).flat(), options.overrides).refused;
+}
+
+type Draft = Pick<PlannedOrder, "steps" | "plans" | "warnings">;
+
+async function planDrain(
+  { clusters, planner }: OrderContext,
+  verb: "drain" | "return",
+  scope: OrderScope,
+): Promise<Draft> {
+  const affected = scope.clusters.map((name) => clusters.get(name).cluster);
+  const steps = sequenceDrain(verb, scope.options.hosts ?? [], affected, needsAmong(clusters.known));
+  const plans = steps.map(({ cluster, nodes }) =>
+    planner.plan(cluster, verb, selectRunOptions(scope, clusters.get(cluster).cluster, nodes), new Set(scope.clusters)),
+  );
+  return { steps, plans: await Promise.all(plans), warnings: [] };
+}
+
+async function planPatch(context: OrderContext, scope: OrderScope): Promise<Draft> {
+  const { clusters, planner, agents, name } = context;
+  const { hosts = [], reboot = "if-needed" } = scope.options;
+  const previews = await Promise.all(scope.clusters.map((one) => previewCluster(planner, clusters.get(one), scope)));
+  const inspected = await Promise.all(hosts.map((host) => inspectHost(agents, host, ACTIONS_FOR[reboot])));
+  const control = inspected.flatMap(({ host, agent }) => (host === name || agent?.controlUnits.length ? [host] : []));
+  const needs = needsAmong(clusters.known);
+  const byHost = new Map(inspected.map((one) => [one.host, one]));
+  const steps = sequencePatch({ hosts, clusters: previews, needs, reboot, controlHosts: new Set(control) }).map(
+    (step) => {
+      const argv = byHost.get(step.host ?? "")?.agent?.hostCommands.find(({ action }) => action === step.verb)?.argv;
+      return argv ? { ...step, argv } : step;
+    },
+  );
+  const plans = previews.map((one) => ({
+    ...one.plan,
+    phases: one.mode === "roll" ? sortPhases(one.plan, steps) : one.plan.phases,
+    refused: [...one.plan.refused, ...one.hosts.flatMap((host) => byHost.get(host)?.refused ?? [])],
+  }));
+  const warnings = previews.flatMap(({ mode, cluster }) => (mode === "roll" ? [] : WARNINGS[mode](cluster.name)));
+  if (control.length > 0 && reboot !== "never") warnings.push(WARNINGS.control(listed(control)));
+  return { steps, plans, warnings };
+}
+
+const WARNINGS = {
+  outage: (name: string) =>
+    `OUTAGE: ${name} is stopped, and serves nothing until all its hosts are patched, one after the other.`,
+  stopped: (name: string) => `${name} is stopped, and stays so.`,
+  control: (hosts: string) =>
+    `A controller or NATS runs on ${hosts}. During that reboot Muster may not answer, and no other host is patched; the order continues if both start at boot.`,
+};
+
+/** The plan that stands for all runs of a cluster: its roll or its restart. Each run is planned again in its turn. */
+async function previewCluster(
+  planner: Planner,
+  { cluster, definition }: KnownCluster,
+  scope: OrderScope,
+): Promise<PatchedCluster & { readonly plan: Plan }> {
+  const { hosts = [], outage = [] } = scope.options;
+  const { roll, restart } = definition.procedures;
+  const rolling = roll && "phases" in roll && canDrain(definition) && !outage.includes(cluster.name) ? roll : null;
+  const options = selectRunOptions(scope, cluster, rolling ? listNodesOn(cluster, hosts) : []);
+  const verb = rolling ? "roll" : restart && "parts" in restart ? "restart" : "stop";
+  const plan = await planner.plan(cluster.name, verb, options, new Set(outage));
+  const nodes = plan.phases.flatMap(({ kind, part, nodes }) => (kind === "act" && part !== "stop" ? nodes : []));
+  const ordered = [...nodes.flatMap((node) => findNode(cluster, node) ?? []), ...cluster.nodes];
+  const about = {
+    cluster,
+    hosts: [...new Set(ordered.map(({ host }) => host))],
+    leaderHost: findNode(cluster, plan.bindings[rolling?.each?.last ?? ""]?.node ?? "")?.host ?? null,
+    isNoticed: (rolling?.warns.length ?? 0) > 0,
+  };
+  if (clusterState(plan.nodes) === "stopped") {
+    const judged = applyOverrides(
+      scope.options.reboot === "never" ? [] : [refuseStopped(cluster.name)],
+      options.overrides,
+    );
+    return { ...about, mode: "stopped", plan: { ...plan, phases: [], warnings: [], ...judged } };
+  }
+  const flag = `--outage ${cluster.name}`;
+  if (rolling) {
+    const offer =
+      plan.refused.length > 0 ? [`If ${cluster.name} cannot spare a host, ${flag} stops, patches and starts it.`] : [];
+    return { ...about, mode: "roll", plan: { ...plan, notes: [...plan.notes, ...offer] } };
+  }
+  const refusal = {
+    rule: "cannot-roll",
+    message: `${definition.title} has no rolling restart, so patching ${cluster.name} takes an outage: stop, patch, start`,
+    passesWhen: `the outage is accepted: ${flag}`,
+    override: null,
+  };
+  const refused = outage.includes(cluster.name) ? plan.refused : [refusal, ...plan.refused];
+  return { ...about, mode: "outage", plan: { ...plan, refused } };
+}
+
+/** In the order of the hosts, which other clusters may have changed. */
+function sortPhases({ cluster, phases }: Plan, steps: readonly PlannedStep[]): PlannedPhase[] {
+  const drained = steps.flatMap((step) =>
+    step.cluster === cluster && step.verb === "drain" ? (step.nodes ?? []) : [],
+  );
+  const places = new Map(drained.map((node, i) => [node, i]));
+  const place = ({ nodes, already }: PlannedPhase) =>
+    Math.min(...[...nodes, ...already].map((node) => places.get(node) ?? -1));
+  return phases.toSorted((a, b) => place(a) - place(b));
+}

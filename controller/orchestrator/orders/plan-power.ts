@@ -1,0 +1,248 @@
+/** Adds the power of hosts to a planned stop or start, from what agents and power devices say now. Changes nothing. */
+
+import { listNames } from "../../../shared/document/nearest.ts";
+import { MusterError } from "../../../shared/errors.ts";
+import { LIMITS } from "../../../shared/limits.ts";
+import { needsApproval } from "../../approvals/second-person.ts";
+import type { PlannedOrder } from "../../orders/plans/scope.ts";
+import { digestPlan, listNodesOn } from "../../orders/plans/scope.ts";
+import { sequenceClusters } from "../../orders/plans/sequence-clusters.ts";
+import type { PoweredHost } from "../../orders/plans/sequence-power.ts";
+import { sequencePowerOff, sequencePowerOn } from "../../orders/plans/sequence-power.ts";
+import { applyOverrides } from "../../plan/checks/overrides.ts";
+import type { Plan, PlanOptions, Refusal } from "../../plan/plan-types.ts";
+import { listed } from "../../run/model/truncate-evidence.ts";
+import { needsAmong } from "../planning/planner.ts";
+import { refuseUnreadClusters } from "../planning/reboot-check.ts";
+import { refuse } from "./begin-step.ts";
+import type { InspectedHost, OrderContext } from "./inspect-hosts.ts";
+import {
+  describeAgent,
+  inspectPower,
+  isControlHost,
+  listClustersOn,
+  listUnstopped,
+  whyCannotPowerOff,
+} from "./inspect-hosts.ts";
+
+/** Refusals of a start that no boot ends. The others are checked when the hosts are up. */
+const LASTING = ["no-procedure", "no-such-node", "no-selection", "definition-invalid", "host-drained", "needs-down"];
+
+interface Review {
+  readonly step: PoweredHost;
+  readonly refused: readonly Refusal[];
+  /** Follow the host's name. */
+  readonly warnings: readonly string[];
+}
+
+/** Throws bad-input, not-found. */
+export async function addPowerSteps(
+  context: OrderContext,
+  planned: PlannedOrder,
+  options: PlanOptions,
+): Promise<PlannedOrder> {
+  const names = await listHosts(context, planned, options);
+  // With a deadline, a device that does not answer must not delay the stop.
+  const asksDevice = options.withinMs === undefined;
+  const hosts = await Promise.all(names.map((host) => inspectPower(context, host, asksDevice)));
+  const review = options.powerOff ? reviewPowerOff : reviewPowerOn;
+  const reviews = await Promise.all(hosts.map((host) => review(context, planned, options, host)));
+  const powered = reviews.map(({ step }) => step);
+  const { steps, plans } = options.powerOff
+    ? planStops(context, planned, hosts, powered)
+    : planStarts(context, planned, hosts, powered, options);
+  const said = reviews.flatMap(({ step, warnings }) => warnings.map((text) => ({ host: step.host, text })));
+  const warnings = [...Map.groupBy(said, ({ text }) => text)].map(
+    ([text, some]) => `${listed(some.map(({ host }) => host))}: ${text}.`,
+  );
+  const unread = options.powerOff && asksDevice ? refuseUnreadClusters(context.clusters, options.overrides) : [];
+  const shownWith = Map.groupBy(
+    reviews,
+    ({ step }) => plans.find(({ cluster }) => step.clusters.includes(cluster)) ?? plans[0],
+  );
+  return {
+    ...planned,
+    id: digestPlan(
+      steps.map(({ boot: _, ...step }) => step),
+      plans.map(({ id }) => id),
+    ),
+    steps,
+    plans: plans.map((plan) => {
+      const judged = applyOverrides(shownWith.get(plan)?.flatMap(({ refused }) => refused) ?? [], options.overrides);
+      const overridden = [...plan.overridden, ...judged.overridden];
+      return { ...plan, overridden, refused: [...plan.refused, ...unread, ...judged.refused] };
+    }),
+    warnings: [...planned.warnings, ...warnings],
+  };
+}
+
+async function listHosts(context: OrderContext, { plans }: PlannedOrder, options: PlanOptions) {
+  const ofNodes = plans.flatMap(({ nodes, without }) =>
+    nodes.flatMap(({ node, host }) =>
+      options.powerOn && options.without.length > 0 && without.includes(node) ? [] : host,
+    ),
+  );
+  const hosts = [...new Set([...ofNodes, ...(options.wholeSite ? await listControlHosts(context, options) : [])])];
+  const unknown = options.keepOn?.find((host) => !hosts.includes(host));
+  if (unknown !== undefined)
+    throw new MusterError("not-found", `--keep-on ${unknown}: the hosts of this stop are ${listNames(hosts)}`);
+  if (hosts.length > LIMITS.hostsPerOrder && !options.unattended)
+    throw new MusterError(
+      "bad-input",
+      `${hosts.length} hosts are more than ${LIMITS.hostsPerOrder}: name fewer clusters`,
+    );
+  return hosts;
+}
+
+/** Those without a node. A start takes the ones that Muster has powered off. */
+async function listControlHosts(context: OrderContext, { powerOff }: PlanOptions): Promise<string[]> {
+  const { orderRegistry, observations, clusters, agents, power } = context;
+  const isBare = (host: string) => listClustersOn(clusters, host).length === 0;
+  if (!powerOff)
+    return orderRegistry
+      .listTracedHosts()
+      .filter((host) => orderRegistry.traceHost(host)?.switched?.last && isBare(host) && power.devices.programOf(host))
+      .sort();
+  const found = [...observations.agents.keys()]
+    .filter(isBare)
+    .map(async (host) => (isControlHost(context, host, await describeAgent(agents, host)) ? [host] : []));
+  return (await Promise.all(found)).flat().sort();
+}
+
+async function reviewPowerOff(
+  context: OrderContext,
+  planned: PlannedOrder,
+  options: PlanOptions,
+  { host, clusters, agent, device }: InspectedHost,
+): Promise<Review> {
+  const step = { host, clusters, ...(agent && { boot: agent.boot }) };
+  const leave = (leftOn: string) => ({
+    step: { ...step, leftOn },
+    refused: [],
+    warnings: [`not powered off: ${leftOn}`],
+  });
+  const last = isControlHost(context, host, agent);
+  if (options.keepOn?.includes(host)) return leave("--keep-on");
+  if (!agent) return leave(device?.is === "off" ? "it is off already" : "its agent is silent");
+  if (last && options.unattended) return leave("Muster needs it to start the site again");
+  const isLeftOut = ({ nodes, without }: Plan) => nodes.some((one) => one.host === host && without.includes(one.node));
+  if (planned.plans.some(isLeftOut)) return leave("a node there is left out of the stop");
+  const others = listOthers(planned, clusters);
+  const cannot = whyCannotPowerOff(agent);
+  const problems = [
+    ...(cannot
+      ? [refuse("cannot-power-off", cannot, "that is corrected and its agent is restarted (muster docs host-power)")]
+      : []),
+    ...(await listUnstopped(context, host, others)).map(({ cluster, message }) =>
+      refuse("host-shared", message, `${cluster} is stopped or named too`),
+    ),
+    ...refuseUnapproved(context, others, "stop"),
+    ...(device?.is === "off"
+      ? [refuse("wrong-device", 'its agent answers, but its device says "off"', "power.devices names its own device")]
+      : []),
+  ];
+  if (problems[0] && (options.withinMs !== undefined || clusters.length === 0)) return leave(problems[0].message);
+  const argv = agent.hostCommands.find(({ action }) => action === "power-off")?.argv ?? [];
+  const unmanaged = last ? listOthers(planned, [...context.clusters.known.keys()]) : [];
+  return {
+    step: { ...step, argv, ...(last && { last }) },
+    refused: problems.map((one) =>
+      refuse(one.rule, `${host}: ${one.message}`, `${one.passesWhen}, or with --keep-on ${host}`),
+    ),
+    warnings: [
+      ...(last
+        ? ["Muster depends on it, so it goes last, unconfirmed. Switch it on yourself before the next start"]
+        : []),
+      ...(unmanaged.length > 0 ? [`without it Muster may be unable to manage ${listed(unmanaged)}`] : []),
+      ...(others.length > 0 ? [`also carries stopped nodes of ${listed(others)}`] : []),
+      ...(device?.is === "unknown" && !last ? [`Muster cannot confirm "off" or power it on: ${device.reason}`] : []),
+    ],
+  };
+}
+
+function reviewPowerOn(
+  context: OrderContext,
+  planned: PlannedOrder,
+  options: PlanOptions,
+  { host, clusters, agent, device }: InspectedHost,
+): Review {
+  const program = context.power.devices.programOf(host);
+  const step = { host, clusters, ...(agent && { boot: agent.boot }), ...(program && { argv: [program] }) };
+  if (agent) return { step, refused: [], warnings: ["on already"] };
+  const others = listOthers(planned, clusters);
+  const warnings = others.length > 0 ? [`also carries nodes of ${listed(others)}, which may start at boot`] : [];
+  const refused = options.unattended ? [] : refuseUnapproved(context, others, "start");
+  if (device?.is === "on") warnings.push("on already, but its agent is silent; Muster waits for it");
+  if (device?.is === "unknown" && options.withinMs !== undefined) warnings.push(`not powered on: ${device.reason}`);
+  else if (device?.is === "unknown")
+    refused.push({
+      rule: "cannot-power-on",
+      message: `${host} is silent, and ${device.reason}`,
+      passesWhen: `its agent answers, or power.devices.${host} in controller.yaml works (muster docs host-power)`,
+      override: `cannot-power-on:${host}`,
+      risk: "waits for you to switch it on",
+    });
+  return { step, refused, warnings };
+}
+
+const listOthers = ({ plans }: PlannedOrder, clusters: readonly string[]) =>
+  clusters.filter((name) => !plans.some(({ cluster }) => cluster === name));
+
+const refuseUnapproved = ({ clusters }: OrderContext, others: readonly string[], verb: string): Refusal[] =>
+  others
+    .filter((name) => needsApproval(clusters.get(name).cluster, verb))
+    .map((name) =>
+      refuse("host-shared", `${name} shares a host, and its ${verb} needs a second person`, `${name} is named too`),
+    );
+
+/** A cluster that an earlier attempt has left stopped and partly off needs no stop, and could not be probed for one. */
+function planStops(
+  { clusters }: OrderContext,
+  planned: PlannedOrder,
+  hosts: readonly InspectedHost[],
+  powered: readonly PoweredHost[],
+) {
+  const needs = needsAmong(clusters.known);
+  const off = new Set(hosts.flatMap(({ host, agent, device }) => (!agent && device?.is === "off" ? host : [])));
+  const isDown = ({ nodes }: Plan) =>
+    nodes.some(({ host }) => off.has(host)) && nodes.every(({ host, isNow }) => off.has(host) || isNow === "stopped");
+  const overrides = planned.plans.filter(isDown).map(({ cluster }) => `needed-by:${cluster}`);
+  const running = planned.plans.flatMap((plan) => (isDown(plan) ? [] : plan.cluster));
+  const stops =
+    overrides.length === 0
+      ? planned.steps
+      : sequenceClusters("stop", running, needs).map((step) => ({ ...step, overrides }));
+  const notes = ["Nothing to stop: each node is stopped, or its host is off."];
+  return {
+    steps: sequencePowerOff(stops, powered, needs),
+    plans: planned.plans.map((plan) =>
+      isDown(plan) ? { ...plan, phases: [], refused: [], warnings: [], notes } : plan,
+    ),
+  };
+}
+
+function planStarts(
+  { clusters, planner }: OrderContext,
+  planned: PlannedOrder,
+  hosts: readonly InspectedHost[],
+  powered: readonly PoweredHost[],
+  options: PlanOptions,
+) {
+  const silent = hosts.flatMap(({ host, agent }) => (agent ? [] : host));
+  const plans = planned.plans.map((live): Plan => {
+    const cluster = clusters.known.get(live.cluster)?.cluster;
+    if (!cluster || listNodesOn(cluster, silent).length === 0) return live;
+    const draft = planner.previewStart(live.cluster, options);
+    const later = draft.refused.filter(({ rule }) => !LASTING.includes(rule));
+    return {
+      ...draft,
+      refused: live.refused.filter(({ rule }) => LASTING.includes(rule)),
+      notes: ["A preview: the start is planned again, with all checks, once the agents answer."],
+      warnings: [
+        ...draft.warnings,
+        ...later.map(({ message }) => `The order pauses if this still holds after the boot: ${message}`),
+      ],
+    };
+  });
+  return { steps: sequencePowerOn(planned.steps, powered, plans), plans };
+}

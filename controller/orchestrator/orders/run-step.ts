@@ -1,0 +1,103 @@
+/** Begins a step that is a run. Before the first step of a unit, the whole unit is checked. */
+
+import { hasBegun, waitsForWindows } from "../../orders/occupancy.ts";
+import type { Order, RunStep } from "../../orders/order.ts";
+import { isRun, pickSteps } from "../../orders/order.ts";
+import { selectRunOptions } from "../../orders/plans/scope.ts";
+import { ACTIONS_FOR } from "../../orders/plans/sequence-hosts.ts";
+import { applyShortcuts, isTimeShort } from "../../orders/policies/deadline.ts";
+import { repeatStops } from "../../orders/policies/hosts.ts";
+import { listSilentNodes } from "../../orders/policies/unattended.ts";
+import type { PlanOptions, Refusal } from "../../plan/plan-types.ts";
+import type { RunStarter } from "../execution/run-starter.ts";
+import type { Attempt } from "./begin-step.ts";
+import type { OrderContext } from "./inspect-hosts.ts";
+import { inspectHost } from "./inspect-hosts.ts";
+
+/** Throws run-open, in-order, and planning errors. */
+export async function attemptRun(
+  context: OrderContext,
+  starter: Pick<RunStarter, "start">,
+  order: Order,
+  step: RunStep,
+): Promise<Attempt> {
+  const isPatch = order.verb === "patch";
+  const afterWait = await recheckUnit(context, order, step);
+  const ofUnit =
+    afterWait.length === 0 && isPatch && step.opens ? await checkPatchUnit(context, order, step) : afterWait;
+  if (ofUnit.length > 0) return { refused: ofUnit };
+  const { id, who, reason, ticket, onPause } = order;
+  const { cluster, verb, index } = step;
+  const options = chooseOptions(context, order, step);
+  const { plan } = await starter.start({
+    cluster,
+    verb,
+    options,
+    who,
+    reason,
+    ticket,
+    onPause,
+    pin: "",
+    order: { id, step: index },
+  });
+  return isPatch ? reviewPatchRefusals(order, step, plan.refused) : { refused: plan.refused };
+}
+
+function chooseOptions({ clusters, clock, orderRegistry }: OrderContext, order: Order, step: RunStep): PlanOptions {
+  const { deadline } = order;
+  const { cluster, verb, nodes, waiting, overrides = [] } = step;
+  let options = selectRunOptions(order, clusters.get(cluster).cluster, nodes);
+  if (deadline)
+    options = applyShortcuts(options, deadline.clusters[cluster], isTimeShort(order, deadline, step, clock.wall()));
+  // Never in a start: the silent node may hold the newest data.
+  if (deadline && order.options.unattended && verb === "stop")
+    options = { ...options, without: listSilentNodes(orderRegistry.readSituation(), cluster, waiting !== null) };
+  return { ...options, overrides: [...options.overrides, ...overrides] };
+}
+
+/** After a wait for a window, no cluster of a unit goes down if another one would be refused. */
+async function recheckUnit({ planner, clusters }: OrderContext, order: Order, { index }: RunStep): Promise<Refusal[]> {
+  const unit = waitsForWindows(order) && order.units.find(({ steps }) => steps.includes(index));
+  if (!unit || unit.steps.length === 1 || hasBegun(order, unit)) return [];
+  const plans = pickSteps(order, unit.steps)
+    .filter(isRun)
+    // The drains of a patch are checked with its host.
+    .filter(({ verb, state }) => (verb === "stop" || order.verb === "drain") && state !== "skipped")
+    .map(({ cluster, verb, nodes }) => {
+      const options = selectRunOptions(order, clusters.get(cluster).cluster, nodes);
+      return planner.plan(cluster, order.verb === "restart" ? order.verb : verb, options, new Set(unit.clusters));
+    });
+  return (await Promise.all(plans)).flatMap(({ refused }) => refused);
+}
+
+/** Nothing is stopped for a host that could not be patched, or drained only in part. */
+async function checkPatchUnit(
+  { agents, clusters, planner, orderRegistry }: OrderContext,
+  order: Order,
+  first: RunStep,
+): Promise<Refusal[]> {
+  const steps = order.steps.filter(({ unit, state }) => unit === first.unit && state !== "skipped");
+  const checks = steps.map(async (step) => {
+    if (step.verb === "patch")
+      return (await inspectHost(agents, step.host, ACTIONS_FOR[order.options.reboot ?? "if-needed"])).refused;
+    if (step.verb !== "drain" || step === first) return [];
+    const { cluster, verb, nodes } = step;
+    orderRegistry.mustBeFree(cluster, { order: order.id });
+    const options = selectRunOptions(order, clusters.get(cluster).cluster, nodes);
+    // The order checks windows itself, and not for a drain that is repeated.
+    return (await planner.plan(cluster, verb, { ...options, inWindow: true }, new Set(order.clusters))).refused;
+  });
+  return (await Promise.all(checks)).flat();
+}
+
+/** A package or a boot may have started a node during an outage. */
+function reviewPatchRefusals(order: Order, step: RunStep, refused: readonly Refusal[]): Attempt {
+  const [first] = refused;
+  if (first && step.verb === "stop" && order.steps.some(({ unit, repeats }) => unit === step.unit && repeats > 0)) {
+    const message = `a node has started by itself (muster status ${step.cluster}), and the stop is refused: ${first.message}`;
+    return { refused: [{ ...first, message, passesWhen: "that node was stopped by hand" }] };
+  }
+  const early = step.verb === "start" && refused.find(({ rule }) => rule === "out-of-order");
+  const event = early && repeatStops(order, step, [step.cluster], early.message);
+  return event ? { refused: [], event } : { refused };
+}

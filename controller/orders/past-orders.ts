@@ -1,0 +1,124 @@
+/** What later decisions need of the orders that have ended. It grows with the fleet, never with its history. Pure. */
+
+import { LIMITS } from "../../shared/limits.ts";
+import { memoizeLast } from "../../shared/memoize-last.ts";
+import { numberOf } from "../journal/chain.ts";
+import { median, RUNS_COUNTED } from "../run/earlier/typical-duration.ts";
+import type { HostCommand, Order, OrderStep, Unit } from "./order.ts";
+import { findCommand, pickSteps } from "./order.ts";
+
+/** A longer time between two steps was a pause, not planning. */
+const LONGEST_GAP_MS = 60_000;
+
+/** Of one verb and set of clusters. Drains of ever other groups of hosts would otherwise add samples without end. */
+const MOST_SAMPLES = RUNS_COUNTED * LIMITS.hostsPerOrder;
+
+/** A unit that was finished without a person. `order`: its number. */
+interface UnitSample {
+  readonly order: number;
+  readonly unit: string;
+  readonly ms: number;
+}
+
+interface HostTrace {
+  /** Of the newest order that acted on the host: its number, and its last command there if that has no result. */
+  readonly order: number;
+  readonly unfinished: HostCommand | null;
+  /** The newest command that may have changed its power. */
+  readonly switched: HostCommand | null;
+}
+
+export interface PastOrders {
+  /** By verb and clusters, newest first. */
+  readonly samples: Map<string, readonly UnitSample[]>;
+  readonly hosts: Map<string, HostTrace>;
+}
+
+export const readOrderNumber = (id: string): number => numberOf(id).number ?? 0;
+
+/** Call it once, when the order has ended. */
+export function learnFromOrder({ samples, hosts }: PastOrders, order: Order): void {
+  for (const [group, added] of measureUnits(order)) {
+    const counts = new Map<string, number>();
+    const kept = sortSamples([...added, ...(samples.get(group) ?? [])]).filter(({ unit }) => {
+      counts.set(unit, (counts.get(unit) ?? 0) + 1);
+      return (counts.get(unit) ?? 0) <= RUNS_COUNTED;
+    });
+    samples.set(group, kept.slice(0, MOST_SAMPLES));
+  }
+  for (const step of order.steps)
+    if (step.kind !== "run" && step.work) hosts.set(step.host, traceStep(hosts.get(step.host), order, step));
+}
+
+/** What all orders, open ones too, have last done to a host. */
+export function traceHost(past: PastOrders, openOrders: readonly Order[], host: string): HostTrace | undefined {
+  let trace = past.hosts.get(host);
+  for (const order of openOrders.toReversed())
+    for (const step of order.steps)
+      if (step.kind !== "run" && step.host === host && step.work) trace = traceStep(trace, order, step);
+  return trace;
+}
+
+function traceStep(before: HostTrace | undefined, { id }: Order, step: OrderStep): HostTrace {
+  const order = readOrderNumber(id);
+  const command = findCommand(step);
+  const hasFailed = command?.life.is === "ended" && command.life.how === "failed";
+  const isSwitch = command && step.kind === "power" && command.action !== "await-agent" && !hasFailed;
+  const earlier = before?.switched ?? null;
+  const switched = isSwitch && command.startedAtMs >= (earlier?.startedAtMs ?? 0) ? command : earlier;
+  if (before && before.order > order) return { ...before, switched };
+  return { order, unfinished: command?.life.is === "running" ? command : null, switched };
+}
+
+/** The longer of the unit's own median and that of this order so far, whose patch may be larger than last month's. */
+export function estimateUnit(
+  { id, verb }: Pick<Order, "id" | "verb">,
+  unit: Unit,
+  past: PastOrders,
+  openOrders: readonly Order[],
+): number | null {
+  const group = nameGroup(verb, unit);
+  const ofOpen = openOrders.flatMap((order) => (order.verb === verb && measureUnits(order).get(group)) || []);
+  const samples = sortSamples([...ofOpen, ...(past.samples.get(group) ?? [])]);
+  const findMedian = (matches: (sample: UnitSample) => boolean): number | null =>
+    median(
+      samples
+        .filter(matches)
+        .slice(0, RUNS_COUNTED)
+        .map(({ ms }) => ms),
+    );
+  const earlier = findMedian((sample) => sample.unit === unit.name) ?? findMedian(() => true);
+  return earlier === null ? null : Math.max(earlier, findMedian((sample) => sample.order === readOrderNumber(id)) ?? 0);
+}
+
+const nameGroup = (verb: string, { clusters }: Unit): string => `${verb} ${clusters.join()}`;
+const sortSamples = (samples: UnitSample[]): UnitSample[] => samples.sort((a, b) => b.order - a.order);
+
+const measureUnits = memoizeLast((order: Order): ReadonlyMap<string, readonly UnitSample[]> => {
+  const groups = new Map<string, UnitSample[]>();
+  for (const unit of order.units) {
+    const ms = measureSteps(pickSteps(order, unit.steps).filter(({ state }) => state !== "unneeded"));
+    const group = nameGroup(order.verb, unit);
+    if (ms !== null)
+      groups.set(group, [{ order: readOrderNumber(order.id), unit: unit.name, ms }, ...(groups.get(group) ?? [])]);
+  }
+  return groups;
+});
+
+/** Null unless all are done without a pause. */
+function measureSteps(steps: readonly OrderStep[]): number | null {
+  const spans = steps.flatMap(({ work }) => {
+    if (work?.life.is !== "ended" || work.life.how !== "done") return [];
+    const [fromMs, toMs] = [work.startedAtMs, work.life.atMs];
+    const hasPaused = "pauses" in work ? work.pauses > 0 : "withinMs" in work && toMs - fromMs > work.withinMs;
+    return hasPaused || toMs < fromMs ? [] : { fromMs, toMs };
+  });
+  if (spans.length < steps.length) return null;
+  spans.sort((a, b) => a.fromMs - b.fromMs);
+  let [ms, atMs] = [0, spans[0]?.fromMs ?? 0];
+  for (const { fromMs, toMs } of spans) {
+    ms += Math.max(0, toMs - Math.max(atMs, fromMs - LONGEST_GAP_MS));
+    atMs = Math.max(atMs, toMs);
+  }
+  return ms;
+}

@@ -1,0 +1,175 @@
+/** What an order is asked to do: which hosts and clusters that affects, which options fit, and what its plan consists of. Pure. */
+
+import { hash } from "node:crypto";
+import type { Cluster } from "../../../shared/cluster/cluster.ts";
+import { resolveNodeName } from "../../../shared/cluster/names.ts";
+import { listNames } from "../../../shared/document/nearest.ts";
+import { MusterError } from "../../../shared/errors.ts";
+import { LIMITS } from "../../../shared/limits.ts";
+import type { OrderNeed } from "../../../shared/order-need.ts";
+import { findOrderNeed } from "../../../shared/order-need.ts";
+import { PATCH_JOB } from "../../plan/drain/drained-nodes.ts";
+import type { Plan, PlanOptions } from "../../plan/plan-types.ts";
+import type { Deadline, OrderVerb, PlannedStep } from "../order-events.ts";
+import { isHostOrder } from "../order-events.ts";
+import type { Forecast } from "./estimate-stop.ts";
+
+export interface OrderScope {
+  readonly verb: string;
+  readonly clusters: readonly string[];
+  readonly options: PlanOptions;
+}
+
+export interface PlannedOrder {
+  /** Digest of the steps and all plans: the same id means the same work. */
+  readonly id: string;
+  readonly verb: OrderVerb;
+  readonly steps: readonly PlannedStep[];
+  /** One per cluster, in the order in which the steps begin. */
+  readonly plans: readonly Plan[];
+  readonly warnings: readonly string[];
+  /** With a deadline: what is shown of it, and what the order records. */
+  readonly forecast?: Forecast;
+  readonly deadline?: Omit<Deadline, "atMs">;
+}
+
+/** The id of a planned order, from all that decides what it does. */
+export const digestPlan = (...decisive: readonly unknown[]): string =>
+  hash("sha256", JSON.stringify(decisive)).slice(0, 8);
+
+export const hasDeadline = ({ withinMs }: PlanOptions): boolean => withinMs !== undefined;
+export const switchesPower = ({ powerOff, powerOn }: PlanOptions): boolean => powerOff === true || powerOn === true;
+
+/**
+ * Fills in `options.hosts`, and replaces `clusters` by all that have a node there: roles, approvals and locks apply to each.
+ * Resolving twice changes nothing. Other orders are returned as they are. Throws bad-input, not-found.
+ */
+export function resolveScope<T extends OrderScope>(request: T, fleet: readonly { readonly cluster: Cluster }[]): T {
+  const { verb, options } = request;
+  mustFitVerb(verb, options);
+  if ((options.powerOff && verb !== "stop") || (options.powerOn && verb !== "start"))
+    throw new MusterError("bad-input", `--power-off is for stop and --power-on for start; this is a ${verb}`);
+  const unnamed = options.wholeSite && fleet.find(({ cluster }) => !request.clusters.includes(cluster.name));
+  if (unnamed)
+    throw new MusterError("bad-input", `the whole site includes ${unnamed.cluster.name}: ask again with --all`);
+  if (options.keepOn?.length && !options.powerOff) throw new MusterError("bad-input", "--keep-on needs --power-off");
+  validateDeadline(verb, options);
+  if (!isHostOrder(verb)) return request;
+  const known = fleet.map(({ cluster }) => cluster);
+  const named = request.clusters.map((name) => {
+    const cluster = known.find((one) => one.name === name);
+    if (!cluster) throw new MusterError("not-found", `there is no usable cluster "${name}"; see: muster status`);
+    return cluster;
+  });
+  const given = options.hosts ?? [];
+  if (options.nodes?.length) throw new MusterError("bad-input", `${verb} takes whole hosts: use --hosts, not --nodes`);
+  if (given.length === 0 && verb !== "patch") throw new MusterError("bad-input", `name the host to ${verb}`);
+  const available = new Set(listHosts(named.length > 0 ? named : known));
+  const unknown = given.find((host) => !available.has(host));
+  if (unknown !== undefined)
+    throw new MusterError("not-found", `no node is on a host "${unknown}"; hosts: ${listNames([...available])}`);
+  const wanted = given.length > 0 ? given : listHosts(named);
+  const leftOut = known
+    .filter((cluster) => options.without.length > 0 && listNodesOn(cluster, wanted).length > 0)
+    .flatMap((cluster) => findNodes(cluster, options.without).map(({ host }) => host));
+  const hosts = new Set(wanted.filter((host) => !leftOut.includes(host)));
+  if (hosts.size === 0)
+    throw new MusterError("bad-input", `no host to ${verb}: name a cluster, or apply its file first`);
+  if (hosts.size > LIMITS.hostsPerOrder)
+    throw new MusterError(
+      "bad-input",
+      `${hosts.size} hosts are more than ${LIMITS.hostsPerOrder}: name fewer clusters`,
+    );
+  const affected = known.filter(({ nodes }) => nodes.some(({ host }) => hosts.has(host)));
+  const clusters = affected.map(({ name }) => name).sort();
+  const stranger =
+    options.outage?.find((name) => !clusters.includes(name)) ??
+    [...options.without, ...(options.leader ? [options.leader] : [])].find((name) =>
+      affected.every((cluster) => findNodes(cluster, [name]).length === 0),
+    );
+  if (stranger !== undefined)
+    throw new MusterError(
+      "bad-input",
+      `"${stranger}" is not part of this ${verb}, which affects ${listNames(clusters)}`,
+    );
+  return { ...request, clusters, options: { ...options, hosts: [...hosts] } };
+}
+
+/** Throws bad-input. */
+function validateDeadline(verb: string, { withinMs, unattended, inWindow }: PlanOptions): void {
+  if (withinMs === undefined || unattended) return;
+  if (verb !== "stop") throw new MusterError("bad-input", `--within is for stop, not for ${verb}`);
+  if (inWindow) throw new MusterError("bad-input", "--within acts now and --in-window waits; give one of them");
+  if (withinMs > LIMITS.withinSeconds * 1000)
+    throw new MusterError("bad-input", `--within is at most ${LIMITS.withinSeconds / 3600}h`);
+}
+
+const USE_AN_ORDER = "start one with this cluster: StartOrder, or POST /v1/orders";
+const ONLY_AN_ORDER: Partial<Record<OrderNeed, string>> = {
+  power: "only an order switches power: plan and start one, also for a single cluster",
+  deadline: `only an order has a deadline; ${USE_AN_ORDER}`,
+  window: `only an order waits for a window; ${USE_AN_ORDER}`,
+};
+
+/** A host's verb passes, because a definition may have a procedure of that name. Throws bad-input. */
+export function mustFitRun(verb: string, options: PlanOptions): void {
+  const need = findOrderNeed({ ...options, verb, hasDeadline: hasDeadline(options) });
+  if (need && ONLY_AN_ORDER[need]) throw new MusterError("bad-input", ONLY_AN_ORDER[need]);
+  mustFitVerb(verb, options);
+}
+
+/** A stop that ignored `hosts` would take the whole cluster. Throws bad-input. */
+function mustFitVerb(verb: string, options: PlanOptions): void {
+  const { hosts, reboot, outage, parallel } = options;
+  if (verb !== "patch" && (reboot || parallel || outage?.length || (hosts?.length && !isHostOrder(verb))))
+    throw new MusterError("bad-input", `the options hosts, reboot, outage and parallel are for patch, not for ${verb}`);
+}
+
+/** The order's options as they apply to a run of one of its clusters. */
+export function selectRunOptions(
+  { verb, options }: Pick<OrderScope, "verb" | "options">,
+  cluster: Cluster,
+  nodes?: readonly string[],
+): PlanOptions {
+  if (!isHostOrder(verb)) return { ...omitPower(options), ...(nodes && { nodes }) };
+  const { hosts: _hosts, reboot: _reboot, outage: _outage, parallel: _parallel, ...shared } = options;
+  return {
+    ...shared,
+    ofHost: true,
+    ...(verb === "patch" && { job: PATCH_JOB }),
+    without: findNodes(cluster, options.without).map(({ name }) => name),
+    leader: findNodes(cluster, options.leader ? [options.leader] : [])[0]?.name ?? null,
+    nodes: nodes ?? [],
+  };
+}
+
+/** The order switches power; its runs know nothing of that. */
+export const omitPower = ({
+  powerOff: _off,
+  powerOn: _on,
+  keepOn: _kept,
+  wholeSite: _all,
+  ...options
+}: PlanOptions): PlanOptions => options;
+
+/** These clusters, and all that share a host with them other than those `spared`. */
+export function listNeighbours(
+  names: readonly string[],
+  spared: readonly string[],
+  fleet: readonly { readonly cluster: Cluster }[],
+): string[] {
+  const known = fleet.map(({ cluster }) => cluster);
+  const hosts = listHosts(known.filter(({ name }) => names.includes(name))).filter((host) => !spared.includes(host));
+  return [...new Set([...names, ...known.flatMap((one) => (listNodesOn(one, hosts).length > 0 ? one.name : []))])];
+}
+
+const listHosts = (clusters: readonly Cluster[]): string[] =>
+  clusters.flatMap(({ nodes }) => nodes.map(({ host }) => host));
+
+export const listNodesOn = ({ nodes }: Cluster, hosts: readonly string[]): string[] =>
+  nodes.filter(({ host }) => hosts.includes(host)).map(({ name }) => name);
+
+function findNodes(cluster: Cluster, typed: readonly string[]): Cluster["nodes"] {
+  const names = typed.map((name) => resolveNodeName(cluster, name));
+  return cluster.nodes.filter(({ name }) => names.includes(name));
+}

@@ -1,0 +1,90 @@
+/**
+ * Puts the clusters of an order in sequence. Dependents stop before the clusters they read from, and start after them.
+ * Unrelated clusters run in parallel. Pure.
+ */
+import { MusterError } from "../../../shared/errors.ts";
+import type { Plan } from "../../plan/plan-types.ts";
+import type { Needs } from "../needs.ts";
+import { allNeedsOf, cycleText, cycleThrough } from "../needs.ts";
+import type { ClusterVerb, PlannedStep } from "../order-events.ts";
+
+/** The steps, sorted so that they could run one by one. Throws needs-cycle. */
+export function sequenceClusters(verb: ClusterVerb, names: readonly string[], needs: Needs): PlannedStep[] {
+  const cycle = cycleThrough(needs, names);
+  if (cycle) throw new MusterError("needs-cycle", `dependency cycle: ${cycleText(cycle)}`);
+  const stopping = sortDependentsFirst([...new Set(names)], needs);
+  switch (verb) {
+    case "stop":
+      return sequenceStops(stopping, needs);
+    case "start":
+      return sequenceStarts(stopping.toReversed(), needs, []);
+    case "restart":
+      return sequenceRestarts(stopping, needs);
+  }
+}
+
+/** A cluster without relations to the others restarts by its own procedure. The others stop, then start. */
+function sequenceRestarts(stopping: readonly string[], needs: Needs): PlannedStep[] {
+  const alone = stopping.filter((name) => !stopping.some((other) => areRelated(needs, name, other)));
+  const together = stopping.filter((name) => !alone.includes(name));
+  const down = sequenceStops(together, needs);
+  const up = sequenceStarts(together.toReversed(), needs, down);
+  return [...down, ...up, ...alone.map((cluster) => ({ cluster, verb: "restart" as const, after: [] }))];
+}
+
+function sequenceStops(stopping: readonly string[], needs: Needs): PlannedStep[] {
+  return stopping.map((cluster) => {
+    const readers = stopping.filter((other) => allNeedsOf(needs, other).has(cluster));
+    const last = keepNearest(readers, (reader, between) => allNeedsOf(needs, reader).has(between));
+    return { cluster, verb: "stop", after: last.map((reader) => stopping.indexOf(reader)) };
+  });
+}
+
+/** `down`: the stop steps. Each start waits for the stop of its own cluster. */
+function sequenceStarts(starting: readonly string[], needs: Needs, down: readonly PlannedStep[]): PlannedStep[] {
+  return starting.map((cluster) => {
+    const needed = starting.filter((other) => allNeedsOf(needs, cluster).has(other));
+    const last = keepNearest(needed, (far, between) => allNeedsOf(needs, between).has(far));
+    const own = down.findIndex((step) => step.cluster === cluster);
+    return {
+      cluster,
+      verb: "start",
+      after: [...(own < 0 ? [] : [own]), ...last.map((other) => down.length + starting.indexOf(other))],
+    };
+  });
+}
+
+/** Removes names that another of them already waits for. */
+const keepNearest = (names: readonly string[], isBefore: (name: string, between: string) => boolean) =>
+  names.filter((name) => !names.some((between) => between !== name && isBefore(name, between)));
+
+/** By level: clusters without dependents among them first, then as they were named. */
+function sortDependentsFirst(names: readonly string[], needs: Needs): string[] {
+  const ordered: string[] = [];
+  while (ordered.length < names.length) {
+    const left = names.filter((name) => !ordered.includes(name));
+    ordered.push(...left.filter((name) => !left.some((other) => allNeedsOf(needs, other).has(name))));
+  }
+  return ordered;
+}
+
+const areRelated = (needs: Needs, a: string, b: string) => allNeedsOf(needs, a).has(b) || allNeedsOf(needs, b).has(a);
+
+/** Cuts a roll into runs wherever no node is under way. */
+export function sequenceRoll({ cluster, phases, nodes: planned, neighbours }: Plan): PlannedStep[] {
+  const hosts = new Map(planned.map(({ node, host }) => [node, host]));
+  const acted = phases.flatMap(({ kind, nodes, already }) => (kind === "act" ? [[...nodes, ...already]] : []));
+  const lastPhase = new Map(acted.flatMap((nodes, i) => nodes.map((node) => [node, i] as const)));
+  const steps: PlannedStep[] = [];
+  let nodes: string[] = [];
+  for (const [i, more] of acted.entries()) {
+    nodes = [...new Set([...nodes, ...more])];
+    if (nodes.length === 0 || nodes.some((node) => (lastPhase.get(node) ?? 0) > i)) continue;
+    const after = steps.length === 0 ? [] : [steps.length - 1];
+    const host = [...new Set(nodes.map((node) => hosts.get(node)))].join(", ");
+    const shared = neighbours && { clusters: [cluster, ...neighbours] };
+    steps.push({ cluster, verb: "roll", host, nodes, ...shared, unit: nodes.join(", "), opens: true, after });
+    nodes = [];
+  }
+  return steps;
+}

@@ -1,0 +1,148 @@
+/** Puts the steps of a drain, a return or a patch in sequence. Pure. */
+
+import type { Cluster } from "../../../shared/cluster/cluster.ts";
+import type { HostAction, RebootPolicy } from "../../../shared/config/patching.ts";
+import type { Needs } from "../needs.ts";
+import { allNeedsOf } from "../needs.ts";
+import type { PlannedStep } from "../order-events.ts";
+import { NO_CLUSTER } from "../order-events.ts";
+import { listNodesOn } from "./scope.ts";
+import { sequenceClusters } from "./sequence-clusters.ts";
+
+export interface PatchedCluster {
+  readonly cluster: Cluster;
+  /** `outage`: stop, patch, start. `stopped`: it is down already, and stays so. */
+  readonly mode: "roll" | "outage" | "stopped";
+  /** In the order of its roll, or else of its start. */
+  readonly hosts: readonly string[];
+  readonly leaderHost: string | null;
+  /** Its roll warns of an effect on clients, so a second change of leader costs more than elsewhere. */
+  readonly isNoticed: boolean;
+}
+
+export interface PatchLayout {
+  readonly hosts: readonly string[];
+  readonly clusters: readonly PatchedCluster[];
+  readonly needs: Needs;
+  readonly reboot: RebootPolicy;
+  /** Those of controllers and of NATS. */
+  readonly controlHosts: ReadonlySet<string>;
+}
+
+export const ACTIONS_FOR: Readonly<Record<RebootPolicy, readonly HostAction[]>> = {
+  always: ["patch", "reboot"],
+  "if-needed": ["patch", "reboot-needed", "reboot"],
+  never: ["patch"],
+};
+
+type ChainedStep = Omit<PlannedStep, "after">;
+
+/** Dependents are drained first and returned last. Throws needs-cycle. */
+export function sequenceDrain(
+  verb: "drain" | "return",
+  hosts: readonly string[],
+  clusters: readonly Cluster[],
+  needs: Needs,
+): PlannedStep[] {
+  const host = hosts.join(", ");
+  const sorted = sortDependentsFirst(clusters, needs);
+  return (verb === "drain" ? sorted : sorted.toReversed()).map((cluster, i) => ({
+    ...{ cluster: cluster.name, verb, host, unit: host, nodes: listNodesOn(cluster, hosts) },
+    ...(i === 0 ? { opens: true, after: [] } : { after: [i - 1] }),
+  }));
+}
+
+/** The steps of a unit form a chain. A unit waits for earlier ones of the same cluster, or of one related by `needs`. */
+export function sequencePatch(layout: PatchLayout): PlannedStep[] {
+  const steps: PlannedStep[] = [];
+  const lastOf = new Map<string, number>();
+  const needed = new Map(layout.clusters.map(({ cluster: { name } }) => [name, allNeedsOf(layout.needs, name)]));
+  const areRelated = (a: string, b: string) => a === b || needed.get(a)?.has(b) || needed.get(b)?.has(a);
+  const onHost = groupByHost(layout);
+  for (const { unit, hosts, stopped } of listUnits(layout, onHost, areRelated)) {
+    const chain: ChainedStep[] = [
+      ...stopped.map((cluster): ChainedStep => ({ cluster, verb: "stop" })),
+      ...hosts.flatMap((host) => listHostSteps(layout, host, onHost.get(host) ?? [])),
+      ...stopped.toReversed().map((cluster): ChainedStep => ({ cluster, verb: "start" })),
+    ];
+    const clusters = [...new Set(hosts.flatMap((host) => onHost.get(host) ?? []))].map(({ cluster }) => cluster.name);
+    const before = [...lastOf].flatMap(([name, last]) => (clusters.some((one) => areRelated(one, name)) ? [last] : []));
+    const alone = hosts.some((host) => layout.controlHosts.has(host));
+    const first = { opens: true, ...(alone && { alone }), after: [...new Set(before)] };
+    for (const [i, step] of chain.entries())
+      steps.push({ ...step, unit, ...(i === 0 ? first : { after: [steps.length - 1] }) });
+    for (const name of clusters) lastOf.set(name, steps.length - 1);
+  }
+  return steps;
+}
+
+type ClustersByHost = ReadonlyMap<string, readonly PatchedCluster[]>;
+
+function groupByHost({ clusters }: PatchLayout): ClustersByHost {
+  const onHost = new Map<string, PatchedCluster[]>();
+  for (const one of clusters.toSorted((a, b) => Number(b.isNoticed) - Number(a.isNoticed)))
+    for (const host of new Set(one.cluster.nodes.map((node) => node.host)))
+      onHost.set(host, [...(onHost.get(host) ?? []), one]);
+  return onHost;
+}
+
+function listHostSteps(
+  { needs, reboot }: PatchLayout,
+  host: string,
+  clusters: readonly PatchedCluster[],
+): ChainedStep[] {
+  const rolling = clusters.flatMap(({ mode, cluster }) => (mode !== "outage" ? [cluster] : []));
+  const runs = sortDependentsFirst(rolling, needs).map((one) => ({
+    cluster: one.name,
+    host,
+    nodes: listNodesOn(one, [host]),
+  }));
+  return [
+    ...runs.map((run): ChainedStep => ({ ...run, verb: "drain" })),
+    ...ACTIONS_FOR[reboot].map((verb) => ({ ...NO_CLUSTER, verb, host })),
+    ...runs.toReversed().map((run): ChainedStep => ({ ...run, verb: "return" })),
+  ];
+}
+
+/** One for each host. Clusters with an outage that share a host, or need each other, form one with all their hosts. */
+function listUnits(layout: PatchLayout, onHost: ClustersByHost, areRelated: (a: string, b: string) => unknown) {
+  let groups: PatchedCluster[][] = [];
+  for (const one of layout.clusters.filter(({ mode }) => mode === "outage")) {
+    const isLinked = (other: PatchedCluster) =>
+      areRelated(one.cluster.name, other.cluster.name) || listNodesOn(other.cluster, one.hosts).length > 0;
+    const linked = groups.filter((group) => group.some(isLinked));
+    groups = [...groups.filter((group) => !linked.includes(group)), [...linked.flat(), one]];
+  }
+  const sorted = sortHosts(layout, onHost);
+  return sorted.flatMap((host) => {
+    const group = groups.find((members) => members.some((one) => onHost.get(host)?.includes(one)));
+    if (!group) return [{ unit: host, hosts: [host], stopped: [] }];
+    // In the order of their start: a service that starts at boot then never runs before those that it must follow.
+    const all = new Set(group.flatMap(({ hosts }) => hosts));
+    if (sorted.findLast((one) => all.has(one)) !== host) return [];
+    const stopped = sortDependentsFirst(
+      group.map(({ cluster }) => cluster),
+      layout.needs,
+    ).map(({ name }) => name);
+    return [
+      { unit: `outage of ${stopped.join(", ")}`, hosts: [...all].filter((one) => sorted.includes(one)), stopped },
+    ];
+  });
+}
+
+/** Leaders go last, and very last that of the cluster closest to the clients: it changes its leader only once. */
+function sortHosts({ hosts, clusters, needs }: PatchLayout, onHost: ClustersByHost): string[] {
+  const byNotice = clusters.toSorted((a, b) => Number(b.isNoticed) - Number(a.isNoticed)).map(({ cluster }) => cluster);
+  const weights = new Map(sortDependentsFirst(byNotice, needs).map((cluster, i) => [cluster, clusters.length - i]));
+  const ranked = hosts.map((host) => {
+    const here = onHost.get(host) ?? [];
+    const leads = Math.max(0, ...here.map((one) => (one.leaderHost === host ? (weights.get(one.cluster) ?? 0) : 0)));
+    return { host, leads, place: Math.max(...here.map((one) => one.hosts.indexOf(host))) };
+  });
+  return ranked.sort((a, b) => a.leads - b.leads || a.place - b.place).map(({ host }) => host);
+}
+
+function sortDependentsFirst(clusters: readonly Cluster[], needs: Needs): Cluster[] {
+  const byName = new Map(clusters.map((cluster) => [cluster.name, cluster]));
+  return sequenceClusters("stop", [...byName.keys()], needs).flatMap(({ cluster }) => byName.get(cluster) ?? []);
+}

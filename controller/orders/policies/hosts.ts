@@ -1,0 +1,117 @@
+/** The policies of orders that work on hosts: how many at once, how long a boot is waited for, and what a skip leaves out. Pure. */
+
+import { MusterError } from "../../../shared/errors.ts";
+import { listed } from "../../run/model/truncate-evidence.ts";
+import type { Order, OrderStep } from "../order.ts";
+import { hasWork, isRun } from "../order.ts";
+import type { OrderEventBody } from "../order-events.ts";
+import { nameStep } from "../order-events.ts";
+import { listInState, nameSubject } from "../steps.ts";
+import type { Policy } from "./policy.ts";
+import { describeOpen } from "./policy.ts";
+
+/** Bounds how many hosts a bad patch reaches before its first failure pauses the order. */
+const HOSTS_AT_ONCE = 10;
+/** After a boot, agents reconnect and services start by themselves: that takes minutes rather than seconds. */
+const MOST_TRIES_AFTER_BOOT = 36;
+/** The refusal that waits for a whole start: about 20 minutes. */
+export const STILL_STARTING = "still-starting";
+const MOST_TRIES_FOR_START = 240;
+/** Whatever starts a node more often than this before one step needs a person. */
+const MOST_REPEATS = 2;
+
+export const BOOT_POLICY: Partial<Policy> = {
+  countTries: (rule) => (rule === STILL_STARTING ? MOST_TRIES_FOR_START : MOST_TRIES_AFTER_BOOT),
+};
+
+export const DRAIN_POLICY: Partial<Policy> = {
+  // Whoever waits for a drain takes its end as leave to reboot.
+  skip: ({ id }) => {
+    throw new MusterError("wrong-run-state", `a drain cannot leave a cluster running: resume or abort ${id}`);
+  },
+};
+
+export const PATCH_POLICY: Partial<Policy> = {
+  admit: admitUnits,
+  skip: skipHost,
+  describeProgress: (order) => [summarizePatch(order)],
+  describeAbort: (order) => `; ${summarizePatch(order)}${describeOpen(order)}`,
+  conclude: (order) => [listInState(order, "broken").length > 0 ? "failed" : "done", summarizePatch(order)],
+};
+
+/** No further host begins while a run waits for a person. */
+function admitUnits(
+  { steps, options }: Order,
+  due: readonly OrderStep[],
+  isBeginning: (step: number) => boolean,
+): OrderStep[] {
+  const findUnits = (matches: (step: OrderStep) => unknown) => new Set(steps.filter(matches).map(({ unit }) => unit));
+  const unfinished = findUnits(({ state }) => state === "ahead" || state === "open");
+  const active = findUnits(
+    (step) => unfinished.has(step.unit) && (hasWork(step) || isBeginning(step.index) || step.repeats > 0),
+  );
+  const solitary = findUnits(({ alone }) => alone);
+  const isPaused = steps.some(({ state, work }) => state === "open" && work?.life.is === "paused");
+  return due.filter(({ unit }) => {
+    if (active.has(unit)) return true;
+    const most = [unit, ...active].some((one) => solitary.has(one)) ? 1 : (options.parallel ?? HOSTS_AT_ONCE);
+    if (isPaused || active.size >= most) return false;
+    active.add(unit);
+    return true;
+  });
+}
+
+/** "2 of 3 hosts patched, 1 rebooted; skipped: db-3", without the full stop. */
+function summarizePatch(order: Order): string {
+  const { steps, options } = order;
+  const namePlace = (step: OrderStep) => step.host ?? nameSubject(step);
+  const count = (wanted: string) => steps.filter(({ verb, state }) => verb === wanted && state === "done").length;
+  const begun = new Set(steps.filter(hasWork).map(namePlace));
+  const away = steps.filter((step) => step.state !== "done" && begun.has(namePlace(step)));
+  const lists = Object.entries({
+    skipped: listInState(order, "skipped"),
+    "not returned by this order": away.filter(({ verb }) => verb === "return"),
+    "not started": away.filter(({ verb }) => verb === "start"),
+  }).flatMap(([title, some]) => (some.length > 0 ? `${title}: ${listed([...new Set(some.map(namePlace))])}` : []));
+  return [`${count("patch")} of ${options.hosts?.length} hosts patched, ${count("reboot")} rebooted`, ...lists].join(
+    "; ",
+  );
+}
+
+/**
+ * A host that was not begun is left alone. One that is drained is returned without further commands, unless one of them
+ * may still be running, or only its return is left: then it stays drained.
+ */
+function skipHost({ id, steps, life }: Order, host: string): { step: number; also: number[] } {
+  const own = steps.filter((step) => step.host === host);
+  if (own.length === 0) throw new MusterError("not-found", `${id} patches no host ${host}`);
+  const unit = own[0]?.unit;
+  const open = own.filter(({ state, kind }) => state === "open" && kind === "command");
+  if (open.length > 0 && (life.is !== "paused" || unit !== host))
+    throw new MusterError("wrong-run-state", `${nameStep(open[0])} has no result yet: wait for it, or abort ${id}`);
+  const left = own.filter(({ state }) => state === "ahead" || state === "broken");
+  const work = left.filter(({ verb }) => verb !== "return");
+  const isBegun = own.some(({ state, repeats }) => state !== "ahead" || repeats > 0);
+  const [first, ...others] = isBegun && open.length === 0 && work.length > 0 ? work : [...open, ...left];
+  if (!first) throw new MusterError("wrong-run-state", `${id} has no step of ${host} left to skip`);
+  // An outage without a host to patch is not begun.
+  const rest = steps.filter((step) => step.unit === unit && step.host !== host && step.state !== "skipped");
+  const isPointless = !isBegun && rest.every((step) => !step.host && step.state === "ahead");
+  return { step: first.index, also: [...others, ...(isPointless ? rest : [])].map(({ index }) => index) };
+}
+
+/** Stops nodes again that a package or a boot has started. Null if this unit has not stopped these clusters, or has done so often enough. */
+export function repeatStops(
+  order: Order,
+  step: OrderStep,
+  clusters: readonly string[],
+  reason: string,
+): OrderEventBody | null {
+  const anew = order.steps.filter(isRun).flatMap(({ unit, cluster, verb, host, work }) => {
+    const stops = verb === "stop" || (verb === "drain" && host === step.host);
+    return unit === step.unit && stops && clusters.includes(cluster) ? (work?.id ?? []) : [];
+  });
+  return anew.length > 0 && step.repeats < MOST_REPEATS
+    ? { type: "order-repeated", step: step.index, anew, reason }
+    : null;
+}

@@ -1,0 +1,96 @@
+/** What an unattended order does in a person's place. It never retries a command, skips a node or declares a host dead. Pure. */
+
+import { isEnabledHere } from "../../../shared/definition/feature-flags.ts";
+import type { Definition } from "../../../shared/definition/schema.ts";
+import type { Run, Step } from "../../run/model/run.ts";
+import { currentPhase } from "../../run/model/run.ts";
+import { isResting } from "../occupancy.ts";
+import type { Order, RunStep } from "../order.ts";
+import { isRun } from "../order.ts";
+import { mergeFlags } from "../plans/estimate-stop.ts";
+import { decideDeadline } from "./deadline.ts";
+import type { OrderEffect, Policy, Situation } from "./policy.ts";
+import { append } from "./policy.ts";
+
+/** A pause is checked again after this time. */
+const RESUME_AFTER_MS = 10_000;
+/** Runs of one step. */
+const MOST_RUNS = 3;
+
+export const UNATTENDED_POLICY: Partial<Policy> = { decisions: [decideDeadline, abortOtherOrders, answerRuns] };
+
+function abortOtherOrders({ id, verb, who, clusters, life }: Order, { openOrders }: Situation): OrderEffect[] {
+  if (verb !== "stop" || life.is !== "running") return [];
+  return openOrders
+    .filter((other) => !(other.options.unattended && other.verb === "stop") && !isResting(other))
+    .filter((other) => other.clusters.some((name) => clusters.includes(name)))
+    .map((other) => ({
+      do: "abort-order",
+      order: other,
+      request: { do: "abort", who, reason: `${id} stops its clusters` },
+    }));
+}
+
+/** Its own runs that have paused, and other runs that are in its way. */
+function answerRuns(order: Order, situation: Situation): OrderEffect[] {
+  const { id, verb, who, life, steps } = order;
+  return (life.is === "running" ? steps.filter(isRun) : []).flatMap((step): OrderEffect[] => {
+    const run = situation.findOpenRun(step.cluster);
+    if (run && step.state === "open") return answerPause(order, step, run, situation);
+    if (!run || step.state !== "ahead" || !mustYield(run, verb, situation)) return [];
+    return [
+      { do: "ask-run", run: run.id, request: { do: "abort", who, reason: `${id} must ${verb} ${step.cluster}` } },
+    ];
+  });
+}
+
+/** A new plan would repeat a command whose goal was not seen, or that has none. While there is one, the run only checks again. */
+function answerPause(order: Order, { index, runs, cluster }: RunStep, run: Run, situation: Situation): OrderEffect[] {
+  const { id, life } = run;
+  const definition = situation.clusters.get(cluster)?.definition;
+  if (life.is !== "paused" || life.rule === "asked" || !definition) return [];
+  const silent = order.verb === "stop" ? listSilentNodes(situation, cluster, true) : [];
+  const dropped = listDroppedPhases(order, run, definition);
+  const wouldRepeat = run.phases.some(({ plan, steps }) => {
+    const isUnproven = (step: Step) =>
+      step.is === "ended" || (plan.until === null && step.is === "seen" && step.command !== null);
+    return (
+      !dropped.includes(plan.name) && [...steps].some(([node, step]) => isUnproven(step) && !silent.includes(node))
+    );
+  });
+  // The step is ahead again then, and the next turn aborts the run.
+  if (currentPhase(run) && run.open.size === 0 && !wouldRepeat && runs.length < MOST_RUNS)
+    return [append({ type: "order-repeated", step: index, anew: [id], reason: life.reason })];
+  const accept = life.rule === "roles-changed" ? [life.rule] : [];
+  // Which copy starts first is a person's decision.
+  if (accept.length > 0 && run.plan.verb !== "stop") return [];
+  if (Math.abs(situation.wallMs - life.atMs) < RESUME_AFTER_MS * run.pauses) return [];
+  return [{ do: "ask-run", run: id, request: { do: "resume", who: order.who, accept } }];
+}
+
+/** Those that a new plan, which takes every shortcut, would leave out. */
+function listDroppedPhases({ verb, deadline }: Order, { cluster }: Run, definition: Definition): string[] {
+  const procedure = definition.procedures[verb];
+  const shortened = { ...cluster.options, ...mergeFlags(deadline?.clusters[cluster.name]?.shortcuts ?? []) };
+  const phases = procedure && "phases" in procedure ? procedure.phases : [];
+  const kept = phases.filter((phase) => isEnabledHere(definition, phase, shortened)).map(({ phase }) => phase);
+  return phases.flatMap(({ phase }) => (kept.includes(phase) ? [] : phase));
+}
+
+/** Whether a run that occupies a cluster is aborted. */
+function mustYield({ life, plan, order, approval }: Run, verb: string, { openOrders }: Situation): boolean {
+  const isUnattended =
+    approval?.is === "armed" || openOrders.some(({ id, options }) => id === order?.id && options.unattended);
+  // An unattended stop lets a person's stop go on, and the loss of power then pauses that.
+  if (life.is === "paused") return verb === "stop" || ((isUnattended || plan.verb === "stop") && life.rule !== "asked");
+  return life.is === "running" && verb === "stop" && plan.verb !== "stop";
+}
+
+/** None if all are silent. `wasAsked`: a new leader has not heard every agent before it has probed them. */
+export function listSilentNodes({ clusters, findPresence }: Situation, cluster: string, wasAsked: boolean): string[] {
+  const nodes = clusters.get(cluster)?.cluster.nodes ?? [];
+  const silent = nodes.filter(
+    ({ host }) => findPresence(host) === "silent" || (wasAsked && findPresence(host) === "never-seen"),
+  );
+  return silent.length < nodes.length ? silent.map(({ name }) => name) : [];
+}

@@ -1,0 +1,185 @@
+/**
+ * Applies maintenance windows to orders: says whether a unit may begin. A unit that has begun is never held. It is asked at every turn and
+ * sets no timer, so a stepped clock or a new freeze takes effect at once. Pure.
+ */
+
+import { hash } from "node:crypto";
+import type { Cluster } from "../../../shared/cluster/cluster.ts";
+import { memoizeLast } from "../../../shared/memoize-last.ts";
+import { isDisruptive } from "../../../shared/order-need.ts";
+import { findLostRights, RIGHTS_LOST } from "../../approvals/lost-rights.ts";
+import type { Plan, PlanOptions } from "../../plan/plan-types.ts";
+import type { RunOutline } from "../../run/earlier/run-outline.ts";
+import { typicalDuration } from "../../run/earlier/typical-duration.ts";
+import type { WindowVerdict } from "../../windows/window-rule.ts";
+import { judgeWindow, refuseByWindow, UNMEASURED_MS, WINDOW_RULE } from "../../windows/window-rule.ts";
+import { findOrderRefusal, hasBegun, isUnderWay, waitsForWindows } from "../occupancy.ts";
+import type { Order, OrderStep, Unit } from "../order.ts";
+import { listUnits, pickSteps, readSteps } from "../order.ts";
+import type { PlannedStep } from "../order-events.ts";
+import { estimateUnit } from "../past-orders.ts";
+import type { PlannedOrder } from "../plans/scope.ts";
+import { listDue } from "../steps.ts";
+import type { OrderEffect, Policy, Situation } from "./policy.ts";
+import { append, pauseAt } from "./policy.ts";
+
+interface Hold {
+  readonly reason: string;
+  /** Set if waiting does not help: the order pauses by this rule. */
+  readonly rule?: string;
+}
+
+type Judged = Pick<Order, "id" | "verb" | "steps" | "options">;
+
+const CLUSTER_CHANGED = "cluster-changed";
+
+export const WINDOW_POLICY: Partial<Policy> = {
+  decisions: [decideHolds],
+  findHold: (order, step, situation) => findHolds(order, pickSteps(order, [step]), situation).get(step)?.reason ?? null,
+};
+
+/** Records which steps wait. A pause is put off while a unit is under way: it would leave that host down. */
+function decideHolds(order: Order, situation: Situation): OrderEffect[] {
+  if (order.life.is !== "running") return [];
+  const due = listDue(order);
+  const holds = findHolds(order, due, situation);
+  const isIdle = () =>
+    !isUnderWay(order) && !due.some(({ index }) => situation.isBeginning({ id: order.id, step: index }));
+  const effects: OrderEffect[] = [];
+  for (const step of due) {
+    const { rule, reason = "" } = holds.get(step.index) ?? {};
+    if (rule && isIdle()) {
+      const event = pauseAt(order, step, { rule, why: reason });
+      const isChanged = event.type === "order-paused" && rule === CLUSTER_CHANGED;
+      return [...effects, append(isChanged ? { ...event, digests: digestClusters(order, situation) } : event)];
+    }
+    if (reason !== (step.waiting?.reason ?? ""))
+      effects.push(append({ type: "order-waiting", step: step.index, reason }));
+  }
+  return effects;
+}
+
+/** By step, for those of `due` that must not begin now. */
+function findHolds(order: Order, due: readonly OrderStep[], situation: Situation): Map<number, Hold> {
+  const holds = new Map<number, Hold>();
+  // All units of such an order begin together, right after its plans passed the rule.
+  const isAdmitted = !order.options.inWindow && order.verb !== "patch" && order.lastAtMs === order.startedAtMs;
+  if (isAdmitted) return holds;
+  const lost = situation.rightsOf && findLostRights(order, order.clusters, situation.rightsOf);
+  if (!lost && order.options.overrides.includes(WINDOW_RULE)) return holds;
+  const asked = new Set(due.filter(({ verb }) => isDisruptive(verb)).map(({ index }) => index));
+  for (const unit of order.units) {
+    const steps = unit.steps.filter((i) => asked.has(i));
+    if (steps.length === 0 || hasBegun(order, unit)) continue;
+    const hold = lost ? { rule: RIGHTS_LOST, reason: lost } : findUnitHold(order, unit, situation);
+    if (hold) for (const step of steps) holds.set(step, hold);
+  }
+  return holds;
+}
+
+function findUnitHold(order: Order, unit: Unit, situation: Situation): Hold | null {
+  const clusters = order.options.inWindow ? findClusters(unit, situation) : [];
+  const changed = clusters.find((one) => order.digests?.[one.name] !== digestCluster(one, order.verb, situation));
+  if (changed) {
+    const what = order.verb === "restart" ? "was stopped or started, or its file has changed" : "has a new file";
+    const reason = `${changed.name} ${what} since this was asked for. A resume keeps the planned steps; for a new plan, abort and ask again`;
+    return { rule: CLUSTER_CHANGED, reason };
+  }
+  const verdict = judgeUnit(order, unit, situation);
+  if (verdict.is === "never") return { rule: WINDOW_RULE, reason: `${verdict.why}. Apply wider windows, then resume` };
+  if (verdict.is === "closed")
+    return order.options.inWindow
+      ? { reason: `Waiting for the window that opens ${verdict.opens}: ${verdict.why}` }
+      : { rule: WINDOW_RULE, reason: `${verdict.why}. Resume when the next window opens, ${verdict.opens}` };
+  const [busy] = clusters.flatMap(({ name }) => findOrderRefusal(situation, name, order.verb, order.id) ?? []);
+  return busy ? { reason: `Waiting for other work: ${busy.message}` } : null;
+}
+
+function judgeUnit(order: Judged, unit: Unit, situation: Situation): WindowVerdict {
+  const { wallMs, past, openOrders } = situation;
+  const clusters = findClusters(unit, situation).filter(({ windows }) => windows);
+  if (!order.options.inWindow || clusters.length === 0) return judgeWindow(clusters, 0, wallMs);
+  const measured = estimateUnit(order, unit, past, openOrders);
+  const planned = order.steps[unit.steps[0] ?? 0]?.usualMs;
+  return judgeWindow(clusters, planned === undefined ? measured : Math.max(planned, measured ?? 0), wallMs);
+}
+
+/** Adds to a plan when the order would wait, and refuses one that could never finish. */
+export function reviewWindows(
+  planned: PlannedOrder,
+  options: PlanOptions,
+  situation: Situation,
+  runsOf: (cluster: string) => readonly RunOutline[],
+): PlannedOrder {
+  const { verb } = planned;
+  const waits = waitsForWindows({ verb, options });
+  // The plans of the clusters have applied the rule, except for a stopped cluster whose hosts are patched.
+  if (!waits && (verb !== "patch" || options.overrides.includes(WINDOW_RULE))) return planned;
+  const units = listUnits(readSteps(planned.steps));
+  const steps = waits ? addEstimates(planned, units, runsOf) : planned.steps;
+  const draft = { id: "", verb, steps: readSteps(steps), options };
+  const warnings = new Set(planned.warnings);
+  let { plans } = planned;
+  for (const unit of units) {
+    const verdict = judgeUnit(draft, unit, situation);
+    if (verdict.is === "open") continue;
+    if (waits && verdict.is === "closed")
+      warnings.add(`Waits until ${verdict.opens}, then checks again: ${verdict.why}.`);
+    else if (!plans.some(({ refused }) => refused.some(({ rule }) => rule === WINDOW_RULE))) {
+      const name = findClusters(unit, situation).find(({ windows }) => windows)?.name;
+      const refuse = (plan: Plan): Plan => ({ ...plan, refused: [...plan.refused, refuseByWindow(verdict, verb)] });
+      plans = plans.map((plan) => (plan.cluster === name ? refuse(plan) : plan));
+    }
+  }
+  return { ...planned, steps, plans, warnings: [...warnings] };
+}
+
+/** From earlier runs with the same plan, each shared out among the units of its cluster. */
+function addEstimates(
+  { verb, steps, plans }: PlannedOrder,
+  units: readonly Unit[],
+  runsOf: (cluster: string) => readonly RunOutline[],
+): PlannedStep[] {
+  const shares = new Map<string, number>();
+  for (const plan of plans) {
+    const usual = typicalDuration(plan, runsOf(plan.cluster));
+    if (usual)
+      shares.set(plan.cluster, usual.medianMs / units.filter(({ clusters }) => clusters.includes(plan.cluster)).length);
+  }
+  const byFirstStep = new Map(units.map((unit) => [unit.steps[0], unit.clusters]));
+  return steps.map((step, i) => {
+    const clusters = byFirstStep.get(i) ?? [];
+    const usualMs = Math.ceil(clusters.reduce((sum, name) => sum + (shares.get(name) ?? 0), 0));
+    // A part of the work can only show that it takes longer than is assumed anyway.
+    const isComplete = verb !== "patch" && clusters.every((name) => shares.has(name));
+    return usualMs > (isComplete ? 0 : UNMEASURED_MS) ? { ...step, usualMs } : step;
+  });
+}
+
+/** By cluster: a digest of what a person agreed to, for an order that may begin days later. */
+export function digestClusters(
+  { verb, units }: Pick<Order, "verb" | "units">,
+  situation: Situation,
+): Record<string, string> {
+  const clusters = units.flatMap((unit) => findClusters(unit, situation));
+  return Object.fromEntries(clusters.map((cluster) => [cluster.name, digestCluster(cluster, verb, situation)]));
+}
+
+/** With every cluster that is on its hosts now. */
+function findClusters({ clusters, hosts }: Unit, situation: Situation): Cluster[] {
+  return [...situation.clusters.values()]
+    .map(({ cluster }) => cluster)
+    .filter((cluster) => clusters.includes(cluster.name) || hosts.some((host) => listHosts(cluster).has(host)))
+    .sort((a, b) => a.name.localeCompare(b.name));
+}
+
+/** A restart would start a cluster that somebody has stopped meanwhile. */
+const digestCluster = (cluster: Cluster, verb: string, { isTakenDown }: Situation): string =>
+  `${digestLayout(cluster)}${verb === "restart" && isTakenDown(cluster.name) ? " stopped" : ""}`;
+
+const listHosts = memoizeLast(({ nodes }: Cluster) => new Set(nodes.map(({ host }) => host)));
+
+/** What the steps of an order were derived from. Each run reads the options again. */
+const digestLayout = memoizeLast(({ product, nodes, needs }: Cluster) =>
+  hash("sha256", JSON.stringify([product, nodes, needs])).slice(0, 12),
+);

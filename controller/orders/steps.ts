@@ -1,0 +1,125 @@
+/** What differs between the kinds of steps: their names, when they are overdue, and what is known of a host's power. Pure. */
+
+import { inTwoUnits } from "../../shared/duration-text.ts";
+import type { Ended } from "../run/model/run-events.ts";
+import { listed } from "../run/model/truncate-evidence.ts";
+import type { HostCommand, KnownPower, Order, OrderStep, PowerStep, StepState } from "./order.ts";
+import { findCommand, isPower, isRun, pickSteps } from "./order.ts";
+import type { OrderEventBody, Power } from "./order-events.ts";
+import { nameStep } from "./order-events.ts";
+
+/** Why a step cannot go on without a person. */
+export interface Obstacle {
+  readonly rule: string;
+  readonly why: string;
+}
+
+/** What a person names to skip it. */
+export const nameSubject = (step: OrderStep): string => (step.kind === "run" ? step.cluster : step.host);
+
+/** The id of its run, or what it does on its host. */
+export const nameWork = (step: OrderStep): string => (step.kind === "run" && step.work ? step.work.id : nameStep(step));
+
+export const listInState = ({ steps }: Order, state: StepState): OrderStep[] =>
+  steps.filter((step) => step.state === state);
+
+/** Whether later steps need not wait for it. */
+export const isSettled = ({ state }: OrderStep): boolean => state !== "ahead" && state !== "open" && state !== "broken";
+
+/** A step of a unit is passed only with all before it: a skipped host, or a repeated drain, lets nothing overtake. */
+export function listDue({ steps }: Order): OrderStep[] {
+  const passed = new Set<number>();
+  return steps.filter((step) => {
+    const isFree = step.after.every((i) => passed.has(i) || (step.kind === "run" && steps[i]?.isOvertaken));
+    // What must not follow a step that was given up was given up with it.
+    if (isSettled(step) && (isFree || !step.unit || step.state === "given-up")) passed.add(step.index);
+    return step.state === "ahead" && isFree;
+  });
+}
+
+/** "Waiting for bi-prod.31 to be done before anything of wh-prod is touched", without the full stop. */
+export function describeWait(order: Order, step: OrderStep): string {
+  if (step.waiting) return step.waiting.reason;
+  const before = pickSteps(order, step.after);
+  if (step.unit) return `Waiting for ${listed(before.map(nameStep)) || "its turn"}`;
+  const first = before
+    .filter((one) => !isSettled(one))
+    .map((one) => (one.kind === "run" && one.state === "ahead" ? `the ${one.verb} of ${one.cluster}` : nameWork(one)));
+  const many = (first.length > 3 ? listed(first) : first.join(" and ")) || "its turn";
+  return `Waiting for ${many}${first.length > 0 ? " to be done" : ""} before anything of ${nameSubject(step)} is touched`;
+}
+
+/** Wall time at which the command is overdue. */
+export const findTimeLimit = ({ resumedAtMs }: Order, { startedAtMs, withinMs }: HostCommand): number =>
+  Math.max(startedAtMs, resumedAtMs) + withinMs;
+
+export function explainOverdue({ action, withinMs, note }: HostCommand): Obstacle {
+  const within = `within ${inTwoUnits(withinMs)}`;
+  switch (action) {
+    case "power-off":
+    case "hard-off":
+      return { rule: "still-on", why: `it has not gone off ${within}` };
+    case "power-on":
+    case "await-agent":
+      return {
+        rule: "host-down",
+        why: `its agent has not answered ${within}${note ? `; ${note}` : ""}. Check its power device and its console, then resume`,
+      };
+    case "reboot":
+      return {
+        rule: "host-down",
+        why: `its agent has not answered with a new boot id ${within}. If the host never went down, reboot it yourself, then resume`,
+      };
+    default:
+      return {
+        rule: "command-overdue",
+        why: `no result ${within}; the command may still be running. If you see on the host that it is not, reboot it yourself, then resume`,
+      };
+  }
+}
+
+export const endPowerCommand = (
+  { step, id }: HostCommand,
+  ended: Ended,
+  how: "done" | "failed",
+  power: Power,
+  verdict: string,
+) => ({ type: "host-command-ended", step, id, ended, tail: [], how, power, verdict }) as const;
+
+/** For a command that waited for the end of its order, and so was never sent. */
+export const withdrawCommand = (command: HostCommand): OrderEventBody =>
+  endPowerCommand(command, { outcome: "void" }, "failed", "on", "not sent: its checks are too old");
+
+/** The verdict is followed by what is known of the hosts' power: ". Hosts off: a, b; on: c". */
+export function endOrder(order: Order, how: "done" | "failed" | "aborted", verdict: string): OrderEventBody {
+  const byPower = Map.groupBy(order.steps.filter(isPower), ({ known }) => known?.power ?? "untouched");
+  const parts = [...byPower].map(([power, some]) => `${power}: ${listed(some.map(({ host }) => host))}`);
+  const hosts = parts.length > 0 ? `. Hosts ${parts.sort().join("; ")}` : "";
+  const account = { reached: listReached(order), hostsOff: byPower.get("off")?.map(({ host }) => host) ?? [] };
+  return { type: "order-ended", how, verdict: verdict + hosts, ...(order.deadline && { account }) };
+}
+
+/** The clusters whose run is done on every node. */
+export const listReached = ({ steps }: Order): string[] =>
+  steps
+    .filter(isRun)
+    .flatMap(({ cluster, state, work }) => (state === "done" && !work?.stop?.unverified.length ? cluster : []));
+
+/** The power of an untouched host may have failed since the plan. */
+export const listHostPower = ({ steps }: Order): (KnownPower & { readonly host: string })[] =>
+  steps.filter(isPower).map(({ host, boot, known }) => ({
+    host,
+    power: "unconfirmed",
+    stopped: false,
+    detail: `not touched; its agent ${boot ? "answered" : "was silent"} when this was planned`,
+    ...known,
+  }));
+
+/** Only a host with a device that was told to shut down, with its nodes seen stopped, and only once the order has paused. */
+export function mayCutPower({ life, steps }: Order, step: PowerStep): boolean {
+  const command = findCommand(step);
+  if (!command?.hasDevice || command.last || step.state === "skipped" || !step.known?.stopped) return false;
+  const isStuck = command.life.is === "running" || (command.action === "hard-off" && command.life.how === "failed");
+  // The first such request resumes the order, and must not shut out one for the next host.
+  return isStuck && (life.is === "paused" || steps.some((one) => "hardOffAtMs" in one));
+}

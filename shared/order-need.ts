@@ -1,0 +1,34 @@
+/** Whether a request is a run or an order. The command line and the console choose their call by it, and the controller refuses the wrong one. */
+
+export type OrderNeed = "hosts" | "power" | "deadline" | "window" | "clusters";
+
+interface Asked {
+  readonly verb: string;
+  /** Left out: exactly one. */
+  readonly clusters?: readonly string[];
+  readonly powerOff?: boolean | undefined;
+  readonly powerOn?: boolean | undefined;
+  readonly keepOn?: readonly string[] | undefined;
+  readonly hasDeadline?: boolean;
+  readonly inWindow?: boolean | undefined;
+}
+
+/** Whatever else a definition calls a procedure may take something down. */
+export const isDisruptive = (verb: string): boolean => !["start", "return", "power-on"].includes(verb);
+
+/** Why only an order can do it; null if a run can. */
+export function findOrderNeed({
+  verb,
+  clusters,
+  powerOff,
+  powerOn,
+  keepOn,
+  hasDeadline,
+  inWindow,
+}: Asked): OrderNeed | null {
+  if (powerOff || powerOn || keepOn?.length) return "power";
+  if (hasDeadline) return "deadline";
+  if (inWindow && isDisruptive(verb)) return "window";
+  if (["drain", "return", "patch"].includes(verb)) return "hosts";
+  return clusters && clusters.length !== 1 ? "clusters" : null;
+}
