@@ -176,4 +176,23 @@ test("a run that is aborted after NATS lost the record of a debt still owes it",
   expect(stage.leader?.office?.facts("bi").debts.map(({ node }) => node)).toEqual(stage.world.switchedOff?.());
 });
 
+test("an aborted run whose end NATS lost after the hosts had closed it still owes its debt", async () => {
+  const { stage, operator } = await begun(2, withBalancer);
+  const abort = async () => {
+    await operator.ask({ do: "abort", who: "test", reason: "enough" });
+    await stage.clock.until(() => operator.run?.life.is === "ended", 600_000);
+  };
+  await stage.clock.until(() => stage.world.switchedOff?.().length === 1, 600_000);
+  await abort();
+  await stage.pass(10_000);
+  stage.leader?.process.freeze();
+  const { length } = stage.nats.all(JOURNAL_STREAM, "muster.journal.bi.1.*");
+  stage.witness.logs.lost(stage.nats.loseTail(JOURNAL_STREAM, length - 2));
+  for (const controller of stage.controllers) controller.wallOffsetMs += 3_600_000;
+  await stage.pass(60_000);
+  await abort();
+  const owed = stage.leader?.office?.facts("bi").debts.map(({ node }) => node);
+  expect(owed).toEqual(expect.arrayContaining(stage.world.switchedOff?.() ?? ["none"]));
+});
+
 const isSeen = (operator: Operator, node: string) => operator.open?.run.phases[1]?.steps.get(node)?.is === "seen";

@@ -160,7 +160,9 @@ export function findLostDebt(run: Run, input: DecisionInput): UnstampedEvent | u
       if ((phase.steps.get(node)?.is ?? "ahead") !== "ahead") return [];
       const acting = findActingNode({ ...input, cluster: run.cluster }, node, phase.plan.action);
       if (acting.name !== node && !mayHaveActedFor(run, input, phase, node)) return [];
-      return wasStarted(run, input, phase, node) ? owedAlready(run, input, phase, node) : [];
+      const mayBeOff = () => evaluateNode(run, input, node, phase.plan.until, 0).verdict.holds !== "no";
+      const isOwed = wasStarted(run, input, phase, node) || (hostHasClosed(run, input, acting.host) && mayBeOff());
+      return isOwed ? owedAlready(run, input, phase, node) : [];
     }),
   ])[0];
 }
@@ -198,6 +200,14 @@ export function hostHasStarted(run: Run, { observations }: DecisionInput, node: 
   const runs = observations.agents.get(findNode(run.cluster, node)?.host ?? "")?.heartbeat.runs ?? [];
   return runs.some(({ cluster, started }) =>
     started.some((one) => `${cluster}.${one.run}` === run.id && one.node === node && one.action === action),
+  );
+}
+
+/** The run had ended before the journal lost its end, and the agent has deleted its records. */
+function hostHasClosed({ id }: Run, { observations }: DecisionInput, host: string): boolean {
+  const runs = observations.agents.get(host)?.heartbeat.runs ?? [];
+  return runs.some(
+    ({ cluster, newest, started }) => `${cluster}.${newest}` === id && started.every(({ run }) => run !== newest),
   );
 }
 
