@@ -19,6 +19,7 @@ interface SeenOrder {
   readonly ran: Set<string>;
   /** An account that is written after a cut tells what was seen before it. */
   offBeforeCut?: readonly string[];
+  readonly upBeforeCut: Set<string>;
 }
 
 /** A command may rest on observations of this age; see witness.ts. */
@@ -95,6 +96,7 @@ export class PowerJudge {
     for (const node of running) this.#crashed.add(node.split("-")[0] ?? "");
     for (const order of this.#orders.values()) {
       order.ran.clear();
+      for (const name of order.clusters) if (this.#listDown(name).length === 0) order.upBeforeCut.add(name);
       order.offBeforeCut = [
         ...(order.offBeforeCut ?? []),
         ...[...this.#world.stage.hosts].flatMap(([name, host]) => (host.isOff ? name : [])),
@@ -163,6 +165,7 @@ export class PowerJudge {
         boots,
         passed: new Set(),
         ran: new Set(),
+        upBeforeCut: new Set(),
       });
     }
     const order = this.#orders.get(log);
@@ -181,7 +184,8 @@ export class PowerJudge {
         this.#fault(`calm: ${log} did not wait for ${cluster}: ${event.reason}`);
     }
     if (event.type !== "order-ended") return;
-    this.#judgeAccount(log, event.account?.reached, order.verb === "stop" ? this.#listRunning : this.#listDown);
+    const listNotStarted = (name: string) => (order.upBeforeCut.has(name) ? [] : this.#listDown(name));
+    this.#judgeAccount(log, event.account?.reached, order.verb === "stop" ? this.#listRunning : listNotStarted);
     const isOff = (host: string) => hosts.get(host)?.isOff || order.offBeforeCut?.includes(host);
     this.#judgeAccount(log, event.account?.hostsOff, (host) => (isOff(host) ? [] : [host]));
   }

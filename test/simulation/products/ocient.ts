@@ -57,8 +57,9 @@ export class OcientHosts extends ModelHosts<World, LogEffect> {
   ];
 
   #lastAction = "";
-  /** SQL nodes that have failed to list the pipelines. */
-  readonly #unlisted = new Set<string>();
+  /** SQL nodes that failed to list the pipelines when last asked, and at any time since this run was planned. */
+  readonly #failing = new Set<string>();
+  #unlisted = new Set<string>();
 
   constructor(site: Site, setup: Partial<Setup>, speed = 1) {
     const { name: cluster, nodes: declared, options } = site.cluster;
@@ -104,8 +105,14 @@ export class OcientHosts extends ModelHosts<World, LogEffect> {
 
   override async probe(node: string, name: string): Promise<Yield> {
     const result = await super.probe(node, name);
-    if (name === "pipelines" && result.result !== "seen") this.#unlisted.add(node);
+    if (name !== "pipelines") return result;
+    if (result.result === "seen") this.#failing.delete(node);
+    else for (const nodes of [this.#failing, this.#unlisted]) nodes.add(node);
     return result;
+  }
+
+  beginRun(): void {
+    this.#unlisted = new Set(this.#failing);
   }
 
   summary = (): string => JSON.stringify(summarize(this.world));
