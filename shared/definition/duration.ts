@@ -5,6 +5,8 @@ import { DURATION_FIX, readDuration } from "../duration-text.ts";
 export const durationSchema = z
   .string()
   .refine((text) => readDuration(text) !== null, DURATION_FIX)
+  // For editors, which see only the JSON Schema: it begins with a number and ends with a unit.
+  .meta({ pattern: "^ *[0-9].*[A-Za-z] *$" })
   .transform(parseDuration);
 
 /** For text that was validated. Throws TypeError for any other. */

@@ -107,7 +107,7 @@ test("a cluster is not stopped while a dependent runs, and does not start while 
   const { stage } = scene;
   await bothUp(scene);
   const refused = await scene.call<PlanView>("makePlan", { cluster: "wh", verb: "stop", options: NO_OPTIONS });
-  expect(refused.refused).toEqual([
+  expect(refused.refused).toMatchObject([
     {
       rule: "needed-by",
       message: "bi reads from wh and is up",

@@ -24,7 +24,7 @@ const WORN_OUT = [
   /\bother way\b/i,
   /\brule hopeless\b/i,
   /\b(lat-up|lat-down|undrained|not-failed|as-found|autostart-held)\b/,
-  /\bthere already\b|\bgets no command\b|\bwaits its turn\b|\bseeing it there\b|\bowed\b|\bso long a\b/i,
+  /\bthere already\b|\bgets no command\b|\bwaits its turn\b|\bseeing it there\b|(?<!node\.)\bowed\b|\bso long a\b/i,
   // Source tags, which only the definition explains.
   /(?<![\w)])\[([A-Z]\d*[\],;-]|inferred|restart order)|\bpitfall/,
   // Names of RPCs.

@@ -153,7 +153,7 @@ values:
   thisPipeline: 'pipelines.rows.filter(p, p.database_name + "." + p.pipeline_name == node.each)[0]'
   # The vendor documents no escape inside a quoted name, and systemd expands a dollar sign. A person stops such a pipeline.
   quotablePipelines: >-
-    pipelines.rows.filter(p, p.database_name.matches("^[A-Za-z0-9_-]{1,128}$") &&
+    pipelines.rows.filter(p, p.database_name.matches("^[a-zA-Z0-9_-]{1,128}$") &&
     p.pipeline_name.matches(r'^[^"$\\\x00-\x1f]{1,256}$')).map(p, p.database_name + "." + p.pipeline_name)
   failedPipelines: '@owedPipelines.filter(p, p.status in ["FAILED", "CREATED"]).map(p, "pipeline " + p.id + " is " + p.status + ", and does not load: see sys.pipeline_events")'
   # A debt without a name comes from a run that the journal has lost.

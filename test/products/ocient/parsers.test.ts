@@ -77,7 +77,7 @@ test.each([
 });
 
 test.each([
-  ["an SQL error", raw("", 65, "no such table sys.queries"), "65, an SQL error: no such table sys.queries"],
+  ["an SQL error", raw("", 65, "no such table sys.queries"), "65, an SQL or login error: no such table sys.queries"],
   ["no connection", raw("", 69, "Error: refused"), "69, no connection"],
   ["an I/O error on stdout", raw("I/O Error: Broken pipe\n", 74), "74, an I/O error: I/O Error: Broken pipe"],
   ["an I/O error that exits with 0", raw("I/O Error: Broken pipe\n"), "pyocient says: I/O Error"],

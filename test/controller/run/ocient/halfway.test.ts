@@ -200,7 +200,7 @@ describe("what goes wrong", () => {
     expect(refused.join("\n")).toMatch(
       /nobody-quiescing: f-1 needs no other node quiescing: s-1: rolehostd is quiescing/,
     );
-    await done(scene, "stop", { overrides: ["nobody-quiescing"] });
+    await done(scene, "stop", { overrides: ["nobody-quiescing", "quiescing:s-1"] });
   });
 
   test("a slow LAT is waited for before rolehostd of its Loader is killed", async () => {
