@@ -112,6 +112,10 @@ export interface Debt {
   readonly atMs: number;
 }
 
+/** Whether the debt is of this `owes.what`. An action with `each` owes one for each value: `WHAT: VALUE`. */
+export const isDebtOf = (debt: Pick<Debt, "what">, what: string | undefined): boolean =>
+  what !== undefined && (debt.what === what || debt.what.startsWith(`${what}: `));
+
 export const noFacts: Facts = { bindings: {}, baseline: {}, debts: [], takenDown: false };
 
 export interface PlanRequest {
@@ -236,6 +240,8 @@ export interface Plan {
   readonly without: readonly string[];
   /** Nodes on drained hosts: requirements count them as down. */
   readonly drained?: readonly string[];
+  /** Other clusters on the hosts that it reboots. */
+  readonly neighbours?: readonly string[];
   /** Refusals that a person overrode. */
   readonly overridden: readonly string[];
   /**

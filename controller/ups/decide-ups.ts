@@ -1,6 +1,7 @@
 /** Decides what follows from the state of the power: one event or order at a time, so that a new leader can continue anywhere. Pure. */
 import { numberOf } from "../journal/chain.ts";
-import { listClusters, listOpenCommands, type Order } from "../orders/order.ts";
+import type { Order } from "../orders/order.ts";
+import { listOpenCommands } from "../orders/order.ts";
 import { clusterState } from "../plan/cluster-state.ts";
 import type { PlannedNode } from "../plan/plan-types.ts";
 import type { RunOutline } from "../run/earlier/run-outline.ts";
@@ -28,7 +29,7 @@ export interface ClusterView {
     readonly isBooting?: boolean;
   })[];
   /** Newest first. */
-  readonly runs: readonly (RunOutline & { readonly byUps: boolean })[];
+  readonly runs: readonly RunOutline[];
   /** The verb of the order or run that a person has under way there. */
   readonly intent: string | null;
 }
@@ -166,6 +167,7 @@ function accountForStop(clusters: readonly ClusterView[], outage: Outage): UpsEv
   return {
     type: "ups-stop-ended",
     verdict: `Stopped: ${joinNames(stopped)}${exceptions.join("")}`,
+    stopped: stopped.map(({ name }) => name),
     running: running.map(({ name }) => name),
     unknown: [...unknown, ...fallen].map(({ name }) => name),
   };
@@ -180,7 +182,7 @@ function chooseDeadline({ config, power, stopMs }: Battery): number {
 }
 
 function continueStart(site: Site, outage: Outage): UpsAction | null {
-  const ordered = new Set(site.orders.filter((one) => isOfPhase(one, outage)).flatMap(listClusters));
+  const ordered = new Set(site.orders.filter((one) => isOfPhase(one, outage)).flatMap(({ clusters }) => clusters));
   const owed = listOwed(site);
   const left = owed.filter(({ name, nodes }) => nodes.length > 0 && !ordered.has(name));
   if (left.length > 0) {
@@ -205,6 +207,7 @@ function continueStart(site: Site, outage: Outage): UpsAction | null {
   return append({
     type: "ups-outage-ended",
     verdict: `${outage.stop?.verdict}. Power is back. Started: ${joinNames(started)}${listUnder("not started", failed)}${listUnder("left alone", others)}`,
+    started: started.map(({ name }) => name),
     failed: failed.map(({ name }) => name),
   });
 }
@@ -215,7 +218,7 @@ function abandonOutage(site: Site): UpsAction | null {
   if (site.clusters.some(isStopping)) return null;
   const left = listOwed(site).filter(({ nodes }) => clusterState(nodes) !== "up");
   const verdict = `Disarmed during an outage${listUnder("left for a person to start", left)}`;
-  return append({ type: "ups-outage-ended", verdict, failed: left.map(({ name }) => name) });
+  return append({ type: "ups-outage-ended", verdict, started: [], failed: left.map(({ name }) => name) });
 }
 
 /** The clusters that are started when power is back: also those that the battery did not last for. */

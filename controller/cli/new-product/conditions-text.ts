@@ -30,7 +30,7 @@ function upText(answers: Answers): string {
 ${runs}
       - that: "@open"
         says: '"port open"'
-        else: '"no client can connect yet"'${health}
+        else: '"no client can connect yet"${"unit" in service ? "" : ' + @servers.map(one, ", " + one + " runs").join("")'}'${health}
 ${"unit" in service ? noUnitText(service.unit) : ""}    steady: { looks: 2${"unit" in service ? ", same: unit.mainPid" : ""} } # seen twice${"unit" in service ? ", of the same process" : ""}: one that starts and dies is not up`;
 }
 
@@ -67,7 +67,9 @@ const replacedText = ({ service }: Answers) => {
     steady: { looks: 2 }`;
 };
 
-const UNIT_RUNS = "      - unit-active";
+const UNIT_RUNS = `      - unit-active
+      - that: unit.mainPid > 0 || size(@servers) == 0
+        else: '@servers.map(p, p.name + " runs as pid " + string(int(p.pid))).join(", ")'`;
 
 /** The preset's clause names the option unit, which a unit of each node does not have. */
 const noUnitText = (unit: string): string =>
@@ -117,7 +119,7 @@ const processConditions = `  # \`underway\` of the start: something runs, and th
     all:
       - that: "@running == 0"
         says: '"0 processes"'
-        else: 'string(int(@running)) + " processes left"'
+        else: '@servers.join(", ") + " left"'
 ${PORTS_SHUT}
 
 # What \`muster status\` and plans call a node.

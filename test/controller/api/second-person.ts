@@ -1,8 +1,7 @@
 /** Makes the cluster of an in-memory orchestrator need a second person for its stop, with the real approvals. */
 import { applyApprovalEvent, endApproval } from "../../../controller/approvals/approval.ts";
 import type { ApprovalEvent } from "../../../controller/approvals/approval-events.ts";
-import { Approvals } from "../../../controller/orchestrator/approvals.ts";
-import { approvalCheck } from "../../../controller/orchestrator/execution/approval-check.ts";
+import { Approvals, approvalCheck } from "../../../controller/orchestrator/approvals.ts";
 import type { RunRecord, StartRunRequest } from "../../../controller/orchestrator/orchestrator-api.ts";
 import { emptyState } from "../../../controller/store/projection.ts";
 import { systemClock as clock } from "../../../shared/clock.ts";
@@ -15,7 +14,12 @@ export function needSecondPerson(office: FakeOffice): void {
   office.known = office.known.map((known) => ({ ...known, cluster: { ...known.cluster, approval: ["stop"] } }));
   const { ofRun } = approvalCheck({
     store: { state },
-    clusters: { known: new Map(), listUnusable: () => [], get: (name) => office.cluster(name) },
+    clusters: {
+      known: new Map(),
+      all: () => office.known,
+      listUnusable: () => [],
+      get: (name) => office.cluster(name),
+    },
     clock,
   });
   const startAtOnce = office.start.bind(office);

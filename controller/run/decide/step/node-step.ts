@@ -5,6 +5,7 @@
 import { timeMs } from "../../../../shared/definition/duration-option.ts";
 import { formatDuration, toTheSecond } from "../../../../shared/duration-text.ts";
 import { memoizeLast } from "../../../../shared/memoize-last.ts";
+import { goalOf as goalOfPart } from "../../../plan/node-states.ts";
 import { ROLL_CALL_ACTION } from "../../../plan/roll-call.ts";
 import { spokenState } from "../../../plan/spoken-state.ts";
 import { copyAlways, type EditMap } from "../../edit-maps.ts";
@@ -72,8 +73,12 @@ export function decideStep(
 function ahead(context: Context, step: Step & { is: "ahead" }): StepDecision {
   const { run, view: input, phase, index, node } = context;
   const { until } = phase.plan;
-  // No condition shows the command's effect, or it has already run for its first value.
-  if (until === null || (step.item ?? 0) > 0) return issuing(context, step);
+  // No condition shows the command's effect, or it has already run for its first value. The node must still be seen.
+  if (until === null || (step.item ?? 0) > 0) {
+    const stopped = goalOfPart(input.definition, "stop");
+    const seen = stopped === null ? null : evaluateNode(run, input, node, stopped);
+    return seen?.verdict.holds === "unknown" ? waitUntilSeen(context, seen) : issuing(context, step);
+  }
   const evaluation = evaluateNode(run, input, node, until);
   const evidence = truncateEvidence(evaluation.verdict.evidence);
   switch (evaluation.verdict.holds) {
@@ -83,11 +88,8 @@ function ahead(context: Context, step: Step & { is: "ahead" }): StepDecision {
       const step = append(input, `${goalOf(context, "is already")}: no command.`, seen);
       return settling(context, { ...step, effects: [...owed, ...step.effects] });
     }
-    case "unknown": {
-      if (overdue(context))
-        return pausing(context, "unseen", `${node} cannot be checked, so it is not touched: ${evidence}`);
-      return idle(input, `Checking ${node} before ${phase.plan.action}: ${evidence}.`, [evaluation.probeRequest]);
-    }
+    case "unknown":
+      return waitUntilSeen(context, evaluation);
     case "no":
     case "hopeless": {
       const blocked = blockedNow(context, evaluation);
@@ -118,17 +120,26 @@ function ahead(context: Context, step: Step & { is: "ahead" }): StepDecision {
   }
 }
 
+function waitUntilSeen(context: Context, { verdict, probeRequest }: NodeEvaluation): StepDecision {
+  const { view: input, phase, node } = context;
+  const evidence = truncateEvidence(verdict.evidence);
+  if (overdue(context))
+    return pausing(context, "unseen", `${node} cannot be checked, so it is not touched: ${evidence}`);
+  return idle(input, `Checking ${node} before ${phase.plan.action}: ${evidence}.`, [probeRequest]);
+}
+
 function issuing(context: Context, step: Step & { is: "ahead" }): StepDecision {
   const { run, view: input, phase, index, node } = context;
   const issued = issueCommand(run, input, phase, { index, node, attempt: step.attempt, item: step.item ?? 0 });
   switch (issued.is) {
-    case "nothing":
-      return append(input, `${node}: ${issued.says}.`, {
-        type: "step-already",
-        phase: index,
-        node,
-        evidence: issued.says,
-      });
+    case "nothing": {
+      const events = [...issued.events, { type: "step-already", phase: index, node, evidence: issued.says } as const];
+      return idle(
+        input,
+        `${node}: ${issued.says}.`,
+        events.map((event): Effect => ({ do: "append", event })),
+      );
+    }
     case "waits":
       if (overdue(context)) return pausing(context, "unseen", `${issued.says}, and that cannot be checked`);
       return idle(input, `Checking: ${issued.says}.`, issued.probeRequests);
@@ -141,6 +152,12 @@ function issuing(context: Context, step: Step & { is: "ahead" }): StepDecision {
 
 function waitForCommand(context: Context, step: Step & { is: "open" }): StepDecision {
   const { view: input, phase, node } = context;
+  if (overdue(context) && context.run.open.get(step.command)?.boot !== undefined)
+    return pausing(
+      context,
+      "deadline",
+      `the host of ${node} has not answered with a new boot id after ${waited(context)}. If it never went down, reboot it yourself, then resume`,
+    );
   if (overdue(context))
     return pausing(context, "deadline", `${step.command} is still running on ${node} after ${waited(context)}`);
   return idle(input, () => {
