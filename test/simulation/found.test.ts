@@ -192,7 +192,7 @@ test("an aborted run whose end NATS lost after the hosts had closed it still owe
   await stage.pass(60_000);
   await abort();
   const owed = stage.leader?.office?.facts("bi").debts.map(({ node }) => node);
-  expect(owed).toEqual(expect.arrayContaining(stage.world.switchedOff?.() ?? ["none"]));
+  expect(owed).toEqual(expect.arrayContaining([...(stage.world.switchedOff?.() ?? ["none"])]));
 });
 
 const isSeen = (operator: Operator, node: string) => operator.open?.run.phases[1]?.steps.get(node)?.is === "seen";
