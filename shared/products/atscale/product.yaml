@@ -171,8 +171,24 @@ probes:
     processes:
       under: "{root}"
       user: "{user}"
-      except: [psql, pg_dump, pg_dumpall, pg_restore, pg_isready, pg_controldata, pg_waldump, pgbench, vacuumdb, reindexdb, patronictl, supervisorctl, postgres_nodes]
-      containers: { data: ["{root}", "{postgresData}"], ports: ["{designCenterPort}", "{enginePort}", "{postgresPort}"] }
+      except:
+        [
+          psql,
+          pg_dump,
+          pg_dumpall,
+          pg_restore,
+          pg_isready,
+          pg_controldata,
+          pg_waldump,
+          pgbench,
+          vacuumdb,
+          reindexdb,
+          patronictl,
+          supervisorctl,
+          postgres_nodes,
+        ]
+      containers:
+        { data: ["{root}", "{postgresData}"], ports: ["{designCenterPort}", "{enginePort}", "{postgresPort}"] }
       contains: { backgroundWriter: background writer }
   ports: { tcp: ["{designCenterPort}", "{enginePort}", "{postgresPort}"] }
   # Only the top levels; Postgres takes care of its own folders.
