@@ -9,7 +9,7 @@ import { withFeatureFlags } from "../../../shared/definition/feature-flags.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { listExpressions } from "../../../shared/definition/validation/expressions.ts";
 
-export type RecordedRequest = Omit<PlanRequest, "definition" | "readObservation"> & {
+type RecordedRequest = Omit<PlanRequest, "definition" | "readObservation"> & {
   /** By NODE/PROBE. */
   readonly readings: Readonly<Record<string, Reading>>;
 };
