@@ -81,7 +81,13 @@ function findNextValue(
   { parameter, of }: NonNullable<ActionDefinition["each"]>,
 ): NextValue | Issue {
   const ahead = phase.values[node]?.slice(item) ?? [];
-  const none = `no ${parameter} to ${phase.plan.action}`;
+  const { action, each: planned } = phase.plan;
+  const { host } = findActingNode({ ...input, cluster: run.cluster }, node, action);
+  const isShort = planned?.[node]?.some((one) => !phase.values[node]?.includes(one));
+  // Only the host's heartbeat tells whether this run has switched off what is missing.
+  if (isShort && input.definition.actions[action]?.owes && !input.observations.agents.has(host))
+    return { is: "waits", says: `waiting for a heartbeat of ${host}`, probeRequests: [] };
+  const none = `no ${parameter} to ${action}`;
   if (ahead.length === 0) return { is: "nothing", says: none, events: findLostItems(run, input, phase, node, []) };
   // Since the phase began the node may have gone down: a database there takes no snapshot, however often it is retried.
   const still = readExpression(run, input, node, of);
@@ -180,7 +186,8 @@ function findLostItems(
 ): UnstampedEvent[] {
   const { action, each } = phase.plan;
   if (!input.definition.actions[action]?.owes || (phase.steps.get(node)?.is ?? "ahead") !== "ahead") return [];
-  if (!wasStarted(run, input, phase, node)) return [];
+  const { host } = findActingNode({ ...input, cluster: run.cluster }, node, action);
+  if (!wasStarted(run, input, phase, node) && !hostHasClosed(run, input, host)) return [];
   const values = hasCommand(run, phase, node)
     ? phase.values[node]?.slice(itemOf(phase.steps.get(node)).item)
     : each?.[node];

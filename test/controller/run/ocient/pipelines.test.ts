@@ -162,7 +162,7 @@ test("a roll names them and leaves them running", async () => {
   clean(scene);
 });
 
-test.each([1, 2])("debts are recorded again if NATS loses the last %i of two commands", async (lost) => {
+async function stopTwoPipelines(): Promise<{ stage: Stage; operator: Operator }> {
   const scene = buildScene(
     ocient,
     { text: OC_FOUR, verb: "stop" },
@@ -174,6 +174,30 @@ test.each([1, 2])("debts are recorded again if NATS loses the last %i of two com
   await operator.apply(scene.text);
   await operator.start("stop", null);
   await stage.clock.until(() => stage.witness.starts.length === 2, 600_000);
+  return { stage, operator };
+}
+
+test("a leader that has no heartbeat yet finds the debts of a closed run whose end NATS lost", async () => {
+  const { stage, operator } = await stopTwoPipelines();
+  await operator.ask({ do: "abort", who: "test", reason: "enough" });
+  await stage.pass(10_000);
+  stage.leader?.process.freeze();
+  const { length } = stage.witness.logs.of("oc-four.1").events();
+  stage.witness.logs.lost(stage.nats.loseTail(JOURNAL_STREAM, length - 2));
+  stage.witness.onEvent.add((_log, _n, { type }) => {
+    if (type === "looked-anew") stage.leader?.office?.observations.agents.clear();
+  });
+  await stage.pass(120_000);
+  expect(
+    stage.witness.logs
+      .of("oc-four.1")
+      .events()
+      .flatMap((event) => (event.type === "debt-owed" ? event.what : [])),
+  ).toEqual(["pipeline: shop.orders", "pipeline: web.clicks"]);
+});
+
+test.each([1, 2])("debts are recorded again if NATS loses the last %i of two commands", async (lost) => {
+  const { stage, operator } = await stopTwoPipelines();
   stage.leader?.process.freeze();
   const events = stage.witness.logs.of("oc-four.1").events();
   const debts = events.flatMap(({ type }, i) => (type === "debt-owed" ? [i] : []));
