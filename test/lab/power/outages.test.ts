@@ -216,8 +216,13 @@ test("upsd goes away: an alarm on mains, a stop on battery", LIMIT, async () => 
     power: "unknown",
     phase: "idle",
   });
+  const since = `--since=@${Math.floor(Date.now() / 1000)}`;
   await restartNut(hosts, AMPLE);
   await waitForPower("battery");
+  // upsmon polls every 5 s, and gives up only on a UPS that it last saw on battery.
+  await until("upsmon sees the cut on the controller's host", WITHIN_MS, async () =>
+    (await hosts.run(ADMIN, ["journalctl", "--unit=nut-monitor", since])).includes("on battery"),
+  );
   await expectUntouched();
   await stopUpsd();
   await expectSiteOff(await waitForOrder("stopping"));

@@ -56,12 +56,16 @@ async function configureSite(): Promise<void> {
 }
 
 async function prepareSite(): Promise<void> {
+  const disarm = async () => (await muster(hosts, "ups disarm")).exitCode === 0;
   await releaseStops();
+  // Once mains is back, an armed Muster would boot the same hosts as the lab.
+  await disarm();
   await restartNut(hosts);
+  if ((await listHostsOff(hosts)).includes(ADMIN)) await hosts.start(ADMIN);
+  await until("a controller leads", WITHIN_MS, disarm);
   for (const host of await listHostsOff(hosts)) await hosts.start(host);
   await Promise.all(FED.map((host) => startSecondary(hosts, host)));
   await writeSecret(hosts, BMC_PASSWORD_FILE, BMC_LOGIN.password);
-  await until("a controller leads", WITHIN_MS, async () => (await muster(hosts, "ups disarm")).exitCode === 0);
   if (!(await database.inStep(hosts))) await endLeftovers();
   await waitForUps("it is logged in", ({ phase, loggedIn }) => phase === "idle" && loggedIn);
   await waitForLogins(RACK, ADMIN, ...FED);
