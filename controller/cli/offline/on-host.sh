@@ -262,7 +262,7 @@ value_of() {
 
 # PID EXECUTABLE NAME, and the words of `processes`: whether it is recorded. Sets `contained`.
 counts() {
-  interpreted= contained=
+  interpreted='' contained=''
   case $with_name in *"/proc/$1/cmdline"*) executable=${2##*/} ;; *) executable= ;; esac
   case $executable in python* | perl* | ruby* | node* | bash | dash | sh | ksh* | zsh*)
     interpreted=$({ tr '\000' '\n' <"/proc/$1/cmdline"; } 2>/dev/null | sed -n -e 1d -e '/^-[a-z]*[cem]$/q' -e '/^-/d' -e 's#.*/##' -e p -e q) ;;

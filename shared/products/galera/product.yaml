@@ -80,9 +80,11 @@ values:
   down: unit.active in ["inactive", "failed"]
   open: ports.ports.filter(p, p.state == "open").map(p, string(int(p.port)))
   # Every server process but those of other instances. mariadb@bootstrap is no other instance: it runs on the same data.
-  servers: >-
-    processes.processes.filter(p, !has(p.unit) || has(p.inContainer) || p.unit == unit.unit || p.unit.endsWith("@bootstrap.service") ||
-      !(p.unit.matches("^(mariadb|mysqld?)(@.+)?[.]service$") || option.otherUnits.exists(u, p.unit == u + ".service")))
+  servers:
+    let:
+      isOurs: p.unit == unit.unit || p.unit.endsWith("@bootstrap.service")
+      isInstance: p.unit.matches("^(mariadb|mysqld?)(@.+)?[.]service$") || option.otherUnits.exists(u, p.unit == u + ".service")
+    is: processes.processes.filter(p, !has(p.unit) || has(p.inContainer) || @isOurs || !@isInstance)
   pids: '@servers.map(p, p.name + " (pid " + string(int(p.pid)) + ")").join(", ")'
 
   status: 'has(wsrep.status) ? wsrep.status : unknown("SHOW STATUS failed: " + wsrep.failed.status)'

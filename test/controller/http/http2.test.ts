@@ -17,6 +17,9 @@ import { type Authority, makeAuthority } from "../../support/certificates.ts";
 import { ask } from "../../support/http-client.ts";
 import { servedEach } from "../api/served.ts";
 
+/** This server has no members: the refusal shows whose certificate it has read. */
+const NAMES_ANN = { detail: "user ann is not a user of this fleet" };
+
 const at = servedEach();
 let authority: Authority;
 let controller: TlsConfig;
@@ -74,12 +77,12 @@ test("a browser logs in and asks over HTTP/2, a program over HTTP/1.1", async ()
   const cookie = await login();
   expect(await answered(get("/v1/session", { cookie }))).toMatchObject({ status: 200, body: { name: "ann" } });
   expect(browser.alpnProtocol).toBe("h2");
-  expect((await ask(`${http.url}/v1/session`, { as: ann })).body).toMatchObject({ name: "ann" });
+  expect((await ask(`${http.url}/v1/session`, { as: ann })).body).toMatchObject(NAMES_ANN);
 });
 
 test("a client certificate counts over HTTP/2 too", async () => {
   browser = opened(ann);
-  expect(await answered(get("/v1/session"))).toMatchObject({ status: 200, body: { name: "ann" } });
+  expect(await answered(get("/v1/session"))).toMatchObject({ status: 403, body: NAMES_ANN });
 });
 
 test("streams that a browser has closed make room for others", async () => {

@@ -54,9 +54,7 @@ export const loaders: Targets = {
   ),
   "shared/parsers/patronictl-machine.ts": of(MEMBERS, (text) => readMachineRows(text.split("\n"))),
   "controller/plan/capture-file.ts": of(CAPTURE, (text) => readCapture("f", text, clusterOf(), atscale)),
-  "controller/orders/needs-problems.ts": of(CLUSTER, (text) =>
-    needsProblems("f", text, { name: "a", needs: ["a"] }, new Map()),
-  ),
+  "controller/orders/needs.ts": of(CLUSTER, (text) => needsProblems("f", text, { name: "a", needs: ["a"] }, new Map())),
   "controller/journal/journal-format.ts": of(
     "1\n",
     inFile((file) => checkJournalFormat(join(file, "..")), "format"),
