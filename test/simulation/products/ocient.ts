@@ -60,6 +60,8 @@ export class OcientHosts extends ModelHosts<World, LogEffect> {
   /** SQL nodes that failed to list the pipelines when last asked, and at any time since this run was planned. */
   readonly #failing = new Set<string>();
   #unlisted = new Set<string>();
+  /** Commands of earlier runs whose pipeline was still listed as running when this run began. */
+  #unfinished = new Set<string>();
 
   constructor(site: Site, setup: Partial<Setup>, speed = 1) {
     const { name: cluster, nodes: declared, options } = site.cluster;
@@ -113,6 +115,8 @@ export class OcientHosts extends ModelHosts<World, LogEffect> {
 
   beginRun(): void {
     this.#unlisted = new Set(this.#failing);
+    const stopping = this.world.pipelines.filter(({ told, state }) => told && state === "RUNNING");
+    this.#unfinished = new Set(stopping.map(({ name }) => `stop-pipeline ${name}`));
   }
 
   summary = (): string => JSON.stringify(summarize(this.world));
@@ -138,6 +142,8 @@ export class OcientHosts extends ModelHosts<World, LogEffect> {
     const { state, result } = hostOf(world, node).units.rolehostd;
     // The plan warns that it leaves them running if no SQL node lists them.
     if (harm === "pipeline-still-running") return nodesWith(world, "sql").every((one) => this.#unlisted.has(one));
+    // Nothing shows that a pipeline is stopping, so a new run stops it, once.
+    if (harm === "repeated" && this.#unfinished.delete(this.begun.at(-1)?.command ?? "")) return true;
     // systemd forces a quiesce at its limit.
     if (harm === "query-cut") return result === "timeout";
     // This stop only keeps systemd from undoing the vendor's SIGKILL, which cuts queries by design, as the plan warns.
