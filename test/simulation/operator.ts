@@ -110,7 +110,7 @@ export class Operator {
     const untried = all.filter((words) => !this.#stuck.tried.has(words.join(" ")));
     const open = wisely && untried.length > 0 ? untried : all;
     const retry = wisely && this.#dice.chance(0.5) ? open.find(([does]) => does === "retry") : undefined;
-    const picked = retry ?? (wisely && this.#dice.chance(0.9) ? open[0] : this.#dice.pick(open));
+    const picked = retry ?? (wisely && this.#dice.chance(0.9) ? open[0] : open.length > 0 && this.#dice.pick(open));
     const words = tried > PATIENT_ROUNDS || !picked ? ["abort"] : picked;
     this.#stuck.tried.add(words.join(" "));
     const [does = "", , node = ""] = words;
