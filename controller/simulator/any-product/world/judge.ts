@@ -19,6 +19,17 @@ export function judgeCommand(scene: Scene, node: string, action: string): void {
   judgeMajority(scene, node, action, place.phase);
 }
 
+/** A later step of a start, such as a join, cannot work on a node whose server is stopped again. */
+export function lacksServer(world: World, node: string, action: string): boolean {
+  const { definition } = world.setup;
+  const phases = phasesOf(definition, "start");
+  const at = phases.findIndex((phase) => phase.do === action);
+  const isStartedEarlier = phases
+    .slice(0, Math.max(0, at))
+    .some((phase) => phase.on === "all" && phase.do !== action && phaseKind(phase.do) === "act");
+  return isStartedEarlier && holds(world, node, standing(definition, "stop") ?? "");
+}
+
 interface Place {
   readonly phase: PhaseDefinition;
   readonly earlier: readonly PhaseDefinition[];

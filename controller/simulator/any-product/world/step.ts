@@ -11,7 +11,7 @@ import { LOOK } from "../rehearsed-definition.ts";
 import { elect, takeOver } from "./bindings.ts";
 import { describeCopy, foundCluster, replicateWrite } from "./copies.ts";
 import { goalsAtFirst, goalsLeft, partOf, phasesOf } from "./goals.ts";
-import { judgeCommand } from "./judge.ts";
+import { judgeCommand, lacksServer } from "./judge.ts";
 import { hostOf, look } from "./shows.ts";
 import type { Due, Scene, World } from "./state.ts";
 
@@ -57,7 +57,7 @@ function act(scene: Scene, call: string, node: string, action: string): void {
   judgeCommand(scene, node, action);
   if (!hasBegun(world)) for (const fault of world.faults) if (fault.name === "takes-over") takesOver(scene, fault);
   host.commands += 1;
-  const fails = hasFault(world, node, "command-fails");
+  const fails = hasFault(world, node, "command-fails") || lacksServer(world, node, action);
   schedule(scene, ENDS_MS, { kind: "end", call, exit: fails ? 1 : 0 });
   const goal = world.setup.definition.actions[action]?.goal;
   if (fails || goal === undefined) return;
