@@ -133,6 +133,8 @@ export type OrderEventBody =
       readonly step: number;
       readonly anew: readonly string[];
       readonly reason: string;
+      /** Silent nodes whose command was not seen to work. They stay out even if they answer again, or it would run twice. */
+      readonly without?: readonly string[];
     }
   | ({ readonly type: "host-command-issued" } & IssuedCommand)
   | {

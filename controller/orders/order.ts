@@ -68,6 +68,8 @@ export interface RunStep extends AnyStep, Pick<PlannedStep, "cluster" | "cluster
   readonly runs: readonly RunOutline[];
   /** The newest of them that still counts. */
   readonly work: RunOutline | null;
+  /** Nodes that its later runs leave out. */
+  readonly without?: readonly string[];
 }
 
 export interface CommandStep extends AnyStep {
@@ -214,6 +216,7 @@ function applyEvent(order: Order, event: Exclude<OrderEvent, Created>): Order {
       return changeSteps(forgetWork(order, event.anew), [event.step], (step) => ({
         ...step,
         repeats: step.repeats + 1,
+        ...(step.kind === "run" && event.without && { without: [...(step.without ?? []), ...event.without] }),
       }));
     case "power-checked":
       return changeSteps(order, [event.step], (step) => {

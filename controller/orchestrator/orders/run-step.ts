@@ -50,8 +50,10 @@ function chooseOptions({ clusters, clock, orderRegistry }: OrderContext, order: 
   if (deadline)
     options = applyShortcuts(options, deadline.clusters[cluster], isTimeShort(order, deadline, step, clock.wall()));
   // Never in a start: the silent node may hold the newest data.
-  if (deadline && order.options.unattended && verb === "stop")
-    options = { ...options, without: listSilentNodes(orderRegistry.readSituation(), cluster, waiting !== null) };
+  if (deadline && order.options.unattended && verb === "stop") {
+    const silent = listSilentNodes(orderRegistry.readSituation(), cluster, waiting !== null);
+    options = { ...options, without: [...new Set([...silent, ...(step.without ?? [])])] };
+  }
   return { ...options, overrides: [...options.overrides, ...overrides] };
 }
 

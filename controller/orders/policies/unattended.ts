@@ -51,16 +51,16 @@ function answerPause(order: Order, { index, runs, cluster }: RunStep, run: Run, 
   if (life.is !== "paused" || life.rule === "asked" || !definition) return [];
   const silent = order.verb === "stop" ? listSilentNodes(situation, cluster, true) : [];
   const dropped = listDroppedPhases(order, run, definition);
-  const wouldRepeat = run.phases.some(({ plan, steps }) => {
+  const unproven = run.phases.flatMap(({ plan, steps }) => {
     const isUnproven = (step: Step) =>
       step.is === "ended" || (plan.until === null && step.is === "seen" && step.command !== null);
-    return (
-      !dropped.includes(plan.name) && [...steps].some(([node, step]) => isUnproven(step) && !silent.includes(node))
-    );
+    return dropped.includes(plan.name) ? [] : [...steps].flatMap(([node, step]) => (isUnproven(step) ? node : []));
   });
+  const wouldRepeat = unproven.some((node) => !silent.includes(node));
+  const leftOut = unproven.length > 0 && { without: unproven };
   // The step is ahead again then, and the next turn aborts the run.
   if (currentPhase(run) && run.open.size === 0 && !wouldRepeat && runs.length < MOST_RUNS)
-    return [append({ type: "order-repeated", step: index, anew: [id], reason: life.reason })];
+    return [append({ type: "order-repeated", step: index, anew: [id], reason: life.reason, ...leftOut })];
   const accept = life.rule === "roles-changed" ? [life.rule] : [];
   // Which copy starts first is a person's decision.
   if (accept.length > 0 && run.plan.verb !== "stop") return [];

@@ -51,6 +51,8 @@ export class PowerJudge {
   readonly #leaderless = new Set<string>();
   /** The power went before any decision: Muster has stopped nothing, and starts nothing. */
   #isUnnoticed = false;
+  /** Their state was unknown when the stop was decided, and no stop has reached them since. */
+  readonly #unseen = new Set<string>();
   /** By order of a person: its clusters, and its runs that are paused. The order's own name if it is paused itself. */
   readonly #restarts = new Map<string, { readonly clusters: readonly string[]; readonly paused: Set<string> }>();
   #cutMs = Number.NEGATIVE_INFINITY;
@@ -74,6 +76,7 @@ export class PowerJudge {
       if (event.type === "resumed" || event.type === "run-ended") paused?.delete(log);
       if (event.type !== "run-created" || !event.order) return;
       this.#orderOfRun.set(log, event.order.id);
+      this.#unseen.delete(event.cluster.name);
       for (const node of event.plan.verb === "stop" ? event.plan.without : []) this.#givenUp.add(node);
     });
     witness.onOrderEvent.add((event, log) => this.#takeOrderEvent(event, log));
@@ -114,6 +117,7 @@ export class PowerJudge {
       const isExcused =
         this.idle.has(name) ||
         this.#isUnnoticed ||
+        (!this.isCalm && this.#unseen.has(name)) ||
         // The UPS has stopped nothing: a fault has paused a person's restart.
         (this.outages === 0 && !this.isCalm && waitsForPerson.includes(name)) ||
         ((!this.isCalm || this.#leaderless.has(name)) && this.#reported.has(name));
@@ -199,7 +203,10 @@ export class PowerJudge {
   }
 
   #takeUpsEvent(event: UpsEvent): void {
-    if (event.type === "ups-stop-decided") this.isInOutage = true;
+    if (event.type === "ups-stop-decided") {
+      this.isInOutage = true;
+      for (const { cluster, was } of event.clusters) if (was === "unknown") this.#unseen.add(cluster);
+    }
     if (event.type === "ups-start-decided") for (const set of [this.#givenUp, this.#failedToStop]) set.clear();
     if (event.type === "ups-stop-ended") this.#judgeAccount(event.type, event.stopped, this.#listRunning);
     if (event.type !== "ups-outage-ended") return;
