@@ -5,7 +5,7 @@ import { phaseKind } from "../../../../shared/definition/procedures.ts";
 import type { PhaseDefinition } from "../../../../shared/definition/schema.ts";
 import { harm } from "../../world/scene.ts";
 import { isSelected } from "./bindings.ts";
-import { phasesOf, standing } from "./goals.ts";
+import { partOf, phasesOf, standing } from "./goals.ts";
 import { holds, hostOf, isUp } from "./shows.ts";
 import type { Scene, World } from "./state.ts";
 
@@ -22,12 +22,13 @@ export function judgeCommand(scene: Scene, node: string, action: string): void {
 /** A later step of a start, such as a join, cannot work on a node whose server is stopped again. */
 export function lacksServer(world: World, node: string, action: string): boolean {
   const { definition } = world.setup;
-  const phases = phasesOf(definition, "start");
-  const at = phases.findIndex((phase) => phase.do === action);
-  const isStartedEarlier = phases
-    .slice(0, Math.max(0, at))
-    .some((phase) => phase.on === "all" && phase.do !== action && phaseKind(phase.do) === "act");
-  return isStartedEarlier && holds(world, node, standing(definition, "stop") ?? "");
+  const isUndone = ({ on, do: earlier, when, unless, owing }: PhaseDefinition): boolean => {
+    const goal = definition.actions[earlier]?.goal;
+    if (on !== "all" || !goal || (when ?? unless ?? owing)) return false;
+    return partOf(definition, goal) === "start" && !holds(world, node, goal);
+  };
+  const isStopped = holds(world, node, standing(definition, "stop") ?? "");
+  return isStopped && (placeOf(world, node, action)?.earlier.some(isUndone) ?? false);
 }
 
 interface Place {

@@ -162,3 +162,17 @@ describe("an unattended order", () => {
     expect(ran.slice(3).toSorted()).toEqual(["start other-h3", "start store-h2"]);
   });
 });
+
+test("a failed stop is not repeated on a host that was silent for a while", async () => {
+  const { world, stage, desk, ran, begin, finish } = await stageSite({ hosts: ["h1", "h4", "h5"] });
+  const setLink = (how: "cut" | "join") => {
+    for (const other of ["nats", "m1"]) stage.network[how]("h1", other);
+  };
+  world.setFault("db-h1", "command-fails", true);
+  stage.witness.onEvent.add((_log, _n, { type }) => type === "paused" && setLink("cut"));
+  stage.witness.onOrderEvent.add(({ type }) => type === "order-repeated" && setLink("join"));
+  await begin({ ...UNATTENDED, withinMs: 600_000 });
+  await desk.until(() => stage.witness.logs.all().some(({ name }) => name === "db.2"));
+  await finish();
+  expect(ran.filter((line) => line === "stop db-h1")).toHaveLength(1);
+});

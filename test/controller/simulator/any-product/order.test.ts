@@ -82,8 +82,14 @@ test("an exit code does not mean that the goal is reached", () => {
 });
 
 test("where copies are sets, a bootstrap from a stale one is harm, and so is a second bootstrap", () => {
-  const members = new Members("", "mysql");
+  const members = new Members("restart", "mysql");
   for (const action of ["stop", "start"]) for (const node of ["b", "c", "a"]) members.act(node, action);
   for (const node of ["b", "a"]) members.act(node, "bootstrap");
   expect(members.harms).toEqual(["stale-first", "second-cluster"]);
+});
+
+test("a member whose server is stopped cannot join", () => {
+  const members = new Members("restart", "mysql");
+  for (const action of ["stop", "join"]) members.act("b", action);
+  expect(members.shows("b")).not.toContain("up");
 });
