@@ -1,6 +1,7 @@
 /** Orders with a deadline on the real controller, in virtual time. Judged by what the hosts ran. */
 import { describe, expect, onTestFinished, test } from "vitest";
 import { orderView } from "../../../../controller/api/messages/order-message.ts";
+import { recordPulse } from "../../../../controller/observations/observation-store.ts";
 import type { Orchestrator } from "../../../../controller/orchestrator/orchestrator.ts";
 import type { PlanOptions } from "../../../../controller/plan/plan-types.ts";
 import { stageSharedHosts } from "../../../simulation/cases/patch-desk.ts";
@@ -165,12 +166,19 @@ describe("an unattended order", () => {
 
 test("a failed stop is not repeated on a host that was silent for a while", async () => {
   const { world, stage, desk, ran, begin, finish } = await stageSite({ hosts: ["h1", "h4", "h5"] });
+  // Until every agent has sent a heartbeat.
+  await stage.pass(35_000);
   const setLink = (how: "cut" | "join") => {
     for (const other of ["nats", "m1"]) stage.network[how]("h1", other);
   };
   world.setFault("db-h1", "command-fails", true);
   stage.witness.onEvent.add((_log, _n, { type }) => type === "paused" && setLink("cut"));
-  stage.witness.onOrderEvent.add(({ type }) => type === "order-repeated" && setLink("join"));
+  stage.witness.onOrderEvent.add(({ type }) => {
+    if (type !== "order-repeated") return;
+    setLink("join");
+    // Its pulse arrives before the new plan is made.
+    if (stage.leader?.office) recordPulse(stage.leader.office.observations, "h1", Number.MAX_SAFE_INTEGER);
+  });
   await begin({ ...UNATTENDED, withinMs: 600_000 });
   await desk.until(() => stage.witness.logs.all().some(({ name }) => name === "db.2"));
   await finish();

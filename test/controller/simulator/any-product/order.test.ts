@@ -82,7 +82,7 @@ test("an exit code does not mean that the goal is reached", () => {
 });
 
 test("where copies are sets, a bootstrap from a stale one is harm, and so is a second bootstrap", () => {
-  const members = new Members("restart", "mysql");
+  const members = new Members("", "mysql");
   for (const action of ["stop", "start"]) for (const node of ["b", "c", "a"]) members.act(node, action);
   for (const node of ["b", "a"]) members.act(node, "bootstrap");
   expect(members.harms).toEqual(["stale-first", "second-cluster"]);
