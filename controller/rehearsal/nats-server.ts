@@ -54,7 +54,7 @@ export async function startNatsServer(options: NatsServerOptions): Promise<NatsS
   await mkdir(dir, { recursive: true });
   await writeFile(files.settings, serverSettings(dir, port, cluster));
   const child = execa(await obtainNatsServer(signal), ["-c", files.settings], {
-    // Avoids a race at the start of 2.10, after which the server never joins its cluster: docs/hosts.md.
+    // Avoids a race at the start of 2.10, after which the server never joins its cluster: docs/install.md.
     env: cluster ? { GOMAXPROCS: "1" } : {},
     stdio: "ignore",
     detached,

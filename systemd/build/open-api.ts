@@ -108,7 +108,7 @@ export function openApi(version: string): Schema {
   ]);
   return {
     openapi: "3.1.0",
-    info: { title: "Muster", version, description: "docs/http-api.md shows how to call it." },
+    info: { title: "Muster", version, description: "docs/reference.md shows how to call it." },
     paths: Object.fromEntries(operations),
     components: {
       schemas: Object.fromEntries(

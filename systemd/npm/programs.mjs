@@ -1,6 +1,6 @@
 /**
  * Prints the folder with the programs of an npm installation, after bundling them if this is their first use. Runs on Node 20.
- * Why no install script does this: docs/internals/decisions/packages.md.
+ * Why no install script does this: docs/internals/decisions.md.
  */
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";

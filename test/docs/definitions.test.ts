@@ -1,12 +1,14 @@
 /** The reference in docs/definitions is complete. */
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
+import { cutSection } from "../../controller/cli/commands/find-page.ts";
 import { probeSchemas } from "../../shared/definition/schema/probe-schema.ts";
 import { parserNames } from "../../shared/parsers/registry.ts";
 
 const file = (path: string) => readFileSync(new URL(`../../${path}`, import.meta.url), "utf8");
 const page = readdirSync(new URL("../../docs/definitions", import.meta.url))
   .map((name) => file(`docs/definitions/${name}`))
+  .concat(cutSection(file("docs/reference.md"), "the-cluster-file"))
   .join("\n");
 
 test("every kind of probe has a row in the table of probes", () => {

@@ -2,12 +2,13 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
+import { cutSection, findPage } from "../../controller/cli/commands/find-page.ts";
 import { files, ROOT, read } from "../architecture/source-files.ts";
 
 const pages = files.filter((file) => file.endsWith(".md"));
 
-test("no page under docs/ exceeds 25,000 bytes", () => {
-  expect(pages.filter((page) => page.startsWith("docs/") && Buffer.byteLength(read(page)) > 25_000)).toEqual([]);
+test("no page under docs/ exceeds 60,000 bytes", () => {
+  expect(pages.filter((page) => page.startsWith("docs/") && Buffer.byteLength(read(page)) > 60_000)).toEqual([]);
 });
 
 test("every relative link leads to a file, and to a heading if it names one", () => {
@@ -21,6 +22,29 @@ test("every relative link leads to a file, and to a heading if it names one", ()
     return !existsSync(join(ROOT, target)) || (anchor && !listAnchors(target).includes(anchor));
   });
   expect(broken).toEqual([]);
+});
+
+test("no table is padded", () => {
+  expect(pages.filter((page) => page.startsWith("docs/") && /^\|.*( {3}\||-{5})/m.test(readProse(page)))).toEqual([]);
+});
+
+test("muster docs finds every page of earlier releases, with or without its folder and suffix", () => {
+  const names = read("test/released/pages.txt").trim().split("\n");
+  expect(names.length).toBeGreaterThan(80);
+  const installed = pages.filter((page) => page.startsWith("docs/")).map((page) => page.slice("docs/".length));
+  const lost = names
+    .flatMap((name) => [name, name.slice("docs/".length, -".md".length)])
+    .filter((name) => {
+      const found = findPage(name, installed);
+      return !found || (found.section !== undefined && !listAnchors(`docs/${found.page}`).includes(found.section));
+    });
+  expect(lost).toEqual([]);
+});
+
+test("a section ends at the next heading of its level, and a comment in an example is no heading", () => {
+  const section = "## B, too\n\n```sh\n# comment\n```\n\n### C\n\nc\n\n";
+  expect(cutSection(`# A\n\n${section}## D\n`, "b-too")).toBe(section);
+  expect(cutSection(`# A\n\n${section}`, "c")).toBe("### C\n\nc\n\n");
 });
 
 function readProse(page: string): string {

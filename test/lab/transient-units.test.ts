@@ -1,6 +1,6 @@
 /**
  * What systemd does, on a real host, to a database that a start command left running. The settings of a command's unit depend on these
- * facts (docs/internals/decisions/commands.md). Tests only systemd; Muster does not run here.
+ * facts (docs/internals/decisions.md). Tests only systemd; Muster does not run here.
  */
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { bootNodes, type Lab } from "./lab.ts";

@@ -10,7 +10,7 @@ import { rehearsed } from "../support/rehearsed.ts";
 
 const ETCD = readFileSync(new URL("../../docs/examples/etcd-lab.yaml", import.meta.url), "utf8");
 
-/** Plans and starts as docs/http-api.md says. A busy machine may briefly cause a refusal. */
+/** Plans and starts as docs/reference.md says. A busy machine may briefly cause a refusal. */
 const PROGRAM = `
 import { Api, type Run } from "./api.ts";
 

@@ -19,7 +19,7 @@ test("the page lists every variable of the roles, and no other", () => {
   const declared = ["agent", "controller", "drained"].flatMap((role) =>
     Object.keys(read(`roles/${role}/meta/argument_specs.yml`).argument_specs.main.options),
   );
-  const page = readFileSync(join(COLLECTION, "../../docs/configuration-management.md"), "utf8");
+  const page = readFileSync(join(COLLECTION, "../../docs/install.md"), "utf8");
   const listed = [...page.matchAll(/^\| `(muster_\w+)`/gm)].map(([, name]) => name);
   expect(listed.sort()).toEqual([...new Set(declared)].sort());
 });

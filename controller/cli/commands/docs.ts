@@ -16,14 +16,16 @@ export function addDocs(program: MusterCommand): void {
       ["muster docs examples/bi-prod.yaml > bi.yaml", "an example"],
     ])
     .perform(async (context, page: string | undefined) => {
+      const { cutSection, findPage } = await import("./find-page.ts");
       const folder = fileURLToPath(new URL("../../../docs", import.meta.url));
       const pages = globSync("**/*.{md,yaml,json}", { cwd: folder }).sort();
       const print = (json: object, text: string) => printResult(context, json, () => text.trimEnd());
       if (page === undefined) return print({ folder, pages }, [`${folder}:`, ...pages].join("\n  "));
-      const name = page.replace(/^docs\/|#.*/g, "");
-      const found = pages.find((one) => one === name || one === `${name}.md`);
+      const found = findPage(page, pages);
       if (!found) throw new MusterError("bad-input", `there is no page ${page}; muster docs lists them`);
-      const text = readFileSync(join(folder, found), "utf8");
-      return print({ page: found, text }, text);
+      const whole = readFileSync(join(folder, found.page), "utf8");
+      if (found.section === undefined) return print({ page: found.page, text: whole }, whole);
+      const text = cutSection(whole, found.section);
+      return print({ ...found, text }, `This is now a section of docs/${found.page}.\n\n${text}`);
     });
 }

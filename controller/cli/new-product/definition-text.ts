@@ -24,10 +24,10 @@ export function definitionText(answers: Answers, file: string): string {
 }
 
 const CHECKS =
-  "checks:\n  can-start: {} # the unit is installed and not masked. Add your own: docs/definitions/rules.md";
+  "checks:\n  can-start: {} # the unit is installed and not masked. Add your own: docs/definitions/procedures.md";
 
 const PRESET =
-  "\npresets: [systemd] # starts, stops and reads the unit, and has clauses such as unit-active: docs/definitions/short-forms.md";
+  "\npresets: [systemd] # starts, stops and reads the unit, and has clauses such as unit-active: docs/definitions/README.md";
 
 const header = (
   { product, service }: Answers,

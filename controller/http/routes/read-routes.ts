@@ -90,7 +90,7 @@ export const RUN_ROUTES: readonly Route[] = [
     rpc: "GetRunNode",
   }),
   callRoute("GET", "/v1/runs/{run}/timeline", {
-    says: "Where the time of a run or order went. docs/run-log.md defines the kinds of time.",
+    says: "Where the time of a run or order went. docs/reference.md defines the kinds of time.",
     rpc: "GetTimeline",
     query: z.strictObject({
       match: name.default("").describe("Only rows whose name contains this."),
@@ -98,7 +98,7 @@ export const RUN_ROUTES: readonly Route[] = [
     }),
   }),
   callRoute("GET", "/v1/runs/{run}/log", {
-    says: "The log of a run or order, page by page. docs/run-log.md describes its entries.",
+    says: "The log of a run or order, page by page. docs/reference.md describes its entries.",
     rpc: "GetLog",
     query: z.strictObject({
       skip: number(LIMITS.commandIds * 10)

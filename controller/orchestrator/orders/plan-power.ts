@@ -131,7 +131,7 @@ async function reviewPowerOff(
   const cannot = whyCannotPowerOff(agent);
   const problems = [
     ...(cannot
-      ? [refuse("cannot-power-off", cannot, "that is corrected and its agent is restarted (muster docs host-power)")]
+      ? [refuse("cannot-power-off", cannot, "that is corrected and its agent is restarted (muster docs power)")]
       : []),
     ...(await listUnstopped(context, host, others)).map(({ cluster, message }) =>
       refuse("host-shared", message, `${cluster} is stopped or named too`),
@@ -178,7 +178,7 @@ function reviewPowerOn(
     refused.push({
       rule: "cannot-power-on",
       message: `${host} is silent, and ${device.reason}`,
-      passesWhen: `its agent answers, or power.devices.${host} in controller.yaml works (muster docs host-power)`,
+      passesWhen: `its agent answers, or power.devices.${host} in controller.yaml works (muster docs power)`,
       override: `cannot-power-on:${host}`,
       risk: "waits for you to switch it on",
     });

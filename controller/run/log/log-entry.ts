@@ -1,5 +1,5 @@
 /**
- * An entry of `muster log`: an event, who or what caused it, and the evidence. docs/run-log.md documents its types and
+ * An entry of `muster log`: an event, who or what caused it, and the evidence. docs/reference.md documents its types and
  * fields. Scripts rely on them, so they may only be extended.
  */
 import type { GivenApproval } from "../../approvals/approval.ts";

@@ -1,4 +1,4 @@
-/** Where the time of a run went, from its journal. docs/run-log.md defines the kinds of time. Pure. */
+/** Where the time of a run went, from its journal. docs/reference.md defines the kinds of time. Pure. */
 
 import { appendSpan, type Span, type TimeKind } from "../../../shared/timeline/spans.ts";
 import { type Plan, planFromJournal } from "../../plan/plan-types.ts";

@@ -56,7 +56,7 @@
 # The same for a reboot, until the agent answers again.
 #  rebootWithin: 15m
 
-# What `muster stop --power-off` runs here, under the same conditions: docs/host-power.md.
+# What `muster stop --power-off` runs here, under the same conditions: docs/power.md.
 #power:
 # Default: none, so Muster never powers this host off.
 #  powerOff: [/usr/bin/systemctl, poweroff, --ignore-inhibitors]

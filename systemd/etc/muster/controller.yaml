@@ -65,7 +65,7 @@
 # HOST: address:port, if the host's name and the port above do not lead to its agent. Default: none.
 #  addresses: {}
 
-# How hosts are switched on, and seen to be off: docs/host-power.md.
+# How hosts are switched on, and seen to be off: docs/power.md.
 #power:
 # HOST: its fence agent. For example:
 # db-1: {agent: /usr/sbin/fence_ipmilan, options: {ip: db-1-bmc, username: muster, lanplus: 1}, secretFiles: {password: /etc/muster/secrets/bmc}}
@@ -77,7 +77,7 @@
 # Hosts that go off last, besides those on which Muster finds a controller or NATS.
 #  last: []
 
-# Who is told when a run pauses or ends, or a cluster needs a person: docs/notifications.md.
+# Who is told when a run pauses or ends, or a cluster needs a person: docs/monitoring/README.md.
 #notifications:
 # NAME: a channel or service, with the file that holds its secret. For example:
 # oncall: {type: pagerduty, keyFile: /etc/muster/secrets/pagerduty}
@@ -93,7 +93,7 @@
 # LABEL=VALUE of the alerts to silence, all of them; {cluster} is the cluster's name, {hosts} any of its hosts with or without a port.
 #  labels: ["cluster={cluster}"]
 
-# The UPS to watch through NUT's upsd. Muster only reports until: muster ups arm. See: muster docs ups. Default: none.
+# The UPS to watch through NUT's upsd. Muster only reports until: muster ups arm. See: muster docs power. Default: none.
 #ups:
 # Its section in ups.conf.
 #  name: rack

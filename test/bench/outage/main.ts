@@ -49,7 +49,7 @@ const SITES: Readonly<Record<string, Site>> = listSites(DEFAULT_VARIANT);
 
 const createFilter = (flag: string, all: string[]) => new Option(`${flag} <names...>`).choices(all).default(all, "all");
 const command = new Command("npm run bench -- outage")
-  .description("Needs what the lab needs (docs/internals/lab.md). Uses the cluster that is up, or boots its own.")
+  .description("Needs what the lab needs (docs/internals/testing.md). Uses the cluster that is up, or boots its own.")
   .addArgument(new Argument("[products...]").choices(Object.keys({ ...PRODUCTS, ...SITES })))
   .addOption(createFilter("--verbs", ["restart", "roll"]))
   .addOption(createFilter("--by", Object.keys(CONTENDERS)))

@@ -44,7 +44,7 @@ test("a row whose part failed says why, and the others stay", () => {
 
 test("only what stands between its two marks is replaced in a document", () => {
   const table = markdownTable(["a", "b"], [["long cell", "1"]]);
-  expect(table).toBe("| a         | b   |\n| --------- | --- |\n| long cell | 1   |");
+  expect(table).toBe("| a | b |\n|---|---|\n| long cell | 1 |");
   const page = replaceBetween("before\n<!-- t -->\nold\n<!-- end of t -->\nafter", "t", table);
   expect(page).toBe(`before\n<!-- t -->\n\n${table}\n\n<!-- end of t -->\nafter`);
   expect(replaceBetween(page, "t", table)).toBe(page);

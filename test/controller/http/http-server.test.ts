@@ -107,8 +107,8 @@ test("a reader of a run's log goes on after the last id that it has", async () =
   expect(await told("1")).toEqual([2, 3]);
 });
 
-test("answers differ from -o json as docs/http-api.md says", async () => {
-  const page = readFileSync(new URL("../../../docs/http-api.md", import.meta.url), "utf8");
+test("answers differ from -o json as docs/reference.md says", async () => {
+  const page = readFileSync(new URL("../../../docs/reference.md", import.meta.url), "utf8");
   const print = async (...words: string[]): Promise<object> => {
     const printed: string[] = [];
     const terminal = { ...processTerminal(true), env: {}, out: (text: string) => void printed.push(text) };

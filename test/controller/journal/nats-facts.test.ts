@@ -1,6 +1,6 @@
 /**
  * Shows why the journal keeps its own files: how nats-server behaves with three replicas on three servers. If
- * this test fails with a newer server, the journal may be simplified (docs/internals/decisions).
+ * this test fails with a newer server, the journal may be simplified (docs/internals/decisions.md).
  */
 import { execa } from "execa";
 import { connect, type JetStreamClient, type NatsConnection } from "nats";

@@ -25,7 +25,7 @@ export interface Drill {
   say(line: string): void;
 }
 
-/** Long enough for a silent host to be noticed; see docs/internals/decisions/seen-at-once.md. */
+/** Long enough for a silent host to be noticed; see docs/internals/decisions.md. */
 const SEEN_WITHIN_MS = 60_000;
 /** How long a host stays away once that was seen: Muster has to wait for it. */
 const AWAY_MS = 5_000;

@@ -1,5 +1,5 @@
 /**
- * The results as docs/internals/lab.md shows them.
+ * The results as docs/internals/testing.md shows them.
  */
 import { keptResults, type Results, type Trial } from "./results.ts";
 import { formatVariantTable, loadVariantResults } from "./variant-results.ts";

@@ -1,5 +1,5 @@
 /**
- * Prepares hosts for `muster patch` as docs/patch-night.md describes, and judges the result by the hosts' own logs and the client's notes.
+ * Prepares hosts for `muster patch` as docs/patching.md describes, and judges the result by the hosts' own logs and the client's notes.
  */
 import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
 import { parse, stringify } from "yaml";

@@ -1,6 +1,6 @@
 /**
  * Records what really happened, independent of Muster: the stream's messages, what each controller received, and what each host started.
- * Checks, while it happens, what docs/internals/how-it-keeps-its-promises.md promises.
+ * Checks, while it happens, what docs/internals/architecture.md promises.
  */
 
 import { parseSubject } from "../../../controller/journal/journal-entry.ts";

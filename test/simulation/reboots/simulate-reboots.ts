@@ -175,7 +175,7 @@ class Site implements Storm {
       host.switchOff();
       stage.world.takeWrite?.();
     }
-    // Without the record of a stop, an old snapshot of the leader looks like the leader: see docs/first-copy.md.
+    // Without the record of a stop, an old snapshot of the leader looks like the leader: see docs/runs.md.
     const damaged = draw.chance(0.25) ? (stage.world.disks?.damage(false) ?? []) : [];
     if (damaged.length > 0) judge.excuses.add(`damaged volumes ${JSON.stringify(damaged)}`);
     if (draw.chance(0.3)) for (const one of [...stage.controllers, ...this.#hosts]) one.wallOffsetMs += 3_600_000;

@@ -34,7 +34,7 @@ export function renderLog(message: Log, style: TextStyle): string {
   return [...titleLines(parts, style), ...columns(["TIME", "WHO OR WHERE", "WHAT HAPPENED"], rows, style)].join("\n");
 }
 
-/** A run's log as JSON. docs/run-log.md documents every type of event. Keys may be added but never removed. */
+/** A run's log as JSON. docs/reference.md documents every type of event. Keys may be added but never removed. */
 export function logDocument({ entries, total: _, startedMs, endedMs, ...about }: Log) {
   return {
     ...about,

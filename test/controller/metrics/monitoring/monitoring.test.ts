@@ -6,6 +6,7 @@ import { fileURLToPath } from "node:url";
 import { execa } from "execa";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
+import { cutSection } from "../../../../controller/cli/commands/find-page.ts";
 import { METRICS } from "../../../../controller/metrics/catalogue.ts";
 import { findTool } from "../../../support/monitoring-tools.ts";
 
@@ -22,7 +23,9 @@ const alerts: readonly string[] = parse(readFileSync(RULES, "utf8")).groups[0].r
 );
 
 test("the page explains every metric and every alert, and no others", () => {
-  const listed = [...page.matchAll(/^\| `(\w+)/gm)].map(([, name]) => name);
+  const listed = [...(cutSection(page, "alerts") + cutSection(page, "metrics")).matchAll(/^\| `(\w+)/gm)].map(
+    ([, name]) => name,
+  );
   expect(listed.toSorted()).toEqual([...Object.keys(METRICS), ...alerts].toSorted());
 });
 

@@ -89,7 +89,7 @@ describe("muster log", () => {
 });
 
 test("every type of event is documented", () => {
-  const page = readFileSync(new URL("../../../../docs/run-log.md", import.meta.url), "utf8");
+  const page = readFileSync(new URL("../../../../docs/reference.md", import.meta.url), "utf8");
   expect([...page.matchAll(/^\| `([a-z-]+)` +\| [^|]*\|$/gm)].map(([, type]) => type)).toEqual(
     expect.arrayContaining([...ENTRY_TYPES]),
   );
