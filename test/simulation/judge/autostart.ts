@@ -5,9 +5,7 @@
 import type { RunEvent } from "../../../controller/run/model/run-events.ts";
 import type { Stage } from "../stage.ts";
 import { findSubject } from "./relied.ts";
-
-/** Harm to data counts whoever's run is open. */
-const DATA_HARMS = ["writes-lost", "stale-first", "stale-copy-leads", "second-cluster"];
+import { DATA_HARMS, namesNode, Waivers } from "./waivers.ts";
 
 interface OwnRun {
   readonly fromMs: number;
@@ -21,8 +19,6 @@ interface OwnRun {
 export class AutostartJudge {
   /** Why a node may be down in the end, with an alarm. Empty if everything must come back. */
   readonly excuses = new Set<string>();
-  /** A person's skip or override has taken the order out of Muster's hands. */
-  isOrderWaived = false;
   /** Whether the UPS has been on battery for long enough to be noticed. */
   isOnBattery = false;
   /** The commands that autostart has run. */
@@ -34,6 +30,7 @@ export class AutostartJudge {
   readonly #ranIn = new Map<string, number>();
   readonly #own = new Map<string, OwnRun>();
   readonly #ofPeople = new Set<string>();
+  readonly #waivers = new Waivers();
 
   constructor(stage: Stage) {
     this.#stage = stage;
@@ -70,10 +67,11 @@ export class AutostartJudge {
   /** `alarms`: what Muster says needs a person. */
   judgeEnd(alarms: readonly string[]): void {
     const { world, witness } = this.#stage;
-    for (const { harm, message, atMs } of this.isOrderWaived ? [] : world.harms) {
+    for (const { harm, message, atMs } of world.harms.filter((one) => !this.#waivers.covers(one))) {
       const own = [...this.#own.values()].find(({ fromMs, toMs }) => fromMs <= atMs && atMs <= toMs);
       // No order can be kept with a node that stays down, unless the other one cannot work without it.
-      const isAboutLeftOut = !harm.includes("-without-") && own?.without.some((node) => message.includes(node));
+      const isAboutLeftOut = !harm.includes("-without-") && own?.without.some((node) => namesNode(message, node));
+      // Harm to data counts whoever's run is open.
       if (DATA_HARMS.includes(harm) || (own && !isAboutLeftOut))
         witness.fault(`harm: ${harm}: ${message} (at ${Math.round(atMs)})`);
     }
@@ -87,6 +85,7 @@ export class AutostartJudge {
   #takeEvent(log: string, event: RunEvent): void {
     const { nowMs } = this.#stage.clock;
     const own = this.#own.get(log);
+    this.#waivers.takeEvent(log, event, nowMs);
     if (event.type === "run-ended") {
       if (own) own.toMs = nowMs;
       this.#ofPeople.delete(log);

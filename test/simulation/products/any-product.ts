@@ -32,14 +32,6 @@ export class AnyHosts extends ModelHosts<World> {
     return Object.keys(hosts).filter((node) => hosts[node]?.reached.some((goal) => off.includes(goal)));
   }
 
-  /** This model lets a join finish after its donor has gone. */
-  explainDeadlock(): string | null {
-    const copies = Object.entries(this.world.hosts);
-    const served = copies.flatMap(([node, { writes }]) => (this.isRunning(node) ? writes : []));
-    const isBehind = served.length > 0 && copies.some(([, { writes }]) => writes > Math.max(...served));
-    return isBehind ? "the nodes that run have an older copy" : null;
-  }
-
   isRunning = (node: string): boolean => isUp(this.world, node);
   takeWrite = (): void => replicateWrite(this.world);
   shows = (node: string, condition: string): boolean => holds(this.world, node, condition);

@@ -67,7 +67,7 @@ class Site implements Storm {
   }
 
   async run(): Promise<void> {
-    const { stage, dice: draw, judge, operator } = this;
+    const { stage, dice: draw, judge } = this;
     await this.#desk.apply(`${stage.scene.text}autostart: true\n`);
     if (this.#upsd && draw.chance(0.8)) await this.#desk.call(({ ups }) => ups.arm("ann", "a simulation"));
     await stage.pass(NOTICED_MS);
@@ -90,7 +90,6 @@ class Site implements Storm {
     if (stage.witness.faults.length > 0) return;
     const deadlock = stage.world.explainDeadlock?.();
     if (deadlock) judge.excuses.add(deadlock);
-    judge.isOrderWaived = operator.skipped.size > 0 || operator.accepted.size > 0;
     const office = stage.leader?.office;
     const ofUps = office?.ups.describe().alarms.filter(({ reason }) => reason === "ups-not-started") ?? [];
     const alarms = office

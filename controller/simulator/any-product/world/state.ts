@@ -29,6 +29,8 @@ export interface Host {
   reached: string[];
   /** The action whose goal is not reached yet. */
   doing: string | null;
+  /** Its last action did not start the cluster from its own copy. */
+  isJoining?: boolean;
   /** Commands that have begun here. */
   commands: number;
   /** Its copy holds the cluster's writes up to this one. */

@@ -58,7 +58,7 @@ function act(scene: Scene, call: string, node: string, action: string): void {
   const { world } = scene;
   const host = hostOf(world, node);
   replicateWrite(world);
-  foundCluster(scene, node, action);
+  host.isJoining = !foundCluster(scene, node, action);
   judgeCommand(scene, node, action);
   if (!hasBegun(world)) for (const fault of world.faults) if (fault.name === "takes-over") takesOver(scene, fault);
   host.commands += 1;
@@ -83,7 +83,8 @@ function reaches(world: World, node: string, action: string): void {
   const goal = definition.actions[action]?.goal;
   if (host.doing !== action || goal === undefined) return;
   host.doing = null;
-  host.reached.push(goal);
+  if (lacksDonor(world, node, goal)) endServer(world, node);
+  else host.reached.push(goal);
   replicateWrite(world);
   if (handsOver(world, node, action)) elect(world, node);
 }
@@ -105,16 +106,20 @@ function clear({ world, effects }: Scene, fault: Fault): void {
   }
 }
 
-/** What was switched off or on stays so; all else is as after a stop. */
 function losePower(scene: Scene, node: string): void {
-  const { definition } = scene.world.setup;
-  const host = hostOf(scene.world, node);
+  endServer(scene.world, node);
+  killCalls(scene, [node]);
+  schedule(scene, ELECTS_MS, { kind: "elects" });
+}
+
+/** What was switched off or on stays so; all else is as after a stop. */
+function endServer(world: World, node: string): void {
+  const { definition } = world.setup;
+  const host = hostOf(world, node);
   const switches = Object.values(definition.actions).flatMap(({ goal, owes }) => (owes ? [goal, owes.paidBy] : []));
   const stopped = goalsAtFirst(definition, "stopped").filter((goal) => !switches.includes(goal));
   host.reached = [...stopped, ...host.reached.filter((goal) => switches.includes(goal))];
   host.doing = null;
-  killCalls(scene, [node]);
-  schedule(scene, ELECTS_MS, { kind: "elects" });
 }
 
 function takesOver(scene: Scene, fault: Fault): void {
@@ -145,24 +150,33 @@ function describeCopy(world: World, node: string): { copy?: string } {
   return { copy: `cluster:1-${writes}${hasOwnWrite(world, node) ? `,own-${node}:1` : ""}` };
 }
 
-/** If the action starts the cluster from this node, the node is bound from now on, and what its copy lacks is lost. */
-function foundCluster(scene: Scene, node: string, action: string): void {
+/** A node that joins gets its copy from one that is up. Without one, its server gives up. */
+function lacksDonor(world: World, node: string, goal: string): boolean {
+  if (!findCompared(world) || !hostOf(world, node).isJoining) return false;
+  return (
+    goal === standing(world.setup.definition, "start") && !Object.keys(world.hosts).some((one) => isUp(world, one))
+  );
+}
+
+/** Whether the action starts the cluster from this node. If so, the node is bound from now on, and what its copy lacks is lost. */
+function foundCluster(scene: Scene, node: string, action: string): boolean {
   const { world } = scene;
   const [binding] = findCompared(world) ?? [];
   const phases = phasesOf(world.setup.definition, "start").filter(
     (phase) => phase.do === action || phase.before === action,
   );
   const founding = phases.filter(({ on }) => on !== "all" && on.is === binding);
-  if (binding === undefined || founding.length === 0 || !candidatesOf(world, binding).includes(node)) return;
+  if (binding === undefined || founding.length === 0 || !candidatesOf(world, binding).includes(node)) return false;
   const others = candidatesOf(world, binding).filter((one) => one !== node && !world.setup.leftOut.includes(one));
   const serving = others.find((one) => isUp(world, one));
   if (serving !== undefined) {
     // Otherwise the same action also joins.
     if (founding.length === phases.length)
       harm(scene, "second-cluster", node, `${action} on ${node} while ${serving} is up`);
-    return;
+    return false;
   }
   const newer = others.find((one) => hostOf(world, one).writes > hostOf(world, node).writes || hasOwnWrite(world, one));
   if (newer !== undefined) harm(scene, "stale-first", node, `${action} on ${node}, which lacks writes of ${newer}`);
   world.bound[binding] = node;
+  return true;
 }

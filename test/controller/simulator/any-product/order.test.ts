@@ -104,3 +104,17 @@ test("the primary must leave last, unless its server has restarted and there is 
   members.act("a", "leave");
   expect(members.harms).toEqual([]);
 });
+
+test.each([
+  ["galera", "start"],
+  ["patroni", "start"],
+  ["mysql", "join"],
+])("a node of %s that loses its donor while it joins does not come up", (product, action) => {
+  const members = new Members("", product);
+  for (const node of ["b", "c"]) members.act(node, "stop");
+  if (action === "join") members.act("b", "start");
+  members.run("b", "simulated", "b", action);
+  members.fault("a:dead-host");
+  members.pass(60_000);
+  expect(members.shows("b")).toContain("stopped");
+});
