@@ -70,8 +70,11 @@ function entryOf(event: RunEvent, index: number, past: Past): EntryContent | nul
         ...at(past, event, event.remedy ? "remedy" : "command", ""),
         ...commandEntry(event, past.ended.get(event.id), past.invoked(event), past.held.get(event.remedy?.of ?? "")),
       };
-    case "step-seen":
-      return at(past, event, "seen", [`seen: ${event.evidence}`, ...remarksOf(event)].join("; "));
+    case "step-seen": {
+      // A condition may hold without a text for what it found.
+      const evidence = event.evidence || past.plan.phases[event.phase]?.gate.condition;
+      return at(past, event, "seen", [`seen: ${evidence}`, ...remarksOf(event)].join("; "));
+    }
     case "phase-ended":
       return at(past, event, "phase-ended", phaseEnded(event, past));
     case "remembered":

@@ -9,6 +9,7 @@ import { renderLogMarkdown } from "../../../../controller/cli/output/log/log-mar
 import type { Log } from "../../../../controller/cli/output/log/log-rows.ts";
 import { logDocument, renderLog } from "../../../../controller/cli/output/log/render-log.ts";
 import { ENTRY_TYPES } from "../../../../controller/run/log/log-entry.ts";
+import { runLog } from "../../../../controller/run/log/run-log.ts";
 import { silentLogger } from "../../../../shared/log.ts";
 import { OC_SMALL } from "../../../scenarios/ocient-clusters.ts";
 import { type OcientScene, ocientScene } from "../../../simulation/cases/scenes.ts";
@@ -53,6 +54,14 @@ afterAll(() => {
 });
 
 describe("muster log", () => {
+  test("names the gate where a node was seen without evidence", () => {
+    const { stage, run } = scene.fleet;
+    const events = stage.witness.logs.of(run.id).events();
+    const bare = events.map((event) => (event.type === "step-seen" ? { ...event, evidence: "" } : event));
+    const seen = runLog(bare, () => null).filter(({ type }) => type === "seen");
+    expect(seen.at(-1)?.says).toBe(`seen: ${run.plan.phases.at(-1)?.gate.condition}`);
+  });
+
   test("lists who decided what, in order and in their words", () => {
     const people = log.entries.filter(({ who }) => who !== "").map(({ type, who }) => `${type} ${who}`);
     expect(people).toEqual(["requested a test", "paused ann@desk", "takeover m1", "resumed bob@desk"]);
