@@ -2,7 +2,9 @@
  * `muster-agent sql`: runs SQL statements, for actions of definitions. It is a program like any other: it runs in a unit of its own, at most
  * once, and its exit code tells whether the server accepted them.
  */
+
 import type { SqlQuestion } from "../shared/definition/schema/probe-schema.ts";
+import { formatCount } from "../shared/text.ts";
 import { systemAccounts } from "./host/accounts.ts";
 import { mayServe } from "./probes/kinds/secret.ts";
 import { CONNECT, sqlQuestion } from "./probes/kinds/sql.ts";
@@ -47,7 +49,7 @@ export async function runStatements(
     for (const statement of statements) {
       const rows = await connection.query(statement);
       if (connection.hasDocuments) report(JSON.stringify(rows?.[0]));
-      else report(rows === null ? "done" : `done, ${rows.length} rows`);
+      else report(rows === null ? "done" : `done, ${formatCount(rows.length, "row")}`);
     }
   } finally {
     connection.destroy();

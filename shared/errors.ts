@@ -46,7 +46,7 @@ const catalogue = {
   },
   "cluster-needed": {
     status: status.FAILED_PRECONDITION,
-    remedy: "Take it out of their `needs:` and apply their files, or remove them first.",
+    remedy: "Remove it from their `needs:` and apply their files, or remove them first.",
   },
   "ups-not-ready": {
     status: status.FAILED_PRECONDITION,
@@ -86,7 +86,7 @@ const catalogue = {
     remedy:
       "A host whose agent answers is not dead: continue the run (`muster resume RUN`). To leave the host out, stop muster-agent there and wait until `muster hosts` says silent.",
   },
-  "wrong-run-state": { status: status.FAILED_PRECONDITION, remedy: "See the run's state: `muster explain RUN`." },
+  "wrong-run-state": { status: status.FAILED_PRECONDITION, remedy: "See the run's state: `muster why RUN`." },
   "not-leader": { status: status.FAILED_PRECONDITION, remedy: "Ask the leading controller." },
   "definition-invalid": {
     status: status.FAILED_PRECONDITION,
@@ -200,7 +200,7 @@ const catalogue = {
   },
   "plain-text-exposed": {
     status: status.FAILED_PRECONDITION,
-    remedy: "Let this host join the fleet, or configure tls (ca, cert, key), or listen on a Unix socket: unix:/PATH",
+    remedy: "Join this host to the fleet, or configure tls (ca, cert, key), or listen on a Unix socket: unix:/PATH",
   },
   "not-allowed": {
     status: status.PERMISSION_DENIED,

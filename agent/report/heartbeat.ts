@@ -147,7 +147,7 @@ export function healthText({ definitions, nodes, settings = [], busAwaySince }: 
       .filter((product) => !definitions.definitions.has(product) && !definitions.definitions.invalid?.has(product)),
   );
   const parts = [
-    ...(busAwaySince === null ? [] : [`NATS is away since ${new Date(busAwaySince).toISOString()}`]),
+    ...(busAwaySince === null ? [] : [`NATS is unreachable since ${new Date(busAwaySince).toISOString()}`]),
     ...definitions.problems.map((p) => `${p.file}:${p.line}: ${p.message}`),
     ...[...missing].map((product) => `no definition of the product ${product}`),
     ...(nodes.problem ? [nodes.problem] : []),

@@ -55,7 +55,7 @@ async function readVersion(bus: Connection): Promise<number> {
     const [{ value }] = (await bus.call({ ...MANAGER, ...get })).body as [Variant];
     return Number(/\d{3,}/.exec(String(value))?.[0] ?? Number.POSITIVE_INFINITY);
   } catch (cause) {
-    throw cause instanceof BusAway ? cause : new BusAway(`systemd does not tell its version: ${cause}`, { cause });
+    throw cause instanceof BusAway ? cause : new BusAway(`systemd does not report its version: ${cause}`, { cause });
   }
 }
 

@@ -9,6 +9,7 @@ import { z } from "zod";
 import type { ControllerConfig } from "../../shared/config/controller.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { sanitize } from "../../shared/parsers/sanitize.ts";
+import { formatCount } from "../../shared/text.ts";
 import { MemberList } from "../identity/member-list.ts";
 import { type Member, memberId, remove } from "../identity/members.ts";
 import { decodeBody, decodeLine, encodeLine, type StoredEvent } from "../journal/journal-entry.ts";
@@ -143,7 +144,7 @@ function describeBackup(backup: BackupHeader & { readonly events: number }, memb
   const describeRole = ({ role, clusters: scope }: Member): string =>
     role ? ` (${role}${scope ? ` of ${scope.join(", ")}` : ""})` : "";
   return [
-    `Backup of ${controller}, taken ${new Date(takenMs).toISOString()} by Muster ${version}: ${events} events.`,
+    `Backup of ${controller}, taken ${new Date(takenMs).toISOString()} by Muster ${version}: ${formatCount(events, "event")}.`,
     `Clusters: ${clusters.join(", ") || "none"}`,
     ...(open.length > 0 ? [`Open at that time, and not continued: ${open.join(", ")}`] : []),
     "Drains and returns since then are not in it: after a restore, compare muster hosts with your patch jobs.",

@@ -13,7 +13,7 @@ const SECONDARIES =
 // biome-ignore format: a table
 const CATALOGUE = {
   "controller-leads": ["controller", "ok", "leads"],
-  "controller-hindered": ["controller", "failed", "leads, but is hindered", "On its host: journalctl -u muster-controller"],
+  "controller-hindered": ["controller", "failed", "is the leader, but degraded", "On its host: journalctl -u muster-controller"],
   "controller-not-leading": ["controller", "failed", "does not lead, so no run can start or continue", "Begin with NATS if it fails too. Otherwise, on its host: journalctl -u muster-controller"],
   "controller-starting": ["controller", "failed", "is still waiting for NATS or its journal", "Begin with NATS if it fails too. Otherwise, on its host: journalctl -u muster-controller"],
   "controller-unreachable": ["controller", "failed", "does not answer, or does not accept your login", "On its host, as root: systemctl status muster-controller, then muster doctor. If it runs, check the address, the firewall (default port 7410) and your login."],
@@ -66,7 +66,7 @@ const CATALOGUE = {
   "commands-ready": ["commands", "ok", "the agent can run every command"],
   "commands-refused": ["commands", "failed", "the agent cannot run some commands", "Correct what the reason names, on the host or in the cluster file's options."],
   "commands-unknown": ["commands", "unknown", "the roll call gave no result", "On its host: journalctl -u muster-agent"],
-  "next-start-ready": ["next-start", "ok", "no check speaks against its next start"],
+  "next-start-ready": ["next-start", "ok", "passes every check for its next start"],
   "next-start-fails": ["next-start", "failed", "fails the check {}", "Correct what the reason names before the node stops or its host reboots."],
   "next-start-unchecked": ["next-start", "unknown", "not checked: {}", "Correct what the reason names, on the host or in the cluster file's options."],
   "boot-by-muster": ["boot", "ok", "autostart is on"],
@@ -89,9 +89,9 @@ const CATALOGUE = {
   "ups-start-blocked": ["ups", "warning", "the site may not start by itself after a power cut", "If the charge never gets there, lower ups.startAtCharge; 0 ignores it. If OFF or LB is wrong, update NUT's driver."],
   "ups-armed": ["ups", "ok", "armed"],
   "ups-not-armed": ["ups", "warning", "not armed: a power cut is only reported", "As an admin: muster ups arm"],
-  "ups-fits": ["ups", "ok", "the site fits its battery"],
-  "ups-battery-short": ["ups", "warning", "the site does not fit its battery", "Let it recharge, replace or enlarge it, or reduce the load. Until then the stop is due as soon as power fails."],
-  "ups-fit-unknown": ["ups", "unknown", "unknown whether the site fits its battery", "Stop each cluster once with Muster to measure it. If the UPS reports no battery.runtime, or always 0, set ups.onBatteryFor."],
+  "ups-fits": ["ups", "ok", "the battery covers the stop"],
+  "ups-battery-short": ["ups", "warning", "the battery does not cover the stop", "Let it recharge, replace or enlarge it, or reduce the load. Until then the stop is due as soon as power fails."],
+  "ups-fit-unknown": ["ups", "unknown", "unknown whether the battery covers the stop", "Stop each cluster once with Muster to measure it. If the UPS reports no battery.runtime, or always 0, set ups.onBatteryFor."],
   "ups-hostsync": ["ups", "skipped", "NUT's primary needs HOSTSYNC {} or more in upsmon.conf, which Muster cannot check", `Set it there, and restart nut-monitor. ${SECONDARIES}`],
   "ups-hostsync-guessed": ["ups", "unknown", "NUT's primary needs HOSTSYNC {} until every stop is measured", `Set it in upsmon.conf there, or more if a stop takes longer, and restart nut-monitor. ${SECONDARIES}`],
 } as const satisfies Record<string, Entry>;

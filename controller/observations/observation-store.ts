@@ -136,7 +136,7 @@ export function freshObservations(
 ): ObservationReader {
   return (node, probe) => {
     const received = observations.observations.get(observationKey(cluster, node, probe));
-    if (!received || received.retained) return stale(`waiting for the first check of ${node} (${probe})`);
+    if (!received || received.retained) return stale(`no result from ${node} yet`);
     const { observation } = received;
     const ageMs = demand.now - received.receivedAt;
     const other = otherDefinition(observation, demand.digest);
@@ -144,7 +144,7 @@ export function freshObservations(
     if (observation.token >= demand.floor && ageMs <= demand.maxAgeMs) return readingOf(observation, ageMs);
     // Only the words differ for a silent agent: its observations count as long as any.
     const silent = silence(observations, observation.host, demand.now);
-    if (observation.token < demand.floor) return stale(`${silent}waiting for a fresh check of ${node} (${probe})`);
+    if (observation.token < demand.floor) return stale(`${silent}no new result from ${node} yet`);
     return stale(`${silent}last check of ${node} (${probe}) is ${Math.round(ageMs / 1000)} s old`);
   };
 }
@@ -176,7 +176,7 @@ export function latestObservations(
     if (!received) return { seen: false, why: "not-looked", reason: `${node} was never checked (${probe})` };
     const ageMs = now - received.receivedAt;
     const agent = observations.agents.get(received.observation.host);
-    if (received.observation.token < floor) return stale(`waiting for a fresh check of ${node} (${probe})`);
+    if (received.observation.token < floor) return stale(`no new result from ${node} yet`);
     if (received.retained) return stale(`${node} was not checked since this controller started (${probe})`);
     // An observation is a sign of life too.
     if (agent && ageMs > silentAfterMs(agent) && isUnheard(agent, now))

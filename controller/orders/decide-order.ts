@@ -42,7 +42,7 @@ export function decideOrder(order: Order, isBeginning: (step: number) => boolean
   if (life.is === "ended") return { sentence: life.verdict, effects: [] };
   const open = listInState(order, "open").map(nameWork).join(", ");
   if (life.is === "paused") {
-    const rest = open && ` Still under way: ${open}.`;
+    const rest = open && ` Still running: ${open}.`;
     return { sentence: `Paused: ${life.reason}. No further cluster is touched.${rest}`, effects: [] };
   }
   const policy = selectPolicy(order);
@@ -54,7 +54,7 @@ export function decideOrder(order: Order, isBeginning: (step: number) => boolean
   const ready = policy.admit(order, due, isBeginning);
   const sentences = [
     ...ready.map((step) => `Beginning to ${nameStep(step)}`),
-    ...(open ? [`Under way: ${open}`] : []),
+    ...(open ? [`Running: ${open}`] : []),
     ...new Set(held.map((step) => `${policy.persists ? `Cannot ${nameStep(step)} yet: ` : ""}${step.waiting?.reason}`)),
     ...ahead
       .filter((step) => step.kind === "run" && !step.unit && !ready.includes(step) && !held.includes(step))
@@ -96,7 +96,7 @@ export function decideTakeover(order: Order, { wallMs, findOpenRun }: Situation)
   if (commands.some((one) => wallMs < findTimeLimit(order, one))) return withdrawn;
   const text = gapMs < 0 ? "the clock ran backwards" : `${Math.round(gapMs / 60_000)} min have passed`;
   const settled = withdrawals.reduce((before, event) => evolveOrder(before, { ...event, atMs: wallMs }), order);
-  const reason = `no controller led meanwhile: ${text} since its last event`;
+  const reason = `no controller was active: ${text} since its last event`;
   return [...withdrawn, ...selectPolicy(order).answerGap(settled, reason).map(append)];
 }
 

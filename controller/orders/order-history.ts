@@ -105,7 +105,7 @@ function describeEvent(
         type: "skipped",
         who,
         reason,
-        says: `went on without: ${[event.step, ...(event.also ?? [])].map(step).join(", ")}${because(reason)}`,
+        says: `continued without: ${[event.step, ...(event.also ?? [])].map(step).join(", ")}${because(reason)}`,
       };
     }
     case "order-repeated":
@@ -128,7 +128,7 @@ function describeEvent(
   }
 }
 
-const describeRepeats = (runs: readonly string[]) => (runs.length === 0 ? "" : `; made again: ${runs.join(", ")}`);
+const describeRepeats = (runs: readonly string[]) => (runs.length === 0 ? "" : `; repeated: ${runs.join(", ")}`);
 
 function describeRun({ id, verb, cluster, life, startedAtMs }: RunOutline, host = ""): LogEntry[] {
   const began = {

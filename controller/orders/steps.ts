@@ -8,7 +8,7 @@ import { findCommand, isPower, isRun, pickSteps } from "./order.ts";
 import type { OrderEventBody, Power } from "./order-events.ts";
 import { nameStep } from "./order-events.ts";
 
-/** Why a step cannot go on without a person. */
+/** Why a step cannot continue without a person. */
 export interface Obstacle {
   readonly rule: string;
   readonly why: string;
@@ -58,7 +58,7 @@ export function explainOverdue({ action, withinMs, note }: HostCommand): Obstacl
   switch (action) {
     case "power-off":
     case "hard-off":
-      return { rule: "still-on", why: `it has not gone off ${within}` };
+      return { rule: "still-on", why: `it has not powered off ${within}` };
     case "power-on":
     case "await-agent":
       return {

@@ -6,7 +6,7 @@ import type { NoticeEvent } from "../../shared/config/notifications.ts";
 
 export interface NotifiedEvent {
   readonly type: "notified";
-  /** Earlier versions of Muster go on without it. */
+  /** Earlier versions of Muster continue without it. */
   readonly ignorable: true;
   readonly atMs: number;
   /** The receiver's name in the configuration. */

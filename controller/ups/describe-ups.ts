@@ -105,9 +105,13 @@ function describeFit(site: DescribedSite): string {
   const has = runtimeMs === null ? "the runtime is unknown" : `it lasts ${inTwoUnits(runtimeMs)}`;
   const needs =
     stopMs === null ? `no stop of ${listed(unmeasured)} was measured yet` : `the stop takes ${inTwoUnits(stopMs)}`;
-  const verdict = { yes: "The site fits", no: "The site does not fit", unknown: "Unknown whether the site fits" };
+  const verdict = {
+    yes: "The battery covers",
+    no: "The battery does not cover",
+    unknown: "Unknown whether the battery covers",
+  };
   const fault = power.isCurrent ? findBatteryFault(power) : null;
-  return `${verdict[judgeFit(site)]} its battery: ${has}, ${needs}, the reserve is ${inTwoUnits(config.reserve)}${fault ? `, but ${fault}` : ""}.`;
+  return `${verdict[judgeFit(site)]} the stop: ${has}, ${needs}, the reserve is ${inTwoUnits(config.reserve)}${fault ? `, but ${fault}` : ""}.`;
 }
 
 /** What the UPS reports on mains that would spoil the next stop or start. */

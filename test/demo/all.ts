@@ -102,7 +102,7 @@ interface Reading {
  */
 function allVerdict(judgements: ReadonlyMap<string, Judgement>, reading: Reading): string[] {
   say("");
-  say("By the simulators' own files, which Muster does not write:");
+  say("Recorded by the simulators, independently of Muster:");
   const problems = [...judgements].flatMap(([name, { commands, harm, twice, files }]) => {
     const begun = commands.filter(({ event }) => event === "began").length;
     const harmed = harm.map(({ message }) => message).join("; ");

@@ -7,7 +7,7 @@ import type { RunStep as Step } from "../../shared/wire/generated/muster/control
 import { say, sayUnder } from "./screen.ts";
 
 /** A pending probe is not evidence. */
-const NOTHING_AGAINST = /before the question|not checked yet/;
+const NOTHING_AGAINST = /no (new )?result from/;
 
 const MOST_EVIDENCE = 50;
 

@@ -29,7 +29,7 @@ interface Line {
 export function verdict(options: VerdictOptions): string[] {
   const { cluster, leader, muster, wrong } = options;
   const lines = musterLines(options);
-  say("Muster's restart, by the simulator's own files, which Muster does not write:");
+  say("Muster's restart, as recorded by the simulator:");
   say("");
   for (const { label, says, holds } of lines) sayUnder(`  ${holds ? "ok " : "NOT"} ${label.padEnd(14)}`, says);
   const disorder = outOfOrder(cluster, leader, wrong.evidence.commands).length;

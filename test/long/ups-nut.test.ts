@@ -113,7 +113,7 @@ test("an admin's view: command line, HTTP, metrics, doctor, notifications, and a
   expect(fleet.isUp("h1")).toBe(true);
   expect(JSON.stringify(await ask(`${url}/metrics`, { as }))).toContain("muster_ups_fits 1");
   expect(await muster("log order.1")).toContain("ann approved it by arming");
-  expect(await muster("ups disarm")).toContain("The site fits");
+  expect(await muster("ups disarm")).toContain("The battery covers");
   expect(await muster("audit export _fleet")).toContain("ups-armed");
   await muster("audit verify");
 }, 600_000);

@@ -44,7 +44,7 @@ it.each([100, 80, 40])("the status of three products matches the reviewed screen
 
 it("lists what needs a person in each cluster, and the debts, whatever the wording", () => {
   const asks = Object.groupBy(status.attention, ({ cluster }) => cluster);
-  expect(asks.bi?.[0]).toMatchObject({ command: "muster explain bi" });
+  expect(asks.bi?.[0]).toMatchObject({ command: "muster why bi" });
   expect(asks["oc-small"]?.map(({ message }) => message).join()).toMatch(/a-2/);
   expect(status.clusters.flatMap(({ debts }) => debts.map(({ what }) => what)).join()).toMatch(
     /autostart, was enabled/,

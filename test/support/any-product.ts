@@ -16,7 +16,7 @@ actions:
   start: { run: [/bin/false], goal: there }
 probes: { port: { tcp: ["7"] } }
 conditions:
-  gone: { says: port shut, all: [{ that: 'port.ports.all(p, p.state == "closed")' }] }
+  gone: { says: port closed, all: [{ that: 'port.ports.all(p, p.state == "closed")' }] }
   there: { says: port open, all: [{ that: 'port.ports.all(p, p.state == "open")' }] }
 procedures:
   stop:

@@ -26,7 +26,7 @@ conditions:
     says: up
     all:
       - { that: unit.active == "active" && unit.mainPid > 0, says: '"pid " + string(int(unit.mainPid))', else: unit.active }
-      - { that: 'ports.ports.all(p, p.state == "open")', else: '"port shut"' }
+      - { that: 'ports.ports.all(p, p.state == "open")', else: '"port closed"' }
   stopped: { says: stopped, all: [{ that: unit.active == "inactive" }] }
 standing: { up: up, stopped: stopped }
 requirements: { ${written.join(", ")} }

@@ -81,7 +81,7 @@ async function find({ manager, boot }: SystemdRunnerDependencies, intent: Intent
     const state = await manager.state(nameOf(intent));
     return state
       ? foundUnit(state)
-      : { is: "absent", reason: "systemd has no unit of it: it never began, or was let go" };
+      : { is: "absent", reason: "systemd has no unit of it: it never started, or its unit was removed" };
   } catch (error) {
     return {
       is: "unclear",

@@ -89,7 +89,7 @@ export function aboutPlan(
   };
 }
 
-/** Keeps the refusal for `muster explain`. */
+/** Keeps the refusal for `muster why`. */
 function noteRefusal({ refusals, clock }: ApiContext, plan: Plan, options: PlanOptions, title: string): void {
   if (plan.refused.length > 0) refusals.set(plan.cluster, { plan, options, title, atMs: clock.wall() });
   else refusals.delete(plan.cluster);

@@ -123,7 +123,7 @@ function paused(orchestrator: OrchestratorApi, { open, known }: CurrentCluster, 
   );
   const { reason, atMs } = open.run.life;
   const message = `${open.run.id} paused for ${inOneUnit(wallMs - atMs)}: ${reason}${going.length > 0 ? `.${meanwhile(going)}` : ""}`;
-  return [{ reason: "run-paused", message, command: `muster explain ${known.cluster.name}` }];
+  return [{ reason: "run-paused", message, command: `muster why ${known.cluster.name}` }];
 }
 
 /** Hosts declared dead in the open run whose agent reports again: commands settled as unknown may still run there. */
@@ -133,7 +133,7 @@ function risen({ open }: CurrentCluster, hosts: Hosts): Found[] {
     if (hosts.get(host)?.is !== "present") return [];
     const text = `${who} declared ${host} dead (${reason}), but its agent answers again`;
     const message = `${text}: ${open.run.id} does not use it; see what runs there before anything else is done`;
-    return [{ reason: "dead-host-answers", message, command: `muster explain ${open.run.id}` }];
+    return [{ reason: "dead-host-answers", message, command: `muster why ${open.run.id}` }];
   });
 }
 
@@ -143,7 +143,7 @@ function orderPaused(orchestrator: OrchestratorApi, { known }: CurrentCluster, w
   if (held?.order.life.is !== "paused") return [];
   const { id, life } = held.order;
   const message = `${id} paused for ${inOneUnit(wallMs - life.atMs)}: ${life.reason}`;
-  return [{ reason: "order-paused", message, command: `muster explain ${id}` }];
+  return [{ reason: "order-paused", message, command: `muster why ${id}` }];
 }
 
 function unapproved(orchestrator: OrchestratorApi, { known }: CurrentCluster, wallMs: number): Found[] {
@@ -181,7 +181,7 @@ function silentAgents(hosts: Hosts, unreached: readonly string[]): Found[] {
   const explained = new Set(unreached);
   const gone = [...hosts].flatMap(([host, presence]) => {
     if (explained.has(host)) return [];
-    if (presence.is === "never-seen") return [`${host} (never heard)`];
+    if (presence.is === "never-seen") return [`${host} (never reported)`];
     return presence.is === "silent" ? [`${host} (${lastHeartbeat(presence)})`] : [];
   });
   if (gone.length === 0) return [];

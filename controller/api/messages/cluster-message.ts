@@ -81,7 +81,7 @@ function nodeView(
   bindings: readonly BindingStatusInput[],
 ): NodeStatusInput {
   const ageMs = node.isNow === "unknown" ? lastSeen(known.cluster.name, node.node) : node.ageMs;
-  const prefix = !open && isOnItsWayUp(starting.get(node.node)) ? "on its way up: " : "";
+  const prefix = !open && isOnItsWayUp(starting.get(node.node)) ? "starting: " : "";
   return {
     node: node.node,
     host: node.host,

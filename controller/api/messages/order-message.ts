@@ -112,8 +112,8 @@ function stepView(orchestrator: OrchestratorApi, order: Order, step: OrderStep, 
 
 const AWAITED: Partial<Record<HostCommand["action"], string>> = {
   reboot: "the agent to answer with a new boot id",
-  "power-off": "the host to go off",
-  "hard-off": "its power device to say off",
+  "power-off": "the host to power off",
+  "hard-off": "its power device to report off",
   "power-on": "its agent to answer",
   "await-agent": "its agent to answer",
 };
@@ -184,7 +184,7 @@ function listClusterChoices({ id, options }: Order, step: RunStep | undefined): 
   const about = step
     ? [
         {
-          does: `see why, and bring ${step.cluster} there by hand`,
+          does: `see why, and fix ${step.cluster} by hand`,
           command: [
             "muster plan",
             step.verb,
@@ -213,7 +213,7 @@ function listClusterChoices({ id, options }: Order, step: RunStep | undefined): 
     { does: "continue; a failed step is planned again", command: `muster resume ${id}`, asks: "resume", follows: "" },
     ...skip,
     {
-      does: "leave it here",
+      does: "end the order here",
       command: `muster abort ${id}`,
       asks: "abort",
       follows: "open runs continue; nothing is undone",
@@ -236,7 +236,7 @@ const listHardOffChoices = (order: Order, { rule, step }: Pause): ChoiceInput[] 
 function listHostChoices({ id, verb }: Order, step: OrderStep | undefined): ChoiceInput[] {
   const isOpen = step && findCommand(step)?.life.is === "running";
   const skip = {
-    does: `go on without ${step?.host}`,
+    does: `continue without ${step?.host}`,
     command: `muster skip ${id} ${step?.host} --reason "..."`,
     asks: "skip",
     node: step?.host ?? "",
@@ -254,14 +254,14 @@ function listHostChoices({ id, verb }: Order, step: OrderStep | undefined): Choi
   return [
     { does: "see what ran, and its output", command: `muster log ${id}`, follows: "" },
     {
-      does: isOpen ? "wait as long again" : "continue; a failed step is repeated",
+      does: isOpen ? "wait again, with the same timeout" : "continue; a failed step is repeated",
       command: `muster resume ${id}`,
       asks: "resume",
       follows: "",
     },
     ...(maySkip ? [skip] : []),
     {
-      does: "leave it here",
+      does: "end the order here",
       command: `muster abort ${id}`,
       asks: "abort",
       follows:

@@ -251,7 +251,7 @@ function role(row: string | undefined, title: string, bears: boolean, detail: st
  */
 export function refusedView({ plan, options, title, atMs }: RefusedPlan, last: string): RunMessage {
   const { cluster, product, verb } = plan;
-  const before = last === "" ? "" : ` The last run is ${last}: muster explain ${last}`;
+  const before = last === "" ? "" : ` The last run is ${last}: muster why ${last}`;
   const sentence = `The last plan was refused, and nothing has run since.${before}`;
   return {
     id: "",
@@ -284,7 +284,7 @@ export function ongoingWorkNow(
   return ongoingWork(run, { definition, observations, now, speed, timers: freshTimers }, wallMs);
 }
 
-/** `muster explain` lists the rest. What the host itself will end comes first. */
+/** `muster why` lists the rest. What the host itself will end comes first. */
 const MOST_SAID = 2;
 
 export function meanwhile(going: readonly OngoingWork[]): string {
@@ -292,5 +292,5 @@ export function meanwhile(going: readonly OngoingWork[]): string {
   const urgent = going.toSorted((a, b) => (a.leftMs ?? Number.MAX_VALUE) - (b.leftMs ?? Number.MAX_VALUE));
   const texts = urgent.slice(0, MOST_SAID).map(({ node, says }) => `${node}: ${says}.`);
   const more = going.length > MOST_SAID ? ` And ${going.length - MOST_SAID} more.` : "";
-  return ` Continuing by itself: ${texts.join(" ")}${more}`;
+  return ` Still in progress: ${texts.join(" ")}${more}`;
 }

@@ -1,10 +1,12 @@
 /** Stores a cluster file, or all of a folder, in the controller. */
+
 import { readdirSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { readText } from "../../../shared/document/read-text.ts";
 import { InputError, MusterError, tryOr } from "../../../shared/errors.ts";
 import { LIMITS } from "../../../shared/limits.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
+import { formatCount } from "../../../shared/text.ts";
 import type { ApplyResponse } from "../../../shared/wire/generated/muster/controller/v1/ApplyResponse.ts";
 import { type CliContext, printResult } from "../context/cli-context.ts";
 import { currentUser } from "../context/current-user.ts";
@@ -61,6 +63,6 @@ async function readFolder(folder: string): Promise<ClusterText[]> {
 }
 
 function describeApplied({ cluster, changed, says }: ApplyResponse): string {
-  const said = `${cluster?.name ?? "?"}: ${changed ? "stored as" : "unchanged, still"} version ${cluster?.version ?? "?"}, ${cluster?.nodes ?? 0} nodes on ${cluster?.hosts ?? 0} hosts`;
+  const said = `${cluster?.name ?? "?"}: ${changed ? "stored as" : "unchanged, still"} version ${cluster?.version ?? "?"}, ${formatCount(cluster?.nodes ?? 0, "node")} on ${formatCount(cluster?.hosts ?? 0, "host")}`;
   return [said, ...says.map((text) => `! ${sanitize(text)}`)].join("\n");
 }

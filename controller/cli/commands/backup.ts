@@ -6,6 +6,7 @@ import { lstat, rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { MusterError } from "../../../shared/errors.ts";
+import { formatCount } from "../../../shared/text.ts";
 import { type CliContext, catchInterrupt, type MusterCommand, printResult } from "../context/cli-context.ts";
 import { currentUser } from "../context/current-user.ts";
 import { UsageError } from "../context/exit-codes.ts";
@@ -35,7 +36,7 @@ async function saveBackup(context: CliContext, file: string): Promise<number> {
     await privateFiles.syncFolder(dirname(file));
     return printResult(context, { file, ...backup }, () =>
       [
-        `Saved and verified ${file}: ${backup.events} events from ${backup.controller}.`,
+        `Saved and verified ${file}: ${formatCount(backup.events, "event")} from ${backup.controller}.`,
         "It holds the fleet's keys: whoever reads it can command every host. Keep it safe, on another machine.",
       ].join("\n"),
     );

@@ -42,7 +42,7 @@ export async function drainHost(context: CliContext, verb: RollHalf, host: strin
   const deadline = terminal.clock.now() + (flags.wait ?? 0);
   for (let said = ""; ; ) {
     const mayWait = terminal.clock.now() < deadline;
-    if (!mayWait && said !== "") terminal.err("The time of --wait is over; trying once more.");
+    if (!mayWait && said !== "") terminal.err("--wait has expired; trying once more.");
     try {
       return await tryOnce({ context, fleet, verb, host, flags, mayWait });
     } catch (error) {

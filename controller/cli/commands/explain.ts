@@ -1,11 +1,11 @@
-/** `muster explain` and `watch`: where a run stands, once or until it ends. */
+/** `muster why` and `watch`: where a run stands, once or until it ends. */
 import { type MusterCommand, printResult } from "../context/cli-context.ts";
 
 export function addExplain(program: MusterCommand): void {
   program
-    .command("explain")
-    .alias("why")
-    .summary("why a run waits or paused, and what to choose")
+    .command("why")
+    .alias("explain")
+    .summary("why a run is waiting or paused, and your options")
     .argument("<run>", "CLUSTER.42, or the cluster for its open run or present state; or an order, order.7")
     .examples([["muster why bi-prod", "what it waits for, or why it paused"]])
     .perform(async (context, run: string) => {

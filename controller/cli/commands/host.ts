@@ -36,7 +36,7 @@ function addDrain(group: MusterCommand, verb: "drain" | "return", description: s
     .command(verb)
     .description(description)
     .argument("<host>", HOST)
-    .option("--wait <duration>", "while it is refused, keep trying for so long, such as 30m", parseWait)
+    .option("--wait <duration>", "while it is refused, retry for this long, such as 30m", parseWait)
     .option("--job <name>", "names your work: other jobs can neither drain nor return this host meanwhile")
     .option("--dry-run", "only show the plan");
   addChangeFlags(command, verb === "drain" ? "quiesce" : "start");
@@ -58,7 +58,7 @@ async function hostDead(context: CliContext, host: string, reason: string): Prom
     return [
       `${run.id} ${run.state}`,
       run.sentence,
-      ...(run.endedMs > 0 ? [] : [`What to choose: muster explain ${run.id}`]),
+      ...(run.endedMs > 0 ? [] : [`What to choose: muster why ${run.id}`]),
     ];
   });
   const first = `${host} is declared dead; these runs leave it alone:`;

@@ -1,4 +1,5 @@
 /** `muster trace`: sends a run as a trace to OpenTelemetry. */
+import { formatCount } from "../../../shared/text.ts";
 import { type MusterCommand, printResult } from "../context/cli-context.ts";
 
 export function addTrace(program: MusterCommand): void {
@@ -19,6 +20,10 @@ export function addTrace(program: MusterCommand): void {
       const trace = runTrace(log);
       await sendTrace(trace, otlp, process.env.OTEL_EXPORTER_OTLP_HEADERS ?? "");
       const sent = { run: log.run, trace: trace.id, spans: trace.spans.length };
-      return printResult(context, sent, () => `Sent ${sent.run} with ${sent.spans} spans: trace ${sent.trace}`);
+      return printResult(
+        context,
+        sent,
+        () => `Sent ${sent.run} with ${formatCount(sent.spans, "span")}: trace ${sent.trace}`,
+      );
     });
 }

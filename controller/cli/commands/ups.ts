@@ -10,7 +10,7 @@ const CHANGES = [
 export function addUps(program: MusterCommand): void {
   const group = program.command("ups").summary("the battery, and the automatic stop in a power cut");
   group.examples([
-    ["muster ups", "whether the site fits its battery"],
+    ["muster ups", "whether the battery lasts for the stop"],
     ["muster ups arm --reason CHG-7", "act in the next power cut"],
   ]);
   group

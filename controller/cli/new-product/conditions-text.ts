@@ -22,10 +22,10 @@ function upText(answers: Answers): string {
     ? `
       - that: ${flow(sees(probe, well))}
         says: '"well"'
-        else: '"it does not say that it is well"'`
+        else: '"its health check fails"'`
     : "";
   return `  up:
-    says: running, and clients can connect${well ? "; it says that it is well" : ""}
+    says: running, and clients can connect${well ? "; its health check passes" : ""}
     all:
 ${runs}
       - that: "@open"
@@ -38,11 +38,11 @@ function inStepText({ leads, copyShows }: Answers): string {
   const follows = leads ? sees("role", { ...leads, shows: copyShows }) : "false";
   const todo = copyShows === "" ? " # better: what only a copy shows that has all that the leader wrote" : "";
   return `  in-step:
-    says: leading, or a copy in step with the leader
+    says: leading, or a copy in sync with the leader
     all:
       - that: ${flow(`@leads || ${follows}`)}${todo}
-        says: '"in step"'
-        else: '"not in step with the leader"'`;
+        says: '"in sync"'
+        else: '"not in sync with the leader"'`;
 }
 
 /** Only where something names the leader: else nothing tells a new one from an old one. */
@@ -51,9 +51,9 @@ const replacedText = ({ service }: Answers) => {
     "unit" in service
       ? [
           'unit.active in ["inactive", "failed"] && unit.mainPid == 0 && size(@servers) == 0 && @shut',
-          "unit down, port shut",
+          "unit down, port closed",
         ]
-      : ['"@running == 0 && @shut"', "nothing runs, port shut"];
+      : ['"@running == 0 && @shut"', "nothing runs, port closed"];
   return `  # A roll waits for this once the leader is stopped: an old leader that is back too early takes writes, and they are lost.
   replaced:
     says: ${says}; another node is named as the leader
@@ -78,16 +78,16 @@ const noUnitText = (unit: string): string =>
 const OWN_UNIT_MISSING = `{ that: unit.loaded == "not-found", says: '"this host has no such unit"' }`;
 
 const PROCESSES_RUN = `      - that: "@running > 0"
-        says: 'string(int(@running)) + " processes"'
+        says: 'string(int(@running)) + (@running == 1 ? " process" : " processes")'
         else: '"nothing runs"'`;
 
 const PORTS_SHUT = `      - that: "@shut"
-        says: '"port shut"'
+        says: '"port closed"'
         else: '"its port is still open"'
     steady: { looks: 2 } # what comes back by itself is not stopped`;
 
 const unitConditions = `  stopped:
-    says: unit down, port shut
+    says: unit down, port closed
     all:
       - unit-down
       - that: size(@servers) == 0
@@ -115,7 +115,7 @@ const processConditions = `  # \`underway\` of the start: something runs, and th
     all: [{ that: "@running > 0 && @shut" }]
 
   stopped:
-    says: nothing runs, port shut
+    says: nothing runs, port closed
     all:
       - that: "@running == 0"
         says: '"0 processes"'

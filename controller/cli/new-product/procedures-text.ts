@@ -43,8 +43,8 @@ requirements:
   others-up:
     of: { roles: [member] }
     show: ${show}
-    says: every other node ${show === "up" ? "up" : "in step with the leader"}
-    passesWhen: every other node is ${show === "up" ? "up" : "in step"}
+    says: every other node ${show === "up" ? "up" : "in sync with the leader"}
+    passesWhen: every other node is ${show === "up" ? "up" : "in sync"}
   others-serve:
     of: { roles: [member] }
     show: up
@@ -83,7 +83,7 @@ const START_ALL = `      - phase: Nodes
 
 const START: Readonly<Record<ClusterType, string>> = {
   quorum: `${START_ALL}
-        why: "one by one would wait for ever: the first is well only once a majority runs"`,
+        why: "one by one would wait for ever: the first is healthy only once a majority runs"`,
   primary: `      - phase: Leader
         on: { is: leader }
         do: start
@@ -120,4 +120,4 @@ ${BEFORE_STOP}
       - phase: Stop the leader
         on: { is: leader }
 ${BEFORE_STOP}${hasKeeper ? "\n        until: replaced # else it comes back as a second leader" : ""}
-        why: "last, so that the lead moves once"`;
+        why: "last, so that the leadership moves only once"`;

@@ -1,4 +1,5 @@
 /** Validates a cluster file or product definition. Its keys tell which of the two it is. */
+
 import { existsSync, readdirSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
@@ -15,6 +16,7 @@ import { readText } from "../../../shared/document/read-text.ts";
 import { InputError } from "../../../shared/errors.ts";
 import { LIMITS } from "../../../shared/limits.ts";
 import type { Definitions } from "../../../shared/products/load-products.ts";
+import { formatCount } from "../../../shared/text.ts";
 import { needsOf, needsProblems } from "../../orders/needs.ts";
 import { select } from "../../plan/phases/select.ts";
 import { warnOfRareWindows } from "../../windows/window-rule.ts";
@@ -53,7 +55,7 @@ export function checkFile(file: string): Checked {
   const problems = [...missingKeys(file, text, cluster, definition), ...needsProblems(file, text, cluster, needs)];
   if (problems.length > 0) throw new InputError(problems);
   const hosts = new Set(cluster.nodes.map((node) => node.host)).size;
-  const says = `valid cluster file: ${cluster.name}, ${cluster.product}, ${cluster.nodes.length} nodes on ${hosts} hosts`;
+  const says = `valid cluster file: ${cluster.name}, ${cluster.product}, ${formatCount(cluster.nodes.length, "node")} on ${formatCount(hosts, "host")}`;
   const warnings = [
     ...warnOfTwinHosts(cluster),
     ...warnOfRareWindows(cluster, Date.now()),

@@ -45,7 +45,7 @@ export function approvalRequest(message: Approval, style: TextStyle): string {
     ),
     `  muster approve ${id}`,
     ...wrap(
-      `It then starts by itself. Ctrl-C leaves the request standing; muster decline ${id} withdraws it.`,
+      `It then starts by itself. Ctrl-C leaves the request pending; muster decline ${id} withdraws it.`,
       style.width,
     ),
     "",

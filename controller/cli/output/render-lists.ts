@@ -28,7 +28,7 @@ export function renderRuns(message: readonly RunInfo[], style: TextStyle): strin
     ],
     tone: toneOf(run.state),
   }));
-  return columns(["RUN", "VERB", "STATE", "STARTED", "TOOK", "WHO", "WHY AND WHERE"], rows, style).join("\n");
+  return columns(["RUN", "VERB", "STATE", "STARTED", "TOOK", "WHO", "REASON AND RESULT"], rows, style).join("\n");
 }
 
 export function renderClusters(message: readonly ClusterInfo[], style: TextStyle): string {

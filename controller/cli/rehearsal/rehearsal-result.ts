@@ -30,7 +30,7 @@ export interface RehearsalResult {
 
 /** What a rehearsal without a simulator of the product can show. */
 export const KNOWS_ORDER =
-  "This rehearsal knows the order, not the product: commands, checks and times are made up from the definition.";
+  "Generic simulator: the order of the steps is real; commands, checks and timings are not the product's.";
 
 /** 0 only if the run succeeded, did no harm and ran nothing twice. */
 export function exitOf(rehearsed: RehearsalResult): number {
@@ -87,7 +87,7 @@ export function renderResult(rehearsed: RehearsalResult, style: TextStyle): stri
   return [
     ...ending(rehearsed).flatMap((text) => ["", ...wrap(text, style.width)]),
     "",
-    paint(style, "bold", "By the simulator's own files, which Muster does not write:"),
+    paint(style, "bold", "Recorded by the simulator, independently of Muster:"),
     ...line("commands", `${commands.length}${commands.length > 0 ? `: ${commands.join(", ")}` : ""}`),
     ...bad(twice.length, line("run twice", twice.length === 0 ? "0" : twice.join(", "))),
     ...bad(
@@ -99,14 +99,14 @@ export function renderResult(rehearsed: RehearsalResult, style: TextStyle): stri
     ...line("files", `${evidence.files.commands} ${evidence.files.harm}`),
     ...(unchecked === null ? [] : line("", KNOWS_ORDER)),
     ...(unchecked?.length ? line("", `Rules that passed unchecked: ${unchecked.join(", ")}.`) : []),
-    ...line("", `This was a SIMULATOR, its time compressed ${speed} times. No host was touched.`),
+    ...line("", `This was a SIMULATOR, at ${speed}x speed. No host was touched.`),
   ].join("\n");
 }
 
 function ending({ interrupted, run, asked, verb }: RehearsalResult): string[] {
   if (interrupted) return ["Rehearsal ended before its run; cleaned up."];
   if (run?.state === "paused" && verb === "blackout")
-    return ["In the fleet, autostart would wait here for a person, or for the facts to change."];
+    return ["In production, autostart would wait here for a person, or until the cause is gone."];
   if (run?.state === "paused" && asked)
     return ["You ended the rehearsal at this pause. A real run would keep waiting."];
   if (run?.state === "paused")

@@ -60,9 +60,9 @@ export async function rehearse(
   terminal.err(announcement(options, cast));
   const outage = options.verb === "patch" && !options.flags.outage && !canRoll(options, cast) && [cast.cluster.name];
   if (outage)
-    terminal.err(`${outage} cannot roll. In the fleet its patch needs --outage ${outage}; the rehearsal assumes it.`);
+    terminal.err(`${outage} cannot roll. In production its patch needs --outage ${outage}; the rehearsal assumes it.`);
   if (options.verb === BLACKOUT && !cast.cluster.autostart)
-    terminal.err(`In the fleet ${cast.cluster.name} needs autostart: true for this; the rehearsal assumes it.`);
+    terminal.err(`In production ${cast.cluster.name} needs autostart: true for this; the rehearsal assumes it.`);
   const flags = { ...options.flags, ...(outage && { outage }) };
   const stopping = stopOnSignals();
   try {
@@ -200,7 +200,7 @@ async function runOnStage(
   try {
     await untilLeading(session, cluster.name, systemClock, signal);
     if (withoutApproval)
-      terminal.err(`In the fleet a second person must approve this ${verb}; the rehearsal goes without.`);
+      terminal.err(`In production a second person must approve this ${verb}; the rehearsal skips that.`);
     terminal.err(
       `From another terminal: export MUSTER_CONTROLLER=${stage.address}; then muster status, why, pause, resume ...\n`,
     );

@@ -26,7 +26,7 @@ export function renderFindings(
       : text;
   };
   const as = alone ? "this host" : `${node.name} of ${cluster.name}`;
-  const title = `${definition.product}@${definition.digest.slice(0, 6)}: ${as} is ${findings.isNow === "unknown" ? "neither up nor stopped for certain" : findings.isNow}`;
+  const title = `${definition.product}@${definition.digest.slice(0, 6)}: ${as} is ${findings.isNow === "unknown" ? "in an unknown state" : findings.isNow}`;
   const probes = [...probed]
     .filter(([name]) => name !== "roll-call")
     .sort(([a], [b]) => order(definition.probes, a, b));
@@ -113,11 +113,11 @@ const toneOf = (is: string): Tone =>
 function aboutOthers({ needsOthers, bindings }: Findings, alone: boolean): string {
   const leads = Object.keys(bindings);
   return [
-    "Only this node was looked at, and nothing was run but probes.",
+    "Only this node was checked, and only probes were run.",
     leads.length > 0
       ? `A plan reads the listing (${leads.join(", ")}) of every node, and is refused where they disagree.`
       : "",
-    needsOthers.length > 0 ? `Not judged here, since it takes the other nodes: ${needsOthers.join(", ")}.` : "",
+    needsOthers.length > 0 ? `Not evaluated here, because it needs the other nodes: ${needsOthers.join(", ")}.` : "",
     alone
       ? "Options have their defaults: with a cluster file in the place of the definition, they have the cluster's."
       : "",

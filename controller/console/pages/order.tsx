@@ -88,7 +88,7 @@ export function OrderPage({ id }: { readonly id: string }) {
         <StepList steps={steps} />
         <RunLog id={id} everyMs={2 * everyMs} />
       </div>
-      <PageFoot command={`muster explain ${id}`} path={path} />
+      <PageFoot command={`muster why ${id}`} path={path} />
     </div>
   );
 }

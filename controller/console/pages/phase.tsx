@@ -50,7 +50,7 @@ export function PhasePage({ run, index }: { readonly run: string; readonly index
           <StepRow key={step.node} step={step} href={to("runs", run, index, step.node)} />
         ))}
       </ul>
-      <PageFoot command={`muster explain ${run}`} path={path} />
+      <PageFoot command={`muster why ${run}`} path={path} />
     </>
   );
 }

@@ -58,7 +58,7 @@ export function RunPage({ id }: { readonly id: string }) {
           {run.id !== "" && <RunLog streamed={entries} id={run.id} />}
         </div>
       )}
-      <PageFoot command={`muster explain ${shown}`} path={`/v1/runs/${encodeURIComponent(shown)}`} />
+      <PageFoot command={`muster why ${shown}`} path={`/v1/runs/${encodeURIComponent(shown)}`} />
     </div>
   );
 }

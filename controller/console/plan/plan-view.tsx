@@ -1,7 +1,7 @@
 /** The plan of a run, or of an order with its steps: the same for whoever starts it and whoever approves it. */
 import type { ComponentChildren } from "preact";
 import { between, took } from "../../../shared/duration-text.ts";
-import { formatArgv } from "../../../shared/text.ts";
+import { formatArgv, formatCount } from "../../../shared/text.ts";
 import type { OrderPlan, Plan, PlannedPhase } from "../messages.ts";
 import { nameStep, timeOfDay } from "../parts/sentence.ts";
 
@@ -75,7 +75,8 @@ function PlanSummary({ plan }: { readonly plan: Plan }) {
   return (
     <>
       <p class="about">
-        {title} · {nodes.length} nodes on {hosts} hosts · checked at {timeOfDay(madeMs)} · {usually}
+        {title} · {formatCount(nodes.length, "node")} on {formatCount(hosts, "host")} · checked at {timeOfDay(madeMs)} ·{" "}
+        {usually}
       </p>
       {warnings.map((text) => (
         <p key={text} class="note warn">

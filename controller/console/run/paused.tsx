@@ -28,7 +28,7 @@ export function Paused({ target, pause, meanwhile }: PausedProps) {
       <p>{meanwhile}</p>
       {pause.goingOn.map(({ node, says }) => (
         <p key={node} class="note warn">
-          Continues by itself, paused or not: <strong>{node}</strong> {says}
+          Still in progress despite the pause: <strong>{node}</strong> {says}
         </p>
       ))}
       {pause.roles && <RolesTable roles={pause.roles} />}

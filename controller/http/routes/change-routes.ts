@@ -86,7 +86,7 @@ const body = z.strictObject({ reason: words.default("").describe("Why, for the j
 /** The UPS: its state, arming and disarming. */
 export const UPS_ROUTES: readonly Route[] = [
   callRoute("GET", "/v1/ups", {
-    says: "The state of the UPS, whether the site fits its battery, and what Muster does next.",
+    says: "The state of the UPS, whether the battery covers the stop, and what Muster does next.",
     rpc: "GetUps",
   }),
   callRoute("POST", "/v1/ups/arm", {

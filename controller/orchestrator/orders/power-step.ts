@@ -90,7 +90,7 @@ export async function attemptPowerOff(context: OrderContext, order: Order, step:
 }
 
 function concludeSilent(step: PowerStep, device: PowerReading): Attempt {
-  if (device.is === "off") return conclude(step, "done", "off", "off already, says its power device");
+  if (device.is === "off") return conclude(step, "done", "off", "already off, confirmed by its power device");
   const power = device.is === "on" ? "on" : "unconfirmed";
   if (step.leftOn) return conclude(step, "skipped", power, `not powered off: ${step.leftOn}`);
   return conclude(step, "failed", power, "its agent is silent, so its nodes cannot be checked");
@@ -132,7 +132,7 @@ export async function attemptPowerOn(context: OrderContext, order: Order, step: 
       : {
           action: "await-agent",
           argv: [],
-          note: device.is === "unknown" ? device.reason : "its power device says on",
+          note: device.is === "unknown" ? device.reason : "its power device reports on",
         }),
     boot,
     withinMs: power.bootWithinMs,
@@ -230,7 +230,7 @@ function judgeShutdown(
     tail,
   });
   if (device?.is === "off")
-    return end("done", "off", `off${command.action === "hard-off" ? " by force" : ""}, says its power device`);
+    return end("done", "off", `off${command.action === "hard-off" ? " by force" : ""}, confirmed by its power device`);
   if (agent && agent.boot !== command.boot) return end("failed", "on", "it has booted again, and stays on");
   if (
     ended.outcome === "void" ||
@@ -289,7 +289,7 @@ export async function followPowerOn(
       const device = await devices.call(host, "status", () => !signal.aborted);
       askAtMs = clock.now() + DEVICE_EVERY_MS;
       // Seen off, it may be switched on by a new command.
-      if (device.is === "off") return again("off", "off, says its power device");
+      if (device.is === "off") return again("off", "off, confirmed by its power device");
     }
     await pause(delivery, TRY_AGAIN_MS);
   }

@@ -221,7 +221,7 @@ export class UpsExecutor implements UpsApi {
       hindrances: [
         ...this.#listUnknownClusters(),
         ...names.flatMap((name) => (clusters.known.has(name) ? [] : `${name} is invalid, so it cannot be stopped`)),
-        ...(natsAwaySince() === null ? [] : ["NATS is away, so nothing can be stopped or started"]),
+        ...(natsAwaySince() === null ? [] : ["NATS is unreachable, so nothing can be stopped or started"]),
         ...(this.#failure ? [this.#failure] : []),
       ],
     };

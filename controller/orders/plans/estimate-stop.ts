@@ -207,5 +207,5 @@ export const describeForecast = ({ sentence, shortcuts, held }: Forecast): strin
       `${cluster} takes the shortcut ${name}${taken ? "" : " only if needed"}: ${cost}.`,
   ),
   ...held.map(({ cluster, reason }) => `${cluster} cannot begin now: ${reason}.`),
-  "At the deadline nothing is killed: what is stopping goes on, and what is stuck is given up and reported.",
+  "At the deadline nothing is killed: stops in progress continue, and stuck ones are abandoned and reported.",
 ];

@@ -94,7 +94,7 @@ export function sequencePatch(layout: PatchLayout): PlannedStep[] {
 
 /** Returns their indexes. They are asked in the host's turn, which may be days after the plan, and need no room in a window. */
 function addQuestions(steps: PlannedStep[], layout: PatchLayout, host: string, after: readonly number[]): number[] {
-  const about = { ...NO_CLUSTER, host, unit: `questions to ${host}`, asks: true };
+  const about = { ...NO_CLUSTER, host, unit: `checks of ${host}`, asks: true };
   return (layout.askedHosts?.has(host) ? QUESTIONS_FOR[layout.reboot] : []).map(
     (verb, i) =>
       steps.push({ ...about, verb, ...(i === 0 ? { usualMs: 0, after } : { after: [steps.length - 1] }) }) - 1,

@@ -29,21 +29,21 @@ export function contradicted(
       return {
         rule: `${name}-unknown`,
         message: `the ${name} is unknown: ${seen.reason}`,
-        passesWhen: `a listing shows it, or ${named}`,
+        passesWhen: `a node reports it, or ${named}`,
         override: flag,
       };
     case "absent":
       return {
         rule: `no-${name}`,
         message: seen.reason,
-        passesWhen: "a listing shows one",
+        passesWhen: "a node reports one",
         override: given ? `no-${name}` : `${flag} --override no-${name}`,
       };
     case "disagreed":
       return {
         rule: `${name}-disagreed`,
         message: seen.reason,
-        passesWhen: "the listings agree",
+        passesWhen: "the nodes agree",
         override: given ? `${name}-disagreed` : `${flag} --override ${name}-disagreed`,
       };
     case "unmatched":

@@ -74,7 +74,7 @@ function broken(
   if (result.known && result.value === true) return [];
   if (!result.known && (rule.unknown === "pass" || isMissingInCapture(request, node, passes))) return [];
   const unlisted = !("row" in scope) && freeNames(passes).has("row");
-  const why = unlisted ? "no listing shows it" : result.known ? "" : whyUnknown(request, node, passes, result);
+  const why = unlisted ? "no node reports it" : result.known ? "" : whyUnknown(request, node, passes, result);
   const says = result.known ? textOf(rule.says, scope) : `cannot be checked: ${why}`;
   const refused = refusal(name, result.known ? rule : unchecked(rule), `${node.name} ${says}`, `${name}:${node.name}`);
   return [{ node: node.name, known: result.known, why, refusal: { ...refused, ...measuredOf(rule, scope) } }];

@@ -117,7 +117,7 @@ function maybeOwed(input: RunbookInput, node: ClusterNode): HandLine[] {
       argv: action.run,
       acts: true,
     });
-    return [say(`Only if ${phase.owing} was taken away by the stop before, give it back:`), ...command];
+    return [say(`Only if ${phase.owing} was disabled by the previous stop, restore it:`), ...command];
   });
 }
 

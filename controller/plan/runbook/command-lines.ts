@@ -35,7 +35,7 @@ export function firstLines(input: RunbookInput, phase: PlannedPhase, node: Clust
   const bound = phase.remembers === null ? undefined : plan.bindings[phase.remembers];
   const title = definition.bindings[phase.remembers ?? ""]?.title ?? phase.remembers;
   const remembers = bound ? [say(`Write down: ${bound.node} is ${title}. The next start needs it.`)] : [];
-  const owing = phase.owing === undefined ? [] : [say(`Only where ${phase.owing} was taken away: you wrote it down.`)];
+  const owing = phase.owing === undefined ? [] : [say(`Only where ${phase.owing} was disabled: you wrote it down.`)];
   return [...remembers, ...owing, ...oweLines(input, phase, node), ...ifNeededLines(input, phase, node)];
 }
 
@@ -48,16 +48,18 @@ function oweLines(input: RunbookInput, phase: PlannedPhase, node: ClusterNode): 
     [owes.was ?? ""].filter((source) => source !== ""),
   ).flatMap((probe) => askProbe(input, node, probe));
   return [
-    say(`This takes away ${owes.what}. Write down what it is now; where it is gone already, leave the command out:`),
+    say(`This disables ${owes.what}. Write down what it is now; where it is disabled already, leave the command out:`),
     ...asks,
-    say(`It stays away ${paidWhen(input, phase, node, owes)}.`),
+    say(`It stays disabled ${paidWhen(input, phase, node, owes)}.`),
   ];
 }
 
 function paidWhen({ plan }: RunbookInput, phase: PlannedPhase, node: ClusterNode, owes: Owes): string {
   const later = plan.phases.slice(plan.phases.indexOf(phase) + 1);
   const pays = later.find(({ until, nodes }) => until === owes.paidBy && nodes.includes(node.name));
-  return pays ? `until the step "${pays.name}" below` : "until the next start, which must give it back: pass that on";
+  return pays
+    ? `until the step "${pays.name}" below`
+    : "until the next start, which must restore it: tell whoever runs that";
 }
 
 type Owes = NonNullable<ActionDefinition["owes"]>;

@@ -25,9 +25,9 @@ export function copiesWork(input: RunbookInput, started: string | null = null): 
       );
       const says =
         node === bound.node
-          ? `How far the copy of ${node} has come, which is to be ${title}:`
+          ? `The position of ${node}, the planned ${title}:`
           : `No other copy may be newer than that of ${bound.node}:`;
-      const byHand = furthest.byHand ?? "nothing further than there";
+      const byHand = furthest.byHand ?? "no later position";
       const shown = node === bound.node ? [] : [see(filled(input, nodeNamed(snapshot.cluster, node), byHand))];
       return { node, lines: [say(says), ...asked, ...shown] };
     });

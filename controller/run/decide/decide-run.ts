@@ -51,7 +51,7 @@ function decideNext(run: Run, input: DecisionInput): Decision {
   if (run.life.is === "paused")
     return rest(input, `Paused: ${run.life.reason}. Nothing new is started.${stillRunning(run)}`);
   if (run.life.is === "aborting") {
-    if (run.open.size > 0) return rest(input, `Aborting: waiting for what is under way.${stillRunning(run)}`);
+    if (run.open.size > 0) return rest(input, `Aborting: waiting for running commands.${stillRunning(run)}`);
     const event = findLostDebt(run, input);
     if (event)
       return { ...rest(input, "Aborting: recording what must be restored."), effects: [{ do: "append", event }] };
@@ -83,5 +83,5 @@ const rest = (input: DecisionInput, sentence: string): Decision => ({ sentence, 
 
 function stillRunning(run: Run): string {
   const names = [...run.open.values()].map((command) => `${command.action} on ${command.node}`);
-  return names.length > 0 ? ` Still under way: ${shortList(names)}.` : "";
+  return names.length > 0 ? ` Still running: ${shortList(names)}.` : "";
 }

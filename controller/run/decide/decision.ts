@@ -35,7 +35,7 @@ export type Effect =
   | { readonly do: "settle"; readonly node: string; readonly id: string };
 
 export interface Decision {
-  /** What is being done or waited for, where and why. Shown by `muster explain`. */
+  /** What is being done or waited for, where and why. Shown by `muster why`. */
   readonly sentence: string;
   readonly effects: readonly Effect[];
   readonly timers: Timers;

@@ -59,7 +59,7 @@ function summarizeHalf(run: Run, { skipped }: Counts): string {
 /** For a roll: each node is where its last step brought it. */
 function rolled(run: Run, reached: ReadonlySet<string>, left: readonly string[]): string {
   if (run.options?.ifNeeded && reached.size + left.length === 0) return `DONE: no command needed, ${timeOf(run)}`;
-  const rest = left.length === 0 ? "" : `; not seen where they should be: ${left.join(", ")}`;
+  const rest = left.length === 0 ? "" : `; not verified: ${left.join(", ")}`;
   const last = run.phases.findLast(({ plan }) => plan.until !== null && !plan.hook);
   return `DONE: ${[...reached].join(", ")}, one after the other, each verified: ${last?.plan.gate.condition ?? ""}${rest}, ${timeOf(run)}`;
 }
@@ -119,7 +119,7 @@ function stateAfter(phase: RunPhase, step: Step | undefined, definition: Definit
       return `${phase.plan.action} not verified`;
     case "ended": {
       const wentWell = step.ended.outcome === "exited" && step.ended.code === 0;
-      return `${phase.plan.action} not verified${wentWell ? ", it may continue by itself" : ""}`;
+      return `${phase.plan.action} not verified${wentWell ? ", may still be in progress" : ""}`;
     }
     case "already":
     case "seen":

@@ -1,6 +1,7 @@
 /** Shortens evidence for a sentence. The node's own line shows all of it. Pure. */
 
 import { memoizeLast } from "../../../shared/memoize-last.ts";
+import { formatCount } from "../../../shared/text.ts";
 
 /** More items than this are counted. */
 const MOST_ITEMS = 3;
@@ -30,7 +31,10 @@ const STATE = /^\S+ ([A-Z]{2,})$/;
 function counted(states: readonly string[]): string {
   const groups = [...Map.groupBy(states, (state) => state)].toSorted(([, a], [, b]) => b.length - a.length);
   const [[state = "", first = []] = [], ...rest] = groups;
-  return [`${first.length} services ${state}`, ...rest.map(([name, all]) => `${all.length} ${name}`)].join(", ");
+  return [
+    `${formatCount(first.length, "service")} ${state}`,
+    ...rest.map(([name, all]) => `${all.length} ${name}`),
+  ].join(", ");
 }
 
 /** More names than this are counted. Where each matters, it has a line of its own next to the sentence. */

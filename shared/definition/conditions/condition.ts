@@ -72,7 +72,7 @@ export function evaluateCondition(
 }
 
 /** The evidence where no clause has a text for what it found. */
-export const describeUnmet = ({ says }: ConditionDefinition): string => `not the case: ${says}`;
+export const describeUnmet = ({ says }: ConditionDefinition): string => `not met: ${says}`;
 
 /** What an unknown clause means for the condition. */
 function withoutAnswer(

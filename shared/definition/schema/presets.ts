@@ -57,7 +57,7 @@ export const PRESETS: Readonly<Record<string, Preset>> = {
       "unit-missing": { that: 'unit.loaded == "not-found"', says: '"this host has no unit " + option.unit' },
       "ports-shut": {
         that: 'ports.ports.exists(p, p.state == "open") ? false : ports.ports.exists(p, p.state == "unknown") ? unknown("a port gave no answer") : true',
-        says: '"ports shut"',
+        says: '"ports closed"',
         else: '"port " + ports.ports.filter(p, p.state == "open").map(p, string(int(p.port))).join(", ") + " still open"',
       },
     },

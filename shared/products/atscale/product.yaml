@@ -198,7 +198,7 @@ values:
   unelected: >-
     row.state in ["running", "in archive recovery"] && !postgres.members.exists(m, m.role in ["leader", "standby_leader"])
   patronictl: 'option.root + "/" + option.patronictl + " -c " + option.root + "/" + option.patroniConfig'
-  noRoleShown: unknown("no supervisor answers, and only a started node shows its services")
+  noRoleShown: unknown("supervisord does not answer, and only a started node shows its services")
   hasEngine: services.services.exists(s, s.name == "engine")
   hasDatabase: services.services.exists(s, s.name == "database")
 
@@ -208,7 +208,7 @@ running:
 
 conditions:
   stopped:
-    says: 0 services, 0 processes, ports shut
+    says: 0 services, 0 processes, ports closed
     byHand:
       services: no service is RUNNING, STARTING, STOPPING, BACKOFF or UNKNOWN. That the supervisor does not answer is right too, it has stopped
       processes: nothing (your own shell, editor or psql does not count)
@@ -225,7 +225,7 @@ conditions:
       - that: >-
           ports.ports.exists(p, p.state == "open") ? false :
           ports.ports.exists(p, p.state == "unknown") ? unknown("port " + string(ports.ports.filter(p, p.state == "unknown")[0].port) + " gave no answer") : true
-        says: '"ports shut"'
+        says: '"ports closed"'
         else: '"port " + ports.ports.filter(p, p.state != "closed").map(p, string(p.port) + " " + p.state).join(", ")'
         source: "the stop command can return before Postgres has gone"
     blocked:
@@ -254,7 +254,7 @@ conditions:
       ]
   # What already runs is not started again, even if it is not up yet: it is still starting, or its copy lags behind.
   coming-up:
-    says: its services start or run
+    says: its services are starting or running
     all: [{ that: services.supervisor == "up" && (@someStarting || size(services.services) > 0 && @expectedRun) }]
 
   up:
@@ -266,18 +266,18 @@ conditions:
       postgres: one Leader, running. This node is that Leader, or it is a Replica, running or streaming, with the same TL and a lag of at most {lagLimitMb} MB
     all:
       - that: services.supervisor == "up" && size(services.services) > 0
-        else: '"no supervisor answers"'
+        else: '"supervisord does not answer"'
         source: "S7: verify all services are operational"
       - that: "@expectedRun"
-        says: 'string(size(@running)) + " services RUNNING"'
+        says: 'string(size(@running)) + (size(@running) == 1 ? " service" : " services") + " RUNNING"'
         else: 'services.services.filter(s, s.state != "RUNNING").map(s, s.name + " " + s.state).join(", ")'
       - that: >-
           node.roles.all(r, !(r in option.keyServices) ||
           option.keyServices[r].all(n, services.services.exists(s, s.name == n && s.state == "RUNNING")))
         else: '"a key service is not RUNNING"'
       - that: "@running.all(s, uptimeSeconds(s.detail) >= 60)"
-        says: '"settled 60 s"'
-        else: '"settling, youngest service " + string(services.services.filter(s, s.state == "RUNNING" && uptimeSeconds(s.detail) < 60).map(s, uptimeSeconds(s.detail))[0]) + " s of 60 s"'
+        says: '"stable for 60 s"'
+        else: '"newest service up " + string(services.services.filter(s, s.state == "RUNNING" && uptimeSeconds(s.detail) < 60).map(s, uptimeSeconds(s.detail))[0]) + " s of 60 s"'
         source: "S7: wait 1 to 2 minutes"
       - that: ping.status == 200 && ping.body.contains("OK")
         on: [engine, query-engine]
@@ -310,7 +310,7 @@ conditions:
           otherwise: "false"
         on: [database, engine]
         unknown: pass
-        else: '"Postgres receives nothing from the leader"'
+        else: '"Postgres does not replicate from the leader"'
         source: "PostgreSQL docs, pg_stat_wal_receiver [inferred]"
     blocked:
       # Patroni logs "PAUSE: postgres is not running" forever.

@@ -307,7 +307,7 @@ conditions:
           otherwise: '"it is " + @state + ", component " + @component + (@ready == "OFF" ? ", wsrep_ready OFF" : "")'
 
   stopped:
-    says: unit down, no process, ports shut
+    says: unit down, no process, ports closed
     all:
       - unit-down
       - that: size(@servers) == 0

@@ -350,11 +350,11 @@ conditions:
   unit-runs: { says: its unit runs, all: [{ that: 'unit.active in ["active", "activating"]' }] }
 
   stopped:
-    says: unit down, port shut
+    says: unit down, port closed
     all:
       - unit-down
       - that: 'ports.ports[0].state == "unknown" ? unknown("its port gave no answer") : !@listens'
-        says: '"port shut"'
+        says: '"port closed"'
         else: '"its port is open"'
       - { that: size(@servers) == 0, else: 'unit.mainPid > 0 ? "mongod still runs as pid " + @pids : @stray' }
     steady: { looks: 2, apart: 50ms }

@@ -377,7 +377,7 @@ conditions:
   # The last member of an upgrade has no successor: it just stops, and the others elect.
   handed-over:
     says: not the only primary, unless no other member may be
-    state: relieved as primary
+    state: no longer primary
     all:
       - that: '@own.single == 0 || @me.role != "PRIMARY" || size(@oldest) == 0'
         says: '@own.single == 0 ? "multi-primary" : @me.role == "PRIMARY" ? "no other member has as low a version" : "not primary"'
@@ -389,11 +389,11 @@ conditions:
       - that: unit.active == "activating" || unit.active == "active" && (@own.joining > 0 || @me.state == "RECOVERING")
 
   stopped:
-    says: unit down, no process, port shut
+    says: unit down, no process, port closed
     all:
       - unit-down
       - { that: size(@servers) == 0, says: '"no process"', else: '@pids + " still runs"' }
-      - { that: "@shut", says: '"port shut"', else: '"its port is still open"' }
+      - { that: "@shut", says: '"port closed"', else: '"its port is still open"' }
     steady: { looks: 2, apart: 50ms }
 
 bindings:
@@ -414,7 +414,7 @@ bindings:
       of: "@own.name"
       set: "@gtids"
       empty: setSize(@gtids) == 0.0
-      says: 'string(setSize(@gtids)) + " transactions"'
+      says: 'string(setSize(@gtids)) + (setSize(@gtids) == 1.0 ? " transaction" : " transactions")'
       byHand: no GTID that the primary lacks, as GTID_SUBSET() tells. Otherwise bootstrap the member that has them all
 
 requirements:
@@ -456,7 +456,7 @@ rules:
   unreadable:
     verbs: [stop, restart, roll]
     passes: '@down || @shut || @unsupported != "" || @failures == ""'
-    says: '"does not tell its state: " + @failures'
+    says: '"does not report its state: " + @failures'
     passesWhen: "{sqlUser} can log in, and has SELECT on performance_schema.*"
   two-groups:
     about: every
@@ -472,7 +472,7 @@ rules:
     passes: row.state == "UNREACHABLE"
     unknown: pass # primary-uncompared asks a person then
     overridable: false
-    says: '"is left out, but is " + row.state + ": a bootstrap would found a second group beside it"'
+    says: '"is left out, but is " + row.state + ": a bootstrap would start a second group beside it"'
     passesWhen: it is not left out, or it is stopped
   undeclared-seeds:
     verbs: [start, restart]
@@ -537,7 +537,7 @@ checks:
     passes: >-
       loads.group_replication_bootstrap_group == "" ? unknown("mysqld does not list group_replication_bootstrap_group") :
       loads.group_replication_bootstrap_group.upperAscii() in ["FALSE", "OFF", "0"]
-    says: '"would start with group_replication_bootstrap_group ON, and may found a second group that takes writes"'
+    says: '"would start with group_replication_bootstrap_group ON, and may start a second group that takes writes"'
     passesWhen: neither my.cnf, mysqld-auto.cnf nor the unit sets it
   backup-ends:
     interrupts: true
@@ -635,7 +635,7 @@ procedures:
         on: { is: primary }
         do: bootstrap
         within: 30m
-        why: "the member whose GTID set contains all others founds the group"
+        why: "the member whose GTID set contains all others bootstraps the group"
       - phase: Join
         on: { isNot: primary }
         do: join
@@ -646,7 +646,7 @@ procedures:
         do: clear-flag
         mode: parallel
         within: 1m
-        why: "a bootstrap that was killed leaves it on, and the member's next join would found a second group"
+        why: "a bootstrap that was killed leaves it on, and the member's next join would start a second group"
   restart: { parts: [stop, start] }
   roll:
     each: { on: all, last: primary }

@@ -9,7 +9,7 @@ source: docs.ocient.com/startup-and-shutdown-procedure
 roles:
   administrator:
     { min: 1, title: Administrator, why: "keeps metadata and compression dictionaries; a majority must run" }
-  sql: { min: 1, title: SQL, why: "takes connections and queries" }
+  sql: { min: 1, title: SQL, why: "accepts connections and queries" }
   foundation: { min: 1, title: Foundation, why: "stores the data and does most of the work of a query" }
   loader: { title: Loader, why: "loads data, for pipelines or for LAT on the same host" }
 
@@ -155,7 +155,7 @@ values:
   quiesceSeconds: "rolehostd.stopTimeoutSeconds == null ? durationSeconds(option.quiesceLimit) : rolehostd.stopTimeoutSeconds"
   longestGracefulStop:
     let: { each: double(rolehostd.stopTimeoutSeconds), count: size(peers) + 1 }
-    is: 'rolehostd.stopTimeoutSeconds == null ? "without end" : inWords(@each * double(@count)) + " (" + string(@count) + " nodes x " + inWords(@each) + ")"'
+    is: 'rolehostd.stopTimeoutSeconds == null ? "unlimited" : inWords(@each * double(@count)) + " (" + string(@count) + (@count == 1 ? " node x " : " nodes x ") + inWords(@each) + ")"'
   # Without those of the catalog, such as Muster's own. pyocient sends LIST ALL QUERIES in upper case.
   userQueries: >-
     queries.queries.filter(q, q.sql == null || !q.sql.lowerAscii().matches(r"\b(sys[.]|information_schema[.]pipeline_status)"))
@@ -339,7 +339,7 @@ conditions:
         that: "@portOpen"
         on: [sql]
         says: '"SQL port open"'
-        else: '"SQL port shut"'
+        else: '"SQL port closed"'
     hopeless: &failed
       - that: rolehostd.active == "failed" && @startedByMuster
         says: '"rolehostd failed (" + rolehostd.result + ")"'
@@ -381,7 +381,7 @@ conditions:
         else: '"rolehostd is " + rolehostd.active'
       - that: "@portOpen"
         says: '"SQL port open"'
-        else: '"SQL port shut"'
+        else: '"SQL port closed"'
 
   stopped:
     says: rolehostd stopped, and stays stopped
@@ -407,7 +407,7 @@ conditions:
         else: '"LAT is " + lat.active'
       - that: "!@portOpen"
         on: [sql]
-        says: '"SQL port shut"'
+        says: '"SQL port closed"'
         else: '"SQL port open"'
     remarks: 'rolehostd.result == "timeout" ? ["was FORCED: its quiesce ended in the SIGKILL that systemd sends at the limit"] : []'
     # Longer than a RestartSec of a few seconds: a daemon that systemd restarts is not stopped.
@@ -422,7 +422,7 @@ conditions:
 
   stays-down:
     says: systemd will not restart it
-    state: sure to stay down
+    state: set to stay down
     byHand: { unit: Restart=no }
     all:
       - that: unit.Restart == "no" || rolehostd.active in ["deactivating", "inactive", "failed"]
@@ -478,7 +478,7 @@ conditions:
       - that: "@unitDown ? true : size(@userQueries) == 0"
         says: 'rolehostd.active in ["inactive", "failed"] ? "no query: it does not run" : "no query runs"'
         else: >-
-          string(size(@userQueries)) + " queries run, " +
+          string(size(@userQueries)) + (size(@userQueries) == 1 ? " query runs, " : " queries run, ") +
           @userQueries.map(q, q.user + ": \"" + q.sql + "\"").join(", ")
   pipelines-running: { says: a data pipeline runs, all: [{ that: size(@runningPipelines) > 0 }] }
   pipelines-stopped:

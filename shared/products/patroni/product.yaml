@@ -289,7 +289,7 @@ values:
   lagKnown: has(row.lag) && row.lag != null && type(row.lag) != string
   behind: string(int(row.lag)) + " bytes behind"
   timeline: 'has(row.timeline) ? "TL " + string(int(row.timeline)) : "TL unknown"'
-  # Members renew their rows only every loop_wait, 10 s. Until then PostgreSQL itself tells that a replica is in step with the leader.
+  # Members renew their rows only every loop_wait, 10 s. Until then PostgreSQL itself tells that a replica is in sync with the leader.
   inStep:
     all:
       - has(postgres.upstream) && postgres.upstream != null && postgres.upstream.behind <= option.lagLimitBytes
@@ -351,7 +351,7 @@ running:
 
 conditions:
   up:
-    says: up, and takes writes or receives them
+    says: up, as the leader or a replicating standby
     byHand:
       unit: the unit is active
       patroni: 'state is "running"'
@@ -395,7 +395,7 @@ conditions:
                 - { when: "@noStream", then: '", with the tag nostream: it needs a restore_command"' }
                 - { when: "!@lagKnown", then: '", with an unknown lag"' }
                 - { when: row.lag > option.lagLimitBytes, then: '", " + @behind' }
-              otherwise: '", on " + @timeline + " and not in step with the leader"'
+              otherwise: '", on " + @timeline + " and not in sync with the leader"'
           is: '"it is a " + row.role + ", " + row.state + @reason'
       - that: >-
           row.role == "leader" ? !postgres.recovery :
@@ -451,7 +451,7 @@ conditions:
         @patronictl + " failover " + option.scope + " --candidate " + row.name + " --force"
 
   stopped:
-    says: unit down, 0 processes, ports shut
+    says: unit down, 0 processes, ports closed
     all:
       - unit-down
       - that: size(@postgresProcesses) == 0 && size(@ownServers) == 0
@@ -480,7 +480,7 @@ conditions:
         else: '"it is " + row.role + ", " + row.state'
       - that: (postgres.receiving || @noStream) && @leaders.size() > 0
         says: 'postgres.receiving ? "receives every write" : "replays the WAL archive"'
-        else: '"it receives nothing from a new leader"'
+        else: '"it does not replicate from a new leader"'
     stalls: { after: "{electionWithin}", while: "@leads", same: row.role }
     lastError: >-
       !@leads ? "" : "The switchover failed; patronictl exits 0 even then. Its login at the REST API comes from " + option.config +

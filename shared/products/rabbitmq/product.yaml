@@ -114,7 +114,7 @@ options:
     default: 25672
     found: { let: { named: int(@set.distribution) }, is: *open-port }
     why: "port for traffic between members"
-  address: { type: address, port: port, why: "where it takes clients" }
+  address: { type: address, port: port, why: "where it accepts clients" }
   clusterAddress: { type: address, port: clusterPort, why: "where erl_call reaches it" }
   settings: { type: path, default: /etc/rabbitmq, found: "@set.settings", why: "the folder of rabbitmq.conf" }
   otherUnits: { type: names, default: [], why: "units of other RabbitMQ nodes on the same hosts" }
@@ -321,7 +321,7 @@ running:
 
 conditions:
   up:
-    says: takes clients, in one cluster with the others that run
+    says: accepts clients, in one cluster with the others that run
     byHand:
       unit: the unit is active
       cluster: this node and a majority of the members run; it has no alarm and is not under maintenance; there are no partitions
@@ -357,7 +357,7 @@ conditions:
           "its " + @alarms.join(" and ") + " alarm blocks all publishers: consume messages, free " + @alarms.join(" and ") +
           " or change the limit"
       - that: "@portOpen"
-        says: '"takes clients"'
+        says: '"accepts clients"'
         else: '"port " + string(int(option.port)) + " is not open"'
     blocked:
       - that: "@listed && !@clustered"
@@ -367,7 +367,7 @@ conditions:
           it is stopped and gets its volume back, or joins the others: see "Replace a disk" in docs/products/rabbitmq.md.
           Joining erases the node that joins, so check first which one has the data
       - that: cluster.maintenance_status.exists(n, n.matches(@ownName) && cluster.maintenance_status[n].contains("marked"))
-        says: '"it is in maintenance mode and takes no clients until rabbitmq-upgrade revive"'
+        says: '"it is in maintenance mode and accepts no clients until rabbitmq-upgrade revive"'
         passesWhen: "{upgrade} revive has run on it"
       - that: "!@portOpen && size(@amqpPorts) > 0 && !(int(option.port) in @amqpPorts)"
         says: >-
@@ -382,7 +382,7 @@ conditions:
     steady: { looks: 2, apart: 50ms, same: unit.mainPid }
 
   stopped:
-    says: unit down, 0 processes, ports shut
+    says: unit down, 0 processes, ports closed
     all:
       - unit-down
       - that: size(@servers) == 0
@@ -406,7 +406,7 @@ requirements:
     reportedAs: somebody-serves
     of: { roles: [member] }
     show: up
-    says: another member that takes clients
+    says: another member that accepts clients
     passesWhen: one of the others is up
 
 rules:
@@ -430,7 +430,7 @@ rules:
     passes: >-
       size(@ownFolders) > 0 || unit.active == "active" ||
       !has(baseline.booted) && size(folders.nodes) == 0 && peers.all(p, !has(p.folders) || size(p.folders.nodes) == 0)
-    says: '@noData + ": it would start empty, and may take clients as a cluster of its own"'
+    says: '@noData + ": it would start empty, and may accept clients as a cluster of its own"'
     passesWhen: >-
       its volume is mounted, and `member` names its folder. If the disk is lost, start the others with --without, and follow
       "Replace a disk" in docs/products/rabbitmq.md. An override starts it without its users, queues and messages
@@ -453,7 +453,7 @@ rules:
     says: '"has the data of a cluster of its own, as after a new installation: it would not join the others"'
     passesWhen: >-
       its volume is mounted. If the disk is lost, start the others with --without, and follow "Replace a disk" in
-      docs/products/rabbitmq.md. With an override it takes clients apart from the others
+      docs/products/rabbitmq.md. With an override it accepts clients apart from the others
     byHand: khepri_db is among the feature flags, or cluster_nodes.config names the other members
 
   # Only Mnesia is known to start without a majority. A capture without `flags` shows Mnesia by a list of several nodes.
@@ -564,7 +564,7 @@ procedures:
         requires: [member-floor, others-up]
         meanwhile: [others-serve]
         within: 10m
-        why: "the others take clients meanwhile"
+        why: "the others accept clients meanwhile"
       - phase: Start
         do: start
         meanwhile: [others-serve]

@@ -453,14 +453,14 @@ conditions:
       - that: '@units.exists(u, u.active == "deactivating") && !@units.exists(u, u.active in ["active", "activating"])'
 
   stopped:
-    says: units down, no process, ports shut
+    says: units down, no process, ports closed
     all: &stopped
       - that: '@units.all(u, u.active in ["inactive", "failed"] && u.mainPid == 0)'
         says: '"units down"'
         else: "@unitStates"
       - { that: size(@ownProcesses) == 0, says: '"no process"', else: "@pids" }
       - that: '@ownPorts.exists(p, p.state == "open") ? false : @ownPorts.exists(p, p.state == "unknown") ? unknown("a port gave no answer") : true'
-        says: '"ports shut"'
+        says: '"ports closed"'
         else: '"a port is still open"'
     lastError: &does-not-exit >-
       @hasServer && unit.active == "deactivating"
@@ -468,7 +468,7 @@ conditions:
 
   # Sentinel may have promoted the node since the roll was planned.
   replica-stopped:
-    says: units down, no process, ports shut
+    says: units down, no process, ports closed
     state: stopped
     all: *stopped
     lastError: *does-not-exit
@@ -485,7 +485,7 @@ conditions:
   may-lead:
     says: a linked replica that may be promoted
     all:
-      - { that: "@linked", else: '"it is no linked replica"' }
+      - { that: "@linked", else: '"it is not a linked replica"' }
       - { that: "@settings.priority > 0.0", else: '"it has replica-priority 0"' }
 
   follows:
@@ -493,7 +493,7 @@ conditions:
     state: following another master
     all:
       - { that: "@linked", says: '"replica of " + server.master', else: '"it follows no other master"' }
-      - { that: size(server.replicas) == 0, else: '"a replica still copies from it"' }
+      - { that: size(server.replicas) == 0, else: '"a replica still replicates from it"' }
       - { that: disk.master == server.master, else: '"its configuration does not name the new master: CONFIG REWRITE"' }
       - *sentinel-up
 

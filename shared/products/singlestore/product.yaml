@@ -134,7 +134,7 @@ values:
   aggregators: '@reachable.filter(n, n.role == "master") + @reachable.filter(n, n.role == "aggregator")'
   logFolder: 'option.logFolder != "" ? option.logFolder : config.folder + "/tracelogs"'
   running: '@me.process == "running" ? true : @me.process == "stopped" ? false : unknown("whether it runs is not known")'
-  connectable: '@me.connectable == null ? unknown("unknown whether it takes connections") : @me.connectable'
+  connectable: '@me.connectable == null ? unknown("unknown whether it accepts connections") : @me.connectable'
   # Both programs name their node's memsql.cnf in their command line. On a host with one node, all of them belong to it.
   programs:
     let:
@@ -434,8 +434,8 @@ conditions:
     all:
       - { that: "@running", else: '"stopped"' }
       - that: "@connectable"
-        says: '"takes connections"'
-        else: '"runs, takes no connections yet"'
+        says: '"accepts connections"'
+        else: '"running, not accepting connections yet"'
         source: "10: aggregators register with the master, so before it runs they cannot be ONLINE"
     hopeless:
       - &recovery-failed
@@ -517,7 +517,7 @@ conditions:
     all:
       - { that: "@running", else: '"stopped"' }
       - that: "!@running || @connectable"
-        else: '"runs, takes no connections yet"'
+        else: '"running, not accepting connections yet"'
       - that: '@me.recovery == "online" ? true : @me.recovery == "unknown" ? unknown("its recovery state is unknown") : false'
         on: [master-aggregator, child-aggregator]
         says: '"online"'
@@ -528,7 +528,7 @@ conditions:
           ? [@onlineNames].all(names, baseline.databases.all(n, names.contains("`" + n + "`")))
           : databases.databases.all(d, d.state in @online)
         on: [leaf]
-        says: 'string(size(databases.databases.filter(d, d.state in @online))) + " databases online"'
+        says: 'string(size(databases.databases.filter(d, d.state in @online))) + "/" + string(size(databases.databases)) + " databases online"'
         else: >-
           (databases.databases.filter(d, !(d.state in @online)).map(d, d.name + " " + d.state) +
           @missing.map(n, n + " is missing since the stop")).join(", ")
@@ -569,14 +569,14 @@ conditions:
           has(baseline.leaves) && size(node.without) == 0
           ? baseline.leaves.all(l, l in @leavesOnline)
           : size(cluster.leaves) - size(@leavesOnline) <= size(node.without)
-        says: 'string(size(@leavesOnline)) + " leaves online"'
+        says: 'string(size(@leavesOnline)) + (size(@leavesOnline) == 1 ? " leaf" : " leaves") + " online"'
         else: '@leavesNotOnline.join(", ")'
         source: "7"
       - that: >-
           has(baseline.aggregators) && size(node.without) == 0
           ? baseline.aggregators.all(a, a in @aggregatorsOnline)
           : size(cluster.aggregators) - size(@aggregatorsOnline) <= size(node.without)
-        says: 'string(size(@aggregatorsOnline)) + " aggregators online"'
+        says: 'string(size(@aggregatorsOnline)) + (size(@aggregatorsOnline) == 1 ? " aggregator" : " aggregators") + " online"'
         else: '@aggregatorsNotOnline.join(", ")'
         source: "12"
     # Within this time the engine checks that nothing changes, and starts over if something does.
@@ -639,7 +639,7 @@ conditions:
       - { that: "@running", else: '"stopped"' }
       - { that: '@leaf.state == "online"', else: '"the master lists it as " + @leaf.state' }
       - that: size(@unsettled) == 0
-        says: 'string(size(databases.databases.filter(d, d.state in @online))) + " databases online"'
+        says: 'string(size(databases.databases.filter(d, d.state in @online))) + "/" + string(size(databases.databases)) + " databases online"'
         else: '@unsettled.map(d, d.name + " " + d.state).join(", ")'
         source: R
     steady:
@@ -852,7 +852,7 @@ rules:
     verbs: [stop, restart]
     on: { roles: [master-aggregator] }
     passes: size(cluster.leaves) - size(@leavesOnline) + size(cluster.aggregators) - size(@aggregatorsOnline) <= size(node.without)
-    says: '"sees not online: " + (@leavesNotOnline + @aggregatorsNotOnline).join(", ")'
+    says: '"reports as not online: " + (@leavesNotOnline + @aggregatorsNotOnline).join(", ")'
     passesWhen: >-
       SHOW LEAVES and SHOW AGGREGATORS say online of every node. muster start starts a stopped node, and attaches a leaf that
       Muster detached. One that was detached by hand needs ATTACH LEAF 'HOST':PORT on the master

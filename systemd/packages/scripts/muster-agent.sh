@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Commands are units of their own and go on without the agent. Nothing here touches them, or a database.
+# Commands are units of their own and continue without the agent. Nothing here touches them, or a database.
 after_install() {
   reload_units
   echo "muster-agent is installed and not started. Next: systemctl enable --now muster-agent"

@@ -104,7 +104,7 @@ test("a restarted agent reports its nodes without a call from a controller", asy
 test("while the bus is down the agent keeps probing, reports the problem, and publishes again when it is back", async () => {
   const { reporting, looks, bus, clock, seen, beats } = bench();
   bus.leave(clock.now());
-  expect(reporting.degraded()).toContain("NATS is away since 2023-11-14T22:13:20.000Z");
+  expect(reporting.degraded()).toContain("NATS is unreachable since 2023-11-14T22:13:20.000Z");
   reporting.probes.request(asked);
   await until("the asked look", () => looks() === 1);
   // If the interval ends during the requested probe, no periodic one is added: one of the next intervals has it.

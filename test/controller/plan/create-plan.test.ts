@@ -108,7 +108,7 @@ describe("offline", () => {
     for (const { world, looking } of [{ world: up, looking: "live" as const }, capture]) {
       const made = planned("stop", world, { probing: looking });
       expect(made.refused, looking).toMatchObject([{ rule: "replica-lag", override: "replica-lag:bi-03" }]);
-      expect(made.refused[0]?.message).toContain("bi-03 cannot be checked: no listing shows it");
+      expect(made.refused[0]?.message).toContain("bi-03 cannot be checked: no node reports it");
       const overridden = { probing: looking, options: options({ overrides: ["replica-lag:bi-03"] }) };
       expect(planned("stop", world, overridden).refused).toEqual([]);
     }

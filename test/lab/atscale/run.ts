@@ -10,7 +10,7 @@ import { muster } from "./muster.ts";
 /** The open run, or the last one. */
 export async function currentRun(hosts: Hosts): Promise<RunDocument> {
   const { stdout, stderr } = await muster(hosts, `explain ${CLUSTER} -o json`);
-  if (!stdout) throw new Error(`muster explain: ${stderr}`);
+  if (!stdout) throw new Error(`muster why: ${stderr}`);
   return JSON.parse(stdout) as RunDocument;
 }
 

@@ -66,7 +66,7 @@ export interface Results {
   readonly memory: { readonly agentMB: number; readonly controllerMB: number } | null;
 }
 
-/** What `muster explain -o json` says of a run, as a trial. */
+/** What `muster why -o json` says of a run, as a trial. */
 export function trialOf(
   run: RunDocument,
   seen: Partial<Pick<Trial, "flags" | "fault" | "besides" | "harm" | "pauses">>,

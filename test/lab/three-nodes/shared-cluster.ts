@@ -36,7 +36,7 @@ export async function restore(hosts: Hosts, database: Database): Promise<void> {
 export async function untilItRests(hosts: Hosts, { cluster }: Database): Promise<RunDocument> {
   return await until("the run ends or pauses", RESTS_WITHIN_MS, async () => {
     const { stdout, stderr } = await muster(hosts, `explain ${cluster} -o json`);
-    if (!stdout) throw new Error(`muster explain: ${stderr}`);
+    if (!stdout) throw new Error(`muster why: ${stderr}`);
     const run: RunDocument = JSON.parse(stdout);
     if (run.state !== "running") return run;
     // Waits in one process, which costs far less than starting the command line again and again.

@@ -55,7 +55,7 @@ test(`powers the site off with an approval, cuts a hanging host, and powers it o
 });
 
 test(
-  `stops by a deadline, shows whether the site fits its battery, arms and disarms${whySkipped}`,
+  `stops by a deadline, shows whether the battery covers the stop, arms and disarms${whySkipped}`,
   OPTIONS,
   async () => {
     const nut = await prepareNut();
@@ -67,7 +67,7 @@ test(
     const page = await openConsole(browser, scene, "ann", faults);
     const { visit, press, follow, see, reach, start, confirm, inspect } = operateConsole(() => page, faults);
 
-    await see("Unknown whether the site fits its battery");
+    await see("Unknown whether the battery covers the stop");
     await visit("/clusters/etcd-lab/plan/stop?minutes=soon");
     await see("withinSeconds");
     expect(await page.locator("form.start").count(), "a mistyped deadline is not dropped").toBe(0);
@@ -84,7 +84,7 @@ test(
     await scene.settled();
 
     await visit("/");
-    await see("The site fits its battery");
+    await see("The battery covers the stop");
     await follow("UPS");
     await confirm(/^Arm/);
     await see("Armed by");

@@ -1,4 +1,5 @@
 /** The journal's events, for people and for other programs. */
+import { formatCount } from "../../../../shared/text.ts";
 import type { Verified } from "../../../journal/audit/verify-journal.ts";
 import { hashOf } from "../../../journal/chain.ts";
 import { decodeBody, type StoredEvent } from "../../../journal/journal-entry.ts";
@@ -10,10 +11,10 @@ import { wrap } from "../text/wrap.ts";
 export function renderAudit(audit: Verified & { readonly seals: number | null }, { width }: TextStyle): string {
   const { logs, events, seals, notChained, findings } = sanitizeMessage(audit);
   const lines = findings.map(({ log, n, says }) => `${log}${n === null ? "" : ` event ${n}`} ${says}`);
-  const compared = `${events} events in ${logs} logs${seals === null ? "" : `, seals: ${seals}`}`;
-  const older = notChained.map((one) => `${one.log} (${one.events} events)`).join(", ");
+  const compared = `${formatCount(events, "event")} in ${formatCount(logs, "log")}${seals === null ? "" : `, seals: ${seals}`}`;
+  const older = notChained.map((one) => `${one.log} (${formatCount(one.events, "event")})`).join(", ");
   const notes = [
-    findings.length === 0 ? `Whole: ${compared}.` : `Not whole. Compared: ${compared}.`,
+    findings.length === 0 ? `Intact: ${compared}.` : `NOT INTACT. Compared: ${compared}.`,
     ...(older === "" ? [] : [`Not chained, so changes there do not show: an earlier Muster wrote ${older}.`]),
     ...(seals === null ? ["The end of the last run can only be checked with --seals."] : []),
   ];

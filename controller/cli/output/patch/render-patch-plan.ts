@@ -1,4 +1,5 @@
 /** The plan of a patch: one row for each host, the commands, then what matters of each cluster. */
+import { formatCount } from "../../../../shared/text.ts";
 import type { OrderPlan } from "../../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
 import { shortList } from "../../../run/model/truncate-evidence.ts";
 import { bindingLines, LABEL } from "../plan/binding-lines.ts";
@@ -68,7 +69,7 @@ export function summarizePatchPlan(message: OrderPlan, style: TextStyle): string
   const { steps, plans, warnings } = sanitizeMessage(message);
   const count = (verb: string) => steps.filter((step) => step.verb === verb).length;
   const reboot = count("reboot-needed") > 0 ? "if needed" : count("reboot") > 0 ? "always" : "never";
-  const hosts = `${count("patch")} ${count("patch") === 1 ? "host" : "hosts"}`;
+  const hosts = formatCount(count("patch"), "host");
   const title = `PATCH ${hosts} of ${shortList(plans.map(({ cluster }) => cluster))} · reboot: ${reboot}`;
   const all = [
     ...warnings,

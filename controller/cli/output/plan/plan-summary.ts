@@ -2,7 +2,9 @@
  * A plan in one sentence, with its main warning. Shown right above the question, because the plan may have scrolled
  * away.
  */
+
 import { between } from "../../../../shared/duration-text.ts";
+import { formatCount } from "../../../../shared/text.ts";
 import type { Plan } from "../../../../shared/wire/generated/muster/controller/v1/Plan.ts";
 import type { PlannedPhase as Phase } from "../../../../shared/wire/generated/muster/controller/v1/PlannedPhase.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";
@@ -18,7 +20,7 @@ export function summaryLines(message: Plan, style: TextStyle): string[] {
   const acting = plan.phases.filter((phase) => !isCheck(phase) && phase.nodes.length > 0);
   const nodes = [...new Set(acting.flatMap((phase) => phase.nodes))];
   const usual = plan.usual ? `Usually ${between(plan.usual.lowMs, plan.usual.highMs)}.` : "No time estimate yet.";
-  const who = `${nodes.length} ${nodes.length === 1 ? "node" : "nodes"}`;
+  const who = formatCount(nodes.length, "node");
   const text = nodes.length === 0 ? "nothing to do." : `${who}: ${orderOf(acting, nodes)}. ${usual}`;
   const [main] = plan.warnings;
   const overridden = plan.overridden.filter((warning) => warning !== main);

@@ -1,10 +1,11 @@
 /** Why a plan is refused, what would make it pass, and which flag overrides it. */
+import { formatCount } from "../../../../shared/text.ts";
 import type { Refusal } from "../../../../shared/wire/generated/muster/controller/v1/Refusal.ts";
 import { paint, type TextStyle } from "../text/style.ts";
 import { wrapUnder } from "../text/wrap.ts";
 
 export function refusedBlock(refused: readonly Refusal[], style: TextStyle): string[] {
-  const rules = `REFUSED by ${refused.length} ${refused.length === 1 ? "rule" : "rules"} · exit 3`;
+  const rules = `REFUSED by ${formatCount(refused.length, "rule")} · exit 3`;
   return [
     paint(style, "bad", rules),
     ...refused.flatMap(({ rule, message, passesWhen, override, risk }) => [

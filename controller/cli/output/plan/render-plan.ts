@@ -1,6 +1,6 @@
 /** A plan for display: the bindings, what is done on which nodes in which order, and the gates in between. */
 import { age, between, spelled, took } from "../../../../shared/duration-text.ts";
-import { formatArgv } from "../../../../shared/text.ts";
+import { formatArgv, formatCount } from "../../../../shared/text.ts";
 import type { Plan } from "../../../../shared/wire/generated/muster/controller/v1/Plan.ts";
 import type { PlanOptions } from "../../../plan/plan-types.ts";
 import { typedCommand, typedFlags } from "../../../plan/typed-flags.ts";
@@ -50,7 +50,7 @@ function header(plan: Plan, style: TextStyle): string[] {
         ? "as recorded"
         : "nothing was checked";
   const made = plan.madeMs > 0 ? `${timeOfDay(plan.madeMs)}, ${checked}` : checked;
-  const of = `${count(plan.nodes.length, "node")}, ${count(hosts, "host")}`;
+  const of = `${formatCount(plan.nodes.length, "node")}, ${formatCount(hosts, "host")}`;
   const text = `${plan.verb.toUpperCase()} ${plan.cluster} · ${plan.title || plan.product} · ${of} · ${made}`;
   return wrapInTone(style, "bold", "", text);
 }
@@ -80,7 +80,7 @@ function rollCall(plan: Plan, style: TextStyle): string[] {
     .flatMap((phase) =>
       wrapUnder(
         `${phase.name}  `.padEnd(LABEL),
-        `${count(phase.nodes.length, "node")}: ${phase.gate?.condition ?? ""}`,
+        `${formatCount(phase.nodes.length, "node")}: ${phase.gate?.condition ?? ""}`,
         style.width,
       ),
     );
@@ -124,8 +124,6 @@ function unclearNodes(plan: Plan, style: TextStyle): string[] {
     }),
   ];
 }
-
-const count = (n: number, what: string) => `${n} ${what}${n === 1 ? "" : "s"}`;
 
 // The exact commands that run a plan or do it by hand.
 

@@ -3,7 +3,7 @@
  * wrapped, so that it can be copied.
  */
 import { spelled } from "../../../../shared/duration-text.ts";
-import { capitalize } from "../../../../shared/text.ts";
+import { capitalize, formatCount } from "../../../../shared/text.ts";
 import type { HandWork } from "../../../../shared/wire/generated/muster/controller/v1/HandWork.ts";
 import type { Plan } from "../../../../shared/wire/generated/muster/controller/v1/Plan.ts";
 import type { PlannedPhase as Phase } from "../../../../shared/wire/generated/muster/controller/v1/PlannedPhase.ts";
@@ -52,7 +52,7 @@ const HOW_TO = [
 function title({ verb, cluster, title: product, product: name, nodes, id, madeMs }: Plan): string {
   const hosts = new Set(nodes.map(({ host }) => host)).size;
   const made = madeMs > 0 ? [`written ${new Date(madeMs).toISOString().slice(0, 10)} ${timeOfDay(madeMs)}`] : [];
-  const parts = [`${nodes.length} nodes on ${hosts} hosts`, `plan ${id}`, ...made];
+  const parts = [`${formatCount(nodes.length, "node")} on ${formatCount(hosts, "host")}`, `plan ${id}`, ...made];
   return `RUNBOOK: ${verb} ${cluster} (${product || name}) by hand · ${parts.join(" · ")}`;
 }
 

@@ -79,7 +79,7 @@ function pausedLines(run: Run, pause: Pause, wallMs: number, style: TextStyle): 
 function goingOnLines({ goingOn }: Pause, style: TextStyle): string[] {
   if (goingOn.length === 0) return [];
   const lines = goingOn.flatMap(({ node, says }) => wrapUnder(`  ${node}  `, says, style.width));
-  return ["Continues by itself, paused or not", ...lines].map((line) => paint(style, "warn", line));
+  return ["Still in progress despite the pause", ...lines].map((line) => paint(style, "warn", line));
 }
 
 /** What would have gone wrong: the reason for the gate that held back the phase. */
@@ -164,7 +164,7 @@ function progressLines(run: Run, style: TextStyle): string[] {
   const ended = run.endedMs > 0;
   return [
     ...labelled("Done", say("done", verified), style),
-    ...labelled(ended ? "Cut short" : "Under way", say("begun", tally), style),
+    ...labelled(ended ? "Unfinished" : "Current", say("begun", tally), style),
     ...begun.flatMap(({ phase }) => [
       ...stepLines(ended ? phase.steps.map(brokenOff) : phase.steps, 0, style),
       ...(ended ? [] : gateLines(phase, true, style.width)),

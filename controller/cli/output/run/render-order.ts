@@ -2,6 +2,7 @@
 
 import { basename } from "node:path";
 import { age, took } from "../../../../shared/duration-text.ts";
+import { formatCount } from "../../../../shared/text.ts";
 import type { Order } from "../../../../shared/wire/generated/muster/controller/v1/Order.ts";
 import type { OrderPlan } from "../../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
 import type { OrderStep } from "../../../../shared/wire/generated/muster/controller/v1/OrderStep.ts";
@@ -42,9 +43,9 @@ function describeStep(step: OrderPlan["steps"][number]): string {
   return `${nameStep(step)} (${[basename(program), ...rest].join(" ")})`;
 }
 
-export const clusters = (n: number) => `${n} cluster${n === 1 ? "" : "s"}`;
+export const clusters = (n: number) => formatCount(n, "cluster");
 
-/** Used by `muster watch` and `muster explain`. `wallMs`: now. */
+/** Used by `muster watch` and `muster why`. `wallMs`: now. */
 export function renderOrder(
   message: Order,
   wallMs: number,
@@ -70,7 +71,7 @@ export function renderOrder(
   const rows = steps.map((step) => ({ cells: cellsOf(step), tone: toneOf(step.state) }));
   return [
     ...titleLines(parts, style),
-    ...columns(["DOES", "STATE", "RUN", "PHASE", "TOOK", "WHERE"], rows, style),
+    ...columns(["DOES", "STATE", "RUN", "PHASE", "TOOK", "DETAIL"], rows, style),
     ...(ended ? wrap(`${order.verdict}.`, style.width) : []),
     ...(order.verb === "patch" && order.state === "running" ? wrap(order.sentence, style.width) : []),
     ...pausedLines(order, wallMs, style),
@@ -104,7 +105,7 @@ function cellsOf({ verb, cluster, host, state, run, runPhase, runPhases, elapsed
 function pausedLines({ pause, steps, verb }: Order, wallMs: number, style: TextStyle): string[] {
   const runs = steps
     .filter(({ state }) => state === "paused")
-    .map(({ run }) => `${run} needs a person: muster explain ${run}`);
+    .map(({ run }) => `${run} needs a person: muster why ${run}`);
   if (!pause) return runs.flatMap((line) => wrap(line, style.width));
   const title = `PAUSED for ${age(wallMs - pause.sinceMs)}, since ${timeOfDay(pause.sinceMs)}`;
   return [

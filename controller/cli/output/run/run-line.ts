@@ -13,7 +13,7 @@ import { isOver } from "./steps.ts";
 export function renderRunLine(message: Run, wallMs: number): string {
   const run = sanitizeMessage(message);
   const sentence = run.endedMs > 0 ? "" : run.sentence.replaceAll(/\s+/g, " ").trim();
-  const next = run.state === "paused" ? [`See: muster explain ${run.id}`] : [];
+  const next = run.state === "paused" ? [`See: muster why ${run.id}`] : [];
   const said = sentence === "" ? "" : ` | ${[...run.hindrances, sentence.replace(/[^.]$/, "$&."), ...next].join(" ")}`;
   return `${timeOfDay(wallMs)} ${run.id} ${progress(run, howFar)}${said}`;
 }
@@ -23,7 +23,7 @@ export function renderRunLine(message: Run, wallMs: number): string {
  * Muster pauses when it needs a person. Empty if that is not certain.
  */
 export function todoOf({ id, state, hindrances, phases }: Run): string {
-  if (state === "paused") return `See: muster explain ${id}`;
+  if (state === "paused") return `See: muster why ${id}`;
   const begun = phases.find((phase) => phase.state === "begun");
   const late = begun !== undefined && begun.usualMs >= 0 && begun.elapsedMs > MUCH_LONGER * begun.usualMs;
   const silent = begun?.steps.some(({ progress }) => progress.startsWith("unknown")) === true;

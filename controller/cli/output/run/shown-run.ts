@@ -27,7 +27,7 @@ const verdictOf = (run: Run) => sanitizeMessage(run).verdict || `The run ended: 
 
 function renderAnswer(message: Run, style: TextStyle): string {
   const { id, state, endedMs, verdict, sentence: now } = sanitizeMessage(message);
-  const next = state === "paused" ? `What to choose: muster explain ${id}` : `Watch it: muster watch ${id}`;
+  const next = state === "paused" ? `What to choose: muster why ${id}` : `Watch it: muster watch ${id}`;
   return [`${id} ${state}`, verdict || now, ...(endedMs > 0 ? [] : [next])]
     .flatMap((text) => wrap(text, style.width))
     .join("\n");

@@ -49,7 +49,7 @@ export function endPhase(run: Run, input: DecisionInput, phase: RunPhase, index:
   }
   const recorded = copies && copies.read.length > 0 ? { copies: copies.read } : {};
   return {
-    sentence: `${name} is done: ${gate.condition}.`,
+    sentence: `${name} done: ${gate.condition}.`,
     timers: input.timers,
     effects: [{ do: "append", event: { type: "phase-ended", phase: index, ...recorded } }],
   };
@@ -106,7 +106,7 @@ export function chooseStartedCopy(
 const isWaived = (run: Run, { rule, override }: Refusal): boolean =>
   override !== null && isOverridden(run, rule, override.split(":")[1] ?? null);
 
-/** Null if the start may go on with the planned node. `running`: a listing shows it bound, so somebody else has started it. */
+/** Null if the start may go on with the planned node. `running`: a node reports it bound, so somebody else has started it. */
 export function checkCopies(run: Run, input: DecisionInput, phase: RunPhase, running: boolean): Decision | null {
   const binding = findFirstBinding(phase);
   const expected = binding === null ? undefined : run.bound[binding];

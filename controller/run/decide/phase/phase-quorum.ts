@@ -38,7 +38,7 @@ export function phaseQuorum(run: Run, input: DecisionInput, phase: RunPhase, ind
       missing: truncateEvidence([missing]),
       probeRequests: short.flatMap(({ probeRequests }) => probeRequests),
     };
-  const sentence = `${phase.plan.name}: enough was seen, ${phase.plan.gate.condition}.`;
+  const sentence = `${phase.plan.name}: enough nodes verified, ${phase.plan.gate.condition}.`;
   const events: UnstampedEvent[] = [...verified(run, input, phase, index), { type: "phase-ended", phase: index }];
   return {
     ends: { sentence, timers: input.timers, effects: events.map((event) => ({ do: "append", event })) },

@@ -60,7 +60,7 @@ export function startPhase(run: Run, input: DecisionInput, index: number): Decis
   const left =
     waited > rolesWithinMs && seen.is === "unknown" && expected ? lastCandidate(run, input, binding, phase) : null;
   if (left !== null && expected && left === expected.node) {
-    const because = `No listing answers any more; every other candidate was seen stopped, so the ${binding} is ${left}. `;
+    const because = `No node reports the roles any more; every other candidate was seen stopped, so the ${binding} is ${left}. `;
     return begun(run, at, phase, index, { binding, ...expected, seen: false }, because);
   }
   // The only candidate needs no confirmation. It is then not recorded as a fact.

@@ -152,20 +152,20 @@ function waitForCommand(context: Context, step: Step & { is: "open" }): StepDeci
     return pausingWithError(
       context,
       "deadline",
-      `${step.command} is still running on ${node} after ${waited(context)}`,
+      `${phase.plan.action} is still running on ${node} after ${waited(context)}`,
     );
   const says = () => {
     const expectedMs = input.definition.actions[phase.plan.action]?.expected ?? 0;
     const isPast = expectedMs > 0 && waitedOf(context) > expectedMs;
-    const past = isPast ? `, past the ${formatDuration(expectedMs)} it usually needs at most` : "";
-    return `${phase.plan.action} runs on ${node} for ${waited(context)}${past}${seenSoFar(context)}.`;
+    const past = isPast ? `, longer than the expected ${formatDuration(expectedMs)}` : "";
+    return `Running ${phase.plan.action} on ${node} for ${waited(context)}${past}${seenSoFar(context)}.`;
   };
   return continuePause(context) ?? whileRestarting(context, ({ view }) => idle(view, says));
 }
 
 function seenSoFar({ run, view: input, phase, node }: Context): string {
   if (phase.plan.until === null) return "";
-  return `; seen so far: ${truncateEvidence(evaluateNode(run, input, node, phase.plan.until, 0).verdict.evidence)}`;
+  return `; last seen: ${truncateEvidence(evaluateNode(run, input, node, phase.plan.until, 0).verdict.evidence)}`;
 }
 
 function afterCommand(context: Context, ended: Ended, node: string): StepDecision {
@@ -321,14 +321,14 @@ const siblings = memoizeLast(({ plan, steps }: RunPhase): readonly string[] => {
 
 function waiting(context: Context, evaluation: NodeEvaluation): string {
   const { view: input, node } = context;
-  const age = evaluation.ageMs === null ? "not checked yet" : `checked ${Math.round(evaluation.ageMs / 1000)} s ago`;
+  const age = evaluation.ageMs === null ? "" : ` (checked ${Math.round(evaluation.ageMs / 1000)} s ago)`;
   const steady = input.timers.steady.get(node);
   const need = evaluation.condition.steady;
   if (steady)
     return `${node} is in the target state (${steady.observations} of ${need.looks} checks${need.for > 0 ? `, must hold for ${formatDuration(need.for)}` : ""}).`;
   const { progress } = evaluation.movement;
   const seen = [progress ?? "", truncateEvidence(evaluation.verdict.evidence)].filter((part) => part !== "").join("; ");
-  return `Waiting for ${goalOf(context, "to be")}: ${seen} (${age}).`;
+  return `Waiting for ${goalOf(context, "to be")}: ${seen}${age}.`;
 }
 
 /** The node's own limit takes a moment to show an effect. */

@@ -2,8 +2,10 @@
  * Detects nodes that will not reach their goal: no progress for too long, or too many restarts. Kept between decisions
  * but not in the journal: after a crash it counts from zero, which only ever waits longer. Pure.
  */
+
 import { timeMs } from "../../../../shared/definition/duration.ts";
 import { formatDuration } from "../../../../shared/duration-text.ts";
+import { formatCount } from "../../../../shared/text.ts";
 import { copyAlways, type EditMap } from "../../edit-maps.ts";
 import type { Run } from "../../model/run.ts";
 import { scaledDeadline } from "../deadlines.ts";
@@ -31,7 +33,7 @@ export function checkProgress(
   const fresh = next(known, evaluation, now);
   const kept = { ...timers, movements: edit(timers.movements).set(node, fresh) };
   if (flaps && fresh.flaps > flaps.most)
-    return { timers: kept, pauses: { rule: "hopeless", says: `it restarted ${fresh.flaps} times` } };
+    return { timers: kept, pauses: { rule: "hopeless", says: `it restarted ${formatCount(fresh.flaps, "time")}` } };
   const applies = stalls?.while === undefined || evaluation.movement.still.at(-1) === "true";
   const afterMs = stalls && applies ? timeMs(stalls.after, run.cluster.options) : null;
   if (afterMs !== null && now - fresh.sinceMs > scaledDeadline(afterMs, speed))
@@ -54,4 +56,4 @@ function next(known: Movement | undefined, { movement }: NodeEvaluation, now: nu
 
 /** A recovery that cannot be observed may still be progressing. */
 const stillness = ({ still }: Movement) =>
-  still.every((sign) => sign === null) ? "no progress could be checked" : "nothing has moved";
+  still.every((sign) => sign === null) ? "no progress could be checked" : "no progress";

@@ -56,7 +56,7 @@ it("a paused order needs a person, with the command for details and every choice
   });
   const orchestrator = waiting(paused);
   expect(statusView(orchestrator, "bi-prod", WALL).attention).toContainEqual({
-    ...{ cluster: "bi-prod", reason: "order-paused", command: "muster explain order.7" },
+    ...{ cluster: "bi-prod", reason: "order-paused", command: "muster why order.7" },
     message: `order.7 paused for 30 s: ${reason}`,
   });
   const view = orderView(orchestrator, paused, WALL);

@@ -31,7 +31,7 @@ const seen: RunEventBody = {
   type: "step-seen",
   phase: 1,
   node: "bi-04",
-  evidence: "0 services, 0 processes, ports shut",
+  evidence: "0 services, 0 processes, ports closed",
 };
 
 interface Situation {
@@ -129,7 +129,7 @@ describe("the steps of a run", () => {
     const { phases } = view([...rollCalled, issued, ended(0)], { world, looks: { retained: true } });
     expect(steps(phases?.[1])["bi-04"]).toMatchObject({
       lookAgeMs: -1,
-      says: expect.stringContaining("waiting for the first check of bi-04 (services)"),
+      says: expect.stringContaining("no result from bi-04 yet"),
     });
   });
 
@@ -137,7 +137,7 @@ describe("the steps of a run", () => {
     const world = { ...upWorld(), "bi-04": stoppedNode("query-engine") };
     const { phases } = view([...rollCalled, issued, ended(0), seen], { world });
     expect(steps(phases?.[1])["bi-04"]).toMatchObject({
-      ...{ state: "seen", command: ID, lookAgeMs: 1800, says: "0 services, 0 processes, ports shut" },
+      ...{ state: "seen", command: ID, lookAgeMs: 1800, says: "0 services, 0 processes, ports closed" },
     });
     expect(states(phases?.[1])).toEqual(["bi-04 seen", "bi-05 looking"]);
   });
@@ -145,7 +145,7 @@ describe("the steps of a run", () => {
   test("that have changed since they were seen show their current state", () => {
     const { phases } = view([...rollCalled, issued, ended(0), seen], { world: upWorld() });
     const says = steps(phases?.[1])["bi-04"]?.says;
-    expect(says).toMatch(/^0 services, 0 processes, ports shut; now: agent RUNNING/);
+    expect(says).toMatch(/^0 services, 0 processes, ports closed; now: agent RUNNING/);
   });
 
   test("already there and skipped say why there is no command", () => {

@@ -70,7 +70,7 @@ test.each<[string, Parameters<typeof follow>[0]]>([
 ])("a node %s needs no person", (_, steps) => {
   expect(follow(steps)).toEqual({
     state: "starting",
-    evidence: expect.stringMatching(/^on its way up: \w/),
+    evidence: expect.stringMatching(/^starting: \w/),
     alarm: "",
   });
 });

@@ -180,7 +180,7 @@ describe("bindings", () => {
 });
 
 describe("needs a person", () => {
-  test("a paused run, with for how long and muster explain", () => {
+  test("a paused run, with for how long and muster why", () => {
     const orchestrator = officeOf(upWorld());
     const paused: RunEventBody = {
       type: "paused",
@@ -191,7 +191,7 @@ describe("needs a person", () => {
     };
     orchestrator.records = [record(runOf(planned("stop"), [paused]))];
     expect(statusOf(orchestrator).attention).toEqual([
-      ["bi-prod.42 paused for 59 s: the leader has changed", "muster explain bi-prod"],
+      ["bi-prod.42 paused for 59 s: the leader has changed", "muster why bi-prod"],
     ]);
   });
 
@@ -211,7 +211,7 @@ describe("needs a person", () => {
     orchestrator.records = [record(runOf(planned("stop"), [said]))];
     const heard = "ann declared bi-05 dead (burnt), but its agent answers again";
     const message = `${heard}: bi-prod.42 does not use it; see what runs there before anything else is done`;
-    expect(statusOf(orchestrator).attention).toEqual([[message, "muster explain bi-prod.42"]]);
+    expect(statusOf(orchestrator).attention).toEqual([[message, "muster why bi-prod.42"]]);
     orchestrator.observations = fleetOf(upWorld(), { agents: ["bi-01"] });
     expect(statusOf(orchestrator).attention.join()).not.toContain("answers again");
   });
@@ -220,7 +220,7 @@ describe("needs a person", () => {
     const orchestrator = officeOf(upWorld(), { agentAgeMs: 180_000, agents: ["bi-01", "bi-02", "bi-03", "bi-04"] });
     const [[message] = []] = statusOf(orchestrator).attention;
     expect(message).toBe(
-      "5 agents are silent: bi-01 (last heard 3 min ago), bi-02 (last heard 3 min ago), bi-03 (last heard 3 min ago), bi-04 (last heard 3 min ago), bi-05 (never heard)",
+      "5 agents are silent: bi-01 (last heard 3 min ago), bi-02 (last heard 3 min ago), bi-03 (last heard 3 min ago), bi-04 (last heard 3 min ago), bi-05 (never reported)",
     );
   });
 

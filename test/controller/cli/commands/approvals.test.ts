@@ -47,7 +47,7 @@ it("a declined stop ends the first terminal with 3 and the reason, and starts no
   expect(at.office.started).toEqual([]);
 });
 
-it("Ctrl-C leaves the request standing", async () => {
+it("Ctrl-C leaves the request pending", async () => {
   const { child, id } = await annStops();
   child.kill("SIGINT");
   const { exitCode, stdout } = await child;

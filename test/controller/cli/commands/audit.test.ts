@@ -66,7 +66,7 @@ describe("muster audit verify", () => {
     const fleet = await controller(forged(journal(), "bi-prod.1", 2));
     const ran = await muster(["audit", "verify", "bi-prod.2", "--controller", fleet.address]);
     expect(ran.exit, ran.stderr).toBe(0);
-    expect(ran.stdout).toMatch(/^Whole: 9 events in 3 logs/);
+    expect(ran.stdout).toMatch(/^Intact: 9 events in 3 logs/);
     expect(fleet.asked).toEqual([["ExportJournal", { cluster: "bi-prod" }]]);
   });
 
@@ -77,7 +77,7 @@ describe("muster audit verify", () => {
     expect(ran.stdout.split("\n").slice(0, 3)).toEqual([
       expect.stringMatching(/^bi-prod\.1 event 2 was changed/),
       expect.stringMatching(/^bi-prod\.2 event 1 was changed/),
-      expect.stringMatching(/^Not whole/),
+      expect.stringMatching(/^NOT INTACT/),
     ]);
     const found = json((await muster(["audit", "verify", "bi-prod.2", "--from", from, "-o", "json"])).stdout);
     expect(found).toMatchObject({ whole: false, findings: [{ log: "bi-prod.2", n: 1 }] });
@@ -87,7 +87,7 @@ describe("muster audit verify", () => {
     const from = save(journal());
     const said = ["audit", "verify", "--from", from, "--seals", "-"];
     const last = journal().find(({ log, n }) => log === "bi-prod.2" && n === 3)?.body ?? "";
-    expect((await muster(said, seal(sha256(last)))).stdout).toMatch(/^Whole: .*seals: 1/);
+    expect((await muster(said, seal(sha256(last)))).stdout).toMatch(/^Intact: .*seals: 1/);
     const ran = await muster(said, seal(sha256("another")));
     expect([ran.exit, ran.stdout]).toEqual([1, expect.stringMatching(/^bi-prod\.2 event 3 is not the one/)]);
     expect(await muster(said, "no seal at all\n")).toMatchObject({ exit: 2, stdout: "" });

@@ -326,7 +326,7 @@ describe("calling a controller", () => {
   });
 
   it("checks the status for monitoring: 1 where something needs a person", async () => {
-    const attention = [{ cluster: "bi-prod", message: "leader changed", command: "muster explain bi-prod" }];
+    const attention = [{ cluster: "bi-prod", message: "leader changed", command: "muster why bi-prod" }];
     const fleet = await controller({ status: () => ({ clusters: [], attention, controller: "c1" }) });
     const ran = await muster(["status", "--check", "-o", "json", "--controller", fleet.address]);
     expect(ran.exit).toBe(1);

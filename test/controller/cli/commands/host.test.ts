@@ -15,7 +15,7 @@ describe("muster host dead", () => {
     expect(fleet.asked).toEqual([
       ["HostDead", { host: "bi-04", who: expect.stringMatching(/^ann@/), reason: "burnt" }],
     ]);
-    expect(ran.stdout).toMatch(/bi-04 is declared dead[\s\S]*bi-prod\.42 paused[\s\S]*muster explain bi-prod\.42/);
+    expect(ran.stdout).toMatch(/bi-04 is declared dead[\s\S]*bi-prod\.42 paused[\s\S]*muster why bi-prod\.42/);
     const document = json((await muster([...said, "-o", "json"])).stdout);
     expect(document).toMatchObject({ host: "bi-04", runs: [{ run: "bi-prod.42", state: "paused" }] });
   });

@@ -113,7 +113,7 @@ it("goes on without the second person whom the cluster needs, and says so", {
   timeout: TIMEOUT_MS,
 }, async () => {
   const { code, stderr } = await rehearse(`${SMALL}approval: true\n`, "stop", "-f", "FILE", "--speed", "40");
-  expect(stderr).toContain("a second person must approve this stop; the rehearsal goes without");
+  expect(stderr).toContain("a second person must approve this stop; the rehearsal skips that");
   expect(code).toBe(0);
 });
 

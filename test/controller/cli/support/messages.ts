@@ -49,7 +49,7 @@ export function phaseOf(given: Partial<PlannedPhase> = {}): PlannedPhase {
     staggerSeconds: 0,
     nodes: [],
     already: [],
-    gate: { condition: "0 services, 0 processes, ports shut", why: "queries are refused first", source: "S3" },
+    gate: { condition: "0 services, 0 processes, ports closed", why: "queries are refused first", source: "S3" },
     within: "10m",
     does: [],
     reads: "",

@@ -106,7 +106,9 @@ describe("a stop with a deadline", () => {
     await desk.until(() => ran.length === 2);
     stage.leader?.kill();
     world.setWall(world.wallMs + 3_600_000);
-    expect(await finish()).toMatch(/^failed: Given up, because no controller led.*store \(its step has not begun/);
+    expect(await finish()).toMatch(
+      /^failed: Given up, because no controller was active.*store \(its step has not begun/,
+    );
   });
 });
 

@@ -84,7 +84,7 @@ test("without a working device a silent host is unconfirmed, and a start waits f
 test("a shutdown that hangs pauses, and only a person's decision cuts the power", async () => {
   const { world, desk, ran, stop, listOff } = await stagePower();
   world.hangsAtShutdown.add("h2");
-  expect(await stop()).toContain("power-off h2: it has not gone off within");
+  expect(await stop()).toContain("power-off h2: it has not powered off within");
   expect(desk.view?.pause?.choices?.at(-1)).toMatchObject({ asks: "hard-off", node: "h2" });
   expect(listOff()).toEqual(["h1"]);
   await desk.ask("hard-off", "h2");

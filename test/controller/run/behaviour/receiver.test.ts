@@ -6,7 +6,7 @@ import { atscaleScene } from "../../../simulation/cases/scenes.ts";
 import { THREE } from "../../../simulation/products/atscale.ts";
 
 test.each([
-  ["receives nothing", "e1:not-receiving", "Postgres receives nothing from the leader"],
+  ["receives nothing", "e1:not-receiving", "Postgres does not replicate from the leader"],
   ["does not answer yet", "e1:postgres-recovers", "the database system is starting up"],
 ])("a start waits for a copy that %s, although the listing has it as running", async (_, fault, says) => {
   const { fleet, hosts } = atscaleScene({ nodes: THREE, leader: "e2", start: "stopped" });

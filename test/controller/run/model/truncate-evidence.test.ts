@@ -3,7 +3,7 @@ import { listed, shortList, truncateEvidence } from "../../../../controller/run/
 
 test("a long list of services is summarised by the number in each state", () => {
   const names = ["a RUNNING", "b RUNNING", "c STOPPING", "d RUNNING"].join(", ");
-  expect(truncateEvidence([names, "ports shut"])).toBe("3 services RUNNING, 1 STOPPING, ports shut");
+  expect(truncateEvidence([names, "ports closed"])).toBe("3 services RUNNING, 1 STOPPING, ports closed");
 });
 
 test("three are still named", () => {

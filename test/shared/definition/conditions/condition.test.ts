@@ -12,16 +12,16 @@ function saidOfNothing(...clauses: { that: string; else: string }[]) {
 
 test("a clause whose sentence comes out empty leaves no gap among the others", () => {
   const clauses = [
-    { that: "size(services) > 0", else: '"no supervisor answers"' },
+    { that: "size(services) > 0", else: '"supervisord does not answer"' },
     { that: "size(services) == 9", else: running },
   ];
-  expect(saidOfNothing(...clauses)).toEqual({ holds: "no", evidence: ["no supervisor answers"] });
+  expect(saidOfNothing(...clauses)).toEqual({ holds: "no", evidence: ["supervisord does not answer"] });
 });
 
 test("where no clause says anything, the condition is named, not its expression", () => {
   expect(saidOfNothing({ that: "size(services) == 9", else: running })).toEqual({
     holds: "no",
-    evidence: ["not the case: up"],
+    evidence: ["not met: up"],
   });
 });
 

@@ -32,7 +32,7 @@ export interface WantedFile {
   readonly foreign: boolean;
 }
 
-/** `ping` answers GET /ping with 200 when warm, 503 when cold; `sql` answers statements; `accepts` only takes connections. */
+/** `ping` answers GET /ping with 200 when warm, 503 when cold; `sql` answers statements; `accepts` only accepts connections. */
 export interface WantedPort extends AnyPort {
   readonly serves: "accepts" | "ping" | "sql";
 }

@@ -30,7 +30,7 @@ export const faults: Readonly<Record<string, string>> = {
   "master-moved": "the node, an aggregator, has long been the Master, whatever is declared",
   "stop-lingers": "memsqld outlives stop-node by 60 s",
   "stop-hangs": "memsqld does not end and stop-node waits for it, until the fault is cleared",
-  "sql-silent": "the node's process runs, its port takes connections and says nothing",
+  "sql-silent": "the node's process runs, its port accepts connections and says nothing",
   "unknown-state": 'the node\'s first partition is in the state "quiescing", which nobody knows',
   "dead-host":
     "power loss: the processes of the node's host are gone, its commands never answer; its ports refuse, since loopback cannot " +

@@ -44,7 +44,7 @@ const fullPlan = planOf({
     phaseOf({
       name: "Leader",
       nodes: ["bi-02"],
-      gate: { condition: "Postgres 10520 shut", why: "the leader goes last of the copies", source: "S5" },
+      gate: { condition: "Postgres 10520 closed", why: "the leader goes last of the copies", source: "S5" },
     }),
   ],
 });
@@ -53,8 +53,8 @@ describe("a plan's screen", () => {
   const screen = renderPlan(fullPlan, ["Plan 9f3a2c11. Nothing was executed."], WIDE);
 
   it("has each phase's node, state, command and gate in one line, numbered from the first that acts", () => {
-    expect(screen).toMatch(/^1 +bi-05 +query-engine partial +atscale_stop +0 services, 0 processes, ports shut$/m);
-    expect(screen).toMatch(/^2 +bi-02 +engine leader up +stop +Postgres 10520 shut$/m);
+    expect(screen).toMatch(/^1 +bi-05 +query-engine partial +atscale_stop +0 services, 0 processes, ports closed$/m);
+    expect(screen).toMatch(/^2 +bi-02 +engine leader up +stop +Postgres 10520 closed$/m);
   });
 
   it.each([

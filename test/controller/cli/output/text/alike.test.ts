@@ -28,7 +28,7 @@ test("a plan shows the nodes that get the same as one row, and the one that diff
 
 test("the status shows how many are up, and who is not", () => {
   const nodes = names.map((node, i) => ({
-    ...{ node, host: node, roles: ["leaf"], evidence: node === ODD ? "port shut" : "serves", bindings: [] },
+    ...{ node, host: node, roles: ["leaf"], evidence: node === ODD ? "port closed" : "serves", bindings: [] },
     ...{ state: node === ODD ? "partial" : "up", ageMs: i },
     ...{ version: "8.5.14", needsRestart: "no", restartReason: "", pendingSettings: [], replacedPrograms: [] },
   }));
@@ -54,7 +54,7 @@ test("the status shows how many are up, and who is not", () => {
   );
   expect(lines(screen).length).toBeLessThan(A_PAGE);
   expect(screen).toMatch(/^l-0001 and 998 others +leaf +up +0.9 s +serves$/m);
-  expect(screen).toMatch(/^l-0500 +leaf +partial +\S+ s +port shut$/m);
+  expect(screen).toMatch(/^l-0500 +leaf +partial +\S+ s +port closed$/m);
 });
 
 test("a run counts the nodes that it waits for, and a pipe gets no line for each", () => {
