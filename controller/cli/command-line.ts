@@ -1,6 +1,5 @@
 /** Runs one command line and returns its exit code. Errors say what to type instead. */
 import { type Command, CommanderError } from "commander";
-import { nearest } from "../../shared/document/nearest.ts";
 import { type ErrorCode, InputError, MusterError, type Problem } from "../../shared/errors.ts";
 import { sanitize } from "../../shared/parsers/sanitize.ts";
 import type { RunCommandLine } from "./context/cli-context.ts";
@@ -8,6 +7,7 @@ import { EXIT, UsageError } from "./context/exit-codes.ts";
 import { readSettings } from "./context/settings.ts";
 import type { Terminal } from "./context/terminal.ts";
 import { createProgram } from "./program.ts";
+import { suggestCommand } from "./suggest-command.ts";
 
 export const runCommandLine: RunCommandLine = async (words, terminal, perform) => {
   let exit: number = EXIT.done;
@@ -60,46 +60,11 @@ function wantsJson(words: readonly string[]): boolean {
   );
 }
 
-// Suggests what to type instead of an unknown command or flag: the nearest spelling, or the equivalent of another
-// tool's name.
-
-/** Names from other tools. */
-const ELSEWHERE: Readonly<Record<string, string>> = {
-  cancel: "muster abort RUN",
-  continue: "muster resume RUN",
-  down: "muster stop CLUSTER",
-  drain: "muster quiesce CLUSTER NODE",
-  history: "muster runs, then muster log RUN",
-  list: "muster status, or muster clusters",
-  logs: "muster log RUN",
-  ls: "muster status, or muster clusters",
-  nodes: "muster status CLUSTER",
-  ps: "muster status",
-  reboot: "muster roll CLUSTER --with reboot",
-  shutdown: "muster stop CLUSTER",
-  simulate: "muster rehearse VERB -f FILE",
-  up: "muster start CLUSTER",
-  validate: "muster check FILE",
-  "--dry-run": "muster plan VERB CLUSTER, which executes nothing",
-  "--follow": "muster watch RUN",
-  "--force": "--override RULE, for the rule that refuses",
-  "--json": "-o json",
-  "--quiet": "-o json",
-};
-
-/**
- * Null if nothing is close. `typed`: a command's name, or a flag with its hyphens. `command`: the command that got the
- * flag.
- */
-function didYouMean(program: Command, command: Command, typed: string): string | null {
-  const known = typed.startsWith("-") ? flagsOf([command, program]) : namesOf(command);
-  const near = nearest(typed, [
-    ...known,
-    ...(command === program || typed.startsWith("-") ? Object.keys(ELSEWHERE) : []),
-  ]);
-  const words = near.map((name) => (known.includes(name) ? name : (ELSEWHERE[name] ?? name)));
-  return words.length > 0 ? `did you mean ${words.join(", or ")}?` : null;
-}
+/** `typed`: a command's name, or a flag with its hyphens. `command`: the command that got it. */
+const didYouMean = (program: Command, command: Command, typed: string): string | null =>
+  typed.startsWith("-")
+    ? suggestCommand(typed, flagsOf([command, program]))
+    : suggestCommand(typed, namesOf(command), command === program ? "" : command.name());
 
 const flagsOf = (commands: readonly Command[]) => [
   "--help",
@@ -138,13 +103,18 @@ function failureOf(error: unknown): Failure {
 /** Somebody else is working there, which is no error: the message itself names who or what. */
 const SPEAKS_FOR_ITSELF: ReadonlySet<ErrorCode> = new Set(["run-open", "in-order"]);
 
+/** In place of a file's name. */
+const COMMAND_LINE = "(command line)";
+
 function usage(message: string, fix: string): Failure {
-  const problem = { file: "(command line)", line: 0, message, fix };
+  const problem = { file: COMMAND_LINE, line: 0, message, fix };
   return { exit: EXIT.usage, lines: [`muster: ${message}`, `  ${fix}`], document: { errors: [problem] } };
 }
 
 function badInput(problems: readonly Problem[]): Failure {
-  const lines = problems.map((p) => sanitize(`${p.file}:${p.line}: ${p.message} — ${p.fix}`));
+  const lines = problems.map(({ file, line, message, fix }) =>
+    sanitize(`${file === COMMAND_LINE ? "muster" : `${file}:${line}`}: ${message} — ${fix}`),
+  );
   const errors = problems.map(({ file, line, message, fix }) => ({ file, line, message, fix }));
   return { exit: EXIT.usage, lines, document: { errors } };
 }

@@ -25,6 +25,8 @@ const WORN_OUT = [
   /\brule hopeless\b/i,
   /\b(lat-up|lat-down|undrained|not-failed|as-found|autostart-held)\b/,
   /\bthere already\b|\bgets no command\b|\bwaits its turn\b|\bseeing it there\b|(?<!node\.)\bowed\b|\bso long a\b/i,
+  /\bports? shut\b|\bpaused or not\b|\bmuster explain\b|\bfresh check\b|\bmin or \d/,
+  /(?<![\d/.]|of )\b1 (nodes|hosts|clusters|services|processes|queries|leaves|rules|times|others)\b/,
   // Source tags, which only the definition explains.
   /(?<![\w)])\[([A-Z]\d*[\],;-]|inferred|restart order)|\bpitfall/,
   // Names of RPCs.

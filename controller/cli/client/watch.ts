@@ -3,9 +3,10 @@ import { MusterError } from "../../../shared/errors.ts";
 import { type CliContext, catchInterrupt } from "../context/cli-context.ts";
 import { EXIT, exitOf } from "../context/exit-codes.ts";
 import type { Terminal } from "../context/terminal.ts";
+import { renderExplain } from "../output/run/render-explain.ts";
 import type { RunOrOrder } from "../output/run/run-or-order.ts";
-import { timeOfDay } from "../output/text/times.ts";
 import { follow } from "./follow.ts";
+import { openLineProgress, type Progress } from "./line-progress.ts";
 import type { FleetSession } from "./session.ts";
 import { kindOf, watchStates } from "./states.ts";
 
@@ -25,7 +26,9 @@ export async function watch(context: CliContext, fleet: FleetSession, options: W
   using detach = catchInterrupt(context.terminal);
   try {
     const last = await lastState(context, fleet, options, detach.signal);
-    return reportResult(context, { name, last, also, detached: detach.signal.aborted });
+    const exit = reportResult(context, { name, last, also, detached: detach.signal.aborted });
+    if (exit === EXIT.paused && context.settings.output !== "json") await explainPausedRun(context, fleet, last);
+    return exit;
   } catch (error) {
     if (!known || !(error instanceof MusterError)) throw error;
     throw new MusterError(
@@ -34,6 +37,14 @@ export async function watch(context: CliContext, fleet: FleetSession, options: W
       { cause: error },
     );
   }
+}
+
+/** An order that waits for one of its runs has no choices of its own. */
+async function explainPausedRun({ terminal }: CliContext, fleet: FleetSession, last: RunOrOrder | null): Promise<void> {
+  if (!last?.pausedRun) return;
+  // Without an answer, the order's last line has named the command that shows them.
+  const run = await fleet.call("GetRun", { run: last.pausedRun }).catch(() => null);
+  if (run) terminal.out(`\n${renderExplain(run, terminal.clock.wall(), terminal.style())}`);
 }
 
 /** Shows each state and returns the last one, null if there was none. */
@@ -69,18 +80,9 @@ async function lastState(
 
 function progressOn({ terminal, settings, hint }: CliContext, name: string): Progress {
   const away = `the controller does not answer; the ${kindOf(name)}'s state is unknown until it does`;
-  if (settings.output === "json") return lineProgress(terminal, name, away, terminal.err);
-  return terminal.redraws ? drawnProgress(terminal, away, hint) : lineProgress(terminal, name, away, terminal.out);
-}
-
-// Shows the progress of a run or an order: redrawn on a TTY, otherwise as one plain line per change.
-
-interface Progress {
-  show(state: RunOrOrder): void;
-  /** The controller does not answer. */
-  away(): void;
-  /** Stops drawing. */
-  close(): void;
+  const isJson = settings.output === "json";
+  if (terminal.redraws && !isJson) return drawnProgress(terminal, away, hint);
+  return openLineProgress(terminal.clock, `${name} ${away}`, isJson ? terminal.err : terminal.out);
 }
 
 /** Ages are shown in seconds. */
@@ -117,27 +119,6 @@ function drawnProgress(terminal: Terminal, awayText: string, hint?: string): Pro
       clearInterval(timer);
       screen.done();
     },
-  };
-}
-
-function lineProgress(terminal: Terminal, name: string, awayText: string, write: (line: string) => void): Progress {
-  let shown: readonly string[] = [];
-  let away = false;
-  return {
-    show: (state) => {
-      away = false;
-      const lines = state.lines(terminal.clock.wall());
-      for (const [i, { key, text }] of lines.entries()) if (shown[i] !== key) write(text);
-      shown = lines.map(({ key }) => key);
-    },
-    away: () => {
-      if (away) return;
-      away = true;
-      // Printed again afterwards, so that the last line does not say that the controller is away.
-      shown = [];
-      write(`${timeOfDay(terminal.clock.wall())} ${name} ${awayText}`);
-    },
-    close: () => {},
   };
 }
 

@@ -1,7 +1,6 @@
 /** Flags that set the options of plans and runs. */
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { PROCEDURES, type Procedure } from "../../../shared/definition/procedures.ts";
-import { nearest } from "../../../shared/document/nearest.ts";
 import { DURATION_FIX, readDuration } from "../../../shared/duration-text.ts";
 import {
   dropUnset,
@@ -13,6 +12,7 @@ import {
 import { capitalize } from "../../../shared/text.ts";
 import type { PlanOptions } from "../../plan/plan-types.ts";
 import { UsageError } from "../context/exit-codes.ts";
+import { suggestCommand } from "../suggest-command.ts";
 
 export interface PlanFlags extends Partial<Omit<OptionValues, "overrides" | "withinSeconds">> {
   readonly override?: readonly string[];
@@ -141,7 +141,7 @@ export function procedureNamed(text: string): Procedure {
   if (text === "drain" || text === "return")
     throw new UsageError(`${text} is for a host`, `see its plan with: muster host ${text} HOST --dry-run`);
   const begun = PROCEDURES.filter((verb) => text.length > 1 && verb.startsWith(text));
-  const near = begun.length > 0 ? begun : nearest(text, PROCEDURES);
-  const fix = near.length > 0 ? `did you mean ${near.join(" or ")}?` : `one of: ${PROCEDURES.join(", ")}`;
+  const near = begun.length > 0 ? `did you mean ${begun.join(" or ")}?` : suggestCommand(text, PROCEDURES);
+  const fix = near ?? `one of: ${PROCEDURES.join(", ")}`;
   throw new UsageError(`"${text}" is not a procedure`, fix);
 }

@@ -53,7 +53,7 @@ export function plannedOrder(fleet: FleetSession, request: RequestOf<"PlanOrder"
     id,
     document: { id, verb, steps, warnings, plans: plans.map(planDocument), ...(deadline && { deadline }) },
     refusal: refused.length > 0 ? `${verb} of ${refused.join(", ")} is refused` : null,
-    confirmation: `${request.options?.powerOff ? "power off" : verb} ${clusters(plans.length)}`,
+    confirmation: chooseConfirmation(plan, request.options?.powerOff === true),
     changed: "The plans changed since they were shown.",
     called: (name) => name,
     render: (ending, style) =>
@@ -75,4 +75,11 @@ export function plannedOrder(fleet: FleetSession, request: RequestOf<"PlanOrder"
       return await startOrAsk(fleet, begin, pinned);
     },
   };
+}
+
+/** What a person types: the name of a single cluster, as for a run. */
+function chooseConfirmation({ verb, plans }: OrderPlan, powersOff: boolean): string {
+  const only = plans.length === 1 ? plans[0]?.cluster : undefined;
+  if (powersOff) return `power off ${only ?? clusters(plans.length)}`;
+  return only ?? `${verb} ${clusters(plans.length)}`;
 }

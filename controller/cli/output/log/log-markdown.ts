@@ -3,6 +3,7 @@
  * Times are in UTC.
  */
 import { took } from "../../../../shared/duration-text.ts";
+import { formatCount } from "../../../../shared/text.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";
 import { dateAndTime } from "../text/times.ts";
 import { type Log, type LogRow, logRows, tally } from "./log-rows.ts";
@@ -33,6 +34,9 @@ export function renderLogMarkdown(message: Log): string {
 function summary({ run, cluster, title, who, reason, ticket, startedMs, endedMs, state, verdict, entries }: Log) {
   const { commands, failed, pauses, takeovers } = tally(entries);
   const well = failed === 0 ? "each exited 0" : `${failed} did not exit 0`;
+  const own = commands === 0 ? [] : [`${commands}, ${well}`];
+  const runs = entries.filter(({ type }) => type === "run-began").length;
+  const others = runs === 0 ? [] : [`those on nodes are in the log of each run (${formatCount(runs, "run")} below)`];
   return [
     ["Run", run],
     ["Cluster", cluster === "" ? "" : `${cluster} (${title})`],
@@ -42,7 +46,7 @@ function summary({ run, cluster, title, who, reason, ticket, startedMs, endedMs,
     ["Began", dateAndTime(startedMs)],
     ["Ended", endedMs > 0 ? `${dateAndTime(endedMs)}, after ${took(endedMs - startedMs)}` : ""],
     ["Result", verdict === "" ? state : `${state}: ${verdict}`],
-    ["Commands", commands === 0 ? "none" : `${commands}, ${well}`],
+    ["Commands", [...own, ...others].join("; ") || "none"],
     ["Pauses", String(pauses)],
     ["Changes of controller", takeovers === 0 ? "" : String(takeovers)],
   ] as const;

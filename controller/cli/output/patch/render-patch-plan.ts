@@ -5,6 +5,7 @@ import { shortList } from "../../../run/model/truncate-evidence.ts";
 import { bindingLines, LABEL } from "../plan/binding-lines.ts";
 import { refusedBlock } from "../plan/refusal-lines.ts";
 import { commands } from "../plan/render-plan.ts";
+import { maskName, mergeFindings } from "../text/alike.ts";
 import { columns } from "../text/columns.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";
 import { paint, type TextStyle } from "../text/style.ts";
@@ -25,10 +26,6 @@ export function renderPatchPlan(message: OrderPlan, footer: readonly string[], s
       cells: [String(row + 1), host || "-", begins, `${asked.has(host) ? "if needed: " : ""}${does.join(", ")}`],
     };
   });
-  const lines = Map.groupBy(
-    steps.filter(({ argv }) => argv.length > 0),
-    ({ verb, argv }) => `${verb}: ${argv.join(" ")}`,
-  );
   // A host's refusal is in the plan of each of its clusters.
   const refused = Map.groupBy(
     plans.flatMap(({ cluster, refused }) => refused.map((refusal) => ({ ...refusal, cluster }))),
@@ -45,23 +42,44 @@ export function renderPatchPlan(message: OrderPlan, footer: readonly string[], s
     ...summarizePatchPlan(message, style),
     "",
     ...columns(["", "HOST", "BEGINS", "DOES"], rows, style),
-    ...[...lines].flatMap(([line, where], i) =>
-      wrapUnder(
-        i === 0 ? "Runs  " : "      ",
-        `${line} on ${shortList([...new Set(where.map(({ host }) => host))])}`,
-        style.width,
-      ),
-    ),
+    ...listHostCommands(steps).flatMap((line, i) => wrapUnder(i === 0 ? "Runs  " : "      ", line, style.width)),
     ...plans.flatMap((plan) => [
       "",
       paint(style, "bold", `${plan.cluster} · ${plan.title || plan.product}`),
       ...bindingLines(plan.bindings, style),
       ...commands(plan, style),
-      ...plan.notes.flatMap((note) => wrapUnder("Note".padEnd(LABEL), note, style.width)),
+      ...mergeFindings(
+        plan.notes,
+        plan.nodes.map(({ node }) => node),
+      ).flatMap((note) => wrapUnder("Note".padEnd(LABEL), note, style.width)),
     ]),
-    ...(once.length > 0 ? ["", ...refusedBlock(once, style)] : []),
+    ...(once.length > 0
+      ? [
+          "",
+          ...refusedBlock(
+            once,
+            style,
+            plans.flatMap(({ nodes }) => nodes.map(({ node }) => node)),
+          ),
+        ]
+      : []),
     ...footer,
   ].join("\n");
+}
+
+/** Each command once. Those that differ only in the name of their host share a line, with HOST for it. */
+function listHostCommands(steps: OrderPlan["steps"]): string[] {
+  const all = steps.flatMap(({ verb, argv, host }) =>
+    argv.length > 0 ? { host, line: `${verb}: ${argv.join(" ")}` } : [],
+  );
+  const same = Map.groupBy(all, ({ line }) => line);
+  const masked = Map.groupBy(all, ({ host, line }) =>
+    same.get(line)?.length === 1 ? maskName(line, host, "HOST") : line,
+  );
+  return [...masked].map(([line, group]) => {
+    const hosts = [...new Set(group.map(({ host }) => host))];
+    return `${hosts.length === 1 ? group[0]?.line : line} on ${shortList(hosts)}`;
+  });
 }
 
 /** The title and the warnings. Shown again right above the question. */

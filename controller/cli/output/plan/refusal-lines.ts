@@ -1,18 +1,36 @@
 /** Why a plan is refused, what would make it pass, and which flag overrides it. */
 import { formatCount } from "../../../../shared/text.ts";
 import type { Refusal } from "../../../../shared/wire/generated/muster/controller/v1/Refusal.ts";
+import { mergeFindings } from "../text/alike.ts";
 import { paint, type TextStyle } from "../text/style.ts";
 import { wrapUnder } from "../text/wrap.ts";
 
-export function refusedBlock(refused: readonly Refusal[], style: TextStyle): string[] {
-  const rules = `REFUSED by ${formatCount(refused.length, "rule")} · exit 3`;
+/** `nodes`: of the plan. Those that are refused for the same reason share an entry. */
+export function refusedBlock(refused: readonly Refusal[], style: TextStyle, nodes: readonly string[] = []): string[] {
+  const rules = `REFUSED by ${formatCount(new Set(refused.map(({ rule }) => rule)).size, "rule")} · exit 3`;
   return [
     paint(style, "bad", rules),
-    ...refused.flatMap(({ rule, message, passesWhen, override, risk }) => [
+    ...mergeRefusals(refused, nodes).flatMap(({ rule, message, passesWhen, override, risk }) => [
       ...wrapUnder(`  ${rule}  `, `${sentence(message)} Passes when ${passesWhen}.`, style.width),
       ...wrapUnder("    or: ", overrideText(override, risk), style.width),
     ]),
   ];
+}
+
+function mergeRefusals(refused: readonly Refusal[], nodes: readonly string[]): Refusal[] {
+  // Only --override can be repeated.
+  const groups = Map.groupBy(refused, ({ rule, passesWhen, risk, override }) =>
+    [rule, passesWhen, risk, override.startsWith("--override ") ? "--override" : override].join("\n"),
+  );
+  return [...groups.values()].flatMap((group) => {
+    const [first] = group;
+    const [message, ...others] = mergeFindings(
+      group.map((one) => one.message),
+      nodes,
+    );
+    if (!first || message === undefined || others.length > 0) return group;
+    return { ...first, message, override: [...new Set(group.map(({ override }) => override))].join(" ") };
+  });
 }
 
 /** A message may quote a sentence of a definition, including its full stop. */

@@ -1,11 +1,11 @@
 /** A plan for display: the bindings, what is done on which nodes in which order, and the gates in between. */
-import { age, between, spelled, took } from "../../../../shared/duration-text.ts";
+import { age, between, readDuration, spelled, took } from "../../../../shared/duration-text.ts";
 import { formatArgv, formatCount } from "../../../../shared/text.ts";
 import type { Plan } from "../../../../shared/wire/generated/muster/controller/v1/Plan.ts";
 import type { PlanOptions } from "../../../plan/plan-types.ts";
 import { typedCommand, typedFlags } from "../../../plan/typed-flags.ts";
 import { shortList } from "../../../run/model/truncate-evidence.ts";
-import { alike, nameOfGroup } from "../text/alike.ts";
+import { alike, mergeFindings } from "../text/alike.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";
 import type { TextStyle } from "../text/style.ts";
 import { day, timeOfDay } from "../text/times.ts";
@@ -17,7 +17,11 @@ import { refusedBlock } from "./refusal-lines.ts";
 /** `footer`: lines that say what can be done with this plan. */
 export function renderPlan(message: Plan, footer: readonly string[], style: TextStyle): string {
   const plan = sanitizeMessage(message);
-  const notes = [...(plan.needsApproval ? ["A second person must approve it before it starts."] : []), ...plan.notes];
+  const nodes = plan.nodes.map(({ node }) => node);
+  const notes = [
+    ...(plan.needsApproval ? ["A second person must approve it before it starts."] : []),
+    ...mergeFindings(plan.notes, nodes),
+  ];
   return [
     ...header(plan, style),
     ...plan.warnings.flatMap((text) => wrapInTone(style, "warn", "!  ", text)),
@@ -32,7 +36,7 @@ export function renderPlan(message: Plan, footer: readonly string[], style: Text
     ...(notes.length > 0
       ? ["", ...notes.flatMap((note, i) => wrapUnder(i === 0 ? "Notes  " : "       ", note, style.width))]
       : []),
-    ...(plan.refused.length > 0 ? ["", ...refusedBlock(plan.refused, style)] : []),
+    ...(plan.refused.length > 0 ? ["", ...refusedBlock(plan.refused, style, nodes)] : []),
     ...footer.flatMap((line) => footerLine(line, style)),
   ].join("\n");
 }
@@ -61,15 +65,14 @@ function durations({ usual, phases }: Plan): string {
   const known = usual
     ? `Usually ${between(usual.lowMs, usual.highMs)} (last: ${took(usual.lastMs)}, ${day(usual.lastAtMs)}).`
     : "No time estimate yet: no similar run has finished.";
-  const most = limits.filter((limit) => limit !== "").map(spelled);
-  if (most.length === 0) return known;
-  const varies = limits.includes("")
-    ? "; some phases have no limit"
-    : most.length > 1
-      ? ", depending on the phase"
-      : "";
-  return `${known} The run pauses if a step takes over ${most.join(" or ")}${varies}.`;
+  const sorted = limits.filter((limit) => limit !== "").toSorted((a, b) => lengthOf(a) - lengthOf(b));
+  const [shortest, longest] = [sorted.at(0), sorted.at(-1)].map((limit) => limit && spelled(limit));
+  if (!shortest) return known;
+  const range = shortest === longest ? shortest : `${shortest} to ${longest}, by phase`;
+  return `${known} Step timeout: ${range}${limits.includes("") ? " (some phases have none)" : ""}; then the run pauses.`;
 }
+
+const lengthOf = (limit: string): number => readDuration(limit)?.ms ?? 0;
 
 /** The result of the roll call. Without a live check, what it will ask. */
 function rollCall(plan: Plan, style: TextStyle): string[] {
@@ -115,12 +118,13 @@ function unclearNodes(plan: Plan, style: TextStyle): string[] {
   );
   const told = odd.filter((node) => node.evidence !== "" && node.ageMs >= 0);
   if (told.length === 0) return [];
-  const groups = alike(told, ({ isNow, evidence }) => `${isNow}\n${evidence}`);
+  const groups = [...Map.groupBy(told, ({ isNow, evidence }) => `${isNow}\n${evidence}`).values()];
   return [
     "",
     ...groups.flatMap((group) => {
       const { isNow = "", evidence = "" } = group[0] ?? {};
-      return wrapUnder(`${nameOfGroup(group.map(({ node }) => node))} ${isNow}: `, evidence, style.width);
+      const lead = `${shortList(group.map(({ node }) => node))} ${isNow}: `;
+      return group.length === 1 ? wrapUnder(lead, evidence, style.width) : wrapUnder("", lead + evidence, style.width);
     }),
   ];
 }

@@ -14,7 +14,7 @@ import { shortList } from "../../../run/model/truncate-evidence.ts";
 import { bindingLines, LABEL } from "../plan/binding-lines.ts";
 import { refusedBlock } from "../plan/refusal-lines.ts";
 import { renderStatus } from "../render-status.ts";
-import { numbered } from "../text/phase-number.ts";
+import { namesItsNodes, numbered } from "../text/phase-number.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";
 import { paint, type TextStyle } from "../text/style.ts";
 import { textWidth } from "../text/text-width.ts";
@@ -78,7 +78,11 @@ function pausedLines(run: Run, pause: Pause, wallMs: number, style: TextStyle): 
 /** A pause stops Muster, but not what already runs on the hosts. */
 function goingOnLines({ goingOn }: Pause, style: TextStyle): string[] {
   if (goingOn.length === 0) return [];
-  const lines = goingOn.flatMap(({ node, says }) => wrapUnder(`  ${node}  `, says, style.width));
+  const lines = [...Map.groupBy(goingOn, ({ says }) => says)].flatMap(([says, group]) =>
+    group.length === 1
+      ? wrapUnder(`  ${group[0]?.node}  `, says, style.width)
+      : wrapUnder("  ", `${shortList(group.map(({ node }) => node))}: ${says}`, style.width),
+  );
   return ["Still in progress despite the pause", ...lines].map((line) => paint(style, "warn", line));
 }
 
@@ -158,7 +162,7 @@ function progressLines(run: Run, style: TextStyle): string[] {
       .filter(({ phase }) => phase.state === state)
       .map(({ phase, number, name }) => {
         const nodes = shortList(phase.steps.map((step) => step.node));
-        return `${number} ${name}: ${nodes || "no node"}${also(phase)}`;
+        return `${number} ${name}${namesItsNodes(name, nodes) ? "" : `: ${nodes || "no node"}`}${also(phase)}`;
       });
   const begun = phases.filter(({ phase }) => phase.state === "begun");
   const ended = run.endedMs > 0;

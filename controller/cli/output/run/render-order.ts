@@ -39,7 +39,9 @@ export function renderOrderPlan(message: OrderPlan, footer: readonly string[], s
 /** A power step with what it runs. */
 function describeStep(step: OrderPlan["steps"][number]): string {
   if (!isPowerStep(step)) return nameStep(step);
-  const [program = "no command", ...rest] = step.argv;
+  const [program, ...rest] = step.argv;
+  // The plan's warnings say why.
+  if (program === undefined) return `${step.host} is not powered ${step.verb === "power-off" ? "off" : "on by Muster"}`;
   return `${nameStep(step)} (${[basename(program), ...rest].join(" ")})`;
 }
 

@@ -55,10 +55,7 @@ export function pauseOptionLines({ choices, goingOn }: Pause, style: TextStyle):
       : [...wrapUnder(`  ${i + 1} `, choice.does, style.width), `      ${choice.command}`]),
     ...consequence(choice.follows, style),
   ]);
-  const meanwhile =
-    goingOn.length === 0
-      ? ""
-      : `, while ${listed(goingOn.map(({ node }) => node))} ${goingOn.length === 1 ? "continues" : "continue"} by ${goingOn.length === 1 ? "itself" : "themselves"}`;
+  const meanwhile = goingOn.length === 0 ? "" : `, and so does the work on ${listed(goingOn.map(({ node }) => node))}`;
   const leave = wrapUnder(`  ${choices.length + 1} `, `leave it paused; checks continue${meanwhile}`, style.width);
   return ["Choose", ...lines, ...leave];
 }

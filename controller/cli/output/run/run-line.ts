@@ -2,6 +2,7 @@
  * A run as one plain line for logs and pipes: `03:33:48Z wh-prod.31 phase=2/6 done=5/8 leaf-3=commanded | sentence`.
  */
 import type { Run } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
+import type { RunPhase as Phase } from "../../../../shared/wire/generated/muster/controller/v1/RunPhase.ts";
 import type { RunStep as Step } from "../../../../shared/wire/generated/muster/controller/v1/RunStep.ts";
 import { MOST_ROWS } from "../text/alike.ts";
 import { numbered } from "../text/phase-number.ts";
@@ -15,7 +16,7 @@ export function renderRunLine(message: Run, wallMs: number): string {
   const sentence = run.endedMs > 0 ? "" : run.sentence.replaceAll(/\s+/g, " ").trim();
   const next = run.state === "paused" ? [`See: muster why ${run.id}`] : [];
   const said = sentence === "" ? "" : ` | ${[...run.hindrances, sentence.replace(/[^.]$/, "$&."), ...next].join(" ")}`;
-  return `${timeOfDay(wallMs)} ${run.id} ${progress(run, howFar)}${said}`;
+  return `${timeOfDay(wallMs)} ${run.id} ${formatFields(run)}${said}`;
 }
 
 /**
@@ -33,38 +34,23 @@ export function todoOf({ id, state, hindrances, phases }: Run): string {
 /** A person should check a phase that takes more than this many times its typical duration. */
 const MUCH_LONGER = 2;
 
-/** Changes only when something happened. Ages are left out, because they would print a line every second. */
-export function runLineKey(run: Run): string {
-  return `${run.state} ${run.pause?.rule ?? ""} ${run.hindrances.length} ${progress(run, stateOf, inTenths)}`;
-}
-
-/** In a phase of a thousand nodes, not every node is worth a line. */
-const inTenths = (count: number, of: number) => (of > MOST_ROWS ? Math.floor((count * 10) / of) : count);
-
-function progress(run: Run, textOf: (step: Step) => string, round = (count: number, _of: number) => count): string {
+function formatFields(run: Run): string {
   const phases = numbered(run.phases);
   const last = phases.at(-1)?.number ?? 0;
   const current =
     phases.find(({ phase }) => phase.state === "begun") ?? phases.findLast(({ phase }) => phase.state === "done");
   if (!current) return `${run.state} phase=0/${last}`;
-  const { phase, number } = current;
-  const open = phase.steps.filter((step) => !isOver(step) && step.state !== "ahead");
-  const state = run.state === "running" ? [] : [run.state];
-  const steps =
-    open.length > MOST_ROWS
-      ? counted(open, (count) => round(count, phase.steps.length))
-      : open.map((step) => `${step.node}=${textOf(step)}`);
-  return [
-    ...state,
-    `phase=${number}/${last}`,
-    `done=${round(phase.steps.filter(isOver).length, phase.steps.length)}/${phase.steps.length}`,
-    ...steps,
-  ].join(" ");
+  return `${run.state === "running" ? "" : `${run.state} `}${formatPhaseFields(current.phase, current.number, last)}`;
 }
 
-/** "commanded=997 ended:exited-0=3" */
-function counted(steps: readonly Step[], round: (count: number) => number): string[] {
-  return [...Map.groupBy(steps, stateOf)].map(([state, alike]) => `${state}=${round(alike.length)}`);
+/** "phase=2/6 done=5/8 leaf-3=commanded"; of many nodes "commanded=997 ended:exited-0=3". */
+export function formatPhaseFields({ steps }: Phase, number: number, last: number): string {
+  const open = steps.filter((step) => !isOver(step) && step.state !== "ahead");
+  const nodes =
+    open.length > MOST_ROWS
+      ? [...Map.groupBy(open, stateOf)].map(([state, { length }]) => `${state}=${length}`)
+      : open.map((step) => `${step.node}=${howFar(step)}`);
+  return [`phase=${number}/${last}`, `done=${steps.filter(isOver).length}/${steps.length}`, ...nodes].join(" ");
 }
 
 const stateOf = ({ state, outcome }: Step) => `${state}${outcome === "" ? "" : `:${inOneWord(outcome)}`}`;

@@ -6,12 +6,16 @@ export interface RunOrOrder {
   /** `CLUSTER.42` or `order.7`. */
   readonly id: string;
   readonly state: string;
+  /** Of an order without a pause of its own: the first of its runs that is paused. */
+  readonly pausedRun?: string | undefined;
   /** For `-o json`: id, state and verdict first, then everything else. */
   readonly document: object;
   /** Redrawn while it is watched. */
   live(moment: LiveMoment, style: TextStyle): string;
-  /** For logs and pipes. */
-  lines(wallMs: number): readonly ProgressLine[];
+  /** For logs and pipes: the latest event of each of its parts. */
+  events(): readonly ProgressEvent[];
+  /** For logs and pipes, when nothing has happened for long: what it waits for. */
+  waits(wallMs: number): readonly string[];
   /** Printed when watching ends, at its end or at a pause. Null if the live text that is still shown says it all. */
   outcome(liveIsShown: boolean, wallMs: number, style: TextStyle): string | null;
   /** The result of an operator request. */
@@ -24,8 +28,12 @@ interface LiveMoment extends TreeMoment {
   readonly wallMs: number;
 }
 
-interface ProgressLine {
-  /** Changes only when something happened, not with ages: the line is then printed again. */
+export interface ProgressEvent {
+  /** The part that it is about, such as a phase. */
+  readonly subject: string;
+  /** Changes only when something happened to that part, not with ages: the line is then printed. */
   readonly key: string;
-  readonly text: string;
+  /** Not printed for somebody who begins to watch now. */
+  readonly isPast: boolean;
+  render(wallMs: number): string;
 }

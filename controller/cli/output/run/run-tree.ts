@@ -8,7 +8,7 @@ import { between, took } from "../../../../shared/duration-text.ts";
 import type { Run } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
 import type { RunPhase as Phase } from "../../../../shared/wire/generated/muster/controller/v1/RunPhase.ts";
 import { listed, shortList } from "../../../run/model/truncate-evidence.ts";
-import { type Numbered, numbered } from "../text/phase-number.ts";
+import { type Numbered, namesItsNodes, numbered } from "../text/phase-number.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";
 import { paint, type TextStyle } from "../text/style.ts";
 import { padTo, wrap, wrapInTone } from "../text/wrap.ts";
@@ -89,7 +89,8 @@ function phaseLines(
         " ",
       );
       const usual = phase.usualMs < 0 ? "" : `   ${usually(phase)}`;
-      return wrapInTone(style, "dim", `· ${number} ${name}  `, `${names}${usual}${heldBack(phase, before)}`);
+      const rest = `${namesItsNodes(name, names) ? "" : names}${usual}${heldBack(phase, before)}`;
+      return wrapInTone(style, "dim", `· ${number} ${name}${rest === "" ? "" : "  "}`, rest);
     }
   }
 }

@@ -4,8 +4,9 @@ import type { Run } from "../../../../shared/wire/generated/muster/controller/v1
 import { sanitizeMessage } from "../text/sanitize-message.ts";
 import { paint, type TextStyle, toneOf } from "../text/style.ts";
 import { wrap } from "../text/wrap.ts";
+import { listRunEvents } from "./list-run-events.ts";
 import { renderExplain } from "./render-explain.ts";
-import { renderRunLine, runLineKey } from "./run-line.ts";
+import { renderRunLine } from "./run-line.ts";
 import type { RunOrOrder } from "./run-or-order.ts";
 import { renderRunTree } from "./run-tree.ts";
 
@@ -15,7 +16,8 @@ export function shownRun(run: Run): RunOrOrder {
     state: run.state,
     document: runDocument(run),
     live: (moment, style) => renderRunTree(run, { ...moment, away: sentence(moment.away) }, style),
-    lines: (wallMs) => [{ key: runLineKey(run), text: renderRunLine(run, wallMs) }],
+    events: () => listRunEvents(run),
+    waits: (wallMs) => [renderRunLine(run, wallMs)],
     outcome: (_, wallMs, style) =>
       run.state === "paused" ? renderExplain(run, wallMs, style) : paint(style, toneOf(run.state), verdictOf(run)),
     answer: (_, style) => renderAnswer(run, style),

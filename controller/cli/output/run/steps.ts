@@ -2,20 +2,16 @@
 import { age } from "../../../../shared/duration-text.ts";
 import type { RunStep as Step } from "../../../../shared/wire/generated/muster/controller/v1/RunStep.ts";
 import { shortList } from "../../../run/model/truncate-evidence.ts";
-import { alike } from "../text/alike.ts";
-import { paint, type TextStyle, toneOf } from "../text/style.ts";
+import { type TextStyle, toneOf } from "../text/style.ts";
 import { textWidth } from "../text/text-width.ts";
-import { joinParts, padTo, wrapInTone, wrapUnder } from "../text/wrap.ts";
+import { joinParts, padTo, wrapInTone } from "../text/wrap.ts";
 
 export const isOver = ({ state }: Step) => ["seen", "already", "skipped", "without"].includes(state);
 
 /** Wider names would leave no room for the rest. */
 const MOST_LEAD = 24;
 
-/**
- * Nodes with the same text share a line. A node in progress has its own, with at most `mostSaid` characters of
- * evidence.
- */
+/** Nodes with the same finding share a line. Of a node in progress, at most `mostSaid` characters of evidence are shown. */
 export function stepLines(
   steps: readonly Step[],
   sinceMs: number,
@@ -26,11 +22,13 @@ export function stepLines(
   const widest = Math.min(MOST_LEAD, Math.max(0, ...own.map((step) => textWidth(step.node))));
   return [
     ...grouped(steps.filter(isOver)).flatMap((group) => groupLines(group, sinceMs, style)),
-    ...alike(own, ({ state, outcome, says }) => [state, outcome, says].join("\n")).flatMap((group) => {
-      const [step] = group;
-      if (!step) return [];
-      if (group.length > 1) return groupLines(group, sinceMs, style);
-      return stepLine({ ...step, says: clipped(step.says, mostSaid) }, widest, sinceMs, style);
+    ...grouped(own).flatMap((group) => {
+      const oldest = findOldest(group);
+      const node = shortList(
+        group.map((step) => step.node),
+        " ",
+      );
+      return stepLine({ ...oldest, node, says: clipped(oldest.says, mostSaid) }, widest, sinceMs, style);
     }),
     ...grouped(steps.filter((step) => !isOver(step) && !isWorkedOn(step))).flatMap((group) =>
       groupLines(group, sinceMs, style),
@@ -42,27 +40,31 @@ const isWorkedOn = ({ state }: Step) => ["looking", "commanded", "ended"].includ
 
 function stepLine(step: Step, widest: number, sinceMs: number, style: TextStyle): string[] {
   const text = joinParts([SAID[step.state] ?? step.state, step.outcome, checkedAge(step, sinceMs), step.says]);
-  return wrapInTone(style, toneOf(step.state), `    ${padTo(step.node, widest)}  `, text);
+  return renderRow(step, padTo(step.node, widest), text, style);
 }
 
 function groupLines(group: readonly Step[], sinceMs: number, style: TextStyle): string[] {
   const [first] = group;
   if (!first) return [];
-  const oldest = group.reduce((a, b) => (b.lookAgeMs > a.lookAgeMs ? b : a), first);
+  const oldest = findOldest(group);
   const text = joinParts([SAID[first.state] ?? first.state, first.outcome, first.says, checkedAge(oldest, sinceMs)]);
   const names = shortList(
     group.map((step) => step.node),
     " ",
   );
-  const lines =
-    textWidth(names) <= MOST_LEAD
-      ? wrapUnder(`    ${names}  `, text, style.width)
-      : wrapUnder("    ", `${names}: ${text}`, style.width);
-  return lines.map((line) => paint(style, toneOf(first.state), line));
+  return renderRow(first, names, text, style);
 }
 
+const renderRow = ({ state }: Step, names: string, text: string, style: TextStyle): string[] =>
+  textWidth(names) <= MOST_LEAD
+    ? wrapInTone(style, toneOf(state), `    ${names}  `, text)
+    : wrapInTone(style, toneOf(state), "    ", `${names}: ${text}`);
+
+/** The one with the oldest check, of a group that is not empty. */
+const findOldest = (group: readonly Step[]): Step => group.reduce((a, b) => (b.lookAgeMs > a.lookAgeMs ? b : a));
+
 function grouped(steps: readonly Step[]): Step[][] {
-  return [...Map.groupBy(steps, (step) => `${step.state}\n${step.says}`).values()];
+  return [...Map.groupBy(steps, ({ state, outcome, says }) => [state, outcome, says].join("\n")).values()];
 }
 
 const clipped = (text: string, most: number) =>

@@ -2,6 +2,8 @@
  * Big clusters on a screen: nodes that say the same share a row, and exceptions keep their own. `-o json` has every node.
  */
 
+import { shortList } from "../../../run/model/truncate-evidence.ts";
+
 /** A longer table is not read row by row. */
 export const MOST_ROWS = 40;
 /** A group of as few is listed: it is an exception. */
@@ -17,3 +19,19 @@ export function alike<T>(all: readonly T[], key: (one: T) => string): (readonly 
 /** "l-001", "l-001 and 997 others". */
 export const nameOfGroup = ([first = "", ...others]: readonly string[]): string =>
   others.length === 0 ? first : `${first} and ${others.length} other${others.length === 1 ? "" : "s"}`;
+
+/** Replaces a name where it is a whole word, so that texts about different nodes or hosts can be compared. */
+export const maskName = (text: string, name: string, mask: string): string =>
+  text.replaceAll(/[\w.-]*\w/g, (word) => (word === name ? mask : word));
+
+/** "a has X" and "b has X" become "a, b: has X". Texts that begin with no node's name stay as they are. */
+export function mergeFindings(texts: readonly string[], nodes: readonly string[]): string[] {
+  const known = new Set(nodes);
+  const findings = texts.map((text) => {
+    const [node = ""] = text.split(" ", 1);
+    return { text, node, says: known.has(node) ? text.slice(node.length) : null };
+  });
+  return [...Map.groupBy(findings, ({ says }, i) => says ?? i)].map(([says, group]) =>
+    group.length === 1 ? (group[0]?.text ?? "") : `${shortList(group.map(({ node }) => node))}:${says}`,
+  );
+}

@@ -22,3 +22,6 @@ export function numbered<P extends Named>(phases: readonly P[]): Numbered<P>[] {
   const nameOf = ({ name, part, action }: P) => (several && phaseKind(action) === "act" ? `${part}: ${name}` : name);
   return phases.map((phase, i) => ({ phase, number: i + first, name: nameOf(phase) }));
 }
+
+/** The phases of a roll are named after their node: "Start, db-2". */
+export const namesItsNodes = (name: string, nodes: string): boolean => name.endsWith(`, ${nodes}`);

@@ -163,7 +163,9 @@ function inOne({ plan }: RunPhase, nodes: readonly string[], shown: readonly Ste
   if (plan.kind === "check") return `${plan.name}: waiting for ${listed(nodes)}.`;
   const more = nodes.slice(MOST_TOLD);
   const rest = more.length === 0 ? [] : [`And ${more.length} more: ${listed(more)}.`];
-  return [...shown.slice(0, MOST_TOLD).map(sentenceOf), ...rest].join(" ");
+  const [first = "", second = ""] = shown.slice(0, MOST_TOLD).map(sentenceOf);
+  const [one = "", other = ""] = nodes;
+  return [first, second.replaceAll(other, one) === first ? `Same for ${other}.` : second, ...rest].join(" ");
 }
 
 const othersOf = (decided: readonly StepDecision[]) =>

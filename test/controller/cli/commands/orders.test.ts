@@ -5,7 +5,7 @@ import type { Order } from "../../../../shared/wire/generated/muster/controller/
 import type { OrderPlan } from "../../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
 import type { OrderStep } from "../../../../shared/wire/generated/muster/controller/v1/OrderStep.ts";
 import { controller, type FakeFleet, type Script, thenNothing } from "../support/fake-fleet.ts";
-import { choiceOf, planOf, WALL_MS } from "../support/messages.ts";
+import { choiceOf, pausedRun, planOf, WALL_MS } from "../support/messages.ts";
 import { json, muster, musterInTerminal } from "../support/run-cli.ts";
 
 const orderPlan = (given: Partial<OrderPlan> = {}): OrderPlan => ({
@@ -71,7 +71,7 @@ describe("stop of several clusters", () => {
     const fleet = await controller(showing(first, done));
     const ran = await muster(["stop", "--all", "--yes", "--ticket", "CHG-7", "--controller", fleet.address]);
     expect(ran.exit).toBe(0);
-    expect(ran.stdout).toMatch(/^\d\d:\d\d:\d\dZ order\.7 stop bi=running bi\.4 phase=1\/3 \| Stopping bi-2\.$/m);
+    expect(ran.stdout).toMatch(/^\d\d:\d\d:\d\dZ order\.7 stop bi=running bi\.4 phase=1\/3$/m);
     expect(ran.stdout).toMatch(
       /order\.7 stop wh=waiting \| Waiting for bi\.4 to be done before anything of wh is touched\.$/m,
     );
@@ -124,6 +124,13 @@ describe("stop of several clusters", () => {
     expect(ran.exit).toBe(5);
     expect(ran.stdout).toContain("bi.4 ended aborted, and wh waits. No further cluster is touched.");
     expect(ran.stdout).toContain("muster resume order.7");
+  });
+
+  it("shows the choices of the paused run that it waits for", async () => {
+    const held = order("paused", [step("bi-prod", "paused", { run: "bi-prod.42" })]);
+    const ran = await stop(await controller({ ...showing(first, held), run: pausedRun }));
+    expect(ran.exit).toBe(5);
+    expect(ran.stdout).toMatch(/^Choose\n.*muster retry bi-prod\.42 bi-04/m);
   });
 
   it("with -o json prints one document on stdout", async () => {

@@ -76,7 +76,7 @@ describe("a plan's screen", () => {
       "Leader bi-02 TL 3 · bi-03 replica running TL 3 lag 0 MB · maintenance off · bi-02 and bi-03 agree (checked 1.8 s ago)",
     );
     expect(screen).toContain("the leader goes last of the copies");
-    expect(screen).toContain("takes over 10 min");
+    expect(screen).toContain("Step timeout: 10 min");
     expect(screen).toContain("bi-05 partial: engine FATAL");
     expect(screen).toContain("oldest check 1.8 s");
   });

@@ -4,7 +4,7 @@ import { renderPlan } from "../../../../../controller/cli/output/plan/render-pla
 import { renderHosts, renderRuns } from "../../../../../controller/cli/output/render-lists.ts";
 import { renderStatus } from "../../../../../controller/cli/output/render-status.ts";
 import { renderExplain } from "../../../../../controller/cli/output/run/render-explain.ts";
-import { renderRunLine, runLineKey } from "../../../../../controller/cli/output/run/run-line.ts";
+import { renderRunLine } from "../../../../../controller/cli/output/run/run-line.ts";
 import { renderRunTree } from "../../../../../controller/cli/output/run/run-tree.ts";
 import { age, took } from "../../../../../shared/duration-text.ts";
 import { ended, pausedRun, planOf, runOf, runPhaseOf, stepOf, WALL_MS } from "../../support/messages.ts";
@@ -72,6 +72,19 @@ describe("a run's tree", () => {
     expect(text).toMatch(/and \d+ more lines/);
   });
 
+  it("gives nodes with the same finding one line, with the age of the oldest check", () => {
+    const at = (node: string, says: string, lookAgeMs: number) => stepOf(node, "commanded", { says, lookAgeMs });
+    const steps = [at("a-1", "not ready", 1_000), at("a-2", "port open", 1_000), at("a-3", "not ready", 5_000)];
+    const text = renderRunTree(runOf({ phases: [runPhaseOf({ steps })] }), { sinceMs: 0, rows: 0, away: "" }, WIDE);
+    expect(text).toContain("a-1 a-3  command running · checked 5 s ago · not ready");
+    expect(text).toContain("a-2  command running · checked 1 s ago · port open");
+  });
+
+  it("names the node of a roll's phase once", () => {
+    const phases = [runPhaseOf({ name: "Start, my-2", state: "ahead", steps: [stepOf("my-2", "ahead")] })];
+    expect(renderRunTree(runOf({ phases }), { sinceMs: 0, rows: 0, away: "" }, WIDE)).toMatch(/^· 1 Start, my-2$/m);
+  });
+
   it("fits into 40 columns", () => {
     expect(
       widest(renderRunTree(tree, { sinceMs: 0, rows: 0, away: "" }, { width: 40, colour: false })),
@@ -84,16 +97,6 @@ describe("a run's line", () => {
     expect(renderRunLine(tree, WALL_MS)).toBe(
       "22:04:11Z bi-prod.42 phase=1/2 done=1/2 bi-05=commanded | Waiting for bi-04.",
     );
-  });
-
-  it("is printed when a step changes, not when an observation ages", () => {
-    const phases = (state: string, lookAgeMs: number) => [
-      runPhaseOf({ steps: [stepOf("bi-04", state, { lookAgeMs })] }),
-    ];
-    const key = (state: string, lookAgeMs: number) =>
-      runLineKey(runOf({ phases: phases(state, lookAgeMs), sentence: `look ${lookAgeMs}` }));
-    expect(key("commanded", 1)).toBe(key("commanded", 2));
-    expect(key("commanded", 1)).not.toBe(key("ended", 1));
   });
 });
 

@@ -2,8 +2,9 @@
 import { expect, test } from "vitest";
 import { renderPlan } from "../../../../../controller/cli/output/plan/render-plan.ts";
 import { renderStatus } from "../../../../../controller/cli/output/render-status.ts";
+import { listRunEvents } from "../../../../../controller/cli/output/run/list-run-events.ts";
 import { renderExplain } from "../../../../../controller/cli/output/run/render-explain.ts";
-import { renderRunLine, runLineKey } from "../../../../../controller/cli/output/run/run-line.ts";
+import { renderRunLine } from "../../../../../controller/cli/output/run/run-line.ts";
 import type { ClusterStatus } from "../../../../../shared/wire/generated/muster/controller/v1/ClusterStatus.ts";
 import { phaseOf, planOf, runOf, runPhaseOf, stepOf, WALL_MS } from "../../support/messages.ts";
 
@@ -66,5 +67,20 @@ test("a run counts the nodes that it waits for, and a pipe gets no line for each
   };
   expect(lines(renderExplain(at(300), WALL_MS, STYLE)).length).toBeLessThan(A_PAGE);
   expect(renderRunLine(at(300), WALL_MS)).toMatch(/done=300\/1000 commanded=700 \|/);
-  expect(new Set(names.map((_, over) => runLineKey(at(over)))).size).toBeLessThan(100);
+  expect(new Set(names.map((_, over) => listRunEvents(at(over))[0]?.key)).size).toBeLessThan(100);
+});
+
+test("nodes with the same note or refusal share it, and each keeps its override", () => {
+  const lagging = (node: string, mb: number) => ({
+    ...{ rule: "lag", message: `${node} is ${mb} MB behind`, passesWhen: "it has caught up" },
+    ...{ override: `--override lag:${node}`, risk: "", accepts: "" },
+  });
+  const [node] = planOf().nodes;
+  const nodes = ["a", "b", "c"].flatMap((name) => (node ? { ...node, node: name } : []));
+  const notes = ["a starts at boot", "b has no backup", "c starts at boot"];
+  const screen = renderPlan(planOf({ nodes, notes, refused: [lagging("a", 9), lagging("b", 9)] }), [], STYLE);
+  expect(screen).toMatch(/a, c: starts at boot\n +b has no backup/);
+  expect(screen).toMatch(/lag +a, b: is 9 MB behind.*\n +or: --override lag:a --override lag:b /);
+  const differing = renderPlan(planOf({ nodes, refused: [lagging("a", 9), lagging("b", 7)] }), [], STYLE);
+  expect(differing).toMatch(/a is 9 MB behind[\s\S]*b is 7 MB behind/);
 });

@@ -1,0 +1,60 @@
+/** The progress of a run or an order in a pipe or a CI log: a line when something happens, and a long wait now and then. */
+import { type Clock, trySleep } from "../../../shared/clock.ts";
+import type { RunOrOrder } from "../output/run/run-or-order.ts";
+import { timeOfDay } from "../output/text/times.ts";
+
+export interface Progress {
+  show(state: RunOrOrder): void;
+  /** The controller does not answer. */
+  away(): void;
+  /** Stops drawing. */
+  close(): void;
+}
+
+/** Most steps end sooner. Each further report of the same wait comes after twice the time. */
+const FIRST_REPORT_MS = 30_000;
+/** CI systems end a job that prints nothing for 10 minutes. */
+const LONGEST_SILENCE_MS = 5 * 60_000;
+
+/** `awayText`: what is said while the controller does not answer. */
+export function openLineProgress(clock: Clock, awayText: string, write: (line: string) => void): Progress {
+  const keys = new Map<string, string>();
+  /** Null at first, and while the controller is away. */
+  let current: RunOrOrder | null = null;
+  let isAway = false;
+  let silence = new AbortController();
+
+  const describeWait = (): readonly string[] =>
+    current?.waits(clock.wall()) ?? [`${timeOfDay(clock.wall())} ${awayText}`];
+  const reportWait = async (signal: AbortSignal): Promise<void> => {
+    for (let ms = FIRST_REPORT_MS; await trySleep(clock, ms, signal); ms = Math.min(2 * ms, LONGEST_SILENCE_MS))
+      for (const line of describeWait()) write(line);
+  };
+  const print = (lines: readonly string[]): void => {
+    for (const line of lines) write(line);
+    silence.abort();
+    silence = new AbortController();
+    void reportWait(silence.signal);
+  };
+
+  return {
+    show: (state) => {
+      // After an absence the present is printed again, so that the last line does not say that the controller is away.
+      const isFirst = current === null;
+      const events = state.events();
+      const news = events.filter(({ subject, key, isPast }) => (isFirst ? !isPast : keys.get(subject) !== key));
+      for (const { subject, key } of events) keys.set(subject, key);
+      current = state;
+      isAway = false;
+      if (news.length > 0) print(news.map(({ render }) => render(clock.wall())));
+      else if (isFirst) print(describeWait());
+    },
+    away: () => {
+      if (isAway) return;
+      isAway = true;
+      current = null;
+      print(describeWait());
+    },
+    close: () => silence.abort(),
+  };
+}

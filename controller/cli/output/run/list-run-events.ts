@@ -1,0 +1,72 @@
+/** What has happened in a run, as short lines for logs and pipes. Checks that find nothing new are no events. */
+import { phaseKind } from "../../../../shared/definition/procedures.ts";
+import { took } from "../../../../shared/duration-text.ts";
+import { sanitize } from "../../../../shared/parsers/sanitize.ts";
+import type { Run } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
+import type { RunPhase as Phase } from "../../../../shared/wire/generated/muster/controller/v1/RunPhase.ts";
+import type { RunStep as Step } from "../../../../shared/wire/generated/muster/controller/v1/RunStep.ts";
+import { listed } from "../../../run/model/truncate-evidence.ts";
+import { MOST_ROWS } from "../text/alike.ts";
+import { numbered } from "../text/phase-number.ts";
+import { sanitizeMessage } from "../text/sanitize-message.ts";
+import { timeOfDay } from "../text/times.ts";
+import { formatPhaseFields, renderRunLine } from "./run-line.ts";
+import type { ProgressEvent } from "./run-or-order.ts";
+import { isOver } from "./steps.ts";
+
+export function listRunEvents(run: Run): ProgressEvent[] {
+  const phases = numbered(run.phases);
+  const last = phases.at(-1)?.number ?? 0;
+  const isRunning = run.state === "running";
+  const ofPhases = phases.flatMap(({ phase, number, name }): ProgressEvent[] => {
+    const isDone = phase.state === "done";
+    const key = isDone ? "done" : isRunning && phase.state === "begun" ? keyOf(phase) : null;
+    if (key === null) return [];
+    const render = (wallMs: number) => {
+      const clean = sanitizeMessage(phase);
+      const fields = formatPhaseFields(clean, number, last);
+      return `${timeOfDay(wallMs)} ${sanitize(run.id)} ${fields} | ${sanitize(name)}: ${describePhase(clean)}.`;
+    };
+    return [{ subject: String(number), key, isPast: isDone, render }];
+  });
+  const ofRun: ProgressEvent = {
+    subject: "run",
+    key: `${run.state} ${run.pause?.rule ?? ""} ${run.hindrances.length}`,
+    isPast: isRunning && run.hindrances.length === 0,
+    render: (wallMs) => renderRunLine(run, wallMs),
+  };
+  return [...ofPhases, ofRun];
+}
+
+const hasFailed = ({ state, outcome }: Step): boolean => state === "ended" && outcome !== "exited 0";
+const isStarted = ({ state }: Step): boolean => state === "commanded" || state === "ended";
+
+/** Changes when a command starts or fails, or a node is verified. Null until then, unless the phase only waits. */
+function keyOf({ action, steps }: Phase): string | null {
+  const [over, started, failed] = [steps.filter(isOver), steps.filter(isStarted), steps.filter(hasFailed)];
+  // The end of the phase follows at once.
+  if (over.length === steps.length) return null;
+  if (phaseKind(action) === "act" && over.length + started.length === 0) return null;
+  if (steps.length <= MOST_ROWS)
+    return [over.length, failed.length, ...started.map(({ command }) => command)].join(" ");
+  // In a phase of a thousand nodes, not every node is worth a line.
+  const inTenths = (count: number) => Math.ceil((count * 10) / steps.length);
+  return [over.length, failed.length, over.length + started.length].map(inTenths).join(" ");
+}
+
+function describePhase({ state, action, steps, elapsedMs }: Phase): string {
+  if (state === "done") return `done in ${took(elapsedMs)}`;
+  const failed = steps.filter(hasFailed);
+  if (failed.length > 0) return `${action} did not succeed on ${nameNodes(failed)}`;
+  const running = steps.filter((step) => step.state === "commanded");
+  if (running.length > 0) return `running ${action} on ${nameNodes(running)}`;
+  const awaited = steps.filter((step) => (phaseKind(action) === "check" ? !isOver(step) : isStarted(step)));
+  if (awaited.length > 0) return `waiting for ${nameNodes(awaited)}`;
+  return `${steps.filter(isOver).length} of ${steps.length} nodes done`;
+}
+
+/** The fields of the line name them already. */
+const MOST_NAMED = 3;
+
+const nameNodes = (steps: readonly Step[]): string =>
+  steps.length > MOST_NAMED ? `${steps.length} nodes` : listed(steps.map(({ node }) => node));
