@@ -7,8 +7,15 @@ import { files, ROOT, read } from "../architecture/source-files.ts";
 
 const pages = files.filter((file) => file.endsWith(".md"));
 
-test("no page under docs/ exceeds 60,000 bytes", () => {
-  expect(pages.filter((page) => page.startsWith("docs/") && Buffer.byteLength(read(page)) > 60_000)).toEqual([]);
+test("no page under docs/ exceeds 25,000 bytes", () => {
+  expect(pages.filter((page) => page.startsWith("docs/") && Buffer.byteLength(read(page)) > 25_000)).toEqual([]);
+});
+
+test("the manual has at most 36 pages and 320 KB, and the README at most 7 KB", () => {
+  const sizes = pages.filter((page) => page.startsWith("docs/")).map((page) => Buffer.byteLength(read(page)));
+  expect(sizes.length).toBeLessThanOrEqual(36);
+  expect(sizes.reduce((sum, size) => sum + size)).toBeLessThanOrEqual(320_000);
+  expect(Buffer.byteLength(read("README.md"))).toBeLessThanOrEqual(7_000);
 });
 
 test("every relative link leads to a file, and to a heading if it names one", () => {

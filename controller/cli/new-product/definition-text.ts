@@ -24,7 +24,7 @@ export function definitionText(answers: Answers, file: string): string {
 }
 
 const CHECKS =
-  "checks:\n  can-start: {} # the unit is installed and not masked. Add your own: docs/definitions/procedures.md";
+  "checks:\n  can-start: {} # the unit is installed and not masked. Add your own: docs/definitions/rules.md";
 
 const PRESET =
   "\npresets: [systemd] # starts, stops and reads the unit, and has clauses such as unit-active: docs/definitions/README.md";
