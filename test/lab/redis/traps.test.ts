@@ -65,7 +65,7 @@ test("a killed master that starts again wipes its replicas; Muster starts from a
 
 test("without persistence a restart loses everything; Muster refuses it, and rolls", limit, async () => {
   await recreate('save ""');
-  expect(await runMuster("stop sessions --yes", REFUSED)).toContain("red-1 would lose its data");
+  expect(await runMuster("stop sessions --yes", REFUSED)).toMatch(/red-1(, red-\d)*:? would lose its data/);
   await runMuster("roll sessions --yes");
   expect(await countLost()).toBe(0);
 
