@@ -12,7 +12,7 @@ import type { KnownCluster } from "../../store/cluster-registry.ts";
 import { warnOfRareWindows } from "../../windows/window-rule.ts";
 import { type Answers, type ApiContext, leading, natsAway, requireFields } from "../context.ts";
 import { clusterInfo } from "../messages/cluster-message.ts";
-import { hostsView, joiningAdvice, unreachableAdvice } from "../messages/hosts-message.ts";
+import { addPendingWork, hostsView, joiningAdvice, unreachableAdvice } from "../messages/hosts-message.ts";
 import { windowsView } from "../messages/windows-message.ts";
 
 export function inventoryCalls({
@@ -28,7 +28,11 @@ export function inventoryCalls({
       const hosts = facts
         ? await leading(orchestrator, () => withFacts(orchestrator, hostsView(orchestrator)))
         : hostsView(orchestrator);
-      return { hosts, advice: hostsAdvice(orchestrator), collecting: orchestrator.collecting() };
+      return {
+        hosts: addPendingWork(hosts, orchestrator.orders.all(), clock.wall()),
+        advice: hostsAdvice(orchestrator),
+        collecting: orchestrator.collecting(),
+      };
     },
     ListWindows: ({ cluster, from }) => {
       requireFields({ cluster });

@@ -2,6 +2,7 @@
 
 import { MusterError } from "../../../shared/errors.ts";
 import { LIMITS } from "../../../shared/limits.ts";
+import { isStepFinished } from "../../../shared/order-progress.ts";
 import type { AskOrderRequest as AskOrder } from "../../../shared/wire/generated/muster/controller/v1/AskOrderRequest.ts";
 import type { OrderInput as OrderMessage } from "../../../shared/wire/generated/muster/controller/v1/Order.ts";
 import type { OrderPlanInput } from "../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
@@ -37,8 +38,9 @@ export function orderCalls(
             .filter(({ life, clusters }) => life.is !== "ended" && (cluster === "" || clusters.includes(cluster)))
         : await orchestrator.orders.list(cluster || null);
       const runs = orders.map((order) => {
-        const { steps: _steps, pause: _pause, verdict, sentence = "", ...about } = view(context, order);
-        return { ...about, sentence: verdict || sentence };
+        const { steps = [], pause: _pause, verdict, sentence = "", ...about } = view(context, order);
+        const progress = { steps: steps.length, stepsFinished: steps.filter(isStepFinished).length };
+        return { ...about, ...(order.life.is !== "ended" && progress), sentence: verdict || sentence };
       });
       return { runs };
     },

@@ -12,6 +12,8 @@ import { ignoredEpoch } from "../../observations/highest-epoch.ts";
 import { ROLL_CALL_PROBE } from "../../observations/node-evaluation.ts";
 import type { ObservationStore } from "../../observations/observation-store.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
+import type { Order } from "../../orders/order.ts";
+import { findPendingWork, type Pending } from "../../orders/pending-work.ts";
 import { returnCommand } from "../../plan/drain/drained-nodes.ts";
 import type { DrainedHost } from "../../plan/plan-types.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
@@ -37,6 +39,19 @@ export function hostsView(
     if (orchestrator.isRemoved(host)) return { ...view, state: "REMOVED", degraded: "" };
     const ignored = ignoredEpoch(orchestrator.observations, host, controller);
     return ignored === null ? view : { ...view, degraded: ignored };
+  });
+}
+
+export function addPendingWork(
+  hosts: readonly HostInfoInput[],
+  orders: readonly Order[],
+  wallMs: number,
+): HostInfoInput[] {
+  const pending = findPendingWork(orders);
+  const view = ({ atMs, ...about }: Pending) => ({ ...about, ageMs: wireAge(Math.max(0, wallMs - atMs)) });
+  return hosts.map((host) => {
+    const { updates, reboot } = pending.get(host.host ?? "") ?? {};
+    return { ...host, ...(updates && { updates: view(updates) }), ...(reboot && { reboot: view(reboot) }) };
   });
 }
 
