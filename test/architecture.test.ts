@@ -91,6 +91,7 @@ test("the web console is a client of the HTTP API: of the rest it has only types
       "shared/order-need.ts",
       "shared/plan-options.ts",
       "shared/text.ts",
+      "shared/order-progress.ts",
       "shared/timeline/spans.ts",
     ].includes(to);
   expect(told(others.filter(({ from, to }) => !inside(from) || !allowed(to)))).toEqual([]);

@@ -5,6 +5,7 @@ import "./styles/base.css";
 import "./styles/layout.css";
 import "./styles/parts.css";
 import "./styles/run.css";
+import "./styles/tables.css";
 import "./styles/timeline.css";
 
 const root = document.getElementById("app");

@@ -6,19 +6,23 @@ export type { Attention } from "../../shared/wire/generated/muster/controller/v1
 
 export type { Choice } from "../../shared/wire/generated/muster/controller/v1/Choice.ts";
 export type { ClusterStatus } from "../../shared/wire/generated/muster/controller/v1/ClusterStatus.ts";
+export type { DrainedHost } from "../../shared/wire/generated/muster/controller/v1/DrainedHost.ts";
 export type { Gate } from "../../shared/wire/generated/muster/controller/v1/Gate.ts";
+export type { HostFacts } from "../../shared/wire/generated/muster/controller/v1/HostFacts.ts";
 export type { HostInfo } from "../../shared/wire/generated/muster/controller/v1/HostInfo.ts";
 export type { ListApprovalsResponse as Approvals } from "../../shared/wire/generated/muster/controller/v1/ListApprovalsResponse.ts";
 export type { ListHostsResponse as Hosts } from "../../shared/wire/generated/muster/controller/v1/ListHostsResponse.ts";
 export type { ListProductsResponse as Products } from "../../shared/wire/generated/muster/controller/v1/ListProductsResponse.ts";
 export type { ListRunsResponse as Runs } from "../../shared/wire/generated/muster/controller/v1/ListRunsResponse.ts";
 export type { LogEntry } from "../../shared/wire/generated/muster/controller/v1/LogEntry.ts";
-
 export type { LogPage } from "../../shared/wire/generated/muster/controller/v1/LogPage.ts";
+export type { NodeStatus } from "../../shared/wire/generated/muster/controller/v1/NodeStatus.ts";
 export type { OkToStopResponse } from "../../shared/wire/generated/muster/controller/v1/OkToStopResponse.ts";
 export type { Order } from "../../shared/wire/generated/muster/controller/v1/Order.ts";
 export type { OrderPlan } from "../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
+export type { OrderStep } from "../../shared/wire/generated/muster/controller/v1/OrderStep.ts";
 export type { Pause } from "../../shared/wire/generated/muster/controller/v1/Pause.ts";
+export type { Pending } from "../../shared/wire/generated/muster/controller/v1/Pending.ts";
 export type { Plan } from "../../shared/wire/generated/muster/controller/v1/Plan.ts";
 export type { PlannedPhase } from "../../shared/wire/generated/muster/controller/v1/PlannedPhase.ts";
 export type { Refusal } from "../../shared/wire/generated/muster/controller/v1/Refusal.ts";

@@ -77,7 +77,7 @@ try {
   for (let round = 0; round < ROUNDS; round += 1) {
     empty.push(await msUntil(browser, "/empty", "h1"));
     ofRun.push(await msUntil(browser, "/runs/big.1", "a[href='/runs/big.1/1/db-20']"));
-    ofCluster.push(await msUntil(browser, "/clusters/big", ".cluster-nodes .row:first-child"));
+    ofCluster.push(await msUntil(browser, "/clusters/big", "table[aria-label=nodes] tbody:first-of-type"));
   }
   console.log(
     `With ${NODES} nodes a run can be used after ${median(ofRun)} ms, a cluster after ${median(ofCluster)} ms; an empty page after ${median(empty)} ms`,

@@ -1,43 +1,45 @@
 /** Hosts that count as down until somebody returns them. */
 import { to } from "../app/router.ts";
-import type { Status } from "../messages.ts";
+import type { DrainedHost, Status } from "../messages.ts";
 import { Labelled } from "../parts/page-parts.tsx";
 import { dateAndTime } from "../parts/sentence.ts";
 import { State } from "../parts/state.tsx";
+import { type Column, Table } from "../parts/table.tsx";
 import { linkPlan } from "../plan/plan-options.ts";
+
+/** Anybody may return what a patch has left, without being that job. */
+export const linkReturn = ({ host, job }: DrainedHost): string =>
+  linkPlan("return", [], { hosts: [host], job: job === "patch" ? "" : job });
+
+export function ReturnLink({ drain }: { readonly drain: DrainedHost }) {
+  return (
+    <a data-row class="button small" aria-label={`Return ${drain.host}`} href={linkReturn(drain)}>
+      Return …
+    </a>
+  );
+}
+
+const COLUMNS: readonly Column<DrainedHost>[] = [
+  { heading: "Host", cell: ({ host }) => host },
+  { heading: "State", class: "corner", cell: ({ state }) => <State is={state} /> },
+  { heading: "Counts as down in", cell: ({ clusters }) => clusters.join(", ") },
+  { heading: "Since", cell: ({ sinceMs }) => dateAndTime(sinceMs) },
+  { heading: "Order", cell: ({ order }) => order && <a href={to("runs", order)}>{order}</a> },
+  { heading: "Actions", class: "buttons", cell: (drain) => <ReturnLink drain={drain} /> },
+];
 
 export function DrainedHosts({ drained }: Pick<Status, "drained">) {
   if (drained.length === 0) return null;
   return (
     <section aria-label="Drained hosts">
       <h2>Drained hosts</h2>
-      <ul class="rows drained">
-        {drained.map(({ host, state, who, reason, job, sinceMs, order, clusters }) => (
-          <li key={host} class="row">
-            <span>
-              <span class="name">{host}</span> <State is={state} />
-            </span>
-            {/* Anybody may return what a patch has left, without being that job. */}
-            <a
-              data-row
-              aria-label={`Return ${host}`}
-              href={linkPlan("return", [], { hosts: [host], job: job === "patch" ? "" : job })}
-            >
-              Return …
-            </a>
-            <Labelled
-              facts={{
-                "Counts as down in": clusters.join(", "),
-                Since: dateAndTime(sinceMs),
-                User: who,
-                Reason: reason,
-                Job: job,
-                Order: order && <a href={to("runs", order)}>{order}</a>,
-              }}
-            />
-          </li>
-        ))}
-      </ul>
+      <Table
+        of="drained hosts"
+        columns={COLUMNS}
+        rows={drained}
+        keyOf={({ host }) => host}
+        detail={({ who, reason, job }) => <Labelled facts={{ User: who, Reason: reason, Job: job }} />}
+      />
     </section>
   );
 }

@@ -3,13 +3,29 @@
 import { to } from "../app/router.ts";
 import { useRead } from "../app/use-read.ts";
 import { useStatus } from "../live/status.ts";
-import type { Approvals } from "../messages.ts";
-import { Labelled, Loading, PageFoot, ProblemNote, Title, Up } from "../parts/page-parts.tsx";
+import type { Approval, Approvals } from "../messages.ts";
+import { Loading, PageFoot, ProblemNote, Title, Up } from "../parts/page-parts.tsx";
 import { dateAndTime, nameApproval } from "../parts/sentence.ts";
 import { State } from "../parts/state.tsx";
+import { type Column, Table } from "../parts/table.tsx";
 
 const PATH = "/v1/approvals";
 const AGAIN_MS = 5_000;
+
+const COLUMNS: readonly Column<Approval>[] = [
+  {
+    heading: "Request",
+    cell: (approval) => (
+      <a data-row href={to("approvals", approval.id)}>
+        {nameApproval(approval)} <span class="dim">{approval.id}</span>
+      </a>
+    ),
+  },
+  { heading: "State", class: "corner", cell: ({ state }) => <State is={state} /> },
+  { heading: "User", cell: ({ who }) => who },
+  { heading: "Reason", cell: ({ reason, ticket }) => [reason, ticket].filter(Boolean).join(" · ") },
+  { heading: "Asked", class: "end", cell: ({ askedMs }) => dateAndTime(askedMs) },
+];
 
 export function ApprovalsPage() {
   useStatus();
@@ -22,19 +38,13 @@ export function ApprovalsPage() {
       {!value && !problem && <Loading what="the approvals" />}
       {value?.approvals.length === 0 && <p class="dim">Nothing waits for a second person.</p>}
       {value && value.approvals.length > 0 && (
-        <ul class="rows runs">
-          {value.approvals.map(({ id, state, askedMs, who, reason, ticket, sentence, ...wanted }) => (
-            <li key={id} class="row">
-              <a data-row class="name" href={to("approvals", id)}>
-                {nameApproval(wanted)} <span class="dim">{id}</span>
-              </a>
-              <State is={state} />
-              <span class="seen">{dateAndTime(askedMs)}</span>
-              <Labelled facts={{ User: who, Reason: reason, Ticket: ticket }} />
-              <span class="sentence">{sentence}</span>
-            </li>
-          ))}
-        </ul>
+        <Table
+          of="requests"
+          columns={COLUMNS}
+          rows={value.approvals}
+          keyOf={({ id, askedMs }) => `${id} ${askedMs}`}
+          detail={({ sentence }) => sentence}
+        />
       )}
       <PageFoot command="muster approvals" path={PATH} />
     </>

@@ -2,13 +2,15 @@
 
 import { to } from "../app/router.ts";
 import { useRead } from "../app/use-read.ts";
+import { AttentionList } from "../fleet/attention-list.tsx";
 import { DrainedHosts } from "../fleet/drained-hosts.tsx";
+import { NodeTable } from "../fleet/node-table.tsx";
 import { encoded } from "../live/api.ts";
 import { mayActOn } from "../live/session.ts";
 import { useStatus } from "../live/status.ts";
 import type { ClusterStatus, Products, Runs, WindowList } from "../messages.ts";
 import { Age, Loading, PageFoot, Title, Up } from "../parts/page-parts.tsx";
-import { dateAndTime, upper } from "../parts/sentence.ts";
+import { dateAndTime } from "../parts/sentence.ts";
 import { State, toneOf } from "../parts/state.tsx";
 import { OpenOrders, RunList } from "../run/run-list.tsx";
 
@@ -18,10 +20,10 @@ const AGAIN_MS = 10_000;
 export function ClusterPage({ name }: { readonly name: string }) {
   const status = useStatus(name);
   const cluster = status?.clusters.find((one) => one.name === name);
-  const asked = status?.attention.filter((one) => one.cluster === name && one.reason === "approval-waiting") ?? [];
   const products = useRead<Products>("/v1/products").value;
   const runs = useRead<Runs>(`/v1/runs?cluster=${encoded(name)}&limit=${EARLIER}`, AGAIN_MS).value;
-  if (!cluster) return <Loading what={name} />;
+  if (!status || !cluster) return <Loading what={name} />;
+  const attention = status.attention.filter((one) => one.cluster === name && one.reason !== "debt");
   const verbs = products?.products.find((product) => product.name === cluster.product)?.verbs ?? [];
   return (
     <>
@@ -33,23 +35,19 @@ export function ClusterPage({ name }: { readonly name: string }) {
       <p class="about">
         {[cluster.title, `${cluster.up}/${cluster.declared} nodes up`, ...cluster.quorums].filter(Boolean).join(" · ")}
       </p>
-      {cluster.run === "" ? <Verbs cluster={name} verbs={[...verbs, "patch"]} /> : <OpenRun cluster={cluster} />}
-      {asked.map(({ message }) => (
-        <a key={message} class="note warn" href={to("approvals", name)}>
-          {upper(message)}
-        </a>
-      ))}
-      {cluster.autostart && (
-        <p class={{ ready: "dim", blocked: "note warn" }[cluster.autostart.state] ?? "note"}>
-          Autostart: {cluster.autostart.sentence}
-        </p>
+      <AttentionList attention={attention} status={status} />
+      {cluster.run === "" && <Verbs cluster={name} verbs={[...verbs, "patch"]} />}
+      {cluster.run !== "" && !attention.some(({ reason }) => reason === "run-paused") && <OpenRun cluster={cluster} />}
+      {cluster.autostart && cluster.autostart.state !== "blocked" && (
+        <p class={cluster.autostart.state === "ready" ? "dim" : "note busy"}>Autostart: {cluster.autostart.sentence}</p>
       )}
       <Debts cluster={cluster} />
       <NextWindows cluster={name} />
       <OpenOrders cluster={name} />
-      <DrainedHosts drained={status?.drained.filter(({ clusters }) => clusters.includes(name)) ?? []} />
+      <DrainedHosts drained={status.drained.filter(({ clusters }) => clusters.includes(name))} />
       <h2>Nodes</h2>
       <NodeTable cluster={cluster} />
+      <Bindings cluster={cluster} />
       {runs && runs.runs.length > 0 && (
         <>
           <h2>Earlier runs</h2>
@@ -67,7 +65,7 @@ export function ClusterPage({ name }: { readonly name: string }) {
 /** Each leads to a plan: nothing is changed before that was seen and the name typed. */
 function Verbs({ cluster, verbs }: { readonly cluster: string; readonly verbs: readonly string[] }) {
   return (
-    <div class="verbs">
+    <div class="verbs pairs">
       {verbs.map((verb) => (
         <a key={verb} class="button" href={to("clusters", cluster, "plan", verb)}>
           <span class="verb">{verb}</span> …<code>{`muster ${verb} ${cluster}`}</code>
@@ -97,29 +95,9 @@ function Debts({ cluster: { debts } }: { readonly cluster: ClusterStatus }) {
   ));
 }
 
-function NodeTable({ cluster: { nodes, bindings } }: { readonly cluster: ClusterStatus }) {
+function Bindings({ cluster: { bindings } }: { readonly cluster: ClusterStatus }) {
   return (
     <>
-      <ul class="rows cluster-nodes">
-        {nodes.map(({ node, host, roles, state, evidence, ageMs, bindings: held, version, ...restart }) => (
-          <li key={node} class="row">
-            <span class="name">{node}</span>
-            <State is={state} />
-            <span class="product">{[roles.join(" + "), ...held, version].filter(Boolean).join(" · ")}</span>
-            <span class="sentence">
-              {evidence}
-              {restart.needsRestart === "yes" && <strong> · Needs a restart ({restart.restartReason})</strong>}
-              {restart.needsRestart === "unknown" && state !== "unknown" && (
-                <span class="dim"> · Unknown whether it needs a restart ({restart.restartReason})</span>
-              )}
-            </span>
-            <span class="seen">
-              {host !== node && `${host} · `}seen <Age ms={ageMs} />
-              {ageMs >= 0 && " ago"}
-            </span>
-          </li>
-        ))}
-      </ul>
       {bindings.map(({ name, title, node, standing, detail, ageMs }) => (
         <p key={name} class="dim">
           {title || name}: {[node || "?", detail, standing === "seen" ? "" : standing].filter(Boolean).join(" · ")}

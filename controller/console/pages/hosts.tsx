@@ -1,99 +1,95 @@
-/** The hosts, and whether their agents are heard. */
+/** The hosts: what runs on each, what is pending there, and the plans that drain, return and patch them. */
 
 import { useMemo, useState } from "preact/hooks";
 import { age } from "../../../shared/duration-text.ts";
 import { useRead } from "../app/use-read.ts";
 import { DrainedHosts } from "../fleet/drained-hosts.tsx";
+import { type HostRow, HostTable } from "../fleet/host-table.tsx";
 import { encoded } from "../live/api.ts";
 import { nowMs } from "../live/clock.ts";
 import { useStatus } from "../live/status.ts";
-import type { HostInfo, Hosts, OkToStopResponse } from "../messages.ts";
-import { Age, Command, Loading, PageFoot, ProblemNote, SearchField, Title } from "../parts/page-parts.tsx";
+import type { HostInfo, Hosts, OkToStopResponse, Status } from "../messages.ts";
+import { Command, Loading, PageFoot, ProblemNote, SearchField, Title } from "../parts/page-parts.tsx";
 import { sentence } from "../parts/sentence.ts";
-import { State } from "../parts/state.tsx";
 import { linkPlan } from "../plan/plan-options.ts";
 
 const AGAIN_MS = 5_000;
+/** Each time, every agent starts a program. */
+const FACTS_AGAIN_MS = 60_000;
+const FACTS_PATH = "/v1/hosts?facts=true";
 
 export function HostsPage() {
-  useStatus();
+  const status = useStatus();
   const [search, setSearch] = useState("");
   const [chosen, setChosen] = useState<readonly string[]>([]);
   const toggle = (host: string) =>
     setChosen(chosen.includes(host) ? chosen.filter((one) => one !== host) : [...chosen, host]);
   const { value, problem } = useRead<Hosts>("/v1/hosts", AGAIN_MS);
+  const facts = useRead<Hosts>(FACTS_PATH, FACTS_AGAIN_MS);
+  const readMs = useMemo(() => Date.now(), [facts.value]);
   if (problem && !value) return <ProblemNote problem={problem} />;
   if (!value) return <Loading what="the hosts" />;
-  const found = value.hosts.filter(({ host, nodes }) =>
-    `${host} ${nodes}`.toLowerCase().includes(search.toLowerCase()),
+  const rows = joinHosts(value.hosts, status, facts.problem ? null : facts.value, Date.now() - readMs);
+  const found = rows.filter(({ host, nodes, facts: own }) =>
+    [host, ...nodes, own?.system, own?.kernel].join(" ").toLowerCase().includes(search.toLowerCase()),
   );
-  const present = value.hosts.filter(({ state }) => state === "PRESENT").length;
+  const present = rows.filter(({ state }) => state === "PRESENT").length;
   return (
     <>
       <Title tab="Hosts">
-        {present} of {value.hosts.length} hosts present
+        {present} of {rows.length} hosts present
       </Title>
       {value.advice.map((text) => (
         <p key={text} class="note bad">
           {text}
         </p>
       ))}
-      <DrainedHosts drained={value.hosts.flatMap(({ drained }) => drained ?? [])} />
-      <SearchField label="Find hosts by name or cluster" value={search} change={setSearch} />
-      <p class="cut">Select hosts to check whether they can go down together.</p>
-      <ul class="rows hosts">
-        {found.toSorted(worstFirst).map((host) => (
-          <HostRow key={host.host} host={host} isChosen={chosen.includes(host.host)} toggle={toggle} />
-        ))}
-      </ul>
+      {facts.problem && (
+        <p class="note warn">Systems, kernels and boots are unknown. {sentence(facts.problem.detail)}</p>
+      )}
+      <SearchField label="Find hosts by name, cluster, system or kernel" value={search} change={setSearch} />
+      <p class="cut">Select hosts to check whether they can go down together, or to patch them in turn.</p>
+      <HostTable
+        rows={found.sort(worstFirst)}
+        isReading={!facts.value && !facts.problem}
+        chosen={chosen}
+        toggle={toggle}
+      />
+      {found.length === 0 && search !== "" && <p>No host matches.</p>}
+      <p class="cut dim">Updates and Reboot are what each host last answered in a patch.</p>
       {chosen.length > 0 && <OkToStop key={String(chosen)} hosts={chosen} />}
-      <p>
-        Add one: <Command text="muster host add HOST" />
+      <DrainedHosts drained={rows.flatMap(({ drained }) => drained ?? [])} />
+      <p class="cut">
+        Add a host: <Command text="muster host add HOST" />
       </p>
-      <PageFoot command="muster hosts" path="/v1/hosts" />
+      <PageFoot command="muster hosts -o wide" path={FACTS_PATH} />
     </>
   );
 }
 
-const STATES: Readonly<Record<string, string>> = {
-  PRESENT: "present",
-  SILENT: "silent",
-  REMOVED: "removed",
-  NEVER_SEEN: "never seen",
-  STATE_UNSPECIFIED: "unknown",
-};
-
-const worstFirst = (one: HostInfo, other: HostInfo) =>
-  Number(one.state === "PRESENT") - Number(other.state === "PRESENT") || one.host.localeCompare(other.host);
-
-interface HostRowProps {
-  readonly host: HostInfo;
-  readonly isChosen: boolean;
-  readonly toggle: (host: string) => void;
+/** `read`: the answer with facts, which is `sinceMs` old. */
+function joinHosts(hosts: readonly HostInfo[], status: Status | null, read: Hosts | null, sinceMs: number): HostRow[] {
+  const nodes = status?.clusters.flatMap((cluster) => cluster.nodes.map((node) => ({ cluster, node }))) ?? [];
+  const placed = Map.groupBy(nodes, ({ node }) => node.host);
+  const factsOf = new Map(read?.hosts.map(({ host, facts }) => [host, facts]));
+  return hosts.map((host) => {
+    const facts = host.state === "PRESENT" ? factsOf.get(host.host) : null;
+    return {
+      ...host,
+      facts: facts ? { ...facts, uptimeSeconds: facts.uptimeSeconds + sinceMs / 1000 } : null,
+      placed: placed.get(host.host) ?? [],
+    };
+  });
 }
 
-function HostRow({ host: { host, state, version, nodes, ageMs, degraded, drained }, isChosen, toggle }: HostRowProps) {
-  return (
-    <li class="row">
-      <label class="name pick">
-        <input type="checkbox" checked={isChosen} onChange={() => toggle(host)} /> {host}
-      </label>
-      <State is={STATES[state] ?? "unknown"} />
-      <span class="product">{nodes.join(", ") || "no node"}</span>
-      <span class="roles">{[version, degraded].filter(Boolean).join(" · ")}</span>
-      <span class="seen">
-        heard <Age ms={ageMs} />
-        {ageMs >= 0 && " ago"}
-      </span>
-      {drained && <State is={drained.state} />}
-      {!drained && nodes.length > 0 && (
-        <a data-row aria-label={`Drain ${host}`} href={linkPlan("drain", [], { hosts: [host] })}>
-          Drain …
-        </a>
-      )}
-    </li>
-  );
+function rank({ state, drained, degraded, updates, reboot, placed }: HostRow): number {
+  if (state !== "PRESENT") return 0;
+  if (drained || degraded) return 1;
+  return [updates?.answer, reboot?.answer, ...placed.map(({ node }) => node.needsRestart)].includes("yes") ? 2 : 3;
 }
+
+const worstFirst = (one: HostRow, other: HostRow) => rank(one) - rank(other) || byName.compare(one.host, other.host);
+const byName = new Intl.Collator("en", { numeric: true });
 
 interface OkToStopProps {
   readonly hosts: readonly string[];
@@ -105,9 +101,14 @@ function OkToStop({ hosts }: OkToStopProps) {
   return (
     <div class="answer ok-to-stop">
       <div role="status">{asked > 0 && <Verdict key={asked} hosts={hosts} />}</div>
-      <button type="button" class="main" onClick={() => setAsked(asked + 1)}>
-        OK to stop?<code>muster ok-to-stop {hosts.join(" ")}</code>
-      </button>
+      <div class="verbs">
+        <button type="button" class="main" onClick={() => setAsked(asked + 1)}>
+          OK to stop?<code>muster ok-to-stop {hosts.join(" ")}</code>
+        </button>
+        <a class="button" href={linkPlan("patch", [], { hosts })}>
+          Patch the selected …<code>muster patch --hosts {hosts.join(",")}</code>
+        </a>
+      </div>
     </div>
   );
 }

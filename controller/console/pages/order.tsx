@@ -1,16 +1,19 @@
 /** An order: a procedure over several clusters, or a drain, return or patch. Each run among its steps has its own page. */
 import { useEffect, useState } from "preact/hooks";
 import { took } from "../../../shared/duration-text.ts";
+import { isStepFinished } from "../../../shared/order-progress.ts";
 import { announce } from "../app/announce.ts";
 import { to } from "../app/router.ts";
 import { useRead } from "../app/use-read.ts";
 import { DrainedHosts } from "../fleet/drained-hosts.tsx";
 import { encoded } from "../live/api.ts";
 import { useStatus } from "../live/status.ts";
-import type { Order } from "../messages.ts";
-import { Labelled, Loading, PageFoot, ProblemNote, Title, Up } from "../parts/page-parts.tsx";
-import { dateAndTime, nameStep, sentence, timeOfDay, upper } from "../parts/sentence.ts";
+import type { Order, OrderStep } from "../messages.ts";
+import { Labelled, Loading, PageFoot, ProblemNote, StepProgress, Title, Up } from "../parts/page-parts.tsx";
+import { dateAndTime, nameSome, nameStep, sentence, timeOfDay, upper } from "../parts/sentence.ts";
 import { State, toneOf } from "../parts/state.tsx";
+import { type Column, Table } from "../parts/table.tsx";
+import { PatchProgress } from "../patch/patch-progress.tsx";
 import { isHostVerb } from "../plan/plan-options.ts";
 import { Controls } from "../run/ask-button.tsx";
 import { Paused } from "../run/paused.tsx";
@@ -21,9 +24,7 @@ const AGAIN_MS = 1_000;
 /** A larger order is read less often. */
 const STEPS_PER_INTERVAL = 500;
 const FIRST_STEPS = 30;
-const MOST_NAMED = 4;
-const FINISHED = ["done", "skipped", "unneeded"];
-const QUIET = [...FINISHED, "waiting", "untouched"];
+const QUIET = ["done", "skipped", "unneeded", "waiting", "untouched"];
 
 export function OrderPage({ id }: { readonly id: string }) {
   const status = useStatus();
@@ -42,8 +43,7 @@ export function OrderPage({ id }: { readonly id: string }) {
   const { verb, who, reason, ticket, startedMs, deadlineMs, hosts, pause } = order;
   const collect = (key: "host" | "cluster") => [...new Set(steps.flatMap((step) => step[key] || []))];
   const subject = isHostVerb(verb) ? "host" : "cluster";
-  const names = collect(subject);
-  const title = names.length > MOST_NAMED ? `${names.length} ${subject}s` : names.join(", ");
+  const title = nameSome(collect(subject), `${subject}s`);
   const leftMs = deadlineMs - Date.now();
   const target = { run: id, clusters: collect("cluster") };
   const running = steps.filter((step) => step.state === "running").map(nameStep);
@@ -68,7 +68,7 @@ export function OrderPage({ id }: { readonly id: string }) {
         <Paused
           target={target}
           pause={pause}
-          meanwhile={running.length > 0 ? `Still running: ${running.join(", ")}.` : "No further step begins."}
+          meanwhile={running.length > 0 ? `Still running: ${nameSome(running, "steps")}.` : "No further step begins."}
         />
       ) : (
         <p class={`sentence-box ${toneOf(state)}`}>{verdict || upper(order.sentence)}</p>
@@ -77,21 +77,31 @@ export function OrderPage({ id }: { readonly id: string }) {
         .filter((step) => step.state === "paused")
         .map(({ run, sentence }) => (
           <p key={run} class="note warn">
-            <a href={to("runs", run)}>{run} needs a decision.</a> {sentence}
+            <strong>{run} needs a decision.</strong> {sentence}{" "}
+            <a class="button small main" href={to("runs", run)}>
+              Choose what to do<span class="unseen">: {run}</span>
+            </a>
           </p>
         ))}
       {endedMs === 0 && !pause && <Controls target={target} />}
+      {verb === "patch" ? <PatchProgress order={order} /> : <StepList steps={steps} state={state} />}
       {endedMs > 0 && <DrainedHosts drained={status?.drained.filter((host) => host.order === id) ?? []} />}
       {hosts.length > 0 && <HostPower hosts={hosts} />}
       <RunTimeline id={id} isOpen={isLive} events={steps.length} rowsAre="steps" />
-      <div class="columns">
-        <StepList steps={steps} />
-        <RunLog id={id} everyMs={2 * everyMs} />
-      </div>
+      <RunLog id={id} everyMs={2 * everyMs} />
       <PageFoot command={`muster why ${id}`} path={path} />
     </div>
   );
 }
+
+const POWER_COLUMNS: readonly Column<Order["hosts"][number]>[] = [
+  { heading: "Host", cell: ({ host }) => host },
+  { heading: "Power", class: "corner", cell: ({ power }) => <State is={power} /> },
+  {
+    heading: "Evidence",
+    cell: ({ detail, stopped }) => `${sentence(detail)}${stopped ? " Its nodes were seen stopped." : ""}`,
+  },
+];
 
 function HostPower({ hosts }: Pick<Order, "hosts">) {
   const counts = ["off", "on", "unconfirmed"].flatMap((state) => {
@@ -101,56 +111,51 @@ function HostPower({ hosts }: Pick<Order, "hosts">) {
   return (
     <details class="options host-power" open={hosts.length <= FIRST_STEPS}>
       <summary>Hosts, as this order last saw them: {counts.join(", ")}</summary>
-      <ul class="rows order-steps">
-        {hosts.map(({ host, power, stopped, detail }) => (
-          <li key={host} class="row">
-            <span class="name">{host}</span>
-            <State is={power} />
-            <span class="sentence">
-              {sentence(detail)} {stopped && "Its nodes were seen stopped."}
-            </span>
-          </li>
-        ))}
-      </ul>
+      <Table of="hosts" columns={POWER_COLUMNS} rows={hosts} keyOf={({ host }) => host} />
     </details>
   );
 }
 
+const STEP_COLUMNS: readonly Column<OrderStep>[] = [
+  {
+    heading: "Step",
+    cell: (step) =>
+      step.run ? (
+        <a data-row href={to("runs", step.run)}>
+          {nameStep(step)} <span class="dim">{step.run}</span>
+        </a>
+      ) : (
+        nameStep(step)
+      ),
+  },
+  { heading: "State", class: "corner", cell: ({ state }) => <State is={state} /> },
+  { heading: "Duration", class: "end", cell: ({ elapsedMs }) => elapsedMs >= 0 && took(elapsedMs) },
+];
+
 /** Of many steps: those around the first unfinished one, and all that run or have failed. */
-function StepList({ steps }: Pick<Order, "steps">) {
+function StepList({ steps, state }: Pick<Order, "steps" | "state">) {
   const [showsAll, setShowsAll] = useState(false);
-  const next = steps.findIndex(({ state }) => !FINISHED.includes(state));
+  const next = steps.findIndex((step) => !isStepFinished(step));
   const from = Math.max(0, Math.min(next - 1, steps.length - FIRST_STEPS));
-  const shown = [...steps.entries()].filter(
-    ([i, { state }]) => showsAll || (i >= from && i < from + FIRST_STEPS) || !QUIET.includes(state),
-  );
+  const shown = steps
+    .map((step, index) => ({ ...step, index }))
+    .filter(
+      (step) => showsAll || (step.index >= from && step.index < from + FIRST_STEPS) || !QUIET.includes(step.state),
+    );
   const isDue = (after: readonly number[]) =>
     after.every((i) => !["waiting", "untouched"].includes(steps[i]?.state ?? ""));
   return (
     <section aria-label="Steps">
-      <h2>
-        Steps{" "}
-        <span class="dim">
-          {steps.filter(({ state }) => FINISHED.includes(state)).length} of {steps.length} finished
-        </span>
-      </h2>
-      <ol class="rows order-steps">
-        {shown.map(([index, step]) => (
-          <li key={index} class="row">
-            {step.run ? (
-              <a data-row class="name" href={to("runs", step.run)}>
-                {nameStep(step)} <span class="dim">{step.run}</span>
-              </a>
-            ) : (
-              <span class="name">{nameStep(step)}</span>
-            )}
-            <span>
-              <State is={step.state} /> <span class="dim">{step.elapsedMs >= 0 && took(step.elapsedMs)}</span>
-            </span>
-            {step.sentence && isDue(step.after) && <span class="sentence">{step.sentence}</span>}
-          </li>
-        ))}
-      </ol>
+      <h2>Steps</h2>
+      <StepProgress finished={steps.filter(isStepFinished).length} all={steps.length} state={state} />
+      <Table
+        of="steps"
+        columns={STEP_COLUMNS}
+        rows={shown}
+        keyOf={({ index }) => String(index)}
+        detail={(step) => isDue(step.after) && step.sentence}
+        first={shown.length}
+      />
       {shown.length < steps.length && (
         <p class="cut">
           {shown.length} of {steps.length} steps.

@@ -3,11 +3,14 @@
 import { useState } from "preact/hooks";
 import { about, inOneUnit } from "../../../shared/duration-text.ts";
 import { to } from "../app/router.ts";
+import { AttentionList, groupAttention } from "../fleet/attention-list.tsx";
 import { DrainedHosts } from "../fleet/drained-hosts.tsx";
+import { findAutostart } from "../fleet/node-table.tsx";
 import { useStatus } from "../live/status.ts";
-import type { Attention, ClusterStatus } from "../messages.ts";
-import { Age, Command, Loading, PageFoot, Title } from "../parts/page-parts.tsx";
+import type { ClusterStatus } from "../messages.ts";
+import { Ago, Command, Loading, PageFoot, Title } from "../parts/page-parts.tsx";
 import { State, toneOf } from "../parts/state.tsx";
+import { type Column, Table } from "../parts/table.tsx";
 import { linkPlan } from "../plan/plan-options.ts";
 import { OpenOrders } from "../run/run-list.tsx";
 
@@ -15,19 +18,14 @@ export function Overview() {
   const status = useStatus();
   if (!status) return <Loading what="the clusters" />;
   const { attention, clusters, degraded, ups } = status;
+  const matters = groupAttention(attention).length;
   return (
     <>
-      <Title tab={attention.length > 0 ? `(${attention.length}) Clusters` : "Clusters"}>
-        {attention.length === 0 ? "Nothing needs a person" : "Needs a person"}
+      <Title tab={matters > 0 ? `(${matters}) Clusters` : "Clusters"}>
+        {matters === 0 ? "Nothing needs a person" : "Needs a person"}
       </Title>
       {degraded !== "" && <p class="note bad">{degraded}</p>}
-      {attention.length > 0 && (
-        <ul class="attention">
-          {attention.map((one) => (
-            <AttentionRow key={`${one.cluster} ${one.message}`} about={one} clusters={clusters} />
-          ))}
-        </ul>
-      )}
+      <AttentionList attention={attention} status={status} />
       {ups?.fitSentence && ups.alarms.length === 0 && (
         <p class={`note ${ups.fits === "yes" && ups.armed ? "good" : "warn"}`}>
           <a href="/power">UPS</a>: {ups.sentence} {ups.fitSentence}
@@ -41,74 +39,77 @@ export function Overview() {
           None yet. Add the first: <Command text="muster apply -f FILE" />
         </p>
       )}
-      <ul class="rows">
-        {clusters.map((cluster) => (
-          <ClusterRow key={cluster.name} cluster={cluster} />
-        ))}
-      </ul>
+      {clusters.length > 0 && (
+        <Table
+          of="clusters"
+          columns={COLUMNS}
+          rows={clusters}
+          keyOf={({ name }) => name}
+          detail={describeWork}
+          first={clusters.length}
+        />
+      )}
       {clusters.length > 1 && <SeveralClusters names={clusters.map(({ name }) => name)} />}
       <PageFoot command="muster status" path="/v1/status" />
     </>
   );
 }
 
-function AttentionRow({
-  about: { cluster, message, command, reason },
-  clusters,
-}: {
-  readonly about: Attention;
-  readonly clusters: readonly ClusterStatus[];
-}) {
-  const run = clusters.find(({ name }) => name === cluster)?.[reason === "order-paused" ? "order" : "run"] ?? "";
-  const place = reason === "approval-waiting" ? "approvals" : "clusters";
-  const isUps = reason.startsWith("ups-");
-  return (
-    <li>
-      <a data-row href={isUps ? "/power" : run === "" ? to(place, cluster) : to("runs", run)}>
-        <strong>{isUps ? "UPS" : cluster}</strong> {message}
-      </a>
-      {command !== "" && <Command text={command} />}
-    </li>
-  );
-}
-
-function ClusterRow({ cluster }: { readonly cluster: ClusterStatus }) {
-  const { name, title, product, state, up, declared, quorums, bindings, run } = cluster;
-  const holders = bindings.map((one) => `${(one.title || one.name).toLowerCase()} ${one.node || "?"}`);
-  return (
-    <li class={`row ${toneOf(state)}`}>
-      <a data-row class="name" href={to("clusters", name)}>
+const COLUMNS: readonly Column<ClusterStatus>[] = [
+  {
+    heading: "Cluster",
+    cell: ({ name }) => (
+      <a data-row href={to("clusters", name)}>
         {name}
       </a>
-      <span class="product">{title || product}</span>
-      <State is={state} />
-      <span class="nodes">
+    ),
+  },
+  { heading: "State", class: "corner", cell: ({ state }) => <State is={state} /> },
+  { heading: "Product", cell: ({ title, product }) => title || product },
+  {
+    heading: "Nodes",
+    cell: (cluster) => (
+      <span>
         <Nodes cluster={cluster} />
-        {up}/{declared} up
+        {cluster.up}/{cluster.declared} up
       </span>
-      <span class="roles">{[...quorums, ...holders].join(" · ")}</span>
-      <span class="seen">
-        seen <Age ms={cluster.seenAgeMs} /> ago
-      </span>
-      {run !== "" && <OpenRun cluster={cluster} />}
-      {run === "" && ["starting", "waiting"].includes(cluster.autostart?.state ?? "") && (
-        <span class="open-run">
-          <span class="sentence">{cluster.autostart?.sentence}</span>
-        </span>
+    ),
+  },
+  {
+    heading: "Quorum, roles",
+    cell: ({ quorums, bindings }) =>
+      [...quorums, ...bindings.map((one) => `${(one.title || one.name).toLowerCase()} ${one.node || "?"}`)].join(" · "),
+  },
+  { heading: "Checked", class: "end", cell: ({ seenAgeMs }) => <Ago ms={seenAgeMs} /> },
+];
+
+/** Its open run, and what autostart does or waits for. */
+function describeWork(cluster: ClusterStatus) {
+  const { run, autostart } = cluster;
+  const isComingBack = autostart?.state === "starting" || autostart?.state === "waiting";
+  if (run === "" && !isComingBack) return null;
+  return (
+    <>
+      {isComingBack && (
+        <p class="autostart busy">
+          <span class="state">Autostart</span> {autostart.sentence}
+        </p>
       )}
-    </li>
+      {run !== "" && <OpenRun cluster={cluster} />}
+    </>
   );
 }
 
 /** More would not fit beside the count. */
 const MOST_DRAWN = 24;
 
-function Nodes({ cluster: { nodes } }: { readonly cluster: ClusterStatus }) {
+function Nodes({ cluster }: { readonly cluster: ClusterStatus }) {
+  const { nodes } = cluster;
   if (nodes.length > MOST_DRAWN) return null;
   return (
     <span class="dots" aria-hidden="true">
       {nodes.map(({ node, state }) => (
-        <i key={node} class={toneOf(state)} />
+        <i key={node} class={toneOf(findAutostart(cluster, node) || state)} />
       ))}
     </span>
   );
@@ -121,7 +122,8 @@ function OpenRun({ cluster }: { readonly cluster: ClusterStatus }) {
   return (
     <a class={`open-run ${toneOf(runState)}`} href={to("runs", run)}>
       <span class="run-name">{run}</span>
-      {runPhases > 0 && <progress max={runPhases} value={runPhase} aria-label={`phase ${runPhase} of ${runPhases}`} />}
+      {/* Phases count from 0, and the one that it has reached is not finished. */}
+      {runPhases > 0 && <progress max={runPhases + 1} value={runPhase} aria-label="Finished phases" />}
       <span class="dim">{[`phase ${runPhase}/${runPhases}`, paused, left].filter(Boolean).join(" · ")}</span>
       <span class="sentence">{runSentence}</span>
     </a>

@@ -8,6 +8,8 @@ import { mayActOn } from "../live/session.ts";
 import { useStatus } from "../live/status.ts";
 import type { OrderPlan, Plan } from "../messages.ts";
 import { PageFoot, ProblemNote, Title, Up } from "../parts/page-parts.tsx";
+import { nameSome } from "../parts/sentence.ts";
+import { listKnownNames } from "../plan/known-names.ts";
 import {
   addressRequest,
   isHostVerb,
@@ -25,7 +27,7 @@ import { usePlan } from "../plan/use-plan.ts";
 
 /** Without `cluster`, the address names the clusters or the host. */
 export function PlanPage({ cluster = "", verb }: { readonly cluster?: string; readonly verb: string }) {
-  useStatus(cluster);
+  const status = useStatus(cluster);
   const { query } = address.value;
   const request = { verb, clusters: cluster ? [cluster] : query.getAll("cluster"), options: optionsIn(query) };
   const again = useSignal(0);
@@ -39,11 +41,12 @@ export function PlanPage({ cluster = "", verb }: { readonly cluster?: string; re
     isEdited.value = false;
     go(linkPlan(verb, request.clusters, next), "replace");
   };
-  const subjects = nameSubjects(request).join(", ");
+  const isOfHosts = request.clusters.length === 0;
+  const subjects = nameSome(nameSubjects(request), isOfHosts ? "hosts" : "clusters");
   const affected = made ? listPlans(made).map((plan) => plan.cluster) : [];
   return (
     <>
-      {isHostVerb(verb) ? (
+      {isOfHosts ? (
         <Up href="/hosts">Hosts</Up>
       ) : (
         <Up href={cluster ? to("clusters", cluster) : "/"}>{cluster || "Clusters"}</Up>
@@ -61,7 +64,13 @@ export function PlanPage({ cluster = "", verb }: { readonly cluster?: string; re
       {made && (
         <PlanView made={made} refusals={(plan) => <RefusedPlan plan={plan} request={request} change={change} />} />
       )}
-      <PlanOptionsForm key={String(query)} request={request} edited={() => (isEdited.value = true)} change={change} />
+      <PlanOptionsForm
+        key={String(query)}
+        request={request}
+        known={listKnownNames(request, status, made)}
+        edited={() => (isEdited.value = true)}
+        change={change}
+      />
       {made && !isRefused(made) && mayActOn(affected) && (
         <StartForm plan={made} request={request} isEdited={isEdited.value} changed={() => (again.value += 1)} />
       )}

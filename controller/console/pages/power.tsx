@@ -1,4 +1,5 @@
 /** The UPS, and the plans that take the whole site down and up. */
+import { BatteryGauge, FIT_TONES } from "../fleet/battery-gauge.tsx";
 import { send } from "../live/api.ts";
 import { isFleetAdmin } from "../live/session.ts";
 import { useStatus } from "../live/status.ts";
@@ -10,8 +11,24 @@ import { State } from "../parts/state.tsx";
 import { linkPlan } from "../plan/plan-options.ts";
 import { OpenOrders } from "../run/run-list.tsx";
 
-const POWER_TONES: Readonly<Record<string, string>> = { mains: "good", battery: "bad", forced: "bad" };
-const FIT_TONES: Readonly<Record<string, string>> = { yes: "good", no: "bad" };
+/** Mains power is good news only if Muster would act without it. */
+const judgePower = ({ power, armed }: Ups): string =>
+  power === "battery" || power === "forced" ? "bad" : power === "mains" && armed ? "good" : "warn";
+
+/** The words of NUT's ups.status. */
+const FLAGS: Readonly<Record<string, string>> = {
+  OL: "on mains",
+  OB: "on battery",
+  LB: "battery low",
+  RB: "replace the battery",
+  CHRG: "charging",
+  DISCHRG: "discharging",
+  BYPASS: "on bypass",
+  CAL: "calibrating",
+  OFF: "output off",
+  OVER: "overloaded",
+  FSD: "forced shutdown",
+};
 
 export function PowerPage() {
   const status = useStatus();
@@ -52,11 +69,12 @@ export function PowerPage() {
 }
 
 function UpsState({ ups }: { readonly ups: Ups }) {
-  const { name, power, flags, fits, fitSentence, armed, who, reason, atMs, lastVerdict, lastAtMs } = ups;
+  const { name, flags, fits, fitSentence, armed, who, reason, atMs, lastVerdict, lastAtMs } = ups;
   const said = `${ups.sentence} ${fitSentence}`;
   return (
     <section aria-label="UPS">
-      <p class={`sentence-box ${POWER_TONES[power] ?? "warn"}`}>{ups.sentence}</p>
+      <p class={`sentence-box ${judgePower(ups)}`}>{ups.sentence}</p>
+      {name !== "" && <BatteryGauge ups={ups} />}
       {fitSentence && <p class={`note ${FIT_TONES[fits] ?? "warn"}`}>{fitSentence}</p>}
       {ups.alarms
         .filter(({ message }) => !said.includes(message))
@@ -68,9 +86,9 @@ function UpsState({ ups }: { readonly ups: Ups }) {
       <Labelled
         facts={{
           UPS: name,
-          Status: flags.join(" "),
+          Status: flags.map((flag) => (FLAGS[flag] ? `${FLAGS[flag]} (${flag})` : flag)).join(", "),
           "Logged in to upsd": name && (ups.loggedIn ? "yes" : "no"),
-          "HOSTSYNC needed": ups.hostsyncSeconds,
+          "upsmon.conf needs": ups.hostsyncSeconds > 0 && <code>HOSTSYNC {ups.hostsyncSeconds}</code>,
           Feeds: ups.clusters.join(", "),
           "To start again": ups.toStart.join(", "),
           [armed ? "Armed by" : "Disarmed by"]: who && `${who}, ${dateAndTime(atMs)}`,

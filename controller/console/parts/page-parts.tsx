@@ -7,6 +7,7 @@ import { age } from "../../../shared/duration-text.ts";
 import type { Problem } from "../live/api.ts";
 import { silenceMs, streamProblem } from "../live/tab-stream.ts";
 import { sentence } from "./sentence.ts";
+import { toneOf } from "./state.tsx";
 
 /** `tab`: what the browser's tab says. */
 export function Title({ tab, children }: { readonly tab: string; readonly children: ComponentChildren }) {
@@ -85,6 +86,34 @@ const unheardMs = computed(() => ((silenceMs.value ?? 0) > SILENT_MS ? (silenceM
 /** How old an observation is. `ms`: when its message was written; below 0 it was never seen. */
 export function Age({ ms }: { readonly ms: number }) {
   return <span class={ms < 0 ? "age never" : "age"}>{ms < 0 ? "never" : age(ms + unheardMs.value)}</span>;
+}
+
+/** "3 s ago", or "never". */
+export function Ago({ ms }: { readonly ms: number }) {
+  return (
+    <span class="ago">
+      <Age ms={ms} />
+      {ms >= 0 && " ago"}
+    </span>
+  );
+}
+
+interface StepProgressProps {
+  readonly finished: number;
+  readonly all: number;
+  /** Of the order. */
+  readonly state: string;
+}
+
+export function StepProgress({ finished, all, state }: StepProgressProps) {
+  return (
+    <label class={`step-progress ${toneOf(state)}`}>
+      <progress max={all} value={finished} />
+      <span>
+        {finished} of {all} steps
+      </span>
+    </label>
+  );
 }
 
 const SHOWN_MS = 1_500;

@@ -1,17 +1,20 @@
 import { useState } from "preact/hooks";
 import { DURATION_FIX, formatDuration } from "../../../shared/duration-text.ts";
 import { OPTION_ROWS, type OptionName, type OptionValues } from "../../../shared/plan-options.ts";
+import type { KnownNames } from "./known-names.ts";
+import { NamePicker } from "./name-picker.tsx";
 import { isHostVerb, nameField, optionsIn, type PlanRequest, readDeadline } from "./plan-options.ts";
 
 interface PlanOptionsFormProps {
   readonly request: PlanRequest;
+  readonly known: KnownNames;
   /** The fields no longer say what was planned. */
   readonly edited: () => void;
   readonly change: (next: OptionValues) => void;
 }
 
 /** Options that a plan may need. They are in the page's address, so that it can be passed on. */
-export function PlanOptionsForm({ request: { verb, clusters, options }, edited, change }: PlanOptionsFormProps) {
+export function PlanOptionsForm({ request: { verb, clusters, options }, known, edited, change }: PlanOptionsFormProps) {
   const plan = (event: SubmitEvent) => {
     event.preventDefault();
     const typed = optionsIn(new FormData(event.currentTarget as HTMLFormElement));
@@ -25,7 +28,7 @@ export function PlanOptionsForm({ request: { verb, clusters, options }, edited, 
       <summary>Options</summary>
       <form onSubmit={plan} onInput={edited}>
         <div class="fields">
-          {verb === "patch" && <PatchFields options={options} />}
+          {verb === "patch" && <PatchFields options={options} known={known} />}
           {verb === "stop" && (
             <label class="field">
               Deadline
@@ -40,22 +43,38 @@ export function PlanOptionsForm({ request: { verb, clusters, options }, edited, 
               />
             </label>
           )}
-          {isHostVerb(verb) && <Field name="job" label="The job that holds the host" options={options} />}
-          {(verb === "roll" || verb === "quiesce") && <Field name="nodes" label="Only these nodes" options={options} />}
+          {isHostVerb(verb) && (
+            <Field
+              name="job"
+              label="The job that holds the host"
+              example="new-disks"
+              names={known.jobs}
+              options={options}
+            />
+          )}
+          {(verb === "roll" || verb === "quiesce") && (
+            <Picker name="nodes" label="Only these nodes" names={known.nodes} options={options} />
+          )}
           {(clusters.length <= 1 || verb === "patch") && (
             <>
-              <Field name="without" label="Leave out these nodes" options={options} />
-              <Field name="leader" label="The leader, if none is recorded" options={options} />
+              <Picker name="without" label="Leave out these nodes" names={known.nodes} options={options} />
+              <LeaderField options={options} known={known} />
             </>
           )}
-          <Field name="overrides" label="Override these rules" options={options} />
+          <Field
+            name="overrides"
+            label="Override these rules"
+            example="RULE or RULE:NODE"
+            names={known.rules}
+            options={options}
+          />
         </div>
         {OPTION_ROWS.filter(([, { label, verbs }]) => label && verbs?.includes(verb)).map(([name, { label }]) => (
           <label key={name} class="check">
             <input type="checkbox" name={nameField(name)} defaultChecked={options[name] === true} /> {label}
           </label>
         ))}
-        {verb === "stop" && <PowerOffFields options={options} />}
+        {verb === "stop" && <PowerOffFields options={options} known={known} />}
         {options.wholeSite && <input type="hidden" name="site" value="true" />}
         <button type="submit">Plan with these</button>
       </form>
@@ -63,7 +82,27 @@ export function PlanOptionsForm({ request: { verb, clusters, options }, edited, 
   );
 }
 
-function PatchFields({ options }: Pick<PlanRequest, "options">) {
+interface FieldsProps {
+  readonly options: OptionValues;
+  readonly known: KnownNames;
+}
+
+function LeaderField({ options, known }: FieldsProps) {
+  const [leader, setLeader] = useState(options.leader);
+  return (
+    <label class="field">
+      The leader, if none is recorded
+      <select name={nameField("leader")} value={leader} onInput={(event) => setLeader(event.currentTarget.value)}>
+        <option value="">as detected</option>
+        {[...new Set([...known.nodes, options.leader])].filter(Boolean).map((node) => (
+          <option key={node}>{node}</option>
+        ))}
+      </select>
+    </label>
+  );
+}
+
+function PatchFields({ options, known }: FieldsProps) {
   const [policy, setPolicy] = useState(options.reboot || "if-needed");
   return (
     <>
@@ -75,17 +114,17 @@ function PatchFields({ options }: Pick<PlanRequest, "options">) {
           <option>never</option>
         </select>
       </label>
-      <Field name="hosts" label="Only these hosts" options={options} />
       <label class="field">
         Hosts at once, at most
-        <input name="parallel" type="number" min={1} defaultValue={String(options.parallel || "")} />
+        <input name="parallel" type="number" min={1} placeholder="10" defaultValue={String(options.parallel || "")} />
       </label>
-      <Field name="outage" label="Accept an outage of these clusters" options={options} />
+      <Picker name="hosts" label="Only these hosts" names={known.hosts} options={options} />
+      <Picker name="outage" label="Accept an outage of these clusters" names={known.clusters} options={options} />
     </>
   );
 }
 
-function PowerOffFields({ options }: Pick<PlanRequest, "options">) {
+function PowerOffFields({ options, known }: FieldsProps) {
   const [isSet, set] = useState(options.powerOff);
   return (
     <>
@@ -93,17 +132,41 @@ function PowerOffFields({ options }: Pick<PlanRequest, "options">) {
         <input type="checkbox" name="power-off" checked={isSet} onInput={(event) => set(event.currentTarget.checked)} />{" "}
         Then power the hosts off
       </label>
-      {isSet && <Field name="keepOn" label="Keep these hosts on" options={options} />}
+      {isSet && <Picker name="keepOn" label="Keep these hosts on" names={known.hosts} options={options} />}
     </>
   );
 }
 
-function Field({ name, label, options }: Readonly<{ name: OptionName; label: string; options: OptionValues }>) {
+interface FieldProps {
+  readonly name: OptionName;
+  readonly label: string;
+  readonly names: readonly string[];
+  readonly options: OptionValues;
+}
+
+function Picker({ name, label, names, options }: FieldProps) {
+  return <NamePicker field={nameField(name)} label={label} names={names} given={[options[name]].flat().map(String)} />;
+}
+
+/** Suggests the known names, and takes others too. */
+function Field({ name, label, names, example, options }: FieldProps & { readonly example: string }) {
   const value = [options[name]].flat().join(", ");
   return (
     <label class="field">
       {label}
-      <input name={nameField(name)} defaultValue={value} autocomplete="off" spellcheck={false} />
+      <input
+        name={nameField(name)}
+        defaultValue={value}
+        placeholder={example}
+        list={`known-${name}`}
+        autocomplete="off"
+        spellcheck={false}
+      />
+      <datalist id={`known-${name}`}>
+        {names.map((one) => (
+          <option key={one} value={one} />
+        ))}
+      </datalist>
     </label>
   );
 }

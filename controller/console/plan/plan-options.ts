@@ -18,7 +18,7 @@ import { encoded } from "../live/api.ts";
 
 export interface PlanRequest {
   readonly verb: string;
-  /** Empty for a drain or return. */
+  /** Empty for a drain, a return, and a patch of hosts. */
   readonly clusters: readonly string[];
   readonly options: OptionValues;
 }
@@ -33,7 +33,7 @@ export const namePower = ({ powerOff, powerOn }: Pick<OptionValues, "powerOff" |
   powerOff ? "power off" : powerOn ? "power on" : "";
 
 export const nameSubjects = ({ verb, clusters, options }: PlanRequest): readonly string[] =>
-  isHostVerb(verb) ? options.hosts : clusters;
+  isHostVerb(verb) || clusters.length === 0 ? options.hosts : clusters;
 
 export function addressRequest(request: PlanRequest, what: "plans" | "runs"): [path: string, body: object] {
   const { verb, clusters } = request;
@@ -87,11 +87,10 @@ export function linkPlan(verb: string, clusters: readonly string[], options: Par
 }
 
 /** The words after `muster`. */
-export function typeRequest(request: PlanRequest): string {
-  const { verb, options } = request;
+export function typeRequest({ verb, clusters, options }: PlanRequest): string {
   return [
     ...(isHostVerb(verb) ? ["host", verb] : [verb]).map(quoteWord),
-    ...(options.wholeSite ? ["--all"] : nameSubjects(request).map(quoteWord)),
+    ...(options.wholeSite ? ["--all"] : (isHostVerb(verb) ? options.hosts : clusters).map(quoteWord)),
     ...typeOptions(isHostVerb(verb) ? { ...options, hosts: [] } : options),
   ].join(" ");
 }

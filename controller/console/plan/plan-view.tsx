@@ -3,7 +3,8 @@ import type { ComponentChildren } from "preact";
 import { between, took } from "../../../shared/duration-text.ts";
 import { formatArgv, formatCount } from "../../../shared/text.ts";
 import type { OrderPlan, Plan, PlannedPhase } from "../messages.ts";
-import { nameStep, timeOfDay } from "../parts/sentence.ts";
+import { nameSome, nameStep, timeOfDay } from "../parts/sentence.ts";
+import { PatchPlan } from "../patch/patch-plan.tsx";
 
 export const listPlans = (made: Plan | OrderPlan): readonly Plan[] => ("plans" in made ? made.plans : [made]);
 
@@ -11,6 +12,8 @@ export const isRefused = (made: Plan | OrderPlan): boolean => listPlans(made).so
 
 /** A longer list begins folded. */
 const MOST_STEPS = 40;
+const MOST_CLUSTERS = 5;
+const MOST_WARNINGS = 4;
 
 const FORECAST_TONES: Readonly<Record<string, string>> = { fits: "good", "does-not-fit": "bad" };
 
@@ -28,6 +31,19 @@ export function PlanView({ made, refusals }: PlanViewProps) {
         <PlanTable plan={made} />
       </>
     );
+  const accepted = made.plans.filter((plan) => !isRefused(plan));
+  const isFolded = accepted.length > MOST_CLUSTERS;
+  const showPlan = (plan: Plan) => (
+    <section key={plan.cluster} aria-label={`Plan of ${plan.cluster}`}>
+      <h2>{plan.cluster}</h2>
+      <PlanSummary plan={plan} />
+      {isRefused(plan) && refusals(plan)}
+      <details class="options">
+        <summary>Commands and checks in {plan.cluster}</summary>
+        <PlanTable plan={plan} />
+      </details>
+    </section>
+  );
   return (
     <>
       {made.warnings.map((text) => (
@@ -38,30 +54,60 @@ export function PlanView({ made, refusals }: PlanViewProps) {
           {text}
         </p>
       ))}
-      {made.plans.map((plan) => (
-        <section key={plan.cluster} aria-label={`Plan of ${plan.cluster}`}>
-          <h2>{plan.cluster}</h2>
-          <PlanSummary plan={plan} />
-          {isRefused(plan) && refusals(plan)}
-          <details class="options">
-            <summary>Commands and checks in {plan.cluster}</summary>
-            <PlanTable plan={plan} />
-          </details>
-        </section>
-      ))}
-      <details class="options" open={made.steps.length <= MOST_STEPS}>
-        <summary>Steps ({made.steps.length})</summary>
-        <ol class="plan brief">
-          {[...made.steps.entries()].map(([index, step]) => (
-            <li key={index}>
-              <span class="phase-name">{nameStep(step)}</span> <code>{step.argv.join(" ")}</code>{" "}
-              {step.verb === "power-off" && step.argv.length === 0 && "(left as it is) "}
-              <span class="dim">{step.after.length > 0 && `after ${step.after.map((one) => one + 1).join(", ")}`}</span>
-            </li>
-          ))}
-        </ol>
-      </details>
+      {made.plans.filter(isRefused).map(showPlan)}
+      {isFolded && <SharedWarnings plans={accepted} />}
+      {made.verb === "patch" && made.steps.length > 0 && <PatchPlan steps={made.steps} />}
+      {isFolded ? (
+        <details class="options">
+          <summary>Plans of {accepted.length} clusters</summary>
+          {accepted.map(showPlan)}
+        </details>
+      ) : (
+        accepted.map(showPlan)
+      )}
+      {made.verb !== "patch" && <PlannedSteps steps={made.steps} />}
     </>
+  );
+}
+
+/** Folding the plans must not hide what users will lose. Those that concern the most clusters come first. */
+function SharedWarnings({ plans }: { readonly plans: readonly Plan[] }) {
+  const warnings = plans.flatMap(({ cluster, warnings: texts }) => texts.map((text) => ({ cluster, text })));
+  const notes = [...Map.groupBy(warnings, ({ text }) => text)]
+    .map(([text, where]) => ({ text, clusters: where.map(({ cluster }) => cluster) }))
+    .sort((a, b) => b.clusters.length - a.clusters.length)
+    .map(({ text, clusters }) => (
+      <p key={text} class="note warn">
+        <strong>{nameSome(clusters, "clusters")}:</strong> {text}
+      </p>
+    ));
+  return (
+    <>
+      {notes.slice(0, MOST_WARNINGS)}
+      {notes.length > MOST_WARNINGS && (
+        <details class="note warn">
+          <summary>More warnings ({notes.length - MOST_WARNINGS})</summary>
+          {notes.slice(MOST_WARNINGS)}
+        </details>
+      )}
+    </>
+  );
+}
+
+function PlannedSteps({ steps }: Pick<OrderPlan, "steps">) {
+  return (
+    <details class="options" open={steps.length <= MOST_STEPS}>
+      <summary>Steps ({steps.length})</summary>
+      <ol class="plan brief">
+        {[...steps.entries()].map(([index, step]) => (
+          <li key={index}>
+            <span class="phase-name">{nameStep(step)}</span> <code>{step.argv.join(" ")}</code>{" "}
+            {step.verb === "power-off" && step.argv.length === 0 && "(left as it is) "}
+            <span class="dim">{step.after.length > 0 && `after ${step.after.map((one) => one + 1).join(", ")}`}</span>
+          </li>
+        ))}
+      </ol>
+    </details>
   );
 }
 

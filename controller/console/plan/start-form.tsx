@@ -8,7 +8,7 @@ import { ApiError, type Problem, send } from "../live/api.ts";
 import { renewSession } from "../live/session.ts";
 import type { Approval, Order, OrderPlan, Plan, Run } from "../messages.ts";
 import { Command, ProblemNote } from "../parts/page-parts.tsx";
-import { addressRequest, isOrder, nameSubjects, type PlanRequest, typeRequest } from "./plan-options.ts";
+import { addressRequest, isOrder, namePower, nameSubjects, type PlanRequest, typeRequest } from "./plan-options.ts";
 import { listPlans } from "./plan-view.tsx";
 
 interface StartFormProps {
@@ -24,7 +24,12 @@ export function StartForm({ plan, request, isEdited, changed }: StartFormProps) 
   const { id, needsApproval } = plan;
   const { verb, clusters, options } = request;
   const subjects = nameSubjects(request);
-  const subject = subjects.length === 1 ? subjects[0] : `${listPlans(plan).length} clusters`;
+  const subject =
+    subjects.length === 1
+      ? subjects[0]
+      : clusters.length === 0
+        ? `${subjects.length} hosts`
+        : `${listPlans(plan).length} clusters`;
   const confirmation = options.powerOff
     ? `power off ${subject}`
     : subjects.length === 1
@@ -65,7 +70,7 @@ export function StartForm({ plan, request, isEdited, changed }: StartFormProps) 
   const also = `${reason.value === "" ? "" : ` --reason ${quoteForShell(reason.value)}`}${ticket.value === "" ? "" : ` --ticket ${quoteForShell(ticket.value)}`}`;
   return (
     <form class="start" onSubmit={start}>
-      <h2>{needsApproval ? `Ask to ${verb}` : `Start this ${verb}`}</h2>
+      <h2>{needsApproval ? `Ask to ${namePower(options) || verb}` : does}</h2>
       {needsApproval && (
         <p>
           This needs a second person: an approver, operator or admin who sees the same plan. It starts as soon as one

@@ -77,7 +77,7 @@ export function StepRow({ step, href }: { readonly step: RunStep; readonly href:
         {[outcome, progress, says].filter(Boolean).join(" · ")}
         {lookAgeMs >= 0 && (
           <span class="dim">
-            {" "}
+            {outcome || progress || says ? " · " : ""}
             checked <Age ms={lookAgeMs} /> ago
           </span>
         )}

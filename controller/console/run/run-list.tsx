@@ -1,23 +1,47 @@
-/** Runs, newest first, each with its duration as a bar beside those of the same procedure. */
+/** Runs and orders, newest first: an open order with its progress, an ended run with its duration beside those of the same procedure. */
 
 import { took } from "../../../shared/duration-text.ts";
 import { to } from "../app/router.ts";
 import { useRead } from "../app/use-read.ts";
 import { encoded } from "../live/api.ts";
 import type { RunInfo, Runs } from "../messages.ts";
-import { Labelled } from "../parts/page-parts.tsx";
+import { StepProgress } from "../parts/page-parts.tsx";
 import { dateAndTime } from "../parts/sentence.ts";
 import { State } from "../parts/state.tsx";
+import { type Column, Table } from "../parts/table.tsx";
 import { isOrderId } from "./ask-button.tsx";
 
 export function RunList({ runs }: { readonly runs: readonly RunInfo[] }) {
   if (runs.length === 0) return <p class="dim">Nothing was run yet.</p>;
+  const columns: Column<RunInfo>[] = [
+    {
+      heading: "Run",
+      cell: ({ id, verb }) => (
+        <a data-row href={to("runs", id)}>
+          {verb} <span class="dim">{id}</span>
+        </a>
+      ),
+    },
+    { heading: "State", class: "corner", cell: ({ state }) => <State is={state} /> },
+    { heading: "User", cell: ({ who }) => who },
+    { heading: "Reason", cell: ({ reason, ticket }) => [reason, ticket].filter(Boolean).join(" · ") },
+    { heading: "Began", cell: ({ startedMs }) => dateAndTime(startedMs) },
+    {
+      heading: "Duration",
+      class: "end",
+      cell: (run) => <Duration run={run} alike={runs.filter((other) => sameKind(run, other))} />,
+    },
+  ];
+  return <Table of="runs" columns={columns} rows={runs} keyOf={({ id }) => id} detail={describeRun} />;
+}
+
+function describeRun({ steps, stepsFinished, state, sentence }: RunInfo) {
+  if (steps === 0) return sentence;
   return (
-    <ul class="rows runs">
-      {runs.map((run) => (
-        <RunRow key={run.id} run={run} alike={runs.filter((other) => sameKind(run, other))} />
-      ))}
-    </ul>
+    <>
+      <StepProgress finished={stepsFinished} all={steps} state={state} />
+      {sentence}
+    </>
   );
 }
 
@@ -40,24 +64,19 @@ const sameKind = (one: RunInfo, other: RunInfo) =>
   !isOrderId(one.id) && one.verb === other.verb && clusterOf(one) === clusterOf(other) && other.state === "done";
 const durationOf = ({ startedMs, endedMs }: RunInfo) => (endedMs > 0 ? endedMs - startedMs : Date.now() - startedMs);
 
-function RunRow({ run, alike }: { readonly run: RunInfo; readonly alike: readonly RunInfo[] }) {
-  const { id, verb, state, who, reason, ticket, startedMs, sentence } = run;
+/** Only a run that has ended is compared: beside an open one, a bar would read as its progress. */
+function Duration({ run, alike }: { readonly run: RunInfo; readonly alike: readonly RunInfo[] }) {
+  const ms = durationOf(run);
+  if (run.endedMs === 0) return <span>{took(ms)} so far</span>;
   const durations = alike.map(durationOf).sort((a, b) => a - b);
   const usual = durations[Math.floor(durations.length / 2)] ?? 0;
   return (
-    <li class="row">
-      <a data-row class="name" href={to("runs", id)}>
-        {verb} <span class="dim">{id}</span>
-      </a>
-      <State is={state} />
-      <span class="seen">{dateAndTime(startedMs)}</span>
-      <span class="took">
-        {took(durationOf(run))}
-        <DurationBar ms={durationOf(run)} usualMs={usual} mostMs={Math.max(durationOf(run), ...durations)} />
-      </span>
-      <Labelled facts={{ User: who, Reason: reason, Ticket: ticket }} />
-      <span class="sentence">{sentence}</span>
-    </li>
+    <span class="took">
+      {alike.some((other) => other !== run) && (
+        <DurationBar ms={ms} usualMs={usual} mostMs={Math.max(ms, ...durations)} />
+      )}
+      {took(ms)}
+    </span>
   );
 }
 

@@ -1,0 +1,82 @@
+/** What needs a person, each with a button that leads to the choices. */
+import { to } from "../app/router.ts";
+import type { Attention, Status } from "../messages.ts";
+import { Command } from "../parts/page-parts.tsx";
+import { nameSome } from "../parts/sentence.ts";
+import { linkPlan } from "../plan/plan-options.ts";
+import { linkReturn } from "./drained-hosts.tsx";
+
+/** A paused order is reported for each of its clusters, and is one matter. */
+export const groupAttention = (attention: readonly Attention[]): Attention[][] => [
+  ...Map.groupBy(attention, ({ reason, message, command }) => `${reason} ${command} ${message}`).values(),
+];
+
+interface AttentionListProps {
+  readonly attention: readonly Attention[];
+  readonly status: Status;
+}
+
+export function AttentionList({ attention, status }: AttentionListProps) {
+  if (attention.length === 0) return null;
+  return (
+    <ul class="attention" aria-label="Needs a person">
+      {groupAttention(attention).map(([first, ...others]) => {
+        if (!first) return null;
+        const { cluster, reason, message, command } = first;
+        const [label, href] = findNextStep(first, status) ?? [];
+        const clusters = [first, ...others].map((one) => one.cluster);
+        const subject = reason.startsWith("ups-") ? "UPS" : nameSome(clusters, "clusters");
+        return (
+          <li key={`${cluster} ${reason} ${command}`}>
+            <p>
+              <strong>{subject}</strong> {message}
+            </p>
+            {href && href !== location.pathname && (
+              <a data-row class="button main" href={href}>
+                {label}
+                <span class="unseen">: {subject}</span>
+              </a>
+            )}
+            {command !== "" && <Command text={command} />}
+          </li>
+        );
+      })}
+    </ul>
+  );
+}
+
+/** Null if the console has no page about it. */
+function findNextStep({ cluster, reason, command }: Attention, status: Status): [label: string, href: string] | null {
+  if (reason.startsWith("ups-")) return ["See the UPS", "/power"];
+  const known = status.clusters.find(({ name }) => name === cluster);
+  if (!known) return null;
+  switch (reason) {
+    case "run-paused":
+      return ["Choose what to do", to("runs", known.run)];
+    case "order-paused":
+      return ["Choose what to do", to("runs", known.order)];
+    case "dead-host-answers":
+      return ["See the run", to("runs", known.run)];
+    case "approval-waiting":
+      return ["Review the request", to("approvals", cluster)];
+    case "autostart-blocked":
+      return known.run
+        ? ["Choose what to do", to("runs", known.run)]
+        : ["Plan the start", linkPlan("start", [cluster])];
+    case "cluster-stopped":
+    case "debt":
+      return ["Plan the start", linkPlan("start", [cluster])];
+    case "host-drained": {
+      const drain = status.drained.find((one) => one.command === command);
+      return drain ? ["Plan the return", linkReturn(drain)] : ["See the hosts", "/hosts"];
+    }
+    case "agent-silent":
+    case "agent-hindered":
+    case "host-removed":
+    case "nats-unreachable":
+    case "version-differs":
+      return ["See the hosts", "/hosts"];
+    default:
+      return ["See the nodes", to("clusters", cluster)];
+  }
+}
