@@ -1,134 +1,266 @@
-/** The web console in a real browser, with a real controller and a simulated cluster. Judged by the simulator's own record, and by axe. */
-import type { Browser, BrowserContext, Page } from "playwright-core";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { PAIR } from "../scenarios/atscale-clusters.ts";
-import { type Rehearsed, rehearsed } from "../support/rehearsed.ts";
+/**
+ * The web console in Chromium, with the real API in front of an in-memory orchestrator. Judged by what that is asked, and by axe.
+ * test/long/console has the same with real daemons.
+ */
+import type { Browser, Locator, Page } from "playwright-core";
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { describeMissingUps } from "../../controller/ups/describe-ups.ts";
+import { NO_UPS_STATE } from "../../controller/ups/ups-state.ts";
+import { MusterError } from "../../shared/errors.ts";
+import { type FakeOffice, fleetOf } from "../controller/api/fake-orchestrator.ts";
+import { stoppedNode } from "../support/atscale-sight.ts";
 import { barriers, openBrowser, overflow, tabTo, whySkipped } from "./support/browser.ts";
+import { operateConsole, WITHIN_MS } from "./support/operate.ts";
+import { PATCH_FAILS, PATCHED, PatchSite, REBOOTING, UP_TO_DATE } from "./support/patch-site.ts";
+import { serveConsole } from "./support/serve-console.ts";
 
-/** A busy machine is many times slower than a quiet one. */
-const WITHIN_MS = 240_000;
-const WIDE = { width: 1920, height: 1080 };
+const WIDE = { width: 1280, height: 800 };
 const PHONE = { width: 320, height: 800 };
-/** Restarts need a second person, other procedures do not. */
-const APPROVED = `${PAIR}approval: [restart]\n`;
 
-describe.skipIf(whySkipped !== "")(`the web console${whySkipped}`, { timeout: 2 * WITHIN_MS }, () => {
-  let scene: Rehearsed;
+describe.skipIf(whySkipped !== "")(`the web console${whySkipped}`, { timeout: WITHIN_MS }, () => {
   let browser: Browser;
-  let context: BrowserContext;
   let page: Page;
   const faults: string[] = [];
+  const { press, follow, see } = operateConsole(() => page, faults);
 
   beforeAll(async () => {
-    [scene, browser] = await Promise.all([rehearsed({ text: APPROVED, leader: "e2", speed: 30 }), openBrowser()]);
-    context = await browser.newContext({ viewport: WIDE, colorScheme: "light" });
-    context.setDefaultTimeout(WITHIN_MS);
-    page = await context.newPage();
+    browser = await openBrowser();
+    page = await (await browser.newContext({ viewport: WIDE })).newPage();
+    page.setDefaultTimeout(WITHIN_MS / 4);
     page.on("pageerror", (error) => faults.push(error.message));
-    // What the content security policy forbids is an error there too.
     page.on("console", (message) => {
       if (/Content Security Policy/.test(message.text())) faults.push(message.text());
     });
   }, WITHIN_MS);
-  afterAll(async () => {
-    await browser?.close();
-    await scene?.[Symbol.asyncDispose]();
-  });
+  afterEach(() => expect(faults.splice(0)).toEqual([]));
+  afterAll(() => browser?.close());
 
-  test("restarts a cluster by keyboard alone: approved on a phone, watched, paused, its controller killed and started again, resumed", async () => {
-    const { link } = await scene.call<{ link: string }>("openConsole", { who: "ann" });
-    await page.goto(link);
-    await page.getByRole("link", { name: "bi-pair", exact: true }).waitFor();
+  async function open(office: FakeOffice, path: string): Promise<void> {
+    const served = await serveConsole(office);
+    onTestFinished(() => served[Symbol.asyncDispose]());
+    await page.goto(served.link(path));
+  }
+
+  /** Whether the page fits a phone. */
+  async function measure(): Promise<void> {
+    await page.setViewportSize(PHONE);
+    if ((await overflow(page)) > 0) faults.push(`${page.url()} is wider than a phone`);
+    await page.setViewportSize(WIDE);
+  }
+
+  async function inspect(): Promise<void> {
+    faults.push(...(await barriers(page)));
+    await measure();
+  }
+
+  const table = (name: string) => page.getByRole("table", { name, exact: true });
+  const rowOf = (name: string, of = "hosts") =>
+    table(of).locator("tbody", { has: page.getByText(name, { exact: true }) });
+  const readCells = async (within: Locator) =>
+    (await within.locator("th, td").allInnerTexts()).map((text) => text.replaceAll(/\s+/g, " ").trim());
+  const readProgress = (bar: Locator) => bar.evaluate(({ value, max }) => [value, max]);
+
+  test("plans, starts, pauses and resumes a restart by keyboard alone", async () => {
+    const site = new PatchSite(3);
+    await open(site, "/");
+    await page.getByRole("link", { name: "bi-1", exact: true }).waitFor();
     expect(page.url(), "the link works once, and must not stay in the address").not.toContain("link=");
     await page.keyboard.press("j");
     await page.keyboard.press("Enter");
     await page.getByRole("link", { name: /^restart/i }).waitFor();
     await tabTo(page, /^restart/i);
     await page.keyboard.press("Enter");
-
-    await page.getByRole("button", { name: "Ask for approval" }).waitFor();
-    expect(await scene.begun()).toEqual([]);
-    expect(await page.locator(".options ~ form.start").count(), "the options come before Start").toBe(1);
+    await page.getByRole("button", { name: "Start the restart" }).waitFor();
     await tabTo(page, /^Reason/);
-    await page.keyboard.type("kernel update");
-    await tabTo(page, /^Type bi-pair/);
-    await page.keyboard.type("bi-pair");
+    await page.keyboard.type("TLS");
+    await tabTo(page, /^Type bi-1/);
+    await page.keyboard.press("Enter");
+    expect(site.started, "nothing starts before the name is typed").toEqual([]);
+    await page.keyboard.type("bi-1");
     await page.keyboard.press("Enter");
 
-    await page.waitForURL(/\/approvals\/[0-9a-f]+$/);
-    await page.getByRole("button", { name: /^Withdraw/ }).waitFor();
-    expect(await approveOnPhone()).toEqual([]);
-
-    await page.waitForURL(/\/runs\/bi-pair\.1$/);
     await page.getByRole("button", { name: /^Pause/ }).waitFor();
+    expect(site.started).toMatchObject([{ cluster: "bi-1", verb: "restart", who: "ann", reason: "TLS" }]);
     await page.keyboard.press("p");
-    await page.keyboard.type("a look first");
     await page.keyboard.press("Enter");
-    await page.getByText("Paused for").waitFor();
-
-    await scene.stage.controller.kill();
-    await page.getByText("nothing heard for").waitFor();
-    const resumed = page.waitForRequest((request) => Number(request.headers()["last-event-id"]) > 0);
-    await scene.stage.restartController();
-    await resumed;
-    await page.getByText("nothing heard for").waitFor({ state: "detached" });
-
-    // The new controller answers reads at once, and refuses requests until the old lease has run out.
-    const hasEvent = (type: string) => async () => (await scene.events("bi-pair.1")).some((one) => one.type === type);
-    await scene.until("the new controller leads", hasEvent("epoch-began"));
-    await page.getByRole("button", { name: /^Resume/ }).waitFor();
+    await see("Paused for");
+    await inspect();
     await page.keyboard.press("1");
     await page.keyboard.press("Enter");
-    await scene.until("the run is resumed", hasEvent("resumed"), () => page.locator("body").ariaSnapshot());
-    // On a busy machine it may pause again, at a deadline.
-    const { state, sentence } = await scene.settled();
-    expect(state, sentence).toBe("done");
-    await page
-      .getByText(/^UP: every node was seen up/)
-      .first()
-      .waitFor();
-    expect((await scene.stage.judge()).harm).toEqual([]);
-    expect((await scene.begun()).length, "each node is stopped once and started once").toBe(6);
-    expect(faults).toEqual([]);
+    await page.getByRole("button", { name: /^Pause/ }).waitFor();
+    expect(site.records[0]?.run).toMatchObject({ life: { is: "running" }, pauses: 1 });
   });
 
-  /** As bob, who begins at what needs a person. Returns what hinders him. */
-  async function approveOnPhone(): Promise<string[]> {
-    const { link } = await scene.call<{ link: string }>("openConsole", { who: "bob" });
-    await using phone = await browser.newContext({ viewport: PHONE, colorScheme: "dark" });
-    phone.setDefaultTimeout(WITHIN_MS);
-    const his = await phone.newPage();
-    await his.goto(link);
-    await his.getByRole("link", { name: /ann asks to restart/ }).click();
-    await his.getByText("“kernel update”").waitFor();
-    await his.getByRole("button", { name: /^Approve/ }).waitFor();
-    const found = await barriers(his);
-    if ((await overflow(his)) > 0) found.push(`${his.url()} is wider than its window`);
-    await his.getByRole("button", { name: /^Approve/ }).click();
-    await his.getByRole("dialog").getByRole("button", { name: "Approve", exact: true }).click();
-    await his.waitForURL(/\/runs\/bi-pair\.1$/);
-    return found;
-  }
+  test("leads from what needs a person to a paused patch of 3 hosts, and shows how far it is", async () => {
+    const site = new PatchSite(3).beginPatch();
+    site
+      .advance("db-1", ...PATCHED)
+      .advance("db-2", ...PATCH_FAILS)
+      .pause();
+    await open(site, "/");
+    // Seven steps of db-1 and three of db-2, of seven for each host.
+    expect(await readProgress(table("runs").getByRole("progressbar"))).toEqual([10, 21]);
+    expect(await readCells(table("clusters").locator("thead"))).toContain("State");
+    await inspect();
 
-  test.each([
-    ["1920x1080", WIDE, ["/", "/clusters/bi-pair", "/runs/bi-pair.1/1", "/runs/bi-pair.1/1/e1", "/history", "/hosts"]],
-    ["320x800", PHONE, ["/", "/clusters/bi-pair/plan/stop", "/runs/bi-pair.1", "/approvals"]],
-  ])("has no barrier for axe at %s, in light and dark, and fits", async (_, size, paths) => {
-    await page.setViewportSize(size);
-    const found: string[] = [];
-    for (const path of paths) {
-      await page.goto(new URL(path, page.url()).href);
-      await page.locator(".page-foot").waitFor();
-      if (path.includes("plan")) await page.getByRole("button", { name: "Start the stop" }).waitFor();
-      await page.emulateMedia({ colorScheme: "light" });
-      found.push(...(await barriers(page)));
-      await page.emulateMedia({ colorScheme: "dark" });
-      found.push(...(await barriers(page, ["color-contrast"])));
-      if ((await overflow(page)) > 0) found.push(`${path} is wider than its window`);
-    }
-    await page.keyboard.press("?");
-    await page.getByRole("dialog").waitFor();
-    found.push(...(await barriers(page)));
-    expect(found).toEqual([]);
+    await follow("Choose what to do");
+    await page.getByRole("button", { name: /^Go on without db-2/ }).waitFor();
+    expect(await readProgress(page.getByRole("progressbar"))).toEqual([10, 21]);
+    expect(await readCells(table("hosts"))).toEqual([
+      ...["Host", "Check", "Drain", "Patch", "Reboot", "Return"],
+      ...["db-1 ✔ patched", "✔ done 0:20", "✔ done 0:20", "✔ done 0:20", "✔ done 0:20", "✔ done 0:20"],
+      ...["db-2 ❚❚ needs a person", "✔ done 0:20", "✔ done 0:20", "✖ failed 0:20", "· waiting", "· waiting"],
+      "patch db-2: exited 100: dpkg was interrupted",
+      ...["db-3 · waiting", "· waiting", "· waiting", "· waiting", "· waiting", "· waiting"],
+    ]);
+    expect(await rowOf("db-2").getByRole("link").getAttribute("href")).toBe("/runs/bi-1.9");
+    await inspect();
+
+    site.record({ type: "order-ended", how: "aborted", verdict: "Aborted by ann" });
+    await rowOf("db-3").getByText("untouched").first().waitFor();
+    expect(await page.getByLabel("Hosts by state").textContent()).toMatch(/incomplete: 1.*untouched: 1.*patched: 1/s);
+    expect(await readProgress(page.getByRole("progressbar"))).toEqual([10, 21]);
+  });
+
+  test("plans a patch from a host's row, and takes names from pickers", async () => {
+    await open(new PatchSite(3), "/hosts");
+    await follow("Patch db-2");
+    await see("muster patch --hosts db-2 --plan");
+    expect(await readCells(rowOf("db-2"))).toEqual([
+      "db-2",
+      "updates, reboot",
+      "bi-1",
+      "if needed",
+      "if needed",
+      "bi-1",
+    ]);
+
+    await page.getByRole("group", { name: "Only these hosts" }).getByLabel("db-3").check();
+    await page.getByRole("group", { name: "Accept an outage" }).getByLabel("bi-1").check();
+    await page.getByRole("combobox", { name: "Reboot" }).selectOption("always");
+    await page.getByRole("combobox", { name: "The leader" }).selectOption("db-3");
+    await see("The options have changed");
+    await press("Plan with these");
+    await see("muster patch --leader db-3 --hosts db-2,db-3 --reboot always --outage bi-1 --plan");
+    expect(await readCells(table("hosts"))).toEqual([
+      ...["Host", "Stop", "Patch", "Reboot", "Start"],
+      ...["db-2 after the stop of bi-1", "all of bi-1", "always", "always", "all of bi-1"],
+      ...["db-3 after db-2", "all of bi-1", "always", "always", "all of bi-1"],
+    ]);
+    await inspect();
+  });
+
+  test("shows what is known of each host, and the rest as unknown", async () => {
+    const site = new PatchSite(3).beginPatch();
+    site.advance("db-1", ...UP_TO_DATE).advance("db-2", 0, 0);
+    const replaced = { programs: ["/usr/lib/libssl.so.3"], settings: [] };
+    site.observe("bi-1", "db-2", { ...site.world["db-2"], replaced });
+    site.observe("bi-1", "db-3", {});
+    site.observations.agents.delete("db-3");
+    fleetOf({}, { agents: ["db-3"], agentAgeMs: 600_000 }, site.observations);
+    await open(site, "/hosts");
+    await rowOf("db-2").getByText("Debian").waitFor();
+    await rowOf("db-2").getByText("libssl.so.3").waitFor();
+    const readFacts = async (host: string) => (await readCells(rowOf(host))).slice(2, 8);
+    const system = ["Debian GNU/Linux 12 6.1.0-27-amd64", expect.stringMatching(/^41 d ago 20/)];
+    const dated = (text: string) => expect.stringMatching(new RegExp(`^${text} \\d+ h ago$`));
+    expect(await readFacts("db-1")).toEqual([
+      ...["bi-1 ● up coordinator", ...system, dated("none"), dated("not needed"), "not needed"],
+    ]);
+    expect((await readFacts("db-2")).slice(3)).toEqual([
+      ...[dated("▲ pending"), dated("▲ needed"), "▲ needed bi-1: replaced: libssl.so.3"],
+    ]);
+    expect(await readFacts("db-3")).toEqual(["bi-1 ? unknown engine, leader", ...Array(5).fill("? unknown")]);
+    await inspect();
+
+    site.hostFacts = () => Promise.reject(new MusterError("internal", "no agent was asked"));
+    await page.reload();
+    await see("Systems, kernels and boots are unknown");
+    expect((await readFacts("db-1")).slice(1, 3)).toEqual(["? unknown", "? unknown"]);
+  });
+
+  test("keeps 300 hosts to a screenful, in which any of them can be found", async () => {
+    const site = new PatchSite(300);
+    const all = site.known.map(({ cluster }) => `cluster=${cluster.name}`).join("&");
+    await open(site, `/plan/patch?${all}`);
+    await see("25 of 300 hosts.");
+    await page.getByLabel("Find hosts").fill("bi-100");
+    await table("hosts").getByText("after db-299").waitFor();
+    const picker = page.getByRole("group", { name: "Only these hosts" });
+    await picker.getByRole("searchbox").fill("db-300");
+    expect(await page.getByText("The options have changed").count(), "a search changes no option").toBe(0);
+    await picker.getByLabel("db-300").check();
+    await picker.getByRole("searchbox").fill("db-299");
+    await picker.getByLabel("db-299").check();
+    await measure();
+    await press("Plan with these");
+    await see("--hosts db-299,db-300 --reboot if-needed --plan");
+
+    site.beginPatch();
+    for (let n = 1; n < 60; n += 3) site.advance(`db-${n}`, ...PATCHED);
+    site
+      .advance("db-200", ...REBOOTING)
+      .advance("db-298", ...PATCH_FAILS)
+      .pause();
+    await follow("Clusters");
+    await see("100 clusters");
+    expect(await page.getByRole("link", { name: "Choose what to do" }).count(), "one pause is one matter").toBe(1);
+    await page.keyboard.press("j");
+    await page.keyboard.press("Enter");
+    await see("25 of 300 hosts.");
+    expect(await readProgress(page.getByRole("progressbar"))).toEqual([20 * 7 + 5 + 3, 2_100]);
+    const counts = await page.getByLabel("Hosts by state").textContent();
+    expect(counts).toMatch(/person: 1\D+progress: 1\D+waiting: 278\D+patched: 20$/);
+    const first = await table("hosts").locator("tbody th").allInnerTexts();
+    expect(first.slice(0, 2)).toEqual(["db-298 ❚❚ needs a person", "db-200 ▶ in progress"]);
+    await measure();
+
+    await follow("Hosts");
+    await see("300 of 300 hosts present");
+    await page.getByLabel("Find hosts").fill("db-298");
+    await page.getByRole("link", { name: "Drain db-298" }).waitFor();
+    await page.getByLabel("Find hosts").fill("");
+    await press("Show all hosts");
+    expect(await table("hosts").locator("tbody").count()).toBe(300);
+  });
+
+  test("draws the battery against the stop, and nothing for what is unknown", async () => {
+    const site = new PatchSite(3);
+    const ups = {
+      ...describeMissingUps(NO_UPS_STATE),
+      ...{ name: "ups@nut", power: "mains", flags: ["OL"], charge: 90, fits: "no", sentence: "Not armed." },
+      ...{ runtimeMs: 300_000, stopMs: 480_000, reserveMs: 120_000 },
+    };
+    site.ups = { ...site.ups, describe: () => ups };
+    await open(site, "/power");
+    await see("8 min plus a reserve of 2 min");
+    const readWidths = () =>
+      page
+        .locator(".track i")
+        .evaluateAll((bars) => bars.map((bar) => bar.offsetWidth / bar.parentElement.offsetWidth));
+    expect(await readWidths()).toEqual([0.5, 0.8, 0.2].map((share) => expect.closeTo(share, 2)));
+    expect(await page.locator(".sentence-box.good").count(), "not armed is not good").toBe(0);
+    await inspect();
+
+    Object.assign(ups, { runtimeMs: -1, stopMs: -1, fits: "unknown" });
+    await see("not measured yet");
+    expect(await readWidths()).toEqual([]);
+  });
+
+  test("shows which node autostart is starting", async () => {
+    const site = new PatchSite(3);
+    site.observe("bi-1", "db-1", stoppedNode("coordinator"));
+    const decision = { sentence: "Muster is starting db-1: order.4", due: ["db-1"], watched: 3, command: "" };
+    site.autostart = { describe: () => ({ ...decision, state: "starting", isStuck: false, start: null }) };
+    await open(site, "/");
+    await see("Nothing needs a person");
+    await rowOf("bi-1", "clusters").getByText(decision.sentence).waitFor();
+    await follow("bi-1");
+    await table("nodes").waitFor();
+    expect(await rowOf("db-1", "nodes").textContent()).toMatch(/stopped\s+▶ autostart is starting it/);
+    expect(await table("nodes").getByText("autostart").count()).toBe(1);
+    await inspect();
+    await follow("Hosts");
+    await rowOf("db-1").getByText("autostart is starting it").waitFor();
   });
 });

@@ -1,22 +1,16 @@
 /** A finished run of 1,000 nodes on a phone and in a terminal. The API is real; the journal is written here, so its times are known. */
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { beforeEach, expect, onTestFinished, test } from "vitest";
+import { beforeEach, expect, test } from "vitest";
 import { openSession } from "../../controller/cli/client/session.ts";
 import { runCommandLine } from "../../controller/cli/command-line.ts";
 import { processTerminal } from "../../controller/cli/context/terminal.ts";
-import { openHttp } from "../../controller/http/http-server.ts";
-import { ConsoleAccess } from "../../controller/http/sessions/console-access.ts";
-import { rehearsalSigner } from "../../controller/http/sessions/signer.ts";
 import { fold } from "../../controller/run/model/evolve-run.ts";
 import type { Run } from "../../controller/run/model/run.ts";
 import type { RunEvent, RunEventBody } from "../../controller/run/model/run-events.ts";
-import { systemClock } from "../../shared/clock.ts";
 import { planned, record, WALL } from "../controller/api/fake-orchestrator.ts";
 import { servedEach } from "../controller/api/served.ts";
 import { clusterOf } from "../support/atscale-sight.ts";
 import { openBrowser, overflow, whySkipped } from "./support/browser.ts";
+import { serveConsole } from "./support/serve-console.ts";
 
 const WITHIN_MS = 240_000;
 const RUN = "bi-prod.1";
@@ -84,7 +78,8 @@ test.skipIf(whySkipped !== "")(
     await using browser = await openBrowser();
     const page = await browser.newPage({ viewport: { width: 320, height: 800 } });
     page.setDefaultTimeout(WITHIN_MS);
-    await page.goto(await serveConsole());
+    await using served = await serveConsole(at.office);
+    await page.goto(served.link(`/runs/${RUN}`));
     const timeline = page.getByRole("region", { name: "Timeline" });
     await timeline.getByText("The 12 longest of 1000 nodes.").waitFor();
     expect(await page.locator(".labelled div").allTextContents()).toEqual([
@@ -117,19 +112,3 @@ test.skipIf(whySkipped !== "")(
     await log.getByText("The newest 525 of 2004 entries.").waitFor();
   },
 );
-
-/** Returns a link that logs in at the run's page. */
-async function serveConsole(): Promise<string> {
-  const state = mkdtempSync(join(tmpdir(), "muster-test-"));
-  const access = new ConsoleAccess({ signer: rehearsalSigner(state), state, clock: systemClock });
-  const http = await openHttp({
-    ...{ listen: "127.0.0.1:0", certificates: undefined, browserCertificate: undefined, api: at.served, access },
-    ...{ urlAt: (port) => `http://127.0.0.1:${port}`, name: "ctl-1", log: at.log, signal: at.stop.signal },
-  });
-  onTestFinished(async () => {
-    await http.closed;
-    rmSync(state, { recursive: true, force: true });
-  });
-  http.begin(at.office, () => null);
-  return `${http.url}/runs/${RUN}#link=${access.link({ who: "ann", identity: "", key: "" }).secret}`;
-}

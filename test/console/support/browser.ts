@@ -11,7 +11,8 @@ export const openBrowser = (): Promise<Browser> => chromium.launch({ executableP
 
 /** What axe finds against a page: rule and element. */
 export async function barriers(page: Page, rules: readonly string[] = []): Promise<string[]> {
-  const axe = new AxeBuilder({ page });
+  // Otherwise it opens a second page for each result, which only pages with frames need.
+  const axe = new AxeBuilder({ page }).setLegacyMode();
   const { violations } = await (rules.length > 0 ? axe.withRules([...rules]) : axe).analyze();
   return violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${page.url()} ${id}: ${html}`));
 }

@@ -45,6 +45,7 @@ export const WALL = Date.UTC(2026, 9, 14, 22, 10);
 const AGE_MS = 1800.25;
 
 export interface FleetSpec {
+  readonly cluster?: string;
   readonly ageMs?: number;
   readonly retained?: boolean;
   /** Hosts with live agents; by default those of every node. */
@@ -67,7 +68,7 @@ export function fleetOf(
       recordObservation(observations, {
         observation: {
           ...{
-            cluster: "bi-prod",
+            cluster: spec.cluster ?? "bi-prod",
             node,
             host: node,
             probe,
@@ -235,7 +236,10 @@ export class FakeOffice implements OrchestratorApi {
     this.started.push(request);
     const made = await this.plan(request.cluster, request.verb, request.options);
     if (made.refused.length > 0) return { run: null, plan: made };
-    const run = record(runOf(made, []), "Beginning Roll call.");
+    const run = record(
+      runOf(made, [], `${request.cluster}.42`, this.cluster(request.cluster).cluster),
+      "Beginning Roll call.",
+    );
     this.records = [run, ...this.records];
     return { run, plan: made };
   }

@@ -107,7 +107,7 @@ describe.skipIf(whySkipped !== "")(`a patch night in the console${whySkipped}`, 
     await start("etcd-lab", "Ask for approval");
     await see("Withdraw");
     const bob = await logIn("bob");
-    await bob.getByRole("link", { name: /ann asks to patch/ }).click();
+    await bob.getByRole("link", { name: /^Review the request/ }).click();
     await bob.getByText(/Asked for: .*--reboot always/).waitFor();
     await confirm(/^Approve/, bob);
     await bob.close();
@@ -117,8 +117,8 @@ describe.skipIf(whySkipped !== "")(`a patch night in the console${whySkipped}`, 
     await confirm(/without etcd-2/);
     await page.locator(".about", { hasText: "took" }).waitFor();
     await inspect();
-    const reboots = page.locator(".order-steps li", { hasText: /^reboot etcd-\d.*✔ done/ }).locator(".name");
-    expect((await reboots.allTextContents()).sort()).toEqual(["reboot etcd-1", "reboot etcd-3"]);
+    const rebooted = page.locator(".stages tbody", { has: page.locator("[data-heading=Reboot] .stage.good") });
+    expect((await rebooted.locator("th").allTextContents()).sort()).toEqual(["etcd-1 ✔ patched", "etcd-3 ✔ patched"]);
     expect((await scene.status()).drained).toEqual([]);
   });
 
@@ -162,7 +162,7 @@ describe.skipIf(whySkipped !== "")(`a patch night in the console${whySkipped}`, 
     await inspect();
     await follow(/^stop bi-pair/);
     await follow(/^order\./);
-    await see("2 of 2 finished");
+    await see("2 of 2 steps");
     await visit("/history");
     await see(/^stop order\./);
   });

@@ -23,14 +23,14 @@ test(`powers the site off with an approval, cuts a hanging host, and powers it o
   await follow("Power");
   await see("No UPS is configured");
   await follow(/^Power off/);
-  await page.getByLabel("Keep these hosts on").fill("etcd-3");
+  await page.getByRole("group", { name: "Keep these hosts on" }).getByLabel("etcd-3").check();
   await press("Plan with these");
   await see("muster stop --all --keep-on etcd-3 --power-off --plan");
   await inspect();
   await start("power off etcd-lab", "Ask for approval");
   await see("Withdraw");
   const bob = await openConsole(browser, scene, "bob", faults);
-  await bob.getByRole("link", { name: /ann asks to/ }).click();
+  await bob.getByRole("link", { name: /^Review the request/ }).click();
   await bob.getByText(/Asked for: .*--power-off/).waitFor();
   await confirm(/^Approve/, bob);
   await bob.close();
@@ -93,7 +93,7 @@ test(
     await visit("/");
     await see(/Stopped: etcd-lab/);
     await inspect();
-    await follow(/^UPS On battery/);
+    await follow("See the UPS");
     await see("To start again");
     await inspect();
     await confirm(/^Disarm/);
