@@ -68,7 +68,7 @@ class Site implements Storm {
 
   async run(): Promise<void> {
     const { stage, dice: draw, judge } = this;
-    await this.#desk.apply(`${stage.scene.text}autostart: true\n`);
+    await this.#apply();
     if (this.#upsd && draw.chance(0.8)) await this.#desk.call(({ ups }) => ups.arm("ann", "a simulation"));
     await stage.pass(NOTICED_MS);
     judge.confirmRunning();
@@ -88,6 +88,12 @@ class Site implements Storm {
     }
     await this.#settle();
     if (stage.witness.faults.length > 0) return;
+    // NATS has lost even the cluster's file, and the controller that has a copy does not lead.
+    if (stage.leader?.office?.clusters().length === 0) {
+      stage.say("the lost cluster file is applied again");
+      await this.#apply();
+      await this.#settle();
+    }
     const deadlock = stage.world.explainDeadlock?.();
     if (deadlock) judge.excuses.add(deadlock);
     const office = stage.leader?.office;
@@ -100,6 +106,8 @@ class Site implements Storm {
     judgeChain(stage);
     await judgeSnapshots(stage);
   }
+
+  #apply = () => this.#desk.apply(`${this.stage.scene.text}autostart: true\n`);
 
   /** What people do before the reboots, or have under way. */
   readonly #preludes: Record<string, () => Promise<unknown>> = {
