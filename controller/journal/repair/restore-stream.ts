@@ -155,7 +155,7 @@ function followsOverruled(lost: Entry | undefined, { overruled }: Reconciliation
 
 /**
  * The events to create again. The files do not record the order across logs, so it is taken from each event's epoch and time. Within a log,
- * and across the runs of a cluster, the order is kept whatever the clock did.
+ * and across the runs of a cluster, the order is kept whatever the clock did. An order that ends in the same millisecond as its run ends after it.
  */
 export function listLostEvents(logs: ReadonlyMap<string, Reconciliation>): StoredEvent[] {
   const latest = new Map<string, WrittenAt>();
@@ -163,7 +163,8 @@ export function listLostEvents(logs: ReadonlyMap<string, Reconciliation>): Store
     const series = isRunLog(log) ? numberOf(log).series : log;
     return recreate.map(({ n, body }) => {
       const { by, event } = decodeBody(body);
-      const own = { epoch: by.epoch, atMs: (event as { atMs?: number }).atMs ?? 0 };
+      const { atMs = 0, type } = event as { atMs?: number; type?: string };
+      const own = { epoch: by.epoch, atMs, endsOrder: type === "order-ended" };
       const before = latest.get(series) ?? own;
       const at = compareTimes(before, own) > 0 ? before : own;
       latest.set(series, at);
@@ -176,6 +177,8 @@ export function listLostEvents(logs: ReadonlyMap<string, Reconciliation>): Store
 interface WrittenAt {
   readonly epoch: number;
   readonly atMs: number;
+  readonly endsOrder: boolean;
 }
 
-const compareTimes = (a: WrittenAt, b: WrittenAt): number => a.epoch - b.epoch || a.atMs - b.atMs;
+const compareTimes = (a: WrittenAt, b: WrittenAt): number =>
+  a.epoch - b.epoch || a.atMs - b.atMs || Number(a.endsOrder) - Number(b.endsOrder);

@@ -14,3 +14,9 @@ test.each([
   expect(listLostEvents(reconcileLogs(local, new Map([["wh.1", ended]])))).toMatchObject([{ log: name, n: 1 }]);
   expect(listLostEvents(reconcileLogs(local, new Map([["wh.1", continued]])))).toEqual([]);
 });
+
+test("an order that ended in the same millisecond as its run is restored after it", () => {
+  const lose = (type: string) => chainEntries({ instance: "a", epoch: 1 }, [{ type, atMs: 5 }], 1, null);
+  const local = new Map(Object.entries({ "order.1": lose("order-ended"), "wh.2": lose("run-ended") }));
+  expect(listLostEvents(reconcileLogs(local, new Map())).map(({ log }) => log)).toEqual(["wh.2", "order.1"]);
+});
