@@ -114,7 +114,7 @@ export function unknownBinding(name: string, copies: Copies): Refusal {
 }
 
 function namesLast(name: string, advised: string | null, { read, unread }: Copies): string {
-  if (advised !== null)
+  if (advised !== null && unread.length === 0)
     return `you name the last ${name}; of the copies that can be read, that of ${advised} is the newest`;
   if (findDiverged({ read, unread })) return `one copy contains all others, or you name the last ${name}`;
   const [top] = read;

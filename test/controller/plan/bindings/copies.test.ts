@@ -80,6 +80,12 @@ describe("after a power loss", () => {
     expect(rules(planned("start", world, remembered("confirmed-at-stop")))).toEqual(["leader-unread"]);
   });
 
+  test("a remembered leader is advised beside an unread copy only with a warning of the loss", () => {
+    const world = disks(control(3, "in archive recovery", 0x9000), new Unseen("the folder is empty", "unknown"));
+    const [refused] = planned("start", world, remembered("seen")).refused;
+    expect(refused?.passesWhen).toMatch(/^every copy can be read\..*--leader bi-02.*only bi-03 had are then lost$/);
+  });
+
   test("copies of different databases are never compared", () => {
     const world = disks(control(9, "shut down", 0x9000, "1"), control(3, "shut down", 0x5000));
     expect(planned("start", world).refused).toMatchObject([{ rule: "leader-unknown", override: "--leader NODE" }]);
