@@ -78,12 +78,13 @@ export function suggestCommand(typed: string, known: readonly string[], group = 
   const prefix = group === "" ? "" : `${group} `;
   const guesses = [...HINTS.keys()]
     .flatMap((word) => (word.startsWith(prefix) ? word.slice(prefix.length) : []))
-    .filter((word) => !word.includes(" ") && (word.length >= SHORTEST_MISSPELLED || word === typed.toLowerCase()));
+    .filter((word) => !word.includes(" "));
   const near = nearest(typed, [...known, ...guesses]);
   // A word is spelled much like its opposite, so a near miss of both may mean either.
   const isUnclear = (name: string) => [typed, ...near].some((other) => areOpposites(name, other));
   const meant = near
     .filter((name) => !isUnclear(name))
+    .filter((name) => known.includes(name) || name.length >= SHORTEST_MISSPELLED || name === typed.toLowerCase())
     .map((name) => (known.includes(name) ? name : HINTS.get(prefix + name)));
   return meant.length > 0 ? `did you mean ${[...new Set(meant)].join(", or ")}?` : null;
 }
