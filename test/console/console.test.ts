@@ -53,6 +53,13 @@ describe.skipIf(whySkipped !== "")(`the web console${whySkipped}`, { timeout: WI
     await measure();
   }
 
+  /** For the pages that have colours of their own. */
+  async function inspectInDark(): Promise<void> {
+    await page.emulateMedia({ colorScheme: "dark" });
+    faults.push(...(await barriers(page, ["color-contrast"])));
+    await page.emulateMedia({ colorScheme: "light" });
+  }
+
   const table = (name: string) => page.getByRole("table", { name, exact: true });
   const rowOf = (name: string, of = "hosts") =>
     table(of).locator("tbody", { has: page.getByText(name, { exact: true }) });
@@ -115,6 +122,7 @@ describe.skipIf(whySkipped !== "")(`the web console${whySkipped}`, { timeout: WI
     ]);
     expect(await rowOf("db-2").getByRole("link").getAttribute("href")).toBe("/runs/bi-1.9");
     await inspect();
+    await inspectInDark();
 
     site.record({ type: "order-ended", how: "aborted", verdict: "Aborted by ann" });
     await rowOf("db-3").getByText("untouched").first().waitFor();
@@ -172,6 +180,7 @@ describe.skipIf(whySkipped !== "")(`the web console${whySkipped}`, { timeout: WI
     ]);
     expect(await readFacts("db-3")).toEqual(["bi-1 ? unknown engine, leader", ...Array(5).fill("? unknown")]);
     await inspect();
+    await inspectInDark();
 
     site.hostFacts = () => Promise.reject(new MusterError("internal", "no agent was asked"));
     await page.reload();

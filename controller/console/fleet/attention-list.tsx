@@ -20,14 +20,14 @@ export function AttentionList({ attention, status }: AttentionListProps) {
   if (attention.length === 0) return null;
   return (
     <ul class="attention" aria-label="Needs a person">
-      {groupAttention(attention).map(([first, ...others]) => {
+      {[...groupAttention(attention).entries()].map(([index, [first, ...others]]) => {
         if (!first) return null;
         const { cluster, reason, message, command } = first;
         const [label, href] = findNextStep(first, status) ?? [];
         const clusters = [first, ...others].map((one) => one.cluster);
         const subject = reason.startsWith("ups-") ? "UPS" : nameSome(clusters, "clusters");
         return (
-          <li key={`${cluster} ${reason} ${command}`}>
+          <li key={`${index} ${cluster} ${reason}`}>
             <p>
               <strong>{subject}</strong> {message}
             </p>
