@@ -111,7 +111,7 @@ describe.skipIf(whySkipped !== "")(`the web console${whySkipped}`, { timeout: WI
     await inspect();
 
     await follow("Choose what to do");
-    await page.getByRole("button", { name: /^Go on without db-2/ }).waitFor();
+    await page.getByRole("button", { name: /without db-2/ }).waitFor();
     expect(await readProgress(page.getByRole("progressbar"))).toEqual([10, 21]);
     expect(await readCells(table("hosts"))).toEqual([
       ...["Host", "Check", "Drain", "Patch", "Reboot", "Return"],

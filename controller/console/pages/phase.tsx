@@ -4,14 +4,15 @@ import { to } from "../app/router.ts";
 import { useRead } from "../app/use-read.ts";
 import { encoded } from "../live/api.ts";
 import { useRun } from "../live/run-stream.ts";
-import type { Run } from "../messages.ts";
-import { Loading, PageFoot, ProblemNote, Title, Up } from "../parts/page-parts.tsx";
-import { GateLine, StepRow } from "../run/phase-list.tsx";
+import type { Run, RunStep } from "../messages.ts";
+import { Ago, Loading, PageFoot, ProblemNote, Title, Up } from "../parts/page-parts.tsx";
+import { State } from "../parts/state.tsx";
+import { type Column, Table } from "../parts/table.tsx";
+import { GateLine } from "../run/phase-list.tsx";
 
 /** The whole run is large: it is read again only so often, while the run's own stream keeps the page honest. */
 const AGAIN_MS = 5_000;
-/** More rows than this help nobody: the filter does. */
-const MOST_ROWS = 200;
+const FIRST_NODES = 100;
 
 export function PhasePage({ run, index }: { readonly run: string; readonly index: number }) {
   const live = useRun(run).run;
@@ -24,6 +25,22 @@ export function PhasePage({ run, index }: { readonly run: string; readonly index
   const steps = (phase?.steps ?? []).filter(({ node, state, says }) =>
     `${node} ${state} ${says}`.toLowerCase().includes(filter.value.toLowerCase()),
   );
+  const columns: Column<RunStep>[] = [
+    {
+      heading: "Node",
+      cell: ({ node }) => (
+        <a data-row href={to("runs", run, index, node)}>
+          {node}
+        </a>
+      ),
+    },
+    { heading: "State", class: "corner", cell: ({ state }) => <State is={state} /> },
+    {
+      heading: "Evidence",
+      cell: ({ outcome, progress, says }) => [outcome, progress, says].filter(Boolean).join(" · "),
+    },
+    { heading: "Checked", class: "end", cell: ({ lookAgeMs }) => lookAgeMs >= 0 && <Ago ms={lookAgeMs} /> },
+  ];
   return (
     <>
       <Up href={to("runs", run)}>{run}</Up>
@@ -43,13 +60,8 @@ export function PhasePage({ run, index }: { readonly run: string; readonly index
       )}
       <p class="dim" role="status">
         {steps.length} of {phase?.steps.length ?? 0} nodes
-        {steps.length > MOST_ROWS && `, the first ${MOST_ROWS} are shown`}
       </p>
-      <ul class="steps all">
-        {steps.slice(0, MOST_ROWS).map((step) => (
-          <StepRow key={step.node} step={step} href={to("runs", run, index, step.node)} />
-        ))}
-      </ul>
+      <Table of="nodes" columns={columns} rows={steps} keyOf={({ node }) => node} first={FIRST_NODES} />
       <PageFoot command={`muster why ${run}`} path={path} />
     </>
   );

@@ -65,7 +65,7 @@ function PhaseRow({ phase, run }: { readonly phase: RunPhase; readonly run: Run 
 
 const SIGNS: Readonly<Record<string, string>> = { done: "✔", begun: "▶", ahead: "·" };
 
-export function StepRow({ step, href }: { readonly step: RunStep; readonly href: string }) {
+function StepRow({ step, href }: { readonly step: RunStep; readonly href: string }) {
   const { node, state, outcome, says, lookAgeMs, progress } = step;
   return (
     <li class="step">
