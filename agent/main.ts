@@ -6,7 +6,7 @@ import type { AgentConfig } from "../shared/config/agent.ts";
 import type { LoadedConfig } from "../shared/config/load-config.ts";
 import { daemonCommand, guarded } from "../shared/daemon-command.ts";
 import { BUILD } from "../shared/version.ts";
-import type { SqlLogin } from "./run-statement.ts";
+import type { SqlLogin, StatementOptions } from "./run-statement.ts";
 
 const DEFAULT_CONFIG = "/etc/muster/agent.yaml";
 const NAME = "muster-agent";
@@ -53,6 +53,8 @@ program
   .option("--tls-key <file>", "its key")
   .option("--tls-server-name <name>", "the name in the server's certificate, if it is not the address")
   .option("--finally <statement>", "run this last, on a new connection, even if a statement has failed")
+  .option("--json", "print the rows of all statements as one JSON list of lists")
+  .option("--within <ms>", "give up on the statements after this time", Number)
   .action(guarded(NAME, sql));
 program
   .command("probe <definition> <node>")
@@ -91,7 +93,7 @@ async function join(controller: string, { newAuthority = false }: { newAuthority
   console.log(await joinAsAgent((await configuration()).config, controller, newAuthority));
 }
 
-async function sql(statements: string[], { finally: last, ...server }: SqlLogin & { finally?: string }): Promise<void> {
+async function sql(statements: string[], { finally: last, ...server }: SqlLogin & StatementOptions & { finally?: string }): Promise<void> {
   const { describePlace } = await import("./probes/kinds/sql-connection.ts");
   const { runStatements } = await import("./run-statement.ts");
   for (const batch of last === undefined ? [statements] : [statements, [last]])

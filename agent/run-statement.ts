@@ -20,9 +20,15 @@ export type SqlLogin = Omit<SqlQuestion, "ask" | "tls"> & {
   readonly tlsServerName?: string;
 };
 
+export interface StatementOptions {
+  readonly json?: boolean;
+  /** Milliseconds for all statements together. */
+  readonly within?: number;
+}
+
 /** Rejects with the error of the server or the system. */
 export async function runStatements(
-  server: SqlLogin,
+  { json, within, ...server }: SqlLogin & StatementOptions,
   statements: readonly string[],
   report: (line: string) => void,
 ): Promise<void> {
@@ -45,13 +51,20 @@ export async function runStatements(
       throw cause === null ? error : new Error(cause);
     })
     .finally(() => clearTimeout(timer));
+  const results: unknown[] = [];
+  const limit = within ? setTimeout(() => late.abort(), within) : undefined;
   try {
     for (const statement of statements) {
-      const rows = await connection.query(statement);
-      if (connection.hasDocuments) report(JSON.stringify(rows?.[0]));
+      const rows = await connection.query(statement).catch((error: unknown) => {
+        throw late.signal.aborted ? new Error(`${statement} did not complete within ${within} ms`) : error;
+      });
+      if (json) results.push(rows ?? []);
+      else if (connection.hasDocuments) report(JSON.stringify(rows?.[0]));
       else report(rows === null ? "done" : `done, ${formatCount(rows.length, "row")}`);
     }
+    if (json) report(JSON.stringify(results));
   } finally {
+    clearTimeout(limit);
     connection.destroy();
   }
 }

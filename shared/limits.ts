@@ -97,6 +97,8 @@ export const LIMITS = {
   strangers: 64,
   /** Options of a cluster or parameters of an action, as JSON. Lists of names have some hundred bytes. */
   optionsCharacters: 64 * KIB,
+  /** Proxies of one cluster: a balancer and a pooler on each of 32 hosts. */
+  proxies: 64,
   /** Nodes of one host. The largest host seen has eight. */
   nodesPerHost: 256,
   /** Names in one list of a request: roles of a node, probes to run. A definition has up to 20 probes. */

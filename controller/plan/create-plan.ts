@@ -26,6 +26,7 @@ import { explainChoice, recordVersions } from "./pending-restart.ts";
 import { buildPhases, knownOrder, partsOf, warnOfUnchecked } from "./phases/phases.ts";
 import { selectFirstSteps } from "./phases/rolling-phases.ts";
 import type { Facts, Part, Plan, PlannedNode, PlannedPhase, PlanRequest, Refusal } from "./plan-types.ts";
+import { planProxySteps } from "./proxy-steps.ts";
 import { probesOf } from "./required-probes.ts";
 
 export function plan(request: PlanRequest): Plan {
@@ -49,7 +50,8 @@ export function plan(request: PlanRequest): Plan {
   const drained = listDrainedNodes(request);
   const bound = resolveBindings(request, snapshot, staysStopped(request, snapshot) ? [] : parts);
   const allPhases = parts.flatMap((part, index) => buildPhases(snapshot, request, part, bound.boundNodes, index === 0));
-  const { phases, notes } = knownOrder(definition, verb, allPhases, bound.boundNodes);
+  const { phases: ordered, notes } = knownOrder(definition, verb, allPhases, bound.boundNodes);
+  const { phases, ...proxied } = planProxySteps(request, ordered, Object.values(bound.bindings)[0]?.node);
   const checked = judgeChecks({ request, snapshot, boundNodes: bound.boundNodes }, nodes, allPhases);
   const all = [
     ...(procedure === undefined ? [unknownVerb(request)] : []),
@@ -57,6 +59,7 @@ export function plan(request: PlanRequest): Plan {
     ...bound.refused,
     ...(parts.length > 0 ? refusals(request, snapshot, nodes, allPhases, bound.boundNodes) : []),
     ...checked.refused,
+    ...proxied.refused,
   ];
   const { refused, overridden } = applyOverrides(oneRemedy(snapshot, all), options.overrides);
   const choice = explainChoice(snapshot, request, nodes);
@@ -68,6 +71,7 @@ export function plan(request: PlanRequest): Plan {
     warnings: [
       ...bound.warnings,
       ...checked.warnings,
+      ...proxied.warnings,
       ...warnOfDrains(request, snapshot),
       ...selectFirstSteps(snapshot, request, bound.boundNodes).warnings,
       ...choice.warnings,
@@ -90,6 +94,7 @@ export function plan(request: PlanRequest): Plan {
     ...(drained.length > 0 ? { drained } : {}),
     ...recordVersions(snapshot, request),
     ...(Object.keys(found).length > 0 && { found }),
+    ...(proxied.proxies.length > 0 && { proxies: proxied.proxies }),
     overridden,
     ...(options.overrides.length > 0 ? { overrides: options.overrides } : {}),
     baseline: baselines(snapshot, nodes, request.facts),

@@ -9,6 +9,7 @@ import type { OptionValues, RebootPolicy } from "../../shared/plan-options.ts";
 import type { Baseline } from "../observations/condition-input.ts";
 import type { Copy } from "../observations/furthest.ts";
 import type { ObservationReader } from "../observations/observation-reader.ts";
+import type { ObservedProxy } from "./proxy-steps.ts";
 
 export type Part = "stop" | "start" | "roll";
 
@@ -88,6 +89,8 @@ export interface Debt {
   readonly was: string;
   /** The condition that holds when it is restored. */
   readonly paidBy: string;
+  /** Of a drain in a proxy, which is paid when the proxy shows the server in service. */
+  readonly proxy?: { readonly name: string; readonly server: string };
   readonly run: string;
   readonly atMs: number;
 }
@@ -109,6 +112,7 @@ export interface PlanRequest {
   readonly options: PlanOptions;
   /** Current wall time, to give the age of what is remembered, for display. Omitted for offline plans. */
   readonly wallMs?: number;
+  readonly proxies?: readonly ObservedProxy[];
 }
 
 export interface Refusal {
@@ -177,6 +181,29 @@ export interface PlannedPhase {
   readonly follows?: boolean;
   /** The binding that is recorded right before the phase's first command. */
   readonly remembers: string | null;
+  readonly proxies?: ProxyDuty;
+}
+
+/** What the proxies do around a phase. */
+export interface ProxyDuty {
+  /** Each node is drained before its command. */
+  readonly drains?: boolean;
+  /** The leader's command interrupts writes, so poolers are paused before it. */
+  readonly interrupts?: boolean;
+  /** After the leader's command, proxies are pointed at the node that takes writes. */
+  readonly routes?: boolean;
+  /** For display. */
+  readonly steps: readonly string[];
+}
+
+export interface PlannedProxy {
+  readonly name: string;
+  /** Of its definition. */
+  readonly digest: string;
+  /** The run goes on if it cannot be used. */
+  readonly isOptional: boolean;
+  /** The servers that were drained already. Missing if it was not asked. */
+  readonly drained?: readonly string[];
 }
 
 export interface PlannedBinding {
@@ -224,6 +251,8 @@ export interface Plan {
   readonly versions?: Readonly<Record<string, string>>;
   /** By node: the options that its agent had found or pinned. Missing if there are none. */
   readonly found?: Readonly<Record<string, Cluster["options"]>>;
+  /** Missing if the run uses none. */
+  readonly proxies?: readonly PlannedProxy[];
   /** Other clusters on the hosts that it reboots. */
   readonly neighbours?: readonly string[];
   /** Refusals that a person overrode. */

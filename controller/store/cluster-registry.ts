@@ -9,6 +9,7 @@ import { MusterError } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/log.ts";
 import type { HeldDefinitions } from "../../shared/products/held-definitions.ts";
 import { type Definitions, describeInvalid } from "../../shared/products/load-products.ts";
+import { getServedCluster } from "../proxies/proxy-target.ts";
 
 export interface KnownCluster {
   readonly cluster: Cluster;
@@ -92,9 +93,9 @@ export class ClusterRegistry {
     );
   }
 
-  /** The host on which a cluster file declares this node; null if none does. */
+  /** The host on which a cluster file declares this node or proxy; null if none does. */
   hostOf(cluster: string, node: string): string | null {
-    return this.#hosts.get(cluster)?.get(node) ?? null;
+    return this.#hosts.get(getServedCluster(cluster))?.get(node) ?? null;
   }
 
   /** Makes the stored files the known clusters. */
@@ -116,7 +117,8 @@ export class ClusterRegistry {
     try {
       const read = this.#read(cluster, stored);
       this.known.set(cluster, { ...read, text: stored.text, version: stored.version, warning: "" });
-      this.#hosts.set(cluster, new Map(read.cluster.nodes.map(({ name, host }) => [name, host])));
+      const { nodes, proxies = [] } = read.cluster;
+      this.#hosts.set(cluster, new Map([...nodes, ...proxies].map(({ name, host }) => [name, host])));
       this.#unread.delete(cluster);
     } catch (error) {
       const { file, text } = stored;
@@ -180,7 +182,7 @@ export class ClusterRegistry {
     const product = newest ? (newest as Read).cluster.product : productOf(file, text);
     for (const digest of product === null ? [] : held.digests(product)) {
       const definition = held.find(product ?? "", digest);
-      const read = definition && readWith(new Map([[definition.product, definition]]));
+      const read = definition && readWith(new Map([...definitions, [definition.product, definition]]));
       if (read) return read;
     }
     if (newest) return newest;

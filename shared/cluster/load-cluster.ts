@@ -18,6 +18,7 @@ import { memoizeLast } from "../memoize-last.ts";
 import type { Definitions } from "../products/load-products.ts";
 import { sameValue } from "../state/same-value.ts";
 import type { Cluster, ClusterNode } from "./cluster.ts";
+import { findProxyProblems, readProxies } from "./proxies.ts";
 import { type ClusterFile, clusterFileSchema } from "./schema.ts";
 
 export function loadCluster(
@@ -95,6 +96,10 @@ function validateCluster(definitions: Definitions, file: string, text: string, f
   }
   const { value } = document;
   if (value && definition) problems.push(...nodeOptionProblems(file, document, value, definition));
+  const proxies = readProxies(value?.proxies ?? {}, definitions);
+  if (value && definition)
+    for (const { path, ...problem } of findProxyProblems(proxies, Object.keys(value.nodes), definition, definitions))
+      problems.push({ file, line: document.lineOf(["proxies", ...path]), ...problem });
   if (problems.length > 0 || !value || !definition || !options?.ok) {
     throw new InputError(problems.toSorted((a, b) => a.line - b.line).slice(0, LIMITS.problems));
   }
@@ -113,6 +118,7 @@ function validateCluster(definitions: Definitions, file: string, text: string, f
     ...(stated.length > 0 && { stated }),
     ...approvalOf(value),
     ...(value.autostart && { autostart: true }),
+    ...(proxies.length > 0 && { proxies }),
     ...(value.windows && { windows: value.windows }),
     fileDigest,
   };
@@ -172,10 +178,14 @@ function productProblems(
   { product }: PartialCluster,
   definitions: Definitions,
 ): Problem[] {
+  if (product !== null && definitions.get(product)?.proxy) {
+    const fix = "name it under `proxies` in the file of the cluster behind it";
+    return [{ file, line: lineOf(["product"]), message: `${product} is a proxy, not a cluster`, fix }];
+  }
   if (product === null || definitions.has(product)) return [];
   const invalid = definitions.invalid?.get(product);
   if (invalid) return [...invalid];
-  const fix = oneOf(product, [...definitions.keys()], "none is installed");
+  const fix = oneOf(product, [...definitions.keys()].filter((name) => !definitions.get(name)?.proxy), "none is installed");
   return [{ file, line: lineOf(["product"]), message: `unknown product "${product}"`, fix }];
 }
 

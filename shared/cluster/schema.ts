@@ -6,6 +6,7 @@ import { z } from "zod";
 import { PROCEDURES } from "../definition/procedures.ts";
 import { allowPhrases } from "../document/fit-schema.ts";
 import { allowSpellings } from "../document/read.ts";
+import { createProxiesSchema } from "./proxies.ts";
 import { windowsSchema } from "./windows.ts";
 
 /** Cluster names become one token of a NATS subject and the first part of a run's id. */
@@ -48,6 +49,8 @@ export const clusterFileSchema = z.strictObject({
   approval: z.union([z.boolean(), z.array(z.enum(PROCEDURES))]).default(false),
   /** Whether Muster starts the nodes that ran before their host rebooted. */
   autostart: z.boolean().default(false),
+  /** The load balancers and poolers in front of it. */
+  proxies: createProxiesSchema(hostName).optional(),
   /** When disruptive runs may begin; at any time if left out. */
   windows: windowsSchema.optional(),
   /** The options that the product's definition declares. */

@@ -11,6 +11,7 @@ import { expression, name, parameterName, type selectorSchema, template, valueNa
 import type { heldSchema, phaseSchema } from "./schema/phase-schema.ts";
 import { type CommandProbe, type ProbeDefinition, probeSchema } from "./schema/probe-schema.ts";
 import { type firstPhaseSchema, procedureSchema, type rollSchema } from "./schema/procedure-schema.ts";
+import { proxySchema } from "./schema/proxy-schema.ts";
 import { checkSchema, noteSchema, requirementSchema, ruleSchema } from "./schema/rule-schema.ts";
 import { discoverySchema, serverSchema } from "./schema/server-schema.ts";
 
@@ -103,6 +104,8 @@ export const definitionSchema = z.strictObject({
   discovery: discoverySchema.optional(),
   procedures: z.record(name, procedureSchema),
   shortcuts: z.record(name, shortcutSchema).optional(),
+  /** Makes it the definition of a proxy, which cluster files name under `proxies`. */
+  proxy: proxySchema.optional(),
 });
 
 export type DefinitionFile = z.infer<typeof definitionSchema>;

@@ -1,6 +1,7 @@
 import { atscale } from "./atscale/cluster.ts";
 import { etcd } from "./etcd/database.ts";
 import { galera } from "./galera/database.ts";
+import { galeraBehindHaproxy } from "./galera-proxy/database.ts";
 import type { Hosts } from "./hosts.ts";
 import type { Image } from "./image.ts";
 import { mongodb } from "./mongodb/database.ts";
@@ -8,6 +9,7 @@ import { mysql } from "./mysql/database.ts";
 import { ocient } from "./ocient/cluster.ts";
 import { patroni } from "./patroni/database.ts";
 import { patroniWithEtcd } from "./patroni-etcd/cluster.ts";
+import { patroniBehindProxies } from "./patroni-proxy/database.ts";
 import { poweredSite } from "./power/cluster.ts";
 import { rabbitmq } from "./rabbitmq/database.ts";
 import { redis } from "./redis/database.ts";
@@ -46,8 +48,10 @@ export const listClusters = (variant: Variant): Readonly<Record<string, LabClust
   singlestore,
   patroni: clusterOf(patroni, variant),
   "patroni-etcd": patroniWithEtcd(variant),
+  "patroni-proxy": clusterOf(patroniBehindProxies, variant),
   power: poweredSite(variant),
   galera: clusterOf(galera, variant),
+  "galera-proxy": clusterOf(galeraBehindHaproxy, variant),
   mysql: clusterOf(mysql, variant),
   redis: clusterOf(redis, variant),
   mongodb: clusterOf(mongodb, variant),

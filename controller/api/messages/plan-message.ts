@@ -96,6 +96,7 @@ function phaseView(
     does: invocations(cluster, definition, phase.action, phase.nodes, phase.each, parameterValue),
     reads: bindingOf(phase.on) ?? "",
     remembers: phase.remembers ?? "",
+    proxySteps: [...(phase.proxies?.steps ?? [])],
   };
 }
 

@@ -16,6 +16,7 @@ import { noFacts, type PlanOptions, type PlanRequest } from "../../plan/plan-typ
 import { resolvePlanOptions, withRunOptions } from "../../plan/run-options.ts";
 import { runbookWork } from "../../plan/runbook/runbook-work.ts";
 import { shownValue } from "../../plan/runbook/typed-command.ts";
+import { listProxyTargets } from "../../proxies/proxy-target.ts";
 import { knownProducts } from "./known-products.ts";
 
 export interface OfflineRequest {
@@ -29,7 +30,9 @@ export interface OfflineRequest {
 
 /** Throws InputError with every problem of the files and of the given names. */
 export function offlinePlan(request: OfflineRequest): PlanMessage {
-  const { cluster: declared, definition } = loadCluster(request.file, knownProducts(request.file));
+  const definitions = knownProducts(request.file);
+  const { cluster: declared, definition } = loadCluster(request.file, definitions);
+  const proxies = listProxyTargets(declared, ({ product }) => definitions.get(product));
   const cluster = withRunOptions(declared, definition, request.options.set);
   const capture = request.capture === null ? null : loadCapture(request.capture, cluster, definition);
   const asked: PlanRequest = {
@@ -39,6 +42,7 @@ export function offlinePlan(request: OfflineRequest): PlanMessage {
     readObservation: capture ? captureReader(capture, definition) : noObservations,
     probing: capture ? "capture" : "none",
     facts: noFacts,
+    proxies: proxies.map((target) => ({ ...target, state: null })),
     options: resolvePlanOptions(cluster, definition, request.options),
   };
   const made = plan(asked);

@@ -104,7 +104,7 @@ export interface CloseRunDependencies {
  * Returns at once. An agent that is away keeps its entries, which does no harm.
  */
 export function closeRun({ agents, log }: CloseRunDependencies, run: Run): void {
-  for (const host of new Set(run.cluster.nodes.map((node) => node.host))) {
+  for (const host of new Set([...run.cluster.nodes, ...(run.cluster.proxies ?? [])].map(({ host }) => host))) {
     agents.closeRun(host, run.id).catch((error: unknown) => {
       log.warn({ host, run: run.id, err: error }, "cannot tell an agent that the run is closed");
     });

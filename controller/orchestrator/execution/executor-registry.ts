@@ -8,6 +8,7 @@ import { withFeatureFlags } from "../../../shared/definition/feature-flags.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import type { Logger } from "../../../shared/log.ts";
 import type { HeldDefinitions } from "../../../shared/products/held-definitions.ts";
+import { getServedCluster, listProxyTargets } from "../../proxies/proxy-target.ts";
 import type { Run } from "../../run/model/run.ts";
 import type { RunEvent } from "../../run/model/run-events.ts";
 import { RunExecutor, type RunExecutorDependencies } from "./run-executor.ts";
@@ -41,7 +42,8 @@ export class ExecutorRegistry extends EventEmitter<{ ended: [Run] }> {
 
   /** Call this when something of the cluster was observed. */
   wake(cluster: string): void {
-    for (const executor of this.#executors.values()) if (executor.run.cluster.name === cluster) executor.wake();
+    const served = getServedCluster(cluster);
+    for (const executor of this.#executors.values()) if (executor.run.cluster.name === served) executor.wake();
   }
 
   /** Resolves when no executor is active any more. */
@@ -60,6 +62,10 @@ export class ExecutorRegistry extends EventEmitter<{ ended: [Run] }> {
     const executor: RunExecutor = new RunExecutor(run, withFeatureFlags(definition, run.cluster.options), {
       ...rest,
       log,
+      proxies: listProxyTargets(run.cluster, ({ name, product }) => {
+        const digest = run.plan.proxies?.find((one) => one.name === name)?.digest;
+        return digest === undefined ? null : (held.find(product, digest) ?? definitions.get(product));
+      }),
       onChange: (event) => onEvent(executor.run, event),
     });
     this.#executors.set(run.id, executor);

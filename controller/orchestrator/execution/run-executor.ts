@@ -17,6 +17,7 @@ import { nodeMessage } from "../../agents/node-message.ts";
 import { FOR_START, type ProbeScheduler, RUN_HEARTBEAT_MS, USUAL } from "../../agents/probe-scheduler.ts";
 import type { ObservationStore } from "../../observations/observation-store.ts";
 import { isReboot } from "../../plan/reboots.ts";
+import type { ProxyTarget } from "../../proxies/proxy-target.ts";
 import { maxObservationAge, scaledDeadline } from "../../run/decide/deadlines.ts";
 import { decide } from "../../run/decide/decide-run.ts";
 import type { Effect, UnstampedEvent } from "../../run/decide/decision.ts";
@@ -29,6 +30,7 @@ import { type OperatorRequest, validateRequest } from "../../run/operator-reques
 import { CommandDeliveries } from "./command-deliveries.ts";
 import { JournalledRun, type JournalledRunDependencies } from "./journalled-run.ts";
 import { Alarm, DecisionPace, StallDetector } from "./pacing.ts";
+import { isProxyCommand, ProxyCalls, SENT_WITHIN_MS } from "./proxy-calls.ts";
 
 /** Interval for checking timers and deadlines when nothing else happens and no probe is due sooner. */
 const TICK_MS = 1_000;
@@ -51,6 +53,8 @@ export interface RunExecutorDependencies extends JournalledRunDependencies {
   readonly findRebootObstacle: (run: Run, node: string, host: string) => Promise<string | null>;
   /** The decision function. The simulation replaces it to test deliberate bugs. */
   readonly decider?: typeof decide | undefined;
+  /** Those that the plan uses. */
+  readonly proxies?: readonly ProxyTarget[];
   /** Called after each event and each new sentence. */
   readonly onChange: (event: RunEvent | null) => void;
 }
@@ -61,6 +65,7 @@ export class RunExecutor {
   readonly #dependencies: RunExecutorDependencies;
   readonly #run: JournalledRun;
   readonly #deliveries: CommandDeliveries;
+  readonly #proxies: ProxyCalls;
   readonly #requests = new RequestQueue();
   readonly #over = new AbortController();
   readonly #alarm: Alarm;
@@ -85,6 +90,7 @@ export class RunExecutor {
       onAnswer: (id) => this.#run.acknowledge(id),
       onChange: this.wake,
     });
+    this.#proxies = new ProxyCalls(dependencies.proxies ?? [], dependencies.probeScheduler, this.#deliveries);
   }
 
   /** As the journal has it. */
@@ -149,6 +155,7 @@ export class RunExecutor {
       now: clock.now(),
       speed,
       timers: this.#timers,
+      proxies: this.#proxies.targets,
     };
     const decision = decider(run, input);
     this.#run.noteWait(waitsForDatabase(run, input, decision));
@@ -161,7 +168,10 @@ export class RunExecutor {
     );
     const mode = currentPhase(run)?.phase.plan.part === "start" ? FOR_START : USUAL;
     probeScheduler.watch(run.cluster, this.definition, wanted);
-    const dueMs = probeScheduler.request(run.cluster, this.definition, wanted, RUN_HEARTBEAT_MS, mode);
+    const dueMs = Math.min(
+      probeScheduler.request(run.cluster, this.definition, wanted, RUN_HEARTBEAT_MS, mode),
+      this.#proxies.request(decision.effects),
+    );
     this.#alarm.set(clock.now() + Math.min(dueMs, this.#staggerEndsIn(run), Math.max(TICK_MS, TICK_FLOOR_MS * speed)));
     for (const { id, node } of decision.effects.filter((effect) => effect.do === "settle"))
       this.#deliveries.deliver(id, this.#hostOf(node), async (delivery) =>
@@ -197,8 +207,13 @@ export class RunExecutor {
       return true;
     }
     const decidedMs = this.#dependencies.clock.now();
+    const { clock, speed } = this.#dependencies;
+    const isWanted = () => this.#dependencies.mayIssue() && clock.now() <= decidedMs + SENT_WITHIN_MS * speed;
     await this.#run.append(drafts);
-    for (const draft of drafts) if (draft.type === "command-issued") this.#send(draft, decidedMs);
+    for (const draft of drafts) {
+      if (draft.type === "command-issued") this.#send(draft, decidedMs);
+      if (draft.type === "proxy-command-issued") this.#proxies.send(draft, isWanted);
+    }
     return drafts.length > 0;
   }
 
@@ -254,7 +269,8 @@ export class RunExecutor {
 
   async #takeResults(): Promise<void> {
     const results = this.#deliveries.takeResults();
-    await this.#run.append(results.map((result) => ({ type: "command-ended", ...result })));
+    const typeOf = (id: string) => (isProxyCommand(this.#run.current, id) ? "proxy-command-ended" : "command-ended");
+    await this.#run.append(results.map((result) => ({ type: typeOf(result.id), ...result })));
   }
 
   async #takeRequests(): Promise<void> {

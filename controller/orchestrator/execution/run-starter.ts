@@ -170,7 +170,8 @@ export class RunStarter {
       ticket,
       onPause,
       options: resolvePlanOptions(cluster, definition, options),
-      owed: debts,
+      // Nothing can be restored in a proxy that the file no longer names.
+      owed: debts.filter(({ proxy }) => !proxy || cluster.proxies?.some(({ name }) => name === proxy.name)),
       ...(order ? { order } : {}),
       ...(key === undefined ? {} : { key }),
       ...(approval ? { approval } : {}),

@@ -3,6 +3,7 @@
 import { systemClock } from "../../../shared/clock.ts";
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
+import type { HeldDefinitions } from "../../../shared/products/held-definitions.ts";
 import { FOR_START, type ProbeMode, USUAL } from "../../agents/probe-scheduler.ts";
 import { resolveBinding } from "../../observations/bindings.ts";
 import { ROLL_CALL_PROBE } from "../../observations/node-evaluation.ts";
@@ -15,6 +16,7 @@ import { type ClusterSnapshot, evaluateState, goalOf, nodeStateNow } from "../..
 import { partsOf } from "../../plan/phases/phases.ts";
 import type { Facts, Plan, PlannedNode, PlanOptions } from "../../plan/plan-types.ts";
 import { probesOf } from "../../plan/required-probes.ts";
+import { observeProxies } from "./observe-proxies.ts";
 import { type ProbeAllDependencies, probeAll } from "./probe-all.ts";
 
 /** Interval between two probes of listings that disagree. Real time. */
@@ -28,6 +30,8 @@ const TREND_MS = 5_000;
 const INTRUSIVE_WITHIN_MS = 40_000;
 
 export interface LivePlannerDependencies extends ProbeAllDependencies {
+  /** For the definitions of proxies. */
+  readonly held?: HeldDefinitions;
   /** Gives the age of recorded bindings, for display. */
   readonly wall?: () => number;
   /** Observations with this token or a later one serve as the first round of a plan. */
@@ -50,9 +54,11 @@ export async function livePlan(
     probeForPlan(dependencies, cluster, definition, facts, { ...options, verb }, mode, floor);
   const wallMs = dependencies.wall?.();
   const about = { cluster, definition, verb, facts, options, ...(wallMs === undefined ? {} : { wallMs }) };
-  const made = (readObservation: ObservationReader) => plan({ ...about, readObservation, probing: "live" });
+  const observing = cluster.proxies && observeProxies(dependencies, cluster, verb, options);
   for (let floor = dependencies.shownFloor; ; floor = undefined) {
     const readObservation = await probe(floor);
+    const proxies = observing ? await observing : [];
+    const made = (read: ObservationReader) => plan({ ...about, proxies, readObservation: read, probing: "live" });
     const awaited = listAwaited({ cluster, definition, readObservation, baseline: facts.baseline }, verb, options);
     if (awaited.length > 0) {
       // Any other refusal would advise on copies that are only about to be read.

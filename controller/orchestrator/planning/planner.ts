@@ -5,7 +5,7 @@ import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import { warnOfNearAgents } from "../../../shared/cluster/names.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { MusterError } from "../../../shared/errors.ts";
-import { definitionName, INVALID_DIGEST } from "../../../shared/products/held-definitions.ts";
+import { definitionName, type HeldDefinitions, INVALID_DIGEST } from "../../../shared/products/held-definitions.ts";
 import { type Definitions, describeInvalid } from "../../../shared/products/load-products.ts";
 import { VERSION } from "../../../shared/version.ts";
 import type { PresenceCollector } from "../../agents/presence-collector.ts";
@@ -56,6 +56,7 @@ export interface PlannerDependencies {
   readonly runs: RunRegistry;
   readonly orderRegistry: OpenWork;
   readonly definitions: ReadonlyMap<string, Definition>;
+  readonly held: HeldDefinitions;
   readonly facts: (cluster: string) => Facts;
   readonly observations: ObservationStore;
   readonly probeScheduler: ProbeScheduler;
@@ -106,6 +107,7 @@ export class Planner {
     const planning = {
       ...this.#probing(),
       facts,
+      held: this.#dependencies.held,
       wall: () => clock.wall(),
       known: clusters.known,
       unusable: clusters.listUnusable(),

@@ -9,6 +9,7 @@ import { plannedOnDeadHost, saysDead } from "../model/evolve-host-dead.ts";
 import { currentPhase, getActingNode, type Run } from "../model/run.ts";
 import { summaryOf } from "../model/run-summary.ts";
 import { shortList } from "../model/truncate-evidence.ts";
+import { decideProxies } from "../proxies/decide-proxies.ts";
 import { scaledDeadline } from "./deadlines.ts";
 import type { Decision, DecisionInput } from "./decision.ts";
 import { abortInstead, abortingAtPause, pause } from "./pause-run.ts";
@@ -23,7 +24,7 @@ import { watching } from "./timers.ts";
 const SETTLE_WITHIN_MS = 60_000;
 
 export function decide(run: Run, input: DecisionInput): Decision {
-  const decision = decideNext(run, input);
+  const decision = decideProxies(run, input, decideNext(run, input));
   return run.onPause === "abort" ? abortingAtPause(decision) : decision;
 }
 

@@ -1,6 +1,7 @@
 /** The input and the result of `decide`. */
 import type { Definition } from "../../../shared/definition/schema.ts";
 import type { ObservationStore } from "../../observations/observation-store.ts";
+import type { ProxyTarget } from "../../proxies/proxy-target.ts";
 import type { RunEventBody } from "../model/run-events.ts";
 import type { Timers } from "./timers.ts";
 
@@ -13,6 +14,8 @@ export interface DecisionInput {
   readonly speed: number;
   /** Since when conditions hold and waits last. Not in the journal: starts from zero after a crash. */
   readonly timers: Timers;
+  /** Those that the plan uses. */
+  readonly proxies?: readonly ProxyTarget[];
 }
 
 /** A decided event. Time and token are added when it is written to the journal. */
@@ -32,7 +35,10 @@ export type Effect =
       readonly confirmAtMs?: number;
     }
   /** Ask the agent for the outcome of a command. */
-  | { readonly do: "settle"; readonly node: string; readonly id: string };
+  | { readonly do: "settle"; readonly node: string; readonly id: string }
+  | { readonly do: "probe-proxy"; readonly proxy: string; readonly floor: number }
+  /** Ask for the outcome of a proxy's command, unless it is being delivered. */
+  | { readonly do: "settle-proxy"; readonly proxy: string; readonly id: string };
 
 export interface Decision {
   /** What is being done or waited for, where and why. Shown by `muster why`. */

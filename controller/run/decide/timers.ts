@@ -31,6 +31,8 @@ export interface Timers {
   readonly rulesSinceMs: number | null;
   /** By check and node: since when it holds up the next command. */
   readonly checks: ReadonlyMap<string, number>;
+  /** By key: since when something about a proxy is waited for. */
+  readonly proxies?: ReadonlyMap<string, number>;
 }
 
 export interface AwaitedPause {

@@ -29,6 +29,7 @@ export const ENTRY_TYPES = [
   "run-began",
   "run-ended",
   "ended",
+  "proxy",
 ] as const;
 export type EntryType = (typeof ENTRY_TYPES)[number];
 

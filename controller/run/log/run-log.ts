@@ -23,9 +23,9 @@ export function runLog(
   const [first] = events;
   if (first?.type !== "run-created") return [];
   const past = { plan: planFromJournal(first.plan), ended: endings(events), held: holders(events), events, invoked };
-  const ends = new Map(events.flatMap((event, index) => (event.type === "command-ended" ? [[event.id, index]] : [])));
+  const ends = new Map(events.flatMap((event, index) => (isEnding(event) ? [[event.id, index]] : [])));
   return events.flatMap((event, index) => {
-    const last = 1 + (event.type === "command-issued" ? (ends.get(event.id) ?? index) : index);
+    const last = 1 + ("action" in event ? (ends.get(event.id) ?? index) : index);
     const entry = last > after && !("ignorable" in event) ? entryOf(event, index, past) : null;
     return entry === null ? [] : [{ atMs: event.atMs, ...entry, n: index + 1, last }];
   });
@@ -33,7 +33,7 @@ export function runLog(
 
 interface Past {
   readonly plan: Plan;
-  readonly ended: ReadonlyMap<string, EventOf<"command-ended">>;
+  readonly ended: ReadonlyMap<string, Ending>;
   readonly held: ReadonlyMap<string, Holder>;
   readonly events: readonly RunEvent[];
   readonly invoked: (command: EventOf<"command-issued">) => Invoked | null;
@@ -85,6 +85,18 @@ function entryOf(event: RunEvent, index: number, past: Past): EntryContent | nul
     }
     case "debt-paid":
       return { type: "debt-paid", node: event.node, says: `seen restored: ${event.what}` };
+    case "proxy-command-issued": {
+      const { says, command } = commandEntry(event, past.ended.get(event.id), null, undefined);
+      const about = Object.entries(event.parameters).flatMap(([name, value]) => (value ? [`${name} ${value}`] : []));
+      const entry = at(past, { ...event, node: event.proxy }, "proxy", `${says} (${about.join("; ")})`);
+      return { ...entry, ...(command && { command }) };
+    }
+    case "proxies-drained":
+      return at(past, event, "proxy", `the wait for connections to ${event.nodes.join(", ")} is over`);
+    case "proxies-routed":
+      return at(past, event, "proxy", event.leader ? `${event.leader} takes writes` : "no leader was seen in time");
+    case "proxy-command-ended":
+      return null;
     default:
       return decided(event);
   }
@@ -185,7 +197,11 @@ const named = ({ node, detail }: { readonly node: string; readonly detail: strin
 const holdersText = (held: readonly Holder[]) => held.map(({ says }) => says).join("; ");
 
 const endings = (events: readonly RunEvent[]) =>
-  new Map(events.flatMap((event) => (event.type === "command-ended" ? [[event.id, event]] : [])));
+  new Map(events.flatMap((event) => (isEnding(event) ? [[event.id, event]] : [])));
+
+type Ending = EventOf<"command-ended" | "proxy-command-ended">;
+const isEnding = (event: RunEvent): event is Ending =>
+  event.type === "command-ended" || event.type === "proxy-command-ended";
 
 const holders = (events: readonly RunEvent[]) =>
   new Map(

@@ -5,6 +5,7 @@ import { planFromJournal } from "../../plan/plan-types.ts";
 import { copyAlways, copyOnce, type EditMap } from "../edit-maps.ts";
 import { commandEnded, commandIssued } from "./evolve-command.ts";
 import { hostDead } from "./evolve-host-dead.ts";
+import { evolveProxies, noteCommand, noteTakeover } from "./evolve-proxies.ts";
 import { rebind, resumed, retryAsked, skipped } from "./evolve-request.ts";
 import type { Achieved, Run, Step } from "./run.ts";
 import type { RunEvent } from "./run-events.ts";
@@ -26,6 +27,7 @@ export function evolve(run: Run, event: RunEvent, edit: EditMap = copyAlways): R
     case "epoch-began":
       return {
         ...next,
+        ...noteTakeover(run),
         waited: waitedUntil(run, event.atMs),
         epoch: event.epoch,
         floor: event.token,
@@ -64,7 +66,7 @@ export function evolve(run: Run, event: RunEvent, edit: EditMap = copyAlways): R
         edit,
       );
     case "command-issued":
-      return commandIssued(next, event, edit);
+      return commandIssued(Object.assign(next, noteCommand(run, event.phase)), event, edit);
     case "command-ended":
       return commandEnded(next, event, edit);
     case "step-seen": {
@@ -88,12 +90,17 @@ export function evolve(run: Run, event: RunEvent, edit: EditMap = copyAlways): R
     case "remembered":
       return { ...next, remembered: { ...run.remembered, [event.binding]: { ...boundOnly(event), atMs: event.atMs } } };
     case "debt-owed": {
-      const { node, what, was, paidBy } = event;
+      const { node, what, was, paidBy, proxy } = event;
       return {
         ...next,
-        debts: [...run.debts, { node, what, was, paidBy, run: run.id, atMs: event.atMs }],
+        debts: [...run.debts, { node, what, was, paidBy, ...(proxy && { proxy }), run: run.id, atMs: event.atMs }],
       };
     }
+    case "proxy-command-issued":
+    case "proxy-command-ended":
+    case "proxies-drained":
+    case "proxies-routed":
+      return evolveProxies(next, event);
     case "debt-paid":
       return { ...next, debts: run.debts.filter((debt) => debt.node !== event.node || debt.what !== event.what) };
     case "paused":

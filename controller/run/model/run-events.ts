@@ -4,6 +4,7 @@
  * lead then (controller/store/known-events.ts).
  */
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
+import type { ProxyAction } from "../../../shared/definition/schema/proxy-schema.ts";
 import type { Excerpt } from "../../../shared/parsers/error-lines.ts";
 import type { GivenApproval } from "../../approvals/approval.ts";
 import type { Copy } from "../../observations/furthest.ts";
@@ -155,7 +156,28 @@ export type RunEventBody =
       readonly what: string;
       readonly was: string;
       readonly paidBy: string;
+      readonly proxy?: NonNullable<Debt["proxy"]>;
     }
+  | {
+      readonly type: "proxy-command-issued";
+      readonly id: string;
+      readonly phase: number;
+      readonly proxy: string;
+      readonly action: ProxyAction;
+      readonly parameters: Readonly<Record<string, string>>;
+    }
+  /** From here on, only observations of that proxy that carry at least `token` count. */
+  | {
+      readonly type: "proxy-command-ended";
+      readonly id: string;
+      readonly ended: Ended;
+      readonly tail: readonly string[];
+      readonly token: number;
+    }
+  /** The wait for these nodes' connections is over. Their command needs observations requested after this. */
+  | { readonly type: "proxies-drained"; readonly phase: number; readonly nodes: readonly string[]; readonly token: number }
+  /** The proxies were pointed at the leader and resumed. `leader`: null if none was seen in time. */
+  | { readonly type: "proxies-routed"; readonly phase: number; readonly leader: string | null }
   | { readonly type: "debt-paid"; readonly node: string; readonly what: string }
   | {
       readonly type: "paused";

@@ -6,7 +6,14 @@ import { goOnCommand } from "../advice.ts";
 import type { Run, RunPhase, Step } from "./run.ts";
 
 export function summaryOf(run: Run, definition: Definition, how: "done" | "failed" | "aborted"): string {
-  return [reached(run, definition, how), ...remarked(run)].join(". ");
+  return [reached(run, definition, how), ...remarked(run), ...listStillDrained(run)].join(". ");
+}
+
+function listStillDrained({ debts }: Run): string[] {
+  const drained = debts.flatMap(({ proxy }) => (proxy ? [proxy] : []));
+  return [...Map.groupBy(drained, ({ name }) => name)].map(
+    ([name, own]) => `Drained in ${name} until a run sees them up: ${own.map(({ server }) => server).join(", ")}`,
+  );
 }
 
 export const listUnverified = (run: Run, { skipped, unverified } = count(run)): string[] => [

@@ -1,6 +1,7 @@
 /** The state of a run, folded from its events. Contains nothing else. */
 
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
+import type { ProxyAction } from "../../../shared/definition/schema/proxy-schema.ts";
 import type { Excerpt } from "../../../shared/parsers/error-lines.ts";
 import type { GivenApproval } from "../../approvals/approval.ts";
 import type { Copy } from "../../observations/furthest.ts";
@@ -91,6 +92,32 @@ export interface OpenCommand {
   readonly boot?: string;
 }
 
+export interface ProxyCommand {
+  readonly id: string;
+  readonly proxy: string;
+  readonly action: ProxyAction;
+  readonly phase: number;
+  readonly parameters: Readonly<Record<string, string>>;
+  /** Those of the run when it was issued. */
+  readonly pauses: number;
+  readonly epoch: number;
+  readonly ended: Ended | null;
+  readonly tail: readonly string[];
+}
+
+export interface ProxyWork {
+  /** Oldest first. */
+  readonly commands: readonly ProxyCommand[];
+  /** By proxy: its observations must carry at least this token. */
+  readonly floors: Readonly<Record<string, number>>;
+  /** The nodes whose connections were waited for, since the last drain. */
+  readonly drained: readonly string[];
+  /** The last phase after which clients were led to the leader. */
+  readonly routed: number;
+  /** Only then can the journal have lost its end. */
+  readonly wasTakenOver: boolean;
+}
+
 /** What a node has achieved. It must still hold before each further command. */
 export interface Achieved {
   readonly condition: string;
@@ -164,6 +191,8 @@ export interface Run {
     Record<string, BoundNow & { readonly atMs: number; readonly copies?: readonly Copy[] }>
   >;
   readonly debts: readonly Debt[];
+  /** Missing until something was done on a proxy. */
+  readonly proxies?: ProxyWork;
   /** By host: who declared it dead, and why. */
   readonly deadHosts: ReadonlyMap<string, DeadHost>;
   /** Observations must carry at least this token to count. */

@@ -76,10 +76,10 @@ export function findCommandLines({ value, lineOf }: ReadDocument<DefinitionFile>
     );
 }
 
-function findPlace([section, , key, , part]: readonly PropertyKey[]): Place {
+function findPlace([section, entry, key, , part]: readonly PropertyKey[]): Place {
   if (section === "values") return "value";
   if (section === "options") return "found";
-  if (section === "discover" || section === "discovery") return "discovery";
+  if (section === "discover" || section === "discovery" || (section === "proxy" && entry === "backends")) return "discovery";
   if (section === "probes") return "probe";
   if (section === "actions" && key === "given") return "given";
   if (section === "rules" || section === "notes" || section === "checks") return "rule";
@@ -137,6 +137,7 @@ export function* listExpressions(d: DefinitionFile): Generator<Written> {
   }
   yield* ofConditions(d);
   yield* all(["baseline"], d.baseline);
+  yield* one(["proxy", "servers"], d.proxy?.servers);
   yield* all(["running"], d.running ?? {});
   yield* ofDiscovery(d);
   for (const [name, { probe, rows, is, identity, detail, row, about, furthest }] of Object.entries(d.bindings)) {
@@ -164,6 +165,7 @@ function* ofDiscovery(d: DefinitionFile): Generator<Written> {
     yield* one(["options", name, "found"], found, READABLE.found.names);
   const reads = [...Object.keys(d.probes).map(variableOf), ...READABLE.discovery.names];
   yield* all(["discover"], d.discover, reads);
+  yield* one(["proxy", "backends"], d.proxy?.backends, reads);
   if (!d.discovery) return;
   const { options, lends, asks, includes: _, requires: _roles, ...own } = d.discovery;
   yield* all(["discovery"], own, reads);

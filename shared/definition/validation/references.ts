@@ -7,6 +7,7 @@ import { LIMITS } from "../../limits.ts";
 import { parserNames } from "../../parsers/registry.ts";
 import { optionOf } from "../duration.ts";
 import { phaseKind } from "../procedures.ts";
+import { PROXY_ACTIONS } from "../schema/proxy-schema.ts";
 import type { DefinitionFile, PhaseDefinition, SelectorDefinition } from "../schema.ts";
 
 type Path = readonly PropertyKey[];
@@ -29,6 +30,7 @@ export function badReferences(document: ReadDocument<DefinitionFile>): Problem[]
   ofConditions(d, need);
   ofBindings(d, need);
   ofRules(d, need);
+  ofProxy(d, need);
   for (const [name, procedure] of Object.entries(d.procedures)) {
     const at = ["procedures", name];
     if ("parts" in procedure) for (const part of procedure.parts) need(at, "procedure", part, d.procedures);
@@ -128,6 +130,20 @@ function ofRules(d: DefinitionFile, need: Need): void {
   for (const name of Object.keys(options)) need(["discovery", "options", name], "option", name, d.options);
   for (const [i, { pins }] of asks.entries())
     for (const name of Object.keys(pins)) need(["discovery", "asks", i, "pins", name], "option", name, d.options);
+}
+
+function ofProxy(d: DefinitionFile, need: Need): void {
+  if (!d.proxy) return;
+  for (const key of ["drainWithin", "pauseLimit"] as const) time(d, need, ["proxy", key], d.proxy[key]);
+  const known: Readonly<Record<string, readonly string[]>> = PROXY_ACTIONS;
+  for (const [name, { parameters }] of Object.entries(d.actions)) {
+    need(["actions", name], "action of a proxy", name, known);
+    const given = Object.fromEntries((Object.hasOwn(known, name) ? (known[name] ?? []) : []).map((one) => [one, true]));
+    for (const key of Object.keys(parameters)) need(["actions", name, "parameters", key], "parameter", key, given);
+  }
+  if (d.actions.drain) need(["actions", "drain"], "action", "undrain", d.actions);
+  if (d.actions.pause) need(["actions", "pause"], "action", "resume", d.actions);
+  if (d.actions.pause) need(["proxy"], "key", "pauseLimit", d.proxy);
 }
 
 function ofPhase(d: DefinitionFile, need: Need, at: Path, phase: PhaseDefinition): void {

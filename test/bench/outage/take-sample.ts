@@ -2,8 +2,8 @@
 import { loadavg } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Hosts } from "../../lab/hosts.ts";
-import { ACKNOWLEDGED } from "../../lab/three-nodes/cluster.ts";
-import { ADMIN, CLIENT, type Database } from "../../lab/three-nodes/database.ts";
+import { readFailures, readWriteTimes, restartClient } from "../../lab/three-nodes/client.ts";
+import { ADMIN, type Database } from "../../lab/three-nodes/database.ts";
 import { judge, untilItWrites } from "../../lab/three-nodes/judge.ts";
 import { muster, restore } from "../../lab/three-nodes/shared-cluster.ts";
 import { until } from "../../lab/until.ts";
@@ -11,22 +11,17 @@ import { CONTENDERS } from "./contenders.ts";
 import { findLongestGap, judgeOutcome, type Sample, type Trial } from "./samples.ts";
 
 const LONG = { deadlineMs: 10 * 60_000 };
-/** After each write and each failure. It is the resolution of the write gap. */
-const PAUSE_SECONDS = 0.05;
-/** One line for each failed attempt. */
-const FAILURES = "/root/failures";
 
 export async function takeSample(hosts: Hosts, database: Database, trial: Trial, delayMs: number): Promise<Sample> {
   const { cluster, nodes, unit } = database;
   const runOnAll = (...argv: string[]) => Promise.all(nodes.map((host) => hosts.run(host, argv, LONG)));
   const readPids = () => runOnAll("systemctl", "show", unit, "--property=MainPID", "--value");
-  const readLines = async (file: string) => (await hosts.run(CLIENT, ["cat", file])).split("\n").filter(Boolean);
 
   await restore(hosts, database);
   if (trial.down) await stopOneMember(hosts, database);
   await restartClient(hosts, database);
   await sleep(delayMs);
-  const [pids, failures] = await Promise.all([readPids(), readLines(FAILURES)]);
+  const [pids, failures] = await Promise.all([readPids(), readFailures(hosts)]);
 
   const beganMs = Date.now();
   const { exitCode, stdout, stderr } = await hosts.exec(
@@ -46,8 +41,8 @@ export async function takeSample(hosts: Hosts, database: Database, trial: Trial,
   if (outcome !== "done") await restore(hosts, database);
   await until("all members have caught up", LONG.deadlineMs, () => database.inStep(hosts));
   await untilItWrites(hosts);
-  const writtenMs = (await readLines(ACKNOWLEDGED)).map((line) => Number.parseFloat(line) * 1000);
-  const failed = (await readLines(FAILURES)).length - failures.length;
+  const writtenMs = await readWriteTimes(hosts);
+  const failed = (await readFailures(hosts)).length - failures.length;
   const { acknowledged, missing } = await judge(hosts, database);
   return {
     ...{ ...trial, outcome, beganMs, load, totalMs: endedMs - beganMs },
@@ -60,13 +55,4 @@ export async function takeSample(hosts: Hosts, database: Database, trial: Trial,
 async function stopOneMember(hosts: Hosts, { leader, nodes, unit }: Database): Promise<void> {
   const leading = await leader?.(hosts);
   await hosts.run(nodes.findLast((node) => node !== leading) ?? "", ["systemctl", "stop", unit], LONG);
-}
-
-/** With empty notes, and connected to the first node that takes writes, whatever the sample before left. */
-async function restartClient(hosts: Hosts, { nodes }: Database): Promise<void> {
-  const script = `systemctl stop writer; : >${ACKNOWLEDGED}
-    systemd-run --unit=writer --setenv=LAB_PAUSE=${PAUSE_SECONDS} --property=StandardOutput=truncate:${FAILURES} \
-    --property=StandardError=journal python3 /root/writer.py ${nodes.map(hosts.address).join(",")} ${ACKNOWLEDGED}`;
-  await hosts.run(CLIENT, ["sh", "-c", script]);
-  await untilItWrites(hosts);
 }

@@ -10,7 +10,7 @@ PAUSE_SECONDS = float(os.environ.get("LAB_PAUSE", 0.1))
 RETRY_SECONDS = float(os.environ.get("LAB_PAUSE", 0.5))
 
 
-def write_all_the_time(connect):
+def write_all_the_time(connect, within=WRITE_WITHIN_SECONDS):
     """`connect(host)` yields a function that writes a number and returns once the database has acknowledged it."""
     hosts, notes = sys.argv[1].split(","), sys.argv[2]
     signal.signal(signal.SIGALRM, too_late)
@@ -18,7 +18,7 @@ def write_all_the_time(connect):
         while True:
             for host in hosts:
                 try:
-                    write_until_it_fails(host, connect, acknowledged)
+                    write_until_it_fails(host, connect, acknowledged, within)
                 except Exception as error:
                     print(f"{host}: {error!r}", flush=True)
                 finally:
@@ -26,13 +26,13 @@ def write_all_the_time(connect):
                 time.sleep(RETRY_SECONDS)
 
 
-def write_until_it_fails(host, connect, acknowledged):
-    signal.alarm(WRITE_WITHIN_SECONDS)
+def write_until_it_fails(host, connect, acknowledged, within):
+    signal.alarm(within)
     write = connect(host)
     while True:
         # Never the same number again: a write without an answer may have been done.
         number = time.time_ns()
-        signal.alarm(WRITE_WITHIN_SECONDS)
+        signal.alarm(within)
         write(number)
         signal.alarm(0)
         acknowledged.write(f"{time.time():.3f} {number} {host}\n")

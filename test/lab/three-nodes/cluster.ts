@@ -6,7 +6,7 @@ import type { LabCluster } from "../clusters.ts";
 import type { Hosts } from "../hosts.ts";
 import { installMuster } from "../install-muster.ts";
 import type { Variant } from "../variant.ts";
-import { ADMIN, CLIENT, type Database, type DatabaseOf } from "./database.ts";
+import { ADMIN, CLIENT, type Database, type DatabaseOf, getLabName, listEndpoints, PROXY } from "./database.ts";
 
 /** One line per acknowledged write: time, number, host. */
 export const ACKNOWLEDGED = "/root/acknowledged";
@@ -14,14 +14,17 @@ const CLIENT_PROGRAM = fileURLToPath(new URL("client.py", import.meta.url));
 
 export function clusterOf(of: DatabaseOf, variant: Variant): LabCluster {
   const database = of(variant);
-  const { cluster, conda = [], nodes, packages, prepare, product, says, servers = [], unusedProbes = {} } = database;
+  const { cluster, conda = [], packages, prepare, product, says, servers = [], unusedProbes = {} } = database;
+  const nodes = [...database.nodes, ...(database.isProxied ? [PROXY] : [])];
+  const name = getLabName(database);
   return {
     says,
+    definition: product,
     offers: { tls: true, servers },
     unusedProbes,
     nodes: [...nodes, ADMIN, CLIENT],
     domain: "corp.example",
-    image: { name: product, packages: [...packages, "nats-server", "dbus"], conda, script: prepare ?? "", reads: [] },
+    image: { name, packages: [...packages, "nats-server", "dbus"], conda, script: prepare ?? "", reads: [] },
     start: async (hosts) => {
       await database.create(hosts);
       await startClient(hosts, database, variant);
@@ -35,16 +38,16 @@ export function clusterOf(of: DatabaseOf, variant: Variant): LabCluster {
           : { members: nodes, file: await database.clusterFile(hosts) }),
       }),
     readVersion: database.readVersion,
-    tests: `test/lab/${product}`,
+    tests: `test/lab/${name}`,
     tryThis: [`muster status ${cluster}`, `muster plan roll ${cluster}`],
     admin: ADMIN,
   };
 }
 
-async function startClient(hosts: Hosts, { nodes, writer }: Database, { tls, layout }: Variant): Promise<void> {
+async function startClient(hosts: Hosts, database: Database, { tls, layout }: Variant): Promise<void> {
   await hosts.copy(CLIENT_PROGRAM, CLIENT, "/root/client.py");
-  await hosts.copy(writer, CLIENT, "/root/writer.py");
-  const words = ["python3", "/root/writer.py", nodes.map(hosts.address).join(","), ACKNOWLEDGED];
+  await hosts.copy(database.writer, CLIENT, "/root/writer.py");
+  const words = ["python3", "/root/writer.py", listEndpoints(hosts, database), ACKNOWLEDGED];
   await hosts.run(CLIENT, [
     "systemd-run",
     "--unit=writer",

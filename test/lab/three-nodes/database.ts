@@ -9,6 +9,9 @@ export const ADMIN = "db-admin";
 /** Writes into the database all the time, and notes each write that was acknowledged. */
 export const CLIENT = "app";
 
+/** Runs the proxies of a database that has any. */
+export const PROXY = "proxy-1";
+
 /** A product's database for each variant. */
 export type DatabaseOf = (variant: Variant) => Database;
 
@@ -16,6 +19,8 @@ export interface Database {
   /** The name of Muster's bundled definition, and of the lab's cluster. */
   readonly product: string;
   readonly cluster: string;
+  /** The client connects to PROXY. The lab's cluster is then called PRODUCT-proxy. */
+  readonly isProxied?: boolean;
   readonly says: string;
   readonly nodes: readonly string[];
   readonly packages: readonly string[];
@@ -57,3 +62,10 @@ export interface Database {
   /** Who leads; left out where Muster has nothing to do with it. */
   leader?(hosts: Hosts): Promise<string>;
 }
+
+export const getLabName = ({ product, isProxied }: Pick<Database, "product" | "isProxied">): string =>
+  isProxied ? `${product}-proxy` : product;
+
+/** What the client connects to. */
+export const listEndpoints = (hosts: Hosts, { nodes, isProxied }: Database): string =>
+  (isProxied ? [PROXY] : nodes).map(hosts.address).join(",");

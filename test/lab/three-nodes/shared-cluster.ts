@@ -6,14 +6,14 @@ import type { RunDocument } from "../../../controller/cli/output/run/shown-run.t
 import { type Finished, type Hosts, hostsAt, type Place } from "../hosts.ts";
 import { muster as onAdmin } from "../install-muster.ts";
 import { until } from "../until.ts";
-import { ADMIN, type Database } from "./database.ts";
+import { ADMIN, type Database, getLabName } from "./database.ts";
 
 const SEEN_WITHIN_MS = 3 * 60_000;
 const RESTS_WITHIN_MS = 12 * 60_000;
 
-export function sharedCluster({ product }: Pick<Database, "product">): Hosts {
+export function sharedCluster(database: Pick<Database, "product" | "isProxied">): Hosts {
   const place = process.env.MUSTER_LAB;
-  if (!place) throw new Error(`These tests need a cluster of real databases: npm run lab -- test ${product}`);
+  if (!place) throw new Error(`These tests need a cluster of real databases: npm run lab -- test ${getLabName(database)}`);
   return hostsAt(JSON.parse(place) as Place);
 }
 

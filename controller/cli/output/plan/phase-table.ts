@@ -67,7 +67,8 @@ function phaseRows(plan: Plan, { phase, number }: Numbered<Phase>, severalParts:
       },
     ];
   });
-  return [...readAgain(plan, phase), ...rows];
+  const proxies = phase.proxySteps.map((step): Row => ({ cells: [], line: `   proxies: ${step}`, tone: "dim" }));
+  return [...readAgain(plan, phase), ...rows, ...proxies];
 }
 
 /** Shown before a phase that depends on a binding: the run pauses if that has changed. */

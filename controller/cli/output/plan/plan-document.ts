@@ -29,6 +29,8 @@ export interface PlanDocument {
     readonly already: readonly string[];
     readonly gate: { readonly condition: string; readonly why: string; readonly source: string };
     readonly within: string | null;
+    /** Left out if no proxy has anything to do. */
+    readonly proxySteps?: readonly string[];
   }[];
   readonly notes: readonly string[];
   readonly bindings: readonly BindingStatus[];
@@ -65,6 +67,7 @@ export function planDocument(plan: PlanMessage): PlanDocument {
         source: phase.gate?.source ?? "",
       },
       within: phase.within === "" ? null : phase.within,
+      ...(phase.proxySteps?.length > 0 && { proxySteps: phase.proxySteps }),
     })),
     notes: plan.notes,
     bindings: plan.bindings,

@@ -55,6 +55,7 @@ export function phaseOf(given: Partial<PlannedPhase> = {}): PlannedPhase {
     reads: "",
     remembers: "",
     byHand: [],
+    proxySteps: [],
     ...given,
   };
 }

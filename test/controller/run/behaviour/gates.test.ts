@@ -38,7 +38,7 @@ const opensAtOnce = {
 
 const decided = (run: Run, observations: ObservationStore, now: number) =>
   decide(run, { definition: opensAtOnce, observations, now, speed: 1, timers: freshTimers }).effects.map((intent) =>
-    intent.do === "append" ? intent.event.type : `look ${intent.node}`,
+    intent.do === "append" ? intent.event.type : `look ${"node" in intent ? intent.node : intent.proxy}`,
   );
 
 describe("a gate", () => {

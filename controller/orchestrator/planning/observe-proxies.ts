@@ -1,0 +1,34 @@
+/** Asks the proxies of a cluster for their state, for a plan. */
+import type { Cluster } from "../../../shared/cluster/cluster.ts";
+import type { HeldDefinitions } from "../../../shared/products/held-definitions.ts";
+import { hostsWithout } from "../../observations/held-by-host.ts";
+import type { PlanOptions } from "../../plan/plan-types.ts";
+import { type ObservedProxy, onlyStarts, usesProxies } from "../../plan/proxy-steps.ts";
+import { readProxyState } from "../../proxies/proxy-state.ts";
+import { listProxyTargets } from "../../proxies/proxy-target.ts";
+import { FOR_PROXY } from "../execution/proxy-calls.ts";
+import { type ProbeAllDependencies, probeAll } from "./probe-all.ts";
+
+/** Each with the newest definition that its host holds. */
+export async function observeProxies(
+  dependencies: ProbeAllDependencies & { readonly held?: HeldDefinitions },
+  cluster: Cluster,
+  verb: string,
+  options: PlanOptions,
+): Promise<ObservedProxy[]> {
+  const { held, observations } = dependencies;
+  const targets = listProxyTargets(cluster, ({ product, host }) => {
+    const digests = held?.digests(product) ?? [];
+    const common = digests.find((digest) => hostsWithout(observations, [host], product, digest).length === 0);
+    return held?.find(product, common ?? digests[0] ?? "");
+  });
+  return await Promise.all(
+    targets.map(async (target) => {
+      if (onlyStarts(verb) || !usesProxies(options)) return { ...target, state: null };
+      const round = { mode: FOR_PROXY, beatMs: 0, listProbes: () => target.probes };
+      const { read, findAnswer } = await probeAll(dependencies, target.cluster, target.definition, round);
+      const [silent] = target.probes.map((probe) => findAnswer(target.node.name, probe)).filter((one) => one.is === "silent");
+      return { ...target, state: silent ? { known: false, reason: silent.reason } : readProxyState(target, cluster, read) };
+    }),
+  );
+}

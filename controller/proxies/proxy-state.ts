@@ -1,0 +1,84 @@
+/** What a proxy's probes show: its servers, each with the node that it stands for. Pure. */
+import { z } from "zod";
+import type { Cluster } from "../../shared/cluster/cluster.ts";
+import type { ClusterProxy } from "../../shared/cluster/proxies.ts";
+import { evaluate } from "../../shared/definition/conditions/expression.ts";
+import { LIMITS } from "../../shared/limits.ts";
+import { sameHost } from "../observations/match-member.ts";
+import { nodeScope } from "../observations/node-evaluation.ts";
+import type { ObservationReader } from "../observations/observation-reader.ts";
+import type { ProxyTarget } from "./proxy-target.ts";
+
+const text = z.string().max(LIMITS.nameCharacters * 4);
+export const listedServersSchema = z
+  .array(
+    z.object({
+      backend: text,
+      name: text,
+      /** HOST or HOST:PORT. */
+      address: text.default(""),
+      /** `changing`: the last checks disagree with its state. */
+      health: z.enum(["up", "down", "changing"]),
+      drained: z.boolean().optional(),
+      connections: z.number().optional(),
+      paused: z.boolean().optional(),
+      /** Why not; empty if it can. */
+      cannotPause: text.default(""),
+    }),
+  )
+  .max(LIMITS.listedRows);
+
+export type ListedServer = z.infer<typeof listedServersSchema>[number];
+
+export interface ProxyServer extends ListedServer {
+  /** BACKEND/NAME. */
+  readonly id: string;
+  /** Null for anything else, such as another proxy. */
+  readonly node: string | null;
+  readonly forLeader: boolean;
+}
+
+export type ProxyState =
+  /** Only the servers of the backends that the cluster file names. */
+  | { readonly known: true; readonly servers: readonly ProxyServer[] }
+  | { readonly known: false; readonly reason: string };
+
+/** `read`: the observations of the proxy's own cluster. */
+export function readProxyState(target: ProxyTarget, served: Cluster, read: ObservationReader): ProxyState {
+  const { cluster, definition, node, proxy } = target;
+  const readings = target.probes.map((probe) => ({ probe, reading: read(node.name, probe) }));
+  for (const { reading } of readings) if (!reading.seen) return { known: false, reason: reading.reason };
+  const scope = nodeScope({ cluster, definition, node, readObservation: read, baseline: {} }, readings);
+  const result = evaluate(definition.proxy?.servers ?? "", scope);
+  if (!result.known) return { known: false, reason: result.reason };
+  const { data } = listedServersSchema.safeParse(result.value);
+  if (!data) return { known: false, reason: `the definition of ${proxy.product} yields no list of servers` };
+  const servers = data.flatMap((server): ProxyServer[] => {
+    const forLeader = proxy.leaderBackends.includes(server.backend);
+    if (!forLeader && !proxy.backends.includes(server.backend)) return [];
+    return [{ ...server, forLeader, id: `${server.backend}/${server.name}`, node: matchServer(served, proxy, server) }];
+  });
+  return { known: true, servers };
+}
+
+/** Null unless exactly one node fits. */
+export function matchServer(
+  { nodes }: Pick<Cluster, "nodes">,
+  { servers }: Pick<ClusterProxy, "servers">,
+  { name, address }: Pick<ListedServer, "name" | "address">,
+): string | null {
+  const declared = Object.keys(servers).find((node) => servers[node]?.includes(name));
+  if (declared !== undefined) return declared;
+  const isNamed = (known: string | null): boolean =>
+    known !== null && [name, address].some((one) => one !== "" && sameHost(known, one));
+  const [first, second] = nodes.filter((node) => [node.name, node.host, node.member].some(isNamed));
+  return first && !second ? first.name : null;
+}
+
+/** The backends that a pause would hold. */
+export const listPausable = (servers: readonly ProxyServer[]): ProxyServer[] =>
+  servers.filter(({ forLeader, paused, cannotPause }) => forLeader && paused !== undefined && cannotPause === "");
+
+export const joinIds = (servers: readonly ProxyServer[]): string => servers.map(({ id }) => id).join(",");
+export const joinBackends = (servers: readonly ProxyServer[]): string =>
+  [...new Set(servers.map(({ backend }) => backend))].join(",");

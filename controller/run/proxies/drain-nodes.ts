@@ -1,0 +1,152 @@
+/** Takes a node out of the balancers before its stop, keeps it out while it is down, and puts it back once it is up. Pure. */
+import { hasEnded } from "../../observations/observation-reader.ts";
+import { goalOf } from "../../plan/node-states.ts";
+import type { Debt } from "../../plan/plan-types.ts";
+import { joinIds, type ProxyServer } from "../../proxies/proxy-state.ts";
+import type { ProxyTarget } from "../../proxies/proxy-target.ts";
+import { currentObservations } from "../decide/current-observations.ts";
+import type { UnstampedEvent } from "../decide/decision.ts";
+import { evaluateNode } from "../decide/step/evaluate-node.ts";
+import { currentPhase, isOver } from "../model/run.ts";
+import { listed } from "../model/truncate-evidence.ts";
+import { describeResult, OPTIONAL_WITHIN_MS, type ProxyTurn } from "./proxy-turn.ts";
+
+/** Whether the stop of these nodes must still wait. */
+export function drainNodes(turn: ProxyTurn, phase: number, nodes: readonly string[]): boolean {
+  const balancers = turn.targets.filter(({ proxy }) => proxy.backends.length > 0);
+  if (balancers.map((target) => drainIn(turn, target, phase, nodes)).includes(true)) return true;
+  if (balancers.length === 0 || nodes.every((node) => turn.work.drained.includes(node))) return false;
+  // The wait may have been long: everything before the stop is checked once more, the drain too.
+  turn.append({ type: "proxies-drained", phase, nodes });
+  return true;
+}
+
+function drainIn(turn: ProxyTurn, target: ProxyTarget, phase: number, nodes: readonly string[]): boolean {
+  const { name } = target.proxy;
+  const state = turn.observe(target, turn.run.floor);
+  if (!state.known) return turn.holdsUp(target, state);
+  const balanced = state.servers.filter(({ forLeader }) => !forLeader);
+  const isGoing = ({ node }: ProxyServer): boolean => node !== null && nodes.includes(node);
+  const listOthers = ({ backend }: ProxyServer): ProxyServer[] =>
+    balanced.filter((other) => other.backend === backend && !isGoing(other) && !other.drained);
+  const serving = balanced.filter((server) => isGoing(server) && !server.drained && server.health !== "down");
+  // Draining the last server of a backend would only begin the outage sooner.
+  const { last = [], out = [] } = Object.groupBy(serving, (server) =>
+    listOthers(server).some(({ health }) => health === "up") ? "out" : "last",
+  );
+  const wasPutBack = ({ id }: ProxyServer): boolean =>
+    turn.listCommands(target, "undrain").some(({ parameters }) => parameters.servers?.split(",").includes(id));
+  const [rising] = last.flatMap(listOthers).filter((other) => other.health === "changing" || wasPutBack(other));
+  const isRoll = turn.run.phases[phase]?.plan.part === "roll";
+  if (isRoll && rising && !turn.hasWaited(`rising/${phase}/${name}`, target.drainWithinMs)) {
+    turn.says.push(`Waiting for ${name} to see ${rising.id} up: no other server would be left in its backend.`);
+    return true;
+  }
+  if (out.length > 0) return drainServers(turn, target, out);
+  if (nodes.every((node) => turn.work.drained.includes(node))) return false;
+  const drained = balanced.filter((server) => isGoing(server) && server.drained);
+  const open = drained.reduce((sum, { connections = 0 }) => sum + connections, 0);
+  const drains = turn.listCommands(target, "drain").filter(({ parameters }) => {
+    return drained.some(({ id }) => parameters.servers?.split(",").includes(id));
+  });
+  // A proxy that has forgotten a drain was reloaded, and does not show the connections of its old process.
+  const isUnknown = drains.filter((one) => one.phase === phase && one.ended?.outcome === "exited").length > 1;
+  if (drained.length === 0 || (open === 0 && !isUnknown)) return false;
+  if (turn.countMs(`drain/${phase}/${name}/${nodes}/${drains.length}`) >= target.drainWithinMs) return false;
+  const count = isUnknown ? "any connections from before its reload" : `${open} connection${open === 1 ? "" : "s"}`;
+  turn.says.push(`Waiting for ${count} to ${listed(nodes)} to end in ${name}.`);
+  return true;
+}
+
+function drainServers(turn: ProxyTurn, target: ProxyTarget, servers: readonly ProxyServer[]): boolean {
+  const says = `Draining ${listed(servers.map(({ id }) => id))} in ${target.proxy.name}.`;
+  if (turn.issue(target, "drain", { servers: joinIds(servers) }, says, listNewDebts(turn, target, servers))) return true;
+  return turn.giveUp(target, describeResult(turn.listCommands(target, "drain").at(-1)), "the proxy accepts the drain");
+}
+
+function listNewDebts(turn: ProxyTurn, target: ProxyTarget, servers: readonly ProxyServer[]): UnstampedEvent[] {
+  const { name } = target.proxy;
+  const owed = new Set(turn.listDebts(target).map(({ proxy }) => proxy?.server));
+  return servers.flatMap(({ id, node }): UnstampedEvent[] => {
+    if (node === null || owed.has(id)) return [];
+    const debt = { node, what: `its place in ${name} (${id})`, was: "", paidBy: "proxy" };
+    return [{ type: "debt-owed", ...debt, proxy: { name, server: id } }];
+  });
+}
+
+/** Brings each owed server in line with its node. Returns whether one is still to be put back. */
+export function restoreNodes(turn: ProxyTurn): boolean {
+  const standings = new Map<string, Standing>();
+  const findOnce = (node: string): Standing =>
+    standings.get(node) ?? standings.set(node, findStanding(turn, node)).get(node) ?? "unknown";
+  return turn.targets.map((target) => restoreIn(turn, target, findOnce)).includes(true);
+}
+
+function restoreIn(turn: ProxyTurn, target: ProxyTarget, standingOf: (node: string) => Standing): boolean {
+  const { run } = turn;
+  const debts = turn.listDebts(target);
+  const mayHaveLost = turn.work.wasTakenOver && target.proxy.backends.length > 0;
+  const planned = mayHaveLost ? run.plan.proxies?.find(({ name }) => name === target.proxy.name)?.drained : undefined;
+  if (debts.length === 0 && !planned) return false;
+  const isDue = ({ node }: Debt): boolean => ["up", "unknown"].includes(standingOf(node));
+  const state = turn.observe(target);
+  if (!state.known) return debts.some(isDue) && turn.awaits(target, state, OPTIONAL_WITHIN_MS);
+  const lost = listNewDebts(turn, target, listUnrecorded(turn, state.servers, planned));
+  if (lost.length > 0) turn.append(...lost);
+  const back: ProxyServer[] = [];
+  const forgotten: ProxyServer[] = [];
+  for (const debt of debts) {
+    const server = state.servers.find(({ id }) => id === debt.proxy?.server);
+    const standing = standingOf(debt.node);
+    if (server?.drained) {
+      if (standing === "up") back.push(server);
+    } else if (server && standing === "going" && debt.run === run.id) {
+      if (server.health !== "down") forgotten.push(server);
+    } else turn.append({ type: "debt-paid", node: debt.node, what: debt.what });
+  }
+  if (forgotten.length > 0) drainAgain(turn, target, forgotten);
+  const says = `Putting ${listed(back.map(({ id }) => id))} back in ${target.proxy.name}.`;
+  if (back.length > 0 && turn.issue(target, "undrain", { servers: joinIds(back) }, says)) return true;
+  return debts.some(({ node }) => standingOf(node) === "unknown");
+}
+
+/** Before the stop the drain is repeated by `drainNodes`, which keeps the last server in. */
+function drainAgain(turn: ProxyTurn, target: ProxyTarget, servers: readonly ProxyServer[]): void {
+  const current = currentPhase(turn.run)?.phase;
+  const isAhead = ({ node }: ProxyServer): boolean =>
+    current?.plan.proxies?.drains === true && current.steps.get(node ?? "")?.is === "ahead";
+  const down = servers.filter((server) => !isAhead(server));
+  const says = `${target.proxy.name} has forgotten a drain: draining ${listed(down.map(({ id }) => id))} again.`;
+  if (down.length > 0) turn.issue(target, "drain", { servers: joinIds(down) }, says);
+}
+
+/** Drained since the plan, for a stop of this run: the journal may have lost its end, and the debt with it. */
+function listUnrecorded(
+  { run }: ProxyTurn,
+  servers: readonly ProxyServer[],
+  planned: readonly string[] | undefined,
+): ProxyServer[] {
+  const isStopped = (node: string): boolean =>
+    run.phases.some(({ plan }) => plan.proxies?.drains && plan.nodes.includes(node));
+  return servers.filter(
+    ({ id, node, drained, forLeader }) => drained && !forLeader && node && planned?.includes(id) === false && isStopped(node),
+  );
+}
+
+/** `going`: this run is stopping or starting it, or has stopped it. `unknown`: its probes have not answered yet. */
+type Standing = "up" | "going" | "down" | "unknown";
+
+function findStanding(turn: ProxyTurn, node: string): Standing {
+  const { run, input } = turn;
+  if (!run.cluster.nodes.some(({ name }) => name === node)) return "down";
+  const current = currentPhase(run)?.phase;
+  const step = current?.plan.kind === "act" ? current.steps.get(node) : undefined;
+  const isAtWork = run.life.is === "aborting" ? step?.is === "open" : step !== undefined && !isOver(step);
+  if (isAtWork || run.achieved.get(node)?.condition === goalOf(input.definition, "stop")) return "going";
+  const { verdict, probeRequest } = evaluateNode(run, input, node, goalOf(input.definition, "start"));
+  turn.effects.push(probeRequest);
+  if (verdict.holds === "yes") return "up";
+  const read = currentObservations(run, input);
+  const isAnswered = probeRequest.do !== "probe" || probeRequest.probes.every((probe) => hasEnded(read(node, probe)));
+  return verdict.holds === "unknown" && !isAnswered ? "unknown" : "down";
+}

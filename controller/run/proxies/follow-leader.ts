@@ -1,0 +1,169 @@
+/** Pauses the poolers before the leader is interrupted; then points every proxy at the leader, and resumes them. Pure. */
+import { findNode } from "../../../shared/cluster/cluster.ts";
+import { candidates, resolveBinding } from "../../observations/bindings.ts";
+import { goalOf } from "../../plan/node-states.ts";
+import { joinBackends, joinIds, listPausable } from "../../proxies/proxy-state.ts";
+import type { ProxyTarget } from "../../proxies/proxy-target.ts";
+import { currentObservations } from "../decide/current-observations.ts";
+import { evaluateNode } from "../decide/step/evaluate-node.ts";
+import { isOver, type ProxyCommand, type Run, type Step } from "../model/run.ts";
+import {
+  describeResult,
+  hasSucceeded,
+ 
+  OPTIONAL_WITHIN_MS,
+  type ProxyTurn,
+  TRIES,
+} from "./proxy-turn.ts";
+
+/** Clients wait during a pause. If the leader's command has not followed by then, it is ended and begun again. */
+const UNUSED_PAUSE_MS = 4_000;
+/** Clients catch up between two tries. */
+const BETWEEN_PAUSES_MS = 1_000;
+/** How long a run that has nothing else to do waits for a leader. */
+const LEADER_WITHIN_MS = 15_000;
+/** A leader that still takes writes so long after its command has ended was not interrupted by it. */
+const NOTICED_WITHIN_MS = 3_000;
+
+export const findLeaderNode = (run: Run): string | undefined => Object.values(run.bound)[0]?.node;
+
+/** Whether the command on the leader must still wait. */
+export function pausePoolers(turn: ProxyTurn): boolean {
+  const poolers = turn.targets.filter(({ proxy, definition }) => proxy.leaderBackends.length && definition.actions.pause);
+  const due: { target: ProxyTarget; backends: string }[] = [];
+  const waits = poolers.map((target) => {
+    const { name } = target.proxy;
+    const state = turn.observe(target);
+    if (!state.known) return turn.holdsUp(target, state);
+    const running = listPausable(state.servers).filter(({ paused }) => !paused);
+    if (running.length === 0) return false;
+    const tries = turn.listTries(target, "pause");
+    if (tries.length >= TRIES || (tries.length > 0 && turn.isOptional(target))) {
+      const reason = `${name} could not be paused in ${TRIES} tries: ${describeResult(tries.at(-1))}`;
+      return turn.giveUp(target, reason, `its open transactions have ended (SHOW SERVERS in its console)`);
+    }
+    const last = turn.listCommands(target, "pause", "resume").at(-1);
+    if (last && !turn.hasWaited(`resumed/${last.id}`, BETWEEN_PAUSES_MS)) {
+      turn.says.push(`Pausing ${name} again in a moment: ${describeResult(tries.at(-1))}.`);
+      return true;
+    }
+    due.push({ target, backends: joinBackends(running) });
+    return false;
+  });
+  // All at once, or the clients of one would wait for another.
+  if (waits.includes(true)) return true;
+  for (const { target, backends } of due) {
+    const seconds = String(Math.floor(target.pauseLimitMs / 1000));
+    turn.issue(target, "pause", { backends, seconds }, `Pausing ${backends} in ${target.proxy.name}.`);
+  }
+  return due.length > 0;
+}
+
+/** `isIdle`: the run only waits for this. Returns whether clients are still to be led to the leader. */
+export function followLeader(turn: ProxyTurn, isIdle: boolean): boolean {
+  const { run } = turn;
+  const old = findLeaderNode(run) ?? "";
+  const phase = run.phases.findLastIndex(
+    ({ plan, steps }) => plan.proxies?.routes && (steps.get(old)?.is ?? "ahead") !== "ahead",
+  );
+  const step = run.phases[phase]?.steps.get(old);
+  if (!step || phase <= turn.work.routed) return endUnusedPauses(turn);
+  const ofLeader = turn.targets.filter(({ proxy }) => proxy.leaderBackends.length > 0);
+  // Their state is kept fresh, so that nothing is asked once clients only wait for Muster.
+  for (const target of ofLeader) turn.observe(target);
+  const leader = findWritingLeader(turn, old, step);
+  const limitMs = run.life.is === "aborting" ? OPTIONAL_WITHIN_MS : LEADER_WITHIN_MS;
+  if (leader === null && !(isIdle && turn.hasWaited(`leader/${phase}`, limitMs))) {
+    if (isIdle) turn.says.push("Waiting for a leader that takes writes, to point the proxies at it.");
+    return true;
+  }
+  if (leader !== null && ofLeader.map((target) => routeToLeader(turn, target, leader, phase)).includes(true)) return true;
+  if (ofLeader.map((target) => resume(turn, target)).includes(true)) return true;
+  turn.append({ type: "proxies-routed", phase, leader });
+  return true;
+}
+
+/** Null while none is seen. */
+function findWritingLeader(turn: ProxyTurn, old: string, step: Step): string | null {
+  const { run, input } = turn;
+  const { definition } = input;
+  const [name = ""] = Object.keys(run.bound);
+  const binding = definition.bindings[name];
+  if (!binding) return null;
+  const isDown = (node: string): boolean =>
+    run.plan.without.includes(node) || run.achieved.get(node)?.condition === goalOf(definition, "stop");
+  const mayBeOld = isOver(step) || (step.is === "ended" && turn.hasWaited(`ended/${step.command}`, NOTICED_WITHIN_MS));
+  const able = candidates(run.cluster, binding).filter((one) => !isDown(one.name) && (mayBeOld || one.name !== old));
+  if (able.length === 0) return null;
+  for (const { name: node } of able) turn.effects.push({ do: "probe", node, probes: [binding.probe], floor: run.floor });
+  const read = currentObservations(run, input);
+  const unasked = { seen: false, why: "not-looked", reason: "" } as const;
+  const seen = resolveBinding(run.cluster, definition, name, (node, probe) =>
+    able.some((one) => one.name === node) ? read(node, probe) : unasked,
+  );
+  if (seen.is !== "seen" || !able.some((one) => one.name === seen.node)) return null;
+  const { verdict, probeRequest } = evaluateNode(run, input, seen.node, goalOf(definition, "start"));
+  turn.effects.push(probeRequest);
+  return verdict.holds === "yes" ? seen.node : null;
+}
+
+/** Whether the route is still to be made right. */
+function routeToLeader(turn: ProxyTurn, target: ProxyTarget, leader: string, phase: number): boolean {
+  if (!target.definition.actions.route) return false;
+  const { name, servers } = target.proxy;
+  const state = turn.observe(target);
+  if (!state.known) return turn.awaits(target, state, OPTIONAL_WITHIN_MS);
+  const own = state.servers.filter(({ forLeader, node }) => forLeader && node !== null);
+  // A check that was under way may still count against the leader: that is no reason to tell the proxy again.
+  const wasTold = turn.listCommands(target, "route").some((one) => one.phase >= phase && hasSucceeded(one));
+  const from = own.filter(({ node, health }) => node !== leader && (wasTold ? health === "up" : health !== "down"));
+  const to = own.filter(({ node, health }) => node === leader && (wasTold ? health === "down" : health !== "up"));
+  if (from.length + to.length === 0) return false;
+  const address = servers[leader]?.[0] ?? findNode(turn.run.cluster, leader)?.host ?? leader;
+  const values = { from: joinIds(from), to: joinIds(to), backends: joinBackends([...from, ...to]), address };
+  if (turn.issue(target, "route", values, `Pointing ${name} at ${leader}.`)) return true;
+  const reason = `${name} does not lead to ${leader}: ${describeResult(turn.listCommands(target, "route").at(-1))}`;
+  return turn.giveUp(target, reason, `it sends ${values.backends} to ${leader}`);
+}
+
+/** A pause is ended if the leader's command cannot follow at once, and with it those of all other poolers. */
+function endUnusedPauses(turn: ProxyTurn): boolean {
+  const { run } = turn;
+  const isUnused = (target: ProxyTarget): boolean => {
+    const last = turn.listCommands(target, "pause", "resume").at(-1);
+    if (!last?.ended) return false;
+    if (last.action === "resume") return true;
+    const isOld = last.epoch !== run.epoch || turn.hasWaited(`paused/${last.id}`, UNUSED_PAUSE_MS);
+    return isOld || run.life.is !== "running" || !hasSucceeded(last);
+  };
+  const holding = turn.targets.filter((target) => findHoldingPause(turn, target));
+  if (!holding.some((target) => isUnused(target) && !(turn.isOptional(target) && run.life.is === "running")))
+    return holding.some((target) => isUnused(target) && resume(turn, target));
+  return holding.map((target) => resume(turn, target)).includes(true);
+}
+
+/** The run's last pause of this proxy, until a resume has succeeded. Its host's timer may have ended it, and must then be stopped. */
+function findHoldingPause(turn: ProxyTurn, target: ProxyTarget): ProxyCommand | undefined {
+  const commands = turn.listCommands(target, "pause", "resume");
+  const paused = commands.findLast(({ action }) => action === "pause");
+  const last = commands.at(-1);
+  if (!paused || !last || last.action === "pause" || !hasSucceeded(last)) return paused;
+  if (turn.waits.has(`seen/${last.id}`)) return undefined;
+  const state = turn.observe(target);
+  const backends = paused.parameters.backends?.split(",") ?? [];
+  if (!state.known || state.servers.some((one) => one.paused && backends.includes(one.backend))) return paused;
+  // A later pause is somebody else's.
+  turn.waits.set(`seen/${last.id}`, turn.input.now);
+  return undefined;
+}
+
+/** Whether the pause is still to be ended. If it cannot be, the timer on the proxy's host does it. */
+function resume(turn: ProxyTurn, target: ProxyTarget): boolean {
+  const { backends } = findHoldingPause(turn, target)?.parameters ?? {};
+  if (backends === undefined) return false;
+  const last = turn.listCommands(target, "pause", "resume").at(-1);
+  const state = turn.observe(target);
+  const isReadBack = last?.action === "resume" && hasSucceeded(last);
+  if (!state.known && (turn.isBusy(target) || isReadBack)) return turn.awaits(target, state, OPTIONAL_WITHIN_MS);
+  return turn.issue(target, "resume", { backends }, `Resuming ${backends} in ${target.proxy.name}.`);
+}

@@ -1,0 +1,169 @@
+/** One decision about a run's proxies: what is seen of each, how long each wait has lasted, and what is to be done. Pure. */
+import type { ProxyAction } from "../../../shared/definition/schema/proxy-schema.ts";
+import { freshObservations } from "../../observations/observation-store.ts";
+import type { Debt } from "../../plan/plan-types.ts";
+import { PROXY_RISK, PROXY_RULE } from "../../plan/proxy-steps.ts";
+import { type ProxyState, readProxyState } from "../../proxies/proxy-state.ts";
+import type { ProxyTarget } from "../../proxies/proxy-target.ts";
+import { maxObservationAge } from "../decide/deadlines.ts";
+import type { DecisionInput, Effect, UnstampedEvent } from "../decide/decision.ts";
+import { pause } from "../decide/pause-run.ts";
+import { outcomeOf } from "../log/command-entry.ts";
+import { NO_PROXY_WORK } from "../model/evolve-proxies.ts";
+import { commandId, currentPhase, type ProxyCommand, type ProxyWork, type Run } from "../model/run.ts";
+import { isOverridden } from "../preconditions/requirements-precondition.ts";
+
+/** How often a command is tried in one phase, until a person resumes the run. Each sets a state, so another does no harm. */
+export const TRIES = 5;
+/** For a proxy that a stop needs: enough for its agent to restart. Then a person decides. */
+export const NEEDED_WITHIN_MS = 20_000;
+/** For a proxy without which the run goes on. */
+export const OPTIONAL_WITHIN_MS = 3_000;
+/** Before a command that has failed is tried again. */
+const RETRY_AFTER_MS = 1_000;
+
+export class ProxyTurn {
+  readonly run: Run;
+  readonly input: DecisionInput;
+  readonly targets: readonly ProxyTarget[];
+  readonly work: ProxyWork;
+  readonly effects: Effect[] = [];
+  /** What is done or waited for, as sentences. */
+  readonly says: string[] = [];
+  /** By key: since when. */
+  readonly waits: Map<string, number>;
+  readonly #busy = new Set<string>();
+
+  constructor(run: Run, input: DecisionInput, targets: readonly ProxyTarget[]) {
+    this.run = run;
+    this.input = input;
+    this.targets = targets;
+    this.work = run.proxies ?? NO_PROXY_WORK;
+    this.waits = new Map(input.timers.proxies);
+    for (const { id, proxy, ended } of this.work.commands) {
+      if (ended) continue;
+      this.#busy.add(proxy);
+      this.effects.push({ do: "settle-proxy", proxy, id });
+    }
+  }
+
+  get hasEvents(): boolean {
+    return this.effects.some((effect) => effect.do === "append");
+  }
+
+  /** Milliseconds since this was first asked for the key. A person's resume begins every wait again. */
+  countMs(key: string): number {
+    const own = `${this.run.pauses}/${key}`;
+    if (!this.waits.has(own)) this.waits.set(own, this.input.now);
+    return this.input.now - (this.waits.get(own) ?? 0);
+  }
+
+  /** Limits are for real processes, so they stay real time in a rehearsal. */
+  hasWaited = (key: string, limitMs: number): boolean => this.countMs(key) > limitMs * this.input.speed;
+
+  isOptional({ proxy: { name, host } }: ProxyTarget): boolean {
+    const { plan, deadHosts } = this.run;
+    const planned = plan.proxies?.find((one) => one.name === name);
+    return planned?.isOptional === true || deadHosts.has(host) || isOverridden(this.run, PROXY_RULE, name);
+  }
+
+  /** As observed after its last command, and after `floor`. Unknown while a command has no result. Requests its probes. */
+  observe(target: ProxyTarget, floor = 0): ProxyState {
+    const { name } = target.proxy;
+    const last = this.listCommands(target).at(-1);
+    let state: ProxyState = { known: false, reason: `${last?.action ?? "a command"} has no result yet` };
+    if (!this.#busy.has(name)) {
+      const { observations, now, speed } = this.input;
+      const least = Math.max(floor, this.work.floors[name] ?? this.run.floor);
+      // A request needs a token that this controller gave.
+      this.effects.push({ do: "probe-proxy", proxy: name, floor: Math.max(least, this.run.floor) });
+      const demand = { floor: least, maxAgeMs: maxObservationAge(speed), now, digest: target.definition.digest };
+      state = readProxyState(target, this.run.cluster, freshObservations(observations, target.cluster.name, demand));
+    }
+    if (state.known) this.waits.delete(`${this.run.pauses}/unseen/${name}`);
+    else this.countMs(`unseen/${name}`);
+    return state;
+  }
+
+  /** Whether it has been unknown for less than this time. Says what is waited for. */
+  awaits({ proxy }: ProxyTarget, { reason }: { readonly reason: string }, limitMs: number): boolean {
+    if (this.hasWaited(`unseen/${proxy.name}`, limitMs)) return false;
+    this.says.push(`Checking the proxy ${proxy.name}: ${reason}.`);
+    return true;
+  }
+
+  /** Of a proxy whose state a command needs: whether the command must wait, or the run has paused. */
+  holdsUp(target: ProxyTarget, state: { readonly reason: string }): boolean {
+    if (this.awaits(target, state, this.isOptional(target) ? OPTIONAL_WITHIN_MS : NEEDED_WITHIN_MS)) return true;
+    const { name, host } = target.proxy;
+    return this.giveUp(target, `the proxy ${name} on ${host} cannot be checked: ${state.reason}`, "it answers again");
+  }
+
+  isBusy = ({ proxy }: ProxyTarget): boolean => this.#busy.has(proxy.name);
+
+  listCommands = ({ proxy }: ProxyTarget, ...actions: ProxyAction[]): ProxyCommand[] =>
+    this.work.commands.filter((one) => one.proxy === proxy.name && (!actions.length || actions.includes(one.action)));
+
+  listTries = (target: ProxyTarget, action: ProxyAction, phase = this.#phase): ProxyCommand[] =>
+    this.listCommands(target, action).filter((one) => one.phase === phase && one.pauses === this.run.pauses);
+
+  /** Issues the command, or waits to try it again. False if its tries are used up. `debts` are recorded first. */
+  issue(
+    target: ProxyTarget,
+    action: ProxyAction,
+    values: Readonly<Record<string, string>>,
+    says: string,
+    debts: readonly UnstampedEvent[] = [],
+  ): boolean {
+    const { name: proxy } = target.proxy;
+    if (this.#busy.has(proxy)) return true;
+    const declared = target.definition.actions[action]?.parameters ?? {};
+    const parameters = Object.fromEntries(Object.entries(values).filter(([key]) => key in declared));
+    const tries = this.listTries(target, action).filter(
+      (one) => JSON.stringify(one.parameters) === JSON.stringify(parameters),
+    );
+    if (tries.length >= TRIES) return false;
+    const last = tries.at(-1);
+    if (last && !hasSucceeded(last) && !this.hasWaited(`retry/${last.id}`, RETRY_AFTER_MS)) {
+      this.says.push(`Trying again in a moment: ${describeResult(last)}.`);
+      return true;
+    }
+    const phase = this.#phase;
+    const id = commandId(this.run.id, phase, proxy, action, this.listCommands(target).length + 1);
+    this.#busy.add(proxy);
+    this.append(...debts, { type: "proxy-command-issued", id, phase, proxy, action, parameters });
+    this.says.push(says);
+    return true;
+  }
+
+  append(...events: readonly UnstampedEvent[]): void {
+    this.effects.push(...events.map((event): Effect => ({ do: "append", event })));
+  }
+
+  /** Pauses the run, unless it may go on without this proxy. Returns whether it does. */
+  giveUp(target: ProxyTarget, reason: string, passesWhen: string): boolean {
+    if (this.isOptional(target) || this.run.life.is !== "running") return false;
+    if (this.hasEvents) return true;
+    const refusal = { passesWhen, override: `${PROXY_RULE}:${target.proxy.name}`, risk: PROXY_RISK };
+    const { effects, sentence } = pause(this.input, PROXY_RULE, reason, null, null, refusal);
+    this.effects.push(...effects);
+    this.says.push(sentence);
+    return true;
+  }
+
+  listDebts = ({ proxy }: ProxyTarget): Debt[] => this.run.debts.filter((debt) => debt.proxy?.name === proxy.name);
+
+  get #phase(): number {
+    return currentPhase(this.run)?.index ?? this.run.phases.length - 1;
+  }
+}
+
+export const hasSucceeded = ({ ended }: ProxyCommand): boolean => ended?.outcome === "exited" && ended.code === 0;
+
+/** With the proxy's own last line. */
+export function describeResult(command: ProxyCommand | undefined): string {
+  if (!command?.ended) return "it has no result";
+  const result = hasSucceeded(command) ? "had no lasting effect" : outcomeOf({ ended: command.ended });
+  const quoted = hasSucceeded(command) || command.tail.length === 0 ? "" : `: ${command.tail.at(-1)}`;
+  return `${command.action} on ${command.proxy} ${result}${quoted}`;
+}

@@ -1,0 +1,46 @@
+# HAProxy in front of a cluster of any product. It is named under `proxies` in the cluster's file.
+format: 2
+product: haproxy
+title: HAProxy
+source: docs.haproxy.org, Management Guide, Unix Socket commands
+
+roles:
+  proxy: { title: Proxy }
+
+servers:
+  haproxy: { named: [haproxy], settings: { config: [-f] }, script: find.sh }
+
+options:
+  unit: { type: text, pattern: "[A-Za-z0-9][A-Za-z0-9._@-]*", default: haproxy, why: "its service" }
+  socket:
+    type: path
+    default: /run/haproxy/admin.sock
+    decidedBy: host
+    found: found.haproxy.settings.socket
+    why: "a stats socket with level admin"
+  drainWithin: { type: duration, default: 10s, why: "how long a stop waits for the node's connections to end" }
+
+endpoints:
+  socket: { script: haproxy.sh, run: ["{socket}"] }
+
+actions:
+  drain:
+    endpoint: socket
+    run: [drain, "{servers}"]
+    parameters:
+      servers: &servers { pattern: "[A-Za-z0-9._:/,-]*", why: "BACKEND/SERVER, separated by commas" }
+  undrain: { endpoint: socket, run: [undrain, "{servers}"], parameters: { servers: *servers } }
+  # Its own checks take 4 to 6 s to see a new leader.
+  route: { endpoint: socket, run: [route, "{from}", "{to}"], parameters: { from: *servers, to: *servers } }
+
+probes:
+  state: { endpoint: socket, run: [state], format: json, within: 5s, every: 250ms }
+
+conditions: {}
+procedures: {}
+
+proxy:
+  servers: state
+  drainWithin: "{drainWithin}"
+  backends: >-
+    found.haproxy.settings.backends.split(" ").map(b, b.split(",")).map(b, {"name": b[0], "forLeader": b[1] == "leader", "port": b[2]})

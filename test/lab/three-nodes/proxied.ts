@@ -1,0 +1,43 @@
+/** What the tests of a database behind proxies share. */
+import { afterEach, beforeEach, expect } from "vitest";
+import type { Hosts } from "../hosts.ts";
+import { readFailures, readWriteTimes, restartClient } from "./client.ts";
+import { type Database, PROXY } from "./database.ts";
+import { listDrained } from "./haproxy.ts";
+import { judge, listCommands, untilItWrites } from "./judge.ts";
+import { LIMIT } from "./patching.ts";
+import { muster, restore } from "./shared-cluster.ts";
+
+/** After each test no write may be missing, no command may have run twice, and no server may be drained. */
+export function judgeEachTest(hosts: Hosts, database: Database): void {
+  beforeEach(async () => {
+    await restore(hosts, database);
+    await restartClient(hosts, database);
+  }, LIMIT.timeout);
+  afterEach(async ({ task }) => {
+    if (task.result?.state === "fail") return console.log((await muster(hosts, `log ${database.cluster}`)).stdout);
+    const { acknowledged, missing, twice } = await judge(hosts, database);
+    const onProxy = await listCommands(hosts, [PROXY]);
+    expect({ missing, twice, drained: await listDrained(hosts) }).toEqual({ missing: [], twice: [], drained: [] });
+    expect(onProxy).toEqual([...new Set(onProxy)]);
+    Object.assign(task.meta, { writes: { acknowledged, missing: missing.length } });
+  }, LIMIT.timeout);
+}
+
+/** Returns what Muster printed. */
+export async function expectExit(hosts: Hosts, code: number, line: string): Promise<string> {
+  const { exitCode, stdout, stderr } = await muster(hosts, line, LIMIT.timeout);
+  console.log(`$ muster ${line}\n${stdout}\n${stderr}`);
+  expect(exitCode, `muster ${line}`).toBe(code);
+  return `${stdout}\n${stderr}`;
+}
+
+/** Returns the longest time between two writes, in milliseconds. */
+export async function expectNoFailedWrite(hosts: Hosts): Promise<number> {
+  await untilItWrites(hosts);
+  const times = await readWriteTimes(hosts);
+  const gapMs = Math.max(...times.map((time, i) => time - (times[i - 1] ?? time)));
+  console.log(`${times.length} writes, at most ${(gapMs / 1000).toFixed(1)} s apart`);
+  expect(await readFailures(hosts)).toEqual([]);
+  return gapMs;
+}
