@@ -53,7 +53,7 @@ program
   .option("--tls-key <file>", "its key")
   .option("--tls-server-name <name>", "the name in the server's certificate, if it is not the address")
   .option("--finally <statement>", "run this last, on a new connection, even if a statement has failed")
-  .option("--json", "print the rows of all statements as one JSON list of lists")
+  .option("--json", "print the rows of all statements as JSON")
   .option("--within <ms>", "give up on the statements after this time", Number)
   .action(guarded(NAME, sql));
 program

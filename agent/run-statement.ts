@@ -62,7 +62,7 @@ export async function runStatements(
       else if (connection.hasDocuments) report(JSON.stringify(rows?.[0]));
       else report(rows === null ? "done" : `done, ${formatCount(rows.length, "row")}`);
     }
-    if (json) report(JSON.stringify(results));
+    if (json) report(JSON.stringify({ results }));
   } finally {
     clearTimeout(limit);
     connection.destroy();

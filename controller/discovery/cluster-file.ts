@@ -58,7 +58,8 @@ function validate(file: string, text: string, definitions: Definitions): string[
   }
 }
 
-function listLines({ name, product, nodes: all, needs }: DiscoveredCluster, extras: FileExtras): string[] {
+function listLines(cluster: DiscoveredCluster, extras: FileExtras): string[] {
+  const { name, product, nodes: all, needs } = cluster;
   const nodes = all.filter(({ roles }) => roles.length > 0);
   const others = [...all.filter(({ roles }) => roles.length === 0), ...extras.others];
   const common = findCommonOptions(nodes);
@@ -70,6 +71,7 @@ function listLines({ name, product, nodes: all, needs }: DiscoveredCluster, extr
     ...(Object.keys(options).length > 0 ? [`options: ${flow(options)}`] : []),
     nodes.length > 0 ? "nodes:" : "nodes: {}",
     ...nodes.flatMap((node) => listNodeLines(node, nodes, options)),
+    ...listProxyLines(cluster, nodes),
     ...(others.length > 0 ? ["# Not in this file:"] : []),
     ...others.flatMap(({ host, says }) => comment("", `${host}: ${says.join("; ")}`)),
     "",
@@ -99,8 +101,29 @@ function listNodeLines(node: DiscoveredNode, nodes: readonly DiscoveredNode[], c
     ...(member !== null && { member }),
     ...(own.length > 0 && { options: Object.fromEntries(own) }),
   };
-  const name = isShared ? `${host}-${port ?? number}` : host;
-  return [...says.flatMap((text) => comment("  ", text)), `  ${scalar(name)}: ${flow(fields)}`];
+  return [...says.flatMap((text) => comment("  ", text)), `  ${scalar(nameNode(node, nodes))}: ${flow(fields)}`];
+}
+
+function nameNode(node: DiscoveredNode, nodes: readonly DiscoveredNode[]): string {
+  const onHost = nodes.filter((other) => other.host === node.host);
+  return onHost.length > 1 ? `${node.host}-${node.port ?? onHost.indexOf(node) + 1}` : node.host;
+}
+
+/** `declared`: the nodes that the file has. */
+function listProxyLines({ nodes, proxies = [] }: DiscoveredCluster, declared: readonly DiscoveredNode[]): string[] {
+  const lines = proxies.map((proxy) => {
+    const { product, host, backends, leaderBackends, options } = proxy;
+    const servers: Record<string, string[]> = {};
+    for (const { node: at, name } of proxy.servers) {
+      const node = declared.find((one) => one === nodes[at]);
+      const key = node && nameNode(node, declared);
+      if (key) servers[key] = [...new Set([...(servers[key] ?? []), name])];
+    }
+    const filled = Object.entries({ backends, leaderBackends, servers, options }).filter(([, one]) => Object.keys(one).length > 0);
+    const number = proxies.filter((other) => other.product === product).indexOf(proxy) + 1;
+    return `  ${product}-${number}: ${flow({ product, host, ...Object.fromEntries(filled) })}`;
+  });
+  return lines.length > 0 ? ["proxies:", ...lines] : [];
 }
 
 export interface Supply {

@@ -1,5 +1,6 @@
 /** What `muster discover` finds. */
 import type { OptionValue } from "../../shared/cluster/cluster.ts";
+import type { ListedServer } from "../proxies/proxy-state.ts";
 
 export interface DiscoveredHost {
   readonly host: string;
@@ -43,8 +44,33 @@ export interface Sighting extends DiscoveredNode {
   /** Empty if unknown. */
   readonly ports: readonly number[];
   readonly unsupported: string;
+  /** Its own listing shows it as the leader. */
+  readonly leads?: boolean;
   /** Options for the nodes of its cluster that cannot tell. Left out if it cannot tell itself. */
   readonly lends?: Readonly<Record<string, OptionValue>>;
+}
+
+export interface SeenBackend {
+  readonly name: string;
+  /** By the proxy's configuration; null if that does not tell. */
+  readonly forLeader: boolean | null;
+  /** Where the proxy accepts its clients; empty if unknown. */
+  readonly port: string;
+  readonly servers: readonly ListedServer[];
+}
+
+export interface ProxySighting extends Sighting {
+  readonly product: string;
+  /** It can drain a server. */
+  readonly drains: boolean;
+  readonly backends: readonly SeenBackend[];
+}
+
+export interface DiscoveredProxy extends Pick<ProxySighting, "product" | "host" | "options"> {
+  readonly backends: readonly string[];
+  readonly leaderBackends: readonly string[];
+  /** Names that do not tell their node, which is given by its place in the cluster's `nodes`. */
+  readonly servers: readonly { readonly node: number; readonly name: string }[];
 }
 
 export interface DiscoveredCluster {
@@ -52,6 +78,7 @@ export interface DiscoveredCluster {
   readonly product: string;
   readonly nodes: readonly DiscoveredNode[];
   readonly needs: readonly string[];
+  readonly proxies?: readonly DiscoveredProxy[];
   /** What keeps its file from being complete, besides the `unknown` and the `asks` of its nodes. */
   readonly problems: readonly string[];
   readonly notes: readonly string[];

@@ -2,8 +2,9 @@
 import type { Cluster } from "../../shared/cluster/cluster.ts";
 import { adviseBootSetup } from "../../shared/definition/boot-setup.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
-import { sameHost } from "../observations/match-member.ts";
-import type { DiscoveredCluster, Sighting } from "./discovered-site.ts";
+import { attachProxies } from "./attach-proxies.ts";
+import type { DiscoveredCluster, ProxySighting, Sighting } from "./discovered-site.ts";
+import { isAt } from "./is-at.ts";
 
 export interface ProductSightings {
   readonly definition: Definition;
@@ -16,7 +17,7 @@ interface Group {
 }
 
 /** `managed`: the clusters that have a file already. Each in the result comes after those that it needs. */
-export function groupClusters(products: readonly ProductSightings[], managed: readonly Cluster[]): DiscoveredCluster[] {
+export function groupClusters(products: readonly ProductSightings[], managed: readonly Cluster[], proxies: readonly ProxySighting[] = []): DiscoveredCluster[] {
   const groups = products.flatMap(({ definition, sightings }) =>
     groupNodes(definition, sightings).map((nodes): Group => ({ definition, nodes })),
   );
@@ -37,10 +38,13 @@ export function groupClusters(products: readonly ProductSightings[], managed: re
     const needs = [...new Set(uses.flatMap(({ serving }) => serving.map((other) => other.name)))];
     const unserved = [...new Set(uses.flatMap(({ endpoint, serving }) => (serving.length > 0 ? [] : [endpoint])))];
     const undeclared = nodes.filter(({ host }) => known && !known.nodes.some((node) => node.host === host));
+    const merged = borrowOptions(definition, mergeOnHosts(definition, nodes));
+    const inFront = attachProxies(merged, proxies, Object.keys(definition.bindings).length > 0);
     return {
       name,
       product: definition.product,
-      nodes: borrowOptions(definition, mergeOnHosts(definition, nodes)),
+      nodes: merged,
+      ...(inFront.length > 0 && { proxies: inFront }),
       needs,
       problems: [
         ...listStrangers(nodes).map(
@@ -139,21 +143,6 @@ function groupNodes({ discovery, servers }: Definition, sightings: readonly Sigh
     merged.push(group);
   }
   return merged.map((group) => group.toSorted((a, b) => sightings.indexOf(a) - sightings.indexOf(b)));
-}
-
-const LOOPBACK = /^(localhost|127\.[\d.]+|::1)$/;
-
-/** `entry`: a member name, HOST or HOST:PORT, as the node `from` has it. */
-function isAt(node: Sighting, entry: string, from: Sighting): boolean {
-  if (node.member !== null && node.member.toLowerCase() === entry.toLowerCase()) return true;
-  const [, bracketed, plain, port] = /^(?:\[(.*)\]|([^:]*))(?::(\d+))?$/.exec(entry.toLowerCase()) ?? [];
-  const host = bracketed ?? plain ?? entry.toLowerCase();
-  const ports = node.port === null ? node.ports : [node.port];
-  if (port !== undefined && ports.length > 0 && !ports.includes(Number(port))) return false;
-  if (LOOPBACK.test(host)) return node.host === from.host;
-  if (node.member?.toLowerCase() === host) return true;
-  const isAddress = (one: string): boolean => /^[\d.]+$|:/.test(one);
-  return node.addresses.some((own) => (isAddress(own) || isAddress(host) ? own === host : sameHost(own, host)));
 }
 
 function listStrangers(nodes: readonly Sighting[]): string[] {

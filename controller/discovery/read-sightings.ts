@@ -13,7 +13,8 @@ import { sameValue } from "../../shared/state/same-value.ts";
 import { matchRow, type Row } from "../observations/match-member.ts";
 import { nodeScope, ROLL_CALL_PROBE } from "../observations/node-evaluation.ts";
 import type { ObservationReader } from "../observations/observation-reader.ts";
-import type { Ask, Sighting } from "./discovered-site.ts";
+import { listedServersSchema } from "../proxies/proxy-state.ts";
+import type { Ask, ProxySighting, Sighting } from "./discovered-site.ts";
 
 export interface Survey {
   /** A provisional node for each server, or for each host if the definition declares no servers. */
@@ -82,6 +83,7 @@ export function readSightings(survey: Survey, node: ClusterNode): Sighting[] {
     options: { ...keepValid(definition, Object.fromEntries(options)), ...Object.fromEntries(namedUnits) },
     asks,
     unsupported,
+    ...(read(Object.values(definition.bindings)[0]?.is, z.boolean()) && { leads: true }),
     ...readLends(definition, scope),
   };
   const open = [...Map.groupBy(unresolved, ({ reason }) => reason)].map(
@@ -104,6 +106,24 @@ export function readSightings(survey: Survey, node: ClusterNode): Sighting[] {
     says,
     unknown,
   }));
+}
+
+const backendsSchema = z.array(z.object({ name: text, forLeader: z.boolean(), port: text })).max(LIMITS.listedRows);
+
+/** One whose servers cannot be read has no backends, and says why in `unsupported`. */
+export function readProxySightings(survey: Survey, node: ClusterNode): ProxySighting[] {
+  const { product, title, proxy, actions } = survey.definition;
+  const { scope, explain } = readNode(survey, node);
+  const result = evaluate(proxy?.servers ?? "", scope);
+  const servers = result.known ? listedServersSchema.safeParse(result.value).data : undefined;
+  const configured = proxy?.backends === undefined ? null : evaluate(proxy.backends, scope);
+  const known = configured?.known ? (backendsSchema.safeParse(configured.value).data ?? []) : [];
+  const backends = [...Map.groupBy(servers ?? [], ({ backend }) => backend)].map(([name, own]) => ({
+    ...{ name, forLeader: null, port: "", servers: own },
+    ...known.find((one) => one.name === name),
+  }));
+  const unsupported = servers ? "" : `${title} runs, and cannot be checked: ${explain(proxy?.servers ?? "", result)}`;
+  return readSightings(survey, node).map((one) => ({ ...one, product, drains: "drain" in actions, backends, unsupported }));
 }
 
 function readLends(definition: Definition, scope: Scope): Pick<Sighting, "lends"> {

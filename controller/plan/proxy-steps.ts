@@ -84,8 +84,8 @@ function describeSteps(observed: readonly ObservedProxy[], { drains, interrupts,
       interrupts && definition.actions.pause && (!state?.known || listPausable(state.servers).length > 0),
   );
   const routers = ofLeader.filter(
-    ({ definition, state }) =>
-      routes && definition.actions.route && (!state?.known || state.servers.some((one) => one.forLeader && one.node)),
+    ({ definition: { actions }, state }) =>
+      routes && actions.route && (state?.known ? state.servers.some((one) => one.forLeader && one.node) : !actions.pause),
   );
   const steps: [readonly ObservedProxy[], () => string][] = [
     [

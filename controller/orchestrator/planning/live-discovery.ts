@@ -4,9 +4,9 @@ import { readOptionValues, resolveOptions } from "../../../shared/definition/opt
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { DISCOVERY, readSite, type Site, type Stray } from "../../../shared/state/found-server.ts";
-import type { DiscoveredHost, DiscoveredSite } from "../../discovery/discovered-site.ts";
+import type { DiscoveredHost, DiscoveredSite, ProxySighting } from "../../discovery/discovered-site.ts";
 import { groupClusters, markUnsupported, type ProductSightings } from "../../discovery/group-clusters.ts";
-import { readSightings } from "../../discovery/read-sightings.ts";
+import { readProxySightings, readSightings } from "../../discovery/read-sightings.ts";
 import { agentPresence } from "../../observations/agent-presence.ts";
 import { holdsDefinition } from "../../observations/held-by-host.ts";
 import { ROLL_CALL_PROBE } from "../../observations/node-evaluation.ts";
@@ -19,12 +19,15 @@ import { type ProbeAllDependencies, probeAll } from "./probe-all.ts";
 export interface DiscoveryDependencies extends ProbeAllDependencies {
   /** The clusters that have a file. */
   readonly managed: readonly Cluster[];
+  /** The definitions of proxies, which are looked for in front of any product. */
+  readonly proxies?: readonly Definition[];
 }
 
 interface ProductFindings extends ProductSightings {
   readonly strays: readonly (Stray & { readonly host: string })[];
   /** The hosts that could not be asked, with the reason. */
   readonly unasked: ReadonlyMap<string, string>;
+  readonly proxies: readonly ProxySighting[];
 }
 
 /** `definitions`: of the request's product, or all. Throws MusterError("bad-input"). */
@@ -50,6 +53,11 @@ export async function liveDiscovery(
         `the definition of ${definition.product} does not say how to detect its roles`,
       );
   }
+  const proxies: ProxySighting[] = [];
+  for (const definition of dependencies.proxies ?? []) {
+    const any = { ...request, product: "", options: {} };
+    proxies.push(...(await surveyProduct(dependencies, definition, any, hosts, silent)).proxies);
+  }
   const isPart = (product: string, host: string): boolean =>
     products.some(
       ({ definition, sightings }) =>
@@ -65,7 +73,7 @@ export async function liveDiscovery(
     const isThere = definition.servers || definition.discovery?.present || open.some(({ roles }) => roles.length > 0);
     return { definition, sightings: isThere || !isWhole ? open : [] };
   });
-  const clusters = groupClusters(nodes, dependencies.managed);
+  const clusters = groupClusters(nodes, dependencies.managed, proxies);
   const strays = products.flatMap(({ definition, strays: own }) =>
     own.flatMap((one) => (isPart(definition.product, one.host) ? [] : [{ ...one, definition }])),
   );
@@ -74,11 +82,11 @@ export async function liveDiscovery(
       const definitions = same.map(({ definition }) => definition);
       return same.slice(0, 1).map((one) => ({ host: one.host, says: describeStray(definitions, one) }));
     }),
-    ...products.flatMap(({ sightings }) =>
-      sightings.flatMap(({ host, unsupported }) => (unsupported === "" ? [] : [{ host, says: unsupported }])),
+    ...[...products.flatMap(({ sightings }) => sightings), ...proxies].flatMap(({ host, unsupported }) =>
+      unsupported === "" ? [] : [{ host, says: unsupported }],
     ),
   ];
-  const inClusters = new Set(clusters.flatMap((cluster) => cluster.nodes.map(({ host }) => host)));
+  const inClusters = new Set(clusters.flatMap((one) => [...one.nodes, ...(one.proxies ?? [])].map(({ host }) => host)));
   const others = hosts.flatMap((host): DiscoveredHost[] => {
     const unknown = [...new Set(products.flatMap(({ unasked }) => unasked.get(host) ?? []))];
     if (inClusters.has(host) && unknown.length === 0) return [];
@@ -139,7 +147,8 @@ async function surveyProduct(
     readObservation: await probeOnce(dependencies, cluster, definition, listProbes),
   };
   const sightings = nodes.flatMap((node) => readSightings(survey, node));
-  return { definition, strays, unasked, sightings: markUnsupported(definition, sightings) };
+  const proxies = definition.proxy ? nodes.flatMap((node) => readProxySightings(survey, node)) : [];
+  return { definition, strays, unasked, proxies, sightings: markUnsupported(definition, sightings) };
 }
 
 /** A provisional node for each running server. A unit that the request names selects among them. */

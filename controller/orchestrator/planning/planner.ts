@@ -208,6 +208,8 @@ export class Planner {
       const names = [...definitions.keys()].join(", ");
       throw new MusterError("not-found", `there is no product "${request.product}" here; installed: ${names}`);
     }
+    if (definition?.proxy)
+      throw new MusterError("bad-input", `${request.product} is a proxy: muster discover finds it with the cluster behind it`);
     const probing = this.#probing();
     const now = () => clock.now();
     const present = [...observations.agents.keys()].filter(
@@ -215,7 +217,8 @@ export class Planner {
     );
     await presence?.collect(present);
     const managed = clusters.all().map(({ cluster }) => cluster);
-    return await liveDiscovery({ ...probing, managed }, definition ? [definition] : [...definitions.values()], request);
+    const { proxies = [], products = [] } = Object.groupBy(definitions.values(), (one) => (one.proxy ? "proxies" : "products"));
+    return await liveDiscovery({ ...probing, managed, proxies }, definition ? [definition] : products, request);
   }
 
   #probing(): ProbeAllDependencies {

@@ -34,7 +34,7 @@ case $2 in
     # The status hides a drain while a server is down. The administrative state has it as 8, and maintenance as 1, 2, 4, 32 and 64.
     echo "$answer" | awk '
       /^# be_id/ { part = 1; next }
-      /^# pxname/ { part = 2; FS = ","; printf "["; next }
+      /^# pxname/ { part = 2; FS = ","; printf "{\"servers\":["; next }
       part == 1 && NF > 18 { id = $2 "/" $4; address[id] = ($5 ~ /:/ ? "[" $5 "]" : $5) ($19 > 0 ? ":" $19 : ""); runs[id] = $6; admin[id] = $7 }
       part == 2 && ($1 "/" $2) in admin {
         id = $1 "/" $2
@@ -45,6 +45,6 @@ case $2 in
         printf "\"health\":\"%s\",\"drained\":%s,\"connections\":%d}", health, drained, $3 + $5
         comma = ","
       }
-      END { if (part == 2) print "]" }'
+      END { if (part == 2) print "]}" }'
     ;;
 esac

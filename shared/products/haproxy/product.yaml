@@ -40,7 +40,7 @@ conditions: {}
 procedures: {}
 
 proxy:
-  servers: state
+  servers: state.servers
   drainWithin: "{drainWithin}"
   backends: >-
     found.haproxy.settings.backends.split(" ").map(b, b.split(",")).map(b, {"name": b[0], "forLeader": b[1] == "leader", "port": b[2]})

@@ -47,8 +47,8 @@ probes:
   state: { endpoint: console, user: "{user}", run: [state], format: json, within: 10s, every: 1s }
 
 values:
-  setting: state[1].map(s, [s.key, s.value])
-  databases: state[0].filter(d, d.name != "pgbouncer")
+  setting: state.results[1].map(s, [s.key, s.value])
+  databases: state.results[0].filter(d, d.name != "pgbouncer")
 
 conditions: {}
 procedures: {}

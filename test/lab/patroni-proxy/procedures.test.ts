@@ -65,7 +65,7 @@ describe("Patroni behind PgBouncer and HAProxy", () => {
   test("the controller, NATS and the proxy's agent die in a pause: the timer ends it", LIMIT, async () => {
     const watch = `tail -n 0 -F /var/log/postgresql/pgbouncer.log | { grep -q 'PAUSE .*command issued'; pkill -P $$ tail; }`;
     const paused = hosts.exec(PROXY, ["sh", "-c", watch], LONG);
-    await run(0, `roll ${cluster} --yes --detach`);
+    await run(130, `roll ${cluster} --yes --detach`);
     await paused;
     const units = ["muster-controller", "muster-nats"];
     await Promise.all([
@@ -85,7 +85,7 @@ describe("Patroni behind PgBouncer and HAProxy", () => {
   test("an open transaction blocks the pause: the run gives up, and goes on when it has ended", LIMIT, async () => {
     const before = await findLeader(hosts);
     const end = await holdSession("transaction", 6432, "shop", "begin; select 1");
-    const said = await run(3, `roll ${cluster} --yes`);
+    const said = await run(5, `roll ${cluster} --yes`);
     expect(said).toMatch(/pool could not be paused in 5 tries/);
     expect(await findLeader(hosts)).toBe(before);
     expect(await expectNoFailedWrite(hosts)).toBeLessThan(PAUSE_LIMIT_MS / 3);
@@ -97,7 +97,7 @@ describe("Patroni behind PgBouncer and HAProxy", () => {
 
   test("HAProxy is reloaded during a drain: the node is drained again", LIMIT, async () => {
     for (const unit of ["reader-1", "reader-2"]) await holdSession(unit, 5001, "postgres", "select 1");
-    await run(0, `roll ${cluster} --yes --detach`);
+    await run(130, `roll ${cluster} --yes --detach`);
     const [server] = await until("a server is drained", LONG.deadlineMs, async () => {
       const drained = await listDrained(hosts);
       return drained.length > 0 && drained;
@@ -139,7 +139,7 @@ describe("Patroni behind PgBouncer and HAProxy", () => {
     onTestFinished(async () => void (await hosts.run(PROXY, ["systemctl", "start", "muster-agent"], LONG)));
     expect(await run(0, `start ${cluster} --yes`)).toContain(`Drained in lb until a run sees them up: ${drained}`);
     expect(await run(0, `status ${cluster}`)).toContain(`its place in lb (${drained})`);
-    expect(await run(2, `roll ${cluster} --yes`)).toContain("--override proxy-unusable:lb");
+    expect(await run(3, `roll ${cluster} --yes`)).toContain("--override proxy-unusable:lb");
     await run(0, `stop ${cluster} --within 5m --yes`);
     await run(0, `start ${cluster} --yes`);
     await hosts.run(PROXY, ["systemctl", "start", "muster-agent"], LONG);

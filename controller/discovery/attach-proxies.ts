@@ -1,0 +1,50 @@
+/** Finds which of the proxies that were seen stand in front of a cluster. Pure. */
+import { sameHost } from "../observations/match-member.ts";
+import type { ListedServer } from "../proxies/proxy-state.ts";
+import type { DiscoveredProxy, ProxySighting, SeenBackend, Sighting } from "./discovered-site.ts";
+import { isAt } from "./is-at.ts";
+
+/** `hasLeader`: the product has a binding. */
+export function attachProxies(
+  nodes: readonly Sighting[],
+  proxies: readonly ProxySighting[],
+  hasLeader: boolean,
+): DiscoveredProxy[] {
+  const findDirect = (from: ProxySighting, { address }: ListedServer): Sighting | undefined =>
+    nodes.find((node) => node.ports.length > 0 && isAt(node, address, from));
+  const listNext = (from: ProxySighting, { address }: ListedServer): ProxySighting[] =>
+    proxies.filter((to) => to !== from && to.ports.length > 0 && isAt(to, address, from));
+  /** Also through a pooler on the node's own host. */
+  const findNode = (from: ProxySighting, server: ListedServer): Sighting | undefined =>
+    findDirect(from, server) ??
+    listNext(from, server)
+      .flatMap((next) => next.backends.flatMap(({ servers }) => servers.map((one) => findDirect(next, one))))
+      .find((node) => node && isAt({ ...node, ports: [] }, server.address, from));
+  const isOwn = (from: ProxySighting, { servers }: SeenBackend): boolean => servers.some((one) => findNode(from, one));
+  /** A pooler's backend has one server, which may be a balancer. */
+  const leadsToLeader = (from: ProxySighting, { servers: [server] }: SeenBackend): boolean => {
+    if (!server) return false;
+    const direct = findDirect(from, server);
+    if (direct) return direct.leads === true || direct.host === from.host;
+    return listNext(from, server).some((next) =>
+      next.backends.some((one) => one.forLeader && server.address.endsWith(`:${one.port}`) && isOwn(next, one)),
+    );
+  };
+  return proxies.flatMap((proxy): DiscoveredProxy[] => {
+    const ofLeader = proxy.backends.filter(
+      (one) => hasLeader && (one.forLeader === null ? leadsToLeader(proxy, one) : one.forLeader && isOwn(proxy, one)),
+    );
+    const balanced = proxy.backends.filter((one) => proxy.drains && !one.forLeader && isOwn(proxy, one));
+    const seen = [...ofLeader, ...balanced].flatMap(({ servers }) => servers);
+    if (seen.length === 0) return [];
+    const named = seen.flatMap((server) => {
+      const node = findNode(proxy, server);
+      const isLocal = !proxy.drains && node?.host === proxy.host;
+      const isPlain = node && sameHost(node.host, server.name) && nodes.every((one) => one === node || one.host !== node.host);
+      return node && !isLocal && !isPlain ? [{ node: nodes.indexOf(node), name: server.name }] : [];
+    });
+    const { product, host, options } = proxy;
+    const [backends, leaderBackends] = [balanced.map(({ name }) => name), ofLeader.map(({ name }) => name)];
+    return [{ product, host, options, backends, leaderBackends, servers: named }];
+  });
+}
