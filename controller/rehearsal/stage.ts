@@ -21,6 +21,7 @@ import { type NatsServers, startNatsServers } from "./nats-servers.ts";
 import { freeNetwork } from "./network.ts";
 import { linkPaths } from "./paths.ts";
 import { neededProgram, PRODUCTS } from "./programs.ts";
+import { writeRehearsedProxies } from "./proxies.ts";
 import { followReboots } from "./reboots.ts";
 import { hasOwnSimulator, simulatorProgram } from "./simulators.ts";
 import { startWatchdog } from "./watchdog.ts";
@@ -44,6 +45,8 @@ export interface StagedCluster {
 export interface StageOptions extends StagedCluster {
   /** More clusters for the same controller, with their own hosts. */
   readonly beside?: readonly StagedCluster[];
+  /** Needed for the proxies that the clusters name. */
+  readonly definitions?: ReadonlyMap<string, Definition>;
   /** Hosts begin without power, and so without agents. */
   readonly poweredOff?: boolean;
   readonly speed: number;
@@ -111,7 +114,11 @@ export async function setStage(options: StageOptions): Promise<Stage> {
     const [main] = scenes;
     for (const { definition } of scenes)
       if (!hasOwnSimulator(definition.product)) await writeRehearsedDefinition(definition, productsIn(dir));
-    const network = await freeNetwork({ nodes: scenes.flatMap(({ cluster }) => cluster.nodes) });
+    const clusters = scenes.map(({ cluster }) => cluster);
+    const folders = { products: productsIn(dir), state: join(dir, "proxies") };
+    await writeRehearsedProxies(clusters, options.definitions ?? new Map(), folders);
+    const network = await freeNetwork({ nodes: clusters.flatMap(({ nodes, proxies = [] }) => [...nodes, ...proxies]) });
+    for (const host of network.keys()) await mkdir(sysrootOf(scenes, host), { recursive: true });
     const { worldDir, boundNodes } = main;
     const servers = await startNatsServers(options.natsServers ?? 1, { dir, log: options.log, signal: options.signal });
     nats = servers;
@@ -209,7 +216,8 @@ const treesOf = ({ cluster }: Scene): string[] => [
 
 function sysrootOf(scenes: readonly Scene[], host: string): string {
   const scene = scenes.find(({ cluster }) => firstOn(cluster, host) !== undefined);
-  if (!scene) throw new MusterError("internal", `no cluster of this rehearsal has the host ${host}`);
+  // The host of a proxy.
+  if (!scene) return join(scenes[0]?.worldDir ?? "", "..", "proxy-hosts", host);
   return join(scene.worldDir, "hosts", firstOn(scene.cluster, host)?.name ?? host);
 }
 

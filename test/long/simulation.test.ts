@@ -8,6 +8,7 @@ import { crashEverywhere } from "../simulation/crash-points.ts";
 import { simulateNight } from "../simulation/nights/simulate-night.ts";
 import { simulatePower } from "../simulation/power/simulate-power.ts";
 import { allProducts, loadProduct } from "../simulation/products/all.ts";
+import { PROXIED_PRODUCTS, simulateProxies } from "../simulation/proxies/simulate-proxies.ts";
 import { simulateReboots } from "../simulation/reboots/simulate-reboots.ts";
 import { catchBug, simulate } from "../simulation/simulate.ts";
 
@@ -125,4 +126,12 @@ test.each(Object.entries(rebootBugs))("reboots catch the bug %s", LONG, async (b
     return expect((await simulateReboots(seed, product)).faults).toEqual([]);
   }
   expect.fail("no seed catches it");
+});
+
+test.each(PROXIED_PRODUCTS)("random storms of %s behind proxies keep every promise", LONG, async (name) => {
+  const [product, first] = [await loadProduct(name), Math.floor(Math.random() * 1e8)];
+  for (let seed = first; seed < first + 100; seed += 1) {
+    const { faults } = await simulateProxies(seed, product);
+    expect(faults, `npm run -s simulate -- --proxies --product ${name} --seed ${seed} --trace`).toEqual([]);
+  }
 });

@@ -1,5 +1,5 @@
 /**
- * npm run -s simulate -- [--nights | --power | --product P | --definition FILE] [--reboots] [--cluster FILE]
+ * npm run -s simulate -- [--nights | --power | --product P | --definition FILE] [--reboots | --proxies] [--cluster FILE]
  *   --seeds A..B [--upgrades] | --seed N --trace | --bugs | --bug NAME [--seeds A..B] | --pace
  */
 
@@ -11,6 +11,7 @@ import { MusterError } from "../../shared/errors.ts";
 import { bugs, nightBugs } from "./bugs/bugs.ts";
 import type { Flaws } from "./bugs/flaws.ts";
 import { powerBugs } from "./bugs/power-bugs.ts";
+import { proxyBugs } from "./bugs/proxy-bugs.ts";
 import { rebootBugs } from "./bugs/reboot-bugs.ts";
 import { simulateNight } from "./nights/simulate-night.ts";
 import { paceOf } from "./pace.ts";
@@ -18,6 +19,7 @@ import { simulatePower } from "./power/simulate-power.ts";
 import { allProducts, loadProduct, PRODUCTS } from "./products/all.ts";
 import { modelDefinition } from "./products/any-product.ts";
 import { loadBundled, type ProductModel } from "./products/model.ts";
+import { PROXIED_PRODUCTS, simulateProxies } from "./proxies/simulate-proxies.ts";
 import { simulateReboots } from "./reboots/simulate-reboots.ts";
 import { type Simulated, type SimulateOptions, simulate } from "./simulate.ts";
 
@@ -37,6 +39,7 @@ const { values } = parseArgs({
     nights: { type: "boolean", default: false },
     power: { type: "boolean", default: false },
     reboots: { type: "boolean", default: false },
+    proxies: { type: "boolean", default: false },
     pace: { type: "boolean", default: false },
     trace: { type: "boolean", default: false },
     upgrades: { type: "boolean", default: false },
@@ -50,14 +53,14 @@ process.exitCode = await main().catch((error: unknown) => {
 
 async function main(): Promise<number> {
   if (values.bugs) {
-    for (const name of Object.keys({ ...bugs, ...nightBugs, ...powerBugs, ...rebootBugs })) console.log(name);
+    for (const name of Object.keys({ ...bugs, ...nightBugs, ...powerBugs, ...rebootBugs, ...proxyBugs })) console.log(name);
     return 0;
   }
   const range = rangeOf(values.seed ?? values.seeds ?? "1..100");
   const flaws =
     values.bug === undefined
       ? undefined
-      : (bugs[values.bug] ?? nightBugs[values.bug] ?? powerBugs[values.bug] ?? rebootBugs[values.bug]);
+      : { ...bugs, ...nightBugs, ...powerBugs, ...rebootBugs, ...proxyBugs }[values.bug];
   const named = range === null || (values.bug !== undefined && !flaws) ? [] : await selectProducts();
   if (named.length === 0 || range === null) {
     console.error(
@@ -68,9 +71,10 @@ async function main(): Promise<number> {
   if (values.pace) return await pace(named);
   if (values.power || (values.bug ?? "") in powerBugs) return await run([simulatePower], range, flaws);
   if (values.nights || (values.bug ?? "") in nightBugs) return await run([simulateNight], range, flaws);
-  const storm = values.reboots || (values.bug ?? "") in rebootBugs ? simulateReboots : simulate;
+  const isProxied = values.proxies || (values.bug ?? "") in proxyBugs;
+  const storm = isProxied ? simulateProxies : values.reboots || (values.bug ?? "") in rebootBugs ? simulateReboots : simulate;
   return await run(
-    named.map((product) => (seed, options) => storm(seed, product, options)),
+    named.filter(({ name }) => !isProxied || values.product || PROXIED_PRODUCTS.includes(name)).map((product) => (seed, options) => storm(seed, product, options)),
     range,
     flaws,
   );
@@ -145,6 +149,7 @@ function sayFailed({ seed, product, faults }: Simulated): void {
       ? `--definition ${values.definition}`
       : ({ "patch nights": "--nights", "power cuts": "--power" }[product] ?? `--product ${product}`),
     ...(values.reboots ? ["--reboots"] : []),
+    ...(values.proxies ? ["--proxies"] : []),
     ...(values.cluster ? [`--cluster ${values.cluster}`] : []),
     ...(values.bug ? [`--bug ${values.bug}`] : []),
     ...(values.upgrades ? ["--upgrades"] : []),

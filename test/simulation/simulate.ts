@@ -112,7 +112,7 @@ export async function catchBug(bug: string, model: ProductModel, lastSeed: numbe
   return null;
 }
 
-async function blowOver(storm: Storm, draw: Dice, mayBeRough: boolean): Promise<void> {
+export async function blowOver(storm: Storm, draw: Dice, mayBeRough: boolean): Promise<void> {
   const { stage, dice: chance, operator } = storm;
   stage.network.weather = drawWeather(draw);
   armRecoveryFaults(storm, mayBeRough);
@@ -148,7 +148,7 @@ async function forceRecovery(storm: Storm, rough: boolean): Promise<void> {
 }
 
 /** People respond to each pause until the run has ended. */
-async function toItsEnd({ stage, operator, dice: chance }: Storm): Promise<void> {
+export async function toItsEnd({ stage, operator, dice: chance }: Storm): Promise<void> {
   const endMs = stage.clock.nowMs + SETTLES_WITHIN_MS;
   for (let round = 0; round < ROUNDS && stage.clock.nowMs < endMs; round += 1) {
     if (stage.witness.faults.length > 0) return;

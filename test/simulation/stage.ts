@@ -63,7 +63,7 @@ export class Stage {
       watch,
       otherProducts: options.otherProducts ?? [],
     };
-    for (const name of new Set(Object.values(scene.hosts))) {
+    for (const name of new Set([...Object.values(scene.hosts), ...(scene.otherHosts ?? [])])) {
       const nodesHere = Object.keys(scene.hosts).filter((node) => scene.hosts[node] === name);
       this.hosts.set(
         name,

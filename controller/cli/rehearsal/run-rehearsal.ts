@@ -96,6 +96,7 @@ function whatAPauseDoes({ onPause, output, yes }: RehearseOptions, terminal: Ter
 }
 
 interface RehearsalSetup {
+  readonly definitions: ReadonlyMap<string, Definition>;
   readonly cluster: Cluster;
   readonly definition: Definition;
   readonly text: string;
@@ -105,7 +106,8 @@ interface RehearsalSetup {
 
 /** Throws InputError with every problem. */
 async function prepare({ file, faults, leader }: RehearseOptions, terminal: Terminal): Promise<RehearsalSetup> {
-  const { cluster, definition, text } = loadCluster(file, knownProducts(file));
+  const definitions = knownProducts(file);
+  const { cluster, definition, text } = loadCluster(file, definitions);
   const simulator = await simulatorOf(cluster.product);
   const wrong = faultProblems(simulator, cluster, faults);
   if (wrong.length > 0) terminal.err(faultList(simulator, terminal.style().width));
@@ -115,7 +117,7 @@ async function prepare({ file, faults, leader }: RehearseOptions, terminal: Term
     const boundNode = leader ?? candidates(cluster, binding)[0]?.name;
     return boundNode === undefined ? [] : [[name, boundNode]];
   });
-  return { cluster, definition, text, boundNodes: Object.fromEntries(boundNodes) as Record<string, string> };
+  return { cluster, definition, definitions, text, boundNodes: Object.fromEntries(boundNodes) as Record<string, string> };
 }
 
 function leaderProblems(cluster: Cluster, definition: Definition, leader: string | null): Problem[] {
@@ -137,7 +139,7 @@ function leaderProblems(cluster: Cluster, definition: Definition, leader: string
 }
 
 function announcement({ speed }: RehearseOptions, { cluster, definition }: RehearsalSetup): string {
-  const hosts = new Set(cluster.nodes.map((node) => node.host)).size;
+  const hosts = new Set([...cluster.nodes, ...(cluster.proxies ?? [])].map(({ host }) => host)).size;
   const time = speed === 1 ? "Time is not compressed" : `Time is compressed: ${speed} simulated seconds pass in 1 s`;
   return [
     `SIMULATOR. No host is touched: the real controller and ${hosts} real ${hosts === 1 ? "agent" : "agents"} run here`,

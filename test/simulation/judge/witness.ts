@@ -154,6 +154,8 @@ export class Witness {
       return;
     }
     const typed = (JSON.parse(body) as { event: RunEvent }).event;
+    // No node's state decides it.
+    if (typed.type === "proxy-command-issued") this.#hostCommands.add(typed.id);
     const log = this.logs.of(place.log);
     const isNew = log.take(place.n, typed, body, life);
     this.#ports.tell(`${isNew ? "" : "(again) "}${place.log}.${place.n} ${describe(typed)} by ${life}`);
@@ -271,6 +273,7 @@ export class Witness {
         if (!owed.has(node)) this.fault(`debt: ${log.name} forgets what ${node} is owed since ${before?.name}`);
       for (const one of open) this.fault(`one run: ${log.name} began while ${one.name} was open`);
     }
+    if (event.type === "proxy-command-ended") this.#judgeOutcome(event.id, event.ended.outcome);
     if (event.type === "phase-ended" || event.type === "run-ended") this.#judgeSettled(log, event);
     if (event.type !== "command-issued") {
       if (event.type === "command-ended") this.#judgeOutcome(event.id, event.ended.outcome);
@@ -319,9 +322,11 @@ function goalOf(log: Log, id: string): string {
 function describe(event: RunEvent): string {
   switch (event.type) {
     case "command-issued":
-      return `command-issued ${event.id}`;
+    case "proxy-command-issued":
+      return `${event.type} ${event.id}`;
     case "command-ended":
-      return `command-ended ${event.id} ${event.ended.outcome}${event.ended.outcome === "exited" ? ` ${event.ended.code}` : ""}`;
+    case "proxy-command-ended":
+      return `${event.type} ${event.id} ${event.ended.outcome}${event.ended.outcome === "exited" ? ` ${event.ended.code}` : ""}`;
     case "paused":
       return `paused ${event.rule}: ${event.reason}`;
     case "run-ended":

@@ -6,6 +6,7 @@ import { loadBundled, type ProductModel } from "./model.ts";
 
 export const PRODUCTS: readonly string[] = readdirSync(BUNDLED_PRODUCTS, { withFileTypes: true })
   .flatMap((entry) => (entry.isDirectory() ? [entry.name] : []))
+  .filter((name) => !loadBundled(name).proxy)
   .toSorted();
 
 /** What a drawn cluster needs, where each node has only one role. */

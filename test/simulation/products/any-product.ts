@@ -33,6 +33,7 @@ export class AnyHosts extends ModelHosts<World> {
   }
 
   isRunning = (node: string): boolean => isUp(this.world, node);
+  leads = (node: string): boolean => Object.values(this.world.bound).includes(node);
   takeWrite = (): void => replicateWrite(this.world);
   shows = (node: string, condition: string): boolean => holds(this.world, node, condition);
   summary = (): string => JSON.stringify(summarize(this.world));

@@ -28,6 +28,8 @@ export interface ProductScene {
 
   /** Node to host. */
   readonly hosts: Readonly<Record<string, string>>;
+  /** Hosts with an agent and no node. */
+  readonly otherHosts?: readonly string[];
   readonly verb: string;
   readonly leader: string | null;
   world(clock: SimClock, dice: Dice): ProductWorld;

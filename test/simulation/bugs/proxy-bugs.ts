@@ -1,0 +1,23 @@
+/** The deliberate bugs that only a cluster behind proxies shows. */
+import { decide } from "../../../controller/run/decide/decide-run.ts";
+import type { DecisionInput } from "../../../controller/run/decide/decision.ts";
+import type { Run } from "../../../controller/run/model/run.ts";
+import { type Flaws, sound, soundController } from "./flaws.ts";
+
+const misled = (change: (run: Run, input: DecisionInput) => [Run, DecisionInput]): Flaws => ({
+  ...sound,
+  controller: () => ({ ...soundController, think: (run, input) => decide(...change(run, input)) }),
+});
+
+export const proxyBugs: Readonly<Record<string, Flaws>> = {
+  // Once its pause has ended, it does not know that the pause was its own.
+  "forget-to-resume": misled((run, input) => {
+    const commands = run.proxies?.commands.filter(({ action, ended }) => action !== "pause" || !ended) ?? [];
+    return [run.proxies ? { ...run, proxies: { ...run.proxies, commands } } : run, input];
+  }),
+  "forget-to-drain": misled((run, { proxies = [], ...input }) => [
+    run,
+    { ...input, proxies: proxies.map((one) => ({ ...one, proxy: { ...one.proxy, backends: [] } })) },
+  ]),
+  "forget-to-put-back": misled((run, input) => [{ ...run, debts: run.debts.filter(({ proxy }) => !proxy) }, input]),
+};

@@ -1,0 +1,147 @@
+/**
+ * HAProxy and PgBouncer in front of a modelled cluster, as measured on real ones. They answer the bundled definitions' commands and probes,
+ * and record what their clients would suffer.
+ */
+import { seen } from "../../../agent/probes/probe-answer.ts";
+import type { Yield } from "../../../shared/state/observation.ts";
+import type { SimClock } from "../kernel/clock.ts";
+import type { AnyHosts } from "../products/any-product.ts";
+
+export const PROXY_HOST = "proxy";
+const CHECK_MS = 3_000;
+const [RISE, FALL] = [2, 3];
+const PAUSE_WITHIN_MS = 2_000;
+/** An observation is good for 30 s, and so is the command that was decided by it. */
+const DECIDED_WITHIN_MS = 65_000;
+
+interface Server {
+  readonly backend: string;
+  readonly name: string;
+  /** HAProxy's counter: up from RISE on. */
+  health: number;
+  drained: boolean;
+  /** Its connections end at this time. */
+  busyUntilMs: number;
+  /** When a probe last showed that no client would miss it. */
+  spareMs: number;
+}
+
+export class ProxyWorld {
+  /** What must not happen, however rough the storm. */
+  readonly harms: string[] = [];
+  /** What must not happen while Muster is undisturbed. */
+  readonly delays: string[] = [];
+  readonly servers: Server[];
+  isPaused = false;
+  pauses = 0;
+  /** A transaction is open until then. */
+  transactionUntilMs = 0;
+  /** How long connections outlive a drain. */
+  lingerMs = 0;
+  #pausedMs = Number.NEGATIVE_INFINITY;
+  #cancelTimer: (() => void) | null = null;
+  readonly #clock: SimClock;
+  readonly #cluster: AnyHosts;
+
+  constructor(clock: SimClock, cluster: AnyHosts, nodes: readonly string[], backends: readonly string[]) {
+    this.#clock = clock;
+    this.#cluster = cluster;
+    const begin = { drained: false, busyUntilMs: 0, spareMs: Number.NEGATIVE_INFINITY };
+    this.servers = backends.flatMap((backend) =>
+      nodes.map((name) => ({ backend, name, health: this.#passes(backend, name) ? RISE + FALL - 1 : 0, ...begin })),
+    );
+    const check = () => {
+      for (const server of this.servers) {
+        const next = server.health + (this.#passes(server.backend, server.name) ? 1 : -1);
+        server.health = next >= RISE && next > server.health ? RISE + FALL - 1 : next < RISE && next < server.health ? 0 : next;
+      }
+      clock.after(CHECK_MS, check);
+    };
+    clock.after(CHECK_MS, check);
+  }
+
+  /** The new process knows no drain, shows none of the old connections, and takes every server for up until its first check. */
+  reload(): void {
+    for (const server of this.servers) Object.assign(server, { drained: false, busyUntilMs: 0, health: RISE });
+  }
+
+  listDrained = (): string[] => this.servers.flatMap(({ backend, name, drained }) => (drained ? `${backend}/${name}` : []));
+
+  async run(action: string, argv: readonly string[]): Promise<number> {
+    await this.#clock.sleep(20);
+    const [first = "", second = ""] = argv.slice(argv.lastIndexOf(action) + 1);
+    const select = (ids: string) => this.servers.filter((one) => ids.split(",").includes(`${one.backend}/${one.name}`));
+    if (action === "pause") return await this.#pause(Number(second) * 1000);
+    if (action === "resume") this.#resume();
+    for (const server of select(first)) {
+      if (action === "route") server.health = 0;
+      if (action === "drain" && !server.drained) server.busyUntilMs = this.#clock.nowMs + this.lingerMs;
+      if (action !== "route") server.drained = action === "drain";
+      if (action === "undrain" && !this.#cluster.isRunning(server.name)) this.delays.push(`${server.name} was put back while down`);
+    }
+    for (const server of action === "route" ? select(second) : []) server.health = RISE + FALL - 1;
+    return 0;
+  }
+
+  async probe(proxy: string): Promise<Yield> {
+    await this.#clock.sleep(20);
+    const { nowMs } = this.#clock;
+    if (proxy === "pool") {
+      const database = { name: "shop", host: "127.0.0.1", port: 5000, pool_mode: null, paused: Number(this.isPaused) };
+      return seen({ results: [[database], [{ key: "pool_mode", value: "transaction" }]] });
+    }
+    const isUp = ({ health }: Server) => health === RISE + FALL - 1;
+    for (const server of this.servers) {
+      const hasOther = this.servers.some((one) => one !== server && one.backend === server.backend && isUp(one) && !one.drained);
+      if (server.drained || server.health === 0 || !hasOther) server.spareMs = nowMs;
+    }
+    const servers = this.servers.map((server) => {
+      const { backend, name, drained, health, busyUntilMs } = server;
+      const state = { drained, health: isUp(server) ? "up" : health === 0 ? "down" : "changing" };
+      return { backend, name, address: "", ...state, connections: Number(!drained || nowMs < busyUntilMs) };
+    });
+    return seen({ servers });
+  }
+
+  /** Call this when a command begins to take the node down. */
+  judgeStop(node: string): void {
+    const { nowMs } = this.#clock;
+    const server = this.servers.find((one) => one.backend === "all" && one.name === node);
+    if (!server || !this.#cluster.isRunning(node)) return;
+    if (!server.drained && nowMs - server.spareMs > DECIDED_WITHIN_MS) this.harms.push(`${node} was stopped without a drain`);
+    if (server.drained && nowMs < server.busyUntilMs && this.lingerMs < 10_000) this.delays.push(`${node} was stopped with connections`);
+  }
+
+  /** Call this when a command begins to interrupt the leader. */
+  judgeInterruption(node: string): void {
+    if (this.isPaused) return;
+    const list = this.#clock.nowMs - this.#pausedMs > DECIDED_WITHIN_MS ? this.harms : this.delays;
+    list.push(`the leader ${node} was interrupted without a pause`);
+  }
+
+  async #pause(limitMs: number): Promise<number> {
+    this.pauses += 1;
+    this.isPaused = true;
+    this.#cancelTimer?.();
+    this.#cancelTimer = this.#clock.after(limitMs - 3_000, () => {
+      this.isPaused = false;
+      this.delays.push("only the timer ended a pause");
+    });
+    const leftMs = Math.max(0, this.transactionUntilMs - this.#clock.nowMs);
+    await this.#clock.sleep(Math.min(leftMs, PAUSE_WITHIN_MS));
+    if (leftMs <= PAUSE_WITHIN_MS) this.#pausedMs = this.#clock.nowMs;
+    else this.#resume();
+    return Number(leftMs > PAUSE_WITHIN_MS);
+  }
+
+  #resume(): void {
+    const routed = this.servers.filter(({ backend, health }) => backend === "primary" && health >= RISE);
+    if (this.isPaused && !(routed.length === 1 && this.#passes("primary", routed[0]?.name ?? "")))
+      this.delays.push(`resumed while writes went to ${routed.map(({ name }) => name).join(", ") || "no server"}`);
+    this.isPaused = false;
+    this.#cancelTimer?.();
+  }
+
+  #passes = (backend: string, node: string): boolean =>
+    this.#cluster.isRunning(node) && (backend === "all" || this.#cluster.leads(node));
+}
