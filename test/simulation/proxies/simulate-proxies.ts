@@ -57,6 +57,8 @@ export async function simulateProxies(
     clear(stage);
   }
   await toItsEnd(storm);
+  // An idle leader needs a moment to notice a loss.
+  if (stage.nats.losses > 0) await stage.clock.until(() => stage.leader?.findUnrestored() === null, 60_000);
   judgeEnd(storm);
   if (isCalm) for (const delay of proxies.delays) stage.witness.fault(`proxies: nothing was wrong, and ${delay}`);
   if (isCalm && isAway && stage.witness.logs.newest()?.events().some(({ type }) => type === "paused"))
