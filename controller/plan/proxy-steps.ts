@@ -93,7 +93,7 @@ function describeSteps(observed: readonly ObservedProxy[], { drains, interrupts,
       () =>
         `drain in ${name(balancers)}, wait up to ${longest(balancers, "drainWithinMs")} for connections; put back once it is up`,
     ],
-    [poolers, () => `pause ${name(poolers)} for at most ${longest(poolers, "pauseLimitMs")}`],
+    [poolers, () => `pause ${name(poolers)} for at most ${longest(poolers, "pauseLimitMs")}: its clients wait instead of failing`],
     [routers, () => `point ${name(routers)} at the leader once it takes writes`],
     [poolers, () => `resume ${name(poolers)}`],
   ];

@@ -2,7 +2,8 @@
  * Repeats the definition's checks while clients are still served: before the first command of a stop or restart, for all nodes, and in a
  * roll before a node's first command and before its stop.
  */
-import { hasEnded } from "../../observations/observation-reader.ts";
+import { findNode } from "../../../shared/cluster/cluster.ts";
+import { hasEnded, type ObservationReader } from "../../observations/observation-reader.ts";
 import { freshObservations } from "../../observations/observation-store.ts";
 import { ruleNodes } from "../../plan/checks/evaluate-rule.ts";
 import { evaluateCheck, listCheckProbes, listChecks, takesDown } from "../../plan/checks/stop-checks.ts";
@@ -16,6 +17,8 @@ import { ruleInput } from "./rule-input.ts";
 
 /** Beyond its probes' own deadlines. A check without an answer by then is left out. */
 const ANSWER_WITHIN_MS = 30_000;
+/** Whether a node would start again does not depend on the commands on other nodes, so a result this recent that passes is not asked for again. */
+const PASS_GOOD_MS = 5_000;
 
 /** No effects: the command may run, and `timers` are to be kept. Null: nothing is checked before this command. */
 export function checkBeforeStop(
@@ -46,15 +49,18 @@ export function checkBeforeStop(
     // A quick answer must outlast the wait for a slow one.
     const demand = { floor: run.floor, maxAgeMs: maxObservationAge(speed) + takesMs, now, digest: definition.digest };
     const readObservation = freshObservations(input.observations, run.cluster.name, demand);
-    const [broken] = evaluateCheck(
-      {
-        ...plain,
-        request: { ...plain.request, readObservation },
-        snapshot: { ...plain.snapshot, readObservation },
-        acted: new Set([node.name]),
-      },
-      check,
-    );
+    const findBroken = (read: ObservationReader) =>
+      evaluateCheck(
+        {
+          ...plain,
+          request: { ...plain.request, readObservation: read },
+          snapshot: { ...plain.snapshot, readObservation: read },
+          acted: new Set([node.name]),
+        },
+        check,
+      )[0];
+    if (!check.interrupts && !findBroken(readRecent(run, input, PASS_GOOD_MS))) continue;
+    const broken = findBroken(readObservation);
     if (!broken) continue;
     const { message, passesWhen, override } = broken.refusal;
     const request = { do: "probe", node: node.name, probes, floor: run.floor } as const;
@@ -75,6 +81,28 @@ export function checkBeforeStop(
   }
   const sentence = `Before the stop: checking ${shortList([...new Set(unanswered.map(({ node }) => node))])} again.`;
   return { sentence, timers: { ...input.timers, checks: since }, effects: unanswered };
+}
+
+/** Whatever was observed for this controller, also before the last result in the journal. */
+const readRecent = (run: Run, { observations, now, definition }: DecisionInput, maxAgeMs: number): ObservationReader =>
+  freshObservations(observations, run.cluster.name, { floor: 1, maxAgeMs, now, digest: definition.digest });
+
+/**
+ * In a roll: the slow probes that the next phase's checks will read, while this phase only waits. A step that takes longer than their
+ * results last gains nothing from them.
+ */
+export function listChecksAhead(run: Run, input: DecisionInput, index: number): Effect[] {
+  const { definition, timers, now } = input;
+  const next = run.phases[index + 1]?.plan;
+  const node = findNode(run.cluster, next?.nodes[0] ?? "");
+  const own = run.phases[index]?.plan;
+  if (!node || next?.part !== "roll" || next.kind !== "act" || now - timers.sinceMs > PASS_GOOD_MS) return [];
+  if (!own || takesDown(definition, own) || (own.nodes.includes(node.name) && !takesDown(definition, next))) return [];
+  const checks = listChecks({ cluster: run.cluster, definition, verb: run.plan.verb, options: run.options });
+  const read = readRecent(run, input, now - timers.sinceMs + PASS_GOOD_MS / 5);
+  const probes = listCheckProbes(definition, node, checks.filter(({ interrupts, effect }) => !interrupts && effect !== "warns"));
+  const missing = probes.filter((probe) => definition.probes[probe]?.verbs && !hasEnded(read(node.name, probe)));
+  return missing.length > 0 ? [{ do: "probe", node: node.name, probes: missing, floor: run.floor }] : [];
 }
 
 function listGuardedNodes(

@@ -5,7 +5,7 @@
 import type { Decision, DecisionInput, Effect } from "../decide/decision.ts";
 import type { Run } from "../model/run.ts";
 import { drainNodes, restoreNodes } from "./drain-nodes.ts";
-import { findLeaderNode, followLeader, pausePoolers } from "./follow-leader.ts";
+import { findLeaderNode, followLeader, isPausing, pausePoolers } from "./follow-leader.ts";
 import { NEEDED_WITHIN_MS, ProxyTurn } from "./proxy-turn.ts";
 
 /** `own`: what the run would do without proxies. */
@@ -29,7 +29,7 @@ export function decideProxies(run: Run, input: DecisionInput, own: Decision): De
     (turn.hasEvents ||
       (isRouting && (ends || interrupts || part === "roll")) ||
       (isRestoring && !turn.hasWaited(`restore/${ends ? "end" : `${phase}/${nodes}`}`, NEEDED_WITHIN_MS)) ||
-      (duty?.drains === true && drainNodes(turn, phase, nodes)) ||
+      (duty?.drains === true && !isPausing(turn) && drainNodes(turn, phase, nodes)) ||
       (interrupts && pausePoolers(turn)));
 
   const isAppend = (effect: Effect): boolean => effect.do === "append";

@@ -11,11 +11,16 @@ import { currentPhase, isOver } from "../model/run.ts";
 import { listed } from "../model/truncate-evidence.ts";
 import { describeResult, OPTIONAL_WITHIN_MS, type ProxyTurn } from "./proxy-turn.ts";
 
+/** Without a drain, a shorter wait for the balancers is no reason to check the cluster again. */
+const SHORT_WAIT_MS = 2_000;
+
 /** Whether the stop of these nodes must still wait. */
 export function drainNodes(turn: ProxyTurn, phase: number, nodes: readonly string[]): boolean {
   const balancers = turn.targets.filter(({ proxy }) => proxy.backends.length > 0);
+  const isLong = turn.hasWaited(`drains/${phase}/${nodes}`, SHORT_WAIT_MS);
   if (balancers.map((target) => drainIn(turn, target, phase, nodes)).includes(true)) return true;
-  if (balancers.length === 0 || nodes.every((node) => turn.work.drained.includes(node))) return false;
+  const isOwed = turn.run.debts.some(({ proxy, node }) => proxy && nodes.includes(node));
+  if (balancers.length === 0 || !(isOwed || isLong) || nodes.every((node) => turn.work.drained.includes(node))) return false;
   // The wait may have been long: everything before the stop is checked once more, the drain too.
   turn.append({ type: "proxies-drained", phase, nodes });
   return true;

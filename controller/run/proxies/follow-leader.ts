@@ -17,7 +17,7 @@ import {
 } from "./proxy-turn.ts";
 
 /** Clients wait during a pause. If the leader's command has not followed by then, it is ended and begun again. */
-const UNUSED_PAUSE_MS = 4_000;
+const UNUSED_PAUSE_MS = 8_000;
 /** Clients catch up between two tries. */
 const BETWEEN_PAUSES_MS = 1_000;
 /** How long a run that has nothing else to do waits for a leader. */
@@ -26,6 +26,10 @@ const LEADER_WITHIN_MS = 15_000;
 const NOTICED_WITHIN_MS = 3_000;
 
 export const findLeaderNode = (run: Run): string | undefined => Object.values(run.bound)[0]?.node;
+
+/** Clients wait from then on, so nothing else may hold up the leader's command. */
+export const isPausing = (turn: ProxyTurn): boolean =>
+  turn.targets.some((target) => turn.listTries(target, "pause").length > 0 && findHoldingPause(turn, target));
 
 /** Whether the command on the leader must still wait. */
 export function pausePoolers(turn: ProxyTurn): boolean {

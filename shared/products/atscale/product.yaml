@@ -239,7 +239,7 @@ conditions:
         passesWhen: "this Postgres is shut down, which loses no row: as {user} on that host, kill -INT $(head -1 {postgresData}/postmaster.pid)"
         source: "patroni docs, pause; PostgreSQL docs, Shutting Down the Server"
     # Twice: during a single check, a leftover process may move from one probe's list to the other's.
-    steady: { looks: 2 }
+    steady: { looks: 2, apart: 50ms }
 
   stopping:
     says: some service is stopping
@@ -322,7 +322,8 @@ conditions:
     hopeless:
       - that: services.services.exists(s, s.state == "FATAL" && (!has(baseline.services) || s.name in baseline.services))
         says: 'services.services.filter(s, s.state == "FATAL").map(s, s.name + " FATAL, " + s.detail).join("; ")'
-    steady: { looks: 3, same: "@running.map(s, s.pid)" }
+    # The minute of uptime shows that it is stable.
+    steady: { looks: 2, apart: 50ms, same: "@running.map(s, s.pid)" }
     # Patroni never promotes a replica by itself that may lack commits. One whose lag still falls is waited for.
     stalls: { after: "{electionWithin}", while: "@unelected", same: row.lagMb }
     lastError:

@@ -12,6 +12,7 @@ cat "$@" | tr '\r' '\n' | awk '
   $1 == "default_backend" { target[name] = $2; ports[$2] = port }
   ($1 == "option" && $2 == "httpchk" || $1 == "http-check" && $2 == "send") && /[ \t]\/(primary|master|leader|read-write|standby.leader)([ \t?]|$)/ { leads[name] = 1 }
   $1 == "option" && $2 == "httpchk" && (NF == 2 || $NF == "/") { bare[name] = 1 }
+  $1 == "http-check" && $2 == "send" && /[ \t]uri[ \t]+\/[^ \t]/ { bare[name] = 0 }
   $1 ~ /^(default-)?server$/ && bare[name] && /[ \t]port[ \t]+8008/ { leads[name] = 1 }
   $1 == "tcp-check" && /role:master/ { leads[name] = 1 }
   END {

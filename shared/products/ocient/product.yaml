@@ -346,7 +346,7 @@ conditions:
       - that: rolehostd.loaded == "not-found"
         says: '"this host has no unit " + option.rolehostdUnit'
     flaps: { of: rolehostd.restarts, most: 1 }
-    steady: { looks: 2, same: rolehostd.mainPid }
+    steady: { looks: 2, apart: 50ms, same: rolehostd.mainPid }
     keeps: { process: "@process" }
 
   # "Up" in status and plans. A start cannot wait for this node by node: no query completes before the Foundation nodes run.
@@ -454,7 +454,7 @@ conditions:
     hopeless:
       - that: lat.active == "failed" && lat.result in ["exit-code", "signal", "core-dump", "start-limit-hit"] && rolehostd.active == "active" && has(mark.lat)
         says: '"LAT failed (" + lat.result + ")"'
-    steady: { looks: 2 }
+    steady: { looks: 2, apart: 50ms }
   lat-starting: { says: LAT is starting, all: [{ that: lat.active == "activating" }] }
   lat-stopping: { says: LAT is stopping, all: [{ that: lat.active == "deactivating" }] }
   lat-down:
@@ -468,7 +468,7 @@ conditions:
         else: '"LAT is " + lat.active'
       - that: size(@latLeft) == 0
         else: '"the LAT unit stopped, but processes are left: " + @latLeft.map(p, "pid " + string(p.pid) + " " + p.name).join(", ")'
-    steady: { looks: 2 }
+    steady: { looks: 2, apart: 50ms }
 
   # A stopped SQL node has no queries; the others report those of the whole system.
   queries-ended:

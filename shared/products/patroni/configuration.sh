@@ -1,7 +1,7 @@
 #!/bin/sh
-# Loads what the unit's next start would load, with Patroni's own code and PostgreSQL's. Prints its faults, the paths that it names,
+# Loads what the unit's next start would load, with Patroni's own code and PostgreSQL's. Prints its fault and the paths that it names,
 # or the settings by which the agent reaches it.
-# Arguments: validate or paths, and the unit. For the settings none, but SERVER_unit and SERVER_pid.
+# Arguments: paths, and the unit. For the settings none, but SERVER_unit and SERVER_pid.
 # Not patroni --validate-config: it reports the ports of the running member, rejects settings that a start accepts, and exits 0 in some versions.
 # shellcheck disable=SC2086 # Lists of words, split on purpose.
 set -f
@@ -282,6 +282,7 @@ def find_settings(config, variables):
     }
 
 
+fault = ""
 try:
     variables = load_environment()
     config = load_patroni()
@@ -292,13 +293,15 @@ try:
     examine_patroni(config)
     with tempfile.NamedTemporaryFile("w", encoding="utf8", suffix=".conf") as scratch:
         examine_postgres(config["postgresql"], scratch)
-except Fault as fault:
+except Fault as found:
+    fault = str(found)
     if mode != "paths":
-        sys.exit(str(fault))
+        sys.exit(fault)
 except Exception as error:
     # The text of an error may quote a setting, such as a URL with a password.
     print("%s: %s" % (type(error).__name__, "in Patroni's configuration" if mode == "find" and not isinstance(error, OSError) else error), file=sys.stderr)
     sys.exit(75)
 if mode == "paths":
-    print(json.dumps({need: "\n".join(os.path.abspath(path) for path in found if path) for need, found in paths.items()}))
+    named = {need: "\n".join(os.path.abspath(path) for path in found if path) for need, found in paths.items()}
+    print(json.dumps(dict(named, fault=fault)))
 END

@@ -130,6 +130,13 @@ actions:
     goal: follows
     expected: 2m
     source: "patronictl switchover"
+  # Patroni takes one itself before a switchover or a restart of PostgreSQL, but not when its unit stops.
+  checkpoint:
+    endpoint: psql
+    run: [CHECKPOINT]
+    optional: true
+    expected: 10m
+    source: "PostgreSQL, CHECKPOINT; the login must be a superuser or have pg_checkpoint"
   # Of PostgreSQL alone. Patroni keeps the leader lock meanwhile.
   restart-postgres:
     endpoint: patronictl
@@ -197,14 +204,6 @@ probes:
       pids:
         probe: servers
         is: "[unit.mainPid] + (@ownServers + servers.processes.filter(p, p.unit == unit.unit && p.arguments.data != null)).map(p, p.pid)"
-  validator:
-    beats: false
-    verbs: [checks]
-    script: configuration.sh
-    run: [validate, "{unit}"]
-    user: "{user}"
-    format: outcome
-    within: 30s
   paths:
     {
       beats: false,
@@ -508,6 +507,11 @@ conditions:
         says: '@synchronous ? "a replica is synchronous" : "needs no synchronous replica"'
         else: '"Patroni has not chosen a synchronous replica yet"'
 
+  # Each page that was changed since the last checkpoint is in the WAL at least once.
+  has-dirty-buffers:
+    says: has written over 64 MB of WAL since its last checkpoint
+    all: [{ that: "has(postgres.sinceCheckpoint) && postgres.sinceCheckpoint != null && postgres.sinceCheckpoint > 67108864.0" }]
+
   lowers-limits: { says: runs with a higher limit than is configured, all: [{ that: "@lowered" }] }
   lowers-and-raises:
     says: has one limit to lower and another to raise
@@ -640,8 +644,8 @@ rules:
 checks:
   can-start: {}
   config-loads:
-    passes: validator.ok
-    says: '"would not start with its configuration: " + validator.says'
+    passes: paths.fault == ""
+    says: '"would not start with its configuration: " + paths.fault'
     passesWhen: Patroni and PostgreSQL can load their configuration
   files-usable:
     passes: files.ok
@@ -762,6 +766,11 @@ procedures:
   stop:
     warns: ["From the leader's stop until the next start all reads and writes fail."]
     phases:
+      - phase: Checkpoint
+        firstWith: has-dirty-buffers
+        do: checkpoint
+        within: 30m
+        why: "the leader's shutdown would write its dirty buffers while no write is accepted"
       - phase: Replicas
         on: { isNot: leader }
         do: stop

@@ -5,6 +5,8 @@ select json_build_object(
   'upstream', (select json_build_object('host', to_json(r)->'sender_host', 'port', to_json(r)->'sender_port',
       'timeline', received_tli, 'behind', pg_wal_lsn_diff(latest_end_lsn, pg_last_wal_receive_lsn()))
     from pg_stat_wal_receiver r where status = 'streaming' and latest_end_lsn is not null and last_msg_receipt_time > now() - interval '5 s'),
+  'sinceCheckpoint', case when not pg_is_in_recovery()
+    then (select pg_wal_lsn_diff(pg_current_wal_lsn(), redo_lsn) from pg_control_checkpoint()) end,
   'monitors', pg_has_role('pg_read_all_stats', 'usage'),
   'data', (select setting from pg_settings where name = 'data_directory'),
   'pending', (select coalesce(json_agg(name), '[]') from pg_settings where pending_restart),

@@ -44,7 +44,7 @@ actions:
       address: { pattern: "[A-Za-z0-9:][A-Za-z0-9._:-]*", why: "of the leader" }
 
 probes:
-  state: { endpoint: console, user: "{user}", run: [state], format: json, within: 10s, every: 1s }
+  state: { endpoint: console, user: "{user}", run: [state], format: json, within: 10s, every: 2s }
 
 values:
   setting: state.results[1].map(s, [s.key, s.value])

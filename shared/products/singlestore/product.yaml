@@ -416,7 +416,7 @@ conditions:
         says: '"both processes gone"'
         else: '@programs.map(p, "pid " + string(p.pid) + " " + p.name).join(", ") + " left"'
         source: "memsqld_safe starts a memsqld that ended [inferred]"
-    steady: { looks: 2 }
+    steady: { looks: 2, apart: 50ms }
 
   started:
     says: memsqld runs
@@ -449,7 +449,7 @@ conditions:
         on: [master-aggregator]
         says: '"it is not the master, but the cluster file declares it so"'
     flaps: { of: "@pid", most: 1 }
-    steady: { looks: 2 }
+    steady: { looks: 2, apart: 50ms }
 
   recovered:
     says: >-
@@ -506,7 +506,7 @@ conditions:
         - 'recovery.lmv.map(r, r.replay_status + r.replay_eta.split("%")[0])'
         - recovery.databases.map(d, string(d.state) + string(d.position))
         - log.lastAt
-    steady: { looks: 2 }
+    steady: { looks: 2, apart: 50ms }
 
   up:
     says: online, checked on the node itself
@@ -544,7 +544,7 @@ conditions:
       - that: 'databases.databases.exists(d, d.state == "unrecoverable")'
         on: [leaf]
         says: 'databases.databases.filter(d, d.state == "unrecoverable").map(d, d.name + " unrecoverable").join(", ")'
-    steady: { looks: 2 }
+    steady: { looks: 2, apart: 50ms }
 
   as-found:
     says: as found before the stop, and steady

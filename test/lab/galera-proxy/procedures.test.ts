@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
+import { PROXY } from "../three-nodes/database.ts";
 import { LIMIT } from "../three-nodes/patching.ts";
 import { expectExit, expectNoFailedWrite, judgeEachTest } from "../three-nodes/proxied.ts";
 import { muster, sharedCluster } from "../three-nodes/shared-cluster.ts";
@@ -12,7 +13,8 @@ describe("Galera behind HAProxy", () => {
   judgeEachTest(hosts, database);
 
   test("discover names HAProxy", LIMIT, async () => {
-    const found = parse((await muster(hosts, "discover galera", LIMIT.timeout)).stdout);
+    const named = [...database.nodes, PROXY].map((host) => `--host ${host}`).join(" ");
+    const found = parse((await muster(hosts, `discover galera ${named}`, LIMIT.timeout)).stdout);
     expect(Object.values(found.proxies)).toEqual(Object.values(parse(await database.clusterFile(hosts)).proxies));
   });
 

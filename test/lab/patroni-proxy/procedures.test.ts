@@ -43,7 +43,7 @@ describe("Patroni behind PgBouncer and HAProxy", () => {
   }
 
   test("discover names both proxies", LIMIT, async () => {
-    const { stdout } = await muster(hosts, "discover patroni", LONG.deadlineMs);
+    const { stdout } = await muster(hosts, `discover patroni ${[...database.nodes, PROXY].map((host) => `--host ${host}`).join(" ")}`, LONG.deadlineMs);
     console.log(stdout);
     expect(Object.values(parse(stdout).proxies)).toEqual(Object.values(parse(PROXIES).proxies));
   });

@@ -10,9 +10,12 @@ const misled = (change: (run: Run, input: DecisionInput) => [Run, DecisionInput]
 });
 
 export const proxyBugs: Readonly<Record<string, Flaws>> = {
-  // Once its pause has ended, it does not know that the pause was its own.
+  // Once the leader has its command, it does not know that the pause was its own.
   "forget-to-resume": misled((run, input) => {
-    const commands = run.proxies?.commands.filter(({ action, ended }) => action !== "pause" || !ended) ?? [];
+    const isPast = run.phases.some(
+      ({ plan, steps }) => plan.proxies?.interrupts && [...steps.values()].some(({ is }) => is !== "ahead"),
+    );
+    const commands = run.proxies?.commands.filter(({ action }) => action !== "pause" || !isPast) ?? [];
     return [run.proxies ? { ...run, proxies: { ...run.proxies, commands } } : run, input];
   }),
   "forget-to-drain": misled((run, { proxies = [], ...input }) => [

@@ -14,7 +14,7 @@ import { blowOver, type Simulated, type SimulateOptions, summarizeStage, toItsEn
 import { Stage } from "../stage.ts";
 import { PROXY_HOST, ProxyWorld } from "./proxy-world.ts";
 
-/** Those of a generic model whose stop has no leader to wait for, and one behind a pooler. */
+/** One behind a pooler and a balancer, and one behind a balancer alone. */
 export const PROXIED_PRODUCTS = ["patroni", "galera"];
 
 const BALANCER = `  lb: { product: haproxy, host: ${PROXY_HOST}, backends: [all] }\n`;
@@ -60,6 +60,7 @@ export async function simulateProxies(
   // An idle leader needs a moment to notice a loss.
   if (stage.nats.losses > 0) await stage.clock.until(() => stage.leader?.findUnrestored() === null, 60_000);
   judgeEnd(storm);
+  await stage.clock.until(() => !proxies.isPaused, 60_000);
   if (isCalm) for (const delay of proxies.delays) stage.witness.fault(`proxies: nothing was wrong, and ${delay}`);
   if (isCalm && isAway && stage.witness.logs.newest()?.events().some(({ type }) => type === "paused"))
     stage.witness.fault("proxies: one that cannot be reached held up a start");

@@ -6,7 +6,7 @@ import { copyOnce } from "../../edit-maps.ts";
 import { isOver, type OpenCommand, type Run, type RunPhase, type Step } from "../../model/run.ts";
 import { listed } from "../../model/truncate-evidence.ts";
 import { recheckAchieved } from "../../preconditions/achieved-precondition.ts";
-import { checkBeforeStop } from "../../preconditions/checks-precondition.ts";
+import { checkBeforeStop, listChecksAhead } from "../../preconditions/checks-precondition.ts";
 import { checkRequirements, missingMeanwhile } from "../../preconditions/requirements-precondition.ts";
 import { checkRoles } from "../../preconditions/roles-precondition.ts";
 import { checkRules } from "../../preconditions/rules-precondition.ts";
@@ -102,6 +102,7 @@ function together(run: Run, input: DecisionInput, phase: RunPhase, index: number
     ...othersOf(decided),
     ...issued.flatMap((step) => step.effects),
     ...meanwhile.probeRequests,
+    ...(waits.length > 0 ? listChecksAhead(run, at, index) : []),
     ...(decided.some((step) => step.effects.some(isAppend)) ? [] : listEarlyProbes(run, at, phase, nodes)),
   ];
   const waiting = decided.filter((step) => step.effects.length === 0 || !step.issues);
