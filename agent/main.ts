@@ -93,7 +93,10 @@ async function join(controller: string, { newAuthority = false }: { newAuthority
   console.log(await joinAsAgent((await configuration()).config, controller, newAuthority));
 }
 
-async function sql(statements: string[], { finally: last, ...server }: SqlLogin & StatementOptions & { finally?: string }): Promise<void> {
+async function sql(
+  statements: string[],
+  { finally: last, ...server }: SqlLogin & StatementOptions & { finally?: string },
+): Promise<void> {
   const { describePlace } = await import("./probes/kinds/sql-connection.ts");
   const { runStatements } = await import("./run-statement.ts");
   for (const batch of last === undefined ? [statements] : [statements, [last]])

@@ -40,7 +40,8 @@ export function attachProxies(
     const named = seen.flatMap((server) => {
       const node = findNode(proxy, server);
       const isLocal = !proxy.drains && node?.host === proxy.host;
-      const isPlain = node && sameHost(node.host, server.name) && nodes.every((one) => one === node || one.host !== node.host);
+      const isPlain =
+        node && sameHost(node.host, server.name) && nodes.every((one) => one === node || one.host !== node.host);
       return node && !isLocal && !isPlain ? [{ node: nodes.indexOf(node), name: server.name }] : [];
     });
     const { product, host, options } = proxy;

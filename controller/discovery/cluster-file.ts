@@ -119,7 +119,9 @@ function listProxyLines({ nodes, proxies = [] }: DiscoveredCluster, declared: re
       const key = node && nameNode(node, declared);
       if (key) servers[key] = [...new Set([...(servers[key] ?? []), name])];
     }
-    const filled = Object.entries({ backends, leaderBackends, servers, options }).filter(([, one]) => Object.keys(one).length > 0);
+    const filled = Object.entries({ backends, leaderBackends, servers, options }).filter(
+      ([, one]) => Object.keys(one).length > 0,
+    );
     const number = proxies.filter((other) => other.product === product).indexOf(proxy) + 1;
     return `  ${product}-${number}: ${flow({ product, host, ...Object.fromEntries(filled) })}`;
   });

@@ -17,7 +17,11 @@ interface Group {
 }
 
 /** `managed`: the clusters that have a file already. Each in the result comes after those that it needs. */
-export function groupClusters(products: readonly ProductSightings[], managed: readonly Cluster[], proxies: readonly ProxySighting[] = []): DiscoveredCluster[] {
+export function groupClusters(
+  products: readonly ProductSightings[],
+  managed: readonly Cluster[],
+  proxies: readonly ProxySighting[] = [],
+): DiscoveredCluster[] {
   const groups = products.flatMap(({ definition, sightings }) =>
     groupNodes(definition, sightings).map((nodes): Group => ({ definition, nodes })),
   );

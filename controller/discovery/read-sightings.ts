@@ -123,7 +123,16 @@ export function readProxySightings(survey: Survey, node: ClusterNode): ProxySigh
     ...known.find((one) => one.name === name),
   }));
   const unsupported = servers ? "" : `${title} runs, and cannot be checked: ${explain(proxy?.servers ?? "", result)}`;
-  return readSightings(survey, node).map((one) => ({ ...one, product, drains: "drain" in actions, backends, unsupported }));
+  // A proxy's main process may leave its ports to a worker.
+  const ports = known.flatMap(({ port }) => Number(port) || []);
+  return readSightings(survey, node).map((one) => ({
+    ...one,
+    ports: [...one.ports, ...ports],
+    product,
+    drains: "drain" in actions,
+    backends,
+    unsupported,
+  }));
 }
 
 function readLends(definition: Definition, scope: Scope): Pick<Sighting, "lends"> {

@@ -85,7 +85,9 @@ function describeSteps(observed: readonly ObservedProxy[], { drains, interrupts,
   );
   const routers = ofLeader.filter(
     ({ definition: { actions }, state }) =>
-      routes && actions.route && (state?.known ? state.servers.some((one) => one.forLeader && one.node) : !actions.pause),
+      routes &&
+      actions.route &&
+      (state?.known ? state.servers.some((one) => one.forLeader && one.node) : !actions.pause),
   );
   const steps: [readonly ObservedProxy[], () => string][] = [
     [
@@ -93,7 +95,11 @@ function describeSteps(observed: readonly ObservedProxy[], { drains, interrupts,
       () =>
         `drain in ${name(balancers)}, wait up to ${longest(balancers, "drainWithinMs")} for connections; put back once it is up`,
     ],
-    [poolers, () => `pause ${name(poolers)} for at most ${longest(poolers, "pauseLimitMs")}: its clients wait instead of failing`],
+    [
+      poolers,
+      () =>
+        `pause ${name(poolers)} for at most ${longest(poolers, "pauseLimitMs")}: its clients wait instead of failing`,
+    ],
     [routers, () => `point ${name(routers)} at the leader once it takes writes`],
     [poolers, () => `resume ${name(poolers)}`],
   ];
@@ -109,7 +115,8 @@ function refuseUnusable({ proxy, state }: ObservedProxy): Refusal[] {
   if (!state.known) return refuse(`${title} cannot be checked: ${state.reason}`, "the proxy and its agent answer");
   for (const backend of [...proxy.backends, ...proxy.leaderBackends]) {
     const servers = state.servers.filter((one) => one.backend === backend);
-    if (servers.length === 0) return refuse(`${title} has no backend ${backend}`, "the cluster file names its backends");
+    if (servers.length === 0)
+      return refuse(`${title} has no backend ${backend}`, "the cluster file names its backends");
     if (servers.every(({ node, paused }) => node === null && paused === undefined))
       return refuse(
         `no server of ${backend} in ${title} matches a node: ${servers.map(({ name }) => name).join(", ")}`,
@@ -128,10 +135,14 @@ function warnOfProxy(
   if (!state?.known) return [];
   const isBalanced = ({ forLeader }: ProxyServer): boolean => !forLeader;
   const strangers = state.servers.filter((one) => isBalanced(one) && one.node === null);
-  const ofLeader = phases.some(({ proxies }) => proxies?.interrupts) ? state.servers.filter((one) => one.forLeader) : [];
+  const ofLeader = phases.some(({ proxies }) => proxies?.interrupts)
+    ? state.servers.filter((one) => one.forLeader)
+    : [];
   return [
     ...(strangers.length > 0
-      ? [`${proxy.name} will not drain ${strangers.map(({ id }) => id).join(", ")}: no node of ${cluster.name} matches.`]
+      ? [
+          `${proxy.name} will not drain ${strangers.map(({ id }) => id).join(", ")}: no node of ${cluster.name} matches.`,
+        ]
       : []),
     ...ofLeader.flatMap(({ backend, cannotPause, paused, node, health }) => [
       ...(cannotPause ? [`${proxy.name} will not pause ${backend}: ${cannotPause}. Its clients will see errors.`] : []),

@@ -30,7 +30,15 @@ export function createProxyTarget(served: string, proxy: ClusterProxy, definitio
   const { servers = "[]", drainWithin = 0, pauseLimit = 0 } = definition.proxy ?? {};
   return {
     ...{ proxy, definition, node },
-    cluster: { name: nameProxyCluster(served, name), product, nodes: [node], needs: [], options, stated, fileDigest: "" },
+    cluster: {
+      name: nameProxyCluster(served, name),
+      product,
+      nodes: [node],
+      needs: [],
+      options,
+      stated,
+      fileDigest: "",
+    },
     probes: probesReadBy(definition, node, [servers]),
     drainWithinMs: timeMs(drainWithin, options),
     pauseLimitMs: timeMs(pauseLimit, options),

@@ -10,7 +10,9 @@ const TRIES = 50;
 /** A port that nothing else uses: listening on it marks the network as in use. */
 const MARK_PORT = 7399;
 
-export async function freeNetwork(cluster: { readonly nodes: readonly { readonly host: string }[] }): Promise<ReadonlyMap<string, string>> {
+export async function freeNetwork(cluster: {
+  readonly nodes: readonly { readonly host: string }[];
+}): Promise<ReadonlyMap<string, string>> {
   const hosts = [...new Set(cluster.nodes.map((node) => node.host))];
   if (hosts.length > 240) throw new MusterError("bad-input", "a rehearsal has room for 240 hosts");
   for (let i = 0; i < TRIES; i += 1) {

@@ -46,7 +46,10 @@ export async function writeRehearsedProxies(
     );
     const copies = Object.entries(LISTS)
       .filter(([action]) => action in actions)
-      .map(([action, list]) => [action, { run: run(action, `{${list}}`), parameters: { [list]: { pattern: ".*", why: list } } }]);
+      .map(([action, list]) => [
+        action,
+        { run: run(action, `{${list}}`), parameters: { [list]: { pattern: ".*", why: list } } },
+      ]);
     const time = (value: number | string | undefined) => (typeof value === "number" ? formatDuration(value) : value);
     const copy = {
       ...{ product, title, source, roles, options, conditions: {}, procedures: {} },

@@ -185,7 +185,11 @@ function productProblems(
   if (product === null || definitions.has(product)) return [];
   const invalid = definitions.invalid?.get(product);
   if (invalid) return [...invalid];
-  const fix = oneOf(product, [...definitions.keys()].filter((name) => !definitions.get(name)?.proxy), "none is installed");
+  const fix = oneOf(
+    product,
+    [...definitions.keys()].filter((name) => !definitions.get(name)?.proxy),
+    "none is installed",
+  );
   return [{ file, line: lineOf(["product"]), message: `unknown product "${product}"`, fix }];
 }
 

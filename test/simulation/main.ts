@@ -53,7 +53,8 @@ process.exitCode = await main().catch((error: unknown) => {
 
 async function main(): Promise<number> {
   if (values.bugs) {
-    for (const name of Object.keys({ ...bugs, ...nightBugs, ...powerBugs, ...rebootBugs, ...proxyBugs })) console.log(name);
+    for (const name of Object.keys({ ...bugs, ...nightBugs, ...powerBugs, ...rebootBugs, ...proxyBugs }))
+      console.log(name);
     return 0;
   }
   const range = rangeOf(values.seed ?? values.seeds ?? "1..100");
@@ -72,9 +73,15 @@ async function main(): Promise<number> {
   if (values.power || (values.bug ?? "") in powerBugs) return await run([simulatePower], range, flaws);
   if (values.nights || (values.bug ?? "") in nightBugs) return await run([simulateNight], range, flaws);
   const isProxied = values.proxies || (values.bug ?? "") in proxyBugs;
-  const storm = isProxied ? simulateProxies : values.reboots || (values.bug ?? "") in rebootBugs ? simulateReboots : simulate;
+  const storm = isProxied
+    ? simulateProxies
+    : values.reboots || (values.bug ?? "") in rebootBugs
+      ? simulateReboots
+      : simulate;
   return await run(
-    named.filter(({ name }) => !isProxied || values.product || PROXIED_PRODUCTS.includes(name)).map((product) => (seed, options) => storm(seed, product, options)),
+    named
+      .filter(({ name }) => !isProxied || values.product || PROXIED_PRODUCTS.includes(name))
+      .map((product) => (seed, options) => storm(seed, product, options)),
     range,
     flaws,
   );

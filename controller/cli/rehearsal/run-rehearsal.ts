@@ -117,7 +117,13 @@ async function prepare({ file, faults, leader }: RehearseOptions, terminal: Term
     const boundNode = leader ?? candidates(cluster, binding)[0]?.name;
     return boundNode === undefined ? [] : [[name, boundNode]];
   });
-  return { cluster, definition, definitions, text, boundNodes: Object.fromEntries(boundNodes) as Record<string, string> };
+  return {
+    cluster,
+    definition,
+    definitions,
+    text,
+    boundNodes: Object.fromEntries(boundNodes) as Record<string, string>,
+  };
 }
 
 function leaderProblems(cluster: Cluster, definition: Definition, leader: string | null): Problem[] {

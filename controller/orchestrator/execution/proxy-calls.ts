@@ -1,10 +1,11 @@
 /** Carries out what a run decides about its proxies: their probes and commands. */
-import type { Run } from "../../run/model/run.ts";
+
 import { sendCommand, settle } from "../../agents/command-delivery.ts";
 import { nodeMessage } from "../../agents/node-message.ts";
 import type { ProbeScheduler } from "../../agents/probe-scheduler.ts";
 import type { ProxyTarget } from "../../proxies/proxy-target.ts";
 import type { Effect, UnstampedEvent } from "../../run/decide/decision.ts";
+import type { Run } from "../../run/model/run.ts";
 import type { CommandDeliveries } from "./command-deliveries.ts";
 
 /** A proxy is no node of its host: its agent neither keeps it nor probes it at heartbeats. */

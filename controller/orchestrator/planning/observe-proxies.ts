@@ -27,8 +27,13 @@ export async function observeProxies(
       if (onlyStarts(verb) || !usesProxies(options)) return { ...target, state: null };
       const round = { mode: FOR_PROXY, beatMs: 0, listProbes: () => target.probes };
       const { read, findAnswer } = await probeAll(dependencies, target.cluster, target.definition, round);
-      const [silent] = target.probes.map((probe) => findAnswer(target.node.name, probe)).filter((one) => one.is === "silent");
-      return { ...target, state: silent ? { known: false, reason: silent.reason } : readProxyState(target, cluster, read) };
+      const [silent] = target.probes
+        .map((probe) => findAnswer(target.node.name, probe))
+        .filter((one) => one.is === "silent");
+      return {
+        ...target,
+        state: silent ? { known: false, reason: silent.reason } : readProxyState(target, cluster, read),
+      };
     }),
   );
 }

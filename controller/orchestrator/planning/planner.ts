@@ -209,7 +209,10 @@ export class Planner {
       throw new MusterError("not-found", `there is no product "${request.product}" here; installed: ${names}`);
     }
     if (definition?.proxy)
-      throw new MusterError("bad-input", `${request.product} is a proxy: muster discover finds it with the cluster behind it`);
+      throw new MusterError(
+        "bad-input",
+        `${request.product} is a proxy: muster discover finds it with the cluster behind it`,
+      );
     const probing = this.#probing();
     const now = () => clock.now();
     const present = [...observations.agents.keys()].filter(
@@ -217,7 +220,9 @@ export class Planner {
     );
     await presence?.collect(present);
     const managed = clusters.all().map(({ cluster }) => cluster);
-    const { proxies = [], products = [] } = Object.groupBy(definitions.values(), (one) => (one.proxy ? "proxies" : "products"));
+    const { proxies = [], products = [] } = Object.groupBy(definitions.values(), (one) =>
+      one.proxy ? "proxies" : "products",
+    );
     return await liveDiscovery({ ...probing, managed, proxies }, definition ? [definition] : products, request);
   }
 

@@ -19,7 +19,9 @@ export function waitsForDatabase(run: Run, input: DecisionInput, { effects, time
   const isSilent = (node: string) =>
     agentPresence(input.observations, findNode(run.cluster, node)?.host ?? "", input.now).is === "silent";
   const isAnswered = effects.every(
-    (one) => "proxy" in one || one.do === "probe" && (one.probes.every((probe) => hasEnded(read(one.node, probe))) || isSilent(one.node)),
+    (one) =>
+      "proxy" in one ||
+      (one.do === "probe" && (one.probes.every((probe) => hasEnded(read(one.node, probe))) || isSilent(one.node))),
   );
   if (!isAnswered || timers.steps.size === 0) return isAnswered;
   return [...timers.steps.keys()].some((node) => {

@@ -9,7 +9,17 @@ export function evolveProxies(run: Run, event: Extract<RunEvent, { type: `prox${
   switch (event.type) {
     case "proxy-command-issued": {
       const { id, proxy, action, phase, parameters } = event;
-      const command = { id, proxy, action, phase, parameters, pauses: run.pauses, epoch: run.epoch, ended: null, tail: [] };
+      const command = {
+        id,
+        proxy,
+        action,
+        phase,
+        parameters,
+        pauses: run.pauses,
+        epoch: run.epoch,
+        ended: null,
+        tail: [],
+      };
       // New connections may have arrived since the last drain.
       const drained = action === "drain" ? [] : work.drained;
       return { ...run, proxies: { ...work, drained, commands: [...work.commands, command] } };

@@ -175,7 +175,12 @@ export type RunEventBody =
       readonly token: number;
     }
   /** The wait for these nodes' connections is over. Their command needs observations requested after this. */
-  | { readonly type: "proxies-drained"; readonly phase: number; readonly nodes: readonly string[]; readonly token: number }
+  | {
+      readonly type: "proxies-drained";
+      readonly phase: number;
+      readonly nodes: readonly string[];
+      readonly token: number;
+    }
   /** The proxies were pointed at the leader and resumed. `leader`: null if none was seen in time. */
   | { readonly type: "proxies-routed"; readonly phase: number; readonly leader: string | null }
   | { readonly type: "debt-paid"; readonly node: string; readonly what: string }

@@ -100,7 +100,11 @@ export function listChecksAhead(run: Run, input: DecisionInput, index: number): 
   if (!own || takesDown(definition, own) || (own.nodes.includes(node.name) && !takesDown(definition, next))) return [];
   const checks = listChecks({ cluster: run.cluster, definition, verb: run.plan.verb, options: run.options });
   const read = readRecent(run, input, now - timers.sinceMs + PASS_GOOD_MS / 5);
-  const probes = listCheckProbes(definition, node, checks.filter(({ interrupts, effect }) => !interrupts && effect !== "warns"));
+  const probes = listCheckProbes(
+    definition,
+    node,
+    checks.filter(({ interrupts, effect }) => !interrupts && effect !== "warns"),
+  );
   const missing = probes.filter((probe) => definition.probes[probe]?.verbs && !hasEnded(read(node.name, probe)));
   return missing.length > 0 ? [{ do: "probe", node: node.name, probes: missing, floor: run.floor }] : [];
 }

@@ -20,7 +20,8 @@ export function drainNodes(turn: ProxyTurn, phase: number, nodes: readonly strin
   const isLong = turn.hasWaited(`drains/${phase}/${nodes}`, SHORT_WAIT_MS);
   if (balancers.map((target) => drainIn(turn, target, phase, nodes)).includes(true)) return true;
   const isOwed = turn.run.debts.some(({ proxy, node }) => proxy && nodes.includes(node));
-  if (balancers.length === 0 || !(isOwed || isLong) || nodes.every((node) => turn.work.drained.includes(node))) return false;
+  if (balancers.length === 0 || !(isOwed || isLong) || nodes.every((node) => turn.work.drained.includes(node)))
+    return false;
   // The wait may have been long: everything before the stop is checked once more, the drain too.
   turn.append({ type: "proxies-drained", phase, nodes });
   return true;
@@ -65,7 +66,8 @@ function drainIn(turn: ProxyTurn, target: ProxyTarget, phase: number, nodes: rea
 
 function drainServers(turn: ProxyTurn, target: ProxyTarget, servers: readonly ProxyServer[]): boolean {
   const says = `Draining ${listed(servers.map(({ id }) => id))} in ${target.proxy.name}.`;
-  if (turn.issue(target, "drain", { servers: joinIds(servers) }, says, listNewDebts(turn, target, servers))) return true;
+  if (turn.issue(target, "drain", { servers: joinIds(servers) }, says, listNewDebts(turn, target, servers)))
+    return true;
   return turn.giveUp(target, describeResult(turn.listCommands(target, "drain").at(-1)), "the proxy accepts the drain");
 }
 
@@ -134,7 +136,8 @@ function listUnrecorded(
   const isStopped = (node: string): boolean =>
     run.phases.some(({ plan }) => plan.proxies?.drains && plan.nodes.includes(node));
   return servers.filter(
-    ({ id, node, drained, forLeader }) => drained && !forLeader && node && planned?.includes(id) === false && isStopped(node),
+    ({ id, node, drained, forLeader }) =>
+      drained && !forLeader && node && planned?.includes(id) === false && isStopped(node),
   );
 }
 

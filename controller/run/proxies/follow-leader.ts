@@ -7,14 +7,7 @@ import type { ProxyTarget } from "../../proxies/proxy-target.ts";
 import { currentObservations } from "../decide/current-observations.ts";
 import { evaluateNode } from "../decide/step/evaluate-node.ts";
 import { isOver, type ProxyCommand, type Run, type Step } from "../model/run.ts";
-import {
-  describeResult,
-  hasSucceeded,
- 
-  OPTIONAL_WITHIN_MS,
-  type ProxyTurn,
-  TRIES,
-} from "./proxy-turn.ts";
+import { describeResult, hasSucceeded, OPTIONAL_WITHIN_MS, type ProxyTurn, TRIES } from "./proxy-turn.ts";
 
 /** Clients wait during a pause. If the leader's command has not followed by then, it is ended and begun again. */
 const UNUSED_PAUSE_MS = 8_000;
@@ -33,7 +26,9 @@ export const isPausing = (turn: ProxyTurn): boolean =>
 
 /** Whether the command on the leader must still wait. */
 export function pausePoolers(turn: ProxyTurn): boolean {
-  const poolers = turn.targets.filter(({ proxy, definition }) => proxy.leaderBackends.length && definition.actions.pause);
+  const poolers = turn.targets.filter(
+    ({ proxy, definition }) => proxy.leaderBackends.length && definition.actions.pause,
+  );
   const due: { target: ProxyTarget; backends: string }[] = [];
   const waits = poolers.map((target) => {
     const { name } = target.proxy;
@@ -81,7 +76,8 @@ export function followLeader(turn: ProxyTurn, isIdle: boolean): boolean {
     if (isIdle) turn.says.push("Waiting for a leader that takes writes, to point the proxies at it.");
     return true;
   }
-  if (leader !== null && ofLeader.map((target) => routeToLeader(turn, target, leader, phase)).includes(true)) return true;
+  if (leader !== null && ofLeader.map((target) => routeToLeader(turn, target, leader, phase)).includes(true))
+    return true;
   if (ofLeader.map((target) => resume(turn, target)).includes(true)) return true;
   turn.append({ type: "proxies-routed", phase, leader });
   return true;
@@ -99,7 +95,8 @@ function findWritingLeader(turn: ProxyTurn, old: string, step: Step): string | n
   const mayBeOld = isOver(step) || (step.is === "ended" && turn.hasWaited(`ended/${step.command}`, NOTICED_WITHIN_MS));
   const able = candidates(run.cluster, binding).filter((one) => !isDown(one.name) && (mayBeOld || one.name !== old));
   if (able.length === 0) return null;
-  for (const { name: node } of able) turn.effects.push({ do: "probe", node, probes: [binding.probe], floor: run.floor });
+  for (const { name: node } of able)
+    turn.effects.push({ do: "probe", node, probes: [binding.probe], floor: run.floor });
   const read = currentObservations(run, input);
   const unasked = { seen: false, why: "not-looked", reason: "" } as const;
   const seen = resolveBinding(run.cluster, definition, name, (node, probe) =>

@@ -79,7 +79,8 @@ export function findCommandLines({ value, lineOf }: ReadDocument<DefinitionFile>
 function findPlace([section, entry, key, , part]: readonly PropertyKey[]): Place {
   if (section === "values") return "value";
   if (section === "options") return "found";
-  if (section === "discover" || section === "discovery" || (section === "proxy" && entry === "backends")) return "discovery";
+  if (section === "discover" || section === "discovery" || (section === "proxy" && entry === "backends"))
+    return "discovery";
   if (section === "probes") return "probe";
   if (section === "actions" && key === "given") return "given";
   if (section === "rules" || section === "notes" || section === "checks") return "rule";

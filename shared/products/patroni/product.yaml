@@ -510,7 +510,12 @@ conditions:
   # Each page that was changed since the last checkpoint is in the WAL at least once.
   has-dirty-buffers:
     says: has written over 64 MB of WAL since its last checkpoint
-    all: [{ that: "has(postgres.sinceCheckpoint) && postgres.sinceCheckpoint != null && postgres.sinceCheckpoint > 67108864.0" }]
+    all:
+      [
+        {
+          that: "has(postgres.sinceCheckpoint) && postgres.sinceCheckpoint != null && postgres.sinceCheckpoint > 67108864.0",
+        },
+      ]
 
   lowers-limits: { says: runs with a higher limit than is configured, all: [{ that: "@lowered" }] }
   lowers-and-raises:

@@ -60,7 +60,10 @@ proxy:
       mode: 'd.pool_mode == null ? @setting.filter(s, s[0] == "pool_mode")[0][1] : d.pool_mode'
       cannotPause:
         cases:
-          - { when: '@mode == "session"', then: '"it pools sessions, and a pause would wait for every client to disconnect"' }
+          - {
+              when: '@mode == "session"',
+              then: '"it pools sessions, and a pause would wait for every client to disconnect"',
+            }
           - when: '@setting.exists(s, s[0] == "so_reuseport" && s[1] != "0")'
             then: '"with so_reuseport its console reaches only one of its processes"'
         otherwise: '""'

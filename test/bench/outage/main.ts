@@ -12,19 +12,22 @@ import { listClusters } from "../../lab/clusters.ts";
 import { bootNew } from "../../lab/commands.ts";
 import { etcd } from "../../lab/etcd/database.ts";
 import { galera } from "../../lab/galera/database.ts";
+import { galeraBehindHaproxy } from "../../lab/galera-proxy/database.ts";
 import { hostsAt, REPOSITORY } from "../../lab/hosts.ts";
 import { labPossible } from "../../lab/lab.ts";
 import { mongodb } from "../../lab/mongodb/database.ts";
 import { mysql } from "../../lab/mysql/database.ts";
 import { patroni } from "../../lab/patroni/database.ts";
+import { patroniBehindProxies } from "../../lab/patroni-proxy/database.ts";
 import { rabbitmq } from "../../lab/rabbitmq/database.ts";
 import { redis } from "../../lab/redis/database.ts";
 import { recall } from "../../lab/running.ts";
-import type { DatabaseOf } from "../../lab/three-nodes/database.ts";
+import { type DatabaseOf, getLabName } from "../../lab/three-nodes/database.ts";
 import { DEFAULT_VARIANT, formatFlags } from "../../lab/variant.ts";
 import { type Bench, runBench } from "../run-bench.ts";
 import { takeBlackoutSample } from "./blackout.ts";
 import { CONTENDERS, installContenders } from "./contenders.ts";
+import { dirtyBuffers, enlargeBuffers } from "./patroni/dirty-buffers.ts";
 import { formatSamples, type Sample } from "./samples.ts";
 import { takeSample } from "./take-sample.ts";
 
@@ -45,6 +48,12 @@ const PRODUCTS: Readonly<Record<string, Product>> = {
   etcd: { of: etcd },
 };
 
+/** With --proxy. */
+const PROXIED: Readonly<Record<string, Product>> = {
+  patroni: { of: patroniBehindProxies, cycleMs: 10_000 },
+  galera: { of: galeraBehindHaproxy },
+};
+
 const SITES: Readonly<Record<string, Site>> = listSites(DEFAULT_VARIANT);
 
 const createFilter = (flag: string, all: string[]) => new Option(`${flag} <names...>`).choices(all).default(all, "all");
@@ -54,14 +63,18 @@ const command = new Command("npm run bench -- outage")
   .addOption(createFilter("--verbs", ["restart", "roll"]))
   .addOption(createFilter("--by", Object.keys(CONTENDERS)))
   .option("--blackout", "instead: from the last agent's start to the first write, with autostart")
+  .option("--proxy", "the client writes through HAProxy, and PgBouncer for Patroni")
+  .option("--dirty <gb>", "Patroni's leader has so many GB of dirty buffers before each sample", parseCount, 0)
   .option("--rounds <n>", "with all members up", parseCount, 5)
-  .option("--down-rounds <n>", "with one member down (default: as --rounds)", parseCount)
+  .option("--down-rounds <n>", "with one member down (default: as --rounds; none with --proxy or --dirty)", parseCount)
   .option("--report <files...>", "measure nothing; print the table of saved samples")
   .parse();
 const options = command.opts<{
   verbs: string[];
   by: string[];
   blackout?: boolean;
+  proxy?: boolean;
+  dirty: number;
   rounds: number;
   downRounds?: number;
   report?: string[];
@@ -72,15 +85,16 @@ else
   await runBench(async (bench) => {
     const lab = labPossible();
     if (!lab.possible) command.error(`This machine cannot boot hosts: ${lab.why}`);
-    const known = Object.keys(options.blackout ? SITES : PRODUCTS);
+    const products = options.proxy ? PROXIED : PRODUCTS;
+    const known = options.dirty > 0 ? ["patroni"] : Object.keys(options.blackout ? SITES : products);
     const other = command.args.find((name) => !known.includes(name));
-    if (other) command.error(`${other} is measured only ${options.blackout ? "without" : "with"} --blackout`);
+    if (other) command.error(`With these flags ${other} is not measured. One of: ${known.join(", ")}`);
     const file = join(REPOSITORY, ".tools/outage", `${new Date().toISOString()}.jsonl`);
     mkdirSync(dirname(file), { recursive: true });
     appendFileSync(file, "");
     bench.say(`each sample is saved to ${file}`);
     for (const name of command.args.length > 0 ? command.args : known) {
-      const [site, product] = [SITES[name], PRODUCTS[name]];
+      const [site, product] = [SITES[name], products[name]];
       if (options.blackout && site) await measureBlackouts(name, site, file, bench);
       else if (product) await measureProduct(product, file, bench);
     }
@@ -89,21 +103,25 @@ else
 
 async function measureProduct({ of, cycleMs = 0 }: Product, file: string, { say, signal }: Bench): Promise<void> {
   const database = of(DEFAULT_VARIANT);
-  await using hosts = await openLab(database.product);
+  await using hosts = await openLab(getLabName(database));
   await installContenders(hosts, database);
   say(await database.readVersion(hosts));
+  await using _buffers = options.dirty > 0 ? await enlargeBuffers(hosts, database, options.dirty) : null;
+  const prepare = options.dirty > 0 ? () => dirtyBuffers(hosts, options.dirty).then(say) : undefined;
   for (const down of [false, true]) {
-    const rounds = down ? (options.downRounds ?? options.rounds) : options.rounds;
+    const rounds = down ? (options.downRounds ?? (options.proxy || prepare ? 0 : options.rounds)) : options.rounds;
     for (let round = 0; round < rounds; round += 1) {
       const first = round % options.by.length;
       const turns = [...options.by.slice(first), ...options.by.slice(0, first)];
       for (const turn of options.verbs.flatMap((verb) => turns.map((contender) => ({ verb, contender })))) {
         const trial = { product: database.product, down, ...turn };
-        const sample = await takeSample(hosts, database, trial, (cycleMs * round) / rounds);
+        const sample = await takeSample(hosts, database, trial, (cycleMs * round) / rounds, prepare);
         signal.throwIfAborted();
         appendFileSync(file, `${JSON.stringify(sample)}\n`);
         const title = `round ${round + 1}${down ? ", one down" : ""}, ${turn.verb} by ${turn.contender}`;
-        say(`${title}: ${sample.outcome} in ${sample.totalMs} ms, write gap ${sample.gapMs} ms`);
+        say(
+          `${title}: ${sample.outcome} in ${sample.totalMs} ms, write gap ${sample.gapMs} ms, ${sample.failed} failed`,
+        );
       }
     }
   }

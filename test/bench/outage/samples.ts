@@ -47,7 +47,16 @@ export function findLongestGap(writtenMs: readonly number[], fromMs: number, toM
   }, 0);
 }
 
-const HEAD = ["", "by", "outcome", "total s (range)", "write gap s (range)", "failed writes", "lost writes", "load"];
+const HEAD = [
+  "",
+  "by",
+  "outcome",
+  "total s (range)",
+  "write gap s (range)",
+  "failed writes (most)",
+  "lost writes",
+  "load",
+];
 
 /** Medians of the samples with the same outcome; lost writes are summed. */
 export function formatSamples(all: readonly Sample[]): string {
@@ -92,6 +101,10 @@ function formatGroup(group: readonly Sample[]): string[] {
       formatTimes("totalMs", 1),
       formatTimes("gapMs", 2),
     ],
-    ...[`${median("failed")}`, `${sum("lost")} of ${sum("acknowledged")}`, median("load").toFixed(1)],
+    ...[
+      `${median("failed")} (${Math.max(...group.map(({ failed }) => failed))})`,
+      `${sum("lost")} of ${sum("acknowledged")}`,
+      median("load").toFixed(1),
+    ],
   ];
 }

@@ -12,13 +12,20 @@ import { findLongestGap, judgeOutcome, type Sample, type Trial } from "./samples
 
 const LONG = { deadlineMs: 10 * 60_000 };
 
-export async function takeSample(hosts: Hosts, database: Database, trial: Trial, delayMs: number): Promise<Sample> {
+export async function takeSample(
+  hosts: Hosts,
+  database: Database,
+  trial: Trial,
+  delayMs: number,
+  prepare?: () => Promise<void>,
+): Promise<Sample> {
   const { cluster, nodes, unit } = database;
   const runOnAll = (...argv: string[]) => Promise.all(nodes.map((host) => hosts.run(host, argv, LONG)));
   const readPids = () => runOnAll("systemctl", "show", unit, "--property=MainPID", "--value");
 
   await restore(hosts, database);
   if (trial.down) await stopOneMember(hosts, database);
+  await prepare?.();
   await restartClient(hosts, database);
   await sleep(delayMs);
   const [pids, failures] = await Promise.all([readPids(), readFailures(hosts)]);

@@ -40,7 +40,8 @@ test("poolers are paused only where the leader is interrupted and a leader comes
 
 test("a proxy that cannot be checked refuses a roll, but no start and no stop with a deadline", () => {
   const states = { lb: { known: false, reason: "no answer" } };
-  const listRefused = (verb: string, options = {}) => makePlan(verb, states, options).refused.map((one) => one.override);
+  const listRefused = (verb: string, options = {}) =>
+    makePlan(verb, states, options).refused.map((one) => one.override);
   expect(listRefused("roll")).toEqual(["proxy-unusable:lb"]);
   expect(listRefused("roll", { overrides: ["proxy-unusable:lb"] })).toEqual([]);
   expect(listRefused("start")).toEqual([]);
@@ -80,9 +81,16 @@ test("a discovery follows a pooler through the balancer, and leaves out the back
   });
   const nodes = [seen("pg-1", "10.0.0.1", [5432], { leads: true }), seen("pg-2", "10.0.0.2", [5432])];
   const both = ["pg-1=10.0.0.1:5432", "second=10.0.0.2:5432"];
-  const balanced = [backend("w", true, "5000", ...both), backend("r", false, "5001", ...both), backend("web", false, "80", "pg-1=10.0.0.1:80")];
+  const balanced = [
+    backend("w", true, "5000", ...both),
+    backend("r", false, "5001", ...both),
+    backend("web", false, "80", "pg-1=10.0.0.1:80"),
+  ];
   const pooled = [
-    ...[backend("shop", null, "", "127.0.0.1=127.0.0.1:5000"), backend("reports", null, "", "127.0.0.1=127.0.0.1:5001")],
+    ...[
+      backend("shop", null, "", "127.0.0.1=127.0.0.1:5000"),
+      backend("reports", null, "", "127.0.0.1=127.0.0.1:5001"),
+    ],
     ...[backend("direct", null, "", "10.0.0.1=10.0.0.1:5432"), backend("copy", null, "", "10.0.0.2=10.0.0.2:5432")],
   ];
   const proxies = [
@@ -93,7 +101,13 @@ test("a discovery follows a pooler through the balancer, and leaves out the back
   const { text, problems } = writeClusterFile(cluster as never, { options: {}, others: [] }, definitions);
   expect(problems).toEqual([]);
   expect(parse(text).proxies).toEqual({
-    "haproxy-1": { product: "haproxy", host: "px", backends: ["r"], leaderBackends: ["w"], servers: { "pg-2": ["second"] } },
+    "haproxy-1": {
+      product: "haproxy",
+      host: "px",
+      backends: ["r"],
+      leaderBackends: ["w"],
+      servers: { "pg-2": ["second"] },
+    },
     "pgbouncer-1": {
       ...{ product: "pgbouncer", host: "px", leaderBackends: ["shop", "direct"] },
       servers: { "pg-1": ["10.0.0.1"] },

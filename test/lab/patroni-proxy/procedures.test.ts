@@ -1,9 +1,9 @@
 import { describe, expect, onTestFinished, test } from "vitest";
 import { parse } from "yaml";
 import { findLeader, LONG } from "../patroni/database.ts";
+import { restartClient } from "../three-nodes/client.ts";
 import { ADMIN, CLIENT, PROXY } from "../three-nodes/database.ts";
 import { listDrained } from "../three-nodes/haproxy.ts";
-import { restartClient } from "../three-nodes/client.ts";
 import { untilItWrites } from "../three-nodes/judge.ts";
 import { LIMIT } from "../three-nodes/patching.ts";
 import { expectExit, expectNoFailedWrite, judgeEachTest } from "../three-nodes/proxied.ts";
@@ -43,7 +43,11 @@ describe("Patroni behind PgBouncer and HAProxy", () => {
   }
 
   test("discover names both proxies", LIMIT, async () => {
-    const { stdout } = await muster(hosts, `discover patroni ${[...database.nodes, PROXY].map((host) => `--host ${host}`).join(" ")}`, LONG.deadlineMs);
+    const { stdout } = await muster(
+      hosts,
+      `discover patroni ${[...database.nodes, PROXY].map((host) => `--host ${host}`).join(" ")}`,
+      LONG.deadlineMs,
+    );
     console.log(stdout);
     expect(Object.values(parse(stdout).proxies)).toEqual(Object.values(parse(PROXIES).proxies));
   });
@@ -131,20 +135,28 @@ describe("Patroni behind PgBouncer and HAProxy", () => {
     expect(said).not.toContain("pause pool");
   });
 
-  test("proxies that cannot be reached refuse a roll, and hold up neither a start nor a stop with a deadline", LIMIT, async () => {
-    await run(0, `stop ${cluster} --yes`);
-    const drained = await listDrained(hosts);
-    expect(drained).toHaveLength(1);
-    await hosts.run(PROXY, ["systemctl", "stop", "muster-agent"], LONG);
-    onTestFinished(async () => void (await hosts.run(PROXY, ["systemctl", "start", "muster-agent"], LONG)));
-    expect(await run(0, `start ${cluster} --yes`)).toContain(`Drained in lb until a run sees them up: ${drained}`);
-    expect(await run(0, `status ${cluster}`)).toContain(`its place in lb (${drained})`);
-    expect(await run(3, `roll ${cluster} --yes`)).toContain("--override proxy-unusable:lb");
-    await run(0, `stop ${cluster} --within 5m --yes`);
-    await run(0, `start ${cluster} --yes`);
-    await hosts.run(PROXY, ["systemctl", "start", "muster-agent"], LONG);
-    await until("its agent answers", LONG.deadlineMs, async () => (await muster(hosts, `plan roll ${cluster}`)).exitCode === 0);
-    await run(0, `start ${cluster} --yes`);
-    await untilItWrites(hosts);
-  });
+  test(
+    "proxies that cannot be reached refuse a roll, and hold up neither a start nor a stop with a deadline",
+    LIMIT,
+    async () => {
+      await run(0, `stop ${cluster} --yes`);
+      const drained = await listDrained(hosts);
+      expect(drained).toHaveLength(1);
+      await hosts.run(PROXY, ["systemctl", "stop", "muster-agent"], LONG);
+      onTestFinished(async () => void (await hosts.run(PROXY, ["systemctl", "start", "muster-agent"], LONG)));
+      expect(await run(0, `start ${cluster} --yes`)).toContain(`Drained in lb until a run sees them up: ${drained}`);
+      expect(await run(0, `status ${cluster}`)).toContain(`its place in lb (${drained})`);
+      expect(await run(3, `roll ${cluster} --yes`)).toContain("--override proxy-unusable:lb");
+      await run(0, `stop ${cluster} --within 5m --yes`);
+      await run(0, `start ${cluster} --yes`);
+      await hosts.run(PROXY, ["systemctl", "start", "muster-agent"], LONG);
+      await until(
+        "its agent answers",
+        LONG.deadlineMs,
+        async () => (await muster(hosts, `plan roll ${cluster}`)).exitCode === 0,
+      );
+      await run(0, `start ${cluster} --yes`);
+      await untilItWrites(hosts);
+    },
+  );
 });

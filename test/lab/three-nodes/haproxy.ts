@@ -11,7 +11,11 @@ export interface Backend {
   readonly server: string;
 }
 
-export async function startHaproxy(hosts: Hosts, nodes: readonly string[], backends: readonly Backend[]): Promise<void> {
+export async function startHaproxy(
+  hosts: Hosts,
+  nodes: readonly string[],
+  backends: readonly Backend[],
+): Promise<void> {
   const sections = backends.map(
     ({ name, port, check, server }) => `listen ${name}
   bind *:${port}

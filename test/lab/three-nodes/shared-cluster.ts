@@ -13,7 +13,8 @@ const RESTS_WITHIN_MS = 12 * 60_000;
 
 export function sharedCluster(database: Pick<Database, "product" | "isProxied">): Hosts {
   const place = process.env.MUSTER_LAB;
-  if (!place) throw new Error(`These tests need a cluster of real databases: npm run lab -- test ${getLabName(database)}`);
+  if (!place)
+    throw new Error(`These tests need a cluster of real databases: npm run lab -- test ${getLabName(database)}`);
   return hostsAt(JSON.parse(place) as Place);
 }
 

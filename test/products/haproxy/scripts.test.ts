@@ -43,7 +43,10 @@ test("a route takes the old leader down before the new one up, and any answer is
   const { exitCode, heard } = await runScript("\n\n", "route", "w/a,w/b", "w/c");
   expect(exitCode).toBe(0);
   expect(heard).toEqual(["set server w/a health down;set server w/b health down;set server w/c health up"]);
-  expect(await runScript("No such server.\n\n", "drain", "w/x")).toMatchObject({ exitCode: 1, stderr: "No such server." });
+  expect(await runScript("No such server.\n\n", "drain", "w/x")).toMatchObject({
+    exitCode: 1,
+    stderr: "No such server.",
+  });
 });
 
 test.each(["\n", "\r\n"])("the configuration tells the admin socket and the leader's backends", async (end) => {
@@ -54,9 +57,17 @@ test.each(["\n", "\r\n"])("the configuration tells the admin socket and the lead
     ...["backend writer", " option httpchk", " http-check send meth OPTIONS uri /primary", " server a a:5432 check"],
     ...["listen reader", " bind *:5001", " option httpchk GET /replica?lag=1MB # not /primary"],
     ...["listen sample", " bind :5002", " option httpchk", " server a a:5432 check port 8008"],
-    ...["listen readers", " bind :5003", " option httpchk", " http-check send uri /replica", " server a a:1 check port 8008"],
+    ...[
+      "listen readers",
+      " bind :5003",
+      " option httpchk",
+      " http-check send uri /replica",
+      " server a a:1 check port 8008",
+    ],
   ];
   writeFileSync(file, lines.join(end));
   const { stdout } = await execa("sh", ["shared/products/haproxy/find.sh"], { env: { SERVER_config: file } });
-  expect(stdout).toBe("socket=/run/a.sock\nbackends=writer,leader,5000 reader,any,5001 sample,leader,5002 readers,any,5003");
+  expect(stdout).toBe(
+    "socket=/run/a.sock\nbackends=writer,leader,5000 reader,any,5001 sample,leader,5002 readers,any,5003",
+  );
 });

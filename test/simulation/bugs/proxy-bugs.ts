@@ -22,5 +22,9 @@ export const proxyBugs: Readonly<Record<string, Flaws>> = {
     run,
     { ...input, proxies: proxies.map((one) => ({ ...one, proxy: { ...one.proxy, backends: [] } })) },
   ]),
-  "forget-to-put-back": misled((run, input) => [{ ...run, debts: run.debts.filter(({ proxy }) => !proxy) }, input]),
+  // What an earlier run has drained.
+  "forget-to-put-back": misled((run, input) => [
+    { ...run, debts: run.debts.filter((debt) => debt.run === run.id) },
+    input,
+  ]),
 };

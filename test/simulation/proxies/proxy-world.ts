@@ -53,7 +53,8 @@ export class ProxyWorld {
     const check = () => {
       for (const server of this.servers) {
         const next = server.health + (this.#passes(server.backend, server.name) ? 1 : -1);
-        server.health = next >= RISE && next > server.health ? RISE + FALL - 1 : next < RISE && next < server.health ? 0 : next;
+        server.health =
+          next >= RISE && next > server.health ? RISE + FALL - 1 : next < RISE && next < server.health ? 0 : next;
       }
       clock.after(CHECK_MS, check);
     };
@@ -65,7 +66,8 @@ export class ProxyWorld {
     for (const server of this.servers) Object.assign(server, { drained: false, busyUntilMs: 0, health: RISE });
   }
 
-  listDrained = (): string[] => this.servers.flatMap(({ backend, name, drained }) => (drained ? `${backend}/${name}` : []));
+  listDrained = (): string[] =>
+    this.servers.flatMap(({ backend, name, drained }) => (drained ? `${backend}/${name}` : []));
 
   async run(action: string, argv: readonly string[]): Promise<number> {
     await this.#clock.sleep(20);
@@ -77,7 +79,8 @@ export class ProxyWorld {
       if (action === "route") server.health = 0;
       if (action === "drain" && !server.drained) server.busyUntilMs = this.#clock.nowMs + this.lingerMs;
       if (action !== "route") server.drained = action === "drain";
-      if (action === "undrain" && !this.#cluster.isRunning(server.name)) this.delays.push(`${server.name} was put back while down`);
+      if (action === "undrain" && !this.#cluster.isRunning(server.name))
+        this.delays.push(`${server.name} was put back while down`);
     }
     for (const server of action === "route" ? select(second) : []) server.health = RISE + FALL - 1;
     return 0;
@@ -92,7 +95,9 @@ export class ProxyWorld {
     }
     const isUp = ({ health }: Server) => health === RISE + FALL - 1;
     for (const server of this.servers) {
-      const hasOther = this.servers.some((one) => one !== server && one.backend === server.backend && isUp(one) && !one.drained);
+      const hasOther = this.servers.some(
+        (one) => one !== server && one.backend === server.backend && isUp(one) && !one.drained,
+      );
       if (server.drained || server.health === 0 || !hasOther) server.spareMs = nowMs;
     }
     const servers = this.servers.map((server) => {
@@ -108,8 +113,10 @@ export class ProxyWorld {
     const { nowMs } = this.#clock;
     const server = this.servers.find((one) => one.backend === "all" && one.name === node);
     if (!server || !this.#cluster.isRunning(node)) return;
-    if (!server.drained && nowMs - server.spareMs > DECIDED_WITHIN_MS) this.harms.push(`${node} was stopped without a drain`);
-    if (server.drained && nowMs < server.busyUntilMs && this.lingerMs < 10_000) this.delays.push(`${node} was stopped with connections`);
+    if (!server.drained && nowMs - server.spareMs > DECIDED_WITHIN_MS)
+      this.harms.push(`${node} was stopped without a drain`);
+    if (server.drained && nowMs < server.busyUntilMs && this.lingerMs < 10_000)
+      this.delays.push(`${node} was stopped with connections`);
   }
 
   /** Call this when a command begins to interrupt the leader. */

@@ -28,7 +28,14 @@ export async function simulateProxies(
   const draw = dice(seed);
   const { scene, getProxies } = addProxies(model, model.draw(draw.fork()));
   const otherProducts = ["haproxy", "pgbouncer"].map(loadBundled);
-  const stage = new Stage({ model, scene, otherProducts, dice: draw.fork(), controllers: draw.pick([1, 2]), ...options });
+  const stage = new Stage({
+    model,
+    scene,
+    otherProducts,
+    dice: draw.fork(),
+    controllers: draw.pick([1, 2]),
+    ...options,
+  });
   const proxies = getProxies();
   const operator = new Operator(stage, draw.fork());
   const storm: Storm = { stage, dice: draw.fork(), operator, rough: false };
@@ -62,7 +69,14 @@ export async function simulateProxies(
   judgeEnd(storm);
   await stage.clock.until(() => !proxies.isPaused, 60_000);
   if (isCalm) for (const delay of proxies.delays) stage.witness.fault(`proxies: nothing was wrong, and ${delay}`);
-  if (isCalm && isAway && stage.witness.logs.newest()?.events().some(({ type }) => type === "paused"))
+  if (
+    isCalm &&
+    isAway &&
+    stage.witness.logs
+      .newest()
+      ?.events()
+      .some(({ type }) => type === "paused")
+  )
     stage.witness.fault("proxies: one that cannot be reached held up a start");
   // A person who lets the run go on without a proxy is told that its clients may fail.
   const isWaived = [...operator.accepted].some((rule) => rule.startsWith("proxy-unusable"));
@@ -86,7 +100,8 @@ async function judgeRestored(storm: Storm, proxies: ProxyWorld): Promise<void> {
   await stage.pass(60_000);
   const owed = stage.leader?.office?.facts(stage.scene.cluster).debts.map(({ proxy }) => proxy?.server) ?? [];
   for (const server of proxies.listDrained())
-    if (!owed.includes(server)) stage.witness.fault(`proxies: ${server} is drained, and the controller knows of no debt`);
+    if (!owed.includes(server))
+      stage.witness.fault(`proxies: ${server} is drained, and the controller knows of no debt`);
   if (owed.length === 0) return;
   const answer = await operator.start("start", null);
   if (answer.is !== "done" || answer.value.refused.length > 0) return;
@@ -106,7 +121,11 @@ function addProxies({ definition }: ProductModel, plain: ProductScene) {
       const cluster = plain.world(clock, draw);
       if (!(cluster instanceof AnyHosts)) throw new TypeError(`${definition.product} has a model of its own`);
       const own = new ProxyWorld(clock, cluster, Object.keys(plain.hosts), hasPooler ? ["all", "primary"] : ["all"]);
-      const [run, probe, begin] = [cluster.run.bind(cluster), cluster.probe.bind(cluster), cluster.beginRun.bind(cluster)];
+      const [run, probe, begin] = [
+        cluster.run.bind(cluster),
+        cluster.probe.bind(cluster),
+        cluster.beginRun.bind(cluster),
+      ];
       let verb = "";
       cluster.beginRun = (procedure, leftOut) => {
         verb = procedure;
