@@ -1,6 +1,6 @@
 /** Finds which of the proxies that were seen stand in front of a cluster. Pure. */
 import { sameHost } from "../observations/match-member.ts";
-import type { ListedServer } from "../proxies/proxy-state.ts";
+import type { ListedServer } from "../plan/proxies/proxy-state.ts";
 import type { DiscoveredProxy, ProxySighting, SeenBackend, Sighting } from "./discovered-site.ts";
 import { isAt } from "./is-at.ts";
 

@@ -1,6 +1,6 @@
 /** What `muster discover` finds. */
 import type { OptionValue } from "../../shared/cluster/cluster.ts";
-import type { ListedServer } from "../proxies/proxy-state.ts";
+import type { ListedServer } from "../plan/proxies/proxy-state.ts";
 
 export interface DiscoveredHost {
   readonly host: string;

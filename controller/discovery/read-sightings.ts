@@ -13,7 +13,7 @@ import { sameValue } from "../../shared/state/same-value.ts";
 import { matchRow, type Row } from "../observations/match-member.ts";
 import { nodeScope, ROLL_CALL_PROBE } from "../observations/node-evaluation.ts";
 import type { ObservationReader } from "../observations/observation-reader.ts";
-import { listedServersSchema } from "../proxies/proxy-state.ts";
+import { listedServersSchema } from "../plan/proxies/proxy-state.ts";
 import type { Ask, ProxySighting, Sighting } from "./discovered-site.ts";
 
 export interface Survey {

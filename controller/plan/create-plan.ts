@@ -26,7 +26,7 @@ import { explainChoice, recordVersions } from "./pending-restart.ts";
 import { buildPhases, knownOrder, partsOf, warnOfUnchecked } from "./phases/phases.ts";
 import { selectFirstSteps } from "./phases/rolling-phases.ts";
 import type { Facts, Part, Plan, PlannedNode, PlannedPhase, PlanRequest, Refusal } from "./plan-types.ts";
-import { planProxySteps } from "./proxy-steps.ts";
+import { planProxySteps } from "./proxies/proxy-steps.ts";
 import { probesOf } from "./required-probes.ts";
 
 export function plan(request: PlanRequest): Plan {

@@ -9,7 +9,7 @@ import type { OptionValues, RebootPolicy } from "../../shared/plan-options.ts";
 import type { Baseline } from "../observations/condition-input.ts";
 import type { Copy } from "../observations/furthest.ts";
 import type { ObservationReader } from "../observations/observation-reader.ts";
-import type { ObservedProxy } from "./proxy-steps.ts";
+import type { ObservedProxy } from "./proxies/proxy-state.ts";
 
 export type Part = "stop" | "start" | "roll";
 

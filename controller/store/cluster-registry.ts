@@ -9,7 +9,7 @@ import { MusterError } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/log.ts";
 import type { HeldDefinitions } from "../../shared/products/held-definitions.ts";
 import { type Definitions, describeInvalid } from "../../shared/products/load-products.ts";
-import { getServedCluster } from "../proxies/proxy-target.ts";
+import { getServedCluster } from "../plan/proxies/proxy-target.ts";
 
 export interface KnownCluster {
   readonly cluster: Cluster;

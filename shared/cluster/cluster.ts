@@ -2,7 +2,6 @@
 
 import type { Procedure } from "../definition/procedures.ts";
 import { memoizeLast } from "../memoize-last.ts";
-import type { ClusterProxy } from "./proxies.ts";
 import type { Windows } from "./windows.ts";
 
 /** A loaded cluster: the file's nodes in file order, with all defaults filled in. */
@@ -36,6 +35,20 @@ export interface ClusterNode {
   readonly member: string | null;
   /** What the file sets for this node alone. Missing if there is nothing. */
   readonly options?: Cluster["options"];
+}
+
+export interface ClusterProxy {
+  readonly name: string;
+  readonly product: string;
+  readonly host: string;
+  /** Those in which a node is drained before its stop. */
+  readonly backends: readonly string[];
+  /** Those that must lead to the leader alone. */
+  readonly leaderBackends: readonly string[];
+  /** By node: what the proxy calls it, where that is not its name, host or member. */
+  readonly servers: Readonly<Record<string, readonly string[]>>;
+  /** Only those that the file sets. */
+  readonly options: Cluster["options"];
 }
 
 /** `found`: what its agent reports. */

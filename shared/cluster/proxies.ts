@@ -5,21 +5,7 @@ import type { Definition } from "../definition/schema.ts";
 import { oneOf } from "../document/nearest.ts";
 import type { Problem } from "../errors.ts";
 import { LIMITS } from "../limits.ts";
-import type { Cluster } from "./cluster.ts";
-
-export interface ClusterProxy {
-  readonly name: string;
-  readonly product: string;
-  readonly host: string;
-  /** Those in which a node is drained before its stop. */
-  readonly backends: readonly string[];
-  /** Those that must lead to the leader alone. */
-  readonly leaderBackends: readonly string[];
-  /** By node: what the proxy calls it, where that is not its name, host or member. */
-  readonly servers: Readonly<Record<string, readonly string[]>>;
-  /** Only those that the file sets. */
-  readonly options: Cluster["options"];
-}
+import type { Cluster, ClusterProxy } from "./cluster.ts";
 
 const word = z.string().regex(/^[A-Za-z0-9_][A-Za-z0-9._:-]{0,252}$/, "use letters, digits and . _ : -");
 const words = z.array(word).max(LIMITS.names);

@@ -12,12 +12,14 @@ const NAMES: Readonly<Record<string, RegExp>> = {
   // These stand in examples, and others have Patroni inside: only the product itself is called so as a whole word in quotes.
   etcd: /["'`]etcd["'`]/i,
   galera: /["'`]galera["'`]/i,
+  haproxy: /["'`]haproxy["'`]/i,
   // Also the name of a protocol, which several products speak.
   mysql: /group[ _]replication/i,
   // The name of a login mechanism on the wire.
   mongodb: /mongo(?!DB-X509)/i,
   ocient: /ocient/i,
   patroni: /["'`]patroni["'`]/i,
+  pgbouncer: /["'`]pgbouncer["'`]/i,
   rabbitmq: /rabbitmq/i,
   redis: /["'`](redis|valkey)["'`]/i,
   singlestore: /singlestore|memsql/i,

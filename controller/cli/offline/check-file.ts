@@ -46,7 +46,10 @@ export function checkFile(file: string): Checked {
       ...(definition.warnings ?? []),
       ...findUnreadable({ ...writtenDefinition(file, text), value: definition }),
     ];
-    const says = `valid definition of ${product}@${digest}: ${Object.keys(procedures).join(", ")} for ${Object.keys(roles).join(", ")}`;
+    const offers = definition.proxy
+      ? `a proxy that can ${Object.keys(definition.actions).join(", ")}`
+      : `${Object.keys(procedures).join(", ")} for ${Object.keys(roles).join(", ")}`;
+    const says = `valid definition of ${product}@${digest}: ${offers}`;
     return { file, kind: "product", name: product, digest, says, warnings };
   }
   const definitions = knownProducts(file);

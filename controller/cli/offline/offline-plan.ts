@@ -13,10 +13,10 @@ import { loadCapture } from "../../plan/capture-file.ts";
 import { captureReader } from "../../plan/capture-reader.ts";
 import { plan } from "../../plan/create-plan.ts";
 import { noFacts, type PlanOptions, type PlanRequest } from "../../plan/plan-types.ts";
+import { listProxyTargets } from "../../plan/proxies/proxy-target.ts";
 import { resolvePlanOptions, withRunOptions } from "../../plan/run-options.ts";
 import { runbookWork } from "../../plan/runbook/runbook-work.ts";
 import { shownValue } from "../../plan/runbook/typed-command.ts";
-import { listProxyTargets } from "../../proxies/proxy-target.ts";
 import { knownProducts } from "./known-products.ts";
 
 export interface OfflineRequest {

@@ -8,7 +8,7 @@ import { withFeatureFlags } from "../../../shared/definition/feature-flags.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import type { Logger } from "../../../shared/log.ts";
 import type { HeldDefinitions } from "../../../shared/products/held-definitions.ts";
-import { getServedCluster, listProxyTargets } from "../../proxies/proxy-target.ts";
+import { getServedCluster, listProxyTargets } from "../../plan/proxies/proxy-target.ts";
 import type { Run } from "../../run/model/run.ts";
 import type { RunEvent } from "../../run/model/run-events.ts";
 import { RunExecutor, type RunExecutorDependencies } from "./run-executor.ts";

@@ -16,8 +16,8 @@ import { type CommandDelivery, type Outcome, sendCommand, settle } from "../../a
 import { nodeMessage } from "../../agents/node-message.ts";
 import { FOR_START, type ProbeScheduler, RUN_HEARTBEAT_MS, USUAL } from "../../agents/probe-scheduler.ts";
 import type { ObservationStore } from "../../observations/observation-store.ts";
+import type { ProxyTarget } from "../../plan/proxies/proxy-target.ts";
 import { isReboot } from "../../plan/reboots.ts";
-import type { ProxyTarget } from "../../proxies/proxy-target.ts";
 import { maxObservationAge, scaledDeadline } from "../../run/decide/deadlines.ts";
 import { decide } from "../../run/decide/decide-run.ts";
 import type { Effect, UnstampedEvent } from "../../run/decide/decision.ts";

@@ -3,9 +3,9 @@ import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import type { HeldDefinitions } from "../../../shared/products/held-definitions.ts";
 import { hostsWithout } from "../../observations/held-by-host.ts";
 import type { PlanOptions } from "../../plan/plan-types.ts";
-import { type ObservedProxy, onlyStarts, usesProxies } from "../../plan/proxy-steps.ts";
-import { readProxyState } from "../../proxies/proxy-state.ts";
-import { listProxyTargets } from "../../proxies/proxy-target.ts";
+import { type ObservedProxy, readProxyState } from "../../plan/proxies/proxy-state.ts";
+import { onlyStarts, usesProxies } from "../../plan/proxies/proxy-steps.ts";
+import { listProxyTargets } from "../../plan/proxies/proxy-target.ts";
 import { FOR_PROXY } from "../execution/proxy-calls.ts";
 import { type ProbeAllDependencies, probeAll } from "./probe-all.ts";
 

@@ -1,7 +1,7 @@
 /** The input and the result of `decide`. */
 import type { Definition } from "../../../shared/definition/schema.ts";
 import type { ObservationStore } from "../../observations/observation-store.ts";
-import type { ProxyTarget } from "../../proxies/proxy-target.ts";
+import type { ProxyTarget } from "../../plan/proxies/proxy-target.ts";
 import type { RunEventBody } from "../model/run-events.ts";
 import type { Timers } from "./timers.ts";
 

@@ -197,6 +197,8 @@ export interface Run {
   readonly deadHosts: ReadonlyMap<string, DeadHost>;
   /** Observations must carry at least this token to count. */
   readonly floor: number;
+  /** The floor was raised from one token to the other only by phases that ended. */
+  readonly gates?: { readonly from: number; readonly to: number };
   /** Nothing is done before every node of the plan was probed again. */
   readonly reverify: boolean;
   /**

@@ -17,7 +17,7 @@ import { ruleInput } from "./rule-input.ts";
 
 /** Beyond its probes' own deadlines. A check without an answer by then is left out. */
 const ANSWER_WITHIN_MS = 30_000;
-/** Whether a node would start again does not depend on the commands on other nodes, so a result this recent that passes is not asked for again. */
+/** A pass that was observed after the last command had ended, while its goal was waited for, counts for this long. */
 const PASS_GOOD_MS = 5_000;
 
 /** No effects: the command may run, and `timers` are to be kept. Null: nothing is checked before this command. */
@@ -59,7 +59,7 @@ export function checkBeforeStop(
         },
         check,
       )[0];
-    if (!check.interrupts && !findBroken(readRecent(run, input, PASS_GOOD_MS))) continue;
+    if (!check.interrupts && !findBroken(readRecent(run, input))) continue;
     const broken = findBroken(readObservation);
     if (!broken) continue;
     const { message, passesWhen, override } = broken.refusal;
@@ -83,23 +83,30 @@ export function checkBeforeStop(
   return { sentence, timers: { ...input.timers, checks: since }, effects: unanswered };
 }
 
-/** Whatever was observed for this controller, also before the last result in the journal. */
-const readRecent = (run: Run, { observations, now, definition }: DecisionInput, maxAgeMs: number): ObservationReader =>
-  freshObservations(observations, run.cluster.name, { floor: 1, maxAgeMs, now, digest: definition.digest });
+/** What was requested after the last command had ended or a person had answered, even if phases have ended since. */
+function readRecent(run: Run, { observations, now, definition }: DecisionInput): ObservationReader {
+  const floor = run.gates?.to === run.floor ? run.gates.from : run.floor;
+  const demand = { floor, maxAgeMs: PASS_GOOD_MS, now, digest: definition.digest };
+  return freshObservations(observations, run.cluster.name, demand);
+}
 
 /**
- * In a roll: the slow probes that the next phase's checks will read, while this phase only waits. A step that takes longer than their
- * results last gains nothing from them.
+ * In a roll: the slow probes that the next phase's checks will read, while this phase only waits for its goal. They are
+ * requested once, so a long wait gains nothing from them.
  */
 export function listChecksAhead(run: Run, input: DecisionInput, index: number): Effect[] {
-  const { definition, timers, now } = input;
+  const { definition } = input;
   const next = run.phases[index + 1]?.plan;
   const node = findNode(run.cluster, next?.nodes[0] ?? "");
   const own = run.phases[index]?.plan;
-  if (!node || next?.part !== "roll" || next.kind !== "act" || now - timers.sinceMs > PASS_GOOD_MS) return [];
+  if (!node || next?.part !== "roll" || next.kind !== "act") return [];
   if (!own || takesDown(definition, own) || (own.nodes.includes(node.name) && !takesDown(definition, next))) return [];
   const checks = listChecks({ cluster: run.cluster, definition, verb: run.plan.verb, options: run.options });
-  const read = readRecent(run, input, now - timers.sinceMs + PASS_GOOD_MS / 5);
+  const read = freshObservations(input.observations, run.cluster.name, {
+    floor: run.floor,
+    maxAgeMs: Number.POSITIVE_INFINITY,
+    now: input.now,
+  });
   const probes = listCheckProbes(
     definition,
     node,

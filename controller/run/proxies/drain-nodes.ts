@@ -2,8 +2,8 @@
 import { hasEnded } from "../../observations/observation-reader.ts";
 import { goalOf } from "../../plan/node-states.ts";
 import type { Debt } from "../../plan/plan-types.ts";
-import { joinIds, type ProxyServer } from "../../proxies/proxy-state.ts";
-import type { ProxyTarget } from "../../proxies/proxy-target.ts";
+import { joinIds, type ProxyServer } from "../../plan/proxies/proxy-state.ts";
+import type { ProxyTarget } from "../../plan/proxies/proxy-target.ts";
 import { currentObservations } from "../decide/current-observations.ts";
 import type { UnstampedEvent } from "../decide/decision.ts";
 import { evaluateNode } from "../decide/step/evaluate-node.ts";

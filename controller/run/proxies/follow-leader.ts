@@ -2,15 +2,15 @@
 import { findNode } from "../../../shared/cluster/cluster.ts";
 import { candidates, resolveBinding } from "../../observations/bindings.ts";
 import { goalOf } from "../../plan/node-states.ts";
-import { joinBackends, joinIds, listPausable } from "../../proxies/proxy-state.ts";
-import type { ProxyTarget } from "../../proxies/proxy-target.ts";
+import { joinBackends, joinIds, listPausable } from "../../plan/proxies/proxy-state.ts";
+import type { ProxyTarget } from "../../plan/proxies/proxy-target.ts";
 import { currentObservations } from "../decide/current-observations.ts";
 import { evaluateNode } from "../decide/step/evaluate-node.ts";
 import { isOver, type ProxyCommand, type Run, type Step } from "../model/run.ts";
 import { describeResult, hasSucceeded, OPTIONAL_WITHIN_MS, type ProxyTurn, TRIES } from "./proxy-turn.ts";
 
-/** Clients wait during a pause. If the leader's command has not followed by then, it is ended and begun again. */
-const UNUSED_PAUSE_MS = 8_000;
+/** Clients wait during a pause. If the leader's command has not followed so long after it was issued, it is ended and begun again. */
+const UNUSED_PAUSE_MS = 10_000;
 /** Clients catch up between two tries. */
 const BETWEEN_PAUSES_MS = 1_000;
 /** How long a run that has nothing else to do waits for a leader. */
@@ -32,10 +32,12 @@ export function pausePoolers(turn: ProxyTurn): boolean {
   const due: { target: ProxyTarget; backends: string }[] = [];
   const waits = poolers.map((target) => {
     const { name } = target.proxy;
+    if (judgePause(turn, target) === "holds") return false;
     const state = turn.observe(target);
     if (!state.known) return turn.holdsUp(target, state);
     const running = listPausable(state.servers).filter(({ paused }) => !paused);
-    if (running.length === 0) return false;
+    if (running.length === 0 && !findHoldingPause(turn, target)) return false;
+    if (running.length === 0) return turn.giveUp(target, `${name} could not be resumed`, "it is resumed");
     const tries = turn.listTries(target, "pause");
     if (tries.length >= TRIES || (tries.length > 0 && turn.isOptional(target))) {
       const reason = `${name} could not be paused in ${TRIES} tries: ${describeResult(tries.at(-1))}`;
@@ -127,16 +129,21 @@ function routeToLeader(turn: ProxyTurn, target: ProxyTarget, leader: string, pha
   return turn.giveUp(target, reason, `it sends ${values.backends} to ${leader}`);
 }
 
+/** The answer to a pause is its proof: a pooler shows itself paused before its transactions have ended. */
+function judgePause(turn: ProxyTurn, target: ProxyTarget): "open" | "holds" | "unusable" {
+  const { epoch, life } = turn.run;
+  const last = turn.listCommands(target, "pause", "resume").at(-1);
+  if (!last) return "unusable";
+  const isOld = turn.hasWaited(`issued/${last.id}`, Math.min(UNUSED_PAUSE_MS, target.pauseLimitMs / 3));
+  if (!last.ended) return "open";
+  const holds = last.action === "pause" && hasSucceeded(last) && last.epoch === epoch && !isOld;
+  return holds && life.is === "running" ? "holds" : "unusable";
+}
+
 /** A pause is ended if the leader's command cannot follow at once, and with it those of all other poolers. */
 function endUnusedPauses(turn: ProxyTurn): boolean {
   const { run } = turn;
-  const isUnused = (target: ProxyTarget): boolean => {
-    const last = turn.listCommands(target, "pause", "resume").at(-1);
-    if (!last?.ended) return false;
-    if (last.action === "resume") return true;
-    const isOld = last.epoch !== run.epoch || turn.hasWaited(`paused/${last.id}`, UNUSED_PAUSE_MS);
-    return isOld || run.life.is !== "running" || !hasSucceeded(last);
-  };
+  const isUnused = (target: ProxyTarget): boolean => judgePause(turn, target) === "unusable";
   const holding = turn.targets.filter((target) => findHoldingPause(turn, target));
   if (!holding.some((target) => isUnused(target) && !(turn.isOptional(target) && run.life.is === "running")))
     return holding.some((target) => isUnused(target) && resume(turn, target));

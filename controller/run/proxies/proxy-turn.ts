@@ -2,9 +2,9 @@
 import type { ProxyAction } from "../../../shared/definition/schema/proxy-schema.ts";
 import { freshObservations } from "../../observations/observation-store.ts";
 import type { Debt } from "../../plan/plan-types.ts";
-import { PROXY_RISK, PROXY_RULE } from "../../plan/proxy-steps.ts";
-import { type ProxyState, readProxyState } from "../../proxies/proxy-state.ts";
-import type { ProxyTarget } from "../../proxies/proxy-target.ts";
+import { type ProxyState, readProxyState } from "../../plan/proxies/proxy-state.ts";
+import { PROXY_RISK, PROXY_RULE } from "../../plan/proxies/proxy-steps.ts";
+import type { ProxyTarget } from "../../plan/proxies/proxy-target.ts";
 import { maxObservationAge } from "../decide/deadlines.ts";
 import type { DecisionInput, Effect, UnstampedEvent } from "../decide/decision.ts";
 import { pause } from "../decide/pause-run.ts";
@@ -129,7 +129,8 @@ export class ProxyTurn {
       return true;
     }
     const phase = this.#phase;
-    const id = commandId(this.run.id, phase, proxy, action, this.listCommands(target).length + 1);
+    // With the epoch, a journal that has lost its end never takes an earlier command's result for this one's.
+    const id = `${commandId(this.run.id, phase, proxy, action, this.listCommands(target).length + 1)}-${this.run.epoch}`;
     this.#busy.add(proxy);
     this.append(...debts, { type: "proxy-command-issued", id, phase, proxy, action, parameters });
     this.says.push(says);

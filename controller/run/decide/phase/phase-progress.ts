@@ -102,7 +102,7 @@ function together(run: Run, input: DecisionInput, phase: RunPhase, index: number
     ...othersOf(decided),
     ...issued.flatMap((step) => step.effects),
     ...meanwhile.probeRequests,
-    ...(waits.length > 0 ? listChecksAhead(run, at, index) : []),
+    ...(waits.some((node) => phase.steps.get(node)?.is === "ended") ? listChecksAhead(run, at, index) : []),
     ...(decided.some((step) => step.effects.some(isAppend)) ? [] : listEarlyProbes(run, at, phase, nodes)),
   ];
   const waiting = decided.filter((step) => step.effects.length === 0 || !step.issues);

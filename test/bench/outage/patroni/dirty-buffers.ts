@@ -11,12 +11,20 @@ const PAGES_PER_GB = 131_072;
 const SETTINGS = "max_wal_size=20GB checkpoint_timeout=1h bgwriter_lru_maxpages=0 autovacuum=off";
 
 /** Until the result is disposed of. */
-export async function enlargeBuffers(hosts: Hosts, { cluster, inStep }: Database, gb: number): Promise<AsyncDisposable> {
+export async function enlargeBuffers(
+  hosts: Hosts,
+  { cluster, inStep }: Database,
+  gb: number,
+): Promise<AsyncDisposable> {
   const configure = async (settings: string, buffers: string) => {
     const flags = `${settings} shared_buffers=${buffers}`.replaceAll(/\S+/g, "-p $&");
     await runAsPostgres(hosts, "pg-1", `${PATRONICTL} edit-config --force ${flags}`);
     await muster(hosts, `restart ${cluster} --yes`, WITHIN_MS);
-    await until("the settings are loaded", WITHIN_MS, async () => (await ask(hosts, "show shared_buffers")) === buffers);
+    await until(
+      "the settings are loaded",
+      WITHIN_MS,
+      async () => (await ask(hosts, "show shared_buffers")) === buffers,
+    );
   };
   await configure(SETTINGS, `${gb + 1}GB`);
   // One row a page.
@@ -40,7 +48,8 @@ export async function dirtyBuffers(hosts: Hosts, gb: number): Promise<string> {
   // A scan of a large table would use a small ring of buffers, and write each page at once.
   await ask(hosts, "create extension if not exists pg_prewarm; select pg_prewarm('pages')");
   await ask(hosts, "update pages set n = n + 1");
-  const behind = "select count(*) from pg_stat_replication where pg_wal_lsn_diff(pg_current_wal_lsn(), replay_lsn) < 1e5";
+  const behind =
+    "select count(*) from pg_stat_replication where pg_wal_lsn_diff(pg_current_wal_lsn(), replay_lsn) < 1e5";
   await until("the replicas have caught up", WITHIN_MS, async () => (await ask(hosts, behind)) === "2");
   const pages = Number(await ask(hosts, "select count(*) from pg_buffercache where isdirty"));
   if (pages < gb * PAGES_PER_GB * 0.95) throw new Error(`only ${pages} buffers are dirty`);

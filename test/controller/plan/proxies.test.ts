@@ -7,7 +7,7 @@ import { groupClusters } from "../../../controller/discovery/group-clusters.ts";
 import { noObservations } from "../../../controller/observations/observation-reader.ts";
 import { plan } from "../../../controller/plan/create-plan.ts";
 import { noFacts } from "../../../controller/plan/plan-types.ts";
-import { listProxyTargets } from "../../../controller/proxies/proxy-target.ts";
+import { listProxyTargets } from "../../../controller/plan/proxies/proxy-target.ts";
 import { readCluster } from "../../../shared/cluster/load-cluster.ts";
 import { loadBundled } from "../../simulation/products/model.ts";
 

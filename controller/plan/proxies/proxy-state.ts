@@ -1,12 +1,11 @@
 /** What a proxy's probes show: its servers, each with the node that it stands for. Pure. */
 import { z } from "zod";
-import type { Cluster } from "../../shared/cluster/cluster.ts";
-import type { ClusterProxy } from "../../shared/cluster/proxies.ts";
-import { evaluate } from "../../shared/definition/conditions/expression.ts";
-import { LIMITS } from "../../shared/limits.ts";
-import { sameHost } from "../observations/match-member.ts";
-import { nodeScope } from "../observations/node-evaluation.ts";
-import type { ObservationReader } from "../observations/observation-reader.ts";
+import type { Cluster, ClusterProxy } from "../../../shared/cluster/cluster.ts";
+import { evaluate } from "../../../shared/definition/conditions/expression.ts";
+import { LIMITS } from "../../../shared/limits.ts";
+import { sameHost } from "../../observations/match-member.ts";
+import { nodeScope } from "../../observations/node-evaluation.ts";
+import type { ObservationReader } from "../../observations/observation-reader.ts";
 import type { ProxyTarget } from "./proxy-target.ts";
 
 const text = z.string().max(LIMITS.nameCharacters * 4);
@@ -42,6 +41,11 @@ export type ProxyState =
   /** Only the servers of the backends that the cluster file names. */
   | { readonly known: true; readonly servers: readonly ProxyServer[] }
   | { readonly known: false; readonly reason: string };
+
+export interface ObservedProxy extends ProxyTarget {
+  /** Null if it was not asked. */
+  readonly state: ProxyState | null;
+}
 
 /** `read`: the observations of the proxy's own cluster. */
 export function readProxyState(target: ProxyTarget, served: Cluster, read: ObservationReader): ProxyState {

@@ -1,17 +1,11 @@
 /** Adds to a plan what its proxies do around each phase, and refuses it if one that it needs cannot be used. Pure. */
-import { formatDuration } from "../../shared/duration-text.ts";
-import { listPausable, type ProxyServer, type ProxyState } from "../proxies/proxy-state.ts";
-import type { ProxyTarget } from "../proxies/proxy-target.ts";
-import { takesDown } from "./checks/stop-checks.ts";
-import type { PlannedPhase, PlannedProxy, PlanRequest, ProxyDuty, Refusal } from "./plan-types.ts";
+import { formatDuration } from "../../../shared/duration-text.ts";
+import { takesDown } from "../checks/stop-checks.ts";
+import type { PlannedPhase, PlannedProxy, PlanRequest, ProxyDuty, Refusal } from "../plan-types.ts";
+import { listPausable, type ObservedProxy, type ProxyServer } from "./proxy-state.ts";
 
 export const PROXY_RULE = "proxy-unusable";
 export const PROXY_RISK = "may fail the requests of clients that use this proxy";
-
-export interface ObservedProxy extends ProxyTarget {
-  /** Null if it was not asked. */
-  readonly state: ProxyState | null;
-}
 
 interface ProxySteps {
   readonly phases: readonly PlannedPhase[];
@@ -62,7 +56,7 @@ type Duty = Omit<ProxyDuty, "steps">;
 
 function findDuty({ definition }: PlanRequest, phases: readonly PlannedPhase[], index: number, leader = ""): Duty {
   const phase = phases[index];
-  if (!phase || phase.kind !== "act" || phase.hook || phase.nodes.length === 0) return {};
+  if (phase?.kind !== "act" || phase.hook || phase.nodes.length === 0) return {};
   const handsOver = (one: PlannedPhase): boolean =>
     one.kind === "act" && one.part === "roll" && one.on !== "all" && !!one.on.is && !takesDown(definition, one);
   const drains = takesDown(definition, phase) || definition.actions[phase.action]?.ends === "reboot";

@@ -1,9 +1,8 @@
 /** A proxy as agents are asked about it: the only node of a cluster of its own, with the proxy's definition. Pure. */
-import type { Cluster, ClusterNode } from "../../shared/cluster/cluster.ts";
-import type { ClusterProxy } from "../../shared/cluster/proxies.ts";
-import { timeMs } from "../../shared/definition/duration.ts";
-import type { Definition } from "../../shared/definition/schema.ts";
-import { probesReadBy } from "../plan/required-probes.ts";
+import type { Cluster, ClusterNode, ClusterProxy } from "../../../shared/cluster/cluster.ts";
+import { timeMs } from "../../../shared/definition/duration.ts";
+import type { Definition } from "../../../shared/definition/schema.ts";
+import { probesReadBy } from "../required-probes.ts";
 
 export interface ProxyTarget {
   readonly proxy: ClusterProxy;
