@@ -122,8 +122,8 @@ export class JournalledRun {
   }
 
   /** Only observations requested from now on count. */
-  ignoreEarlierObservations(): void {
-    this.#run = { ...this.#run, floor: this.#dependencies.nextToken() };
+  ignoreEarlierObservations(resultFloor?: number): void {
+    this.#run = { ...this.#run, resultFloor, floor: this.#dependencies.nextToken() };
   }
 
   /** An agent has answered for this command. No event says so, because the next leader asks the agent again. */
@@ -153,9 +153,11 @@ export class JournalledRun {
         this.#journalled = before.run;
         this.#unwritten.shift();
       } else {
+        const { floor, resultFloor = floor } = this.#run;
         this.#run = evolve(this.#run, event, edit);
         // During the write, other code may have requested probes with a higher token than this event's.
-        if ("token" in event) this.ignoreEarlierObservations();
+        if (this.#run.floor !== floor)
+          this.ignoreEarlierObservations(event.type === "phase-ended" ? resultFloor : undefined);
       }
       log.info({ run: id, event: next + i, type: event.type }, describe(event));
       this.#onEvent(event);

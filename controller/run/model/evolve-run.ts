@@ -84,7 +84,6 @@ export function evolve(run: Run, event: RunEvent, edit: EditMap = copyAlways): R
       return {
         ...next,
         floor: event.token,
-        gates: { from: run.gates?.to === run.floor ? run.gates.from : run.floor, to: event.token },
         remembered: recordCopies(run, event),
         phases: withPhase(run, event.phase, (phase) => ({ ...phase, state: "done", endedAtMs: event.atMs })),
       };

@@ -197,8 +197,8 @@ export interface Run {
   readonly deadHosts: ReadonlyMap<string, DeadHost>;
   /** Observations must carry at least this token to count. */
   readonly floor: number;
-  /** The floor was raised from one token to the other only by phases that ended. */
-  readonly gates?: { readonly from: number; readonly to: number };
+  /** An earlier floor, if only the ends of phases have raised it since. Not in the journal. */
+  readonly resultFloor?: number | undefined;
   /** Nothing is done before every node of the plan was probed again. */
   readonly reverify: boolean;
   /**

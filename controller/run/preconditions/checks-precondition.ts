@@ -85,7 +85,7 @@ export function checkBeforeStop(
 
 /** What was requested after the last command had ended or a person had answered, even if phases have ended since. */
 function readRecent(run: Run, { observations, now, definition }: DecisionInput): ObservationReader {
-  const floor = run.gates?.to === run.floor ? run.gates.from : run.floor;
+  const floor = run.resultFloor ?? run.floor;
   const demand = { floor, maxAgeMs: PASS_GOOD_MS, now, digest: definition.digest };
   return freshObservations(observations, run.cluster.name, demand);
 }

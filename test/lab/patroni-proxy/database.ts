@@ -49,6 +49,6 @@ pool_mode = ${mode}
   await hosts.write(PROXY, "/etc/pgbouncer/pgbouncer.ini", settings);
   await hosts.write(PROXY, "/etc/pgbouncer/userlist.txt", '"postgres" "postgres"\n');
   const start = `install -d -o postgres -g postgres /run/postgresql; chown postgres: /etc/pgbouncer/*
-    systemctl enable pgbouncer; systemctl restart pgbouncer`;
+    systemctl enable pgbouncer; systemctl kill -s SIGKILL pgbouncer || :; systemctl restart pgbouncer`;
   await hosts.run(PROXY, ["sh", "-ec", start]);
 }
