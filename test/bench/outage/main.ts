@@ -8,7 +8,7 @@ import { dirname, join } from "node:path";
 import { Argument, Command, InvalidArgumentError, Option } from "commander";
 import type { Site } from "../../lab/autostart/site.ts";
 import { listSites } from "../../lab/autostart/sites.ts";
-import { listClusters } from "../../lab/clusters.ts";
+import { type LabCluster, listClusters } from "../../lab/clusters.ts";
 import { bootNew } from "../../lab/commands.ts";
 import { etcd } from "../../lab/etcd/database.ts";
 import { galera } from "../../lab/galera/database.ts";
@@ -27,6 +27,7 @@ import { DEFAULT_VARIANT, formatFlags } from "../../lab/variant.ts";
 import { type Bench, runBench } from "../run-bench.ts";
 import { takeBlackoutSample } from "./blackout.ts";
 import { CONTENDERS, installContenders } from "./contenders.ts";
+import { formatOwnTimes, measureOwnTime, type OwnTime } from "./own-time.ts";
 import { dirtyBuffers, enlargeBuffers } from "./patroni/dirty-buffers.ts";
 import { formatSamples, type Sample } from "./samples.ts";
 import { takeSample } from "./take-sample.ts";
@@ -54,15 +55,21 @@ const PROXIED: Readonly<Record<string, Product>> = {
   galera: { of: galeraBehindHaproxy },
 };
 
+/** Without a script to compare with: only Muster's own time is measured. */
+const SIMULATED = ["atscale", "ocient", "singlestore"];
+
 const SITES: Readonly<Record<string, Site>> = listSites(DEFAULT_VARIANT);
 
 const createFilter = (flag: string, all: string[]) => new Option(`${flag} <names...>`).choices(all).default(all, "all");
 const command = new Command("npm run bench -- outage")
   .description("Needs what the lab needs (docs/internals/testing.md). Uses the cluster that is up, or boots its own.")
-  .addArgument(new Argument("[products...]").choices(Object.keys({ ...PRODUCTS, ...SITES })))
+  .addArgument(
+    new Argument("[products...]").choices([...new Set([...Object.keys({ ...PRODUCTS, ...SITES }), ...SIMULATED])]),
+  )
   .addOption(createFilter("--verbs", ["restart", "roll"]))
   .addOption(createFilter("--by", Object.keys(CONTENDERS)))
   .option("--blackout", "instead: from the last agent's start to the first write, with autostart")
+  .option("--own-time", "instead: Muster's own time for each step of a restart of AtScale, Ocient or SingleStore")
   .option("--proxy", "the client writes through HAProxy, and PgBouncer for Patroni")
   .option("--dirty <gb>", "Patroni's leader has so many GB of dirty buffers before each sample", parseCount, 0)
   .option("--rounds <n>", "with all members up", parseCount, 5)
@@ -73,6 +80,7 @@ const options = command.opts<{
   verbs: string[];
   by: string[];
   blackout?: boolean;
+  ownTime?: boolean;
   proxy?: boolean;
   dirty: number;
   rounds: number;
@@ -86,7 +94,11 @@ else
     const lab = labPossible();
     if (!lab.possible) command.error(`This machine cannot boot hosts: ${lab.why}`);
     const products = options.proxy ? PROXIED : PRODUCTS;
-    const known = options.dirty > 0 ? ["patroni"] : Object.keys(options.blackout ? SITES : products);
+    const known = options.ownTime
+      ? SIMULATED
+      : options.dirty > 0
+        ? ["patroni"]
+        : Object.keys(options.blackout ? SITES : products);
     const other = command.args.find((name) => !known.includes(name));
     if (other) command.error(`With these flags ${other} is not measured. One of: ${known.join(", ")}`);
     const file = join(REPOSITORY, ".tools/outage", `${new Date().toISOString()}.jsonl`);
@@ -95,7 +107,8 @@ else
     bench.say(`each sample is saved to ${file}`);
     for (const name of command.args.length > 0 ? command.args : known) {
       const [site, product] = [SITES[name], products[name]];
-      if (options.blackout && site) await measureBlackouts(name, site, file, bench);
+      if (options.ownTime) await measureOwnTimes(name, file, bench);
+      else if (options.blackout && site) await measureBlackouts(name, site, file, bench);
       else if (product) await measureProduct(product, file, bench);
     }
     printReport([file]);
@@ -137,9 +150,24 @@ async function measureBlackouts(product: string, site: Site, file: string, { say
   }
 }
 
-async function openLab(name: string) {
+async function measureOwnTimes(product: string, file: string, { say, signal }: Bench): Promise<void> {
+  await using hosts = await openLab(product);
+  for (let round = 1; round <= options.rounds; round += 1) {
+    const sample = await measureOwnTime(hosts, product, getLab(product));
+    signal.throwIfAborted();
+    appendFileSync(file, `${JSON.stringify(sample)}\n`);
+    say(`${product}, round ${round}: ${sample.musterMs} of ${sample.totalMs} ms, in ${sample.steps} steps`);
+  }
+}
+
+function getLab(name: string): LabCluster {
   const cluster = listClusters(DEFAULT_VARIANT)[name];
   if (!cluster) throw new TypeError(`the lab has no cluster ${name}`);
+  return cluster;
+}
+
+async function openLab(name: string) {
+  const cluster = getLab(name);
   const running = recall();
   if (running?.cluster !== name || formatFlags(running.variant) !== formatFlags(DEFAULT_VARIANT))
     return await bootNew(cluster, REPOSITORY, DEFAULT_VARIANT);
@@ -150,8 +178,9 @@ async function openLab(name: string) {
 
 function printReport(files: readonly string[]): void {
   const lines = files.flatMap((file) => readFileSync(file, "utf8").split("\n").filter(Boolean));
-  const samples = lines.map((line): Sample => JSON.parse(line));
-  console.log(formatSamples(samples));
+  const all = lines.map((line): Sample | OwnTime => JSON.parse(line));
+  const [samples, own] = [all.filter((one) => "verb" in one), all.filter((one) => "steps" in one)];
+  console.log([formatSamples(samples), own.length > 0 && formatOwnTimes(own)].filter(Boolean).join("\n\n"));
   if (samples.some(({ lost, down, outcome }) => lost > 0 || (!down && outcome !== "done"))) process.exitCode = 1;
 }
 
