@@ -91,7 +91,9 @@ export function summarizePatchPlan(message: OrderPlan, style: TextStyle): string
   const title = `PATCH ${hosts} of ${shortList(plans.map(({ cluster }) => cluster))} · reboot: ${reboot}`;
   const all = [
     ...warnings,
-    ...plans.flatMap((plan) => plan.warnings.map((text) => `${plan.cluster}: ${text}`)),
+    ...plans.flatMap((plan) =>
+      plan.warnings.flatMap((text) => (warnings.includes(text) ? [] : `${plan.cluster}: ${text}`)),
+    ),
     ...(plans.some(({ needsApproval }) => needsApproval) ? ["A second person must approve it before it starts."] : []),
   ];
   return [
