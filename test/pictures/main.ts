@@ -44,7 +44,10 @@ async function drawConsole(browser: Browser): Promise<void> {
   const asked = { cluster: "bi-prod", verb: "restart", who: "ann", reason: "new certificates", ticket: "CHG-1042" };
   await scene.until("it starts", async () => (await scene.call<{ run: unknown }>("startRun", asked)).run !== null);
   await page.goto(new URL("/runs/bi-prod.1", page.url()).href);
-  await page.getByText("Waiting for bi-03").first().waitFor();
+  await page
+    .getByText(/^Waiting for bi-03/)
+    .first()
+    .waitFor();
   await page.screenshot({ path: picture("console") });
   const address = page.url();
   await page.close();
