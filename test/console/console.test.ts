@@ -133,7 +133,7 @@ describe.skipIf(whySkipped !== "")(`the web console${whySkipped}`, { timeout: WI
   test("plans a patch from a host's row, and takes names from pickers", async () => {
     await open(new PatchSite(3), "/hosts");
     await follow("Patch db-2");
-    await see("muster patch --hosts db-2 --plan");
+    await see("muster patch --all --hosts db-2 --plan");
     expect(await readCells(rowOf("db-2"))).toEqual([
       "db-2",
       "updates, reboot",
@@ -149,7 +149,7 @@ describe.skipIf(whySkipped !== "")(`the web console${whySkipped}`, { timeout: WI
     await page.getByRole("combobox", { name: "The leader" }).selectOption("db-3");
     await see("The options have changed");
     await press("Plan with these");
-    await see("muster patch --leader db-3 --hosts db-2,db-3 --reboot always --outage bi-1 --plan");
+    await see("muster patch --all --leader db-3 --hosts db-2,db-3 --reboot always --outage bi-1 --plan");
     expect(await readCells(table("hosts"))).toEqual([
       ...["Host", "Stop", "Patch", "Reboot", "Start"],
       ...["db-2 after the stop of bi-1", "all of bi-1", "always", "always", "all of bi-1"],

@@ -106,7 +106,7 @@ function OkToStop({ hosts }: OkToStopProps) {
           OK to stop?<code>muster ok-to-stop {hosts.join(" ")}</code>
         </button>
         <a class="button" href={linkPlan("patch", [], { hosts })}>
-          Patch the selected …<code>muster patch --hosts {hosts.join(",")}</code>
+          Patch the selected …<code>muster patch --all --hosts {hosts.join(",")}</code>
         </a>
       </div>
     </div>

@@ -88,9 +88,11 @@ export function linkPlan(verb: string, clusters: readonly string[], options: Par
 
 /** The words after `muster`. */
 export function typeRequest({ verb, clusters, options }: PlanRequest): string {
+  // The command line patches hosts only of the clusters that it names.
+  const isOfAll = options.wholeSite || (verb === "patch" && clusters.length === 0);
   return [
     ...(isHostVerb(verb) ? ["host", verb] : [verb]).map(quoteWord),
-    ...(options.wholeSite ? ["--all"] : (isHostVerb(verb) ? options.hosts : clusters).map(quoteWord)),
+    ...(isOfAll ? ["--all"] : (isHostVerb(verb) ? options.hosts : clusters).map(quoteWord)),
     ...typeOptions(isHostVerb(verb) ? { ...options, hosts: [] } : options),
   ].join(" ");
 }
