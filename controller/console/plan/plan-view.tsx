@@ -204,6 +204,7 @@ function PlannedRow({ phase, number }: { readonly phase: PlannedPhase; readonly 
           <code>{command}</code> {user !== "" && <span class="dim">as {user}</span>}
         </p>
       )}
+      {phase.proxySteps.length > 0 && <p class="dim">Proxies: {phase.proxySteps.join("; then ")}</p>}
       {already.length > 0 && <p class="dim">Already done: {already.join(", ")}</p>}
       {gate && (
         <p class="gate">

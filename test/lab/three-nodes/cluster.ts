@@ -19,7 +19,8 @@ export function clusterOf(of: DatabaseOf, variant: Variant): LabCluster {
   const name = getLabName(database);
   return {
     says,
-    definition: product,
+    // The product's own cluster covers its probes.
+    definition: database.isProxied ? "haproxy" : product,
     offers: { tls: true, servers },
     unusedProbes,
     nodes: [...nodes, ADMIN, CLIENT],
