@@ -5,7 +5,7 @@ import { restore as restoreAtScale } from "../atscale/shared-cluster.ts";
 import { answersAs, switchover } from "../atscale/vendor.ts";
 import { galera } from "../galera/database.ts";
 import type { Hosts } from "../hosts.ts";
-import { mongodb } from "../mongodb/database.ts";
+import { findPrimary, mongodb } from "../mongodb/database.ts";
 import { mysql } from "../mysql/database.ts";
 import { selectPaths } from "../patroni/configuration.ts";
 import { patroni } from "../patroni/database.ts";
@@ -33,7 +33,10 @@ export const listSites = (variant: Variant) =>
     galera: describeSite(galera(variant), "/var/lib/mysql"),
     mysql: describeSite(mysql(variant), "/var/lib/mysql"),
     redis: describeRedis(variant),
-    mongodb: describeSite(mongodb(variant), "/var/lib/mongodb"),
+    mongodb: {
+      ...describeSite(mongodb(variant), "/var/lib/mongodb"),
+      leader: async (hosts) => (await findPrimary(hosts)).primary,
+    },
     rabbitmq: describeSite(rabbitmq(variant), "/var/lib/rabbitmq/mnesia"),
     atscale,
   }) satisfies Record<string, Site>;
