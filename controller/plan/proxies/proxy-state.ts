@@ -66,7 +66,7 @@ export function readProxyState(target: ProxyTarget, served: Cluster, read: Obser
 }
 
 /** Null unless exactly one node fits. */
-export function matchServer(
+function matchServer(
   { nodes }: Pick<Cluster, "nodes">,
   { servers }: Pick<ClusterProxy, "servers">,
   { name, address }: Pick<ListedServer, "name" | "address">,

@@ -16,11 +16,11 @@ export interface ProxyTarget {
 }
 
 /** No cluster's name has an underscore. */
-export const nameProxyCluster = (cluster: string, proxy: string): string => `${cluster}_${proxy}`;
+const nameProxyCluster = (cluster: string, proxy: string): string => `${cluster}_${proxy}`;
 /** The cluster that an observation is for, whether it is of a node or of a proxy. */
 export const getServedCluster = (name: string): string => name.split("_", 1)[0] ?? name;
 
-export function createProxyTarget(served: string, proxy: ClusterProxy, definition: Definition): ProxyTarget {
+function createProxyTarget(served: string, proxy: ClusterProxy, definition: Definition): ProxyTarget {
   const { name, host, product } = proxy;
   const node = { name, host, roles: Object.keys(definition.roles), id: null, port: null, member: null };
   const defaults = Object.entries(definition.options).map(([option, { default: value }]) => [option, value]);
