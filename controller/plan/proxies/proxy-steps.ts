@@ -122,7 +122,7 @@ function refuseUnusable({ proxy, state }: ObservedProxy): Refusal[] {
 
 function warnOfProxy(
   { proxy, state }: ObservedProxy,
-  { cluster }: PlanRequest,
+  { cluster, facts }: PlanRequest,
   phases: readonly PlannedPhase[],
   leader: string | undefined,
 ): string[] {
@@ -132,7 +132,11 @@ function warnOfProxy(
   const ofLeader = phases.some(({ proxies }) => proxies?.interrupts)
     ? state.servers.filter((one) => one.forLeader)
     : [];
+  const isOwed = ({ id }: ProxyServer): boolean =>
+    facts.debts.some((debt) => debt.proxy?.name === proxy.name && debt.proxy.server === id);
+  const unowed = state.servers.filter((one) => one.drained && one.node !== null && !isOwed(one));
   return [
+    ...unowed.map(({ id }) => `${id} is drained in ${proxy.name}, and no run owes it: Muster will leave it drained.`),
     ...(strangers.length > 0
       ? [
           `${proxy.name} will not drain ${strangers.map(({ id }) => id).join(", ")}: no node of ${cluster.name} matches.`,

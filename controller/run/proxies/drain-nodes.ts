@@ -97,9 +97,10 @@ function restoreIn(turn: ProxyTurn, target: ProxyTarget, standingOf: (node: stri
   if (debts.length === 0 && !planned) return false;
   const isDue = ({ node }: Debt): boolean => ["up", "unknown"].includes(standingOf(node));
   const state = turn.observe(target);
-  if (!state.known) return debts.some(isDue) && turn.awaits(target, state, OPTIONAL_WITHIN_MS);
+  if (!state.known)
+    return (planned !== undefined || debts.some(isDue)) && turn.awaits(target, state, OPTIONAL_WITHIN_MS);
   const lost = listNewDebts(turn, target, listUnrecorded(turn, state.servers, planned));
-  if (lost.length > 0) turn.append(...lost);
+  turn.append(...lost);
   const back: ProxyServer[] = [];
   const forgotten: ProxyServer[] = [];
   for (const debt of debts) {

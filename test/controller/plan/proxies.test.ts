@@ -114,3 +114,14 @@ test("a discovery follows a pooler through the balancer, and leaves out the back
     },
   });
 });
+
+test("a plan warns of a drain that no run owes", () => {
+  const server = (backend: string) => ({
+    id: `${backend}/pg-1`,
+    backend,
+    node: "pg-1",
+    drained: backend === "replicas",
+  });
+  const { warnings } = makePlan("roll", { lb: { known: true, servers: ["primary", "replicas"].map(server) } });
+  expect(warnings).toContain("replicas/pg-1 is drained in lb, and no run owes it: Muster will leave it drained.");
+});

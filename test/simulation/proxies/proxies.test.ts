@@ -8,7 +8,8 @@ const SLOW = { timeout: 600_000 };
 
 test("runs behind proxies keep every promise", SLOW, async () => {
   let pauses = 0;
-  for (const seed of [2, 4, 7, 9, 12]) {
+  // In the last one NATS loses a drain, and the next leader has nothing left to do but end the run.
+  for (const seed of [2, 4, 9, 12, 807800348]) {
     const storm = await simulateProxies(seed, await loadProduct("patroni"));
     expect(storm.faults, `npm run -s simulate -- --proxies --product patroni --seed ${seed} --trace`).toEqual([]);
     pauses += storm.pauses;

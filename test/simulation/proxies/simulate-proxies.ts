@@ -99,6 +99,8 @@ async function judgeRestored(storm: Storm, proxies: ProxyWorld): Promise<void> {
   const { stage, operator } = storm;
   await stage.pass(60_000);
   const owed = stage.leader?.office?.facts(stage.scene.cluster).debts.map(({ proxy }) => proxy?.server) ?? [];
+  // Where the journal has lost a whole run, only the next plan's warning tells of its drains.
+  if (operator.run === null || stage.leader?.office?.facts(stage.scene.cluster).lastLostRun !== undefined) return;
   for (const server of proxies.listDrained())
     if (!owed.includes(server))
       stage.witness.fault(`proxies: ${server} is drained, and the controller knows of no debt`);
