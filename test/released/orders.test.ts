@@ -7,8 +7,15 @@ import { callAt, openSite, RECORDING, type Recording, showOrder } from "./order-
 const { wallMs, streams, disks }: Recording = JSON.parse(
   brotliDecompressSync(readFileSync(`${RECORDING}.json.br`)).toString(),
 );
+/** Text for people that is worded differently today. Everything else must be as it was recorded. */
+const REWORDED: [string, string][] = [
+  ["Still under way:", "Still running:"],
+  ["TOOK  WHERE", "TOOK  DETAIL"],
+  ["leave it here     ", "end the order here"],
+  ["leave it here", "end the order here"],
+];
 const SCREENS = new Map(
-  readFileSync(`${RECORDING}.txt`, "utf8")
+  REWORDED.reduce((text, [old, now]) => text.replaceAll(old, now), readFileSync(`${RECORDING}.txt`, "utf8"))
     .split(/^### /m)
     .slice(1)
     .map((part) => [part.slice(0, part.indexOf("\n")), part.slice(part.indexOf("\n") + 1)]),

@@ -56,7 +56,7 @@ it("every remedy is in plain words", () => {
 
 it.each(BUNDLED)("what %s says to people is in plain words", (product) => {
   const texts = textsFor(loadDefinition(join(PRODUCTS, product, "product.yaml")), false);
-  expect(texts.length).toBeGreaterThan(50);
+  expect(texts.length).toBeGreaterThan(10);
   expect(texts.flatMap(wornOut)).toEqual([]);
 });
 

@@ -19,7 +19,7 @@ test("systemd gets its own format, with the status as one line", async () => {
   await notifier.ready();
   await notifier.status("NATS is away\n since  noon ");
   await notifier.stopping();
-  expect(told).toEqual(["READY=1", "STATUS=NATS is unreachable since noon", "STOPPING=1"]);
+  expect(told).toEqual(["READY=1", "STATUS=NATS is away since noon", "STOPPING=1"]);
 });
 
 test("a process that systemd did not start sends nothing", async () => {

@@ -36,7 +36,8 @@ test.skipIf(!canWatch)("an acknowledged message is not yet on any disk", { timeo
   connections.push(connection);
   const one = connection.jetstream();
   await threefold(one, "kept");
-  await one.publish("kept.0");
+  // The stream elects its own leader.
+  await vi.waitFor(() => one.publish("kept.0"), { timeout: 60_000, interval: 250 });
   const watched = servers.flatMap(({ pid }) => ["-p", String(pid)]);
   const watch = execa("strace", ["-f", "-e", "trace=fsync,fdatasync,pwrite64", "-e", "signal=none", ...watched], {
     reject: false,

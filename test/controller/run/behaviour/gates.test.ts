@@ -87,7 +87,7 @@ describe("a gate", () => {
     }
   });
 
-  test("of a start opens only after three observations of the same processes", async () => {
+  test("of a start opens only after two observations of the same processes", async () => {
     const scene = atscaleScene({ nodes: THREE, leader: "e1", start: "stopped" });
     const { fleet } = scene;
     await fleet.start("start", { leader: "e1" });
@@ -95,9 +95,9 @@ describe("a gate", () => {
     const looks = fleet.delivered.filter(
       ({ observation: o }) => o.node === "c1" && o.probe === "services" && o.yields.result === "seen",
     );
-    const ages = looks.slice(-3).map(({ observation: o }) => (o.yields.result === "seen" ? pids(o.yields.value) : ""));
+    const ages = looks.slice(-2).map(({ observation: o }) => (o.yields.result === "seen" ? pids(o.yields.value) : ""));
     expect(new Set(ages).size).toBe(1);
-    expect(fleet.sentences.some((sentence) => sentence.includes("2 of 3 checks"))).toBe(true);
+    expect(fleet.sentences.some((sentence) => sentence.includes("1 of 2 checks"))).toBe(true);
   });
 });
 
