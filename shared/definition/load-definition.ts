@@ -14,7 +14,7 @@ import { asEvaluatedOnce, withValues } from "./conditions/named-values.ts";
 import { type Expanded, expandShortForms } from "./schema/short-forms.ts";
 import { shortSchema } from "./schema/short-schema.ts";
 import { type Definition, type DefinitionFile, definitionSchema } from "./schema.ts";
-import { contradictions } from "./validation/contradictions.ts";
+import { contradictions, warnOfCheckActions } from "./validation/contradictions.ts";
 import { upgradeDefinition } from "./validation/earlier-forms.ts";
 import { badExpressions, badRechecks, badValues, findCommandLines } from "./validation/expressions.ts";
 import { badOptions } from "./validation/options.ts";
@@ -57,7 +57,7 @@ export function readDefinition(file: string, text: string): Definition {
   const names = [...badReferences(filled), ...contradictions(filled)];
   const problems = [...names, ...badOptions(filled), ...badTemplates(filled), ...expressions, ...cycles];
   if (problems.length > 0) throw new InputError(problems.toSorted((a, b) => a.line - b.line));
-  warnings.push(...findCommandLines(document));
+  warnings.push(...findCommandLines(document), ...warnOfCheckActions(document));
   return {
     ...filled.value,
     digest: digestOf(text, scripts),

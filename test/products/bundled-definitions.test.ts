@@ -5,6 +5,7 @@ import { execa } from "execa";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { BUNDLED_PRODUCTS } from "../../shared/config/parts.ts";
+import { readDefinition } from "../../shared/definition/load-definition.ts";
 import { loadProducts } from "../../shared/products/load-products.ts";
 import { findTool } from "../support/monitoring-tools.ts";
 import { RELEASED, readReleased } from "../support/released-definitions.ts";
@@ -30,6 +31,18 @@ test.each(Object.keys(RELEASED))(
     expect(long).toEqual([]);
   },
 );
+
+test("no bundled definition has a warning", () => {
+  const { definitions } = loadProducts([BUNDLED_PRODUCTS]);
+  expect(definitions.size).toBeGreaterThan(10);
+  expect([...definitions.values()].flatMap(({ warnings }) => warnings ?? [])).toEqual([]);
+});
+
+test("an action that would be taken for a check gets a warning", () => {
+  const file = join(BUNDLED_PRODUCTS, "patroni/product.yaml");
+  const { warnings } = readDefinition(file, readFileSync(file, "utf8").replaceAll("take-checkpoint", "checkpoint"));
+  expect(warnings).toEqual([expect.stringMatching(/^line \d+: no phase can run the action checkpoint: /)]);
+});
 
 test("the definitions of 9ecb3e5 load as a user's own, with their digests and without any addition", () => {
   const own = createTemporaryFolder();

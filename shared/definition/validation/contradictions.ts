@@ -3,6 +3,7 @@
  */
 import type { ReadDocument } from "../../document/read.ts";
 import type { Problem } from "../../errors.ts";
+import { phaseKind } from "../procedures.ts";
 import { FOR_CHECKS, FOR_DISCOVERY, httpRequestOf } from "../schema/probe-schema.ts";
 import type { ActionDefinition, DefinitionFile, ProbeDefinition } from "../schema.ts";
 import { placeholders } from "../template.ts";
@@ -128,4 +129,12 @@ function* found({ actions, options, probes, procedures }: DefinitionFile): Gener
       yield { path, message, fix: "leave out `meanwhile` or `mode`" };
     }
   }
+}
+
+/** Warnings, since released definitions may have such names. */
+export function warnOfCheckActions({ value, lineOf }: ReadDocument<DefinitionFile>): string[] {
+  const why = 'a phase whose `do` begins with "check" runs no command';
+  return Object.keys(value.actions)
+    .filter((name) => phaseKind(name) === "check")
+    .map((name) => `line ${lineOf(["actions", name])}: no phase can run the action ${name}: ${why}. Rename it`);
 }

@@ -131,7 +131,7 @@ actions:
     expected: 2m
     source: "patronictl switchover"
   # Patroni takes one itself before a switchover or a restart of PostgreSQL, but not when its unit stops.
-  checkpoint:
+  take-checkpoint:
     endpoint: psql
     run: [CHECKPOINT]
     optional: true
@@ -773,7 +773,7 @@ procedures:
     phases:
       - phase: Checkpoint
         firstWith: has-dirty-buffers
-        do: checkpoint
+        do: take-checkpoint
         within: 30m
         why: "the leader's shutdown would write its dirty buffers while no write is accepted"
       - phase: Replicas

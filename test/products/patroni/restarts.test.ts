@@ -18,6 +18,7 @@ class Members extends ScriptedHosts {
   leader = "n1";
   configured = USUAL;
   installed = 150_017;
+  sinceCheckpoint = 0;
   /** Members on which a library was replaced; and those whose agent cannot tell. */
   readonly replaced = new Set<string>();
   readonly hidden = new Set<string>();
@@ -27,7 +28,8 @@ class Members extends ScriptedHosts {
   readonly #control = new Map(this.names.map((name) => [name, USUAL]));
 
   protected async act(action: string, node: string): Promise<number> {
-    if (action === "hand-over") this.leader = this.names.find((name) => name !== node) ?? "";
+    if (action === "take-checkpoint") this.sinceCheckpoint = 0;
+    else if (action === "hand-over") this.leader = this.names.find((name) => name !== node) ?? "";
     else if (action === "stop") this.units[node] = "inactive";
     else this.#startPostgres(node);
     if (action === "start") this.replaced.delete(node);
@@ -70,6 +72,7 @@ class Members extends ScriptedHosts {
         ? undefined
         : { programs: this.replaced.has(node) ? ["/usr/lib/libssl.so.3"] : [], settings: [] },
       postgres: {
+        sinceCheckpoint: node === this.leader ? this.sinceCheckpoint : null,
         ...{ recovery: node !== this.leader, receiving: node !== this.leader, pending: [], delayed: false },
         copies: this.up().flatMap((name) => (node === this.leader && name !== node ? [{ name, behind: 0 }] : [])),
         limits: NAMES.map((name) => ({ name, control: name, now: now[name], minimum: 2, fallback: USUAL[name] })),
@@ -93,6 +96,12 @@ async function roll(prepare: (hosts: Members) => unknown, options: Partial<PlanO
 
 const lower = (hosts: Members) => Object.assign(hosts, { configured: { ...USUAL, max_connections: 60 } });
 const IF_NEEDED = { ifNeeded: true };
+
+test("a stop begins with a checkpoint on the leader, only if it has written much", async () => {
+  const stop = (sinceCheckpoint: number) => roll((hosts) => Object.assign(hosts, { sinceCheckpoint }), {}, "stop");
+  expect((await stop(2e9)).did).toBe("take-checkpoint n1, stop n2, stop n3, stop n1");
+  expect((await stop(1e6)).did).toBe("stop n2, stop n3, stop n1");
+});
 
 test("a lowered limit takes effect in one roll, with one switchover", async () => {
   const { connections, did, verdict, plan } = await roll(lower);
