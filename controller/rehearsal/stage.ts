@@ -164,7 +164,8 @@ export async function setStage(options: StageOptions): Promise<Stage> {
       judge: (name) => judge(sceneOf(scenes, name ?? main.cluster.name).worldDir),
       [Symbol.asyncDispose]: strikeOnce,
     };
-    for (const host of hosts) {
+    // A host with only a proxy never reboots.
+    for (const host of hosts.filter((one) => clusters.some((cluster) => firstOn(cluster, one)))) {
       const sysroot = sysrootOf(scenes, host);
       const halt = async () => await agents.get(host)?.kill();
       const restart = async () => {

@@ -98,3 +98,11 @@ describe.each(Object.entries(SHAPES))("%s", (_, shape) => {
     }
   });
 });
+
+test.each(["restart", "roll", "patch"])("%s behind proxies logs no error", { timeout: 600_000 }, async (verb) => {
+  const file = join(import.meta.dirname, "../../docs/examples/pg-behind-proxies.yaml");
+  const args = [neededProgram("controller/cli/main.ts"), "rehearse", verb, "-f", file, "--speed", "60", "-o", "json"];
+  const { stdout, stderr } = await execa(process.execPath, args);
+  expect(JSON.parse(stdout).harm).toEqual([]);
+  expect(stderr).not.toContain('"level":"error"');
+});
