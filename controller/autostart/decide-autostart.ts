@@ -112,11 +112,18 @@ export function decideRecord(view: AutostartView): BootEventBody | null {
   return { type: "nodes-seen", up: Object.fromEntries(up), down, stable, afterRun: readRunNumber(run) };
 }
 
-/** The hosts to probe now: a node has stopped there without a reboot, and only a later observation shows that the host stays. */
-export const listDoubtedHosts = ({ record, nodes }: AutostartView): string[] =>
-  nodes.flatMap(({ node, host, boot, isNow, sinceMs }) =>
-    record.nodes[node]?.boot === boot && isNow === "stopped" && sinceMs >= STOPPED_FOR_MS ? host : [],
-  );
+/**
+ * The hosts to probe now. A node has stopped there without a reboot, and only a later observation shows that the host stays. Or a run has
+ * just brought it up, and it would not be started after a reboot until the next heartbeat shows that.
+ */
+export function listDoubtedHosts({ record, nodes, run, wallMs }: AutostartView): string[] {
+  const hasEnded = run?.life.is === "ended" && Math.abs(wallMs - run.life.atMs) < STOPPED_FOR_MS;
+  return nodes.flatMap(({ node, host, boot, isNow, sinceMs, isDrained }) => {
+    const known = record.nodes[node];
+    if (!known) return hasEnded && run.verb !== "stop" && boot !== null && !isDrained ? host : [];
+    return known.boot === boot && isNow === "stopped" && sinceMs >= STOPPED_FOR_MS ? host : [];
+  });
+}
 
 /** A node that should be running. */
 type Wanted = NodeView & { readonly known: WantedNode };

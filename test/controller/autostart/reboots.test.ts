@@ -1,6 +1,7 @@
 /** Autostart on two clusters in virtual time, judged by what the hosts really ran: app on d needs db on a, b and c. */
 import { expect, test } from "vitest";
 import { statusView } from "../../../controller/api/messages/status-message.ts";
+import { type AutostartView, listDoubtedHosts } from "../../../controller/autostart/decide-autostart.ts";
 import { metricsText } from "../../../controller/metrics/metrics-text.ts";
 import { autostartNotices, pausedNotices } from "../../../controller/notifications/notices.ts";
 import { NODES, openSite } from "../ups/site.ts";
@@ -224,4 +225,13 @@ test("it takes over what the start after a power cut has given up", async () => 
   expect(site.running()).toEqual([]);
   site.host("b").switchOn(5_000);
   await site.allUp();
+});
+
+test("a node that a run has just brought up is probed at once, unless it is drained or the run was a stop", () => {
+  const list = (verb: string, wallMs: number) =>
+    listDoubtedHosts({
+      ...{ wallMs, record: { nodes: {} }, run: { verb, life: { is: "ended", how: "done", atMs: 0 } } },
+      nodes: ["a", "b"].map((host) => ({ node: host, host, boot: "1", isNow: "unknown", isDrained: host === "b" })),
+    } as unknown as AutostartView);
+  expect([list("return", 1_000), list("stop", 1_000), list("return", MINUTE_MS)]).toEqual([["a"], [], []]);
 });

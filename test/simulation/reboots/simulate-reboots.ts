@@ -136,7 +136,7 @@ class Site implements Storm {
     },
     "a host is patched": async () => {
       await this.#order("patch", { hosts: [this.dice.pick(this.#hosts).name], reboot: "always" });
-      await this.#finishOrNot();
+      await this.#finishOrNot(true);
     },
   };
 
@@ -239,13 +239,15 @@ class Site implements Storm {
   }
 
   /** A reboot in the middle of a person's work is that person's to deal with. */
-  async #finishOrNot(): Promise<void> {
+  async #finishOrNot(hasRebooted = false): Promise<void> {
     const { stage, dice: draw, judge, operator } = this;
     const isCut = draw.chance(0.3);
     await stage.clock.until(() => !this.#isBusy(), isCut ? draw.below(30_000) : 3_600_000);
     const isDone = !operator.open && stage.leader?.office?.orders.all()[0]?.life.is !== "paused" && !this.#isBusy();
-    if (isDone) await stage.pass(draw.pick([3_000, NOTICED_MS]));
+    const restMs = isDone ? draw.pick([3_000, NOTICED_MS]) : 0;
+    if (isDone) await stage.pass(restMs);
     else judge.excuses.add("a person's unfinished work");
+    if (hasRebooted && restMs < NOTICED_MS) judge.excuses.add("a reboot before the first heartbeat after a patch");
     judge.look();
   }
 
