@@ -28,6 +28,11 @@ async function afterManyRuns(before: () => void = () => undefined) {
   return { store, runs: new RunRegistry({ ...idle, store, journal, clusters, definitions, held }) };
 }
 
+async function listOpenLogs() {
+  const open = (await readdir("/proc/self/fd")).map((fd) => readlink(`/proc/self/fd/${fd}`).catch(() => "closed"));
+  return (await Promise.all(open)).filter((file) => file.endsWith(".jsonl"));
+}
+
 test("only the outlines of the newest runs stay, and a list of all reads the others from the journal", async () => {
   const { store, runs } = await afterManyRuns();
   expect(store.state.runs.size).toBe(0);
@@ -55,6 +60,6 @@ test("a run that has ended is shown whole, also from this controller's disk whil
 
 test("the file of a run is closed when the run has ended", async () => {
   await afterManyRuns();
-  const open = (await readdir("/proc/self/fd")).map((fd) => readlink(`/proc/self/fd/${fd}`).catch(() => "closed"));
-  expect((await Promise.all(open)).filter((file) => file.endsWith(".jsonl"))).toEqual([]);
+  // The end of a run does not wait for the close.
+  await expect.poll(listOpenLogs, { timeout: 10_000 }).toEqual([]);
 });
