@@ -40,7 +40,8 @@ export function judgeNode(
   if (up.verdict.holds === "yes") return about("up", "up", up);
   const stopped = evaluateState(snapshot, node, goals.stopped);
   if (stopped.verdict.holds === "yes") return about("stopped", "stopped", stopped);
-  if (movingUp(snapshot, node) || movingDown(snapshot, node)) return about("moving", "stopped", stopped);
+  if (movingDown(snapshot, node)) return about("moving", "stopped", stopped);
+  if (movingUp(snapshot, node)) return about("moving", "up", up);
   // "partial" needs both to be false. If either is unknown, so is the state.
   if (up.verdict.holds === "unknown") return about("unknown", "up", up);
   if (stopped.verdict.holds === "unknown") return about("unknown", "stopped", stopped);

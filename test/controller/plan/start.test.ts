@@ -88,6 +88,8 @@ describe("start", () => {
     const up = planned("start", { ...stoppedWorld(), "bi-01": moving("STARTING") }, { facts: confirmed });
     expect(up.refused).toEqual([]);
     expect(up.nodes[0]?.isNow).toBe("moving");
+    expect(up.nodes[0]?.evidence).toContain("coordinator STARTING");
+    expect(up.nodes[0]?.evidence).not.toMatch(/process(es)? left/);
     const down = planned("start", { ...stoppedWorld(), "bi-01": moving("STOPPING") }, { facts: confirmed });
     expect(rules(down)).toEqual(["out-of-order"]);
   });
