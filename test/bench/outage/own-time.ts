@@ -2,10 +2,12 @@
 import type { LabCluster } from "../../lab/clusters.ts";
 import type { Hosts } from "../../lab/hosts.ts";
 import { muster } from "../../lab/install-muster.ts";
+import { until } from "../../lab/until.ts";
 import { figures } from "../figures.ts";
 import { markdownTable } from "../table/markdown.ts";
 
 const RUN_WITHIN_MS = 30 * 60_000;
+const UP_WITHIN_MS = 5 * 60_000;
 
 export interface OwnTime {
   readonly product: string;
@@ -23,6 +25,9 @@ export async function measureOwnTime(hosts: Hosts, product: string, { admin }: L
     return JSON.parse(stdout);
   };
   const [{ name }] = (await ask("status")).clusters;
+  // AtScale's nodes count as up only after a minute.
+  const isAllowed = async () => (await muster(hosts, admin, `plan restart ${name}`)).exitCode === 0;
+  await until(`${name} may be restarted`, UP_WITHIN_MS, isAllowed);
   await ask(`restart ${name} --yes`);
   const [{ events }, timeline] = [await ask(`log ${name}`), await ask(`log ${name} --timeline`)];
   const steps = events.filter(({ type }: { type: string }) => type === "command").length;
