@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { VERSION } from "../../shared/version.ts";
 import { muster } from "../lab/install-muster.ts";
 import { bootNodes, type Lab } from "../lab/lab.ts";
@@ -23,7 +23,7 @@ const PATIENT = { timeout: 900_000 };
 
 const missing = whyNoAnsible();
 if (missing) console.warn(`Skipped: the Ansible collection on real hosts. ${missing}`);
-else
+describe.skipIf(missing)("with Ansible", () => {
   describeOnRealHosts("the Ansible collection on real hosts", () => {
     let lab: Lab;
     let desk: Desk;
@@ -77,6 +77,7 @@ else
       expect(await versions()).toEqual([`n1 PRESENT ${NEWER}`, `n2 PRESENT ${NEWER}`]);
     });
   });
+});
 
 /** `changed`: "TASK: HOST" for each task that changed something, or would. */
 async function runPlaybook(desk: Desk, playbook: string, variables: object, more: readonly string[]) {
