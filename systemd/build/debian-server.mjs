@@ -85,11 +85,19 @@ export async function downloadPackages(into, from, cannot, needed = async () => 
   }
   // apt has no package lists, or outdated ones whose file no longer exists.
   if (!isRoot) throw cannot("apt does not know it, and only root may renew apt's lists");
-  say("renewing apt's lists (apt-get update)");
-  if ((await runQuietly("apt-get", ["update", "-q"], {})) !== 0) throw cannot("apt-get update failed; see above");
+  if ((await renewLists()) !== 0) throw cannot("apt-get update failed; see above");
   say(`fetching ${from} (apt-get download)`);
   if ((await runQuietly("apt-get", ["download", "-q", ...(await needed())], { cwd: into })) !== 0)
     throw cannot("apt-get download failed; see above");
+}
+
+let renewal;
+
+/** Once for all downloads of this process: apt refuses a second update while one runs. */
+function renewLists() {
+  if (!renewal) say("renewing apt's lists (apt-get update)");
+  renewal ??= runQuietly("apt-get", ["update", "-q"], {});
+  return renewal;
 }
 
 /** Uses this machine's Debian mirror with package lists of its own, so it needs no root and leaves apt's state alone. */

@@ -85,7 +85,7 @@ describeOnRealHosts("an installed controller on a real host", () => {
     300_000,
   );
 
-  test("names the hosts that cannot reach NATS on loopback, and the line to fix it", async () => {
+  test("names the hosts that cannot reach NATS on loopback, and the line to fix it", { tags: ["long"] }, async () => {
     await lab.run("n1", ["sed", "-i", "s/0.0.0.0:4222/127.0.0.1:4222/", "/etc/muster/nats.conf"]);
     await lab.run("n1", ["systemctl", "restart", NATS]);
     await lab.write(

@@ -124,7 +124,7 @@ test(
 
 test(
   "a member without an agent is unknown, and counts as down",
-  { timeout },
+  { tags: ["long"], timeout },
   inLab(async (lab) => {
     const leader = await leaderOf(lab);
     const [silent = "", other = ""] = MEMBERS.filter((node) => node !== leader);

@@ -5,7 +5,8 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
 const LONG = [
   "test/screens/screens",
   "test/console/",
-  "test/systemd/packages",
+  "test/long/",
+  "test/fuzz/",
   "test/simulation/crash-points",
   "test/scenarios/",
   "test/lab/",

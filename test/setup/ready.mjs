@@ -79,18 +79,21 @@ async function main() {
 async function runTarget() {
   const testsUse = scanTests();
   const nats = needsNats() || testsUse(/MUSTER_NATS_SERVER|"rehearse"/) ? await ensureNatsServer(root) : null;
-  const etcd = testsUse(/MUSTER_ETCD/) ? await ifAny(ensureEtcd) : null;
-  const promtool = testsUse(/MUSTER_PROMTOOL/) ? await ifAny(ensurePromtool) : null;
-  const alertmanager = testsUse(/MUSTER_ALERTMANAGER/) ? await ifAny(ensureAlertmanager) : null;
-  if (testsUse(/MUSTER_SHELLCHECK/)) await ifAny(ensureShellcheck);
+  const bundled = target === "test" && !namesFiles();
   const outage = entries.bench === benches.outage;
   if (outage) await ensureSshAndAnsible(root);
   if (target === "package" || target === "lab" || outage) await ensurePackagingTools(root);
-  else if (testsUse(/tools\/packaging/)) await ifAny(ensurePackagingTools);
-  if (needsNut()) await ifAny(ensureNut);
-  const browser = needsBrowser() ? await ifAny(ensureBrowser) : null;
-  if (needsConsole()) await ensureConsole(root);
-  const bundled = target === "test" && !namesFiles();
+  const [etcd, promtool, alertmanager, browser] = await Promise.all([
+    testsUse(/MUSTER_ETCD/) && ifAny(ensureEtcd),
+    testsUse(/MUSTER_PROMTOOL/) && ifAny(ensurePromtool),
+    testsUse(/MUSTER_ALERTMANAGER/) && ifAny(ensureAlertmanager),
+    needsBrowser() && ifAny(ensureBrowser),
+    testsUse(/MUSTER_SHELLCHECK/) && ifAny(ensureShellcheck),
+    // Only long tests build packages.
+    !bundled && testsUse(/tools\/packaging/) && ifAny(ensurePackagingTools),
+    needsNut() && ifAny(ensureNut),
+    needsConsole() && ensureConsole(root),
+  ]);
   if (bundled) await rm(PROGRAMS, { recursive: true, force: true });
   const env = {
     // Each test file starts dozens of processes, which would all strip and compile the same files again.

@@ -18,7 +18,7 @@ test("a run over seeds ends with one line that counts them, and with 0 if no inv
   expect(exit).toBe(0);
 });
 
-test("a definition is simulated on the nodes of a cluster file", async () => {
+test("a definition is simulated on the nodes of a cluster file", { tags: ["long"] }, async () => {
   const locate = (file: string) => fileURLToPath(new URL(`../../${file}`, import.meta.url));
   const files = [
     "--definition",
@@ -48,7 +48,7 @@ test("a failing seed is reported line by line, with the command that reproduces 
   expect(replayed.exit).toBe(1);
 });
 
-test("a bug that is not caught ends 0; an unknown product, bug or range is bad usage", async () => {
+test("a bug that is not caught ends 0; an unknown product, bug or range is bad usage", { tags: ["long"] }, async () => {
   const { lines, exit } = await simulation(
     "--bug",
     "count-the-quorum-on-the-living",

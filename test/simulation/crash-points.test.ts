@@ -38,7 +38,7 @@ const BESIDES: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Their restarts take several times as long as the others'. */
-const SLOW = ["atscale", "singlestore"];
+const SLOW = ["atscale", "ocient", "singlestore"];
 const all = process.env.MUSTER_CRASH_POINTS === "all";
 /** The other products share etcd's model and kinds of calls. test/long/simulation.test.ts crashes each of them. */
 const names = all ? PRODUCTS : [...Object.keys(BESIDES), "etcd"];

@@ -81,7 +81,9 @@ describe("a capture of a rehearsal", { timeout: WITHIN_MS }, () => {
     expect(processes.map(({ name }) => name)).toEqual(expect.arrayContaining(["engine", "postgres"]));
   });
 
-  test("leaves out a host that cannot be reached, says so, and still records the others", async () => {
+  test("leaves out a host that cannot be reached, says so, and still records the others", {
+    tags: ["long"],
+  }, async () => {
     const { stdout: script } = await muster(["capture", "-f", EXAMPLE, "--script"]);
     const { stdout, stderr, exitCode } = await overSsh(on, dir, script, "bi-04");
     const { nodes } = JSON.parse(stdout) as { nodes: Record<string, object> };

@@ -209,7 +209,10 @@ it.each(["SIGKILL", "SIGTERM"] as const)(
   },
 );
 
-it("rehearses a blackout, after which autostart starts the nodes in order", { timeout: TIMEOUT_MS }, async () => {
+it("rehearses a blackout, after which autostart starts the nodes in order", {
+  tags: ["long"],
+  timeout: TIMEOUT_MS,
+}, async () => {
   const { code, stdout, stderr } = await rehearse(SMALL, "blackout", "-f", "FILE", "--speed", "40", "-o", "json");
   const document = JSON.parse(stdout);
   expect({ code, ...document }).toMatchObject({ code: 0, result: "done", harm: [], twice: [], verb: "blackout" });

@@ -27,7 +27,8 @@ describe.each([
   ["start", "Loader nodes"],
   ["start", "LAT"],
 ])("after a %s aborted behind %s", (verb, phase) => {
-  test.each(["stop", "start"])("a %s continues from there", async (next) => {
+  const tags = phase === "Foundation nodes" ? [] : ["long"];
+  test.each(["stop", "start"])("a %s continues from there", { tags }, async (next) => {
     const scene = await abortedAfter(verb, phase);
     expect(await done(scene, next)).toMatch(next === "stop" ? /^SAFE TO POWER OFF/ : /^UP: every node/);
     clean(scene);

@@ -173,7 +173,7 @@ describe("a quiesce", () => {
     clean(scene);
   });
 
-  test("with --on-held kill cancels, then kills; what neither ends is asked about", async () => {
+  test("with --on-held kill cancels, then kills; what neither ends is asked about", { tags: ["long"] }, async () => {
     const scene = ocientScene({ text: OC_SMALL, faults: ["f-1:query-unkillable"] });
     await scene.fleet.start("quiesce", { nodes: ["f-1"], set: { onHeld: "kill" } });
     expect((await scene.fleet.settled()).life).toMatchObject({ is: "paused", rule: "held" });

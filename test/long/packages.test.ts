@@ -14,7 +14,7 @@ const missing = ["dpkg-deb", "rpmbuild", "rpm", "strip"].filter(
   (tool) => spawnSync(tool, ["--version"], { env }).error,
 );
 if (missing.length > 0)
-  console.warn(`Skipped: packages. This machine lacks ${missing.join(", ")}; npm test fetches them`);
+  console.warn(`Skipped: packages. This machine lacks ${missing.join(", ")}; npm run long fetches them`);
 
 describe.skipIf(missing.length > 0)("packages", () => {
   let scratch: string;

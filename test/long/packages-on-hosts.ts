@@ -81,7 +81,7 @@ export function describePackagesOnHosts(fileOf: (name: string, suffix: string) =
       for (const db of ["db1", "db2"]) expect(await daemonLives(lab, "n1", db)).toBe(true);
     });
 
-    test("do the same as .rpm", { tags: ["long"], timeout: 300_000 }, async () => {
+    test("do the same as .rpm", { timeout: 300_000 }, async () => {
       // Debian's own packages are unknown to rpm, so it cannot check dependencies here.
       const rpm = (...words: string[]) =>
         lab.run("n2", [join(TOOLS, "rpm"), "--dbpath", "/var/lib/rpm-of-the-lab", "--nodeps", ...words], DEADLINE);
