@@ -6,6 +6,7 @@ import { isStanding } from "../approvals/approval.ts";
 import { numberOf } from "../journal/chain.ts";
 import type { Order } from "../orders/order.ts";
 import { halfOf } from "../plan/drain/roll-halves.ts";
+import type { PlannedNode, Refusal } from "../plan/plan-types.ts";
 import type { Run } from "../run/model/run.ts";
 import type { RunEvent } from "../run/model/run-events.ts";
 import { UPS_ACTOR, type UpsEvent, type UpsState } from "../ups/ups-state.ts";
@@ -148,6 +149,18 @@ export function findChangeSinceTry(
     if ((findBoot(host) ?? boot) !== boot) return `${host} has rebooted meanwhile`;
   }
   return null;
+}
+
+/** A node may stop between the try and the plan of its run, and a person may have stopped it. */
+export function refuseStoppedSinceTry({ tried }: BootRecord, nodes: readonly PlannedNode[]): Refusal[] {
+  return nodes
+    .filter(({ node, isNow }) => isNow === "stopped" && tried?.boots[node] && !tried.due.includes(node))
+    .map(({ node }) => ({
+      rule: "stopped-meanwhile",
+      message: `${node} has stopped without a reboot`,
+      passesWhen: "autostart has chosen its nodes again",
+      override: null,
+    }));
 }
 
 export const readRunNumber = (run: { readonly id: string } | null): number => numberOf(run?.id ?? "").number ?? 0;

@@ -7,6 +7,7 @@ import { MusterError } from "../../../shared/errors.ts";
 import type { Logger } from "../../../shared/log.ts";
 import type { HeldDefinitions } from "../../../shared/products/held-definitions.ts";
 import type { GivenApproval } from "../../approvals/approval.ts";
+import { refuseStoppedSinceTry } from "../../autostart/boot-record.ts";
 import type { Lease } from "../../leadership/lease.ts";
 import { mustFitRun } from "../../orders/plans/scope.ts";
 import { isRollHalf } from "../../plan/drain/roll-halves.ts";
@@ -81,7 +82,7 @@ export class RunStarter {
   }
 
   async #start(request: StartRunRequest): Promise<StartedRun> {
-    const { leadership, clusters, runs, planner, orderRegistry, mustBeApproved } = this.#dependencies;
+    const { leadership, store, clusters, runs, planner, orderRegistry, mustBeApproved } = this.#dependencies;
     const lease = leadership.mustLead();
     if (!request.order) mustFitRun(request.verb, request.options);
     if (!request.order) validateWindowOptions(request);
@@ -112,6 +113,9 @@ export class RunStarter {
       const isOfUnit = request.order && !orderRegistry.find(request.order.id)?.deadline;
       const plan = isOfUnit ? { ...made, refused: made.refused.filter(({ rule }) => rule !== WINDOW_RULE) } : made;
       if (plan.refused.length > 0) return { run: null, plan };
+      const record = approval?.is === "autostart" && store.state.boots.get(name);
+      const refused = record ? refuseStoppedSinceTry(record, plan.nodes) : [];
+      if (refused.length > 0) return { run: null, plan: { ...plan, refused } };
       if (request.pin !== "" && request.pin !== plan.id)
         throw new MusterError(
           "plan-changed",

@@ -1,6 +1,7 @@
 /** Autostart on two clusters in virtual time, judged by what the hosts really ran: app on d needs db on a, b and c. */
 import { expect, test } from "vitest";
 import { statusView } from "../../../controller/api/messages/status-message.ts";
+import { refuseStoppedSinceTry } from "../../../controller/autostart/boot-record.ts";
 import { type AutostartView, listDoubtedHosts } from "../../../controller/autostart/decide-autostart.ts";
 import { metricsText } from "../../../controller/metrics/metrics-text.ts";
 import { autostartNotices, pausedNotices } from "../../../controller/notifications/notices.ts";
@@ -127,6 +128,27 @@ test("what a person has stopped, with Muster or by hand, stays down after a blac
   await site.blackout(["a", "b", "c", "d"]);
   await site.stage.pass(3 * MINUTE_MS);
   expect(site.ran.toSorted()).toEqual(["start db-a", "start db-b"]);
+});
+
+test("a node that is stopped by hand between autostart's order and its run stays down", async () => {
+  const site = await open();
+  site.host("b").losePower(5_000);
+  while (site.office().orders.all().length === 0) await site.stage.pass(10);
+  site.world.killed("db-c");
+  site.world.revived("db-c");
+  expect([site.world.isStopped("db-c"), site.office().openRuns("db")]).toEqual([true, []]);
+  await site.stage.pass(3 * MINUTE_MS);
+  expect([site.ran, site.office().openRuns("db")]).toEqual([["start db-b"], []]);
+});
+
+test("a start is refused for a node that had not rebooted when it was ordered", () => {
+  const boots = { a: { host: "a", boot: "1" }, b: { host: "b", boot: "2" }, c: { host: "c", boot: "1" } };
+  const tried = { type: "autostart-tried", atMs: 0, ignorable: true, boots, due: ["b"] };
+  const nodes = Object.entries({ a: "stopped", b: "stopped", c: "up", leftOut: "stopped" });
+  const planned = nodes.map(([node, isNow]) => ({ node, isNow }));
+  expect(refuseStoppedSinceTry({ nodes: {}, tried } as never, planned as never)).toMatchObject([
+    { message: "a has stopped without a reboot" },
+  ]);
 });
 
 test("a node that is seen stopped just before its host shuts down is started again", async () => {

@@ -83,7 +83,7 @@ function ahead(context: Context, step: Step & { is: "ahead" }): StepDecision {
       return waitUntilSeen(context, evaluation);
     case "no":
     case "hopeless": {
-      const blocked = blockedNow(context, evaluation) ?? continuePause(context);
+      const blocked = blockedNow(context, evaluation) ?? continuePause(context) ?? leaveStopped(context);
       if (blocked) return blocked;
       const moving = underway(run, input, node, phase.plan);
       if (moving === "unknown") {
@@ -108,6 +108,18 @@ function ahead(context: Context, step: Step & { is: "ahead" }): StepDecision {
       return issuing(context, step);
     }
   }
+}
+
+/** Autostart does not start a node that was up in its plan: a person may have stopped it since. */
+function leaveStopped(context: Context): StepDecision | null {
+  const { run, view: input, node } = context;
+  if (run.approval?.is !== "autostart") return null;
+  const stopped = goalOfPart(input.definition, "stop");
+  if (stopped === null || !run.plan.nodes.some((one) => one.node === node && one.isNow === "up")) return null;
+  const seen = evaluateNode(run, input, node, stopped);
+  if (seen.verdict.holds === "unknown") return waitUntilSeen(context, seen);
+  const reason = `${node} has stopped since the plan, and autostart leaves it stopped`;
+  return seen.verdict.holds === "yes" ? pausing(context, "stopped-meanwhile", reason) : null;
 }
 
 function waitUntilSeen(context: Context, { verdict, probeRequest }: NodeEvaluation): StepDecision {
