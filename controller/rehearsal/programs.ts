@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { MusterError } from "../../shared/errors.ts";
 
-/** `npm test` bundles the programs first and names their folder, so that tests start what hosts run. */
+/** The test suite bundles the programs first and names their folder, so that tests start what hosts run. */
 const ROOT = process.env.MUSTER_PROGRAMS ?? fileURLToPath(new URL("../..", import.meta.url));
 
 /** The definitions that the started programs know already checked. Any others they would have to read and check at each start. */

@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { type Daemon, startDaemon } from "../../controller/rehearsal/daemon.ts";
 import { neededProgram, PRODUCTS } from "../../controller/rehearsal/programs.ts";
 import type { Stage } from "../../controller/rehearsal/stage.ts";
@@ -26,6 +26,9 @@ test.for([
   ["0d4bce8", "singlestore", "agents"],
 ] as const)("%s pauses a restart of %s; upgraded: %s", { timeout: 900_000 }, async ([release, product, upgraded]) => {
   const old = await checkOutRelease(release);
+  // The release must start its own programs, not this clone's bundle.
+  vi.stubEnv("MUSTER_PROGRAMS", undefined);
+  onTestFinished(() => void vi.unstubAllEnvs());
   const isFirst = release === "8509c16";
   const { loadProducts } = await import(join(old, "shared/products", isFirst ? "load.ts" : "load-products.ts"));
   const { readCluster } = await import(join(old, "shared/cluster", isFirst ? "load.ts" : "load-cluster.ts"));

@@ -24,6 +24,8 @@ import { ensureSshAndAnsible } from "./ready/ssh-and-ansible.mjs";
 const root = fileURLToPath(new URL("../..", import.meta.url)).replace(/\/$/, "");
 /** Where the tests' programs are bundled. */
 const PROGRAMS = join(root, ".tools/programs");
+/** Tests start what hosts run: the sources take several times as long to start. */
+const BUNDLE = ["node", "systemd/bundle.ts", PROGRAMS, "agent", "controller"];
 const CHECKS = [
   ["tsc", "--noEmit"],
   ["tsc", "--noEmit", "-p", "controller/console"],
@@ -79,7 +81,8 @@ async function main() {
 async function runTarget() {
   const testsUse = scanTests();
   const nats = needsNats() || testsUse(/MUSTER_NATS_SERVER|"rehearse"/) ? await ensureNatsServer(root) : null;
-  const bundled = target === "test" && !namesFiles();
+  const isQuickSuite = target === "test" && !namesFiles();
+  const bundled = isQuickSuite || target === "long";
   const outage = entries.bench === benches.outage;
   if (outage) await ensureSshAndAnsible(root);
   if (target === "package" || target === "lab" || outage) await ensurePackagingTools(root);
@@ -90,7 +93,7 @@ async function runTarget() {
     needsBrowser() && ifAny(ensureBrowser),
     testsUse(/MUSTER_SHELLCHECK/) && ifAny(ensureShellcheck),
     // Only long tests build packages.
-    !bundled && testsUse(/tools\/packaging/) && ifAny(ensurePackagingTools),
+    !isQuickSuite && testsUse(/tools\/packaging/) && ifAny(ensurePackagingTools),
     needsNut() && ifAny(ensureNut),
     needsConsole() && ensureConsole(root),
   ]);
@@ -106,7 +109,7 @@ async function runTarget() {
     ...(bundled ? { MUSTER_PROGRAMS: PROGRAMS } : {}),
   };
   if (target === "test") await runStages(root, testStages(), env);
-  else if (target === "long") await runStages(root, [["vitest", "run", ...args]], { ...env, MUSTER_LONG: "1" });
+  else if (target === "long") await runStages(root, [BUNDLE, ["vitest", "run", ...args]], { ...env, MUSTER_LONG: "1" });
   else if (target === "muster") await runHere(root, entries.muster, args, env);
   else await runStages(root, [["node", ...nodeFlags(), entries[target], ...args]], env);
 }
@@ -174,13 +177,7 @@ async function ifAny(ensure) {
 /** Cheapest first: a type error needs no test run. If files are named, only they run, in seconds. */
 function testStages() {
   if (namesFiles()) return [["vitest", "run", ...args]];
-  return [
-    ...CHECKS,
-    ["knip", "--no-progress"],
-    // Tests start what hosts run, not the sources: half of the suite's time was spent on starting programs.
-    ["node", "systemd/bundle.ts", PROGRAMS, "agent", "controller"],
-    ["vitest", "run", "--tagsFilter=!long", ...args],
-  ];
+  return [...CHECKS, ["knip", "--no-progress"], BUNDLE, ["vitest", "run", "--tagsFilter=!long", ...args]];
 }
 
 function namesFiles() {

@@ -207,6 +207,7 @@ describe("what is run", () => {
     program("nats-server", "true");
     await ready(["muster"]); // installs
     stage("vitest", 0);
+    entry("systemd/bundle.ts", "");
     const last = async (...args: string[]) => (await ready(["long", ...args])).stdout.split("\n").at(-1);
     expect(await last("--retry=0")).toBe("vitest run --retry=0");
     expect(await last("test/long/orders.test.ts", "--retry=0")).toBe("vitest run test/long/orders.test.ts --retry=0");
