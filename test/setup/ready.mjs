@@ -78,11 +78,10 @@ async function main() {
   await runTarget();
 }
 
-async function runTarget() {
+/** Fetches what the target needs. Returns the paths of the tools, by the variable that names each. */
+async function fetchTools() {
   const testsUse = scanTests();
   const nats = needsNats() || testsUse(/MUSTER_NATS_SERVER|"rehearse"/) ? await ensureNatsServer(root) : null;
-  const isQuickSuite = target === "test" && !namesFiles();
-  const bundled = isQuickSuite || target === "long";
   const outage = entries.bench === benches.outage;
   if (outage) await ensureSshAndAnsible(root);
   if (target === "package" || target === "lab" || outage) await ensurePackagingTools(root);
@@ -93,19 +92,27 @@ async function runTarget() {
     needsBrowser() && ifAny(ensureBrowser),
     testsUse(/MUSTER_SHELLCHECK/) && ifAny(ensureShellcheck),
     // Only long tests build packages.
-    !isQuickSuite && testsUse(/tools\/packaging/) && ifAny(ensurePackagingTools),
+    !isQuickSuite() && testsUse(/tools\/packaging/) && ifAny(ensurePackagingTools),
     needsNut() && ifAny(ensureNut),
     needsConsole() && ensureConsole(root),
   ]);
-  if (bundled) await rm(PROGRAMS, { recursive: true, force: true });
-  const env = {
-    // Each test file starts dozens of processes, which would all strip and compile the same files again.
-    NODE_COMPILE_CACHE: join(root, ".tools/compile-cache"),
+  return {
     ...(nats ? { MUSTER_NATS_SERVER: nats } : {}),
     ...(etcd ? { MUSTER_ETCD: etcd } : {}),
     ...(promtool ? { MUSTER_PROMTOOL: promtool } : {}),
     ...(alertmanager ? { MUSTER_ALERTMANAGER: alertmanager } : {}),
     ...(browser ? { MUSTER_BROWSER: browser } : {}),
+  };
+}
+
+async function runTarget() {
+  const tools = await fetchTools();
+  const bundled = isQuickSuite() || target === "long";
+  if (bundled) await rm(PROGRAMS, { recursive: true, force: true });
+  const env = {
+    // Each test file starts dozens of processes, which would all strip and compile the same files again.
+    NODE_COMPILE_CACHE: join(root, ".tools/compile-cache"),
+    ...tools,
     ...(bundled ? { MUSTER_PROGRAMS: PROGRAMS } : {}),
   };
   if (target === "test") await runStages(root, testStages(), env);
@@ -182,4 +189,8 @@ function testStages() {
 
 function namesFiles() {
   return args.some((arg) => arg.startsWith("test/"));
+}
+
+function isQuickSuite() {
+  return target === "test" && !namesFiles();
 }
