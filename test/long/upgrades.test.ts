@@ -74,7 +74,10 @@ test.for([
   await until("the run is resumed", 120_000, async () => (await muster("resume db")).run);
   expect(await muster("watch db")).toMatchObject({ state: "done", pause: null });
   expect(await stage.judge()).toMatchObject({ harm: [], twice: [] });
-  expect(await muster("plan stop db")).toMatchObject({ refused: [] });
+  // The first release's simulator knows SHOW LEAVES, but not the view that today's definition reads.
+  const lacksView = isFirst && product === "singlestore";
+  const unread = { rule: "not-online", message: expect.stringMatching(/SQL syntax near 'SELECT HOST, PORT/) };
+  expect(await muster("plan stop db")).toMatchObject({ refused: lacksView ? [unread] : [] });
   const { hosts } = await muster("hosts");
   for (const { version } of hosts) expect(version.includes("+")).toBe(upgraded !== "controller");
 });
