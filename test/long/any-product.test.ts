@@ -20,7 +20,9 @@ describe("without a fault", () => {
 
 test("a leader that moves during a stop pauses it before the new one is stopped", { timeout }, async () => {
   const told = await rehearseAny(PATRONI_CLUSTER, "stop", ["c:takes-over"]);
-  expect(told).toMatchObject({ ...CLEAN, result: "paused", commands: ["b stop"] });
+  expect(told).toMatchObject({ ...CLEAN, result: "paused", pause: { rule: "roles-changed" } });
+  // The lead moves soon after the checkpoint: before or after the first stop.
+  expect(told.commands).toBeOneOf([["a take-checkpoint"], ["a take-checkpoint", "b stop"]]);
 });
 
 test("a member that falls silent is waited for, and the next one is left alone", { timeout }, async () => {

@@ -73,4 +73,4 @@ export async function refusals(scene: Rehearsed, verb: string, options: StartOpt
 
 const PATIENCE = 4;
 const isLate = (rule: string, message: string) =>
-  rule === "unseen" || rule === "agent-silent" || message.includes("cannot be checked");
+  rule === "unseen" || rule === "agent-silent" || /^\S+ cannot be checked/.test(message);
