@@ -55,6 +55,10 @@ function placeOf(world: World, node: string, action: string): Place | null {
 
 function judgeRoll(scene: Scene, node: string, action: string): void {
   const { world } = scene;
+  const { definition } = world.setup;
+  const goal = definition.actions[action]?.goal;
+  // Starting a node again that has gone down since its turn takes nothing away.
+  if (goal && partOf(definition, goal) === "start" && hostOf(world, node).commands > 1 && !isUp(world, node)) return;
   const away = Object.keys(world.hosts).find(
     (other) => other !== node && hostOf(world, other).commands > 0 && !isUp(world, other),
   );
