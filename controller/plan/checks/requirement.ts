@@ -146,3 +146,11 @@ export function countNeeded(
   const missing = width(lessBy) + (relaxed ? width(allBut) : 0);
   return Math.max(enough === "planned" ? 1 : 0, members.length - gone.length - missing);
 }
+
+/** Whether it only asks that a node still shows the goal of an earlier phase of its turn. No plan can see that yet. */
+export function isReachedByRoll({ requirements, procedures, actions }: Definition, name: string): boolean {
+  const [requirement, { roll }] = [requirements[name], procedures];
+  if (requirement?.self !== "only" || !roll || !("phases" in roll)) return false;
+  const first = roll.phases.findIndex(({ requires }) => requires.includes(name));
+  return roll.phases.slice(0, Math.max(first, 0)).some((phase) => actions[phase.do]?.goal === requirement.show);
+}

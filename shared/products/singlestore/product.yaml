@@ -724,6 +724,15 @@ requirements:
       redundancy_level is 2 and the other availability group is online. muster start starts a stopped leaf, and attaches one that
       Muster detached. One that was detached by hand needs ATTACH LEAF 'HOST':PORT on the master
     source: W
+  # A leaf that restarts by itself may be attached again before a person retries its stop.
+  still-detached:
+    of: { roles: [leaf] }
+    show: detached
+    enough: all
+    self: only
+    says: the leaf detached
+    passesWhen: DETACH LEAF 'HOST':PORT has run on the master; or abort, and roll again
+    source: W
   leaf-floor:
     of: { roles: [leaf] }
     show: up
@@ -1129,6 +1138,7 @@ procedures:
       - phase: Stop
         on: { roles: [leaf] }
         do: stop-node
+        requires: [still-detached]
         within: 15m
         why: "it serves nothing now"
         source: W

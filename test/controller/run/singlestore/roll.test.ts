@@ -117,3 +117,18 @@ test("a host with the master and a leaf must be drained, and returns although it
   expect(listDebts(scene)).toEqual([]);
   clean(scene);
 });
+
+test("a retry does not stop a leaf that has attached itself again", async () => {
+  const scene = createScene(WH_PAIR, ["*:autostart", "*:attaches-itself", "*:stop-lingers"]);
+  const { fleet } = scene;
+  await fleet.start("roll");
+  await fleet.journalled("the stop", (event) => event.type === "command-ended" && event.id.includes("l2/stop-node"));
+
+  // It boots and starts the leaf before its agent is heard again.
+  fleet.host("l2").losePower(120_000);
+  scene.hosts.revived("l2");
+  expect((await fleet.settled()).life).toMatchObject({ is: "paused", node: "l2" });
+  await fleet.ask({ do: "retry", node: "l2", who: "ann" });
+  expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "still-detached" });
+  expect(scene.harms().join()).not.toContain("leaf-stopped-under-aggregator");
+});
