@@ -3,7 +3,7 @@
  * observations.
  */
 import { timeMs } from "../../../../shared/definition/duration.ts";
-import { formatDuration, toTheSecond } from "../../../../shared/duration-text.ts";
+import { formatDuration } from "../../../../shared/duration-text.ts";
 import { memoizeLast } from "../../../../shared/memoize-last.ts";
 import { goalOf as goalOfPart, spokenState } from "../../../plan/node-states.ts";
 import { ROLL_CALL_ACTION } from "../../../plan/roll-call.ts";
@@ -11,17 +11,17 @@ import { copyAlways, type EditMap } from "../../edit-maps.ts";
 import { getActingNode, type Run, type RunPhase, type Step } from "../../model/run.ts";
 import type { Ended } from "../../model/run-events.ts";
 import { shortList, truncateEvidence } from "../../model/truncate-evidence.ts";
-import { scaledDeadline } from "../deadlines.ts";
 import type { DecisionInput, Effect } from "../decision.ts";
 import { pause } from "../pause-run.ts";
 import { steadily, type Timers } from "../timers.ts";
 import { conditionAnnotations } from "./condition-annotations.ts";
-import { evaluateNode, type NodeEvaluation, readExpression, underway } from "./evaluate-node.ts";
+import { evaluateNode, type NodeEvaluation, underway } from "./evaluate-node.ts";
 import { type Context, checkFailure, countRestarts, isNeeded } from "./failed-node.ts";
 import { aboutHolders } from "./holders.ts";
 import { issueCommand, owedAlready } from "./issue-command.ts";
 import { pauseWithError } from "./last-error.ts";
 import { checkProgress } from "./progress-deadline.ts";
+import { nearlyOverdue, overdue, waited, waitedOf } from "./step-deadline.ts";
 
 export interface StepDecision {
   /** A function where it takes work: of many steps, few are told. */
@@ -342,43 +342,6 @@ function waiting(context: Context, evaluation: NodeEvaluation): string {
   const seen = [progress ?? "", truncateEvidence(evaluation.verdict.evidence)].filter((part) => part !== "").join("; ");
   return `Waiting for ${goalOf(context, "to be")}: ${seen}${age}.`;
 }
-
-/** The node's own limit takes a moment to show an effect. */
-const AT_ITS_LIMIT_MS = 60_000;
-
-function overdue(context: Context): boolean {
-  const limitMs = limitOf(context);
-  const graceMs = context.phase.plan.withinSeconds === undefined ? 0 : AT_ITS_LIMIT_MS;
-  return limitMs !== null && waitedOf(context) > scaledDeadline(limitMs + graceMs, context.view.speed);
-}
-
-/**
- * Whether to ask a person now: `beforeMs` before the node's own limit, or at half of a shorter one. The limit counts
- * from the command, whichever controller leads and even during a pause. After a person has resumed, the limit itself is
- * waited for.
- */
-function nearlyOverdue(context: Context, beforeMs: number): boolean {
-  const limitMs = limitOf(context);
-  const { beforeMs: waitedBeforeMs, asked } = context.run.waited;
-  if (limitMs === null || asked) return false;
-  const waitedMs = waitedOf(context) + waitedBeforeMs * context.view.speed;
-  return waitedMs > scaledDeadline(Math.max(limitMs / 2, limitMs - beforeMs), context.view.speed);
-}
-
-/** As the node reports it, if the definition can read it. */
-function limitOf({ run, view: input, phase, node }: Context): number | null {
-  const { withinMs, withinSeconds } = phase.plan;
-  if (withinSeconds === undefined) return withinMs;
-  const read = readExpression(run, input, node, withinSeconds, 0);
-  return read.known && typeof read.value === "number" ? read.value * 1000 : withinMs;
-}
-
-/** How long this step has waited for its current key. */
-function waitedOf({ view: input, node }: Context): number {
-  return input.now - (input.timers.steps.get(node)?.sinceMs ?? input.timers.sinceMs);
-}
-
-const waited = (context: Context) => toTheSecond(waitedOf(context));
 
 /** The node has reached its goal, which pays its debts. */
 function settling({ run, phase, node }: Context, step: StepDecision): StepDecision {
