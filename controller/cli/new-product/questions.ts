@@ -34,7 +34,7 @@ export const QUESTIONS: readonly Question[] = [
     key: "type",
     flag: "--type <type>",
     does: `the cluster's topology: ${TYPES.join(", ")}`,
-    asks: `What do its nodes have to do with one another?
+    asks: `What is the cluster's topology?
   quorum   a majority elects a leader, and nothing works without one (etcd, ZooKeeper, Consul)
   primary  one node takes the writes, the others copy them (PostgreSQL, MySQL, Redis)
   peers    nobody leads`,
