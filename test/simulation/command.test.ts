@@ -31,7 +31,9 @@ test("a definition is simulated on the nodes of a cluster file", { tags: ["long"
   expect(exit).toBe(0);
 });
 
-test("a failing seed is reported line by line, with the command that reproduces it exactly", async () => {
+test("a failing seed is reported line by line, with the command that reproduces it exactly", {
+  tags: ["long"],
+}, async () => {
   const bug = ["--bug", "open-on-untokened-looks", "--product", "atscale"];
   const caught = await simulation(...bug, "--seeds", "1..9");
   expect(caught.exit).toBe(1);

@@ -17,7 +17,7 @@ describe.each(await allProducts())("$name", { timeout: 600_000 }, (product) => {
     expect(done / runs).toBeGreaterThan(0.6);
   });
 
-  test("has the same storm twice for the same seed", async () => {
+  test("has the same storm twice for the same seed", { tags: ["long"] }, async () => {
     const [first, second] = [[], []] as [string[], string[]];
     await simulate(19, product, { tell: (line) => first.push(line) });
     await simulate(19, product, { tell: (line) => second.push(line) });

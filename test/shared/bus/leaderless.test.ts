@@ -41,7 +41,7 @@ test("few messages can still be read", { timeout: 120_000 }, async () => {
   expect(few.map(({ subject }) => subject)).toEqual(Array.from({ length: MANY / 100 }, (_, i) => `lab.few.${i * 100}`));
 });
 
-test("many messages can still be read, in the stream's order", { timeout: 120_000 }, async () => {
+test("many messages can still be read, in the stream's order", { tags: ["long"], timeout: 120_000 }, async () => {
   const all = await collect(bus.readAll("LAB", "lab.>"));
   expect(all.map(({ sequence }) => sequence)).toEqual(Array.from({ length: MANY }, (_, i) => i + 1));
   expect(all.every(({ subject, bytes }) => Buffer.from(bytes).toString() === subject)).toBe(true);

@@ -66,7 +66,7 @@ describe("a capture of a rehearsal", { timeout: WITHIN_MS }, () => {
     expect(JSON.parse(String(nodes["bi-02"]?.ping?.stdout))).toMatchObject({ status: 200, body: "OK" });
   });
 
-  test("by the ssh script, which knows nothing of agents, gives the same plan", async () => {
+  test("by the ssh script, which knows nothing of agents, gives the same plan", { tags: ["long"] }, async () => {
     const { stdout: script } = await muster(["capture", "-f", EXAMPLE, "--script"]);
     const { stdout, stderr, exitCode } = await overSsh(on, dir, script);
     const leftOut = stderr.replaceAll(/^left out: (\S+) of bi-0\d: a check of this kind needs an agent$/gm, "$1");
