@@ -588,6 +588,7 @@ conditions:
           leaves: cluster.leaves.map(l, string(l.host) + ":" + string(l.port) + " " + string(l.state))
           aggregators: cluster.aggregators.map(a, string(a.host) + ":" + string(a.port) + " " + string(a.state))
         is: '@leaves + @aggregators + cluster.databases.map(d, d.database_name + " " + d.summary)'
+    blocked: *lost
 
   counted:
     says: partitions and failovers counted
@@ -602,6 +603,7 @@ conditions:
           ? "partitions moved on " + string(size(@movedLeaves)) + " of " + string(size(baseline.holds)) + " leaves, failovers on " + string(size(@failedOverLeaves))
           : "where the partitions were before is not known"
         source: "no metadata changes happen, and partitions remain in the same places, with no failover"
+    blocked: *lost
 
   detached:
     says: detached, so the other availability group serves its partitions
@@ -646,6 +648,7 @@ conditions:
       looks: 3
       forSeconds: "@attachDelay"
       same: cluster.leaves.map(l, l.state)
+    blocked: *lost
   balanced:
     says: partitions balanced, unless a leaf is away
     byHand:

@@ -63,3 +63,23 @@ test.each(["stop", "start"])(
     }
   },
 );
+
+test.each([
+  ["start", "l2", "Leaves recovered"],
+  ["start", "m1", "As found"],
+  ["start", "m1", "Partitions counted"],
+  ["roll", "l2", "Settled"],
+])("a %s pauses once the host of %s is back from a reboot in the phase %s", async (verb, node, name) => {
+  const scene = singlestoreScene({ text: WH_PAIR, start: verb === "start" ? "stopped" : "up" });
+  const { fleet } = scene;
+  const { phases } = await fleet.start(verb);
+  const index = phases.findIndex((phase) => phase.name.includes(name) && phase.nodes.includes(node));
+  await fleet.journalled(name, (event) => event.type === "phase-began" && event.phase === index);
+  fleet.host(node).losePower(20_000);
+  await fleet.pass(90_000);
+  const reason = expect.stringContaining("stopped, though it was started");
+  expect(fleet.log.at(-1)?.event).toMatchObject({ type: "paused", rule: "blocked", node, reason });
+  await fleet.ask({ do: "abort", who: "ann", reason: "rebooted" });
+  await fleet.settled();
+  expect(await done(scene, "start")).toMatch(/^UP: every node/);
+});
