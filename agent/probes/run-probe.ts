@@ -202,9 +202,9 @@ export interface ProbeInputs {
 export async function whyNotProbed({ askIf }: ProbeDefinition, inputs: ProbeInputs): Promise<string | null> {
   if (!askIf) return null;
   const asks = await evaluateWith(inputs, askIf.probe, askIf.that);
-  if (!asks.known) return `not asked, since ${asks.reason}`;
+  if (!asks.known) return `not checked, because ${asks.reason}`;
   const read = listInputs(inputs.probes, askIf.probe, askIf.that);
-  return asks.value === true ? null : `not asked in the state that ${read.join(" or ")} shows`;
+  return asks.value === true ? null : `not checked in the node's current state (see the probe ${read.join(" or ")})`;
 }
 
 /** For periodic probes: the value it yields without running if another probe shows that it may rest; else null. */

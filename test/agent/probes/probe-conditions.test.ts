@@ -36,7 +36,7 @@ const stoppedHost = (parts: object) => {
 test("a listing that needs a running product does not run without it, and is marked as not asked", async () => {
   const { at, ran } = stoppedHost({});
   const { yields } = await runProbe(node(), "postgres", at, calm());
-  expect(yields).toMatchObject({ result: "unknown", notAsked: true, reason: expect.stringMatching(/^not asked/) });
+  expect(yields).toMatchObject({ result: "unknown", notAsked: true, reason: expect.stringMatching(/^not checked/) });
   expect(ran()).toEqual(["status"]);
 });
 

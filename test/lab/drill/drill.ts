@@ -57,7 +57,16 @@ export async function drill({ drilled, hosts, place, seed, upgrade, keep, say }:
     trials.push(trial);
     keep(results());
     say(
-      [product, line, besides, struck(trial.fault), trial.ended, `${trial.seconds} s`, ...ended.pauses, ...harm]
+      [
+        product,
+        line,
+        besides,
+        struck(trial.fault),
+        trial.ended,
+        `${trial.seconds} s`,
+        ...new Set(ended.pauses),
+        ...harm,
+      ]
         .filter(Boolean)
         .join(" · "),
     );
