@@ -9,7 +9,7 @@ import { listDrainedNodes } from "../drain/drained-nodes.ts";
 import { type ClusterSnapshot, evaluateState } from "../node-states.ts";
 import type { BoundNodes } from "../phases/select.ts";
 import type { PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
-import { evaluateRequirement, isReachedByRoll, neverHolds } from "./requirement.ts";
+import { evaluateRequirement, isReachedByRun, neverHolds } from "./requirement.ts";
 
 export function requirementRefusals(
   request: PlanRequest,
@@ -21,7 +21,7 @@ export function requirementRefusals(
   const counted = [...gates].flatMap((name) => gateRefusal(request, name, boundNodes));
   const guards = phases.flatMap((phase) =>
     (phase.requires ?? [])
-      .filter((name) => !isReachedByRoll(request.definition, name))
+      .filter((name) => !isReachedByRun(request.definition, name))
       .flatMap((name) => phase.nodes.flatMap((node) => guardRefusal(request, snapshot, name, node, boundNodes))),
   );
   const once = new Map([...counted, ...guards].map((refusal) => [`${refusal.rule} ${refusal.message}`, refusal]));

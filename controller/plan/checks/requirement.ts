@@ -4,7 +4,7 @@
  * counts.
  */
 import type { Cluster, ClusterNode } from "../../../shared/cluster/cluster.ts";
-import type { Definition, RequirementDefinition } from "../../../shared/definition/schema.ts";
+import type { Definition, PhaseDefinition, RequirementDefinition } from "../../../shared/definition/schema.ts";
 import type { ConditionOnNode } from "../../observations/node-evaluation.ts";
 import { type BoundNodes, select } from "../phases/select.ts";
 
@@ -147,10 +147,17 @@ export function countNeeded(
   return Math.max(enough === "planned" ? 1 : 0, members.length - gone.length - missing);
 }
 
-/** Whether it only asks that a node still shows the goal of an earlier phase of its turn. No plan can see that yet. */
-export function isReachedByRoll({ requirements, procedures, actions }: Definition, name: string): boolean {
-  const [requirement, { roll }] = [requirements[name], procedures];
-  if (requirement?.self !== "only" || !roll || !("phases" in roll)) return false;
-  const first = roll.phases.findIndex(({ requires }) => requires.includes(name));
-  return roll.phases.slice(0, Math.max(first, 0)).some((phase) => actions[phase.do]?.goal === requirement.show);
+/** Whether it only asks that a node still shows the goal of its `before`, or of an earlier phase of its roll. No plan can see that yet. */
+export function isReachedByRun({ requirements, procedures, actions }: Definition, name: string): boolean {
+  const requirement = requirements[name];
+  if (requirement?.self !== "only") return false;
+  const reaches = (action = ""): boolean => actions[action]?.goal === requirement.show;
+  const needs = (phase: PhaseDefinition): boolean =>
+    [...phase.requires, ...(actions[phase.do]?.requires ?? [])].includes(name);
+  return Object.entries(procedures).some(([verb, procedure]) => {
+    const phases = procedure && "phases" in procedure ? procedure.phases : [];
+    const first = phases.findIndex(needs);
+    const earlier = verb === "roll" ? phases.slice(0, Math.max(first, 0)) : [];
+    return reaches(phases[first]?.before) || earlier.some((phase) => reaches(phase.do));
+  });
 }

@@ -4,7 +4,7 @@ import { isEnabled } from "../../../shared/definition/feature-flags.ts";
 import type { PhaseDefinition, RequirementDefinition, SelectorDefinition } from "../../../shared/definition/schema.ts";
 import { listNames } from "../../../shared/document/nearest.ts";
 import type { ConditionOnNode } from "../../observations/node-evaluation.ts";
-import { evaluateRequirement, isReachedByRoll, type RequirementResult } from "../checks/requirement.ts";
+import { evaluateRequirement, isReachedByRun, type RequirementResult } from "../checks/requirement.ts";
 import { type ClusterSnapshot, evaluateState, goalOf } from "../node-states.ts";
 import { type BoundNodes, select } from "../phases/select.ts";
 import type { Refusal } from "../plan-types.ts";
@@ -48,7 +48,7 @@ export function checkGroupRequirements(
     const isFloor = requirement.self === "down";
     const selectors = phases.filter((phase) => listGuards(phase).includes(name)).map(({ on }) => on);
     const nodes = [...selectors, ...(isFloor ? [requirement.of] : [])].flatMap((on) => selectGoing(group, on));
-    if (nodes.length === 0 || isReachedByRoll(definition, name)) continue;
+    if (nodes.length === 0 || isReachedByRun(definition, name)) continue;
     for (const node of nodes) (isFloor ? floored : guarded).add(node);
     const result = evaluateForGroup(group, requirement);
     if (result.holds !== "yes") refused.push(refuse(name, requirement, nodes, result));

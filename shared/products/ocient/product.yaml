@@ -204,6 +204,7 @@ actions:
   kill-rolehostd:
     run: ["{systemctl}", kill, -s, SIGKILL, "{rolehostdUnit}"]
     goal: stopped
+    requires: [restart-forbidden]
     expected: 1m
     source: D2-D5
   quiesce:
@@ -569,6 +570,15 @@ requirements:
     says: no other node quiescing
     passesWhen: no other node is quiescing
     source: "Q: only quiesce one node at a time"
+  # A reboot starts the daemon again and undoes forbid-restart. A retry would then kill it for nothing.
+  restart-forbidden:
+    of: all
+    show: stays-down
+    enough: all
+    self: only
+    says: a unit that systemd will not restart
+    passesWhen: its unit is stopping or stopped; or abort, and stop again
+    source: "[inferred]"
   another-sql:
     of: { roles: [sql] }
     show: listening

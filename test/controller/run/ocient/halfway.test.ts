@@ -232,3 +232,19 @@ describe("what goes wrong", () => {
     );
   });
 });
+
+test("a retry does not kill a daemon that a reboot has started, and that systemd would restart", async () => {
+  const scene = ocientScene({ text: OC_SMALL, faults: ["*:restart-always"] });
+  const { fleet } = scene;
+  await fleet.start("stop");
+  await fleet.journalled("the kill", (event) => event.type === "command-ended" && event.id.includes("f-1/kill"));
+  fleet.host("f-1").losePower(20_000);
+  expect((await fleet.settled()).life).toMatchObject({ is: "paused", node: "f-1" });
+  const before = scene.begun();
+  await fleet.ask({ do: "retry", node: "f-1", who: "ann" });
+  expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "restart-forbidden" });
+  expect(scene.begun()).toEqual(before);
+  await fleet.ask({ do: "abort", who: "ann", reason: "rebooted" });
+  await fleet.settled();
+  expect(await done(scene, "stop")).toMatch(/^SAFE TO POWER OFF/);
+});
