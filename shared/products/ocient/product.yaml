@@ -334,7 +334,11 @@ conditions:
             - { when: "@seenReadyBefore", then: '"seen ready by Muster, the same process since"' }
             - { when: "@age < @grace", then: '"ready line in its log"' }
           otherwise: '"running since before the first check"'
-        else: '@startedByMuster ? "not ready yet: may be waiting for a majority of administrators" : "started without Muster less than " + option.readyLogGrace + " ago"'
+        else:
+          cases:
+            - { when: rolehostd.mainPid == 0, then: '""' }
+            - { when: "@startedByMuster", then: '"not ready yet: may be waiting for a majority of administrators"' }
+          otherwise: '"started without Muster less than " + option.readyLogGrace + " ago"'
         source: "the log page's last line of a start"
       - &listens
         that: "@portOpen"

@@ -23,3 +23,12 @@ test.each([
   expect(judge(ready?.all[1])).toEqual({ known: true, value: isReady });
   expect(judge(starting?.all[0])).toEqual({ known: true, value: !isReady });
 });
+
+test.each([
+  [0, ""],
+  [7, "started without Muster less than 10m ago"],
+])("a rolehostd with the main pid %i that is not ready is described as %j", (mainPid, value) => {
+  const scope = { mark: {}, option: { readyLogGrace: "10m" }, rolehostd: { mainPid } };
+  const clause = ready?.all[1];
+  expect(evaluate(clause && "else" in clause ? String(clause.else) : "", scope)).toEqual({ known: true, value });
+});
