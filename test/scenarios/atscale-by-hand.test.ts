@@ -22,37 +22,35 @@ const SPEED = 60;
 /** After this, a step will not finish any more. Real time, on a busy machine. */
 const WITHIN_MS = 90_000;
 
-test(
-  "a restart by the runbook alone does no harm, and runs each command once, in the vendor's order",
-  { tags: ["long"] },
-  async () => {
-    const folder = mkdtempSync(join(tmpdir(), "muster-by-hand-"));
-    const network = await freeNetwork({ nodes: NODES.map((name) => ({ name, host: name }) as never) });
-    const nodes = Object.entries(ROLES).map(([name, role]) => [name, { roles: [role], address: network.get(name) }]);
-    const dir = join(folder, "world");
-    const world = await startWorld({
-      cluster: "by-hand",
-      dir,
-      speed: SPEED,
-      leader: "e2",
-      nodes: Object.fromEntries(nodes),
-    });
-    try {
-      for (const block of blocksOf(printed(folder)))
-        await follow(block, { dir, addressOf: (node) => network.get(node) ?? "" });
-    } finally {
-      await world.stop();
-    }
-    const { harm, commands } = await judge(dir);
-    rmSync(folder, { recursive: true });
-    expect(harm).toEqual([]);
-    const began = commands.filter(({ event }) => event === "began").map(({ node, command }) => `${node} ${command}`);
-    const stops = ["q1", "q2", "e1", "e2", "c1"].map((node) => `${node} atscale_stop`);
-    const starts = ["c1", "e2", "e1", "q1", "q2"].map((node) => `${node} atscale_start`);
-    expect(began.filter((line) => /_(stop|start)$/.test(line))).toEqual([...stops, ...starts]);
-  },
-  600_000,
-);
+test("a restart by the runbook alone does no harm, and runs each command once, in the vendor's order", {
+  tags: ["long"],
+  timeout: 600_000,
+}, async () => {
+  const folder = mkdtempSync(join(tmpdir(), "muster-by-hand-"));
+  const network = await freeNetwork({ nodes: NODES.map((name) => ({ name, host: name }) as never) });
+  const nodes = Object.entries(ROLES).map(([name, role]) => [name, { roles: [role], address: network.get(name) }]);
+  const dir = join(folder, "world");
+  const world = await startWorld({
+    cluster: "by-hand",
+    dir,
+    speed: SPEED,
+    leader: "e2",
+    nodes: Object.fromEntries(nodes),
+  });
+  try {
+    for (const block of blocksOf(printed(folder)))
+      await follow(block, { dir, addressOf: (node) => network.get(node) ?? "" });
+  } finally {
+    await world.stop();
+  }
+  const { harm, commands } = await judge(dir);
+  rmSync(folder, { recursive: true });
+  expect(harm).toEqual([]);
+  const began = commands.filter(({ event }) => event === "began").map(({ node, command }) => `${node} ${command}`);
+  const stops = ["q1", "q2", "e1", "e2", "c1"].map((node) => `${node} atscale_stop`);
+  const starts = ["c1", "e2", "e1", "q1", "q2"].map((node) => `${node} atscale_start`);
+  expect(began.filter((line) => /_(stop|start)$/.test(line))).toEqual([...stops, ...starts]);
+});
 
 function printed(folder: string): string {
   const file = join(folder, "by-hand.yaml");
