@@ -167,6 +167,8 @@ function foundCluster(scene: Scene, node: string, action: string): boolean {
   );
   const founding = phases.filter(({ on }) => on !== "all" && on.is === binding);
   if (binding === undefined || founding.length === 0 || !candidatesOf(world, binding).includes(node)) return false;
+  // A hook that joining nodes run too only tells a node whom to follow: the start after it founds the cluster.
+  if (founding.length < phases.length && phases.every(({ before }) => before === action)) return false;
   const others = candidatesOf(world, binding).filter((one) => one !== node && !world.setup.leftOut.includes(one));
   const serving = others.find((one) => isUp(world, one));
   if (serving !== undefined) {

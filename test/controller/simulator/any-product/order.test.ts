@@ -13,10 +13,10 @@ function rehearsed(product: string) {
   const file = fileURLToPath(new URL(`../../../../shared/products/${product}/product.yaml`, import.meta.url));
   return readDefinition(join("copy", "product.yaml"), JSON.stringify(rehearsedDefinition(loadDefinition(file))));
 }
-const member = (name: string) => ({ [name]: { roles: ["member"], member: name } });
 
 class Members extends VirtualModel<World> {
-  constructor(procedure: string, product = "patroni") {
+  constructor(procedure: string, product = "patroni", roles = ["member"]) {
+    const member = (name: string) => ({ [name]: { roles, member: name } });
     const nodes = { ...member("a"), ...member("b"), ...member("c") };
     const definition = rehearsed(product);
     const setup = { cluster: "pg", seed: 1, start: "up", nodes, definition, leftOut: [] } as const;
@@ -87,6 +87,15 @@ test("where copies are sets, a bootstrap from a stale one is harm, and so is a s
   for (const action of ["stop", "start"]) for (const node of ["b", "c", "a"]) members.act(node, action);
   for (const node of ["b", "a"]) members.act(node, "bootstrap");
   expect(members.harms).toEqual(["stale-first", "second-cluster"]);
+});
+
+test("naming the master to a stale replica is no harm while all are down, but starting it is", () => {
+  const members = new Members("", "redis", ["server"]);
+  for (const node of ["b", "c", "a"]) members.act(node, "stop");
+  members.act("b", "set-master");
+  expect(members.harms).toEqual([]);
+  members.act("b", "start");
+  expect(members.harms).toEqual(["stale-first"]);
 });
 
 test("a member whose server is stopped cannot join", () => {
