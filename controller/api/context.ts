@@ -39,6 +39,7 @@ export interface RefusedPlan {
 
 /** Runs `write` only if this controller leads. A standby throws NotLeaderError, which names the leader. */
 export async function leading<T>(orchestrator: OrchestratorApi, write: () => Promise<T>): Promise<T> {
+  if (!orchestrator.leading().leads) await orchestrator.awaitRenewal();
   if (!orchestrator.leading().leads) throw notLeading(orchestrator);
   return await namingLeader(orchestrator, write);
 }

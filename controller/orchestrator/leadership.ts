@@ -1,7 +1,9 @@
 /** Whether this controller may act now: it has taken the lease, and NATS still accepts its heartbeats. */
-import type { Clock } from "../../shared/clock.ts";
+import { type Clock, trySleep } from "../../shared/clock.ts";
 import { MusterError } from "../../shared/errors.ts";
-import type { Lease } from "../leadership/lease.ts";
+import { HOLD_MS, type Lease } from "../leadership/lease.ts";
+
+const RENEWED_POLL_MS = 20;
 
 export interface LeadershipDependencies {
   /** Name of this controller, for the error. */
@@ -30,6 +32,20 @@ export class Leadership {
 
   mayIssue(): boolean {
     return this.#lease !== null && !this.#lease.lost.aborted && this.#lease.held(this.#dependencies.technical.now());
+  }
+
+  /**
+   * The lease also expires while the process is busy or frozen, and the next heartbeat renews it. A request waits for that heartbeat
+   * instead of being refused.
+   */
+  async awaitRenewal(): Promise<void> {
+    const { technical, degraded } = this.#dependencies;
+    const lease = this.#lease;
+    // Counted in polls: a deadline would pass during the next stall.
+    for (let polls = HOLD_MS / RENEWED_POLL_MS; polls > 0; polls -= 1) {
+      if (!lease || lease.lost.aborted || this.mayIssue() || degraded() !== "") return;
+      await trySleep(technical, RENEWED_POLL_MS, lease.lost);
+    }
   }
 
   /** Throws MusterError("not-leader"). */

@@ -130,6 +130,8 @@ export interface OrchestratorApi {
   epoch(): number;
   /** On a standby, the leader's address if known. */
   leading(): { readonly leads: true } | { readonly leads: false; readonly leader: string | null };
+  /** Waits for the next heartbeat if the lease has expired only because this controller was busy. */
+  awaitRenewal(): Promise<void>;
   /** Whether NATS listens on loopback only, so that agents on other hosts cannot reach it. False if unknown. */
   busIsLocal(): boolean;
   /** Agents were just asked to announce themselves: more hosts may appear. */

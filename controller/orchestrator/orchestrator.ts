@@ -147,6 +147,7 @@ export class Orchestrator implements OrchestratorApi {
   collecting = (): boolean => this.#dependencies.presence?.collecting ?? false;
   leading = (): ReturnType<OrchestratorApi["leading"]> =>
     this.#parts.leadership.mayIssue() ? { leads: true } : { leads: false, leader: this.#dependencies.leader() };
+  awaitRenewal = (): Promise<void> => this.#parts.leadership.awaitRenewal();
   onChange = (handler: () => void): (() => void) => this.#parts.onChange(handler);
 
   clusters = (): readonly KnownCluster[] => this.#parts.clusters.all();

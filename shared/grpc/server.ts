@@ -16,7 +16,7 @@ import type { Certificates } from "../identity/certificates.ts";
 import { LIMITS } from "../limits.ts";
 import { loadProto, serviceDefinition } from "../wire/load-proto.ts";
 import { type Admission, guardHandlers } from "./admission.ts";
-import { KEEPALIVE_TIME_MS, KEEPALIVE_TIMEOUT_MS } from "./channel.ts";
+import { BUSY_TIMEOUT_MS, KEEPALIVE_TIME_MS } from "./channel.ts";
 import { limitConnections } from "./connection-limits.ts";
 import type { Service } from "./service.ts";
 import { bindServer, bindSocket, isSocket, removeSocket } from "./unix-socket.ts";
@@ -47,7 +47,7 @@ const GRACE_MS = 500;
 
 const OPTIONS: ServerOptions = {
   "grpc.keepalive_time_ms": KEEPALIVE_TIME_MS,
-  "grpc.keepalive_timeout_ms": KEEPALIVE_TIMEOUT_MS,
+  "grpc.keepalive_timeout_ms": BUSY_TIMEOUT_MS,
   "grpc.max_receive_message_length": LIMITS.requestBytes,
   "grpc.max_concurrent_streams": LIMITS.openCalls,
 };

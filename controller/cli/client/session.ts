@@ -10,7 +10,7 @@ import {
 } from "@grpc/grpc-js";
 import type { TlsConfig } from "../../../shared/config/parts.ts";
 import { MusterError, NotLeaderError } from "../../../shared/errors.ts";
-import { channel, fromServiceError } from "../../../shared/grpc/channel.ts";
+import { BUSY_TIMEOUT_MS, channel, fromServiceError } from "../../../shared/grpc/channel.ts";
 import { isSocket } from "../../../shared/grpc/unix-socket.ts";
 import { Certificates } from "../../../shared/identity/certificates.ts";
 import { LIMITS } from "../../../shared/limits.ts";
@@ -67,6 +67,7 @@ export function openSession(
     const [target, credentials, options] = channel(at, follows ? securedBy(await own()) : secured);
     const client = new FleetClient(target, credentials, {
       ...options,
+      "grpc.keepalive_timeout_ms": BUSY_TIMEOUT_MS,
       "grpc.max_receive_message_length": LIMITS.responseBytes,
     });
     clients.set(at, client);

@@ -1,6 +1,6 @@
 /** Plans a cluster from live observations: asks every agent to run all probes, and uses only the results. */
 
-import { systemClock } from "../../../shared/clock.ts";
+import { type Clock, systemClock } from "../../../shared/clock.ts";
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import type { HeldDefinitions } from "../../../shared/products/held-definitions.ts";
@@ -28,6 +28,8 @@ const AGAIN_MS = 1_000;
 const TREND_MS = 5_000;
 /** How long a plan waits for intrusive probes: with one more round of probes, less than a client waits. Real time. */
 const INTRUSIVE_WITHIN_MS = 40_000;
+/** Nodes evaluated in one turn of the event loop: thousands at once would delay the leader's heartbeat until a standby takes over. */
+const NODES_PER_TURN = 256;
 
 export interface LivePlannerDependencies extends ProbeAllDependencies {
   /** For the definitions of proxies. */
@@ -59,7 +61,9 @@ export async function livePlan(
     const readObservation = await probe(floor);
     const proxies = observing ? await observing : [];
     const made = (read: ObservationReader) => plan({ ...about, proxies, readObservation: read, probing: "live" });
-    const awaited = listAwaited({ cluster, definition, readObservation, baseline: facts.baseline }, verb, options);
+    const snapshot = { cluster, definition, readObservation, baseline: facts.baseline };
+    if (cluster.nodes.length > NODES_PER_TURN) await cacheNodeStates(snapshot, technical);
+    const awaited = listAwaited(snapshot, verb, options);
     if (awaited.length > 0) {
       // Any other refusal would advise on copies that are only about to be read.
       if (signal.aborted || (mode === FOR_START && technical.now() - beganReally >= INTRUSIVE_WITHIN_MS))
@@ -76,6 +80,14 @@ export async function livePlan(
       return withTrend(first, made(await probe()), now() - probedMs);
     }
     await technical.sleep(AGAIN_MS);
+  }
+}
+
+/** Fills the evaluation cache, which is about half of a plan's work. The plan itself is made in one turn, of one set of observations. */
+async function cacheNodeStates(snapshot: ClusterSnapshot, clock: Pick<Clock, "sleep">): Promise<void> {
+  for (const [i, node] of snapshot.cluster.nodes.entries()) {
+    nodeStateNow(snapshot, node);
+    if ((i + 1) % NODES_PER_TURN === 0) await clock.sleep(1);
   }
 }
 

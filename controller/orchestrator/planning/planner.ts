@@ -105,7 +105,7 @@ export class Planner {
     const { clusters, runs, clock, facts } = this.#dependencies;
     const { observations } = this.#dependencies;
     const planning = {
-      ...this.#probing(),
+      ...(await this.#probing()),
       facts,
       held: this.#dependencies.held,
       wall: () => clock.wall(),
@@ -156,12 +156,12 @@ export class Planner {
   }
 
   async probe(cluster: Cluster, definition: Definition, round: ProbeRound): Promise<ProbeResults> {
-    return await probeAll(this.#probing(), cluster, definition, round);
+    return await probeAll(await this.#probing(), cluster, definition, round);
   }
 
   /** New observations of every node. */
-  observe = ({ cluster, definition }: KnownCluster): Promise<ObservationReader> =>
-    probeForPlan(this.#probing(), cluster, definition, this.#dependencies.facts(cluster.name), {
+  observe = async ({ cluster, definition }: KnownCluster): Promise<ObservationReader> =>
+    probeForPlan(await this.#probing(), cluster, definition, this.#dependencies.facts(cluster.name), {
       without: [],
       verb: "ok-to-stop",
     });
@@ -170,7 +170,13 @@ export class Planner {
   async observeNodes(name: string, hosts?: readonly string[]): Promise<PlannedNode[]> {
     const { clusters, clock, facts } = this.#dependencies;
     const { cluster, definition } = clusters.get(name);
-    return await liveNodes({ ...this.#probing(), wall: () => clock.wall() }, cluster, definition, facts(name), hosts);
+    return await liveNodes(
+      { ...(await this.#probing()), wall: () => clock.wall() },
+      cluster,
+      definition,
+      facts(name),
+      hosts,
+    );
   }
 
   /** The start of a cluster whose hosts cannot be asked, from its file and from who was last seen leading. */
@@ -197,7 +203,7 @@ export class Planner {
   /** What every probe prints on every node. */
   async capture(name: string): Promise<readonly CapturedNode[]> {
     const { cluster, definition } = this.#dependencies.clusters.get(name);
-    return await liveCapture(this.#probing(), cluster, definition);
+    return await liveCapture(await this.#probing(), cluster, definition);
   }
 
   /** The clusters that run on the hosts. Throws not-found, bad-input. */
@@ -213,7 +219,7 @@ export class Planner {
         "bad-input",
         `${request.product} is a proxy: muster discover finds it with the cluster behind it`,
       );
-    const probing = this.#probing();
+    const probing = await this.#probing();
     const now = () => clock.now();
     const present = [...observations.agents.keys()].filter(
       (host) => agentPresence(observations, host, now()).is !== "silent",
@@ -226,8 +232,9 @@ export class Planner {
     return await liveDiscovery({ ...probing, managed, proxies }, definition ? [definition] : products, request);
   }
 
-  #probing(): ProbeAllDependencies {
+  async #probing(): Promise<ProbeAllDependencies> {
     const { leadership, probeScheduler, observations, onChange, signal, clock, technical } = this.#dependencies;
+    await leadership.awaitRenewal();
     const lease = leadership.mustLead();
     return {
       probeScheduler,

@@ -71,6 +71,13 @@ describe("a controller that does not lead", () => {
     expect(at.office.started).toEqual([]);
   });
 
+  test("carries out a request once a heartbeat has renewed its lease", async () => {
+    at.office.awaitRenewal = async () => {
+      at.office.lead = { leads: true };
+    };
+    await expect(at.calls.Pause({ run: "bi-prod", who: "ann" })).resolves.toBeDefined();
+  });
+
   test("names nobody if it knows no leader", async () => {
     at.office.lead = { leads: false, leader: null };
     const error = await refusal(at.calls.Pause({ run: "bi-prod", who: "ann" }));

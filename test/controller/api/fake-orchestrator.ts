@@ -180,6 +180,7 @@ export class FakeOffice implements OrchestratorApi {
   now = () => NOW;
   epoch = () => 7;
   leading = () => this.lead;
+  awaitRenewal = async () => {};
   degraded = () => this.trouble;
   collecting = () => false;
   awaySince: number | null = null;
