@@ -21,9 +21,7 @@ const withQueryEngine = sharedScene(scenario, { text: WITH_QUERY_ENGINE });
 
 test(
   "a start waits for an engine that answers /ping late, and a stop for Postgres that outlives its command",
-  {
-    timeout: 240_000,
-  },
+  { tags: ["long"], timeout: 240_000 },
   pair(
     "up",
     async (scene) => {
@@ -117,6 +115,7 @@ test(
 );
 
 test("a service that flaps is never up: its pids change, and the run pauses at the deadline", {
+  tags: ["long"],
   timeout: 240_000,
 }, async () => {
   await using scene = await scenario({

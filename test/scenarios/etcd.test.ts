@@ -19,7 +19,7 @@ const inLab = (body: (lab: EtcdLab) => Promise<void>) => () => onLab(etcdLab, bo
 
 test(
   "etcd is stopped and started, and what was written is still there",
-  { timeout },
+  { tags: ["long"], timeout },
   inLab(async (lab) => {
     const [one, , three] = membersOf(lab);
     await put(one, "written before the stop");

@@ -14,7 +14,7 @@ const told = () => webhooks.arrived.map(({ body }) => body as { id: string; over
 
 test(
   "what one controller could not send before it died is sent by the next, and nothing that was taken is sent again",
-  { timeout: 300_000 },
+  { tags: ["long"], timeout: 300_000 },
   onePair("up", async (scene) => {
     webhooks.arrived.length = 0;
     webhooks.answers.set("/hook", { status: 503, body: "" });

@@ -17,7 +17,9 @@ async function behind(servers: string | undefined): Promise<number[]> {
   return (cluster?.replicas ?? []).map(({ current, lag }) => (current ? (lag ?? 0) : Number.NaN));
 }
 
-test("without its group, and with nats.replicas: 1, the server that is left has the whole journal", async () => {
+test("without its group, and with nats.replicas: 1, the server that is left has the whole journal", {
+  tags: ["long"],
+}, async () => {
   await using scene = await natsScene();
   const servers = await scene.startCluster();
   const group = await scene.connect(...servers);

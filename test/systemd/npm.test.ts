@@ -13,7 +13,7 @@ test("no script makes npm prepare a git dependency, which breaks a global instal
   ).toEqual([]);
 });
 
-test("the tarball has the three commands, and everything that its files import", async () => {
+test("the tarball has the three commands, and everything that its files import", { tags: ["long"] }, async () => {
   const { stdout } = await execa("npm", ["pack", "--dry-run", "--json"], { cwd: ROOT });
   const packed = new Set<string>(JSON.parse(stdout)[0].files.map(({ path }: { path: string }) => path));
   for (const name of ["muster", "muster-agent", "muster-controller"]) expect(packed).toContain(manifest.bin[name]);

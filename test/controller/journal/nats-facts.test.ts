@@ -31,25 +31,29 @@ async function threefold(client: JetStreamClient, name: string): Promise<void> {
   await vi.waitFor(add, { timeout: 60_000, interval: 250 });
 }
 
-test.skipIf(!canWatch)("an acknowledged message is not yet on any disk", { timeout: 120_000 }, async () => {
-  const connection = await connect({ servers: servers.map(({ url }) => url) });
-  connections.push(connection);
-  const one = connection.jetstream();
-  await threefold(one, "kept");
-  // The stream elects its own leader.
-  await vi.waitFor(() => one.publish("kept.0"), { timeout: 60_000, interval: 250 });
-  const watched = servers.flatMap(({ pid }) => ["-p", String(pid)]);
-  const watch = execa("strace", ["-f", "-e", "trace=fsync,fdatasync,pwrite64", "-e", "signal=none", ...watched], {
-    reject: false,
-  });
-  await attached(watch.stderr);
-  for (let n = 1; n <= PUBLISHED; n += 1) await one.publish(`kept.${n}`, "kept");
-  watch.kill("SIGINT");
-  const { stderr } = await watch;
-  const calls = Map.groupBy(stderr.matchAll(/\b(fsync|fdatasync|pwrite64)\(/g), ([, call]) => call);
-  expect(calls.get("pwrite64")?.length).toBeGreaterThanOrEqual(PUBLISHED * REPLICAS);
-  expect([calls.get("fsync"), calls.get("fdatasync")]).toEqual([undefined, undefined]);
-});
+test.skipIf(!canWatch)(
+  "an acknowledged message is not yet on any disk",
+  { tags: ["long"], timeout: 120_000 },
+  async () => {
+    const connection = await connect({ servers: servers.map(({ url }) => url) });
+    connections.push(connection);
+    const one = connection.jetstream();
+    await threefold(one, "kept");
+    // The stream elects its own leader.
+    await vi.waitFor(() => one.publish("kept.0"), { timeout: 60_000, interval: 250 });
+    const watched = servers.flatMap(({ pid }) => ["-p", String(pid)]);
+    const watch = execa("strace", ["-f", "-e", "trace=fsync,fdatasync,pwrite64", "-e", "signal=none", ...watched], {
+      reject: false,
+    });
+    await attached(watch.stderr);
+    for (let n = 1; n <= PUBLISHED; n += 1) await one.publish(`kept.${n}`, "kept");
+    watch.kill("SIGINT");
+    const { stderr } = await watch;
+    const calls = Map.groupBy(stderr.matchAll(/\b(fsync|fdatasync|pwrite64)\(/g), ([, call]) => call);
+    expect(calls.get("pwrite64")?.length).toBeGreaterThanOrEqual(PUBLISHED * REPLICAS);
+    expect([calls.get("fsync"), calls.get("fdatasync")]).toEqual([undefined, undefined]);
+  },
+);
 
 /** strace reports when it is attached to all threads of a process. */
 async function attached(stderr: NodeJS.ReadableStream): Promise<void> {

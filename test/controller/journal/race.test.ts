@@ -41,8 +41,11 @@ test("of two writers of a run's next event exactly one wins, every time, and the
   await race([await scene.connect(server), await scene.connect(server)], 1);
 });
 
-test("the same with three replicas on three servers, each writer on its own server", async () => {
+test("the same with three replicas on three servers, each writer on its own server", {
+  tags: ["long"],
+  timeout: 60_000,
+}, async () => {
   const [first, second] = await scene.startCluster();
   if (!first || !second) throw new Error("a cluster of three");
   await race([await scene.connect(first), await scene.connect(second)], 3);
-}, 60_000);
+});

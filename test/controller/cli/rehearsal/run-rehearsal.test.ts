@@ -117,7 +117,10 @@ it("goes on without the second person whom the cluster needs, and says so", {
   expect(code).toBe(0);
 });
 
-it("ends with 5 at a failed command, and starts nothing after it", { timeout: TIMEOUT_MS }, async () => {
+it("ends with 5 at a failed command, and starts nothing after it", {
+  tags: ["long"],
+  timeout: TIMEOUT_MS,
+}, async () => {
   const { code, stdout } = await rehearse(
     SMALL,
     "stop",

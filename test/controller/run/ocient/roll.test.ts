@@ -131,7 +131,9 @@ describe("a quiesce", () => {
     ]);
   });
 
-  test("that a query holds names the query, and a person is asked 5 min before systemd kills", async () => {
+  test("that a query holds names the query, and a person is asked 5 min before systemd kills", {
+    tags: ["long"],
+  }, async () => {
     const scene = ocientScene({ text: OC_SMALL, faults: ["f-1:query-holds"] });
     await scene.fleet.start("quiesce", { nodes: ["f-1"] });
     await scene.fleet.until(() => scene.fleet.sentence.includes("held by"), "what holds it is told");
