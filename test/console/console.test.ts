@@ -188,7 +188,7 @@ describe.skipIf(whySkipped !== "")(`the web console${whySkipped}`, { timeout: WI
     expect((await readFacts("db-1")).slice(1, 3)).toEqual(["? unknown", "? unknown"]);
   });
 
-  test("keeps 300 hosts to a screenful, in which any of them can be found", async () => {
+  test("keeps 300 hosts to a screenful, in which any of them can be found", { tags: ["long"] }, async () => {
     const site = new PatchSite(300);
     const all = site.known.map(({ cluster }) => `cluster=${cluster.name}`).join("&");
     await open(site, `/plan/patch?${all}`);

@@ -141,7 +141,7 @@ describeOnRealHosts("an installed agent on a real host", () => {
     expect(await starts(lab, "n1", db)).toBe(1);
   });
 
-  test("an agent that hangs is restarted by the watchdog, and its command continues", async () => {
+  test("an agent that hangs is restarted by the watchdog, and its command continues", { tags: ["long"] }, async () => {
     await lab.write(
       "n1",
       `/etc/systemd/system/${AGENT}.d/watchdog.conf`,

@@ -50,7 +50,9 @@ describeOnRealHosts("an installed controller on a real host", () => {
     expect((await shown(CONTROLLER, "NRestarts")).NRestarts).toBe("0");
   });
 
-  test("a second one joins without any configuration and takes over; then root on the first one's host can still command", async () => {
+  test("a second one joins without any configuration and takes over; then root on the first one's host can still command", {
+    tags: ["long"],
+  }, async () => {
     const invitation = await lab.run("n1", ["muster", "controller", "add", "n2"]);
     await lab.run("n2", ["muster-controller", "join", "n1:7410"], { input: invitation });
     await lab.run("n2", ["systemctl", "start", CONTROLLER]);

@@ -58,9 +58,7 @@ test(
 
 test(
   "a command whose agent is killed continues, is not started twice, and its outcome is reported",
-  {
-    timeout: 300_000,
-  },
+  { tags: ["long"], timeout: 300_000 },
   allRoles("up", async (scene) => {
     const { stage } = scene;
     const { run: begun } = await scene.begin("stop");

@@ -8,7 +8,7 @@ const oneEngine = sharedScene(rehearsed, { text: ONE_ENGINE });
 
 test(
   "a missing vendor command refuses the plan before anything is touched",
-  { timeout: 180_000 },
+  { tags: ["long"], timeout: 180_000 },
   oneEngine(
     "up",
     async (scene) => {
@@ -24,7 +24,7 @@ test(
 
 test(
   "100 MB of output of a stop command change nothing about it",
-  { timeout: 240_000 },
+  { tags: ["long"], timeout: 240_000 },
   oneEngine(
     "up",
     async (scene) => {

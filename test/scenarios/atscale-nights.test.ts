@@ -167,7 +167,10 @@ test("a dead replica is left out by name, and a store that never answers does no
   expect((await scene.stage.judge()).harm).toEqual([]);
 });
 
-test("three engines: the replicas one at a time, the leader last down and first up", { timeout: 240_000 }, async () => {
+test("three engines: the replicas one at a time, the leader last down and first up", {
+  tags: ["long"],
+  timeout: 240_000,
+}, async () => {
   await using scene = await scenario({ text: THREE_ENGINES, leader: "e2" });
   await scene.begin("restart");
   const run = await scene.settled();

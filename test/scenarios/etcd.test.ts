@@ -43,7 +43,7 @@ test(
 
 test(
   "a roll takes one member at a time, the leader last, and a majority serves throughout",
-  { timeout },
+  { tags: ["long"], timeout },
   inLab(async (lab) => {
     const [one] = membersOf(lab);
     await put(one, "written before the roll");

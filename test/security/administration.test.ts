@@ -110,7 +110,7 @@ test("a cluster is removed only when none needs it; its history stays and its ag
   cpSync(path("web.yaml"), path("clusters/web.yaml"));
 });
 
-test("a backup that is several runs old replaces a lost controller", async () => {
+test("a backup that is several runs old replaces a lost controller", { tags: ["long"] }, async () => {
   const token = await makeToken(fleet, "bob --role admin");
   await vi.waitFor(() => expect(readdirSync(path("c1/identity/audit"))).toEqual([]), PATIENTLY);
   await muster(`backup ${path("saved")}`);

@@ -1,4 +1,8 @@
-/** Tests the setup in a small project with stand-ins for npm, apt and the targets, found through PATH. */
+/**
+ * Tests the setup in a small project with stand-ins for npm, apt and the targets, found through PATH.
+ *
+ * @module-tag long
+ */
 import { createHash } from "node:crypto";
 import {
   chmodSync,
@@ -68,7 +72,7 @@ test("generated files are made again when a module behind them changes or they a
   expect(await generate()).toBe("new");
 });
 
-describe("the packages", { tags: ["long"] }, () => {
+describe("the packages", () => {
   test("are installed once and not again until the lock changes", async () => {
     entry("controller/cli/main.ts", "console.log('ran')");
     expect((await ready(["muster", "status"])).exitCode).toBe(0);
@@ -223,72 +227,68 @@ describe("what is run", () => {
 });
 
 // A machine with a nats-server in Debian's own place never asks apt.
-describe.skipIf(existsSync("/usr/sbin/nats-server") || existsSync("/usr/local/bin/nats-server"))(
-  "nats-server",
-  { tags: ["long"] },
-  () => {
-    const demo = "console.log(process.env.MUSTER_NATS_SERVER)";
+describe.skipIf(existsSync("/usr/sbin/nats-server") || existsSync("/usr/local/bin/nats-server"))("nats-server", () => {
+  const demo = "console.log(process.env.MUSTER_NATS_SERVER)";
 
-    test("is fetched and unpacked into .tools, once, and the machine's own packages are left alone", async () => {
-      standInApt();
-      entry("test/demo/main.ts", demo);
-      const unpacked = join(project, ".tools/usr/sbin/nats-server");
-      const runs = await Promise.all([ready(["demo"]), ready(["demo"])]);
-      expect(runs.map((r) => r.stdout)).toEqual([unpacked, unpacked]);
-      expect(calls().filter((call) => call.startsWith("apt"))).toEqual(["apt-get download -q nats-server"]);
-    });
+  test("is fetched and unpacked into .tools, once, and the machine's own packages are left alone", async () => {
+    standInApt();
+    entry("test/demo/main.ts", demo);
+    const unpacked = join(project, ".tools/usr/sbin/nats-server");
+    const runs = await Promise.all([ready(["demo"]), ready(["demo"])]);
+    expect(runs.map((r) => r.stdout)).toEqual([unpacked, unpacked]);
+    expect(calls().filter((call) => call.startsWith("apt"))).toEqual(["apt-get download -q nats-server"]);
+  });
 
-    test("is fetched after apt's lists are renewed, where apt does not know it yet", async () => {
-      standInApt();
-      program("apt-cache", "true");
-      entry("test/demo/main.ts", demo);
-      const { exitCode, stderr } = await ready(["demo"]);
-      const asked = calls().filter((call) => call.startsWith("apt"));
-      if (process.getuid?.() === 0) {
-        expect(exitCode).toBe(0);
-        expect(asked).toEqual(["apt-get update -q", "apt-get download -q nats-server"]);
-      } else {
-        expect(exitCode).toBe(1);
-        expect(stderr).toContain("only root may renew apt's lists");
-      }
-    });
-
-    test("that cannot be fetched without apt is reported, with what to do", async () => {
-      entry("test/demo/main.ts", demo);
-      const { exitCode, stdout, stderr } = await ready(["demo"]);
-      expect({ exitCode, stdout }).toEqual({ exitCode: 1, stdout: "" });
-      expect(stderr).toContain("there is no apt-get here");
-      expect(stderr).toContain("sudo apt-get update && sudo apt-get install --no-install-recommends nats-server");
-    });
-
-    test("is fetched for a test file that uses it, and nothing is fetched for a pure one", async () => {
-      standInApt();
-      await ready(["generate"]); // installs
-      stage("vitest", 0);
-      put("test/pure.test.ts", 'import type { Server } from "./server.ts";');
-      put("test/bus.test.ts", 'import { start } from "./server.ts";');
-      put("test/server.ts", demo);
-      const downloads = () => calls().filter((call) => call.startsWith("apt"));
-      expect((await ready(["test", "test/pure.test.ts"])).exitCode).toBe(0);
-      expect(downloads()).toEqual([]);
-      await ready(["test", "test/bus"]);
-      expect(downloads()).toEqual(["apt-get download -q nats-server"]);
-    });
-
-    test("is needed only by a rehearsal, not by other commands of muster", async () => {
-      entry("controller/cli/main.ts", "console.log('ran')");
-      expect((await ready(["muster", "status"])).stdout).toBe("ran");
-      expect((await ready(["muster", "rehearse", "stop"])).exitCode).toBe(1);
-    });
-
-    test("that MUSTER_NATS_SERVER names but does not exist is refused", async () => {
-      entry("test/demo/main.ts", demo);
-      const { exitCode, stderr } = await ready(["demo"], { MUSTER_NATS_SERVER: "/nowhere/nats-server" });
+  test("is fetched after apt's lists are renewed, where apt does not know it yet", async () => {
+    standInApt();
+    program("apt-cache", "true");
+    entry("test/demo/main.ts", demo);
+    const { exitCode, stderr } = await ready(["demo"]);
+    const asked = calls().filter((call) => call.startsWith("apt"));
+    if (process.getuid?.() === 0) {
+      expect(exitCode).toBe(0);
+      expect(asked).toEqual(["apt-get update -q", "apt-get download -q nats-server"]);
+    } else {
       expect(exitCode).toBe(1);
-      expect(stderr).toContain("MUSTER_NATS_SERVER names /nowhere/nats-server, which is not a program");
-    });
-  },
-);
+      expect(stderr).toContain("only root may renew apt's lists");
+    }
+  });
+
+  test("that cannot be fetched without apt is reported, with what to do", async () => {
+    entry("test/demo/main.ts", demo);
+    const { exitCode, stdout, stderr } = await ready(["demo"]);
+    expect({ exitCode, stdout }).toEqual({ exitCode: 1, stdout: "" });
+    expect(stderr).toContain("there is no apt-get here");
+    expect(stderr).toContain("sudo apt-get update && sudo apt-get install --no-install-recommends nats-server");
+  });
+
+  test("is fetched for a test file that uses it, and nothing is fetched for a pure one", async () => {
+    standInApt();
+    await ready(["generate"]); // installs
+    stage("vitest", 0);
+    put("test/pure.test.ts", 'import type { Server } from "./server.ts";');
+    put("test/bus.test.ts", 'import { start } from "./server.ts";');
+    put("test/server.ts", demo);
+    const downloads = () => calls().filter((call) => call.startsWith("apt"));
+    expect((await ready(["test", "test/pure.test.ts"])).exitCode).toBe(0);
+    expect(downloads()).toEqual([]);
+    await ready(["test", "test/bus"]);
+    expect(downloads()).toEqual(["apt-get download -q nats-server"]);
+  });
+
+  test("is needed only by a rehearsal, not by other commands of muster", async () => {
+    entry("controller/cli/main.ts", "console.log('ran')");
+    expect((await ready(["muster", "status"])).stdout).toBe("ran");
+    expect((await ready(["muster", "rehearse", "stop"])).exitCode).toBe(1);
+  });
+
+  test("that MUSTER_NATS_SERVER names but does not exist is refused", async () => {
+    entry("test/demo/main.ts", demo);
+    const { exitCode, stderr } = await ready(["demo"], { MUSTER_NATS_SERVER: "/nowhere/nats-server" });
+    expect(exitCode).toBe(1);
+    expect(stderr).toContain("MUSTER_NATS_SERVER names /nowhere/nats-server, which is not a program");
+  });
+});
 
 function start(args: readonly string[], env: Readonly<Record<string, string>> = {}) {
   const running = execa(process.execPath, [join(project, "test/setup/ready.mjs"), ...args], {

@@ -1,5 +1,7 @@
 /**
  * The interface for scripts: output and exit code of `npm run -s simulate`.
+ *
+ * @module-tag long
  */
 import { fileURLToPath } from "node:url";
 import { execa } from "execa";
@@ -18,7 +20,7 @@ test("a run over seeds ends with one line that counts them, and with 0 if no inv
   expect(exit).toBe(0);
 });
 
-test("a definition is simulated on the nodes of a cluster file", { tags: ["long"] }, async () => {
+test("a definition is simulated on the nodes of a cluster file", async () => {
   const locate = (file: string) => fileURLToPath(new URL(`../../${file}`, import.meta.url));
   const files = [
     "--definition",
@@ -31,9 +33,7 @@ test("a definition is simulated on the nodes of a cluster file", { tags: ["long"
   expect(exit).toBe(0);
 });
 
-test("a failing seed is reported line by line, with the command that reproduces it exactly", {
-  tags: ["long"],
-}, async () => {
+test("a failing seed is reported line by line, with the command that reproduces it exactly", async () => {
   const bug = ["--bug", "open-on-untokened-looks", "--product", "atscale"];
   const caught = await simulation(...bug, "--seeds", "1..9");
   expect(caught.exit).toBe(1);
@@ -50,7 +50,7 @@ test("a failing seed is reported line by line, with the command that reproduces 
   expect(replayed.exit).toBe(1);
 });
 
-test("a bug that is not caught ends 0; an unknown product, bug or range is bad usage", { tags: ["long"] }, async () => {
+test("a bug that is not caught ends 0; an unknown product, bug or range is bad usage", async () => {
   const { lines, exit } = await simulation(
     "--bug",
     "count-the-quorum-on-the-living",

@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { allProducts, loadProduct } from "./products/all.ts";
 import { catchBug, simulate } from "./simulate.ts";
 
-const SEEDS = process.env.MUSTER_LONG ? 10 : 5;
+const SEEDS = process.env.MUSTER_LONG ? 10 : 3;
 
 describe.each(await allProducts())("$name", { timeout: 600_000 }, (product) => {
   test("keeps every promise through storms, and most runs end done", async () => {

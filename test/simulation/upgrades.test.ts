@@ -1,4 +1,8 @@
-/** A definition changes while a run is open, on one host after the other and on the controller. */
+/**
+ * A definition changes while a run is open, on one host after the other and on the controller.
+ *
+ * @module-tag long
+ */
 import { expect, test } from "vitest";
 import { dice } from "./kernel/dice.ts";
 import { Operator } from "./operator.ts";

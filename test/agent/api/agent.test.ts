@@ -87,7 +87,9 @@ describe("a command", () => {
     expect(process.kill(daemon, "SIGKILL")).toBe(true);
   });
 
-  test("that writes 256 MB fills neither the disk nor the agent's memory, and the end of its output is kept", async () => {
+  test("that writes 256 MB fills neither the disk nor the agent's memory, and the end of its output is kept", {
+    tags: ["long"],
+  }, async () => {
     const before = peakBytes();
     await caller.execute("c.1/0/n1/flood/1");
     const ended = await caller.ended("c.1/0/n1/flood/1");

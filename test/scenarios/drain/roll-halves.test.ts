@@ -61,7 +61,7 @@ test("the nodes of one host are admitted together, and return in reverse order",
   expect(commands()).toEqual(["d stop", "e stop", "e start", "d start"]);
 });
 
-test("a debt lasts until the return, and the roll's reboot is left out", async () => {
+test("a debt lasts until the return, and the roll's reboot is left out", { tags: ["long"] }, async () => {
   const { fleet, harms } = ocientScene({ text: OC_SMALL });
   const { exits, commands } = await openCli(fleet);
   expect(await exits(0, "host drain l-1 --yes --with reboot")).not.toContain("rebooted");

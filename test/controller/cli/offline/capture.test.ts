@@ -38,7 +38,7 @@ describe("a capture of a rehearsal", { timeout: WITHIN_MS }, () => {
     return whatMatters(json(stdout));
   };
 
-  test("by the agents gives the same plan offline as live, for every procedure", async () => {
+  test("by the agents gives the same plan offline as live, for every procedure", { tags: ["long"] }, async () => {
     const file = join(dir, "agents.capture");
     const taken = await muster(["capture", "bi-prod", "--controller", on.stage.address, "--to", file]);
     expect(taken).toMatchObject({ exit: 0, stdout: "" });

@@ -139,7 +139,7 @@ it("ends with 5 at a failed command, and starts nothing after it", {
   expect(code).toBe(5);
 });
 
-it("prints a refused plan and ends with 3", { timeout: TIMEOUT_MS }, async () => {
+it("prints a refused plan and ends with 3", { tags: ["long"], timeout: TIMEOUT_MS }, async () => {
   const { code, stdout } = await rehearse(SMALL, "roll", "-f", "FILE", "--speed", "40");
   expect(stdout).toContain("REFUSED");
   expect(stdout).toMatch(/commands +0/);
@@ -180,7 +180,7 @@ it("lists the faults without a cluster file", { timeout: TIMEOUT_MS }, async () 
 
 it.each(["SIGKILL", "SIGTERM"] as const)(
   "leaves no process and no stage behind when ended by %s",
-  { timeout: TIMEOUT_MS },
+  { tags: ["long"], timeout: TIMEOUT_MS },
   async (signal) => {
     const child = start(SMALL, "restart", "-f", "FILE", "--speed", "20", "-o", "json");
     if (child.pid === undefined || !child.stderr) throw new Error("not started");

@@ -193,7 +193,7 @@ test("a backup holds up its node until it is seen to have ended, and a long tran
   expect((await fleet.settled()).life).toMatchObject(DONE);
 });
 
-test("a backup that outlasts its limit pauses a stop before anything is down", async () => {
+test("a backup that outlasts its limit pauses a stop before anything is down", { tags: ["long"] }, async () => {
   const { fleet, hosts } = stage("backup n3");
   await fleet.start("stop");
   expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "backup-ends" });

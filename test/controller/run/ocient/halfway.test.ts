@@ -36,7 +36,9 @@ describe.each([
 });
 
 describe("a controller killed", () => {
-  test("at any event of a start is followed by one that finishes it, and nothing is started twice", async () => {
+  test("at any event of a start is followed by one that finishes it, and nothing is started twice", {
+    tags: ["long"],
+  }, async () => {
     const total = await (async () => {
       const scene = ocientScene({ text: OC_SMALL, start: "stopped" });
       await done(scene, "start");

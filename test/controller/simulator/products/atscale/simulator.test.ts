@@ -1,3 +1,4 @@
+/** @module-tag long */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
@@ -132,7 +133,7 @@ it("forgets a listing whose caller was killed while it hung, and keeps answering
   expect((await run(dir, "e2", "postgres_nodes")).exit).toBe(0);
 });
 
-it("answers many callers at once, each with its own reply", { tags: ["long"] }, async () => {
+it("answers many callers at once, each with its own reply", async () => {
   await using world = await realWorld();
   const { dir, nodes } = world.config;
   const calls = Array.from({ length: 80 }, (_, i) => Object.keys(nodes)[i % 4] ?? "");
