@@ -167,8 +167,6 @@ function foundCluster(scene: Scene, node: string, action: string): boolean {
   );
   const founding = phases.filter(({ on }) => on !== "all" && on.is === binding);
   if (binding === undefined || founding.length === 0 || !candidatesOf(world, binding).includes(node)) return false;
-  // A hook that joining nodes run too only tells a node whom to follow: the start after it founds the cluster.
-  if (founding.length < phases.length && phases.every(({ before }) => before === action)) return false;
   const others = candidatesOf(world, binding).filter((one) => one !== node && !world.setup.leftOut.includes(one));
   const serving = others.find((one) => isUp(world, one));
   if (serving !== undefined) {
@@ -178,6 +176,9 @@ function foundCluster(scene: Scene, node: string, action: string): boolean {
     return false;
   }
   const newer = others.find((one) => hostOf(world, one).writes > hostOf(world, node).writes || hasOwnWrite(world, one));
+  // A hook that joining nodes run too only tells a stale node whom to follow. Its start is judged next.
+  const isSharedHook = founding.length < phases.length && phases.every(({ before }) => before === action);
+  if (newer !== undefined && isSharedHook) return false;
   if (newer !== undefined) harm(scene, "stale-first", node, `${action} on ${node}, which lacks writes of ${newer}`);
   world.bound[binding] = node;
   return true;
