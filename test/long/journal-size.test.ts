@@ -40,7 +40,8 @@ test("a long journal comes back byte for byte", { timeout: 600_000 }, async () =
     {},
   );
   await fleet.startNats();
-  await fleet.startController();
+  // It first writes every event back to NATS, one at a time.
+  await fleet.startController("c1", { leadsWithinMs: 400_000 });
   const { stdout } = await execa("du", ["-sk", "c1/journal", "jetstream", "saved"], { cwd: fleet.dir });
   console.log(`${RUNS} runs, leading after ${Math.round(performance.now() - began)} ms; KiB:\n${stdout}`);
   expect((await runMuster(fleet, "audit export bi")) === before).toBe(true);

@@ -48,6 +48,7 @@ procedures:
 `;
 
 export interface StartOptions {
+  readonly leadsWithinMs?: number;
   /** How far the process's clock is off. */
   readonly clockMs?: number;
   /** Replaces keys of its configuration. */
@@ -170,17 +171,20 @@ export class TestFleet {
       agents: { addresses: Object.fromEntries(this.#hosts.map((host) => [host, this.addressOf(host)])) },
     };
     await this.#start(name, "controller/main.ts", settings, options);
-    await this.leads(name);
+    await this.leads(name, options.leadsWithinMs);
   }
 
-  async leads(name = "c1"): Promise<void> {
+  async leads(name = "c1", timeout = PATIENTLY.timeout): Promise<void> {
     const root = this.root(name);
-    await vi.waitFor(async () => {
-      const { epoch, degraded, clusters } = await root.call("GetStatus", { cluster: "" });
-      expect({ leads: Number(epoch) > 0, degraded, clusters: clusters.length }).toEqual({
-        ...{ leads: true, degraded: "", clusters: 1 },
-      });
-    }, PATIENTLY);
+    await vi.waitFor(
+      async () => {
+        const { epoch, degraded, clusters } = await root.call("GetStatus", { cluster: "" });
+        expect({ leads: Number(epoch) > 0, degraded, clusters: clusters.length }).toEqual({
+          ...{ leads: true, degraded: "", clusters: 1 },
+        });
+      },
+      { ...PATIENTLY, timeout },
+    );
   }
 
   async startAgent(host: string, options: StartOptions = {}): Promise<void> {
