@@ -3,7 +3,7 @@
  * the parsers of products, which a clone finds by their place, become a list.
  */
 import { globSync } from "node:fs";
-import { dirname, join, relative } from "node:path";
+import { dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Plugin } from "rolldown";
 
@@ -17,7 +17,8 @@ export function placed(): Plugin {
     name: "placed",
     load: (id) => (id === join(ROOT, "shared/parsers/bundled-readers.ts") ? bundledReaders() : null),
     transform: (code, id) => {
-      const path = JSON.stringify(relative(ROOT, id));
+      // The id of the bundler's own module is no absolute path: the working directory must not get into it.
+      const path = JSON.stringify(relative(ROOT, resolve(ROOT, id)));
       const folder = JSON.stringify(dirname(id).slice(id.lastIndexOf("node_modules/")));
       if (!id.includes("/node_modules/"))
         return code

@@ -69,7 +69,7 @@ test.each(["muster-agent", "muster-controller", "muster"])("%s runs from what is
 
 test("the same sources always give the same files, which do not tell where the clone was", { tags: ["long"] }, () => {
   const again = join(root, "again");
-  execFileSync(process.execPath, [join(CLONE, "systemd/bundle.ts"), again, "agent", "controller"]);
+  execFileSync(process.execPath, [join(CLONE, "systemd/bundle.ts"), again, "agent", "controller"], { cwd: "/" });
   const lib = join(root, "usr/lib/muster");
   expect(
     execaSync(
