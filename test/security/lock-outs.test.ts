@@ -66,7 +66,7 @@ test("one agent obeys only an epoch that no controller can reach", async () => {
   await stopsTheCluster();
 });
 
-test("NATS was started with an old list of users", { tags: ["long"] }, async () => {
+test("NATS was started with an old list of users", async () => {
   const users = join(fleet.dir, "users.conf");
   await fleet.stopNats();
   // With keys that nobody has any more.
@@ -77,9 +77,7 @@ test("NATS was started with an old list of users", { tags: ["long"] }, async () 
   await stopsTheCluster();
 });
 
-test("a host was off for a year, and another controller has taken the place of the one that it knew", {
-  tags: ["long"],
-}, async () => {
+test("a host was off for a year, and another controller has taken the place of the one that it knew", async () => {
   await fleet.stop("h1");
   await fleet.stop("c1");
   await fleet.enrol("controller", "c2");
