@@ -176,7 +176,7 @@ function foundCluster(scene: Scene, node: string, action: string): boolean {
     return false;
   }
   const newer = others.find((one) => hostOf(world, one).writes > hostOf(world, node).writes || hasOwnWrite(world, one));
-  // A hook that joining nodes run too only tells a stale node whom to follow. Its start is judged next.
+  // Replicas run this hook too, and it only sets their master. On a stale node the harm is the start, not the hook.
   const isSharedHook = founding.length < phases.length && phases.every(({ before }) => before === action);
   if (newer !== undefined && isSharedHook) return false;
   if (newer !== undefined) harm(scene, "stale-first", node, `${action} on ${node}, which lacks writes of ${newer}`);
