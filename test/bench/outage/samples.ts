@@ -1,4 +1,5 @@
 /** What is measured of a restart or roll, and the table of medians (pure). */
+import type { TimeTotals } from "../../../shared/wire/generated/muster/controller/v1/TimeTotals.ts";
 import { figures } from "../figures.ts";
 import { markdownTable } from "../table/markdown.ts";
 
@@ -26,7 +27,7 @@ export interface Sample extends Trial {
   /** For profiles: what the contender printed, and Muster's log of the run. */
   readonly output: string;
   readonly log?: unknown;
-  readonly timeline?: unknown;
+  readonly timeline?: { readonly times: TimeTotals } | null;
 }
 
 /** By each node's main process before and after; "0" where it has none. */
@@ -56,6 +57,7 @@ const HEAD = [
   "failed writes (most)",
   "lost writes",
   "load",
+  "startup, commands, database, Muster s",
 ];
 
 /** Medians of the samples with the same outcome; lost writes are summed. */
@@ -81,9 +83,20 @@ function formatRuns(samples: readonly Sample[]): string {
     [...Map.groupBy(ofCase, ({ contender, outcome }) => `${contender} ${outcome}`).values()].map((group, i) => [
       i === 0 ? title : "",
       ...formatGroup(group),
+      formatParts(group),
     ]),
   );
   return markdownTable(HEAD, rows);
+}
+
+/** Startup includes the plan: it is the time outside the run's timeline. Only Muster has a timeline. */
+function formatParts(group: readonly Sample[]): string {
+  const parts = group.flatMap(({ totalMs, timeline }) => {
+    const times = timeline?.times;
+    return times ? [[totalMs - times.totalMs, times.commandMs, times.databaseMs, times.musterMs]] : [];
+  });
+  const medians = parts[0]?.map((_, i) => figures(parts.map((ofSample) => ofSample[i] ?? 0)).p50) ?? [];
+  return medians.map((ms) => (ms / 1000).toFixed(1)).join(", ");
 }
 
 function formatGroup(group: readonly Sample[]): string[] {
