@@ -8,6 +8,7 @@ import { fromServiceError } from "../../shared/grpc/channel.ts";
 import { isAlive } from "../../shared/proc-stat.ts";
 import { muster } from "../controller/cli/support/run-cli.ts";
 import { BI_PROD } from "../scenarios/atscale-clusters.ts";
+import { sortedFromEnd } from "../support/begun.ts";
 import { direct, eventually, leaderOf, type Rehearsed, rehearsed } from "../support/rehearsed.ts";
 
 /** The vendor's order (S3 to S7), with bi-03 leading. */
@@ -35,7 +36,8 @@ async function unharmed(scene: Rehearsed, expected: readonly string[] = RESTART)
     run = await scene.settled();
   }
   expect(run.state, run.sentence).toBe("done");
-  expect(await scene.begun()).toEqual(expected);
+  // The two query engines start in parallel. Every other command has its place.
+  expect(sortedFromEnd(await scene.begun(), expected === RESTART ? 2 : 0)).toEqual(expected);
   const judged = await scene.stage.judge();
   expect(judged.twice).toEqual([]);
   expect(judged.harm).toEqual([]);
