@@ -4,7 +4,7 @@
  */
 import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
 import type { ActionDefinition, Definition } from "../../../shared/definition/schema.ts";
-import { type ObservationStore, observationKey } from "../../observations/observation-store.ts";
+import { type ObservationStore, type ObservedNode, observationKey } from "../../observations/observation-store.ts";
 import { type ClusterSnapshot, evaluateState, goalOf, moving, readNow } from "../../plan/node-states.ts";
 import type { PlannedNode } from "../../plan/plan-types.ts";
 import { probesOn } from "../../plan/required-probes.ts";
@@ -20,6 +20,9 @@ interface LastSeen {
   readonly wasStopped: boolean;
   /** Its host's boot id, and the main processes of its units. */
   readonly instance: string;
+  /** The node's observations, and their count of changes, when `instance` was read from them. */
+  readonly observed: ObservedNode | undefined;
+  readonly changes: number | undefined;
   /** When its start was first seen. A node that keeps restarting keeps this time. */
   readonly startedAt: number | null;
 }
@@ -49,10 +52,14 @@ export function findStartingNodes(
       if (last) after.set(node.name, last);
       continue;
     }
-    const instance = readInstance(snapshot, node, observations);
+    const observed = observations.nodes.get(`${cluster.name}/${node.name}`);
+    const changes = observed?.changes;
+    // Between two calls most of thousands of nodes have sent nothing.
+    const isUnchanged = last !== undefined && last.observed === observed && last.changes === changes;
+    const instance = isUnchanged ? last.instance : readInstance(snapshot, node, observations);
     const isNew = last !== undefined && (last.wasStopped || last.instance !== instance);
     const startedAt = isAtRest ? null : (last?.startedAt ?? (isNew || isNow === "moving" ? now : null));
-    after.set(node.name, { wasStopped: isNow === "stopped", instance, startedAt });
+    after.set(node.name, { wasStopped: isNow === "stopped", instance, observed, changes, startedAt });
     if (startedAt !== null) starting.set(node.name, { forMs: now - startedAt, limitMs });
   }
   return starting;
@@ -76,10 +83,10 @@ function mayComeUp(
   actions: readonly ActionDefinition[],
   isNow: PlannedNode["isNow"],
 ): boolean {
-  if (moving(snapshot, node, "stop")) return false;
   const isUnderway = ({ underway }: ActionDefinition): boolean =>
     underway === undefined ? isNow === "partial" : evaluateState(snapshot, node, underway).verdict.holds === "yes";
   if (isNow !== "moving" && !actions.some(isUnderway)) return false;
+  if (moving(snapshot, node, "stop")) return false;
   const up = goalOf(snapshot.definition, "start");
   const hasFailed = snapshot.definition.conditions[up ?? ""]?.failed?.some(
     ({ on, that }) => (on?.some((role) => node.roles.includes(role)) ?? true) && readNow(snapshot, node.name, that),
