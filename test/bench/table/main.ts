@@ -4,6 +4,8 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { loadavg } from "node:os";
 import { fileURLToPath } from "node:url";
+import { PEERS } from "../peers/peers.ts";
+import { installLine, missingOf, SSH } from "../peers/programs.ts";
 import { machine } from "../report.ts";
 import { runBench } from "../run-bench.ts";
 import { markdownTable, replaceBetween } from "./markdown.ts";
@@ -11,6 +13,12 @@ import { measureParts } from "./parts.ts";
 import { restartRows, rowsOf } from "./rows.ts";
 
 const root = new URL("../../../", import.meta.url);
+
+const missing = missingOf([...SSH, ...PEERS.flatMap(({ needs }) => needs)]);
+if (missing) {
+  console.error(`The tables compare with tools that are not installed:\n  ${installLine(missing.packages)}`);
+  process.exit(1);
+}
 
 await runBench(async ({ say, signal }) => {
   const { cores, node, loadBefore } = machine(loadavg()[0] ?? 0);
