@@ -11,6 +11,8 @@ import type { Fault } from "../report/results.ts";
 import type { Drilled } from "./drilled.ts";
 
 const RUN_WITHIN_MS = 15 * 60_000;
+/** The exit code of timeout(1). */
+const TIMED_OUT = 124;
 const MOST_PAUSES = 5;
 const BEGIN_WITHIN_MS = 3 * 60_000;
 const BETWEEN_TRIES_MS = 10_000;
@@ -73,13 +75,16 @@ async function begin(hosts: Hosts, admin: string, cluster: string, typed: string
 /** Until it ends or pauses. */
 async function follow(hosts: Hosts, admin: string, cluster: string, onPhase: (index: number) => void): Promise<void> {
   const [file = "", ...args] = hosts.entering(admin);
-  const options = { reject: false, stdin: "ignore", stderr: "ignore", timeout: RUN_WITHIN_MS } as const;
-  const watching = execa(file, [...args, "muster", "watch", cluster], options);
+  const options = { reject: false, stdin: "ignore", stderr: "ignore" } as const;
+  // On the host: a signal from here would end only the program that enters it.
+  const watching = execa(file, [...args, "timeout", `${RUN_WITHIN_MS / 1000}`, "muster", "watch", cluster], options);
   for await (const line of createInterface({ input: watching.stdout })) {
     const phase = /\bphase=(\d+)\//.exec(line);
     if (phase) onPhase(Number(phase[1]));
   }
-  if ((await watching).timedOut) throw new Error(`${cluster}: no end within ${RUN_WITHIN_MS / 60_000} minutes`);
+  if ((await watching).exitCode !== TIMED_OUT) return;
+  const { stdout } = await muster(hosts, admin, `why ${cluster}`);
+  throw new Error(`${cluster}: no end within ${RUN_WITHIN_MS / 60_000} minutes\n${stdout}`);
 }
 
 /** The first offered choice that overrides nothing, then the next one; in the end it is given up. Roles that have moved are accepted. */

@@ -18,7 +18,9 @@ export function judgeEachTest(hosts: Hosts, database: Database): void {
     if (task.result?.state === "fail") return console.log((await muster(hosts, `log ${database.cluster}`)).stdout);
     const { acknowledged, missing, twice } = await judge(hosts, database);
     const onProxy = await listCommands(hosts, [PROXY]);
-    expect({ missing, twice, drained: await listDrained(hosts) }).toEqual({ missing: [], twice: [], drained: [] });
+    const drained = await listDrained(hosts);
+    if (drained.length > 0) console.log((await muster(hosts, `log ${database.cluster}`)).stdout);
+    expect({ missing, twice, drained }).toEqual({ missing: [], twice: [], drained: [] });
     expect(onProxy).toEqual([...new Set(onProxy)]);
     Object.assign(task.meta, { writes: { acknowledged, missing: missing.length } });
   }, LIMIT.timeout);
