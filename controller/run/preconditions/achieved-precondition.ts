@@ -1,6 +1,6 @@
 /**
- * Checks before each command that everything the run has achieved still holds, with observations as recent as a gate
- * needs.
+ * Checks before each command, and while a check waits, that everything the run has achieved still holds, with
+ * observations as recent as a gate needs.
  */
 import { spokenState } from "../../plan/node-states.ts";
 import { scaledDeadline } from "../decide/deadlines.ts";
@@ -8,8 +8,8 @@ import type { Decision, DecisionInput, Effect } from "../decide/decision.ts";
 import { pause } from "../decide/pause-run.ts";
 import { REVERIFY_WITHIN_MS } from "../decide/reverify.ts";
 import { awaitsCurrentNode, evaluateNode } from "../decide/step/evaluate-node.ts";
-import type { Run } from "../model/run.ts";
-import { shortList } from "../model/truncate-evidence.ts";
+import type { Run, RunPhase } from "../model/run.ts";
+import { shortList, truncateEvidence } from "../model/truncate-evidence.ts";
 
 /** Null if the next command may run. */
 export function recheckAchieved(run: Run, input: DecisionInput): Decision | null {
@@ -37,6 +37,24 @@ export function recheckAchieved(run: Run, input: DecisionInput): Decision | null
   }
   const sentence = `Before the next command, checking that the steps done so far still hold: waiting for ${shortList(waiting, "; ")}.`;
   return { sentence, timers, effects: probeRequests };
+}
+
+/**
+ * A check may wait in vain for a node that it has passed, or does not cover. Pauses if such a node has lost what the run
+ * achieved there, and a `blocked` clause of the check holds on it. Requests no probes: heartbeats show it.
+ */
+export function pauseIfBlocked(run: Run, input: DecisionInput, { plan }: RunPhase): Decision | null {
+  const { blocked = [] } = input.definition.conditions[plan.until ?? ""] ?? {};
+  if (plan.kind !== "check" || blocked.length === 0 || (plan.enough ?? []).length > 0) return null;
+  for (const [node, { condition }] of run.achieved) {
+    const { holds } = evaluateNode(run, input, node, condition, 0).verdict;
+    if (holds === "yes" || holds === "unknown") continue;
+    const { verdict } = evaluateNode(run, input, node, plan.until, 0);
+    if (verdict.holds !== "hopeless" || verdict.passesWhen === undefined) continue;
+    const reason = `${plan.name} cannot end without ${node}: ${truncateEvidence(verdict.evidence)}`;
+    return pause(input, "blocked", reason, node, null, { passesWhen: verdict.passesWhen, override: null });
+  }
+  return null;
 }
 
 function everything(run: Run): [node: string, condition: string][] {

@@ -140,6 +140,8 @@ values:
     let:
       hasOwnConfig: 'p.arguments.config == null ? unknown("the owner of " + p.name + " pid " + string(p.pid) + " is unknown") : p.arguments.config == config.path'
     is: processes.processes.filter(p, p.name in ["memsqld", "memsqld_safe"] && (size(nodes.nodes) == 1 || has(p.inContainer) || @hasOwnConfig))
+  # memsqld_safe starts a memsqld that crashed. After a loss of power neither runs, and only an enabled unit starts them.
+  lost: '!@running && size(@programs) == 0 && unit.UnitFileState != "enabled"'
   pid: '@programs.filter(p, p.name == "memsqld")[0].pid'
   recovered: databases.databases.filter(d, d.state in option.recoveredStates)
   tally: string(size(@recovered)) + "/" + string(size(databases.databases)) + " databases recovered"
@@ -426,6 +428,7 @@ conditions:
         says: '"memsqld runs"'
         else: '"stopped"'
         source: "1"
+    failed: &gone [{ that: "@lost", says: '"stopped: neither memsqld nor memsqld_safe runs"' }]
 
   connectable:
     says: running and connectable
@@ -448,6 +451,7 @@ conditions:
       - that: '@me.role in ["aggregator", "leaf"]'
         on: [master-aggregator]
         says: '"it is not the master, but the cluster file declares it so"'
+    failed: *gone
     flaps: { of: "@pid", most: 1 }
     steady: { looks: 2, apart: 50ms }
 
@@ -470,9 +474,8 @@ conditions:
           ? "recovered (all databases pending)" : "recovered (" + @tally + ")"
         else: '@tally + ", " + databases.databases.filter(d, !(d.state in option.recoveredStates)).map(d, d.name + " " + d.state).join(", ")'
         source: "T: leaves fully recovered; 5: pending, since nothing attaches partitions while the master is down"
-    # memsqld_safe starts a memsqld that crashed. After a loss of power neither runs, and only an enabled unit starts them.
     blocked: &lost
-      - that: '!@running && size(@programs) == 0 && unit.UnitFileState != "enabled"'
+      - that: "@lost"
         says: '"stopped, though it was started: neither memsqld nor memsqld_safe runs"'
         passesWhen: "it runs again: abort this run, then start the cluster once more, which keeps what runs"
     hopeless:

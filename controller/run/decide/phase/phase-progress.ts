@@ -5,7 +5,7 @@ import { bindingOf } from "../../../plan/phases/select.ts";
 import { copyOnce } from "../../edit-maps.ts";
 import { isOver, type OpenCommand, type Run, type RunPhase, type Step } from "../../model/run.ts";
 import { listed } from "../../model/truncate-evidence.ts";
-import { recheckAchieved } from "../../preconditions/achieved-precondition.ts";
+import { pauseIfBlocked, recheckAchieved } from "../../preconditions/achieved-precondition.ts";
 import { checkBeforeStop, listChecksAhead } from "../../preconditions/checks-precondition.ts";
 import { checkRequirements, missingMeanwhile } from "../../preconditions/requirements-precondition.ts";
 import { checkRoles } from "../../preconditions/roles-precondition.ts";
@@ -79,6 +79,9 @@ function together(run: Run, input: DecisionInput, phase: RunPhase, index: number
   }
   const pausing = decided.find((step) => step.pauses);
   if (pausing) return { sentence: sentenceOf(pausing), timers, effects: pausing.effects };
+  const advances = decided.some((step) => step.effects.some(isAppend));
+  const inVain = advances ? null : pauseIfBlocked(run, { ...input, timers }, phase);
+  if (inVain) return inVain;
   const waits = nodes.filter((node, i) => isWaiting(phase.steps.get(node)) && !decided[i]?.effects.some(isAppend));
   const meanwhile = missingMeanwhile(run, { ...input, timers }, phase, waits);
   if (meanwhile.pauses) return meanwhile.pauses;
@@ -103,7 +106,7 @@ function together(run: Run, input: DecisionInput, phase: RunPhase, index: number
     ...issued.flatMap((step) => step.effects),
     ...meanwhile.probeRequests,
     ...(waits.some((node) => phase.steps.get(node)?.is === "ended") ? listChecksAhead(run, at, index) : []),
-    ...(decided.some((step) => step.effects.some(isAppend)) ? [] : listEarlyProbes(run, at, phase, nodes)),
+    ...(advances ? [] : listEarlyProbes(run, at, phase, nodes)),
   ];
   const waiting = decided.filter((step) => step.effects.length === 0 || !step.issues);
   const shown = new Set(issued.length > 0 ? issued : waiting.length > 0 ? waiting : decided);

@@ -67,13 +67,17 @@ test.each(["stop", "start"])(
 test.each([
   ["start", "l2", "Leaves recovered"],
   ["start", "m1", "As found"],
+  // Only the master is checked in this phase.
+  ["start", "l2", "As found"],
   ["start", "m1", "Partitions counted"],
   ["roll", "l2", "Settled"],
 ])("a %s pauses once the host of %s is back from a reboot in the phase %s", async (verb, node, name) => {
   const scene = singlestoreScene({ text: WH_PAIR, start: verb === "start" ? "stopped" : "up" });
   const { fleet } = scene;
   const { phases } = await fleet.start(verb);
-  const index = phases.findIndex((phase) => phase.name.includes(name) && phase.nodes.includes(node));
+  const index = phases.findIndex(
+    (phase) => phase.name.includes(name) && (verb === "start" || phase.nodes.includes(node)),
+  );
   await fleet.journalled(name, (event) => event.type === "phase-began" && event.phase === index);
   fleet.host(node).losePower(20_000);
   await fleet.pass(90_000);
@@ -82,4 +86,19 @@ test.each([
   await fleet.ask({ do: "abort", who: "ann", reason: "rebooted" });
   await fleet.settled();
   expect(await done(scene, "start")).toMatch(/^UP: every node/);
+});
+
+test.each(["l2", "m1"])("a start pauses if %s loses its power between its command and the check", async (node) => {
+  const scene = singlestoreScene({ text: WH_PAIR, start: "stopped" });
+  const { fleet } = scene;
+  await fleet.start("start");
+  await fleet.journalled("its end", (event) => event.type === "command-ended" && event.id.includes(node));
+  fleet.host(node).losePower(20_000);
+  await fleet.pass(90_000);
+  const reason = expect.stringContaining("neither memsqld nor memsqld_safe runs");
+  expect(fleet.log.at(-1)?.event).toMatchObject({ type: "paused", node, reason });
+  await fleet.ask({ do: "retry", who: "ann", node });
+  await fleet.settled();
+  expect(fleet.log.at(-1)?.event).toMatchObject({ type: "run-ended", how: "done" });
+  clean(scene);
 });
