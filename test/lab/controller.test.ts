@@ -18,10 +18,7 @@ describeOnRealHosts("an installed controller on a real host", () => {
   let lab: Lab;
   beforeAll(async () => {
     lab = await bootNodes(2);
-    for (const host of ["n1", "n2"])
-      await lab.run(host, ["env", `MUSTER_PROGRAMS=${process.env.MUSTER_PROGRAMS ?? ""}`, INSTALL, "controller"], {
-        deadlineMs: INSTALL_DEADLINE_MS,
-      });
+    for (const host of ["n1", "n2"]) await install(host, "controller");
     // Where the distribution's package installs it.
     await lab.copy(await findNatsServer(), "n1", "/usr/sbin/nats-server", "755");
   });
@@ -74,7 +71,8 @@ describeOnRealHosts("an installed controller on a real host", () => {
       await lab.write("n1", "/etc/muster/products.d/door/product.yaml", PRODUCT.replace("phases: [", rollCall));
       await shell(`systemctl start ${NATS}`);
       await lab.write("n1", "/tmp/shop.yaml", "cluster: shop\nproduct: door\nnodes: { n1: { roles: [main] } }\n");
-      await shell(`${INSTALL} agent; mkdir -p /var/empty; touch /var/empty/n1`);
+      await install("n1", "agent");
+      await shell("mkdir -p /var/empty; touch /var/empty/n1");
       await vi.waitFor(() => shell("muster apply -f /tmp/shop.yaml"), SOON);
       await shell("muster host add n1 | muster-agent join n1:7410");
       await shell("systemctl mask muster-commands.slice; systemctl start muster-agent");
@@ -107,6 +105,12 @@ describeOnRealHosts("an installed controller on a real host", () => {
       SOON,
     );
   });
+
+  /** From the programs that the test run has built: building them again takes half of the deadline. */
+  async function install(host: string, role: string): Promise<void> {
+    const built = `MUSTER_PROGRAMS=${process.env.MUSTER_PROGRAMS ?? ""}`;
+    await lab.run(host, ["env", built, INSTALL, role], { deadlineMs: INSTALL_DEADLINE_MS });
+  }
 
   async function applyAt(node: string, cluster: string): Promise<void> {
     const text = `cluster: ${cluster}\nproduct: atscale\nnodes: { n1: { roles: [coordinator, engine] } }\n`;
