@@ -4,8 +4,10 @@
 import { verifyJournal } from "../../../controller/journal/audit/verify-journal.ts";
 import { parseSubject } from "../../../controller/journal/journal-entry.ts";
 import { JOURNAL_STREAM } from "../../../controller/journal/streams.ts";
+import type { RunEvent } from "../../../controller/run/model/run-events.ts";
 import { ALL_JOURNAL } from "../../../shared/subjects.ts";
 import type { Storm } from "../blows.ts";
+import type { LogBook } from "./log-book.ts";
 import { findSubject } from "./relied.ts";
 
 export function judgeEnd({ stage, operator, rough }: Storm): void {
@@ -32,13 +34,23 @@ export function judgeEnd({ stage, operator, rough }: Storm): void {
   const known = new Set(stage.leader?.office?.facts(stage.scene.cluster).debts.map((debt) => debt.node));
   for (const node of world.switchedOff?.() ?? []) {
     const byMuster = witness.starts.some(({ id }) => {
-      const [, , , action = ""] = id.split("/");
-      return findSubject(id) === node && model.definition.actions[action]?.owes !== undefined;
+      const [ofRun = "", , , action = ""] = id.split("/");
+      const owes = findSubject(id) === node && model.definition.actions[action]?.owes !== undefined;
+      return owes && !isLeftToPerson(witness.logs, ofRun);
     });
     if (byMuster && !debts.has(node)) witness.fault(`debt: ${node} was switched off and nobody owes it`);
     if (byMuster && !known.has(node))
       witness.fault(`debt: ${node} was switched off and the controller knows of no debt`);
   }
+}
+
+/** The limit in architecture.md: the debts of a run that had ended when NATS lost it are unknown, and the next plan says so. */
+function isLeftToPerson(logs: LogBook, run: string): boolean {
+  const warns = (event: RunEvent): boolean =>
+    event.type === "run-created" && event.plan.warnings.some((text) => text.includes(`run ${run}, which is missing`));
+  const lost = logs.of(run);
+  const hadEnded = lost.listEvents().some(({ type }) => type === "run-ended");
+  return lost.lacksEvents && hadEnded && logs.all().some((log) => log.listEvents().some(warns));
 }
 
 export function judgeChain({ nats, witness, leader }: Storm["stage"]): void {

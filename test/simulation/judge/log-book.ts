@@ -124,6 +124,9 @@ export class Log {
     return !own.body.includes(hashOf(before.body)) || (this.#orphans.has(n - 1) && !own.knewOrphan);
   }
 
+  /** All that were ever in it, lost ones too. */
+  listEvents = (): RunEvent[] => [...this.#known.values()].map(({ event }) => event);
+
   /** Whether an event that was once in the stream has not come back. */
   get lacksEvents(): boolean {
     return this.#known.size > this.#events.size;
