@@ -70,7 +70,8 @@ test("a quiesce that a query holds cancels it if a person chose that", LIMITS, a
   const begun = await scene.begun();
   expect(begun.map((command) => command.replace(/[0-9a-f-]{36}/, "ID"))).toEqual([
     "f-1 quiesce rolehostd",
-    "s-1 cancel ID",
+    // On the SQL node that listed the query first.
+    expect.stringMatching(/^s-[12] cancel ID$/),
   ]);
   await clean(scene);
 });
