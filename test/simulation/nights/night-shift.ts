@@ -90,12 +90,35 @@ export class NightShift extends Operator {
             : ({ do: "resume", who: WHO, accept: [] } as const);
       void this.#call((leader) => leader.request(run.id, request));
     }
+    for (const cluster of this.listDownClusters()) if (!office?.occupied(cluster)) this.#startCluster(cluster);
     for (const { id, life, steps } of office?.orders.all() ?? []) {
       if (life.is !== "paused") continue;
       const host = steps[life.step ?? -1]?.host ?? "";
+      if (life.rule === "cluster-down" && this.listDownClusters().length > 0) continue;
       if (life.reason.includes("reboot it yourself")) this.#world.stage.hosts.get(host)?.losePower();
       void this.#call((leader) => leader.orders.request(id, { do: "resume", who: WHO }));
     }
+  }
+
+  /** Clusters in which a paused order has found no node to join, and none is up yet. */
+  listDownClusters(): string[] {
+    const { stage, isUp } = this.#world;
+    const named = (stage.leader?.office?.orders.all() ?? []).flatMap(({ life, steps }) => {
+      const step = life.is === "paused" && life.rule === "cluster-down" ? steps[life.step ?? -1] : undefined;
+      return step && "cluster" in step ? [step.cluster] : [];
+    });
+    const up = Object.keys(stage.scene.hosts).filter(isUp);
+    return [...new Set(named)].filter((cluster) => !up.some((node) => node.startsWith(`${cluster}-`)));
+  }
+
+  /** Follows the advice of that pause. */
+  #startCluster(cluster: string): void {
+    const options = { overrides: ["host-drained"], without: [], leader: null };
+    const request = { cluster, verb: "start", options, pin: "", who: WHO, ticket: "", onPause: "ask" } as const;
+    void this.#call(async (leader) => {
+      const { plan } = await leader.start({ ...request, reason: "every node is down" });
+      this.#world.stage.say(`start ${cluster}: ${plan.refused.map(({ message }) => message).join("; ") || "accepted"}`);
+    });
   }
 
   /** Null without an answer. Somebody else runs the clock. */

@@ -125,7 +125,8 @@ class Night implements Storm {
 
   async #attend(): Promise<void> {
     const office = this.stage.leader?.office;
-    for (const [name, host] of this.stage.hosts)
+    // Nobody starts nodes by hand while Muster is asked to start their cluster.
+    for (const [name, host] of this.operator.listDownClusters().length > 0 ? [] : this.stage.hosts)
       if (office && host.powered && !office.drainedHosts().has(name))
         for (const node of this.#world.nodesOn(name)) if (this.judge.fallen.has(node)) this.#world.startByHand(node);
     // Faults have made a host take longer than any window is.
