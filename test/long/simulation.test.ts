@@ -30,6 +30,19 @@ test.each(products)("$name keeps every promise through random storms", LONG, asy
   }
 });
 
+test.each([
+  ["patroni", 37592323, "the leader loses power right before a replica's start"],
+  ["singlestore", 56680675, "NATS loses a run that has ended with a debt"],
+])("%s, seed %i, stays within the documented limits: %s", LONG, async (name, seed) => {
+  expect((await simulate(seed, await loadProduct(name))).faults).toEqual([]);
+});
+
+test("a patch whose cluster has lost every node ends after the start that its pause advises", LONG, async () => {
+  const trace: string[] = [];
+  expect((await simulateNight(17060880, { tell: (line) => trace.push(line) })).faults).toEqual([]);
+  expect(trace).toContainEqual(expect.stringContaining("start db: accepted"));
+});
+
 test.each(products)(
   "a restart of $name survives a crash at the first and the last call of each kind",
   LONG,

@@ -13,12 +13,15 @@ import type { Yield } from "../../../shared/state/observation.ts";
 import { type Dice, dice } from "../kernel/dice.ts";
 import { buildScene, drawSpeed, type ProductModel, type ProductScene, writeCluster } from "./model.ts";
 import { HOST_FAULTS, ModelHosts } from "./model-hosts.ts";
+import { NOBODY_KNEW_MS } from "./running-model.ts";
 
 const SPEED = 3;
 const VERBS = ["restart", "stop", "start", "roll"];
 
 export class AnyHosts extends ModelHosts<World> {
   readonly faults = [...HOST_FAULTS, "command-fails", "never-reaches", "silent", "takes-over"];
+  /** By node that was up and is without power: until when its last observation says that it is up. */
+  readonly #seemsUpUntilMs = new Map<string, number>();
 
   /** The model judges each command by the order of the procedure that is under way. */
   beginRun(procedure: string, leftOut: readonly string[] = []): void {
@@ -38,6 +41,21 @@ export class AnyHosts extends ModelHosts<World> {
   shows = (node: string, condition: string): boolean => holds(this.world, node, condition);
   summary = (): string => JSON.stringify(summarize(this.world));
 
+  override killed(node: string): void {
+    if (this.isRunning(node)) this.#seemsUpUntilMs.set(node, this.clock.nowMs + NOBODY_KNEW_MS);
+    super.killed(node);
+  }
+
+  override revived(node: string): void {
+    this.#seemsUpUntilMs.delete(node);
+    super.revived(node);
+  }
+
+  /** A node was started to join one whose loss could not be seen yet. */
+  protected override isExcused(harm: string): boolean {
+    return harm === "stale-first" && [...this.#seemsUpUntilMs.values()].some((untilMs) => this.clock.nowMs < untilMs);
+  }
+
   protected override strike(node: string, name: string, on: boolean): void {
     super.strike(node, name, on);
     if (name !== "takes-over" || !on) return;
@@ -53,14 +71,14 @@ export class AnyHosts extends ModelHosts<World> {
 export function modelDefinition(written: Definition, clusterText?: string, options: object = {}): ProductModel {
   const definition = readDefinition(written.file, JSON.stringify(rehearsedDefinition(written)));
   const verbs = VERBS.filter((verb) => verb in definition.procedures);
-  const build = (draw: Dice, verb: string, size: number, speed: number): ProductScene => {
+  const build = (draw: Dice, verb: string, size: number, speed: number, inStorm = false): ProductScene => {
     const text = clusterText ?? writeCluster("db", definition.product, declareNodes(definition, size), options);
-    return buildGenericScene(definition, text, draw, verb, speed);
+    return buildGenericScene(definition, text, draw, verb, speed, inStorm);
   };
   return {
     name: definition.product,
     definition,
-    draw: (draw) => build(draw, draw.pick(verbs), draw.pick([3, 3, 4, 5]), drawSpeed(draw, SPEED)),
+    draw: (draw) => build(draw, draw.pick(verbs), draw.pick([3, 3, 4, 5]), drawSpeed(draw, SPEED), true),
     measured: build(dice(1), verbs[0] ?? "", 3, SPEED),
   };
 }
@@ -71,10 +89,11 @@ export function buildGenericScene(
   draw: Dice,
   verb: string,
   speed: number,
+  inStorm = false,
 ): ProductScene {
   const scene = buildScene(definition, { text, verb }, (site) => {
     const world = beginWorld({ ...setup, boundNodes });
-    return new AnyHosts(site, { world, speed, faults, step });
+    return Object.assign(new AnyHosts(site, { world, speed, faults, step }), { inStorm });
   });
   const nodes = Object.fromEntries(
     scene.declared.nodes.map(({ name, roles, member }) => [name, { roles, member: member ?? name }]),

@@ -27,7 +27,7 @@ export interface Output {
 /** An observation is valid for 30 s, and a call takes up to 5 s. */
 export const NOBODY_KNEW_MS = 36_000;
 
-/** A power loss is no excuse for starting from an older copy. */
+/** A power loss alone is no excuse for starting from an older copy. */
 const NEVER_EXCUSED = ["writes-lost", "stale-first"];
 
 export class RunningModel<W extends ModelWorld, X> {
