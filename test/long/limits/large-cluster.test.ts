@@ -96,6 +96,8 @@ async function startFleet(declared: readonly string[], running: readonly string[
   const restart = async (): Promise<void> => {
     await controller.kill();
     await startController();
+    // On shared cores the takeover can outlast the 5 s that the command line waits for an answer.
+    await vi.waitFor(() => muster(0, "hosts"), { timeout: 60_000, interval: 1000 });
   };
   return { dir, save, muster, restart };
 }
