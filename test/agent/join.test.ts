@@ -118,7 +118,9 @@ test("all that `muster host add` printed may come through a pipe", async () => {
   expect((await joinAs("h5", controller, printed)).exitCode).toBe(0);
 });
 
-test("an agent that belongs to no fleet says so and waits; it serves the fleet that its host has joined last", async () => {
+test("an agent that belongs to no fleet says so and waits; it serves the fleet that its host has joined last", {
+  tags: ["long"],
+}, async () => {
   const agent = startAgent("h6");
   const ready = once(agent.stdout, "data");
   let log = "";

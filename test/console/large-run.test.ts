@@ -1,4 +1,8 @@
-/** A finished run of 1,000 nodes on a phone and in a terminal. The API is real; the journal is written here, so its times are known. */
+/**
+ * A finished run of 1,000 nodes on a phone and in a terminal. The API is real; the journal is written here, so its times are known.
+ *
+ * @module-tag long
+ */
 import { beforeEach, expect, test } from "vitest";
 import { openSession } from "../../controller/cli/client/session.ts";
 import { runCommandLine } from "../../controller/cli/command-line.ts";

@@ -15,6 +15,7 @@ beforeEach(() => {
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 it("shows the wrong way, then Muster's with a killed controller, and a result that holds", {
+  tags: ["long"],
   timeout: TIMEOUT_MS,
 }, async () => {
   const { code, stdout } = await demo();

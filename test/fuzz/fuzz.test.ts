@@ -42,5 +42,5 @@ test("every subject of NATS has a target", () => {
 
 test("hostile input neither crashes nor blocks nor fills the memory of what reads it", async () => {
   const seeds: [number, number] = [1, process.env.MUSTER_LONG ? 2 : 1];
-  expect(await runCases({ target: "", seeds, length: process.env.MUSTER_LONG ? 300_000 : 100_000 })).toEqual([]);
+  expect(await runCases({ target: "", seeds, length: process.env.MUSTER_LONG ? 300_000 : 20_000 })).toEqual([]);
 });

@@ -77,6 +77,7 @@ describeOnRealHosts("an installed agent on a real host", () => {
     { action: "start-killed", ended: { outcome: "SIGNALLED", signal: "SIGKILL" } },
   ] as const)(
     "a daemon lives on after $action, its unit's tidying, and the agent's restart and death",
+    { tags: ["long"] },
     async ({ action, ended }) => {
       await agent.execute(db, action);
       await untilEnded(action, ended);
@@ -119,7 +120,9 @@ describeOnRealHosts("an installed agent on a real host", () => {
     expect(await starts(lab, "n1", db)).toBe(1);
   });
 
-  test("a command that was running when the host was rebooted is interrupted, and the same id never starts it again", async () => {
+  test("a command that was running when the host was rebooted is interrupted, and the same id never starts it again", {
+    tags: ["long"],
+  }, async () => {
     await lab.run("n1", ["systemctl", "enable", AGENT]);
     await agent.execute(db, "start-slowly");
     await hasBegun(lab, "n1", db);

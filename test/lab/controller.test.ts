@@ -1,5 +1,7 @@
 /**
  * The controller and its NATS on a host: installed, and started by systemd as an unprivileged user.
+ *
+ * @module-tag long
  */
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { findNatsServer } from "../../controller/rehearsal/find-nats-server.ts";

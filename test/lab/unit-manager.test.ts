@@ -1,4 +1,8 @@
-/** Commands started as the agent does it, over D-Bus, on a real host; checked by their effects and by systemctl. */
+/**
+ * Commands started as the agent does it, over D-Bus, on a real host; checked by their effects and by systemctl.
+ *
+ * @module-tag long
+ */
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { execa } from "execa";

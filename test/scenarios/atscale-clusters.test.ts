@@ -24,6 +24,7 @@ test("a cluster of one engine and no query engine restarts without harm", { time
 });
 
 test("five query engines are stopped first, one at a time, and started last, together", {
+  tags: ["long"],
   timeout: 240_000,
 }, async () => {
   await using scene = await scenario({ text: FIVE_QUERY_ENGINES });

@@ -34,9 +34,7 @@ const small = sharedScene(scenario, { text: SMALL, speed: 40 });
 
 test(
   "a stop and a start aborted at each phase boundary leave a state from which both procedures finish without harm",
-  {
-    timeout: 600_000,
-  },
+  { tags: ["long"], timeout: 600_000 },
   small("up", async (scene) => {
     for (const { verb, boundary, next } of CUTS) {
       const back = verb === "stop" ? "start" : "stop";

@@ -40,9 +40,7 @@ test(
 
 test.skipIf(process.getuid?.() !== 0)(
   "a start is refused where files of another user lie in the log folder, until overridden by name",
-  {
-    timeout: 240_000,
-  },
+  { tags: ["long"], timeout: 240_000 },
   oneEngine(
     "stopped",
     async (scene) => {

@@ -180,6 +180,7 @@ test("three engines: the replicas one at a time, the leader last down and first 
 });
 
 test("databases on hosts of their own: the engines stop before them and start after them", {
+  tags: ["long"],
   timeout: 240_000,
 }, async () => {
   await using scene = await scenario({ text: DATABASES, leader: "d1" });

@@ -66,6 +66,7 @@ const offersOf = (refused: readonly Refused[]) => [
 ];
 
 test("a stop is refused by the name of what is wrong, for every documented problem, and for another system id", {
+  tags: ["long"],
   timeout: 300_000,
 }, async () => {
   await using scene = await scenario({ text: BI_PROD, leader: "bi-02" });

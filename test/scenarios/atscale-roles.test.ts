@@ -92,6 +92,7 @@ test(
 );
 
 test("a query engine whose host dies half-way through a stop pauses it; left out by name the stop finishes, and a start brings all back", {
+  tags: ["long"],
   timeout: 300_000,
 }, async () => {
   await using scene = await scenario({ text: QUERY_ENGINES, faults: ["q1:stop-hangs"] });

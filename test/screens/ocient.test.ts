@@ -1,3 +1,4 @@
+/** @module-tag long */
 import { beforeAll, describe, it } from "vitest";
 import { planView } from "../../controller/api/messages/plan-message.ts";
 import { runView } from "../../controller/api/messages/run-message.ts";

@@ -66,7 +66,7 @@ test("one agent obeys only an epoch that no controller can reach", async () => {
   await stopsTheCluster();
 });
 
-test("NATS was started with an old list of users", async () => {
+test("NATS was started with an old list of users", { tags: ["long"] }, async () => {
   const users = join(fleet.dir, "users.conf");
   await fleet.stopNats();
   // With keys that nobody has any more.
@@ -77,7 +77,9 @@ test("NATS was started with an old list of users", async () => {
   await stopsTheCluster();
 });
 
-test("a host was off for a year, and another controller has taken the place of the one that it knew", async () => {
+test("a host was off for a year, and another controller has taken the place of the one that it knew", {
+  tags: ["long"],
+}, async () => {
   await fleet.stop("h1");
   await fleet.stop("c1");
   await fleet.enrol("controller", "c2");
@@ -88,7 +90,7 @@ test("a host was off for a year, and another controller has taken the place of t
   await stopsTheCluster("c2");
 });
 
-test("one controller is left, and NATS has lost the journal", async () => {
+test("one controller is left, and NATS has lost the journal", { tags: ["long"] }, async () => {
   await fleet.stop("c2");
   await fleet.stopNats();
   rmSync(join(fleet.dir, "jetstream"), { recursive: true });

@@ -1,4 +1,8 @@
-/** A fleet whose certificates an authority of the operator's own issues: real processes, real TLS, a real nats-server. */
+/**
+ * A fleet whose certificates an authority of the operator's own issues: real processes, real TLS, a real nats-server.
+ *
+ * @module-tag long
+ */
 import { afterAll, expect, test } from "vitest";
 import { type Authority, makeAuthority } from "../support/certificates.ts";
 import { TestFleet } from "./fleet.ts";

@@ -1,4 +1,8 @@
-/** Root on a standby's host stops a cluster, although another host's controller leads. */
+/**
+ * Root on a standby's host stops a cluster, although another host's controller leads.
+ *
+ * @module-tag long
+ */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { openSession } from "../../controller/cli/client/session.ts";
 import { TestFleet } from "./fleet.ts";

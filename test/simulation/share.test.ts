@@ -32,6 +32,10 @@ describe.each(await allProducts())("$name", { timeout: 600_000 }, (product) => {
 test.each([
   ["search-the-text-for-people", "singlestore", /harm: .*(has not gone yet|still ran)/],
   ["trust-an-unread-copy", "atscale", /harm: writes-lost/],
-])("the bug %s is detected by the harm that it does to %s", { timeout: 600_000 }, async (bug, name, harm) => {
-  expect((await catchBug(bug, await loadProduct(name), 50))?.faults[0]).toMatch(harm);
-});
+])(
+  "the bug %s is detected by the harm that it does to %s",
+  { tags: ["long"], timeout: 600_000 },
+  async (bug, name, harm) => {
+    expect((await catchBug(bug, await loadProduct(name), 50))?.faults[0]).toMatch(harm);
+  },
+);

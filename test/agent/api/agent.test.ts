@@ -137,7 +137,7 @@ describe("an agent that dies", () => {
     },
   );
 
-  test("while its command ends still learns how", async () => {
+  test("while its command ends still learns how", { tags: ["long"] }, async () => {
     const id = "c.1/0/n1/slow/1";
     await caller.execute(id);
     await vi.waitFor(() => expect(home.marks()).toBe(1), SOON);
@@ -150,7 +150,7 @@ describe("an agent that dies", () => {
     expect(await caller.settle([id])).toMatchObject([{ outcome: "EXITED", exitCode: 3 }]);
   });
 
-  test("together with the shell around its command reports the outcome as unknown", async () => {
+  test("together with the shell around its command reports the outcome as unknown", { tags: ["long"] }, async () => {
     const id = "c.1/0/n1/slow/1";
     await caller.execute(id);
     await vi.waitFor(() => expect(home.marks()).toBe(1), SOON);

@@ -180,7 +180,9 @@ test("a drained host stays down, and a patch returns its own hosts", async () =>
   ).not.toContain("Muster (autostart)");
 });
 
-test("a start that keeps failing gets three tries, then a person; the next boot gets new ones", async () => {
+test("a start that keeps failing gets three tries, then a person; the next boot gets new ones", {
+  tags: ["long"],
+}, async () => {
   const site = await open();
   site.world.setFault("app-d", "command-fails", true);
   site.host("d").losePower(5_000);
@@ -194,7 +196,7 @@ test("a start that keeps failing gets three tries, then a person; the next boot 
   await site.allUp();
 });
 
-test("its paused run ends once a person has started the node by hand", async () => {
+test("its paused run ends once a person has started the node by hand", { tags: ["long"] }, async () => {
   const site = await open();
   site.world.setFault("db-b", "command-fails", true);
   site.host("b").losePower(5_000);

@@ -68,7 +68,7 @@ test("a snapshot of the journal keeps it", async () => {
   expect([...drained]).toMatchObject([["b", { job: "kernel", clusters: { db: { down: true } } }]]);
 });
 
-test("a run also counts it as down right before each command", async () => {
+test("a run also counts it as down right before each command", { tags: ["long"] }, async () => {
   const { exits, commands, byHand, pass, fleet } = await open(file("abcde"));
   await exits(0, "host drain a --yes");
   await byHand("a", "start");

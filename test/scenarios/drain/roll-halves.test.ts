@@ -71,7 +71,9 @@ test("a debt lasts until the return, and the roll's reboot is left out", { tags:
   expect([fleet.facts().debts, harms()]).toEqual([[], []]);
 });
 
-test("a user's roll with hooks puts a node that started by itself back into the balancer", async () => {
+test("a user's roll with hooks puts a node that started by itself back into the balancer", {
+  tags: ["long"],
+}, async () => {
   const roll = `
   roll:
     each: { on: { roles: [query-engine] } }

@@ -40,14 +40,16 @@ test("writes the roles that it sees, members without a host, and why a host is l
   expect(stdout).toMatch(/^# bi-09: its agent has never reported$/m);
 });
 
-test("leaves the hosts of known clusters alone unless they are named, and names their clusters", async () => {
+test("leaves the hosts of known clusters alone unless they are named, and names their clusters", {
+  tags: ["long"],
+}, async () => {
   const { stdout, stderr, exit } = await discover("atscale");
   expect(exit).toBe(1);
   expect(stdout).toMatch(/^# bi-02: it already belongs to cluster bi-prod$/m);
   expect(stderr).toContain("No host shows atscale");
 });
 
-test("an option is checked as in a cluster file, and the product must exist", async () => {
+test("an option is checked as in a cluster file, and the product must exist", { tags: ["long"] }, async () => {
   expect(await discover("atscale", "--option", "root=nowhere")).toMatchObject({
     exit: 2,
     stderr: expect.stringContaining("option root"),
@@ -55,7 +57,7 @@ test("an option is checked as in a cluster file, and the product must exist", as
   expect(await discover("oracle")).toMatchObject({ exit: 2, stderr: expect.stringContaining('no product "oracle"') });
 });
 
-test("leaves nothing behind: no agent keeps probing the provisional nodes", async () => {
+test("leaves nothing behind: no agent keeps probing the provisional nodes", { tags: ["long"] }, async () => {
   await discover("atscale", ...hosts);
   for (const host of ["bi-01", "bi-05"]) {
     const known = JSON.parse(await readFile(`${on.stage.dir}/agents/${host}/nodes.json`, "utf8")) as {

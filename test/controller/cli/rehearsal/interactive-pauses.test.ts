@@ -1,4 +1,8 @@
-/** A rehearsal in its own terminal: at a pause a person decides, in this or another terminal. */
+/**
+ * A rehearsal in its own terminal: at a pause a person decides, in this or another terminal.
+ *
+ * @module-tag long
+ */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";

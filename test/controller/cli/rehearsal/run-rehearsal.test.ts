@@ -63,7 +63,10 @@ function begunBySimulator(file: string): string[] {
   return lines.filter(({ event }) => event === "began").map(({ node, command }) => `${node} ${command}`);
 }
 
-it("rehearses a restart in the vendor's order and says so in one JSON document", { timeout: TIMEOUT_MS }, async () => {
+it("rehearses a restart in the vendor's order and says so in one JSON document", {
+  tags: ["long"],
+  timeout: TIMEOUT_MS,
+}, async () => {
   const { code, stdout, stderr } = await rehearse(SMALL, "restart", "-f", "FILE", "--speed", "40", "-o", "json");
   const document = JSON.parse(stdout);
   expect(document).toMatchObject({ result: "done", harm: [], twice: [], cluster: "lab", verb: "restart" });

@@ -178,7 +178,9 @@ test.for([
   expect(hosts.begun.at(-1)).toBe(last);
 });
 
-test("a backup holds up its node until it is seen to have ended, and a long transaction only warns", async () => {
+test("a backup holds up its node until it is seen to have ended, and a long transaction only warns", {
+  tags: ["long"],
+}, async () => {
   const { fleet, hosts } = stage("backup n3", "long n2");
   expect((await fleet.start("roll")).warnings).toEqual([
     "n3 runs a backup. The stop waits up to 30m until it has ended, unless you give --override backup-ends:n3.",

@@ -32,7 +32,7 @@ describe("a controller killed right after an event was journalled", () => {
     ["a start of three nodes", "start", { nodes: THREE, leader: "e1", start: "stopped" }],
   ] as [string, string, SceneOptions][])(
     "goes on by itself, whichever event of %s it was",
-    { timeout: 600_000 },
+    { tags: ["long"], timeout: 600_000 },
     async (_, verb, options) => {
       const leader = verb === "start" ? { leader: options.leader ?? null } : {};
       const whole = atscaleScene(options);

@@ -107,7 +107,7 @@ describe("the vendor's order", () => {
     clean(scene);
   });
 
-  test("is the same, to the instant, when it is run again from the same seed", async () => {
+  test("is the same, to the instant, when it is run again from the same seed", { tags: ["long"] }, async () => {
     const record = async () => {
       const scene = atscaleScene({ seed: 7, looksOnBeat: true });
       await scene.fleet.start("restart");

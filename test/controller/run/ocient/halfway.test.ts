@@ -47,7 +47,9 @@ describe("a controller killed", () => {
     for (let n = 2; n < total; n += 7) await killedAt("start", n);
   });
 
-  test("in the middle of a roll is followed by one that finishes it, and nothing is done twice", async () => {
+  test("in the middle of a roll is followed by one that finishes it, and nothing is done twice", {
+    tags: ["long"],
+  }, async () => {
     for (let n = 3; n < 40; n += 5) await killedAt("roll", n, { nodes: ["f-1", "l-1"] });
   });
 });
@@ -144,7 +146,7 @@ describe("without a node", () => {
 });
 
 describe("what goes wrong", () => {
-  test("a majority without which nothing becomes ready is asked about", async () => {
+  test("a majority without which nothing becomes ready is asked about", { tags: ["long"] }, async () => {
     const scene = ocientScene({ text: OC_SMALL, start: "stopped", faults: ["a-1:never-ready", "a-2:never-ready"] });
     await scene.fleet.start("start");
     expect((await scene.fleet.settled()).life).toMatchObject({ is: "paused", rule: "deadline" });
@@ -172,7 +174,9 @@ describe("what goes wrong", () => {
     await expect(skip).rejects.toThrow('no node is left for "SQL"');
   });
 
-  test("a Foundation node that is never ready pauses the start, which continues once it is skipped", async () => {
+  test("a Foundation node that is never ready pauses the start, which continues once it is skipped", {
+    tags: ["long"],
+  }, async () => {
     const scene = ocientScene({ text: OC_SMALL, start: "stopped", faults: ["f-1:never-ready"] });
     await scene.fleet.start("start");
     expect((await scene.fleet.settled()).life).toMatchObject({ is: "paused", rule: "deadline", node: "f-1" });

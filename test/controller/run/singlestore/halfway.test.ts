@@ -52,6 +52,7 @@ test("while the master still attaches its leaves a stop is refused, and afterwar
 
 test.each(["stop", "start"])(
   "a controller killed at any event of a %s is followed by one that finishes it, and nothing runs twice",
+  { tags: ["long"] },
   async (verb) => {
     const from = verb === "start" ? "stopped" : "up";
     const whole = singlestoreScene({ text: WH_PAIR, start: from, attachDelaySeconds: 10 });
@@ -71,22 +72,26 @@ test.each([
   ["start", "l2", "As found"],
   ["start", "m1", "Partitions counted"],
   ["roll", "l2", "Settled"],
-])("a %s pauses once the host of %s is back from a reboot in the phase %s", async (verb, node, name) => {
-  const scene = singlestoreScene({ text: WH_PAIR, start: verb === "start" ? "stopped" : "up" });
-  const { fleet } = scene;
-  const { phases } = await fleet.start(verb);
-  const index = phases.findIndex(
-    (phase) => phase.name.includes(name) && (verb === "start" || phase.nodes.includes(node)),
-  );
-  await fleet.journalled(name, (event) => event.type === "phase-began" && event.phase === index);
-  fleet.host(node).losePower(20_000);
-  await fleet.pass(90_000);
-  const reason = expect.stringContaining("stopped, though it was started");
-  expect(fleet.log.at(-1)?.event).toMatchObject({ type: "paused", rule: "blocked", node, reason });
-  await fleet.ask({ do: "abort", who: "ann", reason: "rebooted" });
-  await fleet.settled();
-  expect(await done(scene, "start")).toMatch(/^UP: every node/);
-});
+])(
+  "a %s pauses once the host of %s is back from a reboot in the phase %s",
+  { tags: ["long"] },
+  async (verb, node, name) => {
+    const scene = singlestoreScene({ text: WH_PAIR, start: verb === "start" ? "stopped" : "up" });
+    const { fleet } = scene;
+    const { phases } = await fleet.start(verb);
+    const index = phases.findIndex(
+      (phase) => phase.name.includes(name) && (verb === "start" || phase.nodes.includes(node)),
+    );
+    await fleet.journalled(name, (event) => event.type === "phase-began" && event.phase === index);
+    fleet.host(node).losePower(20_000);
+    await fleet.pass(90_000);
+    const reason = expect.stringContaining("stopped, though it was started");
+    expect(fleet.log.at(-1)?.event).toMatchObject({ type: "paused", rule: "blocked", node, reason });
+    await fleet.ask({ do: "abort", who: "ann", reason: "rebooted" });
+    await fleet.settled();
+    expect(await done(scene, "start")).toMatch(/^UP: every node/);
+  },
+);
 
 test.each(["l2", "m1"])("a start pauses if %s loses its power between its command and the check", async (node) => {
   const scene = singlestoreScene({ text: WH_PAIR, start: "stopped" });

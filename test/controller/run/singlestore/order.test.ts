@@ -117,7 +117,9 @@ describe.each([
   });
 });
 
-test("attach_rebalance_delay_seconds is observed, and restarts when a node changes state", async () => {
+test("attach_rebalance_delay_seconds is observed, and restarts when a node changes state", {
+  tags: ["long"],
+}, async () => {
   const scene = singlestoreScene({ text: WH_PAIR, start: "stopped" });
   const plan = await scene.fleet.start("start");
   const ends = (name: string) => plan.phases.findIndex((phase) => phase.name === name);

@@ -25,7 +25,7 @@ function createLarge(options: Record<string, string>, partitions: number): Singl
   return singlestoreScene({ text, ...QUICK, setup: { databases, fanout: "load_balanced" } });
 }
 
-test("64 leaves with 20 databases may be stopped", async () => {
+test("64 leaves with 20 databases may be stopped", { tags: ["long"] }, async () => {
   expect(await listRefusals(createLarge({}, 8), "stop")).toBe("");
 });
 

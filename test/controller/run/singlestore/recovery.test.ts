@@ -70,7 +70,9 @@ test.each([
 });
 
 describe("does not pause", () => {
-  test("for a recovery that takes longer than stalledAfter, as long as there is progress", async () => {
+  test("for a recovery that takes longer than stalledAfter, as long as there is progress", {
+    tags: ["long"],
+  }, async () => {
     const scene = singlestoreScene({ text: WH_ONE, start: "stopped", ...QUICK, faults: ["l1:slow-recovery=400"] });
     expect(await done(scene, "start", { set: { stalledAfter: "2m" } })).toMatch(/^UP/);
     expect(scene.fleet.clock.now()).toBeGreaterThan(400_000);

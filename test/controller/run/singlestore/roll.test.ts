@@ -118,7 +118,7 @@ test("a host with the master and a leaf must be drained, and returns although it
   clean(scene);
 });
 
-test("a retry does not stop a leaf that has attached itself again", async () => {
+test("a retry does not stop a leaf that has attached itself again", { tags: ["long"] }, async () => {
   const scene = createScene(WH_PAIR, ["*:autostart", "*:attaches-itself", "*:stop-lingers"]);
   const { fleet } = scene;
   await fleet.start("roll");
