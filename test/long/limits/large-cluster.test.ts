@@ -14,6 +14,9 @@ import { createLogger } from "../../../shared/log.ts";
 
 const NODES = 5000;
 const SLOW = { timeout: 600_000 };
+/** On shared cores the controller can be busy for longer than the command line waits; docs/reference.md says to repeat the command. */
+const BUSY_MS = 120_000;
+const NO_ANSWER = 4;
 const withHeap = (main: string): string[] => [
   "--max-old-space-size=512",
   fileURLToPath(new URL(`../../../${main}`, import.meta.url)),
@@ -77,11 +80,11 @@ async function startFleet(declared: readonly string[], running: readonly string[
     agents: { addresses },
   });
   const muster = async (exit: number, ...args: string[]): Promise<string> => {
-    const ran = await execa(
-      process.execPath,
-      [...withHeap("controller/cli/main.ts"), ...args, "--controller", common("c").listen],
-      { reject: false, all: true, stdin: "ignore" },
-    );
+    const argv = [...withHeap("controller/cli/main.ts"), ...args, "--controller", common("c").listen];
+    const run = () => execa(process.execPath, argv, { reject: false, all: true, stdin: "ignore" });
+    const until = Date.now() + BUSY_MS;
+    let ran = await run();
+    while (ran.exitCode === NO_ANSWER && args[0] !== "stop" && Date.now() < until) ran = await run();
     expect(ran.exitCode, ran.all.slice(-2000) + readFileSync(join(dir, "c.log"), "utf8").slice(-2000)).toBe(exit);
     return ran.all;
   };
@@ -96,8 +99,6 @@ async function startFleet(declared: readonly string[], running: readonly string[
   const restart = async (): Promise<void> => {
     await controller.kill();
     await startController();
-    // On shared cores the takeover can outlast the 5 s that the command line waits for an answer.
-    await vi.waitFor(() => muster(0, "hosts"), { timeout: 60_000, interval: 1000 });
   };
   return { dir, save, muster, restart };
 }
