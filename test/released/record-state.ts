@@ -48,8 +48,8 @@ write(
 );
 const nodes = Object.fromEntries(["a", "b", "c"].map((id) => [id, { roles: ["main"], host: "db", id }]));
 write("clusters/shop.yaml", JSON.stringify({ cluster: "shop", product: "toy", nodes }));
-for (const file of globSync(`${checkout}/shared/products/*/product.yaml`))
-  write(`bundled/${basename(dirname(file))}/product.yaml`, readFileSync(file));
+for (const file of globSync(`${checkout}/shared/products/*/*.{yaml,sh,sql,awk,erl}`))
+  write(`bundled/${basename(dirname(file))}/${basename(file)}`, readFileSync(file));
 let controller = await site.start("controller");
 if (release !== "8509c16") {
   await site.run("agent", ["join", site.address], await muster("host add db"));

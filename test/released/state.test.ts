@@ -17,6 +17,7 @@ import { RELEASES } from "./checkout.ts";
 import { FIXTURES, openInstallation } from "./installation.ts";
 
 const WAIT = { timeout: 100_000, interval: 200 };
+const BUNDLED = { "8509c16": 3, "0d4bce8": 7, d380e60: 12 };
 
 test.each(RELEASES)("a run that %s left paused finishes, and no command runs twice", async (release) => {
   await using site = await openInstallation(release);
@@ -53,7 +54,7 @@ test.each(RELEASES)("a run that %s left paused finishes, and no command runs twi
 test.each(RELEASES)("copies of the definitions that came with %s still load", async (release) => {
   await using site = await openInstallation(release);
   const { definitions, problems } = loadProducts([site.path("bundled")]);
-  expect({ problems, count: definitions.size }).toEqual({ problems: [], count: release === "8509c16" ? 3 : 7 });
+  expect({ problems, count: definitions.size }).toEqual({ problems: [], count: BUNDLED[release] });
   expect(JSON.stringify([...definitions])).not.toContain("p.command");
   if (release !== "8509c16") return;
   const held = new KeptDefinitions(site.dir, new Map(), silentLogger());
