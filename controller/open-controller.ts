@@ -71,7 +71,8 @@ export async function openController(setup: ControllerSetup): Promise<Controller
   await checkStoredFormat(bus, { signal, onWait });
   const journal = await openJournal({ bus, directory: config.state, replicas, log, signal, onWait });
   await markJournalFormat(`${config.state}/journal`);
-  const observations = emptyObservations(askerOf(journal.id, config.name));
+  const speed = config.rehearsal?.speed ?? 1;
+  const observations = emptyObservations(askerOf(journal.id, config.name), speed);
   const agents = connectAgents({
     addressOf: (host) => config.agents.addresses[host] ?? `${host}:${config.agents.port}`,
     certificates,
@@ -85,7 +86,6 @@ export async function openController(setup: ControllerSetup): Promise<Controller
   });
   const tellOfRemovals = tellRemovals({ members, agents, observations, leads: () => status.epoch > 0 });
   const presence = new PresenceCollector({ bus, observations, clock: systemClock, signal });
-  const speed = config.rehearsal?.speed ?? 1;
   const clock = compressedClock(speed);
   const onLost = (reason: unknown) => stopping.abort(reason);
   const natsHosts = natsOf(config).servers.map((server) => server.replace(/^.*[/@]/, "").replace(/:\d+$/, ""));

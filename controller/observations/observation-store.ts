@@ -56,10 +56,13 @@ export interface ObservationStore {
   bytes: number;
   /** Since when this controller listens to NATS without a break. */
   listeningSince: number;
+  /** How many times faster than real time its clock runs: 1 outside rehearsals. People are shown ages in real time. */
+  readonly speed: number;
 }
 
-export const emptyObservations = (listener = ""): ObservationStore => ({
+export const emptyObservations = (listener = "", speed = 1): ObservationStore => ({
   listener,
+  speed,
   observations: new Map(),
   nodes: new Map(),
   agents: new Map(),
@@ -145,7 +148,7 @@ export function freshObservations(
     // Only the words differ for a silent agent: its observations count as long as any.
     const silent = silence(observations, observation.host, demand.now);
     if (observation.token < demand.floor) return stale(`${silent}no new result from ${node} yet`);
-    return stale(`${silent}last check of ${node} (${probe}) is ${Math.round(ageMs / 1000)} s old`);
+    return stale(`${silent}last check of ${node} (${probe}) is ${Math.round(ageMs / observations.speed / 1000)} s old`);
   };
 }
 
@@ -181,7 +184,8 @@ export function latestObservations(
     // An observation is a sign of life too.
     if (agent && ageMs > silentAfterMs(agent) && isUnheard(agent, now))
       return stale(`the agent on ${received.observation.host} is silent`);
-    if (ageMs > latestForMs(agent)) return stale(`${node} not checked for ${Math.round(ageMs / 1000)} s`);
+    if (ageMs > latestForMs(agent))
+      return stale(`${node} not checked for ${Math.round(ageMs / observations.speed / 1000)} s`);
     const other = otherDefinition(received.observation, digest);
     if (other) return other;
     return readingOf(received.observation, ageMs);

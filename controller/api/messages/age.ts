@@ -2,4 +2,6 @@
 
 export const NO_AGE = -1;
 
-export const wireAge = (ms: number | null): number => (ms === null ? NO_AGE : Math.max(0, Math.round(ms)));
+/** `speed`: of the clock that measured it. On the wire every age is in real time, also in a rehearsal. */
+export const wireAge = (ms: number | null, speed = 1): number =>
+  ms === null ? NO_AGE : Math.max(0, Math.round(ms / speed));

@@ -76,9 +76,11 @@ export function attention(
     ...cannotReport(unreached),
     ...reportRemoved(removed),
     // Agents report through NATS: without it, their silence says nothing.
-    ...(orchestrator.natsAwaySince() === null ? [...silentAgents(hosts, unreached), ...degradedAgents(hosts)] : []),
+    ...(orchestrator.natsAwaySince() === null
+      ? [...silentAgents(hosts, unreached, orchestrator.observations.speed), ...degradedAgents(hosts)]
+      : []),
     ...drains.flatMap((drain) => reportDrain(drain, wallMs)),
-    ...(isComingBack ? [] : nodes(now, hosts, away)),
+    ...(isComingBack ? [] : nodes(now, hosts, away, orchestrator.observations.speed)),
     ...(autostart?.state === "blocked"
       ? [{ reason: "autostart-blocked" as const, message: autostart.sentence, command: autostart.command }]
       : []),
@@ -177,20 +179,20 @@ function cannotReport(unreached: readonly string[]): Found[] {
 }
 
 /** A silent agent says nothing about the database on its host. */
-function silentAgents(hosts: Hosts, unreached: readonly string[]): Found[] {
+function silentAgents(hosts: Hosts, unreached: readonly string[], speed: number): Found[] {
   const explained = new Set(unreached);
   const gone = [...hosts].flatMap(([host, presence]) => {
     if (explained.has(host)) return [];
     if (presence.is === "never-seen") return [`${host} (never reported)`];
-    return presence.is === "silent" ? [`${host} (${lastHeartbeat(presence)})`] : [];
+    return presence.is === "silent" ? [`${host} (${lastHeartbeat(presence, speed)})`] : [];
   });
   if (gone.length === 0) return [];
   const how = gone.length === 1 ? "1 agent is silent" : `${gone.length} agents are silent`;
   return [{ reason: "agent-silent", message: `${how}: ${list(gone)}`, command: "muster hosts" }];
 }
 
-const lastHeartbeat = ({ sighting: received, ageMs }: AgentPresence & { is: "silent" }) =>
-  received.retained ? "not since this controller started" : `last heard ${inOneUnit(ageMs)} ago`;
+const lastHeartbeat = ({ sighting: received, ageMs }: AgentPresence & { is: "silent" }, speed: number) =>
+  received.retained ? "not since this controller started" : `last heard ${inOneUnit(ageMs / speed)} ago`;
 
 function degradedAgents(hosts: Hosts): Found[] {
   return [...hosts].flatMap(([host, presence]) =>
@@ -207,7 +209,7 @@ function degradedAgents(hosts: Hosts): Found[] {
 }
 
 /** Nodes that differ from the others outside a run. Silent agents and drained hosts are reported separately. */
-function nodes(now: CurrentCluster, hosts: Hosts, away: ReadonlySet<string>): Found[] {
+function nodes(now: CurrentCluster, hosts: Hosts, away: ReadonlySet<string>, speed: number): Found[] {
   const { open, known, nodes: all, starting, state } = now;
   if (open || state === "up" || state === "stopped") return [];
   const odd = all.filter((node) => {
@@ -218,7 +220,7 @@ function nodes(now: CurrentCluster, hosts: Hosts, away: ReadonlySet<string>): Fo
   if (odd.length === 0) return [];
   const texts = odd.map(({ node, isNow, evidence }) => {
     const late = starting.get(node);
-    if (late) return `${node} is not up ${inOneUnit(late.forMs)} after its start (${evidence})`;
+    if (late) return `${node} is not up ${inOneUnit(late.forMs / speed)} after its start (${evidence})`;
     return isNow === "stopped" ? `${node} stopped` : `${node} ${isNow} (${evidence})`;
   });
   return [{ reason: "node-differs", message: list(texts, "; "), command: `muster status ${known.cluster.name}` }];

@@ -74,7 +74,7 @@ function hostView(
     state: stateOf(presence.is),
     version: heartbeat.version,
     nodes,
-    ageMs: wireAge(retained ? null : presence.ageMs),
+    ageMs: wireAge(retained ? null : presence.ageMs, observations.speed),
     address: heartbeat.address,
     runner: runnerOf(observations, host),
     degraded: retained ? "not heard since this controller started" : heartbeat.degraded,

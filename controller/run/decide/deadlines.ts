@@ -5,12 +5,17 @@
 import { GATE_MAX_AGE_MS } from "../../observations/observation-store.ts";
 
 /** In real milliseconds. Two cores with a dozen daemons answer well within this time. */
-const DEADLINE_FLOOR_MS = 15_000;
+export const DEADLINE_FLOOR_MS = 15_000;
 const LOOK_AGE_FLOOR_MS = 5_000;
 
 /** Returns the deadline in the clock's milliseconds. */
 export function scaledDeadline(deadlineMs: number, speed: number): number {
   return speed === 1 ? deadlineMs : Math.max(deadlineMs, DEADLINE_FLOOR_MS * speed);
+}
+
+/** Returns how long a person waits for the deadline, in real milliseconds. A scaled one is rounded to whole seconds. */
+export function realDeadline(deadlineMs: number, speed: number): number {
+  return speed === 1 ? deadlineMs : Math.round(scaledDeadline(deadlineMs, speed) / speed / 1000) * 1000;
 }
 
 /** The maximum age of an observation that may be acted on, in the clock's milliseconds. */

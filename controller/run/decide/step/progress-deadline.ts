@@ -8,7 +8,7 @@ import { formatDuration } from "../../../../shared/duration-text.ts";
 import { formatCount } from "../../../../shared/text.ts";
 import { copyAlways, type EditMap } from "../../edit-maps.ts";
 import type { Run } from "../../model/run.ts";
-import { scaledDeadline } from "../deadlines.ts";
+import { realDeadline, scaledDeadline } from "../deadlines.ts";
 import type { Movement, Timers } from "../timers.ts";
 import type { NodeEvaluation } from "./evaluate-node.ts";
 
@@ -37,7 +37,10 @@ export function checkProgress(
   const applies = stalls?.while === undefined || evaluation.movement.still.at(-1) === "true";
   const afterMs = stalls && applies ? timeMs(stalls.after, run.cluster.options) : null;
   if (afterMs !== null && now - fresh.sinceMs > scaledDeadline(afterMs, speed))
-    return { timers: kept, pauses: { rule: "stalled", says: `${stillness(fresh)} for ${formatDuration(afterMs)}` } };
+    return {
+      timers: kept,
+      pauses: { rule: "stalled", says: `${stillness(fresh)} for ${formatDuration(realDeadline(afterMs, speed))}` },
+    };
   return { timers: kept, pauses: null };
 }
 

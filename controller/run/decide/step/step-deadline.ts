@@ -39,4 +39,5 @@ export function waitedOf({ view: input, node }: Context): number {
   return input.now - (input.timers.steps.get(node)?.sinceMs ?? input.timers.sinceMs);
 }
 
-export const waited = (context: Context) => toTheSecond(waitedOf(context));
+/** The same for people, in real time. */
+export const waited = (context: Context) => toTheSecond(waitedOf(context) / context.view.speed);
