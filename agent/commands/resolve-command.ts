@@ -31,6 +31,8 @@ export interface ResolvedCommand extends CommandEnvironment {
   /** The user to run as; null for the agent's own. */
   readonly user: string | null;
   readonly login: boolean;
+  /** It needs a PAM session, for the limits of its user. */
+  readonly limits?: boolean;
   readonly ends: "exit" | "reboot";
 }
 
@@ -58,6 +60,7 @@ export function resolveCommand(request: CommandRequest, rules: HostRules): Resol
     argv: [program, ...rest],
     user: action.user === undefined ? null : resolveTemplate(action.user, context),
     login: action.login,
+    ...(action.limits && { limits: true }),
     ends: action.ends,
     ...expandEnvironment(action, (template) => resolveTemplate(template, context)),
   };

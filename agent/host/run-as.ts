@@ -67,7 +67,7 @@ export function loginArgv(user: string, argv: readonly string[], kept: readonly 
 /** A login shell of the agent's own user, for its profile; argv is passed as positional parameters. */
 const ownLoginArgv = (argv: Argv): Argv => ["sh", "-l", "-c", 'exec "$@"', "muster", ...argv];
 
-/** Like systemd's User=: all groups and the environment of the account, no shell, in the caller's process group. */
+/** Like systemd's User=: all groups and the environment of the account, no shell, in the caller's process group. Unlike it, with PAM's limits. */
 function switchedArgv({ name, home }: Account, argv: Argv): Argv {
   return ["runuser", "-u", name, "--", "env", `USER=${name}`, `LOGNAME=${name}`, `HOME=${home}`, ...argv];
 }

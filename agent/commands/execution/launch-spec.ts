@@ -51,7 +51,9 @@ export async function launchSpec(
   const argv: Argv = [found, ...rest];
   const unreadable = command.secrets ? await whyNoSecrets(command) : null;
   if (unreadable !== null) return { ok: false, code: "no-secret", reason: unreadable };
-  if (who.kind === "switch" && !login && dependencies.runner === "systemd" && !command.secrets)
+  // A unit's User= opens no PAM session, so limits.conf applies only through runuser.
+  const needsRunuser = login || command.limits || command.secrets;
+  if (who.kind === "switch" && dependencies.runner === "systemd" && !needsRunuser)
     return { ok: true, argv: addVariables(argv, command), user: who.account.name };
   const wrapped = argvAs(who, login, argv, command);
   const spec: LaunchSpec =

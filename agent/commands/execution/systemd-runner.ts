@@ -96,6 +96,8 @@ const CLD_KILLED = 2;
 const CLD_DUMPED = 3;
 /** systemd's own failures before the command runs (systemd.exec(5), "Process Exit Codes"); a program may use them too. */
 const EXEC_FAILURES = { first: 200, last: 245 };
+/** A program that waits for the command, as runuser does, exits with this plus the number of the signal that ended it. */
+const SIGNAL_STATUS = 128;
 
 /** Exported for tests (pure). */
 export function foundUnit(state: UnitState): Found {
@@ -120,6 +122,11 @@ export function foundUnit(state: UnitState): Found {
 }
 
 function exited(status: number): Found {
+  const signal = status - SIGNAL_STATUS;
+  if (Object.values(constants.signals).includes(signal)) {
+    const reason = `runuser or a shell also says ${status} of an end by ${signalName(signal)}`;
+    return { is: "exited", exitCode: status, reason };
+  }
   if (status < EXEC_FAILURES.first || status > EXEC_FAILURES.last) return { is: "exited", exitCode: status };
   return { is: "exited", exitCode: status, reason: `systemd also says ${status} where it cannot execute a command` };
 }

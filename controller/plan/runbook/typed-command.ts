@@ -20,6 +20,8 @@ export interface TypedCommand extends CommandEnvironment {
   readonly user?: string | undefined;
   /** Run in a login session of that user. */
   readonly login?: boolean;
+  /** Run with the limits that PAM gives that user. */
+  readonly limits?: boolean | undefined;
   /** It changes something. */
   readonly acts?: boolean;
 }
@@ -115,6 +117,11 @@ function commandLine(command: TypedCommand, context: Readonly<Record<string, str
     .map(quoted)
     .join(" ");
   const { secrets } = environment;
+  // Whether sudo applies limits.conf depends on the distribution.
+  if (secrets === undefined && user !== undefined && command.limits)
+    return login
+      ? `sudo runuser -l -c 'exec "$@"' -- ${expand(user)} sh ${words}`
+      : `sudo runuser -u ${expand(user)} -- ${words}`;
   if (secrets === undefined)
     return `${user === undefined ? "sudo" : `sudo ${login ? "-iu" : "-u"} ${expand(user)}`} ${words}`;
   // Root's shell reads the files: sudo logs the variables that pass through it.

@@ -15,6 +15,8 @@ export const actionSchema = z
     via: name.optional(),
     /** Run in a login session of that user: PAM limits, profile. */
     login: z.boolean().default(false),
+    /** Run with the limits that PAM gives that user, who needs no shell. For a command that leaves a server running. */
+    limits: z.boolean().optional(),
     ...environmentKeys,
     parameters: z.record(parameterName, parameterSchema).default({}),
     /** CEL over the node's values, by parameter. Evaluated right before the command with new readings, and recorded with it. */
@@ -60,4 +62,8 @@ export const actionSchema = z
   .refine(({ optional, goal, owes }) => !optional || (goal === undefined && owes === undefined), {
     path: ["optional"],
     error: "an action with a goal or a debt cannot be optional: later steps rely on it",
+  })
+  .refine(({ limits, user }) => !limits || user !== undefined, {
+    path: ["limits"],
+    error: "an action with `limits` needs a `user`, whose limits it gets",
   });

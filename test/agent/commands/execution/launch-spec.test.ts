@@ -39,6 +39,12 @@ describe.skipIf(process.getuid?.() !== 0)("as root", () => {
     const spec = await launchSpec(order(["/bin/true"], { user: "nobody" }), ports, never);
     expect(spec).toEqual({ ok: true, argv: ["/bin/true"], user: "nobody" });
   });
+
+  test.each(["systemd", "detached"] as const)("`limits` goes through runuser, without a shell: %s", async (runner) => {
+    const script = 'cat /proc/$PPID/comm; id -un; printf "<%s>" "$@"';
+    const command = order(["/bin/sh", "-c", script, "sh", ...WEIRD], { user: "nobody", limits: true });
+    expect(await run(command, { ...here, runner })).toBe(`runuser\nnobody\n<${WEIRD.join("><")}>`);
+  });
 });
 
 test("a login shell of the agent's own user passes every argument as it is", async () => {
