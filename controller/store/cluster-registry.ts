@@ -198,9 +198,13 @@ export class ClusterRegistry {
     const behind = without(cluster, installed);
     if (behind.length === 0) return { digest: installed, behind };
     const isCommon = (digest: string): boolean => without(cluster, digest).length === 0;
+    const kept = digests.find(isCommon);
+    const released = held.listReleased?.(cluster.product) ?? [];
+    // This controller may have skipped a newer release that the hosts hold too.
     const common =
-      digests.find(isCommon) ??
-      held.listReleased?.(cluster.product).find((digest) => isCommon(digest) && held.find(cluster.product, digest));
+      kept === undefined || released.includes(kept)
+        ? released.find((digest) => isCommon(digest) && held.find(cluster.product, digest))
+        : kept;
     return common === undefined ? { digest: installed, behind: [] } : { digest: common, behind };
   }
 }

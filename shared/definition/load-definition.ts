@@ -44,9 +44,12 @@ function isCurrent(definition: Definition, text: string): boolean {
   }
 }
 
+/** By name: scripts that come with a definition's text, in place of the files beside it. */
+type PackedScripts = Readonly<Record<string, string>>;
+
 /** Throws InputError with every problem at once. */
-export function readDefinition(file: string, text: string): Definition {
-  const { scripts, reportedAs, isShort, ...written } = writtenDefinition(file, text);
+export function readDefinition(file: string, text: string, packed?: PackedScripts): Definition {
+  const { scripts, reportedAs, isShort, ...written } = writtenDefinition(file, text, packed);
   const { value, warnings } = upgradeDefinition(written);
   const document = { ...written, value };
   const unfit = badValues(document);
@@ -88,13 +91,13 @@ export interface WrittenDefinition extends ReadDocument<DefinitionFile>, Pick<Ex
 }
 
 /** With its short forms written out, without its values filled in, with the line of each part. Throws InputError if it does not fit the schema. */
-export function writtenDefinition(file: string, text: string): WrittenDefinition {
+export function writtenDefinition(file: string, text: string, packed?: PackedScripts): WrittenDefinition {
   // The pattern only spares files of the first format a second reading.
   const short = /format["']?\s*:\s*["']?\d/.test(text) ? inspectDocument(file, text, shortSchema) : null;
   if (!short || !Object.hasOwn(short.raw ?? {}, "format"))
     return { ...readDocument(file, text, definitionSchema), scripts: new Map(), reportedAs: {}, isShort: false };
   if (short.problems.length > 0) throw new InputError(short.problems);
-  const read = (name: string): string => readScript(file, name);
+  const read = (name: string): string => packed?.[name] ?? readScript(file, name);
   const { data, lineOf, ...more } = expandShortForms({ file, written: short.raw, lineOf: short.lineOf, read });
   const { value, problems } = inspectData(file, data, definitionSchema, lineOf);
   if (value === null) throw new InputError(problems);

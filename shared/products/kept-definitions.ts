@@ -3,19 +3,19 @@
  * open run was planned with. One with scripts gets a folder, `DIGEST/`. `index.json` holds their order, and which of them this version of Muster can read.
  * It must never take a definition from anywhere but the folders of this host.
  */
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { gunzipSync } from "node:zlib";
 import { z } from "zod";
 import { BUNDLED_PRODUCTS } from "../config/parts.ts";
-import { digestOf, loadDefinition, readDefinition, readScripts } from "../definition/load-definition.ts";
+import { digestOf, loadDefinition, readScripts } from "../definition/load-definition.ts";
 import type { Definition } from "../definition/schema.ts";
 import { parseJson } from "../document/parse-json.ts";
 import { readText } from "../document/read-text.ts";
 import type { Logger } from "../log.ts";
 import { replaceFileSync } from "../replace-file.ts";
 import { BUILD } from "../version.ts";
-import type { HeldDefinitions } from "./held-definitions.ts";
+import { definitionName, type HeldDefinitions } from "./held-definitions.ts";
+import { listReleasedDigests, readReleasedDefinition } from "./released-definitions.ts";
 
 /** Of each product, besides those in use. Nobody upgrades a fleet so often before its last host has the first of them. */
 const KEPT_MOST = 8;
@@ -70,7 +70,7 @@ export class KeptDefinitions implements HeldDefinitions {
     const folder = join(BUNDLED_PRODUCTS, product);
     // A user's own definition of that name is never replaced by a bundled one.
     if (dirname(this.#installed.get(product)?.file ?? "") !== folder) return [];
-    return readdirSync(folder).flatMap((name) => /^([0-9a-f]{12})\.yaml\.gz$/.exec(name)?.[1] ?? []);
+    return listReleasedDigests(product);
   }
 
   /** Copies what is installed now. Without disk space everything works, until the next upgrade. */
@@ -106,11 +106,10 @@ export class KeptDefinitions implements HeldDefinitions {
 
   /** The bundled definitions of earlier releases are shipped for hosts that never kept them. One is held only once a run or a node names it. */
   #findReleased(product: string, digest: string): Definition | null {
-    const name = `${product}/${digest}.yaml.gz`;
-    const file = join(BUNDLED_PRODUCTS, name);
-    if (!this.#released.has(name) && /^[a-z]+\/[0-9a-f]{12}\.yaml\.gz$/.test(name) && existsSync(file))
-      this.#released.set(name, readDefinition(file, gunzipSync(readFileSync(file)).toString()));
-    return this.#released.get(name) ?? null;
+    const name = definitionName(product, digest);
+    const definition = this.#released.get(name) ?? readReleasedDefinition(product, digest);
+    if (definition) this.#released.set(name, definition);
+    return definition;
   }
 
   #copy(product: string, definition: Definition): void {

@@ -112,7 +112,7 @@ async function judgeRestored(storm: Storm, proxies: ProxyWorld): Promise<void> {
   if (left.length > 0) stage.witness.fault(`proxies: ${left.join(", ")} is up and still drained after a start`);
 }
 
-function addProxies({ definition }: ProductModel, plain: ProductScene) {
+export function addProxies({ definition }: Pick<ProductModel, "definition">, plain: ProductScene) {
   const hasPooler = definition.product === "patroni";
   let proxies: ProxyWorld | undefined;
   const scene: ProductScene = {
