@@ -12,9 +12,33 @@ export const quoteForShell = (word: string): string => `'${word.replaceAll("'", 
 /** The message of whatever was thrown. */
 export const describeError = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
+/** "106.3 MB". A kB has 1024 bytes, as in the tools of the databases. */
+export function formatBytes(bytes: number): string {
+  const units = ["kB", "MB", "GB", "TB"];
+  const power = units.findLastIndex((_, i) => bytes >= 1024 ** (i + 1)) + 1;
+  if (power === 0) return formatCount(bytes, "byte");
+  return `${Number((bytes / 1024 ** power).toFixed(1))} ${units[power - 1]}`;
+}
+
+interface CommandOfNode {
+  readonly node: string;
+  /** Its id, `RUN/phase/node/action/attempt`, which names the node that runs it. */
+  readonly command: string;
+}
+
+/** Where a command runs: "leaf-1", or "master for leaf-1" if another node runs it. */
+export function nameCommandPlace({ node, command }: CommandOfNode): string {
+  const acting = command.split("/")[2] ?? node;
+  return acting === node ? node : `${acting} for ${node}`;
+}
+
+/** For a place that names the state of a run already: "Paused: no answer." becomes "no answer." */
+export const omitState = (state: string, sentence: string): string =>
+  sentence.startsWith(`${capitalize(state)}: `) ? sentence.slice(state.length + 2) : sentence;
+
 /** Which commands of a paused run are still running. */
-export function describeRunningCommands(steps: readonly { readonly node: string; readonly state: string }[]): string {
-  const nodes = steps.filter(({ state }) => state === "commanded").map(({ node }) => node);
+export function describeRunningCommands(steps: readonly (CommandOfNode & { readonly state: string })[]): string {
+  const nodes = steps.filter(({ state }) => state === "commanded").map(nameCommandPlace);
   if (nodes.length === 0) return "No command is running; Muster starts nothing new.";
   return `Still running: the command on ${nodes.join(", ")}; it finishes and its result is recorded. Muster starts nothing new.`;
 }

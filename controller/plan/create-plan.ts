@@ -76,7 +76,7 @@ export function plan(request: PlanRequest): Plan {
       ...selectFirstSteps(snapshot, request, bound.boundNodes).warnings,
       ...choice.warnings,
       ...warnOfUnchecked(snapshot, request, bound.boundNodes),
-      ...planWarnings(request, nodes, phases, bound.bindings, refused),
+      ...planWarnings(request, nodes, phases, bound.bindings, refused, proxied.pausesPooler),
     ],
     notes: [
       ...notes,

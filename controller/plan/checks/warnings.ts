@@ -1,9 +1,11 @@
 /** Warnings: what a person must know before confirming, although it refuses nothing. */
 
 import { isEnabledHere } from "../../../shared/definition/feature-flags.ts";
+import type { SelectorDefinition } from "../../../shared/definition/schema.ts";
 import { isRollHalf, procedureOf } from "../drain/roll-halves.ts";
 import { warnOfIntrusive } from "../intrusive-probes.ts";
 import { partsOf } from "../phases/phases.ts";
+import { bindingOf, select } from "../phases/select.ts";
 import type { PlannedBinding, PlannedNode, PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
 import { probesOf } from "../required-probes.ts";
 
@@ -13,10 +15,11 @@ export function planWarnings(
   phases: readonly PlannedPhase[],
   bindings: Readonly<Record<string, PlannedBinding>>,
   refused: readonly Refusal[],
+  pausesPooler: boolean,
 ): string[] {
   return [
     ...warnOfLostRuns(request),
-    ...vendorWarnings(request),
+    ...vendorWarnings(request, phases, bindings, pausesPooler),
     ...withoutWarnings(request),
     ...(request.probing === "none" ? nothingChecked(phases) : []),
     ...(request.probing === "capture" ? notCaptured(request) : []),
@@ -36,13 +39,27 @@ function warnOfLostRuns({ cluster, facts }: PlanRequest): string[] {
   ];
 }
 
-function vendorWarnings({ cluster, definition, verb }: PlanRequest): string[] {
+function vendorWarnings(
+  { cluster, definition, verb }: PlanRequest,
+  phases: readonly PlannedPhase[],
+  bindings: Readonly<Record<string, PlannedBinding>>,
+  pausesPooler: boolean,
+): string[] {
+  const boundNodes = Object.fromEntries(Object.entries(bindings).map(([name, { node }]) => [name, node]));
+  const mayActOn = (on: SelectorDefinition): boolean => {
+    const binding = bindingOf(on);
+    // Any node may turn out to be the bound one.
+    if (binding !== null && !boundNodes[binding]) return true;
+    const selected = new Set(select(cluster, on, boundNodes).map(({ name }) => name));
+    return phases.some(({ kind, nodes }) => kind === "act" && nodes.some((name) => selected.has(name)));
+  };
   return partsOf(definition, verb).flatMap((part) => {
     const procedure = procedureOf(definition, part === "roll" ? verb : part);
     if (!procedure || !("warns" in procedure)) return [];
     return procedure.warns.flatMap((warning) => {
       if (typeof warning === "string") return [warning];
-      return isEnabledHere(definition, warning, cluster.options) ? [warning.says] : [];
+      if (!isEnabledHere(definition, warning, cluster.options) || (warning.on && !mayActOn(warning.on))) return [];
+      return [(pausesPooler && warning.pooled) || warning.says];
     });
   });
 }

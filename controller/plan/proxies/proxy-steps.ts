@@ -12,6 +12,8 @@ interface ProxySteps {
   readonly proxies: readonly PlannedProxy[];
   readonly refused: readonly Refusal[];
   readonly warnings: readonly string[];
+  /** A pooler that is not known to be unusable holds its clients while the leader takes no writes. */
+  readonly pausesPooler: boolean;
 }
 
 /** A stop with a deadline has no time for proxies. */
@@ -29,7 +31,7 @@ export function planProxySteps(
 ): ProxySteps {
   const { cluster, options, facts, verb } = request;
   const observed = usesProxies(options) ? (request.proxies ?? []) : [];
-  if (observed.length === 0) return { phases, proxies: [], refused: [], warnings: [] };
+  if (observed.length === 0) return { phases, proxies: [], refused: [], warnings: [], pausesPooler: false };
   const leftOut = cluster.nodes.flatMap(({ name, host }) => (options.without.includes(name) ? [host] : []));
   const isOptional = ({ proxy: { host } }: ObservedProxy): boolean =>
     onlyStarts(verb) || leftOut.includes(host) || facts.drained?.get(host)?.state === "drained";
@@ -49,6 +51,9 @@ export function planProxySteps(
     })),
     refused: needed.flatMap((one) => (isOptional(one) ? [] : refuseUnusable(one))),
     warnings: needed.flatMap((one) => warnOfProxy(one, request, planned, leader)),
+    pausesPooler:
+      planned.some(({ proxies }) => proxies?.interrupts) &&
+      observed.some((one) => canPause(one) && one.state?.known !== false),
   };
 }
 
@@ -67,16 +72,18 @@ function findDuty({ definition }: PlanRequest, phases: readonly PlannedPhase[], 
   return { drains, routes: phase.part === "start" && !earlier.some(({ part }) => part === "stop") };
 }
 
+const canPause = ({ proxy, definition, state }: ObservedProxy): boolean =>
+  proxy.leaderBackends.length > 0 &&
+  definition.actions.pause !== undefined &&
+  (!state?.known || listPausable(state.servers).length > 0);
+
 function describeSteps(observed: readonly ObservedProxy[], { drains, interrupts, routes }: Duty): string[] {
   const name = (some: readonly ObservedProxy[]): string => some.map(({ proxy }) => proxy.name).join(", ");
   const longest = (some: readonly ObservedProxy[], key: "drainWithinMs" | "pauseLimitMs"): string =>
     formatDuration(Math.max(...some.map((one) => one[key])));
   const balancers = observed.filter(({ proxy }) => drains && proxy.backends.length > 0);
   const ofLeader = observed.filter(({ proxy }) => proxy.leaderBackends.length > 0);
-  const poolers = ofLeader.filter(
-    ({ definition, state }) =>
-      interrupts && definition.actions.pause && (!state?.known || listPausable(state.servers).length > 0),
-  );
+  const poolers = interrupts ? observed.filter(canPause) : [];
   const routers = ofLeader.filter(
     ({ definition: { actions }, state }) =>
       routes &&

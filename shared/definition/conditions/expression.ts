@@ -6,7 +6,7 @@ import { Environment, type ParseResult } from "@marcbachmann/cel-js";
 import { formatDuration } from "../../duration-text.ts";
 import { LIMITS } from "../../limits.ts";
 import { withoutSecrets } from "../../parsers/without-secrets.ts";
-import { describeError } from "../../text.ts";
+import { describeError, formatBytes } from "../../text.ts";
 import { parseDuration } from "../duration.ts";
 import { countSet, formatSet, parseRangeSet, type RangeSet, subtractSet } from "./range-set.ts";
 import { isProbeVariable } from "./scope.ts";
@@ -35,6 +35,7 @@ environment.registerFunction("clock(double): string", clock);
 environment.registerFunction("inWords(double): string", (seconds: number) =>
   formatDuration(Math.round(seconds) * 1000),
 );
+environment.registerFunction("inBytes(double): string", formatBytes);
 environment.registerFunction("abridged(string): string", abridged);
 environment.registerFunction("setSize(string): double", (set: string) => Number(countSet(readSet(set))));
 environment.registerFunction("setMinus(string, string): string", (mine: string, theirs: string) =>

@@ -28,7 +28,15 @@ export const firstPhaseSchema = phaseSchema
 /** Shown before the plan; with `when` or `unless` only if that flag option is on or off. */
 const warningSchema = z.union([
   z.string(),
-  z.strictObject({ says: z.string(), when: z.string().optional(), unless: z.string().optional() }),
+  z.strictObject({
+    says: z.string(),
+    when: z.string().optional(),
+    unless: z.string().optional(),
+    /** Only if the plan has a command for one of these nodes. */
+    on: selectorSchema.optional(),
+    /** Said instead if the plan pauses a pooler, whose clients wait instead of failing. */
+    pooled: z.string().optional(),
+  }),
 ]);
 
 export const procedureSchema = z.union([
