@@ -127,8 +127,10 @@ export function evolve(run: Run, event: RunEvent, edit: EditMap = copyAlways): R
       return skipped(next, event);
     case "host-dead":
       return hostDead(next, event);
-    case "abort-asked":
-      return { ...next, life: { is: "aborting", who: event.who, atMs: event.atMs }, floor: event.token };
+    case "abort-asked": {
+      const pause = run.life.is === "paused" && { pause: { rule: run.life.rule, node: run.life.node } };
+      return { ...next, life: { is: "aborting", who: event.who, atMs: event.atMs, ...pause }, floor: event.token };
+    }
     case "run-ended":
       return { ...next, life: { is: "ended", how: event.how, verdict: event.verdict, atMs: event.atMs } };
     default:

@@ -20,7 +20,13 @@ export type Life =
       readonly refusal?: RefusedNow;
       readonly excerpts?: readonly Excerpt[];
     }
-  | { readonly is: "aborting"; readonly who: string; readonly atMs: number }
+  | {
+      readonly is: "aborting";
+      readonly who: string;
+      readonly atMs: number;
+      /** The pause that the abort answered. */
+      readonly pause?: { readonly rule: string; readonly node: string | null };
+    }
   | {
       readonly is: "ended";
       readonly how: "done" | "failed" | "aborted";
@@ -54,6 +60,8 @@ export interface RunPhase {
   readonly state: "ahead" | "begun" | "done";
   /** In the order of execution. Fixed when the phase begins. */
   readonly steps: ReadonlyMap<string, Step>;
+  /** By node: who skipped it. The phase does not verify such a node, and has no step for it unless it had begun. */
+  readonly skips?: ReadonlyMap<string, { readonly who: string; readonly reason: string }>;
   /** By node: the values to repeat its command for, if the action has any. Read when the phase began. */
   readonly values: Readonly<Record<string, readonly string[]>>;
   /** By node: what ran right before its command and may hold it up. Nothing else is ever ended for its sake. */
@@ -193,6 +201,8 @@ export interface Run {
   readonly debts: readonly Debt[];
   /** Missing until something was done on a proxy. */
   readonly proxies?: ProxyWork;
+  /** The part of the last command since the last skip. The rules about left-out nodes have passed for that part. */
+  readonly skipsJudgedFor?: PlannedPhase["part"] | undefined;
   /** By host: who declared it dead, and why. */
   readonly deadHosts: ReadonlyMap<string, DeadHost>;
   /** Observations must carry at least this token to count. */
