@@ -309,7 +309,10 @@ const deadAfterMs = ({ heartbeat }: ReceivedHeartbeat) => heartbeat.beatMs * MIS
 async function mustBeSilent(orchestrator: HostDeadContext, agents: Callers, host: string): Promise<void> {
   const presence = agentPresence(orchestrator.observations, host, orchestrator.now());
   if (presence.is !== "never-seen" && !presence.sighting.retained && presence.ageMs <= deadAfterMs(presence.sighting))
-    throw new MusterError("host-heard", `the agent on ${host} was heard ${Math.round(presence.ageMs / 1000)} s ago`);
+    throw new MusterError(
+      "host-heard",
+      `the agent on ${host} was heard ${Math.round(presence.ageMs / orchestrator.observations.speed / 1000)} s ago`,
+    );
   const answer = await agents.describe(host).catch((error: unknown) => error);
   if (answer instanceof MusterError && answer.code === "agent-away") return;
   throw new MusterError("host-heard", `the agent on ${host} answers`);
