@@ -7,13 +7,13 @@ import { BUNDLED_PRODUCTS } from "../../shared/config/parts.ts";
 import { readScripts } from "../../shared/definition/load-definition.ts";
 import { loadProducts } from "../../shared/products/load-products.ts";
 
-const [checkout = ""] = process.argv.slice(2);
-assert(checkout, "name the folder in which the release is checked out");
+const [checkout = "", release = ""] = process.argv.slice(2);
+assert(/^\d+$/.test(release), "name the folder in which the release is checked out, and its number");
 const { definitions, problems } = loadProducts([join(checkout, "shared/products")]);
 assert.deepEqual(problems, []);
 for (const [product, definition] of definitions) {
   const packed = { text: readFileSync(definition.file, "utf8"), scripts: Object.fromEntries(readScripts(definition)) };
-  const name = `${definition.digest}.json.gz`;
+  const name = `${release}-${definition.digest}.json.gz`;
   writeFileSync(join(BUNDLED_PRODUCTS, product, name), gzipSync(JSON.stringify(packed), { level: 9 }));
   console.log(`${product} ${name}`);
 }

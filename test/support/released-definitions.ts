@@ -19,4 +19,4 @@ export const RELEASED: Readonly<Record<string, string>> = {
 };
 
 export const readReleased = (product: string): string =>
-  gunzipSync(readFileSync(join(BUNDLED_PRODUCTS, product, `${RELEASED[product]}.yaml.gz`))).toString();
+  gunzipSync(readFileSync(join(BUNDLED_PRODUCTS, product, `3-${RELEASED[product]}.yaml.gz`))).toString();

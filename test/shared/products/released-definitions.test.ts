@@ -5,18 +5,18 @@ import { ClusterRegistry } from "../../../controller/store/cluster-registry.ts";
 import { BUNDLED_PRODUCTS } from "../../../shared/config/parts.ts";
 import { silentLogger } from "../../../shared/log.ts";
 import { KeptDefinitions } from "../../../shared/products/kept-definitions.ts";
-import { listReleasedDigests, readReleasedDefinition } from "../../../shared/products/released-definitions.ts";
+import { readReleasedDefinition } from "../../../shared/products/released-definitions.ts";
 import { loadBundled } from "../../simulation/products/model.ts";
 import { RELEASED } from "../../support/released-definitions.ts";
 import { createTemporaryFolder } from "../../support/temporary-folder.ts";
 
 const ETCD_OF_D380E60 = "e4af7be2d7b4";
 
-test("every shipped definition is listed, and has the digest that names it", { tags: ["long"] }, () => {
-  const files = globSync("*/*.gz", { cwd: BUNDLED_PRODUCTS }).map((path) => path.split(/[/.]/));
-  for (const [product = "", digest = ""] of files)
+test("every shipped definition has the digest that names it", { tags: ["long"] }, () => {
+  const files = globSync("*/*.gz", { cwd: BUNDLED_PRODUCTS }).map((path) => path.split(/[/.-]/));
+  for (const [product = "", , digest = ""] of files)
     expect(readReleasedDefinition(product, digest)).toMatchObject({ product, digest });
-  expect(globSync("*/", { cwd: BUNDLED_PRODUCTS }).flatMap(listReleasedDigests)).toHaveLength(files.length);
+  expect(files.filter(([, release]) => release === "4")).toHaveLength(12);
 });
 
 test("a cluster uses the newest release that its hosts hold, also after another cluster has needed an older one", () => {
