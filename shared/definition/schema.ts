@@ -12,7 +12,7 @@ import type { heldSchema, phaseSchema } from "./schema/phase-schema.ts";
 import { type CommandProbe, type ProbeDefinition, probeSchema } from "./schema/probe-schema.ts";
 import { type firstPhaseSchema, procedureSchema, type rollSchema } from "./schema/procedure-schema.ts";
 import { proxySchema } from "./schema/proxy-schema.ts";
-import { checkSchema, noteSchema, requirementSchema, ruleSchema } from "./schema/rule-schema.ts";
+import { checkSchema, noteSchema, requirementSchema, riskSchema, ruleSchema } from "./schema/rule-schema.ts";
 import { discoverySchema, serverSchema } from "./schema/server-schema.ts";
 
 export type { CommandProbe, ProbeDefinition };
@@ -99,6 +99,7 @@ export const definitionSchema = z.strictObject({
   rules: z.record(name, ruleSchema).default({}),
   notes: z.record(name, noteSchema).default({}),
   checks: z.record(name, checkSchema).optional(),
+  risks: z.record(name, riskSchema).optional(),
   /** By role, CEL over a host's probes: whether the host has that role. `muster discover` uses it for hosts without a cluster file. */
   discover: z.record(name, expression).default({}),
   discovery: discoverySchema.optional(),
@@ -119,6 +120,7 @@ export type BindingDefinition = DefinitionFile["bindings"][string];
 export type FurthestDefinition = z.infer<typeof furthestSchema>;
 export type RuleDefinition = DefinitionFile["rules"][string];
 export type CheckDefinition = z.infer<typeof checkSchema>;
+export type RiskDefinition = z.infer<typeof riskSchema>;
 export type RollDefinition = z.infer<typeof rollSchema>;
 export type RequirementDefinition = DefinitionFile["requirements"][string];
 export type HeldDefinition = z.infer<typeof heldSchema>;

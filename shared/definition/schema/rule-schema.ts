@@ -91,10 +91,37 @@ export const checkSchema = ruleShape
   .extend({
     verbs: z.array(z.string()).min(1).default(["stop", "restart", "roll"]),
     on: selectorSchema.default("all"),
+    /** `every`: the selected nodes answer for the whole cluster, so it is judged on them before the stop of any node. */
+    about: z.enum(["acted", "every"]).optional(),
     /** CEL, as in a rule. False refuses the plan, and warns in a plain stop. */
     passes: expression,
     /** It is about work on a running node, not about the next start: the plan only warns. */
     interrupts: z.boolean().default(false),
     /** With `interrupts`: how long the stop waits for it to pass, before the run pauses. */
     waits: timeSchema.optional(),
+  });
+
+/** What a choice at a pause can cost the database. The risk's name is its code. */
+export const riskSchema = z
+  .strictObject({
+    /** The choice is to skip one of these nodes. */
+    skipping: selectorSchema.optional(),
+    /** With `skipping`: the risk exists only while one of these nodes is still to be stopped or started. */
+    before: selectorSchema.default("all"),
+    /** With `skipping`: the run pauses before that command, until a person accepts the risk by its name. */
+    confirm: z.boolean().default(false),
+    /** The choice is to continue despite one of these rules, requirements or checks. */
+    accepting: z.array(name).default([]),
+    /** A restart has a stop and a start. Every procedure that goes node by node counts as a roll. */
+    during: z
+      .array(z.enum(["stop", "start", "roll"]))
+      .min(1)
+      .default(["stop", "start", "roll"]),
+    /** `{node}` is the node that the pause is about. */
+    says: z.string().min(1),
+    /** Further codes, where the text names several consequences. */
+    codes: z.array(name).default([]),
+  })
+  .refine(({ skipping, accepting }) => skipping !== undefined || accepting.length > 0, {
+    error: "write `skipping` or `accepting`",
   });

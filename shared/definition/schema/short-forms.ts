@@ -101,14 +101,15 @@ export function expandShortForms(document: ShortDocument): Expanded {
       return { ...procedure, ...first, phases: lacksRollCall(procedure) ? [ROLL_CALL, ...phases] : phases };
     }),
     ...(own.shortcuts !== undefined && { shortcuts: mapFields(own.shortcuts, withReported) }),
+    ...(own.risks !== undefined && { risks: mapFields(own.risks, withReported) }),
   };
   if (problems.length > 0) throw new InputError(problems.slice(0, LIMITS.problems));
   const lineOf = (path: Path): number => document.lineOf(findWrittenPath(path, own, reportedAs));
   return { data, lineOf, scripts: expansion.scripts, reportedAs };
 }
 
-/** Keys of actions, phases and shortcuts that list rules or requirements. */
-const NAME_RULES = ["requires", "meanwhile", "enough", "overrides"];
+/** Keys of actions, phases, shortcuts and risks that list rules or requirements. */
+const NAME_RULES = ["requires", "meanwhile", "enough", "overrides", "accepting"];
 
 const lacksRollCall = ({ phases }: Fields): boolean => !listOf(phases).some((one) => fieldsOf(one).do === ROLL_CALL.do);
 

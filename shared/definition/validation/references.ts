@@ -30,6 +30,7 @@ export function badReferences(document: ReadDocument<DefinitionFile>): Problem[]
   ofConditions(d, need);
   ofBindings(d, need);
   ofRules(d, need);
+  checkRisks(d, need);
   ofProxy(d, need);
   for (const [name, procedure] of Object.entries(d.procedures)) {
     const at = ["procedures", name];
@@ -130,6 +131,15 @@ function ofRules(d: DefinitionFile, need: Need): void {
   for (const name of Object.keys(options)) need(["discovery", "options", name], "option", name, d.options);
   for (const [i, { pins }] of asks.entries())
     for (const name of Object.keys(pins)) need(["discovery", "asks", i, "pins", name], "option", name, d.options);
+}
+
+function checkRisks(d: DefinitionFile, need: Need): void {
+  const known = { ...d.rules, ...d.requirements, ...d.checks };
+  for (const [name, risk] of Object.entries(d.risks ?? {})) {
+    for (const key of ["skipping", "before"] as const) selector(d, need, ["risks", name, key], risk[key] ?? "all");
+    for (const [i, rule] of risk.accepting.entries())
+      need(["risks", name, "accepting", i], "rule, requirement or check", rule, known);
+  }
 }
 
 function ofProxy(d: DefinitionFile, need: Need): void {
