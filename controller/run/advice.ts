@@ -4,19 +4,83 @@
  * needed. Pure.
  */
 
+import type { Definition } from "../../shared/definition/schema.ts";
 import { returnCommand } from "../plan/drain/drained-nodes.ts";
 import { halfOf } from "../plan/drain/roll-halves.ts";
+import { goalOf } from "../plan/node-states.ts";
 import type { PlanOptions } from "../plan/plan-types.ts";
 import { typedCommand, typedHostCommand } from "../plan/typed-flags.ts";
-import type { Run } from "./model/run.ts";
+import { currentPhase, type Run, type RunPhase } from "./model/run.ts";
+import { skippedIn } from "./model/skipped-nodes.ts";
+import { listed } from "./model/truncate-evidence.ts";
 
-/** What remains to be done. For a roll, only the remaining nodes. */
-export function goOnCommand(run: Run): string {
-  const { verb, cluster } = run.plan;
-  const given = optionsOf(run);
-  if (halfOf(run)) return typedHostCommand(verb, hostsOfHalf(run), { ...given, overrides: [] });
-  return typedCommand(verb, cluster, { ...given, overrides: [], nodes: remaining(run) ?? given.nodes ?? [] });
+/** Pauses that say nothing against a new plan. */
+const WITHOUT_FAULT: ReadonlySet<string> = new Set(["asked", "resume-gap", "roles-changed", "journal-behind"]);
+
+/** What comes after an abort: the repair that a new plan needs, if any, and the commands in their order. */
+export function describeNextSteps(run: Run, definition: Definition): string {
+  const { life } = run;
+  const pause = life.is === "paused" ? life : life.is === "aborting" ? life.pause : undefined;
+  const skipped = skippedIn(run);
+  const hasFault = pause !== undefined && !WITHOUT_FAULT.has(pause.rule) && !skipped.includes(pause.node ?? "");
+  const repairs = [
+    ...(hasFault ? ["remove the cause of the pause"] : []),
+    ...(skipped.length > 0 ? [`repair ${listed(skipped)}`] : []),
+  ];
+  const commands = `Continue with: ${listNextCommands(run, definition).join(", then ")}`;
+  return repairs.length === 0 ? commands : `First ${repairs.join(" and ")}. ${commands}`;
 }
+
+function listNextCommands(run: Run, definition: Definition): string[] {
+  const { verb, cluster } = run.plan;
+  const given = { ...optionsOf(run), overrides: [] };
+  if (halfOf(run)) return [repeatHalfCommand(run)];
+  const start = typedCommand("start", cluster, { overrides: [], without: given.without, leader: null });
+  // Another restart would stop what has just come back.
+  if (verb === "restart" && currentPhase(run)?.phase.plan.part === "start") return [start];
+  const turns = listTurns(run, definition);
+  if (turns.length === 0) return [typedCommand(verb, cluster, given)];
+  // A roll takes a node down only while all the others are up, so the node that it left halfway comes back first.
+  const needsStart = verb === "roll" && "start" in definition.procedures && turns.some(({ isHalfway }) => isHalfway);
+  const left = turns.filter(({ isFinished, wasStopped }) => !isFinished && !(needsStart && wasStopped));
+  if (left.length === 0) return [needsStart ? start : `muster status ${cluster}`];
+  const nodes = left.length === turns.length ? (given.nodes ?? []) : left.map(({ node }) => node);
+  return [...(needsStart ? [start] : []), typedCommand(verb, cluster, { ...given, nodes })];
+}
+
+interface Turn {
+  readonly node: string;
+  readonly isFinished: boolean;
+  /** It got a command, and was not verified afterwards. */
+  readonly isHalfway: boolean;
+  /** A start completes its restart: it was seen stopped, and is not still to be rebooted. */
+  readonly wasStopped: boolean;
+}
+
+/** How far each node has come in a procedure that goes node by node. Empty for any other. */
+function listTurns({ phases, issued }: Run, definition: Definition): Turn[] {
+  const steps = phases.flatMap((phase) => {
+    const { plan, skips } = phase;
+    const nodes = plan.part === "roll" ? [...plan.nodes, ...plan.already, ...(skips?.keys() ?? [])] : [];
+    return nodes.map((node) => ({ node, phase }));
+  });
+  const rolled = new Set(steps.flatMap(({ node, phase }) => (phase.plan.kind === "act" ? [node] : [])));
+  const byNode = Map.groupBy(steps, ({ node }) => node);
+  const stopped = goalOf(definition, "stop");
+  const takesDown = ({ plan }: RunPhase): boolean =>
+    plan.until === stopped || definition.actions[plan.action]?.ends === "reboot";
+  return [...rolled].map((node) => {
+    const own = (byNode.get(node) ?? []).map(({ phase }) => phase);
+    const isDone = ({ state, skips }: RunPhase): boolean => state === "done" && !skips?.has(node);
+    const isFinished = own.every(isDone);
+    const wasStopped = own.some(takesDown) && own.filter(takesDown).every(isDone);
+    return { node, isFinished, isHalfway: issued.has(node) && !isFinished, wasStopped };
+  });
+}
+
+/** The drain or return of this run, once more. */
+export const repeatHalfCommand = (run: Run): string =>
+  typedHostCommand(run.plan.verb, hostsOfHalf(run), { ...optionsOf(run), overrides: [] });
 
 /** Null if nothing reverses it. Nodes that were left out stay left out. */
 export function turnBackCommand(run: Run): string | null {
@@ -36,11 +100,3 @@ const BACK: Readonly<Record<string, string>> = { stop: "start", start: "stop" };
 /** Older logs only say which nodes were left out. */
 const optionsOf = ({ options, plan }: Run): PlanOptions =>
   options ?? { overrides: [], without: plan.without, leader: null };
-
-/** Nodes of a roll that are not finished. Null for other procedures. */
-function remaining({ phases }: Run): string[] | null {
-  const own = phases.filter(({ plan }) => plan.part === "roll" && plan.kind === "act");
-  const nodesOf = (some: typeof own) => new Set(some.flatMap(({ plan }) => [...plan.nodes, ...plan.already]));
-  const left = nodesOf(own.filter(({ state }) => state !== "done"));
-  return own.length === 0 || left.size === nodesOf(own).size ? null : [...left];
-}

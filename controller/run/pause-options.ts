@@ -1,21 +1,29 @@
 /** What a person can do about a paused run: each option with its exact command and its consequences. Pure. */
 import type { Definition } from "../../shared/definition/schema.ts";
-import { goOnCommand, turnBackCommand } from "./advice.ts";
+import { agentPresence } from "../observations/agent-presence.ts";
+import { emptyObservations } from "../observations/observation-store.ts";
+import { describeNextSteps, turnBackCommand } from "./advice.ts";
+import { joinCosts, listAcceptCosts, listSkipCosts } from "./choice-costs.ts";
+import type { DecisionInput } from "./decide/decision.ts";
 import { isUnfinished } from "./decide/ongoing-work.ts";
+import { freshTimers } from "./decide/timers.ts";
 import { isOnDeadHost } from "./model/evolve-host-dead.ts";
 import { evolve } from "./model/evolve-run.ts";
 import type { Run, Step } from "./model/run.ts";
-import { getActingNode } from "./model/run.ts";
+import { currentPhase, getActingNode } from "./model/run.ts";
 import type { RefusedNow } from "./model/run-events.ts";
+import { skippedIn } from "./model/skipped-nodes.ts";
 import { listed } from "./model/truncate-evidence.ts";
 import type { OperatorRequest } from "./operator-request.ts";
-import { findFirstPhase, whyNotSkippable } from "./skippable.ts";
+import { whyNotSkippable } from "./skippable.ts";
 
 export interface Choice {
   readonly does: string;
   readonly command: string;
   /** The consequences of this option. */
   readonly follows: string;
+  /** The codes of the harm that `follows` names. */
+  readonly risks?: string[];
   /** What the command asks of the controller; absent if it does something else, such as a capture. */
   readonly asks?: OperatorRequest["do"];
   /** For resume. */
@@ -28,44 +36,44 @@ export interface Choice {
 
 type Paused = Extract<Run["life"], { is: "paused" }>;
 
+/** The current observations, and the monotonic time of the fleet's clock. */
+type Sight = Pick<DecisionInput, "observations" | "now">;
+const NOTHING_SEEN: Sight = { observations: emptyObservations(), now: 0 };
+
 /** Empty unless the run is paused. If waiting cannot help, the contact that the definition names comes first. */
-export function choicesOf(run: Run, definition: Definition): Choice[] {
+export function choicesOf(run: Run, definition: Definition, sight: Sight = NOTHING_SEEN): Choice[] {
   if (run.life.is !== "paused") return [];
-  const choices = ownChoices(run, run.life, definition);
+  const choices = ownChoices(run, run.life, { ...sight, definition, speed: 1, timers: freshTimers });
   const { support } = definition;
   const lost = run.life.rule === "hopeless" || run.life.rule === "stalled";
   return lost && support !== undefined ? [call(run, support), ...choices] : choices;
 }
 
-function ownChoices(run: Run, { rule, node, refusal }: Paused, definition: Definition): Choice[] {
-  if (refusal)
-    return [
-      goOnOnce(run, refusal),
-      ...(refusal.override ? [regardless(run, refusal.override, refusal.risk)] : []),
-      abort(run),
-    ];
-  if (rule === "roles-changed") return [acceptRoles(run), abort(run)];
-  if (rule === "journal-behind") return [abort(run)];
+function ownChoices(run: Run, pause: Paused, input: DecisionInput): Choice[] {
+  const { rule, node, refusal } = pause;
+  const { definition } = input;
+  const end = abort(run, definition);
+  if (refusal) {
+    const regardless = refusal.override ? [accept(run, definition, pause, refusal.override)] : [];
+    // A skip cannot be taken back, so checking again would only pause again.
+    const isOfSkip = node !== null && skippedIn(run).includes(node);
+    return isOfSkip ? [end, ...regardless] : [goOnOnce(run, refusal), ...regardless, end];
+  }
+  if (rule === "roles-changed") return [acceptRoles(run), end];
+  if (rule === "journal-behind") return [end];
   const remedies = remediesOf(run);
   if (rule === "asked")
-    return [{ ...goOn(run), does: "resume", follows: "every node is checked first" }, ...remedies, abort(run)];
-  if (rule === "resume-gap" || rule === "changed") return [goOn(run), ...remedies, abort(run)];
+    return [{ ...goOn(run), does: "resume", follows: "every node is checked first" }, ...remedies, end];
+  if (rule === "resume-gap" || rule === "changed" || rule === "held") return [goOn(run), ...remedies, end];
+  if (rule === "host-dead") return [...(node === null ? [goOn(run)] : offerSkip(run, input, node)), end];
   const may = run.phases.some((phase) => phase.state === "begun" && phase.plan.waivable?.includes(rule));
-  const step = node === null ? undefined : run.phases.find((p) => p.state === "begun")?.steps.get(node);
-  const settled = node !== null && step?.is === "ended" && step.ended.outcome !== "unknown";
-  const known = node !== null && (step !== undefined || run.achieved.has(node) || isOnDeadHost(run, node));
-  const reached = known && step?.is !== "open";
-  const maySkip = reached && whyNotSkippable(run, node, definition) === null;
-  if (rule === "host-dead") return [...(node === null ? [goOn(run)] : maySkip ? [skip(run, node)] : []), abort(run)];
-  if (rule === "held") return [goOn(run), ...remedies, abort(run)];
   return [
     goOn(run),
     ...remedies,
-    ...(may ? [waive(run, rule)] : []),
-    ...(settled ? [retry(run, node)] : []),
-    ...(maySkip ? [skip(run, node)] : []),
-    ...silentHosts(run, rule, node).map(hostIsDead),
-    abort(run),
+    ...(may ? [accept(run, definition, pause, rule)] : []),
+    ...(node === null ? [] : [...offerRetry(run, node), ...offerSkip(run, input, node)]),
+    ...listSilentHosts(run, pause, input).map(hostIsDead),
+    end,
   ];
 }
 
@@ -98,21 +106,18 @@ const goOnOnce = (run: Run, { passesWhen }: RefusedNow): Choice => ({
   follows: "it is checked again first; if it still does not hold, the run pauses again",
 });
 
-const regardless = (run: Run, override: string, risk?: string): Choice => ({
-  does: "continue anyway, for the rest of the run",
-  command: `muster resume ${run.id} --accept ${override}`,
-  asks: "resume",
-  accept: [override],
-  follows: `${risk ?? "the rule is not checked any more"}; recorded with your name`,
-});
-
-const waive = (run: Run, rule: string): Choice => ({
-  does: "continue anyway, for the rest of the run",
-  command: `muster resume ${run.id} --accept ${rule}`,
-  asks: "resume",
-  accept: [rule],
-  follows: "the requirement is not checked any more; recorded with your name",
-});
+function accept(run: Run, definition: Definition, { rule, node, refusal }: Paused, override: string): Choice {
+  const costs = refusal?.risk ? [{ says: refusal.risk, codes: [rule] }] : listAcceptCosts(run, definition, rule, node);
+  const { follows, risks } = joinCosts(run, costs);
+  return {
+    does: "continue anyway, for the rest of the run",
+    command: `muster resume ${run.id} --accept ${override}`,
+    asks: "resume",
+    accept: [override],
+    follows: `${follows}; recorded with your name`,
+    risks,
+  };
+}
 
 const remedy = (run: Run, option: string, how: string): Choice => ({
   does: `${how} the blocking work that started before the command, one item at a time`,
@@ -120,33 +125,58 @@ const remedy = (run: Run, option: string, how: string): Choice => ({
   asks: "resume",
   accept: [`${option}=${how}`],
   follows: "each item is logged first; its work is lost",
+  risks: ["work-interrupted"],
 });
 
-const retry = (run: Run, node: string): Choice => ({
-  does: `run the command on ${node} again`,
-  command: `muster retry ${run.id} ${node}`,
-  asks: "retry",
-  node,
-  follows: `${node} is checked first; if it has reached the target state, nothing is run`,
-});
+const findStep = (run: Run, node: string): Step | undefined =>
+  run.phases.find(({ state }) => state === "begun")?.steps.get(node);
 
-const skip = (run: Run, node: string): Choice => ({
-  does: `continue without ${node}, with a reason`,
-  command: `muster skip ${run.id} ${node} --reason "..."`,
-  asks: "skip",
-  node,
-  follows: `${node} is not checked any more, and the run ends with it not verified${findFirstPhase(run, node) ? `. If another node takes the lead, the last writes of ${node} are lost` : ""}`,
-});
+function offerRetry(run: Run, node: string): Choice[] {
+  const step = findStep(run, node);
+  if (step?.is !== "ended" || step.ended.outcome === "unknown" || isOnDeadHost(run, node)) return [];
+  const acting = getActingNode(step.command);
+  const hasGoal = currentPhase(run)?.phase.plan.until !== null;
+  const again = "the command runs a second time, on top of whatever the first one did";
+  return [
+    {
+      does: acting === node ? `run the command on ${node} again` : `run the command for ${node} again, on ${acting}`,
+      command: `muster retry ${run.id} ${node}`,
+      asks: "retry",
+      node,
+      follows: hasGoal ? `unless ${node} has reached the target state by now, ${again}` : again,
+      risks: ["repeated"],
+    },
+  ];
+}
 
-/** Hosts that a pause waits for. Dead ones never answer. */
-function silentHosts(run: Run, rule: string, node: string | null): string[] {
+/** Only if the run can be finished without the node. */
+function offerSkip(run: Run, input: DecisionInput, node: string): Choice[] {
+  const step = findStep(run, node);
+  const isKnown = step !== undefined || run.achieved.has(node) || isOnDeadHost(run, node);
+  if (!isKnown || step?.is === "open" || whyNotSkippable(run, node, input.definition) !== null) return [];
+  const costs = listSkipCosts(run, input, node);
+  if (costs === null) return [];
+  return [
+    {
+      does: `continue without ${node}, with a reason`,
+      command: `muster skip ${run.id} ${node} --reason "..."`,
+      asks: "skip",
+      node,
+      ...joinCosts(run, costs),
+    },
+  ];
+}
+
+/** Hosts that a pause waits for. One whose agent still reports is not dead. */
+function listSilentHosts(run: Run, { rule, node }: Paused, { observations, now }: Sight): string[] {
   const open = [...run.open.values()].filter((command) =>
     rule === "unsettled" ? command.unsettled : command.node === node,
   );
   const about = rule === "unsettled" || rule === "deadline" ? open.map(({ id }) => getActingNode(id)) : [node];
   const waits = rule === "unsettled" || rule === "deadline" || rule === "unseen" || rule === "command-unknown";
   if (!waits) return [];
-  return [...new Set(run.cluster.nodes.flatMap(({ name, host }) => (about.includes(name) ? [host] : [])))];
+  const hosts = new Set(run.cluster.nodes.flatMap(({ name, host }) => (about.includes(name) ? [host] : [])));
+  return [...hosts].filter((host) => agentPresence(observations, host, now).is !== "present");
 }
 
 const hostIsDead = (host: string): Choice => ({
@@ -157,16 +187,16 @@ const hostIsDead = (host: string): Choice => ({
   follows: "its open commands end with an unknown result, and this run leaves its nodes alone",
 });
 
-function abort(run: Run): Choice {
+function abort(run: Run, definition: Definition): Choice {
   const turnsBack = turnBackCommand(run);
-  const back = turnsBack === null ? "" : `; ${turnsBack} reverses it`;
+  const back = turnsBack === null ? "" : `. To reverse it instead: ${turnsBack}`;
   const begun = begunOn(run);
   const goesOn = begun.length === 0 ? "" : `, and what was started on ${listed(begun)} continues there`;
   return {
     does: "end the run here",
     command: `muster abort ${run.id}`,
     asks: "abort",
-    follows: `running commands finish, the lock is released, nothing is undone${goesOn}. Then ${goOnCommand(run)} continues from the current state${back}`,
+    follows: `running commands finish, the lock is released, nothing is undone${goesOn}. ${describeNextSteps(run, definition)}${back}`,
   };
 }
 

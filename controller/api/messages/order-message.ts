@@ -204,7 +204,7 @@ function listClusterChoices({ id, options }: Order, step: RunStep | undefined): 
           command: `muster skip ${id} ${step.cluster} --reason "..."`,
           asks: "skip",
           node: step.cluster,
-          follows: "later steps check it like any other cluster",
+          follows: `${step.cluster} stays as it is now, and later steps check it like any other cluster`,
         },
       ]
     : [];
@@ -242,7 +242,9 @@ function listHostChoices({ id, verb }: Order, step: OrderStep | undefined): Choi
     node: step?.host ?? "",
     follows:
       step?.kind === "power"
-        ? "it is left as it is"
+        ? step.verb === "power-off"
+          ? "it may stay on, and whatever runs there crashes if its power is cut"
+          : "it may stay off, and then its nodes cannot be started"
         : step?.asks
           ? "it is not patched, and its nodes keep running"
           : isOpen || step?.verb === "return"

@@ -1,12 +1,10 @@
 /** The phases of a run with their counts. Of each only the nodes that need attention are listed: 1,000 nodes are a few rows. */
 import { spelled, took } from "../../../shared/duration-text.ts";
+/** What gets no command and needs no look. */ import { isVerified } from "../../../shared/wire/step-states.ts";
 import { to } from "../app/router.ts";
 import type { Gate, Run, RunPhase, RunStep } from "../messages.ts";
 import { Age } from "../parts/page-parts.tsx";
 import { State, toneOf } from "../parts/state.tsx";
-
-/** What gets no command and needs no look. */
-const OVER = ["seen", "already", "skipped", "without"] as const;
 
 export function PhaseList({ run }: { readonly run: Run }) {
   const parts = [...new Set(run.phases.map(({ part }) => part))];
@@ -35,22 +33,24 @@ export function PhaseList({ run }: { readonly run: Run }) {
 
 function PhaseRow({ phase, run }: { readonly phase: RunPhase; readonly run: Run }) {
   const { index, name, state, elapsedMs, usualMs, steps } = phase;
-  const { all, over } = countsOf(phase);
+  const all = countSteps(phase, () => true);
+  const verified = countSteps(phase, isVerified);
+  const shown = state === "done" && countSteps(phase, (step) => step.state === "skipped") > 0 ? "skipped" : state;
   const time = state === "ahead" ? (usualMs >= 0 ? `usually ${took(usualMs)}` : "") : took(elapsedMs);
   const open = state === "begun" && run.endedMs === 0;
   return (
-    <li class={`phase ${state} ${toneOf(run.state === "paused" && state === "begun" ? "paused" : state)}`}>
+    <li class={`phase ${state} ${toneOf(run.state === "paused" && state === "begun" ? "paused" : shown)}`}>
       <a data-row class="phase-line" href={to("runs", run.id, index)}>
         <span class="sign" aria-hidden="true">
-          {SIGNS[state] ?? "·"}
+          {SIGNS[shown] ?? "·"}
         </span>
         <span class="phase-name">{name}</span>
         <span class="count">
-          {over} of {all}
+          {verified} of {all}
         </span>
         <span class="time">{time}</span>
       </a>
-      {open && all > 1 && <progress max={all} value={over} aria-label={`${over} of ${all} nodes`} />}
+      {open && all > 1 && <progress max={all} value={verified} aria-label={`${verified} of ${all} nodes`} />}
       {state !== "ahead" && steps.length > 0 && (
         <ul class="steps">
           {steps.map((step) => (
@@ -63,7 +63,7 @@ function PhaseRow({ phase, run }: { readonly phase: RunPhase; readonly run: Run 
   );
 }
 
-const SIGNS: Readonly<Record<string, string>> = { done: "✔", begun: "▶", ahead: "·" };
+const SIGNS: Readonly<Record<string, string>> = { done: "✔", skipped: "!", begun: "▶", ahead: "·" };
 
 function StepRow({ step, href }: { readonly step: RunStep; readonly href: string }) {
   const { node, state, outcome, says, lookAgeMs, progress } = step;
@@ -86,12 +86,11 @@ function StepRow({ step, href }: { readonly step: RunStep; readonly href: string
   );
 }
 
-function countsOf({ counts, steps }: RunPhase): { all: number; over: number } {
+/** A large run sends the number of steps in each state, and only some of the steps. */
+function countSteps({ counts, steps }: RunPhase, isCounted: (step: { state: string }) => boolean): number {
   const states = Object.entries(counts ?? {});
-  if (states.length === 0)
-    return { all: steps.length, over: steps.filter(({ state }) => (OVER as readonly string[]).includes(state)).length };
-  const sum = (some: typeof states) => some.reduce((total, [, count]) => total + count, 0);
-  return { all: sum(states), over: sum(states.filter(([state]) => (OVER as readonly string[]).includes(state))) };
+  if (states.length === 0) return steps.filter(isCounted).length;
+  return states.reduce((total, [state, count]) => total + (isCounted({ state }) ? count : 0), 0);
 }
 
 /** What must be seen before the next phase, why, and when a person is asked. */

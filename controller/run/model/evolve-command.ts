@@ -35,6 +35,7 @@ function stepIssued(run: Run, event: Issued, edit: EditMap): Run {
     open: edit(run.open).set(id, event.boot === undefined ? open : { ...open, boot: event.boot }),
     waited: { issuedAtMs: event.atMs, beforeMs: 0, asked: false },
     achieved,
+    skipsJudgedFor: run.phases[phase]?.plan.part,
     issued: edit(run.issued).set(node, { action, atMs: event.atMs }),
     marks: event.marks ? edit(run.marks).set(node, event.marks) : run.marks,
   };

@@ -29,15 +29,20 @@ export function skipped(run: Run, event: EventOf<"skipped">): Run {
   const achieved = new Map(run.achieved);
   achieved.delete(node);
   const without = (names: readonly string[]) => names.filter((name) => name !== node);
+  const isAwaited = ({ state, plan, steps }: RunPhase): boolean =>
+    state !== "done" && (steps.has(node) || plan.nodes.includes(node) || plan.already.includes(node));
+  // With no step of its own under way, a node is skipped because it has lost what an earlier phase had verified.
+  const hasStep = run.phases.some(({ state, steps }) => state === "begun" && steps.has(node));
+  const undone = hasStep ? undefined : run.achieved.get(node)?.phase;
   // Later phases skip the node too: it is not probed any more.
-  const phases = run.phases.map((phase): RunPhase => {
-    if (phase.state === "done") return phase;
+  const phases = run.phases.map((phase, index): RunPhase => {
+    if (!isAwaited(phase) && index !== undone) return phase;
     const plan = { ...phase.plan, nodes: without(phase.plan.nodes), already: without(phase.plan.already) };
     const steps = new Map(phase.steps);
     if (steps.has(node)) steps.set(node, { is: "skipped", reason, who });
-    return { ...phase, plan, steps };
+    return { ...phase, plan, steps, skips: new Map(phase.skips).set(node, { who, reason }) };
   });
-  return reverifying({ ...run, achieved, phases }, event.token);
+  return reverifying({ ...run, achieved, phases, skipsJudgedFor: undefined }, event.token);
 }
 
 const reverifying = (run: Run, token: number): Run => ({

@@ -2,8 +2,9 @@
 
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { halfOf } from "../../plan/drain/roll-halves.ts";
-import { goOnCommand } from "../advice.ts";
+import { describeNextSteps, repeatHalfCommand } from "../advice.ts";
 import type { Run, RunPhase, Step } from "./run.ts";
+import { skippedIn } from "./skipped-nodes.ts";
 
 export function summaryOf(run: Run, definition: Definition, how: "done" | "failed" | "aborted"): string {
   return [reached(run, definition, how), ...remarked(run), ...listStillDrained(run)].join(". ");
@@ -23,7 +24,7 @@ export const listUnverified = (run: Run, { skipped, unverified } = count(run)): 
 function reached(run: Run, definition: Definition, how: "done" | "failed" | "aborted"): string {
   const counts = count(run);
   if (how !== "done")
-    return `${how === "aborted" ? "Aborted" : "Failed"}: ${stands(run, definition)}. Continue with: ${goOnCommand(run)}`;
+    return `${how === "aborted" ? "Aborted" : "Failed"}: ${stands(run, definition)}. ${describeNextSteps(run, definition)}`;
   const left = listUnverified(run, counts);
   const last = run.phases.at(-1)?.plan.part;
   if (last === "stop") {
@@ -58,7 +59,7 @@ function remarked(run: Run): string[] {
 
 function summarizeHalf(run: Run, { skipped }: Counts): string {
   if (skipped.length > 0)
-    return `NOT VERIFIED on ${skipped.join(", ")}: the host counts as down. Check again with: ${goOnCommand(run)}`;
+    return `NOT VERIFIED on ${skipped.join(", ")}: the host counts as down. Check again with: ${repeatHalfCommand(run)}`;
   const word = run.plan.verb === "drain" ? "DRAINED" : "RETURNED";
   return `${word}: ${run.options?.nodes?.join(", ")}, verified: ${goal(run)}, ${timeOf(run)}`;
 }
@@ -66,6 +67,7 @@ function summarizeHalf(run: Run, { skipped }: Counts): string {
 /** For a roll: each node is where its last step brought it. */
 function rolled(run: Run, reached: ReadonlySet<string>, left: readonly string[]): string {
   if (run.options?.ifNeeded && reached.size + left.length === 0) return `DONE: no command needed, ${timeOf(run)}`;
+  if (reached.size === 0 && left.length > 0) return `NOT VERIFIED on ${left.join(", ")}, ${timeOf(run)}`;
   const rest = left.length === 0 ? "" : `; not verified: ${left.join(", ")}`;
   const last = run.phases.findLast(({ plan }) => plan.until !== null && !plan.hook);
   return `DONE: ${[...reached].join(", ")}, one after the other, each verified: ${last?.plan.gate.condition ?? ""}${rest}, ${timeOf(run)}`;
@@ -98,8 +100,10 @@ function count(run: Run): Counts {
   const own = telling.filter((phase) => !phase.plan.hook).flatMap((phase) => [...phase.steps]);
   // Being in a load balancer or not says nothing about the node's own state.
   const reached = new Set(own.filter(([, step]) => step.is === "seen" || step.is === "already").map(([node]) => node));
-  const of = (is: Step["is"]) => [...new Set(steps.filter(([, step]) => step.is === is).map(([node]) => node))];
-  return { reached, skipped: of("skipped"), unverified: of("ended").filter((node) => !reached.has(node)) };
+  const skipped = skippedIn(run);
+  for (const node of skipped) reached.delete(node);
+  const ended = new Set(steps.filter(([, step]) => step.is === "ended").map(([node]) => node));
+  return { reached, skipped, unverified: [...ended].filter((node) => !reached.has(node)) };
 }
 
 /** The state of each node after an abort, from the last phase that reached it. */
@@ -113,6 +117,7 @@ function stands(run: Run, definition: Definition): string {
       states.set(node, stateAfter(phase, phase.steps.get(node), definition) ?? known ?? "not touched");
     }
   }
+  for (const node of skippedIn(run)) states.set(node, "skipped");
   const groups = Map.groupBy(states, ([, state]) => state);
   return [...groups].map(([state, nodes]) => `${nodes.map(([node]) => node).join(", ")} ${state}`).join("; ");
 }

@@ -5,6 +5,6 @@ import type { Run } from "./run.ts";
 export const skippedIn = ({ phases }: Pick<Run, "phases">): readonly string[] => skippedOf(phases);
 
 /** Memoized because every evaluation needs it. A run's phases are replaced when one of them changes. */
-const skippedOf = memoizeLast((phases: Run["phases"]) =>
-  phases.flatMap((phase) => [...phase.steps].flatMap(([node, step]) => (step.is === "skipped" ? [node] : []))),
-);
+const skippedOf = memoizeLast((phases: Run["phases"]) => [
+  ...new Set(phases.flatMap(({ skips }) => (skips ? [...skips.keys()] : []))),
+]);

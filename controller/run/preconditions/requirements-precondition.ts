@@ -104,7 +104,8 @@ function missingOf(
   const since = new Map(input.timers.missing);
   for (const [node, rule] of nodes.flatMap((node) => rules.map((rule) => [node, rule] as const))) {
     const key = `${rule}/${node}`;
-    const seen = isOverridden(run, rule, node) ? null : observedRequirement(run, input, rule, node);
+    const isWaived = input.definition.requirements[rule]?.overridable && isOverridden(run, rule, node);
+    const seen = isWaived ? null : observedRequirement(run, input, rule, node);
     if (seen === null || seen.holds === "yes") {
       since.delete(key);
       continue;

@@ -8,6 +8,7 @@ import type { RuleDefinition } from "../../../shared/definition/schema.ts";
 import { candidates } from "../../observations/bindings.ts";
 import { observationKey } from "../../observations/observation-store.ts";
 import { type RuleInput, ruleNodes } from "../../plan/checks/evaluate-rule.ts";
+import { appliesTo } from "../../plan/drain/roll-halves.ts";
 import { select } from "../../plan/phases/select.ts";
 import { noFacts } from "../../plan/plan-types.ts";
 import { probesOf } from "../../plan/required-probes.ts";
@@ -17,6 +18,14 @@ import type { DecisionInput } from "../decide/decision.ts";
 import { isStopped } from "../decide/step/evaluate-node.ts";
 import type { Run, RunPhase } from "../model/run.ts";
 import { skippedIn } from "../model/skipped-nodes.ts";
+
+/** In a restart, a rule about stops does not apply to the start. */
+export function appliesNow({ plan, order }: Run, phase: RunPhase, rule: RuleDefinition): boolean {
+  const parts = new Set(plan.phases.map(({ part }) => part));
+  const about = rule.verbs.filter((verb) => parts.has(verb as typeof phase.plan.part));
+  const applies = order ? appliesTo(rule, plan.verb) : rule.verbs.includes(plan.verb);
+  return applies && (parts.size === 1 || about.length === 0 || about.includes(phase.plan.part));
+}
 
 export function ruleInput(
   run: Run,

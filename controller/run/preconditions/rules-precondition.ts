@@ -1,18 +1,17 @@
 /**
- * Evaluates the definition's rules marked `recheck` before each command, with the same code as in the plan and with
- * observations requested after the last result in the journal.
+ * Evaluates the definition's rules marked `recheck`, and judges skipped nodes, before each command: with the same code as
+ * in the plan and with observations requested after the last result in the journal.
  */
 
-import type { RuleDefinition } from "../../../shared/definition/schema.ts";
 import { type BrokenRule, evaluateRule } from "../../plan/checks/evaluate-rule.ts";
-import { appliesTo } from "../../plan/drain/roll-halves.ts";
 import { scaledDeadline } from "../decide/deadlines.ts";
 import type { Decision, DecisionInput, Effect } from "../decide/decision.ts";
 import { pause } from "../decide/pause-run.ts";
 import type { Run, RunPhase } from "../model/run.ts";
 import { shortList } from "../model/truncate-evidence.ts";
 import { isOverridden } from "./requirements-precondition.ts";
-import { type NeededProbes, neededProbes, ruleInput, silencedByStop } from "./rule-input.ts";
+import { appliesNow, type NeededProbes, neededProbes, ruleInput, silencedByStop } from "./rule-input.ts";
+import { judgeSkips } from "./skips-precondition.ts";
 
 /**
  * Long enough for a listing that times out once and is requested again, and for a replica to catch up with a burst of
@@ -27,6 +26,23 @@ interface Waiting {
 
 /** Null if no rule prevents the next command. */
 export function checkRules(run: Run, input: DecisionInput, phase: RunPhase): Decision | null {
+  return checkSkips(run, input, phase) ?? recheckRules(run, input, phase);
+}
+
+function checkSkips(run: Run, input: DecisionInput, phase: RunPhase): Decision | null {
+  const refusals = judgeSkips(run, input, phase);
+  const [first] = refusals;
+  if (!first) return null;
+  const rulesSinceMs = input.timers.rulesSinceMs ?? input.now;
+  const probes = refusals.flatMap(({ awaits }) => awaits);
+  if (probes.length === 0 || input.now - rulesSinceMs > scaledDeadline(RULES_WITHIN_MS, input.speed))
+    return refuse(input, first.rule, { node: first.node, refusal: first });
+  const says = `checking whether the cluster can do without ${first.node}, waiting for ${namesOf(probes)}`;
+  const timers = { ...input.timers, rulesSinceMs };
+  return { sentence: `Before the next command: ${says}.`, timers, effects: asked(run, [{ says, probes }]) };
+}
+
+function recheckRules(run: Run, input: DecisionInput, phase: RunPhase): Decision | null {
   const rules = Object.entries(input.definition.rules).filter(
     ([, rule]) => rule.recheck && appliesNow(run, phase, rule),
   );
@@ -42,7 +58,8 @@ export function checkRules(run: Run, input: DecisionInput, phase: RunPhase): Dec
   const overdue = input.now - rulesSinceMs > scaledDeadline(RULES_WITHIN_MS, input.speed);
   const waiting: Waiting[] = [];
   for (const [name, rule] of rules) {
-    const needed = neededProbes(question, rule, (node) => isOverridden(run, name, node));
+    const isWaived = (node: string | null): boolean => rule.overridable && isOverridden(run, name, node);
+    const needed = neededProbes(question, rule, isWaived);
     const stale = needed.filter((look) => look.stale);
     if (stale.length > 0 && !overdue) {
       // Nothing has failed yet. `passesWhen` would read as an instruction, and a name such as "paused" as a fault.
@@ -50,7 +67,7 @@ export function checkRules(run: Run, input: DecisionInput, phase: RunPhase): Dec
       continue;
     }
     for (const broken of evaluateRule(question, name, rule)) {
-      if (isOverridden(run, name, broken.node)) continue;
+      if (isWaived(broken.node)) continue;
       if (!broken.known && silencedByStop(run, input, phase, needed)) continue;
       if (overdue || (broken.known && !rule.falls)) return refuse(at, name, broken);
       waiting.push({ says: broken.refusal.message, probes: needed });
@@ -61,15 +78,7 @@ export function checkRules(run: Run, input: DecisionInput, phase: RunPhase): Dec
   return { sentence: `Before the next command: ${first.says}.`, timers: at.timers, effects: asked(run, waiting) };
 }
 
-/** In a restart, a rule about stops does not apply to the start. */
-function appliesNow({ plan, order }: Run, phase: RunPhase, rule: RuleDefinition): boolean {
-  const parts = new Set(plan.phases.map(({ part }) => part));
-  const about = rule.verbs.filter((verb) => parts.has(verb as typeof phase.plan.part));
-  const applies = order ? appliesTo(rule, plan.verb) : rule.verbs.includes(plan.verb);
-  return applies && (parts.size === 1 || about.length === 0 || about.includes(phase.plan.part));
-}
-
-function refuse(input: DecisionInput, rule: string, { node, refusal }: BrokenRule): Decision {
+function refuse(input: DecisionInput, rule: string, { node, refusal }: Pick<BrokenRule, "node" | "refusal">): Decision {
   const { message, passesWhen, override } = refusal;
   return pause(input, rule, message, node, null, { passesWhen, override });
 }

@@ -5,6 +5,7 @@ import { sanitize } from "../../../../shared/parsers/sanitize.ts";
 import type { Run } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
 import type { RunPhase as Phase } from "../../../../shared/wire/generated/muster/controller/v1/RunPhase.ts";
 import type { RunStep as Step } from "../../../../shared/wire/generated/muster/controller/v1/RunStep.ts";
+import { isVerified } from "../../../../shared/wire/step-states.ts";
 import { listed } from "../../../run/model/truncate-evidence.ts";
 import { MOST_ROWS } from "../text/alike.ts";
 import { numbered } from "../text/phase-number.ts";
@@ -55,6 +56,8 @@ function keyOf({ action, steps }: Phase): string | null {
 }
 
 function describePhase({ state, action, steps, elapsedMs }: Phase): string {
+  const skipped = steps.filter((step) => step.state === "skipped");
+  if (state === "done" && skipped.length > 0) return `ended after ${took(elapsedMs)} without ${nameNodes(skipped)}`;
   if (state === "done") return `done in ${took(elapsedMs)}`;
   const failed = steps.filter(hasFailed);
   if (failed.length > 0) return `${action} did not succeed on ${nameNodes(failed)}`;
@@ -62,7 +65,7 @@ function describePhase({ state, action, steps, elapsedMs }: Phase): string {
   if (running.length > 0) return `running ${action} on ${nameNodes(running)}`;
   const awaited = steps.filter((step) => (phaseKind(action) === "check" ? !isOver(step) : isStarted(step)));
   if (awaited.length > 0) return `waiting for ${nameNodes(awaited)}`;
-  return `${steps.filter(isOver).length} of ${steps.length} nodes done`;
+  return `${steps.filter(isVerified).length} of ${steps.length} nodes done`;
 }
 
 /** The fields of the line name them already. */

@@ -10,6 +10,7 @@ import type { Run } from "../../../../shared/wire/generated/muster/controller/v1
 import type { RunPhase as Phase } from "../../../../shared/wire/generated/muster/controller/v1/RunPhase.ts";
 import type { RunStep as Step } from "../../../../shared/wire/generated/muster/controller/v1/RunStep.ts";
 import type { Status } from "../../../../shared/wire/generated/muster/controller/v1/Status.ts";
+import { isVerified } from "../../../../shared/wire/step-states.ts";
 import { shortList } from "../../../run/model/truncate-evidence.ts";
 import { bindingLines, LABEL } from "../plan/binding-lines.ts";
 import { refusedBlock } from "../plan/refusal-lines.ts";
@@ -22,7 +23,7 @@ import { timeOfDay } from "../text/times.ts";
 import { padTo, quotedReason, titleLines, wrap, wrapInTone, wrapUnder } from "../text/wrap.ts";
 import { debtLines, gateLines, hindranceLines, pauseOptionLines, runHeader } from "./run-blocks.ts";
 import { todoOf } from "./run-line.ts";
-import { isOver, stepLines } from "./steps.ts";
+import { stepLines } from "./steps.ts";
 
 /** `wallMs`: now, to show how long the run has been paused. */
 export function renderExplain(message: Run, wallMs: number, style: TextStyle): string {
@@ -99,13 +100,13 @@ function waiting({ sentence: said, usual, state }: Run): string {
 }
 
 function next({ state, verb, turnBack, debts, phases }: Run): string {
-  const owed = debts.length > 0 ? " The next run restores what is still disabled." : "";
+  const owed = debts.length > 0 ? " The next start or host return restores what is still disabled." : "";
   const unseen = listUnseen({ phases });
   if (state === "done" && unseen.length > 0) return `Not checked: ${unseen.join(", ")}. Check there by hand.${owed}`;
   if (state === "done" && verb === "stop" && turnBack !== "")
     return `Nothing to do. To start it again: ${turnBack}${owed}`;
   if (state === "done") return `Nothing to do.${owed}`;
-  const turn = turnBack === "" ? "" : ` To reverse it: ${turnBack}.`;
+  const turn = turnBack === "" ? "" : ` To reverse it instead: ${turnBack}.`;
   return `Muster does nothing more in this run.${turn}${owed}`;
 }
 
@@ -161,13 +162,14 @@ function progressLines(run: Run, style: TextStyle): string[] {
     phases
       .filter(({ phase }) => phase.state === state)
       .map(({ phase, number, name }) => {
-        const nodes = shortList(phase.steps.map((step) => step.node));
+        const named = state === "done" ? phase.steps.filter(isVerified) : phase.steps;
+        const nodes = shortList(named.map((step) => (step.state === "skipped" ? `${step.node} (skipped)` : step.node)));
         return `${number} ${name}${namesItsNodes(name, nodes) ? "" : `: ${nodes || "no node"}`}${also(phase)}`;
       });
   const begun = phases.filter(({ phase }) => phase.state === "begun");
   const ended = run.endedMs > 0;
   return [
-    ...labelled("Done", say("done", verified), style),
+    ...labelled("Done", say("done", describeEnd), style),
     ...labelled(ended ? "Unfinished" : "Current", say("begun", tally), style),
     ...begun.flatMap(({ phase }) => [
       ...stepLines(ended ? phase.steps.map(brokenOff) : phase.steps, 0, style),
@@ -184,11 +186,15 @@ function progressLines(run: Run, style: TextStyle): string[] {
 /** Nothing waits any more in a run that has ended. */
 const brokenOff = (step: Step): Step => (step.state === "ahead" ? { ...step, state: "untouched" } : step);
 
-const verified = ({ endedMs, elapsedMs }: Phase) =>
-  endedMs > 0 ? ` (verified ${timeOfDay(endedMs)}, took ${took(elapsedMs)})` : "";
+function describeEnd({ endedMs, elapsedMs, steps }: Phase): string {
+  if (endedMs === 0) return "";
+  const others = steps.filter((step) => !isVerified(step)).map(({ node }) => node);
+  const when = `${steps.some(isVerified) ? "verified" : "ended"} ${timeOfDay(endedMs)}, took ${took(elapsedMs)}`;
+  return ` (${when})${others.length === 0 ? "" : `; not verified: ${shortList(others)}`}`;
+}
 
 const tally = ({ steps, elapsedMs }: Phase) =>
-  ` (${steps.filter(isOver).length}/${steps.length}, for ${took(elapsedMs)})`;
+  ` (${steps.filter(isVerified).length}/${steps.length}, for ${took(elapsedMs)})`;
 
 const labelled = (label: string, texts: readonly string[], style: TextStyle) =>
   texts.flatMap((text, i) => wrapUnder(padTo(i === 0 ? label : "", LABEL), text, style.width));

@@ -71,7 +71,7 @@ function consequence(text: string, style: TextStyle): string[] {
 export function debtLines(debts: readonly Debt[], style: TextStyle, cluster = ""): string[] {
   return debts.flatMap(({ what, node, run, sinceMs }) => {
     const of = cluster === "" ? "" : `${cluster} `;
-    const text = `${of}${node}: ${what}, since ${dateAndTime(sinceMs)} (run ${run}); the next run restores it first`;
+    const text = `${of}${node}: ${what}, since ${dateAndTime(sinceMs)} (run ${run}); the next start or host return restores it`;
     return wrapInTone(style, "warn", "To restore ", text);
   });
 }

@@ -7,6 +7,7 @@ import { phaseKind } from "../../../../shared/definition/procedures.ts";
 import { between, took } from "../../../../shared/duration-text.ts";
 import type { Run } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
 import type { RunPhase as Phase } from "../../../../shared/wire/generated/muster/controller/v1/RunPhase.ts";
+import { isVerified } from "../../../../shared/wire/step-states.ts";
 import { listed, shortList } from "../../../run/model/truncate-evidence.ts";
 import { type Numbered, namesItsNodes, numbered } from "../text/phase-number.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";
@@ -14,7 +15,7 @@ import { paint, type TextStyle } from "../text/style.ts";
 import { padTo, wrap, wrapInTone } from "../text/wrap.ts";
 import { gateLines, hindranceLines, runHeader } from "./run-blocks.ts";
 import { todoOf } from "./run-line.ts";
-import { isOver, stepLines } from "./steps.ts";
+import { stepLines } from "./steps.ts";
 
 export interface TreeMoment {
   /** Time since this view of the run arrived; added to every age in it. */
@@ -62,11 +63,15 @@ function phaseLines(
   room: number,
   style: TextStyle,
 ): string[] {
-  const over = phase.steps.filter(isOver).length;
-  const tally = `${over}/${phase.steps.length}`;
+  const verified = phase.steps.filter(isVerified).length;
+  const tally = `${verified}/${phase.steps.length}`;
   switch (phase.state) {
-    case "done":
-      return [paint(style, "good", row("✔", number, name, tally, `took ${took(phase.elapsedMs)}`, "", style))];
+    case "done": {
+      const skipped = phase.steps.filter(({ state }) => state === "skipped");
+      const [tone, mark] = skipped.length > 0 ? (["warn", "!"] as const) : (["good", "✔"] as const);
+      const line = row(mark, number, name, tally, `took ${took(phase.elapsedMs)}`, "", style);
+      return [paint(style, tone, line), ...stepLines(skipped, sinceMs, style)];
+    }
     case "begun": {
       const ticking = run.state === "running" || run.state === "aborting" || run.state === "paused";
       const lasted = `for ${took(phase.elapsedMs + (ticking ? sinceMs : 0))}`;

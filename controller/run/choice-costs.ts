@@ -1,0 +1,98 @@
+/** What a choice at a pause can cost the database: the definition's risks, and what follows from the plan in any product. Pure. */
+import type { Definition, RiskDefinition } from "../../shared/definition/schema.ts";
+import type { DecisionInput } from "./decide/decision.ts";
+import { isOnDeadHost } from "./model/evolve-host-dead.ts";
+import { evolve } from "./model/evolve-run.ts";
+import { currentPhase, type Run } from "./model/run.ts";
+import { skippedIn } from "./model/skipped-nodes.ts";
+import { listed } from "./model/truncate-evidence.ts";
+import {
+  findSkipRisks,
+  findUnreachableGate,
+  judgeSkips,
+  listAwaitingCommand,
+  listUnreachableGuards,
+} from "./preconditions/skips-precondition.ts";
+import { findFirstPhase } from "./skippable.ts";
+
+export interface Cost {
+  readonly says: string;
+  readonly codes: readonly string[];
+}
+
+/** Null if the run could not be finished without that node. */
+export function listSkipCosts(paused: Run, input: DecisionInput, node: string): Cost[] | null {
+  const { definition } = input;
+  // With the token 0, every recent observation counts.
+  const run = evolve(paused, { type: "skipped", who: "", node, reason: "", token: 0, atMs: paused.lastAtMs });
+  const ahead = run.phases.filter((phase) => listAwaitingCommand(phase).length > 0);
+  const refusals = ahead.flatMap((phase) => judgeSkips(run, input, phase));
+  const guards = [...new Set(ahead.flatMap((phase) => listUnreachableGuards(run, definition, phase)))];
+  const isDeadEnd =
+    findUnreachableGate(run, definition) !== undefined ||
+    refusals.some(({ override }) => override === null) ||
+    guards.some((name) => !definition.requirements[name]?.overridable);
+  if (isDeadEnd) return null;
+  const asked = [...new Set([...refusals.map(({ rule }) => rule), ...guards])];
+  const isCertain = guards.length > 0 || refusals.some(({ rule }) => !Object.hasOwn(definition.rules, rule));
+  const asks = `the run ${isCertain ? "pauses" : "may pause"} again before that, for you to accept ${listed(asked)}`;
+  const leads = `if another node takes the lead, the last writes of ${node} are lost`;
+  return [
+    { says: describeSkip(paused, node, ahead.length > 0), codes: [] },
+    ...listRisksAhead(run, definition, node),
+    ...(findFirstPhase(paused, node) ? [{ says: leads, codes: ["stale-copy-leads", "failover"] }] : []),
+    ...(asked.length > 0 ? [{ says: asks, codes: [] }] : []),
+  ];
+}
+
+function describeSkip(run: Run, node: string, othersFollow: boolean): string {
+  const part = currentPhase(run)?.phase.plan.part;
+  const left = `${node} gets no further command or check, and ends not verified`;
+  if (part === "start") return `${left}. The cluster has to run without it`;
+  if (part === "roll") return `${left}. It counts as down${othersFollow ? " while the next nodes are taken down" : ""}`;
+  if (isOnDeadHost(run, node)) return left;
+  return `${left}. It may keep running${othersFollow ? " while the run goes on with the other nodes" : ""}`;
+}
+
+function listRisksAhead(run: Run, definition: Definition, node: string): Cost[] {
+  const risks = new Map(run.phases.flatMap((phase) => findSkipRisks(run, definition, phase, node)));
+  return [...risks].map((risk) => toCost(risk, node));
+}
+
+/** Of continuing despite a rule, requirement or check. `node`: the one that the pause is about. */
+export function listAcceptCosts(run: Run, definition: Definition, rule: string, node: string | null): Cost[] {
+  const part = currentPhase(run)?.phase.plan.part;
+  const ofRule = Object.entries(definition.risks ?? {})
+    .filter(([, { accepting, during }]) => accepting.includes(rule) && during.some((one) => one === part))
+    .map((risk) => toCost(risk, node ?? "the node"));
+  const ofSkip = node !== null && skippedIn(run).includes(node) ? listRisksAhead(run, definition, node) : [];
+  const written = [...new Map([...ofRule, ...ofSkip].map((cost) => [cost.says, cost])).values()];
+  return written.length > 0 ? written : [deriveCost(run, definition, rule, node ?? "the node")];
+}
+
+/** For a rule without a risk in the definition. */
+function deriveCost({ life }: Run, { requirements, checks = {} }: Definition, rule: string, node: string): Cost {
+  const [requirement, check] = [requirements[rule], checks[rule]];
+  if (check?.interrupts) return { says: `the stop of ${node} interrupts that work`, codes: ["work-interrupted"] };
+  if (check) return { says: `${node} is stopped, and may not start again`, codes: ["stays-down"] };
+  if (!requirement) return { says: `the run goes on although ${life.is === "paused" ? life.reason : rule}`, codes: [] };
+  const lacks = `the run goes on without ${requirement.says}`;
+  if (requirement.enough === "majority")
+    return { says: `${lacks}, so the cluster can lose its quorum`, codes: ["quorum-lost"] };
+  if (requirement.self === "counted" || requirement.self === "only") return { says: lacks, codes: [] };
+  return { says: `${lacks}, so taking a node down can be an outage`, codes: ["outage"] };
+}
+
+const toCost = ([name, { says, codes }]: [string, RiskDefinition], node: string): Cost => ({
+  says: says.replaceAll("{node}", node),
+  codes: [name, ...codes],
+});
+
+/** The text and the codes of a choice. A sentence that begins with a node's name keeps its spelling. */
+export function joinCosts({ cluster }: Run, costs: readonly Cost[]): { follows: string; risks: string[] } {
+  const beginsWithNode = (text: string): boolean => cluster.nodes.some(({ name }) => text.startsWith(`${name} `));
+  const sentences = costs.map(({ says }, i) =>
+    i === 0 || beginsWithNode(says) ? says : says.charAt(0).toUpperCase() + says.slice(1),
+  );
+  return { follows: sentences.join(". "), risks: [...new Set(costs.flatMap(({ codes }) => codes))] };
+}
