@@ -154,5 +154,5 @@ export const pausedRun = (): Run =>
   });
 
 export function choiceOf(does: string, command: string, follows = ""): Choice {
-  return { does, command, follows, asks: "", accept: [], node: "", host: "" };
+  return { does, command, follows, asks: "", accept: [], risks: [], node: "", host: "" };
 }
