@@ -83,6 +83,7 @@ export function aboutPlan(
   const snapshot = { cluster, definition, readObservation, baseline: orchestrator.facts(cluster.name).baseline };
   return {
     madeMs: clock.wall(),
+    speed: orchestrator.observations.speed,
     neighbours: plan.neighbours?.map((name) => orchestrator.cluster(name).cluster) ?? [],
     usual: typicalDuration(plan, orchestrator.runs(plan.cluster)),
     parameterValue: (node, name) => shownValue(snapshot, node, name),

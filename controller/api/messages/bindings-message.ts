@@ -14,13 +14,14 @@ import { NO_AGE, wireAge } from "./age.ts";
 export function plannedBindings(
   bindings: Readonly<Record<string, PlannedBinding>>,
   definition: Definition,
+  speed: number,
 ): BindingStatusInput[] {
   return Object.entries(bindings).map(([name, bound]) => ({
     name,
     node: bound.node,
     standing: bound.standing,
     detail: bound.detail,
-    ageMs: wireAge(bound.ageMs),
+    ageMs: wireAge(bound.ageMs, speed),
     title: titleOf(definition, name),
     by: [...bound.by],
     rows: rowsOf(bound.rows),
@@ -49,9 +50,10 @@ export function statusBindings(
   snapshot: ClusterSnapshot,
   facts: Readonly<Record<string, BindingFact>>,
   wallMs: number,
+  speed = 1,
 ): BindingStatusInput[] {
   return Object.keys(snapshot.definition.bindings).map((name) => ({
-    ...statusBinding(snapshot, name, facts[name], wallMs),
+    ...statusBinding(snapshot, name, facts[name], wallMs, speed),
     title: titleOf(snapshot.definition, name),
   }));
 }
@@ -61,6 +63,7 @@ function statusBinding(
   name: string,
   fact: BindingFact | undefined,
   wallMs: number,
+  speed: number,
 ): BindingStatusInput {
   const bound = bindingNow(snapshot, name);
   switch (bound.is) {
@@ -70,7 +73,7 @@ function statusBinding(
         node: bound.node,
         standing: "seen",
         detail: bound.detail,
-        ageMs: wireAge(bound.ageMs),
+        ageMs: wireAge(bound.ageMs, speed),
         by: [...bound.by],
         rows: rowsOf(bound.rows),
         about: bound.about,

@@ -30,8 +30,9 @@ export function clusterView(
 ): ClusterStatusInput {
   const { cluster } = now.known;
   const facts = orchestrator.facts(cluster.name);
-  const bindings = statusBindings(now.snapshot, facts.bindings, wallMs);
-  const nodes = now.nodes.map((node) => nodeView(lastSeen, now, node, bindings));
+  const { speed } = orchestrator.observations;
+  const bindings = statusBindings(now.snapshot, facts.bindings, wallMs, speed);
+  const nodes = now.nodes.map((node) => nodeView(lastSeen, now, node, bindings, speed));
   return {
     name: cluster.name,
     product: cluster.product,
@@ -79,6 +80,7 @@ function nodeView(
   { known, open, starting }: CurrentCluster,
   node: CurrentNode,
   bindings: readonly BindingStatusInput[],
+  speed: number,
 ): NodeStatusInput {
   const ageMs = node.isNow === "unknown" ? lastSeen(known.cluster.name, node.node) : node.ageMs;
   const prefix = !open && isOnItsWayUp(starting.get(node.node)) ? "starting: " : "";
@@ -88,7 +90,7 @@ function nodeView(
     roles: [...node.roles],
     state: node.isNow,
     evidence: prefix + sanitize(node.evidence),
-    ageMs: wireAge(ageMs),
+    ageMs: wireAge(ageMs, speed),
     bindings: bindings.flatMap((b) => (b.standing === "seen" && b.node === node.node ? [b.name ?? ""] : [])),
     version: node.restart.version,
     needsRestart: node.restart.needed,

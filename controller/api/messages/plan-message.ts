@@ -26,6 +26,8 @@ export interface AboutPlan {
   readonly parameterValue?: ParameterValue;
   /** Milliseconds since 1970. 0 for a plan made from files. */
   readonly madeMs: number;
+  /** Of the clock that measured the ages. Default 1. */
+  readonly speed?: number;
   readonly usual: TypicalDuration | null;
   /** The clusters of `plan.neighbours`. */
   readonly neighbours?: readonly Cluster[];
@@ -38,7 +40,7 @@ export function planView(
   plan: Plan,
   cluster: Cluster,
   definition: Definition,
-  { madeMs, usual, parameterValue, byHand = () => [], neighbours = [] }: AboutPlan = FROM_FILES,
+  { madeMs, speed = 1, usual, parameterValue, byHand = () => [], neighbours = [] }: AboutPlan = FROM_FILES,
 ): PlanMessage {
   const asFound = withFound(cluster, plan.found);
   const overridden = plan.overridden.map((what) => `Overridden by you: ${sanitize(what)}`);
@@ -54,9 +56,9 @@ export function planView(
       ...phaseView(phase, asFound, definition, parameterValue),
       byHand: byHand(phase).map(handView),
     })),
-    bindings: plannedBindings(plan.bindings, definition),
+    bindings: plannedBindings(plan.bindings, definition, speed),
     notes: [...plan.notes],
-    nodes: plan.nodes.map((node) => nodeView(node, plan, definition)),
+    nodes: plan.nodes.map((node) => nodeView(node, plan, definition, speed)),
     title: definition.title,
     rollCall: [...(plan.rollCall ?? [])],
     usual: usualView(usual),
@@ -102,7 +104,7 @@ function phaseView(
 
 const handView = ({ where, nodes, lines }: HandWork) => ({ where, nodes: [...nodes], lines: [...lines] });
 
-function nodeView(node: PlannedNode, plan: Plan, definition: Definition): NodeMessage {
+function nodeView(node: PlannedNode, plan: Plan, definition: Definition, speed: number): NodeMessage {
   const bindings = Object.entries(plan.bindings).flatMap(([name, bound]) => {
     if (bound.node === node.node) return [name];
     const { others } = definition.bindings[name] ?? {};
@@ -114,7 +116,7 @@ function nodeView(node: PlannedNode, plan: Plan, definition: Definition): NodeMe
     roles: [...node.roles],
     isNow: node.isNow,
     evidence: sanitize(node.evidence),
-    ageMs: wireAge(node.ageMs),
+    ageMs: wireAge(node.ageMs, speed),
     bindings,
   };
 }

@@ -17,6 +17,7 @@ import type { Order } from "../../orders/order.ts";
 import type { Debt } from "../../plan/plan-types.ts";
 import { typedFlags } from "../../plan/typed-flags.ts";
 import { turnBackCommand } from "../../run/advice.ts";
+import { realDeadline } from "../../run/decide/deadlines.ts";
 import { type OngoingWork, ongoingWork } from "../../run/decide/ongoing-work.ts";
 import { freshTimers } from "../../run/decide/timers.ts";
 import type { RunOutline } from "../../run/earlier/run-outline.ts";
@@ -142,7 +143,7 @@ function phaseView(
     steps: stepViews(seeing, phase, index),
     gate: gateView(phase.plan.gate),
     elapsedMs: phase.beganAtMs === null ? 0 : wireAge(until - phase.beganAtMs),
-    within: withinView(phase.plan.withinMs),
+    within: withinView(phase.plan.withinMs && realDeadline(phase.plan.withinMs, seeing.observations.speed)),
     usualMs: wireAge(typicalPhaseMs(seeing.run, index, earlier)),
     endedMs: phase.endedAtMs ?? 0,
   };
@@ -229,7 +230,7 @@ function rolesChanged(
       now: sanitize(nowOf(seen, name, title, instead)),
     })),
     by: seen.is === "seen" ? [...seen.by] : [],
-    lookAgeMs: wireAge(seen.is === "seen" ? seen.ageMs : null),
+    lookAgeMs: wireAge(seen.is === "seen" ? seen.ageMs : null, observations.speed),
     disputed: seen.is === "seen" ? "" : sanitize(seen.reason),
   };
 }
