@@ -7,7 +7,12 @@ import { join } from "node:path";
 import { runMain } from "../../../controller/simulator/main.ts";
 import { acceptingServer } from "../../../controller/simulator/ports.ts";
 import { logPath } from "../../../controller/simulator/products/ocient/paths.ts";
-import { latServer, performLog, simulator as rehearsed } from "../../../controller/simulator/products/ocient/start.ts";
+import {
+  createStatisticsServer,
+  latServer,
+  performLog,
+  simulator as rehearsed,
+} from "../../../controller/simulator/products/ocient/start.ts";
 import type { LogEffect } from "../../../controller/simulator/products/ocient/world/scene.ts";
 import type { UnitName, World } from "../../../controller/simulator/products/ocient/world/state.ts";
 import { wanted } from "../../../controller/simulator/products/ocient/world/wanted.ts";
@@ -75,8 +80,13 @@ function machineOf({ dir, nodes }: Config, world: () => World, news: ProcessNews
       const goesOn = processes.some(
         ({ service, ...one }) => one.node === node && service?.name === unit && service.run === run,
       );
-      const serves = ports.filter((port) => port.node === node && port.serves === (unit === "lat" ? "lat" : "sql"));
-      if (goesOn) part.serve(Object.fromEntries(serves.map((port) => [port.port, join(dir, port.serves)])));
+      const serves = ports.filter((port) => port.node === node && (port.serves === "lat") === (unit === "lat"));
+      if (goesOn)
+        part.serve(
+          Object.fromEntries(
+            serves.map((port) => [port.port, join(dir, port.serves === "stats" ? `stats-${node}` : port.serves)]),
+          ),
+        );
       else part.exit(0);
     }
   };
@@ -89,6 +99,8 @@ function machineOf({ dir, nodes }: Config, world: () => World, news: ProcessNews
       latServer(() => 0),
       join(dir, "lat"),
     );
+    for (const node of Object.keys(nodes))
+      await listen(createStatisticsServer(world, node), join(dir, `stats-${node}`));
     closing.push(await acceptParts(join(dir, "parts"), { began, ended, askedToStop: stop }));
   };
   const stop = ({ node, unit }: Part) => real.command(node, "systemctl", "stop", "--no-block", unit);

@@ -13,11 +13,13 @@ import {
   nodesWith,
 } from "../../../controller/simulator/products/ocient/world/scene.ts";
 import type { Pipeline, Setup, World } from "../../../controller/simulator/products/ocient/world/state.ts";
+import { answerStatistics } from "../../../controller/simulator/products/ocient/world/statistics.ts";
 import { step } from "../../../controller/simulator/products/ocient/world/step.ts";
 import { summarize } from "../../../controller/simulator/products/ocient/world/summary.ts";
 import { portsOf, processesOf } from "../../../controller/simulator/products/ocient/world/wanted.ts";
 import { parseDuration } from "../../../shared/definition/duration.ts";
 import type { ProbeDefinition } from "../../../shared/definition/schema.ts";
+import { httpBody } from "../../../shared/state/http-body.ts";
 import type { Yield } from "../../../shared/state/observation.ts";
 import type { Dice } from "../kernel/dice.ts";
 import {
@@ -164,6 +166,16 @@ export class OcientHosts extends ModelHosts<World, LogEffect> {
 
   protected observe(node: string, probe: ProbeDefinition): Yield {
     if ("tcp" in probe) return this.showPorts(node, probe.tcp, portsOf(this.world, node));
+    if ("http" in probe) {
+      if (!portsOf(this.world, node).some(({ serves }) => serves === "stats"))
+        return seen({ status: null, ...httpBody(""), reachable: "refused" });
+      const { status, body } = answerStatistics(
+        this.world,
+        node,
+        typeof probe.http === "string" ? probe.http : probe.http.url,
+      );
+      return seen({ status, ...httpBody(body), reachable: "yes" });
+    }
     const name = "processes" in probe && probe.processes.named ? "rolehostd" : "java";
     const found = processesOf(this.world, node).filter(({ program }) => program === name);
     return seen({ visible: "all", processes: found.map((_, i) => ({ pid: 900 + i, name })), others: [] });

@@ -42,7 +42,11 @@ export function setupOf(config: FullWorldConfig, epochMs: number): Setup {
     nodes,
     lat,
     units: { rolehostd: word(options.rolehostdUnit, "rolehostd"), lat: word(options.latUnit, "lat") },
-    ports: { sql: number(options.sqlPort, 4050), lat: number(options.latPort, 8080) },
+    ports: {
+      sql: number(options.sqlPort, 4050),
+      lat: number(options.latPort, 8080),
+      stats: number(options.statsPort, 9090),
+    },
     parityWidth: number(options.parityWidth, config.parityWidth),
     stopTimeoutMs: config.stopTimeoutSeconds * 1_000,
   };

@@ -25,6 +25,7 @@ import { isLoading } from "./world/lat.ts";
 import { firstLog } from "./world/log.ts";
 import { isAlive, type LogEffect } from "./world/scene.ts";
 import type { World } from "./world/state.ts";
+import { answerStatistics } from "./world/statistics.ts";
 import { step } from "./world/step.ts";
 import { summarize } from "./world/summary.ts";
 import { type WantedPort, type WantedProcess, wanted } from "./world/wanted.ts";
@@ -53,8 +54,10 @@ function machineOf(config: FullWorldConfig, world: () => World, news: ProcessNew
       const path = programPath(dir, node, program);
       return startWaiting(path, dirname(path));
     },
-    serve: ({ node, serves }) =>
-      serves === "lat" ? latServer(() => (isLoading(world(), node) ? UNACKNOWLEDGED : 0)) : acceptingServer(),
+    serve: ({ node, serves }) => {
+      if (serves === "stats") return createStatisticsServer(world, node);
+      return serves === "lat" ? latServer(() => (isLoading(world(), node) ? UNACKNOWLEDGED : 0)) : acceptingServer();
+    },
   });
   for (const node of Object.keys(nodes)) {
     writeFileSync(logPath(dir, node), firstLog(world()));
@@ -88,6 +91,13 @@ async function prepareHost(dir: string, node: string): Promise<void> {
   for (const command of COMMAND_NAMES)
     installScript(commandPath(dir, node, command), commandScript(dir, node, command));
   for (const program of PROGRAM_NAMES) await linkProgram(dir, programPath(dir, node, program));
+}
+
+export function createStatisticsServer(world: () => World, node: string): Server {
+  return createServer((request, response) => {
+    const { status, body } = answerStatistics(world(), node, request.url ?? "");
+    response.writeHead(status, { "content-type": "application/json", connection: "close" }).end(body);
+  });
 }
 
 // LAT's HTTP port: the metrics of the vendor's page, for one partition.

@@ -9,6 +9,14 @@ export const faults: Readonly<Record<string, string>> = {
   "query-holds": "a long query runs over the node and every Foundation node until cancelled; a quiesce waits for it",
   "query-holds=": "the same, and it ends by itself after this many seconds",
   "query-unkillable": "the same, and neither CANCEL nor KILL ends it, though both say OK",
+  "queries-hidden": "the user of this host's pyocient lacks VIEW QUERIES: other users' queries are left out silently",
+  "pipelines-hidden": "the user of this host's pyocient may not view pipelines: they are left out silently",
+  "cancel-denied": "CANCEL and KILL through this host fail with NOT_AUTHORIZED",
+  "privileges-unknown": "through this host there is no sys.privileges",
+  "nodes-view-missing": "as in older versions: through this host there is no information_schema.nodes",
+  "stats-missing": "the Foundation node does not listen on the port of /v1/stats",
+  "stats-fail": "after its next start, the Foundation node answers /v1/stats with HTTP 503 until the fault is cleared",
+  upgraded: "a newer version is installed, which the node runs after its next start",
   "load-holds":
     "the node is in the middle of loading while its LAT runs (without LAT: a pipeline); its quiesce waits for it",
   "pipeline-runs": "a data pipeline runs on this Loader, and fails if that is killed under it",
@@ -39,8 +47,7 @@ export const faults: Readonly<Record<string, string>> = {
   "segments-damaged": "the node's segments are DAMAGED",
   "segments-missing": "the node's segments are MISSING though it is up",
   "dead-host":
-    "power loss: the node's processes are gone, its commands never answer; its ports refuse, since loopback cannot fall silent, and " +
-    "its agent is for the test to kill. Cleared, the host is back and starts what is enabled",
+    "power loss: the node's processes are gone and its commands never answer. Once the fault is cleared, the host is back and starts what is enabled",
   "timeout-infinity": "rolehostd's unit has TimeoutStopSec=infinity",
   "booted-alone": "the host has booted: its rolehostd runs, whatever the others do",
   "other-container": "ps also shows a rolehostd of an unrelated container",

@@ -37,3 +37,6 @@ export const isQuiescing = (world: World, node: string) => hostOf(world, node).u
 /** It has joined the system and is not stopping. */
 export const isReady = (world: World, node: string) =>
   hostOf(world, node).daemon === "ready" && hostOf(world, node).units.rolehostd.state === "active";
+
+/** Its rolehostd is no longer the one with which the world began. */
+export const wasRestarted = (world: World, node: string): boolean => hostOf(world, node).units.rolehostd.run > 1;

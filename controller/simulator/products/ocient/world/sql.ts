@@ -24,7 +24,7 @@ interface Term {
   readonly not: boolean;
 }
 
-export type Row = Readonly<Record<string, string | number>>;
+export type Row = Readonly<Record<string, string | number | null | readonly string[]>>;
 
 export function parseStatement(text: string): Statement {
   if (/^select\s+1(\s+as\s+\w+)?$/i.test(text)) return { kind: "one" };
@@ -103,7 +103,7 @@ export function selectFrom(rows: readonly Row[], known: readonly string[], selec
   const counts = asked.some(({ of }) => of === COUNT);
   const groups = counts || groupBy.length > 0 ? groupsOf(kept, groupBy) : kept.map((row) => [row]);
   return groups.map((group) =>
-    Object.fromEntries(asked.map(({ of, as }) => [as, of === COUNT ? group.length : (group[0]?.[of] ?? "")])),
+    Object.fromEntries(asked.map(({ of, as }) => [as, of === COUNT ? group.length : (group[0]?.[of] ?? null)])),
   );
 }
 

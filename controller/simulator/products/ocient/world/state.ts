@@ -18,7 +18,7 @@ export interface Setup extends AnySetup {
   readonly nodes: Readonly<Record<string, { readonly roles: readonly Role[]; readonly names: readonly string[] }>>;
   /** Names of the two units in systemd. */
   readonly units: Readonly<Record<UnitName, string>>;
-  readonly ports: { readonly sql: number; readonly lat: number };
+  readonly ports: { readonly sql: number; readonly lat: number; readonly stats: number };
   /** This many Foundation nodes may be down while the data is still readable. */
   readonly parityWidth: number;
   /** TimeoutStopSec of rolehostd. */

@@ -19,6 +19,7 @@ import {
   type Scene,
   say,
   schedule,
+  wasRestarted,
 } from "./scene.ts";
 import { parseStatement, type Row, type Statement, selectFrom } from "./sql.ts";
 import type { Call, Query, World } from "./state.ts";
@@ -152,6 +153,7 @@ function perform(scene: Scene, call: Call, { database }: Target, statement: Stat
     case "end-query": {
       if (statement.quoted === hasFault(world, call.node, "unquoted-ids"))
         return { error: `Syntax error at or near "${statement.id}"` };
+      if (hasFault(world, call.node, "cancel-denied")) return { error: "NOT_AUTHORIZED" };
       // Already finished: the vendor's status has that name.
       const query = world.queries.find(({ id }) => id === statement.id);
       if (!query) return { error: `ID_NOT_FOUND: no query ${statement.id}` };
@@ -171,6 +173,8 @@ function perform(scene: Scene, call: Call, { database }: Target, statement: Stat
 function select(world: World, call: Call, { table: name, select }: Extract<Statement, { kind: "select" }>): Result {
   const hidden =
     (name.startsWith("sys.") && hasFault(world, call.node, "systables-missing")) ||
+    (name === "sys.privileges" && hasFault(world, call.node, "privileges-unknown")) ||
+    (name === "information_schema.nodes" && hasFault(world, call.node, "nodes-view-missing")) ||
     (name.includes("pipeline") && hasFault(world, call.node, "pipelines-unknown"));
   const table = hidden ? null : tableNamed(name);
   if (!table) return { error: `The reference to table or view '${name}' is not valid` };
@@ -195,13 +199,15 @@ function breakOff(scene: Scene, call: string, node: string): void {
 }
 
 // The system tables. Names of tables and statuses are the vendor's. The columns of `sys.queries` come from its older driver, with
-// `start_time` added; those of the other `sys` tables are inferred; those of `pipeline_status` are among the vendor's sample.
+// `start_time` added; those of the other `sys` tables are inferred; those of `pipeline_status` and `sys.privileges` are among the
+// vendor's samples. The values of `information_schema.nodes` are inferred.
 
 interface Table {
   readonly columns: readonly string[];
   rows(world: World, client: string): Row[];
 }
 
+const LOGIN = "muster@system";
 const SERVICE_ROLES = { administrator: "admin", sql: "sql", foundation: "lts", loader: "streamloader" };
 
 const TABLES: Readonly<Record<string, Table>> = {
@@ -210,7 +216,29 @@ const TABLES: Readonly<Record<string, Table>> = {
       ...["query_id", "user", "importance", "estimated_time", "elapsed_time", "status", "server", "database", "sql"],
       "start_time",
     ],
-    rows: (world) => world.queries.map((query) => queryRow(world, query)),
+    rows: (world, client) =>
+      hasFault(world, client, "queries-hidden") ? [] : world.queries.map((query) => queryRow(world, query)),
+  },
+  "sys.privileges": {
+    // The function is modelled as a column.
+    columns: ["privilege", "privilege_target", "object_type", "grantee", "current_user()"],
+    rows: (world, client) =>
+      [
+        { privilege: "USE", privilege_target: null, grantee: LOGIN },
+        { privilege_target: "QUERIES", object_type: "DATABASE", grantee: LOGIN },
+        { privilege_target: "QUERIES", grantee: hasFault(world, client, "queries-hidden") ? "dba@system" : LOGIN },
+        { privilege_target: "PIPELINE", grantee: hasFault(world, client, "pipelines-hidden") ? "dba@system" : LOGIN },
+      ].map((grant) => ({ privilege: "VIEW", object_type: "SYSTEM", "current_user()": LOGIN, ...grant })),
+  },
+  "information_schema.nodes": {
+    columns: ["name", "service_role_types", "operational_status", "software_version"],
+    rows: (world) =>
+      Object.entries(world.setup.nodes).map(([name, { roles }]) => ({
+        name,
+        service_role_types: roles.map((role) => SERVICE_ROLES[role]),
+        operational_status: isReady(world, name) ? "ACTIVE" : "UNREACHABLE",
+        software_version: hasFault(world, name, "upgraded") && wasRestarted(world, name) ? "25.1.0" : "25.0.2",
+      })),
   },
   "sys.nodes": {
     columns: ["id", "name"],
@@ -238,7 +266,7 @@ const TABLES: Readonly<Record<string, Table>> = {
   "information_schema.pipeline_status": {
     columns: ["database_name", "pipeline_name", "status"],
     rows: (world, client) =>
-      world.pipelines.map(({ database, name, state }) => ({
+      (hasFault(world, client, "pipelines-hidden") ? [] : world.pipelines).map(({ database, name, state }) => ({
         database_name: database,
         pipeline_name: name,
         status: hasFault(world, client, "pipelines-lower-case") ? state.toLowerCase() : state,

@@ -28,7 +28,7 @@ export const standardSetup: Setup = {
   start: "up",
   epochMs: Date.UTC(2026, 10, 21, 20, 0, 0),
   units: { rolehostd: "rolehostd", lat: "lat" },
-  ports: { sql: 4050, lat: 8080 },
+  ports: { sql: 4050, lat: 8080, stats: 9090 },
   parityWidth: 1,
   stopTimeoutMs: 1_800_000,
   lat: true,
