@@ -1,5 +1,7 @@
 /** Everything that `muster doctor` can find, in the order in which to fix it. Codes are released: they may be added, never changed. Pure. */
+
 import { sanitize } from "../../shared/parsers/sanitize.ts";
+import { shortenText } from "../../shared/shorten-text.ts";
 import type { Finding } from "../../shared/wire/generated/muster/controller/v1/Finding.ts";
 
 /** Only what is ok needs no remedy. `{}` in a message stands for the result's `about`. */
@@ -127,7 +129,7 @@ export function groupResults(results: readonly Result[]): Finding[] {
         ),
       ]
         .slice(0, MOST_DETAILS)
-        .map(([detail, [first]]) => sanitize(`${first?.subject}: ${detail.slice(0, DETAIL_CHARACTERS)}`)),
+        .map(([detail, [first]]) => sanitize(`${first?.subject}: ${shortenText(detail, DETAIL_CHARACTERS)}`)),
       remedy,
     })),
   );

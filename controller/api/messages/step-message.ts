@@ -9,6 +9,7 @@ import type { RunStepInput } from "../../../shared/wire/generated/muster/control
 import { type ObservationStore, observationKey } from "../../observations/observation-store.ts";
 import { spokenState } from "../../plan/node-states.ts";
 import { type BoundNodes, select } from "../../plan/phases/select.ts";
+import { phaseQuorum } from "../../run/decide/phase/phase-quorum.ts";
 import { evaluateNode, type NodeEvaluation } from "../../run/decide/step/evaluate-node.ts";
 import { aboutHolders } from "../../run/decide/step/holders.ts";
 import { freshTimers } from "../../run/decide/timers.ts";
@@ -85,10 +86,12 @@ function stepsBegun(context: StepViewInput, phase: RunPhase, index: number): Run
 function begun(context: StepViewInput, phase: RunPhase, index: number, node: string, now: Step): RunStepInput {
   switch (now.is) {
     case "ahead": {
+      if (phase.state === "done" && phase.plan.held)
+        return step(node, "ahead", "not verified: a person chose to continue");
       if (!isActive(phase, node)) return step(node, "ahead", "");
       return {
         ...step(node, context.run.life.is === "running" ? "looking" : "ahead", ""),
-        ...seen(context, phase, node, phase.plan.kind === "act"),
+        ...(describeAwaited(context, phase, index) ?? seen(context, phase, node, phase.plan.kind === "act")),
       };
     }
     case "open":
@@ -133,6 +136,20 @@ function seen(context: StepViewInput, phase: RunPhase, node: string, holdsBack =
     progress: seconds === null ? sanitize(progress) : `unknown:${seconds}s`,
   };
 }
+
+/** What all nodes of a check wait for if it has only requirements. Null for any other phase. */
+const describeAwaited = memoizeLast((context: StepViewInput, phase: RunPhase, index: number): StepEvidence | null => {
+  const { definition, observations, now } = context;
+  const { kind, until, enough = [], gate } = phase.plan;
+  if (kind !== "check" || until !== null || !enough.every((name) => definition.requirements[name])) return null;
+  const input = { definition, observations, now, speed: 1, timers: freshTimers };
+  const quorum = phaseQuorum({ ...context.run, floor: 0 }, input, phase, index);
+  if (!quorum) return null;
+  return {
+    says: sanitize(quorum.ends ? `checking once more: ${gate.condition}` : `waits for ${quorum.missing}`),
+    lookAgeMs: NO_AGE,
+  };
+});
 
 /** Seconds since a probe of the condition has had no result. Null if all have one, or none was asked yet. */
 function unknownFor(

@@ -1,6 +1,7 @@
 /** The policy of an order with a deadline: it takes shortcuts, gives up what is stuck and accounts for it. It never pauses by itself, and kills nothing. Pure. */
 
 import { inTwoUnits } from "../../../shared/duration-text.ts";
+import { shortenText } from "../../../shared/shorten-text.ts";
 import { capitalize } from "../../../shared/text.ts";
 import type { PlanOptions } from "../../plan/plan-types.ts";
 import type { RunOutline, StopOutline } from "../../run/earlier/run-outline.ts";
@@ -167,5 +168,4 @@ function explainMiss({ state, skipped, givenUp = "", work }: RunStep): string {
   return work.life.is === "ended" ? work.life.verdict : `${work.id} is still ${work.life.is}`;
 }
 
-const shorten = (text: string): string =>
-  text.length > REASON_CHARACTERS ? `${text.slice(0, REASON_CHARACTERS)}…` : text;
+const shorten = (text: string): string => shortenText(text, REASON_CHARACTERS);

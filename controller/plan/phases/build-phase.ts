@@ -36,7 +36,7 @@ export function buildPhase(
     ...(phase.enough.length > 0 ? { enough: phase.enough } : {}),
     ...(requires.length > 0 ? { requires } : {}),
     ...(phase.meanwhile.length > 0 ? { meanwhile: phase.meanwhile } : {}),
-    ...waivable(snapshot, [...new Set([...requires, ...phase.meanwhile])]),
+    ...waivable(snapshot, [...new Set([...requires, ...phase.meanwhile, ...(phase.held ? phase.enough : [])])]),
     ...(phase.withinSeconds === undefined ? {} : { withinSeconds: phase.withinSeconds }),
     ...(phase.owing === undefined ? {} : { owing: phase.owing }),
     ...wasOn(snapshot, phase, nodes, until),

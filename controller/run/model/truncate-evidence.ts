@@ -1,6 +1,7 @@
 /** Shortens evidence for a sentence. The node's own line shows all of it. Pure. */
 
 import { memoizeLast } from "../../../shared/memoize-last.ts";
+import { shortenText, splitItems } from "../../../shared/shorten-text.ts";
 import { formatCount } from "../../../shared/text.ts";
 
 /** More items than this are counted. */
@@ -14,11 +15,11 @@ export const truncateEvidence = memoizeLast((evidence: readonly string[]): strin
     .filter((part) => part !== "")
     .map(shortened)
     .join(", ");
-  return text.length > MOST_CHARACTERS ? `${text.slice(0, MOST_CHARACTERS - 1).replace(/\s+\S*$/, "")} …` : text;
+  return shortenText(text, MOST_CHARACTERS);
 });
 
 function shortened(part: string): string {
-  const items = part.split(", ");
+  const items = splitItems(part);
   if (items.length <= MOST_ITEMS) return part;
   const states = items.flatMap((item) => STATE.exec(item)?.[1] ?? []);
   if (states.length === items.length) return counted(states);

@@ -3,7 +3,7 @@ import { z } from "zod";
 import { readDuration } from "../../duration-text.ts";
 import { expression, name, selectorSchema, timeSchema } from "./parts.ts";
 
-/** What delays a node's step, as reported by another node, and what a person allowed Muster to do about it. */
+/** What delays a node's step or a check with `enough`, as a node reports it, and what a person allowed Muster to do about it. */
 export const heldSchema = z.strictObject({
   /** Nodes that can report it: those with these roles, except the one acted on and those that show `unless`. */
   ask: z.array(name).min(1),
@@ -20,7 +20,7 @@ export const heldSchema = z.strictObject({
   remedies: z.record(z.string(), z.array(name).min(1)).default({}),
   /** The parameter of these actions that takes the id. */
   parameter: name,
-  /** How long before the limit (`withinSeconds`, else `within`) a person is asked. */
+  /** How long before the limit (`withinSeconds`, else `within`) a person is asked. A check asks at its limit. */
   asksBefore: timeSchema,
 });
 

@@ -66,7 +66,7 @@ options:
   askBefore:
     { type: duration, default: 5m, why: "ask this long before systemd kills a quiesce (not documented by the vendor)" }
   onHeld:
-    { type: choice, of: [wait, cancel, kill], default: wait, perRun: true, why: "for queries that hold up a quiesce" }
+    { type: choice, of: [wait, cancel, kill], default: wait, perRun: true, why: "for queries that hold up a stop" }
   graceful: { type: flag, default: false, perRun: true, why: "quiesce each node instead of SIGKILL" }
   pipelines: { type: flag, default: true, perRun: true, why: "stop data pipelines first; the next start resumes them" }
   withReboot: { type: flag, default: false, perRun: true, why: "reboot each host while its node is down" }
@@ -159,6 +159,12 @@ values:
   # Without those of the catalog, such as Muster's own. pyocient sends LIST ALL QUERIES in upper case.
   userQueries: >-
     queries.queries.filter(q, q.sql == null || !q.sql.lowerAscii().matches(r"\b(sys[.]|information_schema[.]pipeline_status)"))
+  describedQueries:
+    let:
+      user: 'q.user == null ? "?" : q.user'
+      time: 'q.elapsedSeconds == null ? "?" : clock(double(q.elapsedSeconds))'
+      text: 'q.sql == null ? "?" : "\"" + abridged(q.sql) + "\""'
+    is: '@userQueries.map(q, {"id": dyn(q.id), "says": dyn("query " + (q.id == null ? "?" : q.id) + " (" + @user + ", " + @time + ": " + @text + ")")})'
   # DATABASE.NAME; the status in upper case.
   allPipelines: 'pipelines.rows.map(p, {"id": p.database_name + "." + p.pipeline_name, "status": p.status.upperAscii()})'
   runningPipelines: '@allPipelines.filter(p, p.status == "RUNNING").map(p, p.id)'
@@ -482,9 +488,7 @@ conditions:
     all:
       - that: "@unitDown ? true : size(@userQueries) == 0"
         says: 'rolehostd.active in ["inactive", "failed"] ? "no query: it does not run" : "no query runs"'
-        else: >-
-          string(size(@userQueries)) + (size(@userQueries) == 1 ? " query runs, " : " queries run, ") +
-          @userQueries.map(q, q.user + ": \"" + q.sql + "\"").join(", ")
+        else: '@describedQueries[0].says + (size(@userQueries) == 1 ? " runs" : " and " + string(size(@userQueries) - 1) + " more run")'
   pipelines-running: { says: a data pipeline runs, all: [{ that: size(@runningPipelines) > 0 }] }
   pipelines-stopped:
     says: no data pipeline runs
@@ -614,6 +618,7 @@ requirements:
     of: { roles: [sql] }
     show: queries-ended
     enough: planned
+    overridable: true
     says: no query running
     passesWhen: the queries have ended
     source: "[inferred]"
@@ -855,6 +860,16 @@ procedures:
         do: check-queries
         enough: [queries-ended]
         within: "{drainLimit}"
+        held: &by-queries
+          ask: [sql]
+          unless: quiescing
+          by: "@describedQueries.filter(d, d.id != null)"
+          option: onHeld
+          remedies:
+            cancel: [cancel-query, cancel-unquoted]
+            kill: [cancel-query, cancel-unquoted, kill-query, kill-unquoted]
+          parameter: query
+          asksBefore: "{askBefore}"
         why: "running queries finish before nodes stop"
         source: "[inferred]"
 
@@ -895,24 +910,11 @@ procedures:
         withinSeconds: "@quiesceSeconds"
         within: "{quiesceLimit}"
         held: &held
-          ask: [sql]
-          unless: quiescing
-          by:
-            let:
-              user: 'q.user == null ? "?" : q.user'
-              time: 'q.elapsedSeconds == null ? "?" : clock(double(q.elapsedSeconds))'
-              text: 'q.sql == null ? "?" : "\"" + abridged(q.sql) + "\""'
-            is: '@userQueries.filter(q, q.id != null).map(q, {"id": q.id, "says": "query " + q.id + " (" + @user + ", " + @time + ": " + @text + ")"})'
+          <<: *by-queries
           # The vendor's pages disagree: one says that interrupting a rebuild lets the quiesce finish, another that none can be cancelled.
           besides: >-
             segments.rows.filter(r, r.status == "REBUILDING").map(r, string(int(r.n)) +
             " segments REBUILDING: a Foundation node waits for its rebuild, which Muster does not touch")
-          option: onHeld
-          remedies:
-            cancel: [cancel-query, cancel-unquoted]
-            kill: [cancel-query, cancel-unquoted, kill-query, kill-unquoted]
-          parameter: query
-          asksBefore: "{askBefore}"
         why: "loading has stopped; one at a time, since two at once can freeze"
         source: "D2, Q"
       - <<: *graceful

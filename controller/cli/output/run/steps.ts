@@ -1,5 +1,7 @@
 /** The steps of a phase in progress: the evidence of each node and its age. */
+
 import { age } from "../../../../shared/duration-text.ts";
+import { shortenText } from "../../../../shared/shorten-text.ts";
 import type { RunStep as Step } from "../../../../shared/wire/generated/muster/controller/v1/RunStep.ts";
 import { shortList } from "../../../run/model/truncate-evidence.ts";
 import { type TextStyle, toneOf } from "../text/style.ts";
@@ -67,8 +69,7 @@ function grouped(steps: readonly Step[]): Step[][] {
   return [...Map.groupBy(steps, ({ state, outcome, says }) => [state, outcome, says].join("\n")).values()];
 }
 
-const clipped = (text: string, most: number) =>
-  text.length > most ? `${text.slice(0, most).replace(/\s+\S*$/, "")} ...` : text;
+const clipped = (text: string, most: number) => shortenText(text, most, "...");
 
 const checkedAge = ({ lookAgeMs }: Step, sinceMs: number) =>
   lookAgeMs < 0 ? "" : `checked ${age(lookAgeMs + sinceMs)} ago`;

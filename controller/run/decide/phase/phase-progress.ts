@@ -43,7 +43,11 @@ export function advancePhase(run: Run, input: DecisionInput, index: number): Dec
   const at = { ...input, timers };
   const enough = phaseQuorum(run, at, phase, index);
   if (enough?.ends) return enough.ends;
-  if (enough && phase.plan.until === null) return waitForQuorum(at, phase, enough);
+  if (enough && phase.plan.until === null) {
+    const waiting = waitForQuorum(run, at, phase, index, enough);
+    const blocked = waiting.effects.some(isCommand) ? heldBack(run, at, phase, []) : null;
+    return blocked ?? { ...waiting, timers: { ...timers, heldBackMs: null, rulesSinceMs: null } };
+  }
   const decided = together(
     run,
     at,
@@ -65,6 +69,7 @@ function waitForLeft(input: DecisionInput, index: number, left: readonly OpenCom
   return { sentence: `Waiting for ${ids} to end.`, timers, effects: [] };
 }
 
+const isCommand = (effect: Effect) => effect.do === "append" && effect.event.type === "command-issued";
 const isPause = (effect: Effect) => effect.do === "append" && effect.event.type === "paused";
 
 /** Each active step decides for itself. The first pause wins and stops new commands of a parallel phase. */

@@ -4,14 +4,20 @@
  * unless a later phase verifies them.
  */
 
+import { toTheSecond } from "../../../../shared/duration-text.ts";
+import { shortenText } from "../../../../shared/shorten-text.ts";
 import { isOver, type Run, type RunPhase } from "../../model/run.ts";
 import { truncateEvidence } from "../../model/truncate-evidence.ts";
-import { observedRequirement } from "../../preconditions/requirements-precondition.ts";
+import { isOverridden, observedRequirement } from "../../preconditions/requirements-precondition.ts";
 import { scaledDeadline } from "../deadlines.ts";
 import type { Decision, DecisionInput, Effect, UnstampedEvent } from "../decision.ts";
 import { pause } from "../pause-run.ts";
 import { conditionAnnotations } from "../step/condition-annotations.ts";
 import { evaluateNode } from "../step/evaluate-node.ts";
+import { aboutHolders, holdersNow } from "../step/holders.ts";
+
+/** Of the evidence for one requirement. */
+const MOST_CHARACTERS = 240;
 
 export interface PhaseQuorum {
   /** Ends the phase. Null while something is missing. */
@@ -29,17 +35,25 @@ export function phaseQuorum(run: Run, input: DecisionInput, phase: RunPhase, ind
   if (names.length === 0 || busy) return null;
   const seen = names.map((name) => ({ name, ...observedRequirement(run, input, name, null) }));
   const short = seen.filter(({ holds }) => holds !== "yes");
-  const missing = short
-    .map(({ name, evidence }) => `${input.definition.requirements[name]?.says ?? name} (${evidence})`)
-    .join("; ");
-  if (short.length > 0)
-    return {
-      ends: null,
-      missing: truncateEvidence([missing]),
-      probeRequests: short.flatMap(({ probeRequests }) => probeRequests),
-    };
-  const sentence = `${phase.plan.name}: enough nodes verified, ${phase.plan.gate.condition}.`;
-  const events: UnstampedEvent[] = [...verified(run, input, phase, index), { type: "phase-ended", phase: index }];
+  const awaited = short.filter(({ name }) => !(phase.plan.held && isWaived(run, phase, name)));
+  const missing = [
+    ...awaited.map(
+      ({ name, evidence }) =>
+        `${input.definition.requirements[name]?.says ?? name} (${shortenText(evidence, MOST_CHARACTERS)})`,
+    ),
+    ...phase.remedies.flatMap(({ command, ended }) => (ended ? [] : [`the result of ${command}`])),
+  ].join("; ");
+  if (missing !== "")
+    return { ends: null, missing, probeRequests: awaited.flatMap(({ probeRequests }) => probeRequests) };
+  const { name, gate } = phase.plan;
+  const isMet = short.length === 0;
+  const sentence = isMet
+    ? `${name}: enough nodes verified, ${gate.condition}.`
+    : `${name}: not verified. A person chose to continue.`;
+  const events: UnstampedEvent[] = [
+    ...(isMet ? verified(run, input, phase, index, seen) : []),
+    { type: "phase-ended", phase: index },
+  ];
   return {
     ends: { sentence, timers: input.timers, effects: events.map((event) => ({ do: "append", event })) },
     missing,
@@ -47,25 +61,57 @@ export function phaseQuorum(run: Run, input: DecisionInput, phase: RunPhase, ind
   };
 }
 
-/** A check without a condition per node: waits only for the requirements. */
-export function waitForQuorum(input: DecisionInput, phase: RunPhase, seen: PhaseQuorum): Decision {
+const isWaived = (run: Run, { plan }: RunPhase, name: string): boolean =>
+  plan.waivable?.includes(name) === true && isOverridden(run, name, null);
+
+/** A check without a condition per node: waits for the requirements, and ends what holds them up if a person chose so. */
+export function waitForQuorum(
+  run: Run,
+  input: DecisionInput,
+  phase: RunPhase,
+  index: number,
+  seen: PhaseQuorum,
+): Decision {
   const { withinMs, name } = phase.plan;
-  if (withinMs !== null && input.now - input.timers.sinceMs > scaledDeadline(withinMs, input.speed)) {
-    const [node] = [...phase.steps].flatMap(([one, step]) => (isOver(step) ? [] : [one]));
-    return pause(
-      input,
-      "deadline",
-      `${name}: still waiting for ${seen.missing}`,
-      phase.steps.size === 1 ? (node ?? null) : null,
+  const { timers } = input;
+  const [node = ""] = [...phase.steps].flatMap(([one, step]) => (isOver(step) ? [] : [one]));
+  if (withinMs !== null && input.now - timers.sinceMs > scaledDeadline(withinMs, input.speed))
+    return (
+      pauseIfHeld(run, input, phase, index, node) ??
+      pause(input, "deadline", `${name}: still waiting for ${seen.missing}`, phase.steps.size === 1 ? node : null)
     );
-  }
-  return { sentence: `${name}: waiting for ${seen.missing}.`, timers: input.timers, effects: seen.probeRequests };
+  const about = aboutHolders(run, input, phase, index, node);
+  const sentence = `${name}: ${about.is !== "nothing" && about.isHeld ? about.says : `waiting for ${seen.missing}`}.`;
+  if (about.is === "acts") return { sentence, timers, effects: [{ do: "append", event: about.event }] };
+  return { sentence, timers, effects: [...seen.probeRequests, ...(about.is === "waiting" ? about.probeRequests : [])] };
 }
 
-function verified(run: Run, input: DecisionInput, phase: RunPhase, index: number): UnstampedEvent[] {
-  const { until, kind } = phase.plan;
+/** Journals the holders with the pause. Any live observation may name them, since nothing is done about them here. */
+function pauseIfHeld(run: Run, input: DecisionInput, phase: RunPhase, index: number, node: string): Decision | null {
+  const live = { ...run, floor: 0 };
+  const listed = holdersNow(live, input, phase, node);
+  const about = aboutHolders(live, input, phase, index, node);
+  if (listed.is !== "known" || listed.holders.length === 0 || about.is === "nothing") return null;
+  const waited = toTheSecond(input.now - input.timers.sinceMs);
+  const paused = pause(input, "held", `${phase.plan.name}: after ${waited} the run is still ${about.says}`, node);
+  const event: UnstampedEvent = { type: "held-listed", phase: index, node, held: listed.holders };
+  return { ...paused, effects: [{ do: "append", event }, ...paused.effects] };
+}
+
+/** `met`: the phase's requirements, each with the nodes that show its condition. */
+function verified(
+  run: Run,
+  input: DecisionInput,
+  phase: RunPhase,
+  index: number,
+  met: readonly { readonly name: string; readonly showing: readonly string[] }[],
+): UnstampedEvent[] {
+  const { kind, held } = phase.plan;
   return [...phase.steps].flatMap(([node, step]): UnstampedEvent[] => {
     if (isOver(step) || (step.is === "ended" && step.ended.outcome === "unknown")) return [];
+    // A node that lists holders says itself what it has seen, and what it could not check.
+    const shown = held && met.find(({ showing }) => showing.includes(node));
+    const until = phase.plan.until ?? input.definition.requirements[shown?.name ?? ""]?.show ?? null;
     if (until === null)
       return kind === "check" ? [{ type: "step-seen", phase: index, node, evidence: phase.plan.gate.condition }] : [];
     const evaluation = evaluateNode(run, input, node, until);

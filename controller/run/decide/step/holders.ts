@@ -1,12 +1,14 @@
 /**
  * Handles what holds up a node's step (such as running queries), as another node reports it: lists it before the
  * command, shows it during the wait, and ends one holder after the other if a person chose so. Only holders listed
- * before the command are ever touched.
+ * before the command are ever touched. A check has no command: whatever is listed while it waits holds it.
  */
+
 import { findNode } from "../../../../shared/cluster/cluster.ts";
 import { sanitize } from "../../../../shared/parsers/sanitize.ts";
-import { commandId, type Remedy, type Run, type RunPhase } from "../../model/run.ts";
+import { commandId, isOver, type Remedy, type Run, type RunPhase } from "../../model/run.ts";
 import type { Holder } from "../../model/run-events.ts";
+import { skippedIn } from "../../model/skipped-nodes.ts";
 import { listed } from "../../model/truncate-evidence.ts";
 import type { DecisionInput, Effect, UnstampedEvent } from "../decision.ts";
 import { type ExpressionReading, evaluateNode, readExpression } from "./evaluate-node.ts";
@@ -17,6 +19,11 @@ export type ListedHolders =
   /** No node is left that could report it. */
   | { readonly is: "unknown"; readonly reason: string };
 
+/** A sentence names this many holders. The run's log has all of them. */
+const MOST_NAMED = 3;
+
+const isCheck = ({ plan }: RunPhase): boolean => plan.kind === "check";
+
 /** What currently runs and may hold up this node, from the first node that can report it. */
 export function holdersNow(run: Run, input: DecisionInput, phase: RunPhase, node: string): ListedHolders {
   const { held } = phase.plan;
@@ -24,8 +31,9 @@ export function holdersNow(run: Run, input: DecisionInput, phase: RunPhase, node
   const self = findNode(run.cluster, node);
   const probeRequests: Effect[] = [];
   const reasons: string[] = [];
+  const unasked = new Set([...run.plan.without, ...skippedIn(run), ...(isCheck(phase) ? [] : [node])]);
   for (const reporter of run.cluster.nodes) {
-    if (reporter.name === node || run.plan.without.includes(reporter.name)) continue;
+    if (unasked.has(reporter.name)) continue;
     if (!held.ask.some((role) => reporter.roles.includes(role))) continue;
     const busy = evaluateNode(run, input, reporter.name, held.unless);
     if (busy.verdict.holds === "yes") continue;
@@ -71,11 +79,11 @@ export function aboutHolders(
   if (listed.is === "unknown")
     return { is: "waiting", isHeld: false, says: `what holds it is unknown: ${listed.reason}`, probeRequests: [] };
   const before = phase.held.get(node) ?? [];
-  const still = listed.holders.filter((holder) => before.some(({ id }) => id === holder.id));
+  const still = listed.holders.filter((holder) => isCheck(phase) || before.some(({ id }) => id === holder.id));
   const annotations = held.besides === undefined ? [] : textsOf(readExpression(run, input, listed.by, held.besides));
   const expressions = [held.by, ...(held.besides === undefined ? [] : [held.besides])];
   const probeRequests = expressions.flatMap((expression) => asking(run, input, expression, listed.by));
-  const all = [...still.map((holder) => holder.says), ...annotations];
+  const all = [...describeHolders(run, phase, node, still), ...annotations];
   if (all.length === 0)
     return { is: "waiting", isHeld: false, says: "nothing that ran before is seen holding it", probeRequests };
   const says = `held by ${all.join("; ")} (seen on ${listed.by})`;
@@ -83,6 +91,35 @@ export function aboutHolders(
   return next === null
     ? { is: "waiting", isHeld: true, says, probeRequests }
     : { is: "acts", isHeld: true, says, event: next };
+}
+
+function describeHolders(run: Run, phase: RunPhase, node: string, holders: readonly Holder[]): string[] {
+  const named = holders.slice(0, MOST_NAMED).map(({ id, says }) => {
+    const ended = listTried(phase, node, id).flatMap(({ action, ended }) => (ended ? [action] : []));
+    return ended.length === 0 ? says : `${says}, still listed after ${listed(ended)}`;
+  });
+  const more = holders.length - named.length;
+  return more > 0 ? [...named, `${more} more, which muster log ${run.id} lists at a pause`] : named;
+}
+
+/** The holders of a check are those of all its nodes. */
+const listTried = (phase: RunPhase, node: string, id: string): Remedy[] =>
+  phase.remedies.filter((remedy) => remedy.of === id && (isCheck(phase) || remedy.node === node));
+
+function findUntried(phase: RunPhase, node: string, id: string, choice: string): string | undefined {
+  const tried = listTried(phase, node, id);
+  return tried.some(isUnknown) ? undefined : phase.plan.held?.remedies[choice]?.[tried.length];
+}
+
+/** The choices of `held.option` that would still send a command against a listed holder. */
+export function listRemediesLeft(phase: RunPhase): string[] {
+  const waiting = [...phase.held].filter(([node]) => {
+    const step = phase.steps.get(node);
+    return step !== undefined && !isOver(step);
+  });
+  return Object.keys(phase.plan.held?.remedies ?? {}).filter((choice) =>
+    waiting.some(([node, holders]) => holders.some(({ id }) => findUntried(phase, node, id, choice) !== undefined)),
+  );
 }
 
 const textsOf = (read: ExpressionReading): string[] =>
@@ -99,11 +136,9 @@ function nextRemedy(
 ): UnstampedEvent | null {
   const { held } = phase.plan;
   const choice = held ? String(run.cluster.options[held.option] ?? "") : "";
-  const actions = held?.remedies[choice] ?? [];
   if (!held || phase.remedies.some((remedy) => remedy.ended === null)) return null;
   for (const { id, says } of still) {
-    const tried = phase.remedies.filter((remedy) => remedy.of === id && remedy.node === node);
-    const action = tried.some(isUnknown) ? undefined : actions[tried.length];
+    const action = findUntried(phase, node, id, choice);
     if (action === undefined) continue;
     const attempt = phase.remedies.length + 1;
     return {

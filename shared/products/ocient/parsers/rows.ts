@@ -8,6 +8,7 @@ import { jsonInText } from "../../../parsers/json.ts";
 import type { ParseResult } from "../../../parsers/parser.ts";
 import { type DataRow, dataRows } from "../../../parsers/rows.ts";
 import { listLines } from "../../../parsers/sanitize.ts";
+import { shortenText } from "../../../shorten-text.ts";
 import type { RawOutput } from "../../../state/observation.ts";
 
 export interface Rows {
@@ -24,7 +25,7 @@ export function readRows(raw: RawOutput): ParseResult<Rows> {
   const { values, rest, broken } = jsonInText(raw.stdout);
   const around = listLines(rest).filter((line) => !TRAILER.test(line));
   const error = [...around, ...listLines(raw.stderr)].find((line) => ERROR.test(line));
-  if (error !== undefined) return no(`pyocient says: ${error.slice(0, 200)}`);
+  if (error !== undefined) return no(`pyocient says: ${shortenText(error, 200)}`);
   if (broken) return no("the rows are cut off");
   if (values.length === 0) {
     const said = [...around, ...listLines(raw.stderr).filter((line) => !/warning/i.test(line))];
