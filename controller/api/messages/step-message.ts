@@ -29,7 +29,11 @@ export type RunStepState = Exclude<Step["is"], "open"> | "looking" | "commanded"
 
 export function stepViews(context: StepViewInput, phase: RunPhase, index: number): RunStepInput[] {
   const { run } = context;
-  const taken = phase.state === "ahead" ? stepsAhead(context, phase) : stepsBegun(context, phase, index);
+  const own = phase.state === "ahead" ? stepsAhead(context, phase) : stepsBegun(context, phase, index);
+  const skipped = [...(phase.skips ?? [])]
+    .filter(([node]) => !phase.steps.has(node))
+    .map(([node, { who, reason }]) => step(node, "skipped", `by ${who}: ${reason}`));
+  const taken = [...own, ...skipped];
   const named = new Set(taken.map((step) => step.node));
   const boundNodes: BoundNodes = Object.fromEntries(
     Object.entries(run.bound).map(([name, bound]) => [name, bound.node]),
@@ -110,7 +114,7 @@ function begun(context: StepViewInput, phase: RunPhase, index: number, node: str
       return { ...step(node, "seen", now.evidence), ...held, command: now.command ?? "" };
     }
     case "skipped":
-      return step(node, "skipped", `skipped by ${now.who}: ${now.reason}`);
+      return step(node, "skipped", `by ${now.who}: ${now.reason}`);
   }
 }
 
@@ -132,7 +136,7 @@ function seen(context: StepViewInput, phase: RunPhase, node: string, holdsBack =
   const says = evaluation.verdict.holds === "yes" ? `reached: ${evidence || phase.plan.gate.condition}` : evidence;
   return {
     says,
-    lookAgeMs: wireAge(evaluation.ageMs),
+    lookAgeMs: wireAge(evaluation.ageMs, context.observations.speed),
     progress: seconds === null ? sanitize(progress) : `unknown:${seconds}s`,
   };
 }
@@ -142,7 +146,7 @@ const describeAwaited = memoizeLast((context: StepViewInput, phase: RunPhase, in
   const { definition, observations, now } = context;
   const { kind, until, enough = [], gate } = phase.plan;
   if (kind !== "check" || until !== null || !enough.every((name) => definition.requirements[name])) return null;
-  const input = { definition, observations, now, speed: 1, timers: freshTimers };
+  const input = { definition, observations, now, speed: observations.speed, timers: freshTimers };
   const quorum = phaseQuorum({ ...context.run, floor: 0 }, input, phase, index);
   if (!quorum) return null;
   return {
@@ -160,7 +164,7 @@ function unknownFor(
   const since = (probeRequest.do === "probe" ? probeRequest.probes : []).flatMap((probe) => {
     return observations.observations.get(observationKey(run.cluster.name, node, probe))?.unknownSince ?? [];
   });
-  return since.length === 0 ? null : Math.round((now - Math.min(...since)) / 1000);
+  return since.length === 0 ? null : Math.round((now - Math.min(...since)) / observations.speed / 1000);
 }
 
 /** Nothing is known, and since when. */
@@ -169,14 +173,18 @@ function unanswered(context: StepViewInput, node: string, evaluation: NodeEvalua
   const seconds = unknownFor(context, node, evaluation);
   const lasts = seconds === null ? "" : ` (unknown for ${seconds} s)`;
   const progress = seconds === null ? "unknown" : `unknown:${seconds}s`;
-  return { says: sanitize(`? ${movement.untold}${lasts}`), lookAgeMs: wireAge(ageMs), progress };
+  return {
+    says: sanitize(`? ${movement.untold}${lasts}`),
+    lookAgeMs: wireAge(ageMs, context.observations.speed),
+    progress,
+  };
 }
 
 /** Adds what holds up a waiting step, as far as live observations show it. */
 function withHolders(context: StepViewInput, phase: RunPhase, index: number, node: string): StepEvidence {
   const observed = seen(context, phase, node);
   const { definition, observations, now } = context;
-  const input = { definition, observations, now, speed: 1, timers: freshTimers };
+  const input = { definition, observations, now, speed: observations.speed, timers: freshTimers };
   const held = aboutHolders({ ...context.run, floor: 0 }, input, phase, index, node);
   if (held.is === "nothing" || !held.isHeld) return observed;
   return { ...observed, says: [observed.says, held.says].filter((part) => part !== "").join("; ") };
@@ -196,7 +204,7 @@ function still(
       ? evaluateGoal({ run, ...rest }, phase, node)
       : null;
   if (!evaluation || evaluation.verdict.holds === "unknown") return { says, lookAgeMs: NO_AGE };
-  const lookAgeMs = wireAge(evaluation.ageMs);
+  const lookAgeMs = wireAge(evaluation.ageMs, rest.observations.speed);
   if (evaluation.verdict.holds === "yes") return { says, lookAgeMs };
   return { says: `${says}; now: ${sanitize(evaluation.verdict.evidence.join(", "))}`, lookAgeMs };
 }
@@ -204,7 +212,13 @@ function still(
 function evaluateGoal({ run, definition, observations, now }: StepViewInput, phase: RunPhase, node: string) {
   const { until } = phase.plan;
   if (until !== null && !definition.conditions[until]) return null;
-  return evaluateNode(run, { definition, observations, now, speed: 1, timers: freshTimers }, node, until, 0);
+  return evaluateNode(
+    run,
+    { definition, observations, now, speed: observations.speed, timers: freshTimers },
+    node,
+    until,
+    0,
+  );
 }
 
 const step = (node: string, state: RunStepState, says: string): RunStepInput => ({

@@ -47,7 +47,7 @@ export const faults: Readonly<Record<string, string>> = {
   "segments-damaged": "the node's segments are DAMAGED",
   "segments-missing": "the node's segments are MISSING though it is up",
   "dead-host":
-    "power loss: the node's processes are gone and its commands never answer. Once the fault is cleared, the host is back and starts what is enabled",
+    "the host loses its power, and nothing answers there. Once cleared, the host boots and starts what is enabled",
   "timeout-infinity": "rolehostd's unit has TimeoutStopSec=infinity",
   "booted-alone": "the host has booted: its rolehostd runs, whatever the others do",
   "other-container": "ps also shows a rolehostd of an unrelated container",
