@@ -5,7 +5,7 @@ import { emptyObservations } from "../observations/observation-store.ts";
 import { describeNextSteps, turnBackCommand } from "./advice.ts";
 import { joinCosts, listAcceptCosts, listSkipCosts } from "./choice-costs.ts";
 import type { DecisionInput } from "./decide/decision.ts";
-import { isUnfinished } from "./decide/ongoing-work.ts";
+import { listRemediesLeft } from "./decide/step/holders.ts";
 import { freshTimers } from "./decide/timers.ts";
 import { isOnDeadHost } from "./model/evolve-host-dead.ts";
 import { evolve } from "./model/evolve-run.ts";
@@ -61,7 +61,7 @@ function ownChoices(run: Run, pause: Paused, input: DecisionInput): Choice[] {
   }
   if (rule === "roles-changed") return [acceptRoles(run), end];
   if (rule === "journal-behind") return [end];
-  const remedies = remediesOf(run);
+  const remedies = offerRemedies(run, definition, pause);
   if (rule === "asked")
     return [{ ...goOn(run), does: "resume", follows: "every node is checked first" }, ...remedies, end];
   if (rule === "resume-gap" || rule === "changed" || rule === "held") return [goOn(run), ...remedies, end];
@@ -77,12 +77,17 @@ function ownChoices(run: Run, pause: Paused, input: DecisionInput): Choice[] {
   ];
 }
 
-/** Offered at every pause: what holds up a node can be ended, if it was listed before the node's command. */
-function remediesOf(run: Run): Choice[] {
+/** At every pause, the holders that were listed can be ended. A check whose time has run out can also be given up. */
+function offerRemedies(run: Run, definition: Definition, pause: Paused): Choice[] {
   const phase = run.phases.find(({ state }) => state === "begun");
-  const held = phase?.plan.held;
-  const isHeld = [...(phase?.held ?? [])].some(([node, holders]) => holders.length > 0 && isUnfinished(run, node));
-  return held && isHeld ? Object.keys(held.remedies).map((how) => remedy(run, held.option, how)) : [];
+  if (!phase?.plan.held) return [];
+  const { held, kind, waivable = [] } = phase.plan;
+  const which = kind === "check" ? "runs now or begins during this phase" : "started before the command";
+  const gates = kind === "check" && (pause.rule === "held" || pause.rule === "deadline") ? waivable : [];
+  return [
+    ...listRemediesLeft(phase).map((how) => remedy(run, held.option, how, which)),
+    ...gates.map((rule) => accept(run, definition, { ...pause, rule }, rule)),
+  ];
 }
 
 /** The support bundle: the output of every probe on every node, in one file. */
@@ -119,8 +124,8 @@ function accept(run: Run, definition: Definition, { rule, node, refusal }: Pause
   };
 }
 
-const remedy = (run: Run, option: string, how: string): Choice => ({
-  does: `${how} the blocking work that started before the command, one item at a time`,
+const remedy = (run: Run, option: string, how: string, which: string): Choice => ({
+  does: `${how} the blocking work that ${which}, one item at a time`,
   command: `muster resume ${run.id} --accept ${option}=${how}`,
   asks: "resume",
   accept: [`${option}=${how}`],

@@ -51,6 +51,8 @@ const shortcutSchema = z.strictObject({
 const runningSchema = z.strictObject({
   /** Text: the version of the running server. */
   version: expression.optional(),
+  /** A probe that lists every node. A node that has no result of it reads that of another node. */
+  listedBy: name.optional(),
   /** A list of texts: the settings, or their files, that only a restart loads. Left out: not checked. */
   settings: expression.optional(),
   /** A list of paths: the programs and libraries that were replaced. */
