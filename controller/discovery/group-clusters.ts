@@ -99,7 +99,7 @@ function proposeBootSetup(definition: Definition, nodes: readonly Sighting[]): s
   );
   const { autostart, disable, risk } = adviseBootSetup(definition, units);
   const commands = [...Map.groupBy(disable, ({ unit }) => unit)].map(
-    ([unit, on]) => `On ${on.map(({ node }) => node).join(", ")}: systemctl disable ${unit}`,
+    ([unit, on]) => `On ${[...new Set(on.map(({ node }) => node))].join(", ")}: systemctl disable ${unit}`,
   );
   return [
     ...(autostart ? ["To have it come back after a reboot, add to its file: autostart: true"] : []),

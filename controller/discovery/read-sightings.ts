@@ -78,7 +78,10 @@ export function readSightings(survey: Survey, node: ClusterNode): Sighting[] {
     uses: read(discovery?.uses, texts, needed("which clusters it needs")) ?? [],
     addresses: [node.host, ...(site?.addresses ?? [])].map((address) => address.toLowerCase()),
     ports: Object.values(found).flatMap(({ ports }) => ports),
-    units: Object.values(found).map(({ unit, enabled }) => ({ unit, enabled })),
+    units: [
+      ...Object.values(found).map(({ unit, enabled }) => ({ unit, enabled })),
+      ...(read(discovery?.enabledUnits, texts) ?? []).map((unit) => ({ unit, enabled: true })),
+    ],
     // A unit that is named although it is the default differs from the one that the agent would choose.
     options: { ...keepValid(definition, Object.fromEntries(options)), ...Object.fromEntries(namedUnits) },
     asks,

@@ -162,6 +162,7 @@ export function isNodeOption(
   const isFound = option.found !== undefined || option.type === "address";
   return (
     isFound ||
+    option.perNode === true ||
     Object.values(servers).some(({ unit }) => unit === name) ||
     name in { ...discovery?.options, ...discovery?.lends }
   );

@@ -58,19 +58,25 @@ const PLACEHOLDER = /\{([A-Za-z][A-Za-z0-9_-]*)\}/g;
  */
 const LITERAL = "literal_";
 
+/** `{optional_name}` is `{name}`, in an argument that is left out while that option is not set. */
+const OPTIONAL = /^optional_/;
+
 /** A template that yields this very text. */
 export const escapePlaceholders = (text: string): string => text.replaceAll(PLACEHOLDER, `{${LITERAL}$1}`);
 
 /** The names that a template reads. */
 export const placeholders = (template: string): string[] =>
-  [...template.matchAll(PLACEHOLDER)].map(([, name]) => name ?? "").filter((name) => !name.startsWith(LITERAL));
+  [...template.matchAll(PLACEHOLDER)].flatMap(([, name = ""]) =>
+    name.startsWith(LITERAL) ? [] : name.replace(OPTIONAL, ""),
+  );
 
 /**
  * Replaces each `{name}` once: a value that looks like a placeholder stays as it is, and an IPv6 address in a URL gets its brackets. Throws
  * MusterError("bad-parameter") for an unknown name.
  */
 export function resolveTemplate(template: string, context: TemplateContext): string {
-  const text = template.replaceAll(PLACEHOLDER, (_, name: string, at: number) => {
+  const text = template.replaceAll(PLACEHOLDER, (_, written: string, at: number) => {
+    const name = written.replace(OPTIONAL, "");
     if (name.startsWith(LITERAL)) return `{${name.slice(LITERAL.length)}}`;
     const value = Object.hasOwn(context, name) ? context[name] : undefined;
     if (value === undefined)
@@ -79,6 +85,13 @@ export function resolveTemplate(template: string, context: TemplateContext): str
   });
   if (text.includes("\0")) throw new MusterError("bad-parameter", `"${template}" would hold a zero byte`);
   return text;
+}
+
+/** Expands a command line. An argument is left out if it reads an optional value that is not set; the program never is. */
+export function expandWords(words: readonly string[], expand: (template: string) => string): string[] {
+  const isUnset = ([placeholder, name = ""]: RegExpExecArray): boolean =>
+    OPTIONAL.test(name) && expand(placeholder) === "";
+  return words.flatMap((word, i) => (i > 0 && [...word.matchAll(PLACEHOLDER)].some(isUnset) ? [] : expand(word)));
 }
 
 /** Expands each field. One that expands to "" is left out, as that is the value of an option that is not set. */

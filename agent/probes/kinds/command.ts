@@ -4,6 +4,7 @@
 
 import { addSecrets, expandEnvironment } from "../../../shared/definition/command-environment.ts";
 import type { CommandProbe } from "../../../shared/definition/schema.ts";
+import { expandWords } from "../../../shared/definition/template.ts";
 import { formatDuration, spelled } from "../../../shared/duration-text.ts";
 import { LIMITS } from "../../../shared/limits.ts";
 import { yieldOf } from "../../../shared/parsers/parser.ts";
@@ -52,7 +53,7 @@ export async function prepareCommand(
   dependencies: ProbeDependencies,
   signal: AbortSignal,
 ): Promise<PreparedCommand | ProbeAnswer> {
-  const argv = probe.run.map((template) => expand(template));
+  const argv = expandWords(probe.run, expand);
   const user = probe.user === undefined ? null : expand(probe.user);
   const who = await runAs(user, dependencies.rehearsal !== undefined, dependencies.accounts, signal);
   if (who.kind === "cannot") return { yields: (who.found.kind === "unknown" ? unknown : cannotAsk)(who.reason) };

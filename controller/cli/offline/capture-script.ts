@@ -10,7 +10,7 @@ import { addVariables, expandEnvironment } from "../../../shared/definition/comm
 import { type ByProbeKind, byKind, commandOf } from "../../../shared/definition/probe-kind.ts";
 import { expectsAccess, httpRequestOf, type ProbeOf } from "../../../shared/definition/schema/probe-schema.ts";
 import type { Definition, ProbeDefinition } from "../../../shared/definition/schema.ts";
-import { expandFields, resolveTemplate, templateContext } from "../../../shared/definition/template.ts";
+import { expandFields, expandWords, resolveTemplate, templateContext } from "../../../shared/definition/template.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { isIntrusive } from "../../../shared/state/intrusive-probe.ts";
 import { quoteForShell } from "../../../shared/text.ts";
@@ -134,13 +134,10 @@ const CALL_BY_KIND: ByProbeKind<CallContext, string> = {
 
 function runCall(probe: ProbeOf<"run" | "unit">, { name, within, expand }: CallContext): string {
   const command = commandOf(probe);
-  const {
-    user = "",
-    login,
-    run: [program = "", ...rest],
-  } = command;
+  const { user = "", login, run } = command;
   const environment = expandEnvironment(command, expand);
-  const argv = addVariables([expand(program), ...rest.map(expand)], environment);
+  const [program = "", ...rest] = expandWords(run, expand);
+  const argv = addVariables([program, ...rest], environment);
   const secrets = Object.entries(environment.secrets ?? {}).map((secret) => `with_secret ${words(name, ...secret)} `);
   return `${secrets.join("")}run ${words(name, within, expand(user), login ? "yes" : "no", ...argv)}`;
 }

@@ -1,4 +1,5 @@
 /** All clusters or one: state, bindings, open runs, debts, and what needs a person with the next command. */
+
 import { about, age } from "../../../shared/duration-text.ts";
 import type { Autostart } from "../../../shared/wire/generated/muster/controller/v1/Autostart.ts";
 import type { ClusterStatus } from "../../../shared/wire/generated/muster/controller/v1/ClusterStatus.ts";
@@ -11,6 +12,7 @@ import { alike, nameOfGroup } from "./text/alike.ts";
 import { columns } from "./text/columns.ts";
 import { sanitizeMessage } from "./text/sanitize-message.ts";
 import { paint, type TextStyle, toneOf } from "./text/style.ts";
+import { textWidth } from "./text/text-width.ts";
 import { wrap, wrapInTone, wrapUnder } from "./text/wrap.ts";
 
 /** `detailed`: also shows every node. `mayReassure`: false where the caller knows of something to do. */
@@ -29,28 +31,45 @@ export function renderStatus(message: Status, detailed: boolean, style: TextStyl
   ].join("\n");
 }
 
+const ROLE_TITLE = "QUORUM / ROLE";
+
 function table(clusters: readonly ClusterStatus[], style: TextStyle): string[] {
+  const header = ["CLUSTER", "PRODUCT", "STATE", "UP", ROLE_TITLE, "RUN", "SEEN"];
   const rows = clusters.map((cluster) => ({
     cells: [
       cluster.name,
       cluster.title || cluster.product,
       cluster.state === "unknown" ? "UNKNOWN" : cluster.state,
       `${cluster.state === "unknown" ? "?" : cluster.up}/${cluster.declared}`,
-      role(cluster),
+      listRoles(cluster).join(", ") || "-",
       run(cluster),
       age(cluster.seenAgeMs),
     ],
     tone: toneOf(cluster.state),
+    roles: listRoles(cluster),
   }));
-  return columns(["CLUSTER", "PRODUCT", "STATE", "UP", "QUORUM / ROLE", "RUN", "SEEN"], rows, style);
+  const at = header.indexOf(ROLE_TITLE);
+  const widths = header.map((title, i) =>
+    Math.max(title.length, ...rows.map(({ cells }) => textWidth(cells[i] ?? ""))),
+  );
+  const room = style.width - widths.toSpliced(at, 1).reduce((sum, width) => sum + width + 2, 0);
+  // Where even one part to a line is too wide, each cluster becomes a block.
+  if ([ROLE_TITLE, ...rows.flatMap(({ roles }) => roles)].some((part) => textWidth(part) > room))
+    return columns(header, rows, style);
+  const folded = rows.flatMap(({ cells, tone, roles }) =>
+    textWidth(cells[at] ?? "") <= room
+      ? [{ cells, tone }]
+      : roles.map((part, line) => ({ cells: cells.map((cell) => (line === 0 ? cell : "")).with(at, part), tone })),
+  );
+  return columns(header, folded, style);
 }
 
-function role({ bindings, quorums }: ClusterStatus): string {
+function listRoles({ bindings, quorums }: ClusterStatus): string[] {
   const said = bindings.map(
     ({ name, node, standing }) =>
       `${name} ${standing === "seen" ? node : standing === "disagreed" ? "DISPUTED" : node === "" ? "?" : `was ${node}`}`,
   );
-  return [...said, ...quorums].join(", ") || "-";
+  return [...said, ...quorums];
 }
 
 /** ".42 2/6 ~16 min left", ".42 PAUSED 3 min": short enough that the table fits into 80 columns. */

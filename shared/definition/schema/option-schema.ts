@@ -12,6 +12,8 @@ const anyOption = {
    * pins, and refuses any other.
    */
   decidedBy: z.literal("host").optional(),
+  /** It may differ from node to node although it is not found: plans and conditions see what each host pins. */
+  perNode: z.boolean().optional(),
   /** CEL over `found`, the node's servers: its value on a host, unless the cluster file or a pin states one. */
   found: expression.optional(),
 };
@@ -33,6 +35,7 @@ export const optionSchema = z.discriminatedUnion("type", [
     why: anyOption.why,
     perRun: z.literal(false).optional(),
     decidedBy: z.literal("host").default("host"),
+    perNode: z.never().optional(),
     found: z.never().optional(),
   }),
   z.strictObject({ type: z.literal("number"), default: z.number(), min: z.number().default(0), ...anyOption }),

@@ -61,6 +61,8 @@ export const discoverySchema = z.strictObject({
   members: expression.optional(),
   /** A list of HOST:PORT: the servers of other clusters that it needs. */
   uses: expression.optional(),
+  /** A list of texts: the units that start it at boot. For products without `servers`. */
+  enabledUnits: expression.optional(),
   /** For the cluster file. One that has its default is left out. */
   options: z.record(valueName, expression).default({}),
   /** Options for the nodes of its cluster on which all of them are unknown. */

@@ -7,7 +7,7 @@ import { hasFault } from "../../../controller/simulator/world/faults.ts";
 import { probeCommand } from "../../../shared/definition/probe-kind.ts";
 import type { ProbeOf } from "../../../shared/definition/schema/probe-schema.ts";
 import type { ProbeDefinition } from "../../../shared/definition/schema.ts";
-import { type TemplateContext, templateContext } from "../../../shared/definition/template.ts";
+import { expandWords, type TemplateContext, templateContext } from "../../../shared/definition/template.ts";
 import { yieldOf } from "../../../shared/parsers/parser.ts";
 import { parsers } from "../../../shared/parsers/registry.ts";
 import type { Yield } from "../../../shared/state/observation.ts";
@@ -65,7 +65,7 @@ export abstract class ModelHosts<W extends ModelWorld, X = never> extends Runnin
     if (this.#has(node, "commands-fail")) return await this.clock.sleep(dice.between(50, 500)).then(() => 1);
     const { exit } = await this.execute(
       node,
-      argv ?? definition.actions[action]?.run.map((word) => this.expand(node, word)) ?? [],
+      argv ?? expandWords(definition.actions[action]?.run ?? [], (word) => this.expand(node, word)),
     );
     if (this.#has(node, "commands-return-late")) await this.clock.sleep(dice.between(20_000, 40_000));
     return exit ?? 0;
@@ -146,7 +146,7 @@ export abstract class ModelHosts<W extends ModelWorld, X = never> extends Runnin
       if (command) {
         const output = await this.execute(
           node,
-          command.run.map((word) => this.expand(node, word, given)),
+          expandWords(command.run, (word) => this.expand(node, word, given)),
           command.within,
         );
         if (this.#has(node, "probes-denied")) return unknown("permission denied");
@@ -192,4 +192,4 @@ export abstract class ModelHosts<W extends ModelWorld, X = never> extends Runnin
 }
 
 const fill = (template: string, values: TemplateContext): string =>
-  template.replace(/\{([\w-]+)\}/g, (whole, name: string) => values[name] ?? whole);
+  template.replace(/\{(?:optional_)?([\w-]+)\}/g, (whole, name: string) => values[name] ?? whole);

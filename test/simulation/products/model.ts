@@ -7,6 +7,7 @@ import { readCluster } from "../../../shared/cluster/load-cluster.ts";
 import { BUNDLED_PRODUCTS } from "../../../shared/config/parts.ts";
 import { loadDefinition } from "../../../shared/definition/load-definition.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
+import { expandWords } from "../../../shared/definition/template.ts";
 import { type ErrorsValue, pickErrors } from "../../../shared/parsers/error-lines.ts";
 import type { Yield } from "../../../shared/state/observation.ts";
 import type { SimClock } from "../kernel/clock.ts";
@@ -135,7 +136,7 @@ export function answerRollCall(
 ): RollCallValue {
   const ready = Object.entries(actions).map(([name, { run }]) => [
     name,
-    { ok: true, reason: "", argv: run.map(expand) },
+    { ok: true, reason: "", argv: expandWords(run, expand) },
   ]);
   return { digest, runner: "systemd", user: { name: null, exists: true }, actions: Object.fromEntries(ready) };
 }

@@ -1,0 +1,33 @@
+/** The definition's notes for the summary of a run that leaves its cluster running. Pure. */
+import { readNotes } from "../../plan/checks/shown-notes.ts";
+import type { Run } from "../model/run.ts";
+import { skippedIn } from "../model/skipped-nodes.ts";
+import { currentObservations } from "./current-observations.ts";
+import { scaledDeadline } from "./deadlines.ts";
+import type { Decision, DecisionInput, Effect } from "./decision.ts";
+import { watching } from "./timers.ts";
+
+/** The work is done, so a note whose host does not answer is only reported as not checked. */
+const NOTES_WITHIN_MS = 15_000;
+
+/** The sentences, or the decision to wait for observations made after the last phase. */
+export function readSummaryNotes(run: Run, input: DecisionInput): string[] | Decision {
+  const { cluster, plan } = run;
+  if (plan.phases.at(-1)?.part === "stop") return [];
+  const readObservation = currentObservations(run, input);
+  const snapshot = { cluster, definition: input.definition, readObservation, baseline: plan.baseline };
+  const away = new Set([...plan.without, ...skippedIn(run), ...(plan.drained ?? [])]);
+  const notes = readNotes(snapshot, "summary").filter(
+    ({ node }) => !away.has(node.name) && !run.deadHosts.has(node.host),
+  );
+  const effects = notes.flatMap(({ node, awaited }): Effect[] =>
+    awaited.length === 0 ? [] : [{ do: "probe", node: node.name, probes: awaited, floor: run.floor }],
+  );
+  // All waits after the last phase share one timer, so none of them restarts another's.
+  const timers = watching(input.timers, `outcome/${run.floor}`, input.now);
+  if (effects.length > 0 && input.now - timers.sinceMs < scaledDeadline(NOTES_WITHIN_MS, input.speed))
+    return { sentence: "Making the last checks for the summary.", timers, effects };
+  return notes.flatMap(({ name, node, texts, unknown }) =>
+    unknown === null ? texts : `Not checked: ${name} on ${node.name}: ${unknown}`,
+  );
+}
