@@ -80,7 +80,7 @@ export function readSightings(survey: Survey, node: ClusterNode): Sighting[] {
     ports: Object.values(found).flatMap(({ ports }) => ports),
     units: [
       ...Object.values(found).map(({ unit, enabled }) => ({ unit, enabled })),
-      ...(read(discovery?.enabledUnits, texts) ?? []).map((unit) => ({ unit, enabled: true })),
+      ...markEnabled(read(discovery?.enabledUnits, texts)),
     ],
     // A unit that is named although it is the default differs from the one that the agent would choose.
     options: { ...keepValid(definition, Object.fromEntries(options)), ...Object.fromEntries(namedUnits) },
@@ -110,6 +110,9 @@ export function readSightings(survey: Survey, node: ClusterNode): Sighting[] {
     unknown,
   }));
 }
+
+const markEnabled = (units: readonly string[] = []): Sighting["units"] =>
+  units.map((unit) => ({ unit, enabled: true }));
 
 const backendsSchema = z.array(z.object({ name: text, forLeader: z.boolean(), port: text })).max(LIMITS.listedRows);
 

@@ -1,6 +1,7 @@
 /** All clusters or one: state, bindings, open runs, debts, and what needs a person with the next command. */
 
 import { about, age } from "../../../shared/duration-text.ts";
+import { omitState } from "../../../shared/text.ts";
 import type { Autostart } from "../../../shared/wire/generated/muster/controller/v1/Autostart.ts";
 import type { ClusterStatus } from "../../../shared/wire/generated/muster/controller/v1/ClusterStatus.ts";
 import type { NodeStatus } from "../../../shared/wire/generated/muster/controller/v1/NodeStatus.ts";
@@ -105,7 +106,11 @@ function details(cluster: ClusterStatus, style: TextStyle): string[] {
     ...(cluster.orderSentence === "" ? [] : wrapUnder("Order      ", cluster.orderSentence, style.width)),
     ...(cluster.run === ""
       ? []
-      : wrapUnder("Run        ", `${cluster.run} ${cluster.runState}: ${cluster.runSentence}`, style.width)),
+      : wrapUnder(
+          "Run        ",
+          `${cluster.run} ${cluster.runState}: ${omitState(cluster.runState, cluster.runSentence)}`,
+          style.width,
+        )),
   ];
 }
 

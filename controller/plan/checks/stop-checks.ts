@@ -1,10 +1,12 @@
 /** The definition's checks before a stop: whether a node would start again, and what its stop would interrupt. Pure. */
+
 import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
 import { timeMs } from "../../../shared/definition/duration.ts";
 import { isEnabledHere } from "../../../shared/definition/feature-flags.ts";
 import type { CheckDefinition, Definition, RuleDefinition } from "../../../shared/definition/schema.ts";
 import { formatDuration } from "../../../shared/duration-text.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
+import { shortenText } from "../../../shared/shorten-text.ts";
 import { goalOf } from "../node-states.ts";
 import type { PlannedNode, PlannedPhase, PlanOptions, PlanRequest, Refusal } from "../plan-types.ts";
 import { probesReadBy } from "../required-probes.ts";
@@ -37,7 +39,7 @@ export function listChecks({ cluster, definition, verb, options }: Occasion): St
     .filter(([, check]) => applies(check))
     .map(([name, { interrupts, waits, ...check }]) => ({
       name,
-      rule: { ...check, about: "acted", unknown: "refuse", overridable: true, recheck: false },
+      rule: { ...check, about: check.about ?? "acted", unknown: "refuse", overridable: true, recheck: false },
       interrupts,
       effect: waits !== undefined ? "waits" : interrupts || judgedAs === "stop" ? "warns" : "refuses",
       waitsMs: timeMs(waits ?? 0, cluster.options),
@@ -54,7 +56,7 @@ export const listCheckProbes = (definition: Definition, node: ClusterNode, check
 /** The nodes on which it fails or is unknown. Messages quote other programs, so each is made one short line. */
 export const evaluateCheck = (input: RuleInput, { name, rule }: StopCheck): BrokenRule[] =>
   evaluateRule(input, name, rule).map(({ refusal, ...broken }) => {
-    const message = sanitize(refusal.message).replaceAll(/\s+/g, " ").slice(0, MESSAGE_CHARACTERS);
+    const message = shortenText(sanitize(refusal.message).replaceAll(/\s+/g, " "), MESSAGE_CHARACTERS);
     return { ...broken, refusal: { ...refusal, message } };
   });
 
@@ -77,6 +79,7 @@ export function judgeChecks(
   const warnings: string[] = [];
   for (const check of listChecks(request)) {
     const acted = new Set((check.interrupts ? going : starting).map(({ node }) => node));
+    if (acted.size === 0) continue;
     const results = evaluateCheck({ ...input, acted }, check);
     for (const { refusal } of results.filter(({ known }) => known)) {
       const isOverridden = applyOverrides([refusal], request.options.overrides).refused.length === 0;

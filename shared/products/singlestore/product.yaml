@@ -235,6 +235,8 @@ actions:
   start-node:
     endpoint: this-node
     run: ["{nodeTool}", start-node, --memsql-id, "{memsqlId}", --yes]
+    # memsqld inherits its limits from this command, and sites set them in limits.conf.
+    limits: true
     goal: started
     source: U1-U3
   stop-node:
@@ -1130,9 +1132,12 @@ procedures:
     # On a shared host the leaves stop first and return last, since the master detaches and attaches them.
     each: { on: all, order: [leaf, child-aggregator, master-aggregator] }
     warns:
-      - "While a leaf is detached its partitions have one copy. Long write queries delay the detach."
-      - "An aggregator that stops drops its connections: clients must reconnect to another one."
-      - "While the master aggregator restarts, schema changes and writes to reference tables fail, and no leaf fails over. Other reads and writes continue on child aggregators."
+      - says: "While a leaf is detached its partitions have one copy. Long write queries delay the detach."
+        on: { roles: [leaf] }
+      - says: "An aggregator that stops drops its connections: clients must reconnect to another one."
+        on: { roles: [child-aggregator, master-aggregator] }
+      - says: "While the master aggregator restarts, schema changes and writes to reference tables fail, and no leaf fails over. Other reads and writes continue on child aggregators."
+        on: { roles: [master-aggregator] }
     phases:
       - phase: Detach
         on: { roles: [leaf] }
