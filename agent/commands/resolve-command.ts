@@ -5,7 +5,7 @@
 
 import { type CommandEnvironment, expandEnvironment } from "../../shared/definition/command-environment.ts";
 import type { ActionDefinition, Definition } from "../../shared/definition/schema.ts";
-import { checkParameters, resolveTemplate, templateContext } from "../../shared/definition/template.ts";
+import { checkParameters, expandWords, resolveTemplate, templateContext } from "../../shared/definition/template.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { type HostDefinitions, nodeDefinition } from "../node-definition.ts";
 import type { NodeRef } from "../node-ref.ts";
@@ -55,7 +55,7 @@ export function resolveCommand(request: CommandRequest, rules: HostRules): Resol
       ...(rules.rehearsal?.address ? { address: rules.rehearsal.address } : {}),
     },
   );
-  const [program = "", ...rest] = action.run.map((template) => resolveTemplate(template, context));
+  const [program = "", ...rest] = expandWords(action.run, (template) => resolveTemplate(template, context));
   return {
     argv: [program, ...rest],
     user: action.user === undefined ? null : resolveTemplate(action.user, context),

@@ -9,7 +9,7 @@ import {
   type CommandEnvironment,
   expandEnvironment,
 } from "../../../shared/definition/command-environment.ts";
-import { placeholders, resolveTemplate, templateContext } from "../../../shared/definition/template.ts";
+import { expandWords, placeholders, resolveTemplate, templateContext } from "../../../shared/definition/template.ts";
 import { quoteForShell } from "../../../shared/text.ts";
 import { findNodeOptions, ROLL_CALL_PROBE } from "../../observations/node-evaluation.ts";
 import { type ClusterSnapshot, readNow } from "../node-states.ts";
@@ -106,14 +106,11 @@ function findLines(input: RunbookInput, node: ClusterNode, name: string): HandLi
 const inWords = (name: string) => `THE-${name.replaceAll(/([a-z0-9])([A-Z])/g, "$1-$2").toUpperCase()}`;
 
 function commandLine(command: TypedCommand, context: Readonly<Record<string, string>>): string {
-  const {
-    argv: [program = "", ...rest],
-    user,
-    login,
-  } = command;
+  const { user, login } = command;
   const expand = (template: string) => resolveTemplate(template, context);
   const environment = expandEnvironment(command, expand);
-  const words = addVariables([expand(program), ...rest.map(expand)], environment)
+  const [program = "", ...rest] = expandWords(command.argv, expand);
+  const words = addVariables([program, ...rest], environment)
     .map(quoted)
     .join(" ");
   const { secrets } = environment;

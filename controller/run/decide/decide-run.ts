@@ -18,6 +18,7 @@ import { startPhase } from "./phase/phase-start.ts";
 import { readOutcome } from "./restart-outcome.ts";
 import { reverify } from "./reverify.ts";
 import { findLostDebt } from "./step/issue-command.ts";
+import { readSummaryNotes } from "./summary-notes.ts";
 import { watching } from "./timers.ts";
 
 /** An agent that restarts is back well within this time. After it, a person should check the host. */
@@ -64,7 +65,9 @@ function decideNext(run: Run, input: DecisionInput): Decision {
   const current = currentPhase(run);
   if (!current) {
     const outcome = readOutcome(run, input);
-    return Array.isArray(outcome) ? end(run, input, "done", outcome) : outcome;
+    if (!Array.isArray(outcome)) return outcome;
+    const notes = readSummaryNotes(run, input);
+    return Array.isArray(notes) ? end(run, input, "done", [...outcome, ...notes]) : notes;
   }
   return current.phase.state === "ahead"
     ? startPhase(run, input, current.index)
