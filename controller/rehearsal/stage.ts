@@ -24,6 +24,7 @@ import { neededProgram, PRODUCTS } from "./programs.ts";
 import { writeRehearsedProxies } from "./proxies.ts";
 import { followReboots } from "./reboots.ts";
 import { hasOwnSimulator, simulatorProgram } from "./simulators.ts";
+import { listHostFaults } from "./staged-faults.ts";
 import { startWatchdog } from "./watchdog.ts";
 
 /** One simulated cluster. */
@@ -224,13 +225,13 @@ function sysrootOf(scenes: readonly Scene[], host: string): string {
 
 async function prepareTree(scene: Scene, node: string): Promise<void> {
   const { cluster, definition, worldDir } = scene;
-  installHostCommands(worldDir, node, listHostFaults(scene, cluster.nodes.find(({ name }) => name === node)?.host));
+  installHostCommands(worldDir, node, listFaultsOn(scene, cluster.nodes.find(({ name }) => name === node)?.host));
   await linkPaths(cluster, definition, join(worldDir, "hosts", node));
 }
 
-function listHostFaults({ cluster, faults }: StagedCluster, host: string | undefined): string[] {
+function listFaultsOn({ cluster, faults }: StagedCluster, host: string | undefined): string[] {
   const nodes = cluster.nodes.flatMap((node) => (node.host === host ? [node.name] : []));
-  return faults.flatMap((text) => parseFault(HOST_FAULTS, text, nodes)?.name ?? []);
+  return listHostFaults(faults, nodes);
 }
 
 function firstBoundNodes({ cluster, definition, boundNodes }: StagedCluster): Record<string, string> {
@@ -302,7 +303,7 @@ async function startAgent(
   const state = join(dir, "agents", host);
   await mkdir(state, { recursive: true });
   const config = join(state, "agent.yaml");
-  const hasFault = (fault: string) => scenes.some((one) => listHostFaults(one, host).includes(fault));
+  const hasFault = (fault: string) => scenes.some((one) => listFaultsOn(one, host).includes(fault));
   const settings = {
     host,
     state,

@@ -6,8 +6,8 @@ import type { RunPhase as Phase } from "../../shared/wire/generated/muster/contr
 import type { RunStep as Step } from "../../shared/wire/generated/muster/controller/v1/RunStep.ts";
 import { say, sayUnder } from "./screen.ts";
 
-/** A pending probe is not evidence. */
-const NOTHING_AGAINST = /no (new )?result from/;
+/** A pending probe is not evidence, and a goal that is reached only waits for its confirmation. */
+const NOTHING_AGAINST = /no (new )?result from|^reached: /;
 
 const MOST_EVIDENCE = 50;
 
@@ -39,7 +39,7 @@ function tellStep(phase: Phase, step: Step, time: () => string, once: (key: stri
   if (["commanded", "ended", "seen"].includes(step.state))
     once(`${key} commanded`, () => say(`${lead}atscale_${phase.action} begins`));
   if (step.state === "ended" && !NOTHING_AGAINST.test(step.says))
-    once(`${key} ended`, () => sayUnder(lead, `${step.outcome}, not believed: ${inShort(step.says)}`));
+    once(`${key} ended`, () => sayUnder(lead, `${step.outcome}, but the checks show: ${inShort(step.says)}`));
   if (["seen", "already"].includes(step.state)) once(`${key} seen`, () => sayUnder(lead, `seen: ${step.says}`));
 }
 

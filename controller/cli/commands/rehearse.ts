@@ -1,13 +1,16 @@
 /** `muster rehearse`: runs a procedure on this machine, against simulated nodes of a real cluster file. */
 import { InvalidArgumentError, Option } from "commander";
+import { PROCEDURES } from "../../../shared/definition/procedures.ts";
+import { nearest } from "../../../shared/document/nearest.ts";
 import type { CliContext, MusterCommand, RunCommandLine } from "../context/cli-context.ts";
 import { UsageError } from "../context/exit-codes.ts";
-import { ON_PAUSE, type OnPause } from "../rehearsal/rehearsal-options.ts";
-import { ANY_PROCEDURE, addPlanFlags, listed, type PlanFlags, procedureNamed } from "./plan-flags.ts";
+import { BLACKOUT, ON_PAUSE, type OnPause } from "../rehearsal/rehearsal-options.ts";
+import { addPlanFlags, listed, type PlanFlags } from "./plan-flags.ts";
 
 interface Flags extends PlanFlags {
   readonly file: string;
   readonly fault?: readonly string[];
+  readonly clear?: readonly string[];
   readonly speed: number;
   readonly yes?: boolean;
   readonly onPause?: OnPause;
@@ -15,6 +18,7 @@ interface Flags extends PlanFlags {
 
 /** Shows a restart of several minutes in well under one. */
 const SPEED = 20;
+const VERBS: readonly string[] = [...PROCEDURES, "patch", "drain", "return", BLACKOUT];
 
 export function addRehearse(program: MusterCommand, runCommandLine: RunCommandLine): void {
   const command = program
@@ -23,9 +27,14 @@ export function addRehearse(program: MusterCommand, runCommandLine: RunCommandLi
     .description(
       "Runs the real controller and one real agent per host against a simulator of your cluster file. No host is touched.",
     )
-    .argument("[verb]", `patch, drain, return, blackout, ${ANY_PROCEDURE}`)
+    .argument("[verb]", `${VERBS.slice(0, -1).join(", ")} or ${VERBS.at(-1)}`)
     .option("-f, --file <file>", "the cluster file")
     .option("--fault <node:fault>", "inject a fault; repeatable; --fault list shows them all", fault)
+    .option(
+      "--clear <node:fault>",
+      "clear a fault of the running rehearsal at --controller, or all; repeatable",
+      listed,
+    )
     .option("--speed <n>", "speed-up factor for simulated delays, heartbeats and timeouts", speed, SPEED)
     .option("-y, --yes", "do not ask (without a terminal there is no question)")
     .addOption(
@@ -38,21 +47,31 @@ export function addRehearse(program: MusterCommand, runCommandLine: RunCommandLi
     .examples([
       ["muster rehearse restart -f bi-prod.yaml --speed 50", "fifty times as fast"],
       ["muster rehearse stop -f bi-prod.yaml --fault bi-03:stop-hangs", "with a fault: practise what to do"],
+      ["muster rehearse --clear bi-03:stop-hangs", "repair it from another terminal"],
       ["muster rehearse return -f pg.yaml --hosts db-2", "drain a host, then return it"],
       ["muster rehearse blackout -f pg.yaml", "all hosts lose their power, and autostart brings them back"],
-      ["muster rehearse --fault list", "list the available faults"],
+      ["muster rehearse -f bi-prod.yaml --fault list", "list the faults of its product"],
     ])
     .perform((context, verb: string | undefined, flags: Flags) => runRehearsal(context, verb, flags, runCommandLine));
 }
 
 async function runRehearsal(
-  { settings }: CliContext,
+  context: CliContext,
   verb: string | undefined,
   flags: Flags,
   runCommandLine: RunCommandLine,
 ): Promise<number> {
   const { file, fault: faults = [], speed, leader, yes, onPause } = flags;
-  const output = settings.output === "json" ? "json" : "table";
+  if (flags.clear) {
+    if (verb !== undefined || file !== undefined || faults.length > 0)
+      throw new UsageError(
+        "--clear is for a rehearsal that is already running, and takes no verb, -f or --fault",
+        "write only: muster rehearse --clear NODE:FAULT",
+      );
+    const { clearFaults } = await import("../rehearsal/clear-faults.ts");
+    return await clearFaults(context, flags.clear);
+  }
+  const output = context.settings.output === "json" ? "json" : "table";
   // Loaded on demand, because it brings a controller, agents and NATS.
   const { rehearse } = await import("../rehearsal/run-rehearsal.ts");
   const options = {
@@ -67,12 +86,17 @@ async function runRehearsal(
   } as const;
   if (faults.includes("list")) return rehearse({ ...options, verb: verb ?? "", file: file ?? "" });
   if (verb === undefined) throw new UsageError("rehearse what?", "name a verb: muster rehearse restart -f FILE");
+  checkVerb(verb);
   if (file === undefined) throw new UsageError("rehearse which cluster?", "add -f FILE, the cluster file");
-  return rehearse({
-    ...options,
-    verb: ["patch", "drain", "return", "blackout"].includes(verb) ? verb : procedureNamed(verb),
-    file,
-  });
+  return rehearse({ ...options, verb, file });
+}
+
+/** Suggests only verbs of a rehearsal: the hints of other commands name what changes real hosts. */
+function checkVerb(text: string): void {
+  if (VERBS.includes(text)) return;
+  const near = /^power-?(cut|loss|failure|outage)$/.test(text) ? [BLACKOUT] : nearest(text, VERBS);
+  const guess = near.length > 0 ? `did you mean ${near.join(" or ")}? The` : "the";
+  throw new UsageError(`"${text}" cannot be rehearsed`, `${guess} verbs are: ${VERBS.join(", ")}`);
 }
 
 function fault(text: string, previous: readonly string[] = []): string[] {

@@ -5,9 +5,10 @@ import { BUNDLED_PRODUCTS } from "../../../shared/config/parts.ts";
 import type { Problem } from "../../../shared/errors.ts";
 import { loadProducts } from "../../../shared/products/load-products.ts";
 import { ANY_PRODUCT, hasOwnSimulator, type Simulator, simulatorOf } from "../../rehearsal/simulators.ts";
+import { HOST_FAULTS } from "../../simulator/calls/host-commands.ts";
 import { EXIT } from "../context/exit-codes.ts";
 import type { Terminal } from "../context/terminal.ts";
-import { wrapUnder } from "../output/text/wrap.ts";
+import { wrap, wrapUnder } from "../output/text/wrap.ts";
 
 const COMMAND_LINE = { file: "(command line)", line: 0 };
 
@@ -22,24 +23,46 @@ export function faultProblems(simulator: Simulator, { nodes }: Cluster, faults: 
   }));
 }
 
-/** `--fault list`: lists the faults of every simulator. */
-export async function listFaults(terminal: Terminal, output: "table" | "json"): Promise<number> {
-  const all = await simulators();
+const HOW_TO_CLEAR =
+  "To practise a repair, clear the fault and then continue the run. A pause or a refused plan offers that as the choice c. " +
+  "From another terminal, or beside the web console, set the MUSTER_CONTROLLER that the rehearsal prints and run:";
+
+/** `--fault list`: lists the faults of this product's simulator, or of all. The JSON document always has all, by product. */
+export async function listFaults(
+  terminal: Terminal,
+  output: "table" | "json",
+  product: string | null,
+): Promise<number> {
   if (output === "json") {
-    const document = Object.fromEntries(all.map(({ product, faults }) => [product, faults]));
+    const document = Object.fromEntries((await simulators()).map((one) => [one.product, one.faults]));
     terminal.out(JSON.stringify({ faults: document }, null, 2));
-  } else terminal.out(all.map((simulator) => faultList(simulator, terminal.style().width)).join("\n\n"));
+    return EXIT.done;
+  }
+  const { width } = terminal.style();
+  const blocks = [
+    faultList(product === null ? await simulators() : [await simulatorOf(product)], width),
+    [...wrap(HOW_TO_CLEAR, width), "  muster rehearse --clear NODE:FAULT"].join("\n"),
+    ...(product === null ? ["Add -f FILE to list only the faults of that cluster's product."] : []),
+  ];
+  terminal.out(blocks.join("\n\n"));
   return EXIT.done;
 }
 
-export function faultList({ product, faults }: Simulator, width: number): string {
-  const names = Object.keys(faults).map(written);
-  const widest = Math.max(...names.map((name) => name.length));
-  const lines = Object.entries(faults).flatMap(([name, does]) =>
-    wrapUnder(`  ${written(name).padEnd(widest)}  `, does, width),
-  );
-  const simulated = product === ANY_PRODUCT ? "every other product" : `the simulated ${product}`;
-  return [`Faults of ${simulated}, as --fault NODE:FAULT (NODE may be *):`, ...lines].join("\n");
+/** The faults of hosts are the same in every simulator, and are listed once. */
+export function faultList(listed: readonly Simulator[], width: number): string {
+  const blocks = listed.map(({ product, faults }) => {
+    const simulated = product === ANY_PRODUCT ? "the generic simulator" : `the simulated ${product}`;
+    const own = Object.entries(faults).filter(([name]) => !Object.hasOwn(HOST_FAULTS, name));
+    return renderFaults(`Faults of ${simulated}, as --fault NODE:FAULT (NODE may be *):`, own, width);
+  });
+  const ofHosts = renderFaults("Faults of a node's host, in every product:", Object.entries(HOST_FAULTS), width);
+  return [...blocks, ofHosts].join("\n\n");
+}
+
+function renderFaults(heading: string, faults: readonly [name: string, does: string][], width: number): string {
+  const widest = Math.max(...faults.map(([name]) => written(name).length));
+  const lines = faults.flatMap(([name, does]) => wrapUnder(`  ${written(name).padEnd(widest)}  `, does, width));
+  return [heading, ...lines].join("\n");
 }
 
 const written = (name: string) => (name.endsWith("=") ? `${name}N` : name);

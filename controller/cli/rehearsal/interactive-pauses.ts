@@ -1,21 +1,26 @@
 /**
  * Asks what to do when a rehearsal pauses, as a real pause would: choose an option by its number, or type any command.
- * Decisions at another terminal count too.
+ * It also offers to clear each fault. Decisions at another terminal count too.
  */
-import type { Clock } from "../../../shared/clock.ts";
+import { type Clock, trySleep } from "../../../shared/clock.ts";
 import type { Pause } from "../../../shared/wire/generated/muster/controller/v1/Pause.ts";
 import { isOrderId } from "../../orders/order-events.ts";
+import { readFaults } from "../../rehearsal/staged-faults.ts";
 import type { FleetSession } from "../client/session.ts";
 import { watch } from "../client/watch.ts";
 import type { CliContext, RunCommandLine } from "../context/cli-context.ts";
+import { wrap } from "../output/text/wrap.ts";
+import { listRepairs, type Repair } from "./clear-faults.ts";
 import { addRunPause, type Progress } from "./recording-session.ts";
 
 /** Within this time, this terminal shows a decision made at another one. */
 const LOOK_EVERY_MS = 500;
+const PLAN_AGAIN = "p";
 
-interface Practice {
+export interface Practice {
   readonly shell: CliContext;
   readonly cluster: string;
+  readonly stageDir: string;
   /** The run as last shown. */
   readonly shown: () => Progress | null;
   readonly signal: AbortSignal;
@@ -24,15 +29,18 @@ interface Practice {
 
 /** Returns when the run has ended by itself or the person ends the rehearsal. */
 export async function practise(practice: Practice): Promise<void> {
-  const { shell: context, shown, signal } = practice;
+  const { shell: context, cluster, shown, signal } = practice;
   const fleet = await context.fleet();
   for (;;) {
     const run = shown();
     if (!run || signal.aborted || !waitsForPerson(run)) return;
-    const answer = await decided(practice, fleet, run);
-    if (answer === "") return;
-    if (answer !== null) await act(practice, answer, run.pause);
-    const now = await latest(fleet, practice.cluster, run);
+    const answer = await askPerson(practice, {
+      pause: run.pause,
+      example: run.pause?.choices.length ? `muster why ${cluster}` : `muster status ${cluster}`,
+      hasMoved: async () => standing(await latest(fleet, cluster, run)) !== standing(run),
+    });
+    if (answer === "end") return;
+    const now = await latest(fleet, cluster, run);
     if (standing(now) !== standing(shown() ?? run))
       await watch(context, fleet, { name: now.id, known: true, endsAtPause: true });
   }
@@ -41,32 +49,78 @@ export async function practise(practice: Practice): Promise<void> {
 /** An aborted run may be reversed, so that both directions can be practised. */
 const waitsForPerson = ({ state }: Progress) => state === "paused" || state === "aborted";
 
-/** The typed text, or null if the run was continued from elsewhere. */
-async function decided(
-  { shell: context, cluster, signal }: Practice,
-  fleet: FleetSession,
-  run: Progress,
-): Promise<string | null> {
-  const { terminal } = context;
-  const over = new AbortController();
-  const moved = untilMoved(fleet, cluster, run, terminal.clock, AbortSignal.any([signal, over.signal])).then(
-    (elsewhere) => {
-      if (elsewhere) over.abort();
-      return elsewhere;
-    },
-  );
-  const choices = run.pause?.choices.length ?? 0;
-  const numbers = choices === 0 ? "" : `a number, 1${choices > 1 ? ` to ${choices}` : ""}, or `;
-  const example = choices === 0 ? `muster start ${cluster}` : `muster why ${cluster}`;
-  const prompt = `\nType ${numbers}a command such as "${example}"; Enter alone ends the rehearsal: `;
-  const typed = (await terminal.ask(prompt, AbortSignal.any([signal, over.signal]))).trim();
-  over.abort();
-  return (await moved) ? null : typed;
+/** After a refused plan. Returns true to plan again, and false if the person has started a run or ends the rehearsal. */
+export async function practiseRefusal(practice: Practice): Promise<boolean> {
+  const { shell: context, cluster, shown, signal } = practice;
+  const fleet = await context.fleet();
+  const findOpen = async (): Promise<string | null> => {
+    const run = await fleet.call("GetRun", { run: cluster }).catch(() => null);
+    return run?.id && run.endedMs === 0 ? run.order || run.id : null;
+  };
+  while (!shown() && !signal.aborted) {
+    const answer = await askPerson(practice, {
+      pause: null,
+      example: `muster status ${cluster}`,
+      mayPlanAgain: true,
+      hasMoved: async () => (await findOpen()) !== null,
+    });
+    if (answer !== "continue") return answer === "plan-again";
+    const name = shown()?.state === "paused" ? null : await findOpen();
+    if (name !== null) await watch(context, fleet, { name, known: true, endsAtPause: true });
+  }
+  return false;
 }
 
-async function act({ shell: context, runCommandLine }: Practice, typed: string, pause: Pause | null): Promise<void> {
+interface Question {
+  /** Its choices are on the screen, with their numbers. */
+  readonly pause: Pause | null;
+  /** A command that works now. */
+  readonly example: string;
+  readonly mayPlanAgain?: boolean;
+  /** Whether the question is obsolete, as after a decision at another terminal. */
+  readonly hasMoved: () => Promise<boolean>;
+}
+
+/** Asks once, and runs the command that the answer stands for. */
+export async function askPerson(practice: Practice, question: Question): Promise<"continue" | "plan-again" | "end"> {
+  const { terminal } = practice.shell;
+  const { width } = terminal.style();
+  const repairs = listRepairs(readFaults(practice.stageDir));
+  if (repairs.length > 0) terminal.out(renderRepairs(repairs, width));
+  const over = new AbortController();
+  const asking = AbortSignal.any([practice.signal, over.signal]);
+  const moved = untilMoved(question, terminal.clock, asking).finally(() => over.abort());
+  const offer = wrap(describeAnswers(question, repairs), width).join("\n");
+  const typed = (await terminal.ask(`\n${offer}\nEnter alone ends the rehearsal: `, asking)).trim();
+  over.abort();
+  if (await moved) return "continue";
+  if (typed === "") return "end";
+  if (question.mayPlanAgain && typed.toLowerCase() === PLAN_AGAIN) return "plan-again";
+  await act(practice, commandOf(typed, question.pause?.choices.map(({ command }) => command) ?? [], repairs));
+  return "continue";
+}
+
+function renderRepairs(repairs: readonly Repair[], width: number): string {
+  const lines = repairs.map(({ key, fault, command }) => {
+    const does = `  ${key} clear ${fault}`;
+    return does.length + 3 + command.length <= width ? `${does}   ${command}` : `${does}\n      ${command}`;
+  });
+  return ["", "Repair the simulated cluster", ...lines].join("\n");
+}
+
+function describeAnswers({ pause, example, mayPlanAgain }: Question, repairs: readonly Repair[]): string {
+  const choices = pause?.choices.length ?? 0;
+  const short = [
+    // The last number leaves the run paused.
+    ...(choices > 0 ? [`a number from 1 to ${choices + 1}`] : []),
+    ...(repairs.length > 0 ? [`${repairs.map(({ key }) => key).join(" or ")} to repair`] : []),
+    ...(mayPlanAgain ? [`${PLAN_AGAIN} to plan again`] : []),
+  ];
+  return `Type ${short.length > 0 ? `${short.join(", ")}, or ` : ""}a command such as "${example}".`;
+}
+
+async function act({ shell: context, runCommandLine }: Practice, chosen: Choice): Promise<void> {
   const { terminal } = context;
-  const chosen: Choice = commandOf(typed, pause?.choices.map(({ command }) => command) ?? []);
   if (chosen.is === "unclear") return terminal.err(chosen.says);
   const reason = chosen.words.includes(REASON) ? await terminal.ask("Why? It is recorded with the run: ") : "";
   const words = chosen.words.map((word) => (word === REASON ? reason : word));
@@ -75,17 +129,8 @@ async function act({ shell: context, runCommandLine }: Practice, typed: string, 
   );
 }
 
-async function untilMoved(
-  fleet: FleetSession,
-  cluster: string,
-  run: Progress,
-  clock: Clock,
-  signal: AbortSignal,
-): Promise<boolean> {
-  while (!signal.aborted) {
-    await clock.sleep(LOOK_EVERY_MS, signal).catch(() => {});
-    if (!signal.aborted && standing(await latest(fleet, cluster, run)) !== standing(run)) return true;
-  }
+async function untilMoved({ hasMoved }: Question, clock: Clock, signal: AbortSignal): Promise<boolean> {
+  while (await trySleep(clock, LOOK_EVERY_MS, signal)) if (await hasMoved()) return true;
   return false;
 }
 
@@ -116,10 +161,12 @@ type Choice =
 const REASON = "...";
 
 /** `listed`: the commands of the options, in order. */
-function commandOf(typed: string, listed: readonly string[]): Choice {
+function commandOf(typed: string, listed: readonly string[], repairs: readonly Repair[]): Choice {
   const isNumber = /^\d+$/.test(typed);
-  const line = isNumber ? listed[Number(typed) - 1] : typed;
-  if (isNumber && Number(typed) === listed.length + 1) return { is: "unclear", says: "It stays paused." };
+  const written = /^c\d*$/i.test(typed) ? repairs.find(({ key }) => key === typed.toLowerCase())?.command : typed;
+  const line = isNumber ? listed[Number(typed) - 1] : written;
+  if (isNumber && listed.length > 0 && Number(typed) === listed.length + 1)
+    return { is: "unclear", says: "It stays paused." };
   if (line === undefined) return { is: "unclear", says: `There is no choice ${typed}. Nothing was done.` };
   const words = wordsOf(line);
   return { is: "command", words: words[0] === "muster" ? words.slice(1) : words };

@@ -24,5 +24,7 @@ export interface RehearseOptions {
   readonly runCommandLine: RunCommandLine;
 }
 
+export const BLACKOUT = "blackout";
+
 export const ON_PAUSE = ["ask", "abort", "end"] as const;
 export type OnPause = (typeof ON_PAUSE)[number];

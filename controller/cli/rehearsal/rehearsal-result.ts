@@ -10,6 +10,7 @@ import { planDocument } from "../output/plan/plan-document.ts";
 import { paint, type TextStyle } from "../output/text/style.ts";
 import { wrap, wrapUnder } from "../output/text/wrap.ts";
 import type { Progress } from "./recording-session.ts";
+import { BLACKOUT } from "./rehearsal-options.ts";
 
 type Result = "done" | "paused" | "failed" | "aborted" | "refused";
 
@@ -22,6 +23,8 @@ export interface RehearsalResult {
   readonly plan: Plan | null;
   readonly run: Progress | null;
   readonly evidence: Evidence;
+  /** The faults that a person cleared. */
+  readonly cleared: readonly string[];
   /** A person ended the rehearsal. */
   readonly interrupted: boolean;
   /** A person was asked at each pause. */
@@ -63,6 +66,7 @@ export function documentOf(rehearsed: RehearsalResult): object {
     })),
     harm: evidence.harm,
     twice: evidence.twice,
+    cleared: rehearsed.cleared,
     verb,
     cluster: planned?.cluster ?? null,
     speed,
@@ -79,7 +83,7 @@ export function documentOf(rehearsed: RehearsalResult): object {
 }
 
 export function renderResult(rehearsed: RehearsalResult, style: TextStyle): string {
-  const { evidence, speed, unchecked } = rehearsed;
+  const { evidence, speed, unchecked, cleared } = rehearsed;
   const commands = begun(evidence).map(({ began }) => `${began.node} ${began.command}`);
   const line = (label: string, text: string) => wrapUnder(label.padEnd(11), text, style.width);
   const twice = unasked(rehearsed);
@@ -89,6 +93,7 @@ export function renderResult(rehearsed: RehearsalResult, style: TextStyle): stri
     "",
     paint(style, "bold", "Recorded by the simulator, independently of Muster:"),
     ...line("commands", `${commands.length}${commands.length > 0 ? `: ${commands.join(", ")}` : ""}`),
+    ...(cleared.length > 0 ? line("cleared", cleared.join(", ")) : []),
     ...bad(twice.length, line("run twice", twice.length === 0 ? "0" : twice.join(", "))),
     ...bad(
       evidence.harm.length,
@@ -105,7 +110,8 @@ export function renderResult(rehearsed: RehearsalResult, style: TextStyle): stri
 
 function ending({ interrupted, run, asked, verb }: RehearsalResult): string[] {
   if (interrupted) return ["Rehearsal ended before its run; cleaned up."];
-  if (run?.state === "paused" && verb === "blackout")
+  if (run?.state === "done" && verb === BLACKOUT) return [`${run.verdict}.`];
+  if (run?.state === "paused" && verb === BLACKOUT)
     return ["In production, autostart would wait here for a person, or until the cause is gone."];
   if (run?.state === "paused" && asked)
     return ["You ended the rehearsal at this pause. A real run would keep waiting."];

@@ -11,25 +11,28 @@ import { InputError, MusterError, type Problem } from "../../../shared/errors.ts
 import { createLogger } from "../../../shared/log.ts";
 import { needsApproval } from "../../approvals/second-person.ts";
 import { candidates } from "../../observations/bindings.ts";
-import { listNodesOn } from "../../orders/plans/scope.ts";
-import { canDrain, isRollHalf } from "../../plan/drain/roll-halves.ts";
+import { isRollHalf } from "../../plan/drain/roll-halves.ts";
+import { killAgentsOfDeadHosts } from "../../rehearsal/blackout.ts";
 import { hasOwnSimulator, simulatorOf } from "../../rehearsal/simulators.ts";
 import { type Stage, setStage } from "../../rehearsal/stage.ts";
+import { readFaults, recordFaults } from "../../rehearsal/staged-faults.ts";
+import { DEADLINE_FLOOR_MS } from "../../run/decide/deadlines.ts";
 import { uncheckedRules } from "../../simulator/any-product/rehearsed-definition.ts";
 import { type FleetSession, openSession } from "../client/session.ts";
 import { change } from "../commands/change.ts";
 import { drainHost } from "../commands/drain-host.ts";
-import { planOptions, procedureNamed } from "../commands/plan-flags.ts";
+import { procedureNamed } from "../commands/plan-flags.ts";
 import { EXIT, UsageError } from "../context/exit-codes.ts";
 import { onInterrupt } from "../context/interrupt.ts";
 import { processTerminal, type Terminal } from "../context/terminal.ts";
 import { knownProducts } from "../offline/known-products.ts";
-import { offlinePlan } from "../offline/offline-plan.ts";
+import { wrap } from "../output/text/wrap.ts";
+import { listAssumptions, type SimulatedCluster } from "./assumptions.ts";
 import { faultList, faultProblems, listFaults } from "./faults.ts";
-import { BLACKOUT, followBlackout } from "./follow-blackout.ts";
-import { practise } from "./interactive-pauses.ts";
+import { followBlackout } from "./follow-blackout.ts";
+import { practise, practiseRefusal } from "./interactive-pauses.ts";
 import { type Progress, recordSession } from "./recording-session.ts";
-import type { OnPause, RehearseOptions } from "./rehearsal-options.ts";
+import { BLACKOUT, type OnPause, type RehearseOptions } from "./rehearsal-options.ts";
 import {
   documentOf,
   exitOf,
@@ -51,19 +54,25 @@ export async function rehearse(
   options: RehearseOptions,
   terminal: Terminal = processTerminal(process.argv.includes("--no-color")),
 ): Promise<number> {
-  if (options.faults.includes(LIST)) return await listFaults(terminal, options.output);
+  if (options.faults.includes(LIST)) {
+    const { file, output } = options;
+    return await listFaults(
+      terminal,
+      output,
+      file === "" ? null : loadCluster(file, knownProducts(file)).cluster.product,
+    );
+  }
   const onPause = whatAPauseDoes(options, terminal);
   const cast = await prepare(options, terminal);
   const [host, ...more] = options.flags.hosts ?? [];
   if (isRollHalf(options.verb) && (more.length > 0 || !cast.cluster.nodes.some((node) => node.host === host)))
     throw new UsageError(`${options.verb} which host?`, `name one of the file: --hosts ${cast.cluster.nodes[0]?.host}`);
   terminal.err(announcement(options, cast));
-  const outage = options.verb === "patch" && !options.flags.outage && !canRoll(options, cast) && [cast.cluster.name];
-  if (outage)
-    terminal.err(`${outage} cannot roll. In production its patch needs --outage ${outage}; the rehearsal assumes it.`);
-  if (options.verb === BLACKOUT && !cast.cluster.autostart)
-    terminal.err(`In production ${cast.cluster.name} needs autostart: true for this; the rehearsal assumes it.`);
-  const flags = { ...options.flags, ...(outage && { outage }) };
+  let { flags } = options;
+  for (const assumption of listAssumptions(options, cast)) {
+    terminal.err(wrap(assumption.says, terminal.style().width).join("\n"));
+    flags = { ...flags, ...assumption.flags };
+  }
   const stopping = stopOnSignals();
   try {
     const rehearsed = await perform({ ...options, onPause, flags }, cast, terminal, stopping.signal);
@@ -79,14 +88,6 @@ export async function rehearse(
   }
 }
 
-/** By its product and its size. */
-function canRoll({ file, flags }: RehearseOptions, { cluster, definition }: RehearsalSetup): boolean {
-  if (!canDrain(definition)) return false;
-  const options = { ...planOptions(flags), nodes: listNodesOn(cluster, flags.hosts ?? []) };
-  const { refused } = offlinePlan({ verb: "roll", file, capture: null, options, byHand: false });
-  return !refused.some(({ rule }) => rule in definition.requirements || rule in definition.rules);
-}
-
 /** Throws UsageError if nobody can be asked. */
 function whatAPauseDoes({ onPause, output, yes }: RehearseOptions, terminal: Terminal): OnPause {
   const mayAsk = terminal.interactive && terminal.redraws && output !== "json";
@@ -95,13 +96,9 @@ function whatAPauseDoes({ onPause, output, yes }: RehearseOptions, terminal: Ter
   return onPause ?? (mayAsk && !yes ? "ask" : "end");
 }
 
-interface RehearsalSetup {
+interface RehearsalSetup extends SimulatedCluster {
   readonly definitions: ReadonlyMap<string, Definition>;
-  readonly cluster: Cluster;
-  readonly definition: Definition;
   readonly text: string;
-  /** The initial bound nodes, such as the leader. */
-  readonly boundNodes: Readonly<Record<string, string>>;
 }
 
 /** Throws InputError with every problem. */
@@ -110,7 +107,7 @@ async function prepare({ file, faults, leader }: RehearseOptions, terminal: Term
   const { cluster, definition, text } = loadCluster(file, definitions);
   const simulator = await simulatorOf(cluster.product);
   const wrong = faultProblems(simulator, cluster, faults);
-  if (wrong.length > 0) terminal.err(faultList(simulator, terminal.style().width));
+  if (wrong.length > 0) terminal.err(faultList([simulator], terminal.style().width));
   const problems = [...wrong, ...leaderProblems(cluster, definition, leader)];
   if (problems.length > 0) throw new InputError(problems);
   const boundNodes = Object.entries(definition.bindings).flatMap(([name, binding]) => {
@@ -150,6 +147,12 @@ function announcement({ speed }: RehearseOptions, { cluster, definition }: Rehea
   return [
     `SIMULATOR. No host is touched: the real controller and ${hosts} real ${hosts === 1 ? "agent" : "agents"} run here`,
     `against a simulated ${definition.title}. ${time} (--speed ${speed}). Starting ...`,
+    ...(speed === 1
+      ? []
+      : [
+          "The plan shows the timeouts of production. The run shows real time: its timeouts are",
+          `divided by ${speed}, but last at least ${DEADLINE_FLOOR_MS / 1000} s. Only the simulated database reports simulated time.`,
+        ]),
     ...(hasOwnSimulator(definition.product) ? [] : [KNOWS_ORDER]),
   ].join("\n");
 }
@@ -194,11 +197,14 @@ async function perform(
 
 async function runOnStage(
   { verb, output, speed, yes, faults, onPause, flags: asked, runCommandLine }: RehearseOptions,
-  { cluster, definition, boundNodes }: RehearsalSetup,
+  { cluster, definition }: RehearsalSetup,
   stage: Stage,
   terminal: Terminal,
   signal: AbortSignal,
 ): Promise<RehearsalResult> {
+  // The faults of a blackout begin later.
+  const begun = verb === BLACKOUT ? [] : faults;
+  recordFaults(stage, cluster, begun);
   const session = openSession(stage.address, undefined);
   const seen = recordSession({ terminal, output, session, signal });
   const steps = STEPS[verb] ?? [verb];
@@ -209,16 +215,11 @@ async function runOnStage(
     await untilLeading(session, cluster.name, systemClock, signal);
     if (withoutApproval)
       terminal.err(`In production a second person must approve this ${verb}; the rehearsal skips that.`);
-    terminal.err(
-      `From another terminal: export MUSTER_CONTROLLER=${stage.address}; then muster status, why, pause, resume ...\n`,
-    );
-    // No stop was made here that could have recorded the leader, so it must be named.
-    const leader = verb === "start" ? Object.values(boundNodes)[0] : undefined;
+    await killAgentsOfDeadHosts(stage, cluster, begun);
+    terminal.err(describeSteering(stage, faults));
     const flags = {
       ...asked,
-      ...(leader ? { leader } : {}),
       inWindow: false,
-      ...(cluster.windows && { override: [...(asked.override ?? []), "window"] }),
       reason: "rehearsal",
       ticket: "",
       onPause: onPause === "abort" ? "abort" : "ask",
@@ -226,12 +227,20 @@ async function runOnStage(
     } as const;
     // Nothing real is at risk: without a terminal there is no confirmation.
     const confirmed = { ...flags, yes: yes || !terminal.interactive };
-    if (verb === BLACKOUT) returned = await followBlackout({ seen, stage, cluster, faults, signal });
+    const practice =
+      onPause === "ask"
+        ? { shell: seen.shell, cluster: cluster.name, stageDir: stage.dir, shown: seen.run, signal, runCommandLine }
+        : null;
+    const runStep = (step: string) =>
+      isRollHalf(step)
+        ? drainHost(seen.shell, step, asked.hosts?.[0] ?? "", confirmed)
+        : change(seen.shell, step === "patch" ? step : procedureNamed(step), [cluster.name], confirmed);
+    const mayBeRepaired = () => faults.length > 0 && (seen.plan()?.refused.length ?? 0) > 0;
+    if (verb === BLACKOUT) returned = await followBlackout({ seen, stage, cluster, faults, signal, practice });
     for (const step of steps) {
-      if (isRollHalf(step)) await drainHost(seen.shell, step, asked.hosts?.[0] ?? "", confirmed);
-      else await change(seen.shell, step === "patch" ? step : procedureNamed(step), [cluster.name], confirmed);
-      if (onPause === "ask")
-        await practise({ shell: seen.shell, cluster: cluster.name, shown: seen.run, signal, runCommandLine });
+      do await runStep(step);
+      while (practice && mayBeRepaired() && (await practiseRefusal(practice)));
+      if (practice) await practise(practice);
       if (seen.run()?.state !== "done") break;
     }
   } catch (error) {
@@ -247,9 +256,15 @@ async function runOnStage(
     plan: seen.plan(),
     run: returned ?? seen.run(),
     evidence,
+    cleared: readFaults(stage.dir).cleared,
     interrupted: signal.aborted,
     asked: onPause === "ask",
   };
+}
+
+function describeSteering({ address }: Stage, faults: readonly string[]): string {
+  const steer = `From another terminal: export MUSTER_CONTROLLER=${address}; then muster status, why, pause, resume, console ...\n`;
+  return faults.length === 0 ? steer : `${steer}To clear the faults from there: muster rehearse --clear all\n`;
 }
 
 // Waits until a new controller leads and knows its clusters, because it serves before that.
