@@ -1,15 +1,16 @@
 /**
  * The command line of a daemon: `--config FILE`, `--check`, `--version`, `--help`, and its error messages.
  */
-import { Command } from "commander";
+import type { Command } from "commander";
 import { MusterError } from "./errors.ts";
+import { StrictCommand } from "./strict-command.ts";
 import { BUILD } from "./version.ts";
 
 /** Bad usage or bad input, as for every command of Muster. */
 const EXIT_BAD_INPUT = 2;
 
 export function daemonCommand(name: string, description: string, defaultConfig: string): Command {
-  return new Command(name)
+  return new StrictCommand(name)
     .description(description)
     .version(BUILD)
     .option("--config <file>", `configuration (default: ${defaultConfig})`)

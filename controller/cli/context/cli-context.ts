@@ -1,6 +1,7 @@
 /** What a command is declared with, and what it receives: the terminal, the common flags, and a session with the controller. */
 
-import { Command } from "commander";
+import type { Command } from "commander";
+import { StrictCommand } from "../../../shared/strict-command.ts";
 import type { FleetSession } from "../client/session.ts";
 import type { TextStyle } from "../output/text/style.ts";
 import { EXIT } from "./exit-codes.ts";
@@ -26,7 +27,7 @@ type Perform = (settings: Settings, command: (context: CliContext) => Promise<nu
 export type RunCommandLine = (words: readonly string[], terminal: Terminal, perform: Perform) => Promise<number>;
 
 /** Every command of `muster`, at any depth. */
-export class MusterCommand extends Command {
+export class MusterCommand extends StrictCommand {
   readonly #run: RunCommand;
 
   constructor(name: string | undefined, run: RunCommand) {
