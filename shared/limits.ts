@@ -63,6 +63,8 @@ export const LIMITS = {
   document: { bytes: 512 * KIB, tokens: 100_000 },
   /** A capture: raw output of all probes of a cluster, some MiB. Only the command line reads it. */
   capture: { bytes: 64 * MIB, tokens: 2_000_000 },
+  /** Entries of a folder that `apply` or `check` reads. A large site has some hundred clusters. */
+  folderEntries: 10_000,
   /** Errors listed of one file. Somebody who sees a hundred fixes the first and asks again. */
   problems: 100,
   /** All texts of a definition with its named values filled in. The longest definition has 48,000 characters. */

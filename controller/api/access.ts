@@ -10,7 +10,7 @@ import { type Identity, identityUri } from "../../shared/identity/identity.ts";
 import type { FleetMethod } from "../../shared/wire/fleet-client.ts";
 import type { PlanOptions } from "../../shared/wire/generated/muster/controller/v1/PlanOptions.ts";
 import type { Approval } from "../approvals/approval.ts";
-import { mayAct, type Rights, type Role } from "../identity/roles.ts";
+import { mayAct, type Rights, ROLES, type Role } from "../identity/roles.ts";
 import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
 import { isHostOrder } from "../orders/order-events.ts";
 import { listNeighbours, type OrderScope, resolveScope } from "../orders/plans/scope.ts";
@@ -59,6 +59,7 @@ const ROLE_FOR: Readonly<Record<FleetMethod, Role>> = {
   Decline: "approver",
   // A cluster file says which programs run on its hosts.
   Apply: "admin",
+  PreviewApply: "admin",
   GetUps: "viewer",
   ArmUps: "admin",
   DisarmUps: "admin",
@@ -119,7 +120,9 @@ function mustHaveRole(
   request: ClusterFields,
 ): void {
   // Reflection describes the service and is not part of it.
-  const needed = ROLE_FOR[method as FleetMethod] ?? "viewer";
+  const least = ROLE_FOR[method as FleetMethod] ?? "viewer";
+  // Whoever plans in order to start or approve learns before the plan that the role is too low.
+  const needed = ROLES.findLast((role) => role === least || role === request.needsRole) ?? least;
   const rights = rightsOfCaller(rules, caller);
   if (!rights) throw new MusterError("not-allowed", `${callerText(caller)} is not a user of this fleet`);
   if (needed === "viewer") return;
@@ -162,6 +165,7 @@ interface ClusterFields {
   readonly run?: string;
   readonly order?: string;
   readonly approval?: string;
+  readonly needsRole?: string;
 }
 
 /**

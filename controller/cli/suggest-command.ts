@@ -27,7 +27,7 @@ const GUESSES: readonly (readonly [meant: string, ...words: string[]])[] = [
     "stepdown",
     "step-down",
   ],
-  ["muster roll CLUSTER", "rolling-restart", "rollout"],
+  ["muster roll CLUSTER", "rolling-restart", "rollout", "rolling", "--rolling", "--roll", "--serial", "--one-by-one"],
   ["muster restart CLUSTER for all nodes at once, or muster roll CLUSTER for one at a time", "reload", "bounce"],
   ["muster start CLUSTER", "up", "startup", "unquiesce"],
   ["muster stop CLUSTER", "down", "shutdown", "halt"],
@@ -61,14 +61,19 @@ const GUESSES: readonly (readonly [meant: string, ...words: string[]])[] = [
   ["muster ups disarm", "ups unarm", "ups disable"],
   ["muster rehearse VERB -f FILE", "simulate"],
   ["muster check FILE", "validate", "lint"],
-  ["muster plan VERB CLUSTER, which executes nothing", "dry-run", "diff", "--dry-run"],
+  ["muster plan VERB CLUSTER, which executes nothing", "dry-run", "--dry-run"],
+  ["muster apply -f FILE --dry-run for a cluster file, or muster plan VERB CLUSTER for a run", "diff", "--diff"],
   ["--override RULE, for the rule that refuses", "--force"],
+  [REBOOT, "--reboot"],
   ["-o json", "--json", "--quiet"],
 ];
 
 export const HINTS: ReadonlyMap<string, string> = new Map(
   GUESSES.flatMap(([meant, ...words]) => words.map((word) => [word, meant] as const)),
 );
+
+/** The hints for these flags are true only of commands that make a plan. */
+const ABOUT_PLANS: readonly string[] = ["--dry-run", "--force"];
 
 /** With one letter changed, a shorter word is just another word. */
 const SHORTEST_MISSPELLED = 6;
@@ -78,7 +83,8 @@ export function suggestCommand(typed: string, known: readonly string[], group = 
   const prefix = group === "" ? "" : `${group} `;
   const guesses = [...HINTS.keys()]
     .flatMap((word) => (word.startsWith(prefix) ? word.slice(prefix.length) : []))
-    .filter((word) => !word.includes(" "));
+    .filter((word) => !word.includes(" ") && word.startsWith("-") === typed.startsWith("-"))
+    .filter((word) => known.includes("--override") || !ABOUT_PLANS.includes(word));
   const near = nearest(typed, [...known, ...guesses]);
   // A word is spelled much like its opposite, so a near miss of both may mean either.
   const isUnclear = (name: string) => [typed, ...near].some((other) => areOpposites(name, other));

@@ -3,12 +3,15 @@ import type { Clock } from "../../shared/clock.ts";
 import { readCluster, readNeeds } from "../../shared/cluster/load-cluster.ts";
 import { missingKeys } from "../../shared/cluster/missing-keys.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
-import { InputError, MusterError } from "../../shared/errors.ts";
-import { needsProblems } from "../orders/needs.ts";
+import { InputError, MusterError, type Problem } from "../../shared/errors.ts";
+import { LIMITS } from "../../shared/limits.ts";
+import { encodeBody } from "../journal/journal-entry.ts";
+import { type Needs, needsProblems } from "../orders/needs.ts";
 import type { ClusterRegistry } from "../store/cluster-registry.ts";
 import type { EventStore } from "../store/event-store.ts";
 import type { InventoryEvent } from "../store/projection.ts";
 import { inventoryLog } from "../store/projection.ts";
+import type { FilePreview } from "./orchestrator-api.ts";
 import type { OrchestratorParts } from "./orchestrator-parts.ts";
 import { needsAmong } from "./planning/planner.ts";
 
@@ -19,24 +22,58 @@ export interface ClusterFilesDependencies {
   readonly clock: Pick<Clock, "wall">;
 }
 
+/** What the journal adds to the text of a file: its path, who applied it, the writer and a hash. */
+const ENVELOPE_BYTES = 8_192;
+
+/** What `storeClusterFile` would do among clusters with these needs. Throws InputError if it would refuse the file. */
+export function previewClusterFile(
+  { store, definitions }: ClusterFilesDependencies,
+  file: string,
+  text: string,
+  needs: Needs,
+): FilePreview {
+  const { cluster, definition } = readCluster(file, text, definitions);
+  const stored = store.state.files.get(cluster.name);
+  const changed = stored?.text !== text;
+  const problems = changed
+    ? [
+        ...missingKeys(file, text, cluster, definition),
+        ...needsProblems(file, text, cluster, needs),
+        ...findSizeProblems(file, text),
+      ]
+    : [];
+  if (problems.length > 0) throw new InputError(problems);
+  const version = (stored?.version ?? store.state.removed.get(cluster.name) ?? 0) + Number(changed);
+  return { known: { cluster, definition, text, version, warning: "", behind: [] }, changed, storedText: stored?.text };
+}
+
+function findSizeProblems(file: string, text: string): Problem[] {
+  const body = encodeBody({ instance: " ".repeat(ENVELOPE_BYTES), epoch: 0 }, { text });
+  if (Buffer.byteLength(body) <= LIMITS.messageBytes) return [];
+  return [
+    {
+      file,
+      line: 0,
+      message: "it is too large for the journal, even when compressed",
+      fix: "remove long comments and values",
+    },
+  ];
+}
+
 /**
  * Stores a cluster file that an operator applies, and uses it from then on.
  * Writes nothing if the file is stored already. Throws InputError if it is not valid.
  */
 export async function storeClusterFile(
-  { store, clusters, definitions, clock }: ClusterFilesDependencies,
+  dependencies: ClusterFilesDependencies,
   file: string,
   text: string,
   who: string,
 ): Promise<{ readonly name: string; readonly changed: boolean }> {
-  const { cluster, definition } = readCluster(file, text, definitions);
-  const { name } = cluster;
-  if (store.state.files.get(name)?.text === text) return { name, changed: false };
-  const problems = [
-    ...missingKeys(file, text, cluster, definition),
-    ...needsProblems(file, text, cluster, needsAmong(clusters.known)),
-  ];
-  if (problems.length > 0) throw new InputError(problems);
+  const { store, clusters, clock } = dependencies;
+  const { known, changed } = previewClusterFile(dependencies, file, text, needsAmong(clusters.known));
+  const { name } = known.cluster;
+  if (!changed) return { name, changed };
   await store.write(inventoryLog(name), { type: "applied", atMs: clock.wall(), who, file, text });
   const stored = store.state.files.get(name);
   if (stored) clusters.add(name, stored);

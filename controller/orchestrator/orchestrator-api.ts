@@ -10,6 +10,7 @@ import type { DiscoveredSite } from "../discovery/discovered-site.ts";
 import type { DurationCounts } from "../journal/append-times.ts";
 import type { StoredEvent } from "../journal/journal-entry.ts";
 import type { ObservationStore } from "../observations/observation-store.ts";
+import type { Needs } from "../orders/needs.ts";
 import type { HeldStep } from "../orders/occupancy.ts";
 import type { StopVerdict } from "../orders/ok-to-stop.ts";
 import type { Order } from "../orders/order.ts";
@@ -32,6 +33,8 @@ export interface RunRecord {
   readonly definition: Definition;
   /** In a rehearsal, how many times faster than real time the hosts run. Default 1. */
   readonly speed?: number;
+  /** When a node that the run waits for last showed progress, by the clock of the observations. Missing if none tells. */
+  readonly movedAt?: number | undefined;
 }
 
 export interface StartRunRequest {
@@ -151,6 +154,8 @@ export interface OrchestratorApi {
   facts(cluster: string): Facts;
   drainedHosts(): ReadonlyMap<string, DrainedHost>;
   apply(file: string, text: string, who: string): Promise<{ readonly known: KnownCluster; readonly changed: boolean }>;
+  /** Stores nothing. `needs`: of all clusters, as they would be. Throws InputError where `apply` would. */
+  previewApply(file: string, text: string, needs: Needs): FilePreview;
   /** Throws not-found, run-open, in-order, cluster-needed. */
   removeCluster(name: string, who: string, reason: string): Promise<void>;
   isRemovedCluster(name: string): boolean;
@@ -215,4 +220,12 @@ export interface OrchestratorApi {
   hostDead(request: HostDeadRequest): Promise<readonly RunRecord[]>;
   /** Called after every change: an observation, an event, a sentence. Returns a function that removes the handler. */
   onChange(handler: () => void): () => void;
+}
+
+export interface FilePreview {
+  /** The cluster as it would be. */
+  readonly known: KnownCluster;
+  readonly changed: boolean;
+  /** Undefined for a new cluster. */
+  readonly storedText: string | undefined;
 }

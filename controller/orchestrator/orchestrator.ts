@@ -22,7 +22,7 @@ import type { NotifiedEvent } from "../store/notified.ts";
 import { notifiedLog } from "../store/projection.ts";
 import type { RunResults } from "../store/run-results.ts";
 import { isArmed, UPS_LOG, type UpsEvent } from "../ups/ups-state.ts";
-import { releaseNodes, removeCluster, storeClusterFile } from "./inventory.ts";
+import { previewClusterFile, releaseNodes, removeCluster, storeClusterFile } from "./inventory.ts";
 import { type Assignment, assignNodes } from "./node-assignment.ts";
 import type { HostDeadRequest, OrchestratorApi, RunRecord } from "./orchestrator-api.ts";
 import { connectParts, type OrchestratorDependencies, type OrchestratorParts } from "./orchestrator-parts.ts";
@@ -177,6 +177,11 @@ export class Orchestrator implements OrchestratorApi {
     }
     return { known: this.cluster(name), changed };
   }
+
+  previewApply: OrchestratorApi["previewApply"] = (file, text, needs) => {
+    this.#parts.leadership.mustLead();
+    return previewClusterFile(this.#parts, file, text, needs);
+  };
 
   async removeCluster(name: string, who: string, reason: string): Promise<void> {
     this.#parts.leadership.mustLead();

@@ -4,6 +4,7 @@
  */
 import type { Cluster } from "../../shared/cluster/cluster.ts";
 import { productOf, readCluster, readNeeds } from "../../shared/cluster/load-cluster.ts";
+import { suggestCluster } from "../../shared/cluster/suggest-cluster.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { MusterError } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/log.ts";
@@ -73,7 +74,8 @@ export class ClusterRegistry {
     const unusable = this.#unread.has(name) && this.listUnusable().find(({ cluster }) => cluster === name);
     if (unusable) throw new MusterError("definition-invalid", `${name}: ${unusable.message}`);
     const names = [...this.known.keys()].join(", ") || "none yet: muster apply -f FILE";
-    throw new MusterError("not-found", `there is no cluster "${name}"; known: ${names}`);
+    const meant = suggestCluster(name, this.all());
+    throw new MusterError("not-found", `there is no cluster "${name}"${meant}; known: ${names}`);
   }
 
   listUnusable(): Unusable[] {

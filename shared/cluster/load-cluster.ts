@@ -8,6 +8,7 @@ import { isNodeOption, readOptionValues, resolveOptions } from "../definition/op
 import { PROCEDURES } from "../definition/procedures.ts";
 import type { Definition } from "../definition/schema.ts";
 import { isNormalText, normalizeText } from "../document/decode-text.ts";
+import { type Difference, listDifferences } from "../document/list-differences.ts";
 import { oneOf, shorten } from "../document/nearest.ts";
 import { type Inspected, inspectDocument, readDocument } from "../document/read.ts";
 import { readText } from "../document/read-text.ts";
@@ -16,6 +17,7 @@ import { InputError, type Problem } from "../errors.ts";
 import { LIMITS } from "../limits.ts";
 import { memoizeLast } from "../memoize-last.ts";
 import type { Definitions } from "../products/load-products.ts";
+import { suggestProduct } from "../products/suggest-product.ts";
 import { sameValue } from "../state/same-value.ts";
 import type { Cluster, ClusterNode } from "./cluster.ts";
 import { findProxyProblems, readProxies } from "./proxies.ts";
@@ -40,6 +42,17 @@ export const readNeeds = (file: string, text: string): readonly string[] =>
 /** Its name and needs, whatever its product's definition says. Throws InputError if it is malformed. */
 export const readOutline = (file: string, text: string): Pick<ClusterFile, "cluster" | "needs"> =>
   readDocument(file, text, clusterFileSchema, LIMITS.clusterFile).value;
+
+/** What is written differently, whatever the product's definition says. `before`: undefined for a new cluster. */
+export function compareClusterFiles(before: string | undefined, after: string): Difference[] {
+  const readData = (text: string): unknown => inspectDocument("", text, clusterFileSchema, LIMITS.clusterFile).raw;
+  // A new cluster is listed with its name first, and node by node.
+  return listDifferences(
+    before === undefined ? { cluster: undefined, product: undefined, nodes: {} } : readData(before),
+    readData(after),
+    ["nodes"],
+  );
+}
 
 interface Read {
   readonly cluster: Cluster;
@@ -185,10 +198,9 @@ function productProblems(
   if (product === null || definitions.has(product)) return [];
   const invalid = definitions.invalid?.get(product);
   if (invalid) return [...invalid];
-  const fix = oneOf(
+  const fix = suggestProduct(
     product,
-    [...definitions.keys()].filter((name) => !definitions.get(name)?.proxy),
-    "none is installed",
+    [...definitions.values()].filter(({ proxy }) => !proxy),
   );
   return [{ file, line: lineOf(["product"]), message: `unknown product "${product}"`, fix }];
 }

@@ -111,19 +111,34 @@ function unwrap({ _zod: { def } }: Schema): Def {
   return isWrapper(def) ? unwrap(def.innerType) : isPipe(def) ? unwrap(def.in) : def;
 }
 
-/** The keys that a schema allows at a place of a document. Empty if it names none there. */
-export function knownKeys(schema: Schema, path: readonly PropertyKey[]): string[] {
+/** What a schema allows at a place of a document: several forms where it has a union. */
+function listForms(schema: Schema, path: readonly PropertyKey[]): Def[] {
   const def = unwrap(schema);
-  if (isUnion(def)) return def.options.flatMap((option) => knownKeys(option, path));
+  if (isUnion(def)) return def.options.flatMap((option) => listForms(option, path));
   const [key, ...rest] = path;
+  if (key === undefined) return [def];
   if (isObject(def)) {
-    if (key === undefined) return Object.keys(def.shape);
-    const inner = def.shape[String(key)];
-    return inner ? knownKeys(inner, rest) : [];
+    const inner = Object.hasOwn(def.shape, key) && def.shape[String(key)];
+    return inner ? listForms(inner, rest) : [];
   }
-  if (key === undefined) return [];
-  if (isRecord(def)) return knownKeys(def.valueType, rest);
-  return isArray(def) ? knownKeys(def.element, rest) : [];
+  if (isRecord(def)) return listForms(def.valueType, rest);
+  return isArray(def) ? listForms(def.element, rest) : [];
+}
+
+/** The keys that a schema allows at a place of a document. Empty if it names none there. */
+export const knownKeys = (schema: Schema, path: readonly PropertyKey[]): string[] =>
+  listForms(schema, path).flatMap((def) => (isObject(def) ? Object.keys(def.shape) : []));
+
+/** An example of the map at a place of a document, with its required keys or else its first. Null if no map belongs there. */
+export function sketchMap(schema: Schema, path: readonly PropertyKey[]): string | null {
+  const def = listForms(schema, path).find((one) => isRecord(one) || isObject(one));
+  if (!def) return null;
+  const sketchValue = (value: Schema): string => (isArray(unwrap(value)) ? "[...]" : "...");
+  if (isRecord(def)) return `{ NAME: ${sketchMap(def.valueType, []) ?? sketchValue(def.valueType)} }`;
+  const fields = Object.entries(def.shape);
+  const required = fields.filter(([, field]) => !accepts(field, undefined));
+  const shown = required.length > 0 ? required : fields.slice(0, 1);
+  return `{ ${shown.map(([key, field]) => `${key}: ${sketchValue(field)}`).join(", ")} }`;
 }
 
 type Def = z.core.$ZodTypeDef;

@@ -5,9 +5,9 @@ import type { z } from "zod";
 import { InputError, type Problem } from "../errors.ts";
 import { type DocumentLimits, LIMITS } from "../limits.ts";
 import { memoizeLast } from "../memoize-last.ts";
-import type { YamlNode } from "./compose-yaml.ts";
+import type { YamlError, YamlNode } from "./compose-yaml.ts";
 import { isNormalText, normalizeText } from "./decode-text.ts";
-import { fitSchema, knownKeys } from "./fit-schema.ts";
+import { fitSchema, knownKeys, sketchMap } from "./fit-schema.ts";
 import { oneOf, shorten } from "./nearest.ts";
 import { listEntries, parseYaml } from "./parse-yaml.ts";
 import { readText } from "./read-text.ts";
@@ -73,7 +73,7 @@ function inspectText<T>(file: string, text: string, schema: z.ZodType<T>, most: 
   const lineOf: LineOf = (path) => lineAt(findPosition(root, path));
   const syntaxFix =
     errors.length > 0 && /^[ \t]*\/[/*]/m.test(text) ? "begin a comment with #, not with // or /*" : "fix the YAML";
-  const problems = errors
+  const problems = dropConsequences(errors)
     .slice(0, LIMITS.problems)
     .map(({ at, code, message }): Problem => ({ file, line: lineAt(at), message, fix: FIXES[code] ?? syntaxFix }));
   const refuse = (raw: unknown, all: Problem[]): Inspected<T> => {
@@ -86,6 +86,19 @@ function inspectText<T>(file: string, text: string, schema: z.ZodType<T>, most: 
   return checked.problems.length === 0
     ? { ...checked, problems }
     : refuse(checked.raw, [...problems, ...checked.problems]);
+}
+
+/** After any other error the parser has lost the structure of the document. */
+const LOCAL_ERRORS: readonly string[] = ["DUPLICATE_KEY", "BAD_ALIAS", "MULTIPLE_DOCS"];
+
+/** What the parser finds after a syntax error mostly follows from that error. A tab is wrong wherever it indents. */
+function dropConsequences(errors: readonly YamlError[]): readonly YamlError[] {
+  const tabs = errors.filter(({ code }) => code === "TAB_AS_INDENT");
+  if (tabs.length > 0) return tabs;
+  const first = errors.find(({ code }) => !LOCAL_ERRORS.includes(code));
+  return errors.filter(
+    (error) => !first || error === first || (error.at < first.at && LOCAL_ERRORS.includes(error.code)),
+  );
 }
 
 /** Validates data that were read from a file, or derived from them. */
@@ -127,12 +140,13 @@ function explain(issue: z.core.$ZodIssue, file: string, lineOf: LineOf, schema: 
       }));
     case "invalid_type": {
       const missing = issue.input === undefined;
+      const example = ["record", "object"].includes(issue.expected) ? sketchMap(schema, issue.path) : null;
       return [
         {
           file,
           line: lineOf(issue.path),
           message: missing ? `${where} is missing` : `${where} is ${describe(issue.input)}`,
-          fix: `write ${article(issue.expected)}`,
+          fix: example ? `write a map, such as ${example}` : `write ${article(issue.expected)}`,
         },
       ];
     }

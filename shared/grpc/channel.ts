@@ -96,3 +96,7 @@ function readProblems(error: ServiceError): readonly Problem[] | null {
 /** Of an error that `fromServiceError` has returned. */
 export const isPastDeadline = (error: unknown): boolean =>
   ((error as Error | undefined)?.cause as { code?: unknown } | undefined)?.code === status.DEADLINE_EXCEEDED;
+
+/** Of an error that `fromServiceError` has returned: the daemon is of a release that lacks this call. */
+export const isUnknownMethod = (error: unknown): boolean =>
+  ((error as Error | undefined)?.cause as { code?: unknown } | undefined)?.code === status.UNIMPLEMENTED;

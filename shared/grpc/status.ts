@@ -2,7 +2,8 @@
  * Encodes an error of the catalogue for gRPC: its status and message, with its code as metadata.
  */
 import { Metadata, type ServiceError, status } from "@grpc/grpc-js";
-import { InputError, MusterError, NotLeaderError } from "../errors.ts";
+import { InputError, MusterError, NotLeaderError, type Problem } from "../errors.ts";
+import { LIMITS } from "../limits.ts";
 import { describeError } from "../text.ts";
 
 /** Metadata key of the error code. */
@@ -36,8 +37,19 @@ export function toServiceError(error: unknown): HandlerError {
   metadata.set(REMEDY_KEY, error.remedy);
   if (error instanceof NotLeaderError && error.leader !== null) metadata.set(LEADER_KEY, error.leader);
   if (error instanceof InputError) {
-    const problems = Buffer.from(JSON.stringify(error.problems));
+    const problems = Buffer.from(JSON.stringify(fitProblems(error.problems)));
     if (problems.length <= MOST_PROBLEM_BYTES) metadata.set(PROBLEMS_KEY, problems);
   }
   return { code: error.status, details: error.message.slice(0, MOST_MESSAGE_CHARACTERS), metadata, cause: error };
+}
+
+/** As many as the metadata has room for, and a last one that counts the rest. */
+function fitProblems(problems: readonly Problem[]): readonly Problem[] {
+  let fitted = problems;
+  for (const [kept, { file, line }] of [...problems.slice(0, LIMITS.problems).entries()].slice(1).reverse()) {
+    if (Buffer.byteLength(JSON.stringify(fitted)) <= MOST_PROBLEM_BYTES) break;
+    const message = `the list ends here, after ${kept} of ${problems.length} errors`;
+    fitted = [...problems.slice(0, kept), { file, line, message, fix: "correct these, and try again" }];
+  }
+  return fitted;
 }

@@ -19,7 +19,7 @@ const run = (main: string, ...args: string[]) =>
 test.each(DAEMONS)("%s ends 2 at an invalid configuration, with file and line and no stack", async (name, main) => {
   const { exitCode, stderr } = await run(main, "--config", wrong);
   expect(exitCode).toBe(2);
-  expect(stderr).toContain(`${name}: ${wrong}:1: nats is 5 (write a map)`);
+  expect(stderr).toContain(`${name}: ${wrong}:1: nats is 5 (write a map, such as { servers: [...] })`);
   expect(stderr).not.toMatch(/^\s+at /m);
 });
 

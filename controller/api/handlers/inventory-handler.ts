@@ -1,5 +1,6 @@
 /** Handles calls about clusters, hosts and products. */
 
+import { compareClusterFiles } from "../../../shared/cluster/load-cluster.ts";
 import { warnOfNearAgents, warnOfTwinHosts } from "../../../shared/cluster/names.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import type { DefinitionPlacesInput } from "../../../shared/wire/generated/muster/controller/v1/DefinitionPlaces.ts";
@@ -7,7 +8,7 @@ import type { HostInfoInput } from "../../../shared/wire/generated/muster/contro
 import type { ProductInfoInput } from "../../../shared/wire/generated/muster/controller/v1/ProductInfo.ts";
 import { holdsDefinition } from "../../observations/held-by-host.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
-import { needsOf, unknownNeeds } from "../../orders/needs.ts";
+import { allNeedsOf, type Needs, needsOf, unknownNeeds } from "../../orders/needs.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
 import { warnOfRareWindows } from "../../windows/window-rule.ts";
 import { type Answers, type ApiContext, leading, natsAway, requireFields } from "../context.ts";
@@ -20,8 +21,17 @@ export function inventoryCalls({
   clock,
 }: ApiContext): Pick<
   Answers,
-  "ListClusters" | "ListHosts" | "ListWindows" | "ListProducts" | "Apply" | "RemoveCluster"
+  "ListClusters" | "ListHosts" | "ListWindows" | "ListProducts" | "Apply" | "PreviewApply" | "RemoveCluster"
 > {
+  const listWarnings = ({ cluster }: KnownCluster, needs: Needs): string[] => [
+    ...unknownNeeds(needs, [cluster.name]),
+    ...warnOfTwinHosts(cluster),
+    ...warnOfRareWindows(cluster, clock.wall()),
+    ...warnOfNearAgents(
+      cluster.nodes.map(({ host }) => host),
+      orchestrator.observations.agents,
+    ),
+  ];
   return {
     ListClusters: () => ({ clusters: orchestrator.clusters().map(clusterInfo) }),
     ListHosts: async ({ facts }) => {
@@ -55,24 +65,36 @@ export function inventoryCalls({
         const before = orchestrator.clusters();
         const { known, changed } = await orchestrator.apply(file, text, who);
         const needs = needsOf(orchestrator.clusters().map(({ cluster }) => cluster));
-        const hosts = known.cluster.nodes.map(({ host }) => host);
-        const says = [
-          ...describeAutostartChange(before, known),
-          ...unknownNeeds(needs, [known.cluster.name]),
-          ...warnOfTwinHosts(known.cluster),
-          ...warnOfRareWindows(known.cluster, clock.wall()),
-          ...warnOfNearAgents(hosts, orchestrator.observations.agents),
-        ];
+        const says = [...describeAutostartChange(before, known, "is"), ...listWarnings(known, needs)];
         return { cluster: clusterInfo(known), changed, says };
+      }),
+    PreviewApply: ({ file, text, together }) =>
+      leading(orchestrator, async () => {
+        requireFields({ file });
+        const before = orchestrator.clusters();
+        const others = needsOf([...before.map(({ cluster }) => cluster), ...together]);
+        const { known, changed, storedText } = orchestrator.previewApply(file, text, others);
+        const needs = new Map(others).set(known.cluster.name, known.cluster.needs);
+        return {
+          cluster: clusterInfo(known),
+          changed,
+          says: [...describeAutostartChange(before, known, "would be"), ...listWarnings(known, needs)],
+          differences: changed ? compareClusterFiles(storedText, text) : [],
+          allNeeds: [...allNeedsOf(needs, known.cluster.name)],
+        };
       }),
   };
 }
 
-function describeAutostartChange(before: readonly KnownCluster[], { cluster }: KnownCluster): string[] {
+function describeAutostartChange(
+  before: readonly KnownCluster[],
+  { cluster }: KnownCluster,
+  is: "is" | "would be",
+): string[] {
   if (before.find((one) => one.cluster.name === cluster.name)?.cluster.autostart === cluster.autostart) return [];
   return cluster.autostart
-    ? ["autostart is on: after a reboot Muster starts the nodes that ran, without a window or further approval"]
-    : ["autostart is off: Muster starts nothing after a reboot"];
+    ? [`autostart ${is} on: after a reboot Muster starts the nodes that ran, without a window or further approval`]
+    : [`autostart ${is} off: Muster starts nothing after a reboot`];
 }
 
 async function withFacts(orchestrator: OrchestratorApi, hosts: readonly HostInfoInput[]): Promise<HostInfoInput[]> {

@@ -31,8 +31,8 @@ export async function approve(context: CliContext, name: string, flags: { readon
 function planOf(fleet: FleetSession, { kind, clusters, verb, options }: Approval) {
   const [cluster = ""] = clusters;
   return kind === "order"
-    ? planOrderOf(fleet, { clusters, all: false, verb, options }, true)
-    : planRunOf(fleet, { cluster, verb, options });
+    ? planOrderOf(fleet, { clusters, all: false, verb, options, needsRole: "approver" }, true)
+    : planRunOf(fleet, { cluster, verb, options, needsRole: "approver" });
 }
 
 export async function decline(context: CliContext, name: string, reason: string): Promise<number> {

@@ -1,68 +1,124 @@
-/** Stores a cluster file, or all of a folder, in the controller. */
+/** Stores cluster files in the controller, once it has accepted all of them. */
 
-import { readdirSync, statSync } from "node:fs";
-import { join, resolve } from "node:path";
-import { readText } from "../../../shared/document/read-text.ts";
-import { InputError, MusterError, tryOr } from "../../../shared/errors.ts";
-import { LIMITS } from "../../../shared/limits.ts";
+import { resolve } from "node:path";
+import { readOutline } from "../../../shared/cluster/load-cluster.ts";
+import { InputError, tryOr } from "../../../shared/errors.ts";
+import { isUnknownMethod } from "../../../shared/grpc/channel.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
-import { formatCount } from "../../../shared/text.ts";
+import type { ApplyPreview } from "../../../shared/wire/generated/muster/controller/v1/ApplyPreview.ts";
 import type { ApplyResponse } from "../../../shared/wire/generated/muster/controller/v1/ApplyResponse.ts";
+import { sortByNeeds } from "../../discovery/group-clusters.ts";
+import { needsOf, needsProblems } from "../../orders/needs.ts";
 import { type CliContext, printResult } from "../context/cli-context.ts";
 import { currentUser } from "../context/current-user.ts";
-import { EXIT } from "../context/exit-codes.ts";
+import { EXIT, UsageError } from "../context/exit-codes.ts";
+import { type GivenFile, GivenFiles } from "../offline/given-files.ts";
+import { renderApplied, renderPreviews } from "../output/render-applied.ts";
 
-interface ClusterText {
-  readonly file: string;
-  readonly text: string;
+interface Outlined extends GivenFile {
+  /** Of its cluster. Empty if the file is malformed. */
+  readonly name: string;
+  readonly needs: readonly string[];
+  /** Missing if the controller is too old to give one. */
+  readonly preview?: ApplyPreview;
 }
 
-export async function applyFiles(context: CliContext, path: string): Promise<number> {
-  const isFolder = tryOr(() => statSync(path).isDirectory(), false);
-  const files = isFolder ? await readFolder(path) : [readFile(path)];
-  const fleet = await context.fleet();
-  const who = currentUser(context.terminal.env);
-  const applied: ApplyResponse[] = [];
-  for (const { file, text } of files) {
-    const { cluster, changed, says } = await fleet.call("Apply", { file: resolve(file), text, who });
-    const result = { cluster, changed, says };
-    if (!isFolder) return printResult(context, result, () => describeApplied(result));
-    // At once, since a later file may be refused.
-    if (context.settings.output !== "json") context.terminal.out(describeApplied(result));
-    applied.push(result);
+export async function applyFiles(context: CliContext, paths: readonly string[], isDryRun: boolean): Promise<number> {
+  const { terminal, settings } = context;
+  const given = new GivenFiles(paths, (line) => terminal.err(line));
+  const shapeResult = (applied: readonly object[]) =>
+    given.isSingle ? applied[0] : { applied, leftOut: given.leftOut };
+  if (isDryRun) {
+    const previews = (await checkAll(context, given, true)).flatMap(({ preview }) => preview ?? []);
+    return printResult(context, { ...shapeResult(previews), dryRun: true }, () => renderPreviews(previews));
   }
-  if (context.settings.output === "json") context.terminal.out(JSON.stringify({ applied }, null, 2));
+  // The controller checks a single file as it stores it.
+  if (given.isSingle) given.mustBeValid();
+  const reportRefusal = (error: unknown): never => {
+    terminal.err("Nothing was stored.");
+    throw error;
+  };
+  const files = given.isSingle ? given.files : await checkAll(context, given, false).catch(reportRefusal);
+  const applied = await storeAll(context, files);
+  if (settings.output === "json") terminal.out(JSON.stringify(shapeResult(applied), null, 2));
   return EXIT.done;
 }
 
-const readFile = (file: string): ClusterText => ({ file, text: readText(file, LIMITS.clusterFile.bytes) });
-
-/** Each after those that it needs. Throws before anything is applied if one is malformed, incomplete, or there twice. */
-async function readFolder(folder: string): Promise<ClusterText[]> {
-  const { readOutline } = await import("../../../shared/cluster/load-cluster.ts");
-  const { sortByNeeds } = await import("../../discovery/group-clusters.ts");
-  const names = readdirSync(folder).filter((name) => /^[^.].*\.ya?ml$/i.test(name));
-  if (names.length === 0)
-    throw new MusterError("bad-input", `${folder} has no .yaml file: muster discover --to ${folder}`);
-  const files = names.toSorted().map((name) => {
-    const { file, text } = readFile(join(folder, name));
-    const { cluster, needs } = readOutline(file, text);
-    return { file, text, cluster, needs };
+/** Returns each file after those that it needs, so that no cycle arises on the way. Throws InputError with the problems of all. */
+async function checkAll(context: CliContext, given: GivenFiles, isDryRun: boolean): Promise<Outlined[]> {
+  let files = given.files.map(({ file, text }): Outlined => {
+    const outline = tryOr(() => readOutline(file, text), null);
+    return { file, text, name: outline?.cluster ?? "", needs: outline?.needs ?? [] };
   });
-  const problems = files.flatMap(({ file, text, cluster }) => {
-    const first = files.find((other) => other.cluster === cluster)?.file;
-    if (first !== file)
-      return [{ file, line: 1, message: `${first} declares ${cluster} too`, fix: "keep one of them" }];
-    const lines = text.split("\n");
-    const at = lines.findIndex((line) => line.startsWith("# INCOMPLETE: "));
-    const fix = "run muster discover again once that is fixed, or complete the file and delete those lines";
-    return at < 0 ? [] : [{ file, line: at + 1, message: sanitize(lines[at] ?? "").slice(2), fix }];
-  });
-  if (problems.length > 0) throw new InputError(problems.slice(0, LIMITS.problems));
-  return sortByNeeds(files, ({ cluster }) => cluster);
+  given.recordDuplicates(files.filter(({ name }) => name !== ""));
+  try {
+    files = await addPreviews(context, given, files);
+  } catch (error) {
+    // What is wrong with the files themselves is said also if no controller answers.
+    checkOutlines(given, files);
+    if (!isUnknownMethod(error)) throw error;
+    if (isDryRun)
+      throw new UsageError(
+        "the controller is too old for apply --dry-run; nothing was stored",
+        "upgrade the controller, or check the files here: muster check FILE...",
+      );
+    context.terminal.err("! The controller is too old to check all files first. It checks each as it stores it.");
+  }
+  given.mustBeValid();
+  return sortByNeeds(files, ({ name }) => name);
 }
 
-function describeApplied({ cluster, changed, says }: ApplyResponse): string {
-  const said = `${cluster?.name ?? "?"}: ${changed ? "stored as" : "unchanged, still"} version ${cluster?.version ?? "?"}, ${formatCount(cluster?.nodes ?? 0, "node")} on ${formatCount(cluster?.hosts ?? 0, "host")}`;
-  return [said, ...says.map((text) => `! ${sanitize(text)}`)].join("\n");
+/** One call for each file: a request has room for one large file, and the controller must keep answering others. */
+async function addPreviews(context: CliContext, given: GivenFiles, files: readonly Outlined[]): Promise<Outlined[]> {
+  const fleet = await context.fleet();
+  const together = files.flatMap(({ name, needs }) => (name === "" ? [] : { name, needs: [...needs] }));
+  const accepted: Outlined[] = [];
+  for (const one of files) {
+    try {
+      const preview = await fleet.call("PreviewApply", { file: one.file, text: one.text, together });
+      accepted.push({ ...one, needs: preview.allNeeds, preview });
+    } catch (error) {
+      given.record(error);
+    }
+  }
+  return accepted;
+}
+
+/** What can be checked without the controller's definitions and clusters. Throws InputError. */
+function checkOutlines(given: GivenFiles, files: readonly Outlined[]): void {
+  const needs = needsOf(files);
+  for (const one of files) {
+    try {
+      readOutline(one.file, one.text);
+      const problems = needsProblems(one.file, one.text, one, needs);
+      if (problems.length > 0) throw new InputError(problems);
+    } catch (error) {
+      given.record(error);
+    }
+  }
+  given.mustBeValid();
+}
+
+async function storeAll(context: CliContext, files: readonly GivenFile[]): Promise<ApplyResponse[]> {
+  const { terminal, settings } = context;
+  const fleet = await context.fleet();
+  const who = currentUser(terminal.env);
+  const applied: ApplyResponse[] = [];
+  for (const { file, text } of files) {
+    try {
+      const { cluster, changed, says } = await fleet.call("Apply", { file: resolve(file), text, who });
+      applied.push({ cluster, changed, says });
+      if (settings.output !== "json") terminal.out(renderApplied({ cluster, changed, says }));
+    } catch (error) {
+      if (files.length > 1) terminal.err(sanitize(describeInterruption(files, applied.length)));
+      throw error;
+    }
+  }
+  return applied;
+}
+
+function describeInterruption(files: readonly GivenFile[], applied: number): string {
+  const [failed, ...untried] = files.slice(applied).map(({ file }) => file);
+  const rest = untried.length > 0 ? ` Not tried: ${untried.join(", ")}.` : "";
+  return `! Muster applied ${applied} of ${files.length} files, and stopped at ${failed}.${rest} The command is safe to repeat.`;
 }

@@ -1,22 +1,30 @@
-/** `muster check`: validates a cluster file or product definition and prints all errors at once. */
+/** `muster check`: validates cluster files and product definitions and prints all errors at once. */
+import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import { type MusterCommand, printResult } from "../context/cli-context.ts";
 
 export function addCheck(program: MusterCommand): void {
   program
     .command("check")
-    .summary("check a cluster file or product definition")
+    .summary("check cluster files and product definitions")
     .description(
-      "Checks a cluster file or a product definition, here, without a controller. Every error at once, each with its line.",
+      "Checks cluster files and product definitions, here, without a controller. Every error at once, each with its line.",
     )
-    .argument("<file>", "a cluster file, or a product definition; detected automatically")
+    .argument("<file...>", "cluster files, product definitions, or folders of them")
     .examples([
       ["muster check bi-prod.yaml", "a cluster file"],
+      ["muster check site/", "the files there, also against each other"],
       ["muster check /etc/muster/products.d/etcd/product.yaml", "a product definition"],
     ])
-    .perform(async (context, file: string) => {
-      const { checkFile } = await import("../offline/check-file.ts");
-      const found = checkFile(file);
-      const warnings = found.warnings.map((warning) => `\nWarning: ${warning}.`).join("");
-      return printResult(context, found, () => `${file}: ${found.says}${warnings}`);
+    .perform(async (context, paths: string[]) => {
+      const { checkFiles } = await import("../offline/check-file.ts");
+      const { GivenFiles } = await import("../offline/given-files.ts");
+      const given = new GivenFiles(paths, (line) => context.terminal.err(line));
+      const checked = checkFiles(given);
+      const lines = checked.flatMap(({ file, says, warnings }) => [
+        `${sanitize(file)}: ${says}`,
+        ...warnings.map((warning) => `Warning: ${warning}.`),
+      ]);
+      const document = (given.isSingle && checked[0]) || { checked, leftOut: given.leftOut };
+      return printResult(context, document, () => lines.join("\n"));
     });
 }

@@ -38,18 +38,23 @@ export function addClusters(program: MusterCommand): void {
     });
 }
 
-/** `muster apply`: stores a cluster file in the controller. */
+/** `muster apply`: stores cluster files in the controller. */
 export function addApply(program: MusterCommand): void {
   program
     .command("apply")
-    .summary("store a cluster file, or its new version")
-    .requiredOption("-f, --file <file>", "the cluster file, or a folder of them")
+    .summary("store cluster files, or their new versions")
+    .description(
+      "Stores cluster files in the controller, each after those that it needs. Checks all before it stores any.",
+    )
+    .requiredOption("-f, --file <file...>", "cluster files, or folders of them; repeatable")
+    .option("--dry-run", "only show what would change")
     .examples([
       ["muster apply -f bi-prod.yaml", "from now on Muster uses this file for bi-prod"],
-      ["muster apply -f site/", "every .yaml and .yml file there, each after those that it needs"],
+      ["muster apply -f site/", "the .yaml, .yml and .json files there"],
+      ["muster apply -f site/ --dry-run", "what would change; nothing is stored"],
     ])
-    .perform(async (context, { file }: { readonly file: string }) => {
+    .perform(async (context, { file, dryRun = false }: { readonly file: string[]; readonly dryRun?: boolean }) => {
       const { applyFiles } = await import("./apply-files.ts");
-      return await applyFiles(context, file);
+      return await applyFiles(context, file, dryRun);
     });
 }

@@ -105,7 +105,11 @@ async function planNow({
   mayWait,
 }: Attempt): Promise<{ plan: OrderPlan; change: PlannedChange }> {
   const request = { verb, options: encodePlanOptions({ ...planOptions(flags), hosts: [host], job: flags.job ?? "" }) };
-  const plan = await fleet.call("PlanOrder", { ...request, toRun: !flags.dryRun });
+  const plan = await fleet.call("PlanOrder", {
+    ...request,
+    toRun: !flags.dryRun,
+    needsRole: flags.dryRun ? "" : "operator",
+  });
   const planned = plannedOrder(fleet, request, plan);
   const start: PlannedChange["start"] = async (asked) => {
     const started = await planned.start(asked);

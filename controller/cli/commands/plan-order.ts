@@ -32,7 +32,7 @@ export async function planOrder(
 ): Promise<PlannedChange> {
   const options = encodePlanOptions(planOptions(flags));
   const request = { clusters: [...several.clusters], all: several.all, verb, options };
-  return await planOrderOf(fleet, request, toRun);
+  return await planOrderOf(fleet, { ...request, needsRole: toRun ? "operator" : "" }, toRun);
 }
 
 export const planOrderOf = async (

@@ -22,7 +22,7 @@ export async function planRun(
   flags: PlanFlags,
 ): Promise<PlannedChange> {
   const request = { cluster, verb, options: encodePlanOptions(planOptions(flags)) };
-  return await planRunOf(fleet, request);
+  return await planRunOf(fleet, { ...request, needsRole: "operator" });
 }
 
 export const planRunOf = async (fleet: FleetSession, request: RequestOf<"MakePlan">): Promise<PlannedChange> =>

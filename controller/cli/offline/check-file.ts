@@ -1,9 +1,9 @@
 /** Validates a cluster file or product definition. Its keys tell which of the two it is. */
 
-import { existsSync, readdirSync } from "node:fs";
+import { readdirSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
-import { loadCluster } from "../../../shared/cluster/load-cluster.ts";
+import { readCluster, readOutline } from "../../../shared/cluster/load-cluster.ts";
 import { missingKeys } from "../../../shared/cluster/missing-keys.ts";
 import { warnOfTwinHosts } from "../../../shared/cluster/names.ts";
 import { toBePinned } from "../../../shared/definition/host-options.ts";
@@ -13,13 +13,13 @@ import { findUnreadable } from "../../../shared/definition/validation/expression
 import { normalizeText } from "../../../shared/document/decode-text.ts";
 import { listEntries, parseYaml } from "../../../shared/document/parse-yaml.ts";
 import { readText } from "../../../shared/document/read-text.ts";
-import { InputError } from "../../../shared/errors.ts";
+import { InputError, tryOr } from "../../../shared/errors.ts";
 import { LIMITS } from "../../../shared/limits.ts";
-import type { Definitions } from "../../../shared/products/load-products.ts";
 import { formatCount } from "../../../shared/text.ts";
-import { needsOf, needsProblems } from "../../orders/needs.ts";
+import { type Needs, needsOf, needsProblems } from "../../orders/needs.ts";
 import { select } from "../../plan/phases/select.ts";
 import { warnOfRareWindows } from "../../windows/window-rule.ts";
+import { DOCUMENT_NAME, type GivenFiles } from "./given-files.ts";
 import { knownProducts } from "./known-products.ts";
 
 const CLUSTERS = "/etc/muster/clusters";
@@ -36,9 +36,29 @@ interface Checked {
   readonly warnings: readonly string[];
 }
 
-/** Throws InputError with every problem. */
-export function checkFile(file: string): Checked {
-  const text = readText(file, LIMITS.clusterFile.bytes);
+/** Throws InputError with every problem of every file. */
+export function checkFiles(given: GivenFiles): Checked[] {
+  const declared = given.files.flatMap(({ file, text }) => readDeclared(file, text));
+  given.recordDuplicates(declared);
+  const needs = needsOf([...listClustersBeside(declared.map(({ file }) => resolve(file))), ...declared]);
+  const checked = given.files.flatMap(({ file, text }) => {
+    try {
+      return [checkFile(file, text, needs)];
+    } catch (error) {
+      given.record(error);
+      return [];
+    }
+  });
+  given.mustBeValid();
+  return checked;
+}
+
+/** `needs`: of the other clusters. Throws InputError with every problem. */
+export function checkFile(
+  file: string,
+  text = readText(file, LIMITS.clusterFile.bytes),
+  needs: Needs = new Map(),
+): Checked {
   if (isDefinition(text)) {
     const definition = readDefinition(file, text);
     const { product, digest, procedures, roles } = definition;
@@ -52,9 +72,7 @@ export function checkFile(file: string): Checked {
     const says = `valid definition of ${product}@${digest}: ${offers}`;
     return { file, kind: "product", name: product, digest, says, warnings };
   }
-  const definitions = knownProducts(file);
-  const { cluster, definition } = loadCluster(file, definitions);
-  const needs = needsOf(clustersBeside(file, definitions).map((beside) => beside.cluster));
+  const { cluster, definition } = readCluster(file, text, knownProducts(file));
   const problems = [...missingKeys(file, text, cluster, definition), ...needsProblems(file, text, cluster, needs)];
   if (problems.length > 0) throw new InputError(problems);
   const hosts = new Set(cluster.nodes.map((node) => node.host)).size;
@@ -68,24 +86,22 @@ export function checkFile(file: string): Checked {
   return { file, kind: "cluster", name: cluster.name, digest: cluster.fileDigest, says, warnings };
 }
 
-/** The valid cluster files known here: in the same folder, and in the folder that this host's controller imports. */
-function clustersBeside(file: string, definitions: Definitions) {
-  const folders = new Set([dirname(resolve(file)), CLUSTERS]);
-  const files = [...folders].filter(existsSync).flatMap((folder) =>
-    readdirSync(folder)
-      .filter((name) => /\.(ya?ml|json)$/.test(name))
-      .map((name) => join(folder, name)),
-  );
-  return files.filter((one) => one !== resolve(file)).flatMap((one) => ifValid(one, definitions));
+/** The other cluster files known here: in the same folders, and in the folder that this host's controller imports. */
+function listClustersBeside(files: readonly string[]): Declared[] {
+  return [...new Set([...files.map(dirname), CLUSTERS])]
+    .flatMap((folder) => tryOr(() => readdirSync(folder), []).map((name) => join(folder, name)))
+    .filter((file) => DOCUMENT_NAME.test(file) && !files.includes(file) && tryOr(() => statSync(file).isFile(), false))
+    .flatMap((file) => readDeclared(file));
 }
 
-function ifValid(file: string, definitions: Definitions) {
-  try {
-    return [loadCluster(file, definitions)];
-  } catch (error) {
-    if (error instanceof InputError) return [];
-    throw error;
-  }
+interface Declared extends Pick<Cluster, "name" | "needs"> {
+  readonly file: string;
+}
+
+/** None unless it has the form of a cluster file. */
+function readDeclared(file: string, text?: string): Declared[] {
+  const outline = tryOr(() => readOutline(file, text ?? readText(file, LIMITS.clusterFile.bytes)), null);
+  return outline ? [{ file, name: outline.cluster, needs: outline.needs }] : [];
 }
 
 /** Detects keys that only a definition has. Broken YAML is parsed as far as possible. */

@@ -5,6 +5,7 @@ import { InputError, MusterError } from "../../../shared/errors.ts";
 import type { Parser } from "../../../shared/parsers/parser.ts";
 import { parsers } from "../../../shared/parsers/registry.ts";
 import type { LoadedProducts } from "../../../shared/products/load-products.ts";
+import { suggestProduct } from "../../../shared/products/suggest-product.ts";
 import type { RawOutput } from "../../../shared/state/observation.ts";
 import { UsageError } from "../context/exit-codes.ts";
 import { installedProducts } from "./known-products.ts";
@@ -17,7 +18,10 @@ export function readerOf(product: string, probe: string, installed: LoadedProduc
   const definition = definitions.get(product);
   if (!definition) {
     const broken = problems.length > 0 ? ` (broken: ${[...new Set(problems.map((p) => p.file))].join(", ")})` : "";
-    throw new UsageError(`there is no product "${product}"`, `one of: ${[...definitions.keys()].join(", ")}${broken}`);
+    throw new UsageError(
+      `there is no product "${product}"`,
+      suggestProduct(product, [...definitions.values()]) + broken,
+    );
   }
   const readable = Object.entries(definition.probes).flatMap(([name, declared]) =>
     probeCommand(declared) ? [name] : [],

@@ -7,6 +7,7 @@ import type { Definition } from "../../../shared/definition/schema.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { definitionName, type HeldDefinitions, INVALID_DIGEST } from "../../../shared/products/held-definitions.ts";
 import { type Definitions, describeInvalid } from "../../../shared/products/load-products.ts";
+import { suggestProduct } from "../../../shared/products/suggest-product.ts";
 import { VERSION } from "../../../shared/version.ts";
 import type { PresenceCollector } from "../../agents/presence-collector.ts";
 import type { ProbeScheduler } from "../../agents/probe-scheduler.ts";
@@ -211,8 +212,8 @@ export class Planner {
     const { definitions, observations, presence, clock, clusters } = this.#dependencies;
     const definition = definitions.get(request.product);
     if (!definition && request.product !== "") {
-      const names = [...definitions.keys()].join(", ");
-      throw new MusterError("not-found", `there is no product "${request.product}" here; installed: ${names}`);
+      const meant = suggestProduct(request.product, [...definitions.values()]);
+      throw new MusterError("not-found", `there is no product "${request.product}" here; ${meant}`);
     }
     if (definition?.proxy)
       throw new MusterError(

@@ -3,6 +3,7 @@
 import { hash } from "node:crypto";
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import { resolveNodeName } from "../../../shared/cluster/names.ts";
+import { suggestCluster } from "../../../shared/cluster/suggest-cluster.ts";
 import { listNames } from "../../../shared/document/nearest.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { LIMITS } from "../../../shared/limits.ts";
@@ -60,7 +61,11 @@ export function resolveScope<T extends OrderScope>(request: T, fleet: readonly {
   const known = fleet.map(({ cluster }) => cluster);
   const named = request.clusters.map((name) => {
     const cluster = known.find((one) => one.name === name);
-    if (!cluster) throw new MusterError("not-found", `there is no usable cluster "${name}"; see: muster status`);
+    if (!cluster)
+      throw new MusterError(
+        "not-found",
+        `there is no usable cluster "${name}"${suggestCluster(name, fleet)}; see: muster status`,
+      );
     return cluster;
   });
   const given = options.hosts ?? [];

@@ -208,9 +208,14 @@ export class FakeOffice implements OrchestratorApi {
     return found;
   }
 
-  async apply(file: string, text: string): Promise<{ known: KnownCluster; changed: boolean }> {
+  previewApply(file: string, text: string): ReturnType<OrchestratorApi["previewApply"]> {
     const { cluster, definition } = readCluster(file, text, new Map([["atscale", atscale]]));
     const known = { cluster, definition, text, version: 2, warning: "", behind: [] };
+    return { known, changed: true, storedText: this.known[0]?.text };
+  }
+
+  async apply(file: string, text: string): Promise<{ known: KnownCluster; changed: boolean }> {
+    const { known } = this.previewApply(file, text);
     this.known = [known];
     return { known, changed: true };
   }

@@ -28,6 +28,9 @@ it.each([
   ["power-off", "muster stop CLUSTER --power-off"],
   ["unpause pg", "muster resume RUN"],
   ["state", "muster status"],
+  ["restart pg --rolling", "muster roll CLUSTER"],
+  ["stop pg --dry-run", "muster plan VERB CLUSTER"],
+  ["apply -f a --diff", "muster apply -f FILE --dry-run"],
   ["stpo pg", "stop?"],
 ])("muster %s is answered with %s", async (line, meant) => {
   expect(await adviseOn(line)).toContain(`did you mean ${meant}`);
@@ -58,4 +61,8 @@ it("hints name commands and flags that exist, for words that are no command", ()
     expect(flags, text).toEqual(expect.arrayContaining(rest.match(/(?<= )--?[a-z-]+/g) ?? []));
   }
   expect([...HINTS.keys()].filter((word) => findCommand(word.split(" ")))).toEqual([]);
+});
+
+it.each(["apply -f a --force", "cluster remove a --dry-run"])("muster %s gets no advice about plans", async (line) => {
+  expect(await adviseOn(line)).toMatch(/see: muster .*--help/);
 });

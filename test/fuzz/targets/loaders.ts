@@ -4,6 +4,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { checkFile } from "../../../controller/cli/offline/check-file.ts";
+import { GivenFiles } from "../../../controller/cli/offline/given-files.ts";
 import { checkJournalFormat } from "../../../controller/journal/journal-format.ts";
 import { needsProblems } from "../../../controller/orders/needs.ts";
 import { readCapture } from "../../../controller/plan/capture-file.ts";
@@ -60,6 +61,10 @@ export const loaders: Targets = {
     inFile((file) => checkJournalFormat(join(file, "..")), "format"),
   ),
   "controller/cli/offline/check-file.ts": of(CLUSTER, inFile(checkFile)),
+  "controller/cli/offline/given-files.ts": of(
+    CLUSTER,
+    inFile((file) => new GivenFiles([join(file, "..")], () => {}), "cluster.json"),
+  ),
 };
 
 function of(sample: string, load: (text: string) => unknown): Target {

@@ -26,9 +26,9 @@ async function discover(answer: object) {
   return await muster(["discover", "--to", folder, "--controller", fleet.address]);
 }
 
-async function apply() {
+async function apply(...flags: string[]) {
   const fleet = await controller({ apply: () => ({}) });
-  const ran = await muster(["apply", "-f", folder, "--controller", fleet.address]);
+  const ran = await muster(["apply", "-f", folder, ...flags, "--controller", fleet.address]);
   return { ...ran, files: fleet.asked.map(([, { file }]) => basename(String(file))) };
 }
 
@@ -78,4 +78,9 @@ test("a folder is applied in the order of its needs, and not at all if a file is
     writeFileSync(join(folder, "z.yaml"), text);
     expect(await apply()).toMatchObject({ exit: 2, files: [], stderr: expect.stringContaining("z.yaml") });
   }
+});
+
+test("a controller that has no preview is never asked to store in a dry run", async () => {
+  writeFileSync(join(folder, "a.yaml"), fileOf("app"));
+  expect(await apply("--dry-run")).toMatchObject({ exit: 2, files: [], stderr: expect.stringContaining("too old") });
 });

@@ -1,5 +1,6 @@
 /** A Fleet service with responses chosen by the test, on its own port. Records the requests. */
 
+import { status } from "@grpc/grpc-js";
 import { onTestFinished } from "vitest";
 import { type OnFault, streaming, unary } from "../../../../shared/grpc/handlers.ts";
 import { serve } from "../../../../shared/grpc/server.ts";
@@ -82,6 +83,8 @@ export async function fakeFleet(script: Script, address = temporarySocket()): Pr
     }, quiet),
     GetStatus: note("GetStatus", script.status ?? nothing),
     Apply: note("Apply", script.apply ?? nothing),
+    // As a controller of an earlier release answers.
+    PreviewApply: (_, answer) => answer({ code: status.UNIMPLEMENTED }),
     ListHosts: note("ListHosts", script.hosts ?? nothing),
     GetLog: note("GetLog", script.log ?? nothing),
     ExportJournal: streaming((request) => {
