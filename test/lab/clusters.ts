@@ -25,8 +25,8 @@ export interface LabCluster {
   readonly nodes: readonly string[];
   readonly domain: string;
   readonly image: Image;
-  /** What `--tls` and `--server` can select; nothing if left out. */
-  readonly offers?: { readonly tls: boolean; readonly servers: readonly string[] };
+  /** What `--tls`, `--server` and `--consul-leaves` can select; nothing if left out. */
+  readonly offers?: { readonly tls: boolean; readonly servers: readonly string[]; readonly consulLeaves?: boolean };
   /** Probes that cannot return a value on this cluster, each with the reason. All others must. */
   readonly unusedProbes?: Readonly<Record<string, string>>;
   /** Turns booted hosts into a working database. */

@@ -139,8 +139,9 @@ function named(name: string | undefined, variant: Variant): LabCluster {
   const clusters = listClusters(variant);
   const cluster = name !== undefined && Object.hasOwn(clusters, name) ? clusters[name] : undefined;
   if (!cluster) throw new Refused(`Which cluster? One of: ${Object.keys(clusters).join(", ")}`);
-  const { tls = false, servers = [] } = cluster.offers ?? {};
+  const { tls = false, servers = [], consulLeaves = false } = cluster.offers ?? {};
   if (variant.tls && !tls) throw new Refused(`${name} has no variant with --tls`);
+  if (variant.consulLeaves && !consulLeaves) throw new Refused(`${name} has no variant with --consul-leaves`);
   if (variant.server !== undefined && !servers.includes(variant.server))
     throw new Refused(`${name} has no --server ${variant.server}. It offers: ${servers.join(", ") || "none"}`);
   const possible = labPossible();

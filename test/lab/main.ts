@@ -27,6 +27,7 @@ const HELP = `Clusters of real databases on this machine: each host boots its ow
   --tls             the database requires TLS and logins
   --layout NAME     a site for Muster to adopt: packaged, or other
   --server VERSION  a server from conda-forge in place of Debian's; needs micromamba
+  --consul-leaves   AtScale's Consul servers leave their cluster when they are stopped
   --only PATTERN    only the tests with such a title
   --seed N          draws the same power cuts again
   --muster CLONE    install Muster from another clone, in which npm ci has run
@@ -55,7 +56,9 @@ async function main(): Promise<number> {
   const clone = resolve(values.muster ?? REPOSITORY);
   const variant = parseVariant(values);
   if (variant && verb !== "up" && !(verb === "test" && name))
-    throw new Refused("--release, --tls, --server and --layout apply only to: up CLUSTER, test CLUSTER");
+    throw new Refused(
+      "--release, --tls, --server, --layout and --consul-leaves apply only to: up CLUSTER, test CLUSTER",
+    );
   if (values.help || verb === undefined) console.log(HELP);
   else if (verb === "down") await down();
   else if (verb === "report") console.log(formatReport());
@@ -74,9 +77,10 @@ function parseVariant(flags: {
   tls?: boolean;
   server?: string;
   layout?: string;
+  "consul-leaves"?: boolean;
 }): Variant | undefined {
-  const { release, tls = false, server, layout } = flags;
-  if ((release ?? server ?? layout) === undefined && !tls) return undefined;
+  const { release, tls = false, server, layout, "consul-leaves": consulLeaves } = flags;
+  if ((release ?? server ?? layout) === undefined && !tls && !consulLeaves) return undefined;
   if (layout !== undefined && layout !== "packaged" && layout !== "other")
     throw new Refused(`--layout is packaged or other, not "${layout}"`);
   if (release !== undefined && !Object.hasOwn(SUITES, release))
@@ -86,6 +90,7 @@ function parseVariant(flags: {
     tls,
     ...(server === undefined ? {} : { server }),
     ...(layout && { layout }),
+    ...(consulLeaves && { consulLeaves }),
   };
 }
 
@@ -103,6 +108,7 @@ function read(words: readonly string[]) {
       tls: { type: "boolean" },
       server: { type: "string" },
       layout: { type: "string" },
+      "consul-leaves": { type: "boolean" },
       only: { type: "string" },
       seed: { type: "string" },
       help: { type: "boolean", short: "h" },

@@ -15,6 +15,8 @@ export interface Variant {
   readonly server?: string;
   /** A site for Muster to adopt, without its cluster file, pins and login: as the packages set it up, or with other units, paths and ports. */
   readonly layout?: "packaged" | "other";
+  /** Consul's servers leave their cluster when they are stopped. */
+  readonly consulLeaves?: boolean;
 }
 
 /** Hosts of this release use this machine's root as their base. Any system other than Debian 13 stands in for Debian 12. */
@@ -24,8 +26,8 @@ export const OWN_RELEASE: Release =
 export const DEFAULT_VARIANT: Variant = { release: OWN_RELEASE, tls: false };
 
 /** The flags of `npm run lab` that select the variant. */
-export function formatFlags({ release, tls, server, layout }: Variant): string {
-  return `--release ${release}${server ? ` --server ${server}` : ""}${tls ? " --tls" : ""}${layout ? ` --layout ${layout}` : ""}`;
+export function formatFlags({ release, tls, server, layout, consulLeaves }: Variant): string {
+  return `--release ${release}${server ? ` --server ${server}` : ""}${tls ? " --tls" : ""}${layout ? ` --layout ${layout}` : ""}${consulLeaves ? " --consul-leaves" : ""}`;
 }
 
 /** In a test file: the variant of the cluster under test. */

@@ -1,10 +1,11 @@
 /**
- * An AtScale-like cluster on seven hosts of this machine: real supervisor, Patroni, PostgreSQL and etcd, run from /opt/atscale by the user
+ * An AtScale-like cluster on seven hosts of this machine: real supervisor, Patroni, PostgreSQL and Consul, run from /opt/atscale by the user
  * atscale; AtScale's own services are stand-ins. Muster is installed on it.
  */
 import { fileURLToPath } from "node:url";
 import type { LabCluster } from "../clusters.ts";
 import { installMuster } from "../install-muster.ts";
+import { CONSUL } from "./configuration.ts";
 import { startFirstTime } from "./first-start.ts";
 import { ADMIN, CLIENT, CLUSTER, DOMAIN, HOSTS, ROLES } from "./hosts.ts";
 
@@ -16,24 +17,29 @@ ${HOSTS.map((host) => `  ${host}: { roles: [${ROLES[host]}] }\n`).join("")}`;
 const here = (name: string) => fileURLToPath(new URL(name, import.meta.url));
 
 export const atscale: LabCluster = {
-  says: "AtScale with real Patroni and PostgreSQL, and a client that writes all the time",
+  says: "AtScale with real Consul, Patroni and PostgreSQL, and a client that writes all the time",
   nodes: [...HOSTS, ADMIN, CLIENT],
   domain: DOMAIN,
   image: {
     name: "atscale",
     packages: [
-      ...["patroni", "postgresql", "python3-etcd", "python3-psycopg2"],
-      ...["etcd-server", "supervisor", "nats-server", "dbus"],
+      ...["patroni", "postgresql", "python3-consul", "python3-psycopg2"],
+      ...["supervisor", "nats-server", "dbus"],
     ],
     script: here("tree.sh"),
     reads: [
       ...["atscale_start", "atscale_stop", "atscale_service_control"],
       ...["postgres_nodes", "pg_controldata", "service.py"],
-    ].map((name) => here(`on-hosts/${name}`)),
+    ]
+      .map((name) => here(`on-hosts/${name}`))
+      .concat(here("fetch-consul.mjs")),
   },
-  offers: { tls: true, servers: [] },
+  offers: { tls: true, servers: [], consulLeaves: true },
   unusedProbes: { balancer: "the lab has no load balancer" },
-  readVersion: async (hosts) => `stand-in with ${await hosts.run("at-eng1", ["patroni", "--version"])}`,
+  readVersion: async (hosts) => {
+    const [consul] = (await hosts.run("at-eng1", [CONSUL, "version"])).split("\n");
+    return `stand-in with ${await hosts.run("at-eng1", ["patroni", "--version"])} and ${consul}`;
+  },
   start: startFirstTime,
   installMuster: (hosts, clone, { tls }) =>
     installMuster(hosts, clone, {

@@ -1,13 +1,14 @@
 /**
- * The configuration that AtScale's installer would write on each host: supervisor, Patroni, and its own list of hosts.
+ * The configuration that AtScale's installer would write on each host: supervisor, Consul, Patroni, and its own list of hosts.
  */
 import { ENGINES, type Engine, HOSTS, type Host, qualified, ROLES, type Role } from "./hosts.ts";
 
 const ROOT = "/opt/atscale";
 const PYTHON = `${ROOT}/current/python/bin/python3`;
-/** Each has a member of the store in which Patroni keeps the leader: etcd here, Consul in the product. */
-const STORE: readonly Host[] = ["at-coord", ...ENGINES];
-/** AtScale's own services in start order; Postgres and the store are real. */
+export const CONSUL = `${ROOT}/current/bin/consul`;
+/** The query engines run Consul as clients. */
+const CONSUL_SERVERS: readonly Host[] = ["at-coord", ...ENGINES];
+/** AtScale's own services in start order; Postgres and Consul are real. */
 const SERVICES: Readonly<Record<Role, readonly string[]>> = {
   coordinator: ["agent", "egress", "ingress", "coordinator"],
   engine: [
@@ -21,13 +22,13 @@ const SERVICES: Readonly<Record<Role, readonly string[]>> = {
     "modeler",
     "servicecontrol",
   ],
-  "query-engine": ["agent", "egress", "ingress", "service_registry", "engine"],
+  "query-engine": ["agent", "egress", "ingress", "engine"],
 };
 
 type Address = (host: string) => string;
 
 /** Paths below /opt/atscale/conf, and their content. */
-export function configurationOf(host: Host, address: Address): Readonly<Record<string, string>> {
+export function configurationOf(host: Host, address: Address, consulLeaves: boolean): Readonly<Record<string, string>> {
   return {
     "atscale.yaml": [
       "service_account: atscale",
@@ -35,16 +36,17 @@ export function configurationOf(host: Host, address: Address): Readonly<Record<s
       ...HOSTS.map((each) => `  - dnsname: ${qualified(each)}`),
       "",
     ].join("\n"),
-    "supervisord.conf": supervisor(host, address),
+    "supervisord.conf": supervisor(host),
+    "consul.json": JSON.stringify(configureConsul(host, address, consulLeaves), null, 2),
     ...(isEngine(host) ? { "patroni.yml": JSON.stringify(patroni(host, address), null, 2) } : {}),
   };
 }
 
 const isEngine = (host: Host): host is Engine => ROLES[host] === "engine";
 
-function supervisor(host: Host, address: Address): string {
+function supervisor(host: Host): string {
   const programs = [
-    ...(STORE.includes(host) ? [program("service_registry", 10, store(host, address))] : []),
+    program("service_registry", 10, `${CONSUL} agent -config-file ${ROOT}/conf/consul.json`),
     ...(isEngine(host)
       ? [program("database", 20, `${PYTHON} ${ROOT}/current/bin/database/patroni ${ROOT}/conf/patroni.yml`)]
       : []),
@@ -75,23 +77,20 @@ redirect_stderr=true
 `;
 }
 
-function store(host: Host, address: Address): string {
-  const own = `http://${address(host)}`;
-  const options = {
-    name: host,
-    "data-dir": `${ROOT}/data/registry`,
-    "listen-client-urls": `${own}:2379,http://127.0.0.1:2379`,
-    "advertise-client-urls": `${own}:2379`,
-    "listen-peer-urls": `${own}:2380`,
-    "initial-advertise-peer-urls": `${own}:2380`,
-    "initial-cluster": STORE.map((member) => `${member}=http://${address(member)}:2380`).join(","),
-    // Seven hosts share this machine's processors.
-    "heartbeat-interval": "200",
-    "election-timeout": "2000",
+/**
+ * The supervisor stops Consul with SIGTERM. By default a server then exits and remains a voter, and a client leaves. With
+ * leave_on_terminate a server gives up its vote first. AtScale does not document which of the two its servers do.
+ */
+function configureConsul(host: Host, address: Address, leaves: boolean): object {
+  const server = { server: true, bootstrap_expect: CONSUL_SERVERS.length, leave_on_terminate: leaves };
+  return {
+    node_name: host,
+    data_dir: `${ROOT}/data/registry`,
+    bind_addr: address(host),
+    retry_join: CONSUL_SERVERS.map(address),
+    disable_update_check: true,
+    ...(CONSUL_SERVERS.includes(host) ? server : {}),
   };
-  return [`${ROOT}/current/bin/etcd`, ...Object.entries(options).map(([name, value]) => `--${name} ${value}`)].join(
-    " ",
-  );
 }
 
 /** Patroni's defaults for ttl, loop_wait and similar settings. */
@@ -100,7 +99,8 @@ function patroni(host: Engine, address: Address): object {
     scope: PATRONI_SCOPE,
     name: qualified(host),
     restapi: { listen: `${address(host)}:10521`, connect_address: `${qualified(host)}:10521` },
-    etcd3: { hosts: STORE.map((member) => `${address(member)}:2379`) },
+    // The warning in the vendor's sample of postgres_nodes shows that Patroni registers a service.
+    consul: { host: "127.0.0.1:8500", register_service: true },
     bootstrap: {
       dcs: {
         ttl: 30,

@@ -7,7 +7,7 @@ export const atscale: Drilled = {
   cluster: CLUSTER,
   admin: ADMIN,
   members: HOSTS,
-  database: "real Patroni, PostgreSQL, supervisord and etcd on five hosts; AtScale's own services are stand-ins",
+  database: "real Patroni, PostgreSQL, supervisord and Consul on five hosts; AtScale's own services are stand-ins",
   judge: "the rows that PostgreSQL acknowledged to a client, against those that it has",
   further: ["restart"],
   kill: async (hosts) => {

@@ -12,10 +12,10 @@ const WRITER = new URL("../writer.py", import.meta.url).pathname;
 /** One line per acknowledged row: time, row, host. */
 export const ACKNOWLEDGED = "/root/acknowledged";
 
-export async function startFirstTime(hosts: Hosts, { tls }: Variant): Promise<void> {
+export async function startFirstTime(hosts: Hosts, { tls, consulLeaves = false }: Variant): Promise<void> {
   if (tls) await requireTls(hosts);
-  await Promise.all(HOSTS.map((host) => configure(hosts, host)));
-  // All at once: a new store elects no leader without a majority of its members.
+  await Promise.all(HOSTS.map((host) => configure(hosts, host, consulLeaves)));
+  // All at once: a new Consul cluster elects no leader until all its servers have joined.
   await start(hosts, ...HOSTS);
   await untilLedBy(hosts, "at-eng1");
   await hosts.copy(WRITER, CLIENT, "/root/writer.py");
@@ -31,8 +31,8 @@ async function requireTls(hosts: Hosts): Promise<void> {
   }
 }
 
-async function configure(hosts: Hosts, host: (typeof HOSTS)[number]): Promise<void> {
-  for (const [name, content] of Object.entries(configurationOf(host, hosts.address)))
+async function configure(hosts: Hosts, host: (typeof HOSTS)[number], consulLeaves: boolean): Promise<void> {
+  for (const [name, content] of Object.entries(configurationOf(host, hosts.address, consulLeaves)))
     await hosts.write(host, `/opt/atscale/conf/${name}`, content);
   await hosts.run(host, ["chown", "-R", "atscale:", "/opt/atscale/conf"]);
 }

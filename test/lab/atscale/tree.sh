@@ -1,5 +1,5 @@
 #!/bin/bash
-# Puts an AtScale tree into a root that has Debian's Patroni, PostgreSQL, etcd and supervisor: their programs where AtScale has
+# Puts an AtScale tree into a root that has Debian's Patroni, PostgreSQL and supervisor: their programs and Consul where AtScale has
 # its own, so that every process of the product runs from /opt/atscale.
 #
 #   tree.sh ROOT
@@ -18,7 +18,9 @@ cp "$(chroot "$root" readlink -f /usr/bin/python3 | sed "s|^|$root|")" "$version
 cp -a "$root/usr/lib/postgresql/$postgres" "$version/pgsql/lib/postgresql/"
 cp -a "$root/usr/share/postgresql/$postgres" "$version/pgsql/share/postgresql/"
 ln -s "lib/postgresql/$postgres/bin" "$version/pgsql/bin"
-cp "$root"/usr/bin/{etcd,supervisord,supervisorctl} "$version/bin/"
+consul=$(node ../fetch-consul.mjs "$root/tmp")
+install -m 755 "$consul" "$version/bin/consul"
+cp "$root"/usr/bin/{supervisord,supervisorctl} "$version/bin/"
 cp "$root"/usr/bin/{patroni,patronictl} "$version/bin/database/"
 install -m 755 atscale_start atscale_stop atscale_service_control "$home/bin/"
 install -m 755 postgres_nodes pg_controldata "$version/bin/database/"
