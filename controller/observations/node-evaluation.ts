@@ -23,7 +23,7 @@ import type { ConditionInput } from "./condition-input.ts";
 import { cachedEvaluation } from "./evaluation-cache.ts";
 import { listedRows } from "./listed-rows.ts";
 import { matchRow, type Row } from "./match-member.ts";
-import type { Reading } from "./observation-reader.ts";
+import { hasEnded, type Reading } from "./observation-reader.ts";
 
 /** Built-in probe of every product: whether the agent may run what the plan needs. */
 export const ROLL_CALL_PROBE = "roll-call";
@@ -139,5 +139,10 @@ function missing(
   const found = readings.find((l) => !l.reading.seen && (variableOf(l.probe) === name || name === "row"));
   if (!found || found.reading.seen) return null;
   const { reason, why } = found.reading;
-  return { reason, forgiven: forgiving && why === "not-looked", cannotAsk: why === "cannot-ask" };
+  return {
+    reason,
+    forgiven: forgiving && why === "not-looked",
+    cannotAsk: why === "cannot-ask",
+    ended: hasEnded(found.reading),
+  };
 }

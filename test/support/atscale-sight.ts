@@ -8,6 +8,7 @@ import type { Cluster } from "../../shared/cluster/cluster.ts";
 import { readCluster } from "../../shared/cluster/load-cluster.ts";
 import { loadDefinition } from "../../shared/definition/load-definition.ts";
 import type { PatroniMember } from "../../shared/parsers/patronictl.ts";
+import { httpBody } from "../../shared/state/http-body.ts";
 
 export const atscale = loadDefinition(
   fileURLToPath(new URL("../../shared/products/atscale/product.yaml", import.meta.url)),
@@ -108,6 +109,17 @@ export const listing = (...members: PatroniMember[]) => ({
   members,
 });
 
+export const answered = (status: number | null, body = "") => ({
+  status,
+  ...httpBody(body),
+  reachable: status === null ? "refused" : "yes",
+});
+
+const HEALTHY_ENDPOINTS = {
+  "design-center": answered(200, "**** design center OK ****"),
+  authentication: answered(200, '{"id":"authDB","name":"Auth DB (PostgreSQL)","status":"good","type":"authDB"}'),
+};
+
 /** Probe values of a node that is up. `postgres` only if requested. */
 export function upNode(role: string, postgres?: unknown): Record<string, unknown> {
   return {
@@ -122,6 +134,7 @@ export function upNode(role: string, postgres?: unknown): Record<string, unknown
     replaced: { programs: [], settings: [] },
     ...(role === "coordinator" ? {} : { ping: { status: 200, body: "OK", reachable: "yes" } }),
     ...(role === "engine" ? { receiver: { copy: [{ recovery: true, receiver: "streaming" }] } } : {}),
+    ...(role === "engine" ? HEALTHY_ENDPOINTS : {}),
     ...(postgres === undefined ? {} : { postgres }),
   };
 }
@@ -134,6 +147,7 @@ export function stoppedNode(role: string): Record<string, unknown> {
     processes: { visible: "all", processes: [], others: [] },
     ports: ports("closed"),
     ...(role === "coordinator" ? {} : { ping: { status: null, body: "", reachable: "refused" } }),
+    ...(role === "engine" ? { "design-center": answered(null), authentication: answered(null) } : {}),
     ...(role === "engine" ? { postgres: new Unseen("no member table in the output (exit 1)", "unknown") } : {}),
     ...(role === "engine" ? { receiver: new Unseen("connect ENOENT /tmp/.s.PGSQL.10520", "unknown") } : {}),
   };

@@ -39,11 +39,11 @@ function movingNow(run: Run, input: DecisionInput, node: string): Moving | null 
   const { standing, conditions, actions } = input.definition;
   const underway = isUnfinished(run, node) ? actions[run.issued.get(node)?.action ?? ""]?.underway : undefined;
   const names = new Set([underway, standing?.goingDown, standing?.goingUp].filter((name) => name !== undefined));
-  const evaluations = [...names].map((condition) => ({
-    condition,
-    says: conditions[condition]?.says ?? condition,
-    ...evaluateNode(run, input, node, condition, 0).verdict,
-  }));
+  const evaluations = [...names].map((condition) => {
+    const { verdict, movement } = evaluateNode(run, input, node, condition, 0);
+    const progress = verdict.holds === "yes" ? movement.progress : null;
+    return { condition, says: progress || (conditions[condition]?.says ?? condition), holds: verdict.holds };
+  });
   const unseen = evaluations.find(({ condition, holds }) => condition === underway && holds === "unknown");
   return (
     evaluations.find(({ holds }) => holds === "yes") ??

@@ -28,6 +28,8 @@ export interface Unseen {
   readonly forgiven: boolean;
   /** The host cannot be asked until somebody changes it or its configuration. Anything else may answer later. */
   readonly cannotAsk: boolean;
+  /** The probe has run recently enough, and had no result. */
+  readonly ended?: boolean;
 }
 
 /**
@@ -65,7 +67,7 @@ export function evaluateCondition(
   }
   if (failed) return { holds: "no", evidence: no.length > 0 ? no : [describeUnmet(condition)] };
   if (unknown.length > 0) return { holds: "unknown", evidence: [...new Set(unknown)] };
-  if (held === 0) return { holds: "unknown", evidence: [...new Set(forgiven)] };
+  if (held === 0) return { holds: "unknown", evidence: [...new Set([...forgiven, ...unasked])] };
   const forMs = holdFor(condition, scope);
   if (forMs === null) return { holds: "unknown", evidence: ["the time it must hold is unknown"] };
   return { holds: "yes", evidence: [...yes, ...unasked], unasked, same: fingerprint(condition, scope), forMs };
@@ -92,7 +94,10 @@ function withoutAnswer(
   if (clause.unknown === "pass" && why && missing.every((one) => one.cannotAsk || one.forgiven))
     return { is: "unasked", says: `not checked (${why.name}): ${why.reason}` };
   // Only a missing value is explained by a missing observation. Any other error is the reason itself.
-  return { is: "unknown", says: absent === undefined ? reason : (why?.reason ?? reason) };
+  const says = absent === undefined ? reason : (why?.reason ?? reason);
+  if (clause.unknown === "report" && missing.every((one) => one.ended))
+    return { is: "unasked", says: `not checked${why ? ` (${why.name})` : ""}: ${says}` };
+  return { is: "unknown", says };
 }
 
 /** Blockers come first: a service may have given up because of one. */

@@ -14,8 +14,9 @@ const clauseSchema = z.strictObject({
   /**
    * `pass`: where a host cannot be asked (it refuses the login, has no such program), the other clauses decide. For what not every site lets
    * Muster ask. A probe that may answer later, as after a timeout, is waited for.
+   * `report`: the other clauses decide whenever its probes have run and it is still unknown. For what not every version of a product has.
    */
-  unknown: z.literal("pass").optional(),
+  unknown: z.enum(["pass", "report"]).optional(),
   source: z.string().optional(),
 });
 

@@ -18,6 +18,7 @@ options:
   user: { type: user, default: atscale, decidedBy: host, why: "as root the scripts leave files that it cannot use" }
   designCenterPort: { type: port, default: 10500, why: "Design Center and its API" }
   enginePort: { type: port, default: 10502, why: "the engine's HTTP port, which answers /ping" }
+  authenticationPort: { type: port, default: 10503, why: "the authentication service, which answers /health" }
   scheme: { type: choice, of: [http, https], default: http, why: "https where atscale.yaml enables TLS" }
   tlsCa: { why: "CA of the engine's certificate; not set: the system's" }
   postgresPort: { type: port, default: 10520, why: "Postgres under Patroni" }
@@ -66,6 +67,8 @@ options:
 endpoints:
   scripts: { user: "{user}", login: true }
   engine: { http: "{scheme}://{address}:{enginePort}" }
+  design-center: { http: "{scheme}://{address}:{designCenterPort}" }
+  authentication: { http: "{scheme}://{address}:{authenticationPort}" }
 
 actions:
   stop: { endpoint: scripts, run: ["{root}/bin/atscale_stop"], goal: stopped, underway: stopping, source: S3-S6 }
@@ -166,6 +169,8 @@ probes:
   # Only the top levels; Postgres takes care of its own folders.
   owned: { owned: { under: ["{root}/log", "{root}/data"], user: "{user}" }, beats: false } # as config
   ping: { on: [engine, query-engine], endpoint: engine, path: /ping }
+  design-center: { on: [engine], endpoint: design-center, path: /ping }
+  authentication: { on: [engine], endpoint: authentication, path: /health }
   balancer: { on: [query-engine], when: balancer, run: ["{balancerProgram}", status, "{node}"], format: json }
   # The background writer stands for the many processes of Postgres.
   replaced:
@@ -186,6 +191,9 @@ probes:
 values:
   running: services.services.filter(s, s.state == "RUNNING")
   alive: '["RUNNING", "STARTING", "STOPPING", "BACKOFF", "UNKNOWN"]'
+  stoppingNames: services.services.filter(s, s.state == "STOPPING").map(s, s.name)
+  designCenterOk: design_center.status == 200 && design_center.body.contains("design center OK")
+  authenticationStatus: 'type(authentication.json) == map && has(authentication.json.status) ? authentication.json.status : ""'
   someStarting: services.services.exists(s, s.state in ["STARTING", "BACKOFF"])
   # Those that ran before the stop; all of them if Muster did not see that stop.
   expectedRun: >-
@@ -240,10 +248,23 @@ conditions:
         source: "patroni docs, pause; PostgreSQL docs, Shutting Down the Server"
     # Twice: during a single check, a leftover process may move from one probe's list to the other's.
     steady: { looks: 2, apart: 50ms }
+    lastError: &stop-hangs
+      let:
+        wait: >-
+          "Still stopping: " + @stoppingNames.join(", ") + ". It is safe to wait: look for the cause in " + option.root +
+          "/log on that host, then resume. "
+      cases:
+        - { when: size(@stoppingNames) == 0, then: '""' }
+        - when: '"database" in @stoppingNames'
+          then: '@wait + "Postgres may still be writing its last checkpoint or sending WAL: do not kill it or Patroni, and leave the host on"'
+      otherwise: >-
+        @wait + "If a service never ends, kill only its own process, which loses the work that it was doing. Do not kill supervisord, Patroni or Postgres"
 
   stopping:
     says: some service is stopping
     all: [{ that: 'services.supervisor == "up" && services.services.exists(s, s.state == "STOPPING")' }]
+    progress: '@stoppingNames.join(", ") + (size(@stoppingNames) == 1 ? " is" : " are") + " stopping"'
+    lastError: *stop-hangs
   starting:
     says: some service is starting or settling
     all:
@@ -262,6 +283,8 @@ conditions:
     byHand:
       services: every service that ran before the stop is RUNNING, each for at least 1 minute
       ping: OK
+      design-center: design center OK. If this installation has no such endpoint, continue
+      authentication: the status is good. If this installation has no such endpoint, continue
       receiver.copy: "recovery is false, or the receiver is streaming. If it refuses the login, continue"
       postgres: one Leader, running. This node is that Leader, or it is a Replica, running or streaming, with the same TL and a lag of at most {lagLimitMb} MB
     all:
@@ -286,6 +309,42 @@ conditions:
           "no OK from /ping" + (ping.status != null && option.scheme == "http" && ping.status >= 300 && ping.status <= 400
           ? " (HTTP " + string(int(ping.status)) + "): if the engine uses TLS, set the option scheme to https" : "")
         source: "the engine listens well after its service says RUNNING [inferred]"
+      - that:
+          cases:
+            - {
+                when: design_center.status == null,
+                then: 'unknown("Design Center does not listen on port " + string(option.designCenterPort))',
+              }
+            - { when: design_center.status >= 500, then: "false" }
+          otherwise: >-
+            @designCenterOk || unknown("Design Center gives an unrecognised answer to /ping (HTTP " + string(design_center.status) + ")")
+        on: [engine]
+        unknown: report
+        says: '"Design Center OK"'
+        else: '"Design Center answers /ping with HTTP " + string(design_center.status)'
+        source: &monitoring "AtScale docs, Service Endpoints for Monitoring"
+      - that:
+          cases:
+            - when: authentication.status == null
+              then: 'unknown("the authentication service does not listen on port " + string(option.authenticationPort))'
+            - { when: authentication.status >= 500 || @authenticationStatus == "bad", then: "false" }
+          otherwise: >-
+            @authenticationStatus == "good" ||
+            unknown("the authentication service gives an unrecognised answer to /health (HTTP " + string(authentication.status) + ")")
+        on: [engine]
+        unknown: report
+        says: '"authentication good"'
+        else: >-
+          "the authentication service " +
+          (@authenticationStatus == "bad" ? "reports the status bad" : "answers /health with HTTP " + string(authentication.status))
+        source: *monitoring
+      # An endpoint that was healthy before the stop is not missing from this installation, so its silence is waited out.
+      - that: "!has(baseline.designCenterPort) || baseline.designCenterPort != option.designCenterPort || design_center.status != null"
+        on: [engine]
+        else: '"Design Center does not listen on port " + string(option.designCenterPort) + ", where it answered before the stop"'
+      - that: "!has(baseline.authenticationPort) || baseline.authenticationPort != option.authenticationPort || authentication.status != null"
+        on: [engine]
+        else: '"the authentication service does not listen on port " + string(option.authenticationPort) + ", where it answered before the stop"'
       # Its copy of Postgres leads, or follows the leader closely.
       - that:
           cases:
@@ -353,7 +412,10 @@ conditions:
 
 standing: { up: up, stopped: stopped, goingUp: starting, goingDown: stopping }
 
-baseline: { services: "@running.map(s, s.name)" }
+baseline:
+  services: "@running.map(s, s.name)"
+  designCenterPort: '@designCenterOk ? option.designCenterPort : unknown("Design Center is not OK")'
+  authenticationPort: '@authenticationStatus == "good" ? option.authenticationPort : unknown("authentication is not good")'
 
 bindings:
   leader:

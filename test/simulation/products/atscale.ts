@@ -2,6 +2,7 @@
 
 import { cannotAsk, seen, unknown } from "../../../agent/probes/probe-answer.ts";
 import { beginWorld } from "../../../controller/simulator/products/atscale/world/begin.ts";
+import { answerRequest } from "../../../controller/simulator/products/atscale/world/endpoints.ts";
 import { faults, hasFault } from "../../../controller/simulator/products/atscale/world/faults.ts";
 import { askCopy } from "../../../controller/simulator/products/atscale/world/postgres.ts";
 import { aliveOn, hostOf, postgresOf } from "../../../controller/simulator/products/atscale/world/scene.ts";
@@ -11,6 +12,7 @@ import { summarize } from "../../../controller/simulator/products/atscale/world/
 import { postgresNodes } from "../../../controller/simulator/products/atscale/world/topology.ts";
 import { portsOf, processesOf } from "../../../controller/simulator/products/atscale/world/wanted.ts";
 import type { ProbeDefinition } from "../../../shared/definition/schema.ts";
+import { httpBody } from "../../../shared/state/http-body.ts";
 import type { Yield } from "../../../shared/state/observation.ts";
 import type { Dice } from "../kernel/dice.ts";
 import type { DataDisks } from "./model.ts";
@@ -36,12 +38,6 @@ const FOUR: Nodes = { ...THREE, e3: ["engine"] };
 export const FIVE: Nodes = { ...THREE, q1: ["query-engine"], q2: ["query-engine"] };
 const SIX: Nodes = { ...FIVE, q3: ["query-engine"] };
 
-const PINGS = {
-  closed: { status: null, body: "", reachable: "refused" },
-  cold: { status: 503, body: "starting", reachable: "yes" },
-  warm: { status: 200, body: "OK", reachable: "yes" },
-} as const;
-
 export class AtscaleHosts extends ModelHosts<World> implements DataDisks {
   readonly faults = [
     ...HOST_FAULTS,
@@ -55,7 +51,7 @@ export class AtscaleHosts extends ModelHosts<World> implements DataDisks {
       "store-down",
     ],
     ...["leader-moves", "stop-lingers", "postgres-stays", "stop-hangs", "extra-process", "slow-engine", "store-error"],
-    "garbage-output",
+    ...["garbage-output", "design-center-fails", "authentication-bad", "endpoints-missing"],
   ];
   readonly disks: DataDisks = this;
   onStart: DataDisks["onStart"] = () => undefined;
@@ -143,10 +139,18 @@ export class AtscaleHosts extends ModelHosts<World> implements DataDisks {
     return { text: services.map(({ logged = "" }) => logged).join(""), rotations: 0 };
   }
 
+  #request(node: string, url: string): Yield {
+    const { port, pathname } = new URL(this.expand(node, url));
+    const serves = portsOf(this.world, node).find((one) => one.port === Number(port))?.serves;
+    if (serves === undefined || serves === "sql") return seen({ status: null, ...httpBody(""), reachable: "refused" });
+    const { status, body } = answerRequest(this.world, node, serves, pathname);
+    return seen({ status, ...httpBody(body), reachable: "yes" });
+  }
+
   protected observe(node: string, probe: ProbeDefinition): Yield {
     const { world } = this;
     if ("tcp" in probe) return this.showPorts(node, probe.tcp, portsOf(world, node));
-    if ("http" in probe) return seen(PINGS[hostOf(world, node).ping]);
+    if ("http" in probe) return this.#request(node, typeof probe.http === "string" ? probe.http : probe.http.url);
     if ("file" in probe) return seen({ exists: true, sha256: "0".repeat(64) });
     if ("owned" in probe) return seen({ strangers: [] });
     if ("sql" in probe) {

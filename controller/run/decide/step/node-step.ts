@@ -101,6 +101,7 @@ function ahead(context: Context, step: Step & { is: "ahead" }): StepDecision {
             context,
             "deadline",
             `${node} has been starting or stopping without a command for ${waited(context)}: ${evidence}`,
+            findUnderwayAdvice(context),
           );
         const says = `${node} is already starting or stopping (${evidence}): waiting for it.`;
         return whileRestarting(context, ({ view }) => idle(view, says, [evaluation.probeRequest]));
@@ -165,6 +166,7 @@ function waitForCommand(context: Context, step: Step & { is: "open" }): StepDeci
       context,
       "deadline",
       `${phase.plan.action} is still running on ${node} after ${waited(context)}`,
+      findUnderwayAdvice(context),
     );
   const says = () => {
     const expectedMs = input.definition.actions[phase.plan.action]?.expected ?? 0;
@@ -173,6 +175,11 @@ function waitForCommand(context: Context, step: Step & { is: "open" }): StepDeci
     return `Running ${phase.plan.action} on ${node} for ${waited(context)}${past}${seenSoFar(context)}.`;
   };
   return continuePause(context) ?? whileRestarting(context, ({ view }) => idle(view, says));
+}
+
+/** The goal's own advice would not fit: it assumes that the command has ended. */
+function findUnderwayAdvice({ view: { definition }, phase }: Context): string | undefined {
+  return definition.conditions[definition.actions[phase.plan.action]?.underway ?? ""]?.lastError;
 }
 
 function seenSoFar({ run, view: input, phase, node }: Context): string {

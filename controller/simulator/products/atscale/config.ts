@@ -49,6 +49,7 @@ export function setupOf(config: FullWorldConfig, epochMs: number): Setup {
   const ports = {
     designCenter: portOf(config.options.designCenterPort, STANDARD_PORTS.designCenter),
     engine: portOf(config.options.enginePort, STANDARD_PORTS.engine),
+    authentication: portOf(config.options.authenticationPort, STANDARD_PORTS.authentication),
     postgres: portOf(config.options.postgresPort, STANDARD_PORTS.postgres),
   };
   return { cluster, seed, leader, start, layout, columns, replicaState, balancer, nodes, epochMs, ports };

@@ -6,7 +6,6 @@ import { createServer as createHttp } from "node:http";
 import { createServer, type Server, type Socket } from "node:net";
 import { join } from "node:path";
 import { keepHosts } from "../../hosts.ts";
-import { acceptingServer } from "../../ports.ts";
 import { type Begun, startWaiting } from "../../processes.ts";
 import { createStarter } from "../../shell.ts";
 import type { Machine, ProcessNews, Simulator } from "../../simulator.ts";
@@ -14,6 +13,7 @@ import { type FullWorldConfig, setupOf, type WorldConfig, worldSchema } from "./
 import { installCommand, keepFiles, prepareHosts } from "./host-files.ts";
 import { COMMANDS, installRoot, programPath, strangerHome, strangerPath } from "./paths.ts";
 import { beginWorld } from "./world/begin.ts";
+import { answerRequest, type HttpAnswer } from "./world/endpoints.ts";
 import { faults } from "./world/faults.ts";
 import { askCopy, type CopyAnswer } from "./world/postgres.ts";
 import { aliveOn } from "./world/scene.ts";
@@ -39,16 +39,10 @@ function machineOf(config: FullWorldConfig, world: () => World, news: ProcessNew
   const { dir } = config;
   const hosts = keepHosts<WantedProcess, WantedPort>(config, news, {
     start: (process) => startProgram(dir, process),
-    serve: ({ node, serves }) => {
-      switch (serves) {
-        case "ping":
-          return pingServer(() => world().hosts[node]?.ping === "warm");
-        case "sql":
-          return postgresPort(() => askCopy(world(), node));
-        case "accepts":
-          return acceptingServer();
-      }
-    },
+    serve: ({ node, serves }) =>
+      serves === "sql"
+        ? postgresPort(() => askCopy(world(), node))
+        : serveHttp((path) => answerRequest(world(), node, serves, path)),
   });
   const hostFiles = keepFiles(dir, (text) => process.stderr.write(`${text}\n`));
   const withoutStop = new Set<string>();
@@ -71,13 +65,11 @@ function placeStop(dir: string, node: string, missing: boolean, withoutStop: Set
   else installCommand(dir, node, "atscale_stop");
 }
 
-/** The engine's HTTP port: GET /ping returns a text containing OK once it is warm. */
-function pingServer(isWarm: () => boolean): Server {
+function serveHttp(answer: (path: string) => HttpAnswer): Server {
   return createHttp((request, response) => {
-    const known = request.method === "GET" && request.url === "/ping";
-    const status = known ? (isWarm() ? 200 : 503) : 404;
+    const { status, body } = answer(request.url ?? "");
     response.writeHead(status, { "content-type": "text/plain", connection: "close" });
-    response.end({ 200: "OK", 503: "starting", 404: "not found" }[status]);
+    response.end(body);
   });
 }
 

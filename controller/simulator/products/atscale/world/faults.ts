@@ -10,6 +10,11 @@ export const faults: Readonly<Record<string, string>> = {
   "flapping-service": "the node's key service comes and goes, with a new pid each time",
   "slow-engine": "the engine answers /ping with OK only 3 min after RUNNING",
   "cold-engine": "the engine that starts answers /ping without OK, until the fault is cleared",
+  "design-center-fails": "Design Center answers /ping with HTTP 503, until the fault is cleared",
+  "authentication-bad": "the authentication service reports the status bad, until the fault is cleared",
+  "endpoints-closed": "Design Center and the authentication service do not listen, until the fault is cleared",
+  "endpoints-missing":
+    "Design Center and the authentication service work, but answer their health checks with HTTP 404",
   "slow-start=": "the node's services take this many seconds longer to be RUNNING",
   "slow-stop=": "atscale_stop takes this many seconds longer",
   "volume-unmounted": "the data volume of the stopped node is not mounted, until the fault is cleared",

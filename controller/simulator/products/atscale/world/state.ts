@@ -27,10 +27,11 @@ export interface Setup extends AnySetup {
 export interface Ports {
   readonly designCenter: number;
   readonly engine: number;
+  readonly authentication: number;
   readonly postgres: number;
 }
 
-export const STANDARD_PORTS: Ports = { designCenter: 10500, engine: 10502, postgres: 10520 };
+export const STANDARD_PORTS: Ports = { designCenter: 10500, engine: 10502, authentication: 10503, postgres: 10520 };
 
 export interface World extends AnyWorld<Due> {
   readonly setup: Setup;

@@ -4,6 +4,7 @@
 import type { Wanted } from "../../../hosts.ts";
 import type { AnyPort } from "../../../ports.ts";
 import type { AnyProcess } from "../../../processes.ts";
+import type { Endpoint } from "./endpoints.ts";
 import { hasFault, isDead } from "./faults.ts";
 import { isRunning } from "./scene.ts";
 import { STANDARD_PORTS, type World } from "./state.ts";
@@ -32,9 +33,9 @@ export interface WantedFile {
   readonly foreign: boolean;
 }
 
-/** `ping` answers GET /ping with 200 when warm, 503 when cold; `sql` answers statements; `accepts` only accepts connections. */
+/** `sql` answers statements, and the others answer HTTP requests. */
 export interface WantedPort extends AnyPort {
-  readonly serves: "accepts" | "ping" | "sql";
+  readonly serves: Endpoint | "sql";
 }
 
 export function wanted(world: World): WantedWithFiles {
@@ -91,8 +92,11 @@ export function portsOf(world: World, node: string): WantedPort[] {
   const phase = host.postgres?.phase;
   const listens = world.setup.ports ?? STANDARD_PORTS;
   const ports: WantedPort[] = [];
-  if (host.supervisor === "up" && isRunning(world, node, "modeler"))
-    ports.push({ node, port: listens.designCenter, serves: "accepts" });
+  if (host.supervisor === "up" && isRunning(world, node, "modeler") && !hasFault(world, node, "endpoints-closed"))
+    ports.push(
+      { node, port: listens.designCenter, serves: "design-center" },
+      { node, port: listens.authentication, serves: "authentication" },
+    );
   if (host.ping !== "closed") ports.push({ node, port: listens.engine, serves: "ping" });
   if (phase === "running" || phase === "lingering") ports.push({ node, port: listens.postgres, serves: "sql" });
   return ports;

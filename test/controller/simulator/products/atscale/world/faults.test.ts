@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { answerRequest } from "../../../../../../controller/simulator/products/atscale/world/endpoints.ts";
 import { faults } from "../../../../../../controller/simulator/products/atscale/world/faults.ts";
 import { askCopy } from "../../../../../../controller/simulator/products/atscale/world/postgres.ts";
 import { isUp } from "../../../../../../controller/simulator/products/atscale/world/scene.ts";
@@ -65,6 +66,12 @@ const EFFECTS: Record<string, (virtual: VirtualWorld) => void> = {
     v.pass(60_000);
     expect(v.world.hosts.q1?.ping).toBe("warm");
   },
+  "e2:design-center-fails": (v) => expect(answerRequest(v.world, "e2", "design-center", "/ping").status).toBe(503),
+  "e2:authentication-bad": (v) =>
+    expect(answerRequest(v.world, "e2", "authentication", "/health").body).toContain('"status":"bad"'),
+  "e2:endpoints-missing": (v) => expect(answerRequest(v.world, "e2", "authentication", "/health").status).toBe(404),
+  "e2:endpoints-closed": (v) =>
+    expect(wanted(v.world).ports.flatMap(({ node, port }) => (node === "e2" ? port : []))).toEqual([10502, 10520]),
   "q1:start-fails": (v) => {
     stopWholly(v, "q1");
     expect(v.run("q1", "atscale_start")).toMatchObject({ exit: 1, err: expect.stringContaining("ERROR") });
