@@ -131,7 +131,7 @@ export function upNode(role: string, postgres?: unknown): Record<string, unknown
       others: [],
     },
     ports: ports("open"),
-    replaced: { programs: [], settings: [] },
+    replaced: { programs: [], settings: [], limits: [] },
     ...(role === "coordinator" ? {} : { ping: { status: 200, body: "OK", reachable: "yes" } }),
     ...(role === "engine" ? { receiver: { copy: [{ recovery: true, receiver: "streaming" }] } } : {}),
     ...(role === "engine" ? HEALTHY_ENDPOINTS : {}),

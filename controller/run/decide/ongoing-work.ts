@@ -83,6 +83,6 @@ function cutOff(
   const read = readExpression(run, input, node, limit.after, 0);
   if (read.known && typeof read.value !== "number") return { says: "", leftMs: null };
   if (!read.known || !own || !issued) return { says: `at its own limit ${limit.does}`, leftMs: null };
-  const leftMs = Math.max(0, Number(read.value) * 1000 - (wallMs - issued.atMs) * input.speed);
+  const leftMs = Math.max(0, (Number(read.value) * 1000) / input.speed - (wallMs - issued.atMs));
   return { says: `${leftMs === 0 ? "any moment now" : `in ${inOneUnit(leftMs, Math.floor)}`} ${limit.does}`, leftMs };
 }

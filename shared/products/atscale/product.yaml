@@ -205,6 +205,10 @@ values:
     row.timeline != null && postgres.members.exists(m, m.role in ["leader", "standby_leader"] && m.timeline == row.timeline)
   unelected: >-
     row.state in ["running", "in archive recovery"] && !postgres.members.exists(m, m.role in ["leader", "standby_leader"])
+  # Patroni starts nothing while Consul has no leader. Tools such as pg_basebackup and pg_rewind show that it is at work.
+  patroniWaits: >-
+    @running.exists(s, s.name == "database") && ports.ports.exists(p, p.port == option.postgresPort && p.state == "closed") &&
+    !processes.processes.exists(p, p.name in ["postgres", "postmaster"] || p.name.startsWith("pg"))
   patronictl: 'option.root + "/" + option.patronictl + " -c " + option.root + "/" + option.patroniConfig'
   noRoleShown: unknown("supervisord does not answer, and only a started node shows its services")
   hasEngine: services.services.exists(s, s.name == "engine")
@@ -248,7 +252,16 @@ conditions:
         source: "patroni docs, pause; PostgreSQL docs, Shutting Down the Server"
     # Twice: during a single check, a leftover process may move from one probe's list to the other's.
     steady: { looks: 2, apart: 50ms }
-    lastError: &stop-hangs
+    # It reads no services, because a supervisor that is shutting down lists none.
+    lastError: >-
+      size(processes.processes) == 0 ? "" : "It is safe to wait: look for the cause in " + option.root +
+      "/log on that host, then resume. Leave the host on, and do not use kill -9 on supervisord, Patroni or Postgres"
+
+  stopping:
+    says: some service is stopping
+    all: [{ that: 'services.supervisor == "up" && services.services.exists(s, s.state == "STOPPING")' }]
+    progress: '@stoppingNames.join(", ") + (size(@stoppingNames) == 1 ? " is" : " are") + " stopping"'
+    lastError:
       let:
         wait: >-
           "Still stopping: " + @stoppingNames.join(", ") + ". It is safe to wait: look for the cause in " + option.root +
@@ -259,12 +272,6 @@ conditions:
           then: '@wait + "Postgres may still be writing its last checkpoint or sending WAL: do not kill it or Patroni, and leave the host on"'
       otherwise: >-
         @wait + "If a service never ends, kill only its own process, which loses the work that it was doing. Do not kill supervisord, Patroni or Postgres"
-
-  stopping:
-    says: some service is stopping
-    all: [{ that: 'services.supervisor == "up" && services.services.exists(s, s.state == "STOPPING")' }]
-    progress: '@stoppingNames.join(", ") + (size(@stoppingNames) == 1 ? " is" : " are") + " stopping"'
-    lastError: *stop-hangs
   starting:
     says: some service is starting or settling
     all:
@@ -339,10 +346,10 @@ conditions:
           (@authenticationStatus == "bad" ? "reports the status bad" : "answers /health with HTTP " + string(authentication.status))
         source: *monitoring
       # An endpoint that was healthy before the stop is not missing from this installation, so its silence is waited out.
-      - that: "!has(baseline.designCenterPort) || baseline.designCenterPort != option.designCenterPort || design_center.status != null"
+      - that: "!has(baseline.design) || baseline.design != option.designCenterPort || design_center.status != null"
         on: [engine]
         else: '"Design Center does not listen on port " + string(option.designCenterPort) + ", where it answered before the stop"'
-      - that: "!has(baseline.authenticationPort) || baseline.authenticationPort != option.authenticationPort || authentication.status != null"
+      - that: "!has(baseline.authentication) || baseline.authentication != option.authenticationPort || authentication.status != null"
         on: [engine]
         else: '"the authentication service does not listen on port " + string(option.authenticationPort) + ", where it answered before the stop"'
       # Its copy of Postgres leads, or follows the leader closely.
@@ -384,9 +391,16 @@ conditions:
     # The minute of uptime shows that it is stable.
     steady: { looks: 2, apart: 50ms, same: "@running.map(s, s.pid)" }
     # Patroni never promotes a replica by itself that may lack commits. One whose lag still falls is waited for.
-    stalls: { after: "{electionWithin}", while: "@unelected", same: row.lagMb }
+    stalls: { after: "{electionWithin}", while: "@patroniWaits || @unelected", same: row.lagMb }
     lastError:
+      let:
+        # Consul takes the vote from a server that fails or leaves, so the nodes that start first may be no majority.
+        cause: >-
+          "Patroni runs, and Postgres does not. If the logs keep saying \"No cluster leader\", Consul may need the vote of a stopped node. "
+        remedy: >-
+          "Do not run atscale_start there, because its copy could take the lead: run Consul alone there until every server votes, end it, and resume (muster docs atscale)"
       cases:
+        - { when: "@patroniWaits", then: "@cause + @remedy" }
         - { when: "!@unelected", then: '""' }
         - { when: postgres.paused, then: '"Patroni elects no leader in maintenance mode: " + @patronictl + " resume"' }
       otherwise: >-
@@ -414,8 +428,9 @@ standing: { up: up, stopped: stopped, goingUp: starting, goingDown: stopping }
 
 baseline:
   services: "@running.map(s, s.name)"
-  designCenterPort: '@designCenterOk ? option.designCenterPort : unknown("Design Center is not OK")'
-  authenticationPort: '@authenticationStatus == "good" ? option.authenticationPort : unknown("authentication is not good")'
+  # The ports on which Design Center and the authentication service were healthy.
+  design: '@designCenterOk ? option.designCenterPort : unknown("Design Center is not OK")'
+  authentication: '@authenticationStatus == "good" ? option.authenticationPort : unknown("authentication is not good")'
 
 bindings:
   leader:
@@ -603,7 +618,7 @@ procedures:
         on: { roles: [coordinator] }
         do: start
         within: 10m
-        why: "membership first; its store has no majority yet, so cluster state is not checked"
+        why: "membership first; Consul may have no majority yet, so cluster state is not checked"
         source: S7
       - phase: Leader
         on: { roles: [engine, database], is: leader }

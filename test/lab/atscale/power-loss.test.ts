@@ -8,7 +8,7 @@ import { until } from "../until.ts";
 import { ADMIN, CLUSTER, HOSTS, ROLES } from "./hosts.ts";
 import { muster } from "./muster.ts";
 import { untilItRests } from "./run.ts";
-import { missingRows } from "./seen.ts";
+import { countWrites } from "./seen.ts";
 import { restore, sharedCluster } from "./shared-cluster.ts";
 import { answersAs, commandsSince, switchover } from "./vendor.ts";
 
@@ -19,7 +19,7 @@ beforeEach(() => restore(hosts), 10 * MINUTE);
 
 test("the plan and its advice follow the disks, and no acknowledged row is lost", {
   timeout: 15 * MINUTE,
-}, async () => {
+}, async ({ task }) => {
   await hosts.crash(ADMIN);
   await switchover(hosts, "at-eng1", "at-eng2");
   await until("at-eng2 leads and at-eng1 follows", 2 * MINUTE, async () => {
@@ -45,5 +45,5 @@ test("the plan and its advice follow the disks, and no acknowledged row is lost"
   expect((await untilItRests(hosts, 12 * MINUTE)).state).toBe("done");
   const engines = (await commandsSince(hosts, began)).filter(({ host }) => ROLES[host] === "engine");
   expect(engines.map(({ host }) => host)).toEqual(["at-eng2", "at-eng1"]);
-  expect(await missingRows(hosts)).toEqual([]);
+  expect((await countWrites(hosts, task)).missing).toBe(0);
 });

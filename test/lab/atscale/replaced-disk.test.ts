@@ -4,9 +4,11 @@
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { Finished } from "../hosts.ts";
 import { until } from "../until.ts";
+import { lendVote } from "./consul.ts";
 import { ACKNOWLEDGED } from "./first-start.ts";
 import { CLIENT, CLUSTER, ENGINES, type Engine, qualified, ROLES } from "./hosts.ts";
 import { muster } from "./muster.ts";
+import { currentRun } from "./run.ts";
 import { restore, sharedCluster } from "./shared-cluster.ts";
 import { asAtScale, commandsSince } from "./vendor.ts";
 
@@ -24,9 +26,9 @@ function query(engine: Engine, sql: string): Promise<Finished> {
 }
 
 /** What Muster printed, without its line breaks. */
-async function runMuster(line: string, exit: number): Promise<string> {
+async function runMuster(line: string, ...exits: number[]): Promise<string> {
   const { exitCode, stdout, stderr } = await muster(hosts, line, 12 * MINUTE);
-  expect(exitCode, `muster ${line}\n${stdout}\n${stderr}`).toBe(exit);
+  expect(exits, `muster ${line}\n${stdout}\n${stderr}`).toContain(exitCode);
   return `${stdout} ${stderr}`.replaceAll(/\s+/g, " ");
 }
 
@@ -80,8 +82,15 @@ test.each([
     const advice = /use (--leader [\w-]+)/.exec(await expectRefusal("cannot be read"))?.[1];
     expect(await commandsSince(hosts, stopped)).toEqual([]);
 
-    const said = await runMuster(`start ${CLUSTER} --yes ${advice}`, lags ? 5 : 0);
+    let said = await runMuster(`start ${CLUSTER} --yes ${advice}`, 0, 5);
     expect(said).toContain("The last writes are lost");
+    // Whether Consul took the replica's vote away before the leader stopped is a matter of seconds.
+    if (said.includes("run Consul alone")) {
+      await lendVote(hosts, "at-eng1");
+      await runMuster(`resume ${CLUSTER}`, 0);
+      said = await runMuster(`watch ${CLUSTER}`, 0, 5);
+    }
+    expect((await currentRun(hosts)).state, said).toBe(lags ? "paused" : "done");
     if (lags) {
       const failover = /\S+patronictl -c \S+ failover .*? --force/.exec(said)?.[0] ?? "false";
       expect((await asAtScale(hosts, "at-eng2", failover)).exitCode, said).toBe(0);

@@ -2,6 +2,7 @@
  * The state of databases and hosts, determined without Muster.
  */
 import type { Hosts } from "../hosts.ts";
+import { until } from "../until.ts";
 import { ACKNOWLEDGED } from "./first-start.ts";
 import { CLIENT, ENGINES, HOSTS, type Host, qualified } from "./hosts.ts";
 
@@ -28,7 +29,21 @@ export async function missingRows(hosts: Hosts): Promise<string[]> {
   // Read the acknowledged rows first: rows written meanwhile are then only in the table.
   const promised = await acknowledged(hosts);
   const there = new Set((await hosts.run(CLIENT, ["psql", LEADER, "-Atc", "select id from rows"])).split("\n"));
-  return promised.map(({ row }) => row).filter((row) => !there.has(row));
+  // A later row can take the id of a lost one, so each id in the table accounts for one acknowledgement only.
+  return promised.map(({ row }) => row).filter((row) => !there.delete(row));
+}
+
+/** Waits for one more write, and records the figures for the lab's report. */
+export async function countWrites(
+  hosts: Hosts,
+  task: { readonly meta: object },
+): Promise<{ acknowledged: number; missing: number }> {
+  const since = Date.now() / 1000;
+  await until("a write is acknowledged", 60_000, async () => (await acknowledged(hosts)).some(({ at }) => at > since));
+  const writes = { acknowledged: (await acknowledged(hosts)).length, missing: (await missingRows(hosts)).length };
+  Object.assign(task.meta, { writes });
+  console.log(`${writes.acknowledged} writes acknowledged, ${writes.missing} missing`);
+  return writes;
 }
 
 export async function runsPostgres(hosts: Hosts, host: Host): Promise<boolean> {

@@ -3,6 +3,7 @@
  */
 import { type Hosts, hostsAt, type Place } from "../hosts.ts";
 import { until } from "../until.ts";
+import { awaitVoters } from "./consul.ts";
 import { ADMIN, CLUSTER, HOSTS } from "./hosts.ts";
 import { clusterSeen, muster } from "./muster.ts";
 import { maintenance, start, untilLedBy } from "./vendor.ts";
@@ -25,6 +26,7 @@ export async function restore(hosts: Hosts): Promise<void> {
   await hosts.run(ADMIN, ["systemctl", "start", "muster-nats", "muster-controller"]);
   await muster(hosts, `abort ${CLUSTER}`);
   await start(hosts, ...HOSTS);
+  await awaitVoters(hosts, "at-coord", ["at-coord", "at-eng1", "at-eng2"]);
   await maintenance(hosts, "at-eng1", "off");
   await untilLedBy(hosts, "at-eng1");
   await until("Muster sees who leads", SEEN_WITHIN_MS, async () => {

@@ -2,9 +2,11 @@
  * Decides one node's step in a phase: probe, act only if the goal is not met, wait for the command, verify with new
  * observations.
  */
+
 import { timeMs } from "../../../../shared/definition/duration.ts";
 import { formatDuration } from "../../../../shared/duration-text.ts";
 import { memoizeLast } from "../../../../shared/memoize-last.ts";
+import { nameCommandPlace } from "../../../../shared/text.ts";
 import { goalOf as goalOfPart, spokenState } from "../../../plan/node-states.ts";
 import { ROLL_CALL_ACTION } from "../../../plan/roll-call.ts";
 import { copyAlways, type EditMap } from "../../edit-maps.ts";
@@ -155,6 +157,7 @@ function issuing(context: Context, step: Step & { is: "ahead" }): StepDecision {
 
 function waitForCommand(context: Context, step: Step & { is: "open" }): StepDecision {
   const { view: input, phase, node } = context;
+  const place = nameCommandPlace({ node, command: step.command });
   if (overdue(context) && context.run.open.get(step.command)?.boot !== undefined)
     return pausing(
       context,
@@ -165,14 +168,14 @@ function waitForCommand(context: Context, step: Step & { is: "open" }): StepDeci
     return pausingWithError(
       context,
       "deadline",
-      `${phase.plan.action} is still running on ${node} after ${waited(context)}`,
+      `${phase.plan.action} is still running on ${place} after ${waited(context)}`,
       findUnderwayAdvice(context),
     );
   const says = () => {
     const expectedMs = input.definition.actions[phase.plan.action]?.expected ?? 0;
     const isPast = expectedMs > 0 && waitedOf(context) > expectedMs;
-    const past = isPast ? `, longer than the expected ${formatDuration(expectedMs)}` : "";
-    return `Running ${phase.plan.action} on ${node} for ${waited(context)}${past}${seenSoFar(context)}.`;
+    const past = isPast ? `, longer than the expected ${formatDuration(Math.ceil(expectedMs / input.speed))}` : "";
+    return `Running ${phase.plan.action} on ${place} for ${waited(context)}${past}${seenSoFar(context)}.`;
   };
   return continuePause(context) ?? whileRestarting(context, ({ view }) => idle(view, says));
 }
@@ -340,11 +343,11 @@ const siblings = memoizeLast(({ plan, steps }: RunPhase): readonly string[] => {
 
 function waiting(context: Context, evaluation: NodeEvaluation): string {
   const { view: input, node } = context;
-  const age = evaluation.ageMs === null ? "" : ` (checked ${Math.round(evaluation.ageMs / 1000)} s ago)`;
+  const age = evaluation.ageMs === null ? "" : ` (checked ${Math.round(evaluation.ageMs / input.speed / 1000)} s ago)`;
   const steady = input.timers.steady.get(node);
   const need = evaluation.condition.steady;
   if (steady)
-    return `${node} is in the target state (${steady.observations} of ${need.looks} checks${need.for > 0 ? `, must hold for ${formatDuration(need.for)}` : ""}).`;
+    return `${node} is in the target state (${steady.observations} of ${need.looks} checks${need.for > 0 ? `, must hold for ${formatDuration(Math.ceil(need.for / input.speed))}` : ""}).`;
   const { progress } = evaluation.movement;
   const seen = [progress ?? "", truncateEvidence(evaluation.verdict.evidence)].filter((part) => part !== "").join("; ");
   return `Waiting for ${goalOf(context, "to be")}: ${seen}${age}.`;

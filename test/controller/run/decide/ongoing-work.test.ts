@@ -96,7 +96,7 @@ test("a node whose agent became silent does not count as idle", async () => {
   ]);
 });
 
-test("in a rehearsal the remaining time is that of the hosts, which run faster than the wall clock", async () => {
+test("in a rehearsal the remaining time is real time, in which the hosts reach their limit sooner", async () => {
   const scene = await quiescing(["f-1:query-holds"]);
   await scene.fleet.ask({ do: "pause", who: "test" });
   await scene.fleet.pass(10_000);
@@ -105,6 +105,6 @@ test("in a rehearsal the remaining time is that of the hosts, which run faster t
   const left = (speed: number, afterMs: number) =>
     runView({ run, sentence, definition: ocient, speed }, view, { now: clock.now(), wallMs: issuedMs + afterMs }).pause
       ?.goingOn?.[0]?.leftMs;
-  expect(left(60, 2_000)).toBe(left(1, 120_000));
-  expect(left(60, 2_000)).toBe(LIMIT_MS - 120_000);
+  expect(left(1, 120_000)).toBe(LIMIT_MS - 120_000);
+  expect(left(60, 2_000)).toBe(LIMIT_MS / 60 - 2_000);
 });

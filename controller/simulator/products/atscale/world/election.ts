@@ -2,10 +2,11 @@
  * Patroni's leader election: the most advanced running copy takes the leader key, and holds it while it runs and the store answers.
  */
 import { asOf, lagOf, newerCopyThan } from "./copies.ts";
-import { clusterHasFault, hasFault, isDead, isPaused } from "./faults.ts";
+import { clusterHasFault, isDead, isPaused } from "./faults.ts";
 import { harm, isRunning, postgresOf, type Scene, schedule } from "./scene.ts";
 import type { World } from "./state.ts";
 import {
+  AUTOPILOT_MS,
   ELECTION_MS,
   MAX_LAG_ON_FAILOVER_MB,
   POSTGRES_STARTS_MS,
@@ -13,7 +14,8 @@ import {
   SWITCHOVER_BLINK_MS,
   TTL_MS,
 } from "./timings.ts";
-import { nodesWith, postgresNodes } from "./topology.ts";
+import { postgresNodes } from "./topology.ts";
+import { hasMajority, listServers, reachesStore, trackVoters } from "./voters.ts";
 
 /** Promotes the best candidate if it is time, else schedules another try. Can be called at any time. */
 export function considerElection(scene: Scene): void {
@@ -99,6 +101,8 @@ export function leaderKeyExpires(scene: Scene): void {
 /** Call this whenever a voter came or went. */
 export function votersChanged(scene: Scene): void {
   const { world } = scene;
+  trackVoters(world);
+  if (world.store.voters) schedule(scene, AUTOPILOT_MS, { kind: "voters-reviewed" });
   const has = hasQuorum(world);
   if (!has && world.store.quorumLostMs === null) {
     world.store.quorumLostMs = world.nowMs;
@@ -121,23 +125,14 @@ export function startSoon(scene: Scene, node: string): void {
 }
 
 /**
- * Whether Consul answers. Its assumed voters are the coordinator and every node with Postgres or the engine role, as declared [inferred:
- * the vendor's pages do not say where its servers run].  Two voters are necessary and sufficient. With one or two engines, that is the
- * true majority of the two or three voters. With more engines, or with Postgres on its own hosts, a true majority would make the vendor's
- * own order impossible: after the coordinator it starts the leader alone and verifies it, and during a stop the leader's roles are read
- * while only these two are left. So such clusters cannot have a voter on each node; which nodes they leave out is unknown, and does not
- * matter for the order.
+ * Whether Consul answers. The vendor does not say where its servers run, or whether its voters change. While they are fixed, two servers
+ * are taken to be enough: the vendor's own order starts and verifies the leader while only the coordinator runs beside it.
  */
 export function hasQuorum(world: World): boolean {
-  const voters = new Set([...nodesWith(world, "coordinator", "engine"), ...postgresNodes(world)]);
-  const up = [...voters].filter((node) => reachesStore(world, node));
-  return up.length >= Math.min(ENOUGH_VOTERS, Math.floor(voters.size / 2) + 1);
+  if (world.store.voters) return hasMajority(world, world.store.voters);
+  const servers = listServers(world);
+  return servers.filter((node) => reachesStore(world, node)).length >= Math.min(ENOUGH_VOTERS, servers.length);
 }
 
 /** The coordinator and the leading engine. */
 const ENOUGH_VOTERS = 2;
-
-/** Whether the node's own part of Consul runs; without it, Patroni and its tools there reach nothing. */
-export function reachesStore(world: World, node: string): boolean {
-  return isRunning(world, node, "service_registry") && !hasFault(world, node, "store-down");
-}

@@ -31,12 +31,16 @@ export const faults: Readonly<Record<string, string>> = {
   "leader-moves": "Postgres switches over to a healthy replica at once (the node named does not matter)",
   "leader-moves-after-stop=": "the same, right after the Nth atscale_stop that ended well",
   "replica-lag=": "the node's replica is this many MB behind",
-  "lag-falls=": "the node's replica-lag has fallen by this many MB a minute since the world began",
+  "lag-falls=": "the node's replica-lag has fallen by this many MB a minute since the rehearsal began",
   "lag-unknown": "the node's replica has no known lag",
   paused:
     "Patroni is in maintenance mode (the whole cluster): a stop leaves Postgres running, a start does not start it, nobody is promoted",
   "paused-after-stop=": "the same, from the moment the Nth atscale_stop ends well",
   "store-down": "the node's part of Consul is down: postgres_nodes hangs there, and the node has no vote",
+  "consul-drops-voters":
+    "Consul takes the vote from servers that are down (the whole cluster), so a start needs the last two. Clearing it restores the votes",
+  "consul-leaves":
+    "the same, and the node's Consul server gives up its vote when it is stopped, unless it is the last voter",
   "store-error": "postgres_nodes exits 1 with a traceback",
   "supervisor-denied": "status prints that permission is denied and exits 4",
   "garbage-output": "status and listing print invalid UTF-8 and colours",
@@ -60,9 +64,7 @@ export const faults: Readonly<Record<string, string>> = {
   "root-owned":
     "log/engine.log belongs to user 65534, not to the owner of the install root (only where the simulator runs as root: " +
     "root's own files are the usual ones there; else it says that it cannot, and nothing changes)",
-  "dead-host":
-    "power loss: the node's processes are gone, its commands never answer, its row stays listed for the ttl (30 s); its ports " +
-    "refuse, since loopback cannot fall silent, and its agent is for the test to kill. Cleared, the host is back with nothing started",
+  "dead-host": "the host loses its power, and nothing answers there. Once cleared, the host boots and starts nothing",
   "disk-full":
     'atscale_stop exits 1 half-way, "No space left on device"; the engine\'s process and Postgres outlive it until a stop ends well',
 };

@@ -31,7 +31,7 @@ export function inject(scene: Scene, fault: Fault): void {
   if (fault.name.startsWith("volume-"))
     for (const node of nodesOf(scene.world, fault)) damageVolume(scene.world, node, fault);
   if (fault.name === "no-leader") dropLeader(scene.world);
-  if (fault.name === "store-down") votersChanged(scene);
+  if (fault.name === "store-down" || fault.name.startsWith("consul-")) votersChanged(scene);
   if (fault.name === "flapping-service") for (const node of nodesOf(scene.world, fault)) flapNow(scene, node);
 }
 

@@ -3,7 +3,7 @@
  */
 import { chance } from "../../../world/chance.ts";
 import { lagOf, walOf } from "./copies.ts";
-import { hasQuorum, reachesStore } from "./election.ts";
+import { hasQuorum } from "./election.ts";
 import { clusterHasFault, faultOf, hasFault, isPaused } from "./faults.ts";
 import { printLsn, pythonDate, systemIdShownBy } from "./formats.ts";
 import { endCall, postgresOf, type Scene, say, schedule } from "./scene.ts";
@@ -11,6 +11,7 @@ import { type Call, STANDARD_PORTS, type World } from "./state.ts";
 import { GARBAGE } from "./status.ts";
 import { LISTING_FAILS_MS, STORE_RETRY_MS, STORE_RETRY_ROUNDS } from "./timings.ts";
 import { postgresNodes } from "./topology.ts";
+import { reachesStore } from "./voters.ts";
 
 export function answerListing(scene: Scene, call: Call): void {
   const { world } = scene;

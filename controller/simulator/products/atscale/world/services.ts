@@ -18,6 +18,7 @@ import {
   START_RETRIES,
 } from "./timings.ts";
 import { keyServiceOf } from "./topology.ts";
+import { leaveVoters } from "./voters.ts";
 
 type DueOf<K extends Due["kind"]> = Extract<Due, { kind: K }>;
 
@@ -98,6 +99,7 @@ export function serviceStopping(scene: Scene, node: string, name: string): void 
   const host = hostOf(scene.world, node);
   const service = host.services[name];
   if (!service) return;
+  if (name === "service_registry") leaveVoters(scene.world, node);
   enter(scene, service, "STOPPING", "");
   if (name === "engine") host.ping = "closed";
 }

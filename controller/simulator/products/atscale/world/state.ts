@@ -103,6 +103,8 @@ interface Store {
   ledSinceMs: number;
   timeline: number;
   readonly systemId: string;
+  /** The servers that have a vote, on a site where that changes. */
+  voters?: readonly string[] | null;
   /** When the voters lost their majority; null while they have it. */
   quorumLostMs: number | null;
   /** The last leader lost its power or its data: it is no fault of the order if another copy leads next. */
@@ -118,7 +120,7 @@ export type Due =
   | Timed<"ping-opens" | "ping-warms", { node: string; life: number; run: number }>
   | Timed<"stop-next" | "postgres-up" | "postgres-gone" | "leftover-gone", { node: string; life: number }>
   | Timed<"row-back", { node: string }>
-  | Timed<"election" | "leader-key-expires">
+  | Timed<"election" | "voters-reviewed" | "leader-key-expires">
   | Timed<"service-controlled" | "balanced" | "answer", { call: string }>
   | Timed<"retry-line", { call: string; round: number }>
   | CallEnds;

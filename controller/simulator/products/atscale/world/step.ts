@@ -17,6 +17,7 @@ import { hostOf, postgresOf, type Scene } from "./scene.ts";
 import { pingTurns, serviceExits, serviceSettles, serviceSpawns } from "./services.ts";
 import type { Call, Due, World } from "./state.ts";
 import { stopNext } from "./stop.ts";
+import { reviewVoters } from "./voters.ts";
 
 export const step = stepBy<World, Due>({
   scheduled: {
@@ -41,6 +42,7 @@ export const step = stepBy<World, Due>({
     },
     election: considerElection,
     "leader-key-expires": leaderKeyExpires,
+    "voters-reviewed": ({ world }) => reviewVoters(world),
     balanced,
     "retry-line": retryLine,
     "service-controlled": withCall(controlServices),

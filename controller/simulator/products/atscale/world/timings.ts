@@ -54,6 +54,8 @@ export const LINGERS_LONG_MS = 60_000;
 export const POSTGRES_STARTS_MS = 2_000;
 /** Patroni's ttl: the entry of a silent member and the leader key expire after this. */
 export const TTL_MS = 30_000;
+/** Until Consul has taken the vote from a failed server, or given it to one that has returned. */
+export const AUTOPILOT_MS = 15_000;
 /** An up-to-date copy takes the leader key this soon. Measured: 1.4 s after the old leader began to stop. */
 export const ELECTION_MS = 2_000;
 /** A stale copy waits for the ttl before it leads. */

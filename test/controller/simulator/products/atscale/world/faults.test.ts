@@ -72,6 +72,17 @@ const EFFECTS: Record<string, (virtual: VirtualWorld) => void> = {
   "e2:endpoints-missing": (v) => expect(answerRequest(v.world, "e2", "authentication", "/health").status).toBe(404),
   "e2:endpoints-closed": (v) =>
     expect(wanted(v.world).ports.flatMap(({ node, port }) => (node === "e2" ? port : []))).toEqual([10502, 10520]),
+  "*:consul-leaves": (v) => {
+    stopWholly(v, "q1", "q2", "e2", "e1", "c1");
+    expect(v.world.store.voters).toEqual(["c1"]);
+    startWholly(v, "c1", "e1", "e2");
+    expect(v.world.store).toMatchObject({ leader: "e1", voters: ["c1", "e1", "e2"] });
+  },
+  "*:consul-drops-voters": (v) => {
+    stopWholly(v, "q1", "q2", "e2", "e1", "c1");
+    startWholly(v, "c1", "e2");
+    expect(v.world.store).toMatchObject({ leader: null, voters: ["c1", "e1"] });
+  },
   "q1:start-fails": (v) => {
     stopWholly(v, "q1");
     expect(v.run("q1", "atscale_start")).toMatchObject({ exit: 1, err: expect.stringContaining("ERROR") });
