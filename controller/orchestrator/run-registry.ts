@@ -3,6 +3,7 @@
  * ended is read from its log when somebody asks.
  */
 
+import { suggestCluster } from "../../shared/cluster/suggest-cluster.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { LIMITS } from "../../shared/limits.ts";
@@ -107,7 +108,9 @@ export class RunRegistry {
     const known = open ?? (executors.lastEnded?.id === id ? executors.lastEnded : null);
     const run = known ?? (this.clusterOf(id) === null ? null : await this.#readRun(id));
     if (run) return this.#record(run);
-    const hint = clusters.known.has(name) ? `${name} has no runs yet` : `there is no run or cluster "${name}"`;
+    const hint = clusters.known.has(name)
+      ? `${name} has no runs yet`
+      : `there is no run or cluster "${name}"${suggestCluster(name, clusters.all())}`;
     throw new MusterError("not-found", hint);
   }
 
@@ -163,7 +166,7 @@ export class RunRegistry {
     const definition = executor?.definition ?? held.find(product, run.digest) ?? definitions.get(product);
     if (!definition) throw new MusterError("unknown-product", `${product} of run ${run.id} is not installed here`);
     const sentence = executor?.sentence ?? (run.life.is === "ended" ? run.life.verdict : this.#drivenElsewhere(run));
-    return { run: executor?.run ?? run, sentence, definition, speed };
+    return { run: executor?.run ?? run, sentence, definition, speed, movedAt: executor?.movedAt };
   }
 
   #drivenElsewhere({ id }: Run): string {

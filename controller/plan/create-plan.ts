@@ -23,11 +23,13 @@ import { procedureOf, renameOwnProcedure } from "./drain/roll-halves.ts";
 import { listFoundOptions, withFound } from "./found-options.ts";
 import { type ClusterSnapshot, evaluateState, goalOf, nodeStateNow } from "./node-states.ts";
 import { explainChoice, recordVersions } from "./pending-restart.ts";
+import { addGivenValues } from "./phases/given-values.ts";
 import { buildPhases, knownOrder, partsOf, warnOfUnchecked } from "./phases/phases.ts";
 import { selectFirstSteps } from "./phases/rolling-phases.ts";
 import type { Facts, Part, Plan, PlannedNode, PlannedPhase, PlanRequest, Refusal } from "./plan-types.ts";
 import { planProxySteps } from "./proxies/proxy-steps.ts";
 import { probesOf } from "./required-probes.ts";
+import { recordLimits } from "./server-limits.ts";
 
 export function plan(request: PlanRequest): Plan {
   const { cluster, definition, verb, options } = request;
@@ -51,7 +53,8 @@ export function plan(request: PlanRequest): Plan {
   const bound = resolveBindings(request, snapshot, staysStopped(request, snapshot) ? [] : parts);
   const allPhases = parts.flatMap((part, index) => buildPhases(snapshot, request, part, bound.boundNodes, index === 0));
   const { phases: ordered, notes } = knownOrder(definition, verb, allPhases, bound.boundNodes);
-  const { phases, ...proxied } = planProxySteps(request, ordered, Object.values(bound.bindings)[0]?.node);
+  const leader = Object.values(bound.bindings)[0]?.node;
+  const { phases, ...proxied } = planProxySteps(request, addGivenValues(snapshot, request, ordered, leader), leader);
   const checked = judgeChecks({ request, snapshot, boundNodes: bound.boundNodes }, nodes, allPhases);
   const all = [
     ...(procedure === undefined ? [unknownVerb(request)] : []),
@@ -93,6 +96,7 @@ export function plan(request: PlanRequest): Plan {
     without: options.without,
     ...(drained.length > 0 ? { drained } : {}),
     ...recordVersions(snapshot, request),
+    ...recordLimits(snapshot, request, phases),
     ...(Object.keys(found).length > 0 && { found }),
     ...(proxied.proxies.length > 0 && { proxies: proxied.proxies }),
     overridden,

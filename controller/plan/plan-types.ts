@@ -6,6 +6,7 @@ import type { Cluster } from "../../shared/cluster/cluster.ts";
 import { type PhaseKind, phaseKind } from "../../shared/definition/procedures.ts";
 import type { Definition, HeldDefinition, SelectorDefinition } from "../../shared/definition/schema.ts";
 import type { OptionValues, RebootPolicy } from "../../shared/plan-options.ts";
+import type { LimitsByNode } from "../../shared/state/process-limits.ts";
 import type { Baseline } from "../observations/condition-input.ts";
 import type { Copy } from "../observations/furthest.ts";
 import type { ObservationReader } from "../observations/observation-reader.ts";
@@ -49,6 +50,8 @@ export interface Facts {
   readonly bindings: Readonly<Record<string, BindingFact>>;
   /** By node: what the last stop found there. */
   readonly baseline: Readonly<Record<string, Baseline>>;
+  /** The resource limits that nodes had before a run stopped them, until a run has compared them. */
+  readonly limits?: LimitsByNode;
   /** What runs switched off and have not yet restored. */
   readonly debts: readonly Debt[];
   /** A stop has begun, and no start has finished since: the current state is not the normal one. */
@@ -173,6 +176,8 @@ export interface PlannedPhase {
    * By node, for display: the values for which the action is repeated (such as databases), as observed when planned.
    */
   readonly each?: Readonly<Record<string, readonly string[]>>;
+  /** By node, for display: the action's `given` parameters, as observed when planned. Missing in older logs. */
+  readonly given?: Readonly<Record<string, readonly GivenValues[]>>;
   /**
    * A hook runs before or after another phase's action on the same node and says nothing about the node's own state.
    */
@@ -182,6 +187,15 @@ export interface PlannedPhase {
   /** The binding that is recorded right before the phase's first command. */
   readonly remembers: string | null;
   readonly proxies?: ProxyDuty;
+}
+
+/** The parameters of one command. */
+export interface GivenValues {
+  /** The value for which the action is repeated, if they depend on it. */
+  readonly each?: string;
+  readonly values: Readonly<Record<string, string>>;
+  /** By parameter: why it could not be read. */
+  readonly unread?: Readonly<Record<string, string>>;
 }
 
 /** What the proxies do around a phase. */
@@ -249,6 +263,8 @@ export interface Plan {
   readonly drained?: readonly string[];
   /** Of a restart or roll, by node: its version before; empty if unknown. Without them the run does not check its outcome. */
   readonly versions?: Readonly<Record<string, string>>;
+  /** The resource limits of its nodes before their stop. Missing if there is nothing to compare. */
+  readonly limits?: LimitsByNode;
   /** By node: the options that its agent had found or pinned. Missing if there are none. */
   readonly found?: Readonly<Record<string, Cluster["options"]>>;
   /** Missing if the run uses none. */

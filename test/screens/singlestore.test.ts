@@ -7,10 +7,7 @@ import { renderExplain } from "../../controller/cli/output/run/render-explain.ts
 import { renderRunLine } from "../../controller/cli/output/run/run-line.ts";
 import { renderRunTree } from "../../controller/cli/output/run/run-tree.ts";
 import type { TextStyle } from "../../controller/cli/output/text/style.ts";
-import { latestObservations } from "../../controller/observations/observation-store.ts";
 import type { PlanOptions } from "../../controller/plan/plan-types.ts";
-import { shownValue } from "../../controller/plan/runbook/typed-command.ts";
-import type { ClusterNode } from "../../shared/cluster/cluster.ts";
 import type { Plan } from "../../shared/wire/generated/muster/controller/v1/Plan.ts";
 import type { Run } from "../../shared/wire/generated/muster/controller/v1/Run.ts";
 import { WH_PROD } from "../scenarios/singlestore-clusters.ts";
@@ -72,11 +69,7 @@ const ASKED: PlanOptions = { overrides: [], without: [], leader: null };
 async function slowNight() {
   const scene = singlestoreScene({ text: WH_PROD, attachDelaySeconds: 10, faults: ["leaf-2:autostart"] });
   const made = await scene.fleet.plan("stop");
-  const { cluster, view, clock } = scene.fleet;
-  const readObservation = latestObservations(view, cluster.name, clock.now());
-  const snapshot = { cluster, definition: singlestore, readObservation, baseline: {} };
-  const parameterValue = (node: ClusterNode, name: string) => shownValue(snapshot, node, name);
-  const stop = planView(made, cluster, singlestore, { madeMs: WALL_MS, usual: null, parameterValue }) as Plan;
+  const stop = planView(made, scene.fleet.cluster, singlestore, { madeMs: WALL_MS, usual: null }) as Plan;
   for (const verb of ["stop", "start", "stop"]) await done(scene, verb);
   for (const fault of ["leaf-2:slow-recovery=600", "leaf-3:slow-recovery=1800", "leaf-4:sql-silent"])
     scene.hosts.fault(fault);

@@ -147,7 +147,7 @@ function orderPlanView(
     plans: plans.map((made) => {
       const plan = hasStarted || forecast ? made : refusedWhileOccupied(orchestrator, made);
       const known = orchestrator.cluster(plan.cluster);
-      return planView(plan, known.cluster, known.definition, aboutPlan(context, known, plan));
+      return planView(plan, known.cluster, known.definition, aboutPlan(context, plan));
     }),
   };
 }

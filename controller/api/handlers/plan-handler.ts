@@ -3,12 +3,11 @@
 import { MusterError } from "../../../shared/errors.ts";
 import type { StartRunRequest } from "../../../shared/wire/generated/muster/controller/v1/StartRunRequest.ts";
 import type { StartRunResponseInput } from "../../../shared/wire/generated/muster/controller/v1/StartRunResponse.ts";
-import { latestObservations } from "../../observations/observation-store.ts";
+import { freshObservations } from "../../observations/observation-store.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import type { Plan, PlanOptions } from "../../plan/plan-types.ts";
 import { resolvePlanOptions, withRunOptions } from "../../plan/run-options.ts";
 import { runbookWork } from "../../plan/runbook/runbook-work.ts";
-import { shownValue } from "../../plan/runbook/typed-command.ts";
 import { typicalDuration } from "../../run/earlier/typical-duration.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
 import { type Answers, type ApiContext, leading, namingLeader, requireFields } from "../context.ts";
@@ -25,10 +24,11 @@ export function planCalls(context: ApiContext): Pick<Answers, "MakePlan" | "Star
       if (toRun) mustBeFree(orchestrator, [cluster]);
       // Read together with the plan, because another file may be applied meanwhile.
       const known = orchestrator.cluster(cluster);
+      const beganAt = orchestrator.now();
       const plan = await namingLeader(orchestrator, () => orchestrator.plan(cluster, verb, options));
       const refusal = refusedWhileOccupied(orchestrator, plan);
       if (refusal === plan) noteRefusal(context, plan, options, known.definition.title);
-      return viewOf(context, known, refusal, options, byHand);
+      return viewOf(context, known, refusal, options, byHand ? beganAt : null);
     },
     StartRun: (request) => leading(orchestrator, () => start(context, request)),
   };
@@ -50,43 +50,54 @@ export function refusedWhileOccupied(orchestrator: OrchestratorApi, plan: Plan):
   return { ...plan, refused: [{ rule, message, passesWhen: "that has ended", override: null }] };
 }
 
-/** Literal commands use the options set for this run. */
-function viewOf(context: ApiContext, known: KnownCluster, plan: Plan, options: PlanOptions, byHand = false) {
+/** Literal commands use the options set for this run. `byHandSince`: for a runbook, when the planning began. */
+function viewOf(
+  context: ApiContext,
+  known: KnownCluster,
+  plan: Plan,
+  options: PlanOptions,
+  byHandSince: number | null = null,
+) {
   const { definition } = known;
   const cluster = withRunOptions(known.cluster, definition, options.set);
-  const hand = byHand
-    ? { byHand: byHandNow(context, { ...known, cluster }, plan, resolvePlanOptions(cluster, definition, options)) }
-    : {};
-  return planView(plan, cluster, definition, { ...aboutPlan(context, { ...known, cluster }, plan), ...hand });
+  const hand =
+    byHandSince !== null
+      ? {
+          byHand: byHandNow(
+            context,
+            { ...known, cluster },
+            plan,
+            resolvePlanOptions(cluster, definition, options),
+            byHandSince,
+          ),
+        }
+      : {};
+  return planView(plan, cluster, definition, { ...aboutPlan(context, plan), ...hand });
 }
 
-/** Runbook work, with the values observed for the plan. */
+/** Runbook work, with the values observed for the plan, however long that took. */
 function byHandNow(
   { orchestrator }: ApiContext,
   { cluster, definition }: KnownCluster,
   plan: Plan,
   options: PlanOptions,
+  since: number,
 ) {
-  const readObservation = latestObservations(orchestrator.observations, cluster.name, orchestrator.now(), definition);
+  const now = orchestrator.now();
+  const demand = { floor: 0, maxAgeMs: now - since, now, digest: definition.digest };
+  const readObservation = freshObservations(orchestrator.observations, cluster.name, demand);
   const { verb } = plan;
   const facts = orchestrator.facts(cluster.name);
   return runbookWork(plan, { cluster, definition, verb, readObservation, probing: "live", facts, options });
 }
 
-/** What the plan does not contain: when it was made, how long similar runs took, and values seen on the nodes. */
-export function aboutPlan(
-  { orchestrator, clock }: ApiContext,
-  { cluster, definition }: KnownCluster,
-  plan: Plan,
-): AboutPlan {
-  const readObservation = latestObservations(orchestrator.observations, cluster.name, orchestrator.now(), definition);
-  const snapshot = { cluster, definition, readObservation, baseline: orchestrator.facts(cluster.name).baseline };
+/** What the plan does not contain: when it was made, and how long similar runs took. */
+export function aboutPlan({ orchestrator, clock }: ApiContext, plan: Plan): AboutPlan {
   return {
     madeMs: clock.wall(),
     speed: orchestrator.observations.speed,
     neighbours: plan.neighbours?.map((name) => orchestrator.cluster(name).cluster) ?? [],
     usual: typicalDuration(plan, orchestrator.runs(plan.cluster)),
-    parameterValue: (node, name) => shownValue(snapshot, node, name),
   };
 }
 

@@ -5,6 +5,7 @@ import type { Definition } from "../../../shared/definition/schema.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import type { BindingStatusInput } from "../../../shared/wire/generated/muster/controller/v1/BindingStatus.ts";
 import { type ObservedBinding, resolveBinding, unknownMembers } from "../../observations/bindings.ts";
+import type { ObservationReader } from "../../observations/observation-reader.ts";
 import { oldestMs, type ReadingOn, readAgain, recordReadings } from "../../observations/unchanged-node.ts";
 import type { ClusterSnapshot } from "../../plan/node-states.ts";
 import type { BindingFact, PlannedBinding } from "../../plan/plan-types.ts";
@@ -33,13 +34,31 @@ const titleOf = (definition: Definition, name: string) => definition.bindings[na
 const rowsOf = (rows: Readonly<Record<string, string>> = {}) =>
   Object.entries(rows).map(([node, says]) => ({ node, says: sanitize(says) }));
 
-/** The bindings that the run uses. Those it observed after the plan are `seen`. */
-export function runBindings({ bound, plan, remembered }: Run, definition: Definition): BindingStatusInput[] {
+/**
+ * The bindings that the run uses. Those it observed after the plan are `seen`. A roll moves a binding by itself, so
+ * from its first command on the bound node it shows what is observed now, or else says that this is the former one.
+ */
+export function runBindings(
+  run: Run,
+  definition: Definition,
+  readObservation: ObservationReader,
+  speed: number,
+): BindingStatusInput[] {
+  const { cluster, bound, plan, remembered } = run;
   return Object.entries(bound).map(([name, now]) => {
+    const title = titleOf(definition, name);
+    if (run.issued.has(now.node) && plan.phases.some(({ part }) => part === "roll")) {
+      const snapshot = { cluster, definition, readObservation, baseline: plan.baseline };
+      const seen = run.life.is !== "ended" && name in definition.bindings ? bindingNow(snapshot, name) : null;
+      if (seen?.is !== "seen")
+        return { name, node: now.node, standing: "earlier", detail: now.detail, ageMs: NO_AGE, title };
+      const { node, detail, ageMs, by } = seen;
+      return { name, node, standing: "seen", detail, ageMs: wireAge(ageMs, speed), title, by: [...by] };
+    }
     const planned = plan.bindings[name];
     const asPlanned = planned?.node === now.node && planned.identity === now.identity && !remembered[name];
     const standing = asPlanned ? planned.standing : "seen";
-    return { name, node: now.node, standing, detail: now.detail, ageMs: NO_AGE, title: titleOf(definition, name) };
+    return { name, node: now.node, standing, detail: now.detail, ageMs: NO_AGE, title };
   });
 }
 

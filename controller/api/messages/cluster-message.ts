@@ -8,6 +8,7 @@ import type { ClusterStatusInput } from "../../../shared/wire/generated/muster/c
 import type { NodeStatusInput } from "../../../shared/wire/generated/muster/controller/v1/NodeStatus.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import { evaluateRequirement } from "../../plan/checks/requirement.ts";
+import { readNotes } from "../../plan/checks/shown-notes.ts";
 import { type ClusterSnapshot, evaluateState } from "../../plan/node-states.ts";
 import { describeNeed } from "../../plan/pending-restart.ts";
 import type { Facts } from "../../plan/plan-types.ts";
@@ -56,7 +57,7 @@ export function clusterView(
         watched: now.autostart.watched,
       },
     }),
-    quorums: quorumsOf(now.snapshot, facts),
+    quorums: [...quorumsOf(now.snapshot, facts), ...readNotes(now.snapshot, "status").flatMap(({ texts }) => texts)],
     ...progressOf(orchestrator, now.open?.run ?? null, wallMs),
   };
 }

@@ -1,40 +1,54 @@
 /**
  * The literal command lines of a phase, per node, for display. Agents resolve them again from their own definitions.
  */
-import { type Cluster, type ClusterNode, nodeNamed, nodeOptions } from "../../../shared/cluster/cluster.ts";
+import { type Cluster, type ClusterNode, nodeOptions } from "../../../shared/cluster/cluster.ts";
+import { findActingNode } from "../../../shared/definition/coordinator.ts";
 import type { ActionDefinition, Definition } from "../../../shared/definition/schema.ts";
-import { resolveTemplate, type TemplateContext, templateContext } from "../../../shared/definition/template.ts";
+import {
+  expandWords,
+  placeholders,
+  resolveTemplate,
+  type TemplateContext,
+  templateContext,
+} from "../../../shared/definition/template.ts";
 import { MusterError } from "../../../shared/errors.ts";
+import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import type { InvocationInput } from "../../../shared/wire/generated/muster/controller/v1/Invocation.ts";
+import type { GivenValues, PlannedPhase } from "../../plan/plan-types.ts";
+import { inWords } from "../../plan/runbook/typed-command.ts";
 
-/** The value of a parameter on a node. */
-export type ParameterValue = (node: ClusterNode, name: string) => string;
-
-/** Empty for checks. `parameterValue`: without it, parameters stay as placeholders. */
-export function invocations(
-  cluster: Cluster,
-  definition: Definition,
-  action: string,
-  nodes: readonly string[],
-  each: Readonly<Record<string, readonly string[]>> = {},
-  parameterValue: ParameterValue = (_, name) => `{${name}}`,
-): InvocationInput[] {
-  const defined = definition.actions[action];
-  if (!defined) return [];
-  const repeated = defined.each?.parameter;
-  return nodes.map((name) => {
-    const node = nodeNamed(cluster, name);
-    // What a command is repeated for stays a placeholder: its values are in `each`.
-    const parameters = Object.keys(defined.parameters).map((parameter) => [
-      parameter,
-      parameter === repeated ? `{${parameter}}` : parameterValue(node, parameter),
-    ]);
-    return {
-      ...invocation(definition, cluster, defined, node, Object.fromEntries(parameters)),
-      each: [...(each[name] ?? [])],
-    };
+/** One for each node, or several if a repeated command has other arguments each time. Empty for checks. */
+export function invocations(cluster: Cluster, definition: Definition, phase: PlannedPhase): InvocationInput[] {
+  const action = definition.actions[phase.action];
+  if (!action) return [];
+  const used = new Set(action.run.flatMap(placeholders));
+  const names = Object.keys(action.parameters);
+  return phase.nodes.flatMap((node) => {
+    const acting = findActingNode({ cluster, definition }, node, phase.action);
+    const given = phase.given?.[node];
+    return (given?.length ? given : [NOTHING_GIVEN]).map(({ values, unread, each: item }) => {
+      const each = item === undefined ? (phase.each?.[node] ?? []) : [item];
+      const findPlaceholder = (name: string): string => (name in action.given ? inWords(name) : `{${name}}`);
+      const parameters = Object.fromEntries(names.map((name) => [name, values[name] ?? findPlaceholder(name)]));
+      // What a command is repeated for stays a placeholder: its values are in `each`.
+      const isKnown = (name: string): boolean => name in values || (name === action.each?.parameter && each.length > 0);
+      return {
+        ...invocation(definition, cluster, action, acting, parameters),
+        node,
+        each: [...each],
+        runsOn: acting.name,
+        host: acting.host,
+        unread: names
+          .filter((name) => used.has(name) && !isKnown(name))
+          .map((name) => ({ placeholder: findPlaceholder(name), reason: sanitize(unread?.[name] ?? NOT_YET) })),
+        readsAgain: given !== undefined || action.each !== undefined,
+      };
+    });
   });
 }
+
+const NOTHING_GIVEN: GivenValues = { values: {} };
+const NOT_YET = "the values are known only when the phase begins, and there may be none";
 
 /** The command line of an issued command. Null if the definition has no such action. */
 export function invoked(
@@ -44,7 +58,8 @@ export function invoked(
 ): { readonly argv: readonly string[]; readonly user: string } | null {
   const defined = definition.actions[action];
   if (!defined) return null;
-  const { argv = [], user = "" } = invocation(definition, cluster, defined, nodeNamed(cluster, node), parameters);
+  const acting = findActingNode({ cluster, definition }, node, action);
+  const { argv = [], user = "" } = invocation(definition, cluster, defined, acting, parameters);
   return { argv, user };
 }
 
@@ -62,7 +77,7 @@ function invocation(
     { parameters },
   );
   const user = action.user === undefined ? "" : shown(action.user, context);
-  return { node: node.name, argv: action.run.map((template) => shown(template, context)), user };
+  return { argv: expandWords(action.run, (template) => shown(template, context)), user };
 }
 
 /** A missing key stays as its placeholder: the roll call refuses it, and the reader sees which one it is. */

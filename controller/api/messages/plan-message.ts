@@ -17,13 +17,11 @@ import type { HandWork } from "../../plan/runbook/runbook-steps.ts";
 import type { TypicalDuration } from "../../run/earlier/typical-duration.ts";
 import { wireAge } from "./age.ts";
 import { plannedBindings } from "./bindings-message.ts";
-import { invocations, type ParameterValue } from "./invocations.ts";
+import { invocations } from "./invocations.ts";
 
 export interface AboutPlan {
   /** The runbook work of each phase. Omitted if not requested. */
   readonly byHand?: (phase: PlannedPhase) => readonly HandWork[];
-  /** Fills in the parameters of the literal command lines. */
-  readonly parameterValue?: ParameterValue;
   /** Milliseconds since 1970. 0 for a plan made from files. */
   readonly madeMs: number;
   /** Of the clock that measured the ages. Default 1. */
@@ -40,7 +38,7 @@ export function planView(
   plan: Plan,
   cluster: Cluster,
   definition: Definition,
-  { madeMs, speed = 1, usual, parameterValue, byHand = () => [], neighbours = [] }: AboutPlan = FROM_FILES,
+  { madeMs, speed = 1, usual, byHand = () => [], neighbours = [] }: AboutPlan = FROM_FILES,
 ): PlanMessage {
   const asFound = withFound(cluster, plan.found);
   const overridden = plan.overridden.map((what) => `Overridden by you: ${sanitize(what)}`);
@@ -53,7 +51,7 @@ export function planView(
     overridden,
     refused: plan.refused.map(refusalView),
     phases: plan.phases.map((phase) => ({
-      ...phaseView(phase, asFound, definition, parameterValue),
+      ...phaseView(phase, asFound, definition),
       byHand: byHand(phase).map(handView),
     })),
     bindings: plannedBindings(plan.bindings, definition, speed),
@@ -79,12 +77,7 @@ export function refusalView({ rule, message, passesWhen, override, risk = "" }: 
 /** Otherwise it is RULE or RULE:NODE. */
 const isFlag = (override: string) => override.startsWith("--");
 
-function phaseView(
-  phase: PlannedPhase,
-  cluster: Cluster,
-  definition: Definition,
-  parameterValue?: ParameterValue,
-): PhaseMessage {
+function phaseView(phase: PlannedPhase, cluster: Cluster, definition: Definition): PhaseMessage {
   return {
     name: phase.name,
     part: phase.part,
@@ -95,7 +88,7 @@ function phaseView(
     already: [...phase.already],
     gate: gateView(phase.gate),
     within: withinView(phase.withinMs),
-    does: invocations(cluster, definition, phase.action, phase.nodes, phase.each, parameterValue),
+    does: invocations(cluster, definition, phase),
     reads: bindingOf(phase.on) ?? "",
     remembers: phase.remembers ?? "",
     proxySteps: [...(phase.proxies?.steps ?? [])],

@@ -3,6 +3,7 @@
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { formatDuration } from "../../../shared/duration-text.ts";
 import { sanitize, sanitizeLines } from "../../../shared/parsers/sanitize.ts";
+import { nameCommandPlace } from "../../../shared/text.ts";
 import type { DebtInput as DebtMessage } from "../../../shared/wire/generated/muster/controller/v1/Debt.ts";
 import type { PauseInput } from "../../../shared/wire/generated/muster/controller/v1/Pause.ts";
 import type { RolesChangedInput } from "../../../shared/wire/generated/muster/controller/v1/RolesChanged.ts";
@@ -27,6 +28,7 @@ import { choicesOf } from "../../run/pause-options.ts";
 import { natsAway, type RefusedPlan } from "../context.ts";
 import { NO_AGE, wireAge } from "./age.ts";
 import { runBindings } from "./bindings-message.ts";
+import { describeOverdueWait, MUCH_LONGER } from "./overdue-wait.ts";
 import { gateView, refusalView, usualView, withinView } from "./plan-message.ts";
 import { isActive, type StepViewInput, stepViews } from "./step-message.ts";
 
@@ -42,14 +44,18 @@ export interface Moment {
 
 /** `earlier`: runs of the cluster, for the typical duration. */
 export function runView(
-  { run, sentence, definition, speed = 1 }: RunRecord,
+  record: RunRecord,
   observations: ObservationStore,
   { now, wallMs }: Moment,
   earlier: readonly RunOutline[] = [],
 ): RunMessage {
+  const { run, sentence, definition, speed = 1 } = record;
   const seeing: StepViewInput = { run, definition, observations, now };
   const { life } = run;
   const going = ongoingWorkNow({ run, definition, observations, speed }, { now, wallMs });
+  const readObservation = latestObservations(observations, run.cluster.name, now, definition);
+  const overdue = describeOverdueWait(record, readObservation, { now, wallMs }, earlier);
+  const remarks = `${overUsual(run, earlier, wallMs)}${overdue && ` ${overdue}`}${meanwhile(going)}`;
   return {
     id: run.id,
     cluster: run.cluster.name,
@@ -62,11 +68,11 @@ export function runView(
     startedMs: run.startedAtMs,
     endedMs: endedAt(run) ?? 0,
     phases: run.phases.map((phase, index) => phaseView(seeing, phase, index, wallMs, earlier)),
-    sentence:
-      life.is === "ended" ? life.verdict : sanitize(`${sentence}${overUsual(run, earlier, wallMs)}${meanwhile(going)}`),
+    sentence: life.is === "ended" ? life.verdict : sanitize(`${sentence}${remarks}`),
+    overdue: overdue !== "",
     ...(life.is === "paused" ? { pause: pauseView(seeing, life, going) } : {}),
     verdict: life.is === "ended" ? life.verdict : "",
-    bindings: runBindings(run, definition),
+    bindings: runBindings(run, definition, readObservation, speed),
     debts: debtsOf(run.debts),
     events: run.events,
     elapsedMs: wireAge((endedAt(run) ?? wallMs) - run.startedAtMs),
@@ -84,9 +90,6 @@ export function runView(
     approvedBy: run.approval?.is === "given" ? run.approval.who : "",
   };
 }
-
-/** Report a phase that takes more than this many times its typical duration. */
-const MUCH_LONGER = 2;
 
 function overUsual(run: Run, earlier: readonly RunOutline[], wallMs: number): string {
   const index = run.phases.findIndex((phase) => phase.state === "begun");
@@ -158,9 +161,9 @@ function pauseView(
     rule: life.rule,
     reason: sanitize(life.reason),
     sinceMs: life.atMs,
-    choices: choicesOf(run, definition),
+    choices: choicesOf(run, definition, { observations, now }),
     node: life.node ?? "",
-    output: outputOf(run, life.node),
+    ...outputOf(run, life.node),
     excerpts: (life.excerpts ?? []).map(({ source, lines }) => ({
       source: sanitize(source),
       lines: lines.map(sanitize),
@@ -174,10 +177,12 @@ function pauseView(
   };
 }
 
-/** The last output of the command on the node that caused the pause. */
-function outputOf(run: Run, node: string | null): string[] {
+/** The last output of the command for the node that caused the pause. */
+function outputOf(run: Run, node: string | null): Pick<PauseInput, "output" | "outputOn"> {
   const step = node === null ? undefined : run.phases.find((phase) => phase.state === "begun")?.steps.get(node);
-  return step?.is === "ended" ? step.tail.flatMap(sanitizeLines).slice(-OUTPUT_LINES) : [];
+  if (node === null || step?.is !== "ended") return { output: [], outputOn: "" };
+  const output = step.tail.flatMap(sanitizeLines).slice(-OUTPUT_LINES);
+  return { output, outputOn: nameCommandPlace({ node, command: step.command }) };
 }
 
 /** What blocks an open run and can be fixed by a person. While there is any, no screen says "nothing to do". */

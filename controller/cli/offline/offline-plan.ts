@@ -1,6 +1,5 @@
 /** Makes a plan from the cluster file alone or with a capture, without controller and agents. */
 
-import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
 import { loadCluster } from "../../../shared/cluster/load-cluster.ts";
 import { FleetClient } from "../../../shared/wire/fleet-client.ts";
 import type {
@@ -16,7 +15,6 @@ import { noFacts, type PlanOptions, type PlanRequest } from "../../plan/plan-typ
 import { listProxyTargets } from "../../plan/proxies/proxy-target.ts";
 import { resolvePlanOptions, withRunOptions } from "../../plan/run-options.ts";
 import { runbookWork } from "../../plan/runbook/runbook-work.ts";
-import { shownValue } from "../../plan/runbook/typed-command.ts";
 import { knownProducts } from "./known-products.ts";
 
 export interface OfflineRequest {
@@ -47,9 +45,7 @@ export function offlinePlan(request: OfflineRequest): PlanMessage {
   };
   const made = plan(asked);
   const byHand = request.byHand ? { byHand: runbookWork(made, asked) } : {};
-  const snapshot = { ...asked, baseline: noFacts.baseline };
-  const parameterValue = (node: ClusterNode, name: string) => shownValue(snapshot, node, name);
-  return asReceived(planView(made, cluster, definition, { madeMs: 0, usual: null, parameterValue, ...byHand }));
+  return asReceived(planView(made, cluster, definition, { madeMs: 0, usual: null, ...byHand }));
 }
 
 /** Converts the plan to what a client receives, so that offline and live plans print the same. */

@@ -1,5 +1,6 @@
 /** Lists of runs, clusters, hosts and products. */
 import { age, inOneUnit, took } from "../../../shared/duration-text.ts";
+import { omitState } from "../../../shared/text.ts";
 import type { ClusterInfo } from "../../../shared/wire/generated/muster/controller/v1/ClusterInfo.ts";
 import type { DrainedHost } from "../../../shared/wire/generated/muster/controller/v1/DrainedHost.ts";
 import type { HostInfo } from "../../../shared/wire/generated/muster/controller/v1/HostInfo.ts";
@@ -24,7 +25,7 @@ export function renderRuns(message: readonly RunInfo[], style: TextStyle): strin
       dateAndTime(run.startedMs),
       run.endedMs > 0 ? took(run.endedMs - run.startedMs) : "",
       run.who,
-      joinParts([run.reason, run.ticket, run.sentence]),
+      joinParts([run.reason, run.ticket, omitState(run.state, run.sentence)]),
     ],
     tone: toneOf(run.state),
   }));

@@ -1,5 +1,6 @@
 /** One cluster: what can be done with it, its open run, its nodes, and what was run before. */
 
+import { omitState } from "../../../shared/text.ts";
 import { to } from "../app/router.ts";
 import { useRead } from "../app/use-read.ts";
 import { AttentionList } from "../fleet/attention-list.tsx";
@@ -81,7 +82,7 @@ function Verbs({ cluster, verbs }: { readonly cluster: string; readonly verbs: r
 function OpenRun({ cluster: { run, runState, runSentence } }: { readonly cluster: ClusterStatus }) {
   return (
     <a class={`note open ${toneOf(runState)}`} href={to("runs", run)}>
-      <strong>{run}</strong> <State is={runState} /> {runSentence}
+      <strong>{run}</strong> <State is={runState} /> {omitState(runState, runSentence)}
     </a>
   );
 }

@@ -2,6 +2,7 @@
 
 import { useState } from "preact/hooks";
 import { about, inOneUnit } from "../../../shared/duration-text.ts";
+import { omitState } from "../../../shared/text.ts";
 import { to } from "../app/router.ts";
 import { AttentionList, groupAttention } from "../fleet/attention-list.tsx";
 import { DrainedHosts } from "../fleet/drained-hosts.tsx";
@@ -125,7 +126,7 @@ function OpenRun({ cluster }: { readonly cluster: ClusterStatus }) {
       {/* Phases count from 0, and the one that it has reached is not finished. */}
       {runPhases > 0 && <progress max={runPhases + 1} value={runPhase} aria-label="Finished phases" />}
       <span class="dim">{[`phase ${runPhase}/${runPhases}`, paused, left].filter(Boolean).join(" · ")}</span>
-      <span class="sentence">{runSentence}</span>
+      <span class="sentence">{omitState("paused", runSentence)}</span>
     </a>
   );
 }

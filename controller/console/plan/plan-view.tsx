@@ -1,6 +1,14 @@
 /** The plan of a run, or of an order with its steps: the same for whoever starts it and whoever approves it. */
 import type { ComponentChildren } from "preact";
 import { between, took } from "../../../shared/duration-text.ts";
+import {
+  describePlaces,
+  explainArguments,
+  formatNumbers,
+  listTurns,
+  nameWithoutNode,
+  type Turn,
+} from "../../../shared/plan-text.ts";
 import { formatArgv, formatCount } from "../../../shared/text.ts";
 import type { OrderPlan, Plan, PlannedPhase } from "../messages.ts";
 import { nameSome, nameStep, timeOfDay } from "../parts/sentence.ts";
@@ -164,46 +172,101 @@ const MOST_NAMED = 12;
 /** The phases in order: which nodes, what is run there, and what must be seen before the next. */
 function PlanTable({ plan }: { readonly plan: Plan }) {
   const parts = [...new Set(plan.phases.map(({ part }) => part))];
-  const numbered = plan.phases.map((phase, index) => ({ phase, index }));
+  const numbered = plan.phases.map((phase, number) => ({ phase, number }));
   return (
     <section aria-label={`Phases of ${plan.cluster}`}>
       {parts.map((part) => (
         <div key={part}>
           <h2>{parts.length > 1 ? <span class="verb">{part}</span> : "What happens, in this order"}</h2>
           <ol class="plan">
-            {numbered
-              .filter(({ phase }) => phase.part === part && phase.action !== "check-roll-call")
-              .map(({ phase, index }) => (
-                <PlannedRow key={index} phase={phase} number={index} />
-              ))}
+            {listTurns(
+              numbered.filter(({ phase }) => phase.part === part && phase.action !== "check-roll-call"),
+            ).flatMap((turn) =>
+              turn.repeats
+                ? [<RepeatedTurn key={turn.steps[0]?.number} turn={turn} first={turn.repeats} />]
+                : turn.steps.map((step) => <PlannedRow key={step.number} {...step} />),
+            )}
           </ol>
         </div>
+      ))}
+      {explainArguments(plan.phases.flatMap(({ does }) => does)).map((text) => (
+        <p key={text} class="dim">
+          {text}
+        </p>
       ))}
     </section>
   );
 }
 
-function PlannedRow({ phase, number }: { readonly phase: PlannedPhase; readonly number: number }) {
-  const { name, nodes, already, gate, does, mode } = phase;
-  const command = formatArgv(does[0]?.argv ?? []);
-  const user = does[0]?.user ?? "";
-  const named = nodes.length > MOST_NAMED ? `${nodes.length} nodes` : nodes.join(", ");
+interface NumberedPhase {
+  readonly phase: PlannedPhase;
+  readonly number: number;
+}
+
+const nameNodes = (names: readonly string[]): string =>
+  names.length > MOST_NAMED ? `${names.length} nodes` : names.join(", ");
+
+/** A node of a roll whose steps were explained for an earlier one. */
+function RepeatedTurn({ turn, first }: { readonly turn: Turn<NumberedPhase>; readonly first: Turn<NumberedPhase> }) {
+  return (
+    <li value={turn.steps[0]?.number}>
+      <p class="phase-name">
+        {turn.node}
+        <span class="dim">
+          : the same as for {first.node} in {formatNumbers(first.steps)}
+        </span>
+      </p>
+      {turn.steps.map(({ phase, number }) => (
+        <Commands key={number} does={phase.does} />
+      ))}
+    </li>
+  );
+}
+
+/** Each command line once, with where it runs. */
+function Commands({ does }: Pick<PlannedPhase, "does">) {
+  const byLine = Map.groupBy(does, ({ argv, user, each }) => JSON.stringify([argv, user, each]));
+  const lines = [...byLine].map(([key, same]) => {
+    const { argv = [], user = "", each = [] } = same[0] ?? {};
+    return (
+      <p key={key}>
+        <code>{formatArgv(argv)}</code>{" "}
+        <span class="dim">
+          {user !== "" && `as ${user} `}
+          {each.length > 0 && `for ${each.join(", ")} `}
+          on {describePlaces(same, nameNodes)}
+        </span>
+      </p>
+    );
+  });
+  return (
+    <>
+      {lines.slice(0, MOST_NAMED)}
+      {lines.length > MOST_NAMED && (
+        <details>
+          <summary>More commands ({lines.length - MOST_NAMED})</summary>
+          {lines.slice(MOST_NAMED)}
+        </details>
+      )}
+    </>
+  );
+}
+
+function PlannedRow({ phase, number }: NumberedPhase) {
+  const { nodes, already, gate, does, mode } = phase;
+  const named = nameNodes(nodes);
   const how = nodes.length > 1 ? (mode === "parallel" ? " (all together)" : " (one at a time)") : "";
   return (
     <li value={number}>
       <p class="phase-name">
-        {name}
+        {nodes.length > 0 ? nameWithoutNode(phase) : phase.name}
         <span class="dim">
           {": "}
           {named || "nothing to do"}
           {how}
         </span>
       </p>
-      {nodes.length > 0 && command !== "" && (
-        <p>
-          <code>{command}</code> {user !== "" && <span class="dim">as {user}</span>}
-        </p>
-      )}
+      <Commands does={does} />
       {phase.proxySteps.length > 0 && <p class="dim">Proxies: {phase.proxySteps.join("; then ")}</p>}
       {already.length > 0 && <p class="dim">Already done: {already.join(", ")}</p>}
       {gate && (

@@ -34,7 +34,7 @@ export function Paused({ target, pause, meanwhile }: PausedProps) {
       {pause.roles && <RolesTable roles={pause.roles} />}
       {pause.output.length > 0 && (
         <>
-          <h2>Last output of the command{pause.node === "" ? "" : ` on ${pause.node}`}</h2>
+          <h2>Last output of the command{pause.node === "" ? "" : ` on ${pause.outputOn || pause.node}`}</h2>
           {/* biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls must be reachable by keyboard. */}
           <pre tabIndex={0}>{pause.output.join("\n")}</pre>
         </>

@@ -1,6 +1,7 @@
 /** Runs and orders, newest first: an open order with its progress, an ended run with its duration beside those of the same procedure. */
 
 import { took } from "../../../shared/duration-text.ts";
+import { omitState } from "../../../shared/text.ts";
 import { to } from "../app/router.ts";
 import { useRead } from "../app/use-read.ts";
 import { encoded } from "../live/api.ts";
@@ -36,11 +37,11 @@ export function RunList({ runs }: { readonly runs: readonly RunInfo[] }) {
 }
 
 function describeRun({ steps, stepsFinished, state, sentence }: RunInfo) {
-  if (steps === 0) return sentence;
+  if (steps === 0) return omitState(state, sentence);
   return (
     <>
       <StepProgress finished={stepsFinished} all={steps} state={state} />
-      {sentence}
+      {omitState(state, sentence)}
     </>
   );
 }

@@ -280,6 +280,12 @@ export class RunExecutor {
     });
   }
 
+  /** When a node last showed progress towards its goal. Undefined if no condition measures that. */
+  get movedAt(): number | undefined {
+    const times = [...this.#timers.movements.values()].map(({ sinceMs }) => sinceMs);
+    return times.length === 0 ? undefined : Math.max(...times);
+  }
+
   #say(sentence: string): void {
     const text = `${sentence}${this.#deliveries.hindrances()}`;
     if (text === this.sentence) return;

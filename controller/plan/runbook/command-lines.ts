@@ -21,12 +21,19 @@ function listCommands(input: RunbookInput, phase: PlannedPhase, node: ClusterNod
   if (!action) return [];
   const { each } = action;
   const command = { ...action, argv: action.run, acts: true };
-  if (!each) return typedCommand(input, node, command);
+  const findGiven = (value?: string) =>
+    phase.given?.[node.name]?.find((one) => one.each === undefined || one.each === value)?.values;
+  if (!each) return typedCommand(input, node, command, findGiven());
   const values = phase.each?.[node.name];
   if (!values)
-    return [say(`Once for each ${each.parameter}, one after the other:`), ...typedCommand(input, node, command)];
+    return [
+      say(`Once for each ${each.parameter}, one after the other:`),
+      ...typedCommand(input, node, command, findGiven()),
+    ];
   if (values.length === 0) return [say(`Nothing to do: no ${each.parameter} was seen.`)];
-  return values.flatMap((value) => typedCommand(input, node, command, { [each.parameter]: value }));
+  return values.flatMap((value) =>
+    typedCommand(input, node, command, { ...findGiven(value), [each.parameter]: value }),
+  );
 }
 
 /** What to note (the leader, and values about to be switched off), then actions that only some nodes need. */

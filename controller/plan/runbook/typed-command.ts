@@ -48,11 +48,6 @@ export function filled(input: RunbookInput, node: ClusterNode, text: string): st
   return resolveTemplate(text, valuesOf(input, node, [text], {}).context);
 }
 
-/** The value of a placeholder of a node's commands, as a runbook shows it: in words if it is not known. */
-export function shownValue(snapshot: ClusterSnapshot, node: ClusterNode, name: string): string {
-  return found(snapshot, node, name, ownValues(snapshot, node)) ?? inWords(name);
-}
-
 /** With what its agent has found, where it was asked. */
 export const readOwnOptions = (snapshot: ClusterSnapshot, node: ClusterNode): Cluster["options"] =>
   findNodeOptions({ ...snapshot, node }, [
@@ -73,7 +68,7 @@ function valuesOf(
   const missing: string[] = [];
   for (const wanted of new Set(templates.flatMap(placeholders))) {
     if (Object.hasOwn(context, wanted)) continue;
-    const value = found(input.snapshot, node, wanted, own);
+    const value = found(input.snapshot, node, wanted);
     if (value === null) missing.push(wanted);
     context[wanted] = value ?? inWords(wanted);
   }
@@ -81,10 +76,17 @@ function valuesOf(
 }
 
 /** As observed on the node, otherwise as declared in the cluster file. */
-function found(snapshot: ClusterSnapshot, node: ClusterNode, name: string, own: Record<string, string>) {
+function found(snapshot: ClusterSnapshot, node: ClusterNode, name: string): string | null {
   const value = snapshot.definition.byHand[name];
   const seen = value?.is === undefined ? null : readNow(snapshot, node.name, value.is);
   if (typeof seen === "string" || typeof seen === "number") return String(seen);
+  return findDeclaredValue(snapshot, node, name);
+}
+
+/** The value of a placeholder according to the cluster file. Null if that does not tell. */
+export function findDeclaredValue(snapshot: ClusterSnapshot, node: ClusterNode, name: string): string | null {
+  const value = snapshot.definition.byHand[name];
+  const own = ownValues(snapshot, node);
   if (value?.declared === undefined || !placeholders(value.declared).every((one) => Object.hasOwn(own, one)))
     return null;
   return resolveTemplate(value.declared, own);
@@ -103,7 +105,7 @@ function findLines(input: RunbookInput, node: ClusterNode, name: string): HandLi
 }
 
 /** `nodeId` -> `THE-NODE-ID` */
-const inWords = (name: string) => `THE-${name.replaceAll(/([a-z0-9])([A-Z])/g, "$1-$2").toUpperCase()}`;
+export const inWords = (name: string): string => `THE-${name.replaceAll(/([a-z0-9])([A-Z])/g, "$1-$2").toUpperCase()}`;
 
 function commandLine(command: TypedCommand, context: Readonly<Record<string, string>>): string {
   const { user, login } = command;

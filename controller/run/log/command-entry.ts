@@ -2,6 +2,7 @@
 
 import { inTwoUnits } from "../../../shared/duration-text.ts";
 import { formatArgv } from "../../../shared/text.ts";
+import { getActingNode } from "../model/run.ts";
 import type { Holder, RunEvent } from "../model/run-events.ts";
 import type { LogEntry } from "./log-entry.ts";
 
@@ -17,14 +18,16 @@ export interface Invoked {
 const OUTPUT_LINES = 20;
 
 export function commandEntry(
-  issued: Pick<Issued, "id" | "action" | "remedy" | "atMs">,
+  issued: Pick<Issued, "id" | "action" | "remedy" | "atMs"> & { readonly node?: string },
   end: Pick<CommandEnded, "ended" | "tail" | "atMs"> | undefined,
   invoked: Invoked | null,
   listed: Holder | undefined,
 ): Pick<LogEntry, "says" | "command" | "held"> {
-  const { id, action, remedy } = issued;
+  const { id, node, action, remedy } = issued;
+  const acting = getActingNode(id);
+  const where = node === undefined || acting === node ? "" : ` on ${acting}`;
   const { argv = [], user = "" } = invoked ?? {};
-  const line = `${formatArgv(argv) || action}${user === "" ? "" : ` (as ${user})`}`;
+  const line = `${formatArgv(argv) || action}${user === "" ? "" : ` (as ${user})`}${where}`;
   const tookMs = end ? Math.max(0, end.atMs - issued.atMs) : null;
   const ended = end?.ended;
   const wentWell = ended?.outcome === "exited" && ended.code === 0;

@@ -633,7 +633,7 @@ procedures:
 
   roll:
     each: { on: all, last: leader }
-    warns: ["Writes fail for a moment whenever the primary changes."]
+    warns: [{ says: "Writes fail for a moment whenever the primary changes.", on: { is: leader } }]
     phases:
       - phase: Step down
         on: { is: leader }

@@ -650,7 +650,7 @@ procedures:
   restart: { parts: [stop, start] }
   roll:
     each: { on: all, last: primary }
-    warns: ["Writes fail for a moment during the hand-over."]
+    warns: [{ says: "Writes fail for a moment during the hand-over.", on: { is: primary } }]
     phases:
       - phase: Hand over
         on: { is: primary }

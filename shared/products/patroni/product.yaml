@@ -286,7 +286,7 @@ values:
   leaderFlag: 'patroni.json.patroni.version.matches("^[12][.]") ? "master" : "leader"'
 
   lagKnown: has(row.lag) && row.lag != null && type(row.lag) != string
-  behind: string(int(row.lag)) + " bytes behind"
+  behind: inBytes(double(row.lag)) + " behind"
   timeline: 'has(row.timeline) ? "TL " + string(int(row.timeline)) : "TL unknown"'
   # Members renew their rows only every loop_wait, 10 s. Until then PostgreSQL itself tells that a replica is in sync with the leader.
   inStep:
@@ -769,7 +769,9 @@ boot:
 
 procedures:
   stop:
-    warns: ["From the leader's stop until the next start all reads and writes fail."]
+    warns:
+      - says: From the leader's stop until the next start all reads and writes fail.
+        pooled: From the leader's stop until its start nothing is read or written. Clients of a paused pool wait, up to the limit of the pause; other clients fail.
     phases:
       - phase: Checkpoint
         firstWith: has-dirty-buffers
@@ -809,7 +811,10 @@ procedures:
   restart: { parts: [stop, start] }
   roll:
     each: { on: all, last: leader }
-    warns: ["Writes fail for a few seconds during the switchover."]
+    warns:
+      - says: Writes fail for a few seconds during the switchover.
+        on: { is: leader }
+        pooled: Clients of a paused pool wait during the switchover. Writes of other clients fail for a few seconds.
     # A replica starts with no lower limits than its primary had, and keeps them when it is promoted: no switchover can lower them.
     first:
       - phase: Settings
@@ -840,7 +845,7 @@ procedures:
         do: restart-postgres
         requires: [member-floor, others-up, successor]
         loadsSettings: true
-        warns: "A limit was lowered, so the leader's PostgreSQL is restarted in place first. Writes fail for a few seconds then."
+        warns: "A limit was lowered, so the leader's PostgreSQL is restarted in place first. It takes no writes for a few seconds then."
         within: 5m
         why: "only a primary can start with a lower limit"
       - phase: Replay

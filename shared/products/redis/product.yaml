@@ -451,6 +451,9 @@ conditions:
     says: its units are stopping
     all:
       - that: '@units.exists(u, u.active == "deactivating") && !@units.exists(u, u.active in ["active", "activating"])'
+    lastError: &does-not-exit >-
+      @hasServer && unit.active == "deactivating"
+      ? "A server that cannot save does not exit. Do not kill it: fix what its log names, then send it SHUTDOWN" : ""
 
   stopped:
     says: units down, no process, ports closed
@@ -462,9 +465,7 @@ conditions:
       - that: '@ownPorts.exists(p, p.state == "open") ? false : @ownPorts.exists(p, p.state == "unknown") ? unknown("a port gave no answer") : true'
         says: '"ports closed"'
         else: '"a port is still open"'
-    lastError: &does-not-exit >-
-      @hasServer && unit.active == "deactivating"
-      ? "A server that cannot save does not exit. Do not kill it: fix what its log names, then send it SHUTDOWN" : ""
+    lastError: *does-not-exit
 
   # Sentinel may have promoted the node since the roll was planned.
   replica-stopped:
@@ -923,7 +924,7 @@ procedures:
   restart: { parts: [stop, start] }
   roll:
     each: { on: all, last: leader }
-    warns: ["Writes wait or fail for a few seconds during the hand-over."]
+    warns: [{ says: "Writes wait or fail for a few seconds during the hand-over.", on: { is: leader } }]
     phases:
       - phase: Hand over
         on: { is: leader }

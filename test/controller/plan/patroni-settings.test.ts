@@ -51,6 +51,17 @@ describe("a roll", () => {
     expect(orderOf(made).at(-1)).toContain("pg-1");
   });
 
+  test("names the present candidate, which is no part of its id", () => {
+    const preferred = tag({ failover_priority: 2 });
+    const plans = [
+      observe([LEADER, preferred, REPLICA]).plan("roll"),
+      observe([LEADER, REPLICA, preferred]).plan("roll"),
+    ];
+    const given = plans.flatMap(({ phases }) => phases.flatMap((phase) => phase.given?.["pg-1"] ?? []));
+    expect(given.map(({ values }) => values.candidate)).toEqual(["pg-2", "pg-3"]);
+    expect(plans[0]?.id).toBe(plans[1]?.id);
+  });
+
   test("of a pair needs the other member, and no majority", () => {
     expect(rules(observe([LEADER, REPLICA]).plan("roll"))).toEqual([]);
     expect(rules(observe([LEADER, { ...REPLICA, state: "stopped" }]).plan("roll"))).toContain("member-floor");
@@ -121,7 +132,7 @@ describe("up", () => {
   test.each([
     [withoutLag, "no", "unknown lag"],
     [{ ...REPLICA, lag: "unknown" }, "no", "unknown lag"],
-    [{ ...REPLICA, ...archive }, "no", "9000000 bytes behind"],
+    [{ ...REPLICA, ...archive }, "no", "8.6 MB behind"],
     [{ ...tag({ nostream: true }), ...archive }, "yes", "replays the WAL archive"],
     [{ ...tag({ nostream: true }), state: "running" }, "no", "restore_command"],
     [{ ...tag({ replicatefrom: "pg-3" }), state: "running" }, "yes", "receives nothing"],
@@ -143,7 +154,7 @@ describe("up", () => {
   });
 
   test.each([
-    [{ lag: 5_000_000 }, /5000000 bytes behind.*failover main --candidate pg-1 --force$/],
+    [{ lag: 5_000_000 }, /4.8 MB behind.*failover main --candidate pg-1 --force$/],
     [{}, /not synchronous.*failover main/],
     [{ tags: { nofailover: true } }, /remove the tag/],
   ])("names why a replica with %j is not promoted, and the remedy", (row, advice) => {

@@ -49,6 +49,14 @@ test("a proxy that cannot be checked refuses a roll, but no start and no stop wi
   expect(listDuties("stop", states, { withinMs: 60_000 })).toEqual([]);
 });
 
+test.each(["roll", "restart"])("a %s promises waiting clients only if it can pause their pool", (verb) => {
+  const shop = { backend: "shop", forLeader: true, node: null, paused: false, cannotPause: "" };
+  const listWarnings = (pool: object): string => makePlan(verb, { pool }).warnings.join();
+  expect(listWarnings({ known: true, servers: [shop] })).toContain("Clients of a paused pool wait");
+  expect(listWarnings({ known: true, servers: [{ ...shop, cannotPause: "sessions" }] })).not.toContain("pool wait");
+  expect(listWarnings({ known: false, reason: "no answer" })).not.toContain("pool wait");
+});
+
 test("with session pooling the plan has no pause, and says why", () => {
   const shop = { backend: "shop", forLeader: true, node: null, paused: false, cannotPause: "it pools sessions" };
   const states = { pool: { known: true, servers: [shop] } };

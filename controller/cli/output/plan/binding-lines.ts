@@ -21,6 +21,7 @@ function bindingText({ node, standing, detail, ageMs, by, rows, about }: Binding
 }
 
 function known(standing: string, by: readonly string[], ageMs: number): string {
+  if (standing === "seen" && ageMs < 0 && by.length === 0) return "seen earlier";
   const checked = ageMs >= 0 ? (standing === "seen" ? `checked ${age(ageMs)} ago` : `${age(ageMs)} ago`) : "";
   if (standing !== "seen" || by.length === 0)
     return [SAID[standing] ?? standing, checked].filter((part) => part !== "").join(", ");
@@ -30,6 +31,7 @@ function known(standing: string, by: readonly string[], ageMs: number): string {
 
 const SAID: Readonly<Record<string, string>> = {
   "confirmed-at-stop": "remembered, confirmed by the last stop",
+  earlier: "until its turn in this run; muster status shows the present one",
   given: "set by --leader",
   only: "the only candidate",
   furthest: "has the newest data",

@@ -2,10 +2,11 @@
 
 import { basename } from "node:path";
 import { nameUtilityStep, phaseKind } from "../../../../shared/definition/procedures.ts";
+import { formatNumbers, listTurns, nameWithoutNode, runsElsewhere, type Turn } from "../../../../shared/plan-text.ts";
 import type { Plan } from "../../../../shared/wire/generated/muster/controller/v1/Plan.ts";
 import type { PlannedNode } from "../../../../shared/wire/generated/muster/controller/v1/PlannedNode.ts";
 import type { PlannedPhase as Phase } from "../../../../shared/wire/generated/muster/controller/v1/PlannedPhase.ts";
-import { alike, nameOfGroup } from "../text/alike.ts";
+import { alike, MOST_ROWS, nameOfGroup } from "../text/alike.ts";
 import { columns, type Row } from "../text/columns.ts";
 import { type Numbered, numbered } from "../text/phase-number.ts";
 import { paint, type TextStyle } from "../text/style.ts";
@@ -18,13 +19,61 @@ export function phaseTable(plan: Plan, style: TextStyle): string[] {
   if (acting.length === 0)
     return [plan.refused.length > 0 ? "Its order is not known yet." : "No phase has anything to do."];
   const severalParts = new Set(acting.map(({ phase }) => phase.part)).size > 1;
-  const rows = shown.flatMap((each) => (isCheck(each.phase) ? [gateRow(each)] : phaseRows(plan, each, severalParts)));
-  const table = columns(["", "NODE", "IS NOW", "DOES", "WAITS FOR"], rows, style);
-  const reasons = shown.flatMap(({ phase, number, name }) => {
-    const how = isCheck(phase) ? "waits" : together(phase);
-    return wrapUnder(`${number}  `, `${name} (${how}): ${phase.gate?.why ?? ""}`, style.width);
-  });
+  const nodes = new Map(plan.nodes.map((node) => [node.node, node]));
+  const turns = listTurns(shown);
+  const rows = groupRepeats(turns, nodes).flatMap(([turn, ...others]) =>
+    turn.repeats
+      ? [repeatedRow(turn, turn.repeats, others, nodes)]
+      : turn.steps.flatMap((each) => (isCheck(each.phase) ? [gateRow(each)] : phaseRows(plan, each, severalParts))),
+  );
+  const table = columns(["", "NODE", "IS NOW", "DOES", "WAITS FOR"], rows, style, { DOES: COMMAND_WIDTH });
+  const explained = turns.flatMap(({ steps, repeats }) => (repeats ? [] : steps));
+  const reasons = [...Map.groupBy(explained, explainPhase)].flatMap(([text, group]) =>
+    wrapUnder(`${group.map(({ number }) => number).join(", ")}  `, text, style.width),
+  );
   return [...table, "", ...reasons.map((line) => paint(style, "dim", line))];
+}
+
+/** A wider column would take room from the others: a longer command continues on the next line. */
+const COMMAND_WIDTH = 32;
+
+function explainPhase({ phase, name }: Numbered<Phase>): string {
+  const how = isCheck(phase) ? "waits" : together(phase);
+  return `${nameWithoutNode({ ...phase, name })} (${how}): ${phase.gate?.why ?? ""}`;
+}
+
+type NodeTurn = Turn<Numbered<Phase>>;
+type Nodes = ReadonlyMap<string, PlannedNode>;
+
+/** In a large cluster, neighbours that repeat the same turn from the same state share a row. */
+function groupRepeats(turns: readonly NodeTurn[], nodes: Nodes): [NodeTurn, ...NodeTurn[]][] {
+  const groups: [NodeTurn, ...NodeTurn[]][] = [];
+  for (const turn of turns) {
+    const last = turns.length > MOST_ROWS ? groups.at(-1) : undefined;
+    const isAlike = (other: NodeTurn): boolean =>
+      other.repeats === turn.repeats && isNow(nodes.get(other.node)) === isNow(nodes.get(turn.node));
+    if (turn.repeats && last && isAlike(last[0])) last.push(turn);
+    else groups.push([turn]);
+  }
+  return groups;
+}
+
+/** One row for a turn whose steps were shown for an earlier node, with the commands that read differently. */
+function repeatedRow(turn: NodeTurn, first: NodeTurn, others: readonly NodeTurn[], nodes: Nodes): Row {
+  const all = [turn, ...others];
+  const listCommands = ({ steps }: NodeTurn): string[] => steps.map(({ phase }) => command(phase, phase.does));
+  const known = listCommands(first);
+  const own = all.flatMap(listCommands).filter((text) => !known.includes(text));
+  const differences = own.length === 0 ? "" : `, with ${others.length > 0 ? "their own arguments" : own.join("; ")}`;
+  return {
+    cells: [
+      formatNumbers(all.flatMap(({ steps }) => steps)),
+      nameOfGroup(all.map(({ node }) => node)),
+      isNow(nodes.get(turn.node)),
+      `same as ${formatNumbers(first.steps)}${differences}`,
+      others.length > 0 ? "same (one at a time)" : `same as ${formatNumbers(first.steps)}`,
+    ],
+  };
 }
 
 export const isCheck = (phase: Phase) => phaseKind(phase.action) === "check";
@@ -43,7 +92,7 @@ function phaseRows(plan: Plan, { phase, number }: Numbered<Phase>, severalParts:
   const sees = `${phase.gate?.condition ?? ""}${remembered}`;
   const there = new Set(phase.already);
   const nodes = new Map(plan.nodes.map((node) => [node.node, node]));
-  const invocations = new Map(phase.does.map((invocation) => [invocation.node, invocation]));
+  const invocations = Map.groupBy(phase.does, ({ node }) => node);
   const ordered = [...phase.nodes, ...[...nodes.keys()].filter((name) => there.has(name))];
   const steps = ordered.map((name) => {
     const does = command(phase, invocations.get(name));
@@ -96,14 +145,15 @@ function together(phase: Phase): string {
   return phase.staggerSeconds > 0 ? `together, ${phase.staggerSeconds} s apart` : "all together";
 }
 
-function command(phase: Phase, invocation: Phase["does"][number] | undefined): string {
-  const { argv = [], each } = invocation ?? {};
-  return argv.length === 0 ? phase.action : (nameUtilityStep(phase.action, argv) ?? shortCommand(argv, each));
+/** `invocations`: those of one node. */
+function command(phase: Phase, [first, ...more]: Phase["does"] = []): string {
+  if (!first || first.argv.length === 0) return phase.action;
+  const text = nameUtilityStep(phase.action, first.argv) ?? shortCommand(first.argv, first.each);
+  return `${text}${more.length > 0 ? ` +${more.length}` : ""}${runsElsewhere(first) ? ` (on ${first.runsOn})` : ""}`;
 }
 
-function isNow(node: PlannedNode): string {
-  const state = node.isNow === "unknown" ? "NOT SEEN" : node.isNow;
-  return `${roleOf(node)} ${state}`;
+function isNow(node: PlannedNode | undefined): string {
+  return node ? `${roleOf(node)} ${node.isNow === "unknown" ? "NOT SEEN" : node.isNow}` : "";
 }
 
 const roleOf = (node: PlannedNode | undefined) => (node ? [node.roles.join("+"), ...node.bindings].join(" ") : "");
@@ -111,31 +161,25 @@ const roleOf = (node: PlannedNode | undefined) => (node ? [node.roles.join("+"),
 // Shortens a command line to the words that people know it by: the program without its folder, and what it does. The
 // screen shows the whole line elsewhere.
 
-/** A wider column would take room from the others. */
-const MOST_CHARACTERS = 32;
-
 /** `/usr/bin/systemctl stop --no-block rolehostd` -> `systemctl stop rolehostd`. For SQL clients, the statement. */
 export function shortCommand([program = "", ...rest]: readonly string[], each: readonly string[] = []): string {
   const statement = rest.find((word) => /^[A-Z_]+ /.test(word));
-  if (statement !== undefined) return abridged(filled(statement.replaceAll("`", ""), each));
+  if (statement !== undefined) return filled(statement.replaceAll("`", ""), each);
   // A command in JSON, as in `sql {"ping": 1}`, is shown without its punctuation.
   const command = rest[0] === "sql" ? rest.findLast((word) => word.startsWith('{"')) : undefined;
-  if (command !== undefined) return abridged(command.replaceAll(/\{\w+\}|["{}:]/g, "").trim());
+  if (command !== undefined) return command.replaceAll(/\{\w+\}|["{}:]/g, "").trim();
   const words = rest.filter((word, i) => /^[\w@.][\w@.:=-]*$/.test(word) && !ID_OPTION.test(rest[i - 1] ?? ""));
-  return abridged([basename(program), ...words].join(" "));
+  return [basename(program), ...words].join(" ");
 }
 
 /** Its value says nothing to people: the row names the node. */
 const ID_OPTION = /^--([\w-]+-)?id$/;
 
-const abridged = (text: string) =>
-  text.length <= MOST_CHARACTERS ? text : `${text.slice(0, MOST_CHARACTERS - 2).trimEnd()}..`;
-
 /** `SNAPSHOT DATABASE {database}` -> `SNAPSHOT DATABASE sales +2`: for sales and two more. */
 function filled(statement: string, each: readonly string[]): string {
   const [first, ...others] = each;
-  return statement.replaceAll(/\{([\w-]+)\}/g, () => {
-    if (first === undefined) return `(each)`;
+  return statement.replaceAll(/\{([\w-]+)\}/g, (_, name: string) => {
+    if (first === undefined) return `(each ${name})`;
     return others.length === 0 ? first : `${first} +${others.length}`;
   });
 }

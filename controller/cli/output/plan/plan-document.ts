@@ -1,5 +1,6 @@
 /** A plan as JSON. Scripts rely on its shape: refusals and phases never change, keys may only be added at the end. */
 import type { BindingStatus } from "../../../../shared/wire/generated/muster/controller/v1/BindingStatus.ts";
+import type { Invocation } from "../../../../shared/wire/generated/muster/controller/v1/Invocation.ts";
 import type { Plan as PlanMessage } from "../../../../shared/wire/generated/muster/controller/v1/Plan.ts";
 import type { PlannedNode } from "../../../../shared/wire/generated/muster/controller/v1/PlannedNode.ts";
 
@@ -31,6 +32,8 @@ export interface PlanDocument {
     readonly within: string | null;
     /** Left out if no proxy has anything to do. */
     readonly proxySteps?: readonly string[];
+    /** Its commands, and where each runs. */
+    readonly does: readonly Invocation[];
   }[];
   readonly notes: readonly string[];
   readonly bindings: readonly BindingStatus[];
@@ -68,6 +71,7 @@ export function planDocument(plan: PlanMessage): PlanDocument {
       },
       within: phase.within === "" ? null : phase.within,
       ...(phase.proxySteps?.length > 0 && { proxySteps: phase.proxySteps }),
+      does: phase.does,
     })),
     notes: plan.notes,
     bindings: plan.bindings,

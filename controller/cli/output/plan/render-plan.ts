@@ -1,5 +1,6 @@
 /** A plan for display: the bindings, what is done on which nodes in which order, and the gates in between. */
 import { age, between, readDuration, spelled, took } from "../../../../shared/duration-text.ts";
+import { describePlaces, explainArguments } from "../../../../shared/plan-text.ts";
 import { formatArgv, formatCount } from "../../../../shared/text.ts";
 import type { Plan } from "../../../../shared/wire/generated/muster/controller/v1/Plan.ts";
 import type { PlanOptions } from "../../../plan/plan-types.ts";
@@ -89,26 +90,25 @@ function rollCall(plan: Plan, style: TextStyle): string[] {
     );
 }
 
-/** The literal command lines, each once with the nodes that get it. */
+/** The literal command lines, each once with the nodes that run it. */
 export function commands(plan: Plan, style: TextStyle): string[] {
-  const byLine = new Map<string, string[]>();
-  for (const { does } of plan.phases) {
-    for (const { node, argv, user, each } of does) {
-      const repeated = each.length === 0 ? "" : `   for ${each.join(", ")}`;
-      const line = `${formatArgv(argv)}${user === "" ? "" : `   as ${user}`}${repeated}`;
-      byLine.set(line, [...(byLine.get(line) ?? []), node]);
-    }
-  }
-  const all = plan.nodes.length;
-  const groups = alike([...byLine], ([line, nodes]) =>
-    nodes.length > 1 ? line : line.replaceAll(nodes[0] ?? "", "NODE"),
-  );
-  return groups.flatMap((group, i) => {
-    const [[line, nodes] = ["", []]] = group;
-    const others = group.length > 1 ? `, and the same for ${group.length - 1} others, each with its own name` : "";
-    const where = nodes.length === all ? "every node" : `${shortList(nodes)}${others}`;
-    return wrapUnder(i === 0 ? "Runs  " : "      ", `${line}   on ${where}`, style.width);
+  const all = plan.phases.flatMap(({ does }) => does);
+  const byLine = Map.groupBy(all, ({ argv, user, each }) => {
+    const repeated = each.length === 0 ? "" : `   for ${each.join(", ")}`;
+    return `${formatArgv(argv)}${user === "" ? "" : `   as ${user}`}${repeated}`;
   });
+  const groups = alike([...byLine], ([line, [first, ...others]]) =>
+    !first || others.length > 0 ? line : line.replaceAll(first.node, "NODE"),
+  );
+  const lines = groups.map((group) => {
+    const [[line, same] = ["", []]] = group;
+    const others = group.length > 1 ? `, and the same for ${group.length - 1} others, each with its own name` : "";
+    const isEverywhere = new Set(same.map(({ node, runsOn }) => runsOn || node)).size === plan.nodes.length;
+    return `${line}   on ${isEverywhere ? "every node" : describePlaces(same, shortList)}${others}`;
+  });
+  return [...lines, ...explainArguments(all)].flatMap((line, i) =>
+    wrapUnder(i === 0 ? "Runs  " : "      ", line, style.width),
+  );
 }
 
 /** The evidence of each node that is neither clearly up nor clearly stopped. */

@@ -2,6 +2,7 @@
 import { phaseKind } from "../../../../shared/definition/procedures.ts";
 import { took } from "../../../../shared/duration-text.ts";
 import { sanitize } from "../../../../shared/parsers/sanitize.ts";
+import { nameCommandPlace } from "../../../../shared/text.ts";
 import type { Run } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
 import type { RunPhase as Phase } from "../../../../shared/wire/generated/muster/controller/v1/RunPhase.ts";
 import type { RunStep as Step } from "../../../../shared/wire/generated/muster/controller/v1/RunStep.ts";
@@ -32,8 +33,8 @@ export function listRunEvents(run: Run): ProgressEvent[] {
   });
   const ofRun: ProgressEvent = {
     subject: "run",
-    key: `${run.state} ${run.pause?.rule ?? ""} ${run.hindrances.length}`,
-    isPast: isRunning && run.hindrances.length === 0,
+    key: `${run.state} ${run.pause?.rule ?? ""} ${run.hindrances.length}${run.overdue ? " overdue" : ""}`,
+    isPast: isRunning && run.hindrances.length === 0 && !run.overdue,
     render: (wallMs) => renderRunLine(run, wallMs),
   };
   return [...ofPhases, ofRun];
@@ -60,9 +61,9 @@ function describePhase({ state, action, steps, elapsedMs }: Phase): string {
   if (state === "done" && skipped.length > 0) return `ended after ${took(elapsedMs)} without ${nameNodes(skipped)}`;
   if (state === "done") return `done in ${took(elapsedMs)}`;
   const failed = steps.filter(hasFailed);
-  if (failed.length > 0) return `${action} did not succeed on ${nameNodes(failed)}`;
+  if (failed.length > 0) return `${action} did not succeed on ${nameNodes(failed, nameCommandPlace)}`;
   const running = steps.filter((step) => step.state === "commanded");
-  if (running.length > 0) return `running ${action} on ${nameNodes(running)}`;
+  if (running.length > 0) return `running ${action} on ${nameNodes(running, nameCommandPlace)}`;
   const awaited = steps.filter((step) => (phaseKind(action) === "check" ? !isOver(step) : isStarted(step)));
   if (awaited.length > 0) return `waiting for ${nameNodes(awaited)}`;
   return `${steps.filter(isVerified).length} of ${steps.length} nodes done`;
@@ -71,5 +72,5 @@ function describePhase({ state, action, steps, elapsedMs }: Phase): string {
 /** The fields of the line name them already. */
 const MOST_NAMED = 3;
 
-const nameNodes = (steps: readonly Step[]): string =>
-  steps.length > MOST_NAMED ? `${steps.length} nodes` : listed(steps.map(({ node }) => node));
+const nameNodes = (steps: readonly Step[], name = ({ node }: Step): string => node): string =>
+  steps.length > MOST_NAMED ? `${steps.length} nodes` : listed(steps.map(name));

@@ -134,14 +134,14 @@ function waitingLines(run: Run, style: TextStyle): string[] {
   return [...titleLines([...named, quotedReason(run.reason)], style), ...wrap(run.sentence, style.width)];
 }
 
-function outputLines({ output, excerpts, node }: Pause, style: TextStyle): string[] {
+function outputLines({ output, outputOn, excerpts, node }: Pause, style: TextStyle): string[] {
   const where = node === "" ? "" : ` on ${node}`;
   const quote = (title: string, lines: readonly string[]): string[] =>
     lines.length === 0
       ? []
       : [title, ...lines.flatMap((line) => wrapVerbatim(line, style.width - 4)).map((line) => `  | ${line}`)];
   return [
-    ...quote(`Last output of the command${where}`, output),
+    ...quote(`Last output of the command${outputOn ? ` on ${outputOn}` : where}`, output),
     ...excerpts.flatMap(({ source, lines }) => quote(`Log${where}: ${source}`, lines)),
   ];
 }

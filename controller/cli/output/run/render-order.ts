@@ -2,7 +2,7 @@
 
 import { basename } from "node:path";
 import { age, took } from "../../../../shared/duration-text.ts";
-import { formatCount } from "../../../../shared/text.ts";
+import { formatCount, omitState } from "../../../../shared/text.ts";
 import type { Order } from "../../../../shared/wire/generated/muster/controller/v1/Order.ts";
 import type { OrderPlan } from "../../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
 import type { OrderStep } from "../../../../shared/wire/generated/muster/controller/v1/OrderStep.ts";
@@ -100,7 +100,7 @@ function cellsOf({ verb, cluster, host, state, run, runPhase, runPhases, elapsed
     run || "-",
     run === "" ? "-" : `${runPhase}/${runPhases}`,
     elapsedMs < 0 ? "-" : took(elapsedMs),
-    sentence,
+    omitState(state, sentence),
   ];
 }
 

@@ -4,6 +4,7 @@
 import type { Run } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
 import type { RunPhase as Phase } from "../../../../shared/wire/generated/muster/controller/v1/RunPhase.ts";
 import type { RunStep as Step } from "../../../../shared/wire/generated/muster/controller/v1/RunStep.ts";
+import { isVerified } from "../../../../shared/wire/step-states.ts";
 import { MOST_ROWS } from "../text/alike.ts";
 import { numbered } from "../text/phase-number.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";
@@ -23,12 +24,12 @@ export function renderRunLine(message: Run, wallMs: number): string {
  * What to do while a run waits: nothing, if every node it waits for answers and it takes no longer than usual, because
  * Muster pauses when it needs a person. Empty if that is not certain.
  */
-export function todoOf({ id, state, hindrances, phases }: Run): string {
+export function todoOf({ id, state, hindrances, phases, overdue }: Run): string {
   if (state === "paused") return `See: muster why ${id}`;
   const begun = phases.find((phase) => phase.state === "begun");
   const late = begun !== undefined && begun.usualMs >= 0 && begun.elapsedMs > MUCH_LONGER * begun.usualMs;
   const silent = begun?.steps.some(({ progress }) => progress.startsWith("unknown")) === true;
-  return state === "running" && hindrances.length === 0 && !late && !silent ? "Nothing to do." : "";
+  return state === "running" && hindrances.length === 0 && !late && !overdue && !silent ? "Nothing to do." : "";
 }
 
 /** A person should check a phase that takes more than this many times its typical duration. */
@@ -50,7 +51,7 @@ export function formatPhaseFields({ steps }: Phase, number: number, last: number
     open.length > MOST_ROWS
       ? [...Map.groupBy(open, stateOf)].map(([state, { length }]) => `${state}=${length}`)
       : open.map((step) => `${step.node}=${howFar(step)}`);
-  return [`phase=${number}/${last}`, `done=${steps.filter(isOver).length}/${steps.length}`, ...nodes].join(" ");
+  return [`phase=${number}/${last}`, `done=${steps.filter(isVerified).length}/${steps.length}`, ...nodes].join(" ");
 }
 
 const stateOf = ({ state, outcome }: Step) => `${state}${outcome === "" ? "" : `:${inOneWord(outcome)}`}`;

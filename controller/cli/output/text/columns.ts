@@ -17,20 +17,33 @@ const GAP = "  ";
 /** A narrower last column would hold only one word per line. */
 const LEAST_LAST = 18;
 
-export function columns(header: readonly string[], rows: readonly Row[], style: TextStyle): string[] {
+/** `widths`: by title, where other columns wrap too. They break no word, because it may be an address. */
+export function columns(
+  header: readonly string[],
+  rows: readonly Row[],
+  style: TextStyle,
+  widths: Readonly<Record<string, number>> = {},
+): string[] {
+  const cellLines = (row: Row, i: number): string[] => {
+    const [text, most] = [cell(row, i), widths[header[i] ?? ""]];
+    return most === undefined ? [text] : wrap(text, Math.max(most, ...text.split(" ").map(textWidth)));
+  };
   const fixed = header
     .slice(0, -1)
-    .map((title, i) => Math.max(textWidth(title), ...rows.map((row) => textWidth(cell(row, i)))));
+    .map((title, i) => Math.max(textWidth(title), ...rows.flatMap((row) => cellLines(row, i).map(textWidth))));
   const left = style.width - fixed.reduce((sum, width) => sum + width + GAP.length, 0);
   const last = header.length - 1;
   const longest = Math.max(...rows.map((row) => textWidth(cell(row, last))), 0);
   if (left < Math.min(LEAST_LAST, longest))
     return rows.flatMap((row) => across(row, style) ?? block(header, row, style));
   const lines = (row: Row) => {
-    const [first = "", ...rest] = wrap(cell(row, last), left);
-    const begin = fixed.map((width, i) => padTo(cell(row, i), width) + GAP).join("");
-    const under = " ".repeat(textWidth(begin));
-    return [`${begin}${first}`.trimEnd(), ...rest.map((line) => under + line)];
+    const cells = [...fixed.map((_, i) => cellLines(row, i)), wrap(cell(row, last), left)];
+    return Array.from({ length: Math.max(...cells.map(({ length }) => length)) }, (_, line) =>
+      cells
+        .map((texts, i) => padTo(texts[line] ?? "", fixed[i] ?? 0))
+        .join(GAP)
+        .trimEnd(),
+    );
   };
   return [
     ...lines({ cells: header }).map((line) => paint(style, "dim", line)),

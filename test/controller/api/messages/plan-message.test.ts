@@ -32,15 +32,20 @@ describe("a plan on the wire", () => {
       staggerSeconds: 0,
       within: "10m",
     });
-    expect(query?.does).toEqual([
-      { node: "bi-05", argv: ["/opt/atscale/bin/atscale_stop"], user: "atscale", each: [] },
+    expect(query?.does).toMatchObject([
+      { node: "bi-05", host: "bi-05", unread: [], argv: ["/opt/atscale/bin/atscale_stop"], user: "atscale", each: [] },
     ]);
   });
 
   test("resolves the cluster file's own options into it", () => {
     const cluster = clusterOf(`${FIVE_NODES}options: { root: /usr/local/atscale, user: bi }\n`);
     const does = view("stop", upWorld(), {}, cluster).phases?.[1]?.does;
-    expect(does?.[0]).toEqual({ node: "bi-04", argv: ["/usr/local/atscale/bin/atscale_stop"], user: "bi", each: [] });
+    expect(does?.[0]).toMatchObject({
+      node: "bi-04",
+      argv: ["/usr/local/atscale/bin/atscale_stop"],
+      user: "bi",
+      each: [],
+    });
   });
 
   test("leaves placeholders of missing keys and of parameters as written", () => {

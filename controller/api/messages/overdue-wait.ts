@@ -1,0 +1,49 @@
+/** Tells when a run that has not paused yet should be checked by a person. Pure. */
+import { inOneUnit } from "../../../shared/duration-text.ts";
+import { formatCount } from "../../../shared/text.ts";
+import type { ObservationReader } from "../../observations/observation-reader.ts";
+import type { RunRecord } from "../../orchestrator/orchestrator-api.ts";
+import { nodeStateNow } from "../../plan/node-states.ts";
+import type { RunOutline } from "../../run/earlier/run-outline.ts";
+import { typicalPhaseMs } from "../../run/earlier/typical-duration.ts";
+import { currentPhase } from "../../run/model/run.ts";
+import { shortList } from "../../run/model/truncate-evidence.ts";
+import { isActive } from "./step-message.ts";
+
+/** Report a phase that takes more than this many times its typical duration. */
+export const MUCH_LONGER = 2;
+/** A shorter wait is over before anybody has logged in to a host. */
+const WORTH_CHECKING_MS = 60_000;
+
+/** What is wrong and where to look, in sentences. Empty while waiting is fine. */
+export function describeOverdueWait(
+  record: RunRecord,
+  readObservation: ObservationReader,
+  { now, wallMs }: { readonly now: number; readonly wallMs: number },
+  earlier: readonly RunOutline[],
+): string {
+  const { run, movedAt, speed = 1 } = record;
+  const current = currentPhase(run);
+  if (run.life.is !== "running" || !current) return "";
+  const elapsedMs = wallMs - (current.phase.beganAtMs ?? run.lastAtMs);
+  const usualMs = typicalPhaseMs(run, current.index, earlier);
+  if (elapsedMs < Math.max(WORTH_CHECKING_MS, usualMs ?? 0)) return "";
+  const stillMs = Math.min(wallMs - run.lastAtMs, movedAt === undefined ? elapsedMs : (now - movedAt) / speed);
+  const outage = stillMs < WORTH_CHECKING_MS ? "" : describeOutage(record, readObservation);
+  const hosts = run.cluster.nodes.flatMap(({ name, host }) => (isActive(current.phase, name) ? [host] : []));
+  const check = `Check the database's processes and log on ${shortList([...new Set(hosts)]) || "its hosts"}.`;
+  if (outage !== "")
+    return `Muster has seen no progress for ${inOneUnit(stillMs, Math.floor)}, and ${outage}. ${check}`;
+  return usualMs !== null && elapsedMs > MUCH_LONGER * usualMs ? check : "";
+}
+
+/** Empty if all nodes are up, or in a roll any: a roll keeps the cluster in service. */
+function describeOutage({ run, definition }: RunRecord, readObservation: ObservationReader): string {
+  const { cluster, plan } = run;
+  const snapshot = { cluster, definition, readObservation, baseline: plan.baseline };
+  const nodes = cluster.nodes.filter(({ name }) => !plan.without.includes(name));
+  const up = nodes.filter((node) => nodeStateNow(snapshot, node).isNow === "up").length;
+  if (up === 0) return "sees no node up";
+  if (up === nodes.length || plan.phases.some(({ part }) => part === "roll")) return "";
+  return `sees only ${up} of ${formatCount(nodes.length, "node")} up`;
+}
