@@ -19,10 +19,23 @@ options:
   nodeTool:
     type: path
     default: /usr/bin/memsqlctl
+    perNode: true
     why: "acts on this host's nodes without SSH; where only the toolbox is, /usr/bin/sdb-admin or /usr/bin/memsql-admin, which take the same arguments"
-  queryTool: { type: path, default: /usr/bin/memsqlctl, why: "asks a node by its MemSQL ID, without a password" }
+  queryTool:
+    { type: path, default: /usr/bin/memsqlctl, perNode: true, why: "asks a node by its MemSQL ID, without a password" }
+  toolConfig:
+    type: path
+    default: ""
+    decidedBy: host
+    perNode: true
+    why: "the memsqlctl.hcl of a tarball installation, if the tools do not find it by themselves; passed as --config"
   listFlag: { type: choice, of: [--json, --disable-colors], default: --json, why: "tools up to 6.5 have no --json" }
-  user: { type: user, default: memsql, decidedBy: host, why: "memsqlctl is run as root or as the user of memsqld" }
+  user:
+    type: user
+    default: memsql
+    decidedBy: host
+    perNode: true
+    why: "memsqlctl is run as root or as the user of memsqld"
   installRoot: { type: path, default: /opt, why: "memsqld and memsqld_safe run from a version's folder under it" }
   dataRoot: { type: path, default: /var/lib/memsql, why: "a memsqld in a container counts if it uses this folder" }
   dataFolder:
@@ -62,19 +75,25 @@ options:
     default: 15m
     perRun: true
     why: "recovery has no deadline; without progress for this long the run pauses (not documented by the vendor)"
+  backupWithin:
+    { type: duration, default: 30m, perRun: true, why: "how long a stop waits for a backup, a restore or a rebalance" }
   snapshot: { type: flag, default: true, perRun: true, why: "the vendor snapshots user databases, for faster recovery" }
   holdAutostart:
     { type: flag, default: false, perRun: true, why: "else a host that boots meanwhile starts its nodes in no order" }
 
 endpoints:
-  list-nodes: { run: ["{nodeTool}", list-nodes, "{listFlag}"], user: "{user}", format: memsql-nodes, within: 15s }
+  list-nodes:
+    run: ["{nodeTool}", list-nodes, &config "--config={optional_toolConfig}", "{listFlag}"]
+    user: "{user}"
+    format: memsql-nodes
+    within: 15s
   this-node:
     user: "{user}"
     parameters: { memsqlId: { pattern: "[0-9A-Fa-f]{10,40}", why: "the node's MemSQL ID, as its host lists it" } }
     given: { memsqlId: "@me.id" }
   # A statement for each user database, on the master. No probe can show that a snapshot was taken: the exit code decides.
   snapshots:
-    run: ["{queryTool}", query, --memsql-id, "{memsqlId}", "{snapshotFlag}", --json, -e]
+    run: ["{queryTool}", query, *config, --memsql-id, "{memsqlId}", "{snapshotFlag}", --json, -e]
     user: "{user}"
     when: snapshot
     parameters:
@@ -85,7 +104,7 @@ endpoints:
     expected: 1h
   # A statement that the master runs for a leaf.
   via-master:
-    run: ["{queryTool}", query, --memsql-id, "{masterId}", "{snapshotFlag}", --json, -e]
+    run: ["{queryTool}", query, *config, --memsql-id, "{masterId}", "{snapshotFlag}", --json, -e]
     user: "{user}"
     via: master-aggregator
     parameters: { masterId: { pattern: "[0-9A-Fa-f]{10,40}", why: "the master aggregator's MemSQL ID" } }
@@ -99,7 +118,7 @@ endpoints:
     verbs: [discover]
     given: { memsqlId: { probe: nodes, is: "@aggregators[0].id" } }
     askIf: { probe: nodes, that: "size(@aggregators) > 0" }
-    run: ["{queryTool}", query, --memsql-id, "{memsqlId}", --json, -e]
+    run: ["{queryTool}", query, *config, --memsql-id, "{memsqlId}", --json, -e]
     user: "{user}"
     format: memsql-rows
     within: 15s
@@ -108,7 +127,7 @@ endpoints:
     <<: *own-sql
     on: [master-aggregator]
     shared: true
-    byHand: { run: ["{queryTool}", query, --memsql-id, "{memsqlId}", -e, "{statement}"], user: "{user}" }
+    byHand: { run: ["{queryTool}", query, *config, --memsql-id, "{memsqlId}", -e, "{statement}"], user: "{user}" }
 
 # Longer expressions have a name: `@running` is written where it is read.
 values:
@@ -142,7 +161,8 @@ values:
     is: processes.processes.filter(p, p.name in ["memsqld", "memsqld_safe"] && (size(nodes.nodes) == 1 || has(p.inContainer) || @hasOwnConfig))
   # memsqld_safe starts a memsqld that crashed. After a loss of power neither runs, and only an enabled unit starts them.
   lost: '!@running && size(@programs) == 0 && unit.UnitFileState != "enabled"'
-  pid: '@programs.filter(p, p.name == "memsqld")[0].pid'
+  # A node has two memsqld: the engine, and the command process that it starts later.
+  pid: '[@programs.filter(p, p.name == "memsqld").map(p, p.pid)].map(pids, pids.filter(a, pids.all(b, a <= b))[0])[0]'
   recovered: databases.databases.filter(d, d.state in option.recoveredStates)
   tally: string(size(@recovered)) + "/" + string(size(databases.databases)) + " databases recovered"
   online: '["online", "replicating"]'
@@ -230,18 +250,57 @@ values:
     peers.all(p, !has(p.cluster) || p.cluster.aggregators.all(a, a.state == "online"))
   leavesLeftOut: 'peers.filter(p, "leaf" in p.node.roles && p.node.name in node.without)'
   leavesDown: 'peers.filter(p, "leaf" in p.node.roles && p.node.name in node.down)'
+  # The baseline is of a stop that the node has not come back from. An older one may name what was dropped or moved since.
+  isAwaited: 'has(baseline.awaited) && baseline.awaited != ""'
+  cameBack: 'has(baseline.awaited) && baseline.awaited == ""'
+  holdsPartitions: 'databases.databases.exists(d, d.name.matches("_[0-9]+$"))'
+  lostPartitions: '@isAwaited ? @missing.filter(n, n.matches("_[0-9]+$")) : []'
+  isOtherNode: "@isAwaited && !baseline.awaited.startsWith(@me.id) && !@me.id.startsWith(baseline.awaited)"
+  otherNode: '"has the MemSQL ID " + @me.id + ", and had " + baseline.awaited + " before its stop"'
+  # About a list `lost`.
+  lacks: >-
+    "lacks " + lost[0] + (size(lost) > 1 ? " and " + string(size(lost) - 1) + " more of its partitions" : "") + " since its stop"
+  # A database may be dropped while a leaf is detached.
+  lostOfCluster: '@lostPartitions.filter(n, n.substring(0, n.lastIndexOf("_")) in @userDatabases)'
+  # For the master: the leaves that answer, and what is wrong with their disks.
+  readLeaves: '@planned.filter(p, has(p.nodes) && has(p.databases) && p.databases.databases.all(d, d.state != "recovering"))'
+  changedLeaves:
+    let:
+      change: '@isOtherNode ? [@otherNode] : [@lostPartitions].filter(lost, size(lost) > 0).map(lost, @lacks)'
+      ofPeer: "[p.node].map(node, [p.nodes].map(nodes, [p.baseline].map(baseline, [p.databases].map(databases, @change)[0])[0])[0])[0]"
+    is: '@readLeaves.map(p, @ofPeer.map(text, p.node.name + " " + text).join("")).filter(text, text != "")'
+  emptyLeaves: "@readLeaves.filter(p, [p.databases].all(databases, !@holdsPartitions)).map(p, p.node.name)"
+  # The master's last stop tells how many leaves held nothing. Without one, a leaf should hold partitions if another does.
+  tooManyEmpty: >-
+    size(@emptyLeaves) > 0 && (has(baseline.holds) && has(baseline.leaves)
+    ? size(@emptyLeaves) > size(baseline.leaves) - size(baseline.holds) : size(@emptyLeaves) < size(@readLeaves))
+  # A right that comes from a role may not be listed, so another user's connection proves it too.
+  seesWork:
+    any:
+      - 'has(work.rights) && work.rights.exists(r, r.privilege_type == "PROCESS")'
+      - has(work.others) && size(work.others) > 0
+      - 'unknown("the SQL user " + option.sqlUser + " was not seen to have PROCESS, so the work of other users may be hidden")'
+  # About a row `w` of the process list.
+  connection: '" of " + inWords(double(w.time)) + " (user " + w.user + ", connection " + string(int(w.id)) + " on node " + string(int(w.node_id)) + ")"'
+  lagging: 'work.links.filter(r, string(r.is_dr).lowerAscii() in ["1", "true", "yes"] && (r.lsn_lag == null || double(r.lsn_lag) > 0.0))'
+  failedPipelines: 'has(pipelines.errors) ? pipelines.errors.map(p, p.database_name + "." + p.pipeline_name) : unknown(pipelines.failed.errors)'
+  versionFolder: '[option.nodeTool.split("/")].map(parts, parts[size(parts) - 2])[0]'
+  # For a discovery: the first memsqld of the host, and the tool that was unpacked with it.
+  server: 'processes.processes.filter(p, p.shown.endsWith("/memsqld") && !has(p.inContainer))[0]'
+  ownTool: '@server.shown.substring(0, @server.shown.lastIndexOf("/")) + "/memsqlctl"'
+  isPackaged: '@server.shown.matches("^/opt/[^/]+/memsqld$") && !(has(failed.nodes) && failed.nodes.contains("is not there"))'
 
 actions:
   start-node:
     endpoint: this-node
-    run: ["{nodeTool}", start-node, --memsql-id, "{memsqlId}", --yes]
+    run: ["{nodeTool}", start-node, *config, --memsql-id, "{memsqlId}", --yes]
     # memsqld inherits its limits from this command, and sites set them in limits.conf.
     limits: true
     goal: started
     source: U1-U3
   stop-node:
     endpoint: this-node
-    run: ["{nodeTool}", stop-node, --memsql-id, "{memsqlId}", --yes]
+    run: ["{nodeTool}", stop-node, *config, --memsql-id, "{memsqlId}", --yes]
     goal: stopped
     source: D1-D2
   snapshot: { endpoint: snapshots, run: ["{snapshotStatement} `{database}`"], source: T }
@@ -265,6 +324,7 @@ actions:
     given: *leaf-given
     goal: attached
     underway: attaching
+    requires: [data-kept]
     expected: 30m
     source: W
   # Not REBALANCE ALL DATABASES, which may also copy partitions. Never while a leaf is away: the last one to return does it.
@@ -293,7 +353,7 @@ byHand:
     what: the MemSQL ID of this node (by its port, where the host has several)
     is: "@me.id"
     declared: "{id}"
-    run: ["{nodeTool}", list-nodes]
+    run: ["{nodeTool}", list-nodes, *config]
     user: "{user}"
   masterId: { what: "the MemSQL ID of the master aggregator, as list-nodes shows it there", is: "@masterId" }
   leafHost: { what: the Host of this leaf in SHOW LEAVES, is: "@leaf.host" }
@@ -303,6 +363,7 @@ byHand:
     run:
       - "{queryTool}"
       - query
+      - *config
       - --memsql-id
       - "{memsqlId}"
       - -e
@@ -310,11 +371,11 @@ byHand:
     user: "{user}"
 
 probes:
-  nodes: { endpoint: list-nodes, byHand: { run: ["{nodeTool}", list-nodes], user: "{user}" } }
+  nodes: { endpoint: list-nodes, byHand: { run: ["{nodeTool}", list-nodes, *config], user: "{user}" } }
   # The node's memsql.cnf, in a folder with a name generated by memsqlctl. Also listed for a stopped node.
   config:
     given: { memsqlId: { probe: nodes, is: "@me.id" } }
-    run: ["{nodeTool}", describe-node, --memsql-id, "{memsqlId}", --property, MemsqlConfig]
+    run: ["{nodeTool}", describe-node, *config, --memsql-id, "{memsqlId}", --property, MemsqlConfig]
     user: "{user}"
     format: path
     within: 15s
@@ -329,9 +390,9 @@ probes:
   databases:
     given: { memsqlId: { probe: nodes, is: "@me.id" } }
     askIf: { probe: nodes, that: "@connectable" }
-    run: ["{queryTool}", query, --memsql-id, "{memsqlId}", --json, -e, "SHOW DATABASES EXTENDED"]
+    run: ["{queryTool}", query, *config, --memsql-id, "{memsqlId}", --json, -e, "SHOW DATABASES EXTENDED"]
     user: "{user}"
-    byHand: { run: ["{queryTool}", query, --memsql-id, "{memsqlId}", -e, "SHOW DATABASES EXTENDED"], user: "{user}" }
+    byHand: { run: ["{queryTool}", query, *config, --memsql-id, "{memsqlId}", -e, "SHOW DATABASES EXTENDED"], user: "{user}" }
     format: memsql-databases
     within: 15s
   # Progress of a leaf. For people; no decision reads it.
@@ -386,6 +447,29 @@ probes:
       restore: { each: { of: databases, column: DATABASE_NAME }, statement: "EXPLAIN RESTORE REDUNDANCY ON {each}" }
       rebalance: { each: { of: databases, column: DATABASE_NAME }, statement: "EXPLAIN REBALANCE PARTITIONS ON {each}" }
     within: 30s
+  # What a stop would interrupt. No statement returns the text of a query, or the target of a backup.
+  work:
+    endpoint: master-sql
+    beats: false
+    verbs: [checks]
+    ask:
+      rights: &rights >-
+        SELECT PRIVILEGE_TYPE FROM information_schema.USER_PRIVILEGES WHERE REPLACE(GRANTEE, '''', '') = CURRENT_USER()
+      others: SELECT ID FROM information_schema.MV_PROCESSLIST WHERE USER <> SUBSTRING_INDEX(CURRENT_USER(), '@', 1) LIMIT 1
+      backups: SELECT DISTINCT DATABASE_NAME FROM information_schema.MV_BACKUP_STATUS
+      restores: >-
+        SELECT NODE_ID, ID, USER, TIME FROM information_schema.MV_PROCESSLIST
+        WHERE LOWER(COMMAND) <> 'sleep' AND LOWER(INFO) REGEXP '^[[:space:]]*(/[*][^*]*[*]/[[:space:]]*)*restore[[:space:]]' LIMIT 20
+      rebalances: SELECT DISTINCT DATABASE_NAME FROM information_schema.MV_REBALANCE_STATUS WHERE LOWER(STATUS) = 'running'
+      writes: { file: long-work.sql }
+      links: SELECT IS_DR, DATABASE_NAME, LSN_LAG, VOLUME_LAG_MB FROM information_schema.MV_AGGREGATED_REPLICATION_STATUS
+    within: 30s
+  pipelines:
+    endpoint: master-sql
+    beats: false
+    ask:
+      rights: *rights
+      errors: SELECT DATABASE_NAME, PIPELINE_NAME FROM information_schema.PIPELINES WHERE LOWER(STATE) = 'error'
   unit: { run: ["{systemctl}", show, "{autostartUnit}", -p, "LoadState,UnitFileState"], format: properties, within: 5s }
   host-needs:
     given:
@@ -458,8 +542,7 @@ conditions:
     steady: { looks: 2, apart: 50ms }
 
   recovered:
-    says: >-
-      every database recovered, checked on the leaf itself ("pending" is normal: nothing attaches partitions while the master is down)
+    says: every database recovered, checked on the leaf itself
     byHand:
       nodes: "its Process State is Running, and it is connectable. RECOVERY_FAILED: stop here, call SingleStore support"
       databases: >-
@@ -473,7 +556,7 @@ conditions:
       - that: databases.databases.all(row, row.state in option.recoveredStates || @staysOffline)
         says: >-
           size(databases.databases) > 0 && databases.databases.all(d, d.state == "pending")
-          ? "recovered (all databases pending)" : "recovered (" + @tally + ")"
+          ? "recovered (all databases pending)" : @holdsPartitions ? "recovered (" + @tally + ")" : "holds no partition"
         else: '@tally + ", " + databases.databases.filter(d, !(d.state in option.recoveredStates)).map(d, d.name + " " + d.state).join(", ")'
         source: "T: leaves fully recovered; 5: pending, since nothing attaches partitions while the master is down"
     blocked: &lost
@@ -529,14 +612,14 @@ conditions:
         else: '"not online yet"'
         source: "12"
       - that: >-
-          has(baseline.databases)
+          has(baseline.databases) && !(@cameBack && @holdsPartitions)
           ? [@onlineNames].all(names, baseline.databases.all(n, names.contains("`" + n + "`")))
-          : databases.databases.all(d, d.state in @online)
+          : size(@unsettled) == 0
         on: [leaf]
         says: 'string(size(databases.databases.filter(d, d.state in @online))) + "/" + string(size(databases.databases)) + " databases online"'
         else: >-
           (databases.databases.filter(d, !(d.state in @online)).map(d, d.name + " " + d.state) +
-          @missing.map(n, n + " is missing since the stop")).join(", ")
+          (@cameBack && @holdsPartitions ? [] : @missing).map(n, n + " is missing since the stop")).join(", ")
         source: "7"
       - that: size(@offline) == 0
         on: [master-aggregator]
@@ -550,6 +633,7 @@ conditions:
         on: [leaf]
         says: 'databases.databases.filter(d, d.state == "unrecoverable").map(d, d.name + " unrecoverable").join(", ")'
     steady: { looks: 2, apart: 50ms }
+    keeps: { awaited: '""' }
 
   as-found:
     says: as found before the stop, and steady
@@ -565,7 +649,7 @@ conditions:
             # With a leaf left out, degraded is the best that a database can be.
             isWell: 'size(node.without) == 0 ? d.summary.lowerAscii() == "healthy" : d.summary.lowerAscii() in ["healthy", "degraded"]'
           all:
-            - "has(baseline.healthy) ? baseline.healthy.all(n, cluster.databases.exists(d, d.database_name == n)) : true"
+            - "has(baseline.healthy) && !@cameBack ? baseline.healthy.all(n, cluster.databases.exists(d, d.database_name == n)) : true"
             - cluster.databases.all(d, (has(baseline.healthy) && !(d.database_name in baseline.healthy)) || @isWell)
         says: 'string(size(@healthy)) + " of " + string(size(cluster.databases)) + " databases healthy"'
         else: 'cluster.databases.filter(d, d.summary.lowerAscii() != "healthy").map(d, d.database_name + " " + d.summary).join(", ")'
@@ -679,6 +763,17 @@ conditions:
           @otherGroup.filter(l, l.state != "online").map(l, string(l.host) + ":" + string(l.port) + " is " + l.state).join(", ")
         source: "W: only one availability group at a time"
       - { that: size(@lastCopies) == 0, else: '"it has the last copy of " + abridged(@lastCopies.join(", "))' }
+  with-data:
+    says: the partitions that it had before its stop
+    byHand: { databases: the partitions that this leaf had before its stop are listed }
+    all:
+      - that:
+          any:
+            # Until both answer there is nothing to compare, and nothing is attached.
+            - '!@running || !@connectable || !master.nodes.exists(n, n.role == "master" && n.recovery == "online")'
+            - '@leaf.state == "online" || databases.databases.exists(d, d.state == "recovering")'
+            - "@isAwaited ? !@isOtherNode && size(@lostOfCluster) == 0 : @holdsPartitions || size(@userDatabases) == 0"
+        else: '"it " + (!@isAwaited ? "holds no partition" : @isOtherNode ? @otherNode : [@lostOfCluster].map(lost, @lacks)[0])'
   without-orphans:
     says: no orphan partition
     all: [{ that: size(@orphans) == 0, else: '"SHOW CLUSTER STATUS lists orphans"' }]
@@ -719,6 +814,10 @@ baseline:
   aggregators: "@aggregatorsOnline"
   holds: "@heldSums"
   leads: "@ledSums"
+  # The node's MemSQL ID, if its databases were read. The condition `up` empties it.
+  awaited: "[databases].map(read, @me.id)[0]"
+  # In a map, because an empty list is not recorded.
+  pipelines: '{"failed": @failedPipelines}'
 
 requirements:
   last-copy:
@@ -741,6 +840,17 @@ requirements:
     says: the leaf detached
     passesWhen: DETACH LEAF 'HOST':PORT has run on the master; or abort, and roll again
     source: W
+  data-kept:
+    of: { roles: [leaf] }
+    show: with-data
+    enough: all
+    self: only
+    overridable: true
+    says: its data
+    passesWhen: >-
+      the leaf runs on its own data again: stop it, check that its data folder is mounted, and start it. With an override it is
+      attached as it is, and the missing partitions have one copy until they are copied from the other availability group
+    source: "[inferred]"
   leaf-floor:
     of: { roles: [leaf] }
     show: up
@@ -856,6 +966,20 @@ rules:
     passesWhen: those processes have ended; if they were started by hand, send SIGTERM to memsqld_safe, then to memsqld
     byHand: no memsqld and no memsqld_safe of a node that is listed as Stopped
     source: "[inferred]"
+  # An empty leaf has nothing to recover, so it passes as recovered.
+  data-missing:
+    verbs: [start, restart]
+    on: { roles: [master-aggregator] }
+    passes: "@running || (size(@changedLeaves) == 0 && !@tooManyEmpty)"
+    unknown: pass
+    says: >-
+      "would start although " + (size(@changedLeaves) > 0 ? @changedLeaves : @emptyLeaves.map(n, n + " holds no partition")).join("; ")
+    passesWhen: >-
+      each such leaf runs on its own data again: stop it, check that its data folder is mounted, and start it. With an override
+      the missing partitions fail over, and a database that has no other copy of one is offline
+    byHand: before the master starts, every leaf lists the partitions that it had
+    recheck: true
+    source: "[inferred]"
   ma-redundancy:
     verbs: [stop, restart]
     on: { roles: [master-aggregator] }
@@ -938,8 +1062,83 @@ rules:
 
 checks:
   can-start: { passes: host_needs.ok, says: '"would not start again: " + host_needs.says' }
+  # An upgrade of a tarball unpacks a new folder, and may leave the old one.
+  tool-version:
+    passes: >-
+      !option.nodeTool.matches("-server-[^/]+/memsqlctl$") ||
+      @programs.all(p, p.name != "memsqld" || !p.shown.contains("-server-") || @versionFolder in p.shown.split("/"))
+    says: '"runs " + @programs.filter(p, p.name == "memsqld")[0].shown + ", and would be started by the tool of another version, " + option.nodeTool'
+    passesWhen: nodeTool and queryTool name the memsqlctl beside that memsqld, in agent.yaml or wherever they are set
+  backup-ends: &cluster-work
+    on: { roles: [master-aggregator] }
+    about: every
+    interrupts: true
+    waits: "{backupWithin}"
+    passes: "!@running || (has(work.backups) ? size(work.backups) == 0 && @seesWork : unknown(work.failed.backups))"
+    says: '"runs a backup of " + work.backups.map(b, b.database_name).join(", ")'
+    passesWhen: the backup has ended
+  restore-ends:
+    <<: *cluster-work
+    passes: "!@running || (has(work.restores) ? size(work.restores) == 0 && @seesWork : unknown(work.failed.restores))"
+    says: '"reports " + work.restores.map(w, "a restore" + @connection).join(", ")'
+    passesWhen: the restore has ended
+  rebalance-ends:
+    <<: *cluster-work
+    passes: "!@running || (has(work.rebalances) ? size(work.rebalances) == 0 && @seesWork : unknown(work.failed.rebalances))"
+    says: '"is copying or promoting partitions of " + work.rebalances.map(r, r.database_name).join(", ")'
+    passesWhen: SHOW REBALANCE STATUS shows no running step
+  long-work:
+    on: { roles: [master-aggregator] }
+    about: every
+    interrupts: true
+    passes: "!@running || (has(work.writes) ? size(work.writes) == 0 && @seesWork : unknown(work.failed.writes))"
+    says: '"reports work that a stop may interrupt, or that may delay a detach: " + work.writes.map(w, w.kind + @connection).join(", ")'
+    passesWhen: that work has ended
+    source: W
+  dr-lag:
+    on: { roles: [master-aggregator] }
+    about: every
+    interrupts: true
+    passes: "!@running || (has(work.links) ? size(@lagging) == 0 && @seesWork : unknown(work.failed.links))"
+    says:
+      let:
+        lag: 'r.volume_lag_mb == null ? " has an unknown lag" : " is " + string(r.volume_lag_mb) + " MB behind"'
+      is: '"reports that " + @lagging.map(r, "the disaster recovery copy of " + r.database_name + @lag).join(", and ")'
+    passesWhen: that copy has caught up
 
 notes:
+  master:
+    verbs: [status]
+    on: { roles: [master-aggregator] }
+    says: '!@running ? ["master stopped"] : @me.role == "master" ? ["master " + node.name] : ["master ?"]'
+  copies:
+    verbs: [status]
+    on: { roles: [master-aggregator] }
+    says:
+      let:
+        down: 'size(cluster.databases.filter(d, d.summary.lowerAscii() == "offline"))'
+        word:
+          cases:
+            - { when: "size(cluster.databases) == 0", then: '"no database"' }
+            - { when: "@down > 0", then: '"partitions OFFLINE"' }
+            - { when: "size(@healthy) == size(cluster.databases)", then: '"all copies online"' }
+            - { when: 'cluster.databases.exists(d, d.summary.lowerAscii() == "degraded")', then: '"copies MISSING"' }
+          otherwise: '"copies ?"'
+      is: '!@running ? [] : ["leaves " + string(size(@leavesOnline)) + "/" + string(size(cluster.leaves)), @word]'
+  pipelines:
+    verbs: [summary]
+    on: { roles: [master-aggregator] }
+    says:
+      let:
+        isCompared: "@isAwaited && has(baseline.pipelines)"
+        new: "@failedPipelines.filter(name, !@isCompared || !(name in baseline.pipelines.failed))"
+        since: '@isCompared ? "that were not before" : "(their earlier state is not known)"'
+      cases:
+        - { when: "!@running", then: "[]" }
+        - when: size(@new) > 0
+          then: '["PIPELINES IN ERROR " + @since + ": " + @new.join(", ") + ". Read information_schema.PIPELINES_ERRORS, then run START PIPELINE"]'
+        - { when: 'has(pipelines.rights) && pipelines.rights.exists(r, r.privilege_type == "SHOW PIPELINE")', then: "[]" }
+      otherwise: 'unknown("the SQL user " + option.sqlUser + " was not seen to have SHOW PIPELINE on all databases")'
   clients:
     verbs: [ok-to-stop]
     says:
@@ -979,13 +1178,24 @@ discovery:
   nodes:
     let:
       role: '{"master": "master-aggregator", "aggregator": "child-aggregator", "leaf": "leaf"}[n.role]'
+      unlisted: 'unknown("memsqld runs, but " + option.nodeTool + " lists no node. If it has a memsqlctl.hcl of its own, pin that as toolConfig")'
       known: >-
         size(@aggregators) == 0 || n.id != @aggregators[0].id ? [] :
         (leaves.rows + aggregators.rows).map(r, (r.host.contains(":") ? "[" + r.host + "]" : r.host) + ":" + string(int(r.port)))
     is: >-
-      @found.exists(n, n.role == "unknown") ? unknown("a stopped node does not tell its role") :
+      size(nodes.nodes) == 0 ? @unlisted : @found.exists(n, n.role == "unknown") ? unknown("a stopped node does not tell its role") :
       @found.map(n, {"roles": dyn([@role]), "id": dyn(n.id), "port": dyn(n.port), "members": dyn(@known)})
+  enabledUnits: 'unit.UnitFileState == "enabled" ? [option.autostartUnit] : []'
   asks:
+    # Any user can start a program called memsqld, so nothing of it is run before root has pinned it.
+    - when: (has(failed.nodes) || size(nodes.nodes) == 0) && (@server.user != option.user || (!@isPackaged && @ownTool != option.nodeTool))
+      says: >-
+        memsqld runs from another folder or as another user than the agent expects, as in a tarball installation. Check that this is
+        your installation, then pin its user and its memsqlctl
+      pins:
+        user: "@server.user"
+        nodeTool: &own-tool "@isPackaged ? option.nodeTool : @ownTool"
+        queryTool: *own-tool
     - when: 'has(failed.login) && (failed.login.contains(option.passwordFile) || failed.login.contains("Access denied"))'
       says: the agent needs the password of the SQL user that the option sqlUser names, root by default. The command asks for it
       each: >-
@@ -1004,7 +1214,9 @@ shortcuts:
     overrides: [orphans, redundancy-needed, balance-needed]
     cost: "orphan, unpaired or unbalanced partitions are left for after the next start"
 
-boot: { units: [{ unit: "{autostartUnit}" }] }
+boot:
+  units: [{ unit: "{autostartUnit}" }]
+  risk: each host starts its nodes in no order, and a master that starts before the leaves have recovered fails their partitions over
 
 procedures:
   stop:

@@ -51,6 +51,8 @@ export class SingleStoreHosts extends ModelHosts<World, OwnEffect> {
     ...["not-connectable", "slow-recovery=60", "stuck-recovery", "recovery-failed", "crash-loop", "stop-lingers"],
     ...["stop-hangs", "sql-silent", "sql-denied", "dies"],
   ];
+  /** How far the pid of a command process is from that of its engine; 0 leaves it out. */
+  childPidOffset = 0;
   /** By call: what its statement returned. */
   readonly #answers = new Map<string, SqlAnswer>();
   readonly #deniesSql = new Set<string>();
@@ -97,13 +99,12 @@ export class SingleStoreHosts extends ModelHosts<World, OwnEffect> {
   protected override strike(node: string, name: string, on: boolean): void {
     // A lingering process changes nothing by itself: whoever continues before it has ended is responsible.
     if (on ? name !== "stop-lingers" : name === "crash-loop") this.disturb();
+    const { run, recoveryFailed } = nodeOf(this.world, node);
+    // The repair of a failed recovery ends memsqld.
+    if (name === "recovery-failed" && recoveryFailed) this.disturb();
     if (name === "sql-denied") this.#deniesSql[on ? "add" : "delete"](node);
     else if (name !== "dies") super.strike(node, name, on);
-    // Whoever has repaired a failed recovery ends memsqld, so that it starts over.
-    const { run, recoveryFailed } = nodeOf(this.world, node);
-    if (on ? name !== "dies" : name !== "recovery-failed" || !recoveryFailed) return;
-    this.disturb();
-    this.step({ type: "died", node, service: "memsqld", run });
+    else if (on) this.step({ type: "died", node, service: "memsqld", run });
   }
 
   protected override isExcused(): boolean {
@@ -129,7 +130,15 @@ export class SingleStoreHosts extends ModelHosts<World, OwnEffect> {
         return seenProcess({ pid, name: program, exe, argv, tty: "?" }, "memsql", options);
       }),
     );
-    return seen({ visible: "all", processes, others: [] });
+    // Each engine has a command process of the same name, which may be listed first.
+    const children = processes.flatMap((one) =>
+      one.name === "memsqld" ? { ...one, pid: one.pid + this.childPidOffset } : [],
+    );
+    return seen({
+      visible: "all",
+      processes: [...(this.childPidOffset > 0 ? children : []), ...processes],
+      others: [],
+    });
   }
 
   #findHost = (node: string): string => this.world.setup.nodes[node]?.host ?? node;

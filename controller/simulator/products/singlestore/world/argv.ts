@@ -38,6 +38,7 @@ const VALUED: Readonly<Record<string, "id" | "role" | "property" | "sql" | "rowT
   "--runtime-dir": "ignored",
   "--cache-file": "ignored",
   "-c": "ignored",
+  "--config": "ignored",
   "--host": "ignored",
   "-p": "ignored",
   "--process-state": "ignored",

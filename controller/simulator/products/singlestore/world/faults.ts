@@ -33,10 +33,18 @@ export const faults: Readonly<Record<string, string>> = {
   "sql-silent": "the node's process runs, its port accepts connections and says nothing",
   "unknown-state": 'the node\'s first partition is in the state "quiescing", which nobody knows',
   "dead-host":
-    "power loss: the processes of the node's host are gone, its commands never answer; its ports refuse, since loopback cannot " +
-    "fall silent, and its agent is for the test to kill. Cleared, the host has booted",
+    "the host loses its power, and nothing answers there. Once cleared, the host boots and starts what is enabled",
   "lmv-missing": "the node does not know information_schema.LMV_RECOVERY_STATUS",
   "old-table": "the tools of the node's host are old: no -j, and the narrow table",
+  "empty-disk": "the leaf starts without its partitions. Once cleared, its disk is back and it restarts",
+  "backup-runs": "a backup runs until the fault is cleared (the node named does not matter)",
+  "restore-runs": "a restore runs until the fault is cleared (the node named does not matter)",
+  "rebalance-runs": "a rebalance runs until the fault is cleared (the node named does not matter)",
+  "long-write": "a write has run for 12 minutes (the node named does not matter)",
+  "dr-lags": "the copy of a database in another cluster is behind (the node named does not matter)",
+  "pipeline-fails": "when the node starts, a pipeline goes into the state Error, until the fault is cleared",
+  "views-missing": "the cluster has no views of backups, replication and pipelines (the node named does not matter)",
+  "no-rights": "the SQL user may not see other users' work, or pipelines (the node named does not matter)",
 };
 
 /** A dead host takes all its nodes down, whichever of them was named. */

@@ -11,7 +11,7 @@ import { crashed, cut, spawn } from "./life.ts";
 import { resumeRecovery } from "./recovery.ts";
 import { nodeOf, type Scene, schedule } from "./scene.ts";
 import { consensus } from "./sql/variables.ts";
-import type { Fault } from "./state.ts";
+import type { Fault, Node } from "./state.ts";
 import { AUTOSTART_MS, CRASHES_AFTER_MS } from "./timings.ts";
 import { isLeaf, nodeIds, nodesOn } from "./topology.ts";
 
@@ -73,8 +73,18 @@ function end(scene: Scene, name: string, node: string): void {
   for (const { id, changes, command, targets } of Object.values(scene.world.calls))
     if (name === "sql-silent" && changes && !command.endsWith("-node") && targets.includes(node))
       schedule(scene, 0, { kind: "end", call: id, exit: 1, out: "", err: "✘ failed to run query: connection lost\n" });
+  // Whoever has repaired the disk ends memsqld, so that its recovery starts over.
+  if (phase !== "stopping" && phase !== "lingering" && isDamagedBy(nodeOf(scene.world, node), name))
+    crashed(scene, { node, life });
+  if (name === "pipeline-fails") scene.world.metadata.pipelineFailed = false;
   if (name === "stuck-recovery") resumeRecovery(scene, node);
   if (name === "autostart" || name === "autostart-race") scene.world.hosts[hostOf(scene, node)] = { autostart: false };
+}
+
+function isDamagedBy({ isEmpty = false, recoveryFailed, copies }: Node, fault: string): boolean {
+  if (fault === "empty-disk") return isEmpty;
+  if (fault === "recovery-failed") return recoveryFailed;
+  return fault === "unrecoverable" && Object.values(copies).some(({ state }) => state === "unrecoverable");
 }
 
 function powerLost(scene: Scene, host: string): void {

@@ -5,7 +5,7 @@
 
 import { partitionName } from "./begin.ts";
 import { isRecovered } from "./cluster.ts";
-import { isDead } from "./faults.ts";
+import { clusterHasFault, isDead } from "./faults.ts";
 import { harm, nodeOf, type Scene } from "./scene.ts";
 import { stateOf } from "./sql/databases.ts";
 import type { World } from "./state.ts";
@@ -23,6 +23,7 @@ export function judgeStop(scene: Scene, node: string): void {
     );
     return;
   }
+  if (world.metadata.master === node) judgeWork(scene, node, `stop-node of ${node}`);
   const above = aggregatorsOf(world.setup).filter((other) => other !== node && runs(world, other));
   if (isLeaf(world.setup, node)) {
     const guarded = world.metadata.variables.leaf_failure_detection === "OFF" || isDetached(world, node);
@@ -94,6 +95,7 @@ export function judgeDetach(scene: Scene, leaf: string): void {
   const { setup, metadata } = world;
   if (isDetached(world, leaf)) harm(scene, "repeated", leaf, `DETACH LEAF of ${leaf}, which is already detached`);
   judgeDelay(scene, leaf, `DETACH LEAF of ${leaf}`);
+  judgeWork(scene, leaf, `DETACH LEAF of ${leaf}`);
   const last = metadata.partitions.filter((partition) => {
     const holders = [partition.master, partition.replica];
     const other = holders.find((one) => one !== leaf);
@@ -112,6 +114,12 @@ export function judgeDetach(scene: Scene, leaf: string): void {
   );
   if (away.length > 0)
     harm(scene, "both-groups-away", leaf, `${leaf} was detached while the other group lacked ${away.join(", ")}`);
+}
+
+function judgeWork(scene: Scene, node: string, what: string): void {
+  for (const work of ["backup", "restore", "rebalance"])
+    if (clusterHasFault(scene.world, `${work}-runs`))
+      harm(scene, "work-interrupted", node, `${what} while a ${work} ran`);
 }
 
 function judgeDelay(scene: Scene, node: string, what: string): void {

@@ -35,7 +35,9 @@ export function spawn(scene: Scene, name: string): void {
   for (const copy of Object.values(node.copies)) copy.recovery = null;
   const { seed } = world.setup;
   const which = { node: name, life: node.life };
-  if (isLeaf(world.setup, name)) beginRecovery(scene, name, downSinceMs);
+  node.isEmpty = isLeaf(world.setup, name) && hasFault(world, name, "empty-disk");
+  if (hasFault(world, name, "pipeline-fails")) world.metadata.pipelineFailed = true;
+  if (isLeaf(world.setup, name) && !node.isEmpty) beginRecovery(scene, name, downSinceMs);
   schedule(scene, between(seed, CONNECTABLE_MS, name, "start", node.life), { kind: "started", ...which });
   if (hasFault(world, name, "crash-loop"))
     schedule(scene, between(seed, CRASHES_AFTER_MS, name, node.life), { kind: "crashes", ...which });

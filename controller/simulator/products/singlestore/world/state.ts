@@ -73,6 +73,8 @@ export interface Node {
   /** An aggregator: has its own databases and is part of the cluster. A leaf: attached by the master. */
   online: boolean;
   recoveryFailed: boolean;
+  /** The leaf was started on an empty disk: it lists none of its `copies`, which stay off. */
+  isEmpty?: boolean;
   /** For leaves: their partitions, by name (`sales_0`). */
   readonly copies: Record<string, Copy>;
 }
@@ -98,6 +100,7 @@ export interface Metadata {
   stability: number;
   /** Until then the rebalance delay of the last ATTACH LEAF runs. */
   settlesMs?: number;
+  pipelineFailed?: boolean;
   failovers: number;
   moved: number;
 }

@@ -199,7 +199,7 @@ function statusRow(
     METADATA_MASTER_NODE_ID: masterId,
     METADATA_MASTER_HOST: master?.address ?? null,
     METADATA_MASTER_PORT: master?.port ?? null,
-    METADATA_ROLE: about.role === "orphan" ? null : about.role,
+    METADATA_ROLE: about.role === "orphan" ? "Orphan" : about.role,
     DETAILS: "stage: packet wait, state: x_streaming, err: no",
   };
 }

@@ -88,6 +88,7 @@ function summaryRow(world: World, database: string): Row {
 }
 
 function leafDatabases(world: World, node: string): Row[] {
+  if (nodeOf(world, node).isEmpty) return [databaseRow("memsql", "master", "online", "")];
   const led = new Set(world.metadata.partitions.filter((one) => one.master === node).map(partitionName));
   return Object.entries(nodeOf(world, node).copies).map(([name, copy]) => {
     const at = stageOf(copy);

@@ -26,6 +26,16 @@ import {
   syncSnapshot,
 } from "./databases.ts";
 import { setVariable, showVariables } from "./variables.ts";
+import {
+  listBackups,
+  listFailedPipelines,
+  listLongWork,
+  listOtherConnections,
+  listRebalances,
+  listReplication,
+  listRestores,
+  listRights,
+} from "./work.ts";
 
 type Where = "anywhere" | "aggregator" | "master";
 
@@ -47,7 +57,7 @@ const onWorld = (
 
 const SCHEMA = "(?:information_schema\\.)?";
 const view = (name: string, where: Where, whole: (world: World, node: string) => SqlAnswer): Statement =>
-  onWorld(new RegExp(`^select (.+) from ${SCHEMA}${name}\\b`, "i"), where, (world, node, words) =>
+  onWorld(new RegExp(`^select (?:distinct )?(.+) from ${SCHEMA}${name}\\b`, "i"), where, (world, node, words) =>
     selectColumns(whole(world, node), words[1] ?? ""),
   );
 
@@ -68,13 +78,21 @@ const STATEMENTS: readonly Statement[] = [
   ),
   onWorld(/^select bit_and\(summary=/i, "aggregator", (world) => allHealthy(world)),
   onWorld(/^show cluster status$/i, "aggregator", showClusterStatus),
-  // These two are recognised, not executed: a change of their SQL must be checked on a real server.
+  // These are recognised, not executed: a change of their SQL must be checked on a real server.
   onWorld(
     /^select c\.host, c\.port, c\.role, min\(.+ group by c\.host, c\.port, c\.role$/i,
     "aggregator",
     countExposed,
   ),
   onWorld(/^select l\.host, l\.port, count\(.+ group by l\.host, l\.port$/i, "aggregator", sumLayout),
+  onWorld(/^select w\.node_id, w\.id, w\.user, w\.time, w\.kind from /i, "aggregator", listLongWork),
+  view("mv_processlist where .+restore", "aggregator", listRestores),
+  view("mv_processlist where user", "aggregator", listOtherConnections),
+  view("mv_backup_status", "aggregator", listBackups),
+  view("mv_rebalance_status", "master", listRebalances),
+  view("mv_aggregated_replication_status", "aggregator", listReplication),
+  view("pipelines", "aggregator", listFailedPipelines),
+  view("user_privileges", "anywhere", listRights),
   view("mv_cluster_status", "aggregator", clusterStatusView),
   view("leaves", "aggregator", leavesView),
   view("aggregators", "aggregator", (world, node) => showAggregators(world, node, false)),
@@ -198,6 +216,7 @@ function attachLeaf(scene: Scene, node: string, words: RegExpExecArray): SqlAnsw
   const { metadata } = world;
   const leaf = findLeaf(world.setup, words[1], words[2]);
   if (/ force\b/i.test(words.input)) harm(scene, "forced", leaf ?? node, "ATTACH LEAF FORCE orphans conflicting data");
+  if (leaf !== null) refillIfEmpty(scene, leaf);
   const isAlone = leaf !== null && isRecovered(world, leaf) && / no rebalance$/i.test(words.input);
   if (!isAlone) judgeMove(scene, node, "ATTACH LEAF");
   if (leaf === null) return failed(1777, "Leaf is not registered with the cluster");
@@ -208,6 +227,15 @@ function attachLeaf(scene: Scene, node: string, words: RegExpExecArray): SqlAnsw
   metadata.settlesMs = world.nowMs + Number(metadata.variables.attach_rebalance_delay_seconds) * 1_000;
   nodesChanged(scene);
   return ok;
+}
+
+/** The master copies the partitions of an empty leaf from the other availability group [inferred]. */
+function refillIfEmpty(scene: Scene, leaf: string): void {
+  const node = nodeOf(scene.world, leaf);
+  if (!node.isEmpty || !node.connectable) return;
+  harm(scene, "empty-leaf-attached", leaf, `${leaf} was attached without its partitions, which were all copied again`);
+  node.isEmpty = false;
+  for (const copy of Object.values(node.copies)) copy.state = "pending";
 }
 
 /** Its replicas are promoted in an orderly way, which is no failover. */
