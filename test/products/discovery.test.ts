@@ -84,6 +84,7 @@ describe("SingleStore", () => {
       "login",
       "nodes",
       "processes",
+      "unit",
     ]);
     expect(probesOf(singlestore, node)).not.toContain("login");
   });

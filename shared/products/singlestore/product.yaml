@@ -26,7 +26,6 @@ options:
   toolConfig:
     type: path
     default: ""
-    decidedBy: host
     perNode: true
     why: "the memsqlctl.hcl of a tarball installation, if the tools do not find it by themselves; passed as --config"
   listFlag: { type: choice, of: [--json, --disable-colors], default: --json, why: "tools up to 6.5 have no --json" }
@@ -257,16 +256,15 @@ values:
   lostPartitions: '@isAwaited ? @missing.filter(n, n.matches("_[0-9]+$")) : []'
   isOtherNode: "@isAwaited && !baseline.awaited.startsWith(@me.id) && !@me.id.startsWith(baseline.awaited)"
   otherNode: '"has the MemSQL ID " + @me.id + ", and had " + baseline.awaited + " before its stop"'
-  # About a list `lost`.
   lacks: >-
-    "lacks " + lost[0] + (size(lost) > 1 ? " and " + string(size(lost) - 1) + " more of its partitions" : "") + " since its stop"
+    [@lostPartitions].map(lost, "lacks " + lost[0] + (size(lost) > 1 ? " and " + string(size(lost) - 1) + " more of its partitions" : "") + " since its stop")[0]
   # A database may be dropped while a leaf is detached.
   lostOfCluster: '@lostPartitions.filter(n, n.substring(0, n.lastIndexOf("_")) in @userDatabases)'
   # For the master: the leaves that answer, and what is wrong with their disks.
   readLeaves: '@planned.filter(p, has(p.nodes) && has(p.databases) && p.databases.databases.all(d, d.state != "recovering"))'
   changedLeaves:
     let:
-      change: '@isOtherNode ? [@otherNode] : [@lostPartitions].filter(lost, size(lost) > 0).map(lost, @lacks)'
+      change: '@isOtherNode ? [@otherNode] : size(@lostPartitions) > 0 ? [@lacks] : []'
       ofPeer: "[p.node].map(node, [p.nodes].map(nodes, [p.baseline].map(baseline, [p.databases].map(databases, @change)[0])[0])[0])[0]"
     is: '@readLeaves.map(p, @ofPeer.map(text, p.node.name + " " + text).join("")).filter(text, text != "")'
   emptyLeaves: "@readLeaves.filter(p, [p.databases].all(databases, !@holdsPartitions)).map(p, p.node.name)"
@@ -280,8 +278,8 @@ values:
       - 'has(work.rights) && work.rights.exists(r, r.privilege_type == "PROCESS")'
       - has(work.others) && size(work.others) > 0
       - 'unknown("the SQL user " + option.sqlUser + " was not seen to have PROCESS, so the work of other users may be hidden")'
-  # About a row `w` of the process list.
-  connection: '" of " + inWords(double(w.time)) + " (user " + w.user + ", connection " + string(int(w.id)) + " on node " + string(int(w.node_id)) + ")"'
+  # About a `row` of the process list.
+  connection: '" of " + inWords(double(row.time)) + " (user " + row.user + ", connection " + string(int(row.id)) + " on node " + string(int(row.node_id)) + ")"'
   lagging: 'work.links.filter(r, string(r.is_dr).lowerAscii() in ["1", "true", "yes"] && (r.lsn_lag == null || double(r.lsn_lag) > 0.0))'
   failedPipelines: 'has(pipelines.errors) ? pipelines.errors.map(p, p.database_name + "." + p.pipeline_name) : unknown(pipelines.failed.errors)'
   versionFolder: '[option.nodeTool.split("/")].map(parts, parts[size(parts) - 2])[0]'
@@ -289,6 +287,7 @@ values:
   server: 'processes.processes.filter(p, p.shown.endsWith("/memsqld") && !has(p.inContainer))[0]'
   ownTool: '@server.shown.substring(0, @server.shown.lastIndexOf("/")) + "/memsqlctl"'
   isPackaged: '@server.shown.matches("^/opt/[^/]+/memsqld$") && !(has(failed.nodes) && failed.nodes.contains("is not there"))'
+  isElsewhere: "@server.user != option.user || (!@isPackaged && @ownTool != option.nodeTool)"
 
 actions:
   start-node:
@@ -773,7 +772,7 @@ conditions:
             - '!@running || !@connectable || !master.nodes.exists(n, n.role == "master" && n.recovery == "online")'
             - '@leaf.state == "online" || databases.databases.exists(d, d.state == "recovering")'
             - "@isAwaited ? !@isOtherNode && size(@lostOfCluster) == 0 : @holdsPartitions || size(@userDatabases) == 0"
-        else: '"it " + (!@isAwaited ? "holds no partition" : @isOtherNode ? @otherNode : [@lostOfCluster].map(lost, @lacks)[0])'
+        else: '"it " + (!@isAwaited ? "holds no partition" : @isOtherNode ? @otherNode : @lacks)'
   without-orphans:
     says: no orphan partition
     all: [{ that: size(@orphans) == 0, else: '"SHOW CLUSTER STATUS lists orphans"' }]
@@ -1080,7 +1079,7 @@ checks:
   restore-ends:
     <<: *cluster-work
     passes: "!@running || (has(work.restores) ? size(work.restores) == 0 && @seesWork : unknown(work.failed.restores))"
-    says: '"reports " + work.restores.map(w, "a restore" + @connection).join(", ")'
+    says: '"reports " + work.restores.map(row, "a restore" + @connection).join(", ")'
     passesWhen: the restore has ended
   rebalance-ends:
     <<: *cluster-work
@@ -1092,7 +1091,7 @@ checks:
     about: every
     interrupts: true
     passes: "!@running || (has(work.writes) ? size(work.writes) == 0 && @seesWork : unknown(work.failed.writes))"
-    says: '"reports work that a stop may interrupt, or that may delay a detach: " + work.writes.map(w, w.kind + @connection).join(", ")'
+    says: '"reports work that a stop may interrupt, or that may delay a detach: " + work.writes.map(row, row.kind + @connection).join(", ")'
     passesWhen: that work has ended
     source: W
   dr-lag:
@@ -1178,17 +1177,16 @@ discovery:
   nodes:
     let:
       role: '{"master": "master-aggregator", "aggregator": "child-aggregator", "leaf": "leaf"}[n.role]'
-      unlisted: 'unknown("memsqld runs, but " + option.nodeTool + " lists no node. If it has a memsqlctl.hcl of its own, pin that as toolConfig")'
       known: >-
         size(@aggregators) == 0 || n.id != @aggregators[0].id ? [] :
         (leaves.rows + aggregators.rows).map(r, (r.host.contains(":") ? "[" + r.host + "]" : r.host) + ":" + string(int(r.port)))
     is: >-
-      size(nodes.nodes) == 0 ? @unlisted : @found.exists(n, n.role == "unknown") ? unknown("a stopped node does not tell its role") :
+      @found.exists(n, n.role == "unknown") ? unknown("a stopped node does not tell its role") :
       @found.map(n, {"roles": dyn([@role]), "id": dyn(n.id), "port": dyn(n.port), "members": dyn(@known)})
   enabledUnits: 'unit.UnitFileState == "enabled" ? [option.autostartUnit] : []'
   asks:
     # Any user can start a program called memsqld, so nothing of it is run before root has pinned it.
-    - when: (has(failed.nodes) || size(nodes.nodes) == 0) && (@server.user != option.user || (!@isPackaged && @ownTool != option.nodeTool))
+    - when: (has(failed.nodes) || size(nodes.nodes) == 0) && @isElsewhere
       says: >-
         memsqld runs from another folder or as another user than the agent expects, as in a tarball installation. Check that this is
         your installation, then pin its user and its memsqlctl
@@ -1196,6 +1194,8 @@ discovery:
         user: "@server.user"
         nodeTool: &own-tool "@isPackaged ? option.nodeTool : @ownTool"
         queryTool: *own-tool
+    - when: size(nodes.nodes) == 0 && !@isElsewhere
+      says: memsqld runs, but memsqlctl lists no node. If this installation has a memsqlctl.hcl of its own, pin its path as toolConfig
     - when: 'has(failed.login) && (failed.login.contains(option.passwordFile) || failed.login.contains("Access denied"))'
       says: the agent needs the password of the SQL user that the option sqlUser names, root by default. The command asks for it
       each: >-

@@ -29,7 +29,7 @@ test.each([
 test("a pinned tool that lists no node may need its configuration", () => {
   const probes = { processes: runFrom(FOLDER, "dba"), nodes: { nodes: [] } };
   const { sightings } = surveySite(singlestore, { a: { probes } }, PINS);
-  expect(sightings).toMatchObject([{ asks: [], unknown: [expect.stringContaining("toolConfig")] }]);
+  expect(sightings).toMatchObject([{ asks: [{ says: expect.stringContaining("toolConfig") }] }]);
 });
 
 test.each([

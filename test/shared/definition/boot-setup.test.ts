@@ -16,6 +16,7 @@ test.each<[product: string, states: string[], autostart: boolean, disable: strin
   ["etcd", ["enabled", "enabled-runtime"], true, [], []],
   ["ocient", ["enabled"], false, [], []],
   ["singlestore", ["not-found"], true, [], []],
+  ["singlestore", ["enabled"], true, ["n0"], []],
   ["atscale", [], true, [], []],
 ])("%s with units that are %j", (product, states, autostart, disable, unknown) => {
   const [toNodes, advice] = [(node: string) => ({ node }), adviseBootSetup(load(product), unitsOf(states))];
