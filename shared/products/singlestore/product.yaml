@@ -718,7 +718,11 @@ conditions:
         says: '"attached"'
         else: '"the master lists it as " + @leaf.state'
         source: W
-    progress: 'master.nodes.exists(n, n.role == "master" && n.recovery == "online") ? @tally : "the master is not online"'
+    progress:
+      cases:
+        - { when: '!master.nodes.exists(n, n.role == "master" && n.recovery == "online")', then: '"the master is not online"' }
+        - { when: size(@recovered) < size(databases.databases), then: "@tally" }
+      otherwise: 'unknown("its recovery has ended")'
   settled:
     says: its partitions serve, and no leaf has changed for the rebalance delay
     byHand:
