@@ -91,7 +91,7 @@ export const RUN_BY_KIND: ByProbeKind<ProbeContext, Promise<ProbeAnswer>> = {
   },
   replaced: async ({ replaced: { pids, programs, settings }, within }, { expand, dependencies, signal }) => {
     // Simulated processes run this machine's Node.
-    if (dependencies.rehearsal) return { yields: seen({ programs: [], settings: [] }) };
+    if (dependencies.rehearsal) return { yields: seen({ programs: [], settings: [], limits: [] }) };
     const files = { programs: programs.map((one) => expand(one)), settings: settings.map((one) => expand(one)) };
     return await replacedProbe({ ...files, pids: expand(pids), withinMs: within }, dependencies.proc, signal);
   },

@@ -1,6 +1,7 @@
 /** What differs between the kinds of steps: their names, when they are overdue, and what is known of a host's power. Pure. */
 
 import { inTwoUnits } from "../../shared/duration-text.ts";
+import { describeLimits, type LimitsFinding } from "../run/model/limits-report.ts";
 import type { Ended } from "../run/model/run-events.ts";
 import { listed } from "../run/model/truncate-evidence.ts";
 import type { HostCommand, KnownPower, Order, OrderStep, PowerStep, StepState } from "./order.ts";
@@ -96,8 +97,16 @@ export function endOrder(order: Order, how: "done" | "failed" | "aborted", verdi
   const parts = [...byPower].map(([power, some]) => `${power}: ${listed(some.map(({ host }) => host))}`);
   const hosts = parts.length > 0 ? `. Hosts ${parts.sort().join("; ")}` : "";
   const account = { reached: listReached(order), hostsOff: byPower.get("off")?.map(({ host }) => host) ?? [] };
-  return { type: "order-ended", how, verdict: verdict + hosts, ...(order.deadline && { account }) };
+  const sentences = [verdict + hosts, ...describeLimits(collectLimits(order))];
+  return { type: "order-ended", how, verdict: sentences.join(". "), ...(order.deadline && { account }) };
 }
+
+/** What its runs have reported of resource limits. Clusters may have nodes of the same name. */
+const collectLimits = ({ steps }: Order): LimitsFinding[] =>
+  steps.filter(isRun).flatMap(({ work, cluster }) => {
+    const findings = work?.life.is === "ended" ? (work.life.limits ?? []) : [];
+    return findings.map((finding) => ({ ...finding, nodes: finding.nodes.map((node) => `${node} of ${cluster}`) }));
+  });
 
 /** The clusters whose run is done on every node. */
 export const listReached = ({ steps }: Order): string[] =>

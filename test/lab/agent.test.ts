@@ -6,7 +6,7 @@ import { afterAll, beforeAll, beforeEach, expect, test, vi } from "vitest";
 import { type Authority, makeAuthority } from "../support/certificates.ts";
 import { AGENT, type Caller, callAgent, installAgent } from "./agent-host.ts";
 import { bootNodes, type Lab } from "./lab.ts";
-import { type Action, daemonLives, hasBegun, letGo, starts } from "./labdb.ts";
+import { type AnyAction, daemonLives, hasBegun, letGo, starts } from "./labdb.ts";
 import { describeOnRealHosts } from "./on-real-hosts.ts";
 
 /** How long to wait for a condition, and how often to check it. */
@@ -75,6 +75,11 @@ describeOnRealHosts("an installed agent on a real host", () => {
     { action: "start-well", ended: { outcome: "EXITED", exitCode: 0 } },
     { action: "start-badly", ended: { outcome: "EXITED", exitCode: 1 } },
     { action: "start-killed", ended: { outcome: "SIGNALLED", signal: "SIGKILL" } },
+    { action: "limited-badly", ended: { outcome: "EXITED", exitCode: 7 } },
+    {
+      action: "limited-killed",
+      ended: { outcome: "EXITED", exitCode: 137, reason: expect.stringContaining("SIGKILL") },
+    },
   ] as const)(
     "a daemon lives on after $action, its unit's tidying, and the agent's restart and death",
     { tags: ["long"] },
@@ -162,7 +167,7 @@ describeOnRealHosts("an installed agent on a real host", () => {
     await untilEnded("start-slowly", { outcome: "EXITED", exitCode: 7 });
   });
 
-  async function untilEnded(action: Action, ended: object): Promise<void> {
+  async function untilEnded(action: AnyAction, ended: object): Promise<void> {
     await vi.waitFor(
       async () => expect(await agent.settle(db, action)).not.toMatchObject({ outcome: "RUNNING" }),
       SOON,

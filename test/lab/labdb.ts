@@ -27,8 +27,10 @@ const WITH_SECRET = {
   "tell-login": "user: labdb, login: true",
 } as const;
 const SECRET_FILE = "/etc/muster/labdb.password";
+/** The same ends behind runuser, as a user without a shell. */
+const WITH_LIMITS = { "limited-badly": ["exit", "7"], "limited-killed": ["signal", "KILL"] } as const;
 export type Action = keyof typeof ACTIONS;
-export type AnyAction = Action | keyof typeof WITH_SECRET;
+export type AnyAction = Action | keyof typeof WITH_LIMITS | keyof typeof WITH_SECRET;
 const TELL = `run: [/bin/sh, -c, "(id -un; printenv MODE LOGIN) | tr a-z A-Z"], env: { MODE: fast }, secrets: { LOGIN: ${SECRET_FILE} }`;
 
 export const DEFINITION = `
@@ -39,6 +41,11 @@ roles: { main: { title: Main } }
 actions:
 ${Object.entries(ACTIONS)
   .map(([name, [how, what]]) => `  ${name}: { run: [${START}, "{node}", ${how}, "${what}"], goal: up, expected: 1s }`)
+  .join("\n")}
+${Object.entries(WITH_LIMITS)
+  .map(
+    ([name, [how, what]]) => `  ${name}: { run: [${START}, "{node}", ${how}, "${what}"], user: nobody, limits: true }`,
+  )
   .join("\n")}
 ${Object.entries(WITH_SECRET)
   .map(([name, who]) => `  ${name}: { ${TELL}, ${who} }`)
@@ -70,6 +77,7 @@ esac
 export async function installLabDb(lab: Lab, host: string): Promise<void> {
   await lab.write(host, START, START_SCRIPT, "755");
   await lab.run(host, ["mkdir", "-p", STATE, dirname(PRODUCT_FILE)]);
+  await lab.run(host, ["chown", "nobody", STATE]);
   await lab.run(host, ["sh", "-c", "id labdb || useradd -m -s /bin/bash labdb"]);
   await lab.write(host, SECRET_FILE, "s3cret-of-labdb\n", "600");
   await lab.write(host, PRODUCT_FILE, DEFINITION);

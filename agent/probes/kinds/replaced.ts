@@ -1,12 +1,17 @@
-/** The replaced probe: which programs, libraries and files of settings have changed on disk since some processes loaded them. */
+/**
+ * The replaced probe: which programs, libraries and files of settings have changed on disk since some processes loaded them, and which
+ * resource limits these processes have.
+ */
 import { open, readdir, readFile, readlink, realpath, stat } from "node:fs/promises";
 import { basename, isAbsolute, join, normalize } from "node:path";
 import { aborted } from "node:util";
 import { formatDuration } from "../../../shared/duration-text.ts";
 import { LIMITS } from "../../../shared/limits.ts";
-import { parseProcStat } from "../../../shared/proc-stat.ts";
+import { type ProcStat, parseProcStat } from "../../../shared/proc-stat.ts";
+import type { ProcessLimits } from "../../../shared/state/process-limits.ts";
 import { describeError } from "../../../shared/text.ts";
 import { type ProbeAnswer, seen, unknown } from "../probe-answer.ts";
+import { readLimits, type ServerProcess } from "../read-limits.ts";
 
 export interface ReplacedSearch {
   /** Numbers, separated by anything else. */
@@ -21,6 +26,8 @@ export interface ReplacedSearch {
 interface ReplacedValue {
   readonly programs: readonly string[];
   readonly settings: readonly string[];
+  /** Missing if they cannot be read. */
+  readonly limits?: readonly ProcessLimits[];
 }
 
 /** Whoever names more has named a server's workers, which map what it maps. */
@@ -57,30 +64,37 @@ async function findReplaced(
 ): Promise<ReplacedValue | null> {
   const pids = [...new Set(search.pids.match(/[1-9]\d*/g))];
   if (pids.length > MOST_PROCESSES) throw new Error(`there are more than ${MOST_PROCESSES}`);
-  const bootMs = Date.now() - Number.parseFloat(await readFile(`${proc}/uptime`, "utf8")) * 1000;
+  const nowMs = Date.now();
+  const uptimeMs = Number.parseFloat(await readFile(`${proc}/uptime`, "utf8")) * 1000;
   const programs: string[] = [];
-  const starts: number[] = [];
+  const processes: ServerProcess[] = [];
   for (const pid of pids) {
     const found = await unlessGone(inspectProcess(proc, pid, deadline));
     if (!found) continue;
     programs.push(...found.replaced);
-    starts.push(bootMs + found.startTicks * TICK_MS);
+    const { name, parent, startTicks } = found.status;
+    processes.push({ pid: Number(pid), parent, name, ageMs: uptimeMs - Number(startTicks) * TICK_MS });
   }
-  if (starts.length === 0) return null;
-  const sinceMs = Math.min(...starts) + START_MARGIN_MS;
+  if (processes.length === 0) return null;
+  const sinceMs = nowMs - Math.max(...processes.map(({ ageMs }) => ageMs)) + START_MARGIN_MS;
   programs.push(...(await listChanged(search.programs, sinceMs)));
   const settings = await listChanged(search.settings, sinceMs);
-  return { programs: [...new Set(programs)].slice(0, MOST_FILES), settings: settings.slice(0, MOST_FILES) };
+  const limits = await readLimits(proc, processes);
+  return {
+    programs: [...new Set(programs)].slice(0, MOST_FILES),
+    settings: settings.slice(0, MOST_FILES),
+    ...(limits && { limits }),
+  };
 }
 
 async function inspectProcess(
   proc: string,
   pid: string,
   deadline: AbortSignal,
-): Promise<{ readonly startTicks: number; readonly replaced: readonly string[] }> {
+): Promise<{ readonly status: ProcStat; readonly replaced: readonly string[] }> {
   const folder = `${proc}/${pid}`;
-  const startTicks = Number(parseProcStat(await readFile(`${folder}/stat`, "utf8"))?.startTicks);
-  if (Number.isNaN(startTicks)) throw new Error(`${folder}/stat has an unknown format`);
+  const status = parseProcStat(await readFile(`${folder}/stat`, "utf8"));
+  if (!status || Number.isNaN(Number(status.startTicks))) throw new Error(`${folder}/stat has an unknown format`);
   const exe = await readlink(`${folder}/exe`);
   const isDeleted = exe.endsWith(DELETED) && !exe.startsWith("/memfd:");
   // A unit's ExecPaths= mounts the program over itself. Replacing it removes that mount, and the path with it.
@@ -89,7 +103,7 @@ async function inspectProcess(
   const program = isDeleted ? [path] : await findRepointed(proc, folder, exe);
   const libraries = await listDeletedLibraries(`${folder}/maps`, deadline);
   // rpm unpacks to NAME;NUMBER.
-  return { startTicks, replaced: [...program, ...libraries].map((path) => path.replace(/;[0-9a-f]{8}$/, "")) };
+  return { status, replaced: [...program, ...libraries].map((path) => path.replace(/;[0-9a-f]{8}$/, "")) };
 }
 
 /** The path that it was started by, if that now leads to another file: a link was switched, or the program was moved aside. */

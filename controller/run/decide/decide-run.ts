@@ -5,13 +5,16 @@
  * It must never take "unknown" for stopped or for up.
  */
 
+import { nameCommandPlace } from "../../../shared/text.ts";
 import { plannedOnDeadHost, saysDead } from "../model/evolve-host-dead.ts";
+import { describeLimits } from "../model/limits-report.ts";
 import { currentPhase, getActingNode, type Run } from "../model/run.ts";
 import { summaryOf } from "../model/run-summary.ts";
 import { shortList } from "../model/truncate-evidence.ts";
 import { decideProxies } from "../proxies/decide-proxies.ts";
 import { scaledDeadline } from "./deadlines.ts";
 import type { Decision, DecisionInput } from "./decision.ts";
+import { compareLimits } from "./limits-outcome.ts";
 import { abortInstead, abortingAtPause, pause } from "./pause-run.ts";
 import { advancePhase } from "./phase/phase-progress.ts";
 import { startPhase } from "./phase/phase-start.ts";
@@ -75,17 +78,20 @@ function decideNext(run: Run, input: DecisionInput): Decision {
 }
 
 function end(run: Run, input: DecisionInput, how: "done" | "aborted", outcome: readonly string[] = []): Decision {
-  const verdict = [summaryOf(run, input.definition, how), ...outcome].join(". ");
+  const limits = compareLimits(run, input, how);
+  const verdict = [summaryOf(run, input.definition, how), ...describeLimits(limits), ...outcome].join(". ");
   return {
     sentence: verdict,
     timers: input.timers,
-    effects: [{ do: "append", event: { type: "run-ended", how, verdict } }],
+    effects: [{ do: "append", event: { type: "run-ended", how, verdict, ...(limits.length > 0 && { limits }) } }],
   };
 }
 
 const rest = (input: DecisionInput, sentence: string): Decision => ({ sentence, timers: input.timers, effects: [] });
 
 function stillRunning(run: Run): string {
-  const names = [...run.open.values()].map((command) => `${command.action} on ${command.node}`);
+  const names = [...run.open.values()].map(
+    ({ action, node, id }) => `${action} on ${nameCommandPlace({ node, command: id })}`,
+  );
   return names.length > 0 ? ` Still running: ${shortList(names)}.` : "";
 }

@@ -5,13 +5,13 @@ import { hasEnded } from "../../observations/observation-reader.ts";
 import {
   describeNeed,
   findPendingRestart,
-  groupNodes,
   listRunningProbes,
   type PendingRestart,
 } from "../../plan/pending-restart.ts";
+import { listLimitProbes } from "../../plan/server-limits.ts";
+import { describeGroups } from "../model/describe-groups.ts";
+import { listReturnedNodes } from "../model/returned-nodes.ts";
 import type { Run } from "../model/run.ts";
-import { skippedIn } from "../model/skipped-nodes.ts";
-import { shortList } from "../model/truncate-evidence.ts";
 import { currentObservations } from "./current-observations.ts";
 import { scaledDeadline } from "./deadlines.ts";
 import type { Decision, DecisionInput, Effect } from "./decision.ts";
@@ -20,29 +20,29 @@ import { watching } from "./timers.ts";
 
 /** The work is done, so a host that does not answer only becomes unknown. */
 const OUTCOME_WITHIN_MS = 15_000;
-/** Different reasons or changes that a summary names. */
-const MOST_GROUPS = 4;
 
-/** The sentences, or the decision to wait for observations made after the last phase. */
+/** The sentences, or the decision to wait for observations made after the last phase, also for those that `compareLimits` reads. */
 export function readOutcome(run: Run, input: DecisionInput): string[] | Decision {
   const { cluster, plan } = run;
   const { definition } = input;
-  const { versions } = plan;
-  if (!versions) return [];
+  const { versions, limits } = plan;
+  if (!versions && !limits) return [];
   const readObservation = currentObservations(run, input);
   const snapshot = { cluster, definition, readObservation, baseline: plan.baseline };
-  const away = new Set([...plan.without, ...skippedIn(run), ...(plan.drained ?? [])]);
-  const nodes = cluster.nodes.filter(({ name, host }) => !away.has(name) && !run.deadHosts.has(host));
+  const nodes = listReturnedNodes(run);
   const effects = nodes.flatMap((node): Effect[] => {
-    const probes = listRunningProbes(definition, node);
+    const ofLimits = limits?.[node.name] ? listLimitProbes(definition, node) : [];
+    const probes = [...new Set([...(versions ? listRunningProbes(definition, node) : []), ...ofLimits])];
     const isRead = probes.every((probe) =>
       hasEnded(readObservation(findProbedNode(snapshot, node.name, probe), probe)),
     );
     return isRead ? [] : [{ do: "probe", node: node.name, probes, floor: run.floor }];
   });
   const timers = watching(input.timers, `outcome/${run.floor}`, input.now);
+  const sentence = versions ? "Checking what still needs a restart." : "Checking the resource limits of the servers.";
   if (effects.length > 0 && input.now - timers.sinceMs < scaledDeadline(OUTCOME_WITHIN_MS, input.speed))
-    return { sentence: "Checking what still needs a restart.", timers, effects };
+    return { sentence, timers, effects };
+  if (!versions) return [];
   const found = nodes.map((node) => ({
     name: node.name,
     ...findPendingRestart(snapshot, node, isStopped(run, input, node.name) ? "stopped" : "up"),
@@ -53,17 +53,8 @@ export function readOutcome(run: Run, input: DecisionInput): string[] | Decision
   const listNeeds = (needed: PendingRestart["needed"]) =>
     found.filter((one) => one.needed === needed).map((one) => [one.name, describeNeed(one)] as const);
   const pending = [
-    ...tell("STILL NEEDS A RESTART", listNeeds("yes")),
-    ...tell("Unknown whether a restart is pending", listNeeds("unknown")),
+    ...describeGroups("STILL NEEDS A RESTART", listNeeds("yes")),
+    ...describeGroups("Unknown whether a restart is pending", listNeeds("unknown")),
   ];
-  return [...tell("Version changed", changes), ...(pending.length > 0 ? pending : ["No restart is pending"])];
-}
-
-function tell(title: string, entries: Parameters<typeof groupNodes>[0]): string[] {
-  const groups = groupNodes(entries);
-  const named = groups.slice(0, MOST_GROUPS).map(([names, text]) => `${shortList(names)} (${text})`);
-  const others = groups.slice(MOST_GROUPS).flatMap(([names]) => names);
-  return groups.length === 0
-    ? []
-    : [`${title}: ${[...named, ...(others.length > 0 ? [shortList(others)] : [])].join(", ")}`];
+  return [...describeGroups("Version changed", changes), ...(pending.length > 0 ? pending : ["No restart is pending"])];
 }

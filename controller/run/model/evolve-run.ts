@@ -131,8 +131,10 @@ export function evolve(run: Run, event: RunEvent, edit: EditMap = copyAlways): R
       const pause = run.life.is === "paused" && { pause: { rule: run.life.rule, node: run.life.node } };
       return { ...next, life: { is: "aborting", who: event.who, atMs: event.atMs, ...pause }, floor: event.token };
     }
-    case "run-ended":
-      return { ...next, life: { is: "ended", how: event.how, verdict: event.verdict, atMs: event.atMs } };
+    case "run-ended": {
+      const { how, verdict, limits, atMs } = event;
+      return { ...next, life: { is: "ended", how, verdict, atMs, ...(limits && { limits }) } };
+    }
     default:
       // Of a newer version. A controller does not lead then, and shows the run without it.
       return next;

@@ -6,6 +6,7 @@
 import { findNode } from "../../../shared/cluster/cluster.ts";
 import { halfOf } from "../../plan/drain/roll-halves.ts";
 import type { BindingFact, Facts } from "../../plan/plan-types.ts";
+import { listReturnedNodes } from "./returned-nodes.ts";
 import type { Run } from "./run.ts";
 import type { RunEvent } from "./run-events.ts";
 
@@ -38,7 +39,7 @@ export function applyFact(facts: Facts, event: FactEvent): Facts {
 
 /** `run`: its state after the event. */
 export function learnFromRun(known: Facts, run: Run, event: RunEvent): Facts {
-  const facts = known.debts === run.debts ? known : { ...known, debts: run.debts };
+  const facts = trackLimits(known.debts === run.debts ? known : { ...known, debts: run.debts }, run, event);
   switch (event.type) {
     case "run-created":
       if (halfOf(run) === "drain") {
@@ -72,6 +73,17 @@ export function learnFromRun(known: Facts, run: Run, event: RunEvent): Facts {
     default:
       return facts;
   }
+}
+
+/** A node's limits are kept from the run that may stop it until a run has brought it back and compared them. */
+function trackLimits(facts: Facts, run: Run, event: RunEvent): Facts {
+  const { limits } = run.plan;
+  if (!limits) return facts;
+  if (event.type === "run-created") return { ...facts, limits: { ...facts.limits, ...limits } };
+  if (event.type !== "run-ended" || event.how !== "done") return facts;
+  const compared = new Set(listReturnedNodes(run).flatMap(({ name }) => (Object.hasOwn(limits, name) ? [name] : [])));
+  const waiting = Object.entries(facts.limits ?? {}).filter(([node]) => !compared.has(node));
+  return { ...facts, limits: Object.fromEntries(waiting) };
 }
 
 /** The stop has finished: confirms the bindings that it last observed. */

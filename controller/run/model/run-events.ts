@@ -9,6 +9,7 @@ import type { Excerpt } from "../../../shared/parsers/error-lines.ts";
 import type { GivenApproval } from "../../approvals/approval.ts";
 import type { Copy } from "../../observations/furthest.ts";
 import type { Debt, JournalledPlan, PlanOptions } from "../../plan/plan-types.ts";
+import type { LimitsFinding } from "./limits-report.ts";
 
 /** Part of `run-created` if the run is a step of an order. */
 export interface OfOrder {
@@ -226,4 +227,10 @@ export type RunEventBody =
       readonly token: number;
     }
   | { readonly type: "abort-asked"; readonly who: string; readonly reason: string; readonly token: number }
-  | { readonly type: "run-ended"; readonly how: "done" | "failed" | "aborted"; readonly verdict: string };
+  | {
+      readonly type: "run-ended";
+      readonly how: "done" | "failed" | "aborted";
+      readonly verdict: string;
+      /** What the verdict says about resource limits. Missing if it says nothing. */
+      readonly limits?: readonly LimitsFinding[];
+    };

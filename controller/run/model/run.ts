@@ -7,6 +7,7 @@ import type { GivenApproval } from "../../approvals/approval.ts";
 import type { Copy } from "../../observations/furthest.ts";
 import type { Override } from "../../plan/checks/overrides.ts";
 import type { Debt, Plan, PlannedPhase, PlanOptions } from "../../plan/plan-types.ts";
+import type { LimitsFinding } from "./limits-report.ts";
 import type { Ended, Holder, OfOrder, RefusedNow } from "./run-events.ts";
 
 export type Life =
@@ -31,6 +32,7 @@ export type Life =
       readonly is: "ended";
       readonly how: "done" | "failed" | "aborted";
       readonly verdict: string;
+      readonly limits?: readonly LimitsFinding[];
       readonly atMs: number;
     };
 

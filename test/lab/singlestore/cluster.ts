@@ -34,6 +34,7 @@ export const singlestore: LabCluster = {
 async function startFirstTime(hosts: Hosts, { layout }: Variant): Promise<void> {
   const world = { ...model(hosts.address), ...(layout && { procedure: "roll" }) };
   await beginSimulator(hosts, new URL("simulator.ts", import.meta.url), world);
+  await Promise.all(HOSTS.map((host) => hosts.write(host, "/usr/bin/memsqlctl", wrapNodeTool(host), "755")));
   await Promise.all(HOSTS.map((host) => hosts.run(host, ["sh", "-ec", TOOLS, "sh", `${SHARED}/hosts/${host}`])));
   await until("memsqld runs on every host", UP_WITHIN_MS, async () => {
     const found = await Promise.all(HOSTS.map((host) => hosts.exec(host, ["pgrep", "-x", "memsqld"])));
@@ -41,6 +42,15 @@ async function startFirstTime(hosts: Hosts, { layout }: Variant): Promise<void> 
   });
 }
 
-const TOOLS = `ln -s "$1/usr/bin/memsqlctl" "$1/usr/bin/sdb-admin" "$1/usr/bin/memsql-admin" /usr/bin/
+/** While start-node runs, it has a child that begins the node's programs. */
+const wrapNodeTool = (host: string): string => `#!/bin/sh
+tool=${SHARED}/hosts/${host}/usr/bin/memsqlctl
+[ "$1" = start-node ] || exec "$tool" "$@"
+starter=$(PART=starter PART_KEY=starter /usr/lib/stand-in/host &)
+trap 'kill "$starter"' EXIT
+"$tool" "$@"
+`;
+
+const TOOLS = `ln -s "$1/usr/bin/sdb-admin" "$1/usr/bin/memsql-admin" /usr/bin/
 chown -R memsql "$1/var/lib/memsql"
 systemctl enable --quiet --now host`;

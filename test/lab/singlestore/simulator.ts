@@ -18,7 +18,8 @@ const { nodes } = setupOf(worldSchema.parse({ ...model(() => "127.0.0.1"), dir: 
 const keep = keepRealHosts(SHARED, "memsqld", ({ node, service }) => {
   const program = service?.name === "memsqld_safe" ? "memsqld_safe" : "memsqld";
   const settings = settingsPath(SHARED, node, nodes[node]?.id ?? "");
-  return { argv: [`${PROGRAMS}/${program}`, ...programArguments(program, settings)], user: "memsql" };
+  const supervisor = program === "memsqld" ? "memsqld_safe" : undefined;
+  return { argv: [`${PROGRAMS}/${program}`, ...programArguments(program, settings)], user: "memsql", supervisor };
 });
 
 const simulator = simulatorOn(keep);

@@ -37,6 +37,8 @@ async def main():
             begin(**order["begin"])
         elif "answer" in order:
             say_ready()
+            if unit == "starter":
+                release_caller()
             tell(lives=True)
         else:
             await serve(servers, order["ports"])
@@ -58,6 +60,12 @@ def say_ready():
     if path := os.environ.get("NOTIFY_SOCKET"):
         with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as notify:
             notify.sendto(b"READY=1", path.replace("@", "\0", 1))
+
+
+def release_caller():
+    """The start command reads this output to its end, and so continues only once the simulator knows of this part."""
+    print(os.getpid(), flush=True)
+    os.dup2(sys.stderr.fileno(), sys.stdout.fileno())
 
 
 def begin(key, argv, user):

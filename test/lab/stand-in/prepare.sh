@@ -13,7 +13,7 @@ main() {
   done
   for program in pyocient singlestore.password; do install -D -m 600 /dev/null "$ROOT/etc/muster/$program"; done
   chroot "$ROOT" useradd --system --home-dir /opt/lat lat
-  chroot "$ROOT" useradd --system --home-dir /var/lib/memsql memsql
+  chroot "$ROOT" useradd --system --shell /usr/sbin/nologin --home-dir /var/lib/memsql memsql
 
   # The first to begin, once the simulator knows that the host has power, and the last to end: otherwise a shutdown would be taken for a power cut.
   unit host local-fs.target "Tells the simulator whether this host has power, and begins programs for it" <<'END_OF_SERVICE'
@@ -36,10 +36,11 @@ User=lat
 WorkingDirectory=/opt/lat
 TimeoutStopSec=150
 END_OF_SERVICE
-  # As the vendor's enable-nodes-autostart writes it.
+  # As the vendor's enable-nodes-autostart writes it, but for KillMode: stand-ins ignore SIGTERM, which would delay a shutdown.
   unit memsql host.service "SingleStore's nodes at boot" <<'END_OF_SERVICE'
 Type=oneshot
 RemainAfterExit=yes
+KillMode=process
 ExecStart=/usr/bin/memsqlctl start-node --all --yes
 END_OF_SERVICE
 }

@@ -1,5 +1,6 @@
 /**
- * Processes and ports that a simulator wants, on real hosts: each host has a part that begins the others (part.py).
+ * Processes and ports that a simulator wants, on real hosts: parts begin each other (part.py). A process descends from the
+ * start command that runs on its host, so that it inherits what a real server would. Without one, the host's own part begins it.
  */
 import { chmodSync, rmSync } from "node:fs";
 import type { Server } from "node:net";
@@ -12,11 +13,15 @@ import { realEvents } from "./real-events.ts";
 
 /** The part that lives as long as its host. */
 export const HOST = "host";
+/** A child of a start command, which lives as long as that command. */
+const STARTER = "starter";
 
 /** How a process is begun. */
 export interface Beginning {
   readonly argv: readonly string[];
   readonly user: string;
+  /** The service that begins it, if its node has that. */
+  readonly supervisor?: string | undefined;
 }
 
 /** `server`: the service that has its node's ports. */
@@ -28,6 +33,7 @@ export function keepRealHosts(
   return (_config, news, { serve }) => {
     const real = realEvents(news);
     const hosts = new Map<string, Part>();
+    const starters = new Map<string, Part>();
     const parts = new Map<string, Part>();
     const beginning = new Map<string, Part>();
     const answering = new Map<string, Promise<string>>();
@@ -35,12 +41,22 @@ export function keepRealHosts(
     let ports: readonly AnyPort[] = [];
     const wantedAs = (key: string) => wanted.find((process) => process.key === key);
 
+    const findParent = (process: AnyProcess, supervisor: string | undefined): Part | undefined => {
+      const above =
+        supervisor && wanted.find(({ node, service }) => node === process.node && service?.name === supervisor);
+      return above ? parts.get(above.key) : (starters.get(process.node) ?? hosts.get(process.node));
+    };
+    const dismissStarter = (part: Part): void => {
+      if (starters.get(part.node) === part) starters.delete(part.node);
+      if (part.unit === STARTER) part.exit(0);
+    };
     const settle = async () => {
       for (const process of wanted) {
-        const host = hosts.get(process.node);
-        if (!host || parts.has(process.key) || beginning.has(process.key)) continue;
-        beginning.set(process.key, host);
-        host.begin({ key: process.key, ...beginningOf(process) });
+        const { supervisor, ...how } = beginningOf(process);
+        const parent = hosts.has(process.node) && findParent(process, supervisor);
+        if (!parent || parts.has(process.key) || beginning.has(process.key)) continue;
+        beginning.set(process.key, parent);
+        parent.begin({ key: process.key, ...how });
       }
       for (const [key, part] of parts) {
         const process = wantedAs(key);
@@ -65,6 +81,9 @@ export function keepRealHosts(
         real.fault(part.node, "dead-host", false);
         // Its answer lets systemd start the other units.
         void part.lives();
+      } else if (part.unit === STARTER) {
+        starters.set(part.node, part);
+        void part.lives();
       } else {
         beginning.delete(part.key);
         parts.set(part.key, part);
@@ -74,9 +93,10 @@ export function keepRealHosts(
       void settle();
     };
     const ended = async (part: Part) => {
+      if (part.unit === STARTER) return dismissStarter(part);
       if (part.unit === HOST) {
         hosts.delete(part.node);
-        for (const [key, host] of beginning) if (host === part) beginning.delete(key);
+        for (const [key, parent] of beginning) if (parent.node === part.node) beginning.delete(key);
         real.fault(part.node, "dead-host", true);
         return;
       }
@@ -87,8 +107,8 @@ export function keepRealHosts(
       parts.delete(part.key);
     };
 
-    // A signal that asks such a program to stop is none of the product's ways: it goes on.
-    const accepting = acceptParts(join(dir, "parts"), { began, ended, askedToStop: () => {} });
+    // A signal that asks any other program than a starter to stop is none of the product's ways: it goes on.
+    const accepting = acceptParts(join(dir, "parts"), { began, ended, askedToStop: dismissStarter });
     return {
       see: async (now) => {
         [wanted, ports] = [now.processes, now.ports];

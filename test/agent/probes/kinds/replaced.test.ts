@@ -1,4 +1,4 @@
-import { type ChildProcess, spawn } from "node:child_process";
+import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import {
   copyFileSync,
@@ -48,9 +48,9 @@ async function probe(search: Partial<ReplacedSearch> = {}, proc = "/proc") {
 
 test("a program counts once a package has replaced it", async () => {
   await start(install("sleep"));
-  expect(await probe()).toEqual({ programs: [], settings: [] });
+  expect(await probe()).toMatchObject({ programs: [], settings: [] });
   const path = install("sleep");
-  expect(await probe()).toEqual({ programs: [path], settings: [] });
+  expect(await probe()).toMatchObject({ programs: [path], settings: [] });
 });
 
 test("so does one whose link now leads to another version", async () => {
@@ -72,7 +72,13 @@ test("settings and scripts count if they were written after the start, but not a
   for (const name of ["new.cnf", ".new.cnf.swp", "new.cnf~", "old.cnf.dpkg-dist"]) write(name);
   const path = join(folder, "new.cnf");
   const search = { settings: [folder, "", join(folder, "missing")], programs: [`${folder}/old.cnf/../new.cnf`] };
-  expect(await probe(search)).toEqual({ programs: [path], settings: [path] });
+  expect(await probe(search)).toMatchObject({ programs: [path], settings: [path] });
+});
+
+test("it reports the soft limits that a process has now", async () => {
+  await start("/usr/bin/sleep");
+  execFileSync("prlimit", [`--pid=${child?.pid}`, "--nofile=300:400", "--nproc=50:", "--memlock=4096:"]);
+  expect(await probe()).toMatchObject({ limits: [{ name: "sleep", soft: { nofile: 300, nproc: 50, memlock: 4096 } }] });
 });
 
 test("without a process nothing is known", async () => {
