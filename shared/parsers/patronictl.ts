@@ -33,7 +33,14 @@ export function readPatronictl(raw: RawOutput): ParseResult<PatroniList> {
   if (groups.length > 1) return { ok: false, reason: severalClusters(groups.map((group) => `Citus group ${group}`)) };
   if (tables.length > 0) return fromTables(tables);
   if (rows !== null) return fromRows(rows);
-  return { ok: false, reason: `no member table in the output (exit ${raw.exit}): ${firstOutputLine(raw)}` };
+  return { ok: false, reason: `no member table in the output (exit ${raw.exit}): ${quoteFailure(raw)}` };
+}
+
+/** Python names the cause in the last line of a traceback. The warning about Consul's service name is printed by healthy calls too. */
+function quoteFailure({ stdout, stderr }: RawOutput): string {
+  const lines = sanitizeLines(stderr).filter((line) => line.trim() !== "" && !line.includes("as consul service name"));
+  const hasTraceback = lines.some((line) => line.startsWith("Traceback "));
+  return firstOutputLine({ stdout, stderr: (hasTraceback ? lines.slice(-1) : lines).join("\n") || stderr });
 }
 
 function fromTables(tables: readonly AsciiTable[]): ParseResult<PatroniList> {

@@ -112,7 +112,7 @@ async function until(check: () => Promise<boolean>, what: string): Promise<void>
 function typed(line: string, node: string, { dir, addressOf }: Place): Promise<string> {
   if (/\bpsql\b/.test(line)) return asked(line, addressOf(node));
   const here = line
-    .replace(/^sudo (-i?u \w+ )?/, "")
+    .replace(/^sudo (-i?u \w+ |runuser -l .* -- \w+ sh )?/, "")
     .replaceAll("/opt/atscale", `${sysroot(dir, node)}/opt/atscale`)
     .replace("pgrep -u atscale", "pgrep")
     .replace("127.0.0.1", addressOf(node))

@@ -72,7 +72,7 @@ endpoints:
 
 actions:
   stop: { endpoint: scripts, run: ["{root}/bin/atscale_stop"], goal: stopped, underway: stopping, source: S3-S6 }
-  start: { endpoint: scripts, run: ["{root}/bin/atscale_start"], goal: up, underway: coming-up, source: S7 }
+  start: { endpoint: scripts, run: ["{root}/bin/atscale_start"], limits: true, goal: up, underway: coming-up, source: S7 }
   # The site's own program is not part of AtScale: it runs as the agent's user and leaves nothing under the install root.
   drain:
     run: ["{balancerProgram}", drain, "{node}"]
@@ -97,7 +97,7 @@ probes:
       files: ["{root}/log/*.log", "{root}/log/*.stdout"]
       user: "{user}"
       find: [fatal, critical, error, exception]
-      except: [" info ", the database system is]
+      except: [" info ", the database system is, check is now critical] # Consul logs the last one whenever Postgres is down
   services:
     run: ["{root}/bin/atscale_service_control", status]
     user: "{user}"
@@ -108,7 +108,7 @@ probes:
     run: ["{root}/current/bin/database/postgres_nodes"]
     user: "{user}"
     format: patronictl
-    within: 15s # never returns when its store is down
+    within: 15s # may never return while Consul is down
     askIf: { probe: services, that: services.supervisor == "up" }
   # postgres_nodes lists a copy as running, lag 0, before its leader keeps anything for it: such a copy may miss rows for good. Only Postgres
   # itself tells whether it receives.
@@ -398,7 +398,7 @@ conditions:
         cause: >-
           "Patroni runs, and Postgres does not. If the logs keep saying \"No cluster leader\", Consul may need the vote of a stopped node. "
         remedy: >-
-          "Do not run atscale_start there, because its copy could take the lead: run Consul alone there until every server votes, end it, and resume (muster docs atscale)"
+          "Do not run atscale_start there, because its copy could take the lead: run Consul alone there until every server votes, end it, and resume (muster docs products/atscale)"
       cases:
         - { when: "@patroniWaits", then: "@cause + @remedy" }
         - { when: "!@unelected", then: '""' }
@@ -558,7 +558,7 @@ discover:
 discovery:
   present: size(processes.processes) > 0
   members: hosts.text.split("\n").filter(name, name != "")
-  includes: [patroni, etcd]
+  includes: [patroni]
   asks:
     - when: '@hasEngine && has(failed.ping) && failed.ping.matches("tls(Ca|Cert|ServerName)")'
       says: >-

@@ -296,6 +296,16 @@ describe("patronictl list", () => {
     expect(result.reason.length).toBeLessThan(260);
   });
 
+  test("a failure of Consul is quoted, and not the warning that every call prints", () => {
+    const warning = "2026-12-28 02:15:56,850 - WARNING - Using a-b as consul service name instead of scope name a_b";
+    const cause = "patroni.dcs.consul.ConsulError: 'Consul is not responding properly'";
+    for (const rest of [cause, `Traceback (most recent call last):\n  File "ctl.py", line 1\n${cause}`])
+      expect(readPatronictl(out("", `${warning}\n${rest}\n`, 1))).toEqual({
+        ok: false,
+        reason: `no member table in the output (exit 1): ${cause}`,
+      });
+  });
+
   test("empty output is reported as such", () => {
     expect(readPatronictl(out("", "", 124))).toEqual({
       ok: false,
