@@ -1,5 +1,6 @@
 import type { Drilled } from "../drill/drilled.ts";
-import { ADMIN, CLUSTER, HOSTS } from "./hosts.ts";
+import { lendVote } from "./consul.ts";
+import { ADMIN, CLUSTER, ENGINES, HOSTS } from "./hosts.ts";
 import { missingRows } from "./seen.ts";
 
 export const atscale: Drilled = {
@@ -12,6 +13,11 @@ export const atscale: Drilled = {
   further: ["restart"],
   kill: async (hosts) => {
     await hosts.run("at-qe2", ["pkill", "-KILL", "-u", "atscale"]);
+  },
+  followAdvice: async (hosts, reason) => {
+    if (!reason.includes("run Consul alone")) return;
+    for (const engine of ENGINES)
+      if ((await hosts.exec(engine, ["pgrep", "-x", "consul"])).exitCode !== 0) await lendVote(hosts, engine);
   },
   harm: async (hosts) => {
     try {

@@ -17,6 +17,8 @@ export interface Drilled {
   readonly further: readonly string[];
   /** Ends a database process the hard way; the cluster is not used again. */
   kill(hosts: Hosts): Promise<void>;
+  /** Does on the hosts what the reason of a pause advises, before the pause is answered. */
+  followAdvice?(hosts: Hosts, reason: string): Promise<void>;
   /** Everything that harmed the cluster until now, as the judge words it. */
   harm(hosts: Hosts, place: Place): Promise<readonly string[]>;
   /** Harm that a power cut does by itself, whatever Muster does. */

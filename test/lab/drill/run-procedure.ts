@@ -32,7 +32,7 @@ export interface Ended {
 
 export async function runProcedure(
   hosts: Hosts,
-  { admin, cluster }: Drilled,
+  { admin, cluster, followAdvice }: Drilled,
   line: string,
   meanwhile?: Meanwhile,
 ): Promise<Ended> {
@@ -51,6 +51,7 @@ export async function runProcedure(
     if (!run) throw new Error(`muster ${line}: there is no run`);
     if (run.state === "paused") {
       pauses.push(`${run.pause?.rule}: ${run.pause?.reason}`);
+      await followAdvice?.(hosts, run.pause?.reason ?? "");
       await muster(hosts, admin, answerTo(run, pauses.length - 1 - refusals));
     } else if (run.state !== "running" && run.state !== "aborting") return { run, pauses };
   }

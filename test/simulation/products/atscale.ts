@@ -128,10 +128,6 @@ export class AtscaleHosts extends ModelHosts<World> implements DataDisks {
     const { leader } = this.world.store;
     super.strike(node, name, on);
     if (name === "leader-moves" && this.world.store.leader !== leader) this.disturb();
-    // Whoever has repaired a service starts it.
-    for (const [service, { state }] of Object.entries(hostOf(this.world, node).services))
-      if (name === "fatal-service" && !on && state === "FATAL")
-        void this.call(node, "atscale_service_control", "start", service);
   }
 
   protected override readLog(node: string): { text: string; rotations: number } {

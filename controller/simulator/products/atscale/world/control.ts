@@ -60,7 +60,7 @@ function stopOne(scene: Scene, node: string, name: string): string {
   return "stopped";
 }
 
-function startOne(scene: Scene, node: string, service: string): string {
+export function startOne(scene: Scene, node: string, service: string): string {
   const { life, services } = hostOf(scene.world, node);
   const one = services[service];
   if (!one || one.state === "RUNNING" || one.state === "STARTING") return "ERROR (already started)";

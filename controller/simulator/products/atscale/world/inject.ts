@@ -5,6 +5,7 @@
 import { nodesOf, removeFault } from "../../../world/faults.ts";
 import { killCalls } from "../../../world/scene.ts";
 import { neverStarted } from "./begin.ts";
+import { startOne } from "./control.ts";
 import { isPrimary } from "./copies.ts";
 import { considerElection, startSoon, switchOver, votersChanged } from "./election.ts";
 import { isDead, isPaused } from "./faults.ts";
@@ -44,6 +45,8 @@ export function clear(scene: Scene, fault: Fault): void {
   votersChanged(scene);
   considerElection(scene);
   if (fault.name === "paused") startPostgres(scene);
+  if (fault.name === "paused-after-stop") clear(scene, { node: "*", name: "paused", value: null });
+  if (fault.name === "fatal-service") for (const node of nodesOf(scene.world, fault)) startFatal(scene, node);
   if (fault.name === "stop-hangs") for (const node of nodesOf(scene.world, fault)) unhang(scene, node);
   if (fault.name === "postgres-stays") for (const node of nodesOf(scene.world, fault)) lingerOut(scene, node);
   if (fault.name === "cold-engine") for (const node of nodesOf(scene.world, fault)) warmNow(scene, node);
@@ -61,6 +64,12 @@ function startPostgres(scene: Scene): void {
   if (isPaused(scene.world)) return;
   for (const node of postgresNodes(scene.world))
     if (hostOf(scene.world, node).postgres?.phase === "starting") startSoon(scene, node);
+}
+
+/** Supervisor does not retry a FATAL service, so the repair includes its start. */
+function startFatal(scene: Scene, node: string): void {
+  for (const [service, { state }] of Object.entries(hostOf(scene.world, node).services))
+    if (state === "FATAL") startOne(scene, node, service);
 }
 
 function flapNow(scene: Scene, node: string): void {

@@ -23,11 +23,10 @@ const EFFECTS: Record<string, (virtual: VirtualWorld) => void> = {
     const told = v.run("q1", "atscale_service_control", "status", "engine");
     expect(told.out).toMatch(/^engine {27}FATAL {5}Exited too quickly \(process log may have details\)\n$/);
     expect(told.exit).toBe(3);
-    // As in supervisor: once the cause is gone, it needs a manual start.
-    v.fault("q1:fatal-service", false);
+    // As in supervisor: it stays FATAL until it is started, which is part of the repair.
     v.pass(60_000);
     expect(stateOf(v, "q1", "engine")).toBe("FATAL");
-    v.run("q1", "atscale_service_control", "start", "engine");
+    v.fault("q1:fatal-service", false);
     v.pass(60_000);
     expect(isUp(v.world, "q1")).toBe(true);
   },
