@@ -540,8 +540,9 @@ conditions:
     flaps: { of: "@pid", most: 1 }
     steady: { looks: 2, apart: 50ms }
 
-  recovered:
-    says: every database recovered, checked on the leaf itself
+  recovered: &recovered
+    says: >-
+      every database recovered, checked on the leaf itself ("pending" is normal: nothing attaches partitions while the master is down)
     byHand:
       nodes: "its Process State is Running, and it is connectable. RECOVERY_FAILED: stop here, call SingleStore support"
       databases: >-
@@ -594,6 +595,11 @@ conditions:
         - recovery.databases.map(d, string(d.state) + string(d.position))
         - log.lastAt
     steady: { looks: 2, apart: 50ms }
+  # The same in a roll, where the master runs.
+  attachable:
+    <<: *recovered
+    says: every database recovered, checked on the leaf itself
+    state: recovered
 
   up:
     says: online, checked on the node itself
@@ -1387,7 +1393,7 @@ procedures:
       - phase: Recovered
         on: { roles: [leaf] }
         do: check-recovered
-        until: recovered
+        until: attachable
         why: "only a recovered leaf can be attached"
         source: W
       - phase: Attach

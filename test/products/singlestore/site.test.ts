@@ -1,8 +1,10 @@
 /** What the definition makes of a site: a tarball installation, units that start at boot, and the status. */
 import { expect, test } from "vitest";
+import { renderStatus } from "../../../controller/cli/output/render-status.ts";
 import type { ObservationReader } from "../../../controller/observations/observation-reader.ts";
 import { readNotes } from "../../../controller/plan/checks/shown-notes.ts";
 import { readCluster } from "../../../shared/cluster/load-cluster.ts";
+import type { Status } from "../../../shared/wire/generated/muster/controller/v1/Status.ts";
 import { WH_ONE } from "../../scenarios/singlestore-clusters.ts";
 import { done } from "../../simulation/cases/checks.ts";
 import { singlestoreScene } from "../../simulation/cases/scenes.ts";
@@ -84,4 +86,14 @@ test.each([
   const site = readCluster("wh.yaml", WH_ONE, new Map([["singlestore", singlestore]]));
   const notes = readNotes({ ...site, readObservation, baseline: {} }, "status");
   expect(notes.flatMap(({ texts }) => texts).join(", ")).toBe(text);
+});
+
+test("a status that is too wide for its column takes a line for each part, and stays a table", () => {
+  const quorums = ["master aggregator-1", "leaves 64/64", "all copies online"];
+  const idle = { bindings: [], nodes: [], debts: [], run: "", order: "", seenAgeMs: 2_000 };
+  const clusters = [{ name: "wh-prod", title: "SingleStore", state: "up", up: 66, declared: 66, quorums, ...idle }];
+  const status = { clusters, degraded: "", drained: [], attention: [] } as unknown as Status;
+  const [header = "", ...lines] = renderStatus(status, false, { width: 80, colour: false }, false).split("\n");
+  expect(lines.map((line) => line.slice(header.indexOf("QUORUM"), header.indexOf("RUN")).trim())).toEqual(quorums);
+  expect(renderStatus(status, false, { width: 120, colour: false })).toContain(quorums.join(", "));
 });

@@ -34,6 +34,7 @@ const EVIDENCE: Readonly<Record<string, Readonly<Record<string, readonly string[
     started: ["nodes"],
     connectable: ["nodes"],
     recovered: ["nodes", "databases"],
+    attachable: ["nodes", "databases"],
     up: ["nodes", "databases@leaf"],
     "as-found": ["cluster"],
     counted: ["placement"],
