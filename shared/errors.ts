@@ -26,7 +26,7 @@ interface Entry {
 }
 
 const catalogue = {
-  "bad-input": { status: status.INVALID_ARGUMENT, remedy: "Fix the input; all errors are listed." },
+  "bad-input": { status: status.INVALID_ARGUMENT, remedy: "Fix the input, and try again." },
   "not-found": {
     status: status.NOT_FOUND,
     remedy: "Check the name: `muster clusters`, `muster hosts`, `muster products`, `muster runs`.",
