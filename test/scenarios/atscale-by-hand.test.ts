@@ -151,6 +151,8 @@ function shows(output: string, wanted: string, node: string): boolean {
   if (wanted.startsWith("no service is RUNNING")) return !/ (RUNNING|STARTING|STOPPING|BACKOFF|UNKNOWN)\b/.test(output);
   if (wanted.startsWith("nothing")) return lines.length === 0;
   if (wanted.startsWith("OK")) return output.includes("OK");
+  if (wanted.startsWith("design center OK")) return output.includes("design center OK");
+  if (wanted.startsWith("the status is good")) return output.includes('"status":"good"');
   if (wanted.startsWith("every service that ran"))
     return lines.length > 0 && lines.every((line) => / RUNNING .*uptime (\d+ days?, )?(?!0:00:)/.test(line));
   if (wanted.startsWith("one Leader, running"))

@@ -5,7 +5,7 @@ import { scenario } from "./scenario.ts";
 
 test.each(["*:consul-leaves", "*:consul-drops-voters"])(
   "with %s a restart needs nobody",
-  { timeout: 240_000 },
+  { tags: ["long"], timeout: 240_000 },
   async (fault) => {
     await using scene = await scenario({ text: PAIR, faults: [fault], speed: 60 });
     await scene.begin("restart");

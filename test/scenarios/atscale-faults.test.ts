@@ -128,5 +128,6 @@ test("a stop that hangs pauses at the phase's deadline and is never killed or ru
   expect(paused.pause?.rule, paused.sentence).toBe("deadline");
   expect(paused.pause?.reason).toContain("still running");
   expect(paused.pause?.reason).toMatch(/Still stopping: engine\. It is safe to wait.*Do not kill supervisord/);
+  expect(paused.sentence).toContain("engine is stopping");
   expect(await scene.begun()).toEqual(["e1 atscale_stop"]);
 });
