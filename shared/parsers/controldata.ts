@@ -2,6 +2,7 @@
  * Parses `pg_controldata`: how far one copy of a PostgreSQL database has come, running or not. Source: PostgreSQL documentation,
  * pg_controldata. The labels are those of an English locale (LC_ALL=C).
  */
+import { shortenText } from "../shorten-text.ts";
 import type { RawOutput } from "../state/observation.ts";
 import type { ParseResult } from "./parser.ts";
 import { sanitizeLines } from "./sanitize.ts";
@@ -35,7 +36,7 @@ export function readControldata(raw: RawOutput): ParseResult<ControlData> {
   const recovery = end(fields, "minimum recovery ending location", "min recovery ending loc's timeline");
   if (!/^\d{1,20}$/.test(systemId) || state === "" || checkpoint === null) {
     const said = sanitizeLines(raw.stderr).find((line) => line.trim() !== "") ?? sanitizeLines(raw.stdout)[0] ?? "";
-    return { ok: false, reason: `no control data in the output (exit ${raw.exit}): ${said.slice(0, 200)}` };
+    return { ok: false, reason: `no control data in the output (exit ${raw.exit}): ${shortenText(said, 200)}` };
   }
   const furthest = recovery !== null && recovery.position > checkpoint.position ? recovery : checkpoint;
   return { ok: true, value: { systemId, state, ...furthest } };

@@ -1,3 +1,4 @@
+import { shortenText } from "../shorten-text.ts";
 import type { RawOutput } from "../state/observation.ts";
 import { isLogRecord } from "./json.ts";
 import { sanitizeLines } from "./sanitize.ts";
@@ -10,5 +11,5 @@ export function firstOutputLine(raw: Pick<RawOutput, "stdout" | "stderr">): stri
   const lines = [raw.stderr, raw.stdout].flatMap(sanitizeLines).filter((text) => text.trim() !== "");
   const line = lines.find((text) => !isLogRecord(text)) ?? lines[0];
   if (line === undefined) return "nothing was printed";
-  return [...line.trim().slice(0, 2 * QUOTE_CHARS)].slice(0, QUOTE_CHARS).join("");
+  return shortenText(line.trim(), QUOTE_CHARS);
 }

@@ -2,6 +2,7 @@
  * Parses `supervisorctl status`: one row per service, or that no supervisor is running. Source: Supervisor's supervisorctl and states;
  * products that wrap it print the same format.
  */
+import { shortenText } from "../shorten-text.ts";
 import type { RawOutput } from "../state/observation.ts";
 import type { ParseResult } from "./parser.ts";
 import { sanitizeLines } from "./sanitize.ts";
@@ -37,7 +38,7 @@ export function readSupervisorctl(raw: RawOutput): ParseResult<SupervisorStatus>
   return {
     ok: true,
     value: { supervisor: "unknown", services: [] },
-    doubt: `the supervisor cannot be asked: ${first.slice(0, 200)}`,
+    doubt: `the supervisor cannot be asked: ${shortenText(first, 200)}`,
   };
 }
 

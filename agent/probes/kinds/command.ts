@@ -10,6 +10,7 @@ import { LIMITS } from "../../../shared/limits.ts";
 import { yieldOf } from "../../../shared/parsers/parser.ts";
 import { parsers } from "../../../shared/parsers/registry.ts";
 import { withoutSecrets } from "../../../shared/parsers/without-secrets.ts";
+import { shortenText } from "../../../shared/shorten-text.ts";
 import type { RawOutput, Yield } from "../../../shared/state/observation.ts";
 import { describeError } from "../../../shared/text.ts";
 import { type Ending, runBounded } from "../../host/bounded-command.ts";
@@ -80,7 +81,7 @@ export async function prepareCommand(
       return interpret(ending, probe, program, user);
     const because = ending.raw.exit === NOT_FOUND ? cannotAsk : unknown;
     return {
-      yields: because(`${file} was not run: ${withoutSecrets(ending.raw.stderr.trim()).slice(0, 200)}`),
+      yields: because(`${file} was not run: ${shortenText(withoutSecrets(ending.raw.stderr.trim()), 200)}`),
       raw: ending.raw,
     };
   };

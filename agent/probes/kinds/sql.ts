@@ -1,11 +1,13 @@
 /**
  * The sql probe: runs the definition's statements one after the other on one connection.
  */
+
 import type { SqlQuestion } from "../../../shared/definition/schema/probe-schema.ts";
 import { expandFields } from "../../../shared/definition/template.ts";
 import { formatDuration } from "../../../shared/duration-text.ts";
 import { LIMITS } from "../../../shared/limits.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
+import { shortenText } from "../../../shared/shorten-text.ts";
 import { answerUnknown, cannotAsk, noAnswer, type ProbeAnswer, seen } from "../probe-answer.ts";
 import { type Connect, describePlace, Refused, type SqlConnection, type SqlServer } from "./sql-connection.ts";
 import { explainTlsFailure } from "./tls.ts";
@@ -152,5 +154,5 @@ function cellOf(cell: unknown): string | number | boolean | null {
 /** The server's message or the system's error code; never the password. */
 function reasonOf(error: unknown): string {
   const { message, code } = error as NodeJS.ErrnoException;
-  return sanitize(message || code || "it gave no reason").slice(0, 300);
+  return shortenText(sanitize(message || code || "it gave no reason"), 300);
 }
