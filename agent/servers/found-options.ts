@@ -1,6 +1,8 @@
 /** The options that follow from a node's servers, and where they differ from what a cluster file or a pin says. Pure. */
+
 import { isIP } from "node:net";
 import { evaluate } from "../../shared/definition/conditions/expression.ts";
+import { isEnabled } from "../../shared/definition/feature-flags.ts";
 import { type OptionValues, readOptionValues, resolveOptions } from "../../shared/definition/options.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { placeholders } from "../../shared/definition/template.ts";
@@ -123,6 +125,7 @@ function findUnreachable(comparison: Comparison, listens: readonly Listener[]): 
   for (const [name, option] of Object.entries(definition.options)) {
     if (option.type !== "address" || (option.server !== undefined && !found[option.server]?.running)) continue;
     if (option.on && !option.on.some((role) => comparison.roles.includes(role))) continue;
+    if (isSwitchedOff(definition, name, stated)) continue;
     const port = Number(stated[option.port] ?? values[option.port] ?? definition.options[option.port]?.default);
     const there = listens.filter((one) => one.port === port).map(({ address }) => address);
     const source = (wrong: string): string =>
@@ -137,6 +140,14 @@ function findUnreachable(comparison: Comparison, listens: readonly Listener[]): 
       unreachable.set(name, `${listening}, not on ${stated[name]} (${source(name)})`);
   }
   return unreachable;
+}
+
+/** Whether flag options switch off every probe and action that connects to this address. */
+function isSwitchedOff(definition: Definition, address: string, stated: Values): boolean {
+  const users = [...Object.values(definition.probes), ...Object.values(definition.actions)].filter((one) =>
+    placeholders(JSON.stringify(one)).includes(address),
+  );
+  return users.length > 0 && users.every(({ when }) => !isEnabled(definition, when, stated));
 }
 
 function compareValues(

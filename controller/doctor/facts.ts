@@ -108,7 +108,9 @@ export interface NodeFact {
   readonly host: string;
   readonly state: PlannedNode["isNow"];
   /** Null if its agent could not be asked. `reading` is null for an intrusive probe. */
-  readonly probes: readonly { readonly probe: string; readonly reading: Reading | null }[] | null;
+  readonly probes:
+    | readonly { readonly probe: string; readonly reading: Reading | null; readonly isOptional?: boolean }[]
+    | null;
   /** Where its host differs from the cluster file or a pin. */
   readonly drift?: readonly string[];
   /** The checks of its next start. `says` is empty where one passes. */

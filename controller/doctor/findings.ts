@@ -61,6 +61,7 @@ const CATALOGUE = {
   "site-differs": ["probes", "warning", "its host differs from the cluster file", "Correct that option, or delete it: the agent then uses what it finds. muster discover PRODUCT --host HOST prints the file as it would be now."],
   "probe-fails": ["probes", "failed", "probe {} fails", "Correct what the reason names, on the host or in the cluster file's options. muster capture CLUSTER shows the probe's output."],
   "probe-unanswered": ["probes", "unknown", "probe {} gave no answer in time", "On its host: journalctl -u muster-agent. muster products shows whether it has the same definition."],
+  "probe-optional": ["probes", "skipped", "not checked: the optional probe {} has no result", "None needed if your version lacks what it asks for. Otherwise correct what the reason names."],
   "probe-needs-node": ["probes", "skipped", "probes that need a running node: {}", "Run muster doctor again when the node is up."],
   "probe-not-applicable": ["probes", "skipped", "probes that do not apply in this state: {}", "None needed: the definition runs them in other states."],
   "probe-intrusive": ["probes", "skipped", "intrusive probes, which only a start runs: {}", "None needed: muster plan start runs them on a stopped cluster."],

@@ -2,6 +2,8 @@
 
 import type { Cluster, ClusterNode } from "../../shared/cluster/cluster.ts";
 import { adviseBootSetup, type BootUnit, listBootUnits } from "../../shared/definition/boot-setup.ts";
+import { freeNames } from "../../shared/definition/conditions/expression.ts";
+import { variableOf } from "../../shared/definition/conditions/probe-variable.ts";
 import { isEnabled, isEnabledHere } from "../../shared/definition/feature-flags.ts";
 import { FOR_CHECKS } from "../../shared/definition/schema/probe-schema.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
@@ -135,6 +137,7 @@ async function inspectCluster(
     const probes = listOwn(node).map((probe) => ({
       probe,
       reading: mayRun(probe) ? readObservation(node.name, probe) : null,
+      isOptional: isOptionalProbe(definition, probe),
     }));
     return {
       name: node.name,
@@ -161,6 +164,14 @@ async function inspectCluster(
     autostart: known.cluster.autostart ?? false,
     boot: adviseBootSetup(definition, cluster.nodes.flatMap(listUnits)),
   };
+}
+
+/** Whether a healthy node may lack it: it is the listing of versions, or conditions only report that it has no result. */
+function isOptionalProbe({ running, conditions }: Definition, probe: string): boolean {
+  const clauses = Object.values(conditions).flatMap(({ all }) =>
+    all.filter(({ that }) => freeNames(that).has(variableOf(probe))),
+  );
+  return clauses.length === 0 ? probe === running?.listedBy : clauses.every(({ unknown }) => unknown === "report");
 }
 
 /** Those that some procedure may run on this node. A host need not have the programs of other roles. */

@@ -224,7 +224,7 @@ function judgeNode(
   if (!probes) return [{ code: "node-unchecked", subject }];
   const problems = drift.map((detail): Result => ({ code: "site-differs", subject, detail }));
   const skipped = new Map<FindingCode, string[]>();
-  for (const { probe, reading } of probes) {
+  for (const { probe, reading, isOptional } of probes) {
     const skip = (code: FindingCode) => skipped.set(code, [...(skipped.get(code) ?? []), probe]);
     if (reading?.seen) continue;
     if (!reading) skip("probe-intrusive");
@@ -232,7 +232,7 @@ function judgeNode(
     else if (reading.why === "unknown" && (state === "stopped" || state === "moving")) skip("probe-needs-node");
     else
       problems.push({
-        code: hasEnded(reading) ? "probe-fails" : "probe-unanswered",
+        code: !hasEnded(reading) ? "probe-unanswered" : isOptional ? "probe-optional" : "probe-fails",
         subject,
         about: `${probe} of ${product}`,
         detail: reading.reason,

@@ -1,12 +1,15 @@
 /** What a node runs, and whether it needs a restart, by the definition's `running`. Pure. */
+
 import { basename } from "node:path";
-import type { ClusterNode } from "../../shared/cluster/cluster.ts";
+import type { Cluster, ClusterNode } from "../../shared/cluster/cluster.ts";
 import { type Evaluated, evaluate, freeNames } from "../../shared/definition/conditions/expression.ts";
 import { variableOf } from "../../shared/definition/conditions/probe-variable.ts";
 import { findProbedNode } from "../../shared/definition/coordinator.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
+import { memoizeLast } from "../../shared/memoize-last.ts";
 import { sanitize } from "../../shared/parsers/sanitize.ts";
 import { nodeScope } from "../observations/node-evaluation.ts";
+import type { Reading } from "../observations/observation-reader.ts";
 import { type ClusterSnapshot, nodeStateNow } from "./node-states.ts";
 import type { PlannedNode, PlanRequest } from "./plan-types.ts";
 import { probesReadBy } from "./required-probes.ts";
@@ -50,6 +53,9 @@ export function findPendingRestart(
     probe,
     reading: readObservation(findProbedNode(snapshot, node.name, probe), probe),
   }));
+  const { listedBy } = running;
+  if (listedBy !== undefined && !readings.some(({ probe, reading }) => probe === listedBy && reading.seen))
+    readings.push(...findListing(snapshot, listedBy));
   const withRow = Object.values(running).some((source) => source !== undefined && freeNames(source).has("row"));
   const scope = nodeScope({ ...snapshot, node, baseline: snapshot.baseline[node.name] ?? {} }, readings, withRow);
   const explain = (result: Evaluated): string => {
@@ -70,6 +76,19 @@ export function findPendingRestart(
     unknown,
   };
 }
+
+/** The first result of that probe on any node, without that node's options. */
+function findListing(snapshot: ClusterSnapshot, probe: string): { probe: string; reading: Reading }[] {
+  for (const { name } of listProbedNodes(snapshot.cluster, snapshot.definition.probes[probe]?.on)) {
+    const reading = snapshot.readObservation(name, probe);
+    if (reading.seen) return [{ probe, reading: { ...reading, options: undefined } }];
+  }
+  return [];
+}
+
+const listProbedNodes = memoizeLast(({ nodes }: Cluster, on: readonly string[] | undefined): ClusterNode[] =>
+  nodes.filter(({ roles }) => !on || on.some((role) => roles.includes(role))),
+);
 
 function listEntries(result: Evaluated): string[] {
   const entries = result.known && Array.isArray(result.value) ? [...new Set(result.value)] : [];

@@ -38,7 +38,7 @@ export function runbookWork(plan: Plan, request: PlanRequest): (phase: PlannedPh
 
 function handWork(input: RunbookInput, phase: PlannedPhase): HandWork[] {
   if (phase.action === ROLL_CALL_ACTION) return beginWork(input);
-  if (phase.kind === "check") return [...gateWork(input, phase), ...heldWork(input, phase)];
+  if (phase.kind === "check") return gateWork(input, phase);
   const steps = phase.proxies?.steps.map((step) => say(step));
   const proxies = steps ? [{ where: "on the proxies, around the commands below", nodes: [], lines: steps }] : [];
   const before = [...rolesWork(input, phase), ...requiredWork(input, phase), ...proxies];
@@ -127,7 +127,7 @@ function heldWork(input: RunbookInput, phase: PlannedPhase): HandWork[] {
   const able = snapshot.cluster.nodes.filter(
     ({ name, roles }) => !request.options.without.includes(name) && roles.some((role) => held.ask.includes(role)),
   );
-  const outside = able.filter(({ name }) => phase.kind === "check" || !nodes.includes(name));
+  const outside = able.filter(({ name }) => !nodes.includes(name));
   const reporters = outside.length > 0 ? outside.slice(0, 1) : able;
   const [reporter] = reporters;
   // The only node that could report them is the one that waits.

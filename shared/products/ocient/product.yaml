@@ -50,9 +50,14 @@ options:
     decidedBy: host
     why: "appended to pyocient's address; &tls=on verifies the server, which pyocient does not by default"
   tlsCa: { type: path, default: "", decidedBy: host, why: "Python's CA with &tls=on (not documented by the vendor)" }
-  database: { type: text, pattern: "[A-Za-z0-9_]+", default: system, why: "any database answers the sys tables" }
+  database: { type: text, pattern: "[A-Za-z0-9_]+", default: system, why: "in another one, queries may be hidden" }
   sqlPort: { type: port, default: 4050, why: "SQL nodes listen here" }
   address: { type: address, port: sqlPort, on: [sql], why: "where pyocient reaches this SQL node" }
+  seesAll:
+    { type: flag, default: false, why: "you confirm that Muster's user sees all queries and pipelines, as by a role" }
+  statistics: { type: flag, default: true, perRun: true, why: "ask Foundation nodes for /v1/stats" }
+  statsPort: { type: port, default: 9090, why: "every node serves its statistics here" }
+  statsAddress: { type: address, port: statsPort, on: [foundation], why: "where the agent asks for /v1/stats" }
   parityWidth:
     { type: number, default: 1, why: "how many Foundation nodes may be down with all data readable (storage space)" }
   stagger: { type: duration, default: 3s, perRun: true, why: "the vendor staggers starts, for the power circuits" }
@@ -112,23 +117,40 @@ endpoints:
 # Longer expressions have a name: `@unitDown` is written where it is read.
 values:
   unitDown: rolehostd.active in ["inactive", "failed"] && rolehostd.mainPid == 0
-  # For a discovery. Only SQL nodes answer, each for its whole system. `system` is what one says that lists this host.
+  # For a discovery. Only SQL nodes answer, each for its whole system. `system` is the first answer that gives this host a role,
+  # as a list of {name, roles}. The documented view comes before the two sys tables.
   system:
     let:
       isThisHost: &this-host n.name.lowerAscii().split(".")[0] == node.host.lowerAscii().split(".")[0]
+      views: "(has(failed.listing) ? [] : [listing]) + peers.filter(p, has(p.listing)).map(p, p.listing)"
+      words: 'type(r.service_role_types) == list ? r.service_role_types.join(" ") : r.service_role_types == null ? "" : string(r.service_role_types)'
+      ofViews: '@views.map(v, v.rows.map(r, {"name": string(r.name), "roles": @words.lowerAscii()}))'
       own: 'has(failed.roster) || has(failed.duties) ? [] : [{"roster": roster, "duties": duties}]'
-      answers: '@own + peers.filter(p, has(p.roster) && has(p.duties)).map(p, {"roster": p.roster, "duties": p.duties})'
-      listing: "@answers.filter(a, a.roster.rows.exists(n, @isThisHost))"
+      tables: '@own + peers.filter(p, has(p.roster) && has(p.duties)).map(p, {"roster": p.roster, "duties": p.duties})'
+      ofTables: >-
+        @tables.map(t, t.roster.rows.map(r, {"name": string(r.name),
+        "roles": t.duties.rows.filter(d, d.node_id == r.id).map(d, d.service_role_type.lowerAscii()).join(" ")}))
+      withThisHost: '(@ofViews + @ofTables).filter(a, a.exists(n, @isThisHost && n.roles.matches("admin|sql|lts|foundation|loader")))'
       silence: '"no SQL node answered" + (!@portOpen ? "" : ": " + (has(failed.roster) ? failed.roster : failed.duties))'
-    cases:
-      - { when: "size(@answers) == 0", then: unknown(@silence) }
-      - { when: "size(@listing) == 0", then: unknown("sys.nodes lists no node by the name of this host") }
-    otherwise: "@listing[0]"
-  ownDuties:
+      why: 'size(@views) + size(@tables) == 0 ? @silence : "the catalog lists no node with the name of this host and a known role"'
+    is: "[@withThisHost].map(w, size(w) == 0 ? unknown(@why) : dyn(w[0]))[0]"
+  ownRoles:
     let: { isThisHost: *this-host }
-    is: >-
-      [@system].map(s, s.duties.rows.filter(d, s.roster.rows.exists(n, n.id == d.node_id && @isThisHost))
-      .map(d, d.service_role_type.lowerAscii()))[0]
+    is: '@system.filter(n, @isThisHost).map(n, n.roles).join(" ")'
+  # The catalog omits what a user may not see, without an error. So an empty list proves nothing until the right is confirmed.
+  seesQueries: option.seesAll || (option.database.lowerAscii() == "system" && rights.queries)
+  seesPipelines: option.seesAll || (option.database.lowerAscii() == "system" && rights.pipelines)
+  whyUnconfirmed:
+    cases:
+      - { when: 'option.database.lowerAscii() != "system"', then: '"the option database is not system"' }
+      - { when: 'rights.error != ""', then: '"sys.privileges cannot be read: " + rights.error' }
+    otherwise: '"sys.privileges shows no such grant to it"'
+  hiddenQueries: >-
+    "other users' queries, because it is not confirmed that Muster's user has VIEW QUERIES on the system (" + @whyUnconfirmed + ")"
+  hiddenPipelines: >-
+    "other users' pipelines, because it is not confirmed that Muster's user has VIEW PIPELINE on the system (" + @whyUnconfirmed + ")"
+  # Another program may have the port: Cockpit and Prometheus use 9090 too.
+  servesStats: stats.status == 200 && stats.body.contains("localStorageService")
   latDown: lat.loaded == "not-found" || (lat.active in ["inactive", "failed"] && lat.mainPid == 0)
   latLeft: 'lat_processes.processes.filter(p, p.name == "java")'
   portOpen: 'port.ports.exists(p, p.state == "open") ? true : port.ports.exists(p, p.state == "unknown") ? unknown("the SQL port gave no answer") : false'
@@ -158,7 +180,7 @@ values:
     is: 'rolehostd.stopTimeoutSeconds == null ? "unlimited" : inWords(@each * double(@count)) + " (" + string(@count) + (@count == 1 ? " node x " : " nodes x ") + inWords(@each) + ")"'
   # Without those of the catalog, such as Muster's own. pyocient sends LIST ALL QUERIES in upper case.
   userQueries: >-
-    queries.queries.filter(q, q.sql == null || !q.sql.lowerAscii().matches(r"\b(sys[.]|information_schema[.]pipeline_status)"))
+    queries.queries.filter(q, q.sql == null || !q.sql.lowerAscii().matches(r"\b(sys[.]|information_schema[.](pipeline_status|nodes))"))
   describedQueries:
     let:
       user: 'q.user == null ? "?" : q.user'
@@ -294,7 +316,22 @@ probes:
     run: ["SELECT database_name, pipeline_name, status FROM information_schema.pipeline_status"]
     beats: false
     verbs: [stop, restart, roll, quiesce]
-  # The vendor names these tables. Their columns and the names of the roles are [inferred].
+  rights:
+    endpoint: catalog
+    run:
+      - "SELECT privilege, privilege_target, grantee, CURRENT_USER() AS login FROM sys.privileges WHERE object_type = 'SYSTEM'"
+    format: pyocient-rights
+    beats: false
+    every: 10s
+    verbs: [stop, restart, roll, quiesce, drain]
+  # docs.ocient.com/statistics-monitoring. The filter is ^localStorageService.*spaceFree$, which leaves one entry for each drive.
+  stats:
+    on: [foundation]
+    when: statistics
+    http: "http://{statsAddress}:{statsPort}/v1/stats?filter=%5ElocalStorageService.*spaceFree%24"
+    within: 2s
+    every: 1s
+  # For a discovery without the view of `listing`. The vendor names these tables. Their columns and the names of the roles are [inferred].
   roster: { endpoint: catalog, run: ["SELECT id, name FROM sys.nodes"], beats: false, verbs: [discover] }
   duties:
     {
@@ -303,14 +340,24 @@ probes:
       beats: false,
       verbs: [discover],
     }
+  # docs.ocient.com/information-schema
+  listing: { endpoint: catalog, run: ["SELECT name, service_role_types, software_version FROM information_schema.nodes"] }
   needs: { needs: { unit: "{rolehostdUnit}", writes: ["{dataRoot}", "{log}"] } }
   lat-needs: { on: [loader], needs: { unit: "{latUnit}" } }
   replaced:
     replaced: { pids: "{pids}" }
     given: { pids: { probe: rolehostd, is: '[rolehostd.mainPid] + ("loader" in node.roles ? [lat.mainPid] : [])' } }
 
-# No documented way shows the version of a running node.
-running: { programs: replaced.programs }
+running:
+  listedBy: listing
+  version:
+    let: { isThisHost: *this-host }
+    is: (listing.rows.filter(n, n.name == node.name) + listing.rows.filter(n, @isThisHost))[0].software_version
+  programs: replaced.programs
+
+baseline:
+  statistics: '"foundation" in node.roles && option.statistics && @servesStats'
+  privileged: '"sql" in node.roles && @seesQueries'
 
 conditions:
   ready:
@@ -319,6 +366,7 @@ conditions:
       rolehostd: ActiveState=active, and a MainPID that is not 0
       log: a line that was written since this start. An administrator has none before a majority of them runs
       port: a line, the port listens
+      stats: statistics of its drives, if it served them before its stop
     all:
       - &runs
         that: rolehostd.active == "active" && rolehostd.mainPid > 0
@@ -351,6 +399,22 @@ conditions:
         on: [sql]
         says: '"SQL port open"'
         else: '"SQL port closed"'
+      # Only a server error of an endpoint that worked before the stop holds up a start.
+      - &reports
+        that:
+          let:
+            isExpected: "@startedByMuster && has(baseline.statistics) && baseline.statistics"
+            endpoint: '"/v1/stats on port " + string(int(option.statsPort))'
+          cases:
+            - { when: "!option.statistics || @servesStats", then: "true" }
+            - { when: stats.status == null, then: 'unknown(@endpoint + " refuses the connection")' }
+            - { when: "@isExpected && stats.status >= 500", then: "false" }
+          otherwise: 'unknown(@endpoint + " answers HTTP " + string(int(stats.status)) + " without statistics of drives")'
+        on: [foundation]
+        unknown: report
+        says: 'option.statistics ? "/v1/stats lists its drives" : ""'
+        else: 'rolehostd.mainPid == 0 ? "" : "/v1/stats answers HTTP " + string(int(stats.status)) + " although it worked before the stop"'
+        source: docs.ocient.com/statistics-monitoring
     hopeless: &failed
       - that: rolehostd.active == "failed" && @startedByMuster
         says: '"rolehostd failed (" + rolehostd.result + ")"'
@@ -367,6 +431,7 @@ conditions:
       - *runs
       - *logged
       - *listens
+      - *reports
       - { that: size(queries.queries) >= 0, on: [sql], unknown: pass }
       - { that: "!@unitDown || @noDaemon", else: "@stray" }
     hopeless: *failed
@@ -483,21 +548,22 @@ conditions:
 
   # A stopped SQL node has no queries; the others report those of the whole system.
   queries-ended:
-    says: no query runs
-    byHand: { queries: no query but your own }
+    says: no query is listed
+    byHand: { queries: no query but your own, rights: "VIEW QUERIES for your user, unless a role or group has it" }
     all:
       - that: "@unitDown ? true : size(@userQueries) == 0"
-        says: 'rolehostd.active in ["inactive", "failed"] ? "no query: it does not run" : "no query runs"'
+        says: 'rolehostd.active in ["inactive", "failed"] ? "no query: it does not run" : "no query is listed"'
         else: '@describedQueries[0].says + (size(@userQueries) == 1 ? " runs" : " and " + string(size(@userQueries) - 1) + " more run")'
+      - { that: "@unitDown || @seesQueries ? true : unknown(@hiddenQueries)", unknown: report }
   pipelines-running: { says: a data pipeline runs, all: [{ that: size(@runningPipelines) > 0 }] }
   pipelines-stopped:
-    says: no data pipeline runs
+    says: no listed data pipeline runs
     of: every data pipeline
     state: stopped
     byHand: { pipelines: no pipeline is RUNNING }
     all:
       - that: size(@unstopped) == 0
-        says: '"no pipeline runs"'
+        says: '"no listed pipeline runs"'
         else: '@unstopped.map(p, p.id + " is " + p.status).join(", ")'
     lastError: '"Run STOP PIPELINE for it and resume; or abort, and stop with --set pipelines=false"'
   pipelines-resumed:
@@ -619,7 +685,7 @@ requirements:
     show: queries-ended
     enough: planned
     overridable: true
-    says: no query running
+    says: an empty list of queries
     passesWhen: the queries have ended
     source: "[inferred]"
   answers:
@@ -696,11 +762,24 @@ notes:
         described: >-
           @oldest.map(q, " (oldest " + clock(double(q.elapsedSeconds)) + ", " + (q.user == null ? "?" : q.user) + ": \"" +
           (q.sql == null ? "?" : abridged(q.sql)) + "\")").join("")
-        killed: 'size(@userQueries) == 0 ? "no query" : string(size(@userQueries)) + (size(@userQueries) == 1 ? " query" : " queries") + @described'
+        killed: 'size(@userQueries) == 0 ? "no listed query" : string(size(@userQueries)) + (size(@userQueries) == 1 ? " query" : " queries") + @described'
         loads: size(peers.filter(p, has(p.lat) && p.lat.active == "active"))
       is: >-
         ["reports: SIGKILL kills " + @killed + " and " + string(@loads) + (@loads == 1 ? " load" : " loads") +
         ". --graceful would wait for them: at most " + @longestGracefulStop]
+  hidden-queries:
+    verbs: [stop, restart, roll, quiesce]
+    once: true
+    on: { roles: [sql] }
+    says: >-
+      @seesQueries ? [] : ["has not checked " + @hiddenQueries + ". Muster cannot name or cancel a query that it does not see. Grant the right, or set seesAll if the user has it"]
+  hidden-pipelines:
+    verbs: [stop, restart, roll, quiesce]
+    when: pipelines
+    once: true
+    on: { roles: [sql] }
+    says: >-
+      @seesPipelines ? [] : ["has not checked " + @hiddenPipelines + ". Muster cannot name or stop a pipeline that it does not see. Grant the right, or set seesAll if the user has it"]
   loads:
     verbs: [stop, restart]
     on: { roles: [loader] }
@@ -716,6 +795,14 @@ notes:
     once: true
     on: { roles: [sql] }
     says: 'size(@runningPipelines) == 0 ? [] : ["lists pipelines that keep running, and may hold up the quiesce of a Loader: " + @runningPipelines.join(", ")]'
+  ends-queries:
+    verbs: [stop, restart]
+    when: graceful
+    once: true
+    on: { roles: [sql] }
+    says: >-
+      option.onHeld == "wait" ? [] :
+      ["will " + option.onHeld + " running queries without waiting for them, and lists " + string(size(@userQueries)) + " now"]
   worst-case:
     verbs: [stop]
     when: graceful
@@ -725,13 +812,13 @@ notes:
     says: 'rolehostd.active == "failed" && rolehostd.result == "signal" ? ["was killed (SIGKILL), which is how the system is stopped"] : []'
 
 discover:
-  administrator: '"admin" in @ownDuties'
-  sql: '"sql" in @ownDuties'
-  foundation: '"lts" in @ownDuties'
-  loader: '"streamloader" in @ownDuties'
+  administrator: '@ownRoles.matches(r"\badmin(istrator)?\b")'
+  sql: '@ownRoles.matches(r"\bsql\b")'
+  foundation: '@ownRoles.matches(r"\b(lts|foundation)\b")'
+  loader: '@ownRoles.matches(r"\b(stream_?)?loader\b")'
 
 discovery:
-  members: "@system.roster.rows.map(n, n.name)"
+  members: "@system.map(n, n.name)"
   asks:
     - when: '@portOpen && has(failed.roster) && failed.roster.contains("is not there")'
       says: the agent asks SQL nodes with pyocient. Install it there (pip install pyocient), or pin the option pyocient
@@ -740,6 +827,11 @@ discovery:
       each: >-
         "(umask 077; read -rp 'User: ' name; read -rsp 'Password: ' typed; printf '[DEFAULT]\\nuser = %s\\npassword = %s\\n' \"$name\" \"$typed\" >" +
         option.pyocientConfig + ")"
+
+risks:
+  query-cut:
+    accepting: [queries-ended]
+    says: "nodes quiesce under the running queries. A query that has not ended when systemd kills a node at its limit fails"
 
 shortcuts:
   cut-quiesce:
@@ -870,7 +962,7 @@ procedures:
             kill: [cancel-query, cancel-unquoted, kill-query, kill-unquoted]
           parameter: query
           asksBefore: "{askBefore}"
-        why: "running queries finish before nodes stop"
+        why: "running queries end before nodes stop"
         source: "[inferred]"
 
       # The vendor's way: SIGKILL, role by role. `<<: *kill` repeats the keys of the phase marked `&kill`.
@@ -912,9 +1004,14 @@ procedures:
         held: &held
           <<: *by-queries
           # The vendor's pages disagree: one says that interrupting a rebuild lets the quiesce finish, another that none can be cancelled.
-          besides: >-
-            segments.rows.filter(r, r.status == "REBUILDING").map(r, string(int(r.n)) +
-            " segments REBUILDING: a Foundation node waits for its rebuild, which Muster does not touch")
+          besides:
+            let:
+              rebuilds: >-
+                segments.rows.filter(r, r.status == "REBUILDING").map(r, string(int(r.n)) +
+                " segments REBUILDING: a Foundation node waits for its rebuild, which Muster does not touch")
+              hidden: >-
+                has(baseline.privileged) && baseline.privileged ? [] : ["other users' queries, if any run: they are not checked, because VIEW QUERIES is not confirmed"]
+            is: "@rebuilds + @hidden"
         why: "loading has stopped; one at a time, since two at once can freeze"
         source: "D2, Q"
       - <<: *graceful

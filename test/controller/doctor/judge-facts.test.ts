@@ -134,6 +134,7 @@ test.each<[verdict: string, code: string, fault: Fault]>([
   ["failed", "host-unreachable", { ...gone("ECONNREFUSED"), run: "stopped" }],
   ["failed", "probe-fails", { node: probe("unknown") }],
   ["unknown", "probe-unanswered", { node: probe("stale") }],
+  ["ok", "probe-optional", { node: { probes: probe("unknown").probes.map((one) => ({ ...one, isOptional: true })) } }],
   ["ok", "probe-not-applicable", { node: probe("not-asked") }],
   ["ok", "probe-needs-node", { node: { state: "stopped", ...probe("unknown") }, run: "stopped" }],
   ["failed", "probe-fails", { node: { state: "stopped", ...probe("cannot-ask") }, run: "stopped" }],

@@ -92,7 +92,7 @@ function pauseIfHeld(run: Run, input: DecisionInput, phase: RunPhase, index: num
   const listed = holdersNow(live, input, phase, node);
   const about = aboutHolders(live, input, phase, index, node);
   if (listed.is !== "known" || listed.holders.length === 0 || about.is === "nothing") return null;
-  const waited = toTheSecond(input.now - input.timers.sinceMs);
+  const waited = toTheSecond((input.now - input.timers.sinceMs) / input.speed);
   const paused = pause(input, "held", `${phase.plan.name}: after ${waited} the run is still ${about.says}`, node);
   const event: UnstampedEvent = { type: "held-listed", phase: index, node, held: listed.holders };
   return { ...paused, effects: [{ do: "append", event }, ...paused.effects] };

@@ -86,7 +86,7 @@ export function aboutHolders(
   const all = [...describeHolders(run, phase, node, still), ...annotations];
   if (all.length === 0)
     return { is: "waiting", isHeld: false, says: "nothing that ran before is seen holding it", probeRequests };
-  const says = `held by ${all.join("; ")} (seen on ${listed.by})`;
+  const says = `${still.length > 0 ? "" : "possibly "}held by ${all.join("; ")} (seen on ${listed.by})`;
   const next = nextRemedy(run, phase, index, node, listed.by, still);
   return next === null
     ? { is: "waiting", isHeld: true, says, probeRequests }

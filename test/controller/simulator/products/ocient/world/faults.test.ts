@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { faults } from "../../../../../../controller/simulator/products/ocient/world/faults.ts";
 import { isReady } from "../../../../../../controller/simulator/products/ocient/world/scene.ts";
+import { answerStatistics } from "../../../../../../controller/simulator/products/ocient/world/statistics.ts";
 import { summarize } from "../../../../../../controller/simulator/products/ocient/world/summary.ts";
 import { wanted } from "../../../../../../controller/simulator/products/ocient/world/wanted.ts";
 import { parseFault } from "../../../../../../controller/simulator/world/faults.ts";
@@ -203,6 +204,41 @@ const EFFECTS: Record<string, (virtual: VirtualWorld) => void> = {
   },
   "adm:pyocient-login": (v) => {
     expect(v.sql("adm", "SELECT 1")).toMatchObject({ exit: 65, out: "", err: expect.stringMatching(/^Error: /) });
+  },
+  "adm:queries-hidden": (v) => {
+    v.fault("fnd1:query-holds");
+    expect(v.sql("adm", "LIST ALL QUERIES")).toMatchObject({ exit: 0, out: "" });
+    expect(v.sql("sql1", "LIST ALL QUERIES").out).toContain("report@system");
+  },
+  "adm:pipelines-hidden": (v) => {
+    v.fault("ldr1:pipeline-runs");
+    expect(v.sql("adm", "SHOW PIPELINE_STATUS")).toMatchObject({ exit: 0, out: "" });
+  },
+  "adm:cancel-denied": (v) => {
+    v.fault("fnd1:query-holds");
+    expect(v.sql("adm", `KILL '${v.world.queries[0]?.id}'`).err).toContain("NOT_AUTHORIZED");
+    expect(v.world.queries).toHaveLength(1);
+  },
+  "adm:privileges-unknown": (v) => {
+    expect(["adm", "sql1"].map((node) => v.sql(node, "SELECT * FROM sys.privileges").exit)).toEqual([65, 0]);
+  },
+  "adm:nodes-view-missing": (v) => {
+    expect(["adm", "sql1"].map((node) => v.sql(node, "SELECT * FROM information_schema.nodes").exit)).toEqual([65, 0]);
+  },
+  "fnd1:stats-missing": (v) => {
+    expect(wanted(v.world).ports.filter(({ node }) => node === "fnd1")).toEqual([]);
+  },
+  "fnd1:stats-fail": (v) => {
+    expect(answerStatistics(v.world, "fnd1", "/v1/stats").status).toBe(200);
+    quiesce(v, "fnd1");
+    startReady(v, "fnd1");
+    expect(answerStatistics(v.world, "fnd1", "/v1/stats").status).toBe(503);
+  },
+  "fnd1:upgraded": (v) => {
+    expect(v.sql("adm", "SELECT * FROM information_schema.nodes").out).not.toContain("25.1.0");
+    quiesce(v, "fnd1");
+    startReady(v, "fnd1");
+    expect(v.sql("adm", "SELECT * FROM information_schema.nodes").out).toContain("25.1.0");
   },
   "fnd1:failed-unit": (v) => {
     expect(v.show("fnd1")).toMatchObject({ ActiveState: "failed", Result: "exit-code", ExecMainStatus: "1" });
