@@ -16,4 +16,15 @@ describe("a patch night behind PgBouncer and HAProxy", () => {
     await expectNoFailedWrite(night.hosts);
     expect(await listDrained(night.hosts)).toEqual([]);
   });
+
+  test("names the next leader, and warns of a switchover only where there is one", LIMIT, async () => {
+    const { cluster } = night.database;
+    const roll = (await night.expectExit(0, `plan roll ${cluster}`)).replaceAll(/\s+/g, " ");
+    expect(roll).toContain("Clients of a paused pool wait during the switchover");
+    expect(roll).toMatch(/--candidate pg-\d /);
+    const [, former] = /Leader (pg-\d)/.exec(roll) ?? [];
+    const [run] = new RegExp(`${cluster}\\.\\d+`).exec(await night.expectExit(0, `roll ${cluster} --yes`)) ?? [];
+    expect(await night.expectExit(0, `why ${run}`)).toMatch(new RegExp(`Leader +${former} .*until its turn`));
+    expect(await night.expectExit(0, `plan patch --hosts ${former}`)).not.toContain("switchover");
+  });
 });
