@@ -4,6 +4,7 @@
  */
 import type { Browser, Locator, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { offlinePlan } from "../../controller/cli/offline/offline-plan.ts";
 import { describeMissingUps } from "../../controller/ups/describe-ups.ts";
 import { NO_UPS_STATE } from "../../controller/ups/ups-state.ts";
 import { MusterError } from "../../shared/errors.ts";
@@ -66,6 +67,20 @@ describe.skipIf(whySkipped !== "")(`the web console${whySkipped}`, { timeout: WI
   const readCells = async (within: Locator) =>
     (await within.locator("th, td").allInnerTexts()).map((text) => text.replaceAll(/\s+/g, " ").trim());
   const readProgress = (bar: Locator) => bar.evaluate(({ value, max }) => [value, max]);
+
+  test("shows each command of a roll with its host, and a leaf's steps once", { tags: ["long"] }, async () => {
+    const options = { overrides: [], without: [], leader: null };
+    const json = offlinePlan({ verb: "roll", file: "docs/examples/wh-prod.yaml", capture: null, options });
+    await page.route(/\/plans$/, (route) => route.fulfill({ json }));
+    onTestFinished(() => page.unrouteAll());
+    await open(new PatchSite(3), "/clusters/wh-prod/plan/roll");
+    const text = await page.getByRole("region", { name: "Phases of wh-prod" }).innerText();
+    expect(text).toMatch(/DETACH LEAF \S+:3307 as memsql on agg-1 for leaf-4/);
+    expect(text).toContain("leaf-2: the same as for leaf-1");
+    expect(text).toContain("could not be read");
+    expect(text.match(/the master promotes the replicas first/g)).toHaveLength(1);
+    await inspect();
+  });
 
   test("plans, starts, pauses and resumes a restart by keyboard alone", async () => {
     const site = new PatchSite(3);

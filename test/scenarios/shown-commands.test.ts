@@ -35,7 +35,7 @@ test("a roll shows real arguments although its observations have expired, and ex
   expect(await exits(0, "plan roll wh -o runbook")).not.toMatch(/THE-(LEAF|MASTER|MEMSQL)/);
 });
 
-test("an argument that could not be read says so, and why", async () => {
+test("an argument that could not be read says so, and why", LONG, async () => {
   const { muster } = await openWarehouse(["ma:sql-silent"]);
   expect((await muster("plan roll wh")).out).toMatch(/THE-LEAF-HOST, THE-LEAF-PORT could not be read: \w/);
 });
@@ -70,6 +70,16 @@ test.for([
   expect(ran.filter((command) => !planned.includes(command))).toEqual([]);
 });
 
+test.for([
+  ["host drain l1 --yes", openWarehouse],
+  ["plan restart wh", openWarehouse],
+  ["plan restart oc-small", () => openCli(ocientScene({ text: OC_SMALL }).fleet)],
+] as const)("%s reads every argument of a healthy cluster", LONG, async ([line, open]) => {
+  const screen = await (await open()).exits(0, line);
+  expect(screen).toContain("Runs ");
+  expect(screen).not.toMatch(/THE-|could not be read/);
+});
+
 test("a pause names the node that ran the failed command, and its state once", LONG, async () => {
   const { exits, muster } = await openWarehouse(["l1:attach-fails"]);
   expect(await exits(5, "roll wh --yes")).toContain("attach-leaf did not succeed on ma for l1");
@@ -93,7 +103,7 @@ test("only a plan that takes the leader warns of a switchover, and its run shows
   expect(await exits(0, "why db.1")).toMatch(new RegExp(`^Leader +${leader} .*until its turn`, "m"));
 });
 
-test("a first restart that hangs with the cluster down asks for a look", async () => {
+test("a first restart that hangs with the cluster down asks a person to check", LONG, async () => {
   const { exits, fleet, pass, commands } = await openPatroni();
   const leader = (await fleet.plan("roll")).bindings.leader?.node ?? "";
   await exits(130, "restart db --yes --detach");

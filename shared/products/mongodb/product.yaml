@@ -101,11 +101,13 @@ actions:
     endpoint: member
     sql: ['{"replSetFreeze": {seconds}}']
     parameters: { seconds: { pattern: "[0-9]+", why: "how long it does not stand for election" } }
+    # For the plan of a restart, which is made while no member needs it.
+    given: { seconds: "@holdSeconds" }
     each:
       parameter: seconds
       of: >-
         !("member" in node.roles) || @listens && (@seesPrimary || "passive" in @hello || "hidden" in @hello) ? [] :
-        [string(int(durationSeconds(option.electionHold)))]
+        [@holdSeconds]
     marks: { frozen: "true" }
     optional: true
     expected: 1m
@@ -205,6 +207,7 @@ probes:
     ask: { kinds: { file: work.sql } }
 
 values:
+  holdSeconds: string(int(durationSeconds(option.electionHold)))
   given: found.mongod.settings
   refusal: 'has(failed.server) ? failed.server : ""'
   needsLogin: '!@arbiter && has(failed.set) && failed.set.contains("set a login")'

@@ -164,7 +164,8 @@ const roleOf = (node: PlannedNode | undefined) => (node ? [node.roles.join("+"),
 /** `/usr/bin/systemctl stop --no-block rolehostd` -> `systemctl stop rolehostd`. For SQL clients, the statement. */
 export function shortCommand([program = "", ...rest]: readonly string[], each: readonly string[] = []): string {
   const statement = rest.find((word) => /^[A-Z_]+ /.test(word));
-  if (statement !== undefined) return filled(statement.replaceAll("`", ""), each);
+  // The space lets a call with a long argument continue on the next line.
+  if (statement !== undefined) return filled(statement.replaceAll("`", "").replaceAll("('", "( '"), each);
   // A command in JSON, as in `sql {"ping": 1}`, is shown without its punctuation.
   const command = rest[0] === "sql" ? rest.findLast((word) => word.startsWith('{"')) : undefined;
   if (command !== undefined) return command.replaceAll(/\{\w+\}|["{}:]/g, "").trim();
