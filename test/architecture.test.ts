@@ -90,6 +90,7 @@ test("the web console is a client of the HTTP API: of the rest it has only types
       "shared/duration-text.ts",
       "shared/order-need.ts",
       "shared/plan-options.ts",
+      "shared/plan-text.ts",
       "shared/text.ts",
       "shared/order-progress.ts",
       "shared/timeline/spans.ts",

@@ -2,6 +2,7 @@
 import { expect, test } from "vitest";
 import type { PlanDocument } from "../../controller/cli/output/plan/plan-document.ts";
 import { renderExplain } from "../../controller/cli/output/run/render-explain.ts";
+import { latestObservations } from "../../controller/observations/observation-store.ts";
 import { ocientScene, singlestoreScene } from "../simulation/cases/scenes.ts";
 import { loadBundled, writeCluster } from "../simulation/products/model.ts";
 import { modelFleet, openCli } from "./drain/virtual-cli.ts";
@@ -15,7 +16,7 @@ const WAREHOUSE = writeCluster("wh", "singlestore", {
   l2: ["leaf"],
 });
 const openWarehouse = (faults: string[] = [], start: "up" | "stopped" = "up") =>
-  openCli(singlestoreScene({ text: WAREHOUSE, attachDelaySeconds: 1, faults, start, looksOnBeat: true }).fleet);
+  openCli(singlestoreScene({ text: WAREHOUSE, attachDelaySeconds: 1, faults, start }).fleet);
 const MEMBERS = { a: ["member"], b: ["member"], c: ["member"] };
 const openPatroni = () => openCli(modelFleet(loadBundled("patroni"), writeCluster("db", "patroni", MEMBERS)));
 
@@ -25,6 +26,8 @@ test("a roll shows real arguments although its observations have expired, and ex
   office().plan = async (...request) => {
     const made = await plan(...request);
     await fleet.clock.sleep(100_000);
+    const readLatest = latestObservations(office().observations, "wh", office().now());
+    expect(readLatest("ma", "master")).toMatchObject({ seen: false, why: "stale" });
     return made;
   };
   const screen = await exits(0, "plan roll wh");

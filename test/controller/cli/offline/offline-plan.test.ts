@@ -151,6 +151,7 @@ describe("a plan as JSON", () => {
         "already",
         "gate",
         "within",
+        "does",
       ]);
       expect(Object.keys(phase.gate)).toEqual(["condition", "why", "source"]);
     }
