@@ -221,7 +221,7 @@ function findWait(
   }
   if (left.length === 0) return null;
   if (left.every(({ isNow, sinceMs }) => isNow !== "stopped" && sinceMs < OWN_START_MS))
-    return { waitsFor: "the boot to settle" };
+    return { state: "waiting", sentence: `Muster waits to see whether the boot itself brings ${names} up` };
   return left.every((one) => isResting(one, wallMs)) ? { waitsFor: "the time of its next try" } : null;
 }
 

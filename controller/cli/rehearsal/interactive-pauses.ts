@@ -49,8 +49,8 @@ export async function practise(practice: Practice): Promise<void> {
 /** An aborted run may be reversed, so that both directions can be practised. */
 const waitsForPerson = ({ state }: Progress) => state === "paused" || state === "aborted";
 
-/** After a refused plan. Returns true to plan again, and false if the person has started a run or ends the rehearsal. */
-export async function practiseRefusal(practice: Practice): Promise<boolean> {
+/** After the plan of `verb` was refused. Also follows a run that the person starts. Returns whether to plan `verb` again. */
+export async function practiseRefusal(practice: Practice, verb: string): Promise<boolean> {
   const { shell: context, cluster, shown, signal } = practice;
   const fleet = await context.fleet();
   const findOpen = async (): Promise<string | null> => {
@@ -68,7 +68,9 @@ export async function practiseRefusal(practice: Practice): Promise<boolean> {
     const name = shown()?.state === "paused" ? null : await findOpen();
     if (name !== null) await watch(context, fleet, { name, known: true, endsAtPause: true });
   }
-  return false;
+  await practise(practice);
+  // Another procedure was part of the repair, such as the start of a node whose host is back.
+  return shown()?.state === "done" && shown()?.verb !== verb;
 }
 
 interface Question {

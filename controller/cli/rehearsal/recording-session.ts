@@ -13,7 +13,7 @@ import type { CliContext } from "../context/cli-context.ts";
 import type { Terminal } from "../context/terminal.ts";
 
 /** What runs and orders have in common. */
-export type Progress = Pick<Run, "id" | "state" | "verdict" | "pause"> & Partial<Pick<Order, "hosts">>;
+export type Progress = Pick<Run, "id" | "state" | "verdict" | "pause"> & Partial<Pick<Order, "hosts" | "verb">>;
 
 export interface RecordingSession {
   readonly shell: CliContext;
@@ -39,8 +39,8 @@ export function recordSession({ terminal, output, session, signal }: RecordingOp
   const note = async (method: UnaryMethod | StreamMethod, message: unknown) => {
     if (method === "MakePlan") plan = message as Plan;
     if (method === "WatchRun") run = message as Run;
-    // The success of a drain says nothing about the return that follows it.
-    if (method === "PlanOrder" && run?.state === "done") run = null;
+    // A success says nothing about what is planned next, such as the return after a drain.
+    if ((method === "PlanOrder" || method === "MakePlan") && run?.state === "done") run = null;
     if (method === "PlanOrder") notePlans(message as OrderPlan);
     if (method === "WatchOrder") run = await addRunPause(session, message as Order);
     if (method === "StartOrder") {

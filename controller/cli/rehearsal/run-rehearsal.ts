@@ -235,12 +235,16 @@ async function runOnStage(
       isRollHalf(step)
         ? drainHost(seen.shell, step, asked.hosts?.[0] ?? "", confirmed)
         : change(seen.shell, step === "patch" ? step : procedureNamed(step), [cluster.name], confirmed);
-    const mayBeRepaired = () => faults.length > 0 && (seen.plan()?.refused.length ?? 0) > 0;
+    const practiseStep = async (step: string): Promise<void> => {
+      await runStep(step);
+      if (!practice) return;
+      // Without a fault there is nothing to repair, and a refusal ends the rehearsal.
+      if (faults.length === 0 || !seen.plan()?.refused.length) await practise(practice);
+      else if (await practiseRefusal(practice, step)) await practiseStep(step);
+    };
     if (verb === BLACKOUT) returned = await followBlackout({ seen, stage, cluster, faults, signal, practice });
     for (const step of steps) {
-      do await runStep(step);
-      while (practice && mayBeRepaired() && (await practiseRefusal(practice)));
-      if (practice) await practise(practice);
+      await practiseStep(step);
       if (seen.run()?.state !== "done") break;
     }
   } catch (error) {

@@ -89,3 +89,28 @@ it.skipIf(!existsSync("/usr/bin/script"))(
     expect(begun()).toEqual(["e1 atscale_stop", "e1 atscale_stop"]);
   },
 );
+
+it.skipIf(!existsSync("/usr/bin/script"))(
+  "a refusal is repaired from another terminal and a pause by its key, and the run then succeeds",
+  { timeout: 2 * TIMEOUT_MS },
+  async () => {
+    const faults = ["--fault", "e1:paused", "--fault", "e1:stop-hangs"];
+    rehearseInTerminal("--speed", "60", "--yes", "--on-pause", "ask", ...faults);
+    await shows("From another terminal: export MUSTER_CONTROLLER=");
+    const address = /^[^;\s]+/.exec(shown)?.[0] ?? "";
+    await shows("REFUSED");
+    await shows(PROMPT);
+    expect(await muster(["rehearse", "--clear", "e1:paused", "--controller", address])).toMatchObject({ exit: 0 });
+    terminal.stdin?.write("p\r");
+    // The phase's 10 minutes, on the clock of the person who waits.
+    await shows("pauses after 15 s");
+    await shows("c2 clear e1:stop-hangs");
+    await shows(PROMPT);
+    terminal.stdin?.write("c2\r");
+    await shows(PROMPT);
+    terminal.stdin?.write("1\r");
+    const [code] = await once(terminal, "exit");
+    expect(code).toBe(0);
+    expect(begun()).toEqual(["e1 atscale_stop", "c1 atscale_stop"]);
+  },
+);

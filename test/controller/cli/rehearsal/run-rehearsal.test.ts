@@ -245,3 +245,26 @@ it("shows that a host that stays off after a blackout needs a person", {
   );
   expect(code).toBe(5);
 });
+
+it("lists only the faults of the file's product, and how to clear one", {
+  tags: ["long"],
+  timeout: TIMEOUT_MS,
+}, async () => {
+  const { stdout } = await rehearse(SMALL, "-f", "FILE", "--fault", "list");
+  expect(stdout).toMatch(/stop-hangs.*never-reboots.*muster rehearse --clear NODE:FAULT/s);
+  expect(stdout).not.toMatch(/memsqld|rolehostd|the test/);
+});
+
+it("names all of its verbs for an unknown one", { tags: ["long"], timeout: TIMEOUT_MS }, async () => {
+  const { code, stderr } = await rehearse(SMALL, "powercut");
+  expect(stderr).toMatch(/did you mean blackout\?.*restart.*patch, drain, return, blackout/);
+  expect(code).toBe(2);
+});
+
+it("says so if the nodes return from a blackout by themselves", { tags: ["long"], timeout: TIMEOUT_MS }, async () => {
+  const ocient =
+    "cluster: lab\nproduct: ocient\nnodes:\n  s1: { roles: [administrator, sql] }\n  f1: { roles: [foundation] }\n";
+  const { code, stdout } = await rehearse(ocient, "blackout", "-f", "FILE", "--speed", "60");
+  expect(stdout.replaceAll(/\s+/g, " ")).toMatch(/Its nodes started by themselves.* commands 0 /);
+  expect(code).toBe(0);
+});
