@@ -5,6 +5,7 @@
  */
 
 import type { Definition } from "../../shared/definition/schema.ts";
+import { isBrokenByStop } from "../plan/checks/requirement.ts";
 import { returnCommand } from "../plan/drain/drained-nodes.ts";
 import { halfOf } from "../plan/drain/roll-halves.ts";
 import { goalOf } from "../plan/node-states.ts";
@@ -22,7 +23,9 @@ export function describeNextSteps(run: Run, definition: Definition): string {
   const { life } = run;
   const pause = life.is === "paused" ? life : life.is === "aborting" ? life.pause : undefined;
   const skipped = skippedIn(run);
-  const hasFault = pause !== undefined && !WITHOUT_FAULT.has(pause.rule) && !skipped.includes(pause.node ?? "");
+  const isExpected = (rule: string): boolean =>
+    WITHOUT_FAULT.has(rule) || (currentPhase(run)?.phase.plan.part === "stop" && isBrokenByStop(definition, rule));
+  const hasFault = pause !== undefined && !isExpected(pause.rule) && !skipped.includes(pause.node ?? "");
   const repairs = [
     ...(hasFault ? ["remove the cause of the pause"] : []),
     ...(skipped.length > 0 ? [`repair ${listed(skipped)}`] : []),

@@ -9,7 +9,7 @@ import { listDrainedNodes } from "../drain/drained-nodes.ts";
 import { type ClusterSnapshot, evaluateState } from "../node-states.ts";
 import type { BoundNodes } from "../phases/select.ts";
 import type { PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
-import { evaluateRequirement, isReachedByRun, neverHolds } from "./requirement.ts";
+import { evaluateRequirement, isBrokenByStop, isReachedByRun, neverHolds } from "./requirement.ts";
 
 export function requirementRefusals(
   request: PlanRequest,
@@ -22,6 +22,8 @@ export function requirementRefusals(
   const guards = phases.flatMap((phase) =>
     (phase.requires ?? [])
       .filter((name) => !isReachedByRun(request.definition, name))
+      // A stop that continues an earlier one asks at the same point as that one did.
+      .filter((name) => !(phase.part === "stop" && request.facts.takenDown && isBrokenByStop(request.definition, name)))
       .flatMap((name) => phase.nodes.flatMap((node) => guardRefusal(request, snapshot, name, node, boundNodes))),
   );
   const once = new Map([...counted, ...guards].map((refusal) => [`${refusal.rule} ${refusal.message}`, refusal]));

@@ -147,6 +147,12 @@ export function countNeeded(
   return Math.max(enough === "planned" ? 1 : 0, members.length - gone.length - missing);
 }
 
+/** Whether a stop of the whole cluster breaks it sooner or later, by the nodes that it has stopped itself. The run then asks a person. */
+export function isBrokenByStop({ requirements }: Definition, name: string): boolean {
+  const requirement = requirements[name];
+  return requirement?.overridable === true && requirement.self === "down";
+}
+
 /** Whether it only asks that a node still shows the goal of its `before`, or of an earlier phase of its roll. No plan can see that yet. */
 export function isReachedByRun({ requirements, procedures, actions }: Definition, name: string): boolean {
   const requirement = requirements[name];

@@ -1,0 +1,98 @@
+/** One bad night in virtual time: a person types what the screen offers into the real command line. */
+import type { Choice } from "../../../shared/wire/generated/muster/controller/v1/Choice.ts";
+import { openCli } from "../../scenarios/drain/virtual-cli.ts";
+import { Fleet } from "../cases/fleet.ts";
+import type { Hosts, Row } from "./rows.ts";
+
+const REFUSED = 3;
+/** A host boots, and a node that was stuck gets to its end. */
+const REPAIR_MS = 3 * 60_000;
+
+/** The longer a run has waited, the longer a probe takes. That saves most of the probes of a wait. */
+function slowDownProbes({ hosts, clock, log }: Fleet<Hosts>): void {
+  const probe = hosts.probe.bind(hosts);
+  hosts.probe = async (node, name) => {
+    const last = log.at(-1);
+    if (last && last.event.type !== "run-ended") await clock.sleep(Math.min(8_000, (clock.nowMs - last.atMs) / 2));
+    return await probe(node, name);
+  };
+}
+
+export class Night {
+  /** The codes of the harm that the choices so far have named. */
+  readonly named = new Set<string>();
+  /** What the person did. */
+  readonly steps: string[] = [];
+  readonly fleet: Fleet<Hosts>;
+  readonly #cli: Awaited<ReturnType<typeof openCli>>;
+  readonly #row: Row;
+  #isRepaired = false;
+
+  private constructor(row: Row, fleet: Fleet<Hosts>, cli: Awaited<ReturnType<typeof openCli>>) {
+    this.#row = row;
+    this.fleet = fleet;
+    this.#cli = cli;
+  }
+
+  /** The cluster is healthy. Before a start, Muster has stopped it. */
+  static async open(row: Row): Promise<Night> {
+    const { definition, text, build } = row.table;
+    const fleet = new Fleet(definition, text, build);
+    slowDownProbes(fleet);
+    const night = new Night(row, fleet, await openCli(fleet));
+    if (row.procedure.startsWith("start")) {
+      await fleet.start("stop");
+      await fleet.settled();
+    }
+    return night;
+  }
+
+  get isPaused(): boolean {
+    return this.fleet.run.life.is === "paused";
+  }
+
+  readRun = () => this.#cli.session.call("GetRun", { run: this.fleet.run.id });
+
+  /** Until the run pauses or ends. Every graceful stop of Ocient asks about the parity width: only one fault's rows stay there. */
+  async settle(): Promise<void> {
+    const { life } = await this.fleet.settled();
+    if (life.is !== "paused" || life.rule !== "parity-kept") return;
+    if (this.#row.fault === "query-holds" && this.fleet.run.id === "db.1") return;
+    const accept = (await this.readRun()).pause?.choices.find((choice) => choice.accept.includes(life.rule));
+    if (accept) await this.choose(accept);
+    await this.fleet.settled();
+  }
+
+  strike(): void {
+    const { node, fault } = this.#row;
+    if (fault === "dead-host") this.fleet.host(node).switchOff();
+    else this.fleet.hosts.fault(`${node}:${fault}`);
+  }
+
+  async repair(): Promise<void> {
+    if (this.#isRepaired) return;
+    this.#isRepaired = true;
+    this.steps.push("(repair)");
+    const { node, fault } = this.#row;
+    if (fault === "dead-host") this.fleet.host(node).switchOn(1_000);
+    else this.fleet.hosts.fault(`${node}:${fault}`, false);
+    await this.fleet.pass(REPAIR_MS);
+  }
+
+  /** Starts a run. Returns the refusal, or null. */
+  async begin(line: string): Promise<string | null> {
+    this.steps.push(line);
+    const { exit, out, err } = await this.#cli.muster(`${line} --yes --detach`);
+    if (exit === REFUSED) return (out + err).replace(/^.*?(?=REFUSED)/s, "");
+    if (exit !== 0 && exit !== 130) throw new Error(`muster ${line} exited with ${exit}: ${out}${err}`);
+    return null;
+  }
+
+  async choose({ command, risks }: Choice): Promise<void> {
+    const line = command.replace("muster ", "");
+    this.steps.push(line.replace(/ --reason.*/, ""));
+    for (const code of risks) this.named.add(code);
+    const { exit, out, err } = await this.#cli.muster(line);
+    if (exit !== 0) throw new Error(`an offered choice exited with ${exit}: ${out}${err}`);
+  }
+}

@@ -1,0 +1,137 @@
+/**
+ * Plays one row of the table: every choice of its pause, each in a night of its own, and then to the end. The judges are
+ * the simulator's record of harm, and the planner, which must accept what the screen gives as the next step.
+ */
+import { describeError } from "../../../shared/text.ts";
+import type { Choice } from "../../../shared/wire/generated/muster/controller/v1/Choice.ts";
+import { isVerified } from "../../../shared/wire/step-states.ts";
+import { Night } from "./night.ts";
+import { nameRow, type Row } from "./rows.ts";
+
+export interface Played {
+  /** The plan saw the fault, so it struck right after the plan instead. */
+  wasRefused: boolean;
+  pauses: number;
+  nights: number;
+  readonly findings: string[];
+}
+
+/** A host is declared dead, its node is skipped, and each rule that this breaks is accepted. */
+const MOST_CHOICES = 5;
+
+export async function playRow(row: Row): Promise<Played> {
+  const played: Played = { wasRefused: false, pauses: 0, nights: 0, findings: [] };
+  const replay = async (path: readonly Choice[]): Promise<Night> => {
+    const night = await Night.open(row);
+    if (!played.wasRefused) night.strike();
+    const refusal = await night.begin(row.procedure);
+    if (refusal !== null && played.wasRefused) throw new Error(`a healthy cluster is refused: ${refusal}`);
+    if (refusal !== null) {
+      played.wasRefused = true;
+      return await replay(path);
+    }
+    if (played.wasRefused) night.strike();
+    await night.settle();
+    for (const choice of path) await take(night, choice);
+    return night;
+  };
+  const judge = async (night: Night, ending: (night: Night) => Promise<void>): Promise<void> => {
+    played.nights += 1;
+    const failures = await ending(night).then(
+      () => [],
+      (error: unknown) => [describeError(error)],
+    );
+    const harms = await listUnnamedHarm(row, night);
+    const steps = night.steps.slice(1).join("; ");
+    played.findings.push(...[...failures, ...harms].map((text) => `${nameRow(row)} [${steps}]: ${text}`));
+  };
+  const explore = async (first: Night, path: readonly Choice[]): Promise<void> => {
+    if (!first.isPaused) return await judge(first, checkCounts);
+    played.pauses += 1;
+    const unused = [first];
+    const reach = async () => unused.pop() ?? (await replay(path));
+    for (const choice of await listChoices(first)) {
+      const isNew = path.length < MOST_CHOICES && path.every(({ command }) => command !== choice.command);
+      if (changesCourse(choice) && isNew) await explore(await take(await reach(), choice), [...path, choice]);
+      else for (const ending of listEndings(choice, path.length === 0)) await judge(await reach(), ending);
+    }
+  };
+  await explore(await replay([]), []);
+  return played;
+}
+
+const changesCourse = ({ asks, accept }: Choice): boolean =>
+  asks === "skip" || asks === "host-dead" || accept.length > 0;
+
+const listChoices = async (night: Night): Promise<readonly Choice[]> => (await night.readRun()).pause?.choices ?? [];
+
+async function take(night: Night, choice: Choice): Promise<Night> {
+  await night.choose(choice);
+  await night.settle();
+  return night;
+}
+
+/** A resume or retry is tried before the repair. At a later pause only the abort is left to try. A capture changes nothing. */
+function listEndings(choice: Choice, isFirstPause: boolean): ((night: Night) => Promise<void>)[] {
+  if (choice.asks === "abort") {
+    const reverses = isFirstPause && choice.follows.includes(REVERSE);
+    return (reverses ? [CONTINUE, REVERSE] : [CONTINUE]).map((label) => (night) => abort(night, choice, label));
+  }
+  return isFirstPause && choice.asks !== "" ? [async (night) => await repairAndFinish(await take(night, choice))] : [];
+}
+
+async function repairAndFinish(night: Night): Promise<void> {
+  if (night.isPaused) await night.repair();
+  for (const asks of ["resume", "retry", "abort"]) {
+    const choice = (await listChoices(night)).find((one) => one.asks === asks && !changesCourse(one));
+    if (choice) await (asks === "abort" ? abort(night, choice, CONTINUE) : take(night, choice));
+  }
+}
+
+const CONTINUE = "Continue with: ";
+const REVERSE = "To reverse it instead: ";
+
+/** The fault is repaired only if the screen asks for that, or a command hangs until then. */
+async function abort(night: Night, choice: Choice, label: string): Promise<void> {
+  await night.choose(choice);
+  if (choice.follows.includes(". First ") || night.fleet.run.open.size > 0) await night.repair();
+  await night.settle();
+  await checkCounts(night);
+  const { verdict, turnBack } = await night.readRun();
+  const printed = label === CONTINUE ? (verdict.split(CONTINUE)[1]?.split(". ")[0] ?? "") : turnBack;
+  if (!choice.follows.includes(label + printed)) throw new Error(`the pause did not announce this: ${printed}`);
+  for (const command of printed.split(", then ")) {
+    const refusal = await night.begin(command.replace("muster ", ""));
+    if (refusal !== null) throw new Error(`the printed next step is ${refusal}`);
+    await night.settle();
+    if (night.isPaused) throw new Error(`the printed next step does not finish: ${night.fleet.sentence}`);
+  }
+}
+
+/** After its skip a node is verified nowhere, and the verdict names it. */
+async function checkCounts(night: Night): Promise<void> {
+  const { phases, verdict } = await night.readRun();
+  for (const event of night.fleet.events()) {
+    if (event.type !== "skipped") continue;
+    const steps = phases.flatMap((phase) => phase.steps).filter(({ node }) => node === event.node);
+    const at = steps.findIndex(({ state }) => state === "skipped");
+    const isAdmitted = new RegExp(`(NOT VERIFIED on|without|not verified:) [\\w, ]*${event.node}|${event.node}[\\w, ]* skipped`);
+    if (at < 0 || steps.slice(at).some(isVerified) || !isAdmitted.test(verdict))
+      throw new Error(`${event.node} was skipped, and counts as verified: ${verdict}`);
+  }
+}
+
+/** Harm that no choice has named, unless the fault does the same to that node while Muster does nothing. */
+async function listUnnamedHarm(row: Row, night: Night): Promise<string[]> {
+  // A failover takes a moment.
+  await night.fleet.pass(60_000);
+  const unnamed = night.fleet.hosts.harms.filter(({ harm }) => !night.named.has(harm));
+  if (unnamed.length === 0) return [];
+  const control = await Night.open(row);
+  control.strike();
+  await control.fleet.pass(2 * 60_000);
+  await control.repair();
+  return unnamed
+    .filter(({ harm, node }) => !control.fleet.hosts.harms.some((own) => own.harm === harm && own.node === node))
+    .map(({ harm, message }) => `unnamed harm ${harm}: ${message}`);
+}

@@ -1,0 +1,103 @@
+/** The rows of the table of bad nights: each fault of a product's simulator, on each kind of node, in each procedure. */
+import { faults as atscaleFaults } from "../../../controller/simulator/products/atscale/world/faults.ts";
+import { faults as ocientFaults } from "../../../controller/simulator/products/ocient/world/faults.ts";
+import { faults as singlestoreFaults } from "../../../controller/simulator/products/singlestore/world/faults.ts";
+import type { Definition } from "../../../shared/definition/schema.ts";
+import { AtscaleHosts, product as atscale, THREE } from "../products/atscale.ts";
+import { type Site, writeCluster } from "../products/model.ts";
+import { OcientHosts, ocient } from "../products/ocient.ts";
+import { SingleStoreHosts, singlestore } from "../products/singlestore.ts";
+
+export type Hosts = AtscaleHosts | OcientHosts | SingleStoreHosts;
+
+export interface Table {
+  readonly definition: Definition;
+  /** The cluster file. The cluster's name is `db`. */
+  readonly text: string;
+  readonly build: (site: Site) => Hosts;
+  readonly faults: Readonly<Record<string, string>>;
+  /** One node of each kind. */
+  readonly targets: readonly string[];
+  readonly procedures: readonly string[];
+}
+
+export interface Row {
+  readonly table: Table;
+  readonly procedure: string;
+  readonly node: string;
+  readonly fault: string;
+}
+
+/** Waiting is most of what a night costs. Every healthy step is well within this. */
+const LONGEST_WAIT_MS = 3 * 60_000;
+
+function shortenWaits(definition: Definition): Definition {
+  const shorten = (key: string, value: unknown) => {
+    if (!["within", "waits", "after"].includes(key)) return value;
+    if (typeof value === "number") return Math.min(value, LONGEST_WAIT_MS);
+    return typeof value === "string" && /^\{\w+\}$/.test(value) ? LONGEST_WAIT_MS : value;
+  };
+  const { procedures, requirements, conditions, checks } = definition;
+  return { ...definition, ...JSON.parse(JSON.stringify({ procedures, requirements, conditions, checks }), shorten) };
+}
+
+const declare = (role: string, digit: number) => ({ roles: [role], id: `A${digit}`.repeat(20) });
+
+export const TABLES = {
+  atscale: {
+    definition: shortenWaits(atscale.definition),
+    text: writeCluster("db", "atscale", { ...THREE, q1: ["query-engine"] }, { balancer: true }),
+    build: (site) => new AtscaleHosts(site, { seed: 1, leader: "e1", start: "up" }),
+    faults: atscaleFaults,
+    targets: ["c1", "e1", "e2", "q1"],
+    procedures: ["stop db", "start db", "restart db"],
+  },
+  ocient: {
+    definition: shortenWaits(ocient),
+    text: writeCluster("db", "ocient", {
+      a1: ["administrator"],
+      a2: ["administrator"],
+      a3: ["administrator", "sql"],
+      s1: ["sql"],
+      f1: ["foundation"],
+      f2: ["foundation"],
+      l1: ["loader"],
+    }),
+    build: (site) => new OcientHosts(site, { start: "up", stopTimeoutMs: LONGEST_WAIT_MS }),
+    faults: ocientFaults,
+    targets: ["a1", "s1", "f1", "l1"],
+    procedures: ["stop db", "stop db --graceful", "start db", "restart db", "roll db", "quiesce db NODE"],
+  },
+  singlestore: {
+    definition: shortenWaits(singlestore),
+    text: writeCluster("db", "singlestore", {
+      m1: declare("master-aggregator", 0),
+      c1: declare("child-aggregator", 1),
+      l1: declare("leaf", 2),
+      l2: declare("leaf", 3),
+    }),
+    build: (site) => new SingleStoreHosts(site, { start: "up", attachDelaySeconds: 10 }),
+    faults: singlestoreFaults,
+    targets: ["m1", "c1", "l1"],
+    procedures: ["stop db", "start db", "restart db", "roll db"],
+  },
+} satisfies Record<string, Table>;
+
+/** A fault that counts stops strikes after the first. Any other number is a size or a delay, and beyond the limit of a step. */
+const fillNumber = (fault: string): string =>
+  fault.endsWith("=") ? `${fault}${fault.endsWith("after-stop=") ? 1 : 240}` : fault;
+
+export const listRows = (table: Table): Row[] =>
+  Object.keys(table.faults).flatMap((fault) =>
+    table.targets.flatMap((node) =>
+      table.procedures.map((procedure) => ({
+        table,
+        procedure: procedure.replace("NODE", node),
+        node,
+        fault: fillNumber(fault),
+      })),
+    ),
+  );
+
+export const nameRow = ({ table, procedure, node, fault }: Row): string =>
+  `${table.definition.product} ${procedure} ${node}:${fault}`;
