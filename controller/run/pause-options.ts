@@ -43,7 +43,7 @@ const NOTHING_SEEN: Sight = { observations: emptyObservations(), now: 0 };
 /** Empty unless the run is paused. If waiting cannot help, the contact that the definition names comes first. */
 export function choicesOf(run: Run, definition: Definition, sight: Sight = NOTHING_SEEN): Choice[] {
   if (run.life.is !== "paused") return [];
-  const choices = ownChoices(run, run.life, { ...sight, definition, speed: 1, timers: freshTimers });
+  const choices = ownChoices(run, run.life, { ...sight, definition, speed: sight.observations.speed, timers: freshTimers });
   const { support } = definition;
   const lost = run.life.rule === "hopeless" || run.life.rule === "stalled";
   return lost && support !== undefined ? [call(run, support), ...choices] : choices;

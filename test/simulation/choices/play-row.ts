@@ -16,7 +16,7 @@ export interface Played {
   readonly findings: string[];
 }
 
-/** A host is declared dead, its node is skipped, and each rule that this breaks is accepted. */
+/** A host is declared dead, its node is skipped, and each rule that this breaks is accepted. No second node is skipped. */
 const MOST_CHOICES = 5;
 
 export async function playRow(row: Row): Promise<Played> {
@@ -51,7 +51,8 @@ export async function playRow(row: Row): Promise<Played> {
     const unused = [first];
     const reach = async () => unused.pop() ?? (await replay(path));
     for (const choice of await listChoices(first)) {
-      const isNew = path.length < MOST_CHOICES && path.every(({ command }) => command !== choice.command);
+      const isRepeat = ({ command, asks }: Choice) => command === choice.command || (asks === "skip" && choice.asks === asks);
+      const isNew = path.length < MOST_CHOICES && !path.some(isRepeat);
       if (changesCourse(choice) && isNew) await explore(await take(await reach(), choice), [...path, choice]);
       else for (const ending of listEndings(choice, path.length === 0)) await judge(await reach(), ending);
     }

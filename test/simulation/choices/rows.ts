@@ -18,6 +18,8 @@ export interface Table {
   readonly faults: Readonly<Record<string, string>>;
   /** One node of each kind. */
   readonly targets: readonly string[];
+  /** Faults of a part that only some nodes have, or of the whole cluster, with their targets. `*` is every node at once. */
+  readonly narrowed: readonly (readonly [RegExp, ...string[]])[];
   readonly procedures: readonly string[];
 }
 
@@ -50,6 +52,11 @@ export const TABLES = {
     build: (site) => new AtscaleHosts(site, { seed: 1, leader: "e1", start: "up" }),
     faults: atscaleFaults,
     targets: ["c1", "e1", "e2", "q1"],
+    narrowed: [
+      [/^(leader-moves|paused|no-leader|other-system-id|undeclared-member|replica-lag|lag-|not-receiving)/, "e2"],
+      [/^(volume-|postgres-|store-error|warnings|login-|controldata-|disagree|member-|design-|auth)/, "e1", "e2"],
+      [/^(huge-output|missing-binary|extra-process|config-differs|root-owned|exited-service)/, "e2"],
+    ],
     procedures: ["stop db", "start db", "restart db"],
   },
   ocient: {
@@ -66,6 +73,13 @@ export const TABLES = {
     build: (site) => new OcientHosts(site, { start: "up", stopTimeoutMs: LONGEST_WAIT_MS }),
     faults: ocientFaults,
     targets: ["a1", "s1", "f1", "l1"],
+    narrowed: [
+      [/^(queries-|pipelines-|cancel-|privileges-|nodes-view|pyocient-|select-|systables-|unquoted-)/, "*"],
+      [/^(upgraded|restart-always|timeout-infinity|log-rotated|old-ready-line|other-container)/, "*"],
+      [/^(load-|pipeline-|lat-)/, "l1"],
+      [/^(rebuild-|segments-|stats-)/, "f1"],
+      [/^query-/, "s1"],
+    ],
     procedures: ["stop db", "stop db --graceful", "start db", "restart db", "roll db", "quiesce db NODE"],
   },
   singlestore: {
@@ -79,6 +93,11 @@ export const TABLES = {
     build: (site) => new SingleStoreHosts(site, { start: "up", attachDelaySeconds: 10 }),
     faults: singlestoreFaults,
     targets: ["m1", "c1", "l1"],
+    narrowed: [
+      [/^(consensus-|redundancy-|slow-snapshot|backup-|restore-|rebalance-|long-|dr-|pipeline-|views-|no-rights)/, "m1"],
+      [/^(unrecoverable|orphans|degraded|leaf-|attach|unknown-state|lmv-|empty-disk)/, "l1"],
+      [/^master-moved/, "c1"],
+    ],
     procedures: ["stop db", "start db", "restart db", "roll db"],
   },
 } satisfies Record<string, Table>;
@@ -87,12 +106,17 @@ export const TABLES = {
 const fillNumber = (fault: string): string =>
   fault.endsWith("=") ? `${fault}${fault.endsWith("after-stop=") ? 1 : 240}` : fault;
 
+function listTargets({ targets, narrowed }: Table, fault: string): readonly string[] {
+  const [, ...own] = narrowed.find(([pattern]) => pattern.test(fault)) ?? [];
+  return own.length > 0 ? own : targets;
+}
+
 export const listRows = (table: Table): Row[] =>
   Object.keys(table.faults).flatMap((fault) =>
-    table.targets.flatMap((node) =>
+    listTargets(table, fault).flatMap((node) =>
       table.procedures.map((procedure) => ({
         table,
-        procedure: procedure.replace("NODE", node),
+        procedure: procedure.replace("NODE", node === "*" ? "f1" : node),
         node,
         fault: fillNumber(fault),
       })),
