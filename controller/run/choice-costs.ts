@@ -1,5 +1,7 @@
 /** What a choice at a pause can cost the database: the definition's risks, and what follows from the plan in any product. Pure. */
 import type { Definition, RiskDefinition } from "../../shared/definition/schema.ts";
+import { candidates } from "../observations/bindings.ts";
+import { PROXY_RULE } from "../plan/proxies/proxy-steps.ts";
 import type { DecisionInput } from "./decide/decision.ts";
 import { isOnDeadHost } from "./model/evolve-host-dead.ts";
 import { evolve } from "./model/evolve-run.ts";
@@ -15,7 +17,11 @@ import {
 } from "./preconditions/skips-precondition.ts";
 import { findFirstPhase } from "./skippable.ts";
 
-export interface Cost {
+export type Paused = Extract<Run["life"], { is: "paused" }>;
+
+const OLDER_COPY_LEADS = ["stale-copy-leads", "writes-lost"];
+
+interface Cost {
   readonly says: string;
   readonly codes: readonly string[];
 }
@@ -35,12 +41,12 @@ export function listSkipCosts(paused: Run, input: DecisionInput, node: string): 
   if (isDeadEnd) return null;
   const asked = [...new Set([...refusals.map(({ rule }) => rule), ...guards])];
   const isCertain = guards.length > 0 || refusals.some(({ rule }) => !Object.hasOwn(definition.rules, rule));
-  const asks = `the run ${isCertain ? "pauses" : "may pause"} again before that, for you to accept ${listed(asked)}`;
+  const asks = `the run ${isCertain ? "pauses" : "may pause"} again first, for you to accept ${listed(asked)}`;
   const leads = `if another node takes the lead, the last writes of ${node} are lost`;
   return [
     { says: describeSkip(paused, node, ahead.length > 0), codes: [] },
     ...listRisksAhead(run, definition, node),
-    ...(findFirstPhase(paused, node) ? [{ says: leads, codes: ["stale-copy-leads", "failover"] }] : []),
+    ...(findFirstPhase(paused, node) ? [{ says: leads, codes: ["failover", ...OLDER_COPY_LEADS] }] : []),
     ...(asked.length > 0 ? [{ says: asks, codes: [] }] : []),
   ];
 }
@@ -56,26 +62,40 @@ function describeSkip(run: Run, node: string, othersFollow: boolean): string {
 
 function listRisksAhead(run: Run, definition: Definition, node: string): Cost[] {
   const risks = new Map(run.phases.flatMap((phase) => findSkipRisks(run, definition, phase, node)));
-  return [...risks].map((risk) => toCost(risk, node));
+  return definition.risks ? [...risks].map((risk) => toCost(risk, node)) : deriveTakeOver(run, definition, node);
 }
 
-/** Of continuing despite a rule, requirement or check. `node`: the one that the pause is about. */
-export function listAcceptCosts(run: Run, definition: Definition, rule: string, node: string | null): Cost[] {
+/** For a definition without risks: a node that outlives the leader may replace it. */
+function deriveTakeOver(run: Run, { bindings }: Definition, node: string): Cost[] {
+  if (isOnDeadHost(run, node)) return [];
+  const toStop = run.phases.flatMap((phase) => (phase.plan.part === "stop" ? listAwaitingCommand(phase) : []));
+  return Object.entries(bindings).flatMap(([name, binding]) => {
+    const leader = run.bound[name]?.node ?? "";
+    if (!toStop.includes(leader) || !candidates(run.cluster, binding).some((one) => one.name === node)) return [];
+    return [{ says: `when ${leader} stops, ${node} may take over and accept writes that no other node gets`, codes: ["failover"] }];
+  });
+}
+
+/** Of continuing despite the rule, requirement or check that paused the run. */
+export function listAcceptCosts(run: Run, definition: Definition, pause: Paused): Cost[] {
+  const { rule, node, refusal } = pause;
+  // Muster's own rules bring their risk with them. They are about a proxy, or about the copy that starts first.
+  if (refusal?.risk) return [{ says: refusal.risk, codes: rule === PROXY_RULE ? ["clients-fail"] : OLDER_COPY_LEADS }];
   const part = currentPhase(run)?.phase.plan.part;
   const ofRule = Object.entries(definition.risks ?? {})
     .filter(([, { accepting, during }]) => accepting.includes(rule) && during.some((one) => one === part))
     .map((risk) => toCost(risk, node ?? "the node"));
   const ofSkip = node !== null && skippedIn(run).includes(node) ? listRisksAhead(run, definition, node) : [];
   const written = [...new Map([...ofRule, ...ofSkip].map((cost) => [cost.says, cost])).values()];
-  return written.length > 0 ? written : [deriveCost(run, definition, rule, node ?? "the node")];
+  return written.length > 0 ? written : [deriveCost(definition, pause)];
 }
 
 /** For a rule without a risk in the definition. */
-function deriveCost({ life }: Run, { requirements, checks = {} }: Definition, rule: string, node: string): Cost {
+function deriveCost({ requirements, checks = {} }: Definition, { rule, reason, node }: Paused): Cost {
   const [requirement, check] = [requirements[rule], checks[rule]];
-  if (check?.interrupts) return { says: `the stop of ${node} interrupts that work`, codes: ["work-interrupted"] };
+  if (check?.interrupts) return { says: "the stop interrupts that work", codes: ["work-interrupted"] };
   if (check) return { says: `${node} is stopped, and may not start again`, codes: ["stays-down"] };
-  if (!requirement) return { says: `the run goes on although ${life.is === "paused" ? life.reason : rule}`, codes: [] };
+  if (!requirement) return { says: `the run goes on although ${reason}`, codes: [] };
   const lacks = `the run goes on without ${requirement.says}`;
   if (requirement.enough === "majority")
     return { says: `${lacks}, so the cluster can lose its quorum`, codes: ["quorum-lost"] };

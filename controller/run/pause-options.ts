@@ -3,7 +3,7 @@ import type { Definition } from "../../shared/definition/schema.ts";
 import { agentPresence } from "../observations/agent-presence.ts";
 import { emptyObservations } from "../observations/observation-store.ts";
 import { describeNextSteps, turnBackCommand } from "./advice.ts";
-import { joinCosts, listAcceptCosts, listSkipCosts } from "./choice-costs.ts";
+import { joinCosts, listAcceptCosts, listSkipCosts, type Paused } from "./choice-costs.ts";
 import type { DecisionInput } from "./decide/decision.ts";
 import { listRemediesLeft } from "./decide/step/holders.ts";
 import { freshTimers } from "./decide/timers.ts";
@@ -33,8 +33,6 @@ export interface Choice {
   /** For host-dead. */
   readonly host?: string;
 }
-
-type Paused = Extract<Run["life"], { is: "paused" }>;
 
 /** The current observations, and the monotonic time of the fleet's clock. */
 type Sight = Pick<DecisionInput, "observations" | "now">;
@@ -111,9 +109,8 @@ const goOnOnce = (run: Run, { passesWhen }: RefusedNow): Choice => ({
   follows: "it is checked again first; if it still does not hold, the run pauses again",
 });
 
-function accept(run: Run, definition: Definition, { rule, node, refusal }: Paused, override: string): Choice {
-  const costs = refusal?.risk ? [{ says: refusal.risk, codes: [rule] }] : listAcceptCosts(run, definition, rule, node);
-  const { follows, risks } = joinCosts(run, costs);
+function accept(run: Run, definition: Definition, pause: Paused, override: string): Choice {
+  const { follows, risks } = joinCosts(run, listAcceptCosts(run, definition, pause));
   return {
     does: "continue anyway, for the rest of the run",
     command: `muster resume ${run.id} --accept ${override}`,

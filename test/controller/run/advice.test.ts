@@ -16,7 +16,7 @@ describe("the advice of an aborted run", () => {
     await fleet.start("stop", { set: { graceful: true }, without: ["l-1"] });
     await fleet.ask({ do: "pause", who });
     const [end] = choicesOf(fleet.run, ocient).filter(({ command }) => command.startsWith("muster abort"));
-    expect(end?.follows).toContain("muster stop oc-small --without l-1 --graceful continues from the current state");
+    expect(end?.follows).toContain("undone. Continue with: muster stop oc-small --without l-1 --graceful. ");
     await fleet.ask({ do: "abort", who, reason: "" });
     expect((await fleet.settled()).life).toMatchObject({
       verdict: expect.stringMatching(/Continue with: muster stop oc-small --without l-1 --graceful$/),
@@ -32,12 +32,12 @@ describe("the advice of an aborted run", () => {
     expect(life).toMatchObject({ verdict: expect.stringMatching(/Continue with: muster stop \S+$/) });
   });
 
-  test("of a roll names the nodes that are not finished", async () => {
+  test("of a roll brings back the node that it left halfway, then names the nodes that are not finished", async () => {
     const { fleet } = ocientScene({ text: OC_SMALL });
     await fleet.start("roll", { nodes: ["f-1", "f-2", "l-1"] });
     await fleet.until(() => fleet.events().some((e) => e.type === "command-issued" && e.node === "f-2"), "the second");
     await fleet.ask({ do: "abort", who, reason: "" });
     const { life } = await fleet.settled();
-    expect(life).toMatchObject({ verdict: expect.stringMatching(/muster roll oc-small --nodes f-2,l-1$/) });
+    expect(life).toMatchObject({ verdict: expect.stringMatching(/muster start oc-small, then muster roll oc-small --nodes f-2,l-1$/) });
   });
 });
