@@ -313,7 +313,8 @@ actions:
       leafPort: { pattern: "[0-9]{1,5}", why: "as SHOW LEAVES lists it" }
     given: &leaf-given { leafHost: "@leaf.host", leafPort: "@leaf.port" }
     goal: detached
-    owes: { what: attachment, was: '"attached"', paidBy: attached }
+    # Paid only after the rebalance: until then the next stop or roll would be refused.
+    owes: { what: attachment, was: '"attached and balanced"', paidBy: balanced }
     source: W
   # Never FORCE, which orphans conflicting data. NO REBALANCE, since another leaf of its host may still be down.
   attach-leaf:
@@ -1216,6 +1217,52 @@ discovery:
         requires a client certificate
       pins: { tlsCa: '"/etc/muster/singlestore-ca.pem"' }
 
+risks:
+  failover:
+    skipping: { roles: [leaf] }
+    during: [start]
+    before: { roles: [master-aggregator, child-aggregator] }
+    confirm: true
+    says: >-
+      the aggregators start before {node} has recovered. The master then fails its partitions over to their replicas, which can lose
+      asynchronously replicated writes, and a database without a replica goes offline. To avoid that, leave the master down
+    codes: [master-started-before-leaves-recovered, child-started-before-leaves-recovered, database-offline]
+  master-started-before-children:
+    skipping: { roles: [child-aggregator] }
+    during: [start]
+    before: { roles: [master-aggregator] }
+    says: the master starts before {node}, whose clients must use another aggregator
+  stopped-under-master:
+    skipping: { roles: [master-aggregator] }
+    during: [stop]
+    says: >-
+      if the master still runs, it takes each leaf that stops for a failure: partitions fail over, and databases go offline
+    codes: [child-stopped-under-master, leaf-stopped-under-aggregator, failover, database-offline]
+  leaf-stopped-under-aggregator:
+    skipping: { roles: [child-aggregator] }
+    during: [stop]
+    before: { roles: [leaf] }
+    says: if {node} still runs, the leaves stop under its queries
+  partitions-missing:
+    accepting: [data-missing]
+    says: the master starts and fails the missing partitions over. A database that has no other copy of one goes offline
+    codes: [master-started-before-leaves-recovered, child-started-before-leaves-recovered, failover, database-offline]
+  empty-leaf-attached:
+    accepting: [data-kept]
+    says: "{node} is attached without its partitions, which have one copy until they are copied to it again"
+  last-aggregator-stopped:
+    accepting: [another-aggregator]
+    says: no aggregator answers while {node} is down, so every query fails
+  stopped-while-degraded:
+    accepting: [not-online]
+    says: the cluster stops with a node missing, and partitions may move at the next start
+  partitions-move:
+    accepting: [partitions-balanced]
+    says: a leaf is detached from an unbalanced cluster, and the rebalance after it may copy partitions
+  orphans-dropped:
+    accepting: [no-orphans]
+    says: the rebalance may drop an orphan partition, which can be the last copy of its rows
+
 shortcuts:
   no-snapshot:
     set: { snapshot: false }
@@ -1342,6 +1389,29 @@ procedures:
         within: 1h
         why: "databases that were healthy must be healthy again, with no change for attach_rebalance_delay_seconds"
         source: "13; R"
+      - phase: No orphans
+        on: { roles: [leaf] }
+        owing: attachment
+        do: check-orphans
+        until: without-orphans
+        within: 1m
+        why: "a rebalance may drop an orphan partition, which can be the last copy"
+        source: W
+      - phase: Rebalance
+        on: { roles: [leaf] }
+        owing: attachment
+        do: rebalance
+        within: 2h
+        why: "the leaf that was detached leads its share of the partitions again; only while every leaf is online"
+        source: "ATTACH LEAF"
+      - phase: Balanced
+        on: { roles: [leaf] }
+        owing: attachment
+        do: check-balanced
+        until: balanced
+        within: 30m
+        why: "a stop or roll needs a balanced cluster"
+        source: W
       - phase: Partitions counted
         on: { roles: [master-aggregator] }
         do: check-partitions

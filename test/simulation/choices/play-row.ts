@@ -89,6 +89,8 @@ async function repairAndFinish(night: Night): Promise<void> {
   }
 }
 
+/** A person reads the verdict before typing the next command. */
+const READING_MS = 30_000;
 const CONTINUE = "Continue with: ";
 const REVERSE = "To reverse it instead: ";
 
@@ -101,6 +103,7 @@ async function abort(night: Night, choice: Choice, label: string): Promise<void>
   const { verdict, turnBack } = await night.readRun();
   const printed = label === CONTINUE ? (verdict.split(CONTINUE)[1]?.split(". ")[0] ?? "") : turnBack;
   if (!choice.follows.includes(label + printed)) throw new Error(`the pause did not announce this: ${printed}`);
+  await night.fleet.pass(READING_MS);
   for (const command of printed.split(", then ")) {
     const refusal = await night.begin(command.replace("muster ", ""));
     if (refusal !== null) throw new Error(`the printed next step is ${refusal}`);
