@@ -2,6 +2,7 @@
 import type { Choice } from "../../../shared/wire/generated/muster/controller/v1/Choice.ts";
 import { openCli } from "../../scenarios/drain/virtual-cli.ts";
 import { Fleet } from "../cases/fleet.ts";
+import { AtscaleHosts } from "../products/atscale.ts";
 import type { Hosts, Row } from "./rows.ts";
 
 const REFUSED = 3;
@@ -18,6 +19,17 @@ function slowDownProbes({ hosts, clock, log }: Fleet<Hosts>): void {
   };
 }
 
+/** What clearing a fault of AtScale leaves to a person: to bring the data back, and to end a Postgres that Patroni has left. */
+function prepareRepair(hosts: Hosts, { node, fault }: Row): () => void {
+  if (!(hosts instanceof AtscaleHosts)) return () => {};
+  const copy = hosts.world.hosts[node]?.postgres;
+  const before = { ...copy };
+  return () => {
+    if (fault.startsWith("volume-") && before.phase === "off" && copy?.phase === "off") Object.assign(copy, before);
+    if (fault.startsWith("paused")) hosts.fault("*:postgres-stays", false);
+  };
+}
+
 export class Night {
   /** The codes of the harm that the choices so far have named. */
   readonly named = new Set<string>();
@@ -27,6 +39,7 @@ export class Night {
   readonly #cli: Awaited<ReturnType<typeof openCli>>;
   readonly #row: Row;
   #isRepaired = false;
+  #repairByHand = (): void => {};
 
   private constructor(row: Row, fleet: Fleet<Hosts>, cli: Awaited<ReturnType<typeof openCli>>) {
     this.#row = row;
@@ -65,6 +78,7 @@ export class Night {
 
   strike(): void {
     const { node, fault } = this.#row;
+    this.#repairByHand = prepareRepair(this.fleet.hosts, this.#row);
     if (fault === "dead-host") this.fleet.host(node).switchOff();
     else this.fleet.hosts.fault(`${node}:${fault}`);
   }
@@ -76,6 +90,7 @@ export class Night {
     const { node, fault } = this.#row;
     if (fault === "dead-host") this.fleet.host(node).switchOn(1_000);
     else this.fleet.hosts.fault(`${node}:${fault}`, false);
+    this.#repairByHand();
     await this.fleet.pass(REPAIR_MS);
   }
 
