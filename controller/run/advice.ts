@@ -28,10 +28,20 @@ export function describeNextSteps(run: Run, definition: Definition): string {
   const hasFault = pause !== undefined && !isExpected(pause.rule) && !skipped.includes(pause.node ?? "");
   const repairs = [
     ...(hasFault ? ["remove the cause of the pause"] : []),
+    ...listFailedStops(run, definition).map((node) => `finish the stop of ${node} by hand if it is half stopped`),
     ...(skipped.length > 0 ? [`repair ${listed(skipped)}`] : []),
   ];
   const commands = `Continue with: ${listNextCommands(run, definition).join(", then ")}`;
-  return repairs.length === 0 ? commands : `First ${repairs.join(" and ")}. ${commands}`;
+  return repairs.length === 0 ? commands : `First ${repairs.join(", and ")}. ${commands}`;
+}
+
+/** A new plan may be able neither to start such a node, nor to read its role. */
+function listFailedStops(run: Run, definition: Definition): string[] {
+  const phase = currentPhase(run)?.phase;
+  if (phase?.plan.part !== "stop" || phase.plan.mode !== "serial" || phase.plan.until !== goalOf(definition, "stop")) return [];
+  return [...phase.steps].flatMap(([node, step]) =>
+    step.is === "ended" && step.ended.outcome === "exited" && step.ended.code !== 0 ? [node] : [],
+  );
 }
 
 function listNextCommands(run: Run, definition: Definition): string[] {

@@ -14,6 +14,7 @@ const REWORDED: [string, string][] = [
   ["leave it here", "end the order here"],
   ["host to go off", "host to power off"],
   ["wait as long again", "wait again, with the same timeout"],
+  ["it is left as it is", "it may stay on, and whatever runs there crashes if its power is cut"],
   ["go on without", "continue without"],
 ];
 const SCREENS = new Map(

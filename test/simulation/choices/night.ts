@@ -94,6 +94,13 @@ export class Night {
     await this.fleet.pass(REPAIR_MS);
   }
 
+  /** Only this fault ends a stop halfway. */
+  async finishHalfStop(): Promise<void> {
+    if (this.#row.fault !== "disk-full") return;
+    void this.fleet.hosts.run(this.#row.node, "stop");
+    await this.fleet.pass(REPAIR_MS);
+  }
+
   /** Starts a run. Returns the refusal, or null. */
   async begin(line: string): Promise<string | null> {
     this.steps.push(line);

@@ -98,6 +98,7 @@ const REVERSE = "To reverse it instead: ";
 async function abort(night: Night, choice: Choice, label: string): Promise<void> {
   await night.choose(choice);
   if (choice.follows.includes(". First ") || night.fleet.run.open.size > 0) await night.repair();
+  if (choice.follows.includes("if it is half stopped")) await night.finishHalfStop();
   await night.settle();
   await checkCounts(night);
   const { verdict, turnBack } = await night.readRun();

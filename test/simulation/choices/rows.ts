@@ -90,7 +90,7 @@ export const TABLES = {
       l1: declare("leaf", 2),
       l2: declare("leaf", 3),
     }),
-    build: (site) => new SingleStoreHosts(site, { start: "up", attachDelaySeconds: 10 }),
+    build: (site) => new SingleStoreHosts(site, { start: "up", snapshotted: true, attachDelaySeconds: 2 }),
     faults: singlestoreFaults,
     targets: ["m1", "c1", "l1"],
     narrowed: [

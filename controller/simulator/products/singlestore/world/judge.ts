@@ -14,7 +14,8 @@ import { aggregatorsOf, groupOf, isLeaf, leavesOf, roleNow } from "./topology.ts
 export function judgeStop(scene: Scene, node: string): void {
   const { world } = scene;
   const { phase } = nodeOf(world, node);
-  if (phase === "stopping" || phase === "lingering" || phase === "off") {
+  // Between two crashes memsqld_safe still runs, and must be stopped.
+  if (phase === "stopping" || phase === "lingering" || !runs(world, node)) {
     harm(
       scene,
       "repeated",
