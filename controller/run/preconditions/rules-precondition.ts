@@ -44,7 +44,7 @@ function checkSkips(run: Run, input: DecisionInput, phase: RunPhase): Decision |
 
 function recheckRules(run: Run, input: DecisionInput, phase: RunPhase): Decision | null {
   const rules = Object.entries(input.definition.rules).filter(
-    ([, rule]) => rule.recheck && appliesNow(run, phase, rule),
+    ([, rule]) => (rule.recheck || rule.recheckBefore === phase.plan.action) && appliesNow(run, phase, rule),
   );
   if (rules.length === 0) return null;
   const question = ruleInput(
@@ -68,7 +68,7 @@ function recheckRules(run: Run, input: DecisionInput, phase: RunPhase): Decision
     }
     for (const broken of evaluateRule(question, name, rule)) {
       if (isWaived(broken.node)) continue;
-      if (!broken.known && silencedByStop(run, input, phase, needed)) continue;
+      if (!broken.known && (!rule.recheck || silencedByStop(run, input, phase, needed))) continue;
       if (overdue || (broken.known && !rule.falls)) return refuse(at, name, broken);
       waiting.push({ says: broken.refusal.message, probes: needed });
     }

@@ -66,6 +66,8 @@ const ruleShape = z.strictObject({
    * does not hold.
    */
   recheck: z.boolean().default(false),
+  /** For what rarely changes and is costly to read: checked again only before this action. If it is unknown then, the plan's result stands. */
+  recheckBefore: name.optional(),
   source: z.string().optional(),
 });
 

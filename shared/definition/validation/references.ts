@@ -120,6 +120,8 @@ function ofRules(d: DefinitionFile, need: Need): void {
       flags(d, need, [kind, name], rule);
     }
   }
+  for (const [name, { recheckBefore }] of Object.entries(d.rules))
+    need(["rules", name, "recheckBefore"], "action", recheckBefore, d.actions);
   for (const [name, { waits }] of Object.entries(d.checks ?? {})) time(d, need, ["checks", name, "waits"], waits);
   for (const role of Object.keys(d.discover)) need(["discover", role], "role", role, d.roles);
   for (const [name, { on = [], unit }] of Object.entries(d.servers ?? {})) {

@@ -997,6 +997,7 @@ rules:
     says: '"has consensus_enabled = " + needs.consensus[0].value + ": when the master stops, the other aggregators elect another, under which the leaves would be stopped"'
     passesWhen: consensus_enabled is OFF; the vendor gives no order for a stop with it
     byHand: OFF
+    recheckBefore: stop-node # the snapshots before it can take hours
     overridable: false
     source: "[inferred]"
   not-online:
