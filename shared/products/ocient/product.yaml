@@ -829,6 +829,55 @@ discovery:
         option.pyocientConfig + ")"
 
 risks:
+  lat-still-running:
+    skipping: { roles: [loader] }
+    during: [stop]
+    before: { roles: [loader, foundation] }
+    says: the other Loaders and the Foundation nodes stop under whatever {node} still loads, and those loads fail
+    codes: [foundation-before-loaders]
+  pipeline-still-running:
+    skipping: { roles: [sql] }
+    during: [stop]
+    before: { roles: [loader] }
+    says: a pipeline that was not stopped through {node} fails when its Loader stops
+  queries-left-running:
+    skipping: { roles: [sql] }
+    during: [stop]
+    before: { roles: [foundation] }
+    says: the Foundation nodes stop under the queries of {node}, which then fail or hang
+    codes: [query-cut, beyond-parity]
+  out-of-order:
+    skipping: { roles: [loader, foundation, sql] }
+    during: [stop]
+    before: { roles: [administrator] }
+    says: >-
+      the remaining nodes stop before {node}, against the vendor's order, and it loses the majority of administrators that it needs
+    codes: [sql-before-others, administrator-not-last, administrators-below-quorum]
+  quiescing-together:
+    skipping: all
+    accepting: [nobody-quiescing]
+    during: [stop, roll]
+    says: if two nodes quiesce at once, queries and loads can freeze
+  loader-before-foundation:
+    skipping: { roles: [foundation] }
+    during: [start]
+    before: { roles: [loader] }
+    says: >-
+      loading begins without {node}. With more Foundation nodes missing than the parity width, queries and loads do not complete
+  lat-before-loaders:
+    skipping: { roles: [loader] }
+    during: [start]
+    before: { roles: [loader] }
+    says: LAT starts on the other Loaders although {node} is not ready, and may fail and retry
+  beyond-parity:
+    accepting: [parity-kept, segments-whole]
+    says: some data may become unreadable, so that queries on it fail or hang
+  administrators-below-quorum:
+    accepting: [administrator-floor]
+    says: the administrators lose their majority, and queries and loads stop until they have it again
+  no-sql-node:
+    accepting: [another-sql]
+    says: clients have no SQL node to connect to until one is back
   query-cut:
     accepting: [queries-ended]
     says: "nodes quiesce under the running queries. A query that has not ended when systemd kills a node at its limit fails"
