@@ -10,6 +10,7 @@ import { returnCommand } from "../plan/drain/drained-nodes.ts";
 import { halfOf } from "../plan/drain/roll-halves.ts";
 import { goalOf } from "../plan/node-states.ts";
 import type { PlanOptions } from "../plan/plan-types.ts";
+import { ROLL_CALL_ACTION } from "../plan/roll-call.ts";
 import { typedCommand, typedHostCommand } from "../plan/typed-flags.ts";
 import { currentPhase, type Run, type RunPhase } from "./model/run.ts";
 import { skippedIn } from "./model/skipped-nodes.ts";
@@ -31,7 +32,13 @@ export function describeNextSteps(run: Run, definition: Definition): string {
     ...listFailedStops(run, definition).map((node) => `finish the stop of ${node} by hand if it is half stopped`),
     ...(skipped.length > 0 ? [`repair ${listed(skipped)}`] : []),
   ];
-  const commands = `Continue with: ${listNextCommands(run, definition).join(", then ")}`;
+  // A host that was silent at the roll call may have rebooted, and a product may refuse to stop with a node missing.
+  const [rollCall] = run.phases;
+  const wasSilent = rollCall?.plan.action === ROLL_CALL_ACTION && (rollCall.skips || (hasFault && rollCall.state === "begun"));
+  const hasStopped = [...run.achieved.values()].some(({ hook }) => !hook);
+  if (wasSilent && rollCall.plan.part === "stop" && !hasStopped && "start" in definition.procedures)
+    repairs.push(`run ${typeStart(run)} if a node is down then`);
+  const commands = `Continue with: ${listNextCommands(run, definition, repairs.length > 0).join(", then ")}`;
   return repairs.length === 0 ? commands : `First ${repairs.join(", and ")}. ${commands}`;
 }
 
@@ -44,17 +51,21 @@ function listFailedStops(run: Run, definition: Definition): string[] {
   );
 }
 
-function listNextCommands(run: Run, definition: Definition): string[] {
+const typeStart = (run: Run): string =>
+  typedCommand("start", run.plan.cluster, { overrides: [], without: optionsOf(run).without, leader: null });
+
+function listNextCommands(run: Run, definition: Definition, followsRepair: boolean): string[] {
   const { verb, cluster } = run.plan;
   const given = { ...optionsOf(run), overrides: [] };
   if (halfOf(run)) return [repeatHalfCommand(run)];
-  const start = typedCommand("start", cluster, { overrides: [], without: given.without, leader: null });
+  const start = typeStart(run);
   // Another restart would stop what has just come back.
   if (verb === "restart" && currentPhase(run)?.phase.plan.part === "start") return [start];
   const turns = listTurns(run, definition);
   if (turns.length === 0) return [typedCommand(verb, cluster, given)];
-  // A roll takes a node down only while all the others are up, so the node that it left halfway comes back first.
-  const needsStart = verb === "roll" && "start" in definition.procedures && turns.some(({ isHalfway }) => isHalfway);
+  // A roll takes a node down only while all the others are up, so a node that is left halfway, or was repaired, comes back first.
+  const mayBeDown = followsRepair || turns.some(({ isHalfway }) => isHalfway);
+  const needsStart = verb === "roll" && "start" in definition.procedures && mayBeDown;
   const left = turns.filter(({ isFinished, wasStopped }) => !isFinished && !(needsStart && wasStopped));
   if (left.length === 0) return [needsStart ? start : `muster status ${cluster}`];
   const nodes = left.length === turns.length ? (given.nodes ?? []) : left.map(({ node }) => node);

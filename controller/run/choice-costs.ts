@@ -96,11 +96,20 @@ function deriveCost({ requirements, checks = {} }: Definition, { rule, reason, n
   if (check?.interrupts) return { says: "the stop interrupts that work", codes: ["work-interrupted"] };
   if (check) return { says: `${node} is stopped, and may not start again`, codes: ["stays-down"] };
   if (!requirement) return { says: `the run goes on although ${reason}`, codes: [] };
-  const lacks = `the run goes on without ${requirement.says}`;
+  const lacks = `the run no longer requires ${requirement.says}`;
   if (requirement.enough === "majority")
     return { says: `${lacks}, so the cluster can lose its quorum`, codes: ["quorum-lost"] };
   if (requirement.self === "counted" || requirement.self === "only") return { says: lacks, codes: [] };
   return { says: `${lacks}, so taking a node down can be an outage`, codes: ["outage"] };
+}
+
+/** Of the work that goes on on these nodes, whatever is chosen. */
+export function listOngoingCosts(run: Run, { risks = {} }: Definition, nodes: readonly string[]): Cost[] {
+  const plan = currentPhase(run)?.phase.plan;
+  if (!plan || nodes.length === 0) return [];
+  return Object.entries(risks)
+    .filter(([, { unfinished, during }]) => unfinished === plan.action && during.includes(plan.part))
+    .map((risk) => toCost(risk, listed(nodes)));
 }
 
 const toCost = ([name, { says, codes }]: [string, RiskDefinition], node: string): Cost => ({

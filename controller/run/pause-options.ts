@@ -3,7 +3,7 @@ import type { Definition } from "../../shared/definition/schema.ts";
 import { agentPresence } from "../observations/agent-presence.ts";
 import { emptyObservations } from "../observations/observation-store.ts";
 import { describeNextSteps, turnBackCommand } from "./advice.ts";
-import { joinCosts, listAcceptCosts, listSkipCosts, type Paused } from "./choice-costs.ts";
+import { joinCosts, listAcceptCosts, listOngoingCosts, listSkipCosts, type Paused } from "./choice-costs.ts";
 import type { DecisionInput } from "./decide/decision.ts";
 import { listRemediesLeft } from "./decide/step/holders.ts";
 import { freshTimers } from "./decide/timers.ts";
@@ -41,7 +41,12 @@ const NOTHING_SEEN: Sight = { observations: emptyObservations(), now: 0 };
 /** Empty unless the run is paused. If waiting cannot help, the contact that the definition names comes first. */
 export function choicesOf(run: Run, definition: Definition, sight: Sight = NOTHING_SEEN): Choice[] {
   if (run.life.is !== "paused") return [];
-  const choices = ownChoices(run, run.life, { ...sight, definition, speed: sight.observations.speed, timers: freshTimers });
+  const input = { ...sight, definition, speed: sight.observations.speed, timers: freshTimers };
+  const ongoing = listOngoingCosts(run, definition, begunOn(run));
+  const choices = ownChoices(run, run.life, input).map((choice) => {
+    if (ongoing.length === 0 || choice.asks === "host-dead") return choice;
+    return { ...choice, ...joinCosts(run, [...ongoing, { says: choice.follows, codes: choice.risks ?? [] }]) };
+  });
   const { support } = definition;
   const lost = run.life.rule === "hopeless" || run.life.rule === "stalled";
   return lost && support !== undefined ? [call(run, support), ...choices] : choices;

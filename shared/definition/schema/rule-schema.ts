@@ -114,6 +114,8 @@ export const riskSchema = z
     confirm: z.boolean().default(false),
     /** The choice is to continue despite one of these rules, requirements or checks. */
     accepting: z.array(name).default([]),
+    /** An action whose work goes on during a pause: every choice then runs this risk. */
+    unfinished: name.optional(),
     /** A restart has a stop and a start. Every procedure that goes node by node counts as a roll. */
     during: z
       .array(z.enum(["stop", "start", "roll"]))
@@ -124,6 +126,6 @@ export const riskSchema = z
     /** Further codes, where the text names several consequences. */
     codes: z.array(name).default([]),
   })
-  .refine(({ skipping, accepting }) => skipping !== undefined || accepting.length > 0, {
-    error: "write `skipping` or `accepting`",
+  .refine(({ skipping, accepting, unfinished }) => (skipping ?? unfinished) !== undefined || accepting.length > 0, {
+    error: "write `skipping`, `accepting` or `unfinished`",
   });

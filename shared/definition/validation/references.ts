@@ -142,6 +142,7 @@ function checkRisks(d: DefinitionFile, need: Need): void {
   const known = { ...d.rules, ...d.requirements, ...d.checks };
   for (const [name, risk] of Object.entries(d.risks ?? {})) {
     for (const key of ["skipping", "before"] as const) selector(d, need, ["risks", name, key], risk[key] ?? "all");
+    need(["risks", name, "unfinished"], "action", risk.unfinished, d.actions);
     for (const [i, rule] of risk.accepting.entries())
       need(["risks", name, "accepting", i], "rule, requirement or check", rule, known);
   }

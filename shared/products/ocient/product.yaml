@@ -875,6 +875,10 @@ risks:
   administrators-below-quorum:
     accepting: [administrator-floor]
     says: the administrators lose their majority, and queries and loads stop until they have it again
+  killed-at-limit:
+    unfinished: quiesce
+    says: if {node} still quiesces at its unit's limit, systemd kills it, and the queries that hold it fail
+    codes: [query-cut]
   no-sql-node:
     accepting: [another-sql]
     says: clients have no SQL node to connect to until one is back

@@ -3,6 +3,7 @@ import type { Choice } from "../../../shared/wire/generated/muster/controller/v1
 import { openCli } from "../../scenarios/drain/virtual-cli.ts";
 import { Fleet } from "../cases/fleet.ts";
 import { AtscaleHosts } from "../products/atscale.ts";
+import { SingleStoreHosts } from "../products/singlestore.ts";
 import type { Hosts, Row } from "./rows.ts";
 
 const REFUSED = 3;
@@ -19,8 +20,13 @@ function slowDownProbes({ hosts, clock, log }: Fleet<Hosts>): void {
   };
 }
 
-/** What clearing a fault of AtScale leaves to a person: to bring the data back, and to end a Postgres that Patroni has left. */
+/** What clearing a fault leaves to a person: to move the master back, to bring the data back, and to end a Postgres that Patroni has left. */
 function prepareRepair(hosts: Hosts, { node, fault }: Row): () => void {
+  if (hosts instanceof SingleStoreHosts && fault === "master-moved")
+    return () => {
+      hosts.fault("m1:master-moved");
+      hosts.fault("m1:master-moved", false);
+    };
   if (!(hosts instanceof AtscaleHosts)) return () => {};
   const copy = hosts.world.hosts[node]?.postgres;
   const before = { ...copy };
@@ -66,14 +72,29 @@ export class Night {
 
   readRun = () => this.#cli.session.call("GetRun", { run: this.fleet.run.id });
 
-  /** Until the run pauses or ends. Every graceful stop of Ocient asks about the parity width: only one fault's rows stay there. */
+  /**
+   * Until the run pauses or ends. Every graceful stop of Ocient asks about the parity width: only one fault's rows stay there.
+   * One that continues an aborted stop also asks about queries, which nobody can list without the Foundation nodes.
+   */
   async settle(): Promise<void> {
-    const { life } = await this.fleet.settled();
-    if (life.is !== "paused" || life.rule !== "parity-kept") return;
-    if (this.#row.fault === "query-holds" && this.fleet.run.id === "db.1") return;
-    const accept = (await this.readRun()).pause?.choices.find((choice) => choice.accept.includes(life.rule));
-    if (accept) await this.choose(accept);
-    await this.fleet.settled();
+    const { life, id } = await this.fleet.settled();
+    if (life.is !== "paused") return;
+    const ofFirstRun = this.#row.fault === "query-holds" ? [] : ["parity-kept"];
+    const usual = id === "db.1" ? ofFirstRun : ["parity-kept", "queries-ended"];
+    const choice = (await this.readRun()).pause?.choices.find(({ accept }) => usual.includes(accept.join()));
+    if (!choice) return;
+    await this.choose(choice);
+    await this.settle();
+  }
+
+  /** Muster does not undo a failover of SingleStore. Its refusal gives this statement. */
+  async undoFailover(): Promise<void> {
+    const { hosts } = this.fleet;
+    if (!(hosts instanceof SingleStoreHosts) || hosts.world.metadata.failovers === 0) return;
+    if (!Object.values(hosts.world.nodes).every(({ online }) => online)) return;
+    const query = ["memsqlctl", "query", "--memsql-id", hosts.world.setup.nodes.m1?.id ?? "", "-e"];
+    for (const database of ["sales", "hr"]) void hosts.call("m1", ...query, `REBALANCE PARTITIONS ON ${database}`);
+    await this.fleet.pass(30_000);
   }
 
   strike(): void {

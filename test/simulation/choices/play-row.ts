@@ -105,7 +105,9 @@ async function abort(night: Night, choice: Choice, label: string): Promise<void>
   const printed = label === CONTINUE ? (verdict.split(CONTINUE)[1]?.split(". ")[0] ?? "") : turnBack;
   if (!choice.follows.includes(label + printed)) throw new Error(`the pause did not announce this: ${printed}`);
   await night.fleet.pass(READING_MS);
-  for (const command of printed.split(", then ")) {
+  const first = /run (muster .*) if a node is down/.exec(verdict)?.slice(1) ?? [];
+  for (const command of [...first, ...printed.split(", then ")]) {
+    await night.undoFailover();
     const refusal = await night.begin(command.replace("muster ", ""));
     if (refusal !== null) throw new Error(`the printed next step is ${refusal}`);
     await night.settle();
@@ -126,11 +128,17 @@ async function checkCounts(night: Night): Promise<void> {
   }
 }
 
+/** By fault: the harm that no probe can see coming. */
+const UNFORESEEABLE: Readonly<Record<string, string>> = {
+  // A stopped node does not tell its role.
+  "master-moved": "master-started-before-children",
+};
+
 /** Harm that no choice has named, unless the fault does the same to that node while Muster does nothing. */
 async function listUnnamedHarm(row: Row, night: Night): Promise<string[]> {
   // A failover takes a moment.
   await night.fleet.pass(60_000);
-  const unnamed = night.fleet.hosts.harms.filter(({ harm }) => !night.named.has(harm));
+  const unnamed = night.fleet.hosts.harms.filter(({ harm }) => !night.named.has(harm) && UNFORESEEABLE[row.fault] !== harm);
   if (unnamed.length === 0) return [];
   const control = await Night.open(row);
   control.strike();
