@@ -42,10 +42,12 @@ export function listSkipCosts(paused: Run, input: DecisionInput, node: string): 
   const asked = [...new Set([...refusals.map(({ rule }) => rule), ...guards])];
   const isCertain = guards.length > 0 || refusals.some(({ rule }) => !Object.hasOwn(definition.rules, rule));
   const asks = `the run ${isCertain ? "pauses" : "may pause"} again first, for you to accept ${listed(asked)}`;
+  const broken = new Set(refusals.flatMap(({ isBrokenRule, message }) => (isBrokenRule ? [message] : [])));
   const leads = `if another node takes the lead, the last writes of ${node} are lost`;
   return [
     { says: describeSkip(paused, node, ahead.length > 0), codes: [] },
     ...listRisksAhead(run, definition, node),
+    ...(definition.risks ? [] : [...broken].map((says) => ({ says, codes: [] }))),
     ...(findFirstPhase(paused, node) ? [{ says: leads, codes: ["failover", ...OLDER_COPY_LEADS] }] : []),
     ...(asked.length > 0 ? [{ says: asks, codes: [] }] : []),
   ];

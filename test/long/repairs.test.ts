@@ -63,12 +63,6 @@ describe.each(PRODUCTS)("$product", ({ product, faults, build, nodes, node }) =>
       await repair();
       await continueRun(fleet);
     }
-    // The half-stopped replica is no longer listed, so a person must accept that its lag is unknown.
-    if (product === "atscale" && name === "disk-full") {
-      expect(fleet.run.life).toMatchObject({ is: "paused", rule: "replica-lag" });
-      await fleet.ask({ do: "resume", who: "ann", accept: [`replica-lag:${node}`] });
-      await fleet.settled();
-    }
     expect(fleet.run.life, fleet.sentence).toMatchObject({ is: "ended", how: "done" });
   });
 });

@@ -17,6 +17,8 @@ import { appliesNow, type NeededProbes, neededProbes, ruleInput } from "./rule-i
 export interface SkipRefusal extends Refusal {
   /** The skipped node. */
   readonly node: string;
+  /** A rule about left-out nodes was evaluated, and its message says what is at stake. */
+  readonly isBrokenRule: boolean;
   /** Observations that are missing and could still let it pass. */
   readonly awaits: readonly NeededProbes[];
 }
@@ -149,7 +151,7 @@ function refuseByRules(run: Run, input: DecisionInput, phase: RunPhase): SkipRef
         if (node === null || !skipped.includes(node)) return [];
         // A plan would be repeated with what is missing, such as an option. A run cannot be, so a person may vouch for it.
         const override = known && awaits.length === 0 ? refusal.override : `${name}:${node}`;
-        return [{ ...refusal, override, node, awaits }];
+        return [{ ...refusal, override, node, awaits, isBrokenRule: known }];
       });
     });
 }
@@ -160,6 +162,7 @@ const refuse = (rule: string, node: string, message: string): SkipRefusal => ({
   message,
   passesWhen: `${node} is repaired, and a new run includes it`,
   override: `${rule}:${node}`,
+  isBrokenRule: false,
   awaits: [],
 });
 
