@@ -482,7 +482,8 @@ rules:
   replica-lag:
     verbs: [stop, restart]
     on: { roles: [database, engine], isNot: leader }
-    passes: "@lagWithinLimit"
+    # After a stop that failed halfway, the replica is no longer listed and can never catch up. An engine that runs without its copy is refused.
+    passes: '@lagWithinLimit || services.services.exists(s, s.name == "database" && s.state == "STOPPED") && !@running.exists(s, s.name == "engine")'
     says: '(row.lagMb == null || type(row.lagMb) == string ? "has an unknown lag" : "is " + string(row.lagMb) + " MB behind") + ", limit " + string(option.lagLimitMb) + " MB"'
     falls: { value: row.lagMb, to: option.lagLimitMb }
     passesWhen: its lag is known and within the limit
@@ -570,6 +571,37 @@ discovery:
       each: >-
         "(umask 077; read -rsp 'Password: ' typed; printf '%s\\n' \"$typed\" >/etc/muster/atscale.password)"
       pins: { passwordFile: '"/etc/muster/atscale.password"' }
+
+risks:
+  failover:
+    skipping: { roles: [engine, database], isNot: leader }
+    during: [stop]
+    before: { is: leader }
+    confirm: true
+    says: >-
+      if its Postgres still runs when the leader stops, {node} takes over on a new timeline, and writes that it had not received are lost
+    codes: [leader-stopped-before-replica, stale-copy-leads]
+  query-engine-outlived-engines:
+    skipping: { roles: [query-engine] }
+    during: [stop]
+    before: { roles: [engine, database] }
+    says: the engines stop under {node}, and the queries that it still accepts fail
+  parallel-stop:
+    skipping: { roles: [query-engine, engine, database] }
+    during: [stop]
+    before: { roles: [query-engine, engine, database] }
+    says: the next node stops although {node} may still be stopping, against the vendor's order
+  coordinator-stopped-under-engine:
+    skipping: { roles: [query-engine, engine, database] }
+    during: [stop]
+    before: { roles: [coordinator] }
+    says: whatever still runs on {node} loses its coordinator
+  leader-stopped-in-maintenance-mode:
+    accepting: [paused]
+    says: Patroni stops and leaves Postgres running, which goes on taking writes. The run then pauses until you have shut it down by hand
+  replica-behind:
+    accepting: [replica-lag]
+    says: "{node} stops without the last writes, so the leader's disk may be their only copy"
 
 shortcuts:
   no-catch-up:

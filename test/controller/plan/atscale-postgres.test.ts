@@ -1,7 +1,17 @@
 /** What AtScale's definition makes of Patroni's less common listings. */
 import { expect, test } from "vitest";
 import { readNow } from "../../../controller/plan/node-states.ts";
-import { atscale, clusterOf, leader, listing, replica, sightOf, upWorld } from "../../support/atscale-sight.ts";
+import {
+  atscale,
+  clusterOf,
+  leader,
+  listing,
+  replica,
+  service,
+  services,
+  sightOf,
+  upWorld,
+} from "../../support/atscale-sight.ts";
 import { planned, rules } from "./planned.ts";
 
 test("a standby leader that streams is up", () => {
@@ -11,6 +21,15 @@ test("a standby leader that streams is up", () => {
 
 test("a blank lag refuses a stop", () => {
   expect(rules(planned("stop", upWorld(listing(leader("bi-02"), replica("bi-03", null)))))).toEqual(["replica-lag"]);
+});
+
+test.each([
+  ["RUNNING", true],
+  ["STOPPED", false],
+])("a stopped copy beside an engine that is %s refuses a stop: %s", (state, refuses) => {
+  const world = upWorld(listing(leader("bi-02"), replica("bi-03", "unknown")));
+  world["bi-03"] = { ...world["bi-03"], services: services(service("database", "STOPPED"), service("engine", state)) };
+  expect(rules(planned("stop", world)).includes("replica-lag")).toBe(refuses);
 });
 
 test("a failover is advised only while there is no leader", () => {
