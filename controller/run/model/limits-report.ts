@@ -39,8 +39,8 @@ export function describeLimits(findings: readonly LimitsFinding[]): string[] {
   const resources = [...new Set(lower.flatMap((finding) => finding.resources))];
   const settings = resources.map((resource) => `Limit${resource.toUpperCase()}=`);
   const remedy =
-    `Unless that is intended, set ${settings.join(", ")} in the server's unit, or, if a command starts it, ` +
-    `${resources.join(", ")} for its user in /etc/security/limits.conf, and restart it`;
+    `Unless that is intended, set ${settings.join(", ")} in the unit that Muster starts or, where it starts none, ` +
+    `${resources.join(", ")} for the server's user in /etc/security/limits.conf. Then restart the server`;
   return [
     ...describeGroups(
       "LOWER LIMITS THAN BEFORE",

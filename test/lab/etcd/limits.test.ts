@@ -14,7 +14,11 @@ const readOpenFiles = async (): Promise<string | undefined> =>
 
 test.for([
   { line: `roll ${night.database.cluster}`, count: 3000, node: HOST },
-  { line: `patch --hosts ${HOST} --reboot always`, count: 2000, node: `${HOST} of ${night.database.cluster}` },
+  {
+    line: `patch ${night.database.cluster} --hosts ${HOST} --reboot always`,
+    count: 2000,
+    node: `${HOST} of ${night.database.cluster}`,
+  },
 ])("$line reports the member that came back with fewer open files", LIMIT, async ({ line, count, node }) => {
   const before = await readOpenFiles();
   onTestFinished(async () => void (await runScript(`rm ${FOLDER}/fewer.conf; systemctl daemon-reload`)));
