@@ -87,6 +87,7 @@ async function badNight(): Promise<Run> {
 
 function running({ fleet }: SingleStoreScene): Run {
   const now = fleet.clock.now();
-  const record = { run: fleet.run, sentence: fleet.sentence, definition: singlestore };
+  const movedAt = fleet.controller.office?.openRuns(null)[0]?.movedAt;
+  const record = { run: fleet.run, sentence: fleet.sentence, definition: singlestore, movedAt };
   return runView(record, fleet.view, { now, wallMs: now + fleet.controller.wallOffsetMs }, fleet.earlier()) as Run;
 }

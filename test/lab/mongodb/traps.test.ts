@@ -69,7 +69,7 @@ test("after a loss of power the election waits for the only member with the last
   }
 });
 
-test("a member that cannot start holds the election back until it is skipped", LIMIT, async () => {
+test("a member that cannot start holds the election back until its loss is accepted", LIMIT, async () => {
   const [broken = "", other = ""] = (await findPrimary(hosts)).others;
   await run("stop docs --yes");
   {
@@ -77,6 +77,9 @@ test("a member that cannot start holds the election back until it is skipped", L
     await run("start docs --yes", PAUSED);
     expect(await send(hosts, other, HELLO, "setName")).not.toHaveProperty("primary");
     await run(`skip docs ${broken} --reason "it cannot start"`);
+    expect((await untilItRests(hosts, database)).state).toBe("paused");
+    expect(await send(hosts, other, HELLO, "setName")).not.toHaveProperty("primary");
+    await run(`resume docs --accept newest-left-out:${broken}`);
     expect((await untilItRests(hosts, database)).state).toBe("done");
     await expectAllWrites();
   }

@@ -132,6 +132,8 @@ async function checkCounts(night: Night): Promise<void> {
 const UNFORESEEABLE: Readonly<Record<string, string>> = {
   // A stopped node does not tell its role.
   "master-moved": "master-started-before-children",
+  // systemd shows that a unit has used up its starts only after it has refused one.
+  "start-limit": "start-limited",
 };
 
 /** Harm that no choice has named, unless the fault does the same to that node while Muster does nothing. */
