@@ -34,7 +34,8 @@ export function describeNextSteps(run: Run, definition: Definition): string {
   ];
   // A host that was silent at the roll call may have rebooted, and a product may refuse to stop with a node missing.
   const [rollCall] = run.phases;
-  const wasSilent = rollCall?.plan.action === ROLL_CALL_ACTION && (rollCall.skips || (hasFault && rollCall.state === "begun"));
+  const wasSilent =
+    rollCall?.plan.action === ROLL_CALL_ACTION && (rollCall.skips || (hasFault && rollCall.state === "begun"));
   const hasStopped = [...run.achieved.values()].some(({ hook }) => !hook);
   if (wasSilent && rollCall.plan.part === "stop" && !hasStopped && "start" in definition.procedures)
     repairs.push(`run ${typeStart(run)} if a node is down then`);
@@ -45,7 +46,8 @@ export function describeNextSteps(run: Run, definition: Definition): string {
 /** A new plan may be able neither to start such a node, nor to read its role. */
 function listFailedStops(run: Run, definition: Definition): string[] {
   const phase = currentPhase(run)?.phase;
-  if (phase?.plan.part !== "stop" || phase.plan.mode !== "serial" || phase.plan.until !== goalOf(definition, "stop")) return [];
+  if (phase?.plan.part !== "stop" || phase.plan.mode !== "serial" || phase.plan.until !== goalOf(definition, "stop"))
+    return [];
   return [...phase.steps].flatMap(([node, step]) =>
     step.is === "ended" && step.ended.outcome === "exited" && step.ended.code !== 0 ? [node] : [],
   );

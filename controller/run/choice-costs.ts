@@ -74,7 +74,12 @@ function deriveTakeOver(run: Run, { bindings }: Definition, node: string): Cost[
   return Object.entries(bindings).flatMap(([name, binding]) => {
     const leader = run.bound[name]?.node ?? "";
     if (!toStop.includes(leader) || !candidates(run.cluster, binding).some((one) => one.name === node)) return [];
-    return [{ says: `when ${leader} stops, ${node} may take over and accept writes that no other node gets`, codes: ["failover"] }];
+    return [
+      {
+        says: `when ${leader} stops, ${node} may take over and accept writes that no other node gets`,
+        codes: ["failover"],
+      },
+    ];
   });
 }
 

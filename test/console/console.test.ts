@@ -74,7 +74,7 @@ describe.skipIf(whySkipped !== "")(`the web console${whySkipped}`, { timeout: WI
     await page.route(/\/plans$/, (route) => route.fulfill({ json }));
     onTestFinished(() => page.unrouteAll());
     await open(new PatchSite(3), "/clusters/wh-prod/plan/roll");
-    const text = await page.getByRole("region", { name: "Phases of wh-prod" }).innerText();
+    const text = await page.getByRole("region", { name: "Phases of wh-prod" }).textContent();
     expect(text).toMatch(/DETACH LEAF \S+:3307 as memsql on agg-1 for leaf-4/);
     expect(text).toContain("leaf-2: the same as for leaf-1");
     expect(text).toContain("could not be read");

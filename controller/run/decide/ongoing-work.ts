@@ -62,7 +62,7 @@ function progressing(run: Run, input: DecisionInput, node: string): Moving | nul
 }
 
 /** The node got a command and has not reached its goal. */
-export function isUnfinished(run: Run, node: string): boolean {
+function isUnfinished(run: Run, node: string): boolean {
   const step = currentPhase(run)?.phase.steps.get(node);
   return step?.is === "open" || step?.is === "ended";
 }

@@ -41,11 +41,7 @@ export function badReferences(document: ReadDocument<DefinitionFile>): Problem[]
       need([...at, "each", "last"], "binding", procedure.each.last, d.bindings);
       for (const [i, role] of procedure.each.order.entries()) need([...at, "each", "order", i], "role", role, d.roles);
     }
-    for (const [i, warning] of procedure.warns.entries()) {
-      if (typeof warning === "string") continue;
-      flags(d, need, [...at, "warns", i], warning);
-      if (warning.on) selector(d, need, [...at, "warns", i, "on"], warning.on);
-    }
+    checkWarnings(d, need, at, procedure);
     for (const [i, phase] of procedure.phases.entries()) ofPhase(d, need, [...at, "phases", i], phase);
     for (const [i, phase] of (procedure.first ?? []).entries()) {
       ofPhase(d, need, [...at, "first", i], { ...phase, mode: "serial", enough: [] });
@@ -53,6 +49,16 @@ export function badReferences(document: ReadDocument<DefinitionFile>): Problem[]
     }
   }
   return problems;
+}
+
+type PhasedProcedure = Extract<DefinitionFile["procedures"][string], { phases: unknown }>;
+
+function checkWarnings(d: DefinitionFile, need: Need, at: Path, procedure: PhasedProcedure): void {
+  for (const [i, warning] of procedure.warns.entries()) {
+    if (typeof warning === "string") continue;
+    flags(d, need, [...at, "warns", i], warning);
+    if (warning.on) selector(d, need, [...at, "warns", i, "on"], warning.on);
+  }
 }
 
 function ofActions(d: DefinitionFile, need: Need): void {

@@ -341,7 +341,8 @@ probes:
       verbs: [discover],
     }
   # docs.ocient.com/information-schema
-  listing: { endpoint: catalog, run: ["SELECT name, service_role_types, software_version FROM information_schema.nodes"] }
+  listing:
+    { endpoint: catalog, run: ["SELECT name, service_role_types, software_version FROM information_schema.nodes"] }
   needs: { needs: { unit: "{rolehostdUnit}", writes: ["{dataRoot}", "{log}"] } }
   lat-needs: { on: [loader], needs: { unit: "{latUnit}" } }
   replaced:

@@ -264,7 +264,7 @@ values:
   readLeaves: '@planned.filter(p, has(p.nodes) && has(p.databases) && p.databases.databases.all(d, d.state != "recovering"))'
   changedLeaves:
     let:
-      change: '@isOtherNode ? [@otherNode] : size(@lostPartitions) > 0 ? [@lacks] : []'
+      change: "@isOtherNode ? [@otherNode] : size(@lostPartitions) > 0 ? [@lacks] : []"
       ofPeer: "[p.node].map(node, [p.nodes].map(nodes, [p.baseline].map(baseline, [p.databases].map(databases, @change)[0])[0])[0])[0]"
     is: '@readLeaves.map(p, @ofPeer.map(text, p.node.name + " " + text).join("")).filter(text, text != "")'
   emptyLeaves: "@readLeaves.filter(p, [p.databases].all(databases, !@holdsPartitions)).map(p, p.node.name)"
@@ -392,7 +392,8 @@ probes:
     askIf: { probe: nodes, that: "@connectable" }
     run: ["{queryTool}", query, *config, --memsql-id, "{memsqlId}", --json, -e, "SHOW DATABASES EXTENDED"]
     user: "{user}"
-    byHand: { run: ["{queryTool}", query, *config, --memsql-id, "{memsqlId}", -e, "SHOW DATABASES EXTENDED"], user: "{user}" }
+    byHand:
+      { run: ["{queryTool}", query, *config, --memsql-id, "{memsqlId}", -e, "SHOW DATABASES EXTENDED"], user: "{user}" }
     format: memsql-databases
     within: 15s
   # Progress of a leaf. For people; no decision reads it.
@@ -727,7 +728,10 @@ conditions:
         source: W
     progress:
       cases:
-        - { when: '!master.nodes.exists(n, n.role == "master" && n.recovery == "online")', then: '"the master is not online"' }
+        - {
+            when: '!master.nodes.exists(n, n.role == "master" && n.recovery == "online")',
+            then: '"the master is not online"',
+          }
         - { when: size(@recovered) < size(databases.databases), then: "@tally" }
       otherwise: 'unknown("its recovery has ended")'
   settled:
@@ -1148,7 +1152,10 @@ notes:
         - { when: "!@running", then: "[]" }
         - when: size(@new) > 0
           then: '["PIPELINES IN ERROR " + @since + ": " + @new.join(", ") + ". Read information_schema.PIPELINES_ERRORS, then run START PIPELINE"]'
-        - { when: 'has(pipelines.rights) && pipelines.rights.exists(r, r.privilege_type == "SHOW PIPELINE")', then: "[]" }
+        - {
+            when: 'has(pipelines.rights) && pipelines.rights.exists(r, r.privilege_type == "SHOW PIPELINE")',
+            then: "[]",
+          }
       otherwise: 'unknown("the SQL user " + option.sqlUser + " was not seen to have SHOW PIPELINE on all databases")'
   clients:
     verbs: [ok-to-stop]

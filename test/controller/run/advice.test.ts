@@ -38,6 +38,8 @@ describe("the advice of an aborted run", () => {
     await fleet.until(() => fleet.events().some((e) => e.type === "command-issued" && e.node === "f-2"), "the second");
     await fleet.ask({ do: "abort", who, reason: "" });
     const { life } = await fleet.settled();
-    expect(life).toMatchObject({ verdict: expect.stringMatching(/muster start oc-small, then muster roll oc-small --nodes f-2,l-1$/) });
+    expect(life).toMatchObject({
+      verdict: expect.stringMatching(/muster start oc-small, then muster roll oc-small --nodes f-2,l-1$/),
+    });
   });
 });

@@ -51,7 +51,8 @@ export async function playRow(row: Row): Promise<Played> {
     const unused = [first];
     const reach = async () => unused.pop() ?? (await replay(path));
     for (const choice of await listChoices(first)) {
-      const isRepeat = ({ command, asks }: Choice) => command === choice.command || (asks === "skip" && choice.asks === asks);
+      const isRepeat = ({ command, asks }: Choice) =>
+        command === choice.command || (asks === "skip" && choice.asks === asks);
       const isNew = path.length < MOST_CHOICES && !path.some(isRepeat);
       if (changesCourse(choice) && isNew) await explore(await take(await reach(), choice), [...path, choice]);
       else for (const ending of listEndings(choice, path.length === 0)) await judge(await reach(), ending);
@@ -122,7 +123,9 @@ async function checkCounts(night: Night): Promise<void> {
     if (event.type !== "skipped") continue;
     const steps = phases.flatMap((phase) => phase.steps).filter(({ node }) => node === event.node);
     const at = steps.findIndex(({ state }) => state === "skipped");
-    const isAdmitted = new RegExp(`(NOT VERIFIED on|without|not verified:) [\\w, ]*${event.node}|${event.node}[\\w, ]* skipped`);
+    const isAdmitted = new RegExp(
+      `(NOT VERIFIED on|without|not verified:) [\\w, ]*${event.node}|${event.node}[\\w, ]* skipped`,
+    );
     if (at < 0 || steps.slice(at).some(isVerified) || !isAdmitted.test(verdict))
       throw new Error(`${event.node} was skipped, and counts as verified: ${verdict}`);
   }
@@ -140,7 +143,9 @@ const UNFORESEEABLE: Readonly<Record<string, string>> = {
 async function listUnnamedHarm(row: Row, night: Night): Promise<string[]> {
   // A failover takes a moment.
   await night.fleet.pass(60_000);
-  const unnamed = night.fleet.hosts.harms.filter(({ harm }) => !night.named.has(harm) && UNFORESEEABLE[row.fault] !== harm);
+  const unnamed = night.fleet.hosts.harms.filter(
+    ({ harm }) => !night.named.has(harm) && UNFORESEEABLE[row.fault] !== harm,
+  );
   if (unnamed.length === 0) return [];
   const control = await Night.open(row);
   control.strike();

@@ -94,7 +94,10 @@ export const TABLES = {
     faults: singlestoreFaults,
     targets: ["m1", "c1", "l1"],
     narrowed: [
-      [/^(consensus-|redundancy-|slow-snapshot|backup-|restore-|rebalance-|long-|dr-|pipeline-|views-|no-rights)/, "m1"],
+      [
+        /^(consensus-|redundancy-|slow-snapshot|backup-|restore-|rebalance-|long-|dr-|pipeline-|views-|no-rights)/,
+        "m1",
+      ],
       [/^(unrecoverable|orphans|degraded|leaf-|attach|unknown-state|lmv-|empty-disk)/, "l1"],
       [/^master-moved/, "c1"],
     ],

@@ -87,6 +87,7 @@ export function runOf(given: Partial<Run> = {}): Run {
     refused: [],
     hindrances: [],
     turnBack: "muster start bi-prod",
+    overdue: false,
     planAgain: "",
     approvedBy: "",
     present: null,
@@ -145,6 +146,7 @@ export const pausedRun = (): Run =>
       node: "bi-04",
       roles: null,
       goingOn: [],
+      outputOn: "",
       output: ["\u001b[31mcannot stop: disk full\u001b[0m"],
       choices: [
         choiceOf("run the command on bi-04 once more", "muster retry bi-prod.42 bi-04"),

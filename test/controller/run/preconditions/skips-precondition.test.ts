@@ -52,7 +52,11 @@ test("Loaders do not start without a skipped Foundation node, as a plan without 
 });
 
 test("a roll takes no second member down after a skip until that is accepted", async () => {
-  const text = writeCluster("pg", "patroni", Object.fromEntries(["a", "b", "c"].map((member) => [member, { roles: ["member"], member }])));
+  const text = writeCluster(
+    "pg",
+    "patroni",
+    Object.fromEntries(["a", "b", "c"].map((member) => [member, { roles: ["member"], member }])),
+  );
   const fleet = modelFleet(loadBundled("patroni"), text);
   const { phases } = await fleet.start("roll");
   const [node = ""] = phases.find(({ kind }) => kind === "act")?.nodes ?? [];
@@ -69,5 +73,7 @@ test("a node that is skipped after its own phase is not safe to power off", asyn
   await fleet.until(() => fleet.run.issued.has("e2"), "the replica stops");
   await fleet.ask({ do: "pause", who });
   await fleet.ask(skip("q1"));
-  expect((await fleet.settled()).life).toMatchObject({ verdict: expect.stringMatching(/^NOT VERIFIED on q1.* 4\/5 hosts/) });
+  expect((await fleet.settled()).life).toMatchObject({
+    verdict: expect.stringMatching(/^NOT VERIFIED on q1.* 4\/5 hosts/),
+  });
 });

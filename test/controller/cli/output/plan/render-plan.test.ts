@@ -39,7 +39,18 @@ const fullPlan = planOf({
     phaseOf({
       nodes: ["bi-05"],
       already: ["bi-04"],
-      does: [{ node: "bi-05", argv: ["/opt/atscale/bin/atscale_stop"], user: "atscale", each: [] }],
+      does: [
+        {
+          node: "bi-05",
+          argv: ["/opt/atscale/bin/atscale_stop"],
+          runsOn: "",
+          host: "",
+          unread: [],
+          readsAgain: false,
+          user: "atscale",
+          each: [],
+        },
+      ],
     }),
     phaseOf({
       name: "Leader",
@@ -62,7 +73,11 @@ describe("a plan's screen", () => {
     ["mark (set.sh)", ["/bin/sh", "/opt/db/set.sh"]],
     ["mark", ["curl", "http://localhost/set"]],
   ])("names a step %s, not after the utility that it runs", (name, argv) => {
-    const phase = phaseOf({ action: "mark", nodes: ["bi-01"], does: [{ node: "bi-01", argv, user: "", each: [] }] });
+    const phase = phaseOf({
+      action: "mark",
+      nodes: ["bi-01"],
+      does: [{ node: "bi-01", argv, runsOn: "", host: "", unread: [], readsAgain: false, user: "", each: [] }],
+    });
     expect(renderPlan({ ...fullPlan, phases: [phase] }, [], WIDE)).toContain(`coordinator up  ${name}`);
   });
 
@@ -98,7 +113,9 @@ describe("a plan's screen", () => {
 
   it("shows a statement as the vendor writes it, with the databases that it is for", () => {
     const argv = ["/usr/bin/memsqlctl", "query", "--json", "-e", "SNAPSHOT DATABASE `{database}`"];
-    const does = [{ node: "bi-02", argv, user: "memsql", each: ["sales"] }];
+    const does = [
+      { node: "bi-02", argv, runsOn: "", host: "", unread: [], readsAgain: false, user: "memsql", each: ["sales"] },
+    ];
     const text = renderPlan({ ...fullPlan, phases: [phaseOf({ nodes: ["bi-02"], does })] }, [], WIDE);
     expect(text).toMatch(/^1 +bi-02 .* SNAPSHOT DATABASE sales +/m);
   });

@@ -19,7 +19,16 @@ test("a plan shows the nodes that get the same as one row, and the one that diff
     ...{ node, host: node, roles: ["leaf"], evidence: "", ageMs: 900, bindings: [] },
     isNow: node === ODD ? "partial" : "up",
   }));
-  const does = names.map((node) => ({ node, argv: ["/bin/stop", node], user: "db", each: [] }));
+  const does = names.map((node) => ({
+    node,
+    argv: ["/bin/stop", node],
+    runsOn: "",
+    host: "",
+    unread: [],
+    readsAgain: false,
+    user: "db",
+    each: [],
+  }));
   const screen = renderPlan(planOf({ nodes, phases: [phaseOf({ nodes: names, does, mode: "parallel" })] }), [], STYLE);
   expect(lines(screen).length).toBeLessThan(A_PAGE);
   expect(screen).toMatch(/^1 +l-0001 and 998 others +leaf up +/m);
