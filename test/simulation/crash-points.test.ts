@@ -33,7 +33,7 @@ const BESIDES: Readonly<Record<string, readonly string[]>> = {
     "agent: probe.sql",
     "agent: probe.tcp",
   ],
-  ocient: [WATCH, ...CHECKS, "agent: probe.lines", "agent: probe.processes", "agent: probe.tcp"],
+  ocient: [WATCH, ...CHECKS, "agent: probe.http", "agent: probe.lines", "agent: probe.processes", "agent: probe.tcp"],
   singlestore: [WATCH, ...CHECKS, "agent: probe.lines", "agent: probe.processes", "agent: probe.sql"],
 };
 

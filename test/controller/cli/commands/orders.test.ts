@@ -118,7 +118,7 @@ describe("stop of several clusters", () => {
     const held = {
       ...first,
       state: "paused",
-      pause: { ...pause, choices, node: "", output: [], excerpts: [], roles: null, goingOn: [] },
+      pause: { ...pause, choices, node: "", output: [], excerpts: [], roles: null, goingOn: [], outputOn: "" },
     };
     const ran = await stop(await controller(showing(first, held)));
     expect(ran.exit).toBe(5);
