@@ -19,28 +19,44 @@ import { listed } from "./model/truncate-evidence.ts";
 /** Pauses that say nothing against a new plan. */
 const WITHOUT_FAULT: ReadonlySet<string> = new Set(["asked", "resume-gap", "roles-changed", "journal-behind"]);
 
-/** What comes after an abort: the repair that a new plan needs, if any, and the commands in their order. */
+/** What comes after an abort: what a new plan needs first, if anything, and the commands in their order. */
 export function describeNextSteps(run: Run, definition: Definition): string {
+  const repairs = listRepairs(run, definition);
+  const overridden = listOverridden(run, definition);
+  const first = [...repairs, ...(overridden.length > 0 ? [`resolve or again override ${listed(overridden)}`] : [])];
+  const commands = `Continue with: ${listNextCommands(run, definition, repairs.length > 0).join(", then ")}`;
+  return first.length === 0 ? commands : `First ${first.join(", and ")}. ${commands}`;
+}
+
+const isExpected = (run: Run, definition: Definition, rule: string): boolean =>
+  WITHOUT_FAULT.has(rule) || (currentPhase(run)?.phase.plan.part === "stop" && isBrokenByStop(definition, rule));
+
+function listRepairs(run: Run, definition: Definition): string[] {
   const { life } = run;
   const pause = life.is === "paused" ? life : life.is === "aborting" ? life.pause : undefined;
   const skipped = skippedIn(run);
-  const isExpected = (rule: string): boolean =>
-    WITHOUT_FAULT.has(rule) || (currentPhase(run)?.phase.plan.part === "stop" && isBrokenByStop(definition, rule));
-  const hasFault = pause !== undefined && !isExpected(pause.rule) && !skipped.includes(pause.node ?? "");
-  const repairs = [
+  const hasFault =
+    pause !== undefined && !isExpected(run, definition, pause.rule) && !skipped.includes(pause.node ?? "");
+  // A host that was silent at the roll call may have rebooted, and a product may refuse to stop with a node missing.
+  const rollCall = run.phases.find(({ plan }) => plan.action === ROLL_CALL_ACTION && plan.part === "stop");
+  const wasSilent = rollCall?.skips !== undefined || (hasFault && rollCall?.state === "begun");
+  const hasStopped = [...run.achieved.values()].some(({ hook }) => !hook);
+  const mayNeedStart = wasSilent && !hasStopped && "start" in definition.procedures;
+  return [
     ...(hasFault ? ["remove the cause of the pause"] : []),
     ...listFailedStops(run, definition).map((node) => `finish the stop of ${node} by hand if it is half stopped`),
     ...(skipped.length > 0 ? [`repair ${listed(skipped)}`] : []),
+    ...(mayNeedStart ? [`run ${typeStart(run)} if a node is down then`] : []),
   ];
-  // A host that was silent at the roll call may have rebooted, and a product may refuse to stop with a node missing.
-  const [rollCall] = run.phases;
-  const wasSilent =
-    rollCall?.plan.action === ROLL_CALL_ACTION && (rollCall.skips || (hasFault && rollCall.state === "begun"));
-  const hasStopped = [...run.achieved.values()].some(({ hook }) => !hook);
-  if (wasSilent && rollCall.plan.part === "stop" && !hasStopped && "start" in definition.procedures)
-    repairs.push(`run ${typeStart(run)} if a node is down then`);
-  const commands = `Continue with: ${listNextCommands(run, definition, repairs.length > 0).join(", then ")}`;
-  return repairs.length === 0 ? commands : `First ${repairs.join(", and ")}. ${commands}`;
+}
+
+/** The rules that this run got past by a person's word, and that may refuse the next plan. */
+function listOverridden(run: Run, definition: Definition): string[] {
+  const needed = run.overrides.filter(
+    ({ rule, node, wasNeeded }) =>
+      wasNeeded && !isExpected(run, definition, rule) && !skippedIn(run).includes(node ?? ""),
+  );
+  return [...new Set(needed.map(({ rule }) => rule))];
 }
 
 /** A new plan may be able neither to start such a node, nor to read its role. */
@@ -53,12 +69,20 @@ function listFailedStops(run: Run, definition: Definition): string[] {
   );
 }
 
+/** A start that paused because another copy leads or is ahead: a new plan would begin with the recorded one again. */
+const findNewLeader = (run: Run): string | null =>
+  currentPhase(run)?.phase.plan.part === "start" ? (run.seenInstead?.node ?? null) : null;
+
 const typeStart = (run: Run): string =>
-  typedCommand("start", run.plan.cluster, { overrides: [], without: optionsOf(run).without, leader: null });
+  typedCommand("start", run.plan.cluster, {
+    overrides: [],
+    without: optionsOf(run).without,
+    leader: findNewLeader(run),
+  });
 
 function listNextCommands(run: Run, definition: Definition, followsRepair: boolean): string[] {
   const { verb, cluster } = run.plan;
-  const given = { ...optionsOf(run), overrides: [] };
+  const given = { ...optionsOf(run), overrides: [], leader: findNewLeader(run) ?? optionsOf(run).leader };
   if (halfOf(run)) return [repeatHalfCommand(run)];
   const start = typeStart(run);
   // Another restart would stop what has just come back.

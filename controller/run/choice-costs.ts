@@ -59,7 +59,7 @@ function describeSkip(run: Run, node: string, othersFollow: boolean): string {
   if (part === "start") return `${left}. The cluster has to run without it`;
   if (part === "roll") return `${left}. It counts as down${othersFollow ? " while the next nodes are taken down" : ""}`;
   if (isOnDeadHost(run, node)) return left;
-  return `${left}. It may keep running${othersFollow ? " while the run goes on with the other nodes" : ""}`;
+  return `${left}. It may keep running${othersFollow ? " while the run continues with the other nodes" : ""}`;
 }
 
 function listRisksAhead(run: Run, definition: Definition, node: string): Cost[] {
@@ -102,7 +102,7 @@ function deriveCost({ requirements, checks = {} }: Definition, { rule, reason, n
   const [requirement, check] = [requirements[rule], checks[rule]];
   if (check?.interrupts) return { says: "the stop interrupts that work", codes: ["work-interrupted"] };
   if (check) return { says: `${node} is stopped, and may not start again`, codes: ["stays-down"] };
-  if (!requirement) return { says: `the run goes on although ${reason}`, codes: [] };
+  if (!requirement) return { says: `the run continues although ${reason}`, codes: [] };
   const lacks = `the run no longer requires ${requirement.says}`;
   if (requirement.enough === "majority")
     return { says: `${lacks}, so the cluster can lose its quorum`, codes: ["quorum-lost"] };

@@ -224,7 +224,7 @@ function acceptRoles(run: Run): Choice {
     atMs: run.lastAtMs,
   });
   const ahead = accepted.phases
-    .filter((phase) => phase.state !== "done" && phase.plan.kind === "act")
+    .filter((phase) => phase.state !== "done" && phase.plan.kind === "act" && !phase.plan.hook)
     .map((phase) => [...phase.plan.nodes, ...phase.plan.already])
     .filter((nodes) => nodes.length > 0);
   const seen = run.seenInstead;

@@ -599,7 +599,7 @@ risks:
     says: whatever still runs on {node} loses its coordinator
   leader-stopped-in-maintenance-mode:
     accepting: [paused]
-    says: Patroni stops and leaves Postgres running, which goes on taking writes. The run then pauses until you have shut it down by hand
+    says: Patroni stops and leaves Postgres running, which keeps taking writes. The run then pauses until you have shut it down by hand
   replica-behind:
     accepting: [replica-lag]
     says: "{node} stops without the last writes, so the leader's disk may be their only copy"

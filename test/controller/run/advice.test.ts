@@ -29,7 +29,9 @@ describe("the advice of an aborted run", () => {
     await fleet.start("stop", { overrides: ["replica-lag"] });
     await fleet.ask({ do: "abort", who, reason: "" });
     const { life } = await fleet.settled();
-    expect(life).toMatchObject({ verdict: expect.stringMatching(/Continue with: muster stop \S+$/) });
+    expect(life).toMatchObject({
+      verdict: expect.stringMatching(/override replica-lag. Continue with: muster stop \S+$/),
+    });
   });
 
   test("of a roll brings back the node that it left halfway, then names the nodes that are not finished", async () => {

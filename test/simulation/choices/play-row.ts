@@ -98,7 +98,7 @@ const REVERSE = "To reverse it instead: ";
 /** The fault is repaired only if the screen asks for that, or a command hangs until then. */
 async function abort(night: Night, choice: Choice, label: string): Promise<void> {
   await night.choose(choice);
-  if (choice.follows.includes(". First ") || night.fleet.run.open.size > 0) await night.repair();
+  if (/First (remove|repair|finish)/.test(choice.follows) || night.fleet.run.open.size > 0) await night.repair();
   if (choice.follows.includes("if it is half stopped")) await night.finishHalfStop();
   await night.settle();
   await checkCounts(night);
