@@ -97,6 +97,9 @@ const REVERSE = "To reverse it instead: ";
 
 /** The fault is repaired only if the screen asks for that, or a command hangs until then. */
 async function abort(night: Night, choice: Choice, label: string): Promise<void> {
+  const isRepairedByStart = (await listChoices(night)).some(({ does }) =>
+    does.includes("muster start starts a stopped"),
+  );
   await night.choose(choice);
   if (/First (remove|repair|finish)/.test(choice.follows) || night.fleet.run.open.size > 0) await night.repair();
   if (choice.follows.includes("if it is half stopped")) await night.finishHalfStop();
@@ -106,7 +109,8 @@ async function abort(night: Night, choice: Choice, label: string): Promise<void>
   const printed = label === CONTINUE ? (verdict.split(CONTINUE)[1]?.split(". ")[0] ?? "") : turnBack;
   if (!choice.follows.includes(label + printed)) throw new Error(`the pause did not announce this: ${printed}`);
   await night.fleet.pass(READING_MS);
-  const first = /run (muster .*) if a node is down/.exec(verdict)?.slice(1) ?? [];
+  const first =
+    isRepairedByStart || verdict.includes("run muster start db if a node is down") ? ["muster start db"] : [];
   for (const command of [...first, ...printed.split(", then ")]) {
     await night.undoFailover();
     const refusal = await night.begin(command.replace("muster ", ""));
