@@ -13,7 +13,7 @@ export type LimitsFinding = { readonly nodes: readonly string[] } & (
 const MOST_CHANGES = 6;
 const KIB = 1024;
 
-/** "max open files of memsqld and memsqld_safe fell from 1024000 to 1024" */
+/** "max open files of server and its supervisor fell from 1024000 to 1024" */
 export function describeLowered(lowered: readonly LoweredLimit[]): string {
   const groups = Map.groupBy(lowered, ({ resource, before, after }) => `${resource} ${before} ${after}`);
   const changes = [...groups.values()].flatMap((same) => {

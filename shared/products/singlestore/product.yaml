@@ -790,6 +790,8 @@ conditions:
         else: '"it " + (!@isAwaited ? "holds no partition" : @isOtherNode ? @otherNode : @lacks)'
   without-orphans:
     says: no orphan partition
+    state: in a cluster without orphan partitions
+    byHand: { placement.status: no partition whose role is orphan }
     all: [{ that: size(@orphans) == 0, else: '"SHOW CLUSTER STATUS lists orphans"' }]
   idle-master:
     says: consensus_enabled OFF, every leaf online or detached, no database offline

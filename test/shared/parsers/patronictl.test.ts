@@ -292,7 +292,7 @@ describe("patronictl list", () => {
       out("", `\n\u001b]0;pwned\u0007\u001b[31mError: ${"x".repeat(500)}\u001b[0m\nmore`, 1),
     );
     if (result.ok) throw new Error("there is no list");
-    expect(result.reason).toMatch(/exit 1\): Error: x+$/);
+    expect(result.reason).toMatch(/exit 1\): Error: x+ …$/);
     expect(result.reason.length).toBeLessThan(260);
   });
 

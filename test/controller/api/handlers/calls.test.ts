@@ -108,7 +108,7 @@ describe("writing", () => {
     expect(meta(retried, "muster-code")).toBe("wrong-run-state");
     const skipped = await at.calls.Skip({ ...who, node: "bi-04", reason: "no disk" });
     expect(skipped).toMatchObject({ state: "running" });
-    expect(skipped.phases[1]?.steps[0]).toMatchObject({ state: "skipped", says: "skipped by ann: no disk" });
+    expect(skipped.phases[1]?.steps[0]).toMatchObject({ state: "skipped", says: "by ann: no disk" });
     expect((await at.calls.Resume(who)).state).toBe("running");
     expect((await at.calls.Abort({ ...who, reason: "wrong cluster" })).state).toBe("aborting");
   });

@@ -156,7 +156,7 @@ describe("the steps of a run", () => {
       { type: "skipped", who: "ann", node: "bi-05", reason: "disk is gone", token: 3 },
     ]);
     expect(states(phases?.[1])).toEqual(["bi-04 already", "bi-05 skipped"]);
-    expect(steps(phases?.[1])["bi-05"]?.says).toBe("skipped by ann: disk is gone");
+    expect(steps(phases?.[1])["bi-05"]?.says).toBe("by ann: disk is gone");
   });
 
   test("of a node left out stand in the phases that it would be in", () => {

@@ -211,7 +211,7 @@ describe("a node that has become unknown", () => {
     await fleet.start("start", { leader: "e1" });
     await fleet.until(() => scene.begun().at(-1) === "start e1", "the leader starts");
     scene.hosts.fault("e1:store-down");
-    expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "deadline", node: "e1" });
+    expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "stalled", node: "e1" });
     await fleet.ask({ do: "resume", who, accept: [] });
     expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "unseen", node: "e1" });
     expect(choicesOf(fleet.run, fleet.definition).map(({ command }) => command)).toContain(
