@@ -83,4 +83,4 @@ export function explainArguments(commands: readonly Invocation[]): string[] {
 
 /** Each silent node of a large cluster has a reason of its own. */
 const MOST_REASONS = 8;
-const READS_AGAIN = "Arguments that come from the nodes are read anew right before each command, and may differ then.";
+const READS_AGAIN = "Arguments that come from the nodes are read again right before each command, and may differ then.";

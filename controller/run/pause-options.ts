@@ -45,7 +45,9 @@ export function choicesOf(run: Run, definition: Definition, sight: Sight = NOTHI
   const ongoing = listOngoingCosts(run, definition, begunOn(run));
   const choices = ownChoices(run, run.life, input).map((choice) => {
     if (ongoing.length === 0 || choice.asks === "host-dead") return choice;
-    return { ...choice, ...joinCosts(run, [...ongoing, { says: choice.follows, codes: choice.risks ?? [] }]) };
+    const own = { says: choice.follows, codes: choice.risks ?? [] };
+    // The text of an abort ends with a command.
+    return { ...choice, ...joinCosts(run, choice.asks === "abort" ? [...ongoing, own] : [own, ...ongoing]) };
   });
   const { support } = definition;
   const lost = run.life.rule === "hopeless" || run.life.rule === "stalled";
