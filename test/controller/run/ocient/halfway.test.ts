@@ -181,6 +181,8 @@ describe("what goes wrong", () => {
     await scene.fleet.start("start");
     expect((await scene.fleet.settled()).life).toMatchObject({ is: "paused", rule: "deadline", node: "f-1" });
     await scene.fleet.ask({ do: "skip", who: "test", node: "f-1", reason: "its disk" });
+    expect((await scene.fleet.settled()).life).toMatchObject({ is: "paused", rule: "foundation-ready" });
+    await scene.fleet.ask({ do: "resume", who: "test", accept: ["foundation-ready:f-1"] });
     const run = await scene.fleet.settled();
     expect(run.life, scene.fleet.sentence).toMatchObject({ how: "done" });
     clean(scene);
