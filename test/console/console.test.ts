@@ -78,7 +78,7 @@ describe.skipIf(whySkipped !== "")(`the web console${whySkipped}`, { timeout: WI
     expect(text).toMatch(/DETACH LEAF \S+:3307 as memsql on agg-1 for leaf-4/);
     expect(text).toContain("leaf-2: the same as for leaf-1");
     expect(text).toContain("could not be read");
-    expect(text.match(/the master promotes the replicas first/g)).toHaveLength(1);
+    expect(text?.match(/the master promotes the replicas first/g)).toHaveLength(1);
     await inspect();
   });
 
