@@ -25,6 +25,6 @@ describe("a patch night behind PgBouncer and HAProxy", () => {
     const [, former] = /Leader (pg-\d)/.exec(roll) ?? [];
     const [run] = new RegExp(`${cluster}\\.\\d+`).exec(await night.expectExit(0, `roll ${cluster} --yes`)) ?? [];
     expect(await night.expectExit(0, `why ${run}`)).toMatch(new RegExp(`Leader +${former} .*until its turn`));
-    expect(await night.expectExit(0, `plan patch --hosts ${former}`)).not.toContain("switchover");
+    expect(await night.expectExit(0, `plan patch ${cluster} --hosts ${former}`)).not.toContain("switchover");
   });
 });
