@@ -1,4 +1,7 @@
-/** Design Center and the authentication service during a start. */
+/**
+ * Design Center and the authentication service during a start.
+ * @module-tag long
+ */
 import { expect, test } from "vitest";
 import { ONE_ENGINE, starts, stops } from "./atscale-clusters.ts";
 import { scenario } from "./scenario.ts";

@@ -1,4 +1,7 @@
-/** Single rows of the table of bad nights. test/long/choices.test.ts has all of them. */
+/**
+ * Single rows of the table of bad nights. test/long/choices.test.ts has all of them.
+ * @module-tag long
+ */
 import { expect, test } from "vitest";
 import { playRow } from "./play-row.ts";
 import { TABLES } from "./rows.ts";
