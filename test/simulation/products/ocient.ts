@@ -3,7 +3,7 @@
 import { seen } from "../../../agent/probes/probe-answer.ts";
 import { setupOf, worldSchema } from "../../../controller/simulator/products/ocient/config.ts";
 import { beginWorld } from "../../../controller/simulator/products/ocient/world/begin.ts";
-import { faults, hasFault } from "../../../controller/simulator/products/ocient/world/faults.ts";
+import { faults } from "../../../controller/simulator/products/ocient/world/faults.ts";
 import { firstLog } from "../../../controller/simulator/products/ocient/world/log.ts";
 import {
   hostOf,
@@ -143,11 +143,8 @@ export class OcientHosts extends ModelHosts<World, LogEffect> {
   protected override isExcused(harm: string, node: string): boolean {
     const { world } = this;
     const { state, result } = hostOf(world, node).units.rolehostd;
-    // The plan warns that it leaves them running if no SQL node lists them, or may see them.
-    if (harm === "pipeline-still-running")
-      return nodesWith(world, "sql").every(
-        (one) => this.#unlisted.has(one) || hasFault(world, one, "pipelines-hidden"),
-      );
+    // The plan warns that it leaves them running if no SQL node lists them.
+    if (harm === "pipeline-still-running") return nodesWith(world, "sql").every((one) => this.#unlisted.has(one));
     // Nothing shows that a pipeline is stopping, so a new run stops it, once.
     if (harm === "repeated" && this.#unfinished.delete(this.begun.at(-1)?.command ?? "")) return true;
     // systemd forces a quiesce at its limit.
