@@ -3,7 +3,7 @@
  */
 import { existsSync, readFileSync } from "node:fs";
 
-export const SUITES = { 12: "bookworm", 13: "trixie" } as const;
+export const SUITES = { 11: "bullseye", 12: "bookworm", 13: "trixie" } as const;
 export type Release = keyof typeof SUITES;
 
 export interface Variant {
