@@ -45,6 +45,8 @@ export const LIMITS = {
   digestedBytes: 16 * MIB,
   /** The memory map of one process: a million mappings. */
   mappingsBytes: 128 * MIB,
+  /** A server's own file of settings or variables. A vendor's sample with all its comments has some tens of KiB. */
+  serverSettings: { bytes: 512 * KIB, tokens: 50_000 },
   /** Entries of a folder with files of settings. */
   settingsFiles: 256,
   /** How much of the end of a log is searched. An idle log grows by some MiB a month. */

@@ -42,12 +42,12 @@ const LAYERS = [
   "journal",
 ];
 
-/** Programs, and the parsers that are loaded by convention. */
+/** Programs, and the parsers and inspections that are loaded by convention. */
 const ENTRIES = [
   "agent/main.ts",
   "controller/main.ts",
   "controller/cli/main.ts",
-  ...sources.filter((file) => /^shared\/products\/[^/]+\/parsers\/index\.ts$/.test(file)),
+  ...sources.filter((file) => /^shared\/products\/[^/]+\/(parsers\/index|inspections\/.*)\.ts$/.test(file)),
 ];
 
 test("agent and controller import nothing of each other, and shared imports neither", () => {

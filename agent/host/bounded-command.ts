@@ -24,6 +24,8 @@ const DRAIN_MS = 200;
 export interface BoundedCommand {
   readonly argv: readonly [string, ...string[]];
   readonly withinMs: number;
+  /** Text for its standard input. */
+  readonly input?: string;
 }
 
 export type Ending =
@@ -44,7 +46,7 @@ export async function runBounded(
   signal: AbortSignal,
 ): Promise<Ending> {
   if (signal.aborted) return { kind: "stopped" };
-  const child = launch(command.argv);
+  const child = launch(command);
   if (typeof child === "string") return { kind: "not-started", code: child };
   const { pid, nodeChildProcess } = child;
   if (pid === undefined) return { kind: "not-started", code: codeOf(await child) };
@@ -75,13 +77,13 @@ export async function runBounded(
 }
 
 /** The error's code if execa refuses the arguments. Its messages quote the command line, which may hold secrets: only codes are passed on. */
-function launch([file, ...args]: BoundedCommand["argv"]) {
+function launch({ argv: [file, ...args], input }: BoundedCommand) {
   try {
     return execa(file, args, {
       cwd: "/",
       env: cleanEnvironment(),
       extendEnv: false,
-      stdin: "ignore",
+      stdin: input === undefined ? "ignore" : Buffer.from(input),
       // `maxBuffer` would close the pipe, and the command would fail instead of being truncated.
       buffer: false,
       detached: true,

@@ -4,25 +4,24 @@
 
 import type { Definition } from "../../shared/definition/schema.ts";
 import type { Site } from "../../shared/state/found-server.ts";
-import type { Accounts } from "../host/accounts.ts";
 import type { ProbeProcessGroups } from "../host/probe-process-groups.ts";
 import type { HostDefinitions } from "../node-definition.ts";
 import type { NodeRef } from "../node-ref.ts";
 import type { HostOptions, KnownServers } from "../options-here.ts";
+import type { UnitDependencies } from "../systemd/next-start.ts";
 import type { IntrusiveJobs } from "./intrusive/intrusive-jobs.ts";
 import type { Attempts } from "./kinds/errors.ts";
 import type { UnkillableProcesses } from "./leftover-probes.ts";
 import type { ReadListeners } from "./listening-ports.ts";
 import type { ProbeCache } from "./probe-cache.ts";
 
-export interface ProbeDependencies extends HostDefinitions, HostOptions {
+export interface ProbeDependencies extends HostDefinitions, HostOptions, UnitDependencies {
   /** The name of this host in cluster files. */
   readonly host: string;
   /** Set in rehearsals: paths are below `sysroot`, ports at `address`, and everything runs as the agent's own user. */
   readonly rehearsal:
     | { readonly sysroot?: string | undefined; readonly address?: string | undefined; readonly speed?: number }
     | undefined;
-  readonly accounts: Accounts;
   /** Process groups of the commands that probes are running now. */
   readonly processGroups: ProbeProcessGroups;
   readonly unkillable: UnkillableProcesses;

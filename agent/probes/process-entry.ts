@@ -3,6 +3,7 @@
  */
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { join } from "node:path";
+import { tryOr } from "../../shared/errors.ts";
 import { type ProcStat, parseProcStat } from "../../shared/proc-stat.ts";
 
 /** A link of /proc that could not be read: other users' processes hide theirs. */
@@ -131,4 +132,15 @@ function ttyName(device: number): string {
 
 function parseUid(status: string): number {
   return Number(/^Uid:\s+(\d+)/m.exec(status)?.[1] ?? Number.NaN);
+}
+
+/** The process that started first. */
+export function findOldest<Process extends { readonly pid: number }>(
+  proc: string,
+  processes: readonly Process[],
+): Process | undefined {
+  const readStart = (pid: number): number =>
+    Number(tryOr(() => parseProcStat(readFileSync(`${proc}/${pid}/stat`, "utf8"))?.startTicks, null) ?? Infinity);
+  const started = processes.map((one) => ({ one, ticks: processes.length > 1 ? readStart(one.pid) : 0 }));
+  return started.toSorted((a, b) => a.ticks - b.ticks)[0]?.one;
 }

@@ -10,6 +10,7 @@ import { errorsProbe } from "./kinds/errors.ts";
 import { fileProbe } from "./kinds/file.ts";
 import { fileOwnershipProbe } from "./kinds/file-ownership.ts";
 import { httpProbe } from "./kinds/http.ts";
+import { inspectProbe, unitCommandProbe } from "./kinds/inspect.ts";
 import { logSearchProbe } from "./kinds/log-search.ts";
 import { needsProbe } from "./kinds/needs.ts";
 import { whyNoSocket } from "./kinds/postgres-socket.ts";
@@ -32,7 +33,9 @@ interface ProbeContext {
 }
 
 export const RUN_BY_KIND: ByProbeKind<ProbeContext, Promise<ProbeAnswer>> = {
-  run: (probe, { key, expand, dependencies, signal }) => commandProbe(probe, expand, key, dependencies, signal),
+  run: (probe, { key, expand, dependencies, signal }) =>
+    (probe.asUnit === undefined ? commandProbe : unitCommandProbe)(probe, expand, key, dependencies, signal),
+  inspect: (probe, { key, expand, dependencies, signal }) => inspectProbe(probe, expand, key, dependencies, signal),
   needs: (probe, { key, expand, dependencies, signal }) => needsProbe(probe, expand, key, dependencies, signal),
   unit: (probe, { key, expand, dependencies, signal }) => {
     const command = commandOf(probe);

@@ -124,7 +124,7 @@ async function runKind(
   };
   const resting = onBeat ? await whileResting(probe, inputs) : null;
   if (resting !== null) return resting;
-  const connects = "http" in probe || "sql" in probe || "run" in probe;
+  const connects = "http" in probe || "sql" in probe || "run" in probe || "inspect" in probe;
   const impostor = connects && dependencies.servers?.whyImpostor(node, definition, inputs.options, templatesOf(probe));
   if (impostor) return answerUnknown(impostor);
   const admit = () => admitProbe(probe, inputs, plain);

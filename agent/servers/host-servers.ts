@@ -9,18 +9,18 @@ import { z } from "zod";
 import type { Clock } from "../../shared/clock.ts";
 import { type OptionValues, readOptionValues } from "../../shared/definition/options.ts";
 import type { ServerDefinition } from "../../shared/definition/schema/server-schema.ts";
-import type { CommandProbe, Definition } from "../../shared/definition/schema.ts";
-import { escapePlaceholders, resolveTemplate } from "../../shared/definition/template.ts";
+import type { Definition } from "../../shared/definition/schema.ts";
 import { parseJson } from "../../shared/document/parse-json.ts";
 import { tryOr } from "../../shared/errors.ts";
 import { replaceFileSync } from "../../shared/replace-file.ts";
 import { DISCOVERY, type FoundServer, foundServerSchema, type Site } from "../../shared/state/found-server.ts";
 import { describeError } from "../../shared/text.ts";
 import type { NodeRef } from "../node-ref.ts";
-import { commandProbe } from "../probes/kinds/command.ts";
 import type { ProbeDependencies, ServerFinder } from "../probes/probe-dependencies.ts";
+import { withoutSuffix } from "../systemd/next-start.ts";
 import { describeDrift, findImpostor, findOptions, type NodeServers } from "./found-options.ts";
-import { type SearchDependencies, type SearchResult, searchServers, withoutSuffix } from "./search-servers.ts";
+import { readServerSettings } from "./read-server-settings.ts";
+import { type SearchResult, searchServers } from "./search-servers.ts";
 import { type OwnedListener, readTcpListeners } from "./sockets.ts";
 
 /** Between two checks for a change. One costs a millisecond or two. */
@@ -33,10 +33,8 @@ const DISCOVERY_SEARCH_MS = 5_000;
 const USABLE_MS = 2 * 60_000;
 /** By then a server has opened its ports, or its status says why not. */
 const SETTLED_MS = 60_000;
-const SCRIPT_MS = 10_000;
-/** Of remembered entries of each kind, and of a server's settings. */
+/** Of remembered entries of each kind. */
 const MOST = 128;
-const SETTING_CHARACTERS = 2_000;
 
 const memorySchema = z.object({
   /** By product. */
@@ -78,8 +76,6 @@ interface NodeState {
   readonly values: OptionValues;
 }
 
-type Dependencies = ProbeDependencies & SearchDependencies;
-
 export class HostServers implements ServerFinder {
   readonly #file: string | null;
   readonly #clock: Pick<Clock, "now">;
@@ -100,7 +96,12 @@ export class HostServers implements ServerFinder {
   }
 
   /** With a usable result a search goes on in the background, so that it adds nothing to an outage. */
-  async refresh(node: NodeRef, definition: Definition, dependencies: Dependencies, signal: AbortSignal): Promise<void> {
+  async refresh(
+    node: NodeRef,
+    definition: Definition,
+    dependencies: ProbeDependencies,
+    signal: AbortSignal,
+  ): Promise<void> {
     if (!definition.servers) return;
     const state = this.#stateOf(node.product);
     const ageMs = this.#clock.now() - state.checkedMs;
@@ -239,7 +240,7 @@ export class HostServers implements ServerFinder {
   async #search(
     state: ProductState,
     definition: Definition,
-    dependencies: Dependencies,
+    dependencies: ProbeDependencies,
     isDiscovery: boolean,
     signal: AbortSignal,
   ): Promise<void> {
@@ -274,7 +275,7 @@ export class HostServers implements ServerFinder {
         const key = `${one.server}/${one.unit}`;
         const last = state.scripts.get(key);
         const isSame = !isDue && last && (pid === 0 || pid === last.pid) && last.stamp === stampFiles(last);
-        const read = isSame ? last : await runScript(servers[one.server], one, pid, dependencies, signal);
+        const read = isSame ? last : await readServerSettings(servers[one.server], one, pid, dependencies, signal);
         const sinceMs = last?.pid === pid ? last.sinceMs : this.#clock.now();
         const { settings, error } = read;
         state.scripts.set(key, { settings, error, stamp: stampFiles(read), pid, sinceMs });
@@ -310,30 +311,4 @@ export class HostServers implements ServerFinder {
 function stampFiles({ settings }: Pick<FoundServer, "settings">): string {
   const files = Object.entries(settings).filter(([key, value]) => key.startsWith("config") && value.startsWith("/"));
   return files.map(([, file]) => tryOr(() => statSync(file).ctimeMs, 0)).join();
-}
-
-/** As the server's user, who can change its configuration anyway. */
-async function runScript(
-  declared: ServerDefinition | undefined,
-  { server, unit, user, program, home, folder, settings }: FoundServer,
-  pid: number,
-  dependencies: ProbeDependencies,
-  signal: AbortSignal,
-): Promise<Pick<FoundServer, "settings" | "error">> {
-  if (!declared?.run) return { settings, error: "" };
-  const own = Object.fromEntries(Object.entries(settings).filter(([key]) => key in declared.settings));
-  const variables = Object.entries({ ...own, unit, program, home, folder, pid: String(pid) });
-  const probe: CommandProbe = {
-    run: declared.run,
-    user,
-    env: Object.fromEntries(variables.map(([name, value]) => [`SERVER_${name}`, escapePlaceholders(value)])),
-    ...{ login: false, format: "properties", within: SCRIPT_MS, given: {} },
-  };
-  const expand = (template: string): string => resolveTemplate(template, {});
-  const { yields, raw } = await commandProbe(probe, expand, `servers/${server}/${unit}`, dependencies, signal);
-  if (raw?.exit === 0 && raw.stdout.trim() === "") return { settings: own, error: "" };
-  if (yields.result !== "seen") return { settings, error: yields.reason };
-  const printed = Object.entries(yields.value as Record<string, string>).slice(0, MOST);
-  const kept = printed.filter(([, value]) => value !== "" && value.length <= SETTING_CHARACTERS);
-  return { settings: { ...own, ...Object.fromEntries(kept) }, error: "" };
 }

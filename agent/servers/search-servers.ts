@@ -4,19 +4,18 @@
  */
 import { readFileSync, statSync } from "node:fs";
 import { basename, dirname } from "node:path";
-import { SYSTEMCTL } from "../../shared/definition/probe-kind.ts";
 import type { ServerDefinition } from "../../shared/definition/schema/server-schema.ts";
 import { tryOr } from "../../shared/errors.ts";
-import { listPids, parseProcStat } from "../../shared/proc-stat.ts";
+import { listPids } from "../../shared/proc-stat.ts";
 import type { FoundServer, Listener, Stray } from "../../shared/state/found-server.ts";
-import { runBounded } from "../host/bounded-command.ts";
 import { whyUnsafeForRoot } from "../host/unsafe-for-root.ts";
 import type { ProbeDependencies } from "../probes/probe-dependencies.ts";
-import { type DENIED, type ProcessEntry, readProcess, readUnit } from "../probes/process-entry.ts";
+import { type DENIED, findOldest, type ProcessEntry, readProcess, readUnit } from "../probes/process-entry.ts";
 import { isNamed, optionValue } from "../probes/process-summary.ts";
+import { type NextStart, readNextStarts, withoutSuffix } from "../systemd/next-start.ts";
 import { listSockets, readUnixListeners } from "./sockets.ts";
 
-export interface SystemUnit {
+interface SystemUnit {
   /** Without `.service`. The first is its own, the others are aliases. */
   readonly names: readonly string[];
   readonly isLoaded: boolean;
@@ -28,11 +27,8 @@ export interface SystemUnit {
   readonly controlGroup: string;
   /** The program of ExecStart, and its arguments. */
   readonly command: readonly string[];
-}
-
-export interface SearchDependencies extends Pick<ProbeDependencies, "proc" | "accounts" | "processGroups"> {
-  /** Replaced in tests. */
-  readonly showUnits?: (units: readonly string[]) => Promise<SystemUnit[]>;
+  /** The same without its variables expanded. Only this vouches for a program: others than root may own a file of variables. */
+  readonly written: readonly string[];
 }
 
 interface RunningServer extends FoundServer {
@@ -59,7 +55,6 @@ export const BOOTED_BY_SYSTEMD = "/run/systemd/system";
 
 /** Of units that are examined, of strays that are reported, and of programs in one unit. */
 const MOST = 32;
-const SYSTEMCTL_MS = 5_000;
 const SCRIPT_BYTES = 64 * 1024;
 
 interface HostProcess extends ProcessEntry {
@@ -69,10 +64,10 @@ interface HostProcess extends ProcessEntry {
 /** Throws if systemd or proc cannot be read. */
 export async function searchServers(
   { servers, listeners, ...wanted }: Search,
-  dependencies: SearchDependencies,
+  dependencies: Pick<ProbeDependencies, "proc" | "accounts" | "readUnits">,
   signal: AbortSignal,
 ): Promise<SearchResult> {
-  const { proc, showUnits = (names) => askSystemd(names, dependencies, signal) } = dependencies;
+  const { proc } = dependencies;
   const processes = listPids(proc).flatMap((pid): HostProcess[] => {
     const entry = readProcess(proc, pid, () => true);
     return entry === null || entry === "denied" ? [] : [{ ...entry, unit: readUnit(proc, pid) }];
@@ -87,7 +82,8 @@ export async function searchServers(
   }));
   const seen = matches.flatMap(({ byUnit }) => [...byUnit.keys()].filter((unit) => unit.endsWith(".service")));
   const names = [...new Set([...wanted.units, ...seen.slice(0, MOST).map(withoutSuffix)])];
-  const units = await showUnits(names);
+  const valid = names.filter((name) => UNIT_NAME.test(name));
+  const units = (await readNextStarts(valid, dependencies, signal)).map(toSystemUnit);
   const sockets = seen.length > 0 ? readUnixListeners(proc) : new Map<string, string>();
   const running: RunningServer[] = [];
   const strays: Stray[] = [];
@@ -124,20 +120,12 @@ export async function searchServers(
   return { running, strays: strays.slice(0, MOST), units };
 }
 
-export const withoutSuffix = (unit: string): string => unit.replace(/\.service$/, "");
 const pathOf = (link: string | typeof DENIED | null): string => (typeof link === "string" ? link : "");
 
 function isServer(process: ProcessEntry, { named, contains, lacks }: ServerDefinition): boolean {
   if (!isNamed(process, named)) return false;
   const line = process.argv.join(" ");
   return (contains === undefined || line.includes(contains)) && (lacks === undefined || !line.includes(lacks));
-}
-
-function findOldest(proc: string, processes: readonly HostProcess[]): HostProcess | undefined {
-  const readStart = (pid: number): number =>
-    Number(tryOr(() => parseProcStat(readFileSync(`${proc}/${pid}/stat`, "utf8"))?.startTicks, null) ?? Infinity);
-  const started = processes.map((one) => ({ one, ticks: processes.length > 1 ? readStart(one.pid) : 0 }));
-  return started.toSorted((a, b) => a.ticks - b.ticks)[0]?.one;
 }
 
 function whyUnmanaged(
@@ -161,8 +149,8 @@ function isInUnit(proc: string, pid: number, { controlGroup }: SystemUnit): bool
 }
 
 /** It may follow an interpreter or a shell. */
-const findProgram = ({ command }: SystemUnit, { named, startedBy }: ServerDefinition): string | undefined =>
-  command.find((word) => word.startsWith("/") && [...named, ...startedBy].includes(basename(word)));
+const findProgram = ({ written }: SystemUnit, { named, startedBy }: ServerDefinition): string | undefined =>
+  written.find((word) => word.startsWith("/") && [...named, ...startedBy].includes(basename(word)));
 
 /** A site's own start script, if only root can change it and it names the server. */
 function isStartedByScript({ command: [file = ""] }: SystemUnit, { named, startedBy }: ServerDefinition): boolean {
@@ -214,19 +202,22 @@ const listPorts = (listens: readonly Listener[]): number[] =>
 
 /** A server may overwrite its command line with a title. The unit's file still has it. */
 function readSettings(
-  { settings, named, startedBy }: ServerDefinition,
+  { settings, named, startedBy, switches = [] }: ServerDefinition,
   { pid, argv }: ProcessEntry,
   { command }: SystemUnit,
   proc: string,
 ): Record<string, string> {
   const variables = tryOr(() => readFileSync(`${proc}/${pid}/environ`, "utf8"), "").split("\0");
-  const isOperand = (word: string, i: number, words: readonly string[]): boolean =>
-    i > 0 &&
-    /^\/\S*$/.test(word) &&
-    !/^-[^=]*$/.test(words[i - 1] ?? "") &&
-    ![...named, ...startedBy].includes(basename(word));
+  const findOperand = (words: readonly string[]): string | undefined =>
+    words.find(
+      (word, i) =>
+        i > 0 &&
+        /^\/\S*$/.test(word) &&
+        (!/^-[^=]*$/.test(words[i - 1] ?? "") || switches.includes(words[i - 1] ?? "")) &&
+        ![...named, ...startedBy].includes(basename(word)),
+    );
   const read = (source: string): (string | null | undefined)[] => {
-    if (source === "operand") return [argv, command].map((words) => words.find(isOperand));
+    if (source === "operand") return [argv, command].map(findOperand);
     if (source.startsWith("-")) return [argv, command].map((words) => optionValue(words, source));
     return [variables.find((one) => one.startsWith(`${source}=`))?.slice(source.length + 1)];
   };
@@ -237,36 +228,22 @@ function readSettings(
   return Object.fromEntries(values);
 }
 
-const PROPERTIES = "Id,Names,LoadState,Transient,UnitFileState,User,EnvironmentFiles,MainPID,ControlGroup,ExecStart";
+/** systemd refuses a name that can be no unit. */
+const UNIT_NAME = /^[\w:.\\-]+(@[\w:.\\@-]+)?$/;
 
-async function askSystemd(
-  units: readonly string[],
-  { processGroups }: SearchDependencies,
-  signal: AbortSignal,
-): Promise<SystemUnit[]> {
-  // systemctl refuses the whole request for one name that is no unit.
-  const names = units.filter((unit) => /^[\w:.\\-]+(@[\w:.\\@-]+)?$/.test(unit)).map((unit) => `${unit}.service`);
-  if (names.length === 0) return [];
-  const argv = [SYSTEMCTL, "show", `--property=${PROPERTIES}`, "--", ...names] as const;
-  const ending = await runBounded({ argv: [...argv], withinMs: SYSTEMCTL_MS }, processGroups, signal);
-  if (ending.kind === "exited" && ending.raw.exit === 0) return parseUnits(ending.raw.stdout);
-  throw new Error(`systemctl show failed: ${"raw" in ending ? ending.raw.stderr.trim() : ending.kind}`);
-}
+const toSystemUnit = ({ unit, command }: NextStart): SystemUnit => ({
+  names: [...new Set([unit.Id, ...unit.Names])].map(withoutSuffix),
+  isLoaded: unit.LoadState === "loaded",
+  isTransient: unit.Transient,
+  enabled: unit.UnitFileState.startsWith("enabled"),
+  user: unit.User,
+  environmentFile: unit.EnvironmentFiles[0]?.[0] ?? "",
+  mainPid: unit.MainPID,
+  controlGroup: unit.ControlGroup,
+  written: unit.ExecStart.slice(0, 1).flatMap(([, argv]) => splitScripts([command[0] ?? "", ...argv.slice(1)])),
+  command: splitScripts(command),
+});
 
-export function parseUnits(shown: string): SystemUnit[] {
-  return shown.split("\n\n").map((block) => {
-    const value = (key: string): string => new RegExp(`^${key}=(.*)$`, "m").exec(block)?.[1] ?? "";
-    const [, path = "", words = ""] = /^\{ path=(\S+) ; argv\[\]=(.*?) ; ignore_errors=/.exec(value("ExecStart")) ?? [];
-    return {
-      names: [...new Set([value("Id"), ...value("Names").split(" ")])].map(withoutSuffix),
-      isLoaded: value("LoadState") === "loaded",
-      isTransient: value("Transient") === "yes",
-      enabled: value("UnitFileState").startsWith("enabled"),
-      user: value("User"),
-      environmentFile: value("EnvironmentFiles").replace(/ \(ignore_errors=.*/, ""),
-      mainPid: Number(value("MainPID")),
-      controlGroup: value("ControlGroup"),
-      command: [path, ...words.split(" ").slice(1)],
-    };
-  });
-}
+/** The words of a shell's script count as words of the command. */
+const splitScripts = (words: readonly string[]): string[] =>
+  words.flatMap((word, i) => (/^-[a-z]*c$/.test(words[i - 1] ?? "") ? word.split(/\s+/) : word));

@@ -5,6 +5,7 @@ import { type Message, type MessageBus, type MessageLike, Variant } from "@jelly
 import { describeError } from "../../shared/text.ts";
 import { BusAway, Connection, DAEMON, DBusError, MANAGER, SYSTEMD } from "./connection.ts";
 import type { StartReply, TransientUnit, UnitManager, UnitState } from "./manager.ts";
+import { parseVersion } from "./next-start.ts";
 
 const PROPERTIES = "org.freedesktop.DBus.Properties";
 const UNIT_EXISTS = `${SYSTEMD}.UnitExists`;
@@ -48,12 +49,12 @@ async function subscribe(call: (message: MessageLike) => Promise<Message>): Prom
   await call({ ...MANAGER, member: "Subscribe" });
 }
 
-/** From texts such as "239 (239-78.el8)" and "v243.8-1.fc31". Not cached: systemd is upgraded while it runs. */
+/** Not cached: systemd is upgraded while it runs. */
 async function readVersion(bus: Connection): Promise<number> {
   try {
     const get = { interface: PROPERTIES, member: "Get", signature: "ss", body: [MANAGER.interface, "Version"] };
     const [{ value }] = (await bus.call({ ...MANAGER, ...get })).body as [Variant];
-    return Number(/\d{3,}/.exec(String(value))?.[0] ?? Number.POSITIVE_INFINITY);
+    return parseVersion(String(value));
   } catch (cause) {
     throw cause instanceof BusAway ? cause : new BusAway(`systemd does not report its version: ${cause}`, { cause });
   }

@@ -59,12 +59,17 @@ const READ_BY_KIND: ByProbeKind<RawOutput, ReadRaw> = {
   owned: jsonValue,
   sql: jsonValue,
   needs: jsonValue,
+  inspect: ({ inspect: { capturedAs } }, raw) =>
+    capturedAs === undefined || raw.stdout.startsWith("{") ? jsonObject(raw.stdout) : parseOutput(capturedAs, raw),
 };
 
 function commandOutput(probe: ProbeOf<"run" | "unit">, raw: RawOutput): ReadRaw {
-  const command = commandOf(probe);
-  const reader = own(parsers, command.format);
-  if (!reader) return { ok: false, reason: `no parser for ${command.format}` };
+  return parseOutput(commandOf(probe).format, raw);
+}
+
+function parseOutput(format: string, raw: RawOutput): ReadRaw {
+  const reader = own(parsers, format);
+  if (!reader) return { ok: false, reason: `no parser for ${format}` };
   // Like an agent: a value that its parser doubts is unknown.
   const yields = yieldOf(reader(raw));
   return yields.result === "seen" ? { ok: true, value: yields.value } : { ok: false, reason: yields.reason };

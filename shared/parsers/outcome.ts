@@ -29,6 +29,17 @@ export function readOutcome({ exit, stdout, stderr }: RawOutput): ParseResult<Ou
   return { ok: true, value: { ok: exit === 0, exit, says, lines: [...output, ...errors] } };
 }
 
+/** For checks in TypeScript: it passes if there are no faults. */
+export function toOutcome(faults: readonly string[]): Outcome {
+  const lines = listLastLines(faults.slice(0, KEPT_LINES).join("\n"));
+  return {
+    ok: faults.length === 0,
+    exit: Math.min(faults.length, 1),
+    says: lines.slice(0, SAID_LINES).join("; "),
+    lines,
+  };
+}
+
 const listLastLines = (text: string): string[] =>
   withoutSecrets(sanitizeLines(text).join("\n"))
     .split("\n")

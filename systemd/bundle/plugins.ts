@@ -1,6 +1,6 @@
 /**
  * Keeps true in a bundle what its modules say about places: a module that reads a file beside it finds that file where it is in a clone, and
- * the parsers of products, which a clone finds by their place, become a list.
+ * the parsers and inspections of products, which a clone finds by their place, become lists.
  */
 import { globSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
@@ -15,7 +15,10 @@ const TREE = "musterTree";
 export function placed(): Plugin {
   return {
     name: "placed",
-    load: (id) => (id === join(ROOT, "shared/parsers/bundled-readers.ts") ? bundledReaders() : null),
+    load: (id) => {
+      if (id === join(ROOT, "shared/inspection/bundled-inspections.ts")) return listInspections();
+      return id === join(ROOT, "shared/parsers/bundled-readers.ts") ? bundledReaders() : null;
+    },
     transform: (code, id) => {
       // The id of the bundler's own module is no absolute path: the working directory must not get into it.
       const path = JSON.stringify(relative(ROOT, resolve(ROOT, id)));
@@ -32,6 +35,16 @@ export function placed(): Plugin {
       return `const ${TREE} = new URL("${up}", import.meta.url).href;\n${code}`;
     },
   };
+}
+
+function listInspections(): string {
+  const entries = globSync("shared/products/*/inspections/*.ts", { cwd: ROOT })
+    .sort()
+    .map((file) => {
+      const name = file.replace(/^shared\/products\/(.*)inspections\/(.*)\.ts$/, "$1$2");
+      return `${JSON.stringify(name)}: () => import(${JSON.stringify(join(ROOT, file))})`;
+    });
+  return `export const inspections = { ${entries.join(", ")} };\n`;
 }
 
 function bundledReaders(): string {

@@ -131,7 +131,7 @@ function interpret(ending: Ending, probe: CommandProbe, file: string, user: stri
 }
 
 /** A parser that throws is a bug in Muster; the probe is still unknown. */
-function readWith(format: string, raw: RawOutput): Yield {
+export function readWith(format: string, raw: RawOutput): Yield {
   const reader = parsers[format];
   if (!reader) return unknown(`this agent has no parser for the format ${format}`);
   try {

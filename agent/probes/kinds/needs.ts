@@ -1,9 +1,11 @@
 /** Whether a host has what a start needs: the unit and its programs, files that the server's user can read, and room to write. */
-import { SYSTEMCTL } from "../../../shared/definition/probe-kind.ts";
+import { existsSync } from "node:fs";
 import type { ProbeOf } from "../../../shared/definition/schema/probe-schema.ts";
-import { CANNOT_TELL, type Outcome, readOutcome } from "../../../shared/parsers/outcome.ts";
-import { yieldOf } from "../../../shared/parsers/parser.ts";
-import type { ProbeAnswer } from "../probe-answer.ts";
+import { CANNOT_TELL, type Outcome, toOutcome } from "../../../shared/parsers/outcome.ts";
+import type { Yield } from "../../../shared/state/observation.ts";
+import { describeError } from "../../../shared/text.ts";
+import { readNextStart, withoutSuffix } from "../../systemd/next-start.ts";
+import { type ProbeAnswer, seen, unknown } from "../probe-answer.ts";
 import type { ProbeDependencies } from "../probe-dependencies.ts";
 import { commandProbe } from "./command.ts";
 
@@ -20,23 +22,6 @@ fault() { faults="$faults$*
 "; }
 doubt() { doubts="$doubts$*
 "; }
-unit() {
-  shown=$(${SYSTEMCTL} show -p LoadState,LoadError,UnitFileState,FragmentPath,RootDirectory,RootImage,ExecStartPre,ExecStart -- "$1" 2>&1) ||
-    { doubt "systemctl show: $shown"; return; }
-  value() { printf '%s\n' "$shown" | sed -n "s/^$1=//p"; }
-  case "$(value LoadState) $(value UnitFileState)" in
-    *masked*) fault "the unit $1 is masked"; return ;;
-    not-found*) fault "there is no unit $1"; return ;;
-    loaded*) ;;
-    *) fault "the unit $1 cannot be loaded: $(value LoadError)"; return ;;
-  esac
-  file=$(value FragmentPath)
-  [ -z "$file" ] || [ -e "$file" ] || fault "the file of the unit $1 is gone: $file"
-  [ -z "$(value RootDirectory)$(value RootImage)" ] || return
-  while read -r program; do [ -z "$program" ] || runs "$program"; done <<END
-$(printf '%s\n' "$shown" | sed -n 's/^ExecStart[a-zA-Z]*={ path=\(\/[^;]*\) ; .* ; ignore_errors=no ; .*/\1/p' | sort -u)
-END
-}
 runs() { [ -f "$1" ] && [ -x "$1" ] || fault "program missing or not executable: $1"; }
 reads() { [ -r "$1" ] || { fault "missing, or not readable by $(id -un): $1"; false; }; }
 writes() {
@@ -72,7 +57,7 @@ export async function needsProbe(
   dependencies: ProbeDependencies,
   signal: AbortSignal,
 ): Promise<ProbeAnswer> {
-  const examine = async (pairs: readonly string[], user?: string) => {
+  const examine: Examine = async (pairs, user) => {
     if (pairs.length === 0) return [];
     const run = ["/bin/sh", "-c", SCRIPT, "needs", ...pairs];
     const probe = { run, user, within, login: false, format: "outcome", given: {} };
@@ -84,16 +69,41 @@ export async function needsProbe(
       .filter((path) => path !== "")
       .flatMap((path) => [need, path.startsWith("/") ? path : `${folder}/${path}`]),
   );
-  const ofUnit = needs.unit === undefined ? [] : ["unit", expand(needs.unit)];
+  const ofUnit = async (): Promise<Yield[]> =>
+    needs.unit === undefined ? [] : examineUnit(expand(needs.unit), examine, dependencies, signal);
   // The hosts of a rehearsal have neither units nor disks of their own.
   const results = dependencies.rehearsal
     ? []
-    : (await Promise.all([examine(ofUnit), examine(ofPaths, needs.user && expand(needs.user))])).flat();
+    : (await Promise.all([ofUnit(), examine(ofPaths, needs.user && expand(needs.user))])).flat();
   const faults = results.flatMap((one) =>
     one.result === "seen" && !(one.value as Outcome).ok ? [one.value as Outcome] : [],
   );
   const doubt = results.find(({ result }) => result !== "seen");
   if (faults.length === 0 && doubt) return { yields: doubt };
-  const stdout = faults.flatMap(({ lines }) => lines).join("\n");
-  return { yields: yieldOf(readOutcome({ exit: faults.length > 0 ? 1 : 0, stdout, stderr: "" })) };
+  return { yields: seen(toOutcome(faults.flatMap(({ lines }) => lines))) };
+}
+
+type Examine = (pairs: readonly string[], user?: string) => Promise<Yield[]>;
+
+async function examineUnit(
+  name: string,
+  examine: Examine,
+  dependencies: ProbeDependencies,
+  signal: AbortSignal,
+): Promise<Yield[]> {
+  const start = await readNextStart(name, dependencies, signal).catch(describeError);
+  if (typeof start === "string") return [unknown(start)];
+  const { unit, faults, doubts } = start;
+  if (faults.length > 0) return [seen(toOutcome(faults))];
+  if (unit.FragmentPath !== "" && !existsSync(unit.FragmentPath))
+    return [seen(toOutcome([`the file of the unit ${name} is gone: ${unit.FragmentPath}`]))];
+  if (unit.RootDirectory + unit.RootImage !== "") return doubts.map((doubt) => unknown(doubt));
+  const programs = [...unit.ExecStartPre, ...unit.ExecStart].flatMap(([program, , mayFail]) =>
+    mayFail || !program.startsWith("/") ? [] : [program],
+  );
+  const results = await examine([...new Set(programs)].flatMap((program) => ["runs", program]));
+  if (!unit.NeedDaemonReload) return results;
+  // systemd reads the new files at a reboot, and those of a disabled unit as soon as it has stopped.
+  const stale = `systemd reports that the unit ${withoutSuffix(unit.Id)} has changed on disk, and the checks read the loaded version`;
+  return [...results, unknown(`${stale}: run systemctl daemon-reload`)];
 }

@@ -97,7 +97,7 @@ interface CallContext {
 
 /** The call of a function of on-host.sh. */
 const CALL_BY_KIND: ByProbeKind<CallContext, string> = {
-  run: runCall,
+  run: (probe, context) => (probe.asUnit === undefined ? runCall : needsAgent)(probe, context),
   unit: runCall,
   tcp: ({ tcp }, { name, expand }) => {
     const targets = tcp.map(expand);
@@ -130,6 +130,7 @@ const CALL_BY_KIND: ByProbeKind<CallContext, string> = {
   errors: needsAgent,
   sql: needsAgent,
   needs: needsAgent,
+  inspect: needsAgent,
 };
 
 function runCall(probe: ProbeOf<"run" | "unit">, { name, within, expand }: CallContext): string {

@@ -39,6 +39,7 @@ export function askProbe(
   if (probe.byHand)
     return [...caution, ...typedCommand(input, node, { argv: probe.byHand.run, user: probe.byHand.user })];
   if ("run" in probe) return [...caution, ...typedCommand(input, node, { ...probe, argv: probe.run })];
+  if ("inspect" in probe) return [say(`Only the agent can run the probe ${name}: muster doctor shows what it finds.`)];
   if ("needs" in probe) return askNeeds(input, node, probe);
   return [run(shellLine(probe, (template) => filled(input, node, template)))];
 }
@@ -136,7 +137,7 @@ function buildMysql({ address, port, user }: SqlQuestion, tls: TlsSettings | nul
 
 /** For probes without a command of the product: a standard program that shows the same. */
 function shellLine(
-  probe: ProbeOf<Exclude<ProbeKind, "run" | "sql" | "needs">>,
+  probe: ProbeOf<Exclude<ProbeKind, "run" | "sql" | "needs" | "inspect">>,
   fill: (template: string) => string,
 ): string {
   const word = (template: string) => quoted(fill(template));

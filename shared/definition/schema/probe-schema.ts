@@ -51,6 +51,8 @@ const commandProbe = z.strictObject({
   user: template.optional(),
   login: z.boolean().default(false),
   ...environmentKeys,
+  /** A systemd unit: the command runs with the user, folder and environment of its next start, and gets its command as further arguments. */
+  asUnit: template.optional(),
   /**
    * For a command that opens a stopped node's data, such as a crash recovery: what it does, for the operator. It runs only for a start, in a
    * unit of its own, and never beside another command of the node.
@@ -237,6 +239,23 @@ const needsProbe = z.strictObject({
   }),
   within: durationSchema.prefault("10s"),
 });
+/** Code of a bundled product, which reads the host with the rights of the server's user. */
+const inspectProbe = z.strictObject({
+  ...whichNodes,
+  inspect: z.strictObject({
+    /** PRODUCT/NAME. */
+    name: z.string(),
+    /** The systemd unit whose next start gives the user, folder, environment and command. */
+    unit: template.optional(),
+    /** Without a unit, or where the unit runs as root. With neither, it has the agent's rights. */
+    user: template.optional(),
+    /** Its inputs. */
+    with: z.record(z.string().regex(/^[a-z][A-Za-z0-9]*$/), template).default({}),
+    /** The parser for a capture of an earlier release, in which this probe was a command. */
+    capturedAs: name.optional(),
+  }),
+  within: durationSchema.prefault("20s"),
+});
 /** Statements that run one after the other on one connection. */
 const sqlProbe = z.strictObject({
   ...whichNodes,
@@ -290,6 +309,7 @@ export const probeSchemas = {
   owned: ownedProbe,
   sql: sqlProbe,
   needs: needsProbe,
+  inspect: inspectProbe,
 };
 export const probeSchema = z.union(Object.values(probeSchemas));
 

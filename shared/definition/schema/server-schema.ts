@@ -5,6 +5,11 @@ import { NAMES_A_SECRET } from "./probe-schema.ts";
 
 const programs = z.array(z.string().regex(/^[\w.+-]+$/, "write the name of a program, without its folder"));
 
+const settings = z.record(
+  valueName.refine((key) => !NAMES_A_SECRET.test(key), "settings are published: do not read a secret"),
+  z.array(z.string().min(1)).min(1),
+);
+
 export const serverSchema = z.strictObject({
   /** For people. Left out: the product's title. */
   title: z.string().optional(),
@@ -22,12 +27,13 @@ export const serverSchema = z.strictObject({
   contains: z.string().min(1).optional(),
   lacks: z.string().min(1).optional(),
   /** Where each is read from, the first that is set: a flag, a variable, or `operand` for the first absolute path that follows no flag. */
-  settings: z
-    .record(
-      valueName.refine((key) => !NAMES_A_SECRET.test(key), "settings are published: do not read a secret"),
-      z.array(z.string().min(1)).min(1),
-    )
-    .default({}),
+  settings: settings.default({}),
+  /** Flags that take no value, so that an operand may follow them. */
+  switches: z.array(z.string().min(1)).optional(),
+  /** More settings, from the file that the setting `config` names: for each, the first of its keys that is set, such as `storage.dbPath`. */
+  file: z.strictObject({ syntax: z.enum(["yaml", "ini", "json"]), keys: settings }).optional(),
+  /** An inspection that returns more settings. Its inputs are the others, and `unit`, `program`, `home`, `folder` and `pid`. */
+  inspect: z.string().optional(),
   /** Prints more settings as KEY=VALUE. Runs as the server's user, with the others in `SERVER_name`. Not a template. */
   run: z.array(z.string().min(1)).min(1).optional(),
 });

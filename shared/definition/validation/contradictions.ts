@@ -14,6 +14,7 @@ export function contradictions({ file, lineOf, value }: ReadDocument<DefinitionF
     ...found(value),
     ...findFilledByNodes(value),
     ...findIncompleteIntrusive(value),
+    ...findBadAsUnit(value),
     ...findBadChecks(value),
     ...findBadCoordinators(value),
     ...findMisplacedFirst(value),
@@ -76,6 +77,16 @@ function* findIncompleteIntrusive({ probes }: DefinitionFile): Generator<Found> 
     const message = `the probe ${name} must say what it does, when that is safe, and which data it reads`;
     yield { path: ["probes", name], message, fix: "write `intrusive`, `askIf` and `keptUntilChanged` together" };
   }
+}
+
+function* findBadAsUnit({ probes }: DefinitionFile): Generator<Found> {
+  for (const [name, probe] of Object.entries(probes))
+    if ("run" in probe && probe.asUnit !== undefined && (probe.login || probe.secrets || probe.intrusive))
+      yield {
+        path: ["probes", name, "asUnit"],
+        message: `the probe ${name} runs as its unit would, so it cannot have \`login\`, \`secrets\` or \`intrusive\``,
+        fix: "remove that key, or `asUnit`",
+      };
 }
 
 function* findBadCoordinators({ roles, actions, probes, procedures }: DefinitionFile): Generator<Found> {

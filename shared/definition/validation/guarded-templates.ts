@@ -36,6 +36,8 @@ const TLS_SETTING = "names a key, or decides which server is trusted";
 
 function ofProbe(path: readonly string[], probe: ProbeDefinition): GuardedTemplate[] {
   if ("run" in probe) return ofCommand(path, probe);
+  if ("inspect" in probe && probe.inspect.user === undefined)
+    return guard([...path, "inspect", "with"], probe.inspect.with, "may be used with the agent's rights", false);
   if ("sql" in probe) return guard([...path, "sql", "tls"], probe.sql.tls, TLS_SETTING, true);
   if (!("http" in probe)) return [];
   const { url, authority, certificate, key, serverName, passwordFile, tokenFile } = httpRequestOf(probe);

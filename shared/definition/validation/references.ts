@@ -4,6 +4,7 @@
 import type { ReadDocument } from "../../document/read.ts";
 import type { Problem } from "../../errors.ts";
 import { LIMITS } from "../../limits.ts";
+import { inspections } from "../../inspection/bundled-inspections.ts";
 import { parserNames } from "../../parsers/registry.ts";
 import { optionOf } from "../duration.ts";
 import { phaseKind } from "../procedures.ts";
@@ -87,7 +88,12 @@ function ofProbes(d: DefinitionFile, need: Need): void {
     for (const [key, given] of Object.entries(probe.given))
       need(["probes", name, "given", key], "probe", given.probe, d.probes);
     if ("format" in probe) need(["probes", name, "format"], "format", probe.format, formats);
+    if (!("inspect" in probe)) continue;
+    need(["probes", name, "inspect", "name"], "inspection", probe.inspect.name, inspections);
+    need(["probes", name, "inspect", "capturedAs"], "format", probe.inspect.capturedAs, formats);
   }
+  for (const [name, { inspect }] of Object.entries(d.servers ?? {}))
+    need(["servers", name, "inspect"], "inspection", inspect, inspections);
 }
 
 function ofConditions(d: DefinitionFile, need: Need): void {

@@ -10,19 +10,18 @@ import { optionsHere } from "../../../agent/options-here.ts";
 import { UnkillableProcesses } from "../../../agent/probes/leftover-probes.ts";
 import type { ProbeDependencies } from "../../../agent/probes/probe-dependencies.ts";
 import { HostServers } from "../../../agent/servers/host-servers.ts";
-import { parseUnits } from "../../../agent/servers/search-servers.ts";
 import { chooseAddress, parseAddress } from "../../../agent/servers/sockets.ts";
+import type { UnitProperties } from "../../../agent/systemd/read-units.ts";
 import { loadDefinition, readDefinition } from "../../../shared/definition/load-definition.ts";
 import { resolveTemplate } from "../../../shared/definition/template.ts";
 import { DISCOVERY } from "../../../shared/state/found-server.ts";
+import { describeUnit } from "../../support/inspected-host.ts";
 
-const etcd = loadDefinition("shared/products/etcd/product.yaml");
-/** Without its script, which would need a real user. */
-const definition = { ...etcd, servers: { etcd: { ...etcd.servers?.etcd, run: undefined } } } as typeof etcd;
+const definition = loadDefinition("shared/products/etcd/product.yaml");
 
 let root = "";
 let nowMs = 0;
-let units: Record<string, string> = {};
+let units: Record<string, UnitProperties> = {};
 let listeners: string[] = [];
 let pins: Record<string, unknown> = {};
 let servers: HostServers;
@@ -41,9 +40,12 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true }));
 
-function addUnit(name: string, start = "/opt/etcd/etcd", more = "") {
-  const command = `ExecStart={ path=${start} ; argv[]=${start} ; ignore_errors=no }`;
-  units[name] = `${more}Id=${name}.service\nLoadState=loaded\nControlGroup=/system.slice/${name}.service\n${command}`;
+function addUnit(name: string, start = "/opt/etcd/etcd", more: Partial<UnitProperties> = {}) {
+  units[name] = describeUnit([start], {
+    Id: `${name}.service`,
+    ControlGroup: `/system.slice/${name}.service`,
+    ...more,
+  });
 }
 
 /** It listens on 10.0.0.5. */
@@ -75,8 +77,8 @@ async function look(options: NodeRef["options"] = {}, cluster = "keys") {
   const dependencies = {
     ...{ proc: join(root, "proc"), accounts: systemAccounts(), unkillable: new UnkillableProcesses() },
     processGroups: new ProbeProcessGroups(),
-    showUnits: async (names: readonly string[]) =>
-      parseUnits(names.map((name) => units[name] ?? `Id=${name}.service\nLoadState=not-found`).join("\n\n")),
+    readUnits: async (names: readonly string[]) =>
+      names.map((name) => units[name] ?? describeUnit([], { Id: `${name}.service`, LoadState: "not-found" })),
   } as unknown as ProbeDependencies;
   nowMs += 200_000;
   await servers.refresh(node, definition, dependencies, new AbortController().signal);
@@ -172,7 +174,7 @@ test.each([
     "no-unit",
     () => addUnit("dcs"),
   ],
-  ["a transient unit", "/system.slice/dcs.service", "no-unit", () => addUnit("dcs", undefined, "Transient=yes\n")],
+  ["a transient unit", "/system.slice/dcs.service", "no-unit", () => addUnit("dcs", undefined, { Transient: true })],
   ["cron", "/system.slice/cron.service", "foreign-unit", () => addUnit("cron", "/usr/sbin/cron")],
 ])("a process in %s chooses nothing, and is named", async (_, group, why, prepare) => {
   prepare();

@@ -1,0 +1,68 @@
+/**
+ * An inspection is code of a bundled product that reads a host: `shared/products/PRODUCT/inspections/NAME.ts` exports `inspect`.
+ * It runs in the agent, and reaches files and programs only through `InspectedHost`, with the rights of the server's user.
+ * Earlier definitions call it by its name, so its inputs and its result may grow but never change.
+ */
+import type { RawOutput } from "../state/observation.ts";
+
+export type Variables = Readonly<Record<string, string>>;
+
+/** The result is published, so it must hold no secret. An error makes the probe unknown, with its message as the reason. */
+export type Inspection = (host: InspectedHost, inputs: Variables) => Promise<object>;
+
+export interface InspectedHost {
+  readonly user: string;
+  /** The unit's working directory, where relative paths begin. */
+  readonly folder: string;
+  /** What systemd would give the unit's next start. It may hold secrets. */
+  readonly environment: Variables;
+  /** Aborts at the probe's deadline. */
+  readonly signal: AbortSignal;
+  /** How the unit's next start would run one of these programs, named without a folder. Throws if that cannot be told. */
+  findCommand(programs: readonly string[]): ServerCommand;
+  /** Rejects if the program cannot be run, is killed, or prints more than `LIMITS.outputBytes`. */
+  run(argv: readonly string[], options?: RunOptions): Promise<RawOutput>;
+  /** Null if there is no such file. Rejects with `Unreadable` if the user may not read it. */
+  readFile(path: string): Promise<string | null>;
+  /** The same for a part of a binary file, of at most half of `LIMITS.outputBytes`. */
+  readBytes(path: string, offset: number, length: number): Promise<Buffer | null>;
+  /** Follows links. Null if there is nothing at that path. */
+  stat(path: string): Promise<FileEntry | null>;
+  /** Sorted by name. Null if there is no such folder. */
+  listFolder(path: string): Promise<FileEntry[] | null>;
+  /** An empty folder of the user, which is removed after the inspection. */
+  makeTemporaryFolder(): Promise<string>;
+}
+
+/** A `ServerCommand` fits here. */
+export interface RunOptions {
+  /** Replaces the host's `environment`. It appears on no command line. */
+  readonly environment?: Variables;
+  readonly folder?: string;
+  /** Text for its standard input. */
+  readonly input?: string;
+}
+
+export interface ServerCommand {
+  /** Python with its flags, where the command names it before the program. */
+  readonly interpreter: readonly string[];
+  readonly program: string;
+  readonly args: readonly string[];
+  readonly environment: Variables;
+  readonly folder: string;
+  /** `process`: a script hides the command, so it was read from the running server, and may have flags that were meant for one start. */
+  readonly origin: "unit" | "process";
+}
+
+export interface FileEntry {
+  readonly name: string;
+  readonly type: "file" | "folder" | "other";
+  readonly size: number;
+  /** The permission bits. */
+  readonly mode: number;
+  readonly owner: string;
+  readonly modifiedMs: number;
+}
+
+/** The server could not read it either, so a check may report this as a fault. */
+export class Unreadable extends Error {}
