@@ -121,7 +121,7 @@ async function readEnvironment(unit: UnitProperties, account: Account | null): P
   const read = await readEnvironmentFiles(unit, version);
   const all = {
     ...toVariables([...unit.manager.Environment, ...directories]),
-    ...(unit.User !== "" && account && { USER: account.name, LOGNAME: account.name, HOME: account.home }),
+    ...(unit.User !== "" && account && describeAccount(account)),
     ...toVariables(ofManager.filter((entry) => unit.PassEnvironment.some((name) => entry.startsWith(`${name}=`)))),
     ...toVariables(unit.Environment),
     ...read.environment,
@@ -131,6 +131,13 @@ async function readEnvironment(unit: UnitProperties, account: Account | null): P
   );
   return { ...read, environment: Object.fromEntries(kept) };
 }
+
+/** systemd treats the user nobody, and one whose home is the root folder, as having no home. */
+const describeAccount = ({ name, home }: Account): Variables => ({
+  USER: name,
+  LOGNAME: name,
+  ...(name !== "nobody" && home !== "/" && { HOME: home }),
+});
 
 /** As the agent, since systemd reads them as root too. */
 async function readEnvironmentFiles(unit: UnitProperties, version: number): Promise<ReadEnvironment> {

@@ -38,9 +38,10 @@ export function parseEnvironmentFile(text: string, version: number): Variables {
   const variables = new Map<string, string>();
   while (at < text.length) {
     if (take(/[ \t\r\n]+/y) ?? take(comment)) continue;
-    const name = take(/.[^=\r\n]*/sy)?.[0].trimEnd() ?? "";
+    const key = take(/.[^=\r\n]*/sy)?.[0] ?? "";
     const value = take(/=[ \t]*/y) && takeValue();
-    if (value !== null && VARIABLE_NAME.test(name)) variables.set(name, value);
+    const name = /^([A-Za-z_]\w*)[ \t]*$/.exec(key)?.[1];
+    if (value !== null && name) variables.set(name, value);
   }
   return Object.fromEntries(variables);
 }

@@ -3,6 +3,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { expandCommandLine, parseEnvironmentFile } from "../../../agent/systemd/variables.ts";
 import { checkFile } from "../../../controller/cli/offline/check-file.ts";
 import { GivenFiles } from "../../../controller/cli/offline/given-files.ts";
 import { checkJournalFormat } from "../../../controller/journal/journal-format.ts";
@@ -15,7 +16,8 @@ import { agentConfigSchema } from "../../../shared/config/agent.ts";
 import { logMistakes } from "../../../shared/config/check-installation.ts";
 import { loadConfig } from "../../../shared/config/load-config.ts";
 import { readDefinition } from "../../../shared/definition/load-definition.ts";
-import { MusterError } from "../../../shared/errors.ts";
+import { MusterError, tryOr } from "../../../shared/errors.ts";
+import { parseSettings, readSetting } from "../../../shared/inspection/settings.ts";
 import { createLogger } from "../../../shared/log.ts";
 import { readMachineRows } from "../../../shared/parsers/patronictl.ts";
 import { loadProducts } from "../../../shared/products/load-products.ts";
@@ -52,6 +54,17 @@ export const loaders: Targets = {
   "shared/config/check-installation.ts": of(
     `${CONFIG}state: /absent\npatching:\n  patch: [/bin/true a, "&&", $b]\n  patchWithin: 1 h 30 min\n`,
     inFile((file) => logMistakes(loadConfig(agentConfigSchema, file, file), createLogger("silent", {}))),
+  ),
+  "shared/inspection/settings.ts": of(CONFIG, (text) =>
+    (["yaml", "ini", "json"] as const).map((syntax) =>
+      readSetting(
+        tryOr(() => parseSettings("f", text, syntax), null),
+        "a.b",
+      ),
+    ),
+  ),
+  "agent/systemd/variables.ts": of('# a\nA="-b \\\n c"\n', (text) =>
+    expandCommandLine(["$A", "$B", text], { ...parseEnvironmentFile(text, 252), B: text }),
   ),
   "shared/parsers/patronictl.ts": of(MEMBERS, (text) => readMachineRows(text.split("\n"))),
   "controller/plan/capture-file.ts": of(CAPTURE, (text) => readCapture("f", text, clusterOf(), atscale)),
