@@ -17,7 +17,8 @@
 #
 # environment: LAB_DIR (state; made by hold and removed by it), LAB_PREFIX (names namespaces and control groups, at most 8
 # characters), LAB_NET (first three numbers of a network, e.g. 10.77.0), LAB_BINDS (folders bound read-only into each node),
-# LAB_IMAGE (laid over its base, in place of the machine's root; made by image.sh), LAB_DOMAIN (nodes are also known as NODE.DOMAIN).
+# LAB_IMAGE (laid over its base, in place of the machine's root; made by image.sh), LAB_DOMAIN (nodes are also known as NODE.DOMAIN),
+# LAB_OTHER_NODE and LAB_OTHER_IMAGE (one node that has another image).
 # Nothing here collides with another lab whose prefix, directory and network differ.
 set -euo pipefail
 
@@ -100,25 +101,30 @@ boot_all() { # NODE...
   local node index=0
   mkdir -p "$LAB_DIR/.shared"
   make_bridge
-  [ -z "${LAB_IMAGE:-}" ] || mount_image
+  [ -z "${LAB_IMAGE:-}" ] || mount_image "$LAB_IMAGE" "$LAB_DIR/.image"
+  [ -z "${LAB_OTHER_NODE:-}" ] || mount_image "$LAB_OTHER_IMAGE" "$LAB_DIR/.image-other"
   for node; do
     index=$((index + 1))
     make_root "$node" "$@"
     make_port "$node" "$index"
     boot "$node"
   done
-  # Each node's own mount holds what it needs of it.
-  [ -z "${LAB_IMAGE:-}" ] || umount -l "$LAB_DIR/.image"
+  # Each node's own mount holds what it needs of them.
+  unmount_images
   for node; do await_running "$node"; done
 }
 
 # Its folder lies in the machine's root and so cannot be a second layer beside it: it is laid over the root by a mount of its own.
-mount_image() {
-  mkdir "$LAB_DIR/.image"
-  mount -t overlay "$LAB_PREFIX-image" "$LAB_DIR/.image" \
-    -o "ro,lowerdir=$(cat "$LAB_IMAGE/base"),upperdir=$LAB_IMAGE/upper,workdir=$LAB_IMAGE/work"
+mount_image() { # IMAGE FOLDER
+  mkdir "$2"
+  mount -t overlay "$LAB_PREFIX-image" "$2" -o "ro,lowerdir=$(cat "$1/base"),upperdir=$1/upper,workdir=$1/work"
 }
-lower_root() { if [ -n "${LAB_IMAGE:-}" ]; then echo "$LAB_DIR/.image"; else echo /; fi; }
+unmount_images() { local folder; for folder in "$LAB_DIR"/.image*; do ! mountpoint -q "$folder" || umount -l "$folder"; done; }
+lower_root() { # NODE
+  if [ "$1" = "${LAB_OTHER_NODE:-}" ]; then echo "$LAB_DIR/.image-other"
+  elif [ -n "${LAB_IMAGE:-}" ]; then echo "$LAB_DIR/.image"
+  else echo /; fi
+}
 
 make_bridge() {
   ip netns add "$LAB_PREFIX"
@@ -142,7 +148,7 @@ make_port() { # NODE INDEX
 }
 
 make_root() { # NODE ALL-NODES...
-  local state=$LAB_DIR/$1 root=$LAB_DIR/$1/root lower=$(lower_root) unit
+  local state=$LAB_DIR/$1 root=$LAB_DIR/$1/root lower=$(lower_root "$1") unit
   mkdir -p "$state/disk/upper" "$state/disk/work" "$root"
   mount -t overlay "$LAB_PREFIX-$1" "$root" -o "lowerdir=$lower,upperdir=$state/disk/upper,workdir=$state/disk/work"
   echo "$1" >"$root/etc/hostname"
@@ -339,7 +345,7 @@ down() {
   done
   ip link del "$LAB_PREFIX-up" # at once; the kernel takes its time over what a network namespace held
   ip netns del "$LAB_PREFIX"
-  ! mountpoint -q "$LAB_DIR/.image" || umount -l "$LAB_DIR/.image"
+  unmount_images
   await 5 remove_cgroups
   rm -rf --one-file-system "$LAB_DIR"
 }

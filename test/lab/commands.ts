@@ -10,7 +10,7 @@ import { bootHosts, bootToStay, type Lab, labPossible, takeDown } from "./lab.ts
 import { readSubject, runTests, type Selection } from "./run-tests.ts";
 import { forget, recall, remember } from "./running.ts";
 import { restartAgents } from "./silent-probes.ts";
-import { DEFAULT_VARIANT, formatFlags, type Variant } from "./variant.ts";
+import { DEFAULT_VARIANT, formatFlags, OWN_RELEASE, type Variant } from "./variant.ts";
 
 /** The commands that a person would otherwise type. */
 export class Refused extends Error {}
@@ -149,10 +149,14 @@ function named(name: string | undefined, variant: Variant): LabCluster {
   return cluster;
 }
 
-async function wanted({ nodes, domain, image }: LabCluster, { release }: Variant) {
-  const folder = await ensureImage(image, release, say);
+/** Debian 11 has no nats-server, and its glibc is too old for Muster's, so the controller's host keeps this machine's release. */
+async function wanted({ nodes, domain, image, admin }: LabCluster, { release }: Variant) {
+  const lacksNats = release === 11;
+  const packages = image.packages.filter((name) => !(lacksNats && name === "nats-server"));
+  const folder = await ensureImage({ ...image, packages }, release, say);
+  const other = lacksNats && { node: admin, image: await ensureImage(image, OWN_RELEASE, say) };
   say(`booting ${nodes.join(", ")}`);
-  return { nodes, domain, image: folder };
+  return { nodes, domain, image: folder, ...(other && { other }) };
 }
 
 async function furnish(cluster: LabCluster, hosts: Hosts, clone: string, variant: Variant): Promise<void> {

@@ -24,6 +24,8 @@ export interface Wanted {
   readonly domain?: string;
   /** A folder that overlays this machine's root in every node (see image.ts). */
   readonly image?: string;
+  /** One node that has another image. */
+  readonly other?: { readonly node: string; readonly image: string };
 }
 
 /** Whether this machine can boot nodes, and if not, what is missing. */
@@ -80,8 +82,12 @@ async function findPlace({ nodes }: Wanted): Promise<Place> {
   };
 }
 
-function laidOver({ domain, image }: Wanted): Record<string, string> {
-  return { ...(domain ? { LAB_DOMAIN: domain } : {}), ...(image ? { LAB_IMAGE: image } : {}) };
+function laidOver({ domain, image, other }: Wanted): Record<string, string> {
+  return {
+    ...(domain ? { LAB_DOMAIN: domain } : {}),
+    ...(image ? { LAB_IMAGE: image } : {}),
+    ...(other && { LAB_OTHER_NODE: other.node, LAB_OTHER_IMAGE: other.image }),
+  };
 }
 
 interface Holder extends PromiseLike<{ exitCode?: number | undefined; stderr?: string | undefined }> {

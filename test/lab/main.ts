@@ -23,7 +23,8 @@ const HELP = `Clusters of real databases on this machine: each host boots its ow
   npm run lab -- test CLUSTER [FILE...]   the tests that need it; on the one that is up, else on one of their own
   npm run lab -- report                   print this clone's results as tables
 
-  --release 12|13   the hosts' Debian release; one that is not this machine's needs debootstrap
+  --release N       the hosts' Debian release: 11, 12 or 13; one that is not this machine's needs debootstrap.
+                    With 11 the controller's host keeps this machine's release
   --tls             the database requires TLS and logins
   --layout NAME     a site for Muster to adopt: packaged, or other
   --server VERSION  a server from conda-forge in place of Debian's; needs micromamba

@@ -108,6 +108,6 @@ function listTests({ status, assertionResults }: ReportedFile): ReportedFile["as
 
 async function readVersions(cluster: LabCluster, hosts: Hosts): Promise<{ system: string; server: string }> {
   const script = '. /etc/os-release; set -- $(systemctl --version); echo "$NAME $VERSION_ID, $1 $2"';
-  const system = await hosts.run(cluster.admin, ["sh", "-c", script]);
+  const system = await hosts.run(cluster.nodes[0] ?? cluster.admin, ["sh", "-c", script]);
   return { system: system.replace(" GNU/Linux", ""), server: (await cluster.readVersion?.(hosts)) ?? "" };
 }

@@ -3,11 +3,11 @@ import { restartClient } from "../three-nodes/client.ts";
 import { listDrained } from "../three-nodes/haproxy.ts";
 import { LIMIT, PATCHED, PatchNight } from "../three-nodes/patching.ts";
 import { expectNoFailedWrite } from "../three-nodes/proxied.ts";
-import { DEFAULT_VARIANT } from "../variant.ts";
+import { readVariant } from "../variant.ts";
 import { patroniBehindProxies } from "./database.ts";
 
 describe("a patch night behind PgBouncer and HAProxy", () => {
-  const night = new PatchNight(patroniBehindProxies(DEFAULT_VARIANT));
+  const night = new PatchNight(patroniBehindProxies(readVariant()));
 
   test("fails no write", LIMIT, async () => {
     await restartClient(night.hosts, night.database);

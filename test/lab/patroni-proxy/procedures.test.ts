@@ -9,13 +9,13 @@ import { LIMIT } from "../three-nodes/patching.ts";
 import { expectExit, expectNoFailedWrite, judgeEachTest } from "../three-nodes/proxied.ts";
 import { muster, sharedCluster, untilItRests } from "../three-nodes/shared-cluster.ts";
 import { until } from "../until.ts";
-import { DEFAULT_VARIANT } from "../variant.ts";
+import { readVariant } from "../variant.ts";
 import { PROXIES, patroniBehindProxies, startPgbouncer, THROUGH_HAPROXY } from "./database.ts";
 
 const PAUSE_LIMIT_MS = 30_000;
 
 describe("Patroni behind PgBouncer and HAProxy", () => {
-  const database = patroniBehindProxies(DEFAULT_VARIANT);
+  const database = patroniBehindProxies(readVariant());
   const hosts = sharedCluster(database);
   const { cluster } = database;
   const run = (code: number, line: string) => expectExit(hosts, code, line);

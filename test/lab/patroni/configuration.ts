@@ -15,7 +15,7 @@ export const SECRETS = { "/etc/muster/postgres-password": "monitor", "/etc/muste
 export const usesQuorumCommit = ({ release }: Variant): boolean => release === 13;
 
 export function selectPaths({ release }: Variant): { readonly programs: string; readonly data: string } {
-  const major = release === 13 ? 17 : 15;
+  const major = { 11: 13, 12: 15, 13: 17 }[release];
   return { programs: `/usr/lib/postgresql/${major}/bin`, data: `/var/lib/postgresql/${major}/main` };
 }
 
