@@ -66,7 +66,8 @@ export function buildSettings(host: string, address: Address, variant: Variant) 
         ...(usesQuorumCommit(variant) && { synchronous_mode: "quorum" }),
         postgresql: { use_pg_rewind: true, use_slots: true, parameters: { shared_buffers: "32MB" } },
       },
-      initdb: [{ encoding: "UTF8" }, "data-checksums"],
+      // Without auth-host, PostgreSQL 13 stores the superuser's password as MD5.
+      initdb: [{ encoding: "UTF8" }, { "auth-host": "scram-sha-256" }, "data-checksums"],
     },
     postgresql: {
       listen: "0.0.0.0:5432",
