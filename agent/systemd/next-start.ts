@@ -61,7 +61,7 @@ export const parseVersion = (text: string): number => Number(/\d{3,}/.exec(text)
 
 async function resolveStart(unit: UnitProperties, accounts: Accounts, signal: AbortSignal): Promise<NextStart> {
   const [path = "", words = []] = unit.ExecStart[0] ?? [];
-  const prefixes = unit.ExecStartEx[0]?.[2] ?? [];
+  const prefixes = unit.ExecStartEx[0]?.[2] ?? (await readPrefixes(unit));
   const lookUp = async (user: string): Promise<Account | null> => {
     const found = await accounts.byName(user, signal);
     return found.kind === "found" ? found.account : null;
@@ -84,6 +84,21 @@ async function resolveStart(unit: UnitProperties, accounts: Accounts, signal: Ab
   };
 }
 
+const PREFIXES: Readonly<Record<string, string>> = { "+": "privileged", "!": "no-setuid", ":": "no-env-expand" };
+
+/** Before version 243 systemd obeys the prefixes of ExecStart, but only the unit's files show them. */
+async function readPrefixes({ FragmentPath, DropInPaths }: UnitProperties): Promise<string[]> {
+  const files = [FragmentPath, ...DropInPaths].filter((file) => file !== "");
+  // The needs probe reports a file that is gone or has changed.
+  const texts = await Promise.all(
+    files.map((file) => readSmallFile(file, LIMITS.serverSettings.bytes).catch(() => "")),
+  );
+  const values = [...texts.join("\n").matchAll(/^[ \t]*ExecStart[ \t]*=[ \t]*(\S*)/gm)].map(([, value]) => value);
+  // An empty assignment removes the commands before it.
+  const marks = /^["']?[-@:+!]*/.exec(values[values.lastIndexOf("") + 1] ?? "")?.[0] ?? "";
+  return [...marks.replace("!!", "")].flatMap((mark) => PREFIXES[mark] ?? []);
+}
+
 function listLoadFaults({ Id, LoadState, UnitFileState, LoadError }: UnitProperties): string[] {
   const name = withoutSuffix(Id);
   if (LoadState === "masked" || UnitFileState.startsWith("masked")) return [`the unit ${name} is masked`];
@@ -100,7 +115,7 @@ function listDoubts({ Id, RootDirectory, RootImage, ExecStart }: UnitProperties)
   ];
 }
 
-/** The folders that systemd creates for a unit. It names them in variables since version 240. */
+/** The folders that systemd creates for a unit. */
 const DIRECTORIES = [
   ["RUNTIME_DIRECTORY", "RuntimeDirectory", "/run"],
   ["STATE_DIRECTORY", "StateDirectory", "/var/lib"],
@@ -109,14 +124,18 @@ const DIRECTORIES = [
   ["CONFIGURATION_DIRECTORY", "ConfigurationDirectory", "/etc"],
 ] as const;
 
+/** systemd names them in variables since version 240, and that of RHEL 8.7 since its build 239-61. */
+const namesDirectories = (version: string): boolean =>
+  parseVersion(version) >= 240 || Number(/\(239-(\d+)/.exec(version)?.[1]) >= 61;
+
 type ReadEnvironment = Pick<NextStart, "environment" | "files" | "faults" | "doubts">;
 
 /** A later source wins, in the order of systemd.exec(5). */
 async function readEnvironment(unit: UnitProperties, account: Account | null): Promise<ReadEnvironment> {
   const version = parseVersion(unit.manager.Version);
-  const directories = DIRECTORIES.filter(([, key]) => version >= 240 && unit[key].length > 0).map(
-    ([variable, key, root]) => `${variable}=${unit[key].map((name) => `${root}/${name}`).join(":")}`,
-  );
+  const directories = DIRECTORIES.filter(
+    ([, key]) => namesDirectories(unit.manager.Version) && unit[key].length > 0,
+  ).map(([variable, key, root]) => `${variable}=${unit[key].map((name) => `${root}/${name}`).join(":")}`);
   const ofManager = unit.PassEnvironment.length > 0 ? (await readFile("/proc/1/environ", "utf8")).split("\0") : [];
   const read = await readEnvironmentFiles(unit, version);
   const all = {
