@@ -43,8 +43,9 @@ export const DESCRIPTIONS: Readonly<Record<PackageName, Description>> = {
     text: `${ABOUT} This package holds the agent, which runs the controller's commands on a host and reports what it sees there.`,
     licence: "Apache-2.0 AND BSD-3-Clause AND ISC AND MIT",
     muster: ["muster-runtime"],
-    debian: [],
-    rpm: [],
+    // The agent reaches systemd over the system bus, which Debian's systemd only recommends. Its other tools are essential in Debian.
+    debian: ["dbus | dbus-system-bus"],
+    rpm: ["(dbus or dbus-1)", "coreutils", "findutils", "grep", "sed", "util-linux"],
   },
   "muster-controller": {
     summary: "Muster's controller, which plans and drives each stop and start",

@@ -45,7 +45,7 @@ describe.skipIf(missing.length > 0)("packages", () => {
     expect(files).toContain("/usr/bin/muster-agent");
     expect(files).not.toMatch(/controller|rehears|simulat|\/cli\/|nats-server|bin\/muster\n/);
     expect(run("dpkg-deb", "--field", fileOf("muster-agent", "deb"), "Depends").trim()).toBe(
-      `muster-runtime (= ${VERSION})`,
+      `muster-runtime (= ${VERSION}), dbus | dbus-system-bus`,
     );
     expect(run("rpm", "-qp", "--requires", fileOf("muster-agent", "rpm"))).not.toMatch(/^muster(-controller)? /m);
   });
