@@ -8,7 +8,7 @@ import { BUNDLED_PRODUCTS } from "../../shared/config/parts.ts";
 import { readDefinition } from "../../shared/definition/load-definition.ts";
 import { loadProducts } from "../../shared/products/load-products.ts";
 import { findTool } from "../support/monitoring-tools.ts";
-import { RELEASED, readReleased } from "../support/released-definitions.ts";
+import { RELEASED, RELEASED_WITH_SCRIPTS, readReleased, readReleasedFolder } from "../support/released-definitions.ts";
 import { createTemporaryFolder } from "../support/temporary-folder.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
@@ -61,6 +61,21 @@ test("the definitions of 9ecb3e5 load as a user's own, with their digests and wi
       expect(Object.keys(definition?.[section] ?? {})).toEqual(Object.keys(written[section]));
     expect(JSON.stringify(definition)).not.toContain("once(");
   }
+});
+
+test("the definitions of d380e60 load as a user's own, with their scripts and digests", () => {
+  const own = createTemporaryFolder();
+  for (const product of Object.keys(RELEASED_WITH_SCRIPTS)) {
+    mkdirSync(join(own, product));
+    for (const [name, text] of Object.entries(readReleasedFolder(product)))
+      writeFileSync(join(own, product, name), text);
+  }
+  const { definitions, problems } = loadProducts([own]);
+  expect(problems).toEqual([]);
+  expect(Object.fromEntries([...definitions].map(([product, { digest }]) => [product, digest]))).toEqual(
+    RELEASED_WITH_SCRIPTS,
+  );
+  expect([...definitions.values()].flatMap(({ warnings }) => warnings ?? [])).toEqual([]);
 });
 
 const shellcheck = findTool("shellcheck", "MUSTER_SHELLCHECK", "the check of shipped scripts");

@@ -1,10 +1,10 @@
-/** The bundled definitions of the release 9ecb3e5: in the first format, as users have copied them. */
+/** The bundled definitions of earlier releases, as users have copied them. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { BUNDLED_PRODUCTS } from "../../shared/config/parts.ts";
 
-/** Their digests. */
+/** The digests of the release 9ecb3e5, whose definitions are in the first format. */
 export const RELEASED: Readonly<Record<string, string>> = {
   atscale: "eb703c67c4f9",
   etcd: "c900067324fb",
@@ -20,3 +20,26 @@ export const RELEASED: Readonly<Record<string, string>> = {
 
 export const readReleased = (product: string): string =>
   gunzipSync(readFileSync(join(BUNDLED_PRODUCTS, product, `3-${RELEASED[product]}.yaml.gz`))).toString();
+
+/** The digests of the release d380e60, whose definitions have scripts beside them. */
+export const RELEASED_WITH_SCRIPTS: Readonly<Record<string, string>> = {
+  atscale: "34814cbc0cf9",
+  etcd: "e4af7be2d7b4",
+  galera: "d147626b7a20",
+  haproxy: "f5626a0d58be",
+  mongodb: "dd0c94dd6aa0",
+  mysql: "546f3e8fd031",
+  ocient: "efa45ab81255",
+  patroni: "d9a8931c50c3",
+  pgbouncer: "2d25a29861eb",
+  rabbitmq: "b95089432414",
+  redis: "7d033db40242",
+  singlestore: "df50d48671ea",
+};
+
+/** The files of a product's folder in d380e60, by name. */
+export function readReleasedFolder(product: string): Record<string, string> {
+  const packed = readFileSync(join(BUNDLED_PRODUCTS, product, `4-${RELEASED_WITH_SCRIPTS[product]}.json.gz`));
+  const { text, scripts } = JSON.parse(gunzipSync(packed).toString());
+  return { ...scripts, "product.yaml": text };
+}

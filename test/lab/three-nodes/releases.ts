@@ -1,7 +1,7 @@
 /** A cluster under the packages of a release, built by that release's own code. Needs the git history. */
 import { expect, onTestFinished, test } from "vitest";
 import type { Status } from "../../../shared/wire/generated/muster/controller/v1/Status.ts";
-import { RELEASED } from "../../support/released-definitions.ts";
+import { RELEASED, RELEASED_WITH_SCRIPTS } from "../../support/released-definitions.ts";
 import { type Hosts, REPOSITORY } from "../hosts.ts";
 import { installMuster, installPart } from "../install-muster.ts";
 import { buildRelease, packagesOf } from "../muster-packages.ts";
@@ -10,6 +10,7 @@ import { ADMIN, type Database, type DatabaseOf } from "./database.ts";
 import { judge, listCommands, untilItWrites } from "./judge.ts";
 import { muster, restore, sharedCluster } from "./shared-cluster.ts";
 
+const DIGESTS = { "9ecb3e5": RELEASED, d380e60: RELEASED_WITH_SCRIPTS };
 const WITHIN_MS = 10 * 60_000;
 const SOON = { timeout: 2 * 60_000, interval: 2_000 };
 const STOP = "systemctl stop muster-agent muster-controller muster-nats || true";
@@ -37,7 +38,7 @@ export async function installRelease(hosts: Hosts, database: Database, commit: s
   return cluster;
 }
 
-export function testOlderAgents(of: DatabaseOf): void {
+export function testOlderAgents(of: DatabaseOf, commit: keyof typeof DIGESTS): void {
   const database = of(readVariant());
   const { nodes, product, unit } = database;
   const hosts = sharedCluster(database);
@@ -49,14 +50,14 @@ export function testOlderAgents(of: DatabaseOf): void {
     return stdout;
   };
 
-  test("with agents of 9ecb3e5 a new controller shows, restarts and rolls the cluster", {
+  test(`with agents of ${commit} a new controller shows, restarts and rolls the cluster`, {
     timeout: 4 * WITHIN_MS,
   }, async ({ task }) => {
-    const cluster = await installRelease(hosts, database, "9ecb3e5");
+    const cluster = await installRelease(hosts, database, commit);
     const earlier = await listCommands(hosts, nodes);
     const older = {
       reason: "definition-differs",
-      message: expect.stringContaining(`runs use ${product}@${RELEASED[product]}`),
+      message: expect.stringContaining(`runs use ${product}@${DIGESTS[commit][product]}`),
     };
     const readStatus = async (): Promise<object> => {
       const { stdout } = await muster(hosts, `status ${cluster} -o json`);
@@ -82,9 +83,9 @@ export function testOlderAgents(of: DatabaseOf): void {
     await hosts.run(ADMIN, ["sh", "-ec", forget], { deadlineMs: WITHIN_MS });
     await renewAll("roll");
 
-    expect(await run("--version")).not.toContain("9ecb3e5");
+    expect(await run("--version")).not.toContain(commit);
     const agents: { version: string }[] = JSON.parse(await run("hosts -o json")).hosts;
-    expect(agents.map(({ version }) => version)).toEqual(nodes.map(() => expect.stringContaining("9ecb3e5")));
+    expect(agents.map(({ version }) => version)).toEqual(nodes.map(() => expect.stringContaining(commit)));
     const { acknowledged, commands, missing, twice } = await judge(hosts, database);
     Object.assign(task.meta, { writes: { acknowledged, missing: missing.length } });
     expect({ missing, twice }).toEqual({ missing: [], twice: [] });
