@@ -39,6 +39,7 @@ export async function startPgbouncer(hosts: Hosts, route: string, mode = "transa
 shop = ${route} dbname=postgres
 [pgbouncer]
 logfile = /var/log/postgresql/pgbouncer.log
+pidfile = /var/run/postgresql/pgbouncer.pid
 listen_addr = *
 listen_port = 6432
 unix_socket_dir = /var/run/postgresql
