@@ -11,8 +11,8 @@ const FAILURES = "/root/failures";
 
 /** With empty notes, and connected to the first node that takes writes. It never repeats a write that failed. */
 export async function restartClient(hosts: Hosts, database: Database): Promise<void> {
-  const script = `systemctl stop writer; : >${ACKNOWLEDGED}
-    systemd-run --unit=writer --setenv=LAB_PAUSE=${PAUSE_SECONDS} --property=StandardOutput=truncate:${FAILURES} \
+  const script = `systemctl stop writer; : >${FAILURES}; : >${ACKNOWLEDGED}
+    systemd-run --unit=writer --setenv=LAB_PAUSE=${PAUSE_SECONDS} --property=StandardOutput=append:${FAILURES} \
     --property=StandardError=journal python3 /root/writer.py ${listEndpoints(hosts, database)} ${ACKNOWLEDGED}`;
   await hosts.run(CLIENT, ["sh", "-c", script]);
   await untilItWrites(hosts);
