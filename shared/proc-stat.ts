@@ -8,6 +8,9 @@ import { tryOr } from "./errors.ts";
 /** The kernel's id of this boot. */
 export const BOOT_ID_FILE = "/proc/sys/kernel/random/boot_id";
 
+/** The unit of times in /proc, which is the same on every supported machine. */
+export const TICK_MS = 10;
+
 export interface ProcStat {
   /** The kernel's name for it, at most 15 bytes. */
   readonly name: string;

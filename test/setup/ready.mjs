@@ -19,6 +19,7 @@ import { ensureAlertmanager, ensurePromtool, ensureShellcheck } from "./ready/mo
 import { ensureNut } from "./ready/nut.mjs";
 import { ensurePackages } from "./ready/packages.mjs";
 import { ensurePackagingTools } from "./ready/packaging-tools.mjs";
+import { ensurePyflakes } from "./ready/pyflakes.mjs";
 import { ensureSshAndAnsible } from "./ready/ssh-and-ansible.mjs";
 
 const root = fileURLToPath(new URL("../..", import.meta.url)).replace(/\/$/, "");
@@ -91,6 +92,7 @@ async function fetchTools() {
     testsUse(/MUSTER_ALERTMANAGER/) && ifAny(ensureAlertmanager),
     needsBrowser() && ifAny(ensureBrowser),
     testsUse(/MUSTER_SHELLCHECK/) && ifAny(ensureShellcheck),
+    testsUse(/tools\/pyflakes/) && ifAny(ensurePyflakes),
     // Only long tests build packages.
     !isQuickSuite() && testsUse(/tools\/packaging/) && ifAny(ensurePackagingTools),
     needsNut() && ifAny(ensureNut),

@@ -10,7 +10,7 @@ roles:
   member: { min: 1, title: Member, why: "Patroni and its copy of PostgreSQL" }
 
 servers:
-  patroni: { named: [patroni, patroni.py], settings: { config: [operand] }, script: configuration.sh }
+  patroni: { named: [patroni, patroni.py], settings: { config: [operand] }, inspect: patroni/find }
 
 options:
   unit: { default: patroni, why: "Debian's name for it" }
@@ -204,16 +204,7 @@ probes:
       pids:
         probe: servers
         is: "[unit.mainPid] + (@ownServers + servers.processes.filter(p, p.unit == unit.unit && p.arguments.data != null)).map(p, p.pid)"
-  paths:
-    {
-      beats: false,
-      verbs: [checks],
-      script: configuration.sh,
-      run: [paths, "{unit}"],
-      user: "{user}",
-      format: json,
-      within: 30s,
-    }
+  paths: { beats: false, verbs: [checks], inspect: { name: patroni/paths, unit: "{unit}", user: "{user}" }, within: 30s }
   files:
     given:
       reads: { probe: paths, is: paths.reads }

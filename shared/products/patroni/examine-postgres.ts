@@ -1,0 +1,149 @@
+/** Has PostgreSQL read the settings that Patroni would write at the next start, and collects the paths that they name. */
+import { basename, join, resolve } from "node:path";
+import type { InspectedHost } from "../../inspection/inspection.ts";
+import { requireMatchingKey } from "./certificates.ts";
+import { type Configuration, findProgram, resolveLinks, StartFault, SYSTEM_TOOL } from "./configuration.ts";
+import { addCreatedFolder, requireFolder, type StartPaths } from "./start-paths.ts";
+
+const LIBRARY_FOLDERS = ["lib/postgresql", "lib64/pgsql", "lib64/postgresql", "lib", "lib64"];
+/** Later versions keep their statistics in shared memory. */
+const LAST_WITH_STATISTICS_FOLDER = 14;
+const MOST_TABLESPACES = 100;
+
+interface Server {
+  readonly host: InspectedHost;
+  readonly config: Configuration;
+  readonly program: string;
+  readonly major: string;
+  readonly data: string;
+  readonly configFolder: string;
+  /** A temporary postgresql.conf. */
+  readonly settingsFile: string;
+}
+
+/** Rejects with `StartFault` at the first fault. */
+export async function examinePostgres(host: InspectedHost, config: Configuration, paths: StartPaths): Promise<void> {
+  const data = config.getPath("postgresql.data_dir");
+  const program = await findProgram(host, config, "postgres");
+  await findProgram(host, config, "pg_ctl");
+  const major = (await host.readFile(join(data, "PG_VERSION")))?.trim();
+  // Patroni creates an empty member's folder, and copies the leader.
+  if (major === undefined) {
+    if (await host.stat(data)) paths.writes.push(data);
+    return;
+  }
+  paths.writes.push(data);
+  paths.reads.push(program);
+  requireFolder(paths, join(data, "pg_wal"));
+  const installed = /\) (\d+)/.exec((await host.run([program, "--version"], config.command)).stdout)?.[1];
+  if (installed && installed !== major)
+    throw new StartFault(`${program} is PostgreSQL ${installed}, but ${data} is of ${major}`);
+  const configFolder = config.getPath("postgresql.config_dir") || data;
+  const settingsFile = join(await host.makeTemporaryFolder(), "postgresql.conf");
+  const server: Server = { host, config, program, major, data, configFolder, settingsFile };
+  await writeSettings(server);
+  await addFolders(server, paths);
+  await requireLibraries(server);
+  await addTlsFiles(server, paths);
+  await addHbaFile(server, paths);
+}
+
+async function writeSettings({ host, config, configFolder, settingsFile }: Server): Promise<void> {
+  if (!config.parameters)
+    throw new Error(`Patroni did not list its settings for PostgreSQL: ${config.error?.type}: ${config.error?.text}`);
+  const stem = join(configFolder, config.get("postgresql.config_base_name") || "postgresql");
+  const base =
+    config.get("postgresql.custom_conf") || `${stem}${(await host.stat(`${stem}.base.conf`)) ? ".base" : ""}.conf`;
+  const input = Object.entries({ include: resolve(configFolder, base), ...config.parameters })
+    .map(([name, value]) => `${name} = '${value.replaceAll(/['\\]/g, "$&$&")}'\n`)
+    .join("");
+  const { exit, stderr } = await host.run(["dd", `of=${settingsFile}`, "status=none"], { ...SYSTEM_TOOL, input });
+  if (exit !== 0) throw new Error(stderr.trim());
+}
+
+/** With -C the server reads its files and exits, before it takes a lock or opens a port. */
+async function askSetting({ host, config, program, data, settingsFile }: Server, name: string): Promise<string> {
+  const argv = [program, "-D", data, `--config-file=${settingsFile}`, "-C", name];
+  const { exit, stdout, stderr } = await host.run(argv, config.command);
+  if (exit === 0) return stdout.trim();
+  const lines = stderr.replaceAll(settingsFile, basename(settingsFile)).trim().split("\n", 3);
+  throw new StartFault(
+    lines.map((line) => line.replace(/^.*?\b(LOG|FATAL): +/, "")).join("; ") || `${program} exited with ${exit}`,
+  );
+}
+
+async function askPath(server: Server, name: string): Promise<string> {
+  const path = await askSetting(server, name);
+  return path && resolve(server.data, path);
+}
+
+const askList = async (server: Server, name: string): Promise<string[]> =>
+  (await askSetting(server, name)).split(",").flatMap((item) => item.trim().replaceAll('"', "") || []);
+
+async function addFolders(server: Server, paths: StartPaths): Promise<void> {
+  const { host, config, data, major } = server;
+  const statistics = Number(major) <= LAST_WITH_STATISTICS_FOLDER ? ["stats_temp_directory"] : [];
+  for (const setting of ["unix_socket_directories", ...statistics]) {
+    // Patroni creates these folders only where its own configuration names them.
+    const created = config
+      .get(`postgresql.parameters.${setting}`)
+      .split(",")
+      .map((name) => name.trim());
+    // A socket whose name begins with @ has no folder.
+    for (const name of (await askList(server, setting)).filter((one) => !one.startsWith("@"))) {
+      if (created.includes(name)) await addCreatedFolder(host, paths, resolve(data, name));
+      else requireFolder(paths, resolve(data, name));
+    }
+  }
+  if ((await askSetting(server, "logging_collector")) === "on")
+    paths.writes.push(await askPath(server, "log_directory"));
+  const tablespaces = (await host.listFolder(join(data, "pg_tblspc"))) ?? [];
+  for (const { name } of tablespaces.filter(({ type }) => type === "folder").slice(0, MOST_TABLESPACES))
+    requireFolder(paths, await resolveLinks(host, join(data, "pg_tblspc", name)));
+}
+
+async function findReadable(host: InspectedHost, files: readonly string[]): Promise<string | null> {
+  for (const file of files)
+    if ((await host.run(["test", "-f", file, "-a", "-r", file], SYSTEM_TOOL)).exit === 0) return file;
+  return null;
+}
+
+async function requireLibraries(server: Server): Promise<void> {
+  const { host, program, data } = server;
+  const names = await askList(server, "shared_preload_libraries");
+  if (names.length === 0) return;
+  const home = resolve(await resolveLinks(host, program), "../..");
+  const bundled = await findReadable(
+    host,
+    LIBRARY_FOLDERS.map((folder) => join(home, folder, "plpgsql.so")),
+  );
+  if (bundled === null) throw new Error(`PostgreSQL's libraries were not found in ${home}`);
+  const searched = (await askSetting(server, "dynamic_library_path")).split(":");
+  for (const name of names) {
+    const files = (name.includes("/") ? [name] : searched.map((folder) => `${folder}/${name}`))
+      .map((place) => resolve(data, place.replace("$libdir", resolve(bundled, ".."))))
+      .flatMap((file) => [`${file}.so`, file]);
+    if ((await findReadable(host, files)) === null)
+      throw new StartFault(`shared_preload_libraries names ${name}, but there is no ${files[0]}`);
+  }
+}
+
+async function addTlsFiles(server: Server, paths: StartPaths): Promise<void> {
+  if ((await askSetting(server, "ssl")) !== "on") return;
+  const [certificate, key] = [await askPath(server, "ssl_cert_file"), await askPath(server, "ssl_key_file")];
+  paths.certificates.push(certificate);
+  paths.reads.push(key, await askPath(server, "ssl_ca_file"), await askPath(server, "ssl_crl_file"));
+  await requireMatchingKey(server.host, certificate, key);
+  const entry = await server.host.stat(key);
+  if (entry && entry.mode & (entry.owner === "root" ? 0o037 : 0o077))
+    throw new StartFault(`PostgreSQL refuses a key that others may access: ${key}`);
+}
+
+/** Patroni replaces the usual file if it has rules of its own. */
+async function addHbaFile({ host, config, configFolder }: Server, paths: StartPaths): Promise<void> {
+  const usual = join(configFolder, "pg_hba.conf");
+  const file = resolve(configFolder, config.get("postgresql.parameters.hba_file") || usual);
+  if (file !== usual) paths.reads.push(file);
+  const rules = file === usual ? config.get("postgresql.pg_hba") : "";
+  if (rules === "" || rules === (await host.readFile(file))?.match(/^[^#\n].*/gm)?.join(",")) paths.hba.push(file);
+}

@@ -1,0 +1,45 @@
+/** Why a member's next start would fail, or "", and the paths that it would use, one on each line. */
+import { dirname, join } from "node:path";
+import { type InspectedHost, type Inspection, Unreadable } from "../../../inspection/inspection.ts";
+import { findSetting } from "../../../inspection/settings.ts";
+import { requireMatchingKey } from "../certificates.ts";
+import { type Configuration, loadConfiguration, PROGRAMS, StartFault } from "../configuration.ts";
+import { examinePostgres } from "../examine-postgres.ts";
+import { addCreatedFolder, type StartPaths } from "../start-paths.ts";
+
+export const inspect: Inspection = async (host) => {
+  const paths: StartPaths = { reads: [], writes: [], creates: [], certificates: [], hba: [] };
+  let fault = "";
+  try {
+    const config = await loadConfiguration(host, host.findCommand(PROGRAMS), ["--parameters"]);
+    await examinePatroni(host, config, paths);
+    await examinePostgres(host, config, paths);
+  } catch (error) {
+    if (!(error instanceof StartFault || error instanceof Unreadable)) throw error;
+    fault = error.message;
+  }
+  const lists = Object.entries(paths).map(([need, found]) => [need, found.filter(Boolean).join("\n")]);
+  return { ...Object.fromEntries(lists), fault };
+};
+
+async function examinePatroni(host: InspectedHost, config: Configuration, paths: StartPaths): Promise<void> {
+  const { get, getPath, settings, stores = [] } = config;
+  const [certificate, key] = [getPath("restapi.certfile"), getPath("restapi.keyfile")];
+  if (certificate !== "") {
+    paths.certificates.push(certificate);
+    paths.reads.push(key, getPath("restapi.cafile"));
+    await requireMatchingKey(host, certificate, key, get("restapi.keyfile_password"));
+  }
+  // Of several stores, Patroni takes the first that it has a module for.
+  const [store = ""] = stores;
+  if (stores.length === 1 && JSON.stringify(findSetting(settings, store) ?? "").includes("https")) {
+    paths.reads.push(getPath(`${store}.cacert`), getPath(`${store}.key`));
+    paths.certificates.push(getPath(`${store}.cert`));
+  }
+  if (get("log.dir") !== "") {
+    paths.reads.push(getPath("log.dir"));
+    paths.writes.push(join(getPath("log.dir"), "patroni.log"));
+  }
+  if (get("postgresql.pgpass") !== "" && get("postgresql.krbsrvname") === "")
+    await addCreatedFolder(host, paths, dirname(getPath("postgresql.pgpass")));
+}

@@ -1,0 +1,61 @@
+"""Loads a member's configuration with Patroni's own code, and prints it as JSON. For Python 3.6 and Patroni 2.0 or newer.
+
+Arguments: Patroni's script, its file or folder (may be empty), and optionally --parameters.
+`patroni --validate-config` cannot replace this: it reports the ports of the running member, rejects settings that a start
+accepts, and exits with 0 in some versions. The output holds passwords, so the agent publishes only named keys of it.
+"""
+import inspect
+import json
+import logging
+import os
+import pkgutil
+import subprocess
+import sys
+
+SECTIONS = ["scope", "name", "restapi", "ctl", "log", "postgresql", "citus"]
+
+
+def filter_parameters(postgresql):
+    """Patroni leaves out of postgresql.conf what it finds unknown or invalid for the version of the data."""
+    from patroni.postgresql.validator import transform_postgresql_parameter_value as transform
+
+    with open(os.path.join(postgresql["data_dir"], "PG_VERSION")) as file:
+        version = int(file.read()) * 10000
+    known = []
+    if len(inspect.signature(transform).parameters) > 3:
+        name = (postgresql.get("bin_name") or {}).get("postgres", "postgres")
+        listed = subprocess.check_output([os.path.join(postgresql.get("bin_dir") or "", name), "--describe-config"])
+        known = [{line.split("\t")[0].lower() for line in listed.decode("utf8", "replace").splitlines()}]
+    given = postgresql["parameters"].items()
+    kept = [(name, transform(version, name.lower(), value, *known)) for name, value in given if value is not None]
+    return {name: str(value) for name, value in kept if value is not None}
+
+
+def describe_error(step, error):
+    return {"step": step, "type": type(error).__name__, "text": str(error)}
+
+
+def load_configuration(script, path, *flags):
+    # A checkout of Patroni has the package beside the script.
+    sys.path[:] = [os.path.dirname(os.path.realpath(script))] + [folder for folder in sys.path if folder]
+    logging.disable(logging.CRITICAL)
+    try:
+        import patroni.dcs
+        from patroni.config import Config
+    except ImportError as error:
+        return {"error": describe_error("import", error)}
+    try:
+        config = Config(path)
+    except Exception as error:
+        return {"error": describe_error("load", error)}
+    stores = [name for _, name, _ in pkgutil.iter_modules(patroni.dcs.__path__) if name in config]
+    loaded = {"settings": {name: config.get(name) for name in SECTIONS + stores}, "stores": stores}
+    if "--parameters" in flags:
+        try:
+            loaded["parameters"] = filter_parameters(config["postgresql"])
+        except Exception as error:
+            loaded["error"] = describe_error("parameters", error)
+    return loaded
+
+
+print(json.dumps(load_configuration(*sys.argv[1:]), default=str, skipkeys=True))
