@@ -17,7 +17,7 @@ roles:
 servers:
   mongod:
     named: [mongod, mongos]
-    script: find.sh
+    inspect: mongodb/find
     settings:
       config: [--config, -f]
       dataFlag: [--dbpath]
@@ -156,11 +156,8 @@ probes:
       concern: '{"getDefaultRWConcern": 1, "inMemory": true}'
     every: 250ms
   data: { file: "{dbPath}/WiredTiger", beats: false }
-  # Only a count, since the file may hold passwords.
   sharding:
-    run: [/bin/sh, -c, 'grep -sE "^[^#]*\b(clusterRole|configDB)\b" "$1" | wc -l', sh, "{config}"]
-    user: "{user}"
-    format: number
+    inspect: { name: mongodb/sharding, user: "{user}", with: { config: "{config}" }, capturedAs: number }
     beats: false
   # Since 8.1 it needs a login, which an arbiter cannot give.
   build: { on: [member, non-voting], endpoint: member, ask: { info: '{"buildInfo": 1}' }, every: 1s }
@@ -170,28 +167,37 @@ probes:
   validator:
     beats: false
     verbs: [checks]
-    script: configuration.sh
-    run: [validate, "{unit}"]
-    user: "{user}"
-    format: outcome
+    inspect: { name: mongodb/validate, unit: "{unit}", user: "{user}", capturedAs: outcome }
     within: 30s
     byHand: &output-config { run: [mongod, --config, "{config}", --outputConfig], user: "{user}" }
   loads:
     beats: false
     verbs: [checks]
-    script: configuration.sh
-    run: [settings, "{unit}"]
-    user: "{user}"
-    format: properties
+    inspect: { name: mongodb/settings, unit: "{unit}", user: "{user}", capturedAs: properties }
     within: 30s
     byHand: *output-config
   files:
     given:
-      written: { probe: loads, is: '(loads.data.split("\t") + loads.logs.split("\t")).join("\n")' }
+      written: { probe: loads, is: '(loads.data.split("\t") + loads.logs.split("\t") + loads.runtime.split("\t")).join("\n")' }
       read: { probe: loads, is: 'loads.reads.split("\t").join("\n")' }
       certificates: { probe: loads, is: 'loads.certificates.split("\t").join("\n")' }
     needs: { user: "{user}", writes: ["{written}"], reads: ["{read}"], certificates: ["{certificates}"] }
     within: 20s
+  rejoin:
+    beats: false
+    verbs: [checks]
+    given:
+      me: { probe: server, is: '"me" in @hello ? @hello.me : ""' }
+      pids: { probe: processes, is: "@servers.map(p, p.pid)" }
+    inspect: { name: mongodb/rejoin, unit: "{unit}", user: "{user}", with: { me: "{me}", port: "{port}", pids: "{pids}" } }
+    within: 30s
+    byHand: *output-config
+  features:
+    on: [member, non-voting]
+    beats: false
+    verbs: [checks]
+    endpoint: member
+    ask: { level: '{"getParameter": 1, "featureCompatibilityVersion": 1}' }
   # Apart from `work`, because it needs no privilege. The filter matches no operation.
   lock:
     on: [member, non-voting]
@@ -222,7 +228,8 @@ values:
       (@hasTls ? " --tls --tlsCAFile " + @given.ca + " --tlsCertificateKeyFile " + @given.certificate : "")
   # A member that shuts down answers with an error.
   hello: "has(server.hello) ? server.hello[0] : unknown(server.failed.hello)"
-  members: "has(set.status) ? set.status[0].members : unknown(set.failed.status)"
+  status: "has(set.status) ? set.status[0] : unknown(set.failed.status)"
+  members: "@status.members"
   config: set.config[0].config
   me: "@members.filter(m, has(m.self))[0]"
   myConfig: "@config.members.filter(c, c.host == @hello.me)[0]"
@@ -240,7 +247,7 @@ values:
     cases:
       - { when: "@router", then: '"a mongos: sharded clusters are not supported"' }
       - when: '"isreplicaset" in @hello'
-        then: '"in no replica set: it is empty and has heard of no other member, or was removed from rs.conf()"'
+        then: '"in no replica set: it does not find itself in rs.conf(), or has not received that yet; check its host name there, DNS, net.bindIp and net.port"'
       - { when: "!@inSet", then: '"a standalone server: set replication.replSetName"' }
       - { when: "@hello.isWritablePrimary", then: '"PRIMARY"' }
       - { when: "@arbiter", then: '"ARBITER"' }
@@ -271,7 +278,14 @@ values:
       acknowledging: >-
         @answering.filter(p, "member" in p.node.roles && !(p.node.name in node.down) && !("secondaryDelaySecs" in p.server.hello[0]) &&
         (p.server.hello[0].secondary || p.server.hello[0].isWritablePrimary))
-    is: "!@delayed && int(set.status[0].writeMajorityCount) > size(@acknowledging)"
+    is: "!@delayed && int(@status.writeMajorityCount) > size(@acknowledging)"
+  # A member that does not answer belongs to the set of the others.
+  setNames: '(unit.active == "active" && @inSet ? [@hello.setName] : @answering.map(p, p.server.hello[0].setName))'
+  logins: "has(rejoin.logins.unread) ? unknown(rejoin.logins.unread) : rejoin.logins"
+  compared: peers.filter(p, has(p.rejoin) && has(p.rejoin.logins.accepted))
+  strangers: "@compared.filter(p, !p.rejoin.logins.accepted.exists(one, one in @logins.accepted)).map(p, p.node.name)"
+  installed: "has(rejoin.program.unread) ? unknown(rejoin.program.unread) : rejoin.program"
+  compatibility: "has(features.level) ? features.level[0].featureCompatibilityVersion : unknown(features.failed.level)"
   locked: 'has(lock.state) ? "fsyncLock" in lock.state[0] : unknown(lock.failed.state)'
   work: 'has(work.kinds) ? work.kinds[0].cursor.firstBatch.map(kind, kind["_id"]) : unknown(work.failed.kinds)'
 
@@ -449,7 +463,7 @@ rules:
   majority-writes:
     verbs: [roll]
     on: { roles: [member] }
-    passes: 'unit.mainPid == 0 || !@majorityStalls || !("defaultWriteConcern" in set.concern[0]) || string(set.concern[0].defaultWriteConcern.w) == "1"'
+    passes: 'unit.mainPid == 0 || !@inSet || !@majorityStalls || !("defaultWriteConcern" in set.concern[0]) || string(set.concern[0].defaultWriteConcern.w) == "1"'
     says: '"is needed for the default write concern: while it is down, writes wait"'
     passesWhen: enough other voters stay up that hold data without a delay
   no-catch-up:
@@ -492,15 +506,48 @@ checks:
   config-loads:
     passes: validator.ok
     says: '"would not start with its configuration: " + validator.says'
-    passesWhen: mongod --outputConfig reports no error, and only its owner has access to the key file
+    passesWhen: mongod --outputConfig reports no error, and its key file, addresses and storage options are usable
   files-usable:
     passes: files.ok
     says: '"would not start again: " + files.says'
     passesWhen: the files and folders of its configuration are usable
   keeps-set:
-    passes: unit.active != "active" || !@inSet || loads.replicaSet == @hello.setName
-    says: '"would start outside the set " + @hello.setName + ": replication.replSetName is " + (loads.replicaSet == "" ? "missing" : loads.replicaSet)'
+    passes: 'size(@setNames) == 0 ? unknown("no member tells the name of its set") : loads.replicaSet == @setNames[0]'
+    says: '"would start outside the set " + @setNames[0] + ": replication.replSetName is " + (loads.replicaSet == "" ? "missing" : loads.replicaSet)'
     passesWhen: its configuration names its set
+  keeps-address:
+    passes: "has(rejoin.address.unread) ? unknown(rejoin.address.unread) : rejoin.address.ok"
+    says: '"would not find itself in rs.conf(): " + rejoin.address.says'
+    passesWhen: its name in rs.conf() leads to an address of net.bindIp, and to net.port
+  keeps-data:
+    passes: "has(rejoin.data.unread) ? unknown(rejoin.data.unread) : rejoin.data.ok"
+    says: '"would start without its present data: " + rejoin.data.says'
+    passesWhen: storage.dbPath names the folder in use. To move the data, stop the member first
+  # Only the member that differs from most others is refused.
+  shares-key:
+    passes:
+      cases:
+        - { when: size(declared) == 1, then: "true" }
+        - { when: size(@logins.accepted) == 0 || size(@compared) == 0, then: unknown("the key file of no other member was read") }
+        - { when: 2 * size(@strangers) > size(@compared), then: "false" }
+        - when: "@logins.isNewer"
+          then: unknown("its key file was written after its start. A roll needs the key that the running members use to be still in it")
+      otherwise: "true"
+    says: '"could not log in to " + @strangers.join(", ") + ": their configurations have no key or other login in common with its own"'
+    passesWhen: the members have a key in common in security.keyFile, and matching values of security.clusterAuthMode
+  version-fits:
+    on: { roles: [member, non-voting] }
+    passes:
+      cases:
+        - { when: 'build.info[0].version.startsWith(@installed.series + ".")', then: "true" }
+        - { when: '"targetVersion" in @compatibility', then: unknown("a change of featureCompatibilityVersion has not ended") }
+        - { when: "@compatibility.version in @installed.accepted", then: "true" }
+        - when: double(@compatibility.version) > double(@installed.series) || double(@compatibility.version) < double(@installed.oldest)
+          then: "false"
+      otherwise: unknown("see the release notes for whether " + @installed.series + " opens data of " + @compatibility.version)
+    says: '"has mongod " + @installed.series + " installed, which refuses data with featureCompatibilityVersion " + @compatibility.version'
+    passesWhen: the running version is installed again, or setFeatureCompatibilityVersion has set a value that both versions accept
+    source: mongodb.com/docs/manual/reference/command/setFeatureCompatibilityVersion
   backup-ends:
     on: { roles: [member, non-voting] }
     interrupts: true
@@ -516,6 +563,15 @@ checks:
     passesWhen: that work has ended
 
 notes:
+  not-itself:
+    verbs: [start, restart, roll]
+    on: { roles: [member, non-voting] }
+    says:
+      let:
+        listed: '@config.members.map(c, c.host).join(", ")'
+        advice: '"If one of these is its name, correct DNS, net.bindIp or net.port: it needs no resync and no rs.add()"'
+      is: >-
+        !@inSet && has(set.config) ? ["does not find itself in its rs.conf(), which lists " + @listed + " (" + set.failed.status + "). " + @advice] : []
   majority-writes:
     verbs: [roll, ok-to-stop]
     on: { roles: [member] }
@@ -565,7 +621,7 @@ discovery:
       once:
         let:
           actions: >-
-            '["replSetGetStatus", "replSetGetConfig", "getDefaultRWConcern", "replSetStateChange", "inprog"]'
+            '["replSetGetStatus", "replSetGetConfig", "getDefaultRWConcern", "replSetStateChange", "inprog", "getParameter"]'
           addRole: >-
             'db.createRole({"role": "muster", "privileges": [{"resource": {"cluster": true}, "actions": ' + @actions + '}], "roles": []})'
           addUser: >-

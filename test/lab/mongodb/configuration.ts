@@ -58,7 +58,7 @@ function buildSettings(variant: Variant, listens: object): object {
 async function installSecrets(hosts: Hosts, nodes: readonly string[], user: string): Promise<void> {
   await installCertificates(hosts, { group: user, clientSubject: "/O=clients/CN=muster" });
   const script = `cd /etc/lab-tls; for name in server client; do cat $name.pem $name.key >$name-both.pem; done
-    echo ofthelab | install -m 400 -o ${user} /dev/stdin ${KEY_FILE}`;
+    echo thelongkeyofthelab | install -m 400 -o ${user} /dev/stdin ${KEY_FILE}`;
   for (const host of hosts.nodes) await hosts.run(host, ["sh", "-ec", script]);
   const pinned = { tlsCa: TLS.ca, tlsCert: TLS.clientCert, tlsKey: TLS.clientKey, passwordFile: PASSWORD_FILE };
   for (const host of nodes) {

@@ -112,7 +112,14 @@ export async function findPrimary(hosts: Hosts): Promise<{ primary: string; othe
 /** Muster's user has the rights that docs/products/mongodb.md names. */
 async function createUsers(hosts: Hosts, forMuster: boolean): Promise<void> {
   const { primary } = await findPrimary(hosts);
-  const actions = ["replSetGetStatus", "replSetGetConfig", "getDefaultRWConcern", "replSetStateChange", "inprog"];
+  const actions = [
+    "replSetGetStatus",
+    "replSetGetConfig",
+    "getDefaultRWConcern",
+    "replSetStateChange",
+    "inprog",
+    "getParameter",
+  ];
   await send(hosts, primary, { createUser: "root", pwd: "of-the-lab", roles: ["root"] });
   if (!forMuster) return;
   for (const command of [

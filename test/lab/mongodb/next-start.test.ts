@@ -1,9 +1,10 @@
 /** Faults that would keep a member from starting again, and work that its stop would interrupt. */
-import { test } from "vitest";
+import { afterAll, test } from "vitest";
 import { expectAllChecked, expectRefusedBeforeStop } from "../three-nodes/next-start.ts";
 import { expectRollAwaitsBackup } from "../three-nodes/running-work.ts";
+import { SERVER } from "./configuration.ts";
 import { findPrimary, send } from "./database.ts";
-import { database, hosts, judgeEachTest, LIMIT } from "./scene.ts";
+import { database, hosts, judgeEachTest, LIMIT, runShell } from "./scene.ts";
 
 judgeEachTest();
 
@@ -14,10 +15,35 @@ const edit = (script: string) => ({
 });
 const OPEN_KEY = edit("/^security:/d; /keyFile:/d; 1i security: { keyFile: /etc/open.key }");
 
+const DROP_IN = "/etc/systemd/system/mongod.service.d/options.conf";
+/** The unit of the vendor's RPMs, with these lines in its EnvironmentFile. */
+const useVariables = (lines: string, { cause, repair } = { cause: ":", repair: ":" }) => ({
+  cause: `install -Dm 644 /dev/stdin ${DROP_IN} <<'END'
+[Service]
+Environment="OPTIONS=-f ${CONFIG}"
+EnvironmentFile=-/etc/default/mongod
+ExecStart=
+ExecStart=${SERVER[0]} $OPTIONS
+END
+printf '%s\\n' '${lines}' >/etc/default/mongod; systemctl daemon-reload; ${cause}`,
+  // The unit stays, so that it must also pass with a healthy configuration.
+  repair: `rm /etc/default/mongod; ${repair}`,
+});
+
+afterAll(() => runShell("mongo-2", `rm -f ${DROP_IN}; systemctl daemon-reload`));
+
 test("a healthy set passes every check", LIMIT, () => expectAllChecked(hosts, database));
 
 test.for([
-  { says: "Unrecognized option: net.bindIpAl", ...edit("s/bindIpAll/bindIpAl/") },
+  { says: "Unrecognized option: net.bindIpAl", ...useVariables("", edit("s/bindIpAll/bindIpAl/")) },
+  { says: "but net.bindIp is localhost", ...useVariables(`  OPTIONS="--config=${CONFIG} --bind_ip=localhost"`) },
+  { says: "but net.port is 27018", ...useVariables(`OPTIONS="--config=${CONFIG} \\\n  --port=27018"`) },
+  { says: "storage.dbPath is /var/tmp, which does not hold", ...edit("s,/var/lib/mongodb,/var/tmp,") },
+  {
+    says: "could not log in to mongo-1, mongo-3",
+    cause: `echo anotherkeyofthelab | install -m 400 -o mongodb /dev/stdin /etc/open.key; ${OPEN_KEY.cause}`,
+    repair: `${OPEN_KEY.repair}; rm /etc/open.key`,
+  },
   {
     says: "permissions on /etc/open.key are too open: 644",
     cause: `echo ofthelab | install -m 644 -o mongodb /dev/stdin /etc/open.key; ${OPEN_KEY.cause}`,

@@ -193,3 +193,22 @@ test.each([
     value: successor,
   });
 });
+
+test("a member that would found its own cluster is neither stopped nor started", () => {
+  const forced = { founding: printJson({ isForced: true, hasLog: true }) };
+  const moved = { founding: printJson({ isForced: false, hasLog: false, walDir: "/new" }) };
+  expect(plan("roll", [{}, {}, forced]).refused).toMatch(/^keeps-cluster: n2 has force-new-cluster/);
+  expect(plan("start", [STOPPED, STOPPED, { ...STOPPED, ...forced }]).refused).toMatch(/^own-cluster: n2 has force/);
+  expect(plan("start", [STOPPED, STOPPED, { ...STOPPED, ...moved }]).refused).toMatch(/^own-cluster: n2 .*\/new/);
+  expect(plan("start", [{ ...STOPPED, ...forced }]).refused).toBe("");
+  expect(plan("start", repeat({ ...EMPTY, ...moved })).refused).toBe("");
+});
+
+test("a voter that was added but never started stops a roll, and a restart names it", () => {
+  const members = print(`${printMembers(false, false, false).stdout}cb41, unstarted, , http://n3:2380, , false\n`);
+  expect(plan("roll", repeat({ members })).refused).toMatch(/n3:2380 was added but never started.*member remove cb41/);
+  expect(plan("restart", repeat({ members }))).toMatchObject({
+    refused: "",
+    text: expect.stringContaining("never started"),
+  });
+});

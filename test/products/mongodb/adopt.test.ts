@@ -4,15 +4,17 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { findOptions } from "../../../agent/servers/found-options.ts";
 import { loadBundled } from "../../simulation/products/model.ts";
-import { describeServer, discoverServers, type ProbedServer, runFindScript } from "../../support/found-servers.ts";
+import { describeServer, discoverServers, type ProbedServer } from "../../support/found-servers.ts";
+import { describeUnit, inspect } from "../../support/inspected-host.ts";
 import { createTemporaryFolder } from "../../support/temporary-folder.ts";
 
 const definition = loadBundled("mongodb");
 
-function read(text: string, flags = {}) {
+async function read(text: string, flags = {}) {
   const config = join(createTemporaryFolder(), "mongod.conf");
   writeFileSync(config, text);
-  return runFindScript(definition, "mongod", { config, folder: "/var", ...flags });
+  const settings = await inspect("mongodb/find", describeUnit([]), { config, folder: "/var", ...flags });
+  return Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== ""));
 }
 
 test.each([
@@ -20,13 +22,12 @@ test.each([
   "\ufeffsystemLog: { path: /l }\nstorage: {dbPath: d}\nreplication.replSetName: 'rs'\nnet: { tls: { certificateKeyFilePassword: private } }",
   '{"storage": {"dbPath": "/var/d"}, "systemLog": {"path": "/l"}, "replication": {"replSetName": "rs"}}',
   "dbpath = /var/d\nlogpath=/l\nreplSet=rs\n",
-])("the data, the log and the set are read from %j, and nothing else", (text) => {
-  const { config: _, folder: _folder, ...settings } = read(text);
-  expect(settings).toEqual({ data: "/var/d", log: "/l", set: "rs" });
+])("the data, the log and the set are read from %j, and nothing else", async (text) => {
+  expect(await read(text)).toEqual({ data: "/var/d", log: "/l", set: "rs" });
 });
 
-test("a flag wins over the file, and a stopped member keeps its port and address", () => {
-  const settings = read("storage: { dbPath: /a }", { dataFlag: "/b" });
+test("a flag wins over the file, and a stopped member keeps its port and address", async () => {
+  const settings = await read("storage: { dbPath: /a }", { dataFlag: "/b" });
   const find = (ports: number[], earlier = {}) =>
     findOptions(
       definition,
@@ -98,7 +99,7 @@ test("the login is created once on the primary, whose name reaches the shell onl
   expect(ask({ primary: "a;id" }).supplies[0]?.command).toContain("mongosh PRIMARY:PORT/admin");
 });
 
-test("standalone servers, routers and shards are named and left out, also if they do not answer", () => {
+test("standalone servers, routers and shards are named and left out, also if they do not answer", async () => {
   const mute = (settings: Record<string, string>, program = ""): ProbedServer => ({
     host: "h",
     found: describeServer("mongod", "::1", { settings, program }),
@@ -109,7 +110,7 @@ test("standalone servers, routers and shards are named and left out, also if the
     { ...alone, probes: { ...alone.probes, server: { hello: [{ isWritablePrimary: true }] } } },
     mute({}),
     mute({}, "/usr/bin/mongos"),
-    mute(read("sharding:\n  clusterRole: shardsvr\nreplication:\n  replSetName: a")),
+    mute(await read("sharding:\n  clusterRole: shardsvr\nreplication:\n  replSetName: a")),
     member(1, 2, { configsvr: 2 }),
   ]);
   expect(clusters).toEqual([]);

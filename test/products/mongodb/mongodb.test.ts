@@ -10,6 +10,7 @@ import { noFacts } from "../../../controller/plan/plan-types.ts";
 import { readCluster } from "../../../shared/cluster/load-cluster.ts";
 import { BUNDLED_PRODUCTS } from "../../../shared/config/parts.ts";
 import { loadDefinition } from "../../../shared/definition/load-definition.ts";
+import { listErrors } from "../../../shared/products/mongodb/parse-texts.ts";
 import { discoverHost } from "../../support/discover-host.ts";
 
 const definition = loadDefinition(join(BUNDLED_PRODUCTS, "mongodb/product.yaml"));
@@ -199,4 +200,48 @@ test("discovery tells the roles, and the name of a member that is known by its a
     { roles: ["non-voting"] },
     { roles: [] },
   ]);
+});
+
+test("a member that does not find itself in rs.conf() is not called empty or removed", () => {
+  const error = "Our replica set config is invalid or we are not a member of it";
+  const set = { ...JSON.parse(SET), status: undefined, failed: { status: error } };
+  const server = { hello: [{ isWritablePrimary: false, secondary: false, isreplicaset: true }] };
+  const made = createPlan("roll", [PRIMARY, {}, { probes: { server, set } }]);
+  expect(made.refused[0]?.message).toContain("net.bindIp");
+  expect(JSON.stringify(made.notes)).toContain(error);
+  expect(JSON.stringify(made)).not.toMatch(/is empty|removed|unexpected output/);
+});
+
+const REJOINS = {
+  ...{ address: { ok: true }, data: { ok: true }, logins: { accepted: ["aaaa"], isNewer: false } },
+  program: { series: "8.3", oldest: "8.0", accepted: ["8.0", "8.2", "8.3"] },
+};
+
+test.each<[string, object, string?, string?]>([
+  ["", {}],
+  ["keeps-address:n2", { address: { ok: false, says: "" } }],
+  ["Not checked: keeps-address on n2", { address: { unread: "NAT" } }],
+  ["keeps-data:n2", { data: { ok: false, says: "" } }],
+  ["shares-key:n2", { logins: { accepted: ["none"], isNewer: false } }],
+  ["", { logins: { accepted: ["bbbb", "aaaa"], isNewer: false } }],
+  ["Not checked: shares-key on n2", { logins: { accepted: ["aaaa"], isNewer: true } }],
+  ["", {}, "8.0.4", "8.0"],
+  ["version-fits:n2", {}, "8.0.4", "7.0"],
+  ["version-fits:n2", {}, "9.0.0", "9.0"],
+  ["Not checked: version-fits on n2", {}, "8.0.4"],
+])("whether a member would rejoin: %j, case %#", (expected, change, running = "8.3.7", version = undefined) => {
+  const probes = { rejoin: REJOINS, build: { info: [{ version: "8.3.7" }] } };
+  const features = version
+    ? { level: [{ featureCompatibilityVersion: { version } }] }
+    : { failed: { level: "not authorized" } };
+  const changed = { rejoin: { ...REJOINS, ...change }, build: { info: [{ version: running }] }, features };
+  const { refused, warnings } = createPlan("restart", [{ leads: true, probes }, { probes }, { probes: changed }]);
+  const unchecked = warnings.join("\n").match(/Not checked: (keeps-address|keeps-data|shares-key|version-fits)[^:]*/g);
+  expect([...refused.map(({ override }) => override), ...(unchecked ?? [])].join()).toBe(expected);
+});
+
+test("mongod's own error is quoted, and never its configuration", () => {
+  const logged = '{"s":"I","msg":"a"}\n{"s":"F","msg":"b","attr":{"error":{"errmsg":"Unknown --setParameter"}}}';
+  expect(listErrors(`${logged}\npassword: private`, "")).toEqual(["Unknown --setParameter"]);
+  expect(listErrors("", "Unrecognized option: a\ntry 'mongod --help'\n")).toEqual(["Unrecognized option: a"]);
 });

@@ -126,7 +126,7 @@ async function call(member: Member, path: string, body: object): Promise<unknown
 const url = (address: string, path: string) => `http://${address}:${CLIENT_PORT}${path}`;
 
 /** The same places as in test/setup/ready/etcd.mjs, which installs one for `npm test` if possible. */
-function findEtcd(): string {
+export function findEtcd(): string {
   const { MUSTER_ETCD, PATH = "" } = process.env;
   const unpacked = fileURLToPath(new URL("../../../.tools/usr/bin/etcd", import.meta.url));
   const dirs = [...PATH.split(delimiter).filter(Boolean), "/usr/bin", "/usr/local/bin"];
