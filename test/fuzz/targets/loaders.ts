@@ -20,7 +20,9 @@ import { MusterError, tryOr } from "../../../shared/errors.ts";
 import { parseSettings, readSetting } from "../../../shared/inspection/settings.ts";
 import { createLogger } from "../../../shared/log.ts";
 import { readMachineRows } from "../../../shared/parsers/patronictl.ts";
+import * as etcd from "../../../shared/products/etcd/parse-files.ts";
 import { loadProducts } from "../../../shared/products/load-products.ts";
+import * as mongodb from "../../../shared/products/mongodb/parse-texts.ts";
 import { atscale, clusterOf } from "../../support/atscale-sight.ts";
 import { hostileTexts } from "../hostile-text.ts";
 import type { Target, Targets } from "../target.ts";
@@ -63,6 +65,14 @@ export const loaders: Targets = {
       ),
     ),
   ),
+  "shared/products/etcd/parse-files.ts": of("name: a\nmax-wals: 5\nlog-outputs: [a]\n", (text) => [
+    tryOr(() => etcd.findWrongType("f", etcd.parseConfigFile("f", text)), null),
+    etcd.readDatabaseSize(Buffer.from(text)),
+  ]),
+  "shared/products/mongodb/parse-texts.ts": of('{"s":"F","storage":{"dbPath":"/a"}}\n', (text) => [
+    tryOr(() => [mongodb.parseConfigFile("f", text), mongodb.parseKeyFile("f", text)], null),
+    mongodb.listErrors("", text),
+  ]),
   "agent/systemd/variables.ts": of('# a\nA="-b \\\n c"\n', (text) =>
     expandCommandLine(["$A", "$B", text], { ...parseEnvironmentFile(text, 252), B: text }),
   ),

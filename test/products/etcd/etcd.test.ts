@@ -11,6 +11,7 @@ import { BUNDLED_PRODUCTS } from "../../../shared/config/parts.ts";
 import { evaluate } from "../../../shared/definition/conditions/expression.ts";
 import { loadDefinition } from "../../../shared/definition/load-definition.ts";
 import type { RawOutput } from "../../../shared/state/observation.ts";
+import { describeServer, discoverServers } from "../../support/found-servers.ts";
 
 const definition = loadDefinition(join(BUNDLED_PRODUCTS, "etcd/product.yaml"));
 
@@ -211,4 +212,14 @@ test("a voter that was added but never started stops a roll, and a restart names
     refused: "",
     text: expect.stringContaining("never started"),
   });
+});
+
+test("a discovery names an etcd that is too old", () => {
+  const found = describeServer("etcd", "::1", {});
+  const servers = ["3.3.25", "3.4.23"].map((etcdserver) => ({
+    host: "h",
+    found,
+    probes: { versions: { json: { etcdserver } } },
+  }));
+  expect(discoverServers(definition, servers).unsupported).toEqual([expect.stringContaining("3.3.25 is too old")]);
 });

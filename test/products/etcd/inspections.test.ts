@@ -40,6 +40,8 @@ function configure(change = "", folder = createTemporaryFolder()) {
     folder,
     read: (name: string, inputs = {}) => inspect(`etcd/${name}`, unit, inputs),
     async start(awaited = "ready to serve client requests") {
+      // A killed etcd leaves this socket behind, and does not replace it.
+      rmSync(join(folder, "client:1"), { force: true });
       const server = spawn(findEtcd(), args, { cwd: folder, env: toVariables(Environment) });
       const ended = once(server, "close").then(() => false);
       const stop = async () => void (server.kill("SIGKILL") && (await ended));
