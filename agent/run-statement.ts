@@ -48,7 +48,7 @@ export async function runStatements(
   const connection = await connect({ question, mayServe: trusts }, late.signal)
     .catch((error: unknown) => {
       const cause = explainTlsFailure(error);
-      throw cause === null ? error : new Error(cause);
+      throw cause === null ? error : new Error(cause.reason);
     })
     .finally(() => clearTimeout(timer));
   const results: unknown[] = [];

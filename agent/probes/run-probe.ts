@@ -4,7 +4,7 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Evaluated, evaluate } from "../../shared/definition/conditions/expression.ts";
+import { evaluate } from "../../shared/definition/conditions/expression.ts";
 import { listInputs } from "../../shared/definition/conditions/probe-inputs.ts";
 import { variableOf } from "../../shared/definition/conditions/probe-variable.ts";
 import { describeNode, type ScopeAt } from "../../shared/definition/conditions/scope.ts";
@@ -15,7 +15,8 @@ import type { Definition, ProbeDefinition } from "../../shared/definition/schema
 import { resolveTemplate, templateContext } from "../../shared/definition/template.ts";
 import { templatesOf } from "../../shared/definition/validation/templates.ts";
 import { MusterError } from "../../shared/errors.ts";
-import { isIntrusive } from "../../shared/state/intrusive-probe.ts";
+import type { Failure } from "../../shared/state/failure-code.ts";
+import { isIntrusive, isPending } from "../../shared/state/intrusive-probe.ts";
 import { describeError } from "../../shared/text.ts";
 import { nodeDefinition } from "../node-definition.ts";
 import type { NodeRef } from "../node-ref.ts";
@@ -147,10 +148,10 @@ const SHORTCUT_SHARE = 0.1;
 /** How to expand the probe's templates; or its answer, if it must not run now. */
 async function admitProbe(probe: ProbeDefinition, inputs: ProbeInputs, plain: Expand): Promise<Expand | ProbeAnswer> {
   const unasked = await whyNotProbed(probe, inputs);
-  if (unasked !== null) return { yields: { result: "unknown", reason: unasked, notAsked: true } };
+  if (unasked !== null) return { yields: { result: "unknown", ...unasked, notAsked: true } };
   const given = await givenBy(probe, inputs);
-  if (typeof given === "string") return answerUnknown(given);
-  return (template, parameters = {}) => plain(template, { ...given, ...parameters });
+  if (!given.known) return answerUnknown(given.reason, given.code);
+  return (template, parameters = {}) => plain(template, { ...given.value, ...parameters });
 }
 
 const nameOf = ({ cluster, node }: NodeRef, probe: string) => `${cluster}/${node}/${probe}`;
@@ -198,13 +199,17 @@ export interface ProbeInputs {
   readonly readProbe: ReadProbe;
 }
 
+/** A probe that lacks the value of another one fails with the other's code. */
+type Input<Value> = { readonly known: true; readonly value: Value } | ({ readonly known: false } & Failure);
+
 /** Null if the probe may run. */
-export async function whyNotProbed({ askIf }: ProbeDefinition, inputs: ProbeInputs): Promise<string | null> {
+export async function whyNotProbed({ askIf }: ProbeDefinition, inputs: ProbeInputs): Promise<Failure | null> {
   if (!askIf) return null;
   const asks = await evaluateWith(inputs, askIf.probe, askIf.that);
-  if (!asks.known) return `not checked, because ${asks.reason}`;
+  if (!asks.known) return { reason: `not checked, because ${asks.reason}`, code: asks.code ?? "not-asked" };
   const read = listInputs(inputs.probes, askIf.probe, askIf.that);
-  return asks.value === true ? null : `not checked in the node's current state (see the probe ${read.join(" or ")})`;
+  const reason = `not checked in the node's current state (see the probe ${read.join(" or ")})`;
+  return asks.value === true ? null : { reason, code: "not-asked" };
 }
 
 /** For periodic probes: the value it yields without running if another probe shows that it may rest; else null. */
@@ -219,24 +224,24 @@ async function whileResting({ rests }: ProbeDefinition, inputs: ProbeInputs): Pr
 export async function givenBy(
   { given }: ProbeDefinition,
   inputs: ProbeInputs,
-): Promise<Readonly<Record<string, string>> | string> {
+): Promise<Input<Readonly<Record<string, string>>>> {
   const filled: Record<string, string> = {};
   for (const [name, { probe, is }] of Object.entries(given)) {
     const read = await evaluateWith(inputs, probe, is);
-    if (!read.known) return read.reason;
+    if (!read.known) return read;
     filled[name] = String(read.value);
   }
-  return filled;
+  return { known: true, value: filled };
 }
 
 /** The `named` probe must have a value. The others that the expression reads may be unknown if it decides without them. */
-async function evaluateWith(inputs: ProbeInputs, named: string, source: string): Promise<Evaluated> {
+async function evaluateWith(inputs: ProbeInputs, named: string, source: string): Promise<Input<unknown>> {
   const { node, host, options, probes, readProbe } = inputs;
   const scope: ScopeAt<"probe"> = {
     node: describeNode({ name: node.node, host, roles: node.roles, ...node.keys }),
     option: options,
   };
-  const failures = new Map<string | undefined, string>();
+  const failures = new Map<string | undefined, Failure>();
   for (const probe of listInputs(probes, named, source)) {
     const { yields } = await readProbe(probe);
     if (yields.result === "seen") {
@@ -244,10 +249,12 @@ async function evaluateWith(inputs: ProbeInputs, named: string, source: string):
       continue;
     }
     const reason = `${probe} is unknown: ${yields.reason}`;
-    if (probe === named) return { known: false, reason };
-    failures.set(variableOf(probe), reason);
+    // A plan waits for a pending probe itself, not for the probes that read it.
+    const code = isPending(yields.code) ? undefined : yields.code;
+    if (probe === named) return { known: false, reason, code };
+    failures.set(variableOf(probe), { reason, code });
   }
   const result = evaluate(source, scope);
   if (result.known) return result;
-  return { known: false, reason: failures.get(result.absent) ?? `${named} does not settle it: ${result.reason}` };
+  return { known: false, reason: `${named} does not settle it: ${result.reason}`, ...failures.get(result.absent) };
 }

@@ -8,11 +8,12 @@ import { readOptionValues, resolveOptions } from "../../shared/definition/option
 import type { Definition } from "../../shared/definition/schema.ts";
 import { LIMITS } from "../../shared/limits.ts";
 import { memoizeLast } from "../../shared/memoize-last.ts";
+import type { FailureCode } from "../../shared/state/failure-code.ts";
 import { readSite } from "../../shared/state/found-server.ts";
 import { sameValue } from "../../shared/state/same-value.ts";
 import { matchRow, type Row } from "../observations/match-member.ts";
 import { nodeScope, ROLL_CALL_PROBE } from "../observations/node-evaluation.ts";
-import type { ObservationReader } from "../observations/observation-reader.ts";
+import type { ObservationReader, Reading } from "../observations/observation-reader.ts";
 import { listedServersSchema } from "../plan/proxies/proxy-state.ts";
 import type { Ask, ProxySighting, Sighting } from "./discovered-site.ts";
 
@@ -171,6 +172,11 @@ const listValues = memoizeLast(({ cluster, definition, readObservation }: Survey
   }),
 );
 
+function readCode(reading: Reading): FailureCode | "" {
+  if (reading.seen) return "";
+  return reading.code ?? (reading.why === "not-asked" || reading.why === "not-looked" ? "not-asked" : "other");
+}
+
 function readNode(survey: Survey, node: ClusterNode) {
   const { cluster, definition, readObservation } = survey;
   const readings = Object.keys(definition.probes).map((probe) => ({
@@ -186,6 +192,7 @@ function readNode(survey: Survey, node: ClusterNode) {
   const scope: Scope = {
     found,
     failed: Object.fromEntries(failed),
+    failureCode: Object.fromEntries(readings.map(({ probe, reading }) => [variableOf(probe), readCode(reading)])),
     peers: listValues(survey).filter((peer) => peer.node.name !== node.name),
     ...nodeScope({ cluster, definition, node, readObservation, baseline: {} }, readings),
   };

@@ -2,6 +2,7 @@
  * An observation reader returns the reading of one probe on one node, or why there is none. Plans and gates see the
  * world only through it, so live data, captures and tests are interchangeable.
  */
+import type { FailureCode } from "../../shared/state/failure-code.ts";
 
 export type Reading =
   | {
@@ -23,6 +24,7 @@ export type Reading =
        */
       readonly why: "not-looked" | "not-asked" | "cannot-ask" | "unknown" | "stale";
       readonly reason: string;
+      readonly code?: FailureCode | undefined;
     };
 
 export type ObservationReader = (node: string, probe: string) => Reading;

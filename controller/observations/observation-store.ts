@@ -4,6 +4,7 @@
  * What was not observed must never become a value.
  */
 import { LIMITS } from "../../shared/limits.ts";
+import { inferPendingCode } from "../../shared/state/intrusive-probe.ts";
 import type { Observation } from "../../shared/state/observation.ts";
 import { sameValue } from "../../shared/state/same-value.ts";
 import type { AgentBeat } from "../../shared/wire/codecs.ts";
@@ -198,7 +199,8 @@ export function readingOf(observation: Observation, ageMs: number): Reading {
   const { yields } = observation;
   if (yields.result === "unknown") {
     const why = yields.notAsked ? "not-asked" : yields.cannotAsk ? "cannot-ask" : "unknown";
-    return { seen: false, why, reason: yields.reason };
+    const code = yields.code ?? inferPendingCode(yields.reason);
+    return { seen: false, why, reason: yields.reason, ...(code && { code }) };
   }
   const reading = {
     seen: true,

@@ -1,7 +1,7 @@
 /** What a plan or a run knows and says of intrusive probes. Pure. */
 import type { Cluster } from "../../shared/cluster/cluster.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
-import { isIntrusive, NOT_RUN_YET, STILL_RUNNING } from "../../shared/state/intrusive-probe.ts";
+import { isIntrusive, isPending } from "../../shared/state/intrusive-probe.ts";
 import type { ObservationReader } from "../observations/observation-reader.ts";
 import type { PlanRequest, Refusal } from "./plan-types.ts";
 
@@ -27,11 +27,9 @@ export function listPendingProbes(
     return cluster.nodes.flatMap(({ name: node }) => {
       const reading = readObservation(node, probe);
       if (reading.seen || without.includes(node)) return [];
-      const { reason } = reading;
-      const running = reason.startsWith(STILL_RUNNING);
-      return running || reason.startsWith(NOT_RUN_YET)
-        ? [{ node, probe, reason, running, withinMs: declared.within }]
-        : [];
+      const { reason, code } = reading;
+      const running = code === "still-running";
+      return isPending(code) ? [{ node, probe, reason, running, withinMs: declared.within }] : [];
     });
   });
 }

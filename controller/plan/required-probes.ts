@@ -36,7 +36,7 @@ const listProbes = (definition: Definition, node: Roles, ofErrors: boolean): str
     .filter(([name, probe]) => "errors" in probe === ofErrors && appliesTo(definition, name, node))
     .flatMap(([name, { verbs }]) => (verbs?.includes(FOR_DISCOVERY) ? [] : [name]));
 
-/** Without `servers` every host is probed, so only with what a discovery reads: as a value, or in `failed`. */
+/** Without `servers` every host is probed, so only with what a discovery reads: as a value, or for its failure. */
 export function listDiscoveryProbes(definition: Definition, node: Roles): string[] {
   const { servers, probes } = definition;
   const sources = [...listExpressions(definition)].flatMap(({ path: [section], source }) =>
@@ -44,7 +44,8 @@ export function listDiscoveryProbes(definition: Definition, node: Roles): string
   );
   const read = probesReadBy(definition, node, ["row", ...sources]);
   const isRead = (name: string): boolean =>
-    read.includes(name) || sources.some((source) => fieldsRead(source, "failed").has(variableOf(name)));
+    read.includes(name) ||
+    sources.some((source) => ["failed", "failureCode"].some((of) => fieldsRead(source, of).has(variableOf(name))));
   return [
     ...probesOf(definition, node).filter((name) => !probes[name]?.verbs && (servers || isRead(name))),
     ...Object.keys(probes).filter(

@@ -82,6 +82,9 @@ function fillValues(written: DefinitionFile, isShort: boolean): DefinitionFile {
         if (key === "run" || key === "sql") target[key] = kept;
         if (key === "shortcut") target[key] = { ...(target[key] as object), run: kept.run };
       }
+  // A sentence may name an account such as muster@system.
+  for (const [i, ask] of filled.discovery?.asks.entries() ?? [])
+    ask.says = written.discovery?.asks[i]?.says ?? ask.says;
   return filled;
 }
 

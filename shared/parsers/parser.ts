@@ -1,5 +1,6 @@
 /** The type of all parsers. */
 import { LIMITS } from "../limits.ts";
+import type { FailureCode } from "../state/failure-code.ts";
 import type { RawOutput, Yield } from "../state/observation.ts";
 
 /**
@@ -8,12 +9,17 @@ import type { RawOutput, Yield } from "../state/observation.ts";
  */
 export type ParseResult<T> =
   | { readonly ok: true; readonly value: T; readonly doubt?: string; readonly shown?: unknown }
-  | { readonly ok: false; readonly reason: string };
+  | { readonly ok: false; readonly reason: string; readonly code?: FailureCode };
 export type Parser = (raw: RawOutput) => ParseResult<unknown>;
 
 /** The result of a probe with this output. */
 export function yieldOf(read: ParseResult<unknown>): Yield {
-  if (!read.ok) return { result: "unknown", reason: read.reason.slice(0, LIMITS.reasonCharacters) };
+  if (!read.ok)
+    return {
+      result: "unknown",
+      reason: read.reason.slice(0, LIMITS.reasonCharacters),
+      ...(read.code && { code: read.code }),
+    };
   if (read.doubt !== undefined) return { result: "unknown", reason: read.doubt };
   return { result: "seen", value: read.value };
 }

@@ -1,5 +1,6 @@
 /** What agents and controllers must agree on about probes that open a stopped node's data. */
 import type { CommandProbe, ProbeDefinition } from "../definition/schema.ts";
+import type { FailureCode } from "./failure-code.ts";
 
 export type IntrusiveProbe = CommandProbe & { readonly intrusive: string };
 
@@ -9,3 +10,11 @@ export const isIntrusive = (probe: ProbeDefinition | undefined): probe is Intrus
 /** How the reason of such a probe begins while its result is still to come. Controllers of other versions read these: they never change. */
 export const NOT_RUN_YET = "not run yet: ";
 export const STILL_RUNNING = "still running: ";
+
+/** For an agent that sends no failure codes yet. */
+export function inferPendingCode(reason: string): FailureCode | undefined {
+  if (reason.startsWith(STILL_RUNNING)) return "still-running";
+  return reason.startsWith(NOT_RUN_YET) ? "not-run-yet" : undefined;
+}
+
+export const isPending = (code: FailureCode | undefined): boolean => code === "not-run-yet" || code === "still-running";

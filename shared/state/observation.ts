@@ -5,6 +5,7 @@
 import { parseJson } from "../document/parse-json.ts";
 import { LIMITS } from "../limits.ts";
 import { observationCodec, type WireObservation } from "../wire/codecs.ts";
+import { type FailureCode, isFailureCode } from "./failure-code.ts";
 
 export interface Observation {
   readonly cluster: string;
@@ -36,7 +37,13 @@ export type Yield =
    * `notAsked`: the definition forbids the probe in the node's current state. `cannotAsk`: no answer can come until somebody changes the host
    * or its configuration: the login is refused, the program is missing. An older agent never says so.
    */
-  | { readonly result: "unknown"; readonly reason: string; readonly notAsked?: true; readonly cannotAsk?: true };
+  | {
+      readonly result: "unknown";
+      readonly reason: string;
+      readonly code?: FailureCode | undefined;
+      readonly notAsked?: true;
+      readonly cannotAsk?: true;
+    };
 
 /** A probe's raw output, as in a capture. */
 export interface RawOutput {
@@ -62,6 +69,7 @@ export function encodeObservation(observation: Observation): Uint8Array {
       : {
           result: "UNKNOWN" as const,
           reason: yields.reason,
+          failureCode: yields.code ?? "",
           notAsked: yields.notAsked === true,
           cannotAsk: yields.cannotAsk === true,
         }),
@@ -72,7 +80,7 @@ export function encodeObservation(observation: Observation): Uint8Array {
 /** Throws on malformed bytes; the caller logs, counts and drops them. `parse`: reads the value. */
 export function decodeObservation(bytes: Uint8Array, parse: (json: string) => unknown = parseJson): Observation {
   const wire: WireObservation = observationCodec.decode(bytes);
-  const { result, valueJson, optionsJson, reason, notAsked, cannotAsk, raw, ...rest } = wire;
+  const { result, valueJson, optionsJson, reason, failureCode, notAsked, cannotAsk, raw, ...rest } = wire;
   if (!rest.cluster || !rest.node || !rest.probe || !rest.start)
     throw new TypeError("an observation without its names");
   if ([rest.cluster, rest.node, rest.probe, rest.host].some((name) => name.length > LIMITS.nameCharacters))
@@ -87,6 +95,7 @@ export function decodeObservation(bytes: Uint8Array, parse: (json: string) => un
       : {
           result: "unknown",
           reason: reason || "the agent gave no reason",
+          ...(isFailureCode(failureCode) ? { code: failureCode } : {}),
           ...(notAsked ? { notAsked } : {}),
           ...(cannotAsk ? { cannotAsk } : {}),
         };

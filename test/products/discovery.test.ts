@@ -2,6 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { listDiscoveryProbes, probesOf } from "../../controller/plan/required-probes.ts";
 import { loadDefinition } from "../../shared/definition/load-definition.ts";
+import { ProbeError } from "../../shared/state/failure-code.ts";
 import { createServer, type SurveyedHost, surveySite } from "../support/surveyed-site.ts";
 
 const load = (product: string) => loadDefinition(`shared/products/${product}/product.yaml`);
@@ -12,7 +13,10 @@ describe("etcd", () => {
   const settings = { name: "one", advertised: "https://dcs-1.corp.example:2379" };
   const see = (probes: SurveyedHost["probes"], options = {}) =>
     surveySite(etcd, { a: { server: createServer("etcd", { settings }), probes } }, options).sightings[0];
-  const members = "/usr/bin/etcdctl is not there (or the interpreter it names is not)";
+  const members = new ProbeError(
+    "/usr/bin/etcdctl is not there (or the interpreter it names is not)",
+    "program-missing",
+  );
 
   test("without etcdctl the peer port tells a learner, or else etcdctl is asked for", () => {
     const roster = { json: [{ name: "two" }, { name: "one", isLearner: true }] };
@@ -22,7 +26,7 @@ describe("etcd", () => {
 
   test("a certificate that lacks the address gets the advertised name", () => {
     const name = "dcs-1.corp.example";
-    expect(see({ raft: "set the name to expect (tlsServerName)" })?.asks).toMatchObject([
+    expect(see({ raft: new ProbeError("set the name to expect (tlsServerName)", "tls-name") })?.asks).toMatchObject([
       { pins: { tlsServerName: name, etcdctlHost: name } },
     ]);
   });

@@ -12,6 +12,7 @@ import type { Reading } from "../../controller/observations/observation-reader.t
 import { readCluster } from "../../shared/cluster/load-cluster.ts";
 import type { OptionValues } from "../../shared/definition/options.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
+import { ProbeError } from "../../shared/state/failure-code.ts";
 import type { FoundServer } from "../../shared/state/found-server.ts";
 
 export function describeServer(ports: number[], sockets: string[], more: Partial<FoundServer> = {}): FoundServer {
@@ -44,6 +45,8 @@ export function sightServer(
   const all = { unit: { loaded: "loaded", unit: `${db.unit}.service` }, [ROLL_CALL_PROBE]: { site }, ...answers };
   const readObservation = (_: string, probe: string): Reading => {
     const value = (all as typeof answers)[probe] ?? "not asked";
+    if (value instanceof ProbeError)
+      return { seen: false, why: "unknown", reason: value.message, code: value.failureCode };
     if (typeof value === "string") return { seen: false, why: "unknown", reason: value };
     return { seen: true, value, ageMs: 0, id: probe, options: findOptionsOf(definition, db) };
   };

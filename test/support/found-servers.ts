@@ -9,6 +9,7 @@ import type { ObservationReader } from "../../controller/observations/observatio
 import type { Cluster } from "../../shared/cluster/cluster.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { resolveTemplate } from "../../shared/definition/template.ts";
+import { ProbeError } from "../../shared/state/failure-code.ts";
 import { DISCOVERY, type FoundServer } from "../../shared/state/found-server.ts";
 
 type Settings = Readonly<Record<string, string>>;
@@ -54,6 +55,8 @@ export function discoverServers(definition: Definition, servers: readonly Probed
     const site = { servers: [found], strays: [], units: { [found.server]: found.unit }, unnamed: {}, drift: [] };
     const readObservation: ObservationReader = (_, probe) => {
       const value = probe === ROLL_CALL_PROBE ? { site: { ...site, addresses } } : (probes[probe] ?? "not asked");
+      if (value instanceof ProbeError)
+        return { seen: false, why: "unknown", reason: value.message, code: value.failureCode };
       return typeof value === "string"
         ? { seen: false, why: "unknown", reason: value }
         : { seen: true, value, ageMs: 0, id: "" };

@@ -5,6 +5,7 @@ import { ROLL_CALL_PROBE } from "../../controller/observations/node-evaluation.t
 import type { ObservationReader } from "../../controller/observations/observation-reader.ts";
 import type { Cluster } from "../../shared/cluster/cluster.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
+import { ProbeError } from "../../shared/state/failure-code.ts";
 import type { FoundServer } from "../../shared/state/found-server.ts";
 
 export const createServer = (server: string, own: Partial<FoundServer> = {}): FoundServer => ({
@@ -31,6 +32,8 @@ export function surveySite(definition: Definition, hosts: Record<string, Surveye
     const units = server ? { [server.server]: server.unit } : {};
     const site = { servers: server ? [server] : [], strays: [], units, unnamed: units, drift: [], addresses: [] };
     const value = probe === ROLL_CALL_PROBE ? { site } : (probes[probe] ?? "not asked");
+    if (value instanceof ProbeError)
+      return { seen: false, why: "unknown", reason: value.message, code: value.failureCode };
     return typeof value === "string"
       ? { seen: false, why: "not-looked", reason: value }
       : { seen: true, value, ageMs: 0, id: probe };

@@ -34,10 +34,11 @@ export async function answerIntrusive(
   const about = `the probe ${name} ${probe.intrusive}`;
   const running = (lastFailure: string): ProbeAnswer => {
     const before = lastFailure === "" ? "" : `. The attempt before failed: ${lastFailure}`;
-    return { yields: unknown(`${STILL_RUNNING}${about}, for at most ${formatDuration(probe.within)}${before}`) };
+    const reason = `${STILL_RUNNING}${about}, for at most ${formatDuration(probe.within)}${before}`;
+    return { yields: unknown(reason, "still-running") };
   };
   const postpone = (why: string): ProbeAnswer => ({
-    yields: { result: "unknown", reason: `${NOT_RUN_YET}${about}, ${why}`, notAsked: true },
+    yields: { result: "unknown", reason: `${NOT_RUN_YET}${about}, ${why}`, code: "not-run-yet", notAsked: true },
   });
   const jobs = dependencies.intrusive;
   if (!jobs) return postpone("so only an agent runs it, for a start");

@@ -2,6 +2,7 @@
  * The command probe: runs a vendor's listing and parses its output with a parser from shared/parsers.
  */
 
+import { existsSync } from "node:fs";
 import { addSecrets, expandEnvironment } from "../../../shared/definition/command-environment.ts";
 import type { CommandProbe } from "../../../shared/definition/schema.ts";
 import { expandWords } from "../../../shared/definition/template.ts";
@@ -63,10 +64,10 @@ export async function prepareCommand(
   const login = probe.login && dependencies.rehearsal === undefined;
   // Checked beforehand, because a wrapper's own exit status would say less.
   const miss = who.kind === "switch" && !login ? whyNotExecutable(file, who.account) : null;
-  if (miss !== null) return { yields: cannotAsk(miss) };
+  if (miss !== null) return { yields: refuseProgram(file, miss) };
   const environment = expandEnvironment(probe, expand);
   const unreadable = await whyNoSecrets(environment);
-  if (unreadable !== null) return { yields: cannotAsk(unreadable) };
+  if (unreadable !== null) return { yields: cannotAsk(unreadable, "secret-missing") };
   const secrets = await readSpellings(Object.values(environment.secrets ?? {}));
   const [program, ...args] = argvAs(who, login, [file, ...rest], environment);
   // The file that is checked is the one that runs, whatever appears in the command path meanwhile.
@@ -79,14 +80,17 @@ export async function prepareCommand(
   const read = (ending: Ending): ProbeAnswer => {
     if (!isWrapped || ending.kind !== "exited" || !WRAPPER_FAILED.includes(ending.raw.exit))
       return interpret(ending, probe, program, user);
-    const because = ending.raw.exit === NOT_FOUND ? cannotAsk : unknown;
+    const reason = `${file} was not run: ${shortenText(withoutSecrets(ending.raw.stderr.trim()), 200)}`;
     return {
-      yields: because(`${file} was not run: ${shortenText(withoutSecrets(ending.raw.stderr.trim()), 200)}`),
+      yields: ending.raw.exit === NOT_FOUND ? cannotAsk(reason, "program-missing") : unknown(reason),
       raw: ending.raw,
     };
   };
   return { argv: addSecrets([started, ...args], environment), read: (ending) => readBlanked(ending, secrets, read) };
 }
+
+const refuseProgram = (file: string, reason: string): Yield =>
+  cannotAsk(reason, existsSync(inCommandPath(file)) ? undefined : "program-missing");
 
 /** A shorter secret may be a name or a number in a listing by chance, and blanking it would change what the probe sees. */
 const DISTINCT_SECRET = 12;
@@ -113,6 +117,7 @@ function interpret(ending: Ending, probe: CommandProbe, file: string, user: stri
     case "overdue":
       return answerUnknown(
         `no answer within ${spelled(formatDuration(probe.within))}, killed${ending.gone ? "" : ` (process ${ending.pid} still exists)`}`,
+        "timeout",
       );
     case "stopped":
       return answerUnknown("the agent is stopping");
@@ -147,7 +152,7 @@ function notStarted(code: string, file: string, user: string | null): Yield {
   const as = user === null ? "" : ` by ${user}`;
   switch (code) {
     case "ENOENT":
-      return cannotAsk(`${file} is not there (or the interpreter it names is not)`);
+      return cannotAsk(`${file} is not there (or the interpreter it names is not)`, "program-missing");
     case "EACCES":
       return cannotAsk(`${file} may not be executed${as}`);
     default:

@@ -7,6 +7,7 @@ import type { ConnectionOptions, TLSSocket } from "node:tls";
 import type { HttpRequest } from "../../../shared/definition/schema/probe-schema.ts";
 import { formatDuration } from "../../../shared/duration-text.ts";
 import { LIMITS } from "../../../shared/limits.ts";
+import type { Failure } from "../../../shared/state/failure-code.ts";
 import { beginsLikeJson, type HttpBody, httpBody } from "../../../shared/state/http-body.ts";
 import { describeError } from "../../../shared/text.ts";
 import { CannotAsk, cannotAsk, noAnswer, type ProbeAnswer, seen, unknown } from "../probe-answer.ts";
@@ -36,7 +37,7 @@ export async function httpProbe(
     const response = await ask(request, deadline);
     const answer = httpBody(await beginning(response));
     const refusal = explainRefusal(response.statusCode, answer.body ?? "", expectsAccess);
-    if (refusal !== null) return { yields: cannotAsk(`${url}: ${refusal}`) };
+    if (refusal !== null) return { yields: cannotAsk(`${url}: ${refusal.reason}`, refusal.code) };
     return {
       yields: seen({
         status: response.statusCode ?? null,
@@ -45,18 +46,19 @@ export async function httpProbe(
       } satisfies HttpValue),
     };
   } catch (error) {
-    if (deadline.aborted) return { yields: unknown(`no answer from ${url} within ${formatDuration(withinMs)}`) };
+    if (deadline.aborted)
+      return { yields: unknown(`no answer from ${url} within ${formatDuration(withinMs)}`, "timeout") };
     const code = (error as NodeJS.ErrnoException).code;
     if (code === "ECONNREFUSED")
       return { yields: seen({ status: null, ...httpBody(""), reachable: "refused" } satisfies HttpValue) };
     const cause = explainTlsFailure(error);
-    if (cause !== null) return { yields: cannotAsk(`${url}: ${cause}`) };
+    if (cause !== null) return { yields: cannotAsk(`${url}: ${cause.reason}`, cause.code) };
     // A server that is starting or stopping does this too.
     if (code === "ECONNRESET" || code === "EPIPE" || code === "HPE_INVALID_CONSTANT") {
       const remedy = isHttps(url)
         ? `check that it speaks TLS, and ${NEEDS_CERTIFICATE}`
         : `it may require TLS: ${NEEDS_HTTPS}`;
-      return { yields: unknown(`${url}: no HTTP answer (${code}). If that lasts, ${remedy}`) };
+      return { yields: unknown(`${url}: no HTTP answer (${code}). If that lasts, ${remedy}`, "connection-closed") };
     }
     return { yields: noAnswer(error, `${url}: ${code ?? describeError(error)}`) };
   }
@@ -83,15 +85,22 @@ const isHttps = (url: string): boolean => url.startsWith("https:");
 const hostOf = (url: URL): string => url.hostname.replace(/^\[(.*)\]$/, "$1");
 
 /** The bodies are those of Go, nginx, Apache and Tomcat. */
-function explainRefusal(status: number | undefined, body: string, expectsAccess: boolean): string | null {
+function explainRefusal(status: number | undefined, body: string, expectsAccess: boolean): Failure | null {
   if (status === 400 && /to (an )?HTTPS (server|port)|SSL-enabled server|requires TLS/i.test(body))
-    return `it requires TLS: ${NEEDS_HTTPS}`;
+    return { code: "tls-required", reason: `it requires TLS: ${NEEDS_HTTPS}` };
   if (status === 400 && /SSL certificate/i.test(body))
-    return `it requires a valid client certificate: ${NEEDS_CERTIFICATE}`;
+    return { code: "tls-client", reason: `it requires a valid client certificate: ${NEEDS_CERTIFICATE}` };
   if (!expectsAccess) return null;
   if (status === 401)
-    return "it requires a valid login (HTTP 401): check the user and the file of its password or token";
-  if (status === 403) return `it denies access (HTTP 403): allow this user and address there, or ${NEEDS_CERTIFICATE}`;
+    return {
+      code: "login-refused",
+      reason: "it requires a valid login (HTTP 401): check the user and the file of its password or token",
+    };
+  if (status === 403)
+    return {
+      code: "access-denied",
+      reason: `it denies access (HTTP 403): allow this user and address there, or ${NEEDS_CERTIFICATE}`,
+    };
   return null;
 }
 
@@ -99,7 +108,7 @@ async function ask(request: HttpRequest, signal: AbortSignal): Promise<IncomingM
   const { url, passwordFile, tokenFile } = request;
   const tls = isHttps(url) ? await readTlsOptions(request, hostOf(new URL(url))) : {};
   if ((passwordFile ?? tokenFile) === undefined) return await get(url, { ...tls, agent: false }, signal);
-  if (!isHttps(url)) throw new CannotAsk(`a secret is never sent in clear text: ${NEEDS_HTTPS}`);
+  if (!isHttps(url)) throw new CannotAsk(`a secret is never sent in clear text: ${NEEDS_HTTPS}`, "tls-required");
   const authorization = await authorizationOf(request);
   const socket = await provenServer(new URL(url), tls, signal);
   return await get(url, { createConnection: () => socket, headers: { authorization } }, signal);

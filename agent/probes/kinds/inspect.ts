@@ -6,6 +6,7 @@ import type { InspectedHost, Variables } from "../../../shared/inspection/inspec
 import { LIMITS } from "../../../shared/limits.ts";
 import { withoutSecrets } from "../../../shared/parsers/without-secrets.ts";
 import { shortenText } from "../../../shared/shorten-text.ts";
+import { findFailureCode } from "../../../shared/state/failure-code.ts";
 import { describeError } from "../../../shared/text.ts";
 import { type InspectedServer, withInspectedHost } from "../../host/inspected-host.ts";
 import type { NextStart } from "../../systemd/next-start.ts";
@@ -62,6 +63,9 @@ export async function answerOnHost(
   try {
     return await withInspectedHost(server, dependencies, signal, answer);
   } catch (error) {
-    return answerUnknown(shortenText(withoutSecrets(describeError(error)), LIMITS.reasonCharacters));
+    return answerUnknown(
+      shortenText(withoutSecrets(describeError(error)), LIMITS.reasonCharacters),
+      findFailureCode(error),
+    );
   }
 }

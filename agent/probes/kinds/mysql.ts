@@ -4,6 +4,7 @@
  */
 import { connect, type Socket } from "node:net";
 import type { Connection, QueryError } from "mysql2";
+import type { FailureCode } from "../../../shared/state/failure-code.ts";
 import { CannotAsk } from "../probe-answer.ts";
 import { checkServer, connectServedSocket, readSecret } from "./secret.ts";
 import { chooseSocket, portOf, Refused, type SqlConnection, type SqlServer } from "./sql-connection.ts";
@@ -55,6 +56,7 @@ export async function connectMysql({ question, mayServe }: SqlServer, signal: Ab
       local?.asRoot
         ? `Create a login for ${question.user}, and put its password into ${question.passwordFile}`
         : `Check the password${local ? "" : `; ${overTcp}`}`,
+      local?.asRoot === true,
     );
     return {
       socket: (connection as Connection & { stream: Socket }).stream,
@@ -80,20 +82,31 @@ function greeting(socket: Socket): Promise<void> {
   });
 }
 
-/** `remedy`: a server gives the same error for a wrong password and for a connection that lacks TLS or a certificate. */
-function loggedIn(connection: Connection, remedy: string): Promise<void> {
+/**
+ * `remedy`: a server gives the same error for a wrong password and for a connection that lacks TLS or a certificate.
+ * `lacksSecret`: root is tried only because the password file does not exist.
+ */
+function loggedIn(connection: Connection, remedy: string, lacksSecret: boolean): Promise<void> {
   return new Promise((resolve, reject) => {
     connection.connect((error: QueryError | null) => {
-      if (error?.errno === ACCESS_DENIED) reject(new CannotAsk(`${error.message}. ${remedy}`));
-      else if (error) reject(LOGIN_REFUSED.has(error.errno ?? 0) ? new CannotAsk(error.message) : error);
-      else resolve();
+      if (!error) return resolve();
+      const code = REFUSALS.get(error.errno);
+      if (code === undefined) return reject(error);
+      const reason = error.errno === ACCESS_DENIED ? `${error.message}. ${remedy}` : error.message;
+      reject(new CannotAsk(reason, lacksSecret ? "secret-missing" : code));
     });
   });
 }
 
 const ACCESS_DENIED = 1045;
-/** For this user, password, host or database: errors 1044, 1045, 1049, 1130 and 1698 of MySQL and MariaDB. */
-const LOGIN_REFUSED: ReadonlySet<number> = new Set([1044, 1045, 1049, 1130, 1698]);
+/** By the error numbers of MySQL and MariaDB. */
+const REFUSALS: ReadonlyMap<unknown, FailureCode> = new Map([
+  [ACCESS_DENIED, "login-refused"],
+  [1698, "login-refused"], // The account takes no password.
+  [1044, "access-denied"], // The user may not use the database.
+  [1130, "access-denied"], // No account names this host.
+  [1049, "other"], // The database does not exist.
+]);
 
 function query(connection: Connection, statement: string): Promise<readonly unknown[] | null> {
   return new Promise((resolve, reject) => {

@@ -11,6 +11,7 @@ import { promisify } from "node:util";
 import { type Document, deserialize, EJSON, serialize } from "bson";
 import { LIMITS } from "../../../shared/limits.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
+import { type FailureCode, ProbeError } from "../../../shared/state/failure-code.ts";
 import { CannotAsk } from "../probe-answer.ts";
 import { checkServer, readSecret } from "./secret.ts";
 import { portOf, Refused, type SqlConnection, type SqlServer } from "./sql-connection.ts";
@@ -19,10 +20,10 @@ import { NEEDS_CERTIFICATE, readTlsOptions } from "./tls.ts";
 type Send = (command: Document) => Promise<Document>;
 
 /** By the server's error code: Unauthorized, AuthenticationFailed, MechanismUnavailable. */
-const REMEDIES: ReadonlyMap<unknown, string> = new Map([
-  [13, "set a login that may run this command (login, passwordFile)"],
-  [18, "check the user, its database and the password"],
-  [334, "allow SCRAM-SHA-256 for this user"],
+const REMEDIES: ReadonlyMap<unknown, { readonly code: FailureCode; readonly remedy: string }> = new Map([
+  [13, { code: "login-required", remedy: "set a login that may run this command (login, passwordFile)" }],
+  [18, { code: "login-refused", remedy: "check the user, its database and the password" }],
+  [334, { code: "access-denied", remedy: "allow SCRAM-SHA-256 for this user" }],
 ]);
 /** The database of users who log in with their client certificate. */
 const EXTERNAL = "$external";
@@ -65,14 +66,16 @@ function createSender(socket: Socket, remedy: string): Send {
     socket.write(encodeCommand(id, { ...command, $db: command.$db ?? "admin" }));
     const reply = await readReply(id, chunks).catch((error: NodeJS.ErrnoException) => {
       const closed = id === 1 && (error.code === "ECONNRESET" || error.code === "EPIPE");
-      throw closed ? new Error(`it closed the connection; ${remedy}`) : error;
+      throw closed ? new ProbeError(`it closed the connection; ${remedy}`, "connection-closed") : error;
     });
     // A write that has failed is still `ok`.
     const failure = reply.ok ? (reply.writeErrors?.[0] ?? reply.writeConcernError) : reply;
     if (!failure) return reply;
     const message = String(failure.errmsg ?? "it gave no reason");
     const fix = REMEDIES.get(failure.code);
-    throw fix ? new CannotAsk(`${message.slice(0, 150).replace(/\.$/, "")}: ${fix}`) : new Refused(message);
+    throw fix
+      ? new CannotAsk(`${message.slice(0, 150).replace(/\.$/, "")}: ${fix.remedy}`, fix.code)
+      : new Refused(message);
   };
 }
 

@@ -2,6 +2,7 @@
  * Connects to a server with PostgreSQL's protocol. The password is read when the server asks for it, and is sent as it is only over verified TLS.
  */
 import { Socket } from "node:net";
+import type { FailureCode } from "../../../shared/state/failure-code.ts";
 import { CannotAsk } from "../probe-answer.ts";
 import { checkServer, readSecret } from "./secret.ts";
 import { portOf, Refused, type SqlConnection, type SqlServer } from "./sql-connection.ts";
@@ -32,7 +33,7 @@ export async function connectPostgres({ question, mayServe }: SqlServer, signal:
   const socket = new Socket({ signal });
   const password = async () => {
     if (passwordFile === undefined)
-      throw new CannotAsk("it wants a password, and the definition names no `passwordFile`");
+      throw new CannotAsk("it wants a password, and the definition names no `passwordFile`", "login-required");
     const secret = await readSecret(passwordFile, "password");
     await checkServer(socket, servedBy, mayServe, "password");
     return secret;
@@ -56,7 +57,7 @@ export async function connectPostgres({ question, mayServe }: SqlServer, signal:
   } catch (error) {
     socket.destroy();
     const { message, code = "" } = error as Error & { code?: string };
-    throw LOGIN_REFUSED.test(code) ? new CannotAsk(message) : error;
+    throw LOGIN_REFUSED.test(code) ? new CannotAsk(message, REFUSALS.get(code)) : error;
   }
   return {
     socket: client.connection.stream,
@@ -75,6 +76,11 @@ export async function connectPostgres({ question, mayServe }: SqlServer, signal:
  * 57P03, one without a free connection 53300: they may answer later.
  */
 const LOGIN_REFUSED = /^(28...|3D000|42501)$/;
+const REFUSALS: ReadonlyMap<string, FailureCode> = new Map([
+  ["28P01", "login-refused"],
+  ["28000", "access-denied"],
+  ["42501", "access-denied"],
+]);
 const ASKS_FOR_CLEAR_TEXT = "authenticationCleartextPassword";
 /** int2, int4, oid, float4 and float8: every other number may lose digits. */
 const NUMBERS: ReadonlySet<number> = new Set([21, 23, 26, 700, 701]);

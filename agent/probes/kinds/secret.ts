@@ -15,7 +15,7 @@ import { CannotAsk } from "../probe-answer.ts";
 /** The file's first content, without its line end. Throws if it cannot be read. `what`: "password", for the error. */
 export async function readSecret(file: string, what: string): Promise<string> {
   const handle = await open(file, constants.O_RDONLY | constants.O_NONBLOCK).catch((error: NodeJS.ErrnoException) => {
-    throw new CannotAsk(`its ${what} file ${file} cannot be read: ${error.code}`);
+    throw new CannotAsk(`its ${what} file ${file} cannot be read: ${error.code}`, "secret-missing");
   });
   try {
     const { buffer, bytesRead } = await handle.read(Buffer.alloc(SECRET_BYTES), 0, SECRET_BYTES, 0);

@@ -51,9 +51,10 @@ export async function sqlProbe(server: SqlServer, withinMs: number, signal: Abor
     limitBytes(connection, late.reject);
     return { yields: seen(await Promise.race([askStatements(connection, question), late.promise])) };
   } catch (error) {
-    if (error instanceof TooLate) return answerUnknown(`${where} did not answer within ${formatDuration(withinMs)}`);
+    if (error instanceof TooLate)
+      return answerUnknown(`${where} did not answer within ${formatDuration(withinMs)}`, "timeout");
     const cause = explainTlsFailure(error);
-    if (cause !== null) return { yields: cannotAsk(`${where}: ${cause}`) };
+    if (cause !== null) return { yields: cannotAsk(`${where}: ${cause.reason}`, cause.code) };
     return { yields: noAnswer(error, `${where}: ${reasonOf(error)}`) };
   } finally {
     deadline.removeEventListener("abort", tooLate);

@@ -116,9 +116,11 @@ function describeSupplies(supplies: readonly Supply[]): string[] {
       .map((line) => `    ${line}`);
   const steps = supplies.flatMap(({ says, hosts, once, command, agentYaml }, i) => {
     const where = `${hosts.length === 1 ? "On" : once ? "On one of" : "On each of"} ${hosts.join(", ")}`;
+    // An indented line would not end a here-document when it is pasted.
+    const lines = command.includes("<<") ? [command] : indent(command);
     const step =
       agentYaml === ""
-        ? [`${where}, as root:`, ...indent(command)]
+        ? [`${where}, as root:`, ...lines]
         : [`${where}, add to /etc/muster/agent.yaml, then run systemctl restart muster-agent:`, ...indent(agentYaml)];
     return ["", ...(says === "" || says === supplies[i - 1]?.says ? [] : [`${says}.`]), ...step];
   });

@@ -113,7 +113,7 @@ function readerOf({ node }: Subject, probed: ReadonlyMap<string, Probed>): Obser
     if (!answer) return { seen: false, why: "not-looked", reason: `${name} was not asked (${probe})` };
     if (answer.result === "seen")
       return { seen: true, value: answer.value, ageMs: 0, id: probe, options: answer.options };
-    return { seen: false, why: answer.notAsked ? "not-asked" : "unknown", reason: answer.reason };
+    return { seen: false, why: answer.notAsked ? "not-asked" : "unknown", reason: answer.reason, code: answer.code };
   };
 }
 

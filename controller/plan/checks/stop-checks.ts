@@ -63,7 +63,8 @@ export const evaluateCheck = (input: RuleInput, { name, rule }: StopCheck): Brok
 /** Whether its command takes a node down: a stop, or the restart of a roll that has no stop. */
 export const takesDown = (definition: Definition, { kind, until, action }: PlannedPhase): boolean =>
   kind === "act" &&
-  (action.includes("restart") || [until, definition.actions[action]?.goal].includes(goalOf(definition, "stop") ?? ""));
+  (definition.actions[action]?.takesDown === true ||
+    [until, definition.actions[action]?.goal].includes(goalOf(definition, "stop") ?? ""));
 
 /** A node that is already stopped is checked only where the others go down too, and depend on its start. */
 export function judgeChecks(

@@ -116,7 +116,7 @@ function overlap(a: SelectorDefinition, b: SelectorDefinition): boolean {
 function splitRestart(definition: Definition, phases: readonly PhaseDefinition[]): readonly PhaseDefinition[] {
   const { actions, conditions } = definition;
   const acting = phases.flatMap((phase) => (phaseKind(phase.do) === "act" ? phase.do : []));
-  const named = acting.filter((name) => name.includes("restart"));
+  const named = acting.filter((name) => definition.actions[name]?.takesDown);
   const restart = findOnly(named) ?? findOnly(acting);
   const stop = findAction(definition, "stop");
   const start = findAction(definition, "start");

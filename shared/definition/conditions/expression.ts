@@ -6,7 +6,7 @@ import { Environment, type ParseResult } from "@marcbachmann/cel-js";
 import { formatDuration } from "../../duration-text.ts";
 import { LIMITS } from "../../limits.ts";
 import { withoutSecrets } from "../../parsers/without-secrets.ts";
-import { describeError, formatBytes } from "../../text.ts";
+import { describeError, formatBytes, quoteForShell } from "../../text.ts";
 import { parseDuration } from "../duration.ts";
 import { countSet, formatSet, parseRangeSet, type RangeSet, subtractSet } from "./range-set.ts";
 import { isProbeVariable } from "./scope.ts";
@@ -37,6 +37,7 @@ environment.registerFunction("inWords(double): string", (seconds: number) =>
 );
 environment.registerFunction("inBytes(double): string", formatBytes);
 environment.registerFunction("abridged(string): string", abridged);
+environment.registerFunction("shellWords(dyn): string", formatShellWords);
 environment.registerFunction("setSize(string): double", (set: string) => Number(countSet(readSet(set))));
 environment.registerFunction("setMinus(string, string): string", (mine: string, theirs: string) =>
   formatSet(subtractSet(readSet(mine), readSet(theirs))),
@@ -179,6 +180,21 @@ export function freeNames(source: string): ReadonlySet<string> {
 export const syntaxTree = (source: string): unknown => compile(source).ast;
 
 class Undecided extends Error {}
+
+/**
+ * For a command that a person runs as root, with values that a server's user may have chosen. A list becomes quoted words. A single value
+ * may stand within quotes or a statement, where no quoting is right, so it must need none.
+ */
+function formatShellWords(value: unknown): string {
+  const isList = Array.isArray(value);
+  const words = (isList ? value : [value]).map((word: unknown) => {
+    const text = String(word);
+    if (typeof word === "object" || (isList ? /\p{C}/u : /[^\w@%+=:,./[\]-]/).test(text))
+      throw new Undecided("a value has characters that a shell could interpret");
+    return isList && !/^[\w@%+=:,./-]+$/.test(text) ? quoteForShell(text) : text;
+  });
+  return words.join(" ");
+}
 
 function compile(source: string): ParseResult {
   let program = compiled.get(source);

@@ -23,7 +23,7 @@ export const READABLE = {
   probe: { names: ["node", "option"], nodeFields: DECLARED_FIELDS },
   /** An option's `found`, which the agent evaluates. */
   found: { names: ["found", "option"], nodeFields: [] },
-  discovery: { names: [...CONTROLLER_NAMES, "found", "failed", "peers"], nodeFields: CONTROLLER_FIELDS },
+  discovery: { names: [...CONTROLLER_NAMES, "found", "failed", "failureCode", "peers"], nodeFields: CONTROLLER_FIELDS },
   /** A binding's `rows`, `identity` and `about`. */
   listing: { names: ["node", "declared", "option"], nodeFields: DECLARED_FIELDS },
   /** A binding's `is`, `detail` and `row`. */

@@ -35,6 +35,11 @@ export const actionSchema = z
     marks: z.record(z.string().regex(/^[a-z][A-Za-z0-9]*$/), expression).default({}),
     /** Condition that shows that a node is already on its way to the goal: Muster waits for it and sends no command. */
     underway: name.optional(),
+    /**
+     * The command takes its node down although its goal is not that of a stop, as a restart does. Checks and proxies then treat it as a stop.
+     * Left out: whether the action has `restart` in its name.
+     */
+    takesDown: z.boolean().optional(),
     /** Never on two nodes at once: before a parallel phase, nodes that need it are handled one by one, each with the phase's own action. */
     alone: z.boolean().default(false),
     /** For an action without a goal that the procedure is safe without: if it cannot run or fails, the run says so and continues. */

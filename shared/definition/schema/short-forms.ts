@@ -5,6 +5,7 @@
 import { InputError, type Problem } from "../../errors.ts";
 import { LIMITS } from "../../limits.ts";
 import { escapePlaceholders, placeholders } from "../template.ts";
+import { expandAsk, type WrittenAsk } from "./access-preset.ts";
 import { AGENT, COMMON_CHECKS, COMMON_REQUIREMENTS, PRESETS, ROLL_CALL, RULE_DEFAULTS, TLS } from "./presets.ts";
 
 type Path = readonly PropertyKey[];
@@ -100,6 +101,7 @@ export function expandShortForms(document: ShortDocument): Expanded {
       const first = procedure.first ? { first: listOf(procedure.first).map(fieldsOf).map(withReported) } : {};
       return { ...procedure, ...first, phases: lacksRollCall(procedure) ? [ROLL_CALL, ...phases] : phases };
     }),
+    ...expandDiscovery(Object.keys({ ...merge("probes"), ...needs }), expansion),
     ...(own.shortcuts !== undefined && { shortcuts: mapFields(own.shortcuts, withReported) }),
     ...(own.risks !== undefined && { risks: mapFields(own.risks, withReported) }),
   };
@@ -139,6 +141,20 @@ function findReportedNames(own: Fields, { fail }: Expansion): Record<string, str
     reported[name] = as;
   }
   return reported;
+}
+
+function expandDiscovery(probes: readonly string[], { written, fail }: Expansion): Fields {
+  const { discovery, presets, product } = fieldsOf(written);
+  if (discovery === undefined) return {};
+  const asks = (listOf(fieldsOf(discovery).asks) as WrittenAsk[]).map((ask, i) => {
+    const at = ["discovery", "asks", i];
+    if (ask.for && !listOf(presets).includes("access")) fail(at, "`for` needs the preset access", "add it to presets");
+    if (!ask.for && (ask.probe || ask.file)) fail(at, "`probe` and `file` need `for`", "add it, or remove them");
+    if (ask.probe && !probes.includes(ask.probe))
+      fail([...at, "probe"], `there is no probe "${ask.probe}"`, `one of: ${probes.join(", ")}`);
+    return expandAsk(ask, String(product));
+  });
+  return { discovery: { ...fieldsOf(discovery), asks } };
 }
 
 function expandClauses(condition: Fields, at: Path, known: Fields, { fail }: Expansion): Fields {

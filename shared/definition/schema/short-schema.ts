@@ -4,15 +4,16 @@
  */
 import { z } from "zod";
 import { definitionSchema } from "../schema.ts";
+import { NEEDS } from "./access-preset.ts";
 import { actionSchema } from "./action-schema.ts";
 import { conditionSchema } from "./condition-schema.ts";
 import { optionSchema } from "./option-schema.ts";
-import { name, template, valueName } from "./parts.ts";
+import { expression, name, template, valueName } from "./parts.ts";
 import { phaseSchema } from "./phase-schema.ts";
 import { probeSchemas } from "./probe-schema.ts";
 import { procedureSchema } from "./procedure-schema.ts";
 import { checkSchema, noteSchema, requirementSchema, ruleSchema } from "./rule-schema.ts";
-import { serverSchema } from "./server-schema.ts";
+import { discoverySchema, serverSchema } from "./server-schema.ts";
 
 export const SCRIPT_NAME = /^[a-z][a-z0-9-]*\.(sh|sql|erl|awk)$/;
 
@@ -49,6 +50,21 @@ const action = partly(actionSchema.shape, command, {
   finally: text,
 });
 
+/** A list holds the lines of a template. */
+const shellCommand = z.union([z.array(template).min(1), expression]);
+const discoveryAsk = partly(discoverySchema.shape.asks.unwrap().element.shape, {
+  /** The instruction of the preset `access` that this entry completes. */
+  for: z.enum(NEEDS),
+  /** The probe whose failure calls for that instruction. */
+  probe: name,
+  /** Text: the file for the password, which is pinned as `passwordFile`. */
+  file: expression,
+  /** Values for the templates, besides the options. */
+  given: z.record(valueName, expression),
+  once: shellCommand,
+  each: shellCommand,
+});
+
 const { all } = conditionSchema.shape;
 /** A name stands for a clause of a preset. */
 const clauses = z.array(z.union([all.element, name]));
@@ -59,7 +75,7 @@ const section = <Entry extends z.ZodType>(entry: Entry) => z.record(name, entry)
 
 export const shortSchema = z.strictObject({
   format: z.literal(2),
-  presets: z.array(z.enum(["systemd", "tls"])).optional(),
+  presets: z.array(z.enum(["systemd", "tls", "access"])).optional(),
   ...definitionSchema.shape,
   options: z
     .record(
@@ -71,6 +87,7 @@ export const shortSchema = z.strictObject({
     )
     .optional(),
   servers: z.record(valueName, serverSchema.omit({ run: true }).extend({ script: fileName.optional() })).optional(),
+  discovery: discoverySchema.extend({ asks: z.array(discoveryAsk).optional() }).optional(),
   /** What several probes or actions have in common. */
   endpoints: section(z.union([probe, action].map((one) => one.omit({ endpoint: true })))),
   actions: section(action),

@@ -24,6 +24,8 @@ export function upgradeDefinition({ value: written, lineOf }: ReadDocument<Defin
     const fix = `Add decidedBy: host${option.perRun ? " and remove perRun" : ""}`;
     warnings.push(`line ${lineOf(["options", name])}: option ${name} ${open.get(name)}, so ${meaning}. ${fix}`);
   }
+  // Before the key existed, the name of an action had this meaning.
+  for (const [name, action] of Object.entries(value.actions)) if (name.includes("restart")) action.takesDown ??= true;
   const { processes } = value.probes;
   if (value.values.programs?.includes(OF_MEMSQL_NODE) && processes && "processes" in processes) {
     value.values.programs = value.values.programs.replace(OF_MEMSQL_NODE, BY_CONFIG);

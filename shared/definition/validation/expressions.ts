@@ -50,7 +50,7 @@ export function findUnreadable(document: ReadDocument<DefinitionFile>): string[]
       ...probes,
       ...TYPE_NAMES,
       ...names,
-      ...(path[0] === "values" ? ["found", "failed"] : []),
+      ...(path[0] === "values" ? ["found", "failed", "failureCode"] : []),
       ...nodeFields.map((field) => `node.${field}`),
     ]);
     const fields = freeNames(source).has("node") ? [...fieldsRead(source, "node")] : [];
@@ -126,6 +126,7 @@ export function* listExpressions(d: DefinitionFile): Generator<Written> {
     ...READABLE.value.names,
     "found",
     "failed",
+    "failureCode",
   ]);
   for (const [name, { is }] of Object.entries(d.byHand)) yield* one(["byHand", name, "is"], is);
   const onAgent = [...Object.keys(d.probes).map(variableOf), ...READABLE.probe.names];

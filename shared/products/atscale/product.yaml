@@ -5,7 +5,7 @@ format: 2
 product: atscale
 title: AtScale
 source: help.atscale.com, article 22435873244951
-presets: [tls]
+presets: [tls, access]
 
 roles:
   coordinator: { min: 1, max: 1, title: Coordinator, why: "keeps cluster membership" }
@@ -562,16 +562,12 @@ discovery:
   members: hosts.text.split("\n").filter(name, name != "")
   includes: [patroni]
   asks:
-    - when: '@hasEngine && has(failed.ping) && failed.ping.matches("tls(Ca|Cert|ServerName)")'
-      says: >-
-        its engine gives no answer without TLS. Name the CA of its certificate; add tlsServerName if that lacks 127.0.0.1, and tlsCert and
-        tlsKey if it requires a client certificate
-      pins: { scheme: '"https"', tlsCa: '"/etc/muster/atscale-ca.pem"' }
-    - when: '@hasDatabase && has(failed.receiver) && failed.receiver.contains("password")'
-      says: its Postgres requires the password of the user that the option postgresUser names. The command asks for it
-      each: >-
-        "(umask 077; read -rsp 'Password: ' typed; printf '%s\\n' \"$typed\" >/etc/muster/atscale.password)"
-      pins: { passwordFile: '"/etc/muster/atscale.password"' }
+    - { for: tls, probe: ping, when: "@hasEngine && @needed", pins: { scheme: '"https"' } }
+    - for: password
+      probe: receiver
+      when: "@hasDatabase && @needed"
+      says: The option postgresUser names that user of its Postgres
+      file: '"/etc/muster/atscale.password"'
 
 risks:
   failover:

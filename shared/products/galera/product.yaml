@@ -3,7 +3,7 @@ format: 2
 product: galera
 title: MariaDB Galera
 source: mariadb.com/docs/galera-cluster
-presets: [systemd, tls]
+presets: [systemd, tls, access]
 
 roles:
   member: { min: 1, title: Member, why: "holds a whole copy, and takes writes" }
@@ -230,7 +230,6 @@ values:
     otherwise: '""'
 
   clusterName: '@variables.filter(r, r.variable_name == "wsrep_cluster_name")[0].value'
-  refused: has(failed.wsrep) && failed.wsrep.matches("Access denied|not allowed to connect|insecure transport|password file")
 
   # Outside the primary component the table still answers, with the members of the last one.
   listed: '@component == "Primary" ? wsrep.members : unknown("it is not in the primary component")'
@@ -490,22 +489,24 @@ discovery:
         then: '"MariaDB in the unit " + found.db.unit + " has a path with unusual characters: " + @flags'
     otherwise: '""'
   asks:
-    - when: '@refused || has(wsrep.failed.members) && wsrep.failed.members.contains("denied")'
-      says: it needs a login, which only reads. Add -p where root needs a password; where the password file exists, use its password
+    - for: login
+      probe: wsrep
+      when: '@needed || has(wsrep.failed.members) && wsrep.failed.members.contains("denied")'
+      says: The login only reads. Add -p where root needs a password
+      given:
+        client: 'found.db.program.endsWith("/mariadbd") ? "mariadb" : "mysql"'
+        from: 'option.socket != "" || option.address == "127.0.0.1" ? "localhost" : option.address'
+        place: 'option.socket != "" ? ["-S", option.socket] : ["-h", option.address, "-P", option.port]'
       once:
-        let:
-          account: >-
-            option.sqlUser + "@'" + (option.socket != "" || option.address == "127.0.0.1" ? "localhost" : option.address) + "'"
-          grants: '"GRANT SELECT ON mysql.wsrep_cluster_members TO " + @account + ";\nGRANT PROCESS ON *.* TO " + @account + ";"'
-          place: 'option.socket != "" ? "-S " + option.socket : "-h " + option.address + " -P " + string(int(option.port))'
-          client: 'found.db.program.endsWith("/mariadbd") ? "mariadb" : "mysql"'
-        is: >-
-          @client + " -u root " + @place + " <<'SQL'\nCREATE USER IF NOT EXISTS " + @account + " IDENTIFIED BY 'PASSWORD';\n" + @grants + "\nSQL"
-      each: >-
-        has(failed.wsrep) && failed.wsrep.contains(option.passwordFile) ? "(umask 077; set -C; echo 'PASSWORD' >" + option.passwordFile + ")" : ""
+        - "{client} -u root {place} <<'SQL'"
+        - CREATE USER IF NOT EXISTS {sqlUser}@'{from}' IDENTIFIED BY 'PASSWORD';
+        - GRANT SELECT ON mysql.wsrep_cluster_members TO {sqlUser}@'{from}';
+        - GRANT PROCESS ON *.* TO {sqlUser}@'{from}';
+        - SQL
       # Over TCP the server may require TLS, or not know the name localhost.
       pins:
-        address: '@refused && failed.wsrep.startsWith("127.0.0.1:") && option.socket != "" ? "localhost" : "127.0.0.1"'
+        address: >-
+          failureCode.wsrep in ["login-refused", "access-denied"] && option.address == "127.0.0.1" && option.socket != "" ? "localhost" : "127.0.0.1"
 
 boot:
   risk: after a power loss it waits for every member and ignores SIGTERM, so that Muster cannot start the newest copy first

@@ -6,7 +6,7 @@ format: 2
 product: mongodb
 title: MongoDB
 source: mongodb.com/docs/manual/tutorial/perform-maintenance-on-replica-set-members
-presets: [systemd, tls]
+presets: [systemd, tls, access]
 
 roles:
   member: { min: 1, max: 7, title: Member, why: "holds a whole copy and votes; it may be hidden or delayed" }
@@ -215,17 +215,6 @@ probes:
 values:
   holdSeconds: string(int(durationSeconds(option.electionHold)))
   given: found.mongod.settings
-  refusal: 'has(failed.server) ? failed.server : ""'
-  needsLogin: '!@arbiter && has(failed.set) && failed.set.contains("set a login")'
-  # For a root shell: names and paths are the text of the server's user.
-  plain: '"^[A-Za-z0-9/][A-Za-z0-9._:/-]*$"'
-  shell:
-    let:
-      primary: '@hello.primary.matches(@plain) ? @hello.primary : "PRIMARY:PORT"'
-      hasTls: has(@given.ca) && has(@given.certificate) && @given.ca.matches(@plain) && @given.certificate.matches(@plain)
-    is: >-
-      "mongosh " + @primary + "/admin --username ADMIN" +
-      (@hasTls ? " --tls --tlsCAFile " + @given.ca + " --tlsCertificateKeyFile " + @given.certificate : "")
   # A member that shuts down answers with an error.
   hello: "has(server.hello) ? server.hello[0] : unknown(server.failed.hello)"
   status: "has(set.status) ? set.status[0] : unknown(set.failed.status)"
@@ -610,26 +599,28 @@ discovery:
       - { when: "@isAlone", then: '"MongoDB runs as a standalone server. Muster manages only replica sets"' }
     otherwise: '""'
   asks:
-    - when: '@refusal.contains("tlsC") || @refusal.contains("tlsServerName")'
-      says: it requires TLS. The member's own certificate serves if it is valid for clients too; else name another
+    - for: tls
+      probe: server
       pins:
         tlsCa: 'has(@given.ca) ? @given.ca : "/path/to/ca.pem"'
         tlsCert: "@given.certificate"
         tlsServerName: "@given.serverName"
-    - when: "@needsLogin"
-      says: it needs a login. ADMIN is a user who may add users and roles
+    - for: login
+      when: '!@arbiter && failureCode.set == "login-required"'
+      says: ADMIN is a user who may add users and roles
+      given:
+        primary: '@hello.primary.matches("^[A-Za-z0-9][A-Za-z0-9._:-]*$") ? @hello.primary : "PRIMARY:PORT"'
+        flags: >-
+          ["--username", "ADMIN"] +
+          (has(@given.ca) && has(@given.certificate) ? ["--tls", "--tlsCAFile", @given.ca, "--tlsCertificateKeyFile", @given.certificate] : [])
       once:
-        let:
-          actions: >-
-            '["replSetGetStatus", "replSetGetConfig", "getDefaultRWConcern", "replSetStateChange", "inprog", "getParameter"]'
-          addRole: >-
-            'db.createRole({"role": "muster", "privileges": [{"resource": {"cluster": true}, "actions": ' + @actions + '}], "roles": []})'
-          addUser: >-
-            'db.createUser({"user": "muster", "pwd": process.env.NEW, "roles": ["muster"]})'
-        is: >-
-          "NEW=PASSWORD " + @shell + " --eval '" + @addRole + "; " + @addUser + "'"
-      each: '"(umask 077; echo PASSWORD >/etc/muster/mongodb.password)"'
-      pins: { passwordFile: '"/etc/muster/mongodb.password"' }
+        - >-
+          NEW='PASSWORD' mongosh {primary}/admin {flags} --eval 'db.createRole({"role": "muster", "privileges": [{"resource": {"cluster": true},
+        - >-
+          "actions": ["replSetGetStatus", "replSetGetConfig", "getDefaultRWConcern", "replSetStateChange", "inprog", "getParameter"]}], "roles": []});
+        - >-
+          db.createUser({"user": "muster", "pwd": process.env.NEW, "roles": ["muster"]})'
+      file: '"/etc/muster/mongodb.password"'
 
 boot:
   risk: the first two members elect a primary, which rolls back the w:1 writes that only the third holds

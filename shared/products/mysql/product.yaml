@@ -3,7 +3,7 @@ format: 2
 product: mysql
 title: MySQL Group Replication
 source: dev.mysql.com/doc/refman/8.4/en/group-replication.html
-presets: [systemd, tls]
+presets: [systemd, tls, access]
 
 roles:
   member: { min: 1, max: 9, title: Member, why: "holds a whole copy, and votes" }
@@ -211,7 +211,6 @@ values:
   set: found.db.settings
   # The server changes into its data folder before it listens.
   dataFolder: 'has(@set.data) ? @set.data : size(found.db.sockets) > 0 ? found.db.folder : unknown("it does not listen")'
-  refused: has(failed.sql) && failed.sql.matches("Access denied|not allowed to connect|insecure transport|password file")
 
   down: unit.active in ["inactive", "failed"]
   shut: 'ports.ports[0].state == "unknown" ? unknown("its port gave no answer") : ports.ports[0].state == "closed"'
@@ -573,27 +572,25 @@ discovery:
       why: 'has(failed.sql) ? (has(@set.group) && @set.group == "none" ? @alone : "") : @unsupported'
     is: '@why == "" ? "" : "the unit " + found.db.unit + " " + @why'
   asks:
-    - when: '@refused || @failures.contains("denied")'
-      says: it needs a login, which is created only on a primary. Add -p where root needs a password; where the password file exists, use its password
+    - for: login
+      probe: sql
+      when: '@needed || @failures.contains("denied")'
+      says: The command creates it only on a primary. Add -p where root needs a password
+      given:
+        from: 'option.socket != "" || option.address == "127.0.0.1" ? "localhost" : option.address'
+        place: 'option.socket != "" ? ["-S", option.socket] : ["-h", option.address, "-P", option.port]'
       each:
-        let:
-          account: >-
-            option.sqlUser + "@'" + (option.socket != "" || option.address == "127.0.0.1" ? "localhost" : option.address) + "'"
-          statements: >-
-            ["CREATE USER IF NOT EXISTS " + @account + " IDENTIFIED BY 'PASSWORD';", "GRANT SELECT ON performance_schema.* TO " + @account + ";"]
-          admin: '"GRANT GROUP_REPLICATION_ADMIN, SYSTEM_VARIABLES_ADMIN, CONNECTION_ADMIN ON *.* TO " + @account + ";"'
-          client: '"mysql -u root " + (option.socket != "" ? "-S " + option.socket : "-h " + option.address + " -P " + string(int(option.port)))'
-          countPrimary: >-
-            "SELECT COUNT(*) FROM performance_schema.replication_group_members WHERE member_id = @@server_uuid AND member_role = 'PRIMARY'"
-          isSecondary: >-
-            "[ \"$(" + @client + " -Ne \"" + @countPrimary + "\")\" = 0 ]"
-          store: >-
-            has(failed.sql) && failed.sql.contains(option.passwordFile) ? ["(umask 077; set -C; echo 'PASSWORD' >" + option.passwordFile + ")"] : []
-        is: >-
-          ([@isSecondary + " || " + @client + " <<'SQL'"] + @statements + [@admin, "SQL"] + @store).join("\n")
+        - >-
+          [ "$(mysql -u root {place} -Ne "SELECT COUNT(*) FROM performance_schema.replication_group_members
+          WHERE member_id = @@server_uuid AND member_role = 'PRIMARY'")" = 0 ] || mysql -u root {place} <<'SQL'
+        - CREATE USER IF NOT EXISTS {sqlUser}@'{from}' IDENTIFIED BY 'PASSWORD';
+        - GRANT SELECT ON performance_schema.* TO {sqlUser}@'{from}';
+        - GRANT GROUP_REPLICATION_ADMIN, SYSTEM_VARIABLES_ADMIN, CONNECTION_ADMIN ON *.* TO {sqlUser}@'{from}';
+        - SQL
       # Over TCP the server may require TLS, or not know the name localhost.
       pins:
-        address: '@refused && failed.sql.startsWith("127.0.0.1:") && option.socket != "" ? "localhost" : "127.0.0.1"'
+        address: >-
+          failureCode.sql in ["login-refused", "access-denied"] && option.address == "127.0.0.1" && option.socket != "" ? "localhost" : "127.0.0.1"
 
 shortcuts:
   unchecked-stop:

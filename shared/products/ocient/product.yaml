@@ -5,6 +5,7 @@ format: 2
 product: ocient
 title: Ocient
 source: docs.ocient.com/startup-and-shutdown-procedure
+presets: [access]
 
 roles:
   administrator:
@@ -222,6 +223,7 @@ actions:
   forbid-restart:
     run: ["{systemctl}", stop, --no-block, "{rolehostdUnit}"]
     goal: stays-down
+    takesDown: true
     alone: true # it begins a quiesce, and two at once can freeze
     requires: [nobody-quiescing]
     cutOff: &quiesce-limit
@@ -821,13 +823,15 @@ discover:
 discovery:
   members: "@system.map(n, n.name)"
   asks:
-    - when: '@portOpen && has(failed.roster) && failed.roster.contains("is not there")'
+    - when: '@portOpen && failureCode.roster == "program-missing"'
       says: the agent asks SQL nodes with pyocient. Install it there (pip install pyocient), or pin the option pyocient
-    - when: '@portOpen && has(failed.roster) && failed.roster.lowerAscii().matches("authenticat|password|login failed")'
-      says: pyocient needs a login, written in full (muster@system); see docs/products/ocient.md for its rights. The command asks for it
-      each: >-
-        "(umask 077; read -rp 'User: ' name; read -rsp 'Password: ' typed; printf '[DEFAULT]\\nuser = %s\\npassword = %s\\n' \"$name\" \"$typed\" >" +
-        option.pyocientConfig + ")"
+    - for: password
+      when: '@portOpen && has(failed.roster) && failed.roster.lowerAscii().matches("authenticat|password|login failed")'
+      says: The command asks for the user, written in full (muster@system), and the password. docs/products/ocient.md lists the rights
+      each:
+        - >-
+          (umask 077; read -rp 'User: ' name; read -rsp 'Password: ' typed;
+          printf '[DEFAULT]\nuser = %s\npassword = %s\n' "$name" "$typed" >{pyocientConfig})
 
 risks:
   lat-still-running:

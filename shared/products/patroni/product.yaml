@@ -4,7 +4,7 @@ format: 2
 product: patroni
 title: Patroni
 source: patroni.readthedocs.io
-presets: [systemd, tls]
+presets: [systemd, tls, access]
 
 roles:
   member: { min: 1, title: Member, why: "Patroni and its copy of PostgreSQL" }
@@ -142,6 +142,7 @@ actions:
     endpoint: patronictl
     run: [restart, "{scope}", "{member}", --force]
     goal: limits-loaded
+    takesDown: true
     expected: 5m
     source: "Patroni configuration, PostgreSQL parameters that touch shared memory"
 
@@ -226,7 +227,8 @@ values:
   postmasters: found.patroni.processes.filter(p, p.name in ["postgres", "postmaster"])
   # Gives patronictl the variables of the running Patroni.
   wrapper: '"/usr/local/bin/patronictl-" + found.patroni.unit.split("@").join("-")'
-  refused: 'has(failed.postgres) && failed.postgres.matches("fe_sendauth|authentication failed|role .* does not exist")'
+  refused: 'has(failed.postgres) && failed.postgres.matches("fe_sendauth|authentication failed")'
+  lacksRole: 'has(failed.postgres) && failed.postgres.matches("role .* does not exist")'
 
   members: >-
     cluster.json != null ? cluster.json.members :
@@ -706,33 +708,40 @@ discovery:
     config: '@set.config != option.config ? @set.config : "/etc/patroni/config.yml"'
   unsupported: 'has(@set.kind) ? "Patroni " + @set.scope + " has the section " + @set.kind + ", which is not supported" : ""'
   asks:
-    - when: option.scheme == "https" && has(failed.patroni) && failed.patroni.matches("tls(Ca|Cert|ServerName)")
-      says: its REST API requires TLS. These are the files that patronictl uses
+    - for: tls
+      probe: patroni
+      when: option.scheme == "https" && @needed
+      says: They are for its REST API
       pins:
         tlsCa: 'option.tlsCa == "" ? @set.ca : ""'
         tlsCert: "@set.certificate"
         tlsKey: "@set.key"
         tlsServerName: 'option.address in @set.names.split(",") ? "" : @set.names.split(",")[0]'
-    - when: '@refused && controldata.state == "in production"'
-      says: PostgreSQL needs a login for Muster. psql may ask for the superuser's password
+    # A login by the name of the system's user needs no password.
+    - for: login
+      when: '@lacksRole && controldata.state == "in production"'
+      says: &in-postgres The login is for PostgreSQL, and psql may ask for the superuser's password
+      given: &superuser
+        host: "has(@set.superuserHost) ? @set.superuserHost : option.socket"
+        superuser: "has(@set.superuser) ? @set.superuser : option.user"
+        login: 'option.postgresUser == "" ? option.user : option.postgresUser'
       once:
-        let:
-          host: "has(@set.superuserHost) ? @set.superuserHost : option.socket"
-          superuser: "has(@set.superuser) ? @set.superuser : option.user"
-          # A login by the name of the system's user needs no password.
-          role: >-
-            failed.postgres.contains("does not exist") ? "\\\"" + (option.postgresUser == "" ? option.user : option.postgresUser) + "\\\" LOGIN" :
-            "muster LOGIN password 'PASSWORD'"
-          psql: >-
-            "runuser -u " + option.user + " -- " + option.programs + "/psql -X --host=" + @host + " --port=" + string(int(option.postgresPort))
-        is: >-
-          !(@host + @superuser).matches("^[A-Za-z0-9_./:-]+$") ? "" :
-          @psql + " --username=" + @superuser + " --dbname=postgres --command=\"CREATE ROLE " + @role + " IN ROLE pg_monitor\""
-    - when: '@refused && !failed.postgres.contains("does not exist")'
-      says: PostgreSQL needs a login for Muster
-      each: >-
-        "(umask 077; echo 'PASSWORD' >/etc/muster/postgres-password)"
-      pins: { postgresUser: '"muster"', passwordFile: '"/etc/muster/postgres-password"' }
+        - >-
+          runuser -u {user} -- {programs}/psql -X --host={host} --port={postgresPort} --username={superuser} --dbname=postgres
+          --command="CREATE ROLE \"{login}\" LOGIN IN ROLE pg_monitor"
+    - for: login
+      when: '@refused && controldata.state == "in production"'
+      says: *in-postgres
+      given: *superuser
+      once:
+        - >-
+          runuser -u {user} -- {programs}/psql -X --host={host} --port={postgresPort} --username={superuser} --dbname=postgres
+          --command="CREATE ROLE muster LOGIN password 'PASSWORD' IN ROLE pg_monitor"
+    - for: login
+      when: "@refused"
+      says: *in-postgres
+      file: '"/etc/muster/postgres-password"'
+      pins: { postgresUser: '"muster"' }
     - when:
         let:
           isNeeded: >-
@@ -740,15 +749,17 @@ discovery:
             v == "PATRONI_RESTAPI_PASSWORD" && option.restUser == ""
         is: option.patronictl.endsWith("/patronictl") && has(@set.variables) && @set.variables.split(",").exists(v, @isNeeded)
       says: patronictl needs the variables of Patroni's unit. This script passes them on
+      given:
+        running: found.patroni.unit
+        wrapper: "@wrapper"
+        # Without a file, the script drops the arguments -c /dev/null.
+        dropped: '@set.config == "/dev/null" ? 2 : 0'
       each:
-        let:
-          copy: >-
-            "while IFS= read -rd \"\" v; do [[ $v != PATRONI_* ]] || export \"$v\"; done </proc/$(systemctl show -p MainPID --value " +
-            found.patroni.unit + ")/environ"
-          run: '(@set.config == "/dev/null" ? "shift 2; " : "") + "exec " + option.patronictl + " \"$@\""'
-        is: >-
-          !found.patroni.unit.matches("^[A-Za-z0-9._@-]+$") ? "" :
-          "printf '%s\\n' '#!/bin/bash' '" + @copy + "' '" + @run + "' | install -m 755 /dev/stdin " + @wrapper
+        - printf '%s\n' '#!/bin/bash' \
+        - >-
+          'while IFS= read -rd "" v; do [[ $v != PATRONI_* ]] || export "$v"; done </proc/$(systemctl show -p MainPID --value {running})/environ' \
+        - >-
+          'shift {dropped}; exec {patronictl} "$@"' | install -m 755 /dev/stdin {wrapper}
 
 shortcuts:
   no-catch-up:

@@ -7,7 +7,7 @@ product: singlestore
 title: SingleStore
 source: "docs.singlestore.com: Startup Sequence and Process in a Cluster"
 support: "SingleStore support"
-presets: [tls]
+presets: [tls, access]
 
 roles:
   master-aggregator:
@@ -286,7 +286,7 @@ values:
   # For a discovery: the first memsqld of the host, and the tool that was unpacked with it.
   server: 'processes.processes.filter(p, p.shown.endsWith("/memsqld") && !has(p.inContainer))[0]'
   ownTool: '@server.shown.substring(0, @server.shown.lastIndexOf("/")) + "/memsqlctl"'
-  isPackaged: '@server.shown.matches("^/opt/[^/]+/memsqld$") && !(has(failed.nodes) && failed.nodes.contains("is not there"))'
+  isPackaged: '@server.shown.matches("^/opt/[^/]+/memsqld$") && failureCode.nodes != "program-missing"'
   isElsewhere: "@server.user != option.user || (!@isPackaged && @ownTool != option.nodeTool)"
 
 actions:
@@ -1217,15 +1217,10 @@ discovery:
         queryTool: *own-tool
     - when: size(nodes.nodes) == 0 && !@isElsewhere
       says: memsqld runs, but memsqlctl lists no node. If this installation has a memsqlctl.hcl of its own, pin its path as toolConfig
-    - when: 'has(failed.login) && (failed.login.contains(option.passwordFile) || failed.login.contains("Access denied"))'
-      says: the agent needs the password of the SQL user that the option sqlUser names, root by default. The command asks for it
-      each: >-
-        "(umask 077; read -rsp 'Password: ' typed; printf '%s\\n' \"$typed\" >" + option.passwordFile + ")"
-    - when: has(failed.login) && failed.login.matches("tls(Ca|Cert|ServerName)")
-      says: >-
-        its SQL port requires TLS. Name the CA of its certificate; add tlsServerName if that lacks 127.0.0.1, and tlsCert and tlsKey if it
-        requires a client certificate
-      pins: { tlsCa: '"/etc/muster/singlestore-ca.pem"' }
+    - for: password
+      probe: login
+      says: The option sqlUser names that user, root by default. If the user must connect with TLS, also pin tlsCa
+    - { for: tls, probe: login }
 
 risks:
   failover:

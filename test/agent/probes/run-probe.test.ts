@@ -45,7 +45,7 @@ test("a listing that never returns is killed and unknown", async () => {
   script(join(root, "list"), 'trap "" TERM; while :; do sleep 300; done');
   const at = toy({ probes: { postgres: { run: [join(root, "list")], format: "patronictl", within: "300ms" } } });
   expect(await look("postgres", at)).toEqual({
-    yields: { result: "unknown", reason: "no answer within 300 ms, killed" },
+    yields: { result: "unknown", reason: "no answer within 300 ms, killed", code: "timeout" },
   });
 });
 

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { ProbeError } from "../../../shared/state/failure-code.ts";
 import {
   describeServer,
   findOptionsOf,
@@ -11,8 +12,10 @@ import { definition, UUID, ZERO } from "./captured.ts";
 
 const settings = { port: "3310", galeraPort: "4570", provider: "/usr/lib/libgalera_smm.so" };
 const member = describeServer([3310, 4570], ["/srv/db/s.sock"], { settings });
-const NO_ROOT =
-  "/srv/db/s.sock: Access denied for user 'root'@'localhost'. Create a login for muster, and put its password into /etc/muster/galera.password";
+const NO_ROOT = new ProbeError(
+  "/srv/db/s.sock: Access denied for user 'root'@'localhost'. Create a login for muster, and put its password into /etc/muster/galera.password",
+  "secret-missing",
+);
 
 function answer(variables: object = {}, status: object = {}, names = ["h1", "h2"]) {
   const listRows = (texts: object) =>
@@ -96,7 +99,7 @@ test("flags that a shell could interpret never reach galera_recovery", () => {
 });
 
 test("a login is asked for only where none works, and a password file that exists is kept", () => {
-  const ask = (wsrep: string) => sightServer(definition, member, { wsrep }).asks;
+  const ask = (wsrep: string | ProbeError, server = member) => sightServer(definition, server, { wsrep }).asks;
   expect(sightServer(definition, member, answer()).asks).toEqual([]);
   expect(ask("/srv/db/s.sock: connect ECONNREFUSED")).toEqual([]);
   expect(ask(NO_ROOT)).toMatchObject([
@@ -105,7 +108,8 @@ test("a login is asked for only where none works, and a password file that exist
       each: "(umask 077; set -C; echo 'PASSWORD' >/etc/muster/galera.password)",
     },
   ]);
-  expect(ask("127.0.0.1:3310: Host '127.0.0.1' is not allowed to connect")).toMatchObject([
-    { each: "", pins: { address: "localhost" } },
-  ]);
+  const local = { ...member, listens: [{ address: "127.0.0.1", port: 3310 }] };
+  expect(
+    ask(new ProbeError("127.0.0.1:3310: Host '127.0.0.1' is not allowed to connect", "access-denied"), local),
+  ).toMatchObject([{ each: "", pins: { address: "localhost" } }]);
 });

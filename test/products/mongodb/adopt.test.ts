@@ -3,6 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { findOptions } from "../../../agent/servers/found-options.ts";
+import { ProbeError } from "../../../shared/state/failure-code.ts";
 import { loadBundled } from "../../simulation/products/model.ts";
 import { describeServer, discoverServers, type ProbedServer } from "../../support/found-servers.ts";
 import { describeUnit, inspect } from "../../support/inspected-host.ts";
@@ -42,10 +43,10 @@ test("a flag wins over the file, and a stopped member keeps its port and address
 });
 
 const HOSTS = [1, 2, 3];
-const NO_LOGIN = "requires authentication: set a login that may run this command";
+const NO_LOGIN = new ProbeError("requires authentication: set a login that may run this command", "login-required");
 
 /** h3 is an arbiter. */
-function member(n: number, port: number, hello = {}, set?: string): ProbedServer {
+function member(n: number, port: number, hello = {}, set?: ProbeError): ProbedServer {
   const [first, second, third] = HOSTS.map((host) => `10.0.0.${host}:${port}`);
   const members = [first, second, third].map((host) => ({ host, votes: 1 }));
   const own = { setName: "rs0", me: `10.0.0.${n}:${port}`, primary: first, hosts: [first, second], arbiters: [third] };

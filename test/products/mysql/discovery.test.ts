@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { ProbeError } from "../../../shared/state/failure-code.ts";
 import { loadBundled } from "../../simulation/products/model.ts";
 import {
   describeServer,
@@ -12,8 +13,10 @@ import {
 const definition = loadBundled("mysql");
 const settings = { port: "3310", socket: "/srv/db/s.sock", group: "g-1" };
 const member = describeServer([3306, 3310], ["/srv/db/x.sock", "/srv/db/s.sock"], { settings });
-const NO_ROOT =
-  "/srv/db/s.sock: Access denied for user 'root'@'localhost'. Create a login for muster, and put its password into /etc/muster/mysql.password";
+const NO_ROOT = new ProbeError(
+  "/srv/db/s.sock: Access denied for user 'root'@'localhost'. Create a login for muster, and put its password into /etc/muster/mysql.password",
+  "secret-missing",
+);
 
 function answer(own: object = {}, hosts = ["h1", "h2"]) {
   const members = hosts.map((host, id) => ({ id: `id-${id}`, host, state: "ONLINE", role: "SECONDARY" }));
@@ -65,7 +68,7 @@ test("a server without a group is unsupported, with or without a login", () => {
 test("a login is asked for only where none works, and no odd path reaches root's shell", () => {
   expect(sightServer(definition, member, answer()).asks).toEqual([]);
   expect(sightServer(definition, member, { sql: NO_ROOT }).asks[0]?.each).toMatch(
-    /-S \/srv\/db\/s.sock <<'SQL'\nCREATE USER .*\nSQL\n.*>\/etc\/muster\/mysql.password\)$/s,
+    />\/etc\/muster\/mysql.password\)\n.*-S \/srv\/db\/s.sock <<'SQL'\nCREATE USER .*\nSQL$/s,
   );
   const odd = describeServer([3310], ["/srv/;id"], { settings: { ...settings, socket: "/srv/;id" } });
   expect(sightServer(definition, odd, { sql: NO_ROOT }).asks[0]?.each).toContain(

@@ -7,6 +7,7 @@ import type { NodeRef } from "../../../agent/node-ref.ts";
 import { optionsHere } from "../../../agent/options-here.ts";
 import { findOptions } from "../../../agent/servers/found-options.ts";
 import type { HostServers } from "../../../agent/servers/host-servers.ts";
+import { ProbeError } from "../../../shared/state/failure-code.ts";
 import { loadBundled } from "../../simulation/products/model.ts";
 import { describeServer, discoverServers, type ProbedServer, runFindScript } from "../../support/found-servers.ts";
 import { createTemporaryFolder } from "../../support/temporary-folder.ts";
@@ -78,7 +79,7 @@ const server = (n: number, port: number, more = "", failure = ""): ProbedServer 
     ports: [port],
     settings: read(`port ${port}\n${more}`),
   }),
-  probes: { server: failure || { address: `10.0.0.${n}`, cluster: false } },
+  probes: { server: failure ? new ProbeError(failure, "login-required") : { address: `10.0.0.${n}`, cluster: false } },
 });
 function sentinel(n: number, name: string, port: number, more = "", failure = ""): ProbedServer {
   const known = `sentinel monitor ${name} 10.0.0.1 ${port} 1\nsentinel known-replica ${name} 10.0.0.2 ${port}`;
@@ -86,7 +87,7 @@ function sentinel(n: number, name: string, port: number, more = "", failure = ""
   return {
     host: `h${n}`,
     found: describeServer("sentinel", `10.0.0.${n}`, { unit: `w${port}`, ports: [port + 20000], settings }),
-    probes: { sentinel: failure || { monitored: [name] } },
+    probes: { sentinel: failure ? new ProbeError(failure, "login-required") : { monitored: [name] } },
   };
 }
 

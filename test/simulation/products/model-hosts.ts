@@ -138,10 +138,11 @@ export abstract class ModelHosts<W extends ModelWorld, X = never> extends Runnin
     const { definition } = this.site;
     const [probe, inputs] = [definition.probes[name], this.#nodes.get(node)];
     if (probe && inputs) {
-      const reason = probe.askIf ? await whyNotProbed(probe, inputs) : null;
-      if (reason !== null) return { result: "unknown", reason, notAsked: true };
-      const given = await givenBy(probe, inputs);
-      if (typeof given === "string") return unknown(given);
+      const unasked = probe.askIf ? await whyNotProbed(probe, inputs) : null;
+      if (unasked !== null) return { result: "unknown", ...unasked, notAsked: true };
+      const read = await givenBy(probe, inputs);
+      if (!read.known) return unknown(read.reason, read.code);
+      const given = read.value;
       const command = probeCommand(probe);
       if (command) {
         const output = await this.execute(

@@ -4,6 +4,7 @@ import { firstOutputLine } from "../../../parsers/first-output-line.ts";
 import type { ParseResult } from "../../../parsers/parser.ts";
 import { sanitizeLines } from "../../../parsers/sanitize.ts";
 import { withoutSecrets } from "../../../parsers/without-secrets.ts";
+import type { FailureCode } from "../../../state/failure-code.ts";
 import type { RawOutput } from "../../../state/observation.ts";
 
 type Fields = Readonly<Record<string, string | undefined>>;
@@ -139,6 +140,17 @@ function readPairs(lines: readonly string[], names: readonly string[]): Fields |
 
 const parseCount = (text = ""): number | null => (/^\d{1,16}$/.test(text) ? Number(text) : null);
 
+/** By the server's error code, or else by the message of redis-cli. The first match counts. */
+const FAILURES: readonly (readonly [RegExp, FailureCode])[] = [
+  [/NOAUTH/, "login-required"],
+  [/WRONGPASS/, "login-refused"],
+  [/NOPERM|DENIED/, "access-denied"],
+  [/certificate verify failed/, "tls-ca"],
+  [/alert (certificate required|bad certificate|unknown ca|handshake failure)/, "tls-client"],
+  [/reset by peer|closed the connection|I\/O error/, "connection-closed"],
+  [/SSL|TLS/, "tls-other"],
+];
+
 function explainFailure(raw: RawOutput, loginOptions: string): ParseResult<never> {
   const error = /^(ERR|NOPERM|NOAUTH|BUSY|LOADING|DENIED) .*/m.exec(raw.stdout)?.[0];
   const said = firstOutputLine({ stderr: raw.stderr, stdout: error ?? raw.stdout });
@@ -148,5 +160,6 @@ function explainFailure(raw: RawOutput, loginOptions: string): ParseResult<never
     [/syntax error/, "Redis 7.0 or newer is needed"],
   ];
   const remedy = remedies.find(([pattern]) => pattern.test(said))?.[1];
-  return { ok: false, reason: remedy ? `${said} (${remedy})` : `no complete reply: ${said}` };
+  const code = FAILURES.find(([pattern]) => pattern.test(said))?.[1];
+  return { ok: false, ...(code && { code }), reason: remedy ? `${said} (${remedy})` : `no complete reply: ${said}` };
 }

@@ -72,18 +72,23 @@ test("a server that requires a client certificate gets it, and each failure name
   const { port } = await server(ours, { requestCert: true, ca: readFileSync(ours.ca) });
   const { cert: certificate, key } = await ours.issue("client");
   expect(await ask(port, { certificate, key })).toMatchObject({ value: { status: 200 } });
-  const failures: [object, RegExp][] = [
-    [{}, /tlsCert/],
-    [{ authority: theirs.ca }, /unknown CA.*tlsCa/],
-    [{ serverName: "db.example" }, /not for db.example.*tlsServerName/],
-    [{ authority: "/no/such.pem" }, /CA file \/no\/such.pem cannot be read/],
-    [{ certificate }, /holds no private key/],
-    [{ url: "http://{address}:{port}/" }, /may require TLS/],
-    [{ certificate, key, url: "https://{address}:{port}/401" }, /valid login/],
-    [{ certificate, key, url: "https://{address}:{port}/403" }, /denies access/],
+  // Released definitions search the reasons for tlsCa, tlsCert and tlsServerName.
+  const failures: [object, RegExp, string][] = [
+    [{}, /tlsCert/, "tls-client|connection-closed"],
+    [{ authority: theirs.ca }, /unknown CA.*tlsCa/, "tls-ca"],
+    [{ serverName: "db.example" }, /not for db.example.*tlsServerName/, "tls-name"],
+    [{ authority: "/no/such.pem" }, /CA file \/no\/such.pem cannot be read/, "tls-other"],
+    [{ certificate }, /holds no private key/, "tls-other"],
+    [{ url: "http://{address}:{port}/" }, /may require TLS.*tlsCa/, "connection-closed"],
+    [{ certificate, key, url: "https://{address}:{port}/401" }, /valid login \(HTTP 401/, "login-refused"],
+    [{ certificate, key, url: "https://{address}:{port}/403" }, /denies access/, "access-denied"],
   ];
-  for (const [more, cause] of failures)
-    expect(await ask(port, more)).toMatchObject({ result: "unknown", reason: expect.stringMatching(cause) });
+  for (const [more, cause, code] of failures)
+    expect(await ask(port, more)).toMatchObject({
+      result: "unknown",
+      reason: expect.stringMatching(cause),
+      code: expect.stringMatching(code),
+    });
 });
 
 test("401 is a value for a probe that provides for no login", async () => {

@@ -101,6 +101,7 @@ test("a failing statement is reported, and the others still run", async () => {
 test("a refused login is unknown, with the server's message", async () => {
   const served = await sqlServer({}, "Access denied for user 'muster'");
   expect((await ask(served, { leaves: "SHOW LEAVES" })).yields).toEqual({
+    code: "login-refused",
     result: "unknown",
     cannotAsk: true,
     reason: expect.stringContaining("Access denied for user 'muster'"),
@@ -127,6 +128,7 @@ test("a connection that breaks between statements makes everything unknown", asy
 test("no answer within the deadline, and a server that never greets, are unknown and leave no connection", async () => {
   const served = await sqlServer({ "SELECT 1": "silence" });
   expect((await ask(served, { one: "SELECT 1" }, 300)).yields).toEqual({
+    code: "timeout",
     result: "unknown",
     reason: `127.0.0.1:${served.port} did not answer within 300ms`,
   });
@@ -183,6 +185,7 @@ test("a definition's probe connects to the node's port, as its user, with the pa
   });
   const elsewhere = node({ keys, options: { file: `${secret}-not` } });
   expect((await runProbe(elsewhere, "db", at, calm())).yields).toEqual({
+    code: "secret-missing",
     result: "unknown",
     cannotAsk: true,
     reason: expect.stringContaining(`its password file ${secret}-not cannot be read: ENOENT`),
