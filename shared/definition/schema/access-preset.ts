@@ -51,6 +51,11 @@ const PROMPT_FOR_PASSWORD = `(umask 077; read -rsp 'Password: ' typed; printf '%
 
 /** Returns an ask of the first format. */
 export function expandAsk(written: WrittenAsk, product: string): object {
+  // An installation keeps its definitions as JSON, which has no undefined.
+  return Object.fromEntries(Object.entries(buildAsk(written, product)).filter(([, value]) => value !== undefined));
+}
+
+function buildAsk(written: WrittenAsk, product: string): object {
   const { for: need, probe, file, given, ...own } = written;
   const values = { ...(need && { file: file ?? "option.passwordFile" }), ...given };
   const compile = (command: Command | undefined): Expression | undefined =>
