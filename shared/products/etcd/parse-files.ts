@@ -2,7 +2,8 @@
 import { findSetting, InvalidSettings, parseSettings } from "../../inspection/settings.ts";
 
 /** Throws `InvalidSettings` only if etcd would refuse the file too. */
-export function parseConfigFile(file: string, text: string): unknown {
+export function parseConfigFile(file: string, content: string): unknown {
+  const text = content.replaceAll(/\r\n?/g, "\n");
   let settings: unknown;
   try {
     settings = parseSettings(file, text, "yaml");
