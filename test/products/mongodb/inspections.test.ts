@@ -1,6 +1,6 @@
 /**
  * The inspections of MongoDB. A script stands in for mongod, and prints its file as --outputConfig does.
- * Set MUSTER_MONGOD to run the same cases with a real one.
+ * Set MUSTER_MONGOD to run the same cases with a real mongod 8.3.
  * @module-tag long
  */
 import { closeSync, cpSync, mkdirSync, openSync, utimesSync, writeFileSync } from "node:fs";
