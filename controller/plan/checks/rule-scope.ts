@@ -32,9 +32,11 @@ export function ruleScope(
   // A node that goes down alone comes back as a follower.
   const isRolled = request.verb === "roll" || isRollHalf(request.verb);
   const startsAs = isRolled ? [] : Object.keys(boundNodes).filter((binding) => boundNodes[binding] === node.name);
+  const recorded = Object.values(request.facts.bindings).flatMap((fact) => fact?.copies ?? []);
+  const stoppedAt = recorded.find((copy) => copy.node === node.name)?.by ?? [];
   return {
     ...scope,
-    node: { ...(scope.node as Values), startsAs },
+    node: { ...(scope.node as Values), startsAs, stoppedAt },
     ...(row ? { row } : {}),
     ...(boundNode ? { bearer: valuesOf(request, snapshot, boundNode) } : {}),
     get peers() {

@@ -1,5 +1,6 @@
 % Loads the configuration with the code that a boot uses, and looks for the enabled plugins and the cookie.
-% Prints the missing plugins, and the paths that a boot needs. Exits with 1 after a fault, and with 75 if it cannot tell.
+% Prints the missing plugins, the paths that a boot needs, the node's name, and its data folder if that is blank.
+% Exits with 1 after a fault, and with 75 if it cannot tell.
 End = fun(Status) -> logger_std_h:filesync(errors), io:format("checked~n"), halt(Status) end,
 Fail = fun(Status, Format, Values) -> io:format(standard_error, Format ++ "~n", Values), End(Status) end,
 logger:remove_handler(default),
@@ -42,11 +43,17 @@ try
   LogsToFile = maps:get(main_log_file, Context, "") =/= "-" andalso
     proplists:get_value(file, proplists:get_value(file, Get(rabbit, log, []), [])) =/= false,
   % A release that has mnesia_dir means by data_dir only the default parent of its folders.
-  Paths = [{writes, Data} || Data <- [maps:get(mnesia_dir, Context, maps:get(data_dir, Context, ""))], filelib:is_dir(Data)] ++
+  Data = maps:get(mnesia_dir, Context, maps:get(data_dir, Context, "")),
+  Stores = [Get(ra, data_dir, maps:get(quorum_queue_dir, Context, "")), Get(ra, wal_data_dir, ""),
+    Get(osiris, data_dir, maps:get(stream_queue_dir, Context, ""))],
+  Paths = [{writes, Store} || Store <- [Data | Stores], filelib:is_dir(Store)] ++
     [{writes, Get(rabbit, log_root, maps:get(log_base_dir, Context))} || LogsToFile] ++
     [{reads, File} || {Key, File} <- Tls, Key =:= cacertfile orelse Key =:= keyfile] ++
     [{certificates, File} || {certfile, File} <- Tls],
   [io:format("~ts ~ts~n", [Need, Path]) || {Need, Path} <- lists:usort(Paths)],
+  io:format("named ~ts~n", [maps:get(nodename, Context)]),
+  Used = [Place || Place <- [Data, Get(mnesia, dir, Data), Get(rabbit, data_dir, Data)], filelib:is_file(filename:join(Place, "rabbit_serial"))],
+  [io:format("blank ~ts~n", [Data]) || Used =:= []],
   End(0)
 catch
   throw:{error, Fault} when Fault =:= failed_to_parse_configuration_file; Fault =:= failed_to_prepare_configuration;

@@ -1,19 +1,18 @@
 #!/bin/sh
-# Evaluates Erlang code with the installed release and the unit's environment. Arguments: rabbitmqctl, the unit, the code.
+# Evaluates Erlang code with the installed release and the unit's environment. Arguments: rabbitmqctl, the code, the unit's command.
 # rabbitmqctl only finds Erlang and the libraries: the code halts the VM before the tool begins, so no port is opened and no node is asked.
-# shellcheck disable=SC2163 # Each line is NAME=VALUE.
-set -f
-shown=$(/usr/bin/systemctl show -p Environment,EnvironmentFiles -- "$2") || exit 75
-variables=$(printf '%s\n' "$shown" | sed -n 's/^Environment=//p' | xargs -r printf '%s\n'
-  for file in $(printf '%s\n' "$shown" | sed -n 's/^EnvironmentFiles=//p'); do [ ! -e "$file" ] || cat "$file" || exit; done) || exit 75
-while read -r line; do [ -z "$line" ] || export "$line"; done <<END
-$(printf '%s\n' "$variables" | grep -E '^(RABBITMQ_[A-Z_]+|HOME|PATH|LANG)=' | sed -E "s/=[\"'](.*)[\"']\$/=\1/")
-END
-export CHECK="$3" ERL_CRASH_DUMP_SECONDS=0 ERL_AFLAGS="+S 1:1 +SDio 1 +sbwt none +sbwtdcpu none +sbwtdio none -eval
+ctl=$1 code=$2 server=
+shift 2
+for word; do
+  # shellcheck disable=SC2163 # The word is NAME=VALUE, as after env.
+  case $word in *" "*rabbitmq-server) ;; [A-Z]*=*) export "$word" ;; */rabbitmq-server | rabbitmq-server) server=$word ;; esac
+done
+[ -n "$server" ] || { echo "its unit runs $1, which does not show what variables rabbitmq-server gets" >&2; exit 75; }
+export CHECK="$code" ERL_CRASH_DUMP_SECONDS=0 ERL_AFLAGS="+S 1:1 +SDio 1 +sbwt none +sbwtdcpu none +sbwtdio none -eval
   '{ok, Tokens, _} = erl_scan:string(os:getenv(\"CHECK\")), {ok, Code} = erl_parse:parse_exprs(Tokens), erl_eval:exprs(Code, [])'"
-said=$("$1" --version </dev/null)
+said=$("$ctl" --version </dev/null)
 status=$?
 case $said in
-  *checked) printf '%s\n' "$said" | grep -E '^(reads|writes|certificates) /|^missing '; exit "$status" ;;
-  *) echo "$1 did not run the check" >&2; exit 75 ;;
+  *checked) printf '%s\n' "$said" | grep -E '^(reads|writes|certificates) /|^(missing|named|blank) '; exit "$status" ;;
+  *) echo "$ctl did not run the check" >&2; exit 75 ;;
 esac

@@ -14,7 +14,7 @@ servers:
     named: [beam.smp, beam]
     startedBy: [rabbitmq-server]
     contains: "-s rabbit boot"
-    script: find.sh
+    inspect: rabbitmq/find
     settings:
       prefix: [SYS_PREFIX]
       variables: [RABBITMQ_CONF_ENV_FILE]
@@ -185,7 +185,7 @@ probes:
   queues:
     endpoint: server
     beats: false
-    verbs: [ok-to-stop, drain]
+    verbs: [ok-to-stop, drain, roll]
     run: [eval, --formatter, json, { file: queues.erl }]
     format: json
   # The data folders, each named after its node. Others, such as lost+found, are not entered.
@@ -240,7 +240,8 @@ probes:
     beats: false
     verbs: [checks]
     script: configuration.sh
-    run: ["{ctl}", "{unit}", { file: configuration.erl }]
+    run: ["{ctl}", { file: configuration.erl }]
+    asUnit: "{unit}"
     user: "{user}"
     format: outcome
     within: 60s
@@ -300,6 +301,11 @@ values:
   newStore: >-
     has(baseline.stores) && size(@ownFolders) > 0 && !@ownFolders[0].stores.exists(s, s in baseline.stores) &&
     peers.exists(p, has(p.folders) && has(p.baseline.booted) && p.folders.nodes.exists(f, f.booted == p.baseline.booted))
+  checked: 'validator.ok ? validator.lines : unknown("its configuration was not loaded")'
+  nextNames: '@checked.filter(l, l.startsWith("named ")).map(l, l.substring(6))'
+  blankFolders: '@checked.filter(l, l.startsWith("blank ")).map(l, l.substring(6))'
+  ramNodes: "has(cluster.ram_nodes) ? cluster.ram_nodes : []"
+  runsInRam: "@ramNodes.exists(n, n.matches(@ownName))"
   # Replicated queues that have a replica here, and no majority without the nodes that go down.
   criticalQueues:
     let:
@@ -474,17 +480,25 @@ rules:
     about: left-out
     passes:
       let:
-        needsNobody: p.unit.active == "active" || has(p.flags) && p.flags.lastAt != null || has(p.folders) && p.folders.nodes.exists(f, f.forced)
+        needsNobody: has(p.flags) && p.flags.lastAt != null || has(p.folders) && p.folders.nodes.exists(f, f.forced)
         stoppedLater: >-
           has(p.left) ? p.left.line != null && !p.left.line.matches(@ownName) :
           unknown("nodes_running_at_shutdown of " + p.node.name + " was not read")
-      is: "@planned.exists(p, @needsNobody || @stoppedLater)"
+        # The file lists all members, then the disc nodes. Nobody waits for a RAM node, and it cannot boot alone.
+        lists: &node-lists 'has(p.members) && p.members.line != null ? p.members.line.split("]") : []'
+        isRam: &is-ram size(@lists) == 3 && @lists[0].matches(@ownName) && !@lists[1].matches(@ownName)
+      is: '@planned.exists(p, p.unit.active == "active" || ![p.node].exists(node, @isRam) && (@needsNobody || @isRam || @stoppedLater))'
     says:
       let:
+        lists: *node-lists
+        isRam: *is-ram
+        discs: "@planned.filter(p, ![p.node].exists(node, @isRam))"
         last: >-
-          @planned.filter(p, p.left.line != null &&
-          @planned.all(q, q.left.line == null || size(q.left.line.split(",")) >= size(p.left.line.split(","))))
+          @discs.filter(p, p.left.line != null &&
+          @discs.all(q, q.left.line == null || size(q.left.line.split(",")) >= size(p.left.line.split(","))))
       cases:
+        - when: size(@discs) == 0
+          then: '"is left out, and the others are RAM nodes, which cannot boot without a disc node"'
         - when: "@planned.all(p, p.left.line == null)"
           then: '"is left out, and none of the others has a record of who stopped last in " + option.data'
       otherwise: >-
@@ -503,13 +517,33 @@ checks:
     says: '"would not start with its configuration: " + validator.says'
     passesWhen: its configuration is valid, and only its owner has access to the cookie
   files-usable:
-    passes: files.ok
+    passes: 'validator.ok ? files.ok : unknown("its configuration was not loaded")'
     says: '"would not start again: " + files.says'
     passesWhen: the files and folders of its configuration are usable
+  # The data folder is named after the node, and the node by default after its host.
+  keeps-identity:
+    passes:
+      cases:
+        - { when: unit.active != "active", then: "true" }
+        - { when: size(@nextNames) == 0, then: 'unknown("the name of its next start was not read")' }
+        - { when: size(@blankFolders) > 0, then: "false" }
+      otherwise: 'cluster.appRunning ? @nextNames[0] in cluster.members : unknown("RabbitMQ is stopped inside its Erlang VM")'
+    says: >-
+      "would start as " + @nextNames[0] +
+      (size(@blankFolders) > 0 ? " without its data: " + @blankFolders[0] + " holds none" : ", which is not a member of the cluster")
+    passesWhen: its host name, NODENAME, MNESIA_BASE and MNESIA_DIR are those that the running node was started with
+  disc-node-last:
+    verbs: [stop, restart]
+    passes:
+      let: { stopping: "declared.filter(d, !(d.name in node.without))" }
+      is: '@stopping[size(@stopping) - 1].name != node.name || unit.active != "active" || !@runsInRam'
+    says: '"is a RAM node and would stop last: queues that are declared after the last disc node has stopped are lost, with their messages"'
+    passesWhen: the last node of the cluster file is a disc node
+    source: "rabbitmq.com/docs/clustering#ram-nodes"
   # Only a warning: the node boots without the plugin, and logs nothing.
   plugins-installed:
     interrupts: true
-    passes: '!validator.lines.exists(l, l.startsWith("missing "))'
+    passes: '!@checked.exists(l, l.startsWith("missing "))'
     says: '"would start without plugins that are enabled, but not installed: " + validator.lines.filter(l, l.startsWith("missing ")).map(l, l.substring(8)).join(", ")'
     passesWhen: they are installed, or no longer in enabled_plugins
 
@@ -519,6 +553,30 @@ notes:
     says: >-
       queues.value.filter(q, node.name in node.down && !q.replicated && q.members.exists(m, m.matches(@ownName)))
       .map(q, "holds classic queues, such as " + q.name + " in " + q.vhost + ": unless mirrored, they are unavailable until it is back")
+  few-replicas:
+    verbs: [roll]
+    says:
+      let:
+        few: queues.value.filter(q, q.replicated && size(q.members) < 3 && q.members.exists(m, m.matches(@ownName)))
+        cost: >-
+          "they are unavailable while it is down, and the phase Copies may wait 10 minutes for them and pause. " +
+          "Add replicas first: rabbitmq-queues grow, rabbitmq-streams add_replica"
+      is: >-
+        size(@few) == 0 ? [] :
+        ["holds quorum queues or streams with fewer than 3 replicas, such as " + @few[0].name + " in " + @few[0].vhost + ": " + @cost]
+  ram-node:
+    verbs: [start, restart]
+    says:
+      let:
+        lists: 'members.line != null ? members.line.split("]") : []'
+        isRam: flags.lastAt == null && size(@lists) == 3 && @lists[0].matches(@ownName) && !@lists[1].matches(@ownName)
+      is: >-
+        @isRam ? ["is a RAM node: its boot fails if no disc node runs yet. If the run pauses there, use muster retry once a disc node is up"] : []
+  only-disc-node:
+    verbs: [roll]
+    says: >-
+      size(@ramNodes) > 0 && size(cluster.disk_nodes) == 1 && !@runsInRam ?
+      ["is the only disc node: while it is down, new queues, users and other definitions are kept only in memory"] : []
   blank:
     says: >-
       size(@ownFolders) > 0 ? [] : [@noData + (unit.active == "active" ? "" : ", so it starts empty unless its data is elsewhere") +
@@ -536,7 +594,9 @@ discovery:
 
 procedures:
   stop:
-    warns: ["From the last member's stop until the next start no message is taken or delivered."]
+    warns:
+      - "From the last member's stop until the next start no message is taken or delivered."
+      - "Quorum queues and streams, and with pause_minority all queues, stop earlier: when they lose their majority."
     phases:
       - phase: Members
         do: stop

@@ -17,7 +17,7 @@ servers:
     lacks: sentinel
     unitsLike: &units-like ".*(redis|valkey|sentinel).*"
     settings: &flags { config: [operand], portFlag: [--port], tlsPortFlag: [--tls-port] }
-    script: configuration.sh
+    inspect: redis/find
   sentinel:
     title: Sentinel
     on: [sentinel]
@@ -26,7 +26,7 @@ servers:
     contains: sentinel
     unitsLike: *units-like
     settings: *flags
-    script: configuration.sh
+    inspect: redis/find
 
 options:
   unit: { pattern: &unit-name "[A-Za-z0-9][A-Za-z0-9@._-]*", default: redis-server, why: "the server's unit" }
@@ -119,7 +119,6 @@ endpoints:
       lastUnit: { pattern: *unit-name, why: "Sentinel's unit, or else the server's" }
     given: { firstUnit: "@firstUnit", lastUnit: "@lastUnit" }
   cli: { script: ask.sh, run: ["{cli}"], user: "{user}", within: 5s }
-  configuration: { script: configuration.sh, user: "{user}" }
 
 actions:
   start: { endpoint: units, run: ["{systemctl}", start, "{firstUnit}", "{lastUnit}"], expected: 15m }
@@ -223,10 +222,16 @@ probes:
       units: ["{first}", "{last}"]
       files: ["{logs}/*.log"]
       user: "{user}"
-      find: [fatal, "can't", failed, error, "wrong ", "bad ", corrupt, "could not", unable, aborting]
+      find: [fatal, "can't", failed, error, "wrong ", "bad ", corrupt, "could not", unable, aborting, "unexpected end"]
       except: [" * ", "# warning", "memory overcommit"] # notices have a star
   # What the next start would load.
-  disk: { on: [server], beats: false, script: disk.sh, run: ["{config}"], user: "{user}", format: redis-disk }
+  disk:
+    on: [server]
+    beats: false
+    given: { state: { probe: unit, is: 'unit.active == "active" ? "running" : "stopped"' } }
+    inspect:
+      { name: redis/disk, user: "{user}", with: { config: "{config}", state: "{state}" }, capturedAs: redis-disk }
+    byHand: { run: [ls, -lR, --full-time, "{data}"], user: "{user}" }
   boot:
     on: [server]
     beats: false
@@ -237,9 +242,12 @@ probes:
   noted:
     on: [sentinel]
     beats: false
-    run: [/usr/bin/awk, -v, "name={masterName}", { file: noted.awk }, "{sentinelConfig}"]
-    user: "{user}"
-    format: properties
+    inspect:
+      name: redis/noted
+      user: "{user}"
+      with: { config: "{sentinelConfig}", masterName: "{masterName}" }
+      capturedAs: properties
+    byHand: { run: [grep, -E, "^sentinel (monitor|config-epoch) {masterName} ", "{sentinelConfig}"], user: "{user}" }
   replaced:
     replaced: { pids: "{pids}" }
     given: { pids: { probe: processes, is: "@ownProcesses.map(p, p.pid)" } }
@@ -249,46 +257,58 @@ probes:
     on: [server]
     beats: false
     verbs: [checks]
-    endpoint: configuration
-    run: [validate, "{config}", "{unit}", "{cli}"]
-    format: outcome
+    inspect:
+      name: redis/validate
+      unit: "{unit}"
+      user: "{user}"
+      with: { role: server, config: "{config}", cli: "{cli}" }
+      capturedAs: outcome
   sentinel-validator:
     on: [sentinel]
     beats: false
     verbs: [checks]
-    endpoint: configuration
-    run: [validate, "{sentinelConfig}", "{sentinelUnit}", "{cli}", --sentinel]
-    format: outcome
+    inspect:
+      name: redis/validate
+      unit: "{sentinelUnit}"
+      user: "{user}"
+      with: { role: sentinel, config: "{sentinelConfig}", cli: "{cli}" }
+      capturedAs: outcome
   configured:
     on: [server]
     beats: false
     verbs: [checks]
-    endpoint: configuration
-    run: [summarize, "{config}"]
-    format: properties
+    inspect:
+      name: redis/configured
+      unit: "{unit}"
+      user: "{user}"
+      with: { role: server, config: "{config}" }
+      capturedAs: properties
   sentinel-configured:
     on: [sentinel]
     beats: false
     verbs: [checks]
-    endpoint: configuration
-    run: [summarize, "{sentinelConfig}"]
-    format: properties
+    inspect:
+      name: redis/configured
+      unit: "{sentinelUnit}"
+      user: "{user}"
+      with: { role: sentinel, config: "{sentinelConfig}" }
+      capturedAs: properties
   files:
     on: [server]
     given:
       dir: { probe: configured, is: configured.dir }
-      writes: { probe: configured, is: '(configured.dir == "/" ? "" : configured.dir) + "\n" + configured.log' }
-      reads: { probe: configured, is: 'configured.reads.split("|").join("\n")' }
-      certificates: { probe: configured, is: 'configured.certificates.split("|").join("\n")' }
+      writes: { probe: configured, is: 'configured.writes.join("\n")' }
+      reads: { probe: configured, is: 'configured.reads.join("\n")' }
+      certificates: { probe: configured, is: 'configured.certificates.join("\n")' }
     needs:
       &files { user: "{user}", in: "{dir}", reads: ["{reads}"], writes: ["{writes}"], certificates: ["{certificates}"] }
   sentinel-files:
     on: [sentinel]
     given:
       dir: { probe: sentinel-configured, is: sentinel_configured.dir }
-      writes: { probe: sentinel-configured, is: sentinel_configured.log }
-      reads: { probe: sentinel-configured, is: 'sentinel_configured.reads.split("|").join("\n")' }
-      certificates: { probe: sentinel-configured, is: 'sentinel_configured.certificates.split("|").join("\n")' }
+      writes: { probe: sentinel-configured, is: 'sentinel_configured.writes.join("\n")' }
+      reads: { probe: sentinel-configured, is: 'sentinel_configured.reads.join("\n")' }
+      certificates: { probe: sentinel-configured, is: 'sentinel_configured.certificates.join("\n")' }
     needs: *files
   masterauth:
     on: [server]
@@ -369,7 +389,30 @@ values:
     let:
       files: 'peers.filter(p, "sentinel" in p.node.roles && !(p.node.name in node.without)).map(p, p.noted) + (@hasSentinel ? [noted] : [])'
     is: "@files.filter(one, @files.all(other, double(one.epoch) >= double(other.epoch))).map(one, one.master)"
-  laterCopies: "@otherServers.filter(p, has(p.disk) && p.disk.ending != null && p.disk.ending != disk.ending && p.disk.writtenMs > disk.writtenMs)"
+  damage: 'has(disk.damage) ? disk.damage : ""'
+  isAsStopped: size(node.stoppedAt) == 4 && node.stoppedAt[3] == disk.writtenMs
+  # The replicas whose logs can be compared with this node's.
+  followers:
+    let: &beside-peer # A deposed master and its replicas may have further writes, but of another history.
+      sameMaster: >-
+        p.disk.master != null &&
+        (disk.master != null ? p.disk.master == disk.master : p.disk.master == @address || (p.disk.master + ".").startsWith(node.host + "."))
+      # For each mark that both logs have: how many more writes follow it in that of `p`.
+      gaps: "has(disk.marks) && has(p.disk.marks) ? disk.marks.filter(m, m in p.disk.marks).map(m, p.disk.marks[m] - disk.marks[m]) : []"
+      aligns: size(@gaps) > 0 && @gaps.all(gap, gap == @gaps[0]) && (size(@gaps) > 1 || size(disk.marks) == 1 || size(p.disk.marks) == 1)
+    is: "@otherServers.filter(p, has(p.disk) && p.disk.ending != null && @sameMaster)"
+  alignedLogs:
+    let: *beside-peer
+    is: '@followers.filter(p, @aligns).map(p, {"name": dyn(p.node.name), "more": dyn(@gaps[0]), "damage": dyn(p.disk.damage)})'
+  longerLogs: "@alignedLogs.filter(log, log.more > 0.0)"
+  # Of the whole copies that have every write that can be read here, the longest.
+  bestCopies:
+    let: { whole: '@alignedLogs.filter(log, log.more >= 0.0 && log.damage == "")' }
+    is: "@whole.filter(log, @whole.all(other, other.more <= log.more)).map(log, log.name)"
+  isUncompared: "@down && disk.appendOnly && !disk.empty && has(disk.marks) && !@isAsStopped && size(@followers) > 0 && size(@alignedLogs) == 0"
+  laterCopies: >-
+    @otherServers.filter(p, has(p.disk) && p.disk.ending != null && p.disk.ending != disk.ending && p.disk.writtenMs > disk.writtenMs &&
+    !@alignedLogs.exists(log, log.name == p.node.name))
   # Why the next start would not load what the server has in memory; "" if it would.
   whyLost:
     cases:
@@ -432,6 +475,9 @@ conditions:
       - that: '@units.exists(u, u.active in ["failed", "inactive"] || u.sub.startsWith("auto-restart") && u.result != "success" && u.restarts > 0)'
         says: "@unitStates"
     flaps: &flaps { of: '@units.map(u, string(u.restarts)).join(" ")', most: 2 }
+    lastError: >-
+      errors.text.contains("check-aof")
+      ? "Stop its unit before any repair: a master that starts with a cut file makes its replicas lose the same writes. See \"A damaged copy\" in docs/products/redis.md" : ""
 
   ready:
     says: up, and Sentinel can fail over
@@ -453,7 +499,7 @@ conditions:
       - that: '@units.exists(u, u.active == "deactivating") && !@units.exists(u, u.active in ["active", "activating"])'
     lastError: &does-not-exit >-
       @hasServer && unit.active == "deactivating"
-      ? "A server that cannot save does not exit. Do not kill it: fix what its log names, then send it SHUTDOWN" : ""
+      ? "A server does not exit while it cannot save, writes its first append-only file or runs a script. Do not kill it: fix what its log names, then send it SHUTDOWN" : ""
 
   stopped:
     says: units down, no process, ports closed
@@ -582,6 +628,14 @@ rules:
     overridable: false
     says: '"their servers have different ports, so a start could not point the replicas at the master"'
     passesWhen: all servers use the same port
+  chained-replica:
+    verbs: [restart, roll]
+    on: { roles: [server] }
+    about: every
+    passes: "!@linked || size(server.replicas) == 0"
+    unknown: pass # other rules refuse a server that does not answer
+    says: '"is a replica, and " + server.replicas.join(", ") + " replicates from it: replicas of replicas are not supported"'
+    passesWhen: every replica follows the master itself (REPLICAOF, then CONFIG REWRITE)
   shared-sentinel:
     verbs: [stop, restart]
     on: { roles: [sentinel] }
@@ -672,6 +726,50 @@ rules:
       is: "!@down || @claimHolds && @lacksNothing"
     says: '"may lack writes of " + @elected.filter(master, master != @address)[0] + ", the last master in the files of the Sentinels"'
     passesWhen: --leader names that node or, if its data are lost, one of its replicas. Back up every data folder before you override a refusal
+  # After a repair the server starts without what was cut off, and its replicas copy that.
+  copy-damaged:
+    verbs: [start]
+    on: { is: leader }
+    about: every
+    passes: 'unit.active == "active" || @damage == ""'
+    unknown: pass # leader-unread refuses a copy that cannot be read
+    says:
+      let:
+        instead: >-
+          size(@bestCopies) == 0 ? "No other copy is known to have all its readable writes" :
+          @bestCopies[0] + " has every write before the damage: give --leader " + @bestCopies[0] + " --without " + node.name
+      is: '"has a damaged copy: " + @damage + ". " + @instead'
+    passesWhen: >-
+      a whole copy starts first. Back up every data folder, and keep this server's unit stopped: if it starts after redis-check-aof --fix,
+      the replicas lose what was cut off. See "A damaged copy" in docs/products/redis.md
+  log-behind:
+    verbs: [start]
+    on: { is: leader }
+    about: every
+    passes: '!@down || !disk.appendOnly || @damage != "" || size(@longerLogs) == 0'
+    says:
+      let:
+        others: '@longerLogs.map(log, log.name + " has " + string(int(log.more)) + " more").join(", ")'
+        best: "@longerLogs.map(log, log.name).filter(name, name in @bestCopies)"
+        flags: 'size(@best) == 0 ? ", before a damaged part" : ". Give --leader " + @best[0] + " --override not-last-master --override leader-behind"'
+      is: '"lacks writes at the end of its append-only file: " + @others + @flags'
+    passesWhen: the server with the longest log starts first, since the others replace their data with its data. Back up every data folder
+  # A repair may cut off more than the part that is compared, and gives the file a new time. A master that outlived its replicas passes.
+  logs-uncompared:
+    verbs: [start]
+    on: { is: leader }
+    about: every
+    passes:
+      any:
+        - '!@isUncompared || @claim == 0.0 || @damage != "" || @followers.exists(p, p.disk.ending == disk.ending)'
+        - "!disk.writtenSinceBoot && (disk.syncsAlways || @followers.all(p, p.disk.writtenMs + 5000.0 < disk.writtenMs))"
+        - "!disk.syncsAlways && size(@laterCopies) > 0" # later-write refuses it
+    says: >-
+      "may lack writes: the end of its append-only file cannot be aligned with that of " + @followers.map(p, p.node.name).join(" or ") +
+      ", and no muster stop recorded the file as it is"
+    passesWhen: >-
+      the longest copy is named. Back up every data folder. If this file was cut, as by redis-check-aof --fix, give --leader REPLICA
+      --override not-last-master --override leader-behind. Override this rule only if the master ran longer than its replicas
   # A power loss takes what was not yet synced, and each host syncs at its own moment. Clocks differ too, so a person decides.
   later-write:
     verbs: [start]
@@ -765,6 +863,28 @@ checks:
     passes: (!@hasServer || files.ok) && (!@hasSentinel || sentinel_files.ok)
     says: '"would not start again: " + (@hasServer && !files.ok ? files.says : sentinel_files.says)'
     passesWhen: the files and folders of its configuration are usable
+  log-loads:
+    on: { roles: [server] }
+    passes: '@down || !disk.appendOnly || disk.damage == ""'
+    says: '"may not start again: " + disk.damage'
+    passesWhen: BGREWRITEAOF has written a new log from the server's memory
+  # A hand-over makes every server rewrite its file, and Sentinel rewrites its own at each start.
+  survives-rewrite:
+    verbs: [roll]
+    on: { roles: [server] }
+    about: every
+    passes: size(configured.copiedByRewrite) == 0
+    says: >-
+      "would not start again after a hand-over or failover: CONFIG REWRITE copies " + configured.copiedByRewrite.join(", ") + " into " +
+      option.config + ", and the server rejects the duplicate"
+    passesWhen: those lines are moved into {config}
+  sentinel-survives-rewrite:
+    on: { roles: [sentinel] }
+    passes: size(sentinel_configured.copiedByRewrite) == 0
+    says: >-
+      "has a Sentinel that would start only once more: it copies " + sentinel_configured.copiedByRewrite.join(", ") + " into " +
+      option.sentinelConfig + ", and then rejects the duplicate"
+    passesWhen: those lines are moved into {sentinelConfig}
   # A master follows with the settings that it runs with, and its hand-over writes them to its file. Any other server loads its file.
   can-follow:
     on: { roles: [server] }
@@ -796,6 +916,17 @@ notes:
     says: >-
       boot.UnitFileState != "enabled" ? [] :
       ["starts at boot: if it is up long before the master, Sentinel may promote it without the last writes. Before a reboot: systemctl disable " + option.unit]
+  damaged-replica:
+    verbs: [start]
+    on: { roles: [server], isNot: leader }
+    says: >-
+      !@down || @damage == "" ? [] :
+      ["has a damaged copy, and may not start: " + @damage + ". See \"A damaged copy\" in docs/products/redis.md"]
+  uncompared-logs:
+    verbs: [start]
+    on: { is: leader }
+    says: >-
+      @isUncompared && @damage == "" ? ["was not checked for lost writes: the end of its append-only file cannot be aligned with another server's"] : []
   restarts-itself:
     verbs: [stop, restart, roll]
     on: { is: leader }

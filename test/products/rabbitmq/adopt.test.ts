@@ -5,20 +5,23 @@ import { expect, test } from "vitest";
 import { findOptions } from "../../../agent/servers/found-options.ts";
 import type { FoundServer } from "../../../shared/state/found-server.ts";
 import { loadBundled } from "../../simulation/products/model.ts";
-import { describeServer, discoverServers, type ProbedServer, runFindScript } from "../../support/found-servers.ts";
+import { describeServer, discoverServers, type ProbedServer } from "../../support/found-servers.ts";
+import { describeUnit, inspect } from "../../support/inspected-host.ts";
 import { createTemporaryFolder } from "../../support/temporary-folder.ts";
 
 const definition = loadBundled("rabbitmq");
 
-function read(files: Record<string, string>, given = {}) {
+async function read(files: Record<string, string>, given = {}) {
   const prefix = createTemporaryFolder();
   mkdirSync(join(prefix, "etc/rabbitmq/conf.d"), { recursive: true });
   for (const [name, text] of Object.entries(files)) writeFileSync(join(prefix, "etc/rabbitmq", name), text);
-  return runFindScript(definition, "node", { prefix, ...given });
+  return inspect("rabbitmq/find", describeUnit(["/bin/true"]), { prefix, ...given });
 }
 
 test.each([
   [{}, "5672", "25672"],
+  [{ "advanced.config": "[{rabbit, []}, {rabbitmq_mqtt, [{tcp_listeners, [1883]}]}]." }, "5672", "25672"],
+  [{ "rabbitmq.conf": "listeners.tcp.a = 1", "conf.d/9.conf": "listeners.tcp.a = 2" }, "2", "25672"],
   [{ "rabbitmq-env.conf": "NODE_PORT=5673" }, "5673", "25673"],
   [{ "rabbitmq-env.conf": "echo x\nRABBITMQ_DIST_PORT=7" }, "5672", "7"],
   [{ "rabbitmq.conf": "listeners.tcp = none\r\nlisteners.ssl.default = 5671 # TLS\r\n" }, "5671", "25672"],
@@ -40,18 +43,18 @@ test.each([
     "5000 5001",
     "25672",
   ],
-])("the ports are read from %j", (files, ports, distribution) => {
-  expect(read(files)).toMatchObject({ ports, distribution });
+])("the ports are read from %j", async (files, ports, distribution) => {
+  expect(await read(files)).toMatchObject({ ports, distribution });
 });
 
-test("a variable of the process wins over rabbitmq-env.conf, and neither a cookie nor a password is printed", () => {
+test("a variable of the process wins over rabbitmq-env.conf, and neither a cookie nor a password is printed", async () => {
   const files = {
     "rabbitmq-env.conf": "NODENAME=a@h\nMNESIA_BASE=/srv/a\nRABBITMQ_ERLANG_COOKIE=private",
     "rabbitmq.conf": "default_pass = private\nlog.dir = /srv/log",
   };
-  expect(read(files)).toMatchObject({ name: "a@h", data: "/srv/a", logs: "/srv/log" });
-  expect(read(files, { givenName: "b@h", givenData: "/srv/b" })).toMatchObject({ name: "b@h", data: "/srv/b" });
-  expect(JSON.stringify(read(files))).not.toContain("private");
+  expect(await read(files)).toMatchObject({ name: "a@h", data: "/srv/a", logs: "/srv/log" });
+  expect(await read(files, { givenName: "b@h", givenData: "/srv/b" })).toMatchObject({ name: "b@h", data: "/srv/b" });
+  expect(JSON.stringify(await read(files))).not.toContain("private");
 });
 
 const find = (more: Partial<FoundServer>) =>

@@ -9,7 +9,8 @@ import { findOptions } from "../../../agent/servers/found-options.ts";
 import type { HostServers } from "../../../agent/servers/host-servers.ts";
 import { ProbeError } from "../../../shared/state/failure-code.ts";
 import { loadBundled } from "../../simulation/products/model.ts";
-import { describeServer, discoverServers, type ProbedServer, runFindScript } from "../../support/found-servers.ts";
+import { describeServer, discoverServers, type ProbedServer } from "../../support/found-servers.ts";
+import { describeUnit, inspect } from "../../support/inspected-host.ts";
 import { createTemporaryFolder } from "../../support/temporary-folder.ts";
 
 const definition = loadBundled("redis");
@@ -19,37 +20,44 @@ function write(text: string, name = "redis.conf"): string {
   writeFileSync(file, text);
   return file;
 }
-const read = (text: string, flags = {}) => runFindScript(definition, "server", { config: write(text), ...flags });
-const find = (text: string, ports: number[], stated = {}, server = "server") => {
-  const found = describeServer(server, "fd00::5", { settings: read(text), ports, running: ports.length > 0 });
+async function read(text: string, flags = {}): Promise<Record<string, string>> {
+  const inputs = { config: write(text), ...flags };
+  const found = await inspect("redis/find", describeUnit(["/bin/true"]), inputs);
+  return Object.fromEntries(Object.entries({ ...inputs, ...found }).filter(([, value]) => value !== ""));
+}
+const find = async (text: string, ports: number[], stated = {}, server = "server") => {
+  const found = describeServer(server, "fd00::5", { settings: await read(text), ports, running: ports.length > 0 });
   return findOptions(definition, { [server]: found }, stated, {}, () => true);
 };
 
-test("ports, folders and masters are read through includes, and no password is printed", () => {
+test("ports, folders and masters are read through includes, and no password is printed", async () => {
   const included = write('PORT "7000"\r\nrequirepass "private"\r\nsentinel auth-pass shop private\r\n');
-  const settings = read(`port 1\ndir /var\nlogfile tmp/a.log\ninclude ${included}\nSentinel Monitor shop ::1 7000 2`);
+  const settings = await read(
+    `port 1\ndir /var\nlogfile tmp/a.log\ninclude ${included}\nSentinel Monitor shop ::1 7000 2`,
+  );
   expect(settings).toMatchObject({ port: "7000", dir: "/var", logs: "/var/tmp", masters: "shop", loginFile: included });
   expect(JSON.stringify(settings)).not.toContain("private");
-  expect(read("port 1", { portFlag: "2" }).port).toBe("2");
-  expect(runFindScript(definition, "server", {})).toEqual({ port: "6379" });
+  expect((await read("port 1\ninclude /gone.conf", { portFlag: "2" })).port).toBe("2");
+  expect(await read("", { config: "" })).toEqual({ port: "6379" });
 });
 
-test("the port is the one in the file once the server listens there, and with tlsCa the one for TLS", () => {
+test("the port is the one in the file once the server listens there, and with tlsCa the one for TLS", async () => {
   const both = "port 7000\ntls-port 7001";
-  expect(find(both, [7000, 7001])).toMatchObject({ serverPort: 7000, address: "fd00::5", user: "owner" });
-  expect(find(both, [7000, 7001], { tlsCa: "/ca.pem" }).serverPort).toBe(7001);
-  expect(find(both, [7001])).not.toHaveProperty("serverPort");
-  expect(find(both, []).serverPort).toBe(7000);
-  expect(find("port 0\ntls-port 7001", [7001]).serverPort).toBe(7001);
+  expect(await find(both, [7000, 7001])).toMatchObject({ serverPort: 7000, address: "fd00::5", user: "owner" });
+  expect((await find(both, [7000, 7001], { tlsCa: "/ca.pem" })).serverPort).toBe(7001);
+  expect(await find(both, [7001])).not.toHaveProperty("serverPort");
+  expect((await find(both, [])).serverPort).toBe(7000);
+  expect((await find("port 0\ntls-port 7001", [7001])).serverPort).toBe(7001);
 });
 
-test("of several masters none is guessed", () => {
-  const findName = (names: string[], stated = {}) =>
-    find(names.map((name) => `sentinel monitor ${name} h1 6379 2\n`).join(""), [26379], stated, "sentinel").masterName;
-  expect(findName(["a"])).toBe("a");
-  expect(findName(["a", "b"])).toBeUndefined();
-  expect(findName(["a", "mymaster"])).toBe("mymaster");
-  expect(findName(["a", "b"], { masterName: "b" })).toBe("b");
+test("of several masters none is guessed", async () => {
+  const findName = async (names: string[], stated = {}) =>
+    (await find(names.map((name) => `sentinel monitor ${name} h1 6379 2\n`).join(""), [26379], stated, "sentinel"))
+      .masterName;
+  expect(await findName(["a"])).toBe("a");
+  expect(await findName(["a", "b"])).toBeUndefined();
+  expect(await findName(["a", "mymaster"])).toBe("mymaster");
+  expect(await findName(["a", "b"], { masterName: "b" })).toBe("b");
 });
 
 test("a Sentinel of another user does not choose the file that the server's user rewrites", () => {
@@ -72,18 +80,18 @@ test("a unit with a name of the site's own needs a pin, or the agent's word that
   expect(resolve("redis_7000", false)).toBe("redis_7000");
 });
 
-const server = (n: number, port: number, more = "", failure = ""): ProbedServer => ({
+const server = async (n: number, port: number, more = "", failure = ""): Promise<ProbedServer> => ({
   host: `h${n}`,
   found: describeServer("server", `10.0.0.${n}`, {
     unit: `s${port}`,
     ports: [port],
-    settings: read(`port ${port}\n${more}`),
+    settings: await read(`port ${port}\n${more}`),
   }),
   probes: { server: failure ? new ProbeError(failure, "login-required") : { address: `10.0.0.${n}`, cluster: false } },
 });
-function sentinel(n: number, name: string, port: number, more = "", failure = ""): ProbedServer {
+async function sentinel(n: number, name: string, port: number, more = "", failure = ""): Promise<ProbedServer> {
   const known = `sentinel monitor ${name} 10.0.0.1 ${port} 1\nsentinel known-replica ${name} 10.0.0.2 ${port}`;
-  const settings = read(`port ${port + 20000}\n${known}\n${more}`);
+  const settings = await read(`port ${port + 20000}\n${known}\n${more}`);
   return {
     host: `h${n}`,
     found: describeServer("sentinel", `10.0.0.${n}`, { unit: `w${port}`, ports: [port + 20000], settings }),
@@ -91,12 +99,15 @@ function sentinel(n: number, name: string, port: number, more = "", failure = ""
   };
 }
 
-test("two clusters on the same hosts stay apart, and a host without Sentinel learns where one is", () => {
-  const { clusters, problems, unsupported } = discoverServers(definition, [
-    ...[7000, 7001].flatMap((port) => [server(1, port), server(2, port)]),
-    ...[sentinel(2, "a", 7000), sentinel(3, "b", 7001)],
-    ...[server(3, 7002, "requirepass x", "NOAUTH"), server(4, 7003, "cluster-enabled yes", "NOAUTH")],
-  ]);
+test("two clusters on the same hosts stay apart, and a host without Sentinel learns where one is", async () => {
+  const { clusters, problems, unsupported } = discoverServers(
+    definition,
+    await Promise.all([
+      ...[7000, 7001].flatMap((port) => [server(1, port), server(2, port)]),
+      ...[sentinel(2, "a", 7000), sentinel(3, "b", 7001)],
+      ...[server(3, 7002, "requirepass x", "NOAUTH"), server(4, 7003, "cluster-enabled yes", "NOAUTH")],
+    ]),
+  );
   expect(problems).toEqual([]);
   expect(clusters.map(({ name, nodes }) => [name, ...nodes.map(({ host, roles }) => `${host} ${roles}`)])).toEqual([
     ["a", "h1 server", "h2 server,sentinel"],
@@ -109,12 +120,14 @@ test("two clusters on the same hosts stay apart, and a host without Sentinel lea
   expect(unsupported).toEqual([expect.stringMatching(/^h3: .*no Sentinel/), expect.stringMatching(/^h4: .*Cluster/)]);
 });
 
-const listSupplies = (settings: string) =>
-  discoverServers(definition, [server(1, 7000, settings, "NOAUTH"), sentinel(2, "a", 7000, settings, "NOAUTH")])
-    .supplies;
+const listSupplies = async (settings: string) =>
+  discoverServers(definition, [
+    await server(1, 7000, settings, "NOAUTH"),
+    await sentinel(2, "a", 7000, settings, "NOAUTH"),
+  ]).supplies;
 
-test.each(['"a b#c"', "'a b#c'"])("the printed command copies the password %s", (written) => {
-  const supplies = listSupplies(`requirepass old\nrequirepass ${written}\r\n`);
+test.each(['"a b#c"', "'a b#c'"])("the printed command copies the password %s", async (written) => {
+  const supplies = await listSupplies(`requirepass old\nrequirepass ${written}\r\n`);
   const copy = /-- (sed .*) >\/etc\/muster\/redis.password\)$/.exec(supplies[0]?.command ?? "")?.[1] ?? "";
   expect(execFileSync("sh", ["-c", copy], { encoding: "utf8" })).toBe("a b#c\n");
   expect(supplies.find(({ hosts, agentYaml }) => agentYaml && hosts[0] === "h1")?.agentYaml).toMatch(
@@ -122,9 +135,11 @@ test.each(['"a b#c"', "'a b#c'"])("the printed command copies the password %s", 
   );
 });
 
-test("without requirepass a user is added, and a file with an odd name reaches no shell", () => {
-  expect(listSupplies("user default off")[0]?.command).toMatch(/-h 10.0.0.1 -p 7000 .*ACL SETUSER muster .*REWRITE$/);
-  const odd = listSupplies(`include ${write("requirepass x", "a;id")}`);
+test("without requirepass a user is added, and a file with an odd name reaches no shell", async () => {
+  expect((await listSupplies("user default off"))[0]?.command).toMatch(
+    /-h 10.0.0.1 -p 7000 .*ACL SETUSER muster .*REWRITE$/,
+  );
+  const odd = await listSupplies(`include ${write("requirepass x", "a;id")}`);
   expect(odd[0]?.command).toContain("ACL SETUSER");
   expect(JSON.stringify(odd)).not.toContain("a;id");
 });

@@ -1,5 +1,6 @@
 /** Plans of three nodes a, b and c, from real replies in which a is the master. Each case changes a few values. */
 import { readFileSync } from "node:fs";
+import { crc32 } from "node:zlib";
 import { expect, test } from "vitest";
 import { copiesOf } from "../../../controller/observations/furthest.ts";
 import { matchRow } from "../../../controller/observations/match-member.ts";
@@ -9,6 +10,7 @@ import { noFacts, type PlanRequest } from "../../../controller/plan/plan-types.t
 import { readCluster } from "../../../shared/cluster/load-cluster.ts";
 import type { Parser } from "../../../shared/parsers/parser.ts";
 import { readDisk } from "../../../shared/products/redis/parsers/disk.ts";
+import { chooseMarks } from "../../../shared/products/redis/parsers/log-tail.ts";
 import { readSentinel, readServer } from "../../../shared/products/redis/parsers/replies.ts";
 import { formatArgv } from "../../../shared/text.ts";
 import { loadBundled } from "../../simulation/products/model.ts";
@@ -64,9 +66,14 @@ function observe(changes: readonly Changes[]): ObservationReader {
   };
 }
 
-const makePlan = (verb: string, changes: readonly Changes[], probing: PlanRequest["probing"] = "capture") =>
+const makePlan = (
+  verb: string,
+  changes: readonly Changes[],
+  probing: PlanRequest["probing"] = "capture",
+  facts = noFacts,
+) =>
   plan({
-    ...{ cluster: declare(), definition, verb, readObservation: observe(changes), probing, facts: noFacts },
+    ...{ cluster: declare(), definition, verb, readObservation: observe(changes), probing, facts },
     options: { overrides: [], without: [], leader: probing === "none" ? "a" : null },
   });
 
@@ -136,6 +143,9 @@ test.each<[string, string, Changes[]]>([
   ["start", "wrong-member", [{ ...DOWN, disk: { addresses: ["10.9.9.9"] } }, DOWN, DOWN]],
   ["start", "empty-master", [{ server: { empty: true } }, DOWN, DOWN]],
   ["start", "leader-behind", [configure({}, false), saved(1e12), saved(1)]],
+  ["roll", "survives-rewrite", [{}, { configured: { copiedByRewrite: ["a line"] } }]],
+  ["restart", "sentinel-survives-rewrite", [{ "sentinel-configured": { copiedByRewrite: ["a line"] } }]],
+  ["restart", "log-loads", [{ disk: { damage: "zeros" } }]],
   ["roll", "config-differs", [{}, { disk: { master: null } }]],
   ["roll", "config-read-only", [{ disk: { rewritable: false } }]],
   ["roll", "listed-twice", [{}, { sentinel: parse(readSentinel, SENTINEL + readFixture("redis-7.0-listed-twice")) }]],
@@ -263,4 +273,57 @@ test("the plan names a full sync", () => {
   const sending = { server: parse(readServer, MASTER.replace("state=online", "state=send_bulk")) };
   expect(JSON.stringify(makePlan("roll", [sending]))).toContain("a is writing or sending a snapshot");
   expect(JSON.stringify(makePlan("roll", []))).not.toContain("is writing or sending a snapshot");
+});
+
+/** A stopped server whose log ends with the write of that number. Its last 3,000 writes were read. */
+function endingAt(last: number, more = {}): Changes {
+  const writes = Array.from({ length: 3000 }, (_, i) => crc32(`SET ${last - 2999 + i}`));
+  return {
+    ...DOWN,
+    disk: { marks: chooseMarks(writes), ending: `${last}`, damage: "", writtenSinceBoot: true, ...more },
+  };
+}
+const ZEROS = { damage: "zeros" };
+const LATER = { writtenMs: 1_800_000_000_000 };
+
+test.each<[string, Changes[], RegExp]>([
+  ["equal logs", [endingAt(9), endingAt(9), endingAt(9)], /^$/],
+  ["a replica that lags, with a clock that is ahead", [endingAt(900), endingAt(9, LATER), endingAt(900)], /^$/],
+  ["a deposed master with writes of its own", [endingAt(9), endingAt(20, { master: null }), endingAt(9)], /^$/],
+  [
+    "a master that outlived its replicas",
+    [endingAt(9000, { ...LATER, writtenSinceBoot: false }), endingAt(9), endingAt(9)],
+    /^$/,
+  ],
+  ["a damaged replica", [endingAt(9), endingAt(8, ZEROS), endingAt(9)], /^$/],
+  ["a damaged master", [endingAt(8, ZEROS), endingAt(9), endingAt(10)], /^copy-damaged: .*--leader c --without a$/],
+  ["a damaged master that is ahead", [endingAt(20, ZEROS), endingAt(9), endingAt(9)], /^copy-damaged: .*No other copy/],
+  [
+    "a repaired master",
+    [endingAt(8, LATER), endingAt(9), endingAt(1008)],
+    /^log-behind: .*b has 1 more, c has 1000 more. Give --leader c /,
+  ],
+  ["a master that was cut far back", [endingAt(8, LATER), endingAt(9000), endingAt(9000)], /^logs-uncompared: /],
+])("a start after a power loss, with %s", (_, changes, refusal) => {
+  expect(
+    makePlan("start", changes)
+      .refused.map(({ rule, message }) => `${rule}: ${message}`)
+      .join("\n"),
+  ).toMatch(refusal);
+});
+
+test("a busy master starts as its stop left it, but not after its log was changed", () => {
+  const stopWith = (writtenMs: number) => [endingAt(9000, { writtenMs }), endingAt(9), endingAt(9)];
+  const copies = copiesOf(declare(), definition, "leader", observe(stopWith(LATER.writtenMs)), [])?.read ?? [];
+  const leader = { binding: "leader", node: "a", identity: null, detail: "", atMs: 0, run: null, copies };
+  const facts = { ...noFacts, bindings: { leader: { ...leader, standing: "confirmed-at-stop" as const } } };
+  expect(makePlan("start", stopWith(LATER.writtenMs), "capture", facts).refused).toEqual([]);
+  expect(makePlan("start", stopWith(LATER.writtenMs + 1), "capture", facts).refused).toMatchObject([
+    { rule: "logs-uncompared" },
+  ]);
+});
+
+test("a replica of a replica is named", () => {
+  const chain = [{ server: { replicas: [B] } }, { server: { replicas: [ADDRESSES[2]] } }, { server: { master: B } }];
+  expect(makePlan("roll", chain).refused.map(({ override }) => override)).toContain("chained-replica:b");
 });
