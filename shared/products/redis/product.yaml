@@ -393,16 +393,17 @@ values:
   isAsStopped: size(node.stoppedAt) == 4 && node.stoppedAt[3] == disk.writtenMs
   # The replicas whose logs can be compared with this node's.
   followers:
-    let: &beside-peer # A deposed master and its replicas may have further writes, but of another history.
+    let: # A deposed master and its replicas may have further writes, but of another history.
       sameMaster: >-
         p.disk.master != null &&
         (disk.master != null ? p.disk.master == disk.master : p.disk.master == @address || (p.disk.master + ".").startsWith(node.host + "."))
-      # For each mark that both logs have: how many more writes follow it in that of `p`.
-      gaps: "has(disk.marks) && has(p.disk.marks) ? disk.marks.filter(m, m in p.disk.marks).map(m, p.disk.marks[m] - disk.marks[m]) : []"
-      aligns: size(@gaps) > 0 && @gaps.all(gap, gap == @gaps[0]) && (size(@gaps) > 1 || size(disk.marks) == 1 || size(p.disk.marks) == 1)
     is: "@otherServers.filter(p, has(p.disk) && p.disk.ending != null && @sameMaster)"
   alignedLogs:
-    let: *beside-peer
+    let:
+      # For each mark that both logs have: how many more writes follow it in that of `p`.
+      gaps: "has(disk.marks) && has(p.disk.marks) ? disk.marks.filter(m, m in p.disk.marks).map(m, p.disk.marks[m] - disk.marks[m]) : []"
+      aligns: >-
+        [@gaps].all(gaps, size(gaps) > 0 && gaps.all(gap, gap == gaps[0]) && (size(gaps) > 1 || size(disk.marks) == 1 || size(p.disk.marks) == 1))
     is: '@followers.filter(p, @aligns).map(p, {"name": dyn(p.node.name), "more": dyn(@gaps[0]), "damage": dyn(p.disk.damage)})'
   longerLogs: "@alignedLogs.filter(log, log.more > 0.0)"
   # Of the whole copies that have every write that can be read here, the longest.

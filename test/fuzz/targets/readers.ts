@@ -7,6 +7,9 @@ import { formatSet, parseRangeSet, subtractSet } from "../../../shared/definitio
 import { pickErrors } from "../../../shared/parsers/error-lines.ts";
 import { yieldOf } from "../../../shared/parsers/parser.ts";
 import { parsers } from "../../../shared/parsers/registry.ts";
+import { listPorts, parseConf, parseTerms } from "../../../shared/products/rabbitmq/parsers/settings.ts";
+import { parseDirectives } from "../../../shared/products/redis/parsers/directives.ts";
+import { chooseMarks, parseLogTail } from "../../../shared/products/redis/parsers/log-tail.ts";
 import { httpBody } from "../../../shared/state/http-body.ts";
 import { hostileTexts } from "../hostile-text.ts";
 import type { Target, Targets } from "../target.ts";
@@ -69,6 +72,19 @@ export const readers: Targets = {
     [...hostileTexts(["10:00 ERROR: a\n  b\nc.service: d\nuser a >b\n"], length, seed, TEXTS), ...froze(length)].map(
       (text) => pickErrors([{ source: "", text }]),
     ),
+  "redis-conf": (seed, length) =>
+    hostileTexts([`sentinel monitor "a\\x41" 'b\\'' 1\n`], length, seed, TEXTS).map((text) =>
+      parseDirectives("", text),
+    ),
+  "redis-log": (seed, length) => {
+    for (const text of hostileTexts(["#TS:1\r\n*2\r\n$3\r\nDEL\r\n$1\r\na\r\n"], length, seed, TEXTS))
+      for (const isWholeFile of [true, false]) chooseMarks(parseLogTail(Buffer.from(text), isWholeFile).writes);
+  },
+  "rabbitmq-conf": (seed, length) => {
+    const samples = ["listeners.tcp.a = ::1:5 # b\n", '[{rabbit,[{tcp_listeners,[{"a",1},{{1,2,3,4},5}]}]}].'];
+    for (const text of hostileTexts(samples, length, seed, TEXTS))
+      listPorts(new Map([...parseConf(text), ...parseTerms(text)]), "tcp");
+  },
   fence: (seed, length) =>
     hostileTexts(["2026-01-01 00:00:00,000 ERROR: Failed\n\n"], length, seed, TEXTS).map(findComplaint),
   // A probe turns every error into unknown.

@@ -22,6 +22,7 @@ test("a healthy cluster passes every check", limit, () => expectAllChecked(hosts
 test.for([
   { says: "unknown variable: hartbeat", ...append("rabbitmq.conf", "hartbeat = 30") },
   { says: "Failed to load advanced configuration file", ...append("advanced.config", "[{rabbit, [}].") },
+  { says: "without its data", ...append("rabbitmq-env.conf", "NODENAME=renamed") },
   { says: "is masked", cause: "systemctl mask rabbitmq-server", repair: "systemctl unmask rabbitmq-server" },
 ])("nothing is stopped: $says", limit, (fault) =>
   expectRefusedBeforeStop(hosts, database, { host: "mq-2", verbs: ["roll"], ...fault }),

@@ -17,6 +17,7 @@ test.for([
   { says: "maxmemory: argument must be a memory value", ...append(flavor, "maxmemory 1xb") },
   { says: `not readable by ${flavor}: /etc/gone.so`, ...append(flavor, "loadmodule /etc/gone.so") },
   { says: `not readable by ${flavor}: /etc/gone.conf`, ...append("sentinel", "include /etc/gone.conf") },
+  { says: "No such master with specified name", ...append("sentinel", "sentinel parallel-syncs gone 1") },
 ])("nothing is stopped: $says", limit, (fault) =>
   expectRefusedBeforeStop(hosts, database, { host: "red-2", ...fault }),
 );

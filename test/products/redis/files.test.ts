@@ -172,7 +172,7 @@ test.each([
   });
 });
 
-test("of a log of 20 GB only the end is read", async () => {
+test("of a log of 20 GB only the end is read", { tags: ["long"] }, async () => {
   const command = "*2\r\n$3\r\nDEL\r\n$1\r\na\r\n";
   const log = join(folder, "appendonlydir/incr");
   write("redis.conf", `dir ${folder}\nappendonly yes`);
