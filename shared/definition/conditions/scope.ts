@@ -33,13 +33,16 @@ export const READABLE = {
   /** An action's `given`. There `bearer` has only `node`, and `node.each` is the value that the command is about. */
   given: { names: [...CONTROLLER_NAMES, "bearer"], nodeFields: [...CONTROLLER_FIELDS, "each"] },
   /** Rules, notes and checks. */
-  rule: { names: [...CONTROLLER_NAMES, "bearer", "peers"], nodeFields: [...CONTROLLER_FIELDS, "startsAs"] },
+  rule: {
+    names: [...CONTROLLER_NAMES, "bearer", "peers"],
+    nodeFields: [...CONTROLLER_FIELDS, "startsAs", "stoppedAt"],
+  },
   /** A phase's `held`. */
   held: { names: [...CONTROLLER_NAMES, "self"], nodeFields: CONTROLLER_FIELDS },
   /** A named value is judged again wherever it is used. */
   value: {
     names: [...CONTROLLER_NAMES, "bearer", "peers", "self"],
-    nodeFields: [...CONTROLLER_FIELDS, "each", "startsAs"],
+    nodeFields: [...CONTROLLER_FIELDS, "each", "startsAs", "stoppedAt"],
   },
 } as const;
 

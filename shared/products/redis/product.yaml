@@ -3,7 +3,7 @@ format: 2
 product: redis
 title: Redis
 source: valkey.io/topics/sentinel
-presets: [systemd]
+presets: [systemd, access]
 
 roles:
   server: { min: 1, title: Server, why: "the master, or a replica" }
@@ -331,20 +331,14 @@ values:
   known: >-
     !has(found.sentinel) || !("known" in @set) ? [] :
     @set.known.split(" ").map(one, one.split(",")).filter(one, one[0] == option.masterName || !(option.masterName in @monitored))
-  failure: 'has(found.server) ? (has(failed.server) ? failed.server : "") : has(failed.sentinel) ? failed.sentinel : ""'
-  needsTls: ("tlsPort" in @set) && (@failure.contains("tlsCa") || ("replicatesWithTls" in @set) && int(@port) != int(@set.tlsPort))
-  needsLogin: '@failure.contains("NOAUTH") || @needsTls && ("demandsLogin" in @set)'
+  failure: "has(found.server) ? failureCode.server : failureCode.sentinel"
+  needsTls: ("tlsPort" in @set) && (@failure in ["tls-ca", "tls-client", "connection-closed"] || ("replicatesWithTls" in @set) && int(@port) != int(@set.tlsPort))
+  needsLogin: '@failure == "login-required" || @needsTls && ("demandsLogin" in @set)'
   port: "has(found.server) ? option.serverPort : option.sentinelPort"
   secretFile: 'has(found.server) ? "/etc/muster/redis.password" : "/etc/muster/sentinel.password"'
   # For a root shell: a setting is the text of the server's user.
   plainPath: '"^/[A-Za-z0-9._/-]+$"'
   canCopy: ("loginFile" in @set) && @set.loginFile.matches(@plainPath)
-  tlsFlags: >-
-    !("tlsPort" in @set) || int(@port) != int(@set.tlsPort) || ![@set.ca, @set.certificate, @set.key].all(path, path.matches(@plainPath)) ? "" :
-    " --tls --cacert " + @set.ca + " --cert " + @set.certificate + " --key " + @set.key
-  asAdmin: >-
-    "runuser -u " + option.user + " -- " + option.cli + " -e -h " + (has(found.server) ? option.address : option.sentinelAddress) +
-    " -p " + string(int(@port)) + @tlsFlags + " --user ADMIN --askpass "
   serverRights: '"+info +config|get +config|rewrite +client|list +client|pause +client|unpause +client|kill +replicaof"'
   sentinelRights: '"+info +sentinel|master +sentinel|replicas +sentinel|ckquorum +sentinel|get-master-addr-by-name +sentinel|failover"'
 
@@ -977,29 +971,36 @@ discovery:
     has(found.server) && ("cluster" in @set) || !has(failed.server) && @hasServer && server.cluster ?
     "Redis runs as part of a Redis Cluster, which is not supported" : ""
   asks:
-    - when: "@needsTls"
-      says: it requires TLS. Its own certificate serves if it is valid for clients too; else name another
+    - for: tls
+      when: "@needsTls"
       pins:
         tlsCa: '("ca" in @set) ? @set.ca : "/path/to/ca.pem"'
         tlsCert: "@set.certificate"
         tlsKey: "@set.key"
-    - when: "@needsLogin && @canCopy"
-      says: it requires a password. This copies its requirepass on each host; docs/products/redis.md has a user with fewer rights
-      each: >-
-        "(umask 077; runuser -u " + option.user + " -- sed -nE 's/^ *requirepass +[\"\\x27]?([^\"\\x27\\r]*).*/\\1/Ip' " +
-        @set.loginFile + " | tail -n 1 >" + @secretFile + ")"
+    - for: password
+      when: "@needsLogin && @canCopy"
+      says: This copies the server's requirepass on each host; docs/products/redis.md has a user with fewer rights
+      given: { source: "@set.loginFile" }
+      each:
+        - (umask 077; runuser -u {user} -- sed -nE 's/^ *requirepass +["\x27]?([^"\x27\r]*).*/\1/Ip' {source} | tail -n 1 >{file})
+      file: "@secretFile"
       pins:
         passwordFile: 'has(found.server) ? @secretFile : ""'
         sentinelPasswordFile: 'has(found.server) ? "" : @secretFile'
-    - when: "@needsLogin && !@canCopy"
-      says: it needs a login. ADMIN is a user who may add users
+    - for: login
+      when: "@needsLogin && !@canCopy"
+      says: ADMIN is a user who may add users
+      given:
+        tls: >-
+          ("tlsPort" in @set) && int(@port) == int(@set.tlsPort) ? ["--tls", "--cacert", @set.ca, "--cert", @set.certificate, "--key", @set.key] : []
+        place: '["-h", has(found.server) ? option.address : option.sentinelAddress, "-p", @port] + @tls'
+        rights: '(has(found.server) ? @serverRights : @sentinelRights).split(" ")'
+        save: '("acl" in @set) ? ["ACL", "SAVE"] : has(found.server) ? ["CONFIG", "REWRITE"] : ["SENTINEL", "FLUSHCONFIG"]'
       each:
-        let:
-          rights: '(has(found.server) ? @serverRights : @sentinelRights).split(" ").map(one, "''" + one + "''").join(" ")'
-          save: '("acl" in @set) ? "ACL SAVE" : has(found.server) ? "CONFIG REWRITE" : "SENTINEL FLUSHCONFIG"'
-        is: >-
-          "(umask 077; echo PASSWORD >" + @secretFile + ") && " + @asAdmin +
-          "ACL SETUSER muster on \"#$(printf %s PASSWORD | sha256sum | cut -c-64)\" " + @rights + " && " + @asAdmin + @save
+        - >-
+          runuser -u {user} -- {cli} -e {place} --user ADMIN --askpass ACL SETUSER muster on "#$(printf %s 'PASSWORD' | sha256sum | cut -c-64)" {rights} &&
+          runuser -u {user} -- {cli} -e {place} --user ADMIN --askpass {save}
+      file: "@secretFile"
       pins:
         passwordFile: 'has(found.server) ? @secretFile : ""'
         login: 'has(found.server) ? "muster" : ""'
