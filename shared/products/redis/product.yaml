@@ -860,7 +860,7 @@ checks:
     passesWhen: the files and folders of its configuration are usable
   log-loads:
     on: { roles: [server] }
-    passes: '@down || !disk.appendOnly || disk.damage == ""'
+    passes: '@down || !disk.appendOnly || (has(disk.damage) ? disk.damage == "" : unknown("the end of its log was not read"))'
     says: '"may not start again: " + disk.damage'
     passesWhen: BGREWRITEAOF has written a new log from the server's memory
   # A hand-over makes every server rewrite its file, and Sentinel rewrites its own at each start.

@@ -14,7 +14,7 @@ const append = (name: string, line: string) => ({
 test("a healthy cluster is not refused, and every check runs", limit, () => expectAllChecked(hosts, database));
 
 test.for([
-  { says: "maxmemory: argument must be a memory value", ...append(flavor, "maxmemory 1xb") },
+  { says: "argument must be a memory value", ...append(flavor, "maxmemory 1xb") },
   { says: `not readable by ${flavor}: /etc/gone.so`, ...append(flavor, "loadmodule /etc/gone.so") },
   { says: `not readable by ${flavor}: /etc/gone.conf`, ...append("sentinel", "include /etc/gone.conf") },
   { says: "No such master with specified name", ...append("sentinel", "sentinel parallel-syncs gone 1") },

@@ -216,6 +216,7 @@ test("Valkey's replies to the documented ACL users are read", () => {
 
 test("an error or half a reply is no value, although redis-cli exits 0", () => {
   expect(() => parse(readServer, "NOAUTH Authentication required.\n")).toThrow("passwordFile");
+  expect(() => parse(readServer, "BUSY Redis is busy running a script.\n")).toThrow("NOSAVE loses the writes");
   expect(() => parse(readServer, MASTER.slice(0, MASTER.indexOf("# Keyspace")))).toThrow("no complete reply");
   expect(() => parse(readSentinel, SENTINEL.replace(/^OK .*/m, "NOPERM this user"))).toThrow("sentinelLogin");
   expect(() => parse(readSentinel, "master0:name=shop,\nERR No such master with that name")).toThrow("monitors shop");

@@ -50,5 +50,5 @@ function explainRejection(program: string, printed: string, { file, directives }
   const rejected = alike.find(({ line }) => line === Number(number)) ?? alike.at(-1);
   if (!rejected) return [reason];
   const isDirective = rejected.values.length > 0 && /^[a-z -]+$/.test(rejected.name);
-  return [`${describePlace(rejected)}: ${isDirective ? `${rejected.name}: ` : ""}${reason}`];
+  return [`${describePlace(rejected)}${isDirective ? ` (${rejected.name})` : ""}: ${reason}`];
 }

@@ -157,6 +157,7 @@ function explainFailure(raw: RawOutput, loginOptions: string): ParseResult<never
   const remedies: readonly (readonly [RegExp, string])[] = [
     [/AUTH|WRONGPASS|NOPERM/, `check the user's rights and the options ${loginOptions}`],
     [/SSL|TLS|reset by peer|closed the connection|I\/O error/, "check the options tlsCa, tlsCert, tlsKey"],
+    [/^BUSY /, "wait for the script, or try SCRIPT KILL; SHUTDOWN NOSAVE loses the writes that are not on disk"],
     [/syntax error/, "Redis 7.0 or newer is needed"],
   ];
   const remedy = remedies.find(([pattern]) => pattern.test(said))?.[1];
