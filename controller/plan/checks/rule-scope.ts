@@ -34,9 +34,10 @@ export function ruleScope(
   const startsAs = isRolled ? [] : Object.keys(boundNodes).filter((binding) => boundNodes[binding] === node.name);
   const recorded = Object.values(request.facts.bindings).flatMap((fact) => fact?.copies ?? []);
   const stoppedAt = recorded.find((copy) => copy.node === node.name)?.by ?? [];
+  const unread = probesOf(request.definition, node).filter((probe) => !(variableOf(probe) in scope));
   return {
     ...scope,
-    node: { ...(scope.node as Values), startsAs, stoppedAt },
+    node: { ...(scope.node as Values), startsAs, stoppedAt, unread },
     ...(row ? { row } : {}),
     ...(boundNode ? { bearer: valuesOf(request, snapshot, boundNode) } : {}),
     get peers() {

@@ -10,6 +10,7 @@ import { whole } from "../../../shared/definition/options.ts";
 import type { ActionDefinition } from "../../../shared/definition/schema.ts";
 import { fieldsRead } from "../../../shared/definition/validation/expressions.ts";
 import { nodeScope, ROLL_CALL_PROBE } from "../../observations/node-evaluation.ts";
+import { readPeers } from "../../observations/peer-scopes.ts";
 import type { ClusterSnapshot } from "../node-states.ts";
 import type { GivenValues, PlannedPhase, PlanRequest } from "../plan-types.ts";
 import { probesReadBy } from "../required-probes.ts";
@@ -83,13 +84,18 @@ function readGiven(input: Input, action: ActionDefinition, node: ClusterNode, ab
 }
 
 function readValue({ snapshot, scope }: Input, node: ClusterNode, source: string, about: Scope): Evaluated {
+  const probes = probesReadBy(snapshot.definition, node, [source]);
   // The roll call has the options that the node's agent has found.
-  const readings = [...probesReadBy(snapshot.definition, node, [source]), ROLL_CALL_PROBE].map((probe) => ({
+  const readings = [...probes, ROLL_CALL_PROBE].map((probe) => ({
     probe,
     reading: snapshot.readObservation(findProbedNode(snapshot, node.name, probe), probe),
   }));
   const question = { ...snapshot, node, about, baseline: snapshot.baseline[node.name] ?? {} };
-  const result = evaluate(source, { ...nodeScope(question, readings), ...scope });
+  const result = evaluate(source, {
+    ...nodeScope(question, readings),
+    ...readPeers(question, source, probes),
+    ...scope,
+  });
   if (result.known) return result;
   const missing = readings.find(({ probe }) => variableOf(probe) === result.absent)?.reading;
   return missing && !missing.seen ? { known: false, reason: missing.reason } : result;

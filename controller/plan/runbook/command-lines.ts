@@ -11,7 +11,8 @@ import { typedCommand } from "./typed-command.ts";
 
 export function commandLines(input: RunbookInput, phase: PlannedPhase, node: ClusterNode): HandLine[] {
   const acting = findActingNode(input.snapshot, node.name, phase.action);
-  return listCommands(input, phase, node).flatMap((line) =>
+  const byHand = input.definition.actions[phase.action]?.byHand;
+  return [...listCommands(input, phase, node), ...(byHand ? [say(byHand)] : [])].flatMap((line) =>
     line.kind === "do" && acting.name !== node.name ? [sayElsewhere(acting), line] : line,
   );
 }

@@ -31,18 +31,18 @@ export const READABLE = {
   /** Conditions, and whatever else the controller evaluates for one node. */
   node: { names: CONTROLLER_NAMES, nodeFields: CONTROLLER_FIELDS },
   /** An action's `given`. There `bearer` has only `node`, and `node.each` is the value that the command is about. */
-  given: { names: [...CONTROLLER_NAMES, "bearer"], nodeFields: [...CONTROLLER_FIELDS, "each"] },
+  given: { names: [...CONTROLLER_NAMES, "bearer", "peers"], nodeFields: [...CONTROLLER_FIELDS, "each"] },
   /** Rules, notes and checks. */
   rule: {
     names: [...CONTROLLER_NAMES, "bearer", "peers"],
-    nodeFields: [...CONTROLLER_FIELDS, "startsAs", "stoppedAt"],
+    nodeFields: [...CONTROLLER_FIELDS, "startsAs", "unread", "stoppedAt"],
   },
   /** A phase's `held`. */
   held: { names: [...CONTROLLER_NAMES, "self"], nodeFields: CONTROLLER_FIELDS },
   /** A named value is judged again wherever it is used. */
   value: {
     names: [...CONTROLLER_NAMES, "bearer", "peers", "self"],
-    nodeFields: [...CONTROLLER_FIELDS, "each", "startsAs", "stoppedAt"],
+    nodeFields: [...CONTROLLER_FIELDS, "each", "startsAs", "unread", "stoppedAt"],
   },
 } as const;
 

@@ -62,6 +62,8 @@ export const actionSchema = z
     ends: z.enum(["exit", "reboot"]).default("exit"),
     /** After this time, the command is reported as still running; it is never killed. */
     expected: durationSchema.prefault("10m"),
+    /** For runbooks: how a person does the same on a host without the agent. */
+    byHand: z.string().optional(),
     source: z.string().optional(),
   })
   .refine(({ optional, goal, owes }) => !optional || (goal === undefined && owes === undefined), {

@@ -14,6 +14,7 @@ import {
   ROLL_CALL_PROBE,
 } from "../../../observations/node-evaluation.ts";
 import { hasEnded } from "../../../observations/observation-reader.ts";
+import { readPeers } from "../../../observations/peer-scopes.ts";
 import { goalOf } from "../../../plan/node-states.ts";
 import type { PlannedPhase } from "../../../plan/plan-types.ts";
 import { probesOn, probesReadBy } from "../../../plan/required-probes.ts";
@@ -93,7 +94,11 @@ export function readExpression(
     probe,
     reading: question.readObservation(findProbedNode(question, name, probe), probe),
   }));
-  const result = evaluate(expression, { ...nodeScope(question, readings), ...about });
+  const result = evaluate(expression, {
+    ...nodeScope(question, readings),
+    ...readPeers(question, expression, probes),
+    ...about,
+  });
   if (result.known) return result;
   const unanswered = readings.filter(({ reading }) => !hasEnded(reading));
   const probeRequest: Effect = { do: "probe", node: name, probes, floor };
