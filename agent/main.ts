@@ -1,5 +1,5 @@
 /**
- * muster-agent: wiring only. Each subcommand loads only what it needs, because `sql` runs while clients wait.
+ * muster-agent: wiring only. Each subcommand loads only what it needs, because `sql` and `call` run while clients wait.
  */
 import { Option } from "commander";
 import type { AgentConfig } from "../shared/config/agent.ts";
@@ -57,6 +57,10 @@ program
   .option("--within <ms>", "give up on the statements after this time", Number)
   .action(guarded(NAME, sql));
 program
+  .command("call <product> <arguments...>")
+  .description("run a bundled product's own code, as an action or a probe of its definition does")
+  .action(call);
+program
   .command("probe <definition> <node>")
   .description("run all probes of a definition once, here, for `muster product test`: prints a line of JSON for each")
   .action(guarded(NAME, probe));
@@ -106,6 +110,19 @@ async function sql(
       console.error(`${NAME}: ${describePlace(server)}: ${(error as Error).message}`);
       process.exitCode = 1;
     }
+}
+
+async function call(product: string, args: string[]): Promise<void> {
+  const { programs } = await import("../shared/products/bundled-programs.ts");
+  try {
+    const load = Object.hasOwn(programs, product) ? programs[product] : undefined;
+    if (!load) throw new Error(`${NAME} has no code for "${product}", only for ${Object.keys(programs).join(", ")}`);
+    const result = await (await load()).run(args);
+    if (result !== undefined) console.log(JSON.stringify(result));
+  } catch (error) {
+    console.error((error as Error).message);
+    process.exitCode = 1;
+  }
 }
 
 /** Ends with its caller: that closes stdin. */

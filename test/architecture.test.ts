@@ -47,7 +47,7 @@ const ENTRIES = [
   "agent/main.ts",
   "controller/main.ts",
   "controller/cli/main.ts",
-  ...sources.filter((file) => /^shared\/products\/[^/]+\/(parsers\/index|inspections\/.*)\.ts$/.test(file)),
+  ...sources.filter((file) => /^shared\/products\/[^/]+\/(parsers\/index|program|inspections\/.*)\.ts$/.test(file)),
 ];
 
 test("agent and controller import nothing of each other, and shared imports neither", () => {

@@ -2,7 +2,9 @@
  * The host as an inspection sees it. Each file is read, and each program run, by a process of the server's user: a link in that user's
  * configuration gains nothing, and a dead mount does not block the agent.
  */
+import { open } from "node:fs/promises";
 import { basename, resolve } from "node:path";
+import { askSocket } from "../../shared/inspection/ask-socket.ts";
 import {
   type FileEntry,
   type InspectedHost,
@@ -71,9 +73,14 @@ export async function withInspectedHost<Result>(
     ...{ user, folder, environment, signal },
     ...createFileReaders(run, folder, user),
     run: (argv, options) => run(argv, { folder, environment, ...options }),
-    findCommand: (programs) => {
+    askSocket: (path, request) =>
+      account ? askSocketOf(account, path, request, signal) : askSocket(path, request, signal),
+    findCommand: (programs, simplify = (script) => script) => {
       if (!start) throw new Error("the probe names no unit");
-      return findServerCommand(start, programs, uid, dependencies.proc);
+      const command = start.command.map((word, i) =>
+        /^-e?c$/.test(start.command[i - 1] ?? "") ? simplify(word) : word,
+      );
+      return findServerCommand({ ...start, command }, programs, uid, dependencies.proc);
     },
     makeTemporaryFolder: async () => {
       const { exit, stdout, stderr } = await run(["mktemp", "-d", "-t", "muster-check.XXXXXXXX"], TOOL);
@@ -87,6 +94,21 @@ export async function withInspectedHost<Result>(
   } finally {
     if (temporary.length > 0) await run(["rm", "-rf", "--", ...temporary], TOOL, CLEAN_UP_MS).catch(() => {});
   }
+}
+
+/** Linux's flag for a descriptor that only names a file. */
+const O_PATH = 0o10000000;
+
+/** The agent connects with its own rights, so only to the very socket whose owner it has checked. */
+async function askSocketOf(
+  { uid, name }: Account,
+  path: string,
+  request: string,
+  signal: AbortSignal,
+): Promise<string> {
+  await using socket = await open(path, O_PATH);
+  if ((await socket.stat()).uid !== uid) throw new Error(`the socket ${path} does not belong to ${name}`);
+  return await askSocket(path, request, signal, `/proc/self/fd/${socket.fd}`);
 }
 
 /** The environment of a unit, which may hold secrets, is never given to the user of another service. */

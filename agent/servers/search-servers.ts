@@ -108,6 +108,7 @@ export async function searchServers(
         running: true,
         // A user of a directory service has only a number in /etc/passwd.
         user: dependencies.accounts.nameOf(first.uid).replace(/^\d+$/, (uid) => unit.user || uid),
+        unitUser: unit.user || "root",
         home: dirname(findProgram(unit, server) ?? unit.command[0] ?? "/"),
         environmentFile: unit.environmentFile,
         program: pathOf(first.exe),

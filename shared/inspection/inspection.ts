@@ -18,8 +18,11 @@ export interface InspectedHost {
   readonly environment: Variables;
   /** Aborts at the probe's deadline. */
   readonly signal: AbortSignal;
-  /** How the unit's next start would run one of these programs, named without a folder. Throws if that cannot be told. */
-  findCommand(programs: readonly string[]): ServerCommand;
+  /**
+   * How the unit's next start would run one of these programs, named without a folder. Throws if that cannot be told.
+   * `simplify` gets the script of a unit that runs `sh -c`, and removes what the product knows to have no effect on its configuration.
+   */
+  findCommand(programs: readonly string[], simplify?: (script: string) => string): ServerCommand;
   /** Rejects if the program cannot be run, is killed, or prints more than `LIMITS.outputBytes`. */
   run(argv: readonly string[], options?: RunOptions): Promise<RawOutput>;
   /** Null if there is no such file. Rejects with `Unreadable` if the user may not read it. */
@@ -30,6 +33,8 @@ export interface InspectedHost {
   stat(path: string): Promise<FileEntry | null>;
   /** Sorted by name. Null if there is no such folder. */
   listFolder(path: string): Promise<FileEntry[] | null>;
+  /** Sends a request to a Unix socket and reads until it is closed. It starts no process. Unless `user` is the agent's own, it must own the socket. */
+  askSocket(path: string, request: string): Promise<string>;
   /** An empty folder of the user, which is removed after the inspection. */
   makeTemporaryFolder(): Promise<string>;
 }

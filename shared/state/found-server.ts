@@ -15,6 +15,8 @@ export const foundServerSchema = z.object({
   running: z.boolean(),
   user: z.string(),
   uid: z.number().optional(),
+  /** Who the unit starts it as; it may change to `user` afterwards. */
+  unitUser: z.string().optional(),
   /** The folder of the program that the unit's file starts. Only root can choose it. */
   home: z.string(),
   /** The first EnvironmentFile of its unit, or "". */

@@ -1,6 +1,6 @@
 /**
  * Keeps true in a bundle what its modules say about places: a module that reads a file beside it finds that file where it is in a clone, and
- * the parsers and inspections of products, which a clone finds by their place, become lists.
+ * the parsers, inspections and programs of products, which a clone finds by their place, become lists.
  */
 import { globSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
@@ -17,6 +17,7 @@ export function placed(): Plugin {
     name: "placed",
     load: (id) => {
       if (id === join(ROOT, "shared/inspection/bundled-inspections.ts")) return listInspections();
+      if (id === join(ROOT, "shared/products/bundled-programs.ts")) return listPrograms();
       return id === join(ROOT, "shared/parsers/bundled-readers.ts") ? bundledReaders() : null;
     },
     transform: (code, id) => {
@@ -45,6 +46,13 @@ function listInspections(): string {
       return `${JSON.stringify(name)}: () => import(${JSON.stringify(join(ROOT, file))})`;
     });
   return `export const inspections = { ${entries.join(", ")} };\n`;
+}
+
+function listPrograms(): string {
+  const entries = globSync("shared/products/*/program.ts", { cwd: ROOT })
+    .sort()
+    .map((file) => `${JSON.stringify(file.split("/")[2])}: () => import(${JSON.stringify(join(ROOT, file))})`);
+  return `export const programs = { ${entries.join(", ")} };\n`;
 }
 
 function bundledReaders(): string {

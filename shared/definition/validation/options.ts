@@ -35,7 +35,7 @@ export function badOptions(document: ReadDocument<DefinitionFile>): Problem[] {
 }
 
 /** All other facts of a server are what its process, its script or its configuration says, which its user controls. */
-const OF_THE_UNIT = /\bfound\.\w+\)?\.(unit|user|home)\b|\bhas\(found\.\w+\)/g;
+const OF_THE_UNIT = /\bfound\.\w+\)?\.(unit|user|unitUser|home)\b|\bhas\(found\.\w+\)/g;
 
 function* findUnsafeFinds({ file, lineOf, value }: ReadDocument<DefinitionFile>): Generator<Problem> {
   // With `user`, only files of that user are searched, and those that everybody may read.
