@@ -38,6 +38,7 @@ import { findLastIntent, Ledger } from "./commands/ledger/ledger.ts";
 import { NodeGuard } from "./commands/node-guard.ts";
 import type { CommandRequest } from "./commands/resolve-command.ts";
 import { systemAccounts } from "./host/accounts.ts";
+import { canSoftReboot, nameBoot } from "./host/boot-id.ts";
 import { IntrusiveJobs, JOB_ID_PREFIX } from "./probes/intrusive/intrusive-jobs.ts";
 import { JobFiles } from "./probes/intrusive/job-files.ts";
 import { killOrphanedProbes, recordedProbeGroups } from "./probes/leftover-probes.ts";
@@ -97,7 +98,10 @@ async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady,
   const held = new KeptDefinitions(config.state, products.definitions, log);
   // The nodes carry the digests that their controllers use.
   held.prune(new Set(new KnownNodes(nodesFile(config.state)).all().map(({ digest }) => digest)));
-  const instance = newInstance(undefined, bootIdFile(config));
+  const isReal = !config.rehearsal && existsSync(BOOTED_BY_SYSTEMD);
+  let instance = newInstance(undefined, bootIdFile(config));
+  if (isReal && canSoftReboot())
+    instance = { ...instance, boot: await nameBoot(instance.boot, `${config.state}/boot`, (text) => log.warn(text)) };
 
   const probesFile = `${config.state}/probes.json`;
   const kernelBoot = readFileSync(BOOT_ID_FILE, "utf8").trim();
@@ -121,7 +125,6 @@ async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady,
     signal,
   });
   const { pinnedOptions, rehearsal } = config;
-  const isReal = !rehearsal && existsSync(BOOTED_BY_SYSTEMD);
   const servers = isReal ? new HostServers(config.state, pinnedOptions, systemClock) : undefined;
   const rules = { definitions: products.definitions, held, pinnedOptions, rehearsal, patching, servers };
   const common = { ledger, closed, fence, runner, rules, log, outputs, disk: systemDisk, clock: systemClock };

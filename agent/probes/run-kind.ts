@@ -28,6 +28,8 @@ interface ProbeContext {
   /** CLUSTER/NODE/PROBE. */
   readonly key: string;
   readonly expand: Expand;
+  /** The systemd units of the node. */
+  readonly listUnits: () => readonly string[];
   readonly dependencies: ProbeDependencies;
   readonly signal: AbortSignal;
 }
@@ -36,7 +38,8 @@ export const RUN_BY_KIND: ByProbeKind<ProbeContext, Promise<ProbeAnswer>> = {
   run: (probe, { key, expand, dependencies, signal }) =>
     (probe.asUnit === undefined ? commandProbe : unitCommandProbe)(probe, expand, key, dependencies, signal),
   inspect: (probe, { key, expand, dependencies, signal }) => inspectProbe(probe, expand, key, dependencies, signal),
-  needs: (probe, { key, expand, dependencies, signal }) => needsProbe(probe, expand, key, dependencies, signal),
+  needs: (probe, { key, expand, listUnits, dependencies, signal }) =>
+    needsProbe(probe, expand, { key, units: listUnits() }, dependencies, signal),
   unit: (probe, { key, expand, dependencies, signal }) => {
     const command = commandOf(probe);
     const run = rehearsed(command.run, dependencies.rehearsal?.sysroot);

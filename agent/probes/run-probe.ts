@@ -4,6 +4,7 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
+import { listBootUnits } from "../../shared/definition/boot-setup.ts";
 import { evaluate } from "../../shared/definition/conditions/expression.ts";
 import { listInputs } from "../../shared/definition/conditions/probe-inputs.ts";
 import { variableOf } from "../../shared/definition/conditions/probe-variable.ts";
@@ -132,8 +133,9 @@ async function runKind(
   if (isIntrusive(probe)) return answerIntrusive({ node, name, probe, mayRun: forStart, admit }, dependencies, signal);
   const expand = await admit();
   if (typeof expand !== "function") return expand;
+  const listUnits = () => listBootUnits(definition, node.roles).flatMap((unit) => plain(unit) || []);
   const execute = (one: ProbeDefinition) =>
-    byKind(RUN_BY_KIND, one, { key: nameOf(node, name), expand, dependencies, signal });
+    byKind(RUN_BY_KIND, one, { key: nameOf(node, name), expand, listUnits, dependencies, signal });
   if (!("run" in probe && probe.shortcut)) return execute(probe);
   const { run, askIf } = probe.shortcut;
   const shortcut = { ...probe, run, askIf, secrets: undefined, within: Math.ceil(probe.within * SHORTCUT_SHARE) };

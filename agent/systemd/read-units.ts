@@ -75,10 +75,7 @@ const NO_SERVICE = ofService.parse(
 
 async function readUnit(bus: Connection, name: string): Promise<Omit<UnitProperties, "manager">> {
   const id = /\.(service|target|socket|timer|mount|path)$/.test(name) ? name : `${name}.service`;
-  const path = String((await bus.call({ ...MANAGER, member: "LoadUnit", signature: "s", body: [id] })).body[0]);
-  // Otherwise systemd loads a stopped, disabled unit from disk for each property. The reference ends with the connection.
-  if (process.getuid?.() === 0)
-    await bus.call({ destination: SYSTEMD, path, interface: `${SYSTEMD}.Unit`, member: "Ref" }).catch(() => {});
+  const path = await loadUnit(bus, id);
   const [unit, service] = await Promise.all([
     readProperties(bus, path, "Unit", ofUnit),
     id.endsWith(".service") ? readProperties(bus, path, "Service", ofService) : NO_SERVICE,
@@ -86,8 +83,17 @@ async function readUnit(bus: Connection, name: string): Promise<Omit<UnitPropert
   return { ...unit, ...service };
 }
 
+/** Returns the path of its object. */
+export async function loadUnit(bus: Connection, id: string): Promise<string> {
+  const path = String((await bus.call({ ...MANAGER, member: "LoadUnit", signature: "s", body: [id] })).body[0]);
+  // Otherwise systemd loads a stopped, disabled unit from disk for each property. The reference ends with the connection.
+  if (process.getuid?.() === 0)
+    await bus.call({ destination: SYSTEMD, path, interface: `${SYSTEMD}.Unit`, member: "Ref" }).catch(() => {});
+  return path;
+}
+
 /** Each by its name, since GetAll returns hundreds. */
-async function readProperties<Schema extends z.ZodObject>(
+export async function readProperties<Schema extends z.ZodObject>(
   bus: Connection,
   path: string,
   type: string,

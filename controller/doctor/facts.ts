@@ -1,6 +1,7 @@
 /** What `muster doctor` has seen, before any of it is judged. */
 
 import type { BootSetup } from "../../shared/definition/boot-setup.ts";
+import type { BootFinding } from "../../shared/state/boot-needs.ts";
 import { describeError } from "../../shared/text.ts";
 import type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.ts";
 import type { HostFacts } from "../agents/agents.ts";
@@ -119,6 +120,8 @@ export interface NodeFact {
     readonly holds: "yes" | "no" | "unknown";
     readonly says: string;
   }[];
+  /** What the next boot would not bring back. */
+  readonly boot?: readonly BootFinding[];
   /** Whether its agent has the definition, and may run the commands of its roles. */
   readonly rollCall: { readonly holds: "yes" | "no" | "hopeless" | "unknown"; readonly evidence: readonly string[] };
 }

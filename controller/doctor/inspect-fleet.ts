@@ -19,6 +19,7 @@ import { evaluateOnNode, ROLL_CALL_PROBE } from "../observations/node-evaluation
 import { noObservations } from "../observations/observation-reader.ts";
 import type { Orchestrator } from "../orchestrator/orchestrator.ts";
 import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
+import { listBootFindings } from "../plan/checks/boot-checks.ts";
 import { evaluateCheck, listChecks } from "../plan/checks/stop-checks.ts";
 import { canDrain, isRollHalf } from "../plan/drain/roll-halves.ts";
 import { readDrift } from "../plan/found-options.ts";
@@ -150,6 +151,7 @@ async function inspectCluster(
         if (!found) return { name, holds: "yes", says: "" } as const;
         return { name, holds: found.known ? "no" : "unknown", says: found.why || found.refusal.message } as const;
       }),
+      boot: listBootFindings(snapshot, node),
       rollCall: evaluateOnNode({ ...snapshot, node, baseline: {}, about }, rollCallCondition, [ROLL_CALL_PROBE])
         .verdict,
     };

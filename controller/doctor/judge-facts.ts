@@ -218,7 +218,7 @@ const RESTARTERS: Readonly<Record<string, FindingCode>> = {
 
 function judgeNode(
   { name: cluster, product }: ClusterFact,
-  { name, state, probes, rollCall, checks = [], drift = [] }: NodeFact,
+  { name, state, probes, rollCall, checks = [], boot = [], drift = [] }: NodeFact,
 ): Result[] {
   const subject = `${cluster}/${name}`;
   if (!probes) return [{ code: "node-unchecked", subject }];
@@ -248,6 +248,8 @@ function judgeNode(
         detail,
       }),
     );
+  for (const { check: about, known, says: detail } of boot)
+    failing.push({ code: known ? "reboot-loses-path" : "next-start-unchecked", subject, about, detail });
   const notReady = rollCall.holds === "unknown" ? "commands-unknown" : "commands-refused";
   return [
     ...(problems.length > 0 ? problems : [{ code: "probes-work", subject } as const]),

@@ -6,6 +6,7 @@ import { createHash } from "node:crypto";
 import { type Cluster, type ClusterNode, nodeOptions } from "../../shared/cluster/cluster.ts";
 import { evaluate } from "../../shared/definition/conditions/expression.ts";
 import { nameUtilityStep } from "../../shared/definition/procedures.ts";
+import { DATA_FOLDER } from "../../shared/definition/schema/data-folder-preset.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { resolveTemplate, templateContext } from "../../shared/definition/template.ts";
 import { candidates } from "../observations/bindings.ts";
@@ -13,6 +14,7 @@ import type { Baseline } from "../observations/condition-input.ts";
 import { nodeScope, ROLL_CALL_PROBE } from "../observations/node-evaluation.ts";
 import type { ObservationReader } from "../observations/observation-reader.ts";
 import { resolveBindings } from "./bindings/resolve-bindings.ts";
+import { judgeBootChecks } from "./checks/boot-checks.ts";
 import { planNotes, unaskedNotes } from "./checks/notes.ts";
 import { applyOverrides } from "./checks/overrides.ts";
 import { refusals } from "./checks/refusals.ts";
@@ -56,12 +58,14 @@ export function plan(request: PlanRequest): Plan {
   const leader = Object.values(bound.bindings)[0]?.node;
   const { phases, ...proxied } = planProxySteps(request, addGivenValues(snapshot, request, ordered, leader), leader);
   const checked = judgeChecks({ request, snapshot, boundNodes: bound.boundNodes }, nodes, allPhases);
+  const ofBoot = judgeBootChecks(request, allPhases);
   const all = [
     ...(procedure === undefined ? [unknownVerb(request)] : []),
     ...(procedure && "refused" in procedure ? [noSuchProcedure(verb, procedure.refused)] : []),
     ...bound.refused,
     ...(parts.length > 0 ? refusals(request, snapshot, nodes, allPhases, bound.boundNodes) : []),
     ...checked.refused,
+    ...ofBoot.refused,
     ...proxied.refused,
   ];
   const { refused, overridden } = applyOverrides(oneRemedy(snapshot, all), options.overrides);
@@ -74,6 +78,7 @@ export function plan(request: PlanRequest): Plan {
     warnings: [
       ...bound.warnings,
       ...checked.warnings,
+      ...ofBoot.warnings,
       ...proxied.warnings,
       ...warnOfDrains(request, snapshot),
       ...selectFirstSteps(snapshot, request, bound.boundNodes).warnings,
@@ -122,7 +127,10 @@ function baselines(
     if (wasStopped && Object.keys(snapshot.definition.baseline).some((name) => name in (kept[node.name] ?? {})))
       continue;
     const found = baselineOf(snapshot, node);
-    if (Object.keys(found).length > 0) kept[node.name] = { ...keptAnnotations(snapshot, kept[node.name]), ...found };
+    if (Object.keys(found).length === 0) continue;
+    // The data folder can be read while the server tells nothing. What an earlier stop found then stays.
+    const hasAnswered = Object.keys(found).some((name) => !Object.hasOwn(DATA_FOLDER.baseline, name));
+    kept[node.name] = { ...(hasAnswered ? keptAnnotations(snapshot, kept[node.name]) : kept[node.name]), ...found };
   }
   return kept;
 }

@@ -27,6 +27,10 @@ export interface PlanOptions extends Partial<Omit<OptionValues, "leader" | "with
   readonly ofHost?: true;
   /** Set by the controller for an order's stop. `refuse`: a start follows, as in a restart. `skip`: it must not wait. */
   readonly checks?: "refuse" | "skip";
+  /** Set by the controller for the runs of a patch: the nodes whose hosts it may reboot. */
+  readonly rebooted?: readonly string[];
+  /** Set by the controller for a drain, and for a stop before a power-off: the plan says what a boot would not bring back. */
+  readonly warnsOfBoot?: true;
   /** Options of the definition, set for this run only. */
   readonly set?: Readonly<Record<string, unknown>>;
 }

@@ -23,7 +23,7 @@ export const intentSchema = z.object({
   argv: z.array(z.string()),
   /** The runner that started the command; only it knows what became of it. */
   runner: z.enum(["systemd", "detached"]),
-  /** Kernel boot id at the start. */
+  /** The host's boot at the start, as agent/host/boot-id.ts names it. */
   boot: z.string(),
   /** Wall clock, for people. */
   atMs: z.number(),

@@ -2,9 +2,11 @@
 import { existsSync } from "node:fs";
 import type { ProbeOf } from "../../../shared/definition/schema/probe-schema.ts";
 import { CANNOT_TELL, type Outcome, toOutcome } from "../../../shared/parsers/outcome.ts";
+import { BOOT_CHECKS } from "../../../shared/state/boot-needs.ts";
 import type { Yield } from "../../../shared/state/observation.ts";
 import { describeError } from "../../../shared/text.ts";
-import { readNextStart, withoutSuffix } from "../../systemd/next-start.ts";
+import { examineBoot, listCreatedByStart } from "../../boot/examine-boot.ts";
+import { type NextStart, readNextStart, withoutSuffix } from "../../systemd/next-start.ts";
 import { type ProbeAnswer, seen, unknown } from "../probe-answer.ts";
 import type { ProbeDependencies } from "../probe-dependencies.ts";
 import { commandProbe } from "./command.ts";
@@ -53,7 +55,7 @@ while [ $# -gt 0 ]; do "$1" "$2"; shift 2; done
 export async function needsProbe(
   { needs, within }: ProbeOf<"needs">,
   expand: (template: string) => string,
-  key: string,
+  { key, units }: { readonly key: string; readonly units: readonly string[] },
   dependencies: ProbeDependencies,
   signal: AbortSignal,
 ): Promise<ProbeAnswer> {
@@ -63,45 +65,68 @@ export async function needsProbe(
     const probe = { run, user, within, login: false, format: "outcome", given: {} };
     return [(await commandProbe(probe, (word) => word, key, dependencies, signal)).yields];
   };
-  const folder = expand(needs.in ?? "");
-  const ofPaths = (["runs", "reads", "writes", "certificates"] as const).flatMap((need) =>
-    [...new Set(needs[need].flatMap((template) => expand(template).split("\n")))]
-      .filter((path) => path !== "")
-      .flatMap((path) => [need, path.startsWith("/") ? path : `${folder}/${path}`]),
-  );
-  const ofUnit = async (): Promise<Yield[]> =>
-    needs.unit === undefined ? [] : examineUnit(expand(needs.unit), examine, dependencies, signal);
   // The hosts of a rehearsal have neither units nor disks of their own.
-  const results = dependencies.rehearsal
-    ? []
-    : (await Promise.all([ofUnit(), examine(ofPaths, needs.user && expand(needs.user))])).flat();
+  if (dependencies.rehearsal) return { yields: seen({ ...toOutcome([]), boot: [] }) };
+  const folder = expand(needs.in ?? "");
+  const user = needs.user && expand(needs.user);
+  const list = (templates: readonly string[] = []): string[] =>
+    [...new Set(templates.flatMap((template) => expand(template).split("\n")))]
+      .filter((path) => path !== "")
+      .map((path) => (path.startsWith("/") ? path : `${folder}/${path}`));
+  const created = await listCreatedByStart(list([...needs.reads, ...needs.writes]), units, dependencies);
+  const ofPaths = (["runs", "reads", "writes", "certificates"] as const).flatMap((need) =>
+    list(needs[need]).flatMap((path) => (created.includes(path) ? [] : [need, path])),
+  );
+  const start =
+    needs.unit === undefined
+      ? null
+      : await readNextStart(expand(needs.unit), dependencies, signal).catch(describeError);
+  const paths = {
+    reads: [...list([...needs.runs, ...needs.reads, ...needs.certificates]), ...listUnitPaths(start)],
+    writes: list(needs.writes),
+    creates: list(needs.creates),
+    data: list([needs.data ?? ""]),
+  };
+  const [ofBoot, ...examined] = await Promise.all([
+    examineBoot(paths, { key, units, user, withinMs: within }, dependencies, signal).catch(describeError),
+    start === null ? [] : examineUnit(expand(needs.unit ?? ""), start, examine),
+    examine(ofPaths, user),
+  ]);
+  const results = [...examined.flat(), ...(typeof ofBoot === "string" && needs.data ? [unknown(ofBoot)] : [])];
   const faults = results.flatMap((one) =>
     one.result === "seen" && !(one.value as Outcome).ok ? [one.value as Outcome] : [],
   );
   const doubt = results.find(({ result }) => result !== "seen");
   if (faults.length === 0 && doubt) return { yields: doubt };
-  return { yields: seen(toOutcome(faults.flatMap(({ lines }) => lines))) };
+  const boot =
+    typeof ofBoot === "string" ? { boot: BOOT_CHECKS.map((check) => ({ check, known: false, says: ofBoot })) } : ofBoot;
+  return { yields: seen({ ...toOutcome(faults.flatMap(({ lines }) => lines)), ...boot }) };
 }
 
 type Examine = (pairs: readonly string[], user?: string) => Promise<Yield[]>;
 
-async function examineUnit(
-  name: string,
-  examine: Examine,
-  dependencies: ProbeDependencies,
-  signal: AbortSignal,
-): Promise<Yield[]> {
-  const start = await readNextStart(name, dependencies, signal).catch(describeError);
+const listPrograms = ({ unit }: NextStart): string[] =>
+  [...unit.ExecStartPre, ...unit.ExecStart].flatMap(([program, , mayFail]) =>
+    mayFail || !program.startsWith("/") ? [] : [program],
+  );
+
+/** What the unit does not start without. A unit with a root of its own names no paths of the host. */
+function listUnitPaths(start: NextStart | string | null): string[] {
+  if (start === null || typeof start === "string" || start.unit.RootDirectory + start.unit.RootImage !== "") return [];
+  const { EnvironmentFiles, WorkingDirectory } = start.unit;
+  const files = EnvironmentFiles.flatMap(([file, mayLack]) => (mayLack ? [] : file));
+  return [...listPrograms(start), ...files, WorkingDirectory].filter((path) => path.startsWith("/"));
+}
+
+/** `start`: a text says why the unit could not be read. */
+async function examineUnit(name: string, start: NextStart | string, examine: Examine): Promise<Yield[]> {
   if (typeof start === "string") return [unknown(start)];
   const { unit, faults, doubts } = start;
   if (faults.length > 0) return [seen(toOutcome(faults))];
   if (unit.FragmentPath !== "" && !existsSync(unit.FragmentPath))
     return [seen(toOutcome([`the file of the unit ${name} is gone: ${unit.FragmentPath}`]))];
   if (unit.RootDirectory + unit.RootImage !== "") return doubts.map((doubt) => unknown(doubt));
-  const programs = [...unit.ExecStartPre, ...unit.ExecStart].flatMap(([program, , mayFail]) =>
-    mayFail || !program.startsWith("/") ? [] : [program],
-  );
-  const results = await examine([...new Set(programs)].flatMap((program) => ["runs", program]));
+  const results = await examine([...new Set(listPrograms(start))].flatMap((program) => ["runs", program]));
   if (!unit.NeedDaemonReload) return results;
   // systemd reads the new files at a reboot, and those of a disabled unit as soon as it has stopped.
   const stale = `systemd reports that the unit ${withoutSuffix(unit.Id)} has changed on disk, and the checks read the loaded version`;

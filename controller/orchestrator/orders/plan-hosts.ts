@@ -17,6 +17,7 @@ import {
   sequenceDrain,
   sequencePatch,
 } from "../../orders/plans/sequence-hosts.ts";
+import { isBootCheck } from "../../plan/checks/boot-checks.ts";
 import { applyOverrides } from "../../plan/checks/overrides.ts";
 import { canDrain } from "../../plan/drain/roll-halves.ts";
 import { clusterState } from "../../plan/node-states.ts";
@@ -151,15 +152,18 @@ async function previewCluster(
   };
   if (clusterState(plan.nodes) === "stopped") {
     const judged = applyOverrides(
-      scope.options.reboot === "never" ? [] : [refuseStopped(cluster.name)],
+      scope.options.reboot === "never"
+        ? []
+        : [refuseStopped(cluster.name), ...plan.refused.filter(({ rule }) => isBootCheck(rule))],
       options.overrides,
     );
     return { ...about, mode: "stopped", plan: { ...plan, phases: [], warnings: [], ...judged } };
   }
   const flag = `--outage ${cluster.name}`;
   if (rolling) {
-    const offer =
-      plan.refused.length > 0 ? [`If ${cluster.name} cannot spare a host, ${flag} stops, patches and starts it.`] : [];
+    const offer = plan.refused.some(({ rule }) => !isBootCheck(rule))
+      ? [`If ${cluster.name} cannot spare a host, ${flag} stops, patches and starts it.`]
+      : [];
     return { ...about, mode: "roll", plan: { ...plan, notes: [...plan.notes, ...offer] } };
   }
   const refusal = {

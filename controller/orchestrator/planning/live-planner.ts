@@ -8,6 +8,7 @@ import { FOR_START, type ProbeMode, USUAL } from "../../agents/probe-scheduler.t
 import { resolveBinding } from "../../observations/bindings.ts";
 import { ROLL_CALL_PROBE } from "../../observations/node-evaluation.ts";
 import type { ObservationReader } from "../../observations/observation-reader.ts";
+import { judgesBoot, listNeedsProbes } from "../../plan/checks/boot-checks.ts";
 import { listCheckProbes, listChecks } from "../../plan/checks/stop-checks.ts";
 import { measures, withTrend } from "../../plan/checks/trend.ts";
 import { plan } from "../../plan/create-plan.ts";
@@ -136,19 +137,30 @@ export async function probeForPlan(
   cluster: Cluster,
   definition: Definition,
   { baseline }: Facts,
-  { without, verb, ...options }: Pick<PlanOptions, "without" | "checks"> & { readonly verb: string },
+  {
+    without,
+    verb,
+    ...options
+  }: Pick<PlanOptions, "without" | "checks" | "rebooted" | "warnsOfBoot"> & { readonly verb: string },
   mode: ProbeMode = USUAL,
   floor?: number,
 ): Promise<ObservationReader> {
   const listings = Object.values(definition.bindings).map((binding) => binding.probe);
-  const isWanted = (probe: string) => definition.probes[probe]?.verbs?.includes(verb) ?? true;
+  // A volume that hangs must not hold up a stop with a deadline.
+  const isSkipped = (probe: string) =>
+    verb === "stop" && options.checks === "skip" && "needs" in (definition.probes[probe] ?? {});
+  const isWanted = (probe: string) => !isSkipped(probe) && (definition.probes[probe]?.verbs?.includes(verb) ?? true);
   const checks = listChecks({ cluster, definition, verb, options });
+  const mayBoot = (options.rebooted || options.warnsOfBoot) && judgesBoot({ verb, options });
   const { read } = await probeAll(dependencies, cluster, definition, {
     mode,
     floor,
     nodes: cluster.nodes.filter((node) => !without.includes(node.name)),
     listProbes: (node) => {
-      const ofChecks = listCheckProbes(definition, node, checks);
+      const ofChecks = [
+        ...listCheckProbes(definition, node, checks),
+        ...(mayBoot ? listNeedsProbes(definition, node) : []),
+      ];
       return [
         ...probesOf(definition, node).filter((probe) => isWanted(probe) || ofChecks.includes(probe)),
         ROLL_CALL_PROBE,

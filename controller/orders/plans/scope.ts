@@ -139,25 +139,27 @@ export function selectRunOptions(
   nodes?: readonly string[],
 ): PlanOptions {
   if (!isHostOrder(verb)) return { ...omitPower(options), ...(nodes && { nodes }) };
-  const { hosts: _hosts, reboot: _reboot, outage: _outage, parallel: _parallel, ...shared } = options;
+  const { hosts = [], reboot, outage: _outage, parallel: _parallel, ...shared } = options;
   return {
     ...shared,
     ofHost: true,
     ...(verb === "patch" && { job: PATCH_JOB }),
+    ...(verb === "patch" && reboot !== "never" && { rebooted: nodes?.length ? nodes : listNodesOn(cluster, hosts) }),
+    ...(verb === "drain" && { warnsOfBoot: true }),
     without: findNodes(cluster, options.without).map(({ name }) => name),
     leader: findNodes(cluster, options.leader ? [options.leader] : [])[0]?.name ?? null,
     nodes: nodes ?? [],
   };
 }
 
-/** The order switches power; its runs know nothing of that. */
+/** The order switches power; its runs only warn of what the next boot would not bring back. */
 export const omitPower = ({
-  powerOff: _off,
+  powerOff,
   powerOn: _on,
   keepOn: _kept,
   wholeSite: _all,
   ...options
-}: PlanOptions): PlanOptions => options;
+}: PlanOptions): PlanOptions => (powerOff ? { ...options, warnsOfBoot: true } : options);
 
 /** These clusters, and all that share a host with them other than those `spared`. */
 export function listNeighbours(

@@ -9,7 +9,7 @@ import { isEnabledHere } from "../../../shared/definition/feature-flags.ts";
 import type { RuleDefinition } from "../../../shared/definition/schema.ts";
 import { withOptions } from "../../../shared/definition/with-options.ts";
 import { candidates } from "../../observations/bindings.ts";
-import type { ClusterSnapshot } from "../node-states.ts";
+import { type ClusterSnapshot, nodeStateNow } from "../node-states.ts";
 import { type BoundNodes, bindingOf, select } from "../phases/select.ts";
 import type { PlanRequest, Refusal } from "../plan-types.ts";
 import { probesOf } from "../required-probes.ts";
@@ -44,14 +44,23 @@ export function evaluateRule(question: RuleInput, name: string, written: RuleDef
 }
 
 /** Empty if the rule is disabled, or if its nodes are unknown, which refuses the plan under a name of its own. */
-export function ruleNodes({ request, acted, boundNodes }: RuleInput, rule: RuleDefinition): readonly ClusterNode[] {
+export function ruleNodes(input: RuleInput, rule: RuleDefinition): readonly ClusterNode[] {
+  const { request, acted, boundNodes } = input;
   if (!isEnabledHere(request.definition, rule, request.cluster.options)) return [];
   const binding = bindingOf(rule.on);
   if (binding !== null && boundNodes[binding] === undefined) return [];
   const selected = select(request.cluster, rule.on, boundNodes).filter((node) => isCandidate(request, binding, node));
   const leftOut = ({ name: node }: ClusterNode) => request.options.without.includes(node);
   const about = selected.filter((node) => leftOut(node) === (rule.about === "left-out"));
+  if (rule.about === "starting") return about.filter((node) => isStarting(input, node));
   return rule.about === "acted" && rule.agree === undefined ? about.filter((node) => acted.has(node.name)) : about;
+}
+
+/** A node that returns may have started at boot. The plan of a restart counts only the nodes of its stop as acted on. */
+function isStarting({ request: { verb, options }, snapshot, acted }: RuleInput, node: ClusterNode): boolean {
+  if (verb === "return" && options.nodes?.includes(node.name)) return true;
+  const isStarted = verb === "restart" || (!["drain", "ok-to-stop"].includes(verb) && acted.has(node.name));
+  return isStarted && nodeStateNow(snapshot, node).isNow !== "up";
 }
 
 /** Declarations and options come from the file. Everything else must be observed. */

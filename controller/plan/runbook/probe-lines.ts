@@ -54,6 +54,8 @@ function askNeeds(input: RunbookInput, node: ClusterNode, { needs, given }: Prob
     ...ask(["systemctl", "show", "-p", "LoadState,ExecStart"], needs.unit ? [needs.unit] : []),
     ...ask(["ls", "-ldL"], [...needs.runs, ...needs.reads, ...needs.certificates], needs.user),
     ...ask(["df", "-h", "--output=avail,iavail,file"], needs.writes, needs.user),
+    ...ask(["ls"], needs.data ? [needs.data] : [], needs.user),
+    ...ask(["findmnt", "-T"], needs.data ? [needs.data] : [], needs.user),
   ];
 }
 

@@ -2,6 +2,7 @@
  * What a definition with `format: 2` need not write. None of it may change once it is released: it is no part of a digest, and hosts of
  * different versions must read a file alike. Add a preset under a new name instead.
  */
+import { DATA_FOLDER } from "./data-folder-preset.ts";
 
 type Entries = Readonly<Record<string, Readonly<Record<string, unknown>>>>;
 
@@ -10,6 +11,7 @@ interface Preset {
   readonly actions?: Entries;
   readonly probes?: Entries;
   readonly conditions?: Entries;
+  readonly baseline?: Readonly<Record<string, string>>;
   readonly standing?: Readonly<Record<string, string>>;
   /** For `all`, `hopeless` and `failed` of conditions, by name. */
   readonly clauses?: Entries;
@@ -71,6 +73,7 @@ export const PRESETS: Readonly<Record<string, Preset>> = {
       },
     },
   },
+  "data-folder": DATA_FOLDER,
   tls: {
     options: {
       tlsCa: hostPath("", "the CA of the server's certificate; if set, SQL uses TLS"),

@@ -236,6 +236,10 @@ const needsProbe = z.strictObject({
     writes: paths,
     /** Files that are readable, and whose first certificate has not expired. */
     certificates: paths,
+    /** Folders that the server creates if they are missing. Only the checks before a reboot read them. */
+    creates: z.array(template).optional(),
+    /** The node's data folder. The value's `data` says whether it is empty, and on which volume it lies. */
+    data: template.optional(),
   }),
   within: durationSchema.prefault("10s"),
 });

@@ -36,8 +36,11 @@ export const requirementSchema = z.strictObject({
 const ruleShape = z.strictObject({
   verbs: z.array(z.string()).min(1),
   on: selectorSchema,
-  /** Which of these nodes: those that get a command (default), those left out (`--without`), or all. */
-  about: z.enum(["acted", "left-out", "every"]).default("acted"),
+  /**
+   * Which of these nodes: those that get a command (default), those left out (`--without`), or all. `starting`: those that are not up and
+   * will be started, and those of a host that returns.
+   */
+  about: z.enum(["acted", "left-out", "every", "starting"]).default("acted"),
   /** Flag options that enable or disable the rule. */
   when: z.string().optional(),
   unless: z.string().optional(),

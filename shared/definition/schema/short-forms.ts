@@ -80,6 +80,7 @@ export function expandShortForms(document: ShortDocument): Expanded {
   const data = {
     ...own,
     ...(standing !== undefined && { standing }),
+    baseline: { ...ofPresets("baseline"), ...fieldsOf(own.baseline) },
     options: expansion.options,
     ...(own.servers !== undefined && {
       servers: mapFields(own.servers, (one, name) => expandCommand(one, ["servers", name], expansion)),

@@ -75,7 +75,7 @@ const section = <Entry extends z.ZodType>(entry: Entry) => z.record(name, entry)
 
 export const shortSchema = z.strictObject({
   format: z.literal(2),
-  presets: z.array(z.enum(["systemd", "tls", "access"])).optional(),
+  presets: z.array(z.enum(["systemd", "data-folder", "tls", "access"])).optional(),
   ...definitionSchema.shape,
   options: z
     .record(

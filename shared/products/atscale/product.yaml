@@ -5,7 +5,7 @@ format: 2
 product: atscale
 title: AtScale
 source: help.atscale.com, article 22435873244951
-presets: [tls, access]
+presets: [tls, access, data-folder]
 
 roles:
   coordinator: { min: 1, max: 1, title: Coordinator, why: "keeps cluster membership" }
@@ -187,6 +187,7 @@ probes:
       reads: ["{root}/conf/atscale.yaml"]
       writes: ["{root}/log", "{root}/data"]
   volume: { on: [engine, database], needs: { user: "{user}", writes: ["{postgresData}"] } }
+  stored: { on: [engine, database], needs: { user: "{user}", data: "{postgresData}" } }
 
 # Longer expressions have a name: `@running` is written where it is read. `row` is the node's own line in postgres_nodes.
 values:
@@ -519,6 +520,8 @@ rules:
     passesWhen: they belong to the service account again (chown), so that it can write them when it starts
     byHand: nothing. What is listed belongs to another user, chown it to {user} first
     source: "the scripts run as root leave root-owned files [inferred]"
+  data-missing: { on: { roles: [engine, database] }, recheckBefore: start }
+  volume-missing: { on: { roles: [engine, database] }, recheckBefore: start }
 
 checks:
   can-start: {}

@@ -3,7 +3,7 @@ format: 2
 product: galera
 title: MariaDB Galera
 source: mariadb.com/docs/galera-cluster
-presets: [systemd, tls, access]
+presets: [systemd, tls, access, data-folder]
 
 roles:
   member: { min: 1, title: Member, why: "holds a whole copy, and takes writes" }
@@ -185,6 +185,7 @@ probes:
       settings:
         [/etc/my.cnf, /etc/my.cnf.d, /etc/mysql/my.cnf, /etc/mysql/conf.d, /etc/mysql/mariadb.conf.d, "{settings}"]
     given: { pids: { probe: processes, is: "@servers.map(p, p.pid)" } }
+  stored: { needs: { user: "{user}", data: "{state}/.." } }
 
 values:
   set: found.db.settings
@@ -406,6 +407,8 @@ rules:
     unknown: pass # a silent host does not tell
     says: '"is left out, so nobody checks it: if it still takes writes, the others become a second cluster beside it"'
     passesWhen: it is not left out, or you know that it is off
+  data-missing: { recheckBefore: start }
+  volume-missing: { recheckBefore: start }
 
 checks:
   can-start: {}

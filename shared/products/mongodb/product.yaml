@@ -6,7 +6,7 @@ format: 2
 product: mongodb
 title: MongoDB
 source: mongodb.com/docs/manual/tutorial/perform-maintenance-on-replica-set-members
-presets: [systemd, tls, access]
+presets: [systemd, tls, access, data-folder]
 
 roles:
   member: { min: 1, max: 7, title: Member, why: "holds a whole copy and votes; it may be hidden or delayed" }
@@ -211,6 +211,7 @@ probes:
     verbs: [checks]
     endpoint: member
     ask: { kinds: { file: work.sql } }
+  stored: { needs: { user: "{user}", data: "{dbPath}" } }
 
 values:
   holdSeconds: string(int(durationSeconds(option.electionHold)))
@@ -473,7 +474,7 @@ rules:
     verbs: [start, restart]
     on: { roles: [member, non-voting] }
     about: every
-    passes: unit.mainPid > 0 || data.exists || size(node.without) == 0 && size(@holders) == 0
+    passes: unit.mainPid > 0 || data.exists || !(has(baseline.data) && baseline.data.present) && size(node.without) == 0 && size(@holders) == 0
     says: '"has no data in " + option.dbPath + ", as after a replaced disk"'
     passesWhen: >-
       its volume is mounted, or the option dbPath names the right folder. If its data is gone, override: it then copies from the others.
@@ -489,6 +490,7 @@ rules:
     passesWhen: >-
       the members with data run: start them with --without for the empty ones or, if they are no majority, with systemctl start {unit}
     recheck: true
+  volume-missing: { recheckBefore: start }
 
 checks:
   can-start: {}

@@ -3,7 +3,7 @@ format: 2
 product: mysql
 title: MySQL Group Replication
 source: dev.mysql.com/doc/refman/8.4/en/group-replication.html
-presets: [systemd, tls, access]
+presets: [systemd, tls, access, data-folder]
 
 roles:
   member: { min: 1, max: 9, title: Member, why: "holds a whole copy, and votes" }
@@ -206,6 +206,7 @@ probes:
       reads: [mysql.ibd, "{read}"]
       certificates: ["{certificates}"]
     within: 20s
+  stored: { needs: { user: "{user}", data: "{data}" } }
 
 values:
   set: found.db.settings
@@ -520,6 +521,8 @@ rules:
     says: '"was left out when the group was bootstrapped: it may hold other writes under the same GTIDs, which MySQL does not notice"'
     passesWhen: you have backed up its data and given it a new copy, and then override this rule
     checkedWhen: its state in the group can be read
+  data-missing: { recheckBefore: start }
+  volume-missing: { recheckBefore: start }
 
 checks:
   can-start: {}

@@ -5,7 +5,7 @@ format: 2
 product: ocient
 title: Ocient
 source: docs.ocient.com/startup-and-shutdown-procedure
-presets: [access]
+presets: [access, data-folder]
 
 roles:
   administrator:
@@ -350,6 +350,7 @@ probes:
   replaced:
     replaced: { pids: "{pids}" }
     given: { pids: { probe: rolehostd, is: '[rolehostd.mainPid] + ("loader" in node.roles ? [lat.mainPid] : [])' } }
+  stored: { needs: { data: "{dataRoot}" } }
 
 running:
   listedBy: listing
@@ -744,6 +745,8 @@ rules:
     overridable: false
     recheck: true
     source: "[inferred]"
+  data-vanished: {}
+  volume-missing: {}
 
 checks:
   can-start: {}

@@ -4,7 +4,7 @@ format: 2
 product: patroni
 title: Patroni
 source: patroni.readthedocs.io
-presets: [systemd, tls, access]
+presets: [systemd, tls, access, data-folder]
 
 roles:
   member: { min: 1, title: Member, why: "Patroni and its copy of PostgreSQL" }
@@ -209,9 +209,10 @@ probes:
   files:
     given:
       reads: { probe: paths, is: paths.reads }
+      creates: { probe: paths, is: paths.creates }
       writes: { probe: paths, is: paths.writes }
       certificates: { probe: paths, is: paths.certificates }
-    needs: { user: "{user}", reads: ["{reads}"], writes: ["{writes}"], certificates: ["{certificates}"] }
+    needs: { user: "{user}", reads: ["{reads}"], writes: ["{writes}"], creates: ["{creates}"], certificates: ["{certificates}"] }
   work: { beats: false, verbs: [checks], endpoint: psql, run: [{ file: work.sql }], format: json }
   # Only a superuser may read it. A line with a type is accepted, even with an error.
   hba:
@@ -220,6 +221,7 @@ probes:
     endpoint: psql
     run: ["select line_number || ': ' || error from pg_hba_file_rules where type is null limit 3"]
     format: outcome
+  stored: { needs: { user: "{user}", data: "{data}" } }
 
 # `row` is this member's line in `patronictl list`, and `m` that of any member.
 values:
@@ -638,6 +640,8 @@ rules:
     unknown: pass # a member that is down holds up no commit by being restarted
     says: '"is the only replica that can be synchronous: with synchronous_mode_strict every commit waits while it is down"'
     passesWhen: another replica can be synchronous
+  data-missing: { recheckBefore: start }
+  volume-missing: { recheckBefore: start }
 
 checks:
   can-start: {}

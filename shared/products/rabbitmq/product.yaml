@@ -4,7 +4,7 @@ format: 2
 product: rabbitmq
 title: RabbitMQ
 source: rabbitmq.com/docs/clustering#restarting
-presets: [systemd]
+presets: [systemd, data-folder]
 
 roles:
   member: { min: 1, title: Member, why: "keeps metadata, and copies of quorum queues" }
@@ -260,6 +260,7 @@ probes:
           is: 'validator.lines.filter(l, l.startsWith("certificates /")).map(l, l.substring(13)).join("\n")',
         }
     needs: { user: "{user}", writes: ["{written}"], reads: ["{read}"], certificates: ["{certificates}"] }
+  stored: { needs: { user: "{user}", data: "{data}" } }
 
 values:
   set: found.node.settings
@@ -431,6 +432,7 @@ rules:
 
   # It passes if no member has data and none ever had: the note `blank` tells of that.
   data-missing:
+    about: acted
     reportedAs: no-data
     verbs: [start, restart, roll]
     passes: >-
@@ -509,6 +511,7 @@ rules:
       {ctl} force_boot on the last of the others to stop, which gives up what changed after that
     checkedWhen: it is started with the others, or their data folders can be read
     source: "rabbitmq.com/docs/clustering#restarting"
+  volume-missing: { recheckBefore: start }
 
 checks:
   can-start: {}

@@ -3,7 +3,7 @@ format: 2
 product: redis
 title: Redis
 source: valkey.io/topics/sentinel
-presets: [systemd, access]
+presets: [systemd, access, data-folder]
 
 roles:
   server: { min: 1, title: Server, why: "the master, or a replica" }
@@ -321,6 +321,7 @@ probes:
     env: *server-access
     secrets: { REDISCLI_AUTH: "{passwordFile}" }
     format: properties
+  stored: { on: [server], needs: { user: "{user}", data: "{data}" } }
 
 # `unit` is the server's unit, `watcher` that of Sentinel, and `peers` are the other nodes.
 values:
@@ -843,6 +844,15 @@ rules:
       is: watcher.mainPid == 0 || @staying.all(p, double(size(@staying)) >= p.sentinel.quorum && 2.0 * double(size(@staying)) > p.sentinel.known)
     says: '"would leave too few Sentinels for a failover: the quorum is " + string(int(sentinel.quorum)) + ", and it knows " + string(int(sentinel.known))'
     passesWhen: the quorum and a majority stay up. Declare every Sentinel; SENTINEL RESET {masterName} forgets those that are gone
+  # A cache may keep no files, or keep them in memory. With appendonly every server that has run has files.
+  data-missing:
+    on: { roles: [server] }
+    passes:
+      let:
+        othersHave: peers.exists(p, has(p.stored) && has(p.stored.data) && p.stored.data.present)
+        expected: "has(baseline.data) ? baseline.data.present : @othersHave && disk.appendOnly"
+      is: stored.data.present || stored.data.mountedByStart || stored.data.inMemory || !@expected
+  volume-missing: { on: { roles: [server] }, recheckBefore: start }
 
 checks:
   can-start:

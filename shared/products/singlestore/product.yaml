@@ -7,7 +7,7 @@ product: singlestore
 title: SingleStore
 source: "docs.singlestore.com: Startup Sequence and Process in a Cluster"
 support: "SingleStore support"
-presets: [tls, access]
+presets: [tls, access, data-folder]
 
 roles:
   master-aggregator:
@@ -484,6 +484,9 @@ probes:
   replaced:
     replaced: { pids: "{pids}" }
     given: { pids: { probe: processes, is: "@programs.map(p, p.pid)" } }
+  stored:
+    given: { data: { probe: config, is: 'option.dataFolder != "" ? option.dataFolder : config.folder + "/data"' } }
+    needs: { user: "{user}", data: "{data}" }
 
 running:
   version: '@programs.filter(p, p.name == "memsqld")[0].shown.split("-server-")[1].split("/")[0].split("-")[0]'
@@ -984,6 +987,7 @@ rules:
     source: "[inferred]"
   # An empty leaf has nothing to recover, so it passes as recovered.
   data-missing:
+    about: acted
     verbs: [start, restart]
     on: { roles: [master-aggregator] }
     passes: "@running || (size(@changedLeaves) == 0 && !@tooManyEmpty)"
@@ -1076,6 +1080,8 @@ rules:
       out is enough. A leaf that was detached by hand needs ATTACH LEAF 'HOST':PORT on the master
     overridable: false
     source: "Enabling High Availability"
+  data-vanished: {}
+  volume-missing: {}
 
 checks:
   can-start: { passes: host_needs.ok, says: '"would not start again: " + host_needs.says' }

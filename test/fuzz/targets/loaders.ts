@@ -3,6 +3,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { parseFstab, parseMountInfo, parseMountUnit, parseTmpfiles } from "../../../agent/boot/tables.ts";
 import { expandCommandLine, parseEnvironmentFile } from "../../../agent/systemd/variables.ts";
 import { checkFile } from "../../../controller/cli/offline/check-file.ts";
 import { GivenFiles } from "../../../controller/cli/offline/given-files.ts";
@@ -73,6 +74,9 @@ export const loaders: Targets = {
     tryOr(() => [mongodb.parseConfigFile("f", text), mongodb.parseKeyFile("f", text)], null),
     mongodb.listErrors("", text),
   ]),
+  "agent/boot/tables.ts": of('1 0 8:0 / /a\\040b rw - xfs /dev/a rw\nUUID="1" /a xfs\nd! %t/a\nWhat=/a\n', (text) =>
+    [parseFstab, parseMountInfo, parseMountUnit, parseTmpfiles].map((parse) => parse(text)),
+  ),
   "agent/systemd/variables.ts": of('# a\nA="-b \\\n c"\n', (text) =>
     expandCommandLine(["$A", "$B", text], { ...parseEnvironmentFile(text, 252), B: text }),
   ),

@@ -82,7 +82,7 @@ test.each([
     const advice = /use (--leader [\w-]+)/.exec(await expectRefusal("cannot be read"))?.[1];
     expect(await commandsSince(hosts, stopped)).toEqual([]);
 
-    let said = await runMuster(`start ${CLUSTER} --yes ${advice}`, 0, 5);
+    let said = await runMuster(`start ${CLUSTER} --yes ${advice} --override data-missing:at-eng1`, 0, 5);
     expect(said).toContain("The last writes are lost");
     // Whether Consul took the replica's vote away before the leader stopped is a matter of seconds.
     if (said.includes("run Consul alone")) {

@@ -147,8 +147,6 @@ export function testAutostart(product: keyof ReturnType<typeof listSites>, { uns
     await runOnDisk(newest, REPLACE_DISK);
     await expectAlarm(newest);
     await runOnDisk(newest, RETURN_DISK);
-    // Its server does not start on an empty disk, so autostart has used up its tries. This is a choice that the pause lists.
-    if (product === "mysql") expect((await muster(hosts, `retry ${cluster} ${newest}`)).exitCode).toBe(0);
     await awaitReturn();
   });
 

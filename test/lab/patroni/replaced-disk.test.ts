@@ -36,7 +36,7 @@ test("a start from a replaced disk is refused, and the advice brings back the ne
 
   const [refusal] = (await planOfStart(hosts, database)).refused;
   const [flag] = /--leader [\w-]+/.exec(refusal?.passesWhen ?? "") ?? [];
-  const paused = await expectExit(5, `start ${SCOPE} --yes ${flag}`);
+  const paused = await expectExit(5, `start ${SCOPE} --yes ${flag} --override data-missing:${leader}`);
   expect(paused).toContain("The last writes are lost");
   expect(paused).toContain("Patroni does not promote a replica");
   const [command = "false"] = /\S+patronictl -c \S+ failover \S+ --candidate \S+ --force/.exec(paused) ?? [];

@@ -80,7 +80,7 @@ test("a master with a replaced disk wipes its replicas; Muster starts the one th
   await runMuster("stop sessions --yes");
   await runShell("red-1", `rm -r ${DATA}/*`);
   expect(await runMuster("start sessions --yes", REFUSED)).toMatch(/its copy is empty.*--leader red-[23]/);
-  await runMuster("start sessions --leader red-2 --yes");
+  await runMuster("start sessions --leader red-2 --override data-missing:red-1 --yes");
   await signalWriter("CONT");
   await untilItWrites(hosts);
   expect(await countLost()).toBe(0);

@@ -159,7 +159,7 @@ export abstract class ModelHosts<W extends ModelWorld, X = never> extends Runnin
     if (hasFault(this.world, node, "dead-host")) return unknown("the host does not answer");
     if (name === ROLL_CALL) return seen(answerRollCall(definition, (word) => this.expand(node, word)));
     if (!probe) return unknown(`${definition.product} has no probe ${name}`);
-    if ("needs" in probe) return seen({ ok: true, exit: 0, says: "", lines: [] });
+    if ("needs" in probe) return seen({ ok: true, exit: 0, says: "", lines: [], boot: [] });
     if ("replaced" in probe) return seen({ programs: [], settings: [], limits: [] });
     if ("errors" in probe) return this.#readErrors(node, probe.errors);
     return "lines" in probe ? this.#searchLog(node, this.expand(node, probe.lines.find)) : this.observe(node, probe);

@@ -1,4 +1,4 @@
-import { chmodSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";
 import { expect, test } from "vitest";
@@ -44,4 +44,18 @@ test("an expired certificate fails, and a file without one is not checked unless
   expect(await examine({ in: cwd, certificates: ["valid"] })).toMatchObject({ value: { ok: true } });
   expect(await examine({ in: cwd, certificates: ["key", "expired"] })).toMatchObject(fails("certificate expired on"));
   expect(await examine({ in: cwd, certificates: ["key"] })).toMatchObject({ result: "unknown" });
+});
+
+test("a data folder is empty if it is missing or holds only what a new volume has, and unknown if it cannot be read", async () => {
+  const at = folder();
+  const holds = (present: boolean) => ({
+    value: { ok: true, data: { present, volume: expect.stringMatching(/^\//) } },
+  });
+  symlinkSync("volume", `${at}/data`);
+  expect(await examine({ data: `${at}/data` })).toMatchObject(holds(false));
+  for (const name of ["lost+found", ".snapshot"]) mkdirSync(`${at}/volume/${name}`, { recursive: true });
+  expect(await examine({ data: `${at}/data` })).toMatchObject(holds(false));
+  writeFileSync(`${at}/volume/table`, "");
+  expect(await examine({ data: `${at}/data` })).toMatchObject(holds(true));
+  expect(await examine({ data: `${at}/data/table` })).toMatchObject({ result: "unknown" });
 });
