@@ -21,20 +21,35 @@ export function attachProxies(
       .flatMap((next) => next.backends.flatMap(({ servers }) => servers.map((one) => findDirect(next, one))))
       .find((node) => node && isAt({ ...node, ports: [] }, server.address, from));
   const isOwn = (from: ProxySighting, { servers }: SeenBackend): boolean => servers.some((one) => findNode(from, one));
+  /** Where a balancer's configuration does not tell, a backend is the leader's if only the leader passes its check. */
+  const isForLeader = (from: ProxySighting, { forLeader, servers }: SeenBackend): boolean => {
+    const followsLead = (one: ListedServer): boolean =>
+      (one.health !== "down") === (findNode(from, one)?.leads === true);
+    const hasBoth =
+      servers.some(({ health }) => health === "up") &&
+      servers.some(({ health, excluded }) => health === "down" && !excluded);
+    return forLeader ?? (hasLeader && hasBoth && servers.every(followsLead));
+  };
   /** A pooler's backend has one server, which may be a balancer. */
   const leadsToLeader = (from: ProxySighting, { servers: [server] }: SeenBackend): boolean => {
     if (!server) return false;
     const direct = findDirect(from, server);
     if (direct) return direct.leads === true || direct.host === from.host;
     return listNext(from, server).some((next) =>
-      next.backends.some((one) => one.forLeader && server.address.endsWith(`:${one.port}`) && isOwn(next, one)),
+      next.backends.some(
+        (one) => isForLeader(next, one) && server.address.endsWith(`:${one.port}`) && isOwn(next, one),
+      ),
     );
   };
   return proxies.flatMap((proxy): DiscoveredProxy[] => {
     const ofLeader = proxy.backends.filter(
-      (one) => hasLeader && (one.forLeader === null ? leadsToLeader(proxy, one) : one.forLeader && isOwn(proxy, one)),
+      (one) =>
+        hasLeader &&
+        (one.forLeader === null && !proxy.drains
+          ? leadsToLeader(proxy, one)
+          : isForLeader(proxy, one) && isOwn(proxy, one)),
     );
-    const balanced = proxy.backends.filter((one) => proxy.drains && !one.forLeader && isOwn(proxy, one));
+    const balanced = proxy.backends.filter((one) => proxy.drains && !isForLeader(proxy, one) && isOwn(proxy, one));
     const seen = [...ofLeader, ...balanced].flatMap(({ servers }) => servers);
     if (seen.length === 0) return [];
     const named = seen.flatMap((server) => {

@@ -115,7 +115,9 @@ export function readSightings(survey: Survey, node: ClusterNode): Sighting[] {
 const markEnabled = (units: readonly string[] = []): Sighting["units"] =>
   units.map((unit) => ({ unit, enabled: true }));
 
-const backendsSchema = z.array(z.object({ name: text, forLeader: z.boolean(), port: text })).max(LIMITS.listedRows);
+const backendsSchema = z
+  .array(z.object({ name: text, forLeader: z.boolean().nullable(), port: text }))
+  .max(LIMITS.listedRows);
 
 /** One whose servers cannot be read has no backends, and says why in `unsupported`. */
 export function readProxySightings(survey: Survey, node: ClusterNode): ProxySighting[] {

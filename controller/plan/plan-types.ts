@@ -222,6 +222,12 @@ export interface PlannedProxy {
   readonly isOptional: boolean;
   /** The servers that were drained already. Missing if it was not asked. */
   readonly drained?: readonly string[];
+  /** The backends that it cannot drain or route, as the plan has said. */
+  readonly skips?: readonly string[];
+  /** The backends that it could pause. */
+  readonly pauses?: readonly string[];
+  /** It has a backend that leads to one node until Muster changes it. */
+  readonly hasFixedRoute?: boolean;
 }
 
 export interface PlannedBinding {

@@ -57,6 +57,7 @@ export async function writeRehearsedProxies(
       probes: { state: { run: run("state"), format: "json", within: "5s" } },
       proxy: {
         servers: `[${[...new Set(servers)].join(", ")}]`,
+        obstacles: "[]",
         drainWithin: time(proxy.drainWithin),
         pauseLimit: time(proxy.pauseLimit),
       },

@@ -8,7 +8,7 @@ import { suggestCluster } from "../../shared/cluster/suggest-cluster.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { MusterError } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/log.ts";
-import type { HeldDefinitions } from "../../shared/products/held-definitions.ts";
+import { findCommonDigest, type HeldDefinitions } from "../../shared/products/held-definitions.ts";
 import { type Definitions, describeInvalid } from "../../shared/products/load-products.ts";
 import { getServedCluster } from "../plan/proxies/proxy-target.ts";
 
@@ -199,14 +199,7 @@ export class ClusterRegistry {
     if (used !== null && held.find(cluster.product, used)) return { digest: used, behind: [] };
     const behind = without(cluster, installed);
     if (behind.length === 0) return { digest: installed, behind };
-    const isCommon = (digest: string): boolean => without(cluster, digest).length === 0;
-    const kept = digests.find(isCommon);
-    const released = held.listReleased?.(cluster.product) ?? [];
-    // This controller may have skipped a newer release that the hosts hold too.
-    const common =
-      kept === undefined || released.includes(kept)
-        ? released.find((digest) => isCommon(digest) && held.find(cluster.product, digest))
-        : kept;
+    const common = findCommonDigest(held, cluster.product, (digest) => without(cluster, digest).length === 0);
     return common === undefined ? { digest: installed, behind: [] } : { digest: common, behind };
   }
 }

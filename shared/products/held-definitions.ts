@@ -24,6 +24,21 @@ export const onlyInstalled = (installed: ReadonlyMap<string, Definition>): HeldD
   },
 });
 
+/** The newest definition, kept or released, that some hosts all hold. */
+export function findCommonDigest(
+  held: HeldDefinitions,
+  product: string,
+  isCommon: (digest: string) => boolean,
+): string | undefined {
+  const digests = held.digests(product);
+  const kept = digests.find(isCommon);
+  if (kept !== undefined && kept === digests[0]) return kept;
+  const released = held.listReleased?.(product) ?? [];
+  if (kept !== undefined && !released.includes(kept)) return kept;
+  // This controller may have skipped a newer release that the hosts hold too.
+  return released.find((digest) => isCommon(digest) && held.find(product, digest));
+}
+
 /** What an agent reports in place of a digest while its file is invalid. */
 export const INVALID_DIGEST = "invalid";
 

@@ -4,6 +4,7 @@
  */
 import type { Definition } from "../../shared/definition/schema.ts";
 import type { HeldDefinitions } from "../../shared/products/held-definitions.ts";
+import { listReleasedDigests, readReleasedDefinition } from "../../shared/products/released-definitions.ts";
 import type { Dice } from "./kernel/dice.ts";
 import type { Stage } from "./stage.ts";
 
@@ -29,9 +30,16 @@ export function newerThan(definition: Definition): Definition {
 export const installedOf = (onDisk: OnDisk): Map<string, Definition> =>
   new Map(onDisk.toReversed().map((one) => [one.product, one]));
 
+/** Only proxies are always simulated with their bundled definitions. */
+const isProxy = (onDisk: OnDisk, product: string): boolean =>
+  onDisk.some((one) => one.product === product && one.proxy);
+
 export const heldOf = (onDisk: OnDisk): HeldDefinitions => ({
   digests: (product) => onDisk.flatMap((one) => (one.product === product ? one.digest : [])),
-  find: (_, digest) => onDisk.find((definition) => definition.digest === digest) ?? null,
+  find: (product, digest) =>
+    onDisk.find((one) => one.digest === digest) ??
+    (isProxy(onDisk, product) ? readReleasedDefinition(product, digest) : null),
+  listReleased: (product) => (isProxy(onDisk, product) ? listReleasedDigests(product) : []),
 });
 
 /** The package with the other definition replaces the installed one, which stays on the disk. */

@@ -26,11 +26,13 @@ export class ProxyCalls {
 
   /** Returns the milliseconds until the next probe is due. */
   request(effects: readonly Effect[]): number {
-    const dueMs = this.targets.map(({ proxy: { name, host }, cluster, definition, probes }) => {
+    const dueMs = this.targets.map(({ proxy: { name, host }, cluster, definition }) => {
       const own = effects.filter((effect) => "proxy" in effect && effect.proxy === name);
       for (const effect of own) if (effect.do === "settle-proxy") this.#deliveries.deliver(effect.id, host, settle);
-      const floors = own.flatMap((effect) => (effect.do === "probe-proxy" ? [effect.floor] : []));
-      const wanted = floors.length > 0 ? [{ node: name, probes, floor: Math.max(...floors) }] : [];
+      const asked = own.filter((effect) => effect.do === "probe-proxy");
+      const probes = [...new Set(asked.flatMap((effect) => effect.probes))];
+      const floor = Math.max(...asked.map((effect) => effect.floor));
+      const wanted = asked.length > 0 ? [{ node: name, probes, floor }] : [];
       this.#scheduler.watch(cluster, definition, wanted);
       return this.#scheduler.request(cluster, definition, wanted, 0, FOR_PROXY);
     });

@@ -1,9 +1,9 @@
 /** Asks the proxies of a cluster for their state, for a plan. */
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
-import type { HeldDefinitions } from "../../../shared/products/held-definitions.ts";
+import { findCommonDigest, type HeldDefinitions } from "../../../shared/products/held-definitions.ts";
 import { hostsWithout } from "../../observations/held-by-host.ts";
 import type { PlanOptions } from "../../plan/plan-types.ts";
-import { type ObservedProxy, readProxyState } from "../../plan/proxies/proxy-state.ts";
+import { type ObservedProxy, readObstacles, readProxyState } from "../../plan/proxies/proxy-state.ts";
 import { onlyStarts, usesProxies } from "../../plan/proxies/proxy-steps.ts";
 import { listProxyTargets } from "../../plan/proxies/proxy-target.ts";
 import { FOR_PROXY } from "../execution/proxy-calls.ts";
@@ -18,14 +18,17 @@ export async function observeProxies(
 ): Promise<ObservedProxy[]> {
   const { held, observations } = dependencies;
   const targets = listProxyTargets(cluster, ({ product, host }) => {
-    const digests = held?.digests(product) ?? [];
-    const common = digests.find((digest) => hostsWithout(observations, [host], product, digest).length === 0);
-    return held?.find(product, common ?? digests[0] ?? "");
+    const isHeld = (digest: string): boolean => hostsWithout(observations, [host], product, digest).length === 0;
+    return held?.find(product, findCommonDigest(held, product, isHeld) ?? held.digests(product)[0] ?? "");
   });
   return await Promise.all(
     targets.map(async (target) => {
       if (onlyStarts(verb) || !usesProxies(options)) return { ...target, state: null };
-      const round = { mode: FOR_PROXY, beatMs: 0, listProbes: () => target.probes };
+      const round = {
+        mode: FOR_PROXY,
+        beatMs: 0,
+        listProbes: () => [...new Set([...target.probes, ...target.obstacleProbes])],
+      };
       const { read, findAnswer } = await probeAll(dependencies, target.cluster, target.definition, round);
       const [silent] = target.probes
         .map((probe) => findAnswer(target.node.name, probe))
@@ -33,6 +36,7 @@ export async function observeProxies(
       return {
         ...target,
         state: silent ? { known: false, reason: silent.reason } : readProxyState(target, cluster, read),
+        obstacles: readObstacles(target, read),
       };
     }),
   );

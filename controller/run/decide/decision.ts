@@ -36,7 +36,7 @@ export type Effect =
     }
   /** Ask the agent for the outcome of a command. */
   | { readonly do: "settle"; readonly node: string; readonly id: string }
-  | { readonly do: "probe-proxy"; readonly proxy: string; readonly floor: number }
+  | { readonly do: "probe-proxy"; readonly proxy: string; readonly probes: readonly string[]; readonly floor: number }
   /** Ask for the outcome of a proxy's command, unless it is being delivered. */
   | { readonly do: "settle-proxy"; readonly proxy: string; readonly id: string };
 

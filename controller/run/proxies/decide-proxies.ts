@@ -7,6 +7,7 @@ import type { Run } from "../model/run.ts";
 import { drainNodes, restoreNodes } from "./drain-nodes.ts";
 import { findLeaderNode, followLeader, isPausing, pausePoolers } from "./follow-leader.ts";
 import { NEEDED_WITHIN_MS, ProxyTurn } from "./proxy-turn.ts";
+import { recheckProxies } from "./recheck-proxies.ts";
 
 /** `own`: what the run would do without proxies. */
 export function decideProxies(run: Run, input: DecisionInput, own: Decision): Decision {
@@ -30,6 +31,7 @@ export function decideProxies(run: Run, input: DecisionInput, own: Decision): De
       (isRouting && (ends || interrupts || part === "roll")) ||
       (isRestoring && !turn.hasWaited(`restore/${ends ? "end" : `${phase}/${nodes}`}`, NEEDED_WITHIN_MS)) ||
       (duty?.drains === true && !isPausing(turn) && drainNodes(turn, phase, nodes)) ||
+      (interrupts && !isPausing(turn) && recheckProxies(turn, phase, issued[0]?.parameters)) ||
       (interrupts && pausePoolers(turn)));
 
   const isAppend = (effect: Effect): boolean => effect.do === "append";

@@ -31,11 +31,13 @@ function drainIn(turn: ProxyTurn, target: ProxyTarget, phase: number, nodes: rea
   const { name } = target.proxy;
   const state = turn.observe(target, turn.run.floor);
   if (!state.known) return turn.holdsUp(target, state);
-  const balanced = state.servers.filter(({ forLeader }) => !forLeader);
+  const balanced = state.servers.filter(({ forLeader, backend }) => !forLeader && !turn.isSkipped(target, backend));
   const isGoing = ({ node }: ProxyServer): boolean => node !== null && nodes.includes(node);
   const listOthers = ({ backend }: ProxyServer): ProxyServer[] =>
-    balanced.filter((other) => other.backend === backend && !isGoing(other) && !other.drained);
-  const serving = balanced.filter((server) => isGoing(server) && !server.drained && server.health !== "down");
+    balanced.filter((other) => other.backend === backend && !isGoing(other) && !other.drained && !other.excluded);
+  const serving = balanced.filter(
+    (server) => isGoing(server) && (!server.drained || server.partlyDrained) && server.health !== "down",
+  );
   // Draining the last server of a backend would only begin the outage sooner.
   const { last = [], out = [] } = Object.groupBy(serving, (server) =>
     listOthers(server).some(({ health }) => health === "up") ? "out" : "last",
@@ -93,7 +95,7 @@ function restoreIn(turn: ProxyTurn, target: ProxyTarget, standingOf: (node: stri
   const { run } = turn;
   const debts = turn.listDebts(target);
   const mayHaveLost = turn.work.wasTakenOver && target.proxy.backends.length > 0;
-  const planned = mayHaveLost ? run.plan.proxies?.find(({ name }) => name === target.proxy.name)?.drained : undefined;
+  const planned = mayHaveLost ? turn.findPlanned(target)?.drained : undefined;
   if (debts.length === 0 && !planned) return false;
   const isDue = ({ node }: Debt): boolean => ["up", "unknown"].includes(standingOf(node));
   const state = turn.observe(target);

@@ -1,13 +1,21 @@
 /** Pauses the poolers before the leader is interrupted; then points every proxy at the leader, and resumes them. Pure. */
-import { findNode } from "../../../shared/cluster/cluster.ts";
 import { candidates, resolveBinding } from "../../observations/bindings.ts";
 import { goalOf } from "../../plan/node-states.ts";
-import { joinBackends, joinIds, listPausable } from "../../plan/proxies/proxy-state.ts";
-import type { ProxyTarget } from "../../plan/proxies/proxy-target.ts";
+import { explainNoServer } from "../../plan/proxies/judge-proxy.ts";
+import { joinBackends, joinIds, listPausable, type ProxyServer } from "../../plan/proxies/proxy-state.ts";
+import { PROXY_RULE } from "../../plan/proxies/proxy-steps.ts";
+import { findRouteAddress, type ProxyTarget } from "../../plan/proxies/proxy-target.ts";
 import { currentObservations } from "../decide/current-observations.ts";
 import { evaluateNode } from "../decide/step/evaluate-node.ts";
 import { isOver, type ProxyCommand, type Run, type Step } from "../model/run.ts";
-import { describeResult, hasSucceeded, OPTIONAL_WITHIN_MS, type ProxyTurn, TRIES } from "./proxy-turn.ts";
+import {
+  describeResult,
+  hasSucceeded,
+  NEEDED_WITHIN_MS,
+  OPTIONAL_WITHIN_MS,
+  type ProxyTurn,
+  TRIES,
+} from "./proxy-turn.ts";
 
 /** Clients wait during a pause. If the leader's command has not followed so long after it was issued, it is ended and begun again. */
 const UNUSED_PAUSE_MS = 10_000;
@@ -70,6 +78,12 @@ export function followLeader(turn: ProxyTurn, isIdle: boolean): boolean {
   const step = run.phases[phase]?.steps.get(old);
   if (!step || phase <= turn.work.routed) return endUnusedPauses(turn);
   const ofLeader = turn.targets.filter(({ proxy }) => proxy.leaderBackends.length > 0);
+  const resumeAll = (): boolean => ofLeader.map((target) => resume(turn, target)).includes(true);
+  if (run.life.is === "paused" && run.life.rule === PROXY_RULE) {
+    // The tries of the route are kept for when a person has mended it.
+    resumeAll();
+    return true;
+  }
   // Their state is kept fresh, so that nothing is asked once clients only wait for Muster.
   for (const target of ofLeader) turn.observe(target);
   const leader = findWritingLeader(turn, old, step);
@@ -78,10 +92,12 @@ export function followLeader(turn: ProxyTurn, isIdle: boolean): boolean {
     if (isIdle) turn.says.push("Waiting for a leader that takes writes, to point the proxies at it.");
     return true;
   }
-  if (leader !== null && ofLeader.map((target) => routeToLeader(turn, target, leader, phase)).includes(true))
-    return true;
-  if (ofLeader.map((target) => resume(turn, target)).includes(true)) return true;
-  turn.append({ type: "proxies-routed", phase, leader });
+  const routes = ofLeader.map((target) => routeToLeader(turn, target, leader, phase));
+  if (routes.includes("pending") || resumeAll()) return true;
+  const failed = routes.filter((route) => typeof route === "object").find(({ target }) => !turn.isOptional(target));
+  // A route that has failed stays due, so the run cannot end as done without it.
+  if (failed && run.life.is !== "aborting") turn.giveUp(failed.target, failed.reason, "it leads to the leader");
+  else turn.append({ type: "proxies-routed", phase, leader });
   return true;
 }
 
@@ -110,23 +126,52 @@ function findWritingLeader(turn: ProxyTurn, old: string, step: Step): string | n
   return verdict.holds === "yes" ? seen.node : null;
 }
 
-/** Whether the route is still to be made right. */
-function routeToLeader(turn: ProxyTurn, target: ProxyTarget, leader: string, phase: number): boolean {
-  if (!target.definition.actions.route) return false;
-  const { name, servers } = target.proxy;
+type Route = "settled" | "pending" | { readonly target: ProxyTarget; readonly reason: string };
+
+function routeToLeader(turn: ProxyTurn, target: ProxyTarget, leader: string | null, phase: number): Route {
+  if (!target.definition.actions.route) return "settled";
+  const { name } = target.proxy;
+  // A balancer that is not told finds the leader by its own checks.
+  const isNeeded = turn.findPlanned(target)?.hasFixedRoute === true && !turn.isOptional(target);
+  const leaveUntold = (why: string): Route =>
+    isNeeded
+      ? { target, reason: `${name} may not lead to the leader, and writes through it may fail: ${why}` }
+      : "settled";
+  if (leader === null) return leaveUntold("no leader was seen in time");
   const state = turn.observe(target);
-  if (!state.known) return turn.awaits(target, state, OPTIONAL_WITHIN_MS);
-  const own = state.servers.filter(({ forLeader, node }) => forLeader && node !== null);
+  if (!state.known)
+    return turn.awaits(target, state, isNeeded ? NEEDED_WITHIN_MS : OPTIONAL_WITHIN_MS)
+      ? "pending"
+      : leaveUntold(state.reason);
+  const servers = state.servers.filter(({ forLeader, backend }) => forLeader && !turn.isSkipped(target, backend));
+  return routeServers(turn, target, servers, leader, phase);
+}
+
+function routeServers(
+  turn: ProxyTurn,
+  target: ProxyTarget,
+  servers: readonly ProxyServer[],
+  leader: string,
+  phase: number,
+): Route {
+  const { name } = target.proxy;
+  const fail = (why: string): Route => ({ target, reason: `${name} does not lead to ${leader}: ${why}` });
+  const own = servers.filter(({ node }) => node !== null);
   // A check that was under way may still count against the leader: that is no reason to tell the proxy again.
   const wasTold = turn.listCommands(target, "route").some((one) => one.phase >= phase && hasSucceeded(one));
   const from = own.filter(({ node, health }) => node !== leader && (wasTold ? health === "up" : health !== "down"));
-  const to = own.filter(({ node, health }) => node === leader && (wasTold ? health === "down" : health !== "up"));
-  if (from.length + to.length === 0) return false;
-  const address = servers[leader]?.[0] ?? findNode(turn.run.cluster, leader)?.host ?? leader;
+  const to = own.filter(
+    ({ node, health, excluded }) => node === leader && !excluded && (wasTold ? health === "down" : health !== "up"),
+  );
+  if (from.length + to.length === 0) {
+    const backends = [...Map.groupBy(servers, ({ backend }) => backend).values()];
+    const missing = backends.map((backend) => explainNoServer(backend, leader)).find(Boolean);
+    return missing ? fail(missing) : "settled";
+  }
+  const address = findRouteAddress(turn.run.cluster, target.proxy, leader);
   const values = { from: joinIds(from), to: joinIds(to), backends: joinBackends([...from, ...to]), address };
-  if (turn.issue(target, "route", values, `Pointing ${name} at ${leader}.`)) return true;
-  const reason = `${name} does not lead to ${leader}: ${describeResult(turn.listCommands(target, "route").at(-1))}`;
-  return turn.giveUp(target, reason, `it sends ${values.backends} to ${leader}`);
+  if (turn.issue(target, "route", values, `Pointing ${name} at ${leader}.`)) return "pending";
+  return fail(describeResult(turn.listCommands(target, "route").at(-1)));
 }
 
 /** The answer to a pause is its proof: a pooler shows itself paused before its transactions have ended. */

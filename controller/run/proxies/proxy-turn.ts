@@ -1,8 +1,9 @@
 /** One decision about a run's proxies: what is seen of each, how long each wait has lasted, and what is to be done. Pure. */
 import type { ProxyAction } from "../../../shared/definition/schema/proxy-schema.ts";
+import type { ObservationReader } from "../../observations/observation-reader.ts";
 import { freshObservations } from "../../observations/observation-store.ts";
-import type { Debt } from "../../plan/plan-types.ts";
-import { type ProxyState, readProxyState } from "../../plan/proxies/proxy-state.ts";
+import type { Debt, PlannedProxy } from "../../plan/plan-types.ts";
+import { type ProxyObstacles, type ProxyState, readObstacles, readProxyState } from "../../plan/proxies/proxy-state.ts";
 import { PROXY_RISK, PROXY_RULE } from "../../plan/proxies/proxy-steps.ts";
 import type { ProxyTarget } from "../../plan/proxies/proxy-target.ts";
 import { maxObservationAge } from "../decide/deadlines.ts";
@@ -61,10 +62,17 @@ export class ProxyTurn {
   /** Limits are for real processes, so they stay real time in a rehearsal. */
   hasWaited = (key: string, limitMs: number): boolean => this.countMs(key) > limitMs * this.input.speed;
 
-  isOptional({ proxy: { name, host } }: ProxyTarget): boolean {
-    const { plan, deadHosts } = this.run;
-    const planned = plan.proxies?.find((one) => one.name === name);
-    return planned?.isOptional === true || deadHosts.has(host) || isOverridden(this.run, PROXY_RULE, name);
+  findPlanned = ({ proxy }: ProxyTarget): PlannedProxy | undefined =>
+    this.run.plan.proxies?.find(({ name }) => name === proxy.name);
+
+  /** The plan has said that this backend cannot be drained or routed. */
+  isSkipped = (target: ProxyTarget, backend: string): boolean =>
+    this.findPlanned(target)?.skips?.includes(backend) === true;
+
+  isOptional(target: ProxyTarget): boolean {
+    const { name, host } = target.proxy;
+    if (this.findPlanned(target)?.isOptional) return true;
+    return this.run.deadHosts.has(host) || isOverridden(this.run, PROXY_RULE, name);
   }
 
   /** As observed after its last command, and after `floor`. Unknown while a command has no result. Requests its probes. */
@@ -73,16 +81,23 @@ export class ProxyTurn {
     const last = this.listCommands(target).at(-1);
     let state: ProxyState = { known: false, reason: `${last?.action ?? "a command"} has no result yet` };
     if (!this.#busy.has(name)) {
-      const { observations, now, speed } = this.input;
       const least = Math.max(floor, this.work.floors[name] ?? this.run.floor);
-      // A request needs a token that this controller gave.
-      this.effects.push({ do: "probe-proxy", proxy: name, floor: Math.max(least, this.run.floor) });
-      const demand = { floor: least, maxAgeMs: maxObservationAge(speed), now, digest: target.definition.digest };
-      state = readProxyState(target, this.run.cluster, freshObservations(observations, target.cluster.name, demand));
+      state = readProxyState(target, this.run.cluster, this.#request(target, target.probes, least));
     }
     if (state.known) this.waits.delete(`${this.run.pauses}/unseen/${name}`);
     else this.countMs(`unseen/${name}`);
     return state;
+  }
+
+  observeObstacles = (target: ProxyTarget): ProxyObstacles =>
+    readObstacles(target, this.#request(target, target.obstacleProbes, this.run.floor));
+
+  #request({ proxy, cluster, definition }: ProxyTarget, probes: readonly string[], floor: number): ObservationReader {
+    const { observations, now, speed } = this.input;
+    // A request needs a token that this controller gave.
+    this.effects.push({ do: "probe-proxy", proxy: proxy.name, probes, floor: Math.max(floor, this.run.floor) });
+    const demand = { floor, maxAgeMs: maxObservationAge(speed), now, digest: definition.digest };
+    return freshObservations(observations, cluster.name, demand);
   }
 
   /** Whether it has been unknown for less than this time. Says what is waited for. */

@@ -140,6 +140,7 @@ export function* listExpressions(d: DefinitionFile): Generator<Written> {
   yield* ofConditions(d);
   yield* all(["baseline"], d.baseline);
   yield* one(["proxy", "servers"], d.proxy?.servers);
+  yield* one(["proxy", "obstacles"], d.proxy?.obstacles);
   yield* all(["running"], d.running ?? {});
   yield* ofDiscovery(d);
   for (const [name, { probe, rows, is, identity, detail, row, about, furthest }] of Object.entries(d.bindings)) {

@@ -8,20 +8,22 @@ roles:
   proxy: { title: Proxy }
 
 servers:
-  haproxy: { named: [haproxy], settings: { config: [-f] }, script: find.sh }
+  haproxy: { named: [haproxy], settings: { config: [-f] }, inspect: haproxy/settings }
 
 options:
   unit: { type: text, pattern: "[A-Za-z0-9][A-Za-z0-9._@-]*", default: haproxy, why: "its service" }
+  user: { type: user, default: root, decidedBy: host, found: found.haproxy.unitUser, why: "starts HAProxy" }
   socket:
     type: path
     default: /run/haproxy/admin.sock
     decidedBy: host
     found: found.haproxy.settings.socket
     why: "a stats socket with level admin"
+  agent: { type: path, default: /usr/bin/muster-agent, decidedBy: host, why: "sends the socket's commands" }
   drainWithin: { type: duration, default: 10s, why: "how long a stop waits for the node's connections to end" }
 
 endpoints:
-  socket: { script: haproxy.sh, run: ["{socket}"] }
+  socket: { user: "{user}", run: ["{agent}", call, haproxy, "{socket}"] }
 
 actions:
   drain:
@@ -34,13 +36,22 @@ actions:
   route: { endpoint: socket, run: [route, "{from}", "{to}"], parameters: { from: *servers, to: *servers } }
 
 probes:
-  state: { endpoint: socket, run: [state], format: json, within: 5s, every: 250ms }
+  state:
+    inspect: { name: haproxy/state, user: "{user}", with: { socket: "{socket}" } }
+    within: 5s
+    every: 250ms
+  setup:
+    inspect: { name: haproxy/obstacles, user: "{user}", with: { socket: "{socket}" } }
+    within: 10s
+    every: 5s
 
 conditions: {}
 procedures: {}
 
 proxy:
   servers: state.servers
+  obstacles: setup.obstacles
   drainWithin: "{drainWithin}"
   backends: >-
-    found.haproxy.settings.backends.split(" ").map(b, b.split(",")).map(b, {"name": b[0], "forLeader": b[1] == "leader", "port": b[2]})
+    found.haproxy.settings.backends.split(" ").map(b, b.split(",")).map(b,
+    {"name": b[0], "forLeader": b[1] == "unclear" ? dyn(null) : dyn(b[1] == "leader"), "port": b[2]})

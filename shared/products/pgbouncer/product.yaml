@@ -9,7 +9,11 @@ roles:
   proxy: { title: Proxy }
 
 servers:
-  pgbouncer: { named: [pgbouncer], settings: { config: [operand] }, script: find.sh }
+  pgbouncer:
+    named: [pgbouncer]
+    settings: { config: [operand] }
+    switches: [-d, -q, -v, -vv, -R, -dq, -qd, -dR, -Rd, -dv, --daemon, --quiet, --verbose, --reboot]
+    inspect: pgbouncer/settings
 
 options:
   unit: { type: text, pattern: "[A-Za-z0-9][A-Za-z0-9._@-]*", default: pgbouncer, why: "its service" }
@@ -21,53 +25,50 @@ options:
     default: /etc/pgbouncer/pgbouncer.ini
     found: found.pgbouncer.settings.config
     why: "a database that names the leader's host is changed there after a switchover"
+  folder: { type: path, default: "", decidedBy: host, found: found.pgbouncer.folder, why: "its working directory, if not /" }
+  program:
+    type: path
+    default: /usr/sbin/pgbouncer
+    decidedBy: host
+    found: found.pgbouncer.program
+    why: "checks the configuration before a switchover"
   agent: { type: path, default: /usr/bin/muster-agent, decidedBy: host, why: "sends the console's commands" }
   pauseLimit: { type: duration, default: 30s, why: "a timer on its host ends each pause within this time" }
+  leaderBackends: { type: text, pattern: &list "[A-Za-z0-9._:,-]*", default: "", why: "set by the controller" }
+  nodeAddresses: { type: text, pattern: *list, default: "", why: "set by the controller" }
 
 endpoints:
-  console: { script: pgbouncer.sh, run: ["{agent}", "{user}", "{socket}", "{port}"] }
+  console: { run: ["{agent}", call, pgbouncer, "{user}", "{socket}", "{port}"] }
 
 actions:
   pause:
     endpoint: console
-    run: [pause, "{backends}", "{seconds}"]
+    run: [pause, "{backends}", "{seconds}", "{agent}"]
     parameters:
       backends: &names { pattern: "[A-Za-z0-9._,-]+", why: "databases, separated by commas" }
       seconds: { pattern: "[0-9]{1,5}", why: "the limit of the pause" }
   resume: { endpoint: console, run: [resume, "{backends}"], parameters: { backends: *names } }
   route:
     endpoint: console
-    user: "{user}"
-    run: [route, "{backends}", "{address}", "{config}"]
+    run: [route, "{backends}", "{address}", "{config}", "{folder}"]
     parameters:
       backends: *names
       address: { pattern: "[A-Za-z0-9:][A-Za-z0-9._:-]*", why: "of the leader" }
 
 probes:
-  state: { endpoint: console, user: "{user}", run: [state], format: json, within: 10s, every: 2s }
-
-values:
-  setting: state.results[1].map(s, [s.key, s.value])
-  databases: state.results[0].filter(d, d.name != "pgbouncer")
+  state: { endpoint: console, user: "{user}", run: [state, "{leaderBackends}"], format: json, within: 10s, every: 2s }
+  setup:
+    endpoint: console
+    user: "{user}"
+    run: [obstacles, "{leaderBackends}", "{nodeAddresses}", "{config}", "{folder}", "{program}"]
+    format: json
+    within: 15s
+    every: 5s
 
 conditions: {}
 procedures: {}
 
 proxy:
-  servers:
-    let:
-      host: 'd.host == null ? "localhost" : d.host'
-      mode: 'd.pool_mode == null ? @setting.filter(s, s[0] == "pool_mode")[0][1] : d.pool_mode'
-      cannotPause:
-        cases:
-          - {
-              when: '@mode == "session"',
-              then: '"it pools sessions, and a pause would wait for every client to disconnect"',
-            }
-          - when: '@setting.exists(s, s[0] == "so_reuseport" && s[1] != "0")'
-            then: '"with so_reuseport its console reaches only one of its processes"'
-        otherwise: '""'
-    is: >-
-      @databases.map(d, {"backend": d.name, "name": @host, "address": @host + ":" + string(int(d.port)), "health": "up",
-      "paused": d.paused == 1.0, "cannotPause": @cannotPause})
+  servers: state.servers
+  obstacles: setup.obstacles
   pauseLimit: "{pauseLimit}"

@@ -3,6 +3,7 @@
  * and record what their clients would suffer.
  */
 import { seen } from "../../../agent/probes/probe-answer.ts";
+import type { ProxyObstacle } from "../../../shared/definition/schema/proxy-schema.ts";
 import type { Yield } from "../../../shared/state/observation.ts";
 import type { SimClock } from "../kernel/clock.ts";
 import type { AnyHosts } from "../products/any-product.ts";
@@ -20,6 +21,7 @@ interface Server {
   /** HAProxy's counter: up from RISE on. */
   health: number;
   drained: boolean;
+  excluded?: string;
   /** Its connections end at this time. */
   busyUntilMs: number;
   /** When a probe last showed that no client would miss it. */
@@ -32,6 +34,10 @@ export class ProxyWorld {
   /** What must not happen while Muster is undisturbed. */
   readonly delays: string[] = [];
   readonly servers: Server[];
+  /** What the proxies say of their set-up. */
+  obstacles: ProxyObstacle[] = [];
+  /** The pooler's database leads to the balancer, unless a test names a node. */
+  readonly database = { host: "127.0.0.1", cannotPause: "", isWritable: true };
   isPaused = false;
   pauses = 0;
   /** A transaction is open until then. */
@@ -75,6 +81,10 @@ export class ProxyWorld {
     const select = (ids: string) => this.servers.filter((one) => ids.split(",").includes(`${one.backend}/${one.name}`));
     if (action === "pause") return await this.#pause(Number(second) * 1000);
     if (action === "resume") this.#resume();
+    if (action === "route" && first === "shop") {
+      if (!this.database.isWritable) return 1;
+      this.database.host = second;
+    }
     for (const server of select(first)) {
       if (action === "route") server.health = 0;
       if (action === "drain" && !server.drained) server.busyUntilMs = this.#clock.nowMs + this.lingerMs;
@@ -86,12 +96,20 @@ export class ProxyWorld {
     return 0;
   }
 
-  async probe(proxy: string): Promise<Yield> {
+  async probe(proxy: string, probe: string): Promise<Yield> {
     await this.#clock.sleep(20);
     const { nowMs } = this.#clock;
+    if (probe === "setup") return seen({ obstacles: this.obstacles });
     if (proxy === "pool") {
-      const database = { name: "shop", host: "127.0.0.1", port: 5000, pool_mode: null, paused: Number(this.isPaused) };
-      return seen({ results: [[database], [{ key: "pool_mode", value: "transaction" }]] });
+      const { host, cannotPause } = this.database;
+      const row = { name: "shop", host, port: 5000, pool_mode: null, paused: Number(this.isPaused) };
+      return seen({
+        servers: [
+          { backend: "shop", name: host, address: `${host}:5000`, health: "up", paused: this.isPaused, cannotPause },
+        ],
+        // For the definition of d380e60.
+        results: [[row], [{ key: "pool_mode", value: "transaction" }]],
+      });
     }
     const isUp = ({ health }: Server) => health === RISE + FALL - 1;
     for (const server of this.servers) {
@@ -101,8 +119,8 @@ export class ProxyWorld {
       if (server.drained || server.health === 0 || !hasOther) server.spareMs = nowMs;
     }
     const servers = this.servers.map((server) => {
-      const { backend, name, drained, health, busyUntilMs } = server;
-      const state = { drained, health: isUp(server) ? "up" : health === 0 ? "down" : "changing" };
+      const { backend, name, drained, health, busyUntilMs, excluded = "" } = server;
+      const state = { drained, excluded, health: isUp(server) ? "up" : health === 0 ? "down" : "changing" };
       return { backend, name, address: "", ...state, connections: Number(!drained || nowMs < busyUntilMs) };
     });
     return seen({ servers });

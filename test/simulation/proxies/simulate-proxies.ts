@@ -133,7 +133,7 @@ export function addProxies({ definition }: Pick<ProductModel, "definition">, pla
         verb = procedure;
         begin(procedure, leftOut);
       };
-      cluster.probe = (node, name) => (node in plain.hosts ? probe(node, name) : own.probe(node));
+      cluster.probe = (node, name) => (node in plain.hosts ? probe(node, name) : own.probe(node, name));
       cluster.run = (node, action, argv = []) => {
         if (!(node in plain.hosts)) return own.run(action, argv);
         const stops = takesDown(definition, { kind: "act", until: null, action } as PlannedPhase);

@@ -1,0 +1,52 @@
+/** Right before the leader is interrupted, checks that what the plan has proved about the proxies is still true. Pure. */
+import { candidates } from "../../observations/bindings.ts";
+import { goalOf } from "../../plan/node-states.ts";
+import { judgeRoutes, listSuccessors, type Switchover } from "../../plan/proxies/judge-proxy.ts";
+import { isPooled, NO_OBSTACLES } from "../../plan/proxies/proxy-state.ts";
+import type { ProxyTarget } from "../../plan/proxies/proxy-target.ts";
+import { findLeaderNode } from "./follow-leader.ts";
+import { NEEDED_WITHIN_MS, OPTIONAL_WITHIN_MS, type ProxyTurn } from "./proxy-turn.ts";
+
+/** Whether the leader's command, which has these parameters, must still wait. */
+export function recheckProxies(turn: ProxyTurn, phase: number, parameters?: Readonly<Record<string, string>>): boolean {
+  const { cluster, phases } = turn.run;
+  const leader = findLeaderNode(turn.run) ?? "";
+  const moves = phases[phase]?.plan.part === "roll";
+  const successors = moves ? listSuccessors(cluster, listAble(turn), leader, parameters) : [];
+  return turn.targets
+    .filter((target) => target.proxy.leaderBackends.length > 0 && !turn.isOptional(target))
+    .filter((target) => moves || target.definition.actions.pause)
+    .map((target) => recheck(turn, target, { cluster, leader, successors }))
+    .includes(true);
+}
+
+function listAble({ run, input: { definition } }: ProxyTurn): string[] {
+  const binding = definition.bindings[Object.keys(run.bound)[0] ?? ""];
+  const isUp = (node: string): boolean =>
+    run.plan.nodes.some(({ name, isNow }) => name === node && isNow === "up") &&
+    run.achieved.get(node)?.condition !== goalOf(definition, "stop");
+  return (binding ? candidates(run.cluster, binding) : []).map(({ name }) => name).filter(isUp);
+}
+
+function recheck(turn: ProxyTurn, target: ProxyTarget, switchover: Switchover): boolean {
+  const { proxy } = target;
+  const state = turn.observe(target, turn.run.floor);
+  if (!state.known) return turn.holdsUp(target, state);
+  const { servers } = state;
+  const { pauses = [] } = turn.findPlanned(target) ?? {};
+  const unpausable = servers.find(({ backend, cannotPause }) => cannotPause && pauses.includes(backend));
+  if (unpausable) {
+    const reason = `${proxy.name} can no longer pause ${unpausable.backend}: ${unpausable.cannotPause}`;
+    return turn.giveUp(target, reason, "it can be paused, as it could when the run was planned");
+  }
+  if (switchover.successors.length === 0) return false;
+  const isRouted = servers.some((one) => one.forLeader && one.node !== null);
+  const obstacles = isRouted ? turn.observeObstacles(target) : NO_OBSTACLES;
+  const limitMs = servers.some(isPooled) ? NEEDED_WITHIN_MS : OPTIONAL_WITHIN_MS;
+  if (!obstacles.known && obstacles.wasAsked && !turn.hasWaited(`obstacles/${proxy.name}/${turn.run.floor}`, limitMs)) {
+    turn.says.push(`Checking that ${proxy.name} can be pointed at the next leader: ${obstacles.reason}.`);
+    return true;
+  }
+  const fatal = judgeRoutes({ proxy, servers, obstacles }, switchover).find(({ passesWhen }) => passesWhen);
+  return fatal?.passesWhen !== undefined && turn.giveUp(target, fatal.message, fatal.passesWhen);
+}

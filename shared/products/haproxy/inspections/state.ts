@@ -1,0 +1,8 @@
+/** HAProxy's servers. It starts no process, since a run asks several times a second. */
+import type { Inspection } from "../../../inspection/inspection.ts";
+import { mergeServers } from "../answers.ts";
+import { readProcesses } from "../processes.ts";
+
+export const inspect: Inspection = async (host, { socket = "" }) => ({
+  servers: mergeServers((await readProcesses(host.askSocket, socket)).reached),
+});

@@ -1,0 +1,72 @@
+/** Pauses and resumes databases. A timer of systemd ends each pause, whatever becomes of Muster. */
+import { ignoreRefusal, quoteName, withConsole } from "./console.ts";
+import { runAsRoot } from "./rights.ts";
+
+export interface Pooler {
+  readonly user: string;
+  /** The path of its Unix socket. */
+  readonly socket: string;
+  readonly databases: readonly string[];
+  /** Identifies the socket with these databases, in the names of units and files. */
+  readonly id: string;
+}
+
+/** Clients wait from the first moment, also while an open transaction keeps the pause from completing. */
+const PAUSE_WITHIN_MS = 2_000;
+/** The timer fires so long before the limit. */
+const RESUMING_SECONDS = 3;
+const SYSTEMD_WITHIN_MS = 10_000;
+
+const nameTimer = ({ id }: Pooler): string => `muster-resume-${id}`;
+
+/** `expire`: the command that the timer runs. */
+export async function pause(pooler: Pooler, limitSeconds: number, expire: readonly string[]): Promise<void> {
+  const timer = nameTimer(pooler);
+  // The timer comes first: PgBouncer stays paused whatever becomes of the client that asked.
+  await callSystemd("systemctl", ["stop", `${timer}.timer`, `${timer}.service`]);
+  const error = await callSystemd("systemd-run", [
+    ...["--quiet", "--collect", `--unit=${timer}`, `--uid=${pooler.user}`],
+    `--on-active=${Math.max(limitSeconds - RESUMING_SECONDS, RESUMING_SECONDS)}`,
+    ...["--timer-property=AccuracySec=100ms", "--timer-property=RemainAfterElapse=no", ...expire],
+  ]);
+  if (error !== null) throw new Error(`the timer that would end the pause could not be started: ${error}`);
+  try {
+    await withConsole(
+      pooler.socket,
+      async (query) => {
+        for (const name of pooler.databases) await query(`PAUSE ${quoteName(name)}`);
+      },
+      PAUSE_WITHIN_MS,
+    );
+  } catch (failure) {
+    await endPause(pooler);
+    throw failure;
+  }
+}
+
+/** The timer stays if PgBouncer could not be resumed. */
+export async function endPause(pooler: Pooler): Promise<void> {
+  await resume(pooler);
+  await callSystemd("systemctl", ["stop", `${nameTimer(pooler)}.timer`]);
+}
+
+/** Nothing tries again after the timer, so a busy PgBouncer gets a long time. */
+const RESUME_WITHIN_MS = 30_000;
+
+export function resume({ socket, databases }: Pooler): Promise<void> {
+  return withConsole(
+    socket,
+    async (query) => {
+      for (const name of databases)
+        await query(`RESUME ${quoteName(name)}`).catch(ignoreRefusal(/is not paused|no such database/));
+    },
+    RESUME_WITHIN_MS,
+  );
+}
+
+/** Returns its error, or null. The library is loaded here, when no client waits. */
+async function callSystemd(tool: string, args: readonly string[]): Promise<string | null> {
+  const { execaSync } = await import("execa");
+  const ended = runAsRoot(() => execaSync(tool, args, { reject: false, timeout: SYSTEMD_WITHIN_MS }));
+  return ended.failed ? ended.stderr || String(ended.shortMessage) : null;
+}

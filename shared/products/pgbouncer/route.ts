@@ -1,0 +1,40 @@
+/** Points databases at another host: in PgBouncer's files, so that a restart keeps it, and then by a reload. */
+import { type Row, toSettings } from "./answers.ts";
+import { type Configuration, changeHosts, readConfiguration } from "./configuration.ts";
+import { listDatabases, withConsole } from "./console.ts";
+import { locateFile, readSettingsFile, replaceSettingsFile } from "./files.ts";
+import type { Pooler } from "./pause.ts";
+
+export interface Files {
+  readonly config: string;
+  /** PgBouncer's working directory, where a relative include begins. */
+  readonly folder: string;
+}
+
+/** With time for a slow disk. */
+const ROUTE_WITHIN_MS = 20_000;
+
+/** The console names the file that a reload reads. */
+export const findMainFile = ({ conffile }: Row, { config }: Files): string =>
+  conffile?.startsWith("/") ? conffile : config;
+
+export const readFiles = (settings: Row, files: Files): Promise<Configuration> =>
+  readConfiguration(findMainFile(settings, files), async (name) => readSettingsFile(locateFile(files.folder, name)));
+
+export function route({ socket, databases, id }: Pooler, address: string, files: Files): Promise<void> {
+  return withConsole(
+    socket,
+    async (query) => {
+      const configuration = await readFiles(toSettings(await query("SHOW CONFIG")), files);
+      for (const [name, text] of changeHosts(configuration, databases, address))
+        replaceSettingsFile(locateFile(files.folder, name), configuration.texts.get(name) ?? "", text, id);
+      await query("RELOAD");
+      // Before version 1.25 a reload that fails is answered like any other.
+      const listed = await listDatabases(query, databases);
+      const left = databases.filter((name) => !listed.some((row) => row.name === name && row.host === address));
+      if (left.length > 0)
+        throw new Error(`after its reload PgBouncer does not send ${left.join(", ")} to ${address}: see its log`);
+    },
+    ROUTE_WITHIN_MS,
+  );
+}

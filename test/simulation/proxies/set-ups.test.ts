@@ -1,0 +1,129 @@
+/**
+ * Rolls behind proxies that cannot be drained, paused or routed, from the start or from the middle of the run on.
+ * @module-tag long
+ */
+import { expect, test } from "vitest";
+import type { ProxyObstacle } from "../../../shared/definition/schema/proxy-schema.ts";
+import { listReleasedDigests, readReleasedDefinition } from "../../../shared/products/released-definitions.ts";
+import { openProxiedSite } from "../../released/proxied-site.ts";
+import { dice } from "../kernel/dice.ts";
+import { Operator } from "../operator.ts";
+import { loadProduct } from "../products/all.ts";
+import type { AnyHosts } from "../products/any-product.ts";
+import { loadBundled } from "../products/model.ts";
+import { PROXY_HOST } from "./proxy-world.ts";
+
+const PRODUCTS = ["haproxy", "pgbouncer"];
+const UNWRITABLE: ProxyObstacle = { backend: "shop", step: "route", kind: "impossible", why: "its file is read-only" };
+
+/** The pooler names the leader. */
+async function openSite() {
+  const { stage, desk, proxies } = openProxiedSite(
+    (await loadProduct("patroni")).definition,
+    PRODUCTS.map(loadBundled),
+  );
+  const operator = new Operator(stage, dice(1));
+  const findLeader = (): string => ["a", "b", "c"].find((node) => (stage.world as AnyHosts).leads(node)) ?? "";
+  const first = findLeader();
+  proxies.database.host = first;
+  await desk.apply(stage.scene.text);
+  const start = async (verb = "roll", overrides: string[] = []) => {
+    const answer = await operator.start(verb, null, overrides);
+    return answer.is === "done" ? answer.value : expect.unreachable(JSON.stringify(answer));
+  };
+  const settle = async () => {
+    await desk.until(() => operator.run?.life.is !== "running");
+    await stage.pass(60_000);
+    return operator.run?.life;
+  };
+  const expectDoneAfterResume = async () => {
+    await operator.ask({ do: "resume", who: "ann", accept: [] });
+    expect(await settle()).toMatchObject({ how: "done" });
+    expect(findLeader()).not.toBe(first);
+    expect(proxies.database.host).toBe(findLeader());
+  };
+  const countCommands = (name: string): number => stage.witness.starts.filter(({ id }) => id.includes(name)).length;
+  const host = stage.hosts.get(PROXY_HOST) ?? expect.unreachable();
+  return { stage, desk, host, proxies, first, findLeader, start, settle, expectDoneAfterResume, countCommands };
+}
+
+test("a route that cannot be made refuses a roll, and only warns before a restart", async () => {
+  const { proxies, start } = await openSite();
+  proxies.obstacles = [UNWRITABLE];
+  expect((await start()).refused).toMatchObject([
+    { override: "proxy-unusable:pool", message: expect.stringMatching(/read-only. Writes through it would fail/) },
+  ]);
+  const restart = await start("restart");
+  expect(restart.refused).toEqual([]);
+  expect(restart.warnings.join()).toContain("If another node takes the lead");
+});
+
+test.each(["route", "pause"])("a %s that becomes impossible stops the run before the switchover", async (step) => {
+  const { proxies, ...site } = await openSite();
+  await site.start();
+  if (step === "route") proxies.obstacles = [UNWRITABLE];
+  else proxies.database.cannotPause = "it pools sessions";
+  expect(await site.settle()).toMatchObject({ is: "paused", rule: "proxy-unusable" });
+  expect([site.findLeader(), proxies.pauses]).toEqual([site.first, 0]);
+  proxies.obstacles = [];
+  proxies.database.cannotPause = "";
+  await site.expectDoneAfterResume();
+});
+
+test("a route that fails after the switchover is made when the run is resumed", async () => {
+  const { proxies, ...site } = await openSite();
+  proxies.database.isWritable = false;
+  await site.start();
+  expect(await site.settle()).toMatchObject({ is: "paused", reason: expect.stringContaining("pool does not lead to") });
+  expect(proxies.delays).not.toContain("only the timer ended a pause");
+  proxies.database.isWritable = true;
+  await site.expectDoneAfterResume();
+});
+
+test("a pooler whose host falls silent during the switchover is not taken for routed", async () => {
+  const site = await openSite();
+  await site.start();
+  await site.desk.until(() => site.countCommands("/hand-over/") > 0);
+  site.host.switchOff();
+  expect(await site.settle()).toMatchObject({ reason: expect.stringContaining("pool may not lead to the leader") });
+  site.host.switchOn(1_000);
+  await site.stage.pass(30_000);
+  await site.expectDoneAfterResume();
+});
+
+test("what a balancer cannot do is named, and neither listed as a step nor tried", async () => {
+  const site = await openSite();
+  site.proxies.obstacles = [
+    { backend: "all", step: "drain", kind: "impossible", why: "nbproc" },
+    { backend: "primary", step: "route", kind: "by-itself", why: "nbproc" },
+  ];
+  const { warnings, phases } = await site.start();
+  expect(warnings.join()).toMatch(/lb will not drain all: nbproc.*until its own checks/);
+  expect(phases.flatMap(({ proxies }) => proxies?.steps ?? []).join()).not.toContain("lb");
+  expect(await site.settle()).toMatchObject({ how: "done" });
+  expect(site.countCommands("/lb/")).toBe(0);
+});
+
+test("the last server with a weight is not drained", async () => {
+  const { proxies, ...site } = await openSite();
+  for (const one of proxies.servers) if (one.backend === "all" && one.name !== "b") one.excluded = "its weight is 0";
+  expect((await site.start()).warnings.join()).toContain("lb will not drain all/b");
+  await site.desk.until(() => site.countCommands("/b/stop/") > 0);
+  expect(proxies.listDrained()).not.toContain("all/b");
+});
+
+test("a proxy's host with the agent of a release is used with that release's definitions", async () => {
+  const { host, proxies, ...site } = await openSite();
+  const released = PRODUCTS.flatMap(
+    (name) => readReleasedDefinition(name, listReleasedDigests(name).at(-1) ?? "") ?? [],
+  );
+  host.onDisk = [host.onDisk[0], ...released];
+  host.switchOff();
+  host.switchOn(1_000);
+  await site.stage.pass(30_000);
+  const plan = await site.start();
+  expect(plan.proxies?.map(({ digest }) => digest)).toEqual(released.map(({ digest }) => digest));
+  expect(plan.warnings.join()).toContain("Not checked: whether pool can point shop at the next leader");
+  expect(await site.settle()).toMatchObject({ how: "done" });
+  expect([proxies.database.host, proxies.pauses, proxies.harms]).toEqual([site.findLeader(), 1, []]);
+});
