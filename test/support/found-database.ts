@@ -1,9 +1,6 @@
 /** A MariaDB or MySQL server as an agent finds it, and what a discovery makes of it. */
-import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { onTestFinished } from "vitest";
+import { basename } from "node:path";
+import { runInspection } from "../../agent/probes/kinds/inspect.ts";
 import { findOptions } from "../../agent/servers/found-options.ts";
 import type { Sighting } from "../../controller/discovery/discovered-site.ts";
 import { readSightings } from "../../controller/discovery/read-sightings.ts";
@@ -14,6 +11,7 @@ import type { OptionValues } from "../../shared/definition/options.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { ProbeError } from "../../shared/state/failure-code.ts";
 import type { FoundServer } from "../../shared/state/found-server.ts";
+import { describeUnit, onHost } from "./inspected-host.ts";
 
 export function describeServer(ports: number[], sockets: string[], more: Partial<FoundServer> = {}): FoundServer {
   const process = { program: "/opt/db/bin/mysqld", home: "/opt/db/bin", folder: "/srv/db", ports, sockets };
@@ -55,29 +53,26 @@ export function sightServer(
   return cluster.nodes.flatMap((node) => readSightings({ cluster, definition, readObservation }, node))[0] as Sighting;
 }
 
-/** Runs the product's script for a mysqld with this version, whose option files have these options. Its data folder has `files`. */
-export function readSettings(
+/** Runs the product's inspection for a mysqld with this version, whose option files have these options. Its data folder has `files`. */
+export async function readSettings(
   product: string,
   version: string,
   options: readonly string[],
   given: Record<string, string> = {},
   files: Record<string, string> = {},
-): Record<string, string> {
-  const folder = mkdtempSync(join(tmpdir(), "muster-mysqld-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const programs = {
-    mysqld: `#!/bin/sh\ncase $* in *--version) echo "$VERSION" ;; *) printf 'It would start with:\\n%s \\n' "$(echo $OPTIONS)" ;; esac`,
-    my_print_defaults: '#!/bin/sh\necho "$OPTIONS"',
-  };
-  for (const [name, text] of Object.entries({ ...programs, ...files }))
-    writeFileSync(join(folder, name), text, { mode: 0o755 });
-  const variables = Object.entries({ ...given, program: join(folder, "mysqld"), folder });
-  const env = {
-    ...Object.fromEntries(variables.map(([name, value]) => [`SERVER_${name}`, value])),
-    ...{ VERSION: version, OPTIONS: options.join("\n") },
-  };
-  const printed = execFileSync("/bin/sh", [`shared/products/${product}/configuration.sh`], { env, encoding: "utf8" });
-  return Object.fromEntries([...printed.matchAll(/^(\w+)=(.+)$/gm)].map(([, name, value]) => [name, value]));
+): Promise<Record<string, string>> {
+  const listed = `mysqld would have been started with the following arguments:\n${options.join(" ")} \n`;
+  const run = async (argv: readonly string[]) => ({
+    exit: 0,
+    stdout: argv.includes("--print-defaults") ? listed : version,
+    stderr: "",
+  });
+  const readFile = async (path: string) => files[basename(path)] ?? null;
+  const inputs = { ...given, program: "/usr/sbin/mysqld", folder: "/data" };
+  const settings = await onHost(describeUnit([inputs.program]), (host) =>
+    runInspection(`${product}/find`, { ...host, run, readFile }, inputs),
+  );
+  return Object.fromEntries(Object.entries(settings).filter(([, value]) => value));
 }
 
 export const MARIADB = "mysqld  Ver 10.4.34-MariaDB for Linux on x86_64 (MariaDB Server)";

@@ -13,7 +13,7 @@ servers:
     title: MariaDB
     named: [mariadbd, mysqld]
     startedBy: [mariadbd-safe, mysqld_safe]
-    script: configuration.sh
+    inspect: galera/find
     settings:
       config: [--defaults-file]
       configExtra: [--defaults-extra-file]
@@ -24,12 +24,13 @@ servers:
 
 options:
   newCluster: { type: path, default: /usr/bin/galera_new_cluster, decidedBy: host, why: "starts the first member" }
+  agent: { type: path, default: /usr/bin/muster-agent, decidedBy: host, why: "bootstraps a unit that newCluster does not suit" }
   recovery:
     type: path
     default: /usr/bin/galera_recovery
     found: '[found.db.home + "/galera_recovery", "/usr/bin/galera_recovery"]'
     why: "recovers the last committed seqno"
-  server: { type: path, default: "", found: found.db.program, why: "mariadbd, which checks the configuration" }
+  server: { type: path, default: "", found: found.db.program, why: "mariadbd; the checks look for its name in the unit" }
   serverFlags:
     type: text
     pattern: "( ?--(defaults-(file|extra-file|group-suffix)|loose-datadir)=[A-Za-z0-9._/-]+)*"
@@ -81,8 +82,8 @@ endpoints:
 actions:
   # A member that is started so takes writes without any other: with a second one beside it, each half would lose the other's rows.
   bootstrap:
-    script: bootstrap.sh
-    run: ["{newCluster}", "{unit}"]
+    run: ["{agent}", call, galera, bootstrap, "{newCluster}", "{unit}"]
+    byHand: Without muster-agent, run galera_new_cluster instead if the unit is the packaged mariadb.service. Start any other unit once with --wsrep-new-cluster, and then remove that flag.
     goal: up
     underway: coming-up
     requires: [nobody-serves]
@@ -125,36 +126,37 @@ probes:
       members: "SELECT node_name AS name, node_incoming_address AS address FROM mysql.wsrep_cluster_members ORDER BY node_name"
   weight:
     beats: false
-    verbs: [ok-to-stop, drain]
+    verbs: [ok-to-stop, drain, roll]
     endpoint: server
     ask:
       own: "SELECT REGEXP_SUBSTR(@@wsrep_provider_options, '(?<=pc.weight = )[0-9]+') AS value"
       total: "SHOW GLOBAL STATUS LIKE 'wsrep_cluster_weight'"
   # The unit's own program is a shell.
   needs:
-    given: { program: { probe: unit, is: "@program" } }
+    given: { program: { probe: unit, is: '@program == "" ? option.server : @program' } }
     needs: { user: "{user}", runs: ["{program}"] }
   paths:
     beats: false
     verbs: [checks]
-    script: configuration.sh
-    run: [paths, "{unit}", "{state}", "{server}", "{serverFlags}"]
-    user: "{user}"
-    format: properties
+    inspect:
+      name: galera/next-start
+      unit: "{unit}"
+      user: "{user}"
+      with: { state: "{state}", server: "{server}" }
+      capturedAs: properties
+    byHand: &help { run: [mariadbd, --help, --verbose, --datadir=/var/empty], user: "{user}" }
   files:
     given:
       data: { probe: paths, is: paths.datadir }
-      binlog: { probe: paths, is: paths.log_bin }
-      provider: { probe: paths, is: 'paths.wsrep_provider.startsWith("/") ? paths.wsrep_provider : ""' }
-      ca: { probe: paths, is: paths.ssl_ca }
-      key: { probe: paths, is: paths.ssl_key }
-      certificate: { probe: paths, is: paths.ssl_cert }
+      written: { probe: paths, is: 'paths.writes.join("\n")' }
+      read: { probe: paths, is: 'paths.reads.join("\n")' }
+      certificates: { probe: paths, is: 'paths.certificates.join("\n")' }
     needs:
       user: "{user}"
       in: "{data}"
-      writes: ["{data}", "{binlog}"]
-      reads: ["{provider}", "{ca}", "{key}"]
-      certificates: ["{certificate}"]
+      writes: ["{data}", "{written}"]
+      reads: ["{read}"]
+      certificates: ["{certificates}"]
   work:
     beats: false
     verbs: [checks]
@@ -164,6 +166,10 @@ probes:
       transactions: >-
         SELECT trx_mysql_thread_id AS id, TIMESTAMPDIFF(SECOND, trx_started, NOW()) AS seconds FROM information_schema.innodb_trx
         WHERE trx_mysql_thread_id > 0 AND trx_started < NOW() - INTERVAL 1 MINUTE ORDER BY trx_started LIMIT 3
+      rollbacks: >-
+        SELECT trx_mysql_thread_id AS id, trx_rows_modified AS changed FROM information_schema.innodb_trx
+        WHERE trx_mysql_thread_id > 0 AND trx_rows_modified >= 500000 AND @@innodb_fast_shutdown < 3 ORDER BY changed DESC LIMIT 3
+      shutdown: SELECT @@innodb_fast_shutdown AS fast
       changes: >-
         SELECT id, time AS seconds FROM information_schema.processlist
         WHERE info RLIKE '^[[:space:]]*(ALTER|OPTIMIZE|CREATE[[:space:]]+(UNIQUE[[:space:]]+)?INDEX)[[:space:]]' LIMIT 3
@@ -171,14 +177,14 @@ probes:
     beats: false
     verbs: [checks]
     given:
-      program: { probe: unit, is: "@program" }
-      plugins: { probe: unit, is: 'unit.active == "active" ? work.plugins.map(p, p.file).join(" ") : ""' }
-    script: configuration.sh
-    run: [validate, "{unit}", "{state}", "{server}", "{serverFlags}", "{program}", "{plugins}"]
-    user: "{user}"
-    format: outcome
-    within: 20s
-    byHand: { run: [mariadbd, --help, --verbose, --datadir=/var/empty], user: "{user}" }
+      plugins: { probe: unit, is: 'unit.active == "active" ? work.plugins.map(p, p.file).join(" ") : "?"' }
+    inspect:
+      name: galera/validate
+      unit: "{unit}"
+      user: "{user}"
+      with: { state: "{state}", server: "{server}", plugins: "{plugins}" }
+      capturedAs: outcome
+    byHand: *help
   replaced:
     replaced:
       pids: "{pids}"
@@ -231,6 +237,17 @@ values:
     otherwise: '""'
 
   clusterName: '@variables.filter(r, r.variable_name == "wsrep_cluster_name")[0].value'
+  # Why its next start would found a cluster, or "". The running server's address counts only where the configuration was not read.
+  founds:
+    let:
+      ranEmpty: '@variables.exists(r, r.variable_name == "wsrep_cluster_address" && r.value.matches("^gcomm:// *([?]|$)"))'
+      isUnread: '"paths" in node.unread || !has(paths.founds)'
+    cases:
+      - when: '@isUnread && !("wsrep" in node.unread) && @ranEmpty'
+        then: '"it runs with an empty gcomm:// as wsrep_cluster_address, and Muster could not read whether its configuration still has that"'
+      - when: paths.founds == null
+        then: unknown("a script starts the server, and Muster cannot tell whether it would pass --wsrep-new-cluster")
+    otherwise: paths.founds
 
   # Outside the primary component the table still answers, with the members of the last one.
   listed: '@component == "Primary" ? wsrep.members : unknown("it is not in the primary component")'
@@ -370,6 +387,13 @@ rules:
     says: '"would leave no member with a pc.weight above 0, and so no primary component"'
     passesWhen: a member with a pc.weight above 0 stays up
     source: "galeracluster.com: Weighted Quorum"
+  only-weight:
+    verbs: [roll]
+    passes: node.name in node.down || @size == "1" || !@serves || double(weight.own[0].value) < double(weight.total[0].value)
+    unknown: pass # a member that is down has no weight
+    says: '"has all of the quorum''s weight: once it stops, the others have no primary component and refuse queries"'
+    passesWhen: another member has a pc.weight above 0
+    source: "galeracluster.com: Weighted Quorum"
   two-clusters:
     verbs: [stop, restart, roll]
     agree: '@listed.map(m, m.name).join(", ")'
@@ -420,6 +444,37 @@ checks:
     passes: files.ok
     says: '"would not start again: " + files.says'
     passesWhen: the files and folders of its configuration are usable
+  # Galera aborts such a start, or founds a second cluster if grastate.dat allows it.
+  no-bootstrap-at-start:
+    passes: size(declared) == 1 || @founds == ""
+    says: '"is set to found a cluster of its own instead of joining: " + @founds'
+    passesWhen: its wsrep_cluster_address lists the members, and nothing sets --wsrep-new-cluster. Muster adds that flag itself where a start needs it
+  rejoins:
+    passes: size(paths.obstacles) == 0
+    says: '"would not come back as a working member: " + paths.obstacles.join("; ")'
+    passesWhen: that is corrected on its host
+  fits-cluster:
+    verbs: [roll]
+    passes: paths.clusterName == @clusterName
+    says: '"would not be admitted again: its configuration has wsrep_cluster_name = " + paths.clusterName + ", and the cluster runs as " + @clusterName'
+    passesWhen: its configuration has the running name. To rename the cluster, change every member and use muster restart
+  members-agree:
+    verbs: [stop, restart]
+    passes: unit.active == "active" && paths.clusterName == @clusterName || peers.all(p, p.node.name in node.without || p.paths.clusterName == paths.clusterName)
+    says: '"has wsrep_cluster_name = " + paths.clusterName + " in its configuration, and another member has a different name"'
+    passesWhen: all members are configured with the same name
+  slow-shutdown:
+    interrupts: true
+    passes: work.shutdown[0].fast != 0
+    says: '"has innodb_fast_shutdown = 0, so its shutdown first purges all old row versions, which can take hours"'
+    passesWhen: SET GLOBAL innodb_fast_shutdown = 1 was run there
+  long-rollback:
+    interrupts: true
+    passes: "has(work.failed.rollbacks) ? unknown(work.failed.rollbacks) : size(work.rollbacks) == 0"
+    says: >-
+      "must roll back " + work.rollbacks.map(w, string(int(w.changed)) + " changed rows (connection " + string(int(w.id)) + ")").join(", ") +
+      " before its shutdown ends"
+    passesWhen: that transaction has ended
   # A backup lock desyncs the member, and so does a state transfer.
   backup-ends:
     interrupts: true

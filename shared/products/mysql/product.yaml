@@ -13,7 +13,7 @@ servers:
     title: MySQL
     named: [mysqld, mysqld-debug, mariadbd] # the last for otherUnits
     startedBy: [mysqld_safe, mariadbd-safe]
-    script: configuration.sh
+    inspect: mysql/find
     settings:
       config: [--defaults-file]
       configExtra: [--defaults-extra-file]
@@ -123,7 +123,7 @@ actions:
     endpoint: server
     sql: ["SELECT group_replication_set_as_primary('{successor}' /*!80029 , {handOverSeconds} */)"]
     parameters: { successor: { pattern: "[0-9a-f-]{36}", why: "server_uuid of the next primary" } }
-    given: { successor: "@successor" }
+    given: { successor: "@preferredSuccessor" }
     goal: handed-over
     expected: 2m
     source: "Reference Manual: Changing the Primary"
@@ -173,32 +173,34 @@ probes:
         UNION SELECT variable_name FROM performance_schema.global_variables WHERE variable_name LIKE '%.%'
       backups: { file: backups.sql }
       running: { file: long-work.sql }
+      channels: { file: channels.sql }
+      settings: { file: group-wide.sql }
+      shutdown: SELECT @@innodb_fast_shutdown AS fast
     within: 10s
   validator:
     beats: false
     verbs: [checks]
     given: { installed: { probe: unit, is: 'unit.active == "active" ? work.installed.map(i, i.name).join(" ") : "?"' } }
-    script: configuration.sh
-    run: [validate, "{unit}", "{installed}"]
-    user: "{user}"
-    format: outcome
+    inspect:
+      name: mysql/validate
+      unit: "{unit}"
+      user: "{user}"
+      with: { data: "{data}", installed: "{installed}" }
+      capturedAs: outcome
     within: 30s
     byHand: { run: [mysqld, --validate-config], user: "{user}" }
   loads:
     beats: false
     verbs: [checks]
-    script: configuration.sh
-    run: [settings, "{unit}"]
-    user: "{user}"
-    format: properties
+    inspect: { name: mysql/next-start, unit: "{unit}", user: "{user}", with: { data: "{data}" }, capturedAs: properties }
     within: 30s
     byHand: { run: [mysqld, --verbose, --help], user: "{user}" }
   files:
     given:
       folder: { probe: loads, is: loads.datadir }
-      written: { probe: loads, is: "@written" }
-      read: { probe: loads, is: '([loads.init_file] + @tlsFiles.map(t, t.ca) + @tlsFiles.map(t, t.key)).join("\n")' }
-      certificates: { probe: loads, is: '@tlsFiles.map(t, t.cert).join("\n")' }
+      written: { probe: loads, is: 'loads.writes.join("\n")' }
+      read: { probe: loads, is: 'loads.reads.join("\n")' }
+      certificates: { probe: loads, is: 'loads.certificates.join("\n")' }
     needs:
       user: "{user}"
       in: "{folder}"
@@ -240,6 +242,15 @@ values:
     let: { able: '@oldest.filter(m, m.state == "ONLINE")' }
     cases: [{ when: size(@able) == 0, then: unknown("no other member that may be primary is ONLINE") }]
     otherwise: "@able.filter(m, @able.all(other, m.backlog <= other.backlog))[0].id"
+  # The highest group_replication_member_weight comes before the queue, as in MySQL's own election. Only a member itself tells its weight.
+  preferredSuccessor:
+    let:
+      answers: peers.filter(p, has(p.sql) && has(p.sql.own) && "weight" in p.sql.own[0]).map(p, p.sql.own[0])
+      weighed: '@answers.filter(a, @oldest.exists(m, m.id == a.id && m.state == "ONLINE"))'
+      heaviest: "@weighed.filter(w, @weighed.all(rival, w.weight >= rival.weight)).map(w, w.id)"
+      preferred: sql.members.filter(one, one.id in @heaviest)
+    cases: [{ when: size(@weighed) == 0, then: "@successor" }]
+    otherwise: "@preferred.filter(best, @preferred.all(next, best.backlog <= next.backlog))[0].id"
   alone: '"runs without Group Replication: a single server or plain source-replica replication is not supported"'
   unsupported:
     cases:
@@ -258,21 +269,13 @@ values:
   extra: 'setMinus(@gtids, @groupCopies.join(","))'
   failures: 'sql.failed.map(name, sql.failed[name]).join("; ")'
 
-  # What the next start would open.
-  written:
-    let:
-      innodb: "[loads.innodb_data_home_dir, loads.innodb_log_group_home_dir, loads.innodb_undo_directory]"
-      logs: '[loads.log_error, loads.log_bin, loads.relay_log].filter(path, path != "stderr")'
-    is: '(@innodb + @logs + loads.tmpdir.split(":")).join("\n")'
-  tlsFiles:
-    let:
-      serving: '[{"ca": loads.ssl_ca, "cert": loads.ssl_cert, "key": loads.ssl_key}]'
-      recovering: >-
-        [{"ca": loads.group_replication_recovery_ssl_ca, "cert": loads.group_replication_recovery_ssl_cert,
-        "key": loads.group_replication_recovery_ssl_key}]
-    is: >-
-      (loads.ssl == "FALSE" || loads.tls_version == "" ? [] : @serving) +
-      (loads.group_replication_recovery_use_ssl in ["TRUE", "ON", "1"] ? @recovering : [])
+  # The settings that a group shares, and that this member's next start would change.
+  changed: work.settings.filter(s, loads.groupWide[s.name] != s.value)
+  disputed: >-
+    loads.groupWide.filter(name, peers.exists(p, !(p.node.name in node.without) && name in p.loads.groupWide && p.loads.groupWide[name] != loads.groupWide[name]))
+  channels: >-
+    has(work.failed.channels) ? unknown(work.failed.channels) : work.channels.map(c, "'" + c.name + "'")
+  handsOver: '@own.single == 1 && @me.role == "PRIMARY" && size(@oldest) > 0'
 
 byHand:
   successor: { what: "MEMBER_ID of an ONLINE secondary", is: "@successor" }
@@ -528,8 +531,12 @@ checks:
   can-start: {}
   config-loads:
     passes: validator.ok
-    says: '"would not start with its configuration: " + validator.says'
-    passesWhen: mysqld --validate-config reports no error
+    says:
+      cases:
+        - when: has(validator.lacksKeys) && validator.lacksKeys
+          then: '"would start without its encryption keys, or not at all: " + validator.says'
+      otherwise: '"would not start with its configuration: " + validator.says'
+    passesWhen: its keyring, if it has one, is in place, and mysqld --validate-config reports no error
   files-usable:
     passes: files.ok
     says: '"would not start again as configured: " + files.says'
@@ -541,6 +548,39 @@ checks:
       loads.group_replication_bootstrap_group.upperAscii() in ["FALSE", "OFF", "0"]
     says: '"would start with group_replication_bootstrap_group ON, and may start a second group that takes writes"'
     passesWhen: neither my.cnf, mysqld-auto.cnf nor the unit sets it
+  rejoins:
+    passes: size(loads.obstacles) == 0 && (loads.hasSeeds || size(declared) == 1)
+    says: >-
+      "could not join the group again: its next start has " + (loads.obstacles + (loads.hasSeeds ? [] : ["no group_replication_group_seeds"])).join(", ")
+    passesWhen: that is corrected in my.cnf, mysqld-auto.cnf or the unit
+  fits-cluster:
+    verbs: [roll]
+    passes: size(@changed) == 0 || @outside && unknown("it is in no group with which to compare its settings")
+    says: >-
+      "would not be admitted again: its next start has " + @changed.map(c, c.name + " = " + loads.groupWide[c.name] + " instead of " + c.value).join(", ")
+    passesWhen: its configuration has the group's values. A roll cannot change them
+  members-agree:
+    verbs: [stop, restart]
+    passes: unit.active == "active" && size(@changed) == 0 || size(@disputed) == 0
+    says: '"would start with " + @disputed.map(d, d + " = " + loads.groupWide[d]).join(", ") + ", and another member with a different value"'
+    passesWhen: all members are configured with the same value
+  # MySQL refuses it even for a channel with SOURCE_CONNECTION_AUTO_FAILOVER.
+  can-hand-over:
+    verbs: [roll]
+    passes: "!@handsOver || size(@channels) == 0"
+    says: '"runs the replication channel " + @channels.join(", ") + ", and MySQL refuses to change the primary meanwhile"'
+    passesWhen: STOP REPLICA FOR CHANNEL was run there. Start the channel on the new primary afterwards
+  channels-stop:
+    interrupts: true
+    passes: size(@channels) == 0
+    says: '"runs the replication channel " + @channels.join(", ") + ", which stops when it leaves the group. Muster does not start that channel again"'
+    passesWhen: that channel is stopped
+    source: "Reference Manual: STOP GROUP_REPLICATION Statement"
+  slow-shutdown:
+    interrupts: true
+    passes: work.shutdown[0].fast != 0
+    says: '"has innodb_fast_shutdown = 0, so its shutdown first purges all old row versions, which can take hours"'
+    passesWhen: SET GLOBAL innodb_fast_shutdown = 1 was run there
   backup-ends:
     interrupts: true
     waits: "{backupWithin}"

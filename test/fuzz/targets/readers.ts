@@ -4,9 +4,13 @@ import { convertToJson, encodeCommand, readReply } from "../../../agent/probes/k
 import { findComplaint } from "../../../controller/agents/power-devices.ts";
 import { parseError, parseReading, parseVariable } from "../../../controller/ups/nut-protocol.ts";
 import { formatSet, parseRangeSet, subtractSet } from "../../../shared/definition/conditions/range-set.ts";
+import { tryOr } from "../../../shared/errors.ts";
 import { pickErrors } from "../../../shared/parsers/error-lines.ts";
 import { yieldOf } from "../../../shared/parsers/parser.ts";
 import { parsers } from "../../../shared/parsers/registry.ts";
+import { parseProviderOptions } from "../../../shared/products/galera/provider-options.ts";
+import { dropRecovery } from "../../../shared/products/galera/start-script.ts";
+import * as serverOptions from "../../../shared/products/mysql/server-options.ts";
 import { listPorts, parseConf, parseTerms } from "../../../shared/products/rabbitmq/parsers/settings.ts";
 import { parseDirectives } from "../../../shared/products/redis/parsers/directives.ts";
 import { chooseMarks, parseLogTail } from "../../../shared/products/redis/parsers/log-tail.ts";
@@ -56,6 +60,21 @@ const ofParser = (name: string): Target => {
 
 export const readers: Targets = {
   ...Object.fromEntries(Object.keys(parsers).map((name) => [name, ofParser(name)])),
+  "server-options": (seed, length) => {
+    const samples = [
+      "a:\n--loose-a-b=c d --skip-e\n",
+      "Variables (--a)\nb\n--\nc-d  e\n",
+      "0 [ERROR] [a] b",
+      "A=`b`; c=$(d)",
+      '{"a": {"b": {"Value": "c"}}}',
+    ];
+    for (const text of hostileTexts(samples, length, seed, TEXTS)) {
+      serverOptions.parseOptions(serverOptions.parsePrintedDefaults(text));
+      serverOptions.findUnknownOption(serverOptions.parseErrors(text));
+      tryOr(() => serverOptions.parsePersisted("", text), {});
+      for (const read of [serverOptions.parseHelpTable, parseProviderOptions, dropRecovery]) read(text);
+    }
+  },
   upsd: (seed, length) =>
     hostileTexts(['VAR a b "FSD OB \\"LB\\""', "ERR DATA-STALE", "1200.50"], length, seed, TEXTS).map((line) => [
       parseError(line),

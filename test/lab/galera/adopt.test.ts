@@ -3,6 +3,7 @@ import { expectDone } from "../adopt.ts";
 import { testAdoption } from "../three-nodes/adoption.ts";
 import { ADMIN } from "../three-nodes/database.ts";
 import { judge, untilItWrites } from "../three-nodes/judge.ts";
+import { expectAllChecked } from "../three-nodes/next-start.ts";
 import { muster } from "../three-nodes/shared-cluster.ts";
 import { until } from "../until.ts";
 import { NODES } from "./configuration.ts";
@@ -31,8 +32,29 @@ testAdoption(galera, (hosts, database) => {
       expect(await judge(hosts, database)).toMatchObject({ missing: [], twice: [] });
       for (const host of NODES)
         expect(await hosts.run(host, ["systemctl", "cat", unitOf(host)])).not.toContain("muster");
+      await expectAllChecked(hosts, database);
     },
   );
+
+  test("the bootstrap flag reaches one start of a unit, even if the action is killed", limit, async () => {
+    const runShell = (script: string) => hosts.run("gal-2", ["sh", "-ec", script], LONG);
+    // The server notes its arguments, and the unit kills the action during the start.
+    await hosts.write(
+      "gal-2",
+      "/root/note",
+      '#!/bin/sh\nprintf "%s|" "$@" >>/root/starts; echo >>/root/starts\n',
+      "755",
+    );
+    const unit = `[Service]\nType=oneshot\nEnvironment="OPTS=a b"\nExecStart=/root/note $OPTS '5%% "c"'
+ExecStartPre=-/bin/sh -c 'kill -KILL $$(cat /root/action); rm /root/action'\n`;
+    await hosts.write("gal-2", "/etc/systemd/system/noted.service", unit);
+    const bootstrap = "muster-agent call galera bootstrap /usr/bin/galera_new_cluster noted";
+    expect(await runShell(`${bootstrap} & echo $! >/root/action; wait $! || echo $?`)).toBe("137");
+    await expect.poll(() => runShell("systemctl show noted -P ActiveState"), { timeout: 60_000 }).toBe("inactive");
+    const starts = await runShell(`systemctl start noted; ${bootstrap}; systemctl start noted; cat /root/starts`);
+    const [founding, plain] = ['a|b|5% "c"|--wsrep-new-cluster|', 'a|b|5% "c"|'];
+    expect(starts.split("\n")).toEqual([founding, plain, founding, plain]);
+  });
 
   test("a single server beside a member is named, and is no cluster", limit, async () => {
     const flags = "--no-defaults --datadir=/srv/single --socket=/srv/single/sock --port=3399 --innodb-log-file-size=4M";

@@ -20,6 +20,19 @@ test.for([
   ["Unknown suffix 'X'", configure("innodb_buffer_pool_size = 1X"), `rm ${EXTRA}`],
   ["not readable by mysql: /root/key.pem", configure("ssl-key = /root/key.pem"), `rm ${EXTRA}`],
   ["only 1 MB free", `${FULL}; ${configure("log_bin = /srv/logs/bin")}`, `rm ${EXTRA}; umount /srv/logs`],
+  ["wsrep_cluster_address is an empty gcomm://", configure("wsrep_cluster_address = gcomm://"), `rm ${EXTRA}`],
+  [
+    "the variable _WSREP_NEW_CLUSTER has",
+    "systemctl set-environment _WSREP_NEW_CLUSTER=--wsrep-new-cluster",
+    "systemctl unset-environment _WSREP_NEW_CLUSTER",
+  ],
+  ["wsrep_cluster_name = other", configure("wsrep_cluster_name = other"), `rm ${EXTRA}`],
+  ["needs the program mariadb-backup", configure("wsrep_sst_method = mariabackup"), `rm ${EXTRA}`],
+  [
+    "encryption keys cannot be loaded",
+    configure("plugin_load_add = file_key_management\\nfile_key_management_filename = /etc/hostname"),
+    `rm ${EXTRA}`,
+  ],
   ["the unit mariadb is masked", "systemctl mask mariadb", "systemctl unmask mariadb"],
   ["not executable: /usr/sbin/mariadbd", "chmod -x /usr/sbin/mariadbd", "chmod +x /usr/sbin/mariadbd"],
 ] as const)("nothing is stopped: %s", limit, ([says, cause, repair]) =>

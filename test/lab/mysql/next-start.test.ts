@@ -1,5 +1,7 @@
 /** Faults that would keep a member from starting again, and work that its stop would interrupt. */
 import { beforeEach, expect, test } from "vitest";
+import { expectDone } from "../adopt.ts";
+import { ADMIN } from "../three-nodes/database.ts";
 import { judge } from "../three-nodes/judge.ts";
 import { expectAllChecked, expectRefusedBeforeStop } from "../three-nodes/next-start.ts";
 import { expectRollAwaitsBackup, untilPlanNames } from "../three-nodes/running-work.ts";
@@ -44,11 +46,15 @@ test.for([
   { says: "not readable by mysql: /tmp//mysql.ibd", ...configure("datadir = /tmp") },
   {
     says: "Unknown suffix 'X'",
-    cause: `mkdir -p ${DROP_IN}; cd ${DROP_IN}; echo 'MYSQLD_OPTS="--innodb-buffer-pool-size=1X"' >/etc/default/mysql
+    cause: `mkdir -p ${DROP_IN}; cd ${DROP_IN}; echo '  MYSQLD_OPTS="--max-connections=99 \\
+      --innodb-buffer-pool-size=1X"' >/etc/default/mysql
       printf '[Service]\\nEnvironmentFile=-/etc/default/mysql\\nExecStart=\\n%s $MYSQLD_OPTS\\n' "$(systemctl cat mysql | grep ^ExecStart=)" >opts.conf
       systemctl daemon-reload`,
     repair: `rm ${DROP_IN}/opts.conf /etc/default/mysql; systemctl daemon-reload`,
   },
+  { says: "its next start has innodb_force_recovery = 1", ...configure("innodb_force_recovery = 1") },
+  { says: "single_primary_mode = off instead of on", ...configure("group_replication_single_primary_mode = OFF") },
+  { says: "Persisted config file is corrupt", ...edit(`${DATA}/mysqld-auto.cnf`, "truncate -s 20") },
   { says: "the unit mysql is masked", cause: "systemctl mask mysql", repair: "systemctl unmask mysql" },
 ])("nothing is stopped: $says", limit, (fault) =>
   expectRefusedBeforeStop(hosts, database, { host, verbs: ["roll"], ...fault }),
@@ -69,6 +75,23 @@ test("the variables of installed plugins and components are not refused, and hid
     await runShell(repair);
     await query(hosts, host, `uninstall plugin rpl_semi_sync_source; uninstall ${component}`);
   }
+});
+
+test("a roll is refused while a channel runs, and then hands over to the highest weight", limit, async () => {
+  const primary = await findPrimary(hosts);
+  const channel = "for channel 'feed'";
+  const source = "source_host = '127.0.0.1', source_user = 'nobody', source_auto_position = 1";
+  await query(hosts, primary, `change replication source to ${source} ${channel}; start replica ${channel}`);
+  try {
+    await untilPlanNames(hosts, database, "'feed', and MySQL refuses to change the primary");
+  } finally {
+    await query(hosts, primary, `stop replica ${channel}; reset replica all ${channel}`);
+  }
+  const preferred = primary === "my-3" ? "my-2" : "my-3";
+  await query(hosts, preferred, "set global group_replication_member_weight = 90");
+  await expectDone(hosts, ADMIN, `roll ${database.cluster} --nodes ${primary} --yes`);
+  await query(hosts, preferred, "set global group_replication_member_weight = default");
+  expect(await findPrimary(hosts)).toBe(preferred);
 });
 
 test("the plan names a long transaction, and the roll waits for a backup lock", limit, async () => {

@@ -29,7 +29,7 @@ function answer(variables: object = {}, status: object = {}, names = ["h1", "h2"
   return { wsrep };
 }
 
-test("the script reads the last of each option in any spelling, lets flags win, and prints no secret", () => {
+test("the inspection reads the last of each option in any spelling, lets flags win, and returns no secret", async () => {
   const options = [
     "--port=1",
     "--loose-port=3310",
@@ -38,11 +38,11 @@ test("the script reads the last of each option in any spelling, lets flags win, 
     "--wsrep_sst_auth=u:secret",
   ];
   const given = { config: "/etc/db.cnf", suffix: ".b", givenData: "/b" };
-  expect(readSettings("galera", MARIADB, options, given)).toEqual({
+  expect(await readSettings("galera", MARIADB, options, given)).toEqual({
     flags: "--defaults-file=/etc/db.cnf --defaults-group-suffix=.b --loose-datadir=/b",
     ...{ data: "/b", port: "3310", log: "errors.err", galeraPort: "4567" },
   });
-  expect(readSettings("galera", MYSQL, options)).toEqual({ unrelated: "true" });
+  expect(await readSettings("galera", MYSQL, options)).toEqual({ unrelated: "true" });
 });
 
 test.each([
@@ -51,8 +51,8 @@ test.each([
   [["--wsrep_node_address=fd00::5"], "4567"],
   [["--wsrep_node_address=h1:1", "--wsrep_provider_options=gcache.size=1G; base_port = 4571"], "4571"],
   [["--wsrep_provider_options=gmcast.listen_addr=tcp://[::]:4572;base_port=1;ist.recv_addr=h1:2"], "4572"],
-])("with %s members talk on port %s", (options, port) => {
-  expect(readSettings("galera", MARIADB, options).galeraPort).toBe(port);
+])("with %s members talk on port %s", async (options, port) => {
+  expect((await readSettings("galera", MARIADB, options)).galeraPort).toBe(port);
 });
 
 test("a joiner's only port is never taken for SQL, and a stopped member follows its configuration", () => {

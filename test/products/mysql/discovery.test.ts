@@ -24,16 +24,18 @@ function answer(own: object = {}, hosts = ["h1", "h2"]) {
   return { sql: { server: [{ version: "8.4.2", plugin: 1 }], own: [row], members, failed: {} } };
 }
 
-test("the script reads option files, flags and what was persisted, and prints no secret", () => {
+test("the inspection reads option files, flags and what was persisted, and returns no secret", async () => {
   const options = ["--port=1", "--log-error=errors", "--super-read-only", "--report-password=secret", "--socket=/a b"];
   const stored = '{"Version":2,"mysql_dynamic_variables":{"group_replication_group_name":{"Value":"G-1"}}}';
-  expect(readSettings("mysql", MYSQL, options, { givenPort: "3310" }, { "mysqld-auto.cnf": stored })).toEqual({
+  expect(await readSettings("mysql", MYSQL, options, { givenPort: "3310" }, { "mysqld-auto.cnf": stored })).toEqual({
     ...{ port: "3310", socket: "/a b", group: "g-1", fenced: "on", log: "errors.err" },
   });
-  expect(readSettings("mysql", MYSQL, ["--super_read_only=1", "--skip-super-read-only", "--datadir=/d/"])).toEqual({
+  expect(
+    await readSettings("mysql", MYSQL, ["--super_read_only=1", "--skip-super-read-only", "--datadir=/d/"]),
+  ).toEqual({
     ...{ data: "/d", port: "3306", group: "none", fenced: "off" },
   });
-  expect(readSettings("mysql", MARIADB, options)).toEqual({ unrelated: "true" });
+  expect(await readSettings("mysql", MARIADB, options)).toEqual({ unrelated: "true" });
 });
 
 test("neither the port nor the socket of the X Protocol is taken for SQL, also while it starts", () => {

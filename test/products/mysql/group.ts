@@ -11,7 +11,24 @@ interface Member {
   own?: object;
   answers?: object;
   work?: object;
+  loads?: object;
 }
+
+const LOADS = {
+  group_replication_bootstrap_group: "FALSE",
+  groupWide: { group_replication_group_name: "g" },
+  hasSeeds: true,
+  obstacles: [],
+};
+const WORK = {
+  installed: [],
+  backups: [],
+  running: [],
+  channels: [],
+  settings: [{ name: "group_replication_group_name", value: "g" }],
+  shutdown: [{ fast: 1 }],
+  failed: {},
+};
 
 export const idOf = (node: string): string => node.slice(1).repeat(36);
 
@@ -50,9 +67,9 @@ class Group extends ScriptedHosts {
     if (probe === "ports") return this.ports(node, 3306);
     if (probe === "processes") return { processes: [] };
     if (["needs", "validator", "files"].includes(probe)) return { ok: true };
-    if (probe === "loads") return { group_replication_bootstrap_group: "FALSE" };
+    if (probe === "loads") return { ...LOADS, ...this.member(node).loads };
     if (!this.isUp(node)) return undefined;
-    if (probe === "work") return { installed: [], backups: [], running: [], failed: {}, ...this.member(node).work };
+    if (probe === "work") return { ...WORK, ...this.member(node).work };
     const { gtids, own, answers } = this.member(node);
     const isInside = this.#listGroup().includes(node);
     const members = (isInside ? this.#listGroup() : [node]).map((host) => {
@@ -68,6 +85,7 @@ class Group extends ScriptedHosts {
           name: "g",
           seeds: "n1,n2,n3",
           single: 1,
+          weight: 50,
           bootstrap: 0,
           on_boot: 0,
           offline: 0,

@@ -120,6 +120,34 @@ test.each([
   expect(JSON.stringify(fleet.events()).includes(`"successor":"${idOf("n3")}"`)).toBe(handsOver);
 });
 
+test("a roll does not hand over to a member of a lower weight, although its queue is shorter", async () => {
+  const { fleet, hosts } = openGroup();
+  hosts.member("n2").own = { weight: 0 };
+  hosts.member("n3").backlog = 7;
+  expect(await run(fleet, "roll", { nodes: ["n1"] })).toBe("done");
+  expect(JSON.stringify(fleet.events()).match(/"successor":"\d+"/g)).toSatisfy((all: string[]) =>
+    all.every((one) => one.includes(idOf("n3"))),
+  );
+});
+
+test("a channel into the primary refuses a roll; a restart names it, and a slow shutdown", async () => {
+  const { fleet, hosts } = openGroup();
+  hosts.member("n1").work = { channels: [{ name: "feed" }], shutdown: [{ fast: 0 }] };
+  expect(await listRefusals(fleet, "roll")).toContain("can-hand-over: n1 runs the replication channel 'feed'");
+  const { refused, warnings } = await fleet.plan("restart");
+  expect(refused).toEqual([]);
+  expect(warnings.join()).toMatch(/'feed', which stops.*n1 has innodb_fast_shutdown = 0/);
+});
+
+test("a restart changes a setting of the group only on all members together", async () => {
+  const { fleet, hosts } = openGroup();
+  const loads = { groupWide: { group_replication_group_name: "h" } };
+  hosts.member("n2").loads = loads;
+  expect((await fleet.plan("restart")).refused).toMatchObject([{ override: "members-agree:n2" }]);
+  for (const node of ["n1", "n3"]) hosts.member(node).loads = loads;
+  expect((await fleet.plan("restart")).refused).toEqual([]);
+});
+
 const answerAs = (version: string, plugin: number) => ({ answers: { server: [{ version, plugin }] } });
 test.each([
   ["unsupported: n2 runs MariaDB", answerAs("10.11.19-MariaDB", 0)],
@@ -127,6 +155,9 @@ test.each([
   ["older than 8.0.17", answerAs("5.7.44-log", 1)],
   ["writable-at-boot", { answers: { persisted: [] } }],
   ["bootstrap-flag", { own: { bootstrap: 1 } }],
+  ["its next start has gtid_mode = OFF", { loads: { obstacles: ["gtid_mode = OFF"] } }],
+  ["no group_replication_group_seeds", { loads: { hasSeeds: false } }],
+  ["group_replication_group_name = h instead of g", { loads: { groupWide: { group_replication_group_name: "h" } } }],
   ["unreadable", { answers: { failed: { copy: "SELECT command denied" } } }],
   ["it is leaving its group", { own: { leaving: 1 } }],
   ["5000 transactions queued", { backlog: 5000 }],

@@ -1,0 +1,6 @@
+/** Whether MariaDB would accept the configuration of its next start. */
+import type { Inspection } from "../../../inspection/inspection.ts";
+import { toOutcome } from "../../../parsers/outcome.ts";
+import { readConfiguration } from "../configuration.ts";
+
+export const inspect: Inspection = async (host, inputs) => toOutcome((await readConfiguration(host, inputs)).faults);
