@@ -19,6 +19,7 @@ import { planNotes, unaskedNotes } from "./checks/notes.ts";
 import { applyOverrides } from "./checks/overrides.ts";
 import { refusals } from "./checks/refusals.ts";
 import { judgeChecks } from "./checks/stop-checks.ts";
+import { warnOfUncheckedRules } from "./checks/unchecked-rules.ts";
 import { planWarnings } from "./checks/warnings.ts";
 import { listDrainedNodes, staysStopped, warnOfDrains } from "./drain/drained-nodes.ts";
 import { procedureOf, renameOwnProcedure } from "./drain/roll-halves.ts";
@@ -78,6 +79,7 @@ export function plan(request: PlanRequest): Plan {
     warnings: [
       ...bound.warnings,
       ...checked.warnings,
+      ...warnOfUncheckedRules({ request, snapshot, boundNodes: bound.boundNodes }, allPhases),
       ...ofBoot.warnings,
       ...proxied.warnings,
       ...warnOfDrains(request, snapshot),

@@ -25,10 +25,15 @@ export function inspectProbe(
 ): Promise<ProbeAnswer> {
   const server = { ...expandFields({ unit: inspect.unit, user: inspect.user }, expand), key, withinMs: within };
   const inputs = Object.fromEntries(Object.entries(inspect.with).map(([name, template]) => [name, expand(template)]));
-  return answerOnHost(server, dependencies, signal, async (host) => ({
-    yields: seen(await runInspection(inspect.name, host, inputs)),
-  }));
+  const answer = async (host: InspectedHost) => ({ yields: seen(await runInspection(inspect.name, host, inputs)) });
+  // A simulated host has no units or users, but it has the files below its own folder.
+  if (inspect.unit === undefined && areBelow(dependencies.rehearsal?.sysroot, Object.values(inputs)))
+    return answerOnHost({ key, withinMs: within }, { ...dependencies, rehearsal: undefined }, signal, answer);
+  return answerOnHost(server, dependencies, signal, answer);
 }
+
+const areBelow = (folder: string | undefined, paths: readonly string[]): boolean =>
+  folder !== undefined && paths.length > 0 && paths.every((path) => path.startsWith(`${folder}/`));
 
 /** The unit's own command follows the probe's arguments. */
 export function unitCommandProbe(

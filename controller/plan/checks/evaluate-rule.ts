@@ -81,7 +81,7 @@ function broken(
   const passes = rule.passes ?? "true";
   const result = evaluate(passes, scope);
   if (result.known && result.value === true) return [];
-  if (!result.known && (rule.unknown === "pass" || isMissingInCapture(request, node, passes))) return [];
+  if (!result.known && (rule.unknown !== "refuse" || isMissingInCapture(request, node, passes))) return [];
   const unlisted = !("row" in scope) && freeNames(passes).has("row");
   const why = unlisted ? "no node reports it" : result.known ? "" : whyUnknown(request, node, passes, result);
   const says = result.known ? textOf(rule.says, scope) : `cannot be checked: ${why}`;

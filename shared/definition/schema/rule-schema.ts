@@ -53,8 +53,8 @@ const ruleShape = z.strictObject({
   agree: expression.optional(),
   /** Numbers, as CEL: the measured value, and the limit that it may reach by itself. A refused plan says whether it is getting there. */
   falls: z.strictObject({ value: expression, to: expression }).optional(),
-  /** What to do if the result is unknown. */
-  unknown: z.enum(["refuse", "pass"]).default("refuse"),
+  /** What to do if the result is unknown. `warn` refuses nothing, and the plan says that the rule was not checked. */
+  unknown: z.enum(["refuse", "pass", "warn"]).default("refuse"),
   /** CEL yielding text. */
   says: expression,
   /** `{option}` is an option's value. */

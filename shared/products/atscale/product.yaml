@@ -133,9 +133,7 @@ probes:
   hosts:
     beats: false
     verbs: [discover]
-    run: [/bin/sed, -nE, 's/^[- ]*dnsname: *["'']?([A-Za-z0-9._-]+).*/\1/p', "{root}/conf/atscale.yaml"]
-    user: "{user}"
-    format: text
+    inspect: { name: atscale/hosts, user: "{user}", with: { file: "{root}/conf/atscale.yaml" }, capturedAs: text }
   controldata:
     on: [engine, database]
     beats: false
@@ -476,8 +474,13 @@ rules:
   paused-start:
     verbs: [start]
     on: { roles: [database, engine] }
-    passes: "!peers.exists(p, has(p.postgres) && p.postgres.paused)"
-    unknown: pass
+    passes:
+      cases:
+        - { when: "peers.exists(p, has(p.postgres))", then: "!peers.exists(p, has(p.postgres) && p.postgres.paused)" }
+        - when: peers.exists(p, has(p.services) && p.services.services.exists(s, s.name == "database" && s.state == "RUNNING"))
+          then: unknown("Patroni runs on another node, but postgres_nodes gave no listing there")
+      otherwise: "true"
+    unknown: warn
     says: '"would stay without Postgres: Patroni is in maintenance mode, and will not start it"'
     passesWhen: "Patroni is resumed: as {user} on an engine whose services run, {root}/{patronictl} -c {root}/{patroniConfig} resume"
     source: "reference: patroni docs, pause"
@@ -495,8 +498,10 @@ rules:
 
   config-differs:
     verbs: [stop, start, restart]
-    agree: config.sha256
-    unknown: pass
+    agree: >-
+      config.sha256 != null || peers.exists(p, has(p.config) && p.config.sha256 != null) ? config.sha256 :
+      unknown("conf/atscale.yaml was found on no host")
+    unknown: warn
     says: '"conf/atscale.yaml differs"'
     passesWhen: conf/atscale.yaml is the same on every host
     byHand: the same sum on every host
@@ -507,7 +512,7 @@ rules:
       let:
         hasKeyServices: node.roles.all(r, !(r in option.keyServices) || option.keyServices[r].all(n, services.services.exists(s, s.name == n)))
       is: services.supervisor == "down" || (@hasKeyServices && !(node.roles == ["query-engine"] && @hasDatabase))
-    unknown: pass
+    unknown: warn
     says: '"is declared " + node.roles.join(", ") + " and has the services " + services.services.map(s, s.name).join(", ")'
     passesWhen: its declared roles are those whose services it has
     byHand: the services of what it is here, or no answer from the supervisor
@@ -515,7 +520,7 @@ rules:
   root-owned:
     verbs: [start, restart]
     passes: size(owned.strangers) == 0
-    unknown: pass
+    unknown: warn
     says: '"has files that are not " + option.user + "\u0027s: " + owned.strangers.map(s, has(s.more) ? string(s.more) + " more" : s.path + " (" + s.owner + ")").join(", ")'
     passesWhen: they belong to the service account again (chown), so that it can write them when it starts
     byHand: nothing. What is listed belongs to another user, chown it to {user} first

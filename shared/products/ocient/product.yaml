@@ -712,7 +712,7 @@ rules:
   no-such-unit:
     verbs: [start, stop, restart, roll, quiesce]
     passes: rolehostd.loaded != "not-found"
-    unknown: pass
+    unknown: warn
     says: '"has no unit " + option.rolehostdUnit'
     passesWhen: the option rolehostdUnit names the unit
     byHand: LoadState=loaded
@@ -722,7 +722,7 @@ rules:
     verbs: [stop, restart]
     unless: graceful
     passes: rolehostd.active != "deactivating"
-    unknown: pass
+    unknown: warn
     says: '"is quiescing: SIGKILL would cut the queries, loads or rebuild that it waits for"'
     passesWhen: its quiesce has ended; systemd ends it at the limit of the unit
     byHand: an ActiveState that is not deactivating
@@ -731,7 +731,7 @@ rules:
     reportedAs: stray-process
     verbs: [start, stop, restart, roll, quiesce]
     passes: "!@unitDown || @noDaemon"
-    unknown: pass
+    unknown: warn
     says: '"runs " + option.rolehostdProcess + " outside its unit, " + @pids + ": systemctl would not stop it, and would start a second one"'
     passesWhen: that process has ended; SIGTERM quiesces it, on one node at a time
     byHand: no process while the unit is inactive or failed
@@ -773,6 +773,13 @@ notes:
       is: >-
         ["reports: SIGKILL kills " + @killed + " and " + string(@loads) + (@loads == 1 ? " load" : " loads") +
         ". --graceful would wait for them: at most " + @longestGracefulStop]
+  queries-unread:
+    verbs: [stop, restart, roll, quiesce]
+    once: true
+    on: { roles: [sql] }
+    says: >-
+      rolehostd.active == "active" && "queries" in node.unread && !peers.exists(p, has(p.queries))
+      ? ["has not checked which queries are running, because no SQL node listed them"] : []
   hidden-queries:
     verbs: [stop, restart, roll, quiesce]
     once: true

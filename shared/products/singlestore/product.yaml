@@ -960,7 +960,13 @@ rules:
   voting-members:
     verbs: [roll]
     on: { roles: [child-aggregator] }
-    passes: "!@running || @aloneDown || peers.all(p, !has(p.needs) || [p.needs].all(needs, @oneMaster))"
+    passes:
+      any:
+        - "!@running"
+        - peers.exists(p, has(p.cluster)) && @aloneDown
+        - >-
+          peers.exists(p, has(p.needs)) ? peers.all(p, !has(p.needs) || [p.needs].all(needs, @oneMaster)) :
+          unknown("the master did not tell whether consensus_enabled is ON")
     says: '"would be down together with another aggregator, and consensus_enabled is ON: the master could lose its majority"'
     passesWhen: every other aggregator is online, and stays up
     byHand: consensus_enabled is OFF, or every other aggregator is online
@@ -970,7 +976,7 @@ rules:
     passes: >-
       @me.role == "unknown" ||
       @me.role == ("master-aggregator" in node.roles ? "master" : "child-aggregator" in node.roles ? "aggregator" : "leaf")
-    unknown: pass
+    unknown: warn
     says: '"is declared " + node.roles.join(", ") + ", and its host lists it as " + @me.role'
     passesWhen: the cluster file declares the roles that the nodes have
     byHand: the role that it has here, or Unknown while it is stopped
@@ -980,7 +986,7 @@ rules:
     reportedAs: stray-process
     verbs: [start]
     passes: "@running || size(@programs) == 0"
-    unknown: pass
+    unknown: warn
     says: '"is listed as stopped, but " + @programs.map(p, p.name + " runs as pid " + string(p.pid)).join(" and ")'
     passesWhen: those processes have ended; if they were started by hand, send SIGTERM to memsqld_safe, then to memsqld
     byHand: no memsqld and no memsqld_safe of a node that is listed as Stopped
@@ -991,7 +997,7 @@ rules:
     verbs: [start, restart]
     on: { roles: [master-aggregator] }
     passes: "@running || (size(@changedLeaves) == 0 && !@tooManyEmpty)"
-    unknown: pass
+    unknown: warn
     says: >-
       "would start although " + (size(@changedLeaves) > 0 ? @changedLeaves : @emptyLeaves.map(n, n + " holds no partition")).join("; ")
     passesWhen: >-
@@ -1089,7 +1095,8 @@ checks:
   tool-version:
     passes: >-
       !option.nodeTool.matches("-server-[^/]+/memsqlctl$") ||
-      @programs.all(p, p.name != "memsqld" || !p.shown.contains("-server-") || @versionFolder in p.shown.split("/"))
+      @programs.all(p, p.name != "memsqld" ||
+      (p.shown.contains("-server-") ? @versionFolder in p.shown.split("/") : unknown("the path " + p.shown + " names no version")))
     says: '"runs " + @programs.filter(p, p.name == "memsqld")[0].shown + ", and would be started by the tool of another version, " + option.nodeTool'
     passesWhen: nodeTool and queryTool name the memsqlctl beside that memsqld, in agent.yaml or wherever they are set
   backup-ends: &cluster-work
@@ -1184,6 +1191,11 @@ notes:
     when: snapshot
     on: { roles: [master-aggregator] }
     says: '@running ? [] : ["is down: no snapshot can be taken, and the next recovery replays longer logs"]'
+  # The rule data-missing judges only the leaves that list their databases.
+  partitions-unread:
+    verbs: [start]
+    on: { roles: [leaf] }
+    says: '@running && "databases" in node.unread ? ["runs but did not list its databases, so this plan has not checked its partitions"] : []'
   leaf-detached:
     verbs: [start]
     on: { roles: [master-aggregator] }
