@@ -13,6 +13,7 @@ import {
   type Variables,
 } from "../../shared/inspection/inspection.ts";
 import { LIMITS } from "../../shared/limits.ts";
+import { type FailureCode, ProbeError } from "../../shared/state/failure-code.ts";
 import type { RawOutput } from "../../shared/state/observation.ts";
 import { quoteForShell } from "../../shared/text.ts";
 import type { ProbeDependencies } from "../probes/probe-dependencies.ts";
@@ -131,6 +132,7 @@ async function buildSwitch({ name }: Account, start: NextStart | null, asAgent: 
 /** The shell's exit codes for a program that it could not run. From 129 on runuser reports a signal. */
 const NOT_RUN = 126;
 const LAST_SIGNAL = 192;
+const RUN_FAILURES: ReadonlyMap<number, FailureCode> = new Map([[127, "program-missing"]]);
 
 /** The command reaches a shell of the user through a pipe, so that its variables neither show in `ps` nor act on runuser, which is root. */
 function createRun(
@@ -159,7 +161,7 @@ function createRun(
     const { exit, stderr } = ending.raw;
     const said = stderr.trim().split("\n").at(-1) || `it exited with ${exit}`;
     if ((exit >= NOT_RUN && exit <= LAST_SIGNAL) || (exit !== 0 && stderr.startsWith("runuser: ")))
-      throw new Error(`${name} could not be run: ${said}`);
+      throw new ProbeError(`${name} could not be run: ${said}`, RUN_FAILURES.get(exit));
     return ending.raw;
   };
 }

@@ -74,7 +74,7 @@ export async function prepareCommand(
   const started = inCommandPath(program);
   if (isRoot && dependencies.rehearsal === undefined) {
     const unsafe = whyUnsafeForRoot(started) ?? (who.kind === "self" ? whyUnsafeForRoot(file) : null);
-    if (unsafe !== null) return { yields: cannotAsk(unsafe) };
+    if (unsafe !== null) return { yields: refuseProgram(file, unsafe) };
   }
   const isWrapped = program !== file || environment.secrets !== undefined;
   const read = (ending: Ending): ProbeAnswer => {
