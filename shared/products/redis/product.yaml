@@ -228,10 +228,16 @@ probes:
   disk:
     on: [server]
     beats: false
-    given: { state: { probe: unit, is: 'unit.active == "active" ? "running" : "stopped"' } }
     inspect:
-      { name: redis/disk, user: "{user}", with: { config: "{config}", state: "{state}" }, capturedAs: redis-disk }
+      { name: redis/disk, user: "{user}", with: { config: "{config}" }, capturedAs: redis-disk }
     byHand: { run: [ls, -lR, --full-time, "{data}"], user: "{user}" }
+  tail:
+    on: [server]
+    beats: false
+    verbs: [start, restart]
+    askIf: { probe: unit, that: unit.active != "active" }
+    inspect: { name: redis/log, user: "{user}", with: { config: "{config}" } }
+    byHand: { run: [/bin/sh, -c, 'tail -n 20 "$1"/*/*.incr.aof | cat -v', sh, "{data}"], user: "{user}" }
   boot:
     on: [server]
     beats: false
@@ -384,7 +390,7 @@ values:
     let:
       files: 'peers.filter(p, "sentinel" in p.node.roles && !(p.node.name in node.without)).map(p, p.noted) + (@hasSentinel ? [noted] : [])'
     is: "@files.filter(one, @files.all(other, double(one.epoch) >= double(other.epoch))).map(one, one.master)"
-  damage: 'has(disk.damage) ? disk.damage : ""'
+  damage: 'tail.damage != "" ? tail.damage : disk.damage'
   isAsStopped: size(node.stoppedAt) == 4 && node.stoppedAt[3] == disk.writtenMs
   # The replicas whose logs can be compared with this node's.
   followers:
@@ -396,16 +402,16 @@ values:
   alignedLogs:
     let:
       # For each mark that both logs have: how many more writes follow it in that of `p`.
-      gaps: "has(disk.marks) && has(p.disk.marks) ? disk.marks.filter(m, m in p.disk.marks).map(m, p.disk.marks[m] - disk.marks[m]) : []"
+      gaps: "has(p.tail) ? tail.marks.filter(m, m in p.tail.marks).map(m, p.tail.marks[m] - tail.marks[m]) : []"
       aligns: >-
-        [@gaps].all(gaps, size(gaps) > 0 && gaps.all(gap, gap == gaps[0]) && (size(gaps) > 1 || size(disk.marks) == 1 || size(p.disk.marks) == 1))
-    is: '@followers.filter(p, @aligns).map(p, {"name": dyn(p.node.name), "more": dyn(@gaps[0]), "damage": dyn(p.disk.damage)})'
+        [@gaps].all(gaps, size(gaps) > 0 && gaps.all(gap, gap == gaps[0]) && (size(gaps) > 1 || size(tail.marks) == 1 || size(p.tail.marks) == 1))
+    is: '@followers.filter(p, @aligns).map(p, {"name": dyn(p.node.name), "more": dyn(@gaps[0]), "damage": dyn(p.tail.damage + p.disk.damage)})'
   longerLogs: "@alignedLogs.filter(log, log.more > 0.0)"
   # Of the whole copies that have every write that can be read here, the longest.
   bestCopies:
     let: { whole: '@alignedLogs.filter(log, log.more >= 0.0 && log.damage == "")' }
     is: "@whole.filter(log, @whole.all(other, other.more <= log.more)).map(log, log.name)"
-  isUncompared: "@down && disk.appendOnly && !disk.empty && has(disk.marks) && !@isAsStopped && size(@followers) > 0 && size(@alignedLogs) == 0"
+  isUncompared: "@down && disk.appendOnly && !disk.empty && !@isAsStopped && size(@followers) > 0 && size(@alignedLogs) == 0"
   laterCopies: >-
     @otherServers.filter(p, has(p.disk) && p.disk.ending != null && p.disk.ending != disk.ending && p.disk.writtenMs > disk.writtenMs &&
     !@alignedLogs.exists(log, log.name == p.node.name))
@@ -724,11 +730,10 @@ rules:
     passesWhen: --leader names that node or, if its data are lost, one of its replicas. Back up every data folder before you override a refusal
   # After a repair the server starts without what was cut off, and its replicas copy that.
   copy-damaged:
-    verbs: [start]
+    verbs: [start, restart]
     on: { is: leader }
     about: every
     passes: 'unit.active == "active" || @damage == ""'
-    unknown: pass # leader-unread refuses a copy that cannot be read
     says:
       let:
         instead: >-
@@ -739,7 +744,7 @@ rules:
       a whole copy starts first. Back up every data folder, and keep this server's unit stopped: if it starts after redis-check-aof --fix,
       the replicas lose what was cut off. See "A damaged copy" in docs/products/redis.md
   log-behind:
-    verbs: [start]
+    verbs: [start, restart]
     on: { is: leader }
     about: every
     passes: '!@down || !disk.appendOnly || @damage != "" || size(@longerLogs) == 0'
@@ -752,13 +757,13 @@ rules:
     passesWhen: the server with the longest log starts first, since the others replace their data with its data. Back up every data folder
   # A repair may cut off more than the part that is compared, and gives the file a new time. A master that outlived its replicas passes.
   logs-uncompared:
-    verbs: [start]
+    verbs: [start, restart]
     on: { is: leader }
     about: every
     passes:
       any:
         - '!@isUncompared || @claim == 0.0 || @damage != "" || @followers.exists(p, p.disk.ending == disk.ending)'
-        - "!disk.writtenSinceBoot && (disk.syncsAlways || @followers.all(p, p.disk.writtenMs + 5000.0 < disk.writtenMs))"
+        - "!tail.writtenSinceBoot && (disk.syncsAlways || @followers.all(p, p.disk.writtenMs + 5000.0 < disk.writtenMs))"
         - "!disk.syncsAlways && size(@laterCopies) > 0" # later-write refuses it
     says: >-
       "may lack writes: the end of its append-only file cannot be aligned with that of " + @followers.map(p, p.node.name).join(" or ") +
@@ -768,7 +773,7 @@ rules:
       --override not-last-master --override leader-behind. Override this rule only if the master ran longer than its replicas
   # A power loss takes what was not yet synced, and each host syncs at its own moment. Clocks differ too, so a person decides.
   later-write:
-    verbs: [start]
+    verbs: [start, restart]
     on: { is: leader }
     about: every
     passes: "!@down || !disk.appendOnly || disk.empty || @claim == 0.0 || disk.syncsAlways || size(@laterCopies) == 0"
@@ -922,13 +927,13 @@ notes:
       boot.UnitFileState != "enabled" ? [] :
       ["starts at boot: if it is up long before the master, Sentinel may promote it without the last writes. Before a reboot: systemctl disable " + option.unit]
   damaged-replica:
-    verbs: [start]
+    verbs: [start, restart]
     on: { roles: [server], isNot: leader }
     says: >-
       !@down || @damage == "" ? [] :
       ["has a damaged copy, and may not start: " + @damage + ". See \"A damaged copy\" in docs/products/redis.md"]
   uncompared-logs:
-    verbs: [start]
+    verbs: [start, restart]
     on: { is: leader }
     says: >-
       @isUncompared && @damage == "" ? ["was not checked for lost writes: the end of its append-only file cannot be aligned with another server's"] : []

@@ -28,7 +28,7 @@ async function damageMaster(): Promise<void> {
 
 async function followAdvice(finding: string, flags: RegExp): Promise<void> {
   const refusal = await runMuster("start sessions --yes", REFUSED);
-  console.log(refusal);
+  expect(refusal).not.toContain("has the newest data");
   expect(refusal).toContain(finding);
   await runMuster(`start sessions --yes ${flags.exec(refusal)?.[0]}`);
 }

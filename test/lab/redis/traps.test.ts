@@ -106,7 +106,9 @@ test("a master whose disk forgot its last writes takes them from its replicas; M
   expect(await countLost()).toBeGreaterThan(0);
 
   await forgetWrites();
-  expect(await runMuster("start sessions --yes", REFUSED)).toContain("red-1 may have lost its last writes");
+  expect(await runMuster("start sessions --yes", REFUSED)).toMatch(
+    /red-1 (lacks writes at the end|may have lost its last writes)/,
+  );
   await runMuster("start sessions --leader red-2 --override not-last-master --override leader-behind --yes");
   expect(await countLost()).toBe(0);
 });

@@ -183,4 +183,6 @@ test("of a log of 20 GB only the end is read", { tags: ["long"] }, async () => {
   await expectDisk({ damage: "" });
   appendFileSync(log, Buffer.alloc(96));
   await expectDisk({ damage: `${log} has zeros in place of a command in its last 100 bytes` });
+  appendFileSync(log, command.repeat(1000));
+  expect(await probe("log")).toMatchObject({ damage: expect.stringContaining("in its last 20100 bytes") });
 });

@@ -53,7 +53,8 @@ function observe(changes: readonly Changes[]): ObservationReader {
       ...{ unit, watcher: unit, ports: showPorts("open"), processes: { processes: [] } },
       server: parse(readServer, i === 0 ? MASTER : REPLICA.replaceAll("10.0.4.12", address)),
       sentinel: parse(readSentinel, SENTINEL),
-      disk: { ...parse(readDisk, DISK), addresses: [address], master: i === 0 ? null : A },
+      disk: { ...parse(readDisk, DISK), damage: "", addresses: [address], master: i === 0 ? null : A },
+      tail: { marks: {}, damage: "", writtenSinceBoot: false },
       noted: { master: A, epoch: "0" },
       configured: { demandsLogin: "yes", logsIn: "yes", onlyTls: "no", followsWithTls: "no" },
       masterauth: { logsIn: "yes" },
@@ -145,6 +146,8 @@ test.each<[string, string, Changes[]]>([
   ["start", "leader-behind", [configure({}, false), saved(1e12), saved(1)]],
   ["roll", "survives-rewrite", [{}, { configured: { copiedByRewrite: ["a line"] } }]],
   ["restart", "sentinel-survives-rewrite", [{ "sentinel-configured": { copiedByRewrite: ["a line"] } }]],
+  ["restart", "copy-damaged", [{ ...DOWN, tail: { damage: "zeros" } }, DOWN, DOWN]],
+  ["start", "copy-damaged", [{ ...DOWN, tail: null }, DOWN, DOWN]],
   ["restart", "log-loads", [{ disk: { damage: "zeros" } }]],
   ["roll", "config-differs", [{}, { disk: { master: null } }]],
   ["roll", "config-read-only", [{ disk: { rewritable: false } }]],
@@ -281,7 +284,8 @@ function endingAt(last: number, more = {}): Changes {
   const writes = Array.from({ length: 3000 }, (_, i) => crc32(`SET ${last - 2999 + i}`));
   return {
     ...DOWN,
-    disk: { marks: chooseMarks(writes), ending: `${last}`, damage: "", writtenSinceBoot: true, ...more },
+    disk: { ending: `${last}`, ...more },
+    tail: { marks: chooseMarks(writes), writtenSinceBoot: true, ...more },
   };
 }
 const ZEROS = { damage: "zeros" };

@@ -9,6 +9,10 @@ export function bindingLines(bindings: readonly Binding[], style: TextStyle): st
   return bindings.flatMap((binding) => wrapUnder(lead(binding), bindingText(binding), style.width));
 }
 
+/** A rule may have found that the first copy is damaged or behind, so a refused plan does not call it the newest. */
+export const withoutVerdict = (binding: Binding): Binding =>
+  binding.standing === "furthest" ? { ...binding, standing: "", about: "" } : binding;
+
 /** Padded to the width of the other labels, so that all values align. */
 const lead = ({ title, name }: Binding) => `${title || capitalize(name)}  `.padEnd(LABEL);
 export const LABEL = 11;

@@ -11,7 +11,7 @@ import { sanitizeMessage } from "../text/sanitize-message.ts";
 import type { TextStyle } from "../text/style.ts";
 import { day, timeOfDay } from "../text/times.ts";
 import { wrapInTone, wrapUnder } from "../text/wrap.ts";
-import { bindingLines, LABEL } from "./binding-lines.ts";
+import { bindingLines, LABEL, withoutVerdict } from "./binding-lines.ts";
 import { isCheck, isRollCall, phaseTable } from "./phase-table.ts";
 import { refusedBlock } from "./refusal-lines.ts";
 
@@ -29,7 +29,7 @@ export function renderPlan(message: Plan, footer: readonly string[], style: Text
     ...wrapUnder("   ", durations(plan), style.width),
     "",
     ...rollCall(plan, style),
-    ...bindingLines(plan.bindings, style),
+    ...bindingLines(plan.refused.length > 0 ? plan.bindings.map(withoutVerdict) : plan.bindings, style),
     "",
     ...phaseTable(plan, style),
     ...commands(plan, style),

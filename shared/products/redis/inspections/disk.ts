@@ -1,27 +1,25 @@
-/** The role and the data that a server's next start would load. No key or value leaves the host, only short checksums of writes. */
-import { uptime } from "node:os";
+/** The role and the data that a server's next start would load. No key or value leaves the host, only 16 bits of a checksum. */
 import { dirname, join } from "node:path";
 import { type InspectedHost, type Inspection, Unreadable } from "../../../inspection/inspection.ts";
 import { type Configuration, mayWrite, readConfiguration } from "../configuration.ts";
 import { listLogs, readEnding, readLastWrites, readSnapshot, type Snapshot } from "../data-files.ts";
 import type { Directive } from "../parsers/directives.ts";
-import { chooseMarks } from "../parsers/log-tail.ts";
 
-/** Some 20,000 small writes. Only the logs of stopped servers are compared, so of a running one less is read. */
-const TAIL_BYTES = { stopped: 1024 * 1024, running: 4096 };
+/** Enough for the last command. The inspection `log` reads more, but only before a start. */
+const TAIL_BYTES = 4096;
 const DESCRIBE_FOLDER = 'cd -P -- "$1" && pwd && stat -f -c %T . && test -w .';
 
-export const inspect: Inspection = async (host, { config = "", state }) => {
+export const inspect: Inspection = async (host, { config = "" }) => {
   const configuration = await readConfiguration(host, config).catch((cause: Error) => {
     throw cause instanceof Unreadable
       ? new Error(`${cause.message} (check the options config and user)`, { cause })
       : cause;
   });
   const { file, folder, get, isOn, list } = configuration;
-  const read = (): Promise<object> => readData(host, configuration, state === "running");
+  const read = (): Promise<object> => readData(host, configuration);
   const [data, rewritable, addresses, described] = await Promise.all([
     // The end of a rewrite replaces the files of a running server.
-    state === "running" ? read().catch(read) : read(),
+    read().catch(read),
     mayWrite(host, [file, dirname(file)]),
     host.run(["hostname", "-I"]).catch(() => null),
     host.run(["/bin/sh", "-c", DESCRIBE_FOLDER, "sh", folder]),
@@ -47,7 +45,7 @@ function findMaster(replicaof: Directive | undefined): string | null {
   return port.toLowerCase() === "one" ? null : address;
 }
 
-async function readData(host: InspectedHost, configuration: Configuration, isRunning: boolean): Promise<object> {
+async function readData(host: InspectedHost, configuration: Configuration): Promise<object> {
   const path = join(configuration.folder, configuration.get("dbfilename") || "dump.rdb");
   const entry = await host.stat(path);
   const snapshot: Snapshot | null = entry?.type === "file" ? await readSnapshot(host, path, entry.size) : null;
@@ -57,37 +55,24 @@ async function readData(host: InspectedHost, configuration: Configuration, isRun
     offset: /^\d{1,16}$/.test(offset) ? Number(offset) : null,
     history: snapshot?.header?.fields.get("repl-id") ?? null,
     ...(configuration.isOn("appendonly")
-      ? await readLogs(host, configuration, isRunning, hasKeys)
+      ? await readLogs(host, configuration, hasKeys)
       : {
           ...describeTime(0),
           empty: !hasKeys,
           ignoresSnapshot: false,
           damage: snapshot?.damage ?? "",
           ending: null,
-          marks: {},
         }),
   };
 }
 
-async function readLogs(
-  host: InspectedHost,
-  configuration: Configuration,
-  isRunning: boolean,
-  hasSnapshot: boolean,
-): Promise<object> {
-  const isOff = (name: string): boolean => configuration.get(name).toLowerCase() === "no";
+async function readLogs(host: InspectedHost, configuration: Configuration, hasSnapshot: boolean): Promise<object> {
   const logs = await listLogs(host, configuration);
   const baseFile = logs.find(({ kind }) => kind === "snapshot");
   const [base, { writes, damage }] = await Promise.all([
     baseFile && readSnapshot(host, baseFile.path, baseFile.size),
-    readLastWrites(
-      host,
-      logs,
-      TAIL_BYTES[isRunning ? "running" : "stopped"],
-      isRunning || !isOff("aof-load-truncated"),
-    ),
+    readLastWrites(host, logs, TAIL_BYTES, true),
   ]);
-  const hasOwnWrites = isOff("replica-read-only") && findMaster(configuration.list("replicaof").at(-1)) !== null;
   const last = writes.at(-1);
   return {
     ...describeTime(logs.reduce((newest, { modifiedMs }) => Math.max(newest, Math.floor(modifiedMs)), 0)),
@@ -96,12 +81,10 @@ async function readLogs(
     damage: base?.damage || damage,
     // A write can be larger than the part that was read.
     ending: last === undefined ? await readEnding(host, logs) : String(last % 2 ** 16),
-    marks: isRunning || hasOwnWrites ? {} : chooseMarks(writes),
   };
 }
 
 const describeTime = (writtenMs: number): object => ({
   writtenMs,
   written: new Date(writtenMs).toISOString(),
-  writtenSinceBoot: writtenMs > Date.now() - uptime() * 1000,
 });

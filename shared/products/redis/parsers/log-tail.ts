@@ -102,9 +102,9 @@ const MOST_MARKS = 160;
  * end. So both servers choose the same places without knowing of each other, and 30,000 writes need about 75 marks.
  */
 export function chooseMarks(writes: readonly number[]): Record<string, number> {
-  const sums = Uint32Array.from(writes.slice(WRITES_IN_MARK - 1), (_, at) =>
-    writes.slice(at, at + WRITES_IN_MARK).reduce((sum, one) => Math.imul(sum ^ one, 0x9e3779b1), 0),
-  );
+  const sums = new Uint32Array(Math.max(0, writes.length + 1 - WRITES_IN_MARK));
+  for (let at = 0; at < sums.length; at++)
+    for (let i = 0; i < WRITES_IN_MARK; i++) sums[at] = Math.imul((sums[at] ?? 0) ^ (writes[at + i] ?? 0), 0x9e3779b1);
   const repeated = new Set(sums.toSorted().filter((sum, at, sorted) => sum === sorted[at + 1]));
   const marks: [string, number][] = [];
   let lowest: number[] = [];
