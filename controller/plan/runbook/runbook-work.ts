@@ -40,7 +40,9 @@ function handWork(input: RunbookInput, phase: PlannedPhase): HandWork[] {
   if (phase.action === ROLL_CALL_ACTION) return beginWork(input);
   if (phase.kind === "check") return gateWork(input, phase);
   const steps = phase.proxies?.steps.map((step) => say(step));
-  const proxies = steps ? [{ where: "on the proxies, around the commands below", nodes: [], lines: steps }] : [];
+  const proxies = steps?.length
+    ? [{ where: "on the proxies, around the commands below", nodes: [], lines: steps }]
+    : [];
   const before = [...rolesWork(input, phase), ...requiredWork(input, phase), ...proxies];
   return [...before, ...(inTurn(input, phase) ? serialWork(input, phase) : parallelWork(input, phase))];
 }

@@ -77,51 +77,59 @@ test.each([
   expect(() => readCluster("pg.yaml", FILE.replace(from, to), definitions)).toThrow(message);
 });
 
-test("a discovery follows a pooler through the balancer, and leaves out the backends of others", () => {
-  const seen = (host: string, address: string, ports: number[], more = {}) => ({
-    ...{ host, roles: ["member"], member: host, id: null, port: null, says: [], unknown: [], options: {}, asks: [] },
-    ...{ units: [], identity: "a", name: "", members: [], uses: [], unsupported: "", addresses: [host, address] },
-    ...{ ports, ...more },
-  });
-  const backend = (name: string, forLeader: boolean | null, port: string, ...servers: string[]) => ({
-    ...{ name, forLeader, port },
-    servers: servers.map((one) => ({ name: one.split("=")[0], address: one.split("=")[1] })),
-  });
-  const nodes = [seen("pg-1", "10.0.0.1", [5432], { leads: true }), seen("pg-2", "10.0.0.2", [5432])];
-  const both = ["pg-1=10.0.0.1:5432", "second=10.0.0.2:5432"];
-  const balanced = [
-    backend("w", true, "5000", ...both),
-    backend("r", false, "5001", ...both),
-    backend("web", false, "80", "pg-1=10.0.0.1:80"),
-  ];
-  const pooled = [
-    ...[
-      backend("shop", null, "", "127.0.0.1=127.0.0.1:5000"),
-      backend("reports", null, "", "127.0.0.1=127.0.0.1:5001"),
-    ],
-    ...[backend("direct", null, "", "10.0.0.1=10.0.0.1:5432"), backend("copy", null, "", "10.0.0.2=10.0.0.2:5432")],
-  ];
-  const proxies = [
-    seen("px", "10.0.0.9", [5000, 5001], { product: "haproxy", drains: true, backends: balanced }),
-    seen("px", "10.0.0.9", [6432], { product: "pgbouncer", drains: false, backends: pooled }),
-  ];
-  const [cluster] = groupClusters([{ definition: loadBundled("patroni"), sightings: nodes }], [], proxies as never);
-  const { text, problems } = writeClusterFile(cluster as never, { options: {}, others: [] }, definitions);
-  expect(problems).toEqual([]);
-  expect(parse(text).proxies).toEqual({
-    "haproxy-1": {
-      product: "haproxy",
-      host: "px",
-      backends: ["r"],
-      leaderBackends: ["w"],
-      servers: { "pg-2": ["second"] },
-    },
-    "pgbouncer-1": {
-      ...{ product: "pgbouncer", host: "px", leaderBackends: ["shop", "direct"] },
-      servers: { "pg-1": ["10.0.0.1"] },
-    },
-  });
-});
+// Null: the configuration does not tell whose backend it is, so the servers' health does.
+test.each([true, null])(
+  "a discovery follows a pooler through the balancer, and leaves out the backends of others: %s",
+  (isWriter) => {
+    const seen = (host: string, address: string, ports: number[], more = {}) => ({
+      ...{ host, roles: ["member"], member: host, id: null, port: null, says: [], unknown: [], options: {}, asks: [] },
+      ...{ units: [], identity: "a", name: "", members: [], uses: [], unsupported: "", addresses: [host, address] },
+      ...{ ports, ...more },
+    });
+    const backend = (name: string, forLeader: boolean | null, port: string, ...servers: string[]) => ({
+      ...{ name, forLeader, port },
+      servers: servers.map((one) => ({
+        name: one.split("=")[0],
+        address: one.split("=")[1],
+        health: name === "w" && one.startsWith("second") ? "down" : "up",
+      })),
+    });
+    const nodes = [seen("pg-1", "10.0.0.1", [5432], { leads: true }), seen("pg-2", "10.0.0.2", [5432])];
+    const both = ["pg-1=10.0.0.1:5432", "second=10.0.0.2:5432"];
+    const balanced = [
+      backend("w", isWriter, "5000", ...both),
+      backend("r", isWriter ? false : null, "5001", ...both),
+      backend("web", false, "80", "pg-1=10.0.0.1:80"),
+    ];
+    const pooled = [
+      ...[
+        backend("shop", null, "", "127.0.0.1=127.0.0.1:5000"),
+        backend("reports", null, "", "127.0.0.1=127.0.0.1:5001"),
+      ],
+      ...[backend("direct", null, "", "10.0.0.1=10.0.0.1:5432"), backend("copy", null, "", "10.0.0.2=10.0.0.2:5432")],
+    ];
+    const proxies = [
+      seen("px", "10.0.0.9", [5000, 5001], { product: "haproxy", drains: true, backends: balanced }),
+      seen("px", "10.0.0.9", [6432], { product: "pgbouncer", drains: false, backends: pooled }),
+    ];
+    const [cluster] = groupClusters([{ definition: loadBundled("patroni"), sightings: nodes }], [], proxies as never);
+    const { text, problems } = writeClusterFile(cluster as never, { options: {}, others: [] }, definitions);
+    expect(problems).toEqual([]);
+    expect(parse(text).proxies).toEqual({
+      "haproxy-1": {
+        product: "haproxy",
+        host: "px",
+        backends: ["r"],
+        leaderBackends: ["w"],
+        servers: { "pg-2": ["second"] },
+      },
+      "pgbouncer-1": {
+        ...{ product: "pgbouncer", host: "px", leaderBackends: ["shop", "direct"] },
+        servers: { "pg-1": ["10.0.0.1"] },
+      },
+    });
+  },
+);
 
 test("a plan warns of a drain that no run owes", () => {
   const server = (backend: string) => ({

@@ -34,9 +34,9 @@ export function patroniBehindProxies(variant: Variant): Database {
 }
 
 /** It has no administrator, as the package ships it. */
-export async function startPgbouncer(hosts: Hosts, route: string, mode = "transaction"): Promise<void> {
+export async function startPgbouncer(hosts: Hosts, route: string, mode = "transaction", name = "shop"): Promise<void> {
   const settings = `[databases]
-shop = ${route} dbname=postgres
+${name} = ${route} dbname=postgres
 [pgbouncer]
 logfile = /var/log/postgresql/pgbouncer.log
 pidfile = /var/run/postgresql/pgbouncer.pid

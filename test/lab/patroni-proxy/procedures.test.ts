@@ -1,5 +1,8 @@
 import { describe, expect, onTestFinished, test } from "vitest";
 import { parse } from "yaml";
+import { REPOSITORY } from "../hosts.ts";
+import { installPart } from "../install-muster.ts";
+import { buildRelease, type Packages, packagesOf } from "../muster-packages.ts";
 import { findLeader, LONG } from "../patroni/database.ts";
 import { restartClient } from "../three-nodes/client.ts";
 import { ADMIN, CLIENT, PROXY } from "../three-nodes/database.ts";
@@ -13,6 +16,7 @@ import { readVariant } from "../variant.ts";
 import { PROXIES, patroniBehindProxies, startPgbouncer, THROUGH_HAPROXY } from "./database.ts";
 
 const PAUSE_LIMIT_MS = 30_000;
+const SETTINGS = "/etc/pgbouncer/pgbouncer.ini";
 
 describe("Patroni behind PgBouncer and HAProxy", () => {
   const database = patroniBehindProxies(readVariant());
@@ -36,8 +40,8 @@ describe("Patroni behind PgBouncer and HAProxy", () => {
     onTestFinished(async () => void (await run(0, `apply -f ${cluster}.yaml`)));
   }
 
-  async function changePgbouncer(route: string, mode?: string) {
-    await startPgbouncer(hosts, route, mode);
+  async function changePgbouncer(route: string, mode?: string, name?: string) {
+    await startPgbouncer(hosts, route, mode, name);
     onTestFinished(() => startPgbouncer(hosts, THROUGH_HAPROXY));
     await restartClient(hosts, database);
   }
@@ -117,15 +121,66 @@ describe("Patroni behind PgBouncer and HAProxy", () => {
     expect(await expectNoFailedWrite(hosts)).toBeLessThanOrEqual(PAUSE_LIMIT_MS);
   });
 
-  test("a PgBouncer that names the leader is pointed at the next one", LIMIT, async () => {
-    await changePgbouncer(`host=${hosts.address(await findLeader(hosts))} port=5432`);
-    const servers = Object.fromEntries(database.nodes.map((node) => [node, hosts.address(node)]));
+  async function nameServers(findAddress = (node: string) => hosts.address(node)) {
+    const servers = Object.fromEntries(database.nodes.map((node) => [node, findAddress(node)]));
     const file = await database.clusterFile(hosts);
     await applyFile(file.replace("leaderBackends: [shop]", `$&, servers: ${JSON.stringify(servers)}`));
-    await run(0, `roll ${cluster} --yes`);
+  }
+
+  const routeToLeader = async (): Promise<string> => `host=${hosts.address(await findLeader(hosts))} port=5432`;
+
+  test.for(["shop", "*"])(
+    "a PgBouncer that names the leader for %s is pointed at the next one",
+    LIMIT,
+    async (name) => {
+      const before = await routeToLeader();
+      await changePgbouncer(before, undefined, name);
+      await nameServers();
+      const readRights = () => hosts.run(PROXY, ["stat", "--format=%U:%G %a", SETTINGS]);
+      const rights = await readRights();
+      expect(await run(0, `roll ${cluster} --yes`)).not.toContain("Not checked: whether pool");
+      await run(0, `log ${cluster}`);
+      await expectNoFailedWrite(hosts);
+      expect(await routeToLeader()).not.toBe(before);
+      expect(await hosts.run(PROXY, ["cat", SETTINGS])).toContain(
+        `${name} = ${await routeToLeader()} dbname=postgres\n`,
+      );
+      expect(await readRights()).toBe(rights);
+    },
+  );
+
+  test("a route that would fail after the switchover refuses the roll", LIMIT, async () => {
+    const readRefusal = async () => (await run(3, `plan roll ${cluster}`)).replaceAll(/\s+/g, " ");
+    const leader = await findLeader(hosts);
+    await changePgbouncer(await routeToLeader(), undefined, "*");
+    expect(await readRefusal()).toContain(`would go on sending shop to ${leader}`);
+    await nameServers((node) => hosts.address(node === leader ? node : CLIENT));
+    expect(await readRefusal()).toContain(`cannot connect to ${hosts.address(CLIENT)} on port 5432`);
+    await hosts.run(PROXY, ["sh", "-ec", `echo 'pool_mode = bad' >>${SETTINGS}; chown root ${SETTINGS}`]);
+    const said = await readRefusal();
+    expect(said).toContain(`postgres may not write ${SETTINGS}`);
+    expect(said).toContain(`finds an error in ${SETTINGS}`);
+  });
+
+  test("a roll fails no write while the proxies' host has the agent of d380e60", LIMIT, async () => {
+    const installAgent = async (packages: Packages) => {
+      await hosts.run(PROXY, ["sh", "-ec", "systemctl stop muster-agent; rm -r /var/lib/muster/agent/definitions"]);
+      await installPart(hosts, PROXY, "agent", packages);
+      await hosts.run(PROXY, ["sh", "-ec", "systemctl daemon-reload; systemctl restart muster-agent"], LONG);
+      await until(
+        "its agent answers",
+        LONG.deadlineMs,
+        async () => (await muster(hosts, `plan roll ${cluster}`)).exitCode === 0,
+      );
+    };
+    const current = await packagesOf(REPOSITORY);
+    onTestFinished(() => installAgent(current), LIMIT.timeout);
+    await installAgent(await buildRelease("d380e60"));
+    await changePgbouncer(await routeToLeader());
+    await nameServers();
+    expect(await run(0, `roll ${cluster} --yes`)).toContain("Not checked: whether pool");
+    await run(0, `log ${cluster}`);
     await expectNoFailedWrite(hosts);
-    const settings = await hosts.run(PROXY, ["cat", "/etc/pgbouncer/pgbouncer.ini"]);
-    expect(settings).toContain(`shop = host=${hosts.address(await findLeader(hosts))} port=5432 dbname=postgres\n`);
   });
 
   test("with session pooling the plan says that there is no pause", LIMIT, async () => {
