@@ -14,6 +14,10 @@ export const TICK_MS = 10;
 export interface ProcStat {
   /** The kernel's name for it, at most 15 bytes. */
   readonly name: string;
+  /** Of its main thread: R runs, S sleeps, D waits uninterruptibly, T and t are stopped. */
+  readonly state: string;
+  /** The CPU time of all its threads. */
+  readonly cpuTicks: number;
   /** Its main thread has ended: a zombie, or dead. Other threads may still run. */
   readonly ended: boolean;
   readonly parent: number;
@@ -39,6 +43,8 @@ export function parseProcStat(text: string): ProcStat | null {
   if (!state || !startTicks) return null;
   return {
     name: text.slice(text.indexOf("(") + 1, close),
+    state,
+    cpuTicks: Number(field[11]) + Number(field[12]),
     ended: state === "Z" || state === "X",
     parent: Number(field[1]),
     group: Number(field[2]),

@@ -21,6 +21,7 @@ import { sqlProbe, sqlQuestion } from "./kinds/sql.ts";
 import { tcpProbe } from "./kinds/tcp.ts";
 import { cannotAsk, type ProbeAnswer, seen, unknown } from "./probe-answer.ts";
 import type { ProbeDependencies } from "./probe-dependencies.ts";
+import { sampleActivity } from "./sample-activity.ts";
 
 export type Expand = (template: string, parameters?: Readonly<Record<string, string>>) => string;
 
@@ -32,6 +33,8 @@ interface ProbeContext {
   readonly listUnits: () => readonly string[];
   readonly dependencies: ProbeDependencies;
   readonly signal: AbortSignal;
+  /** What the node's `processes` probes find. */
+  readonly listOwnPids: () => Promise<readonly number[]>;
 }
 
 export const RUN_BY_KIND: ByProbeKind<ProbeContext, Promise<ProbeAnswer>> = {
@@ -66,7 +69,7 @@ export const RUN_BY_KIND: ByProbeKind<ProbeContext, Promise<ProbeAnswer>> = {
     const owner = await findOwner(user, context);
     return typeof owner === "object" ? owner : logSearchProbe({ ...search, owner }, signal);
   },
-  errors: async ({ errors: { units, files, user, find, except }, within }, context) => {
+  errors: async ({ errors: { units, files, user, find, except, titles = [] }, within }, context) => {
     const { key, expand, dependencies, signal } = context;
     const owner = files.length > 0 ? await findOwner(user, context) : undefined;
     if (typeof owner === "object") return owner;
@@ -75,7 +78,14 @@ export const RUN_BY_KIND: ByProbeKind<ProbeContext, Promise<ProbeAnswer>> = {
     const logs = files.map((file) => expand(file)).filter((file) => file.startsWith("/"));
     const secrets = await readSpellings(listSecretFiles(dependencies));
     const search = { key, units: journals, files: logs, owner, find, except, secrets, withinMs: within };
-    return errorsProbe(search, dependencies, signal);
+    const sample = (deadline: AbortSignal) =>
+      sampleActivity({ units: journals, titles, listOwnPids: context.listOwnPids }, dependencies.proc, deadline);
+    // What a simulated server's process does says nothing about the real one.
+    return errorsProbe(
+      { ...search, sampleActivity: dependencies.rehearsal ? undefined : sample },
+      dependencies,
+      signal,
+    );
   },
   processes: ({ processes, within }, context) => {
     const { expand, dependencies, signal } = context;

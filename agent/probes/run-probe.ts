@@ -23,6 +23,7 @@ import { nodeDefinition } from "../node-definition.ts";
 import type { NodeRef } from "../node-ref.ts";
 import { listOwnOptions, optionsHere } from "../options-here.ts";
 import { answerIntrusive } from "./intrusive/answer-intrusive.ts";
+import type { ProcessesValue } from "./kinds/processes.ts";
 import { noneReady, ROLL_CALL, rollCall } from "./kinds/roll-call.ts";
 import { answerUnknown, type ProbeAnswer, seen } from "./probe-answer.ts";
 import type { ProbeDependencies } from "./probe-dependencies.ts";
@@ -134,14 +135,22 @@ async function runKind(
   const expand = await admit();
   if (typeof expand !== "function") return expand;
   const listUnits = () => listBootUnits(definition, node.roles).flatMap((unit) => plain(unit) || []);
+  const listOwnPids = () => listProbedPids(definition, node, readProbe);
   const execute = (one: ProbeDefinition) =>
-    byKind(RUN_BY_KIND, one, { key: nameOf(node, name), expand, listUnits, dependencies, signal });
+    byKind(RUN_BY_KIND, one, { key: nameOf(node, name), expand, listUnits, listOwnPids, dependencies, signal });
   if (!("run" in probe && probe.shortcut)) return execute(probe);
   const { run, askIf } = probe.shortcut;
   const shortcut = { ...probe, run, askIf, secrets: undefined, within: Math.ceil(probe.within * SHORTCUT_SHARE) };
   if ((await whyNotProbed(shortcut, inputs)) !== null) return execute(probe);
   const answer = await execute(shortcut);
   return answer.yields.result === "seen" ? answer : execute({ ...probe, within: probe.within - shortcut.within });
+}
+
+async function listProbedPids(definition: Definition, node: NodeRef, readProbe: ReadProbe): Promise<number[]> {
+  const names = probeNames(definition, node).filter((name) => "processes" in (definition.probes[name] ?? {}));
+  return (await Promise.all(names.map(readProbe))).flatMap(({ yields }) =>
+    yields.result === "seen" ? (yields.value as ProcessesValue).processes.map(({ pid }) => pid) : [],
+  );
 }
 
 /** Of a probe's deadline. The rest is left for its own command. */

@@ -1,4 +1,5 @@
 /** Picks the lines that say what went wrong from what a server or a command wrote. Pure. */
+import type { NodeActivity } from "../state/process-activity.ts";
 import { sanitizeLines } from "./sanitize.ts";
 import { withoutSecrets } from "./without-secrets.ts";
 
@@ -30,6 +31,8 @@ export interface ErrorsValue extends Errors {
   readonly text: string;
   /** Why a log is missing. */
   readonly unread: readonly string[];
+  /** Missing soon after a command, and from older agents. */
+  readonly activity?: NodeActivity;
 }
 
 const USUAL = ["fatal", "panic", "critical", "error", "exception", "fail", "denied", "cannot", "can't", "unable"];

@@ -1,11 +1,12 @@
 /**
  * The errors probe: what a node's units and log files have said since its last command began. It must never quote an earlier attempt: a
- * file whose length before the command is not known is left out.
+ * file whose length before the command is not known is left out. Some time after the command it also tells what the node's processes do.
  */
 import { readdir, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type ErrorsValue, type ErrorTexts, pickErrors } from "../../../shared/parsers/error-lines.ts";
+import { type NodeActivity, SAMPLED_AFTER_MS } from "../../../shared/state/process-activity.ts";
 import { describeError } from "../../../shared/text.ts";
 import { runBounded } from "../../host/bounded-command.ts";
 import { blankSecrets } from "../../host/command-secrets.ts";
@@ -23,6 +24,7 @@ export interface ErrorSearch extends ErrorTexts {
   readonly owner?: number | undefined;
   readonly secrets: readonly string[];
   readonly withinMs: number;
+  readonly sampleActivity?: ((signal: AbortSignal) => Promise<NodeActivity>) | undefined;
 }
 
 /** Where the attempts of this host's nodes begin. */
@@ -57,6 +59,9 @@ export function errorsProbe(
     }
     const command = attempts?.findLastCommand(dirname(search.key));
     const sinceMs = command?.atMs ?? Date.now() - WITHOUT_COMMAND_MS;
+    // The logs are worth reporting even if the processes cannot be read.
+    const sampling =
+      Date.now() - sinceMs < SAMPLED_AFTER_MS ? null : search.sampleActivity?.(deadline).catch(() => null);
     const logs: { source: string; text: string }[] = [];
     const unread: string[] = [];
     const add = (source: string, reading: Promise<string>): Promise<unknown> =>
@@ -74,7 +79,9 @@ export function errorsProbe(
     else if (files.length > 0) unread.push(`${files[0]} was not read: its length before the command is not known`);
     const errors = pickErrors(logs, search);
     const text = errors.excerpts.flatMap(({ lines }) => lines).join("\n");
-    return { yields: seen({ command: command?.id ?? null, ...errors, text, unread } satisfies ErrorsValue) };
+    const activity = await sampling;
+    const value: ErrorsValue = { command: command?.id ?? null, ...errors, text, unread, ...(activity && { activity }) };
+    return { yields: seen(value) };
   });
 }
 

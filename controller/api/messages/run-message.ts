@@ -20,6 +20,7 @@ import { typedFlags } from "../../plan/typed-flags.ts";
 import { turnBackCommand } from "../../run/advice.ts";
 import { realDeadline } from "../../run/decide/deadlines.ts";
 import { type OngoingWork, ongoingWork } from "../../run/decide/ongoing-work.ts";
+import { describeHoldUp } from "../../run/decide/step/stalled-wait.ts";
 import { freshTimers } from "../../run/decide/timers.ts";
 import type { RunOutline } from "../../run/earlier/run-outline.ts";
 import { leftMs, typicalDuration, typicalPhaseMs } from "../../run/earlier/typical-duration.ts";
@@ -186,13 +187,27 @@ function outputOf(run: Run, node: string | null): Pick<PauseInput, "output" | "o
 }
 
 /** What blocks an open run and can be fixed by a person. While there is any, no screen says "nothing to do". */
-export function hindrancesOf(orchestrator: OrchestratorApi, { run }: RunRecord): string[] {
+export function hindrancesOf(orchestrator: OrchestratorApi, { run, definition, speed = 1 }: RunRecord): string[] {
   if (run.life.is === "ended") return [];
   const away = natsAway(orchestrator);
   if (away !== "") return [away];
   const current = currentPhase(run)?.phase;
-  const hosts = run.cluster.nodes.flatMap(({ name, host }) => (current && isActive(current, name) ? [host] : []));
-  return [...new Set(hosts)].filter((host) => !run.deadHosts.has(host)).flatMap((host) => silent(orchestrator, host));
+  const active = run.cluster.nodes.filter(
+    ({ name, host }) => current && isActive(current, name) && !run.deadHosts.has(host),
+  );
+  const input = {
+    definition,
+    speed,
+    observations: orchestrator.observations,
+    now: orchestrator.now(),
+    timers: freshTimers,
+  };
+  // A pause has the same advice in its reason.
+  const holdUps = run.life.is === "paused" ? [] : active.flatMap(({ name }) => describeHoldUp(run, input, name) || []);
+  return [
+    ...[...new Set(active.map(({ host }) => host))].flatMap((host) => silent(orchestrator, host)),
+    ...holdUps.slice(0, MOST_SAID).map(sanitize),
+  ];
 }
 
 function silent(orchestrator: OrchestratorApi, host: string): string[] {

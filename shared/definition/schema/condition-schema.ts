@@ -74,6 +74,8 @@ export const conditionSchema = z.strictObject({
   untold: expression.optional(),
   /** CEL yielding text: advice for a run that pauses because the node does not reach the condition. It follows what the logs say. */
   lastError: expression.optional(),
+  /** CEL yielding text, from `errors.activity`: what holds up the node and the safe way on, or "". A wait and its pause show it. */
+  heldUp: expression.optional(),
   /**
    * The run pauses after this long without progress. For conditions without a deadline. `same` stays the same without progress; of several,
    * the known ones are enough. `while`: only the time counts in which this holds.

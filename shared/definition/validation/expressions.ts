@@ -191,6 +191,7 @@ function* ofConditions(d: DefinitionFile): Generator<Written> {
     yield* one([...at, "progress"], condition.progress);
     yield* one([...at, "untold"], condition.untold);
     yield* one([...at, "lastError"], condition.lastError);
+    yield* one([...at, "heldUp"], condition.heldUp);
     yield* one([...at, "remarks"], condition.remarks);
     yield* all([...at, "keeps"], condition.keeps ?? {});
     for (const same of progressExpressions(condition)) yield* one([...at, "stalls", "same"], same);

@@ -99,6 +99,7 @@ probes:
       user: "{user}"
       find: [fatal, critical, error, exception]
       except: [" info ", the database system is, check is now critical] # Consul logs the last one whenever Postgres is down
+      titles: [archiver, archiving, failed on, walsender, walreceiver, checkpointer, background writer, startup, recovering]
   services:
     run: ["{root}/bin/atscale_service_control", status]
     user: "{user}"
@@ -163,7 +164,7 @@ probes:
         named: [postgres, postmaster, patroni] # wherever the image has them
         data: ["{root}", "{postgresData}"]
         ports: ["{designCenterPort}", "{enginePort}", "{postgresPort}"]
-      contains: { backgroundWriter: background writer }
+      contains: { backgroundWriter: background writer, archiver: ": archiver" }
   ports: { tcp: ["{designCenterPort}", "{enginePort}", "{postgresPort}"] }
   # Only the top levels; Postgres takes care of its own folders.
   owned: { owned: { under: ["{root}/log", "{root}/data"], user: "{user}" }, beats: false } # as config
@@ -184,6 +185,13 @@ probes:
       runs: ["{root}/bin/atscale_start", "{root}/bin/atscale_service_control"]
       reads: ["{root}/conf/atscale.yaml"]
       writes: ["{root}/log", "{root}/data"]
+  archiver:
+    on: [engine, database]
+    beats: false
+    verbs: [checks]
+    given: { pids: { probe: processes, is: "@archivers.map(p, p.pid)" } }
+    inspect: { name: patroni/archiver, user: "{user}", with: { pids: "{pids}" } }
+    within: 20s
   volume: { on: [engine, database], needs: { user: "{user}", writes: ["{postgresData}"] } }
   stored: { on: [engine, database], needs: { user: "{user}", data: "{postgresData}" } }
 
@@ -213,6 +221,34 @@ values:
   noRoleShown: unknown("supervisord does not answer, and only a started node shows its services")
   hasEngine: services.services.exists(s, s.name == "engine")
   hasDatabase: services.services.exists(s, s.name == "database")
+  archivers: 'processes.processes.filter(p, p.name in ["postgres", "postmaster"] && p.contains.archiver)'
+  # A shutdown ends the background writer first, and then waits for the checkpointer, the archiver and every walsender.
+  heldShutdown:
+    let:
+      left: errors.activity.processes
+      archiving: '@left.filter(p, "archiver" in p.titles && ("archiving" in p.titles || @left.exists(c, c.parent == p.pid)))'
+      archiverPid: string(int(@archiving[0].pid))
+      senders: '@left.filter(p, "walsender" in p.titles).map(p, string(int(p.pid))).join(",")'
+      waits: '"The shutdown of Postgres on " + node.name + " cannot end before "'
+      endCommand: >-
+        " Or end the archive_command, as " + option.user + " on that host: kill -TERM -" + @archiverPid +
+        " (the minus sign selects the archiver's process group). That loses no commit."
+      gap: >-
+        " The unarchived WAL stays in pg_wal; if another node leads next, check the archive for a gap."
+      noKill: '" Do not use kill -9."'
+    cases:
+      - { when: '@left.exists(p, "background writer" in p.titles)', then: '""' }
+      - when: size(@archiving) > 0
+        then: >-
+          @waits + "its archiver (pid " + @archiverPid + ") has finished. If that hangs, make the archive reachable again." +
+          (@left.exists(c, c.parent == @archiving[0].pid) ? @endCommand + @gap : "") + @noKill
+      - when: '@senders != "" && !@left.exists(p, "checkpointer" in p.titles && p.state != "sleeping")'
+        then:
+          let:
+            remedy: >-
+              " on that host shows the clients. Stop one that is no member of this cluster, such as a logical subscriber; let a member catch up."
+          is: '@waits + "the client of each walsender has confirmed all WAL: ps -fp " + @senders + @remedy + @noKill'
+    otherwise: '""'
 
 running:
   version: processes.processes.filter(p, p.shown.contains("/versions/"))[0].shown.split("/versions/")[1].split("/")[0]
@@ -221,6 +257,7 @@ running:
 conditions:
   stopped:
     says: 0 services, 0 processes, ports closed
+    heldUp: "@heldShutdown"
     byHand:
       services: no service is RUNNING, STARTING, STOPPING, BACKOFF or UNKNOWN. That the supervisor does not answer is right too, it has stopped
       processes: nothing (your own shell, editor or psql does not count)
@@ -536,6 +573,19 @@ checks:
     passes: volume.ok || controldata.systemId == ""
     says: '"would not start again: " + volume.says'
     passesWhen: Postgres can write to its data folder
+  archiver-ends:
+    on: { roles: [engine, database] }
+    passes: size(@archivers) == 0 || archiver.state != "stuck"
+    says: '"has a stuck WAL archive, for which its shutdown would wait: " + archiver.says'
+    passesWhen: the archive is reachable again, and the command that hangs has ended
+  archive-current:
+    on: { roles: [engine, database] }
+    interrupts: true
+    passes: size(@archivers) == 0 || !(archiver.state in ["behind", "failing"])
+    says: >-
+      archiver.state == "behind" ? "is behind with its WAL archive, and its shutdown waits for the rest: " + archiver.says :
+      "is not archiving its WAL: " + archiver.says + ". A change of leader can leave a gap in the archive"
+    passesWhen: the waiting WAL files are archived
 
 notes:
   others:

@@ -153,6 +153,7 @@ probes:
       user: "{user}"
       find: ["critical:", "panic:", "fatal:", "error:", "exception:", "could not", invalid, "startup process"]
       except: [the database system is, terminating connection, "connection to server"]
+      titles: [archiver, archiving, failed on, walsender, walreceiver, checkpointer, background writer, startup, recovering]
   ports: { tcp: ["{restPort}", "{postgresPort}"] }
   # /patroni has the same body, but sleeps for 1 to 1.8 s if it is asked while PostgreSQL starts.
   patroni: { endpoint: rest, path: /health }
@@ -177,7 +178,7 @@ probes:
       named: [pg_basebackup, pg_rewind]
       user: "{user}"
       containers: &own { data: ["{data}"], ports: ["{restPort}", "{postgresPort}"] }
-      contains: { backgroundWriter: background writer, data: "{data}" }
+      contains: { backgroundWriter: background writer, archiver: ": archiver", data: "{data}" }
   # Whoever started them, from whatever path. A Patroni that waits for its store has no open port yet, and starts PostgreSQL later.
   servers:
     processes:
@@ -214,6 +215,12 @@ probes:
       certificates: { probe: paths, is: paths.certificates }
     needs: { user: "{user}", reads: ["{reads}"], writes: ["{writes}"], creates: ["{creates}"], certificates: ["{certificates}"] }
   work: { beats: false, verbs: [checks], endpoint: psql, run: [{ file: work.sql }], format: json }
+  archiver:
+    beats: false
+    verbs: [checks]
+    given: { pids: { probe: processes, is: "@archivers.map(p, p.pid)" } }
+    inspect: { name: patroni/archiver, user: "{user}", with: { pids: "{pids}" } }
+    within: 20s
   # Only a superuser may read it. A line with a type is accepted, even with an error.
   hba:
     beats: false
@@ -327,6 +334,34 @@ values:
   ownPatronis: '@ownServers.filter(p, !(p.name in ["postgres", "postmaster"]))'
   leftovers: "@ownServers + @postgresProcesses.filter(p, !@ownServers.exists(own, own.pid == p.pid))"
   pids: '@leftovers.map(p, "pid " + string(int(p.pid)) + " " + p.name).join(", ")'
+  archivers: '@postgresProcesses.filter(p, p.name in ["postgres", "postmaster"] && p.contains.archiver)'
+  # A shutdown ends the background writer first, and then waits for the checkpointer, the archiver and every walsender.
+  heldShutdown:
+    let:
+      left: errors.activity.processes.filter(p, !option.otherUnits.exists(u, p.unit in [u, u + ".service"]))
+      archiving: '@left.filter(p, "archiver" in p.titles && ("archiving" in p.titles || @left.exists(c, c.parent == p.pid)))'
+      archiverPid: string(int(@archiving[0].pid))
+      senders: '@left.filter(p, "walsender" in p.titles).map(p, string(int(p.pid))).join(",")'
+      waits: '"The shutdown of PostgreSQL on " + node.name + " cannot end before "'
+      endCommand: >-
+        " Or end the archive_command, as " + option.user + " on that host: kill -TERM -" + @archiverPid +
+        " (the minus sign selects the archiver's process group). That loses no commit."
+      gap: >-
+        " The unarchived WAL stays in pg_wal; if another node leads next, check the archive for a gap."
+      noKill: '" Do not use kill -9."'
+    cases:
+      - { when: '@left.exists(p, "background writer" in p.titles)', then: '""' }
+      - when: size(@archiving) > 0
+        then: >-
+          @waits + "its archiver (pid " + @archiverPid + ") has finished. If that hangs, make the archive reachable again." +
+          (@left.exists(c, c.parent == @archiving[0].pid) ? @endCommand + @gap : "") + @noKill
+      - when: '@senders != "" && !@left.exists(p, "checkpointer" in p.titles && p.state != "sleeping")'
+        then:
+          let:
+            remedy: >-
+              " on that host shows the clients. Stop one that is no member of this cluster, such as a logical subscriber; let a member catch up."
+          is: '@waits + "the client of each walsender has confirmed all WAL: ps -fp " + @senders + @remedy + @noKill'
+    otherwise: '""'
 
 byHand:
   leaderFlag: { what: "word leader, with Patroni 2 master", is: "@leaderFlag", declared: leader }
@@ -446,6 +481,7 @@ conditions:
 
   stopped:
     says: unit down, 0 processes, ports closed
+    heldUp: "@heldShutdown"
     all:
       - unit-down
       - that: size(@postgresProcesses) == 0 && size(@ownServers) == 0
@@ -468,6 +504,7 @@ conditions:
   follows:
     says: streaming from the new leader
     state: following another leader
+    heldUp: "@heldShutdown"
     all:
       - that: row.role in ["replica", "sync_standby", "quorum_standby"] && postgres.recovery
         says: '"follows"'
@@ -523,6 +560,7 @@ conditions:
   limits-loaded:
     says: PostgreSQL runs with the new limits
     state: running with the new limits
+    heldUp: "@heldShutdown"
     all:
       - that: patroni.json.state == "running"
         else: '"PostgreSQL is " + patroni.json.state'
@@ -658,6 +696,17 @@ checks:
       !@answers || (hba.ok ? size(hba.lines) == 0 || paths.hba == "" : hba.says.contains("permission denied") || unknown(hba.says))
     says: '"would not start with " + paths.hba + ", line " + hba.says'
     passesWhen: the view pg_hba_file_rules shows no error
+  archiver-ends:
+    passes: size(@archivers) == 0 || archiver.state != "stuck"
+    says: '"has a stuck WAL archive, for which its shutdown would wait: " + archiver.says'
+    passesWhen: the archive is reachable again, and the command that hangs has ended
+  archive-current:
+    interrupts: true
+    passes: size(@archivers) == 0 || !(archiver.state in ["behind", "failing"])
+    says: >-
+      archiver.state == "behind" ? "is behind with its WAL archive, and its shutdown waits for the rest: " + archiver.says :
+      "is not archiving its WAL: " + archiver.says + ". A change of leader can leave a gap in the archive"
+    passesWhen: the waiting WAL files are archived
   backup-ends:
     interrupts: true
     waits: "{backupWithin}"

@@ -158,7 +158,7 @@ export class AtscaleHosts extends ModelHosts<World> implements DataDisks {
     }
     const [processes, others]: [object[], object[]] = [[], []];
     for (const [i, { program: name, stranger, title }] of processesOf(world, node).entries()) {
-      const contains = { backgroundWriter: title !== undefined };
+      const contains = { backgroundWriter: title !== undefined, archiver: false };
       (stranger ? others : processes).push({ pid: 100 + i, name, shown: name, contains, user: "atscale", tty: "?" });
     }
     return seen({ visible: "all", processes, others });

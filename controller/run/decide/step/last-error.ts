@@ -10,6 +10,7 @@ import type { Decision, DecisionInput, Effect } from "../decision.ts";
 import type { AwaitedPause } from "../timers.ts";
 import { readExpression } from "./evaluate-node.ts";
 import type { Context } from "./failed-node.ts";
+import { describeHoldUp, describeProcesses } from "./stalled-wait.ts";
 
 /** Reading a log takes well under a second. A dead agent must not delay the question to a person. */
 const AWAITED_MS = 10_000;
@@ -39,7 +40,7 @@ function lastError(
   input: DecisionInput,
   name: string,
   step: Step | undefined,
-  { advice, sinceMs }: AwaitedPause,
+  { rule, advice, sinceMs }: AwaitedPause,
 ): LastError {
   const node = findNode(run.cluster, name);
   const command = step && "command" in step ? step.command : null;
@@ -67,7 +68,8 @@ function lastError(
   const says = [
     logged ? `Its log says: ${logged}` : printed && `The command says: ${printed}`,
     !logged && unread[0] ? `Note: ${unread[0]}` : "",
-    advised?.known ? String(advised.value ?? "").trim() : "",
+    rule === "deadline" || rule === "stalled" ? describeProcesses(run, input, name) : "",
+    describeHoldUp(run, input, name) || (advised?.known ? String(advised.value ?? "").trim() : ""),
   ];
   return { is: "known", says: says.filter(Boolean), excerpts: logs.flatMap(({ excerpts }) => excerpts) };
 }

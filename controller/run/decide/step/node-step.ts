@@ -23,6 +23,7 @@ import { aboutHolders } from "./holders.ts";
 import { issueCommand, owedAlready } from "./issue-command.ts";
 import { pauseWithError } from "./last-error.ts";
 import { checkProgress } from "./progress-deadline.ts";
+import { examineStalledWait } from "./stalled-wait.ts";
 import { nearlyOverdue, overdue, waited, waitedOf } from "./step-deadline.ts";
 
 export interface StepDecision {
@@ -106,7 +107,7 @@ function ahead(context: Context, step: Step & { is: "ahead" }): StepDecision {
             findUnderwayAdvice(context),
           );
         const says = `${node} is already starting or stopping (${evidence}): waiting for it.`;
-        return whileRestarting(context, ({ view }) => idle(view, says, [evaluation.probeRequest]));
+        return whileRestarting(context, (at) => waitForNode(at, () => says, [evaluation.probeRequest]));
       }
       return issuing(context, step);
     }
@@ -177,7 +178,7 @@ function waitForCommand(context: Context, step: Step & { is: "open" }): StepDeci
     const past = isPast ? `, longer than the expected ${formatDuration(Math.ceil(expectedMs / input.speed))}` : "";
     return `Running ${phase.plan.action} on ${place} for ${waited(context)}${past}${seenSoFar(context)}.`;
   };
-  return continuePause(context) ?? whileRestarting(context, ({ view }) => idle(view, says));
+  return continuePause(context) ?? whileRestarting(context, (at) => waitForNode(at, says));
 }
 
 /** The goal's own advice would not fit: it assumes that the command has ended. */
@@ -274,7 +275,7 @@ function verify(context: Context, failure: Failure | null): StepDecision {
       ending.probeRequests,
     );
   }
-  return idle(at.view, () => waiting(at, evaluation), [
+  return waitForNode(at, () => waiting(at, evaluation), [
     { ...evaluation.probeRequest, ...confirmation },
     ...ending.probeRequests,
   ]);
@@ -376,6 +377,12 @@ function append(
   event: Extract<Effect, { do: "append" }>["event"],
 ): StepDecision {
   return { sentence, effects: [{ do: "append", event }], timers: input.timers, issues: false, pauses: false };
+}
+
+function waitForNode(context: Context, says: () => string, effects: readonly Effect[] = []): StepDecision {
+  const stalled = examineStalledWait(context);
+  if (!stalled) return idle(context.view, says, effects);
+  return idle(context.view, () => `${says()} ${stalled.says}`.trim(), [...effects, ...stalled.probeRequests]);
 }
 
 function idle(input: DecisionInput, sentence: StepDecision["sentence"], effects: readonly Effect[] = []): StepDecision {

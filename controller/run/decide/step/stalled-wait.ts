@@ -1,0 +1,76 @@
+/** Says what a node's processes are doing while its step makes no progress. It is for people: no decision depends on it. Pure. */
+import { findNode } from "../../../../shared/cluster/cluster.ts";
+import type { ErrorsValue } from "../../../../shared/parsers/error-lines.ts";
+import { describeActivity, type NodeActivity, SAMPLED_AFTER_MS } from "../../../../shared/state/process-activity.ts";
+import { hasEnded } from "../../../observations/observation-reader.ts";
+import { goalOf } from "../../../plan/node-states.ts";
+import { listErrorProbes } from "../../../plan/required-probes.ts";
+import { currentPhase, getActingNode, type Run } from "../../model/run.ts";
+import { currentObservations } from "../current-observations.ts";
+import { scaledDeadline } from "../deadlines.ts";
+import type { DecisionInput, Effect } from "../decision.ts";
+import { readExpression } from "./evaluate-node.ts";
+import type { Context } from "./failed-node.ts";
+import { waitedOf } from "./step-deadline.ts";
+
+/** A healthy start may have to stay up for a minute before it counts. */
+const START_STALLED_AFTER_MS = 90_000;
+/** Well within the age at which an observation stops counting. */
+const RENEWED_AFTER_MS = 10_000;
+
+interface StalledWait {
+  /** A sentence, or "". */
+  readonly says: string;
+  readonly probeRequests: readonly Effect[];
+}
+
+/** Null while the wait is short or shows progress. */
+export function examineStalledWait(context: Context): StalledWait | null {
+  const { run, view: input, phase, node } = context;
+  const isStart = phase.plan.until === goalOf(input.definition, "start");
+  const stillMs = Math.min(waitedOf(context), input.now - (input.timers.movements.get(node)?.sinceMs ?? -Infinity));
+  const isStalled = stillMs > scaledDeadline(isStart ? START_STALLED_AFTER_MS : SAMPLED_AFTER_MS, input.speed);
+  // The step's timer starts again when its command ends, although the same processes may remain.
+  const says = isStalled || !isStart ? describeProcesses(run, input, node) : "";
+  if (!isStalled && says === "") return null;
+  const probes = listProbes(run, input, node).filter((probe) => {
+    const reading = currentObservations(run, input, 0)(node, probe);
+    return reading.seen ? (reading.ageMs ?? 0) > RENEWED_AFTER_MS : !hasEnded(reading);
+  });
+  return { says, probeRequests: probes.length > 0 ? [{ do: "probe", node, probes, floor: run.floor }] : [] };
+}
+
+/** A sentence, or "" if no process was seen. */
+export function describeProcesses(run: Run, input: DecisionInput, node: string): string {
+  const activity = readActivity(run, input, node);
+  return activity ? `Processes of ${node}: ${describeActivity(activity)}.` : "";
+}
+
+/** What holds up the node's step and how a person can end that, in sentences. Empty if its processes show no such cause. */
+export function describeHoldUp(run: Run, input: DecisionInput, node: string): string {
+  const activity = readActivity(run, input, node);
+  if (!activity) return "";
+  const suspended = activity.processes.filter(({ state }) => state === "stopped").map(({ pid }) => pid);
+  if (suspended.length > 0)
+    return `A process of ${node} is suspended. If nobody is debugging it, continue it on that host: kill -CONT ${suspended.join(" ")}`;
+  const { heldUp } = input.definition.conditions[currentPhase(run)?.phase.plan.until ?? ""] ?? {};
+  const advice = heldUp === undefined ? null : readExpression(run, input, node, heldUp, 0);
+  return advice?.known ? String(advice.value) : "";
+}
+
+function listProbes(run: Run, { definition }: DecisionInput, name: string): string[] {
+  const node = findNode(run.cluster, name);
+  return node ? listErrorProbes(definition, node) : [];
+}
+
+/** A sample counts only if it was taken after the step's own command had begun. */
+function readActivity(run: Run, input: DecisionInput, node: string): NodeActivity | null {
+  const step = currentPhase(run)?.phase.steps.get(node);
+  const own = step && "command" in step && step.command && getActingNode(step.command) === node ? step.command : null;
+  for (const probe of listProbes(run, input, node)) {
+    const reading = currentObservations(run, input, own === null ? run.floor : 0)(node, probe);
+    const { activity, command } = reading.seen ? (reading.value as ErrorsValue) : {};
+    if (activity && activity.count > 0 && (own === null || command === own)) return activity;
+  }
+  return null;
+}
