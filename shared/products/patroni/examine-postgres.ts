@@ -1,6 +1,7 @@
 /** Has PostgreSQL read the settings that Patroni would write at the next start, and collects the paths that they name. */
 import { basename, join, resolve } from "node:path";
 import type { InspectedHost } from "../../inspection/inspection.ts";
+import { findSetting } from "../../inspection/settings.ts";
 import { requireMatchingKey } from "./certificates.ts";
 import { type Configuration, findProgram, resolveLinks, StartFault, SYSTEM_TOOL } from "./configuration.ts";
 import { addCreatedFolder, requireFolder, type StartPaths } from "./start-paths.ts";
@@ -140,10 +141,15 @@ async function addTlsFiles(server: Server, paths: StartPaths): Promise<void> {
 }
 
 /** Patroni replaces the usual file if it has rules of its own. */
-async function addHbaFile({ host, config, configFolder }: Server, paths: StartPaths): Promise<void> {
+async function addHbaFile({ host, config, data, configFolder }: Server, paths: StartPaths): Promise<void> {
   const usual = join(configFolder, "pg_hba.conf");
   const file = resolve(configFolder, config.get("postgresql.parameters.hba_file") || usual);
   if (file !== usual) paths.reads.push(file);
-  const rules = file === usual ? config.get("postgresql.pg_hba") : "";
-  if (rules === "" || rules === (await host.readFile(file))?.match(/^[^#\n].*/gm)?.join(",")) paths.hba.push(file);
+  const dropComments = (text: string): string => text.match(/^[^#\n].*/gm)?.join("\n") ?? "";
+  const rules = dropComments([findSetting(config.settings, "postgresql.pg_hba") ?? []].flat().join("\n"));
+  if (file === usual && rules !== "" && rules !== dropComments((await host.readFile(file)) ?? "")) return;
+  paths.hba.push(file);
+  // PostgreSQL writes postmaster.opts at each start.
+  const unchanged = await host.run(["find", "-L", file, "!", "-cnewer", join(data, "postmaster.opts")], SYSTEM_TOOL);
+  if (unchanged.stdout !== "") paths.hbaAtStart.push(file);
 }

@@ -275,9 +275,13 @@ values:
       priority: "has(m.tags) && has(m.tags.failover_priority) ? double(m.tags.failover_priority) : 1.0"
     is: '@members.filter(m, @hasRole && @runs && @tagsAllow).map(m, {"name": m.name, "priority": @priority})'
   # Those of them that stream from this leader.
-  successors: >-
-    @mayLead.size() == 0 ? unknown("no copy may lead") : postgres.copies.filter(c, @mayLead.exists(m, m.name == c.name))
-    .map(c, {"name": c.name, "behind": c.behind, "priority": @mayLead.filter(m, m.name == c.name)[0].priority})
+  successors:
+    let:
+      # Patroni lists no lag for a delayed replica, whose promotion must first replay all that it has held back.
+      priority: "has(c.replaysLate) && c.replaysLate ? -1.0 : @mayLead.filter(m, m.name == c.name)[0].priority"
+    is: >-
+      @mayLead.size() == 0 ? unknown("no copy may lead") : postgres.copies.filter(c, @mayLead.exists(m, m.name == c.name))
+      .map(c, {"name": c.name, "behind": c.behind, "priority": @priority})
   # The highest failover_priority, then the least lag.
   candidate:
     let:
@@ -285,6 +289,9 @@ values:
         @successors.size() == 0 ? unknown("no copy that may lead streams from the leader") :
         @successors.filter(c, @successors.all(other, c.priority >= other.priority))
     is: "@preferred.filter(c, @preferred.all(other, c.behind <= other.behind))[0].name"
+  withoutWatchdog: >-
+    peers.filter(p, has(p.row) && has(p.patroni) && p.patroni.json != null && has(p.patroni.json.watchdog_failed) &&
+    @mayLead.exists(m, m.name == p.row.name)).map(p, p.node.name)
   leaderFlag: 'patroni.json.patroni.version.matches("^[12][.]") ? "master" : "leader"'
 
   lagKnown: has(row.lag) && row.lag != null && type(row.lag) != string
@@ -297,6 +304,8 @@ values:
       - "@leaders.exists(m, has(m.port) && m.host == postgres.upstream.host && m.port == postgres.upstream.port && has(m.timeline) && m.timeline <= postgres.upstream.timeline)"
   # It replays whole files from the WAL archive, so it is always behind.
   noStream: has(row.tags) && has(row.tags.nostream) && string(row.tags.nostream).lowerAscii() in ["true", "on", "yes", "1"]
+  # After a restart or a change of leader, a delayed replica connects only once it has replayed the WAL that it already has.
+  holdsBack: has(postgres.holdsBack) && postgres.holdsBack
   # A cascading replica serves reads while a roll restarts the member that it streams from.
   upstreamStopped: >-
     has(row.tags) && has(row.tags.replicatefrom) &&
@@ -313,6 +322,8 @@ values:
   lowered: '@limits.exists(l, l.set < l.now) && !@leaders.exists(m, m.role == "standby_leader")'
 
   answers: unit.active == "active" && patroni.json != null && patroni.json.state == "running"
+  hasNoSessions: '@unitDown || patroni.json != null && patroni.json.state != "running"'
+  consumers: 'has(work.consumers) ? work.consumers : unknown("the logical consumers were not read")'
   # Patroni keeps the slots of its members, and those under `slots`.
   lostSlots: >-
     work.slots.filter(s, !(s.kind == "physical" && @members.exists(m, m.name == s.client)) &&
@@ -412,6 +423,7 @@ conditions:
             - { when: "@upstreamStopped", then: "@replays && @leaders.size() > 0" }
           otherwise:
             any:
+              - "@replays && @leaders.size() > 0 && @holdsBack"
               - "@runs && @lagKnown && row.lag <= option.lagLimitBytes && @onLeadersTimeline"
               # A listed lag always counts. So does the listed state with synchronous replicas, since Patroni picks them by it.
               - patroni.json.state == "running" && (@runs || !@synchronous) && (!@lagKnown || row.lag <= option.lagLimitBytes) && @inStep
@@ -428,12 +440,13 @@ conditions:
           is: '"it is a " + row.role + ", " + row.state + @reason'
       - that: >-
           row.role == "leader" ? !postgres.recovery :
-          postgres.recovery && (postgres.receiving || row.role == "standby_leader" || @noStream || @upstreamStopped)
+          postgres.recovery && (postgres.receiving || row.role == "standby_leader" || @noStream || @upstreamStopped || @holdsBack)
         says:
           cases:
             - when: "!postgres.recovery"
               then: 'has(postgres.commitsWait) && postgres.commitsWait ? "commits wait for a synchronous replica" : "takes writes"'
             - { when: postgres.receiving, then: '"receives every write"' }
+            - { when: "@holdsBack", then: '"delays its replay, and receives nothing until that is done"' }
             - { when: row.state == "in archive recovery", then: '"replays the WAL archive"' }
           otherwise: '"serves reads and receives nothing"'
         else: >-
@@ -669,6 +682,14 @@ rules:
     says: '"is in the scope " + patroni.json.patroni.scope + ", not " + option.scope'
     passesWhen: the option scope in the cluster file is that of Patroni's configuration
     overridable: false
+  # Only the member itself reports this, so the choice of the candidate cannot pass it over.
+  successor-watchdog:
+    verbs: [roll]
+    on: { is: leader }
+    passes: size(@withoutWatchdog) == 0
+    unknown: pass # the requirements of the switchover refuse a leader that does not answer
+    says: '"may hand over to " + @withoutWatchdog.join(" or ") + ", which Patroni would refuse: its required watchdog is not usable"'
+    passesWhen: Patroni's user there can write to watchdog.device, or that member has the tag nofailover
   synchronous-strict:
     verbs: [roll]
     on: { isNot: leader }
@@ -688,12 +709,18 @@ checks:
     says: '"would not start with its configuration: " + paths.fault'
     passesWhen: Patroni and PostgreSQL can load their configuration
   files-usable:
-    passes: files.ok
+    passes: files.ok && (paths.fault == "" || unknown("its configuration does not load, so not all paths are known"))
     says: '"would not start again: " + files.says'
     passesWhen: the files and folders of its configuration are usable
   hba-loads:
-    passes: >-
-      !@answers || (hba.ok ? size(hba.lines) == 0 || paths.hba == "" : hba.says.contains("permission denied") || unknown(hba.says))
+    passes:
+      cases:
+        - { when: "!@answers", then: 'unknown("only a running member can check its pg_hba.conf")' }
+        - { when: paths.fault != "", then: 'unknown("its configuration does not load")' }
+        - { when: paths.hba == "", then: 'unknown("Patroni has not written its rules under pg_hba yet: reload it")' }
+        - { when: hba.ok, then: size(hba.lines) == 0 }
+      # Without the right to read the view, it counts that the running server has started with this very file.
+      otherwise: has(paths.hbaAtStart) && paths.hbaAtStart == paths.hba || unknown(hba.says)
     says: '"would not start with " + paths.hba + ", line " + hba.says'
     passesWhen: the view pg_hba_file_rules shows no error
   archiver-ends:
@@ -707,15 +734,34 @@ checks:
       archiver.state == "behind" ? "is behind with its WAL archive, and its shutdown waits for the rest: " + archiver.says :
       "is not archiving its WAL: " + archiver.says + ". A change of leader can leave a gap in the archive"
     passesWhen: the waiting WAL files are archived
+  consumers-confirm:
+    passes: "@hasNoSessions || !@consumers.exists(c, c.stalled)"
+    says: >-
+      "has a logical consumer that has not confirmed WAL older than 2 min, for which its shutdown would wait: " +
+      @consumers.filter(c, c.stalled).map(c, "slot " + c.slot + " (pid " + string(int(c.pid)) + ")").join(", ")
+    passesWhen: that consumer has caught up or is stopped; its slot keeps its position
+  consumers-connected:
+    interrupts: true
+    passes: "@hasNoSessions || @consumers.all(c, c.stalled)"
+    says: >-
+      "shuts down only once its logical consumers have confirmed all WAL: " + @consumers.map(c, "slot " + c.slot).join(", ") +
+      ". Stop a consumer first if it confirms only now and then"
+    passesWhen: no logical consumer is connected
+  watchdog-usable:
+    verbs: [stop, restart]
+    on: { is: leader }
+    passes: 'patroni.json == null ? unknown("Patroni does not answer") : !has(patroni.json.watchdog_failed)'
+    says: '"would not lead again: Patroni requires a watchdog and cannot use it"'
+    passesWhen: Patroni's user can write to watchdog.device, or watchdog.mode is not required
   backup-ends:
     interrupts: true
     waits: "{backupWithin}"
-    passes: "!@answers || size(work.backups) == 0"
+    passes: "@hasNoSessions || size(work.backups) == 0"
     says: '"runs a backup: " + work.backups.map(b, b.client + " (pid " + string(int(b.pid)) + ")").join(", ")'
     passesWhen: the backup has ended
   long-work:
     interrupts: true
-    passes: "!@answers || size(work.transactions) + size(work.changes) == 0"
+    passes: "@hasNoSessions || size(work.transactions) + size(work.changes) == 0"
     says:
       let:
         open: work.transactions.map(w, "a transaction of " + inWords(w.seconds) + " (pid " + string(int(w.pid)) + ")")
@@ -726,7 +772,7 @@ checks:
     interrupts: true
     verbs: [roll]
     on: { is: leader }
-    passes: "!@answers || size(@lostSlots) == 0"
+    passes: "@hasNoSessions || size(@lostSlots) == 0"
     says:
       let:
         slots: '@lostSlots.map(s, s.name + " (" + s.kind + (s.active ? ", in use" : "") + ")").join(", ")'
@@ -734,6 +780,16 @@ checks:
     passesWhen: they are listed under slots in Patroni's dynamic configuration
 
 notes:
+  no-watchdog:
+    verbs: [restart, roll]
+    on: { isNot: leader }
+    says: 'has(patroni.json.watchdog_failed) ? ["cannot take the lead: Patroni requires a watchdog and cannot use it"] : []'
+  delayed-replica:
+    verbs: [restart, roll]
+    on: { isNot: leader }
+    says: >-
+      has(postgres.delayed) && postgres.delayed ?
+      ["has a recovery_min_apply_delay: after its restart it may receive nothing for that long. Only the tag nofailover keeps it from ever taking the lead"] : []
   other-paths:
     verbs: [stop, restart, roll]
     says:

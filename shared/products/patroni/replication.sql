@@ -11,6 +11,8 @@ select json_build_object(
   'data', (select setting from pg_settings where name = 'data_directory'),
   'pending', (select coalesce(json_agg(name), '[]') from pg_settings where pending_restart),
   'delayed', coalesce(current_setting('recovery_min_apply_delay', true), '0') <> '0',
+  'holdsBack', case when current_setting('recovery_min_apply_delay', true) = '0' then false
+    else exists(select from pg_stat_activity where wait_event = 'RecoveryApplyDelay') end,
   -- The limits that no replica may have lower than its primary: their name in pg_controldata, Patroni's minimum and its default.
   -- For Citus, Patroni computes one itself.
   'limits', (select json_agg(json_build_object('name', name, 'now', setting::int, 'control', control, 'minimum', minimum,
@@ -23,5 +25,5 @@ select json_build_object(
     not exists(select from pg_stat_replication where sync_state in ('sync', 'quorum')),
   'copies', (select coalesce(json_agg(json_build_object('name', application_name, 'behind', pg_wal_lsn_diff(
       case when pg_is_in_recovery() then greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())
-      else pg_current_wal_lsn() end, flush_lsn))), '[]')
+      else pg_current_wal_lsn() end, flush_lsn), 'replaysLate', (replay_lsn < flush_lsn and replay_lag > interval '30 s') is true)), '[]')
     from pg_stat_replication where state = 'streaming' and flush_lsn is not null))

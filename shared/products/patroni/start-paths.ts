@@ -13,6 +13,8 @@ export interface StartPaths {
   readonly certificates: string[];
   /** The pg_hba.conf, unless Patroni will replace it. */
   readonly hba: string[];
+  /** The same file, if it has not changed since the last start of PostgreSQL. */
+  readonly hbaAtStart: string[];
 }
 
 export function requireFolder(paths: StartPaths, folder: string): void {

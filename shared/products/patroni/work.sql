@@ -11,6 +11,11 @@ select json_build_object(
   'transactions', array(select json_build_object('pid', pid, 'seconds', round(seconds)) from sessions
     where is_client and not backs_up and not changes and seconds >= 60 order by seconds desc limit 3),
   'changes', array(select pid from sessions where is_client and changes order by pid limit 3),
+  -- A shutdown waits for each logical consumer. The views do not show since when one lags, so the last checkpoint serves as a clock.
+  'consumers', array(select json_build_object('slot', slot_name, 'pid', pid, 'stalled', stalled)
+    from pg_replication_slots join pg_stat_replication on pid = active_pid, pg_control_checkpoint(),
+      lateral (select coalesce(flush_lsn, write_lsn, confirmed_flush_lsn) < redo_lsn and checkpoint_time < now() - interval '2 min') lag (stalled)
+    where slot_type = 'logical' and state in ('catchup', 'streaming') and stalled is not null order by stalled desc, slot_name limit 5),
   'slots', array(select json_build_object('name', slot_name, 'kind', slot_type, 'active', active, 'client', coalesce(r.application_name, ''))
     from pg_replication_slots s left join pg_stat_replication r on r.pid = s.active_pid
     where not temporary and (active or slot_type = 'logical') and

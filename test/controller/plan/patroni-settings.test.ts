@@ -17,7 +17,7 @@ const REPLICA: Row = { role: "replica", state: "streaming", timeline: 5, lag: 0 
 const answer = (json: object) => ({ status: 200, json });
 const tag = (tags: object): Row => ({ ...REPLICA, tags });
 
-/** The members are pg-1, pg-2 and so on. `probes` replace those of every node. */
+/** The members are pg-1, pg-2 and so on. `probes` replace those of every node, and a row's `own` those of its node. */
 function observe(rows: readonly Row[], probes: object = {}) {
   const members = rows.map((row, i): Row => ({ name: `pg-${i + 1}`, host: `10.0.0.${i + 1}`, ...row }));
   const nodes = members.map(({ name }) => `  ${name}: { roles: [member], member: ${name} }`).join("\n");
@@ -26,14 +26,17 @@ function observe(rows: readonly Row[], probes: object = {}) {
     `cluster: pg\nproduct: patroni\nnodes:\n${nodes}`,
     new Map([["patroni", definition]]),
   );
-  const copies = members.filter(({ state }) => state === "streaming").map(({ name }) => ({ name, behind: 0 }));
-  const probeMember = ({ role, state }: Row) => ({
+  const copies = members
+    .filter(({ state }) => state === "streaming")
+    .map(({ name, replaysLate = false }) => ({ name, behind: 0, replaysLate }));
+  const probeMember = ({ role, state, own = {} }: Row) => ({
     unit: { loaded: "loaded", active: "active", sub: "running", mainPid: 7 },
     patroni: answer({ state: "running", role: role === "leader" ? "primary" : "replica" }),
     cluster: answer({ members }),
     settings: answer({}),
     postgres: { recovery: role !== "leader", receiving: state === "streaming", copies },
     ...probes,
+    ...(own as object),
   });
   const readObservation = sightOf(Object.fromEntries(members.map((member) => [member.name, probeMember(member)])));
   const snapshot = { cluster, definition, readObservation, baseline: {} };
@@ -43,6 +46,66 @@ function observe(rows: readonly Row[], probes: object = {}) {
     read: (expression = "") => readNow(snapshot, "pg-1", expression),
   };
 }
+
+describe("what sites configure on purpose", () => {
+  const noWatchdog = { patroni: answer({ state: "running", role: "replica", watchdog_failed: true }) };
+  const delay = (postgres: object): Row => ({
+    ...REPLICA,
+    replaysLate: true,
+    own: { postgres: { recovery: true, receiving: true, delayed: true, ...postgres } },
+  });
+  const restart = (own: object) => observe([{ ...LEADER, own }, REPLICA]).plan("restart");
+
+  test("a member that cannot use its required watchdog is never made the leader", () => {
+    const roll = (tags: object) => observe([LEADER, { ...tag(tags), own: noWatchdog }, REPLICA]).plan("roll");
+    expect(rules(roll({}))).toEqual(["successor-watchdog"]);
+    expect(rules(roll({ nofailover: true }))).toEqual([]);
+    expect(rules(restart(noWatchdog))).toEqual(["watchdog-usable"]);
+  });
+
+  test("a delayed replica is the last choice, and is up without receiving only while it holds WAL back", () => {
+    expect(observe([LEADER, delay({}), REPLICA]).read(candidate)).toBe("pg-3");
+    expect(observe([LEADER, delay({})]).read(candidate)).toBe("pg-2");
+    const restarted = [true, false].map((holdsBack) => ({
+      ...delay({ receiving: false, holdsBack }),
+      state: "running",
+      lag: 9e6,
+    }));
+    expect(
+      observe([LEADER, ...restarted])
+        .judge("up")
+        .map(({ holds }) => holds),
+    ).toEqual(["yes", "yes", "no"]);
+  });
+
+  test("a logical consumer is named, and refuses a restart if it does not confirm", () => {
+    const consume = (stalled: boolean) => restart({ work: { consumers: [{ slot: "cdc", pid: 9, stalled }] } });
+    expect(rules(consume(true))).toEqual(["consumers-confirm"]);
+    expect(consume(false)).toMatchObject({
+      refused: [],
+      warnings: expect.arrayContaining([expect.stringContaining("slot cdc")]),
+    });
+  });
+
+  test.each([
+    ["stuck", ["archiver-ends"], false],
+    ["failing", [], true],
+    ["behind", [], true],
+    ["current", [], false],
+  ])("an archiver that is %s", (state, refused, warns) => {
+    const processes = { processes: [{ pid: 9, name: "postgres", contains: { archiver: true } }] };
+    const made = restart({ processes, archiver: { state, says: "6 WAL files" } });
+    expect([rules(made), made.warnings.join().includes("6 WAL files")]).toEqual([refused, warns]);
+  });
+
+  test("a pg_hba.conf that has changed and cannot be judged is not checked", () => {
+    const hba = { ok: false, says: "permission denied", lines: [] };
+    const warn = (hbaAtStart: string) =>
+      restart({ hba, paths: { fault: "", hba: "/hba", hbaAtStart } }).warnings.join();
+    expect(warn("")).toContain("Not checked: hba-loads on pg-1");
+    expect(warn("/hba")).not.toContain("hba-loads on pg-1");
+  });
+});
 
 describe("a roll", () => {
   test.each(["running", "streaming", "in archive recovery"])("takes a standby leader that is %s last", (state) => {

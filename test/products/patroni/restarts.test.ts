@@ -4,8 +4,10 @@ import { expect, test } from "vitest";
 import type { PlanOptions } from "../../../controller/plan/plan-types.ts";
 import { BUNDLED_PRODUCTS } from "../../../shared/config/parts.ts";
 import { loadDefinition } from "../../../shared/definition/load-definition.ts";
+import type { ProcessActivity } from "../../../shared/state/process-activity.ts";
 import { Fleet } from "../../simulation/cases/fleet.ts";
 import { ScriptedHosts } from "../../simulation/cases/scripted.ts";
+import { describeErrors } from "../../simulation/products/model.ts";
 
 const definition = loadDefinition(join(BUNDLED_PRODUCTS, "patroni/product.yaml"));
 
@@ -19,6 +21,10 @@ class Members extends ScriptedHosts {
   configured = USUAL;
   installed = 150_017;
   sinceCheckpoint = 0;
+  /** The processes that outlive the leader's unit. */
+  left: readonly Partial<ProcessActivity>[] = [];
+  samples = 0;
+  findLastCommand = (): string | undefined => undefined;
   /** Members on which a library was replaced; and those whose agent cannot tell. */
   readonly replaced = new Set<string>();
   readonly hidden = new Set<string>();
@@ -49,9 +55,25 @@ class Members extends ScriptedHosts {
 
   #read = (node: string) => this.running.get(node) ?? { ...USUAL, version: 0 };
 
+  #showLeft(probe: string): unknown {
+    const usual = {
+      name: "postgres",
+      parent: 1,
+      unit: "patroni.service",
+      titles: [],
+      state: "sleeping",
+      ageSeconds: 40,
+    };
+    const processes = this.left.map((one) => ({ ...usual, contains: { backgroundWriter: false }, ...one }));
+    if (probe === "processes") return { processes };
+    this.samples += 1;
+    return { ...describeErrors([]), command: this.findLastCommand(), activity: { processes, count: processes.length } };
+  }
+
   protected show(probe: string, node: string): unknown {
     const isUp = this.isUp(node);
     if (probe === "ports") return this.ports(node, 8008, 5432);
+    if (!isUp && node === this.leader && ["processes", "errors"].includes(probe)) return this.#showLeft(probe);
     if (probe === "servers" || probe === "processes") return { processes: [] };
     if (!isUp) return undefined;
     const now = this.#read(node);
@@ -88,10 +110,11 @@ async function roll(prepare: (hosts: Members) => unknown, options: Partial<PlanO
   const fleet = new Fleet(definition, text, (site) => new Members(site), true);
   const { hosts } = fleet;
   prepare(hosts);
+  hosts.findLastCommand = () => fleet.delivered.at(-1)?.id;
   const plan = await fleet.start(verb, options);
   await fleet.settled();
   const connections = [...hosts.running.values()].map(({ max_connections }) => max_connections);
-  return { hosts, plan, connections, did: hosts.begun.join(", "), verdict: fleet.sentence };
+  return { fleet, hosts, plan, connections, did: hosts.begun.join(", "), verdict: fleet.sentence };
 }
 
 const lower = (hosts: Members) => Object.assign(hosts, { configured: { ...USUAL, max_connections: 60 } });
@@ -101,6 +124,30 @@ test("a stop begins with a checkpoint on the leader, only if it has written much
   const stop = (sinceCheckpoint: number) => roll((hosts) => Object.assign(hosts, { sinceCheckpoint }), {}, "stop");
   expect((await stop(2e9)).did).toBe("take-checkpoint n1, stop n2, stop n3, stop n1");
   expect((await stop(1e6)).did).toBe("stop n2, stop n3, stop n1");
+});
+
+test.each([
+  [
+    "kill -TERM -31 ",
+    [
+      { pid: 31, titles: ["archiver"] },
+      { pid: 32, parent: 31, name: "sh" },
+    ],
+  ],
+  [
+    "confirmed all WAL: ps -fp 31 ",
+    [
+      { pid: 31, titles: ["walsender"] },
+      { pid: 32, titles: ["archiver"] },
+    ],
+  ],
+  ["kill -CONT 31", [{ pid: 31, state: "stopped" }]],
+])("a shutdown that hangs names its processes, and the way on: %s", async (advice, left) => {
+  const { fleet, hosts } = await roll((members) => Object.assign(members, { left }), {}, "stop");
+  expect(fleet.sentences).toContainEqual(expect.stringMatching(/^Waiting for n1 .* Processes of n1: pid 31 postgres/));
+  expect(fleet.run.life).toMatchObject({ rule: "deadline", reason: expect.stringContaining(advice) });
+  // The wait lasts five minutes.
+  expect(hosts.samples).toBeLessThan(70);
 });
 
 test("a lowered limit takes effect in one roll, with one switchover", async () => {

@@ -8,7 +8,7 @@ import { examinePostgres } from "../examine-postgres.ts";
 import { addCreatedFolder, type StartPaths } from "../start-paths.ts";
 
 export const inspect: Inspection = async (host) => {
-  const paths: StartPaths = { reads: [], writes: [], creates: [], certificates: [], hba: [] };
+  const paths: StartPaths = { reads: [], writes: [], creates: [], certificates: [], hba: [], hbaAtStart: [] };
   let fault = "";
   try {
     const config = await loadConfiguration(host, host.findCommand(PROGRAMS), ["--parameters"]);
