@@ -670,7 +670,7 @@ rules:
   replica-lag:
     verbs: [stop, restart]
     on: { isNot: leader }
-    passes: "@noStream || (@lagKnown ? row.lag <= option.lagLimitBytes : @inStep)"
+    passes: "@noStream || (@lagKnown ? row.lag <= option.lagLimitBytes : @inStep) || row.state != 'streaming' && @holdsBack"
     falls: { value: row.lag, to: option.lagLimitBytes }
     says: '!@lagKnown ? "has an unknown lag" : "is " + @behind'
     passesWhen: its lag is known and within the limit
