@@ -1,11 +1,9 @@
 /** Patroni's inspections on played answers of its programs. test/lab/patroni runs the real ones. */
-import { expect, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import type { InspectedHost } from "../../../shared/inspection/inspection.ts";
 import { inspect as inspectArchiver } from "../../../shared/products/patroni/inspections/archiver.ts";
 import { inspect as find } from "../../../shared/products/patroni/inspections/find.ts";
 import { inspect as listPaths } from "../../../shared/products/patroni/inspections/paths.ts";
-
-vi.mock("node:timers/promises", async (original) => ({ ...(await original<object>()), setTimeout: async () => {} }));
 
 /** Every path exists. */
 const playHost = (print: (argv: readonly string[]) => string, files: Record<string, string>): InspectedHost => ({
@@ -71,7 +69,7 @@ test("an error of the loader quotes no password", async () => {
 
 const ARCHIVING = "archiver archiving 000000010000000000000003";
 
-test.each([
+test.concurrent.each([
   { state: "stuck", title: ARCHIVING, children: [8, 8] },
   { state: "stuck", title: "archiver ", children: [8, 8] },
   { state: "stuck", title: ARCHIVING },
