@@ -24,13 +24,20 @@ servers:
 
 options:
   newCluster: { type: path, default: /usr/bin/galera_new_cluster, decidedBy: host, why: "starts the first member" }
-  agent: { type: path, default: /usr/bin/muster-agent, decidedBy: host, why: "bootstraps a unit that newCluster does not suit" }
+  agent:
+    {
+      type: path,
+      default: /usr/bin/muster-agent,
+      decidedBy: host,
+      why: "bootstraps a unit that newCluster does not suit",
+    }
   recovery:
     type: path
     default: /usr/bin/galera_recovery
     found: '[found.db.home + "/galera_recovery", "/usr/bin/galera_recovery"]'
     why: "recovers the last committed seqno"
-  server: { type: path, default: "", found: found.db.program, why: "mariadbd; the checks look for its name in the unit" }
+  server:
+    { type: path, default: "", found: found.db.program, why: "mariadbd; the checks look for its name in the unit" }
   serverFlags:
     type: text
     pattern: "( ?--(defaults-(file|extra-file|group-suffix)|loose-datadir)=[A-Za-z0-9._/-]+)*"
@@ -447,7 +454,7 @@ checks:
   # Galera aborts such a start, or founds a second cluster if grastate.dat allows it.
   no-bootstrap-at-start:
     passes: size(declared) == 1 || @founds == ""
-    says: '"is set to found a cluster of its own instead of joining: " + @founds'
+    says: '("paths" in node.unread || !has(paths.founds) ? "may be" : "is") + " set to found a cluster of its own instead of joining: " + @founds'
     passesWhen: its wsrep_cluster_address lists the members, and nothing sets --wsrep-new-cluster. Muster adds that flag itself where a start needs it
   rejoins:
     passes: size(paths.obstacles) == 0

@@ -192,7 +192,8 @@ probes:
   loads:
     beats: false
     verbs: [checks]
-    inspect: { name: mysql/next-start, unit: "{unit}", user: "{user}", with: { data: "{data}" }, capturedAs: properties }
+    inspect:
+      { name: mysql/next-start, unit: "{unit}", user: "{user}", with: { data: "{data}" }, capturedAs: properties }
     within: 30s
     byHand: { run: [mysqld, --verbose, --help], user: "{user}" }
   files:
@@ -271,6 +272,7 @@ values:
 
   # The settings that a group shares, and that this member's next start would change.
   changed: work.settings.filter(s, loads.groupWide[s.name] != s.value)
+  changedIdentity: '@changed.filter(one, one.name in ["group_replication_group_name", "lower_case_table_names"])'
   disputed: >-
     loads.groupWide.filter(name, peers.exists(p, !(p.node.name in node.without) && name in p.loads.groupWide && p.loads.groupWide[name] != loads.groupWide[name]))
   channels: >-
@@ -564,6 +566,13 @@ checks:
     passes: unit.active == "active" && size(@changed) == 0 || size(@disputed) == 0
     says: '"would start with " + @disputed.map(d, d + " = " + loads.groupWide[d]).join(", ") + ", and another member with a different value"'
     passesWhen: all members are configured with the same value
+  # The server does not start with another lower_case_table_names, and under another name every copy would count as foreign.
+  keeps-identity:
+    verbs: [stop, restart]
+    passes: size(@changedIdentity) == 0
+    says: >-
+      "would start with " + @changedIdentity.map(c, c.name + " = " + loads.groupWide[c.name] + " instead of " + c.value).join(", ")
+    passesWhen: its configuration has the value with which its data was written
   # MySQL refuses it even for a channel with SOURCE_CONNECTION_AUTO_FAILOVER.
   can-hand-over:
     verbs: [roll]

@@ -14,9 +14,10 @@ interface Member {
   loads?: object;
 }
 
+export const GROUP_WIDE = { group_replication_group_name: "g", group_replication_communication_stack: "xcom" };
 const LOADS = {
   group_replication_bootstrap_group: "FALSE",
-  groupWide: { group_replication_group_name: "g" },
+  groupWide: GROUP_WIDE,
   hasSeeds: true,
   obstacles: [],
 };
@@ -25,7 +26,7 @@ const WORK = {
   backups: [],
   running: [],
   channels: [],
-  settings: [{ name: "group_replication_group_name", value: "g" }],
+  settings: Object.entries(GROUP_WIDE).map(([name, value]) => ({ name, value })),
   shutdown: [{ fast: 1 }],
   failed: {},
 };

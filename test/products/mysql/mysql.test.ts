@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import type { PlanOptions } from "../../../controller/plan/plan-types.ts";
 import type { Fleet } from "../../simulation/cases/fleet.ts";
-import { idOf, openGroup } from "./group.ts";
+import { GROUP_WIDE, idOf, openGroup } from "./group.ts";
 
 /** How the run ended, or the rule that paused it. */
 async function settle(fleet: Fleet): Promise<string> {
@@ -139,13 +139,15 @@ test("a channel into the primary refuses a roll; a restart names it, and a slow 
   expect(warnings.join()).toMatch(/'feed', which stops.*n1 has innodb_fast_shutdown = 0/);
 });
 
-test("a restart changes a setting of the group only on all members together", async () => {
+test("a restart changes a setting of the group only on all members together, and never its name", async () => {
   const { fleet, hosts } = openGroup();
-  const loads = { groupWide: { group_replication_group_name: "h" } };
+  const loads = { groupWide: { ...GROUP_WIDE, group_replication_communication_stack: "mysql" } };
   hosts.member("n2").loads = loads;
   expect((await fleet.plan("restart")).refused).toMatchObject([{ override: "members-agree:n2" }]);
   for (const node of ["n1", "n3"]) hosts.member(node).loads = loads;
   expect((await fleet.plan("restart")).refused).toEqual([]);
+  loads.groupWide.group_replication_group_name = "h";
+  expect(await listRefusals(fleet, "restart")).toContain("keeps-identity: n1");
 });
 
 const answerAs = (version: string, plugin: number) => ({ answers: { server: [{ version, plugin }] } });
@@ -157,7 +159,10 @@ test.each([
   ["bootstrap-flag", { own: { bootstrap: 1 } }],
   ["its next start has gtid_mode = OFF", { loads: { obstacles: ["gtid_mode = OFF"] } }],
   ["no group_replication_group_seeds", { loads: { hasSeeds: false } }],
-  ["group_replication_group_name = h instead of g", { loads: { groupWide: { group_replication_group_name: "h" } } }],
+  [
+    "group_replication_group_name = h instead of g",
+    { loads: { groupWide: { ...GROUP_WIDE, group_replication_group_name: "h" } } },
+  ],
   ["unreadable", { answers: { failed: { copy: "SELECT command denied" } } }],
   ["it is leaving its group", { own: { leaving: 1 } }],
   ["5000 transactions queued", { backlog: 5000 }],
