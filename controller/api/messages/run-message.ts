@@ -20,7 +20,7 @@ import { typedFlags } from "../../plan/typed-flags.ts";
 import { turnBackCommand } from "../../run/advice.ts";
 import { realDeadline } from "../../run/decide/deadlines.ts";
 import { type OngoingWork, ongoingWork } from "../../run/decide/ongoing-work.ts";
-import { describeHoldUp } from "../../run/decide/step/stalled-wait.ts";
+import { describeBlockedIo, describeHoldUp } from "../../run/decide/step/stalled-wait.ts";
 import { freshTimers } from "../../run/decide/timers.ts";
 import type { RunOutline } from "../../run/earlier/run-outline.ts";
 import { leftMs, typicalDuration, typicalPhaseMs } from "../../run/earlier/typical-duration.ts";
@@ -203,7 +203,10 @@ export function hindrancesOf(orchestrator: OrchestratorApi, { run, definition, s
     timers: freshTimers,
   };
   // A pause has the same advice in its reason.
-  const holdUps = run.life.is === "paused" ? [] : active.flatMap(({ name }) => describeHoldUp(run, input, name) || []);
+  const holdUps =
+    run.life.is === "paused"
+      ? []
+      : active.flatMap(({ name }) => describeHoldUp(run, input, name) || describeBlockedIo(run, input, name) || []);
   return [
     ...[...new Set(active.map(({ host }) => host))].flatMap((host) => silent(orchestrator, host)),
     ...holdUps.slice(0, MOST_SAID).map(sanitize),

@@ -34,7 +34,7 @@ export function examineStalledWait(context: Context): StalledWait | null {
   const says = isStalled || !isStart ? describeProcesses(run, input, node) : "";
   if (!isStalled && says === "") return null;
   const probes = listProbes(run, input, node).filter((probe) => {
-    const reading = currentObservations(run, input, 0)(node, probe);
+    const reading = currentObservations(run, input)(node, probe);
     return reading.seen ? (reading.ageMs ?? 0) > RENEWED_AFTER_MS : !hasEnded(reading);
   });
   return { says, probeRequests: probes.length > 0 ? [{ do: "probe", node, probes, floor: run.floor }] : [] };
@@ -43,7 +43,9 @@ export function examineStalledWait(context: Context): StalledWait | null {
 /** A sentence, or "" if no process was seen. */
 export function describeProcesses(run: Run, input: DecisionInput, node: string): string {
   const activity = readActivity(run, input, node);
-  return activity ? `Processes of ${node}: ${describeActivity(activity)}.` : "";
+  if (!activity) return "";
+  const seconds = Math.round(activity.ageMs / input.speed / 1000);
+  return `Processes of ${node}${seconds > 0 ? `, ${seconds} s ago` : ""}: ${describeActivity(activity)}.`;
 }
 
 /** What holds up the node's step and how a person can end that, in sentences. Empty if its processes show no such cause. */
@@ -58,19 +60,28 @@ export function describeHoldUp(run: Run, input: DecisionInput, node: string): st
   return advice?.known ? String(advice.value) : "";
 }
 
+/** A slow disk looks the same as a dead one, so this only says where to look. Empty while any process uses a CPU. */
+export function describeBlockedIo(run: Run, input: DecisionInput, node: string): string {
+  const { processes = [] } = readActivity(run, input, node) ?? {};
+  if (!processes.some(({ state }) => state === "io") || processes.some(({ cpuPercent }) => cpuPercent > 0)) return "";
+  return `A process of ${node} is in an uninterruptible wait. If it stays so, check that host's disks and network mounts with dmesg and findmnt.`;
+}
+
 function listProbes(run: Run, { definition }: DecisionInput, name: string): string[] {
   const node = findNode(run.cluster, name);
   return node ? listErrorProbes(definition, node) : [];
 }
 
 /** A sample counts only if it was taken after the step's own command had begun. */
-function readActivity(run: Run, input: DecisionInput, node: string): NodeActivity | null {
+function readActivity(run: Run, input: DecisionInput, node: string): (NodeActivity & { ageMs: number }) | null {
   const step = currentPhase(run)?.phase.steps.get(node);
   const own = step && "command" in step && step.command && getActingNode(step.command) === node ? step.command : null;
   for (const probe of listProbes(run, input, node)) {
     const reading = currentObservations(run, input, own === null ? run.floor : 0)(node, probe);
-    const { activity, command } = reading.seen ? (reading.value as ErrorsValue) : {};
-    if (activity && activity.count > 0 && (own === null || command === own)) return activity;
+    if (!reading.seen) continue;
+    const { activity, command } = reading.value as ErrorsValue;
+    if (activity && activity.count > 0 && (own === null || command === own))
+      return { ...activity, ageMs: reading.ageMs ?? 0 };
   }
   return null;
 }
