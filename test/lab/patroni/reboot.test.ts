@@ -3,6 +3,7 @@ import { dirname } from "node:path";
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
 import { parse, stringify } from "yaml";
 import { muster, restore } from "../three-nodes/shared-cluster.ts";
+import { until } from "../until.ts";
 import { ask, LONG } from "./database.ts";
 import { SCOPE } from "./hosts.ts";
 import { database, expectExit, expectNoHarm, findRoles, hosts, WITHIN_MS, waitForPlan } from "./operator.ts";
@@ -112,12 +113,14 @@ test("a volume that the unit mounts when it starts holds up neither the reboot n
 
 test("after an override the node is not started on the empty folder, and returns with its volume", limit, async () => {
   await expectPlan(`nothing mounts ${volume} at boot`);
-  const paused = await show(5, `${patch} --yes --override mounted-at-boot:${host}`);
-  expect(paused).toContain(`${host} has no data in ${volume}`);
+  const [order] = /order\.\d+/.exec(await show(0, `${patch} --yes --detach --override mounted-at-boot:${host}`)) ?? [];
+  // The order tries the return for some minutes before it pauses, since a volume may be mounted late.
+  await until("the return is refused", WITHIN_MS, async () =>
+    (await muster(hosts, `why ${order} -o json`)).stdout.includes(`${host} has no data in ${volume}`),
+  );
+  console.log((await muster(hosts, `why ${order}`)).stdout);
   expect(await runShell(`ls -A ${volume}; systemctl is-active ${unit} || true`)).toBe("inactive");
-  const [order] = /order\.\d+/.exec(paused) ?? [];
   await mountByHand();
-  await expectExit(0, `resume ${order}`);
   await show(0, `watch ${order}`);
   await expectNoHarm();
 });
