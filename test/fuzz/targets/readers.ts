@@ -17,6 +17,7 @@ import { chooseMarks, parseLogTail } from "../../../shared/products/redis/parser
 import { httpBody } from "../../../shared/state/http-body.ts";
 import { hostileTexts } from "../hostile-text.ts";
 import type { Target, Targets } from "../target.ts";
+import { proxyReaders } from "./proxies.ts";
 
 const fixture = (path: string) => readFileSync(new URL(`../../fixtures/${path}.out`, import.meta.url), "utf8");
 
@@ -75,6 +76,7 @@ export const readers: Targets = {
       for (const read of [serverOptions.parseHelpTable, parseProviderOptions, dropRecovery]) read(text);
     }
   },
+  ...proxyReaders,
   upsd: (seed, length) =>
     hostileTexts(['VAR a b "FSD OB \\"LB\\""', "ERR DATA-STALE", "1200.50"], length, seed, TEXTS).map((line) => [
       parseError(line),
