@@ -6,8 +6,8 @@ import { connect } from "node:net";
 import { LIMITS } from "../../limits.ts";
 import { parseAnswer, type Row } from "./answers.ts";
 
-/** Rejects with `Refused` if PgBouncer answers with an error. */
-export type Query = (command: string) => Promise<readonly Row[]>;
+/** Rejects with `Refused` if PgBouncer answers with an error. `title` names the command in errors. */
+export type Query = (command: string, title?: string) => Promise<readonly Row[]>;
 
 export class Refused extends Error {}
 
@@ -38,7 +38,7 @@ export async function withConsole<Result>(
   };
   try {
     await send("the login at the console", encodeMessage("", LOGIN));
-    return await use((command) => send(command, encodeMessage("Q", `${command}\0`)));
+    return await use((command, title = command) => send(title, encodeMessage("Q", `${command}\0`)));
   } finally {
     if (socket.writable) socket.write(encodeMessage("X", ""));
     socket.destroy();
@@ -75,8 +75,8 @@ export const ignoreRefusal =
   };
 
 /**
- * `SHOW DATABASES`, also with those of `wanted` that `*` serves. It lists such a database only while it is in use. `WAIT_CLOSE` looks one up
- * as a client would, and returns at once, since an unlisted database has no connections.
+ * `SHOW DATABASES`, also with those of `wanted` that `*` serves. It lists such a database only while it is in use. `RECONNECT` looks one up
+ * as a client would, and closes nothing, since an unlisted database has no connections.
  */
 export async function listDatabases(query: Query, wanted: readonly string[]): Promise<Row[]> {
   const listed = new Map<string | undefined, Row>();
@@ -86,7 +86,7 @@ export async function listDatabases(query: Query, wanted: readonly string[]): Pr
     const missing = wanted.filter((name) => !listed.has(name) && !absent.has(name));
     if (missing.length === 0) break;
     for (const name of missing)
-      if (!(await query(`WAIT_CLOSE ${quoteName(name)}`).catch(ignoreRefusal(/no such database/)))) absent.add(name);
+      if (!(await query(`RECONNECT ${quoteName(name)}`).catch(ignoreRefusal(/no such database/)))) absent.add(name);
   }
   return [...listed.values()];
 }

@@ -1,5 +1,6 @@
 /** Pauses and resumes databases. A timer of systemd ends each pause, whatever becomes of Muster. */
-import { ignoreRefusal, quoteName, withConsole } from "./console.ts";
+import { setTimeout as sleep } from "node:timers/promises";
+import { ignoreRefusal, type Query, quoteName, withConsole } from "./console.ts";
 import { runAsRoot } from "./rights.ts";
 
 export interface Pooler {
@@ -15,6 +16,7 @@ export interface Pooler {
 const PAUSE_WITHIN_MS = 2_000;
 /** The timer fires so long before the limit. */
 const RESUMING_SECONDS = 3;
+const POLL_MS = 20;
 const SYSTEMD_WITHIN_MS = 10_000;
 
 const nameTimer = ({ id }: Pooler): string => `muster-resume-${id}`;
@@ -35,6 +37,7 @@ export async function pause(pooler: Pooler, limitSeconds: number, expire: readon
       pooler.socket,
       async (query) => {
         for (const name of pooler.databases) await query(`PAUSE ${quoteName(name)}`);
+        while (await hasTransactions(query, pooler.databases)) await sleep(POLL_MS);
       },
       PAUSE_WITHIN_MS,
     );
@@ -42,6 +45,12 @@ export async function pause(pooler: Pooler, limitSeconds: number, expire: readon
     await endPause(pooler);
     throw failure;
   }
+}
+
+/** A PgBouncer that has ever been sent `WAIT_CLOSE` answers `PAUSE` at once, while transactions are still open. */
+async function hasTransactions(query: Query, databases: readonly string[]): Promise<boolean> {
+  const pools = await query("SHOW POOLS", "PAUSE");
+  return pools.some(({ database = "", sv_active }) => databases.includes(database) && Number(sv_active) > 0);
 }
 
 /** The timer stays if PgBouncer could not be resumed. */

@@ -92,6 +92,8 @@ describe("Patroni behind PgBouncer and HAProxy", () => {
 
   test("an open transaction blocks the pause: the run gives up, and goes on when it has ended", LIMIT, async () => {
     const before = await findLeader(hosts);
+    // From this command on PgBouncer answers a pause without waiting for transactions.
+    await hosts.run(PROXY, ["runuser", "-u", "postgres", "--", "psql", "-p6432", "-Upgbouncer", "-cWAIT_CLOSE shop"]);
     const end = await holdSession("transaction", 6432, "shop", "begin; select 1");
     const said = await run(5, `roll ${cluster} --yes`);
     expect(said).toMatch(/pool could not be paused in 5 tries/);
