@@ -113,7 +113,8 @@ test("a volume that the unit mounts when it starts holds up neither the reboot n
 
 test("after an override the node is not started on the empty folder, and returns with its volume", limit, async () => {
   await expectPlan(`nothing mounts ${volume} at boot`);
-  const [order] = /order\.\d+/.exec(await show(0, `${patch} --yes --detach --override mounted-at-boot:${host}`)) ?? [];
+  const [order] =
+    /order\.\d+/.exec(await show(130, `${patch} --yes --detach --override mounted-at-boot:${host}`)) ?? [];
   // The order tries the return for some minutes before it pauses, since a volume may be mounted late.
   await until("the return is refused", WITHIN_MS, async () =>
     (await muster(hosts, `why ${order} -o json`)).stdout.includes(`${host} has no data in ${volume}`),
