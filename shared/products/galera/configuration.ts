@@ -40,7 +40,9 @@ export async function readConfiguration(
       ["--help", "--verbose"],
       [`--datadir=${copy}`, ...more],
     );
-    const settings = parseHelpTable(stdout.replaceAll(copy, () => data));
+    // MariaDB 11 also lists the switch of a plugin as wsrep-provider, before or after the library.
+    const help = stdout.replaceAll(/^wsrep-provider +(ON|OFF|FORCE\w*)\n/gm, "");
+    const settings = parseHelpTable(help.replaceAll(copy, () => data));
     const knowsPlugins = !stderr.includes("Could not open mysql.plugin table");
     return { command, settings, faults: listFaults(exit, stderr), knowsPlugins };
   };

@@ -38,6 +38,11 @@ test.each([
     expect(planFrom(verb, hosts).refused).toMatchObject([{ message: expect.stringMatching(`^db-2 .*${says}`) }]);
 });
 
+test("the plugin that MariaDB 11 lists as wsrep-provider does not hide the library", async () => {
+  const defaults = [...HEALTHY, "--wsrep-provider=OFF"];
+  expect(await inspectPlayed(nextStart, PACKAGED, { defaults })).toMatchObject({ reads: ["/galera.so"] });
+});
+
 test("a bootstrap flag that was left in the manager's environment is named", async () => {
   const manager = { Version: "252", Environment: ["_WSREP_NEW_CLUSTER=--wsrep-new-cluster"] };
   const hosts = [await captureMember([], describeUnit(COMMAND, { manager })), await captureMember()];
