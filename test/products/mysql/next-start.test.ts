@@ -38,7 +38,7 @@ test("a missing keyring is reported without a run of the server, which would cre
     "/usr/lib64/mysql/plugin/component_keyring_file.cnf": '{"path": "/keys/ring"}',
   };
   const modes = new Set<unknown>();
-  const server = { defaults, files, fails: (args: readonly string[]) => modes.add(args[1]) && false };
+  const server = { defaults, files, fails: (args: readonly string[]) => modes.add(args[1]) && "" };
   expect(await inspectPlayed(validate, unit, server)).toMatchObject({ ok: false, lacksKeys: true });
   await expect(inspectPlayed(nextStart, unit, server)).rejects.toThrow("missing: /keys/ring");
   expect([...modes]).toEqual(["--print-defaults"]);
