@@ -259,7 +259,12 @@ probes:
           probe: validator,
           is: 'validator.lines.filter(l, l.startsWith("certificates /")).map(l, l.substring(13)).join("\n")',
         }
-    needs: { user: "{user}", writes: ["{written}"], reads: ["{read}"], certificates: ["{certificates}"] }
+    needs:
+      user: "{user}"
+      writes: ["{written}"]
+      creates: ["{logs}"]
+      reads: ["{read}"]
+      certificates: ["{certificates}"]
   stored: { needs: { user: "{user}", data: "{data}" } }
 
 values:

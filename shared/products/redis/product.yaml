@@ -306,8 +306,14 @@ probes:
       writes: { probe: configured, is: 'configured.writes.join("\n")' }
       reads: { probe: configured, is: 'configured.reads.join("\n")' }
       certificates: { probe: configured, is: 'configured.certificates.join("\n")' }
+      creates: { probe: configured, is: 'configured.creates.join("\n")' }
     needs:
-      &files { user: "{user}", in: "{dir}", reads: ["{reads}"], writes: ["{writes}"], certificates: ["{certificates}"] }
+      user: "{user}"
+      in: "{dir}"
+      reads: ["{reads}"]
+      writes: ["{writes}"]
+      creates: ["{creates}"]
+      certificates: ["{certificates}"]
   sentinel-files:
     on: [sentinel]
     given:
@@ -315,7 +321,7 @@ probes:
       writes: { probe: sentinel-configured, is: 'sentinel_configured.writes.join("\n")' }
       reads: { probe: sentinel-configured, is: 'sentinel_configured.reads.join("\n")' }
       certificates: { probe: sentinel-configured, is: 'sentinel_configured.certificates.join("\n")' }
-    needs: *files
+    needs: { user: "{user}", in: "{dir}", reads: ["{reads}"], writes: ["{writes}"], certificates: ["{certificates}"] }
   masterauth:
     on: [server]
     beats: false

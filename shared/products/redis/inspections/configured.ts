@@ -16,11 +16,13 @@ export const inspect: Inspection = async (host, { config = "", role }) => {
   const listFiles = (names: readonly string[]): string[] => names.map(get).filter((path) => path !== "");
   // The system's loader searches for a module without a folder.
   const modules = list("loadmodule").flatMap(({ values: [path = ""] }) => (path.includes("/") ? [path] : []));
-  const data = [folder, ...(isOn("appendonly") ? [resolve(folder, get("appenddirname") || "appendonlydir")] : [])];
+  const creates = isOn("appendonly") ? [resolve(folder, get("appenddirname") || "appendonlydir")] : [];
+  const data = [folder, ...creates];
   return {
     dir: folder,
     reads: [...files, folder, ...modules, ...listFiles(["aclfile", ...(usesTls ? KEY_FILES : [])])],
     writes: [...(role === "sentinel" || folder === "/" ? [] : data), ...(await listOutputs(host, configuration))],
+    creates,
     certificates: usesTls ? listFiles(["tls-cert-file", "tls-client-cert-file"]) : [],
     demandsLogin: toWord(await demandsLogin(host, configuration)),
     logsIn: toWord(get("masterauth") !== ""),
