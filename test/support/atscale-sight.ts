@@ -146,6 +146,8 @@ export function stoppedNode(role: string): Record<string, unknown> {
     services: { supervisor: "down", services: [] },
     processes: { visible: "all", processes: [], others: [] },
     ports: ports("closed"),
+    config: { exists: true, sha256: "ab" },
+    owned: { strangers: [] },
     ...(role === "coordinator" ? {} : { ping: { status: null, body: "", reachable: "refused" } }),
     ...(role === "engine" ? { "design-center": answered(null), authentication: answered(null) } : {}),
     ...(role === "engine" ? { postgres: new Unseen("no member table in the output (exit 1)", "unknown") } : {}),
