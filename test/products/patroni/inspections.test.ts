@@ -19,6 +19,7 @@ const playHost = (print: (argv: readonly string[]) => string, files: Record<stri
   run: async (argv) => ({ exit: 0, stdout: print(argv), stderr: "" }),
   readFile: async (path) => files[path] ?? null,
   readBytes: async () => null,
+  askSocket: async () => "",
   stat: async (name) => ({ name, type: "file", size: 0, mode: 0o600, owner: "postgres", modifiedMs: 0 }),
   listFolder: async () => [],
   makeTemporaryFolder: async () => "/tmp/check",

@@ -24,7 +24,6 @@ class Members extends ScriptedHosts {
   /** The processes that outlive the leader's unit. */
   left: readonly Partial<ProcessActivity>[] = [];
   samples = 0;
-  findLastCommand = (): string | undefined => undefined;
   /** Members on which a library was replaced; and those whose agent cannot tell. */
   readonly replaced = new Set<string>();
   readonly hidden = new Set<string>();
@@ -67,7 +66,7 @@ class Members extends ScriptedHosts {
     const processes = this.left.map((one) => ({ ...usual, contains: { backgroundWriter: false }, ...one }));
     if (probe === "processes") return { processes };
     this.samples += 1;
-    return { ...describeErrors([]), command: this.findLastCommand(), activity: { processes, count: processes.length } };
+    return { ...describeErrors([]), activity: { processes, count: processes.length } };
   }
 
   protected show(probe: string, node: string): unknown {
@@ -110,7 +109,6 @@ async function roll(prepare: (hosts: Members) => unknown, options: Partial<PlanO
   const fleet = new Fleet(definition, text, (site) => new Members(site), true);
   const { hosts } = fleet;
   prepare(hosts);
-  hosts.findLastCommand = () => fleet.delivered.at(-1)?.id;
   const plan = await fleet.start(verb, options);
   await fleet.settled();
   const connections = [...hosts.running.values()].map(({ max_connections }) => max_connections);
