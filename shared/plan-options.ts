@@ -161,6 +161,26 @@ export const PLAN_OPTIONS = {
     isOfRun: true,
     label: "Only nodes that need a restart",
   },
+  manual: {
+    kind: "switch",
+    says: "Only for runs: show each command for a person to run, and send none.",
+    flag: "--manual",
+    help: "send no command: show each one for you to run, and check the result",
+    verbs: ["stop", "start", "restart", "roll", "quiesce"],
+    isExclusive: true,
+    isOfRun: true,
+    label: "Manual: I run the commands, and Muster checks",
+  },
+  step: {
+    kind: "switch",
+    says: "Only for runs: pause for a go-ahead before each phase that runs a command.",
+    flag: "--step",
+    help: "wait for your go-ahead before each phase that runs a command",
+    verbs: ["stop", "start", "restart", "roll", "quiesce"],
+    isExclusive: true,
+    isOfRun: true,
+    label: "Step by step: ask me before each phase",
+  },
 } as const satisfies Record<string, PlanOption>;
 
 export type OptionName = keyof typeof PLAN_OPTIONS;

@@ -37,7 +37,11 @@ export const omitState = (state: string, sentence: string): string =>
   sentence.startsWith(`${capitalize(state)}: `) ? sentence.slice(state.length + 2) : sentence;
 
 /** Which commands of a paused run are still running. */
-export function describeRunningCommands(steps: readonly (CommandOfNode & { readonly state: string })[]): string {
+export function describeRunningCommands(
+  steps: readonly (CommandOfNode & { readonly state: string })[],
+  mode = "",
+): string {
+  if (mode === "manual") return "Run no command of this run until Muster shows it again.";
   const nodes = steps.filter(({ state }) => state === "commanded").map(nameCommandPlace);
   if (nodes.length === 0) return "No command is running; Muster starts nothing new.";
   return `Still running: the command on ${nodes.join(", ")}; it finishes and its result is recorded. Muster starts nothing new.`;

@@ -123,6 +123,7 @@ export function learnBoots(records: BootRecords, run: Run, event: RunEvent): voi
   else if (event.type === "run-created" && isWhole) records.delete(name);
   else if (event.type === "run-created" && halfOf(run)) release(run.options?.nodes ?? []);
   else if (event.type === "command-issued" && run.plan.verb !== "start") release([event.node]);
+  else if (event.type === "command-shown" && run.plan.verb !== "start") release([event.command.node]);
 }
 
 /** A person who aborts an unattended start takes its clusters. The UPS aborts one only for a stop. */

@@ -10,7 +10,7 @@ import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
 import type { Order } from "../orders/order.ts";
 import { switchesPower } from "../orders/plans/scope.ts";
 import type { RunOutline } from "../run/earlier/run-outline.ts";
-import type { Run } from "../run/model/run.ts";
+import { GO_AHEAD, type Run } from "../run/model/run.ts";
 import { listed } from "../run/model/truncate-evidence.ts";
 import type { UpsAlarm } from "../ups/describe-ups.ts";
 import { FLEET, type Notice, type Severity } from "./notice.ts";
@@ -29,7 +29,7 @@ export function pausedNotices({
 
 function pausedRun({ id, life, pauses, cluster, plan }: Run): Notice[] {
   if (life.is !== "paused") return [];
-  const asked = life.rule === "asked";
+  const asked = life.rule === "asked" || life.rule === GO_AHEAD;
   return [
     {
       ...{ id: `${id}/paused/${pauses}`, event: "paused", cluster: cluster.name, run: id, over: false },

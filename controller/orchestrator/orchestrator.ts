@@ -3,6 +3,7 @@
  * The only place that decides when to act.
  * It must never act before the event that announces the act is in the journal.
  */
+import { prepareOverruling } from "./execution/overrule-gate.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { VERSION } from "../../shared/version.ts";
@@ -250,10 +251,13 @@ export class Orchestrator implements OrchestratorApi {
         "wrong-run-state",
         `${name} has no open run, but is part of ${order.id}: name that instead`,
       );
-    const { run } = await this.run(name);
+    const record = await this.run(name);
+    const sight = { observations: this.observations, now: this.now() };
+    const prepared = await prepareOverruling(record, request, sight, this.#parts.planner);
+    const { run } = record;
     const executor = this.#parts.executors.of(run.id);
     if (!executor) throw new MusterError("wrong-run-state", `run ${run.id} has ended`);
-    await executor.ask(request);
+    await executor.ask(prepared);
     return await this.run(run.id);
   }
 

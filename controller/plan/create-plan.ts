@@ -15,6 +15,7 @@ import { nodeScope, ROLL_CALL_PROBE } from "../observations/node-evaluation.ts";
 import type { ObservationReader } from "../observations/observation-reader.ts";
 import { resolveBindings } from "./bindings/resolve-bindings.ts";
 import { judgeBootChecks } from "./checks/boot-checks.ts";
+import { refuseManualReboot, warnOfAttendance } from "./checks/attended-runs.ts";
 import { planNotes, unaskedNotes } from "./checks/notes.ts";
 import { applyOverrides } from "./checks/overrides.ts";
 import { refusals } from "./checks/refusals.ts";
@@ -68,6 +69,7 @@ export function plan(request: PlanRequest): Plan {
     ...checked.refused,
     ...ofBoot.refused,
     ...proxied.refused,
+    ...refuseManualReboot(request, phases),
   ];
   const { refused, overridden } = applyOverrides(oneRemedy(snapshot, all), options.overrides);
   const choice = explainChoice(snapshot, request, nodes);
@@ -77,6 +79,7 @@ export function plan(request: PlanRequest): Plan {
     product: cluster.product,
     verb,
     warnings: [
+      ...warnOfAttendance(request),
       ...bound.warnings,
       ...checked.warnings,
       ...warnOfUncheckedRules({ request, snapshot, boundNodes: bound.boundNodes }, allPhases),
@@ -106,6 +109,8 @@ export function plan(request: PlanRequest): Plan {
     ...recordLimits(snapshot, request, phases),
     ...(Object.keys(found).length > 0 && { found }),
     ...(proxied.proxies.length > 0 && { proxies: proxied.proxies }),
+    ...(options.manual && { mode: "manual" as const }),
+    ...(options.step && { mode: "step" as const }),
     overridden,
     ...(options.overrides.length > 0 ? { overrides: options.overrides } : {}),
     baseline: baselines(snapshot, nodes, request.facts),

@@ -279,6 +279,8 @@ export interface Plan {
   readonly found?: Readonly<Record<string, Cluster["options"]>>;
   /** Missing if the run uses none. */
   readonly proxies?: readonly PlannedProxy[];
+  /** Missing for a run that sends its commands without asking. */
+  readonly mode?: "manual" | "step";
   /** Other clusters on the hosts that it reboots. */
   readonly neighbours?: readonly string[];
   /** Refusals that a person overrode. */

@@ -12,12 +12,18 @@ import { goalOf } from "../plan/node-states.ts";
 import type { PlanOptions } from "../plan/plan-types.ts";
 import { ROLL_CALL_ACTION } from "../plan/roll-call.ts";
 import { typedCommand, typedHostCommand } from "../plan/typed-flags.ts";
-import { currentPhase, type Run, type RunPhase } from "./model/run.ts";
+import { currentPhase, GO_AHEAD, type Run, type RunPhase } from "./model/run.ts";
 import { skippedIn } from "./model/skipped-nodes.ts";
 import { listed } from "./model/truncate-evidence.ts";
 
 /** Pauses that say nothing against a new plan. */
-const WITHOUT_FAULT: ReadonlySet<string> = new Set(["asked", "resume-gap", "roles-changed", "journal-behind"]);
+const WITHOUT_FAULT: ReadonlySet<string> = new Set([
+  "asked",
+  GO_AHEAD,
+  "resume-gap",
+  "roles-changed",
+  "journal-behind",
+]);
 
 /** What comes after an abort: what a new plan needs first, if anything, and the commands in their order. */
 export function describeNextSteps(run: Run, definition: Definition): string {
@@ -78,6 +84,7 @@ const typeStart = (run: Run): string =>
     overrides: [],
     without: optionsOf(run).without,
     leader: findNewLeader(run),
+    ...keepAttendance(run),
   });
 
 function listNextCommands(run: Run, definition: Definition, followsRepair: boolean): string[] {
@@ -137,8 +144,19 @@ export function turnBackCommand(run: Run): string | null {
   if (halfOf(run) === "drain") return returnCommand({ host: hostsOfHalf(run).join(" "), job: run.options?.job ?? "" });
   const back = BACK[run.plan.verb];
   if (back === undefined) return null;
-  return typedCommand(back, run.plan.cluster, { overrides: [], without: optionsOf(run).without, leader: null });
+  return typedCommand(back, run.plan.cluster, {
+    overrides: [],
+    without: optionsOf(run).without,
+    leader: null,
+    ...keepAttendance(run),
+  });
 }
+
+/** Somebody who has not let Muster act alone is never given a command that does. */
+const keepAttendance = ({ options }: Run): Pick<PlanOptions, "manual" | "step"> => ({
+  manual: options?.manual ?? false,
+  step: options?.step ?? false,
+});
 
 /** The hosts of a drain or a return. */
 export const hostsOfHalf = ({ cluster, options }: Pick<Run, "cluster" | "options">): string[] => [

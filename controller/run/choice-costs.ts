@@ -1,4 +1,5 @@
 /** What a choice at a pause can cost the database: the definition's risks, and what follows from the plan in any product. Pure. */
+import { OUT_OF_TURN } from "./attended/out-of-turn.ts";
 import type { Definition, RiskDefinition } from "../../shared/definition/schema.ts";
 import { candidates } from "../observations/bindings.ts";
 import { PROXY_RULE } from "../plan/proxies/proxy-steps.ts";
@@ -86,6 +87,7 @@ function deriveTakeOver(run: Run, { bindings }: Definition, node: string): Cost[
 /** Of continuing despite the rule, requirement or check that paused the run. */
 export function listAcceptCosts(run: Run, definition: Definition, pause: Paused): Cost[] {
   const { rule, node, refusal } = pause;
+  if (rule === OUT_OF_TURN) return [{ says: refusal?.risk ?? "", codes: ["failover", "quorum-lost"] }];
   // Muster's own rules bring their risk with them. They are about a proxy, or about the copy that starts first.
   if (refusal?.risk) return [{ says: refusal.risk, codes: rule === PROXY_RULE ? ["clients-fail"] : OLDER_COPY_LEADS }];
   const part = currentPhase(run)?.phase.plan.part;

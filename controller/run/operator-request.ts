@@ -3,9 +3,10 @@
 import { resolveNodeName } from "../../shared/cluster/names.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { MusterError } from "../../shared/errors.ts";
+import { confirmCommand, isConfirmation } from "./attended/person-word.ts";
 import type { UnstampedEvent } from "./decide/decision.ts";
 import { isOnDeadHost } from "./model/evolve-host-dead.ts";
-import type { Run } from "./model/run.ts";
+import { isOver, type Run } from "./model/run.ts";
 import { whyNotSkippable } from "./skippable.ts";
 
 export type OperatorRequest =
@@ -14,7 +15,8 @@ export type OperatorRequest =
   | { readonly do: "abort"; readonly who: string; readonly reason: string }
   | { readonly do: "retry"; readonly who: string; readonly node: string }
   | { readonly do: "skip"; readonly who: string; readonly node: string; readonly reason: string }
-  | { readonly do: "host-dead"; readonly who: string; readonly host: string; readonly reason: string };
+  | { readonly do: "host-dead"; readonly who: string; readonly host: string; readonly reason: string }
+  | ({ readonly do: "overrule" } & Omit<Extract<UnstampedEvent, { type: "gate-overruled" }>, "type">);
 
 /** Null if there is nothing to change. Throws MusterError("wrong-run-state") that says what would make it possible. */
 export function validateRequest(run: Run, request: OperatorRequest, definition: Definition): UnstampedEvent | null {
@@ -23,7 +25,10 @@ export function validateRequest(run: Run, request: OperatorRequest, definition: 
     case "pause":
       if (run.life.is !== "running") return null;
       return pausedBy(request.who, request.reason ?? "");
+    case "overrule":
+      return overrule(run, request);
     case "resume":
+      if (request.accept.some(isConfirmation)) return confirmCommand(run, request.who, request.accept);
       if (run.life.is === "running") return null;
       if (run.life.is === "aborting") throw refused(run, "it is being aborted");
       if (run.life.rule === "roles-changed" && !request.accept.includes("roles-changed")) {
@@ -41,6 +46,14 @@ export function validateRequest(run: Run, request: OperatorRequest, definition: 
     case "skip":
       return onStep(run, { ...request, node: resolveNodeName(run.cluster, request.node) }, definition);
   }
+}
+
+/** Null if the gate has opened while the probes' answers were collected. */
+function overrule(run: Run, { do: _, ...gate }: Extract<OperatorRequest, { do: "overrule" }>): UnstampedEvent | null {
+  if (run.life.is === "aborting") throw refused(run, "it is being aborted");
+  const { state, steps } = run.phases[gate.phase] ?? {};
+  const step = steps?.get(gate.node);
+  return state === "begun" && step && !isOver(step) ? { type: "gate-overruled", ...gate } : null;
 }
 
 const pausedBy = (who: string, said: string): UnstampedEvent => ({

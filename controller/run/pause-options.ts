@@ -3,6 +3,8 @@ import type { Definition } from "../../shared/definition/schema.ts";
 import { agentPresence } from "../observations/agent-presence.ts";
 import { emptyObservations } from "../observations/observation-store.ts";
 import { describeNextSteps, turnBackCommand } from "./advice.ts";
+import { offerOverruling } from "./attended/person-word.ts";
+import type { Choice } from "./choice.ts";
 import { joinCosts, listAcceptCosts, listOngoingCosts, listSkipCosts, type Paused } from "./choice-costs.ts";
 import type { DecisionInput } from "./decide/decision.ts";
 import { listRemediesLeft } from "./decide/step/holders.ts";
@@ -10,29 +12,11 @@ import { freshTimers } from "./decide/timers.ts";
 import { isOnDeadHost } from "./model/evolve-host-dead.ts";
 import { evolve } from "./model/evolve-run.ts";
 import type { Run, Step } from "./model/run.ts";
-import { currentPhase, getActingNode } from "./model/run.ts";
+import { currentPhase, GO_AHEAD, getActingNode } from "./model/run.ts";
 import type { RefusedNow } from "./model/run-events.ts";
 import { skippedIn } from "./model/skipped-nodes.ts";
 import { listed } from "./model/truncate-evidence.ts";
-import type { OperatorRequest } from "./operator-request.ts";
 import { whyNotSkippable } from "./skippable.ts";
-
-export interface Choice {
-  readonly does: string;
-  readonly command: string;
-  /** The consequences of this option. */
-  readonly follows: string;
-  /** The codes of the harm that `follows` names. */
-  readonly risks?: string[];
-  /** What the command asks of the controller; absent if it does something else, such as a capture. */
-  readonly asks?: OperatorRequest["do"];
-  /** For resume. */
-  readonly accept?: string[];
-  /** For retry and skip. */
-  readonly node?: string;
-  /** For host-dead. */
-  readonly host?: string;
-}
 
 /** The current observations, and the monotonic time of the fleet's clock. */
 type Sight = Pick<DecisionInput, "observations" | "now">;
@@ -58,13 +42,17 @@ function ownChoices(run: Run, pause: Paused, input: DecisionInput): Choice[] {
   const { rule, node, refusal } = pause;
   const { definition } = input;
   const end = abort(run, definition);
+  const overruling = offerOverruling(run, input, (gate) => gate.node === (node ?? gate.node));
   if (refusal) {
     const regardless = refusal.override ? [accept(run, definition, pause, refusal.override)] : [];
     // A skip cannot be taken back, so checking again would only pause again.
     const isOfSkip = node !== null && skippedIn(run).includes(node);
-    return isOfSkip ? [end, ...regardless] : [goOnOnce(run, refusal), ...regardless, end];
+    return isOfSkip
+      ? [end, ...regardless]
+      : [goOnOnce(run, refusal), ...regardless, ...(rule === "blocked" ? overruling : []), end];
   }
   if (rule === "roles-changed") return [acceptRoles(run), end];
+  if (rule === GO_AHEAD) return [{ ...goOn(run), does: "go ahead", follows: "everything is checked again first" }, end];
   if (rule === "journal-behind") return [end];
   const remedies = offerRemedies(run, definition, pause);
   if (rule === "asked")
@@ -77,6 +65,7 @@ function ownChoices(run: Run, pause: Paused, input: DecisionInput): Choice[] {
     ...remedies,
     ...(may ? [accept(run, definition, pause, rule)] : []),
     ...(node === null ? [] : [...offerRetry(run, node), ...offerSkip(run, input, node)]),
+    ...overruling,
     ...listSilentHosts(run, pause, input).map(hostIsDead),
     end,
   ];

@@ -32,6 +32,8 @@ export const agentConfigSchema = z.strictObject({
    * can be changed only here.
    */
   pinnedOptions: z.record(z.string(), z.record(z.string(), z.unknown())).default({}),
+  /** The agent only reports, and refuses whatever would change this host. */
+  observeOnly: z.boolean().default(false),
   /** What `muster patch` runs on this host. A command that is left out never runs. */
   patching: z
     .strictObject({

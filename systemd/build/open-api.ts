@@ -51,6 +51,8 @@ const STATES: Readonly<Record<string, readonly string[]>> = {
     "ahead",
     "already",
     "looking",
+    "shown",
+    "overruled",
     "commanded",
     "ended",
     "seen",

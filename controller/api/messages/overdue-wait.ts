@@ -6,6 +6,7 @@ import type { RunRecord } from "../../orchestrator/orchestrator-api.ts";
 import { nodeStateNow } from "../../plan/node-states.ts";
 import type { RunOutline } from "../../run/earlier/run-outline.ts";
 import { typicalPhaseMs } from "../../run/earlier/typical-duration.ts";
+import { listShown } from "../../run/model/evolve-manual.ts";
 import { currentPhase } from "../../run/model/run.ts";
 import { shortList } from "../../run/model/truncate-evidence.ts";
 import { isActive } from "./step-message.ts";
@@ -24,7 +25,7 @@ export function describeOverdueWait(
 ): string {
   const { run, movedAt, speed = 1 } = record;
   const current = currentPhase(run);
-  if (run.life.is !== "running" || !current) return "";
+  if (run.life.is !== "running" || !current || listShown(run).length > 0) return "";
   const elapsedMs = wallMs - (current.phase.beganAtMs ?? run.lastAtMs);
   const usualMs = typicalPhaseMs(run, current.index, earlier);
   if (elapsedMs < Math.max(WORTH_CHECKING_MS, usualMs ?? 0)) return "";

@@ -60,6 +60,7 @@ export function planView(
     title: definition.title,
     rollCall: [...(plan.rollCall ?? [])],
     usual: usualView(usual),
+    mode: plan.mode ?? "",
     madeMs,
     needsApproval: needsApproval(cluster, plan.verb) || neighbours.some((other) => needsApproval(other, "patch")),
   };

@@ -29,6 +29,7 @@ import { choicesOf } from "../../run/pause-options.ts";
 import { natsAway, type RefusedPlan } from "../context.ts";
 import { NO_AGE, wireAge } from "./age.ts";
 import { runBindings } from "./bindings-message.ts";
+import { manualView } from "./manual-message.ts";
 import { describeOverdueWait, MUCH_LONGER } from "./overdue-wait.ts";
 import { gateView, refusalView, usualView, withinView } from "./plan-message.ts";
 import { isActive, type StepViewInput, stepViews } from "./step-message.ts";
@@ -86,6 +87,8 @@ export function runView(
       ),
     ),
     leftMs: wireAge(leftMs(run, earlier, wallMs)),
+    mode: run.plan.mode ?? "",
+    ...manualView(seeing, wallMs),
     hindrances: [],
     turnBack: turnBackCommand(run) ?? "",
     approvedBy: run.approval?.is === "given" ? run.approval.who : "",
@@ -181,7 +184,7 @@ function pauseView(
 /** The last output of the command for the node that caused the pause. */
 function outputOf(run: Run, node: string | null): Pick<PauseInput, "output" | "outputOn"> {
   const step = node === null ? undefined : run.phases.find((phase) => phase.state === "begun")?.steps.get(node);
-  if (node === null || step?.is !== "ended") return { output: [], outputOn: "" };
+  if (node === null || step?.is !== "ended" || run.options?.manual) return { output: [], outputOn: "" };
   const output = step.tail.flatMap(sanitizeLines).slice(-OUTPUT_LINES);
   return { output, outputOn: nameCommandPlace({ node, command: step.command }) };
 }

@@ -13,6 +13,7 @@ import { phaseQuorum } from "../../run/decide/phase/phase-quorum.ts";
 import { evaluateNode, type NodeEvaluation } from "../../run/decide/step/evaluate-node.ts";
 import { aboutHolders } from "../../run/decide/step/holders.ts";
 import { freshTimers } from "../../run/decide/timers.ts";
+import { listShown } from "../../run/model/evolve-manual.ts";
 import { isOver, type Run, type RunPhase, type Step } from "../../run/model/run.ts";
 import type { Ended } from "../../run/model/run-events.ts";
 import { NO_AGE, wireAge } from "./age.ts";
@@ -25,7 +26,7 @@ export interface StepViewInput {
   readonly now: number;
 }
 
-export type RunStepState = Exclude<Step["is"], "open"> | "looking" | "commanded" | "without";
+export type RunStepState = Exclude<Step["is"], "open"> | "looking" | "commanded" | "without" | "shown";
 
 export function stepViews(context: StepViewInput, phase: RunPhase, index: number): RunStepInput[] {
   const { run } = context;
@@ -93,6 +94,8 @@ function begun(context: StepViewInput, phase: RunPhase, index: number, node: str
       if (phase.state === "done" && phase.plan.held)
         return step(node, "ahead", "not verified: a person chose to continue");
       if (!isActive(phase, node)) return step(node, "ahead", "");
+      if (listShown(context.run).some(({ command }) => command.node === node))
+        return { ...step(node, "shown", ""), ...(phase.plan.until !== null && seen(context, phase, node)) };
       return {
         ...step(node, context.run.life.is === "running" ? "looking" : "ahead", ""),
         ...(describeAwaited(context, phase, index) ?? seen(context, phase, node, phase.plan.kind === "act")),
@@ -100,7 +103,12 @@ function begun(context: StepViewInput, phase: RunPhase, index: number, node: str
     }
     case "open":
       return { ...step(node, "commanded", ""), ...seen(context, phase, node), command: now.command };
+    case "overruled":
+      return step(node, "overruled", `by ${now.who}; Muster read: ${now.evidence}`);
     case "ended":
+      // Muster does not know whether, or how, a person's command has ended.
+      if (context.run.options?.manual)
+        return { ...step(node, "looking", ""), ...withHolders(context, phase, index, node) };
       return {
         ...step(node, "ended", ""),
         ...withHolders(context, phase, index, node),

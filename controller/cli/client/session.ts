@@ -34,6 +34,8 @@ const READ_MS = 15_000;
 const PROBE_MS = 30 * 60_000;
 const SLOW: ReadonlySet<UnaryMethod> = new Set([
   "MakePlan",
+  // With the word for a gate, it waits for that gate's probes.
+  "Resume",
   "OkToStop",
   "StartRun",
   "AskApproval",

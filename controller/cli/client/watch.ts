@@ -5,6 +5,7 @@ import { EXIT, exitOf } from "../context/exit-codes.ts";
 import type { Terminal } from "../context/terminal.ts";
 import { renderExplain } from "../output/run/render-explain.ts";
 import type { RunOrOrder } from "../output/run/run-or-order.ts";
+import { askAttendant } from "./ask-attendant.ts";
 import { follow } from "./follow.ts";
 import { openLineProgress, type Progress } from "./line-progress.ts";
 import type { FleetSession } from "./session.ts";
@@ -25,7 +26,11 @@ export async function watch(context: CliContext, fleet: FleetSession, options: W
   const { name, known, also } = options;
   using detach = catchInterrupt(context.terminal);
   try {
-    const last = await lastState(context, fleet, options, detach.signal);
+    let last = await lastState(context, fleet, options, detach.signal);
+    while (last?.question && mayAsk(context) && !detach.signal.aborted) {
+      if (!(await askAttendant(context, fleet, last.id, last.question))) break;
+      last = await lastState(context, fleet, { ...options, name: last.id, known: true }, detach.signal);
+    }
     const exit = reportResult(context, { name, last, also, detached: detach.signal.aborted });
     if (exit === EXIT.paused && context.settings.output !== "json") await explainPausedRun(context, fleet, last);
     return exit;
@@ -38,6 +43,9 @@ export async function watch(context: CliContext, fleet: FleetSession, options: W
     );
   }
 }
+
+const mayAsk = ({ terminal, settings }: CliContext): boolean =>
+  terminal.interactive && terminal.redraws && settings.output !== "json";
 
 /** An order that waits for one of its runs has no choices of its own. */
 async function explainPausedRun({ terminal }: CliContext, fleet: FleetSession, last: RunOrOrder | null): Promise<void> {
@@ -59,7 +67,8 @@ async function lastState(
   const followed = follow({
     // Once the run's id is known, follow that one, even if the next run of the cluster starts.
     open: (aborted) => watchStates(fleet, last?.id ?? name, aborted),
-    isLast: ({ state }) => exitOf(state) !== null && (state !== "paused" || endsAtPause),
+    isLast: ({ state, question }) =>
+      (exitOf(state) !== null && (state !== "paused" || endsAtPause)) || (question !== undefined && mayAsk(context)),
     known,
     clock: context.terminal.clock,
     signal,

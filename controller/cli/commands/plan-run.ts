@@ -29,6 +29,11 @@ export const planRunOf = async (fleet: FleetSession, request: RequestOf<"MakePla
   plannedRun(fleet, request, await fleet.call("MakePlan", { ...request, toRun: true }));
 
 function plannedRun(fleet: FleetSession, request: RequestOf<"MakePlan">, plan: Plan): PlannedChange {
+  if ((request.options?.manual || request.options?.step) && plan.mode === "")
+    throw new MusterError(
+      "bad-input",
+      "this controller does not know --manual and --step, and would act by itself: upgrade it first",
+    );
   return {
     kind: "run",
     id: plan.id,

@@ -12,6 +12,7 @@ import { upper } from "../parts/sentence.ts";
 import { State } from "../parts/state.tsx";
 import { RefusalList } from "../plan/refusals.tsx";
 import { Controls } from "../run/ask-button.tsx";
+import { ManualCommands } from "../run/manual-commands.tsx";
 import { Paused } from "../run/paused.tsx";
 import { PhaseList } from "../run/phase-list.tsx";
 import { RunLog } from "../run/run-log.tsx";
@@ -27,7 +28,7 @@ export function RunPage({ id }: { readonly id: string }) {
   if (problem) return <ProblemNote problem={problem} />;
   if (!run) return <Loading what={id} />;
   const target = { run: run.id, clusters: [run.cluster] };
-  const meanwhile = describeRunningCommands(run.phases.flatMap(({ steps }) => steps));
+  const meanwhile = describeRunningCommands(run.phases.flatMap(({ steps }) => steps), run.mode);
   const shown = run.id || id;
   return (
     <div class="run">
@@ -49,6 +50,7 @@ export function RunPage({ id }: { readonly id: string }) {
       ) : (
         <Sentence run={run} />
       )}
+      <ManualCommands run={run} target={target} />
       {run.refused.length > 0 && <RefusalList refused={run.refused} />}
       {run.state === "running" && <Controls target={target} />}
       {run.id !== "" && <RunTimeline id={run.id} isOpen={run.endedMs === 0} events={run.events} rowsAre="nodes" />}
@@ -89,7 +91,7 @@ function About({ run }: { readonly run: Run }) {
 function Sentence({ run }: { readonly run: Run }) {
   const { state, sentence, verdict, usual } = run;
   const usually = usual && state === "running" ? ` Usual here: ${between(usual.lowMs, usual.highMs)} in all.` : "";
-  const tone = state === "done" ? "good" : state === "failed" || state === "aborted" ? "bad" : "";
+  const tone = state === "done" ? "good" : state === "failed" || state === "aborted" || run.withdrawn.length > 0 ? "bad" : "";
   return (
     <p class={`sentence-box ${tone}`}>
       {verdict || upper(sentence)}

@@ -24,6 +24,8 @@ const TONES: Readonly<Record<string, readonly [Tone, string]>> = {
   rolling: ["busy", "▶"],
   running: ["busy", "▶"],
   begun: ["busy", "▶"],
+  shown: ["warn", "▶"],
+  overruled: ["warn", "–"],
   looking: ["busy", "▶"],
   commanded: ["busy", "▶"],
   ended: ["busy", "▶"],
@@ -60,6 +62,8 @@ const TONES: Readonly<Record<string, readonly [Tone, string]>> = {
 
 /** What people read instead of the API's word. */
 const WORDS: Readonly<Record<string, string>> = {
+  shown: "waiting for you",
+  overruled: "not verified, overruled",
   looking: "being checked",
   commanded: "command running",
   ended: "command ended",

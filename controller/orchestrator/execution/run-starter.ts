@@ -14,9 +14,11 @@ import { isRollHalf } from "../../plan/drain/roll-halves.ts";
 import type { Facts, Plan } from "../../plan/plan-types.ts";
 import { resolvePlanOptions, withRunOptions } from "../../plan/run-options.ts";
 import type { UnstampedEvent } from "../../run/decide/decision.ts";
+import type { FactEvent } from "../../run/model/facts.ts";
 import type { Run } from "../../run/model/run.ts";
 import type { ClusterRegistry, KnownCluster } from "../../store/cluster-registry.ts";
 import { type EventStore, stampEvent } from "../../store/event-store.ts";
+import { factsLog } from "../../store/projection.ts";
 import { validateWindowOptions, WINDOW_RULE } from "../../windows/window-rule.ts";
 import type { Leadership } from "../leadership.ts";
 import type { RunRecord, StartRunRequest } from "../orchestrator-api.ts";
@@ -86,6 +88,8 @@ export class RunStarter {
     const lease = leadership.mustLead();
     if (!request.order) mustFitRun(request.verb, request.options);
     if (!request.order) validateWindowOptions(request);
+    if ((request.options.manual || request.options.step) && request.onPause === "abort")
+      throw new MusterError("bad-input", "--manual and --step wait for a person; leave out --on-pause abort");
     // Only an order covers every cluster of the host, and keeps older controllers from misreading the journal.
     if (
       isRollHalf(request.verb) &&
@@ -161,6 +165,10 @@ export class RunStarter {
     const { who, reason, ticket, onPause, options, order, key, approval } = request;
     const { debts, lastLostRun } = facts(cluster.name);
     const { id, ...gap } = runs.nextId(cluster.name, lastLostRun);
+    if (plan.mode) {
+      const event: FactEvent = { type: "attended-run-announced", atMs: this.#dependencies.clock.wall(), run: id };
+      await store.write(factsLog(cluster.name), event);
+    }
     await this.#write(lease, id, {
       type: "run-created",
       run: id,

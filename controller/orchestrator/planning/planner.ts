@@ -43,6 +43,7 @@ import { liveDiscovery } from "./live-discovery.ts";
 import { type LivePlannerDependencies, liveNodes, livePlan, probeForPlan } from "./live-planner.ts";
 import {
   type CapturedNode,
+  type ChosenProbes,
   liveCapture,
   type ProbeAllDependencies,
   type ProbeResults,
@@ -204,7 +205,11 @@ export class Planner {
   /** What every probe prints on every node. */
   async capture(name: string): Promise<readonly CapturedNode[]> {
     const { cluster, definition } = this.#dependencies.clusters.get(name);
-    return await liveCapture(await this.#probing(), cluster, definition);
+    return await this.captureProbes(cluster, definition);
+  }
+
+  async captureProbes(cluster: Cluster, definition: Definition, only?: ChosenProbes): Promise<readonly CapturedNode[]> {
+    return await liveCapture(await this.#probing(), cluster, definition, only);
   }
 
   /** The clusters that run on the hosts. Throws not-found, bad-input. */

@@ -179,6 +179,8 @@ export interface CapturedNode {
   readonly probes: readonly CapturedProbe[];
 }
 
+export type ChosenProbes = readonly { readonly node: string; readonly probes: readonly string[] }[];
+
 interface CapturedProbe {
   readonly probe: string;
   readonly output: RawOutput | { readonly missing: string };
@@ -192,12 +194,20 @@ export async function liveCapture(
   dependencies: ProbeAllDependencies,
   cluster: Cluster,
   definition: Definition,
+  only?: ChosenProbes,
 ): Promise<readonly CapturedNode[]> {
-  const surveyed = await probeAll(dependencies, cluster, definition, { mode: { raw: true, once: false } });
-  return cluster.nodes.map((node) => ({
+  const listProbes = (node: ClusterNode): readonly string[] =>
+    only?.flatMap((one) => (one.node === node.name ? one.probes : [])) ?? probesOf(definition, node);
+  const nodes = cluster.nodes.filter((node) => !only || listProbes(node).length > 0);
+  const surveyed = await probeAll(dependencies, cluster, definition, {
+    mode: { raw: true, once: false },
+    nodes,
+    listProbes,
+  });
+  return nodes.map((node) => ({
     node: node.name,
     host: node.host,
-    probes: probesOf(definition, node).map((probe) => ({
+    probes: listProbes(node).map((probe) => ({
       probe,
       output: outputOf(definition, probe, surveyed.findAnswer(node.name, probe)),
     })),

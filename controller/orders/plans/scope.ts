@@ -50,6 +50,11 @@ export const switchesPower = ({ powerOff, powerOn }: PlanOptions): boolean => po
 export function resolveScope<T extends OrderScope>(request: T, fleet: readonly { readonly cluster: Cluster }[]): T {
   const { verb, options } = request;
   mustFitVerb(verb, options);
+  if (options.manual || options.step)
+    throw new MusterError(
+      "bad-input",
+      "--manual and --step are for a run of one cluster, without power, a deadline or a window: run the clusters one by one",
+    );
   if ((options.powerOff && verb !== "stop") || (options.powerOn && verb !== "start"))
     throw new MusterError("bad-input", `--power-off is for stop and --power-on for start; this is a ${verb}`);
   const unnamed = options.wholeSite && fleet.find(({ cluster }) => !request.clusters.includes(cluster.name));
@@ -121,6 +126,11 @@ const ONLY_AN_ORDER: Partial<Record<OrderNeed, string>> = {
 /** A host's verb passes, because a definition may have a procedure of that name. Throws bad-input. */
 export function mustFitRun(verb: string, options: PlanOptions): void {
   const need = findOrderNeed({ ...options, verb, hasDeadline: hasDeadline(options) });
+  if (options.manual && options.step)
+    throw new MusterError(
+      "bad-input",
+      "with --manual you run the commands, and with --step Muster does; give one of them",
+    );
   if (need && ONLY_AN_ORDER[need]) throw new MusterError("bad-input", ONLY_AN_ORDER[need]);
   mustFitVerb(verb, options);
 }

@@ -25,9 +25,9 @@ interface JudgedProxy extends ObservedProxy {
   readonly skips: readonly string[];
 }
 
-/** A stop with a deadline has no time for proxies. */
-export const usesProxies = ({ checks, withinMs }: PlanRequest["options"]): boolean =>
-  checks !== "skip" && withinMs === undefined;
+/** A stop with a deadline has no time for proxies, and a manual run sends no command. */
+export const usesProxies = ({ checks, withinMs, manual }: PlanRequest["options"]): boolean =>
+  checks !== "skip" && withinMs === undefined && !manual;
 
 /** Such a run waits for no proxy, and its plan asks none. */
 export const onlyStarts = (verb: string): boolean => verb === "start" || verb === "return";

@@ -3,13 +3,20 @@
  * (`THE-NODE-ID`), after a line that says how to find it. Pure.
  */
 
-import type { Cluster, ClusterNode } from "../../../shared/cluster/cluster.ts";
+import { type Cluster, type ClusterNode, nodeOptions } from "../../../shared/cluster/cluster.ts";
 import {
   addVariables,
   type CommandEnvironment,
   expandEnvironment,
 } from "../../../shared/definition/command-environment.ts";
-import { expandWords, placeholders, resolveTemplate, templateContext } from "../../../shared/definition/template.ts";
+import type { Definition } from "../../../shared/definition/schema.ts";
+import {
+  checkParameters,
+  expandWords,
+  placeholders,
+  resolveTemplate,
+  templateContext,
+} from "../../../shared/definition/template.ts";
 import { quoteForShell } from "../../../shared/text.ts";
 import { findNodeOptions, ROLL_CALL_PROBE } from "../../observations/node-evaluation.ts";
 import { type ClusterSnapshot, readNow } from "../node-states.ts";
@@ -41,6 +48,33 @@ export function typedCommand(
   );
   const line: HandLine = { kind: command.acts ? "do" : "run", text: commandLine(command, context) };
   return [...missing.flatMap((name) => findLines(input, node, name)), line];
+}
+
+export interface TypedAction {
+  readonly host: string;
+  readonly user: string;
+  /** For a shell on that host. It changes to the user by itself. */
+  readonly line: string;
+}
+
+/** The command that the node's agent would run. `cluster` has the options that the agents have found. Throws MusterError where the agent would refuse. */
+export function typeAction(
+  cluster: Cluster,
+  definition: Definition,
+  node: ClusterNode,
+  name: string,
+  parameters: Readonly<Record<string, string>>,
+): TypedAction {
+  const action = definition.actions[name];
+  if (!action) throw new TypeError(`${definition.product} has no action ${name}`);
+  const context = templateContext(
+    definition,
+    nodeOptions(cluster, node),
+    { ...node, node: node.name },
+    { parameters: checkParameters(name, action, parameters) },
+  );
+  const line = commandLine({ ...action, argv: action.run }, context);
+  return { host: node.host, user: resolveTemplate(action.user ?? "root", context), line };
 }
 
 /** Text for display, with the node's option values filled in. */

@@ -6,6 +6,8 @@
  */
 
 import { nameCommandPlace } from "../../../shared/text.ts";
+import { awaitGoAhead } from "../attended/await-go-ahead.ts";
+import { decideManual } from "../attended/decide-manual.ts";
 import { plannedOnDeadHost, saysDead } from "../model/evolve-host-dead.ts";
 import { describeLimits } from "../model/limits-report.ts";
 import { currentPhase, getActingNode, type Run } from "../model/run.ts";
@@ -28,7 +30,9 @@ import { watching } from "./timers.ts";
 const SETTLE_WITHIN_MS = 60_000;
 
 export function decide(run: Run, input: DecisionInput): Decision {
-  const decision = decideProxies(run, input, decideNext(run, input));
+  const own = decideNext(run, input);
+  if (run.options?.manual) return decideManual(run, input, own);
+  const decision = decideProxies(run, input, run.options?.step ? awaitGoAhead(run, input, own) : own);
   return run.onPause === "abort" ? abortingAtPause(decision) : decision;
 }
 

@@ -44,5 +44,7 @@ export interface Decision {
   /** What is being done or waited for, where and why. Shown by `muster why`. */
   readonly sentence: string;
   readonly effects: readonly Effect[];
+  /** The next command waits because something was seen that speaks against it, and not only for an observation. */
+  readonly objects?: boolean;
   readonly timers: Timers;
 }

@@ -3,6 +3,7 @@
  * still holds.
  */
 import { spokenState } from "../../plan/node-states.ts";
+import { isVouchedFor } from "../model/evolve-manual.ts";
 import { type Achieved, currentPhase, type Run } from "../model/run.ts";
 import { shortList } from "../model/truncate-evidence.ts";
 import { scaledDeadline } from "./deadlines.ts";
@@ -20,7 +21,8 @@ export const REVERIFY_WITHIN_MS = 60_000;
 export function reverify(run: Run, input: DecisionInput): Decision {
   const timers = watching(input.timers, `reverify/${run.floor}`, input.now);
   const at = { ...input, timers };
-  if (run.gapMs !== null && (run.gapMs < 0 || run.gapMs >= REVERIFY_GAP_MS))
+  // A manual run may wait for hours without an event, and notices by itself what was done by hand.
+  if (!run.options?.manual && run.gapMs !== null && (run.gapMs < 0 || run.gapMs >= REVERIFY_GAP_MS))
     return pause(at, "resume-gap", gapReason(run.gapMs), null);
   const waiting: string[] = [];
   const missing: string[] = [];
@@ -109,7 +111,7 @@ function nodesToSee(run: Run, goals: ReadonlyMap<string, Goal>): string[] {
   const named = run.phases.flatMap((phase) => [...phase.plan.nodes, ...phase.plan.already]);
   return [...new Set(named)]
     .filter((name) => !busy.has(name) && !skipped.has(name) && goals.has(name))
-    .filter((name) => !run.plan.without.includes(name));
+    .filter((name) => !run.plan.without.includes(name) && !isVouchedFor(run, name));
 }
 
 type Goal = Pick<Achieved, "condition" | "phase">;

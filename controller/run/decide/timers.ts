@@ -31,6 +31,8 @@ export interface Timers {
   readonly rulesSinceMs: number | null;
   /** By check and node: since when it holds up the next command. */
   readonly checks: ReadonlyMap<string, number>;
+  /** In a manual run: since when a shown command would not be sent, and since when something speaks against it. */
+  readonly objection?: { readonly sinceMs: number; readonly objectedMs: number | undefined } | undefined;
   /** By key: since when something about a proxy is waited for. */
   readonly proxies?: ReadonlyMap<string, number>;
 }

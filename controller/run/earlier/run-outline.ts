@@ -28,6 +28,8 @@ export interface RunOutline {
   readonly isUnattended?: true;
   /** A restore has ended it, so the journal may lack its last commands. */
   readonly isCutOff?: true;
+  /** A person ran its commands. */
+  readonly isManual?: true;
   readonly life: Life;
   /** How often the run has paused. */
   readonly pauses: number;
@@ -66,6 +68,7 @@ export function outlineOf(run: Run): RunOutline {
     ...(order && plan.nodes.every(({ isNow }) => isNow === "stopped" || isNow === "unknown") && { foundStopped: true }),
     ...(run.approval?.is === "armed" && { byUps: true }),
     ...(isStanding(run.approval) && { isUnattended: true }),
+    ...(plan.mode === "manual" && { isManual: true }),
     startedAtMs,
     lastAtMs,
     floor,
@@ -95,7 +98,7 @@ function outlineStop(run: Run): StopOutline {
       return [name, ms] as const;
     });
   const wasUp = plan.without.length === 0 && plan.nodes.every(({ isNow }) => isNow === "up");
-  const isWhole = wasUp && run.pauses === 0 && phases.every(([, ms]) => ms >= 0);
+  const isWhole = wasUp && !plan.mode && run.pauses === 0 && phases.every(([, ms]) => ms >= 0);
   return {
     flags: Object.fromEntries(flags),
     overridden: overrides.flatMap(({ rule, wasNeeded }) => (wasNeeded ? rule : [])),
@@ -105,8 +108,8 @@ function outlineStop(run: Run): StopOutline {
 }
 
 /** The same phases with the same number of commands. */
-export const shapeOf = ({ verb, phases }: Plan): string =>
-  `${verb}: ${phases.map((phase) => `${phase.part}/${phase.name}/${phase.nodes.length}`).join(", ")}`;
+export const shapeOf = ({ verb, phases, mode }: Plan): string =>
+  `${mode ? `${mode} ` : ""}${verb}: ${phases.map((phase) => `${phase.part}/${phase.name}/${phase.nodes.length}`).join(", ")}`;
 
 function spanOf({ beganAtMs, endedAtMs }: RunPhase): number | null {
   return beganAtMs === null || endedAtMs === null ? null : endedAtMs - beganAtMs;

@@ -59,6 +59,7 @@ export function leftMs(run: Run, earlier: readonly RunOutline[], wallMs: number)
 
 /** Newest first. */
 function comparable(plan: Plan, earlier: readonly RunOutline[]): RunOutline[] {
+  if (plan.mode) return [];
   const shape = shapeOf(plan);
   return earlier
     .filter((run) => run.life.is === "ended" && run.life.how === "done" && run.pauses === 0)

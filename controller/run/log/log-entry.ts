@@ -30,6 +30,10 @@ export const ENTRY_TYPES = [
   "run-ended",
   "ended",
   "proxy",
+  "shown",
+  "withdrawn",
+  "performed",
+  "disagreement",
 ] as const;
 export type EntryType = (typeof ENTRY_TYPES)[number];
 

@@ -8,7 +8,7 @@ import { halfOf } from "../../plan/drain/roll-halves.ts";
 import { type Plan, planFromJournal } from "../../plan/plan-types.ts";
 import { typedCommand, typedHostCommand } from "../../plan/typed-flags.ts";
 import { hostsOfHalf } from "../advice.ts";
-import type { Holder, RunEvent } from "../model/run-events.ts";
+import type { Holder, ManualEvent, RunEvent } from "../model/run-events.ts";
 import { commandEntry, type Invoked } from "./command-entry.ts";
 import { approvedEntry, because, type EntryType, type LogEntry } from "./log-entry.ts";
 
@@ -97,9 +97,29 @@ function entryOf(event: RunEvent, index: number, past: Past): EntryContent | nul
       return at(past, event, "proxy", event.leader ? `${event.leader} takes writes` : "no leader was seen in time");
     case "proxy-command-ended":
       return null;
+    case "command-shown":
+    case "command-withdrawn":
+    case "command-performed":
+    case "gate-overruled":
+      return describeManual(event, past);
     default:
       return decided(event);
   }
+}
+
+function describeManual(event: ManualEvent, past: Past): EntryContent {
+  if (event.type === "command-shown")
+    return at(past, event.command, "shown", `to be run by hand on ${event.typed.host}: ${event.typed.line}`);
+  if (event.type === "gate-overruled") {
+    const says = `continued although ${event.node} was not seen ${event.condition}: ${event.evidence}`;
+    return { ...at(past, event, "disagreement", says), who: event.who };
+  }
+  const [, phase, node = "", action] = event.id.split("/");
+  const place = { phase: Number(phase), node };
+  if (event.type === "command-withdrawn")
+    return at(past, place, "withdrawn", `${action} is withdrawn. ${event.reason}`);
+  if (event.who !== null) return { ...at(past, place, "performed", `confirmed having run ${action}`), who: event.who };
+  return at(past, place, "performed", `the effect of ${action} was seen${event.evidence && `: ${event.evidence}`}`);
 }
 
 /** The decisions of people, and the pauses that asked for them. */
@@ -171,7 +191,8 @@ function phaseEnded({ phase, atMs }: EventOf<"phase-ended">, { plan, events }: P
   const gate = plan.phases[phase]?.gate;
   const began = events.find((event) => event.type === "phase-began" && event.phase === phase);
   const after = began ? ` after ${inTwoUnits(atMs - began.atMs)}` : "";
-  if (!gate?.condition) return `done${after}`;
+  const wasOverruled = events.some((event) => event.type === "gate-overruled" && event.phase === phase);
+  if (!gate?.condition || wasOverruled) return `done${after}`;
   return `done${after}: verified on every node: ${gate.condition}`;
 }
 

@@ -5,7 +5,7 @@ import { parseOverride } from "../../plan/checks/overrides.ts";
 import { bindingOf, select } from "../../plan/phases/select.ts";
 import { itemOf } from "./evolve-command.ts";
 import { isOnDeadHost } from "./evolve-host-dead.ts";
-import { type BoundNow, getActingNode, type Run, type RunPhase, type Step } from "./run.ts";
+import { type BoundNow, currentPhase, GO_AHEAD, getActingNode, type Run, type RunPhase, type Step } from "./run.ts";
 import type { RunEvent } from "./run-events.ts";
 import { skippedIn } from "./skipped-nodes.ts";
 import { withPhase, withStep } from "./update-run.ts";
@@ -14,7 +14,13 @@ type EventOf<T extends RunEvent["type"]> = Extract<RunEvent, { type: T }>;
 
 export function resumed(run: Run, event: EventOf<"resumed">): Run {
   const accepted = waived(chosen(accept(run, event.accept), event.accept), event);
-  return reverifying(reopened(accepted), event.token);
+  return reverifying(reopened(clearPhase(accepted)), event.token);
+}
+
+/** Only the answer to its own question is a go-ahead. */
+function clearPhase(run: Run): Run {
+  if (run.life.is !== "paused" || run.life.rule !== GO_AHEAD) return run;
+  return { ...run, phases: withPhase(run, currentPhase(run)?.index ?? 0, (phase) => ({ ...phase, isCleared: true })) };
 }
 
 export function retryAsked(run: Run, { node, token }: EventOf<"retry-asked">): Run {
@@ -45,7 +51,7 @@ export function skipped(run: Run, event: EventOf<"skipped">): Run {
   return reverifying({ ...run, achieved, phases, skipsJudgedFor: undefined }, event.token);
 }
 
-const reverifying = (run: Run, token: number): Run => ({
+export const reverifying = (run: Run, token: number): Run => ({
   ...run,
   life: { is: "running" },
   floor: token,

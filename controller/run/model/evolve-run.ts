@@ -5,6 +5,7 @@ import { planFromJournal } from "../../plan/plan-types.ts";
 import { copyAlways, copyOnce, type EditMap } from "../edit-maps.ts";
 import { commandEnded, commandIssued } from "./evolve-command.ts";
 import { hostDead } from "./evolve-host-dead.ts";
+import { evolveManual, withdrawShown } from "./evolve-manual.ts";
 import { evolveProxies, noteCommand, noteTakeover } from "./evolve-proxies.ts";
 import { rebind, resumed, retryAsked, skipped } from "./evolve-request.ts";
 import type { Achieved, Run, Step } from "./run.ts";
@@ -101,6 +102,11 @@ export function evolve(run: Run, event: RunEvent, edit: EditMap = copyAlways): R
     case "proxies-drained":
     case "proxies-routed":
       return evolveProxies(next, event);
+    case "command-shown":
+    case "command-withdrawn":
+    case "command-performed":
+    case "gate-overruled":
+      return evolveManual(next, event, edit);
     case "debt-paid":
       return { ...next, debts: run.debts.filter((debt) => debt.node !== event.node || debt.what !== event.what) };
     case "paused":
@@ -116,6 +122,7 @@ export function evolve(run: Run, event: RunEvent, edit: EditMap = copyAlways): R
           ...(event.excerpts ? { excerpts: event.excerpts } : {}),
         },
         waited: { ...run.waited, asked: run.waited.asked || event.rule === "held" },
+        ...withdrawShown(run),
         seenInstead: event.seen,
         pauses: run.pauses + 1,
       };

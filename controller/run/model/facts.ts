@@ -21,6 +21,8 @@ export type FactEvent =
       readonly identity: string | null;
       readonly detail: string;
     }
+  /** Precedes a manual or stepwise run. An older controller, which would send its commands unasked, does not lead once it has read this. */
+  | { readonly type: "attended-run-announced"; readonly atMs: number; readonly run: string }
   /** A candidate has been up since the stop that confirmed the binding. */
   | { readonly type: "fact-doubted"; readonly atMs: number; readonly binding: string; readonly node: string };
 
@@ -30,6 +32,8 @@ export function applyFact(facts: Facts, event: FactEvent): Facts {
       const { binding, node, identity, detail, atMs } = event;
       return withBinding(facts, { binding, node, identity, detail, atMs, standing: "seen", run: null });
     }
+    case "attended-run-announced":
+      return facts;
     case "fact-doubted": {
       const known = facts.bindings[event.binding];
       return known ? withBinding(facts, { ...known, standing: "seen" }) : facts;
@@ -49,8 +53,11 @@ export function learnFromRun(known: Facts, run: Run, event: RunEvent): Facts {
       }
       return run.plan.phases.some((phase) => phase.part === "stop") ? { ...facts, baseline: run.plan.baseline } : facts;
     case "command-issued":
-      if (run.phases[event.phase]?.plan.part === "stop") return { ...facts, takenDown: true };
-      return doubtBoundNodes(facts, run, event.node);
+    case "command-shown": {
+      const { phase, node } = event.type === "command-shown" ? event.command : event;
+      if (run.phases[phase]?.plan.part === "stop") return { ...facts, takenDown: true };
+      return doubtBoundNodes(facts, run, node);
+    }
     case "phase-began": {
       if (!event.bound?.seen) return facts;
       const { binding, node, identity, detail } = event.bound;
@@ -88,6 +95,8 @@ function trackLimits(facts: Facts, run: Run, event: RunEvent): Facts {
 
 /** The stop has finished: confirms the bindings that it last observed. */
 function confirm(facts: Facts, run: Run): Facts {
+  // A node that was not seen stopped may have taken over.
+  if (run.manual?.disagreements.length) return facts;
   return Object.entries(run.remembered).reduce((known, [binding, last]) => {
     return withBinding(known, { binding, ...last, standing: "confirmed-at-stop", run: run.id });
   }, facts);

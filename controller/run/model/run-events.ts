@@ -6,9 +6,11 @@
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import type { ProxyAction } from "../../../shared/definition/schema/proxy-schema.ts";
 import type { Excerpt } from "../../../shared/parsers/error-lines.ts";
+import type { RawOutput } from "../../../shared/state/observation.ts";
 import type { GivenApproval } from "../../approvals/approval.ts";
 import type { Copy } from "../../observations/furthest.ts";
 import type { Debt, JournalledPlan, PlanOptions } from "../../plan/plan-types.ts";
+import type { TypedAction } from "../../plan/runbook/typed-command.ts";
 import type { LimitsFinding } from "./limits-report.ts";
 
 /** Part of `run-created` if the run is a step of an order. */
@@ -40,6 +42,60 @@ export type Ended =
   | { readonly outcome: "void" }
   | { readonly outcome: "interrupted"; readonly reason: string }
   | { readonly outcome: "unknown"; readonly reason: string };
+
+export interface IssuedCommand {
+  readonly type: "command-issued";
+  readonly id: string;
+  readonly phase: number;
+  readonly node: string;
+  readonly action: string;
+  readonly attempt: number;
+  readonly parameters?: Readonly<Record<string, string>>;
+  /** Values that conditions read as `mark`. */
+  readonly marks?: Readonly<Record<string, unknown>>;
+  /** Of a reboot: the host's boot id before it. Missing in older logs. */
+  readonly boot?: string;
+  /** The command ends something that holds up another node's step. */
+  readonly remedy?: {
+    readonly node: string;
+    readonly of: string;
+    /** The product's description of it right before. Missing in older logs. */
+    readonly says?: string;
+  };
+}
+
+/** Of a run in which a person runs the commands. */
+export type ManualEvent =
+  | {
+      readonly type: "command-shown";
+      /** What an automatic run would have sent. */
+      readonly command: IssuedCommand;
+      readonly typed: TypedAction;
+      /** The condition for up or for stopped, if the node showed one of them. */
+      readonly wasIn: string | null;
+    }
+  /** It is not known to be safe any more. */
+  | { readonly type: "command-withdrawn"; readonly id: string; readonly reason: string }
+  | {
+      readonly type: "command-performed";
+      readonly id: string;
+      /** Who confirmed it; null if its effect was seen. */
+      readonly who: string | null;
+      readonly evidence: string;
+      readonly token: number;
+    }
+  /** A person knows that the node meets the condition, which Muster did not see. */
+  | {
+      readonly type: "gate-overruled";
+      readonly phase: number;
+      readonly node: string;
+      readonly who: string;
+      readonly condition: string;
+      readonly evidence: string;
+      /** By node and probe: what the probes of the condition printed. One without an output is missing. */
+      readonly answers: Readonly<Record<string, Readonly<Record<string, RawOutput>>>>;
+      readonly token: number;
+    };
 
 export type RunEvent = {
   readonly atMs: number;
@@ -98,26 +154,8 @@ export type RunEventBody =
   /** What ran right before a node's command and may hold it up, as another node reported it. */
   | { readonly type: "held-listed"; readonly phase: number; readonly node: string; readonly held: readonly Holder[] }
   | { readonly type: "step-already"; readonly phase: number; readonly node: string; readonly evidence: string }
-  | {
-      readonly type: "command-issued";
-      readonly id: string;
-      readonly phase: number;
-      readonly node: string;
-      readonly action: string;
-      readonly attempt: number;
-      readonly parameters?: Readonly<Record<string, string>>;
-      /** Values that conditions read as `mark`. */
-      readonly marks?: Readonly<Record<string, unknown>>;
-      /** Of a reboot: the host's boot id before it. Missing in older logs. */
-      readonly boot?: string;
-      /** The command ends something that holds up another node's step. */
-      readonly remedy?: {
-        readonly node: string;
-        readonly of: string;
-        /** The product's description of it right before. Missing in older logs. */
-        readonly says?: string;
-      };
-    }
+  | IssuedCommand
+  | ManualEvent
   /** From here on, only observations that carry at least `token` count. */
   | {
       readonly type: "command-ended";

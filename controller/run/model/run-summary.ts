@@ -3,11 +3,18 @@
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { halfOf } from "../../plan/drain/roll-halves.ts";
 import { describeNextSteps, repeatHalfCommand } from "../advice.ts";
+import { listPending } from "./evolve-manual.ts";
+import { summarizeManual } from "./manual-summary.ts";
 import type { Run, RunPhase, Step } from "./run.ts";
 import { skippedIn } from "./skipped-nodes.ts";
 
 export function summaryOf(run: Run, definition: Definition, how: "done" | "failed" | "aborted"): string {
-  return [reached(run, definition, how), ...remarked(run), ...listStillDrained(run)].join(". ");
+  return [
+    reached(run, definition, how),
+    ...remarked(run),
+    ...listStillDrained(run),
+    ...summarizeManual(run, definition),
+  ].join(". ");
 }
 
 function listStillDrained({ debts }: Run): string[] {
@@ -32,6 +39,7 @@ function reached(run: Run, definition: Definition, how: "done" | "failed" | "abo
       ? `SAFE TO POWER OFF: ${goal(run)} on ${hosts(run, counts.reached)}, ${timeOf(run)}`
       : `NOT VERIFIED on ${left.join(", ")}: check there before you power off; ${hosts(run, counts.reached)} were seen stopped, ${timeOf(run)}`;
   }
+  if (run.manual?.disagreements.length) return `NOT VERIFIED on ${left.join(", ")}, ${timeOf(run)}`;
   if (halfOf(run)) return summarizeHalf(run, counts);
   if (last === "roll") return rolled(run, counts.reached, left);
   return left.length === 0
@@ -101,9 +109,10 @@ function count(run: Run): Counts {
   // Being in a load balancer or not says nothing about the node's own state.
   const reached = new Set(own.filter(([, step]) => step.is === "seen" || step.is === "already").map(([node]) => node));
   const skipped = skippedIn(run);
-  for (const node of skipped) reached.delete(node);
+  const overruled = run.manual?.disagreements.map(({ node }) => node) ?? [];
+  for (const node of [...skipped, ...overruled]) reached.delete(node);
   const ended = new Set(steps.filter(([, step]) => step.is === "ended").map(([node]) => node));
-  return { reached, skipped, unverified: [...ended].filter((node) => !reached.has(node)) };
+  return { reached, skipped, unverified: [...ended, ...overruled].filter((node) => !reached.has(node)) };
 }
 
 /** The state of each node after an abort, from the last phase that reached it. */
@@ -117,6 +126,7 @@ function stands(run: Run, definition: Definition): string {
       states.set(node, stateAfter(phase, phase.steps.get(node), definition) ?? known ?? "not touched");
     }
   }
+  for (const { command } of listPending(run)) states.set(command.node, `${command.action} shown but not seen`);
   for (const node of skippedIn(run)) states.set(node, "skipped");
   const groups = Map.groupBy(states, ([, state]) => state);
   return [...groups].map(([state, nodes]) => `${nodes.map(([node]) => node).join(", ")} ${state}`).join("; ");
@@ -128,6 +138,7 @@ function stateAfter(phase: RunPhase, step: Step | undefined, definition: Definit
     case "ahead":
       return null;
     case "open":
+    case "overruled":
       return `${phase.plan.action} not verified`;
     case "ended": {
       const wentWell = step.ended.outcome === "exited" && step.ended.code === 0;

@@ -8,7 +8,7 @@ import type { Copy } from "../../observations/furthest.ts";
 import type { Override } from "../../plan/checks/overrides.ts";
 import type { Debt, Plan, PlannedPhase, PlanOptions } from "../../plan/plan-types.ts";
 import type { LimitsFinding } from "./limits-report.ts";
-import type { Ended, Holder, OfOrder, RefusedNow } from "./run-events.ts";
+import type { Ended, Holder, ManualEvent, OfOrder, RefusedNow } from "./run-events.ts";
 
 export type Life =
   | { readonly is: "running" }
@@ -55,6 +55,8 @@ export type Step =
       readonly command: string | null;
       readonly remarks?: readonly string[];
     }
+  /** In a manual run: a person vouched for the node. `evidence` is what Muster read instead. */
+  | { readonly is: "overruled"; readonly who: string; readonly evidence: string }
   | { readonly is: "skipped"; readonly reason: string; readonly who: string };
 
 export interface RunPhase {
@@ -72,6 +74,8 @@ export interface RunPhase {
   readonly remedies: readonly Remedy[];
   /** The copies of the data when it began, if it is the first to record them. */
   readonly copies?: readonly Copy[];
+  /** With `--step`: a person has given the go-ahead for it. */
+  readonly isCleared?: true;
   readonly beganAtMs: number | null;
   readonly endedAtMs: number | null;
 }
@@ -127,6 +131,24 @@ export interface ProxyWork {
   /** Only then can the journal have lost its end. */
   readonly wasTakenOver: boolean;
 }
+
+export interface ShownCommand extends Omit<Extract<ManualEvent, { type: "command-shown" }>, "type"> {
+  readonly isWithdrawn: boolean;
+  /** It was shown and withdrawn before, so the person may have run it. */
+  readonly isRepeated: boolean;
+}
+
+export type Disagreement = Omit<Extract<ManualEvent, { type: "gate-overruled" }>, "type" | "token" | "answers">;
+
+export interface ManualWork {
+  readonly shown: readonly ShownCommand[];
+  /** Commands whose result no probe shows. */
+  readonly confirmed: readonly { readonly action: string; readonly node: string; readonly who: string }[];
+  readonly disagreements: readonly Disagreement[];
+}
+
+/** The rule of the pause before each phase of a run with `--step`. */
+export const GO_AHEAD = "go-ahead";
 
 /** What a node has achieved. It must still hold before each further command. */
 export interface Achieved {
@@ -203,6 +225,8 @@ export interface Run {
   readonly debts: readonly Debt[];
   /** Missing until something was done on a proxy. */
   readonly proxies?: ProxyWork;
+  /** Missing until a manual run has asked something of a person. */
+  readonly manual?: ManualWork;
   /** The part of the last command since the last skip. The rules about left-out nodes have passed for that part. */
   readonly skipsJudgedFor?: PlannedPhase["part"] | undefined;
   /** By host: who declared it dead, and why. */
@@ -232,7 +256,8 @@ export const currentPhase = (run: Run): { phase: RunPhase; index: number } | nul
   return phase ? { phase, index } : null;
 };
 
-export const isOver = (step: Step): boolean => step.is === "already" || step.is === "seen" || step.is === "skipped";
+export const isOver = (step: Step): boolean =>
+  step.is === "already" || step.is === "seen" || step.is === "skipped" || step.is === "overruled";
 
 /**
  * RUN/phase/node/action/attempt. Derived, never random, so that the same command gets the same id even if the journal

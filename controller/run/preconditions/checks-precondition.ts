@@ -77,7 +77,12 @@ export function checkBeforeStop(
     // No other wait before the command goes on meanwhile.
     const checks = new Map([...since].filter(([key]) => !key.endsWith("/asked")));
     const timers = { ...input.timers, checks, heldBackMs: null, rulesSinceMs: null, missing: new Map() };
-    return { sentence: `Before the stop: ${held[0].says}.`, timers, effects: held.map(({ request }) => request) };
+    return {
+      sentence: `Before the stop: ${held[0].says}.`,
+      timers,
+      effects: held.map(({ request }) => request),
+      objects: true,
+    };
   }
   const sentence = `Before the stop: checking ${shortList([...new Set(unanswered.map(({ node }) => node))])} again.`;
   return { sentence, timers: { ...input.timers, checks: since }, effects: unanswered };

@@ -12,11 +12,15 @@ import { pause } from "../decide/pause-run.ts";
 import { REVERIFY_WITHIN_MS } from "../decide/reverify.ts";
 import { evaluateNode } from "../decide/step/evaluate-node.ts";
 import type { Timers } from "../decide/timers.ts";
+import { isVouchedFor } from "../model/evolve-manual.ts";
 import type { Run, RunPhase } from "../model/run.ts";
 import { skippedIn } from "../model/skipped-nodes.ts";
 
 /** Most probes answer within this time. Until then a count such as "0 of 3" would read as a fault. */
 const CHECKING_MS = 2_000;
+
+/** A person's word counts towards the end of a phase, but never towards the permission to take another node down. */
+const VOUCHED = { holds: "yes", evidence: ["by a person's word"], same: "", forMs: 0, unasked: [] } as const;
 
 export interface Required extends RequirementResult {
   /** Probes that would settle an unknown result. */
@@ -30,6 +34,7 @@ export function observedRequirement(run: Run, input: DecisionInput, name: string
   const probeRequests: Effect[] = [];
   const evaluateCondition = (node: string, condition: string) => {
     const evaluation = evaluateNode(run, input, node, condition);
+    if (self === null && isVouchedFor(run, node, condition)) return { ...evaluation, verdict: VOUCHED };
     if (evaluation.verdict.holds !== "yes" || self === null) probeRequests.push(evaluation.probeRequest);
     return evaluation;
   };
@@ -62,7 +67,7 @@ export function checkRequirements(
   nodes: readonly string[],
 ): Decision | null {
   const needs = (node: string) => `${phase.plan.action} on ${node} needs`;
-  const { pauses, missing, timers, probeRequests } = missingOf(
+  const { pauses, missing, timers, probeRequests, objects } = missingOf(
     run,
     input,
     phase.plan.requires ?? [],
@@ -72,7 +77,7 @@ export function checkRequirements(
   );
   if (pauses) return pauses;
   if (missing.length === 0) return null;
-  return { sentence: `Before the next command: ${missing[0]}.`, timers, effects: probeRequests };
+  return { sentence: `Before the next command: ${missing[0]}.`, timers, effects: probeRequests, objects };
 }
 
 interface Missing {
@@ -80,6 +85,8 @@ interface Missing {
   readonly pauses: Decision | null;
   /** What does not hold yet, for display. */
   readonly missing: readonly string[];
+  /** One of them is seen not to hold. */
+  readonly objects: boolean;
   readonly timers: Timers;
   readonly probeRequests: readonly Effect[];
 }
@@ -101,6 +108,7 @@ function missingOf(
 ): Missing {
   const missing: string[] = [];
   const probeRequests: Effect[] = [];
+  let objects = false;
   const since = new Map(input.timers.missing);
   for (const [node, rule] of nodes.flatMap((node) => rules.map((rule) => [node, rule] as const))) {
     const key = `${rule}/${node}`;
@@ -110,18 +118,19 @@ function missingOf(
       since.delete(key);
       continue;
     }
+    objects ||= seen.holds === "no";
     const sinceMs = since.get(key) ?? input.now;
     since.set(key, sinceMs);
     const says = `${needs(node)} ${input.definition.requirements[rule]?.says ?? rule}: ${seen.evidence}`;
     if (isOverdue(run, input, rule, seen.holds, input.now - sinceMs)) {
       const why = seen.holds === "unknown" ? `${says} (unknown)` : says;
-      return { pauses: pause(input, rule, why, node), missing, timers: input.timers, probeRequests };
+      return { pauses: pause(input, rule, why, node), missing, objects, timers: input.timers, probeRequests };
     }
     const isChecking = seen.holds === "unknown" && input.now - sinceMs < CHECKING_MS;
     if (tells(seen.holds)) missing.push(isChecking ? `checking what ${needs(node)}` : says);
     probeRequests.push(...seen.probeRequests);
   }
-  return { pauses: null, missing, timers: { ...input.timers, missing: since }, probeRequests };
+  return { pauses: null, missing, objects, timers: { ...input.timers, missing: since }, probeRequests };
 }
 
 /** What is seen not to hold gets the requirement's own time, which may be none. What is unknown is asked again first. */

@@ -22,6 +22,7 @@ const RULES_WITHIN_MS = 60_000;
 interface Waiting {
   readonly says: string;
   readonly probes: readonly NeededProbes[];
+  readonly isBroken?: boolean;
 }
 
 /** Null if no rule prevents the next command. */
@@ -70,12 +71,17 @@ function recheckRules(run: Run, input: DecisionInput, phase: RunPhase): Decision
       if (isWaived(broken.node)) continue;
       if (!broken.known && (!rule.recheck || silencedByStop(run, input, phase, needed))) continue;
       if (overdue || (broken.known && !rule.falls)) return refuse(at, name, broken);
-      waiting.push({ says: broken.refusal.message, probes: needed });
+      waiting.push({ says: broken.refusal.message, probes: needed, isBroken: broken.known });
     }
   }
   const [first] = waiting;
   if (!first) return null;
-  return { sentence: `Before the next command: ${first.says}.`, timers: at.timers, effects: asked(run, waiting) };
+  return {
+    sentence: `Before the next command: ${first.says}.`,
+    timers: at.timers,
+    effects: asked(run, waiting),
+    objects: first.isBroken === true,
+  };
 }
 
 function refuse(input: DecisionInput, rule: string, { node, refusal }: Pick<BrokenRule, "node" | "refusal">): Decision {

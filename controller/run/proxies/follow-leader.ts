@@ -32,6 +32,13 @@ export const findLeaderNode = (run: Run): string | undefined => Object.values(ru
 export const isPausing = (turn: ProxyTurn): boolean =>
   turn.targets.some((target) => turn.listTries(target, "pause").length > 0 && findHoldingPause(turn, target));
 
+/** Whether a pause of this run may still keep clients waiting. */
+export const holdsClients = (turn: ProxyTurn): boolean =>
+  turn.targets.some((target) => {
+    const last = turn.listCommands(target, "pause", "resume").at(-1);
+    return last !== undefined && (last.action === "pause" || !hasSucceeded(last));
+  });
+
 /** Whether the command on the leader must still wait. */
 export function pausePoolers(turn: ProxyTurn): boolean {
   const poolers = turn.targets.filter(

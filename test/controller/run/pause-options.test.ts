@@ -1,6 +1,7 @@
 /** Programs read `asks`, people type `command`: both must be the same request. */
 import { expect, test } from "vitest";
-import { type Choice, choicesOf } from "../../../controller/run/pause-options.ts";
+import type { Choice } from "../../../controller/run/choice.ts";
+import { choicesOf } from "../../../controller/run/pause-options.ts";
 import { atscaleScene } from "../../simulation/cases/scenes.ts";
 
 test.each(["q1:stop-fails", "e1:leader-moves-after-stop=2"])(

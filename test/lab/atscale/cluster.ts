@@ -23,6 +23,7 @@ export const atscale: LabCluster = {
   image: {
     name: "atscale",
     packages: [
+      "sudo",
       ...["patroni", "postgresql", "python3-consul", "python3-psycopg2"],
       ...["supervisor", "nats-server", "dbus"],
     ],

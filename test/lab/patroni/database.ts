@@ -26,7 +26,7 @@ const packaged = (variant: Variant): Database => ({
   cluster: SCOPE,
   says: "Patroni and PostgreSQL, and a client that writes all the time",
   nodes: MEMBERS,
-  packages: ["patroni", "postgresql", "python3-etcd", "python3-psycopg2", "etcd-server"],
+  packages: ["sudo", "patroni", "postgresql", "python3-etcd", "python3-psycopg2", "etcd-server"],
   prepare: here("prepare.sh"),
   unit: "patroni",
   typed: "postgres\n",

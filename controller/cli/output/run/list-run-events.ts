@@ -12,6 +12,7 @@ import { MOST_ROWS } from "../text/alike.ts";
 import { numbered } from "../text/phase-number.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";
 import { timeOfDay } from "../text/times.ts";
+import { renderCommand, renderOffer } from "./manual-lines.ts";
 import { formatPhaseFields, renderRunLine } from "./run-line.ts";
 import type { ProgressEvent } from "./run-or-order.ts";
 import { isOver } from "./steps.ts";
@@ -37,7 +38,22 @@ export function listRunEvents(run: Run): ProgressEvent[] {
     isPast: isRunning && run.hindrances.length === 0 && !run.overdue,
     render: (wallMs) => renderRunLine(run, wallMs),
   };
-  return [...ofPhases, ofRun];
+  return [...ofPhases, ofRun, ...(run.mode === "manual" ? listManualEvents(sanitizeMessage(run)) : [])];
+}
+
+/** A command is printed once, and again only after it was withdrawn. */
+function listManualEvents(run: Run): ProgressEvent[] {
+  const describe = (subject: string, key: string, lines: readonly string[]): ProgressEvent => ({
+    ...{ subject, key, isPast: false },
+    render: (wallMs) => `${timeOfDay(wallMs)} ${run.id} | ${lines.join("\n")}`,
+  });
+  return [
+    ...run.withdrawn.map((id) => describe(id, "withdrawn", [run.sentence])),
+    ...run.commands.map((one) => describe(one.id, one.line, renderCommand(one, Number.POSITIVE_INFINITY))),
+    ...run.choices.map((one) =>
+      describe(one.command, "offered", [run.sentence, ...renderOffer(one, Number.POSITIVE_INFINITY)]),
+    ),
+  ];
 }
 
 const hasFailed = ({ state, outcome }: Step): boolean => state === "ended" && outcome !== "exited 0";

@@ -21,6 +21,7 @@ import { paint, type TextStyle } from "../text/style.ts";
 import { textWidth } from "../text/text-width.ts";
 import { timeOfDay } from "../text/times.ts";
 import { padTo, quotedReason, titleLines, wrap, wrapInTone, wrapUnder } from "../text/wrap.ts";
+import { renderConfirmations, renderManual } from "./manual-lines.ts";
 import { debtLines, gateLines, hindranceLines, pauseOptionLines, runHeader } from "./run-blocks.ts";
 import { todoOf } from "./run-line.ts";
 import { stepLines } from "./steps.ts";
@@ -41,6 +42,8 @@ export function renderExplain(message: Run, wallMs: number, style: TextStyle): s
     ...progressLines(run, style),
     ...(paused ? whyLines(run, paused, style) : []),
     ...debtLines(run.debts, style),
+    ...renderManual(run, style.width),
+    ...renderConfirmations(run, style.width),
     ...(paused ? [...outputLines(paused, style), ...pauseOptionLines(paused, style)] : []),
     ...(paused ? [] : wrap(ended ? next(run) : `${todoOf(run)} Watch it: muster watch ${run.id}`, style.width)),
   ].join("\n");
@@ -68,7 +71,7 @@ function pausedLines(run: Run, pause: Pause, wallMs: number, style: TextStyle): 
   const at = numbered(run.phases).find(({ phase }) => phase.state !== "done");
   const where = at ? `, ${at.phase.state === "begun" ? "in" : "before"} phase ${at.number} (${at.name})` : "";
   const title = `PAUSED for ${age(wallMs - pause.sinceMs)}, since ${timeOfDay(pause.sinceMs)}${where}`;
-  const now = describeRunningCommands(run.phases.flatMap(({ steps }) => steps));
+  const now = describeRunningCommands(run.phases.flatMap(({ steps }) => steps), run.mode);
   return [
     ...wrapInTone(style, "warn", "", title),
     ...wrap(`${sentence(pause.reason)} ${now}`, style.width),
@@ -111,7 +114,7 @@ function next({ state, verb, turnBack, debts, phases }: Run): string {
 }
 
 /** Steps of a finished run without an observation. */
-const UNSEEN: ReadonlySet<string> = new Set(["skipped", "without"]);
+const UNSEEN: ReadonlySet<string> = new Set(["skipped", "without", "overruled"]);
 const listUnseen = ({ phases }: Pick<Run, "phases">): string[] => [
   ...new Set(phases.flatMap(({ steps }) => steps.filter((step) => UNSEEN.has(step.state)).map(({ node }) => node))),
 ];

@@ -8,6 +8,8 @@ export interface RunOrOrder {
   readonly state: string;
   /** Of an order without a pause of its own: the first of its runs that is paused. */
   readonly pausedRun?: string | undefined;
+  /** What a stepwise or manual run asks of the person who watches it. */
+  readonly question?: Question | undefined;
   /** For `-o json`: id, state and verdict first, then everything else. */
   readonly document: object;
   /** Redrawn while it is watched. */
@@ -21,6 +23,14 @@ export interface RunOrOrder {
   /** The result of an operator request. */
   answer(wallMs: number, style: TextStyle): string;
   explain(wallMs: number, style: TextStyle): string;
+}
+
+export interface Question {
+  /** Differs for each question of a run. */
+  readonly key: string;
+  readonly text: string;
+  /** A yes resumes the run with these words. */
+  readonly accept: readonly string[];
 }
 
 interface LiveMoment extends TreeMoment {

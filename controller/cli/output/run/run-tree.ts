@@ -13,6 +13,7 @@ import { type Numbered, namesItsNodes, numbered } from "../text/phase-number.ts"
 import { sanitizeMessage } from "../text/sanitize-message.ts";
 import { paint, type TextStyle } from "../text/style.ts";
 import { padTo, wrap, wrapInTone } from "../text/wrap.ts";
+import { renderManual } from "./manual-lines.ts";
 import { gateLines, hindranceLines, runHeader } from "./run-blocks.ts";
 import { todoOf } from "./run-line.ts";
 import { stepLines } from "./steps.ts";
@@ -52,7 +53,11 @@ function footOf(run: Run, { away, hint: unusual }: TreeMoment, style: TextStyle)
 /** What the run waits for, how long that usually takes, and what to do about it. */
 function waitedFor(run: Run, style: TextStyle): string[] {
   const usual = run.usual ? ` The run usually takes ${between(run.usual.lowMs, run.usual.highMs)}.` : "";
-  return [...hindranceLines(run, style), ...wrap(`${run.sentence}${usual} ${todoOf(run)}`, style.width)];
+  return [
+    ...hindranceLines(run, style),
+    ...wrap(`${run.sentence}${usual} ${todoOf(run)}`, style.width),
+    ...renderManual(run, style.width),
+  ];
 }
 
 function phaseLines(
@@ -67,7 +72,7 @@ function phaseLines(
   const tally = `${verified}/${phase.steps.length}`;
   switch (phase.state) {
     case "done": {
-      const skipped = phase.steps.filter(({ state }) => state === "skipped");
+      const skipped = phase.steps.filter(({ state }) => state === "skipped" || state === "overruled");
       const [tone, mark] = skipped.length > 0 ? (["warn", "!"] as const) : (["good", "✔"] as const);
       const line = row(mark, number, name, tally, `took ${took(phase.elapsedMs)}`, "", style);
       return [paint(style, tone, line), ...stepLines(skipped, sinceMs, style)];

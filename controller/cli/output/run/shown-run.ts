@@ -1,19 +1,21 @@
 /** What `muster` prints about a run. */
 import { capitalize } from "../../../../shared/text.ts";
 import type { Run } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
+import { GO_AHEAD } from "../../../run/model/run.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";
 import { paint, type TextStyle, toneOf } from "../text/style.ts";
 import { wrap } from "../text/wrap.ts";
 import { listRunEvents } from "./list-run-events.ts";
 import { renderExplain } from "./render-explain.ts";
 import { renderRunLine } from "./run-line.ts";
-import type { RunOrOrder } from "./run-or-order.ts";
+import type { Question, RunOrOrder } from "./run-or-order.ts";
 import { renderRunTree } from "./run-tree.ts";
 
 export function shownRun(run: Run): RunOrOrder {
   return {
     id: run.id,
     state: run.state,
+    question: findQuestion(run),
     document: runDocument(run),
     live: (moment, style) => renderRunTree(run, { ...moment, away: sentence(moment.away) }, style),
     events: () => listRunEvents(run),
@@ -23,6 +25,14 @@ export function shownRun(run: Run): RunOrOrder {
     answer: (_, style) => renderAnswer(run, style),
     explain: (wallMs, style) => renderExplain(run, wallMs, style),
   };
+}
+
+function findQuestion({ pause, commands }: Run): Question | undefined {
+  if (pause?.rule === GO_AHEAD) return { key: String(pause.sinceMs), text: "Go ahead?", accept: [] };
+  const command = sanitizeMessage(commands.find(({ needsConfirmation }) => needsConfirmation));
+  if (!command?.confirmation) return undefined;
+  const text = `Has ${command.action} succeeded on ${command.host}?`;
+  return { key: `${command.id} ${command.line}`, text, accept: command.confirmation.accept };
 }
 
 const verdictOf = (run: Run) => sanitizeMessage(run).verdict || `The run ended: ${run.state}.`;

@@ -8,7 +8,7 @@ import { type TextStyle, toneOf } from "../text/style.ts";
 import { textWidth } from "../text/text-width.ts";
 import { joinParts, padTo, wrapInTone } from "../text/wrap.ts";
 
-export const isOver = ({ state }: Step) => ["seen", "already", "skipped", "without"].includes(state);
+export const isOver = ({ state }: Step) => ["seen", "already", "skipped", "without", "overruled"].includes(state);
 
 /** Wider names would leave no room for the rest. */
 const MOST_LEAD = 24;
@@ -38,7 +38,7 @@ export function stepLines(
   ];
 }
 
-const isWorkedOn = ({ state }: Step) => ["looking", "commanded", "ended"].includes(state);
+const isWorkedOn = ({ state }: Step) => ["looking", "shown", "commanded", "ended"].includes(state);
 
 function stepLine(step: Step, widest: number, sinceMs: number, style: TextStyle): string[] {
   const text = joinParts([SAID[step.state] ?? step.state, step.outcome, checkedAge(step, sinceMs), step.says]);
@@ -80,6 +80,8 @@ const SAID: Readonly<Record<string, string>> = {
   looking: "being checked",
   commanded: "command running",
   ended: "command ended",
+  shown: "waiting for you",
+  overruled: "not verified, overruled",
   seen: "verified",
   skipped: "skipped",
   without: "left out",

@@ -201,7 +201,8 @@ type Work = (run: Run, input: DecisionInput, phase: RunPhase, index: number, nod
  * nodes.
  */
 function withFollowUp(run: Run, input: DecisionInput, index: number, decided: Decision, work: Work): Decision {
-  if (!decided.effects.every(isProbe)) return decided;
+  // A person is asked about one phase at a time.
+  if (!decided.effects.every(isProbe) || run.options?.manual || run.options?.step) return decided;
   const next = followUp(run, input, index, work);
   // Pauses of the next phase wait for its turn: the current phase has its own.
   if (!next || next.effects.some(isPause)) return decided;

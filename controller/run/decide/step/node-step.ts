@@ -60,6 +60,7 @@ export function decideStep(
     case "already":
     case "seen":
     case "skipped":
+    case "overruled":
       return idle(input, `${node} is done.`);
   }
 }
@@ -331,7 +332,10 @@ function exitTells(context: Context, failure: Failure | null): StepDecision {
   const { action } = phase.plan;
   if (failure && !input.definition.actions[action]?.optional)
     return pausingWithError(context, failure.rule, failure.says);
-  const evidence = failure ? `continued without ${action}: ${failure.says}` : `${action} ended without an error`;
+  const step = phase.steps.get(node);
+  const success =
+    context.run.options?.manual && step?.is === "ended" ? step.tail.join() : `${action} ended without an error`;
+  const evidence = failure ? `continued without ${action}: ${failure.says}` : success;
   const remarks = failure ? { remarks: [evidence] } : {};
   return append(input, `${node}: ${evidence}.`, { type: "step-seen", phase: index, node, evidence, ...remarks });
 }

@@ -60,6 +60,8 @@ describe("stop without a terminal", () => {
       ...ofHosts,
       inWindow: false,
       ifNeeded: false,
+      manual: false,
+      step: false,
       nodes: [],
       setJson: "",
     });

@@ -11,6 +11,7 @@ export const WALL_MS = Date.UTC(2026, 9, 14, 22, 4, 11);
 export function planOf(given: Partial<Plan> = {}): Plan {
   return {
     id: "9f3a2c11",
+    mode: "",
     cluster: "bi-prod",
     product: "atscale",
     verb: "stop",
@@ -63,6 +64,7 @@ export function phaseOf(given: Partial<PlannedPhase> = {}): PlannedPhase {
 export function runOf(given: Partial<Run> = {}): Run {
   return {
     id: "bi-prod.42",
+    ...{ mode: "", commands: [], withdrawn: [], choices: [] },
     order: "",
     cluster: "bi-prod",
     product: "atscale",

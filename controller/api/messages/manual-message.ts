@@ -1,0 +1,29 @@
+/** What a manual run asks of the person, as part of its wire message. */
+import type { RunInput as RunMessage } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
+import { needsConfirmation, offerConfirmation, offerOverruling, type ShutGate } from "../../run/attended/person-word.ts";
+import { freshTimers } from "../../run/decide/timers.ts";
+import { listPending, listShown } from "../../run/model/evolve-manual.ts";
+import type { StepViewInput } from "./step-message.ts";
+
+/** Most gates open sooner, and nobody should be invited past one that is about to. */
+const OFFER_AFTER_MS = { unread: 20_000, shut: 120_000, advancing: Number.POSITIVE_INFINITY };
+
+export function manualView(
+  { run, ...sight }: StepViewInput,
+  wallMs: number,
+): Pick<RunMessage, "commands" | "withdrawn" | "choices"> {
+  if (!run.options?.manual || run.life.is !== "running") return {};
+  const { speed } = sight.observations;
+  const shown = listShown(run);
+  const isStuck = ({ standing }: ShutGate): boolean => shown.length === 0 && (wallMs - run.lastAtMs) * speed >= OFFER_AFTER_MS[standing];
+  return {
+    commands: shown.map(({ command, typed, isRepeated }) => ({
+      ...{ id: command.id, node: command.node, action: command.action, ...typed },
+      needsConfirmation: needsConfirmation(run, command),
+      confirmation: offerConfirmation(run, command),
+      repeated: isRepeated,
+    })),
+    withdrawn: listPending(run).flatMap(({ command, isWithdrawn }) => (isWithdrawn ? command.id : [])),
+    choices: offerOverruling(run, { ...sight, speed, timers: freshTimers }, isStuck),
+  };
+}

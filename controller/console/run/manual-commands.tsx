@@ -1,0 +1,45 @@
+/** What a manual run asks of the person: the commands to run now, and the gates that they may overrule. */
+import type { JSX } from "preact";
+import { capitalize } from "../../../shared/text.ts";
+import type { Choice, Run } from "../messages.ts";
+import { Command } from "../parts/page-parts.tsx";
+import { AskButton, type AskTarget } from "./ask-button.tsx";
+
+export function ManualCommands({ run, target }: { readonly run: Run; readonly target: AskTarget }): JSX.Element | null {
+  if (run.commands.length + run.choices.length === 0) return null;
+  return (
+    <section aria-label="Your turn" aria-live="polite">
+      <ul class="choices">
+        {run.commands.map(({ id, host, user, line, repeated, needsConfirmation, confirmation }) => (
+          <li key={id}>
+            {repeated && <p class="note warn">This command was shown before. If you have already run it, do not run it again.</p>}
+            <p>
+              Run on <strong>{host}</strong> (it runs as {user}):
+            </p>
+            <Command text={line} />
+            <p class="follows">
+              {needsConfirmation
+                ? "Muster may not see its result. Once it has succeeded, confirm it."
+                : "Muster continues when it sees the result. Confirm the command only if it does not."}
+            </p>
+            {confirmation && <WordButton choice={confirmation} target={target} />}
+          </li>
+        ))}
+        {run.choices.map((choice) => (
+          <li key={choice.command}>
+            <WordButton choice={choice} target={target} />
+          </li>
+        ))}
+      </ul>
+    </section>
+  );
+}
+
+function WordButton({ choice, target }: { readonly choice: Choice; readonly target: AskTarget }): JSX.Element {
+  const { does, command, follows, accept } = choice;
+  return (
+    <AskButton ask={{ ...target, does: "resume", accept }} command={command} follows={follows}>
+      {capitalize(does)}
+    </AskButton>
+  );
+}

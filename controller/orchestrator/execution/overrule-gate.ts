@@ -1,0 +1,27 @@
+/** Collects what the probes of a shut gate print, so that a person's disagreement is journalled with its evidence. */
+import { LIMITS } from "../../../shared/limits.ts";
+import { findShutGate, isOverruling } from "../../run/attended/person-word.ts";
+import type { DecisionInput } from "../../run/decide/decision.ts";
+import { freshTimers } from "../../run/decide/timers.ts";
+import type { OperatorRequest } from "../../run/operator-request.ts";
+import type { RunRecord } from "../orchestrator-api.ts";
+import type { Planner } from "../planning/planner.ts";
+
+/** Any other request is returned as it is. Throws wrong-run-state. */
+export async function prepareOverruling(
+  { run, definition, speed = 1 }: RunRecord,
+  request: OperatorRequest,
+  sight: Pick<DecisionInput, "observations" | "now">,
+  planner: Pick<Planner, "captureProbes">,
+): Promise<OperatorRequest> {
+  if (request.do !== "resume" || !request.accept.some(isOverruling)) return request;
+  const input = { ...sight, definition, speed, timers: freshTimers };
+  const { probes, word: _word, standing: _standing, ...gate } = findShutGate(run, input, request.accept);
+  const answers = (await planner.captureProbes(run.cluster, definition, probes)).map(({ node, probes: captured }) => {
+    const outputs = captured.flatMap(({ probe, output }) =>
+      "missing" in output || output.stdout.length + output.stderr.length > LIMITS.bodyBytes ? [] : [[probe, output]],
+    );
+    return [node, Object.fromEntries(outputs)];
+  });
+  return { do: "overrule", who: request.who, ...gate, answers: Object.fromEntries(answers) };
+}

@@ -1,0 +1,34 @@
+/** Makes a run with `--step` pause before the first command of each phase. Resuming checks everything again. Pure. */
+import { takesDown } from "../../plan/checks/stop-checks.ts";
+import type { Decision, DecisionInput } from "../decide/decision.ts";
+import { pause } from "../decide/pause-run.ts";
+import { GO_AHEAD, isOver, type Run } from "../model/run.ts";
+import { shortList } from "../model/truncate-evidence.ts";
+import { holdsClients } from "../proxies/follow-leader.ts";
+import { ProxyTurn } from "../proxies/proxy-turn.ts";
+
+/** `own`: what an automatic run would do, before its proxies are prepared for it. */
+export function awaitGoAhead(run: Run, input: DecisionInput, own: Decision): Decision {
+  const [index] = own.effects.flatMap((effect) =>
+    effect.do === "append" && effect.event.type === "command-issued" ? effect.event.phase : [],
+  );
+  const phase = run.phases[index ?? -1];
+  if (!phase || phase.isCleared) return own;
+  const { plan, steps } = phase;
+  const { proxies = [] } = input;
+  if (holdsClients(new ProxyTurn(run, input, proxies))) {
+    // Clients wait for these commands, so nobody is asked. The stop of a former leader can wait until they are served again.
+    if (plan.part !== "roll" || !takesDown(input.definition, plan)) return own;
+    // By then the timer on the pooler's host has ended the pause.
+    const limitMs = Math.max(...proxies.map(({ pauseLimitMs }) => pauseLimitMs));
+    if (input.now - own.timers.sinceMs < limitMs)
+      return { sentence: "Waiting until the poolers serve their clients again.", timers: own.timers, effects: [] };
+  }
+  const nodes = [...steps].flatMap(([node, step]) => (isOver(step) ? [] : [node]));
+  const pausesPooler = plan.proxies?.interrupts && proxies.some(({ definition }) => definition.actions.pause);
+  const unasked = pausesPooler
+    ? ". While a pooler holds its clients, the phases that they wait for follow without asking"
+    : "";
+  const reason = `the phase "${plan.name}" waits for your go-ahead to run ${plan.action} for ${shortList(nodes)}${unasked}`;
+  return pause({ ...input, timers: own.timers }, GO_AHEAD, reason, null);
+}

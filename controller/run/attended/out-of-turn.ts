@@ -1,0 +1,106 @@
+/** Notices in a manual run that a node was stopped or started before its turn. Pure. */
+import type { Definition } from "../../../shared/definition/schema.ts";
+import { takesDown } from "../../plan/checks/stop-checks.ts";
+import { goalOf, isSeenFalse } from "../../plan/node-states.ts";
+import type { PlannedPhase } from "../../plan/plan-types.ts";
+import type { Decision, DecisionInput } from "../decide/decision.ts";
+import { pause } from "../decide/pause-run.ts";
+import { evaluateNode } from "../decide/step/evaluate-node.ts";
+import { isOnDeadHost } from "../model/evolve-host-dead.ts";
+import { listPending } from "../model/evolve-manual.ts";
+import { currentPhase, isOver, type Run, type RunPhase } from "../model/run.ts";
+import { skippedIn } from "../model/skipped-nodes.ts";
+import { shortList } from "../model/truncate-evidence.ts";
+import { isOverridden } from "../preconditions/requirements-precondition.ts";
+
+export const OUT_OF_TURN = "out-of-turn";
+
+type Expected = "running" | "stopped";
+
+/** Stopped, and then stopping. */
+export const listDownConditions = (definition: Definition): string[] =>
+  [goalOf(definition, "stop"), definition.standing?.goingDown].flatMap((condition) => condition ?? []);
+
+/** The pause for the first such node, or null. */
+export function findOutOfTurn(run: Run, input: DecisionInput): Decision | null {
+  for (const [node, expected] of listExpectedStates(run, input.definition)) {
+    const [stopped, stopping] = listDownConditions(input.definition).map((one) => evaluateNode(run, input, node, one));
+    if (expected === "stopped" && stopped && isSeenFalse(stopped))
+      return report(run, input, node, expected, "has started");
+    if (expected === "stopped") continue;
+    if (stopped?.verdict.holds === "yes") return report(run, input, node, expected, "has stopped");
+    if (stopping?.verdict.holds === "yes") return report(run, input, node, expected, "is stopping");
+  }
+  return null;
+}
+
+/** Without the nodes whose turn it is, and those of which the run knows no state. */
+export function listExpectedStates(run: Run, definition: Definition): ReadonlyMap<string, Expected> {
+  const states = new Map<string, Expected>();
+  for (const { node, isNow } of run.plan.nodes)
+    if (isNow !== "unknown" && isNow !== "moving") states.set(node, isNow === "stopped" ? "stopped" : "running");
+  const shown = new Set(listPending(run).map(({ command }) => command.node));
+  for (const phase of run.phases.slice(0, (currentPhase(run)?.index ?? run.phases.length) + 1))
+    applyPhase(states, definition, phase, shown);
+  const isLeftAlone = (node: string): boolean =>
+    run.plan.without.includes(node) ||
+    skippedIn(run).includes(node) ||
+    isOnDeadHost(run, node) ||
+    isOverridden(run, OUT_OF_TURN, node);
+  return new Map([...states].filter(([node]) => !isLeftAlone(node)));
+}
+
+function applyPhase(
+  states: Map<string, Expected>,
+  definition: Definition,
+  { plan, steps, state }: RunPhase,
+  shown: ReadonlySet<string>,
+): void {
+  for (const node of state === "ahead" ? plan.nodes : steps.keys()) {
+    const step = steps.get(node)?.is ?? "ahead";
+    // The nodes of one phase of a stop or start may go in any order. In a roll each one waits for its own checks.
+    const hasTurn = plan.part !== "roll" || step !== "ahead" || shown.has(node);
+    if (hasTurn && changesState(definition, plan, states.get(node))) states.delete(node);
+    if (step !== "seen" && step !== "already") continue;
+    if (plan.until === goalOf(definition, "stop")) states.set(node, "stopped");
+    if (plan.until === goalOf(definition, "start")) states.set(node, "running");
+  }
+}
+
+/** Any command of a start or roll may start a stopped node, other than a hook and the payment of a debt. */
+const changesState = (definition: Definition, plan: PlannedPhase, from: Expected | undefined): boolean =>
+  from === "running"
+    ? takesDown(definition, plan)
+    : plan.kind === "act" && plan.part !== "stop" && !plan.hook && plan.owing === undefined;
+
+function report(run: Run, input: DecisionInput, node: string, expected: Expected, happened: string): Decision {
+  const { definition } = input;
+  const ahead = run.phases.filter(({ state }) => state !== "done");
+  const turn = ahead.findIndex(({ plan }) => plan.nodes.includes(node) && changesState(definition, plan, expected));
+  const own = ahead[turn]?.plan;
+  const earlier = ahead
+    .slice(0, Math.max(0, turn))
+    .filter(({ state, steps }) => state === "ahead" || ![...steps.values()].every(isOver));
+  const names = shortList([...new Set(earlier.map(({ plan }) => `"${plan.name}"`))]);
+  const when = own
+    ? `its turn is "${own.name}", after ${names || "Muster's checks"}`
+    : `the rest of this run expects it to stay ${expected}`;
+  const reasons = [earlier.findLast(({ plan }) => !plan.hook)?.plan, own].flatMap((plan) =>
+    plan?.gate.why ? `${plan.name}: ${plan.gate.why}` : [],
+  );
+  const risk =
+    expected === "running"
+      ? "the nodes that still run may fail over, lose their quorum, or be unable to finish their work"
+      : "it may serve or lead without the nodes and the data that were to come first";
+  const [role] = Object.entries(run.bound).flatMap(([name, bound]) => (bound.node === node ? name : []));
+  const reason = [
+    `${node}${role ? `, the ${role},` : ""} ${happened} out of turn: ${when}`,
+    `The risk is that ${risk}`,
+    ...(reasons.length > 0 ? [`Why the order matters (${reasons.join("; ")})`] : []),
+  ].join(". ");
+  return pause(input, OUT_OF_TURN, reason, node, null, {
+    passesWhen: `${node} is ${expected} again`,
+    override: `${OUT_OF_TURN}:${node}`,
+    risk,
+  });
+}

@@ -1,0 +1,60 @@
+/** The probes that a manual run keeps fresh, because a person may change any node at any moment. Pure. */
+import { findNode } from "../../../shared/cluster/cluster.ts";
+import { isIntrusive } from "../../../shared/state/intrusive-probe.ts";
+import { probesReadBy } from "../../plan/required-probes.ts";
+import { currentObservations } from "../decide/current-observations.ts";
+import type { DecisionInput, Effect } from "../decide/decision.ts";
+import { evaluateNode } from "../decide/step/evaluate-node.ts";
+import { freshTimers } from "../decide/timers.ts";
+import type { Run, ShownCommand } from "../model/run.ts";
+import { checkRequirements } from "../preconditions/requirements-precondition.ts";
+import { checkRoles } from "../preconditions/roles-precondition.ts";
+import { checkRules } from "../preconditions/rules-precondition.ts";
+import { listDownConditions, listExpectedStates } from "./out-of-turn.ts";
+
+/** Of what a shown command's safety depends on. Such probes may load the database, and a person may take hours. */
+const PRECONDITION_AGE_MS = 3_000;
+
+export function listWatchedProbes(run: Run, input: DecisionInput, pending: readonly ShownCommand[]): Effect[] {
+  const { definition } = input;
+  const watch = (node: string, conditions: readonly (string | null | undefined)[]): Effect[] =>
+    conditions.flatMap((condition) => (condition ? evaluateNode(run, input, node, condition).probeRequest : []));
+  return [
+    ...[...listExpectedStates(run, definition).keys()].flatMap((node) => watch(node, listDownConditions(definition))),
+    ...pending.flatMap(({ command: { node, phase, action }, wasIn }) =>
+      watch(node, [run.phases[phase]?.plan.until, definition.actions[action]?.underway, wasIn]),
+    ),
+    ...listPreconditionProbes(run, input, pending),
+  ];
+}
+
+function listPreconditionProbes(run: Run, input: DecisionInput, pending: readonly ShownCommand[]): Effect[] {
+  const { definition, speed } = input;
+  const phase = run.phases[pending[0]?.command.phase ?? -1];
+  if (!phase) return [];
+  const nodes = pending.map(({ command }) => command.node);
+  // With a floor that no observation has, each precondition requests all that it reads.
+  const blind = { ...run, floor: Number.MAX_SAFE_INTEGER };
+  const at = { ...input, timers: freshTimers };
+  const checks = [
+    checkRoles(blind, at, phase),
+    checkRules(blind, at, phase),
+    checkRequirements(blind, at, phase, nodes),
+  ];
+  const each = definition.actions[phase.plan.action]?.each;
+  const ofValues = nodes.flatMap((node) => {
+    const declared = findNode(run.cluster, node);
+    return each && declared ? [{ node, probes: probesReadBy(definition, declared, [each.of]) }] : [];
+  });
+  const read = currentObservations(run, input);
+  const wanted = checks.flatMap((check) => check?.effects.filter((effect) => effect.do === "probe") ?? []);
+  return [...wanted, ...ofValues].flatMap(({ node, probes }): Effect[] => {
+    const old = probes.filter((probe) => {
+      const reading = read(node, probe);
+      return (
+        reading.seen && (reading.ageMs ?? 0) > PRECONDITION_AGE_MS * speed && !isIntrusive(definition.probes[probe])
+      );
+    });
+    return old.length > 0 ? [{ do: "probe", node, probes: old, floor: run.floor }] : [];
+  });
+}

@@ -1,0 +1,82 @@
+/** Applies the events of a manual run, in which a person runs the commands. Pure. */
+import type { EditMap } from "../edit-maps.ts";
+import { commandEnded, commandIssued } from "./evolve-command.ts";
+import { reverifying } from "./evolve-request.ts";
+import { getActingNode, isOver, type ManualWork, type Run, type ShownCommand } from "./run.ts";
+import type { ManualEvent } from "./run-events.ts";
+import { withStep } from "./update-run.ts";
+
+const NO_WORK: ManualWork = { shown: [], confirmed: [], disagreements: [] };
+
+export function evolveManual(run: Run, event: ManualEvent & { readonly atMs: number }, edit: EditMap): Run {
+  const work = run.manual ?? NO_WORK;
+  const { atMs } = event;
+  switch (event.type) {
+    case "command-shown": {
+      const { command, typed, wasIn } = event;
+      const others = listPending(run).filter((one) => one.command.id !== command.id);
+      const isRepeated = work.shown.some((one) => one.command.id === command.id);
+      // The person may act at any moment, so the node's earlier state is no longer relied on.
+      const { achieved, marks } = commandIssued(run, { ...command, atMs }, (map) => new Map(map));
+      const shown = [...others, { command, typed, wasIn, isRepeated, isWithdrawn: false }];
+      return { ...run, achieved, marks, manual: { ...work, shown } };
+    }
+    case "command-withdrawn":
+      return { ...run, ...withdrawShown(run, event.id) };
+    case "command-performed": {
+      const { id, who, evidence, token } = event;
+      const { command } = work.shown.find((one) => one.command.id === id) ?? {};
+      if (!command) return run;
+      const begun = commandIssued(run, { ...command, atMs }, edit);
+      const ended = { outcome: "exited", code: 0 } as const;
+      const isUnseen = who !== null && run.phases[command.phase]?.plan.until === null;
+      return {
+        ...commandEnded(begun, { type: "command-ended", id, ended, tail: [evidence], token, atMs }, edit),
+        manual: {
+          ...work,
+          shown: work.shown.filter((one) => one.command.id !== id),
+          confirmed: [...work.confirmed, ...(isUnseen ? [{ action: command.action, node: getActingNode(id), who }] : [])],
+        },
+      };
+    }
+    case "gate-overruled": {
+      const { phase, node, who, condition, evidence, token } = event;
+      const achieved = edit(run.achieved);
+      if (!run.phases[phase]?.plan.hook) achieved.delete(node);
+      const next = withStep(run, phase, node, { is: "overruled", who, evidence }, edit);
+      const disagreements = [...work.disagreements, { phase, node, who, condition, evidence }];
+      return reverifying({ ...next, achieved, manual: { ...work, disagreements } }, token);
+    }
+  }
+}
+
+/** Without an id, all of them: a paused run checks nothing, so it vouches for no command. */
+export function withdrawShown({ manual }: Run, id?: string): Pick<Run, "manual"> {
+  if (!manual) return {};
+  const shown = manual.shown.map((one) =>
+    (id ?? one.command.id) === one.command.id ? { ...one, isWithdrawn: true } : one,
+  );
+  return { manual: { ...manual, shown } };
+}
+
+/** The commands that were shown and may still be run, also those that were withdrawn. */
+export const listPending = ({ manual, phases }: Run): ShownCommand[] =>
+  (manual?.shown ?? []).filter(({ command: { phase, node, remedy } }) => {
+    const step = phases[phase]?.steps.get(remedy?.node ?? node);
+    return phases[phase]?.state === "begun" && step !== undefined && !isOver(step);
+  });
+
+/** The commands that the person is asked to run now. */
+export const listShown = (run: Run): ShownCommand[] =>
+  run.life.is === "running" ? listPending(run).filter(({ isWithdrawn }) => !isWithdrawn) : [];
+
+/** Whether a person has vouched for this node, and no command has changed it since. With `condition`: for that state. */
+export const isVouchedFor = ({ manual, phases }: Run, name: string, condition?: string): boolean =>
+  (manual?.disagreements ?? []).some(
+    (one) =>
+      one.node === name &&
+      (condition ?? one.condition) === one.condition &&
+      phases
+        .slice(one.phase + 1)
+        .every(({ plan, steps }) => plan.kind === "check" || (steps.get(name)?.is ?? "ahead") === "ahead"),
+  );

@@ -1,0 +1,12 @@
+import { hostsAt, type Place } from "../hosts.ts";
+import { testManualRuns } from "../manual.ts";
+import { recordedHarm } from "../stand-in/harm.ts";
+import { CLUSTER, HOSTS } from "./hosts.ts";
+
+const place: Place = JSON.parse(process.env.MUSTER_LAB ?? "");
+
+testManualRuns(hostsAt(place), {
+  ...{ admin: "db-admin", cluster: CLUSTER, members: HOSTS, verbs: ["stop", "start", "roll"] },
+  harm: () => recordedHarm(place),
+  early: { findHost: async () => "oc-adm1", stop: "systemctl stop rolehostd", start: "systemctl start rolehostd" },
+});
