@@ -114,7 +114,7 @@ async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady,
   const files = new JobFiles(`${config.state}/intrusive`);
   const recordPath = (id: string) => (id.startsWith(JOB_ID_PREFIX) ? files.track(id) : ledger.path(id));
   const runner = await pickRunner(config, recordPath, instance.boot);
-  const guard = new NodeGuard();
+  const guard = new NodeGuard(config.observeOnly);
   const intrusive = await IntrusiveJobs.open({
     files,
     runner,
@@ -185,7 +185,8 @@ async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady,
     config,
     address: reachedAt(served.address, config.host),
     clock: compressedClock(config.rehearsal?.speed ?? 1),
-    checkRunner: runner.check,
+    // The check starts a unit.
+    checkRunner: config.observeOnly ? undefined : runner.check,
     ledgerRoom: () => ledger.room > 0,
     processGroups: recordedProbeGroups(probesFile, kernelBoot),
     intrusive,

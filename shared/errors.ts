@@ -137,6 +137,10 @@ const catalogue = {
     status: status.FAILED_PRECONDITION,
     remedy: "Correct `patching` or `power` in that host's agent.yaml, and restart its agent.",
   },
+  "observe-only": {
+    status: status.FAILED_PRECONDITION,
+    remedy: "Use --manual, or remove observeOnly from that host's agent.yaml and restart its agent.",
+  },
   "node-busy": {
     status: status.FAILED_PRECONDITION,
     remedy: "Nothing was started. Retry the step when that has ended.",

@@ -156,6 +156,7 @@ export class Commands {
 
   /** Sends SIGTERM to the command's process, if it runs. Throws MusterError("not-found"). */
   async cancel(id: string): Promise<Command> {
+    this.#dependencies.guard?.assertMayChange("ending a command");
     const known = this.#known(id);
     const open = this.#open.get(id);
     if (open && known.is.outcome === "running") {

@@ -9,9 +9,11 @@ import { HOST_ACTIONS, type HostAction, PATCHING_KEYS, SIMULATED_COMMANDS } from
 import { MusterError } from "../../shared/errors.ts";
 import type { HostCommand } from "../../shared/wire/generated/muster/agent/v1/HostCommand.ts";
 import { OR_PIN_USER, whyUnsafeForRoot } from "../host/unsafe-for-root.ts";
+import { ONLY_OBSERVES } from "./node-guard.ts";
 
 export type Patching = AgentConfig["patching"] &
   Partial<AgentConfig["power"]> & {
+    readonly observeOnly?: true;
     /** Null if the command may run now. */
     readonly whyUnsafe?: (argv: readonly string[]) => string | null;
   };
@@ -25,9 +27,10 @@ export interface HostCommandRequest {
 
 /** `file`: from which the configuration was just read. */
 export function loadPatching(
-  { patching, power, rehearsal }: Pick<AgentConfig, "patching" | "power" | "rehearsal">,
+  { patching, power, rehearsal, observeOnly }: Pick<AgentConfig, "patching" | "power" | "rehearsal" | "observeOnly">,
   file: string | null,
 ): Patching {
+  if (observeOnly) return { patchWithin: 0, rebootWithin: 0, observeOnly };
   if (rehearsal) {
     const { sysroot } = rehearsal;
     const { patchWithin, rebootWithin } = patching;
@@ -52,6 +55,7 @@ export function loadPatching(
 }
 
 export function describeHostCommand(patching: Patching | undefined, action: HostAction): HostCommand {
+  if (patching?.observeOnly) return { action, argv: [], withinMs: 0, problem: ONLY_OBSERVES };
   const key = PATCHING_KEYS[action];
   const argv = patching?.[key];
   const path = `${action === "power-off" ? "power" : "patching"}.${key}`;

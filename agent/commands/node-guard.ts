@@ -1,4 +1,7 @@
-/** Keeps the commands of a node and its intrusive probes apart. Nothing here waits, so a check and the claim that follows it are atomic. */
+/**
+ * Admits whatever changes this host: nothing if the agent only observes, and never a node's commands beside its intrusive probes.
+ * Nothing here waits, so a check and the claim that follows it are atomic.
+ */
 import { MusterError } from "../../shared/errors.ts";
 
 export interface NodeName {
@@ -16,11 +19,24 @@ interface Activity {
   begun: number;
 }
 
+export const ONLY_OBSERVES = "this host's agent.yaml has observeOnly: true";
+
 export class NodeGuard {
   readonly #nodes = new Map<string, Activity>();
+  readonly #observesOnly: boolean;
 
-  /** Throws MusterError("node-busy"). A command does not wait: the observations behind it would be outdated. */
+  constructor(observesOnly = false) {
+    this.#observesOnly = observesOnly;
+  }
+
+  /** Throws MusterError("observe-only"). */
+  assertMayChange(what: string): void {
+    if (this.#observesOnly) throw new MusterError("observe-only", `${what} is refused, because ${ONLY_OBSERVES}`);
+  }
+
+  /** Throws MusterError: observe-only, node-busy. A command does not wait: the observations behind it would be outdated. */
   assertUnblocked(node: NodeName): void {
+    this.assertMayChange("the command");
     const [patch] = this.#of(WHOLE_HOST).commands;
     if (patch !== undefined) throw new MusterError("node-busy", `${patch} is still running on this host`);
     const [reason] = this.#of(node).probes.values();

@@ -163,6 +163,7 @@ export function createReporting(options: ReportingOptions): Reporting {
       address: options.address ?? "",
       nodes: nodes.all().map(({ cluster, node }) => `${cluster}/${node}`),
       degraded: degraded(),
+      observeOnly: config.observeOnly,
     });
     try {
       bus.publish(agentSubject(config.host), heartbeat);

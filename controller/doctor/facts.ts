@@ -79,6 +79,7 @@ export interface FleetFacts {
 export interface HostFact {
   readonly host: string;
   readonly removed: boolean;
+  readonly observesOnly?: boolean;
   /** From the agent to the controller, over NATS. `unknown`: the controller has no NATS itself. */
   readonly reports: "yes" | "no" | "never" | "unknown";
   /** From the controller to the agent, over gRPC. */

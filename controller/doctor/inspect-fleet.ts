@@ -92,6 +92,7 @@ async function inspectHosts(
       reports: !hasNats() ? "unknown" : isHeard ? "yes" : latest ? "no" : "never",
       version: call.ok ? call.value.version : (latest?.heartbeat.version ?? ""),
       problem: isHeard ? (latest?.heartbeat.degraded ?? "") : "",
+      observesOnly: latest?.heartbeat.observeOnly ?? false,
       certificateUntilMs: validUntil?.get(host) ?? null,
     };
   });

@@ -6,6 +6,7 @@ import type { HostFacts } from "../agents/agents.ts";
 import { hasEnded } from "../observations/observation-reader.ts";
 import { workTogether } from "../observations/version-gap.ts";
 import { clusterState } from "../plan/node-states.ts";
+import { shortList } from "../run/model/truncate-evidence.ts";
 import type { UpsAlarm } from "../ups/describe-ups.ts";
 import type {
   CertificateFact,
@@ -37,6 +38,7 @@ export function judgeFacts(facts: Facts): Diagnosis {
     judgeController(controller),
     ...judgeInstallation(facts, atMs),
     ...(facts.ups ? judgeUps(facts.ups) : []),
+    ...judgeObserving(facts),
     ...(fleet ? judgeFleet(fleet, facts) : [{ code: "fleet-unchecked", subject: "fleet" } as const]),
   ]);
   return {
@@ -68,6 +70,19 @@ export function judgeInstallation(
 function judgeController({ name: subject, state, problem: detail }: ControllerFact): Result {
   if (state !== "leading") return { code: `controller-${state}`, subject, detail };
   return { code: detail === "" ? "controller-leads" : "controller-hindered", subject, detail };
+}
+
+/** Nobody is there to run the commands when autostart or a UPS acts. */
+function judgeObserving({ fleet, ups }: Facts): Result[] {
+  const observing = new Set(fleet?.hosts.flatMap(({ host, observesOnly }) => (observesOnly ? host : [])));
+  return (fleet?.clusters ?? []).flatMap(({ name: subject, nodes, autostart }): Result[] => {
+    const detail = shortList([...new Set(nodes.map(({ host }) => host))].filter((host) => observing.has(host)));
+    if (detail === "") return [];
+    return [
+      ...(autostart ? [{ code: "boot-only-observed", subject, detail } as const] : []),
+      ...(ups?.clusters.includes(subject) ? [{ code: "ups-only-observed", subject, detail } as const] : []),
+    ];
+  });
 }
 
 function judgeUps(ups: Ups): Result[] {

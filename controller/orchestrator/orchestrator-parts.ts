@@ -31,6 +31,7 @@ import { OrderRegistry } from "./orders/order-registry.ts";
 import { Orders, planOrder } from "./orders/orders.ts";
 import { StepRunner } from "./orders/step-runner.ts";
 import { BindingRecorder } from "./planning/binding-recorder.ts";
+import { spareObservingHosts } from "./planning/observing-hosts.ts";
 import { Planner } from "./planning/planner.ts";
 import { findRebootObstacle } from "./planning/reboot-check.ts";
 import { addLostRuns, findOpenRun, RunRegistry } from "./run-registry.ts";
@@ -126,7 +127,7 @@ export function connectParts(given: OrchestratorDependencies) {
   };
   const shared = {
     ...dependencies,
-    power: given.power ?? connectPower(powerSchema.parse({})),
+    power: spareObservingHosts(given.power ?? connectPower(powerSchema.parse({})), observations),
     technical,
     leadership,
     store,

@@ -85,6 +85,8 @@ export function testManualRuns(hosts: Hosts, site: ManualSite, more = (): void =
     async () => {
       const read = async () => ({ harm: await site.harm(), commands: await listCommands(hosts, members) });
       const before = await read();
+      const refused = await muster(hosts, admin, `stop ${cluster} --yes`);
+      expect(refused.stdout + refused.stderr).toContain("Muster only observes");
       for (const verb of site.verbs) {
         const { exitCode, screen } = await typeAlong(hosts, admin, `${verb} ${cluster} --manual --yes`);
         expect(screen).toMatch(/^(SAFE TO POWER OFF|UP|DONE): .*There was no disagreement/m);

@@ -104,6 +104,15 @@ function statusOf({ fleet }: OcientScene): Status {
 function hear({ observations }: FakeOffice, host: string, now: number): void {
   const life = { boot: "b", start: "s", sequence: 9, atMs: now, journal: "j", epoch: 1 };
   const about = { version: "0.1.0", address: `${host}:7420`, nodes: [], earlier: [], degraded: "" };
-  const beat = { host, beatMs: 30_000, pulseMs: 0, runs: [], ...life, ...about, digests: { ocient: ocient.digest } };
+  const beat = {
+    host,
+    beatMs: 30_000,
+    pulseMs: 0,
+    observeOnly: false,
+    runs: [],
+    ...life,
+    ...about,
+    digests: { ocient: ocient.digest },
+  };
   recordHeartbeat(observations, { heartbeat: beat, receivedAt: now - 900, retained: false });
 }

@@ -60,6 +60,7 @@ export async function answerIntrusive(
   if (kept && (kept.failure === "" || (mayRun && jobs.showFailure(job)))) return kept.answer;
   const lastFailure = kept?.failure ?? "";
   if (!mayRun) return postpone("so it runs only for a start");
+  jobs.guard.assertMayChange(`the probe ${name}, which ${probe.intrusive},`);
   if (jobs.running) return postpone(`so it waits for that of ${jobs.running.intent.node} on the same host`);
   await jobs.start({
     node,

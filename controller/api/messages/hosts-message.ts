@@ -76,6 +76,7 @@ function hostView(
     nodes,
     ageMs: wireAge(retained ? null : presence.ageMs, observations.speed),
     address: heartbeat.address,
+    ...(heartbeat.observeOnly && { observeOnly: true }),
     runner: runnerOf(observations, host),
     degraded: retained ? "not heard since this controller started" : heartbeat.degraded,
   };

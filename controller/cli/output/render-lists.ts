@@ -53,17 +53,19 @@ export function renderHosts(message: readonly HostInfo[], style: TextStyle, coll
   if (message.length === 0 && collecting) return more;
   if (message.length === 0)
     return "No hosts yet: no cluster declares one, and none has joined. Let one join: muster host add HOST";
-  const rows = sanitizeMessage(message).map(({ host, state, version, nodes, ageMs, address, runner, degraded }) => ({
-    cells: [
-      host,
-      HOST_STATES[state] ?? state,
-      age(ageMs),
-      version || "-",
-      address || "-",
-      joinParts([nodes.join(", "), runner, degraded]),
-    ],
-    tone: state === "PRESENT" ? (degraded === "" ? ("plain" as const) : ("warn" as const)) : ("bad" as const),
-  }));
+  const rows = sanitizeMessage(message).map(
+    ({ host, state, version, nodes, ageMs, address, runner, degraded, observeOnly }) => ({
+      cells: [
+        host,
+        HOST_STATES[state] ?? state,
+        age(ageMs),
+        version || "-",
+        address || "-",
+        joinParts([nodes.join(", "), observeOnly ? "observes only" : runner, degraded]),
+      ],
+      tone: state === "PRESENT" ? (degraded === "" ? ("plain" as const) : ("warn" as const)) : ("bad" as const),
+    }),
+  );
   const table = columns(["HOST", "AGENT", "HEARD", "VERSION", "ADDRESS", "NODES"], rows, style);
   const drained = drainedLines(sanitizeMessage(message.flatMap((host) => host.drained ?? [])), style);
   return [...table, ...drained, ...(collecting ? ["", ...wrap(more, style.width)] : [])].join("\n");

@@ -75,7 +75,7 @@ function TwoLines({ first, second }: Readonly<Record<"first" | "second", Compone
   );
 }
 
-function describeAgent({ state, version, ageMs, drained }: HostRow) {
+function describeAgent({ state, version, ageMs, drained, observeOnly }: HostRow) {
   return (
     <TwoLines
       first={
@@ -85,6 +85,7 @@ function describeAgent({ state, version, ageMs, drained }: HostRow) {
       }
       second={
         <>
+          {observeOnly && "observes only · "}
           {version}
           {ageMs >= 0 && (
             <>
@@ -150,9 +151,10 @@ function describeRestarts({ nodes, placed }: HostRow) {
   return isKnown ? "not needed" : <State is="unknown" />;
 }
 
-function listActions({ host, nodes, drained }: HostRow) {
+function listActions({ host, nodes, drained, observeOnly }: HostRow) {
   if (drained) return <ReturnLink drain={drained} />;
   return (
+    !observeOnly &&
     nodes.length > 0 &&
     Object.entries({ drain: "Drain", patch: "Patch" }).map(([verb, label]) => (
       <a

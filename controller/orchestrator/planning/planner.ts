@@ -41,6 +41,7 @@ import type { DiscoveryRequest } from "../orchestrator-api.ts";
 import type { RunRegistry } from "../run-registry.ts";
 import { liveDiscovery } from "./live-discovery.ts";
 import { type LivePlannerDependencies, liveNodes, livePlan, probeForPlan } from "./live-planner.ts";
+import { refuseObservingHosts } from "./observing-hosts.ts";
 import {
   type CapturedNode,
   type ChosenProbes,
@@ -144,10 +145,13 @@ export class Planner {
     const { product, file, warnings = [] } = known.definition;
     const used = known.cluster.nodes.flatMap((node) => (plan.without.includes(node.name) ? [] : node.host));
     const invalid = refuseInvalidDefinition(product, this.#dependencies.definitions, observations, used);
+    const observing = refuseObservingHosts(observations, known.cluster, plan, options);
     return {
       ...plan,
+      // It would say that these hosts may run the commands.
+      ...(observing.length > 0 && { rollCall: [] }),
       // Other refusals would come from a definition that the user has replaced.
-      refused: invalid.length > 0 ? invalid : plan.refused,
+      refused: invalid.length > 0 ? invalid : [...observing, ...plan.refused],
       warnings: [
         ...warnOfNearAgents(hosts, observations.agents),
         ...plan.warnings,

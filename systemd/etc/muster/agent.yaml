@@ -33,6 +33,9 @@
 #  cert: /etc/muster/tls/host.pem
 #  key: /etc/muster/tls/host.key
 
+# With true the agent only reports: it refuses every command, patch, reboot and power-off, whoever asks. Runs with --manual still work.
+#observeOnly: false
+
 # How commands run: systemd (transient units, which survive the agent), detached (child processes in their own sessions, for hosts without
 # systemd), or auto (systemd if it is PID 1).
 #runner: auto

@@ -19,7 +19,13 @@ import { node, ports } from "../probes/support.ts";
 
 const FENCE = { journal: "journal-1", epoch: 1, controller: "test" };
 
-export async function openAgent(state: string, toy: Definition, boot = "boot-1", clock: Clock = systemClock) {
+export async function openAgent(
+  state: string,
+  toy: Definition,
+  boot = "boot-1",
+  clock: Clock = systemClock,
+  observeOnly = false,
+) {
   const stopping = new AbortController();
   const { signal } = stopping;
   const outputs = `${state}/commands`;
@@ -30,7 +36,7 @@ export async function openAgent(state: string, toy: Definition, boot = "boot-1",
   const files = new JobFiles(`${state}/intrusive`);
   const recordPath = (id: string) => (id.startsWith(JOB_ID_PREFIX) ? files.track(id) : ledger.path(id));
   const runner = detachedRunner({ disk, clock, processes: systemProcessTable, boot, recordPath });
-  const common = { runner, guard: new NodeGuard(), boot, clock, log: createLogger("silent", {}) };
+  const common = { runner, guard: new NodeGuard(observeOnly), boot, clock, log: createLogger("silent", {}) };
   const intrusive = await IntrusiveJobs.open({ ...common, files, signal });
   const rules = ports({ definitions: new Map([["toy", toy]]), intrusive });
   const closed = await ClosedRuns.open(disk, state);

@@ -99,7 +99,7 @@ export function fleetOf(
       digests: { atscale: atscale.digest },
     };
     recordHeartbeat(observations, {
-      heartbeat: { host, beatMs: 30_000, pulseMs: 0, runs: [], ...life, ...about, ...beat },
+      heartbeat: { host, beatMs: 30_000, pulseMs: 0, observeOnly: false, runs: [], ...life, ...about, ...beat },
       receivedAt: NOW - agentAgeMs,
       retained,
     });

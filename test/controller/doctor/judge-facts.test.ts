@@ -140,6 +140,12 @@ test.each<[verdict: string, code: string, fault: Fault]>([
   ["failed", "probe-fails", { node: { state: "stopped", ...probe("cannot-ask") }, run: "stopped" }],
   ["failed", "commands-refused", { node: { rollCall: { holds: "no", evidence: [SECRET] } } }],
   ["ok", "boot-by-muster", {}],
+  ["warning", "boot-only-observed", { host: { observesOnly: true } }],
+  [
+    "warning",
+    "ups-only-observed",
+    { host: { observesOnly: true }, ups: { name: "rack", clusters: ["db"], alarms: [], fits: "yes" } as never },
+  ],
   ["ok", "boot-by-units", { cluster: { autostart: false, boot: { ...BOOT, autostart: false } } }],
   ["warning", "boot-stays-down", { cluster: { autostart: false } }],
   ["warning", "boot-unsafe", { cluster: { boot: { ...BOOT, disable: UNITS } } }],

@@ -134,6 +134,7 @@ export async function beginAgent(ports: AgentPorts): Promise<AgentLife> {
       atMs: clock.wall(),
       beatMs: beats.everyMs,
       pulseMs: 0,
+      observeOnly: false,
       runs: commands.listRuns(),
     };
     const held = {

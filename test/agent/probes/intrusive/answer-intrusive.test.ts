@@ -55,7 +55,7 @@ function createHost(within = "1m") {
     time,
     remove: (file: string) => rmSync(`${root}/${file}`),
     runs: () => readFileSync(`${root}/runs`, "utf8").split("\n").slice(0, -1).map(Number),
-    open: (boot?: string) => openAgent(`${root}/state`, toy, boot, clock),
+    open: (boot?: string, observeOnly = false) => openAgent(`${root}/state`, toy, boot, clock, observeOnly),
   };
 }
 
@@ -64,6 +64,13 @@ async function recover(agent: Awaited<ReturnType<typeof openAgent>>) {
   await until("the end of the probe", () => !agent.intrusive.running);
   return await agent.probe("recovered", true);
 }
+
+test("an agent that only observes never runs it, and says why", async () => {
+  const host = createHost();
+  const answer = await recover(await host.open(undefined, true));
+  expect(answer.yields).toMatchObject({ result: "unknown", reason: expect.stringContaining("observeOnly") });
+  expect(host.runs()).toEqual([]);
+});
 
 test("only a start runs it, and its result serves everybody until the data change or the host reboots", async () => {
   const host = createHost();

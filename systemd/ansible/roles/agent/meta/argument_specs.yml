@@ -5,6 +5,9 @@ argument_specs:
       muster_agent_config:
         type: dict
         description: What /etc/muster/agent.yaml shall hold. Without it, the file stays as it is.
+      muster_observe_only:
+        type: bool
+        description: Whether the agent only observes, and refuses whatever would change its host. It wins over muster_agent_config. Without it, the setting stays as configured.
       muster_packages:
         type: path
         description: Folder with the packages of one version, on the machine that runs Ansible. Without it, they come from the repositories that the host has.

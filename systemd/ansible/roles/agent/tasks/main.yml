@@ -23,6 +23,17 @@
   when: muster_agent_config is defined
   notify: Restart the agent
 
+- name: Set whether the agent only observes
+  ansible.builtin.lineinfile:
+    path: /etc/muster/agent.yaml
+    regexp: "^observeOnly:"
+    line: "observeOnly: {{ muster_observe_only | bool | to_json }}"
+    create: true
+    mode: "0644"
+    validate: muster-agent --check --config %s
+  when: muster_observe_only is defined and muster_agent_config is not defined
+  notify: Restart the agent
+
 # A dry run on a host without the package knows no unit: it would be started all the same.
 - name: Start the agent, now and at every boot
   ansible.builtin.systemd:
