@@ -79,6 +79,8 @@ export interface Stage extends AsyncDisposable {
   /** Starts a new controller with the same directory and address after the last one died. */
   restartController(index?: number): Promise<void>;
   restartAgent(host: string): Promise<void>;
+  /** Where a simulated host has its files and its ports. */
+  placeOf(host: string): { readonly sysroot: string; readonly address: string };
   /** What the simulator's own files say; for the first cluster if none is named. */
   judge(cluster?: string): Promise<Judgement>;
 }
@@ -162,6 +164,7 @@ export async function setStage(options: StageOptions): Promise<Stage> {
       restartAgent: async (host) => {
         agents.set(host, await agentOf(host));
       },
+      placeOf: (host) => ({ sysroot: sysrootOf(scenes, host), address: network.get(host) ?? "" }),
       judge: (name) => judge(sceneOf(scenes, name ?? main.cluster.name).worldDir),
       [Symbol.asyncDispose]: strikeOnce,
     };
@@ -372,7 +375,7 @@ async function startController(
 }
 
 /** Definitions of products without a simulator of their own. */
-const productsIn = (dir: string) => join(dir, "products");
+export const productsIn = (dir: string) => join(dir, "products");
 
 /** A host's file tree has the name of the first node declared on it. */
 const firstOn = ({ nodes }: Cluster, host: string) => nodes.find((node) => node.host === host);

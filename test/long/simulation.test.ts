@@ -1,7 +1,7 @@
 /** More of the simulation than `npm test` has time for. */
 
 import { expect, test } from "vitest";
-import { bugs, nightBugs } from "../simulation/bugs/bugs.ts";
+import { attendedBugs, bugs, nightBugs } from "../simulation/bugs/bugs.ts";
 import { powerBugs } from "../simulation/bugs/power-bugs.ts";
 import { rebootBugs } from "../simulation/bugs/reboot-bugs.ts";
 import { crashEverywhere } from "../simulation/crash-points.ts";
@@ -26,7 +26,7 @@ test.each(products)("$name keeps every promise through random storms", LONG, asy
   for (let seed = first; seed < first + 50; seed += 1) {
     const upgrades = seed % 5 === 0;
     const again = `npm run -s simulate -- --seed ${seed} --product ${product.name}${upgrades ? " --upgrades" : ""} --trace`;
-    expect((await simulate(seed, product, { upgrades })).faults, again).toEqual([]);
+    expect((await simulate(seed, product, { upgrades, mode: "drawn" })).faults, again).toEqual([]);
   }
 });
 
@@ -56,6 +56,15 @@ test.each(Object.keys(bugs))("the bug %s is caught, by a seed that passes withou
   const caught = await catchBug(bug, product, 2_000);
   console.log(`${bug}: ${product.name}, seed ${caught?.seed}: ${caught?.faults[0]}`);
   expect(caught && (await simulate(caught.seed, product)).faults).toEqual([]);
+});
+
+test.for([
+  ["manual", attendedBugs["send-in-a-manual-run"]],
+  ["step", attendedBugs["skip-the-go-ahead"]],
+] as const)("a command that is sent unasked in a %s run is caught", LONG, async ([mode, flaws]) => {
+  const product = await loadProduct("etcd");
+  expect((await simulate(1, product, { mode, flaws })).faults[0]).toContain(`${mode}: `);
+  expect((await simulate(1, product, { mode })).faults).toEqual([]);
 });
 
 test("random patch nights keep every promise, and a seed repeats exactly", LONG, async () => {

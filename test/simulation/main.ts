@@ -1,6 +1,6 @@
 /**
  * npm run -s simulate -- [--nights | --power | --product P | --definition FILE] [--reboots | --proxies] [--cluster FILE]
- *   --seeds A..B [--upgrades] | --seed N --trace | --bugs | --bug NAME [--seeds A..B] | --pace
+ *   --seeds A..B [--upgrades] [--manual | --step] | --seed N --trace | --bugs | --bug NAME [--seeds A..B] | --pace
  */
 
 import { resolve } from "node:path";
@@ -8,7 +8,7 @@ import { parseArgs } from "node:util";
 import { loadCluster } from "../../shared/cluster/load-cluster.ts";
 import { loadDefinition } from "../../shared/definition/load-definition.ts";
 import { MusterError } from "../../shared/errors.ts";
-import { bugs, nightBugs } from "./bugs/bugs.ts";
+import { attendedBugs, bugs, nightBugs } from "./bugs/bugs.ts";
 import type { Flaws } from "./bugs/flaws.ts";
 import { powerBugs } from "./bugs/power-bugs.ts";
 import { proxyBugs } from "./bugs/proxy-bugs.ts";
@@ -34,6 +34,8 @@ const { values } = parseArgs({
     product: { type: "string" },
     definition: { type: "string" },
     cluster: { type: "string" },
+    manual: { type: "boolean", default: false },
+    step: { type: "boolean", default: false },
     bug: { type: "string" },
     bugs: { type: "boolean", default: false },
     nights: { type: "boolean", default: false },
@@ -53,7 +55,14 @@ process.exitCode = await main().catch((error: unknown) => {
 
 async function main(): Promise<number> {
   if (values.bugs) {
-    for (const name of Object.keys({ ...bugs, ...nightBugs, ...powerBugs, ...rebootBugs, ...proxyBugs }))
+    for (const name of Object.keys({
+      ...bugs,
+      ...attendedBugs,
+      ...nightBugs,
+      ...powerBugs,
+      ...rebootBugs,
+      ...proxyBugs,
+    }))
       console.log(name);
     return 0;
   }
@@ -61,7 +70,7 @@ async function main(): Promise<number> {
   const flaws =
     values.bug === undefined
       ? undefined
-      : { ...bugs, ...nightBugs, ...powerBugs, ...rebootBugs, ...proxyBugs }[values.bug];
+      : { ...bugs, ...attendedBugs, ...nightBugs, ...powerBugs, ...rebootBugs, ...proxyBugs }[values.bug];
   const named = range === null || (values.bug !== undefined && !flaws) ? [] : await selectProducts();
   if (named.length === 0 || range === null) {
     console.error(
@@ -120,7 +129,12 @@ async function run(
   flaws: Flaws | undefined,
 ): Promise<number> {
   const beganMs = performance.now();
-  const quiet: SimulateOptions = { upgrades: values.upgrades, autostart: values.reboots, ...(flaws ? { flaws } : {}) };
+  const quiet: SimulateOptions = {
+    mode: values.manual ? "manual" : values.step ? "step" : "drawn",
+    upgrades: values.upgrades,
+    autostart: values.reboots,
+    ...(flaws ? { flaws } : {}),
+  };
   const options = values.trace ? { ...quiet, tell: print } : quiet;
   let violations = 0;
   let [runs, done, commands] = [0, 0, 0];

@@ -66,9 +66,14 @@ export class Operator {
     return await this.#ask("apply", (orchestrator) => orchestrator.apply("cluster.yaml", text, WHO));
   }
 
-  async start(verb: string, leader: string | null, overrides: readonly string[] = []): Promise<Answer<Plan>> {
+  async start(
+    verb: string,
+    leader: string | null,
+    overrides: readonly string[] = [],
+    mode?: string,
+  ): Promise<Answer<Plan>> {
     const { cluster } = this.#stage.scene;
-    const options = { overrides, without: [], leader };
+    const options = { overrides, without: [], leader, ...(mode && { [mode]: true }) };
     const request = {
       cluster,
       verb,
@@ -103,7 +108,10 @@ export class Operator {
     const { rule, node: about, refusal } = run.life;
     if (refusal?.risk && this.answerRefusal && tried <= PATIENT_ROUNDS) return await this.answerRefusal(refusal);
     const listed = choicesOf(run, this.#stage.model.definition).map(({ command }) => command.split(" ").slice(1));
-    const all = listed.filter(([does = ""]) => ["resume", "retry", "skip"].includes(does));
+    // These people do not know better than a gate.
+    const all = listed.filter(
+      ([does = "", , , word = ""]) => ["resume", "retry", "skip"].includes(does) && !word.startsWith("gate:"),
+    );
     // A reader does not repeat what has just failed if there are other choices.
     const key = `${rule} ${about}`;
     if (this.#stuck.key !== key) this.#stuck = { key, tried: new Set() };

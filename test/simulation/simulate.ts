@@ -3,11 +3,14 @@
  * until the run has ended. Reports every violated invariant.
  */
 
+import { GO_AHEAD, type Life } from "../../controller/run/model/run.ts";
 import type { RunEvent } from "../../controller/run/model/run-events.ts";
+import { attend, type Mode } from "./attendant.ts";
 import { type Blow, CALM, clear, drawWeather, ROUGH, type Storm } from "./blows.ts";
 import { bugs } from "./bugs/bugs.ts";
 import type { Flaws } from "./bugs/flaws.ts";
 import { DiskFaults } from "./disk-faults.ts";
+import { judgeAttendance } from "./judge/attendance.ts";
 import { judgeEnd } from "./judge/end.ts";
 import { judgeSnapshots } from "./judge/snapshots.ts";
 import { type Dice, dice } from "./kernel/dice.ts";
@@ -33,6 +36,8 @@ export interface SimulateOptions {
   readonly tell?: (line: string) => void;
   /** Hosts and controllers are upgraded and downgraded meanwhile. The rest of the seed's storm stays as it is without. */
   readonly upgrades?: boolean;
+  /** Of the first run. `drawn`: one storm in eight is manual, and one stepwise. */
+  readonly mode?: Mode | "drawn";
   /** For power cuts: every cluster has autostart. */
   readonly autostart?: boolean;
 }
@@ -59,7 +64,10 @@ export async function simulate(seed: number, model: ProductModel, options: Simul
   stage.say(`seed ${seed}: ${scene.verb} of ${Object.keys(scene.hosts).join(" ")}, ${controllers} controllers`);
   await stage.someoneLeads();
   await operator.apply(scene.text);
-  const first = await operator.start(scene.verb, scene.leader);
+  const person = dice(seed ^ 0x5eed);
+  const mode = options.mode === "drawn" ? (["manual", "step"] as const)[person.below(8)] : options.mode;
+  const dismiss = mode && attend(stage, person);
+  const first = await operator.start(scene.verb, scene.leader, [], mode);
   if (first.is !== "done" || first.value.refused.length > 0)
     stage.witness.fault(`the first plan was refused: ${JSON.stringify(first)}`);
   if (options.upgrades) upgradeInTime(stage, dice(~seed));
@@ -79,6 +87,8 @@ export async function simulate(seed: number, model: ProductModel, options: Simul
   else if (operator.aborted || draw.chance(0.15)) await again(storm, draw);
   // An idle leader needs a moment to notice a loss.
   if (stage.nats.losses > 0) await stage.clock.until(() => stage.leader?.findUnrestored() === null, 60_000);
+  dismiss?.();
+  judgeAttendance(stage.witness);
   judgeEnd(storm);
   await judgeSnapshots(stage);
   if (options.tell) stage.say(stage.world.summary?.() ?? "");
@@ -147,14 +157,17 @@ async function forceRecovery(storm: Storm, rough: boolean): Promise<void> {
   await stage.pass(chance.between(10_000, 25_000));
 }
 
+/** The attendant gives the go-ahead. */
+const needsOperator = (life: Life | undefined): boolean =>
+  !life || life.is === "ended" || (life.is === "paused" && life.rule !== GO_AHEAD);
+
 /** People respond to each pause until the run has ended. */
 export async function toItsEnd({ stage, operator, dice: chance }: Storm): Promise<void> {
   const endMs = stage.clock.nowMs + SETTLES_WITHIN_MS;
   for (let round = 0; round < ROUNDS && stage.clock.nowMs < endMs; round += 1) {
     if (stage.witness.faults.length > 0) return;
     const settled = () =>
-      stage.witness.faults.length > 0 ||
-      (stage.leader !== null && [undefined, "paused", "ended"].includes(operator.open?.run.life.is));
+      stage.witness.faults.length > 0 || (stage.leader !== null && needsOperator(operator.open?.run.life));
     await stage.clock.until(settled, endMs - stage.clock.nowMs);
     if (operator.run === null || operator.run.life.is === "ended") break;
     await stage.pass(chance.below(20_000));

@@ -1,6 +1,11 @@
 /** What a manual run asks of the person, as part of its wire message. */
 import type { RunInput as RunMessage } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
-import { needsConfirmation, offerConfirmation, offerOverruling, type ShutGate } from "../../run/attended/person-word.ts";
+import {
+  needsConfirmation,
+  offerConfirmation,
+  offerOverruling,
+  type ShutGate,
+} from "../../run/attended/person-word.ts";
 import { freshTimers } from "../../run/decide/timers.ts";
 import { listPending, listShown } from "../../run/model/evolve-manual.ts";
 import type { StepViewInput } from "./step-message.ts";
@@ -15,12 +20,14 @@ export function manualView(
   if (!run.options?.manual || run.life.is !== "running") return {};
   const { speed } = sight.observations;
   const shown = listShown(run);
-  const isStuck = ({ standing }: ShutGate): boolean => shown.length === 0 && (wallMs - run.lastAtMs) * speed >= OFFER_AFTER_MS[standing];
+  const isStuck = ({ standing }: ShutGate): boolean =>
+    shown.length === 0 && (wallMs - run.lastAtMs) * speed >= OFFER_AFTER_MS[standing];
   return {
     commands: shown.map(({ command, typed, isRepeated }) => ({
       ...{ id: command.id, node: command.node, action: command.action, ...typed },
       needsConfirmation: needsConfirmation(run, command),
       confirmation: offerConfirmation(run, command),
+      parameters: { ...command.parameters },
       repeated: isRepeated,
     })),
     withdrawn: listPending(run).flatMap(({ command, isWithdrawn }) => (isWithdrawn ? command.id : [])),

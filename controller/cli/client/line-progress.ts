@@ -16,9 +16,13 @@ const FIRST_REPORT_MS = 30_000;
 /** CI systems end a job that prints nothing for 10 minutes. */
 const LONGEST_SILENCE_MS = 5 * 60_000;
 
-/** `awayText`: what is said while the controller does not answer. */
-export function openLineProgress(clock: Clock, awayText: string, write: (line: string) => void): Progress {
-  const keys = new Map<string, string>();
+/** `awayText`: what is said while the controller does not answer. `keys`: what was printed, by subject, also before a question. */
+export function openLineProgress(
+  clock: Clock,
+  awayText: string,
+  write: (line: string) => void,
+  keys = new Map<string, string>(),
+): Progress {
   /** Null at first, and while the controller is away. */
   let current: RunOrOrder | null = null;
   let isAway = false;
@@ -40,7 +44,7 @@ export function openLineProgress(clock: Clock, awayText: string, write: (line: s
   return {
     show: (state) => {
       // After an absence the present is printed again, so that the last line does not say that the controller is away.
-      const isFirst = current === null;
+      const isFirst = current === null && (isAway || keys.size === 0);
       const events = state.events();
       const news = events.filter(({ subject, key, isPast }) => (isFirst ? !isPast : keys.get(subject) !== key));
       for (const { subject, key } of events) keys.set(subject, key);

@@ -5,7 +5,7 @@ import { EXIT, exitOf } from "../context/exit-codes.ts";
 import type { Terminal } from "../context/terminal.ts";
 import { renderExplain } from "../output/run/render-explain.ts";
 import type { RunOrOrder } from "../output/run/run-or-order.ts";
-import { askAttendant } from "./ask-attendant.ts";
+import { askAttendant, findQuestion } from "./ask-attendant.ts";
 import { follow } from "./follow.ts";
 import { openLineProgress, type Progress } from "./line-progress.ts";
 import type { FleetSession } from "./session.ts";
@@ -26,11 +26,10 @@ export async function watch(context: CliContext, fleet: FleetSession, options: W
   const { name, known, also } = options;
   using detach = catchInterrupt(context.terminal);
   try {
-    let last = await lastState(context, fleet, options, detach.signal);
-    while (last?.question && mayAsk(context) && !detach.signal.aborted) {
-      if (!(await askAttendant(context, fleet, last.id, last.question))) break;
-      last = await lastState(context, fleet, { ...options, name: last.id, known: true }, detach.signal);
-    }
+    const printed = new Map<string, string>();
+    let last = await lastState(context, fleet, options, detach.signal, printed);
+    while (last && !detach.signal.aborted && (await askAttendant(context, fleet, last)))
+      last = await lastState(context, fleet, { ...options, name: last.id, known: true }, detach.signal, printed);
     const exit = reportResult(context, { name, last, also, detached: detach.signal.aborted });
     if (exit === EXIT.paused && context.settings.output !== "json") await explainPausedRun(context, fleet, last);
     return exit;
@@ -43,9 +42,6 @@ export async function watch(context: CliContext, fleet: FleetSession, options: W
     );
   }
 }
-
-const mayAsk = ({ terminal, settings }: CliContext): boolean =>
-  terminal.interactive && terminal.redraws && settings.output !== "json";
 
 /** An order that waits for one of its runs has no choices of its own. */
 async function explainPausedRun({ terminal }: CliContext, fleet: FleetSession, last: RunOrOrder | null): Promise<void> {
@@ -61,14 +57,16 @@ async function lastState(
   fleet: FleetSession,
   { name, known, endsAtPause }: WatchOptions,
   signal: AbortSignal,
+  printed: Map<string, string>,
 ): Promise<RunOrOrder | null> {
-  const progress = progressOn(context, name);
+  const progress = progressOn(context, name, printed);
   let last: RunOrOrder | null = null;
   const followed = follow({
     // Once the run's id is known, follow that one, even if the next run of the cluster starts.
     open: (aborted) => watchStates(fleet, last?.id ?? name, aborted),
-    isLast: ({ state, question }) =>
-      (exitOf(state) !== null && (state !== "paused" || endsAtPause)) || (question !== undefined && mayAsk(context)),
+    isLast: (view) =>
+      (exitOf(view.state) !== null && (view.state !== "paused" || endsAtPause)) ||
+      findQuestion(context, view) !== undefined,
     known,
     clock: context.terminal.clock,
     signal,
@@ -87,11 +85,11 @@ async function lastState(
   return last;
 }
 
-function progressOn({ terminal, settings, hint }: CliContext, name: string): Progress {
+function progressOn({ terminal, settings, hint }: CliContext, name: string, printed: Map<string, string>): Progress {
   const away = `the controller does not answer; the ${kindOf(name)}'s state is unknown until it does`;
   const isJson = settings.output === "json";
   if (terminal.redraws && !isJson) return drawnProgress(terminal, away, hint);
-  return openLineProgress(terminal.clock, `${name} ${away}`, isJson ? terminal.err : terminal.out);
+  return openLineProgress(terminal.clock, `${name} ${away}`, isJson ? terminal.err : terminal.out, printed);
 }
 
 /** Ages are shown in seconds. */

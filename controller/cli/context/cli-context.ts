@@ -3,16 +3,26 @@
 import type { Command } from "commander";
 import { StrictCommand } from "../../../shared/strict-command.ts";
 import type { FleetSession } from "../client/session.ts";
+import type { Question, RunOrOrder } from "../output/run/run-or-order.ts";
 import type { TextStyle } from "../output/text/style.ts";
 import { EXIT } from "./exit-codes.ts";
 import type { Settings } from "./settings.ts";
 import type { Terminal } from "./terminal.ts";
+
+/** Stands in for the person beside a manual or stepwise run. */
+export interface Attendant {
+  /** False: every question is answered with yes. */
+  readonly asksFirst: boolean;
+  findQuestion(state: RunOrOrder): Question | undefined;
+}
 
 export interface CliContext {
   readonly terminal: Terminal;
   readonly settings: Settings;
   /** Replaces the usual hints under a run's progress (detach, pause, why) where they do not apply. */
   readonly hint?: string;
+  /** Only in a rehearsal. */
+  readonly attendant?: Attendant | undefined;
   /** Opens a session on first use. It is closed when the command returns. */
   fleet(): Promise<FleetSession>;
 }

@@ -9,7 +9,7 @@ import type { OrderPlan } from "../../../shared/wire/generated/muster/controller
 import type { Plan } from "../../../shared/wire/generated/muster/controller/v1/Plan.ts";
 import type { Run } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
 import type { FleetSession } from "../client/session.ts";
-import type { CliContext } from "../context/cli-context.ts";
+import type { Attendant, CliContext } from "../context/cli-context.ts";
 import type { Terminal } from "../context/terminal.ts";
 
 /** What runs and orders have in common. */
@@ -28,9 +28,10 @@ export interface RecordingOptions {
   readonly output: "table" | "json";
   readonly session: FleetSession;
   readonly signal: AbortSignal;
+  readonly attendant?: Attendant;
 }
 
-export function recordSession({ terminal, output, session, signal }: RecordingOptions): RecordingSession {
+export function recordSession({ terminal, output, session, signal, attendant }: RecordingOptions): RecordingSession {
   let plan: Plan | null = null;
   let run: Progress | null = null;
   const notePlans = ({ plans: [only], warnings }: OrderPlan) => {
@@ -71,7 +72,13 @@ export function recordSession({ terminal, output, session, signal }: RecordingOp
   };
   const settings = { controller: session.address, output, tls: undefined };
   return {
-    shell: { terminal: endingAt(signal, terminal, output), settings, hint: hintOf(session), fleet: async () => fleet },
+    shell: {
+      terminal: endingAt(signal, terminal, output),
+      settings,
+      attendant,
+      hint: hintOf(session),
+      fleet: async () => fleet,
+    },
     plan: () => plan,
     run: () => run,
   };

@@ -13,6 +13,7 @@ import { needsApproval } from "../../approvals/second-person.ts";
 import { candidates } from "../../observations/bindings.ts";
 import { isRollHalf } from "../../plan/drain/roll-halves.ts";
 import { killAgentsOfDeadHosts } from "../../rehearsal/blackout.ts";
+import { runByHand } from "../../rehearsal/run-by-hand.ts";
 import { hasOwnSimulator, simulatorOf } from "../../rehearsal/simulators.ts";
 import { type Stage, setStage } from "../../rehearsal/stage.ts";
 import { readFaults, recordFaults } from "../../rehearsal/staged-faults.ts";
@@ -31,6 +32,7 @@ import { listAssumptions, type SimulatedCluster } from "./assumptions.ts";
 import { faultList, faultProblems, listFaults } from "./faults.ts";
 import { followBlackout } from "./follow-blackout.ts";
 import { practise, practiseRefusal } from "./interactive-pauses.ts";
+import { playAttendant } from "./play-attendant.ts";
 import { type Progress, recordSession } from "./recording-session.ts";
 import { BLACKOUT, type OnPause, type RehearseOptions } from "./rehearsal-options.ts";
 import {
@@ -141,7 +143,7 @@ function leaderProblems(cluster: Cluster, definition: Definition, leader: string
   ];
 }
 
-function announcement({ speed }: RehearseOptions, { cluster, definition }: RehearsalSetup): string {
+function announcement({ speed, flags }: RehearseOptions, { cluster, definition }: RehearsalSetup): string {
   const hosts = new Set([...cluster.nodes, ...(cluster.proxies ?? [])].map(({ host }) => host)).size;
   const time = speed === 1 ? "Time is not compressed" : `Time is compressed: ${speed} simulated seconds pass in 1 s`;
   return [
@@ -154,6 +156,9 @@ function announcement({ speed }: RehearseOptions, { cluster, definition }: Rehea
           `divided by ${speed}, but last at least ${DEADLINE_FLOOR_MS / 1000} s. Only the simulated database reports simulated time.`,
         ]),
     ...(hasOwnSimulator(definition.product) ? [] : [KNOWS_ORDER]),
+    ...(flags.manual
+      ? ["Do not type the commands below on a real host. The rehearsal types them on the simulated ones."]
+      : []),
   ].join("\n");
 }
 
@@ -206,7 +211,10 @@ async function runOnStage(
   const begun = verb === BLACKOUT ? [] : faults;
   recordFaults(stage, cluster, begun);
   const session = openSession(stage.address, undefined);
-  const seen = recordSession({ terminal, output, session, signal });
+  const attendant = playAttendant(terminal, session, onPause === "ask", (command) =>
+    runByHand(stage, { cluster, definition }, command, signal),
+  );
+  const seen = recordSession({ terminal, output, session, signal, attendant });
   const steps = STEPS[verb] ?? [verb];
   let returned: Progress | null = null;
   // Nobody else knows of this rehearsal, so nobody could approve it.

@@ -68,6 +68,14 @@ export const bugs: Readonly<Record<string, Flaws>> = {
   "journal-after-the-effect": inController(journallingLate),
 };
 
+const forgetting = (option: "manual" | "step"): Flaws =>
+  inController(() => ({
+    think: (run, input) => decide({ ...run, options: run.options && { ...run.options, [option]: false } }, input),
+  }));
+
+/** Those that only manual and stepwise runs show. */
+export const attendedBugs = { "send-in-a-manual-run": forgetting("manual"), "skip-the-go-ahead": forgetting("step") };
+
 /** Those that only drains and patches show. */
 export const nightBugs: Readonly<Record<string, Flaws>> = {
   "admit-a-second-drain": inController(() => ({ office: waivingQuorums })),

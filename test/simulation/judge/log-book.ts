@@ -190,6 +190,7 @@ export class Log {
         this.#result(event.token, atMs);
         break;
       case "epoch-began":
+      case "command-performed":
         this.#result(event.token, atMs);
         break;
       case "host-dead":

@@ -1,4 +1,5 @@
 /** One state of a run, or of an order of several clusters, and all that `muster` prints about it. */
+import type { ManualCommand } from "../../../../shared/wire/generated/muster/controller/v1/ManualCommand.ts";
 import type { TextStyle } from "../text/style.ts";
 import type { TreeMoment } from "./run-tree.ts";
 
@@ -10,6 +11,7 @@ export interface RunOrOrder {
   readonly pausedRun?: string | undefined;
   /** What a stepwise or manual run asks of the person who watches it. */
   readonly question?: Question | undefined;
+  readonly commands?: readonly ManualCommand[];
   /** For `-o json`: id, state and verdict first, then everything else. */
   readonly document: object;
   /** Redrawn while it is watched. */
@@ -30,7 +32,9 @@ export interface Question {
   readonly key: string;
   readonly text: string;
   /** A yes resumes the run with these words. */
-  readonly accept: readonly string[];
+  readonly accept?: readonly string[];
+  /** What a yes does instead. */
+  readonly onYes?: () => void;
 }
 
 interface LiveMoment extends TreeMoment {

@@ -15,6 +15,7 @@ export function shownRun(run: Run): RunOrOrder {
   return {
     id: run.id,
     state: run.state,
+    commands: run.commands,
     question: findQuestion(run),
     document: runDocument(run),
     live: (moment, style) => renderRunTree(run, { ...moment, away: sentence(moment.away) }, style),
