@@ -3,7 +3,7 @@
  * The only place that decides when to act.
  * It must never act before the event that announces the act is in the journal.
  */
-import { prepareOverruling } from "./execution/overrule-gate.ts";
+
 import type { Definition } from "../../shared/definition/schema.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { VERSION } from "../../shared/version.ts";
@@ -23,6 +23,7 @@ import type { NotifiedEvent } from "../store/notified.ts";
 import { notifiedLog } from "../store/projection.ts";
 import type { RunResults } from "../store/run-results.ts";
 import { isArmed, UPS_LOG, type UpsEvent } from "../ups/ups-state.ts";
+import { prepareOverruling } from "./execution/overrule-gate.ts";
 import { previewClusterFile, releaseNodes, removeCluster, storeClusterFile } from "./inventory.ts";
 import { type Assignment, assignNodes } from "./node-assignment.ts";
 import type { HostDeadRequest, OrchestratorApi, RunRecord } from "./orchestrator-api.ts";

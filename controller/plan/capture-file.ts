@@ -11,6 +11,18 @@ import { LIMITS } from "../../shared/limits.ts";
 
 const rawSchema = z.strictObject({ exit: z.int(), stdout: z.string(), stderr: z.string().default("") });
 
+/** By node, then by probe. */
+const outputsSchema = z.record(z.string(), z.record(z.string(), rawSchema));
+const valuesSchema = z.record(z.string(), z.unknown());
+
+/** A gate that a person overruled in a manual run, with all that its condition read. */
+const disagreementSchema = z.strictObject({
+  node: z.string(),
+  condition: z.string(),
+  recorded: z.strictObject({ baseline: valuesSchema, marks: valuesSchema, about: valuesSchema }),
+  answers: outputsSchema,
+});
+
 /** @public Loaded by path in test/released/list-surface.ts. */
 export const captureSchema = z.strictObject({
   cluster: z.string().min(1),
@@ -18,8 +30,11 @@ export const captureSchema = z.strictObject({
   taken: z.union([z.string(), z.number()]),
   /** `ssh`: by the script, which cannot do every check of an agent. */
   over: z.literal("ssh").optional(),
-  /** By node, then by probe. */
-  nodes: z.record(z.string(), z.record(z.string(), rawSchema)),
+  /** These three are written by `--anonymize`. The notes are for people. */
+  notes: z.array(z.string()).optional(),
+  clusterFile: z.string().optional(),
+  disagreements: z.array(disagreementSchema).optional(),
+  nodes: outputsSchema,
 });
 
 export type Capture = z.infer<typeof captureSchema>;
@@ -27,6 +42,14 @@ export type Capture = z.infer<typeof captureSchema>;
 /** Throws InputError with every problem: the file, its format, and a capture of another cluster. */
 export function loadCapture(file: string, cluster: Cluster, definition: Definition): Capture {
   return readCapture(file, readText(file, LIMITS.capture.bytes), cluster, definition);
+}
+
+/** The text of the cluster file that the capture holds. Throws InputError. */
+export function loadClusterFileIn(file: string): string {
+  const text = readText(file, LIMITS.capture.bytes);
+  const { clusterFile } = readDocument(file, text, allowSpellings(captureSchema), LIMITS.capture).value;
+  if (clusterFile !== undefined) return clusterFile;
+  throw new InputError([{ file, line: 0, message: "this capture holds no cluster file", fix: "add -f FILE" }]);
 }
 
 export function readCapture(file: string, text: string, cluster: Cluster, definition: Definition): Capture {

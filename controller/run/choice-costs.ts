@@ -1,8 +1,9 @@
 /** What a choice at a pause can cost the database: the definition's risks, and what follows from the plan in any product. Pure. */
-import { OUT_OF_TURN } from "./attended/out-of-turn.ts";
+
 import type { Definition, RiskDefinition } from "../../shared/definition/schema.ts";
 import { candidates } from "../observations/bindings.ts";
 import { PROXY_RULE } from "../plan/proxies/proxy-steps.ts";
+import { OUT_OF_TURN } from "./attended/out-of-turn.ts";
 import type { DecisionInput } from "./decide/decision.ts";
 import { isOnDeadHost } from "./model/evolve-host-dead.ts";
 import { evolve } from "./model/evolve-run.ts";

@@ -45,6 +45,14 @@ export function reportOf(
   };
   return {
     observations: values.map(([probe, value]) => ({ ...life, ...about, probe, yields: { result: "seen", value } })),
-    heartbeat: { ...life, ...agent, nodes: [], earlier: [], degraded: "", digests: { atscale: atscale.digest } },
+    heartbeat: {
+      ...life,
+      ...agent,
+      nodes: [],
+      earlier: [],
+      degraded: "",
+      observeOnly: false,
+      digests: { atscale: atscale.digest },
+    },
   };
 }

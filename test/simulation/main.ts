@@ -174,6 +174,8 @@ function sayFailed({ seed, product, faults }: Simulated): void {
     ...(values.cluster ? [`--cluster ${values.cluster}`] : []),
     ...(values.bug ? [`--bug ${values.bug}`] : []),
     ...(values.upgrades ? ["--upgrades"] : []),
+    ...(values.manual ? ["--manual"] : []),
+    ...(values.step ? ["--step"] : []),
   ];
   console.log(`  to see it again: npm run -s simulate -- ${[`--seed ${seed}`, ...given].join(" ")} --trace`);
 }

@@ -4,6 +4,8 @@ import { MusterError } from "../../../shared/errors.ts";
 import { LIMITS } from "../../../shared/limits.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import type { CapturedNodeInput as NodeMessage } from "../../../shared/wire/generated/muster/controller/v1/CapturedNode.ts";
+import type { Capture } from "../../plan/capture-file.ts";
+import type { RunEvent } from "../../run/model/run-events.ts";
 import { type Answers, type ApiContext, namingLeader, requireFields } from "../context.ts";
 import { discoveryView } from "../messages/discovery-message.ts";
 import { parseOptionValues } from "../messages/plan-options.ts";
@@ -11,7 +13,7 @@ import { parseOptionValues } from "../messages/plan-options.ts";
 export function surveyCalls(context: ApiContext): Pick<Answers, "Capture" | "Discover" | "OkToStop"> {
   const { orchestrator } = context;
   return {
-    Capture: ({ cluster }) => capture(context, cluster),
+    Capture: ({ cluster, forReport }) => capture(context, cluster, forReport),
     OkToStop: async ({ hosts }) => {
       requireFields({ hosts: hosts.join("") });
       if (hosts.length > LIMITS.names || hosts.some((host) => host.length > LIMITS.nameCharacters))
@@ -32,15 +34,36 @@ export function surveyCalls(context: ApiContext): Pick<Answers, "Capture" | "Dis
   };
 }
 
-async function* capture({ orchestrator, clock }: ApiContext, cluster: string): AsyncGenerator<NodeMessage, void, void> {
+/** How many runs back the last manual one is searched. */
+const SEARCHED_RUNS = 100;
+
+async function readDisagreements(
+  orchestrator: ApiContext["orchestrator"],
+  cluster: string,
+): Promise<NonNullable<Capture["disagreements"]>> {
+  const last = (await orchestrator.listRuns(cluster, SEARCHED_RUNS)).find(({ isManual }) => isManual);
+  const events = last ? ((await orchestrator.events(last.id)) as readonly RunEvent[]) : [];
+  return events
+    .filter((event) => event.type === "gate-overruled")
+    .map(({ node, condition, recorded, answers }) => ({ node, condition, recorded, answers }));
+}
+
+async function* capture(
+  { orchestrator, clock }: ApiContext,
+  cluster: string,
+  forReport: boolean,
+): AsyncGenerator<NodeMessage, void, void> {
   requireFields({ cluster });
   const nodes = await namingLeader(orchestrator, () => orchestrator.capture(cluster));
   const takenMs = clock.wall();
-  for (const { node, host, probes } of nodes) {
+  const disagreements = forReport ? await readDisagreements(orchestrator, cluster) : [];
+  for (const [at, { node, host, probes }] of nodes.entries()) {
     yield {
       node,
       host,
       takenMs,
+      clusterFile: forReport && at === 0 ? orchestrator.cluster(cluster).text : "",
+      disagreementsJson: disagreements.filter((one) => one.node === node).map((one) => JSON.stringify(one)),
       probes: probes.map(({ probe, output }) =>
         "missing" in output ? { probe, missing: sanitize(output.missing) } : { probe, ...output },
       ),

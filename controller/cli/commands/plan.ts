@@ -14,7 +14,7 @@ export function addPlan(program: MusterCommand): void {
     .argument("[cluster...]", "a cluster the controller knows; for several, their order is shown first")
     .option("--all", "every cluster the controller knows")
     .option("-f, --file <file>", "plan from this cluster file, here, without a controller")
-    .option("--capture <file>", "with -f: what the hosts' probes printed, recorded");
+    .option("--capture <file>", "what the hosts' probes printed; needs -f unless it is anonymized");
   addPlanFlags(command);
   command
     .examples([

@@ -29,26 +29,13 @@ export async function showPlan(
   const [cluster] = clusters;
   const options = planOptions(flags);
   const byHand = context.settings.output === "runbook";
-  if (flags.file !== undefined) {
-    if (wanted === "patch")
-      throw new UsageError(
-        "the plan of a patch needs the hosts' agents",
-        `without them: muster rehearse patch -f ${flags.file}`,
-      );
-    if (flags.within)
-      throw new UsageError(
-        "--within needs the controller's earlier runs",
-        `without them: muster rehearse stop -f ${flags.file} --within ...`,
-      );
-    if (flags.powerOff || flags.powerOn || flags.keepOn)
-      throw new UsageError(
-        "a plan that switches power needs the controller",
-        `without it: muster rehearse ${wanted} -f ${flags.file} --power-${flags.powerOn ? "on" : "off"}`,
-      );
+  const file = flags.file ?? (cluster === undefined && !flags.all ? flags.capture : undefined);
+  if (file !== undefined) {
+    requireOfflinePlan(wanted, flags);
     if (cluster !== undefined)
       throw new UsageError(`both a cluster (${cluster}) and -f ${flags.file}`, "give one of them");
     const { offlinePlan } = await import("../offline/offline-plan.ts");
-    const plan = offlinePlan({ verb: wanted, file: flags.file, capture: flags.capture ?? null, options, byHand });
+    const plan = offlinePlan({ verb: wanted, file, capture: flags.capture ?? null, options, byHand });
     return printPlan(context, plan, [
       "",
       `Plan ${plan.id}, made here from ${[flags.file, flags.capture].filter(Boolean).join(" and ")}. Nothing was executed.`,
@@ -72,6 +59,24 @@ export async function showPlan(
   const fleet = await context.fleet();
   const plan = await fleet.call("MakePlan", { cluster, verb: wanted, options: encodePlanOptions(options), byHand });
   return printPlan(context, plan, nextSteps(plan, options));
+}
+
+function requireOfflinePlan(wanted: string, { file = "FILE", ...flags }: ShowPlanFlags): void {
+  if (wanted === "patch")
+    throw new UsageError(
+      "the plan of a patch needs the hosts' agents",
+      `without them: muster rehearse patch -f ${file}`,
+    );
+  if (flags.within)
+    throw new UsageError(
+      "--within needs the controller's earlier runs",
+      `without them: muster rehearse stop -f ${file} --within ...`,
+    );
+  if (flags.powerOff || flags.powerOn || flags.keepOn)
+    throw new UsageError(
+      "a plan that switches power needs the controller",
+      `without it: muster rehearse ${wanted} -f ${file} --power-${flags.powerOn ? "on" : "off"}`,
+    );
 }
 
 function printOrder(context: CliContext, plan: PlannedChange): number {

@@ -15,6 +15,7 @@ import { MusterError } from "../../../shared/errors.ts";
 import { isIntrusive } from "../../../shared/state/intrusive-probe.ts";
 import { quoteForShell } from "../../../shared/text.ts";
 import type { CapturedNode } from "../../../shared/wire/generated/muster/controller/v1/CapturedNode.ts";
+import type { Capture } from "../../plan/capture-file.ts";
 import { probesOf } from "../../plan/required-probes.ts";
 import { buildCurlArguments } from "../../plan/runbook/probe-lines.ts";
 
@@ -180,7 +181,7 @@ const quote = (word: string) => (/^[A-Za-z0-9/][\w.:/=@%+-]*$/.test(word) ? word
 // Formats a capture as the YAML document that `muster plan --capture` reads. Pure.
 
 /** Probes without an answer are omitted: the reader of the capture then knows that they did not run. */
-export function captureDocument(cluster: string, nodes: readonly CapturedNode[], form: "yaml" | "json"): string {
+export function toCapture(cluster: string, nodes: readonly CapturedNode[]): Capture {
   const taken = new Date(nodes[0]?.takenMs ?? 0).toISOString();
   const outputs = nodes.map(({ node, probes }) => [
     node,
@@ -190,7 +191,10 @@ export function captureDocument(cluster: string, nodes: readonly CapturedNode[],
         .map(({ probe, exit, stdout, stderr }) => [probe, { exit, stdout, stderr }]),
     ),
   ]);
-  const document = { cluster, taken, nodes: Object.fromEntries(outputs) as Record<string, unknown> };
+  return { cluster, taken, nodes: Object.fromEntries(outputs) };
+}
+
+export function formatCapture(document: Capture, form: "yaml" | "json"): string {
   if (form === "json") return `${JSON.stringify(document, null, 2)}\n`;
   // Listings stay blocks of lines as printed; long lines are never folded.
   return stringify(document, { lineWidth: 0, blockQuote: "literal" });

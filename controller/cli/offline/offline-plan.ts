@@ -1,6 +1,6 @@
 /** Makes a plan from the cluster file alone or with a capture, without controller and agents. */
 
-import { loadCluster } from "../../../shared/cluster/load-cluster.ts";
+import { loadCluster, readCluster } from "../../../shared/cluster/load-cluster.ts";
 import { FleetClient } from "../../../shared/wire/fleet-client.ts";
 import type {
   Plan as PlanMessage,
@@ -8,7 +8,7 @@ import type {
 } from "../../../shared/wire/generated/muster/controller/v1/Plan.ts";
 import { planView } from "../../api/messages/plan-message.ts";
 import { noObservations } from "../../observations/observation-reader.ts";
-import { loadCapture } from "../../plan/capture-file.ts";
+import { loadCapture, loadClusterFileIn } from "../../plan/capture-file.ts";
 import { captureReader } from "../../plan/capture-reader.ts";
 import { plan } from "../../plan/create-plan.ts";
 import { noFacts, type PlanOptions, type PlanRequest } from "../../plan/plan-types.ts";
@@ -16,9 +16,11 @@ import { listProxyTargets } from "../../plan/proxies/proxy-target.ts";
 import { resolvePlanOptions, withRunOptions } from "../../plan/run-options.ts";
 import { runbookWork } from "../../plan/runbook/runbook-work.ts";
 import { knownProducts } from "./known-products.ts";
+import { replayDisagreements } from "./replay-disagreements.ts";
 
 export interface OfflineRequest {
   readonly verb: string;
+  /** The cluster file, or the capture itself if it holds one. */
   readonly file: string;
   readonly capture: string | null;
   readonly options: PlanOptions;
@@ -29,7 +31,10 @@ export interface OfflineRequest {
 /** Throws InputError with every problem of the files and of the given names. */
 export function offlinePlan(request: OfflineRequest): PlanMessage {
   const definitions = knownProducts(request.file);
-  const { cluster: declared, definition } = loadCluster(request.file, definitions);
+  const { cluster: declared, definition } =
+    request.file === request.capture
+      ? readCluster(`${request.file}, clusterFile`, loadClusterFileIn(request.file), definitions)
+      : loadCluster(request.file, definitions);
   const proxies = listProxyTargets(declared, ({ product }) => definitions.get(product));
   const cluster = withRunOptions(declared, definition, request.options.set);
   const capture = request.capture === null ? null : loadCapture(request.capture, cluster, definition);
@@ -43,7 +48,9 @@ export function offlinePlan(request: OfflineRequest): PlanMessage {
     proxies: proxies.map((target) => ({ ...target, state: null })),
     options: resolvePlanOptions(cluster, definition, request.options),
   };
-  const made = plan(asked);
+  const planned = plan(asked);
+  const replayed = capture ? replayDisagreements(capture, cluster, definition) : [];
+  const made = { ...planned, warnings: [...replayed.map(({ sentence }) => sentence), ...planned.warnings] };
   const byHand = request.byHand ? { byHand: runbookWork(made, asked) } : {};
   return asReceived(planView(made, cluster, definition, { madeMs: 0, usual: null, ...byHand }));
 }

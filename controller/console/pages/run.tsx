@@ -28,7 +28,10 @@ export function RunPage({ id }: { readonly id: string }) {
   if (problem) return <ProblemNote problem={problem} />;
   if (!run) return <Loading what={id} />;
   const target = { run: run.id, clusters: [run.cluster] };
-  const meanwhile = describeRunningCommands(run.phases.flatMap(({ steps }) => steps), run.mode);
+  const meanwhile = describeRunningCommands(
+    run.phases.flatMap(({ steps }) => steps),
+    run.mode,
+  );
   const shown = run.id || id;
   return (
     <div class="run">
@@ -91,7 +94,8 @@ function About({ run }: { readonly run: Run }) {
 function Sentence({ run }: { readonly run: Run }) {
   const { state, sentence, verdict, usual } = run;
   const usually = usual && state === "running" ? ` Usual here: ${between(usual.lowMs, usual.highMs)} in all.` : "";
-  const tone = state === "done" ? "good" : state === "failed" || state === "aborted" || run.withdrawn.length > 0 ? "bad" : "";
+  const tone =
+    state === "done" ? "good" : state === "failed" || state === "aborted" || run.withdrawn.length > 0 ? "bad" : "";
   return (
     <p class={`sentence-box ${tone}`}>
       {verdict || upper(sentence)}

@@ -12,7 +12,9 @@ export function ManualCommands({ run, target }: { readonly run: Run; readonly ta
       <ul class="choices">
         {run.commands.map(({ id, host, user, line, repeated, needsConfirmation, confirmation }) => (
           <li key={id}>
-            {repeated && <p class="note warn">This command was shown before. If you have already run it, do not run it again.</p>}
+            {repeated && (
+              <p class="note warn">This command was shown before. If you have already run it, do not run it again.</p>
+            )}
             <p>
               Run on <strong>{host}</strong> (it runs as {user}):
             </p>

@@ -2,6 +2,7 @@
 import { LIMITS } from "../../../shared/limits.ts";
 import { findShutGate, isOverruling } from "../../run/attended/person-word.ts";
 import type { DecisionInput } from "../../run/decide/decision.ts";
+import { aboutNode } from "../../run/decide/step/evaluate-node.ts";
 import { freshTimers } from "../../run/decide/timers.ts";
 import type { OperatorRequest } from "../../run/operator-request.ts";
 import type { RunRecord } from "../orchestrator-api.ts";
@@ -23,5 +24,10 @@ export async function prepareOverruling(
     );
     return [node, Object.fromEntries(outputs)];
   });
-  return { do: "overrule", who: request.who, ...gate, answers: Object.fromEntries(answers) };
+  const recorded = {
+    baseline: run.plan.baseline[gate.node] ?? {},
+    marks: run.marks.get(gate.node) ?? {},
+    about: aboutNode(run, gate.node),
+  };
+  return { do: "overrule", who: request.who, ...gate, recorded, answers: Object.fromEntries(answers) };
 }

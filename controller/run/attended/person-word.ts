@@ -45,7 +45,9 @@ function listShutGates(run: Run, input: DecisionInput): ShutGate[] {
       const probes = routeProbes({ cluster: run.cluster, definition }, probeRequest);
       const evidence = truncateEvidence(verdict.evidence);
       const standing = verdict.holds === "unknown" ? "unread" : movement.progress ? "advancing" : "shut";
- return [{ standing, word: `gate:${current.index}/${node}`, phase: current.index, node, condition, evidence, probes }];
+      return [
+        { standing, word: `gate:${current.index}/${node}`, phase: current.index, node, condition, evidence, probes },
+      ];
     },
   );
 }
@@ -92,7 +94,8 @@ export const offerConfirmation = (run: Run, command: IssuedCommand): Choice => (
 const MOST_OFFERED = 5;
 
 export const offerOverruling = (run: Run, input: DecisionInput, isOffered: (gate: ShutGate) => boolean): Choice[] =>
-  listShutGates(run, input).filter(isOffered)
+  listShutGates(run, input)
+    .filter(isOffered)
     .slice(0, MOST_OFFERED)
     .map(({ word, node, condition }) => {
       const { what, state } = spokenState(input.definition, node, condition);

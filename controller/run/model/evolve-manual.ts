@@ -35,7 +35,10 @@ export function evolveManual(run: Run, event: ManualEvent & { readonly atMs: num
         manual: {
           ...work,
           shown: work.shown.filter((one) => one.command.id !== id),
-          confirmed: [...work.confirmed, ...(isUnseen ? [{ action: command.action, node: getActingNode(id), who }] : [])],
+          confirmed: [
+            ...work.confirmed,
+            ...(isUnseen ? [{ action: command.action, node: getActingNode(id), who }] : []),
+          ],
         },
       };
     }

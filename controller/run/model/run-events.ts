@@ -92,6 +92,8 @@ export type ManualEvent =
       readonly who: string;
       readonly condition: string;
       readonly evidence: string;
+      /** What the condition read from the run itself. */
+      readonly recorded: Readonly<Record<"baseline" | "marks" | "about", Readonly<Record<string, unknown>>>>;
       /** By node and probe: what the probes of the condition printed. One without an output is missing. */
       readonly answers: Readonly<Record<string, Readonly<Record<string, RawOutput>>>>;
       readonly token: number;

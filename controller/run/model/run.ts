@@ -138,7 +138,10 @@ export interface ShownCommand extends Omit<Extract<ManualEvent, { type: "command
   readonly isRepeated: boolean;
 }
 
-export type Disagreement = Omit<Extract<ManualEvent, { type: "gate-overruled" }>, "type" | "token" | "answers">;
+export type Disagreement = Omit<
+  Extract<ManualEvent, { type: "gate-overruled" }>,
+  "type" | "token" | "answers" | "recorded"
+>;
 
 export interface ManualWork {
   readonly shown: readonly ShownCommand[];

@@ -1,6 +1,7 @@
 /**
  * One process lifetime of an agent: the real fence, ledger, commands, observer and service with the dependencies of its simulated host.
  */
+
 import { agentService } from "../../../agent/api/service.ts";
 import { Commands } from "../../../agent/commands/commands.ts";
 import type { OutputFile } from "../../../agent/commands/execution/output.ts";
@@ -25,6 +26,7 @@ import type { AgentBeat } from "../../../shared/wire/codecs.ts";
 import type { AgentHandlers } from "../../../shared/wire/generated/muster/agent/v1/Agent.ts";
 import type { AgentFlaws } from "../bugs/flaws.ts";
 import type { SimProcess } from "../kernel/process.ts";
+import { PRINTED } from "../products/model.ts";
 import { heldOf, installedOf, type OnDisk } from "../upgrades.ts";
 import { ROOM } from "./blank-disk.ts";
 
@@ -108,7 +110,7 @@ export async function beginAgent(ports: AgentPorts): Promise<AgentLife> {
         Object.assign(yields.value as object, {
           command: findLastIntent(ledger, `${node.cluster}/${node.node}`)?.id ?? null,
         });
-      return { yields };
+      return { yields, raw: Reflect.get(yields, PRINTED) };
     },
     probesOf: (node) => probeNames(definitionOf(node), node),
     onBeat: (node, probe) => !definitionOf(node).probes[probe]?.verbs,

@@ -11,7 +11,7 @@ import { expandWords, type TemplateContext, templateContext } from "../../../sha
 import { yieldOf } from "../../../shared/parsers/parser.ts";
 import { parsers } from "../../../shared/parsers/registry.ts";
 import type { Yield } from "../../../shared/state/observation.ts";
-import { answerRollCall, describeErrors, type ProductWorld, type Site } from "./model.ts";
+import { answerRollCall, describeErrors, PRINTED, type ProductWorld, type Site } from "./model.ts";
 import { type Model, type ModelWorld, type Output, RunningModel } from "./running-model.ts";
 
 /** The model's calendar begins here. */
@@ -171,8 +171,9 @@ export abstract class ModelHosts<W extends ModelWorld, X = never> extends Runnin
     // A copy, because the judge tells results apart by their identity.
     if (last?.output.out === out && last.output.err === err && last.output.exit === exit) return { ...last.result };
     const decode = (bytes: string) => Buffer.from(bytes, "latin1").toString();
-    const parsed = parsers[format]?.({ exit: exit ?? 0, stdout: decode(out), stderr: decode(err) });
-    const result = parsed ? yieldOf(parsed) : unknown(`no parser ${format}`);
+    const raw = { exit: exit ?? 0, stdout: decode(out), stderr: decode(err) };
+    const parsed = parsers[format]?.(raw);
+    const result = { ...(parsed ? yieldOf(parsed) : unknown(`no parser ${format}`)), [PRINTED]: raw };
     this.#parsed.set(key, { output, result });
     return result;
   }

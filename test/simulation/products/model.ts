@@ -146,3 +146,6 @@ export function describeErrors(...picked: Parameters<typeof pickErrors>): Omit<E
   const errors = pickErrors(...picked);
   return { ...errors, text: errors.excerpts.flatMap(({ lines }) => lines).join("\n"), unread: [] };
 }
+
+/** The key under which a result carries the output that it was parsed from, for captures. */
+export const PRINTED = Symbol("printed");

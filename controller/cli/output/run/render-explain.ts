@@ -71,7 +71,10 @@ function pausedLines(run: Run, pause: Pause, wallMs: number, style: TextStyle): 
   const at = numbered(run.phases).find(({ phase }) => phase.state !== "done");
   const where = at ? `, ${at.phase.state === "begun" ? "in" : "before"} phase ${at.number} (${at.name})` : "";
   const title = `PAUSED for ${age(wallMs - pause.sinceMs)}, since ${timeOfDay(pause.sinceMs)}${where}`;
-  const now = describeRunningCommands(run.phases.flatMap(({ steps }) => steps), run.mode);
+  const now = describeRunningCommands(
+    run.phases.flatMap(({ steps }) => steps),
+    run.mode,
+  );
   return [
     ...wrapInTone(style, "warn", "", title),
     ...wrap(`${sentence(pause.reason)} ${now}`, style.width),

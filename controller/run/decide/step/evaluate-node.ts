@@ -127,7 +127,7 @@ function conditionInput(run: Run, input: DecisionInput, node: ClusterNode, floor
 }
 
 /** The fields of `node` that only a run knows. */
-function aboutNode(run: Run, name: string): Readonly<Record<string, unknown>> {
+export function aboutNode(run: Run, name: string): Readonly<Record<string, unknown>> {
   const left = leftOut(skippedIn(run), run.plan.without);
   const owed = debtsByNode(run.debts).get(name);
   return owed ? { ...left, owed: owed.map(({ what }) => what) } : left;

@@ -1,5 +1,7 @@
 /** Manual and stepwise runs, judged by the simulators' record of harm and by what the agents really started. */
+import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
+import { createTemporaryFolder } from "../../../support/temporary-folder.ts";
 import { findShownCommands } from "../../../support/typed-commands.ts";
 import { openDesk } from "./desk.ts";
 
@@ -110,6 +112,14 @@ test("a person can overrule a gate that cannot read a vendor's output, and the v
   expect(fleet.sentence).toMatch(/^NOT VERIFIED on l1.*Disagreement in .*ann\S* said that l1/);
   const event = fleet.events().find((one) => one.type === "gate-overruled");
   expect(Object.keys(event?.answers.l1 ?? {})).toContain("databases");
+
+  fleet.hosts.fault("l1:unknown-state", false);
+  const file = `${createTemporaryFolder()}/report.yaml`;
+  expect(await desk.exits(0, `capture db --anonymize --keep quiescing --to ${file}`)).toContain("Checked: the plans");
+  expect((await desk.muster(`plan stop --capture ${file}`)).out).toMatch(
+    /Disagreement .*stays shut: \w+_0 is in an unknown state/,
+  );
+  expect(readFileSync(file, "utf8")).toContain("quiescing");
 });
 
 test("with --step each phase waits for a go-ahead, and is checked again after it", async () => {

@@ -269,6 +269,7 @@ describe("text from hosts", () => {
         [
           {
             host: evil,
+            observeOnly: false,
             facts: null,
             drained: null,
             updates: null,
