@@ -158,12 +158,16 @@ function createRun(
     if (ending.kind === "signalled") throw new Error(`${name} was ended by ${ending.signal}`);
     if (ending.kind !== "exited") throw new Error(`${name} gave no answer within ${withinMs / 1000} s`);
     if (ending.truncated) throw new Error(`${name} printed more than ${LIMITS.outputBytes / 1024 / 1024} MiB`);
-    const { exit, stderr } = ending.raw;
-    const said = stderr.trim().split("\n").at(-1) || `it exited with ${exit}`;
-    if ((exit >= NOT_RUN && exit <= LAST_SIGNAL) || (exit !== 0 && stderr.startsWith("runuser: ")))
-      throw new ProbeError(`${name} could not be run: ${said}`, RUN_FAILURES.get(exit));
-    return ending.raw;
+    return requireStarted(name, ending.raw);
   };
+}
+
+function requireStarted(name: string, raw: RawOutput): RawOutput {
+  const { exit, stderr } = raw;
+  const said = stderr.trim().split("\n").at(-1) || `it exited with ${exit}`;
+  if ((exit >= NOT_RUN && exit <= LAST_SIGNAL) || (exit !== 0 && stderr.startsWith("runuser: ")))
+    throw new ProbeError(`${name} could not be run: ${said}`, RUN_FAILURES.get(exit));
+  return raw;
 }
 
 function writeScript(argv: readonly string[], { environment = {}, folder = "/", input }: RunOptions): string {

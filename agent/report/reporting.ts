@@ -238,7 +238,7 @@ function earlierDefinitions({ definitions: { definitions }, held }: ReportingOpt
 
 function runsCommand(definition: Definition | undefined, name: string): boolean {
   const probe = definition?.probes[name];
-  return probe !== undefined && probeCommand(probe) !== null;
+  return probe !== undefined && ("inspect" in probe || probeCommand(probe) !== null);
 }
 
 /**

@@ -231,6 +231,22 @@ const RESTARTERS: Readonly<Record<string, FindingCode>> = {
   "dnf-automatic": "restarts-by-dnf-automatic",
 };
 
+function listFailingChecks(subject: string, { checks = [], boot = [] }: Pick<NodeFact, "checks" | "boot">): Result[] {
+  const failing = checks
+    .filter(({ holds }) => holds !== "yes")
+    .map(
+      ({ name: about, holds, says: detail }): Result => ({
+        code: holds === "no" ? "next-start-fails" : "next-start-unchecked",
+        subject,
+        about,
+        detail,
+      }),
+    );
+  for (const { check: about, known, says: detail } of boot)
+    failing.push({ code: known ? "reboot-loses-path" : "next-start-unchecked", subject, about, detail });
+  return failing;
+}
+
 function judgeNode(
   { name: cluster, product }: ClusterFact,
   { name, state, probes, rollCall, checks = [], boot = [], drift = [] }: NodeFact,
@@ -253,18 +269,7 @@ function judgeNode(
         detail: reading.reason,
       });
   }
-  const failing = checks
-    .filter(({ holds }) => holds !== "yes")
-    .map(
-      ({ name: about, holds, says: detail }): Result => ({
-        code: holds === "no" ? "next-start-fails" : "next-start-unchecked",
-        subject,
-        about,
-        detail,
-      }),
-    );
-  for (const { check: about, known, says: detail } of boot)
-    failing.push({ code: known ? "reboot-loses-path" : "next-start-unchecked", subject, about, detail });
+  const failing = listFailingChecks(subject, { checks, boot });
   const notReady = rollCall.holds === "unknown" ? "commands-unknown" : "commands-refused";
   return [
     ...(problems.length > 0 ? problems : [{ code: "probes-work", subject } as const]),

@@ -159,7 +159,7 @@ function computeDeadlines(definition: Definition, nodes: readonly ClusterNode[])
     return ms;
   };
   const sumRunMs = (names: readonly string[]) => names.reduce((sum, name) => sum + computeRunMs(name), 0);
-  const isCommand = (name: string) => "run" in (probes[name] ?? {});
+  const isCommand = (name: string) => ["run", "inspect"].some((kind) => kind in (probes[name] ?? {}));
   let queueMs = 0;
   for (const onHost of Map.groupBy(nodes, ({ host }) => host).values()) {
     const commands = onHost.flatMap((node) => probesOf(definition, node).filter(isCommand));

@@ -3,8 +3,8 @@
  */
 import type { ReadDocument } from "../../document/read.ts";
 import type { Problem } from "../../errors.ts";
-import { LIMITS } from "../../limits.ts";
 import { inspections } from "../../inspection/bundled-inspections.ts";
+import { LIMITS } from "../../limits.ts";
 import { parserNames } from "../../parsers/registry.ts";
 import { optionOf } from "../duration.ts";
 import { phaseKind } from "../procedures.ts";

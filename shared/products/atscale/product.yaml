@@ -99,7 +99,8 @@ probes:
       user: "{user}"
       find: [fatal, critical, error, exception]
       except: [" info ", the database system is, check is now critical] # Consul logs the last one whenever Postgres is down
-      titles: [archiver, archiving, failed on, walsender, walreceiver, checkpointer, background writer, startup, recovering]
+      titles:
+        [archiver, archiving, failed on, walsender, walreceiver, checkpointer, background writer, startup, recovering]
   services:
     run: ["{root}/bin/atscale_service_control", status]
     user: "{user}"

@@ -178,7 +178,8 @@ probes:
     byHand: *output-config
   files:
     given:
-      written: { probe: loads, is: '(loads.data.split("\t") + loads.logs.split("\t") + loads.runtime.split("\t")).join("\n")' }
+      written:
+        { probe: loads, is: '(loads.data.split("\t") + loads.logs.split("\t") + loads.runtime.split("\t")).join("\n")' }
       read: { probe: loads, is: 'loads.reads.split("\t").join("\n")' }
       certificates: { probe: loads, is: 'loads.certificates.split("\t").join("\n")' }
     needs: { user: "{user}", writes: ["{written}"], reads: ["{read}"], certificates: ["{certificates}"] }
@@ -189,7 +190,8 @@ probes:
     given:
       me: { probe: server, is: '"me" in @hello ? @hello.me : ""' }
       pids: { probe: processes, is: "@servers.map(p, p.pid)" }
-    inspect: { name: mongodb/rejoin, unit: "{unit}", user: "{user}", with: { me: "{me}", port: "{port}", pids: "{pids}" } }
+    inspect:
+      { name: mongodb/rejoin, unit: "{unit}", user: "{user}", with: { me: "{me}", port: "{port}", pids: "{pids}" } }
     within: 30s
     byHand: *output-config
   features:
@@ -519,7 +521,10 @@ checks:
     passes:
       cases:
         - { when: size(declared) == 1, then: "true" }
-        - { when: size(@logins.accepted) == 0 || size(@compared) == 0, then: unknown("the key file of no other member was read") }
+        - {
+            when: size(@logins.accepted) == 0 || size(@compared) == 0,
+            then: unknown("the key file of no other member was read"),
+          }
         - { when: 2 * size(@strangers) > size(@compared), then: "false" }
         - when: "@logins.isNewer"
           then: unknown("its key file was written after its start. A roll needs the key that the running members use to be still in it")
@@ -531,7 +536,10 @@ checks:
     passes:
       cases:
         - { when: 'build.info[0].version.startsWith(@installed.series + ".")', then: "true" }
-        - { when: '"targetVersion" in @compatibility', then: unknown("a change of featureCompatibilityVersion has not ended") }
+        - {
+            when: '"targetVersion" in @compatibility',
+            then: unknown("a change of featureCompatibilityVersion has not ended"),
+          }
         - { when: "@compatibility.version in @installed.accepted", then: "true" }
         - when: double(@compatibility.version) > double(@installed.series) || double(@compatibility.version) < double(@installed.oldest)
           then: "false"

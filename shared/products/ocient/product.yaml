@@ -547,7 +547,7 @@ conditions:
         says: 'lat.loaded == "not-found" ? "no LAT on this host" : "LAT stopped"'
         else: '"LAT is " + lat.active'
       - that: size(@latLeft) == 0
-        else: '"the LAT unit stopped, but processes are left: " + @latLeft.map(p, "pid " + string(p.pid) + " " + p.name).join(", ")'
+        else: '"LAT processes are left: " + @latLeft.map(p, "pid " + string(p.pid) + " " + p.name).join(", ")'
     steady: { looks: 2, apart: 50ms }
 
   # A stopped SQL node has no queries; the others report those of the whole system.

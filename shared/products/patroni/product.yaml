@@ -153,7 +153,8 @@ probes:
       user: "{user}"
       find: ["critical:", "panic:", "fatal:", "error:", "exception:", "could not", invalid, "startup process"]
       except: [the database system is, terminating connection, "connection to server"]
-      titles: [archiver, archiving, failed on, walsender, walreceiver, checkpointer, background writer, startup, recovering]
+      titles:
+        [archiver, archiving, failed on, walsender, walreceiver, checkpointer, background writer, startup, recovering]
   ports: { tcp: ["{restPort}", "{postgresPort}"] }
   # /patroni has the same body, but sleeps for 1 to 1.8 s if it is asked while PostgreSQL starts.
   patroni: { endpoint: rest, path: /health }
@@ -206,14 +207,22 @@ probes:
       pids:
         probe: servers
         is: "[unit.mainPid] + (@ownServers + servers.processes.filter(p, p.unit == unit.unit && p.arguments.data != null)).map(p, p.pid)"
-  paths: { beats: false, verbs: [checks], inspect: { name: patroni/paths, unit: "{unit}", user: "{user}" }, within: 30s }
+  paths:
+    { beats: false, verbs: [checks], inspect: { name: patroni/paths, unit: "{unit}", user: "{user}" }, within: 30s }
   files:
     given:
       reads: { probe: paths, is: paths.reads }
       creates: { probe: paths, is: paths.creates }
       writes: { probe: paths, is: paths.writes }
       certificates: { probe: paths, is: paths.certificates }
-    needs: { user: "{user}", reads: ["{reads}"], writes: ["{writes}"], creates: ["{creates}"], certificates: ["{certificates}"] }
+    needs:
+      {
+        user: "{user}",
+        reads: ["{reads}"],
+        writes: ["{writes}"],
+        creates: ["{creates}"],
+        certificates: ["{certificates}"],
+      }
   work: { beats: false, verbs: [checks], endpoint: psql, run: [{ file: work.sql }], format: json }
   archiver:
     beats: false

@@ -228,8 +228,7 @@ probes:
   disk:
     on: [server]
     beats: false
-    inspect:
-      { name: redis/disk, user: "{user}", with: { config: "{config}" }, capturedAs: redis-disk }
+    inspect: { name: redis/disk, user: "{user}", with: { config: "{config}" }, capturedAs: redis-disk }
     byHand: { run: [ls, -lR, --full-time, "{data}"], user: "{user}" }
   tail:
     on: [server]
