@@ -114,17 +114,17 @@ export const formatId = ({ backend, name }: Server): string => `${backend}/${nam
 /** The servers as all processes together treat them. */
 export function mergeServers(states: readonly ProcessState[]): Server[] {
   const all = states.flatMap(({ servers }) => servers);
-  return [...Map.groupBy(all, formatId).values()].map((copies) =>
-    copies.reduce((merged, next) => ({
-      ...merged,
-      health: merged.health === next.health ? merged.health : "changing",
-      drained: merged.drained || next.drained,
-      partlyDrained: merged.partlyDrained || merged.drained !== next.drained,
-      connections: merged.connections + next.connections,
-      excluded: merged.excluded || next.excluded,
-    })),
-  );
+  return [...Map.groupBy(all, formatId).values()].map((copies) => copies.reduce(mergeCopies));
 }
+
+const mergeCopies = (merged: Server, next: Server): Server => ({
+  ...merged,
+  health: merged.health === next.health ? merged.health : "changing",
+  drained: merged.drained || next.drained,
+  partlyDrained: merged.partlyDrained || merged.drained !== next.drained,
+  connections: merged.connections + next.connections,
+  excluded: merged.excluded || next.excluded,
+});
 
 /** The server at the end of a chain of `track`: only its health can be set. */
 export function findTracked(servers: readonly Server[], id: string): string {

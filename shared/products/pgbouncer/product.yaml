@@ -25,7 +25,8 @@ options:
     default: /etc/pgbouncer/pgbouncer.ini
     found: found.pgbouncer.settings.config
     why: "a database that names the leader's host is changed there after a switchover"
-  folder: { type: path, default: "", decidedBy: host, found: found.pgbouncer.folder, why: "its working directory, if not /" }
+  folder:
+    { type: path, default: "", decidedBy: host, found: found.pgbouncer.folder, why: "its working directory, if not /" }
   program:
     type: path
     default: /usr/sbin/pgbouncer
