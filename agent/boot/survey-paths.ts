@@ -2,7 +2,7 @@
 import { basename, dirname, join } from "node:path";
 import type { InspectedHost } from "../../shared/inspection/inspection.ts";
 
-export interface SurveyedPath {
+interface SurveyedPath {
   /** Without links. */
   readonly real: string;
   /** Where the path's last part lies. It differs from `real` for a link. */

@@ -37,7 +37,7 @@ async function follow(hosts: Hosts, admin: string, line: string, react: (text: s
 }
 
 /** `onOffer` gets the command with which a shut gate can be overruled. */
-export function typeAlong(hosts: Hosts, admin: string, line: string, onOffer = async (_: string): Promise<void> => {}) {
+function typeAlong(hosts: Hosts, admin: string, line: string, onOffer = async (_: string): Promise<void> => {}) {
   const typed = new Set<string>();
   return follow(hosts, admin, line, async (text) => {
     const isRepeated = text.includes("do not run it again");

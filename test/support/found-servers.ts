@@ -1,5 +1,4 @@
-/** Takes described servers through a definition's script, `found` and `discovery`, as an agent and the controller would. */
-import { spawnSync } from "node:child_process";
+/** Takes described servers through a definition's `found` and `discovery`, as an agent and the controller would. */
 import { findOptions } from "../../agent/servers/found-options.ts";
 import { listSupplies, writeClusterFile } from "../../controller/discovery/cluster-file.ts";
 import { groupClusters, markUnsupported } from "../../controller/discovery/group-clusters.ts";
@@ -8,24 +7,8 @@ import { ROLL_CALL_PROBE } from "../../controller/observations/node-evaluation.t
 import type { ObservationReader } from "../../controller/observations/observation-reader.ts";
 import type { Cluster } from "../../shared/cluster/cluster.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
-import { resolveTemplate } from "../../shared/definition/template.ts";
 import { ProbeError } from "../../shared/state/failure-code.ts";
 import { DISCOVERY, type FoundServer } from "../../shared/state/found-server.ts";
-
-type Settings = Readonly<Record<string, string>>;
-
-/** `given`: the settings from its flags and variables. Throws if the script fails. */
-export function runFindScript(definition: Definition, server: string, given: Settings): Settings {
-  const [program = "", ...words] = definition.servers?.[server]?.run?.map((word) => resolveTemplate(word, {})) ?? [];
-  const variables = Object.entries({ folder: "/", ...given }).map(([name, value]) => [`SERVER_${name}`, value]);
-  const env = { PATH: "/usr/bin:/bin", ...Object.fromEntries(variables) };
-  const { status, stdout, stderr } = spawnSync(program, words, { env, encoding: "utf8" });
-  if (status !== 0) throw new Error(`the script exited with ${status}: ${stderr}`);
-  return {
-    ...given,
-    ...Object.fromEntries([...stdout.matchAll(/^(\w+)=(.+)$/gm)].map(([, key, value]) => [key, value])),
-  };
-}
 
 export const describeServer = (server: string, address: string, more: Partial<FoundServer>): FoundServer => ({
   ...{ server, unit: `own-${server}`, enabled: false, running: true, user: "owner", home: "/opt/own/bin" },

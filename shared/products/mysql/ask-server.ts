@@ -18,7 +18,7 @@ export function askServer(
   return host.run([command.program, ...selectors, ...mode, ...kept, ...last], command);
 }
 
-export const describeFailure = ({ exit, stderr }: RawOutput): string =>
+const describeFailure = ({ exit, stderr }: RawOutput): string =>
   parseErrors(stderr)[0] ?? `the server's program exited with ${exit}`;
 
 /** The options of its files, and then those of its command line. This loads no plugin. */
