@@ -10,11 +10,11 @@ import { isDeepStrictEqual } from "node:util";
 import { execa } from "execa";
 import { rolldown } from "rolldown";
 import { build } from "vite";
-import { checkedFile } from "../shared/definition/checked-definition.ts";
+import { checkedFile, formatChecked, parseChecked } from "../shared/definition/checked-definition.ts";
 import { readDefinition } from "../shared/definition/load-definition.ts";
 import { parseProto } from "../shared/wire/load-proto.ts";
 import { licensesOf } from "./bundle/licenses.ts";
-import { nodeModules, placed, ROOT } from "./bundle/plugins.ts";
+import { moveTables, nodeModules, placed, ROOT } from "./bundle/plugins.ts";
 
 /** File in the installation, without ".js" -> source. */
 type Programs = Readonly<Record<string, string>>;
@@ -74,9 +74,10 @@ async function writeManifest(folder: string): Promise<void> {
 
 function writeCheckedDefinitions(folder: string): void {
   for (const path of globSync("shared/products/*/product.yaml", { cwd: folder })) {
-    const { file: _, ...definition } = readDefinition(join(folder, path), readFileSync(join(folder, path), "utf8"));
-    const text = JSON.stringify(definition);
-    if (!isDeepStrictEqual(JSON.parse(text), definition)) throw new Error(`JSON loses a part of ${path}`);
+    const { file, ...definition } = readDefinition(join(folder, path), readFileSync(join(folder, path), "utf8"));
+    const text = formatChecked(definition);
+    if (!isDeepStrictEqual(parseChecked(text, file), { ...definition, file }))
+      throw new Error(`JSON loses a part of ${path}`);
     writeFileSync(join(folder, checkedFile(path)), text);
   }
 }
@@ -101,7 +102,7 @@ async function bundle(name: string, programs: Programs, folder: string, joined: 
     cwd: ROOT,
     input: { ...programs },
     platform: "node",
-    plugins: [placed(), nodeModules()],
+    plugins: [placed(), moveTables(name), nodeModules()],
     onLog: (level, log) => {
       // npm installs without the lock file, and a harmless warning about a newer package must not leave a user without programs.
       const fatal = existsSync(join(ROOT, "package-lock.json")) || log.code === "UNRESOLVED_IMPORT";

@@ -2,8 +2,8 @@
  * Keeps true in a bundle what its modules say about places: a module that reads a file beside it finds that file where it is in a clone, and
  * the parsers, inspections and programs of products, which a clone finds by their place, become lists.
  */
-import { globSync } from "node:fs";
-import { dirname, join, relative, resolve } from "node:path";
+import { globSync, readFileSync } from "node:fs";
+import { basename, dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Plugin } from "rolldown";
 
@@ -34,6 +34,22 @@ export function placed(): Plugin {
       if (!code.includes(TREE)) return null;
       const up = "../".repeat(fileName.split("/").length - 1);
       return `const ${TREE} = new URL("${up}", import.meta.url).href;\n${code}`;
+    },
+  };
+}
+
+/** A file's source stays in memory, and half of the MySQL client is tables that few hosts need. `program`: its folder in the installation. */
+export function moveTables(program: string): Plugin {
+  return {
+    name: "move-tables",
+    load(id) {
+      // Amazon's certificates, for a form of the option `ssl` that Muster does not use.
+      if (id.endsWith("/mysql2/lib/constants/ssl_profiles.js")) return "module.exports = {};";
+      if (!id.includes("/iconv-lite/encodings/tables/")) return null;
+      const name = `charset-${basename(id)}`;
+      this.emitFile({ type: "asset", fileName: `${program}/parts/${name}`, source: readFileSync(id) });
+      const load = `process.getBuiltinModule("node:module").createRequire(import.meta.url)`;
+      return { code: `module.exports = ${load}("./${name}");`, moduleType: "js" };
     },
   };
 }
