@@ -63,7 +63,9 @@ wsrep_cluster_address = gcomm://${NODES.map((node) => `${hosts.address(node)}:${
 export async function startOtherLayout(hosts: Hosts, limit: { deadlineMs: number }): Promise<void> {
   const found = "systemctl set-environment _WSREP_NEW_CLUSTER=--wsrep-new-cluster; systemctl start shop-db";
   await hosts.run("gal-3", ["sh", "-ec", `${found}; systemctl unset-environment _WSREP_NEW_CLUSTER`], limit);
-  for (const host of ["gal-2", "gal-1"]) await hosts.run(host, ["systemctl", "start", otherUnit(host)], limit);
+  // MariaDB 10.11.19 was seen Synced after its first state transfer while its unit stayed activating.
+  const join = 'timeout 40 systemctl start "$1" || { systemctl stop "$1"; timeout 60 systemctl start "$1"; }';
+  for (const host of ["gal-2", "gal-1"]) await hosts.run(host, ["sh", "-c", join, "sh", otherUnit(host)], limit);
 }
 
 /** As roles that secure an installation do. */
