@@ -80,7 +80,7 @@ async function resolveStart(unit: UnitProperties, accounts: Accounts, signal: Ab
     command: path === "" ? [] : [inCommandPath(path), ...args],
     files: [unit.FragmentPath, ...unit.DropInPaths, ...files].filter((file) => file !== ""),
     faults: [...listLoadFaults(unit), ...faults],
-    doubts: [...listDoubts(unit), ...doubts],
+    doubts: [...listDoubts(unit, environment), ...doubts],
   };
 }
 
@@ -106,9 +106,11 @@ function listLoadFaults({ Id, LoadState, UnitFileState, LoadError }: UnitPropert
   return LoadState === "loaded" ? [] : [`the unit ${name} cannot be loaded: ${LoadError[1] || LoadState}`];
 }
 
-function listDoubts({ Id, RootDirectory, RootImage, ExecStart }: UnitProperties): string[] {
+function listDoubts({ Id, RootDirectory, RootImage, ExecStart }: UnitProperties, environment: Variables): string[] {
   const name = withoutSuffix(Id);
-  const perStart = /\$\{?(CREDENTIALS_DIRECTORY|INVOCATION_ID|PIDFILE)\b/.exec(ExecStart[0]?.[1].join(" ") ?? "");
+  const used = (ExecStart[0]?.[1].join(" ") ?? "").matchAll(/\$\{?(CREDENTIALS_DIRECTORY|INVOCATION_ID|PIDFILE)\b/g);
+  // A unit's own value wins over systemd's.
+  const perStart = [...used].find(([, variable = ""]) => !Object.hasOwn(environment, variable));
   return [
     ...(RootDirectory + RootImage === "" ? [] : [`the unit ${name} has a root directory of its own`]),
     ...(perStart ? [`the command of the unit ${name} reads ${perStart[1]}, which systemd sets at the start`] : []),

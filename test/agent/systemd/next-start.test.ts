@@ -37,3 +37,10 @@ test.for([
   const start = await readWith("239", { User: "nobody", FragmentPath, DropInPaths: [`${FragmentPath}.conf`] });
   expect(start.user).toBe(user);
 });
+
+test("PIDFILE is in doubt only where the unit does not set it", async () => {
+  const ExecStart: UnitProperties["ExecStart"] = [["/bin/db", ["/bin/db", "-p", "$PIDFILE"], false]];
+  expect((await readWith("247", { ExecStart })).doubts).toEqual([expect.stringContaining("reads PIDFILE")]);
+  const start = await readWith("247", { ExecStart, Environment: ["PIDFILE=/run/db.pid"] });
+  expect(start).toMatchObject({ command: ["/bin/db", "-p", "/run/db.pid"], doubts: [] });
+});
