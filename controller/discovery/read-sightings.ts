@@ -119,10 +119,15 @@ const backendsSchema = z
   .array(z.object({ name: text, forLeader: z.boolean().nullable(), port: text }))
   .max(LIMITS.listedRows);
 
+function describeUnreadPorts(title: string, found: Readonly<Record<string, { readonly error: string }>>): string {
+  const error = Object.values(found).find((server) => server.error !== "")?.error;
+  return `${title}'s ports were not read, so a pooler in front of it may be left out${error ? `: ${error}` : ""}`;
+}
+
 /** One whose servers cannot be read has no backends, and says why in `unsupported`. */
 export function readProxySightings(survey: Survey, node: ClusterNode): ProxySighting[] {
   const { product, title, proxy, actions } = survey.definition;
-  const { scope, explain } = readNode(survey, node);
+  const { scope, found, explain } = readNode(survey, node);
   const result = evaluate(proxy?.servers ?? "", scope);
   const servers = result.known ? listedServersSchema.safeParse(result.value).data : undefined;
   const configured = proxy?.backends === undefined ? null : evaluate(proxy.backends, scope);
@@ -131,7 +136,10 @@ export function readProxySightings(survey: Survey, node: ClusterNode): ProxySigh
     ...{ name, forLeader: null, port: "", servers: own },
     ...known.find((one) => one.name === name),
   }));
-  const unsupported = servers ? "" : `${title} runs, and cannot be checked: ${explain(proxy?.servers ?? "", result)}`;
+  const unread = configured?.known === false && backends.length > 0 ? describeUnreadPorts(title, found) : "";
+  const unsupported = servers
+    ? unread
+    : `${title} runs, and cannot be checked: ${explain(proxy?.servers ?? "", result)}`;
   // A proxy's main process may leave its ports to a worker.
   const ports = known.flatMap(({ port }) => Number(port) || []);
   return readSightings(survey, node).map((one) => ({

@@ -9,7 +9,7 @@ import { parseAnswer, type Row } from "./answers.ts";
 /** Rejects with `Refused` if PgBouncer answers with an error. `title` names the command in errors. */
 export type Query = (command: string, title?: string) => Promise<readonly Row[]>;
 
-export class Refused extends Error {}
+class Refused extends Error {}
 
 /** Protocol 3.0, and who logs in where. */
 const LOGIN = "\0\x03\0\0user\0pgbouncer\0database\0pgbouncer\0\0";
