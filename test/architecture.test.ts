@@ -126,7 +126,8 @@ test("the decision and the executor of orders name no verb and no option", () =>
   const options = /interface PlanOptions [^{]*\{(.*?)\n\}/s.exec(read("controller/plan/plan-types.ts"))?.[1] ?? "";
   const internal = [...options.matchAll(/^ {2}readonly (?!set\b)(\w+)/gm)].map(([, name]) => name);
   expect(internal).toContain("unattended");
-  const names = [...Object.keys(PLAN_OPTIONS), ...internal];
+  // An order has steps of its own. The option of that name could only be reached through `options`.
+  const names = [...Object.keys(PLAN_OPTIONS), ...internal].filter((name) => name !== "step");
   const verbs = [...PROCEDURES, ...Object.keys(PATCHING_KEYS), "drain", "return", "power-on", "hard-off"];
   const named = new RegExp(`"(${verbs.join("|")})"|(?<!-)\\b(verb|options|deadline|${names.join("|")})\\b`, "g");
   const generic = ["orders/decide-order", "orchestrator/orders/order-executor", "orchestrator/orders/begin-step"];

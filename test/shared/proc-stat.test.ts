@@ -9,6 +9,8 @@ const FROM_PARENT = Array.from({ length: 30 }, (_, i) => String(i + 4)).join(" "
 test("the fields are found even if the process's name has spaces and brackets", () => {
   expect(parseProcStat(`12 (a) b) R (c) S ${FROM_PARENT}\n`)).toEqual({
     name: "a) b) R (c",
+    state: "S",
+    cpuTicks: 14 + 15,
     ended: false,
     parent: 4,
     group: 5,

@@ -28,6 +28,7 @@ const BESIDES: Readonly<Record<string, readonly string[]>> = {
     ...CHECKS,
     "agent: probe.file",
     "agent: probe.http",
+    "agent: probe.inspect",
     "agent: probe.owned",
     "agent: probe.processes",
     "agent: probe.sql",

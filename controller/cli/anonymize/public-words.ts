@@ -17,6 +17,9 @@ const COMMON_WORDS = `cluster product nodes roles host id port member options ne
   loaded enabled disabled static masked success uptime day days
   jan feb mar apr may jun jul aug sep oct nov dec mon tue wed thu fri sat sun utc gmt`;
 
+/** How much text may be parsed in the search of one output. Words that it does not reach are replaced. */
+const SEARCHED_CHARACTERS = 4_000_000;
+
 const NAME_KEY = /user|owner|database|datname|host|member|cluster|scope|client|^db$|name$/i;
 
 /** All words of the definitions in their order, as `joinWords` returns them. Explanations only add ordinary English. */
@@ -72,7 +75,10 @@ export function addParserWords(words: Set<string>, { probe, raw }: ProbeOutput, 
       .map((word) => (/^\d+$/.test(word) || (word.length > 3 && words.has(word)) ? word : `(${word.length})`))
       .toSorted()
       .join();
+  let searched = 0;
   const search = (hidden: readonly string[]): void => {
+    searched += raw.stdout.length + raw.stderr.length;
+    if (searched > SEARCHED_CHARACTERS) return;
     const isHidden = new Set(hidden);
     if (outline(describe((word) => !isHidden.has(word))) === outline(expected)) return;
     const half = Math.floor(hidden.length / 2);

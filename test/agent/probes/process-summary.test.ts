@@ -82,5 +82,5 @@ test("AtScale's background writer is recognised under Patroni, which puts the cl
     {},
     probe.processes.contains,
   );
-  expect(seen.contains).toEqual({ backgroundWriter: true });
+  expect(seen.contains).toEqual({ backgroundWriter: true, archiver: false });
 });

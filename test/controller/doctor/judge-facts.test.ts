@@ -144,7 +144,11 @@ test.each<[verdict: string, code: string, fault: Fault]>([
   [
     "warning",
     "ups-only-observed",
-    { host: { observesOnly: true }, ups: { name: "rack", clusters: ["db"], alarms: [], fits: "yes" } as never },
+    {
+      host: { observesOnly: true },
+      cluster: { autostart: false, boot: { ...BOOT, autostart: false } },
+      ups: { name: "rack", armed: true, hostsyncSeconds: 60, clusters: ["db"], alarms: [], fits: "yes" } as never,
+    },
   ],
   ["ok", "boot-by-units", { cluster: { autostart: false, boot: { ...BOOT, autostart: false } } }],
   ["warning", "boot-stays-down", { cluster: { autostart: false } }],

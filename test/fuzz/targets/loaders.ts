@@ -1,10 +1,12 @@
 /** All that reads files of people, by the file that does it. Errors of the catalogue are right answers. */
 
+import { randomInt } from "node:crypto";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseFstab, parseMountInfo, parseMountUnit, parseTmpfiles } from "../../../agent/boot/tables.ts";
 import { expandCommandLine, parseEnvironmentFile } from "../../../agent/systemd/variables.ts";
+import { anonymizeCapture } from "../../../controller/cli/anonymize/anonymize-capture.ts";
 import { checkFile } from "../../../controller/cli/offline/check-file.ts";
 import { GivenFiles } from "../../../controller/cli/offline/given-files.ts";
 import { checkJournalFormat } from "../../../controller/journal/journal-format.ts";
@@ -82,6 +84,16 @@ export const loaders: Targets = {
   ),
   "shared/parsers/patronictl.ts": of(MEMBERS, (text) => readMachineRows(text.split("\n"))),
   "controller/plan/capture-file.ts": of(CAPTURE, (text) => readCapture("f", text, clusterOf(), atscale)),
+  "controller/cli/anonymize/anonymize-capture.ts": of('{"a":"10.1.2.3 fd00::1 update b set c"}\n', (stdout) => {
+    const clusterFile = "cluster: a\nproduct: atscale\nnodes:\n  b: { roles: [coordinator, engine] }\n";
+    const nodes = { b: { services: { exit: 0, stdout, stderr: "" } } };
+    return anonymizeCapture(
+      { cluster: "a", taken: 0, clusterFile, nodes },
+      new Map([["atscale", atscale]]),
+      [],
+      randomInt,
+    );
+  }),
   "controller/orders/needs.ts": of(CLUSTER, (text) => needsProblems("f", text, { name: "a", needs: ["a"] }, new Map())),
   "controller/journal/journal-format.ts": of(
     "1\n",

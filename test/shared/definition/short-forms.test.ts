@@ -176,6 +176,7 @@ test.each([
 
 test("the presets stay as they were released: hosts of other versions expand the same digest with theirs", () => {
   // A condition's wording decides nothing.
-  const meaning = JSON.stringify(presets).replace("ports closed", "ports shut");
+  const { "data-folder": _unreleased, ...released } = presets.PRESETS;
+  const meaning = JSON.stringify({ ...presets, PRESETS: released }).replace("ports closed", "ports shut");
   expect(digestOf(meaning)).toBe("9ee9059cfed2");
 });

@@ -173,7 +173,20 @@ function kindOf(definition: Definition, probe: string): string {
   if (!declared) return probe;
   return (
     Object.keys(declared).find((key) =>
-      ["run", "http", "tcp", "file", "lines", "errors", "sql", "processes", "owned", "needs", "replaced"].includes(key),
+      [
+        "run",
+        "http",
+        "tcp",
+        "file",
+        "lines",
+        "errors",
+        "sql",
+        "processes",
+        "owned",
+        "needs",
+        "replaced",
+        "inspect",
+      ].includes(key),
     ) ?? "other"
   );
 }

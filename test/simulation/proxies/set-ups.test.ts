@@ -27,8 +27,8 @@ async function openSite() {
   const first = findLeader();
   proxies.database.host = first;
   await desk.apply(stage.scene.text);
-  const start = async (verb = "roll", overrides: string[] = []) => {
-    const answer = await operator.start(verb, null, overrides);
+  const start = async (verb = "roll", overrides: string[] = [], mode?: string) => {
+    const answer = await operator.start(verb, null, overrides, mode);
     return answer.is === "done" ? answer.value : expect.unreachable(JSON.stringify(answer));
   };
   const settle = async () => {
@@ -44,7 +44,19 @@ async function openSite() {
   };
   const countCommands = (name: string): number => stage.witness.starts.filter(({ id }) => id.includes(name)).length;
   const host = stage.hosts.get(PROXY_HOST) ?? expect.unreachable();
-  return { stage, desk, host, proxies, first, findLeader, start, settle, expectDoneAfterResume, countCommands };
+  return {
+    stage,
+    desk,
+    operator,
+    host,
+    proxies,
+    first,
+    findLeader,
+    start,
+    settle,
+    expectDoneAfterResume,
+    countCommands,
+  };
 }
 
 test("a route that cannot be made refuses a roll, and only warns before a restart", async () => {
@@ -126,4 +138,21 @@ test("a proxy's host with the agent of a release is used with that release's def
   expect(plan.warnings.join()).toContain("Not checked: whether pool can point shop at the next leader");
   expect(await site.settle()).toMatchObject({ how: "done" });
   expect([proxies.database.host, proxies.pauses, proxies.harms]).toEqual([site.findLeader(), 1, []]);
+});
+
+test.each(["roll", "restart"])("a stepwise %s never waits for a person while it holds clients", async (verb) => {
+  const { proxies, operator, desk, start } = await openSite();
+  await start(verb, [], "step");
+  const held = [];
+  for (;;) {
+    await desk.until(() => operator.run?.life.is !== "running");
+    if (operator.run?.life.is !== "paused") break;
+    expect(operator.run.life.rule).toBe("go-ahead");
+    held.push(proxies.isPaused);
+    await operator.ask({ do: "resume", who: "ann", accept: [] });
+  }
+  expect(operator.run?.life).toMatchObject({ how: "done" });
+  expect(new Set(held)).toEqual(new Set([false]));
+  expect(proxies.pauses).toBeGreaterThan(0);
+  expect([...proxies.harms, ...proxies.delays]).toEqual([]);
 });

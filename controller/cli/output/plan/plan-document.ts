@@ -40,6 +40,8 @@ export interface PlanDocument {
   readonly nodes: readonly PlannedNode[];
   /** A second person must approve it before it starts. */
   readonly needsApproval: boolean;
+  /** `manual`, `step`, or empty for an automatic run. */
+  readonly mode: string;
 }
 
 export function planDocument(plan: PlanMessage): PlanDocument {
@@ -77,5 +79,6 @@ export function planDocument(plan: PlanMessage): PlanDocument {
     bindings: plan.bindings,
     nodes: plan.nodes,
     needsApproval: plan.needsApproval,
+    mode: plan.mode,
   };
 }

@@ -64,7 +64,8 @@ test("a node that reports the same once more is as young as its oldest observati
 test("every change shows at the next call: a stopped node, another leader, a listing that fails, agents that fall silent and report again", () => {
   const { pass, observe, status } = scene();
   expect(status().state).toBe("up");
-  observe("bi-05", stoppedNode("query-engine"));
+  const { services, processes, ports, ping } = stoppedNode("query-engine");
+  observe("bi-05", { services, processes, ports, ping });
   expect(status().state).toBe("partial");
   observe("bi-05", upWorld()["bi-05"] ?? {});
   expect(status()).toMatchObject({ state: "up", bindings: [{ node: "bi-02" }] });
