@@ -106,3 +106,15 @@ test.each(["restart", "roll", "patch"])("%s behind proxies logs no error", { tim
   expect(JSON.parse(stdout).harm).toEqual([]);
   expect(stderr).not.toContain('"level":"error"');
 });
+
+test.for([
+  ["bi-prod", "restart", "--manual"],
+  ["wh-prod", "stop", "--manual"],
+  ["pg-behind-proxies", "roll", "--step"],
+])("%s: a %s can be rehearsed with %s", { timeout: 600_000 }, async ([name, verb = "", flag = ""]) => {
+  const file = join(import.meta.dirname, `../../docs/examples/${name}.yaml`);
+  const args = [neededProgram("controller/cli/main.ts"), "rehearse", verb, flag, "-f", file, "--speed", "60"];
+  const { result, harm, commands } = JSON.parse((await execa(process.execPath, [...args, "-o", "json"])).stdout);
+  expect({ result, harm }).toEqual({ result: "done", harm: [] });
+  expect(commands).not.toEqual([]);
+});
