@@ -46,7 +46,7 @@ const CLEAN_UP_MS = 2_000;
 /** For the system's own tools, whose messages are read. */
 const TOOL: RunOptions = { folder: "/", environment: cleanEnvironment("C") };
 
-/** Rejects with the reason if the unit or the user cannot be told. */
+/** Rejects with the reason if the unit or the user cannot be determined. */
 export async function withInspectedHost<Result>(
   server: InspectedServer,
   dependencies: Dependencies,

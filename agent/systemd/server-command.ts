@@ -14,7 +14,7 @@ const INTERPRETERS = /python[\d.]*$/;
 /** One command without quotes, patterns or substitutions other than `$NAME`. */
 const PLAIN_SCRIPT = /^(?:[\w \t/=.,:@%+-]|\$(?=[A-Za-z_]))*$/;
 
-/** `uid`: of the server's user. Throws if the command cannot be told. */
+/** `uid`: of the server's user. Throws if the command cannot be determined. */
 export function findServerCommand(
   start: NextStart,
   programs: readonly string[],

@@ -19,7 +19,7 @@ export interface InspectedHost {
   /** Aborts at the probe's deadline. */
   readonly signal: AbortSignal;
   /**
-   * How the unit's next start would run one of these programs, named without a folder. Throws if that cannot be told.
+   * How the unit's next start would run one of these programs, named without a folder. Throws if that cannot be determined.
    * `simplify` gets the script of a unit that runs `sh -c`, and removes what the product knows to have no effect on its configuration.
    */
   findCommand(programs: readonly string[], simplify?: (script: string) => string): ServerCommand;
