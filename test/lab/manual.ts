@@ -9,6 +9,7 @@ import { until } from "./until.ts";
 
 const WITHIN_MS = 15 * 60_000;
 const REPORTED_WITHIN_MS = 5_000;
+const RECOVERED_WITHIN_MS = 3 * 60_000;
 const PAUSED = 5;
 
 export interface ManualSite {
@@ -20,7 +21,21 @@ export interface ManualSite {
   readonly harm: () => Promise<readonly string[]>;
   /** The leader or an administrator, and shell commands that stop and start it. */
   readonly early: { readonly findHost: () => Promise<string>; readonly stop: string; readonly start: string };
+  /** A vendor's tool whose output a `sed` script changes during a run, and the reason that the gate must give offline. */
+  readonly unknownForm: {
+    readonly during: "stop" | "start";
+    readonly findHosts: () => Promise<readonly string[]>;
+    readonly tool: string;
+    readonly edit: string;
+    readonly reason: RegExp;
+  };
 }
+
+/** Arguments: the tool, and a `sed` script. The original keeps its name, by which a simulator knows it. */
+const WRAP_TOOL = `mkdir -p /usr/lib/original; cp -a "$1" /usr/lib/original/; printf '%s\\n' "$2" >/usr/lib/original/edit.sed
+printf '#!/bin/bash\\nset -o pipefail\\n/usr/lib/original/%s "$@" | sed -Ef /usr/lib/original/edit.sed\\n' "$(basename "$1")" >"$1.new"
+chmod 755 "$1.new"; mv "$1.new" "$1"`;
+const UNWRAP_TOOL = `cp -a "/usr/lib/original/$(basename "$1")" "$1.new"; mv "$1.new" "$1"`;
 
 /** Calls `react` with each new part of the screen, while the command line keeps running. */
 async function follow(hosts: Hosts, admin: string, line: string, react: (text: string) => Promise<unknown>) {
@@ -55,12 +70,30 @@ function typeAlong(hosts: Hosts, admin: string, line: string, onOffer = async (_
   });
 }
 
-/** `more` declares further tests, which run while the cluster is still unharmed. */
-export function testManualRuns(hosts: Hosts, site: ManualSite, more = (): void => {}): void {
+/** Overrules the first gate that is offered, repairs the tool, and types on. Returns the last screen. */
+async function runWithUnknownForm(hosts: Hosts, { admin, cluster, unknownForm }: ManualSite) {
+  const { during, findHosts, tool, edit } = unknownForm;
+  const affected = await findHosts();
+  const change = (script: string) =>
+    Promise.all(affected.map((host) => hosts.run(host, ["sh", "-ec", script, "sh", tool, edit])));
+  if (during === "start") expect((await typeAlong(hosts, admin, `stop ${cluster} --manual --yes`)).exitCode).toBe(0);
+  await change(WRAP_TOOL);
+  let isOverruled = false;
+  const first = await typeAlong(hosts, admin, `${during} ${cluster} --manual --yes`, async (offer) => {
+    if (isOverruled) return;
+    isOverruled = true;
+    expect(await muster(hosts, admin, offer)).toMatchObject({ exitCode: 0 });
+    await change(UNWRAP_TOOL);
+  });
+  const { screen } = first.exitCode === PAUSED ? await typeAlong(hosts, admin, `watch ${cluster}`) : first;
+  return { screen, affected };
+}
+
+export function testManualRuns(hosts: Hosts, site: ManualSite): void {
   const { admin, cluster, members, early } = site;
   const limit = { timeout: 3 * WITHIN_MS };
   const untilPlanned = () =>
-    until("a manual stop can be planned", WITHIN_MS, async () => {
+    until("a manual stop can be planned", RECOVERED_WITHIN_MS, async () => {
       const isUp = (await muster(hosts, admin, `status ${cluster} --check`)).exitCode === 0;
       return isUp && (await muster(hosts, admin, `plan stop ${cluster} --manual`)).exitCode === 0;
     });
@@ -96,8 +129,6 @@ export function testManualRuns(hosts: Hosts, site: ManualSite, more = (): void =
     },
   );
 
-  more();
-
   test("a stop out of turn is reported within 5 s", limit, async () => {
     await untilPlanned();
     const host = await early.findHost();
@@ -114,5 +145,21 @@ export function testManualRuns(hosts: Hosts, site: ManualSite, more = (): void =
     expect(screen).toMatch(new RegExp(`${host}.* out of turn`));
     expect(exitCode).toBe(PAUSED);
     expect(times.reported - times.stopped).toBeLessThan(REPORTED_WITHIN_MS);
+  });
+
+  test("an unknown form ends in a named disagreement, which the anonymized file reproduces", limit, async () => {
+    await untilPlanned();
+    const { screen, affected } = await runWithUnknownForm(hosts, site);
+    const captured = await muster(hosts, admin, `capture ${cluster} --anonymize --to /tmp/report.yaml`, WITHIN_MS);
+    const report = await hosts.run(admin, ["cat", "/tmp/report.yaml"]);
+    const offline = await hosts.exec(admin, "unshare --net muster plan stop --capture /tmp/report.yaml".split(" "));
+    console.log(captured.stdout, captured.stderr, offline.stdout, offline.stderr);
+    const unwrap = (text: string) => text.replaceAll(/\s+/g, " ");
+    expect(unwrap(screen)).toMatch(new RegExp(`NOT VERIFIED.*Disagreement in .* said that .*(${affected.join("|")})`));
+    expect(captured.stdout).toContain("Checked: the plans");
+    expect(/Disagreement 1: .*?stays shut: (.{0,200})/.exec(unwrap(offline.stdout))?.[1]).toMatch(
+      site.unknownForm.reason,
+    );
+    expect([...members, ...members.map(hosts.address)].filter((name) => report.includes(name))).toEqual([]);
   });
 }

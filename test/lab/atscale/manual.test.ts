@@ -14,6 +14,13 @@ testManualRuns(hosts, {
   early: {
     findHost: async () => "at-eng1",
     stop: "su - atscale -c /opt/atscale/bin/atscale_stop",
-    start: "su - atscale -c /opt/atscale/bin/atscale_start",
+    start: "while pgrep -f 'bin/[s]upervisord'; do sleep 1; done; su - atscale -c /opt/atscale/bin/atscale_start",
+  },
+  unknownForm: {
+    during: "stop",
+    findHosts: async () => ["at-qe1"],
+    tool: "/opt/atscale/bin/atscale_service_control",
+    edit: "s/no such file|refused connection/is dormant/",
+    reason: /supervisor/,
   },
 });

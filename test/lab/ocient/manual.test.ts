@@ -9,4 +9,11 @@ testManualRuns(hostsAt(place), {
   ...{ admin: "db-admin", cluster: CLUSTER, members: HOSTS, verbs: ["stop", "start", "roll"] },
   harm: () => recordedHarm(place),
   early: { findHost: async () => "oc-adm1", stop: "systemctl stop rolehostd", start: "systemctl start rolehostd" },
+  unknownForm: {
+    during: "start",
+    findHosts: async () => ["oc-sql1", "oc-sql2"],
+    tool: "/usr/local/bin/pyocient",
+    edit: "y/[]{}/()<>/",
+    reason: /queries/,
+  },
 });

@@ -4,6 +4,7 @@ import { ADMIN } from "../three-nodes/database.ts";
 import { judge, untilItWrites } from "../three-nodes/judge.ts";
 import { restore, sharedCluster } from "../three-nodes/shared-cluster.ts";
 import { readVariant } from "../variant.ts";
+import { selectPaths } from "./configuration.ts";
 import { patroni } from "./database.ts";
 
 const database = patroni(readVariant());
@@ -21,5 +22,15 @@ testManualRuns(hosts, {
     findHost: async () => (await database.leader?.(hosts)) ?? "",
     stop: "systemctl stop patroni",
     start: "systemctl start patroni",
+  },
+  unknownForm: {
+    during: "start",
+    findHosts: async () => {
+      const leader = await database.leader?.(hosts);
+      return database.nodes.filter((node) => node !== leader).slice(0, 1);
+    },
+    tool: `${selectPaths(readVariant()).programs}/psql`,
+    edit: "y/{}/<>/",
+    reason: /JSON/,
   },
 });

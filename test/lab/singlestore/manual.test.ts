@@ -16,4 +16,11 @@ testManualRuns(hostsAt(place), {
     stop: "sudo -u memsql memsqlctl stop-node --all --yes",
     start: "sudo -u memsql memsqlctl start-node --all --yes",
   },
+  unknownForm: {
+    during: "start",
+    findHosts: async () => ["ss-leaf1"],
+    tool: "/usr/bin/memsqlctl",
+    edit: "s/pending/quiescing/g",
+    reason: /unknown state/,
+  },
 });
