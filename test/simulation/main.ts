@@ -1,6 +1,6 @@
 /**
  * npm run -s simulate -- [--nights | --power | --product P | --definition FILE] [--reboots | --proxies] [--cluster FILE]
- *   --seeds A..B [--upgrades] [--manual | --step] | --seed N --trace | --bugs | --bug NAME [--seeds A..B] | --pace
+ *   --seeds A..B [--upgrades] [--manual | --step] | --seed N --trace | --bugs | --bug NAME [--seeds A..B] | --excuses | --pace
  */
 
 import { resolve } from "node:path";
@@ -13,6 +13,8 @@ import type { Flaws } from "./bugs/flaws.ts";
 import { powerBugs } from "./bugs/power-bugs.ts";
 import { proxyBugs } from "./bugs/proxy-bugs.ts";
 import { rebootBugs } from "./bugs/reboot-bugs.ts";
+import { EXCUSES } from "./excuses/catalogue.ts";
+import { ExcuseTally } from "./excuses/tally.ts";
 import { simulateNight } from "./nights/simulate-night.ts";
 import { paceOf } from "./pace.ts";
 import { simulatePower } from "./power/simulate-power.ts";
@@ -38,6 +40,7 @@ const { values } = parseArgs({
     step: { type: "boolean", default: false },
     bug: { type: "string" },
     bugs: { type: "boolean", default: false },
+    excuses: { type: "boolean", default: false },
     nights: { type: "boolean", default: false },
     power: { type: "boolean", default: false },
     reboots: { type: "boolean", default: false },
@@ -54,6 +57,7 @@ process.exitCode = await main().catch((error: unknown) => {
 });
 
 async function main(): Promise<number> {
+  if (values.excuses) return listExcuses();
   if (values.bugs) {
     for (const name of Object.keys({
       ...bugs,
@@ -96,6 +100,12 @@ async function main(): Promise<number> {
   );
 }
 
+function listExcuses(): number {
+  for (const [name, { reason, ceiling }] of Object.entries(EXCUSES))
+    print(`${name} (ceiling ${(ceiling * 100).toFixed(1)}%): ${reason}`);
+  return 0;
+}
+
 /** None for an unknown name. */
 async function selectProducts(): Promise<ProductModel[]> {
   // npm has changed the directory.
@@ -136,11 +146,13 @@ async function run(
     ...(flaws ? { flaws } : {}),
   };
   const options = values.trace ? { ...quiet, tell: print } : quiet;
+  const tally = new ExcuseTally();
   let violations = 0;
   let [runs, done, commands] = [0, 0, 0];
   for (let seed = first; seed <= last; seed += 1) {
     for (const storm of storms) {
       const one = await storm(seed, options);
+      tally.addStorm(one);
       runs += one.runs;
       done += one.done;
       commands += one.commands;
@@ -153,6 +165,9 @@ async function run(
       return 1;
     }
   }
+  const excesses = tally.describeExcesses();
+  for (const line of [...tally.describeUses(), ...excesses]) print(line);
+  violations += excesses.length;
   const seconds = ((performance.now() - beganMs) / 1000).toFixed(1);
   console.error(`${done} runs ended done; hosts started ${commands} commands`);
   console.log(`${last - first + 1} seeds, ${violations} violations, ${runs} runs, ${seconds} s`);

@@ -10,6 +10,7 @@ import { type Blow, CALM, clear, drawWeather, ROUGH, type Storm } from "./blows.
 import { bugs } from "./bugs/bugs.ts";
 import type { Flaws } from "./bugs/flaws.ts";
 import { DiskFaults } from "./disk-faults.ts";
+import type { GrantedExcuse } from "./excuses/catalogue.ts";
 import { judgeAttendance } from "./judge/attendance.ts";
 import { judgeEnd } from "./judge/end.ts";
 import { judgeSnapshots } from "./judge/snapshots.ts";
@@ -25,6 +26,7 @@ export interface Simulated {
   readonly product: string;
   /** Every violated invariant; empty if there are none. */
   readonly faults: readonly string[];
+  readonly excuses: readonly GrantedExcuse[];
   readonly runs: number;
   /** Runs that ended done, and commands that hosts started. */
   readonly done: number;
@@ -105,6 +107,7 @@ export async function summarizeStage(stage: Stage, seed: number): Promise<Simula
     seed,
     product: stage.model.name,
     faults: stage.witness.faults,
+    excuses: stage.witness.excuses,
     runs,
     done,
     commands: stage.witness.starts.length,

@@ -65,5 +65,6 @@ export function judgeChain({ nats, witness, leader }: Storm["stage"]): void {
   const damaged = witness.logs.all().flatMap(({ name, lacksEvents }) => (lacksEvents ? [name] : []));
   for (const { log, n, says, mayBeLoss } of findings)
     if (!mayBeLoss && !damaged.includes(log)) witness.fault(`audit: ${log} event ${n}: ${says}`);
+    else witness.excuse("audit-gap", { node: "the journal", run: log, cause: says });
   for (const { log } of notChained) witness.fault(`audit: ${log} is not chained`);
 }

@@ -10,6 +10,8 @@ import type { RunEvent } from "../../../controller/run/model/run-events.ts";
 import type { UpsEvent } from "../../../controller/ups/ups-state.ts";
 import type { Observation, Yield } from "../../../shared/state/observation.ts";
 import type { FenceInput } from "../../../shared/wire/generated/muster/agent/v1/Fence.ts";
+import type { ExcuseName, GrantedExcuse } from "../excuses/catalogue.ts";
+import type { Grounds } from "../excuses/excuse.ts";
 import type { SimClock } from "../kernel/clock.ts";
 import type { ProductModel, ProductScene } from "../products/model.ts";
 import { type Log, LogBook } from "./log-book.ts";
@@ -46,6 +48,7 @@ const PAUSE_WRITTEN_MS = 10_000;
 
 export class Witness {
   readonly faults: string[] = [];
+  readonly excuses: GrantedExcuse[] = [];
   readonly starts: Start[] = [];
   readonly logs: LogBook;
   /** Called when a controller takes over, or restores an event. */
@@ -82,6 +85,13 @@ export class Witness {
   fault(text: string): void {
     this.faults.push(`${Math.round(this.#ports.clock.nowMs)} ${text}`);
     this.#ports.tell(`VIOLATION ${text}`);
+  }
+
+  /** Called in place of `fault`, once a judge has found the cause of that one violation. It covers nothing else. */
+  excuse(name: ExcuseName, { node, run, cause }: Grounds): void {
+    if (this.excuses.some((one) => one.name === name && one.node === node && one.run === run)) return;
+    this.excuses.push({ name, node, run, cause });
+    this.#ports.tell(`EXCUSED ${name} for ${node}${run === null ? "" : ` in ${run}`}: ${cause}`);
   }
 
   /** A controller believes that it leads. */
