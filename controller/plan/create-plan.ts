@@ -82,7 +82,6 @@ export function plan(request: PlanRequest): Plan {
       ...warnOfAttendance(request),
       ...bound.warnings,
       ...checked.warnings,
-      ...warnOfUncheckedRules({ request, snapshot, boundNodes: bound.boundNodes }, allPhases),
       ...ofBoot.warnings,
       ...proxied.warnings,
       ...warnOfDrains(request, snapshot),
@@ -90,6 +89,8 @@ export function plan(request: PlanRequest): Plan {
       ...choice.warnings,
       ...warnOfUnchecked(snapshot, request, bound.boundNodes),
       ...planWarnings(request, nodes, phases, bound.bindings, refused, proxied.pausesPooler),
+      // Last, because a confirmation shows only the first warning.
+      ...warnOfUncheckedRules({ request, snapshot, boundNodes: bound.boundNodes }, allPhases),
     ],
     notes: [
       ...notes,

@@ -517,7 +517,7 @@ rules:
         - { when: "peers.exists(p, has(p.postgres))", then: "!peers.exists(p, has(p.postgres) && p.postgres.paused)" }
         - when: peers.exists(p, has(p.services) && p.services.services.exists(s, s.name == "database" && s.state == "RUNNING"))
           then: unknown("Patroni runs on another node, but postgres_nodes gave no listing there")
-      otherwise: "true"
+      otherwise: unknown("only a running Patroni shows maintenance mode")
     unknown: warn
     says: '"would stay without Postgres: Patroni is in maintenance mode, and will not start it"'
     passesWhen: "Patroni is resumed: as {user} on an engine whose services run, {root}/{patronictl} -c {root}/{patroniConfig} resume"
@@ -549,7 +549,9 @@ rules:
     passes:
       let:
         hasKeyServices: node.roles.all(r, !(r in option.keyServices) || option.keyServices[r].all(n, services.services.exists(s, s.name == n)))
-      is: services.supervisor == "down" || (@hasKeyServices && !(node.roles == ["query-engine"] && @hasDatabase))
+      is: >-
+        services.supervisor == "down" ? unknown("a stopped node lists no services") :
+        @hasKeyServices && !(node.roles == ["query-engine"] && @hasDatabase)
     unknown: warn
     says: '"is declared " + node.roles.join(", ") + " and has the services " + services.services.map(s, s.name).join(", ")'
     passesWhen: its declared roles are those whose services it has

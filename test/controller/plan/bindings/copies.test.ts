@@ -22,6 +22,8 @@ function disks(first: unknown, second: unknown) {
   return world;
 }
 
+const COLD_START = ["paused-start", "role-mismatch"].map((rule) => expect.stringContaining(`Not checked: ${rule} `));
+
 const remembered = (standing: "seen" | "confirmed-at-stop") => ({
   facts: { ...noFacts, bindings: { leader: fact(standing) } },
   wallMs: Date.UTC(2026, 9, 15, 1, 10),
@@ -128,9 +130,9 @@ describe("after a stop that recorded the copies", () => {
   const start = (first: unknown, second: unknown, flags = {}) =>
     planned("start", disks(first, second), { facts, options: options(flags) });
 
-  test("intact disks need no flag and get no warning, and neither does a replica's new disk", () => {
+  test("intact disks need no flag and get no warning about them, and neither does a replica's new disk", () => {
     for (const made of [start(leader, replica), start(leader, missing)])
-      expect(made).toMatchObject({ refused: [], warnings: [], bindings: { leader: { node: "bi-02" } } });
+      expect(made).toMatchObject({ refused: [], warnings: COLD_START, bindings: { leader: { node: "bi-02" } } });
   });
 
   describe.each([
@@ -176,7 +178,7 @@ describe("after a stop that recorded the copies", () => {
 
   test("a leader that has run as a standby since, or a replica that has led since, is no rollback", () => {
     expect(start(control(3, "in archive recovery", 0x9000), replica).refused).toEqual([]);
-    expect(start(leader, control(4, "shut down", 0xa000))).toMatchObject({ refused: [], warnings: [] });
+    expect(start(leader, control(4, "shut down", 0xa000))).toMatchObject({ refused: [], warnings: COLD_START });
   });
 
   test("leaving the leader out names the replica, and says what is lost", () => {

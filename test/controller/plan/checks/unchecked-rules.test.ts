@@ -29,8 +29,13 @@ test("AtScale: a file that was not read, or that no host has, does not count as 
   expect(listWarnings("stop", { ...world, "bi-04": {} }, "config-differs")).toEqual([]);
 });
 
+test("AtScale: a cold start has seen neither the maintenance mode nor the services", () => {
+  expect(listWarnings("start", stoppedWorld(), "paused-start").join()).toContain("only a running Patroni shows");
+  expect(listWarnings("start", stoppedWorld(), "role-mismatch").join()).toContain("lists no services");
+  expect(listWarnings("restart", upWorld(), "role-mismatch")).toEqual([]);
+});
+
 test("AtScale: a running Patroni without a listing may be in maintenance mode", () => {
-  expect(listWarnings("start", stoppedWorld(), "paused-start")).toEqual([]);
   const world = { ...stoppedWorld(), "bi-02": upNode("engine", FAILED) };
   expect(listWarnings("start", world, "paused-start").join()).toContain("on bi-03: Patroni runs on another node");
 });
