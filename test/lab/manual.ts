@@ -156,7 +156,7 @@ export function testManualRuns(hosts: Hosts, site: ManualSite): void {
     console.log(captured.stdout, captured.stderr, offline.stdout, offline.stderr);
     const unwrap = (text: string) => text.replaceAll(/\s+/g, " ");
     expect(unwrap(screen)).toMatch(new RegExp(`NOT VERIFIED.*Disagreement in .* said that .*(${affected.join("|")})`));
-    expect(captured.stdout).toContain("Checked: the plans");
+    expect(captured.stderr).toContain("Checked: the plans");
     expect(/Disagreement 1: .*?stays shut: (.{0,200})/.exec(unwrap(offline.stdout))?.[1]).toMatch(
       site.unknownForm.reason,
     );
