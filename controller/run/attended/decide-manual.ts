@@ -11,7 +11,7 @@ import { typeAction } from "../../plan/runbook/typed-command.ts";
 import type { Decision, DecisionInput, Effect, UnstampedEvent } from "../decide/decision.ts";
 import { evaluateNode, readExpression } from "../decide/step/evaluate-node.ts";
 import type { Timers } from "../decide/timers.ts";
-import { listPending } from "../model/evolve-manual.ts";
+import { listPending, listShown } from "../model/evolve-manual.ts";
 import { getActingNode, type Run, type ShownCommand } from "../model/run.ts";
 import type { IssuedCommand } from "../model/run-events.ts";
 import { shortList, truncateEvidence } from "../model/truncate-evidence.ts";
@@ -36,6 +36,11 @@ export function decideManual(run: Run, input: DecisionInput, own: Decision): Dec
   }
   const outOfTurn = findOutOfTurn(run, input);
   if (outOfTurn) return outOfTurn;
+  const unlisted = listShown(run).flatMap(({ command }) => {
+    const reason = describeUnlisted(run, input, command);
+    return reason ? append({ type: "command-withdrawn", id: command.id, reason: `The reason: ${reason}.` }) : [];
+  });
+  if (unlisted.length > 0) return { sentence: "The command is withdrawn.", timers: input.timers, effects: unlisted };
   const decision = showCommands(run, input, own, pending);
   return { ...decision, effects: [...decision.effects, ...listWatchedProbes(run, input, pending)] };
 }
@@ -53,19 +58,31 @@ const restartWaits = (timers: Timers, now: number): Timers => ({
 
 /** Null unless the node has reached the command's goal, or is on its way there. */
 function findEffect(run: Run, input: DecisionInput, command: IssuedCommand): UnstampedEvent | null {
-  const { id, node, phase, action, parameters = {}, remedy } = command;
-  const { each, underway } = input.definition.actions[action] ?? {};
+  const { id, node, phase, action, remedy } = command;
+  const { each, underway, owes } = input.definition.actions[action] ?? {};
   const seen = (evidence: string): UnstampedEvent => ({ type: "command-performed", id, who: null, evidence });
   if (remedy) return null;
   if (each) {
-    const [listed, value] = [readExpression(run, input, node, each.of), parameters[each.parameter] ?? ""];
-    const isGone = listed.known && Array.isArray(listed.value) && !listed.value.map(String).includes(value);
-    return isGone ? seen(`the ${each.parameter} ${value} is no longer listed for ${action}`) : null;
+    // Only what is switched off or on for each value changes its own list. A database stays listed after its snapshot.
+    const debt = owes?.what ?? run.phases[phase]?.plan.owing;
+    const isSwitch = Object.values(input.definition.actions).some((one) => one.each && debt && one.owes?.what === debt);
+    const evidence = isSwitch && describeUnlisted(run, input, command);
+    return evidence ? seen(evidence) : null;
   }
   const verdict = [run.phases[phase]?.plan.until, underway]
     .flatMap((condition) => (condition ? evaluateNode(run, input, node, condition).verdict : []))
     .find(({ holds }) => holds === "yes");
   return verdict ? seen(truncateEvidence(verdict.evidence)) : null;
+}
+
+/** Null unless the command is for one value of a list, and that value has left it. */
+function describeUnlisted(run: Run, input: DecisionInput, command: IssuedCommand): string | null {
+  const { node, action, parameters = {}, remedy } = command;
+  const each = input.definition.actions[action]?.each;
+  if (!each || remedy) return null;
+  const [listed, value] = [readExpression(run, input, node, each.of), parameters[each.parameter] ?? ""];
+  const isGone = listed.known && Array.isArray(listed.value) && !listed.value.map(String).includes(value);
+  return isGone ? `the ${each.parameter} ${value} is no longer listed for ${action}` : null;
 }
 
 function showCommands(run: Run, input: DecisionInput, own: Decision, pending: readonly ShownCommand[]): Decision {

@@ -5,7 +5,7 @@ import { goalOf, isSeenFalse } from "../../plan/node-states.ts";
 import type { PlannedPhase } from "../../plan/plan-types.ts";
 import type { Decision, DecisionInput } from "../decide/decision.ts";
 import { pause } from "../decide/pause-run.ts";
-import { evaluateNode } from "../decide/step/evaluate-node.ts";
+import { evaluateNode, readExpression } from "../decide/step/evaluate-node.ts";
 import { isOnDeadHost } from "../model/evolve-host-dead.ts";
 import { listPending } from "../model/evolve-manual.ts";
 import { currentPhase, isOver, type Run, type RunPhase } from "../model/run.ts";
@@ -24,14 +24,29 @@ export const listDownConditions = (definition: Definition): string[] =>
 /** The pause for the first such node, or null. */
 export function findOutOfTurn(run: Run, input: DecisionInput): Decision | null {
   for (const [node, expected] of listExpectedStates(run, input.definition)) {
-    const [stopped, stopping] = listDownConditions(input.definition).map((one) => evaluateNode(run, input, node, one));
-    if (expected === "stopped" && stopped && isSeenFalse(stopped))
-      return report(run, input, node, expected, "has started");
-    if (expected === "stopped") continue;
-    if (stopped?.verdict.holds === "yes") return report(run, input, node, expected, "has stopped");
-    if (stopping?.verdict.holds === "yes") return report(run, input, node, expected, "is stopping");
+    const happened = describeChange(run, input, node, expected);
+    if (happened) return report(run, input, node, expected, happened);
   }
   return null;
+}
+
+function describeChange(run: Run, input: DecisionInput, node: string, expected: Expected): string | null {
+  const [stopped, stopping] = listDownConditions(input.definition).map((one) => evaluateNode(run, input, node, one));
+  if (expected === "stopped") return stopped && isSeenFalse(stopped) ? "has started" : null;
+  if (stopped?.verdict.holds === "yes") return "has stopped";
+  if (stopping?.verdict.holds === "yes") return "is stopping";
+  return hasDroppedWork(run, input, node) ? "has stopped serving" : null;
+}
+
+/** A node that shuts down lists no work, such as databases to snapshot. The run would take that work as done, and reach the node's turn. */
+function hasDroppedWork(run: Run, input: DecisionInput, node: string): boolean {
+  const plan = currentPhase(run)?.phase.plan;
+  const each = plan && input.definition.actions[plan.action]?.each;
+  if (!each || plan.part !== "stop" || !plan.each?.[node]?.length) return false;
+  if (run.plan.nodes.find((planned) => planned.node === node)?.isNow !== "up") return false;
+  const listed = readExpression(run, input, node, each.of);
+  const isEmpty = listed.known && Array.isArray(listed.value) && listed.value.length === 0;
+  return isEmpty && isSeenFalse(evaluateNode(run, input, node, goalOf(input.definition, "start")));
 }
 
 /** Without the nodes whose turn it is, and those of which the run knows no state. */

@@ -75,6 +75,18 @@ test.for([
   expect(findShownCommands(screen)).toEqual([]);
 });
 
+test("a master that is stopped before its snapshots is out of turn, and no snapshot counts as taken", async () => {
+  const { fleet, ...desk } = await openDesk("singlestore");
+  await desk.begin("stop db --manual");
+  await desk.awaitCommand();
+  void fleet.hosts.call("m1", "/usr/bin/memsqlctl", "stop-node", "--all", "--yes");
+  await fleet.until(fleet.isSettled, "the pause", 5_000);
+  expect(await desk.why()).toMatch(/m1.* out of turn: its turn is "Master aggregator", after "Snapshots"/);
+  await desk.exits(0, "resume db --accept out-of-turn:m1");
+  await fleet.journalled("the next command", ({ type }) => type === "command-shown");
+  expect(fleet.events().filter(({ type }) => type === "command-performed")).toEqual([]);
+});
+
 test("a coordinator must start before an engine", long, async () => {
   const { fleet, ...desk } = await openDesk("atscale");
   await fleet.start("stop");
