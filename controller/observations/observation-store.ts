@@ -132,7 +132,7 @@ export interface Freshness {
   readonly digest?: string;
 }
 
-/** Observations that may be acted on: requested late enough, recent enough, and received live. */
+/** Observations that may be acted on: requested late enough, recent enough, and received live from an agent that is still there. */
 export function freshObservations(
   observations: ObservationStore,
   cluster: string,
@@ -145,19 +145,35 @@ export function freshObservations(
     const ageMs = demand.now - received.receivedAt;
     const other = otherDefinition(observation, demand.digest);
     if (other) return other;
-    if (observation.token >= demand.floor && ageMs <= demand.maxAgeMs) return readingOf(observation, ageMs);
-    // Only the words differ for a silent agent: its observations count as long as any.
+    if (observation.token >= demand.floor && ageMs <= demand.maxAgeMs)
+      return checkObserver(observations, received, demand.now) ?? readingOf(observation, ageMs);
     const silent = silence(observations, observation.host, demand.now);
     if (observation.token < demand.floor) return stale(`${silent}no new result from ${node} yet`);
     return stale(`${silent}last check of ${node} (${probe}) is ${Math.round(ageMs / observations.speed / 1000)} s old`);
   };
 }
 
+/** Null unless the agent has fallen silent, or its host has rebooted, since this observation. */
+function checkObserver(
+  { agents, speed }: ObservationStore,
+  received: ReceivedObservation,
+  now: number,
+): Reading | null {
+  const { host, boot } = received.observation;
+  const agent = agents.get(host);
+  if (!agent) return null;
+  // An observation is a sign of life too. Its age counts in real time, which the processes of a rehearsal need to answer.
+  if (now - received.receivedAt > silentAfterMs(agent) * speed && isUnheard(agent, now))
+    return stale(`the agent on ${host} is silent`);
+  const hasRebooted = !agent.retained && agent.receivedAt > received.receivedAt && agent.heartbeat.boot !== boot;
+  return hasRebooted ? stale(`${host} has rebooted since its last result`) : null;
+}
+
 /** Milliseconds since the last sign of life of this agent. */
 export const unheardMs = ({ receivedAt, pulsedAt }: ReceivedHeartbeat, now: number): number =>
   now - Math.max(receivedAt, pulsedAt ?? receivedAt);
 
-/** Whether so many signs of life are missing that nothing is known about the host. Runs do not ask this: they go by the age of observations. */
+/** Whether so many signs of life are missing that nothing is known about the host. */
 export const isUnheard = (received: ReceivedHeartbeat, now: number): boolean =>
   unheardMs(received, now) > silentAfterMs(received);
 

@@ -1,35 +1,46 @@
 /**
  * Checks before each command, and while a check waits, that everything the run has achieved still holds, with
- * observations as recent as a gate needs.
+ * observations as recent as a gate needs. The nodes that the others depend on are probed anew for each command.
  */
+import type { Definition } from "../../../shared/definition/schema.ts";
+import { memoizeLast } from "../../../shared/memoize-last.ts";
 import { spokenState } from "../../plan/node-states.ts";
 import { scaledDeadline } from "../decide/deadlines.ts";
 import type { Decision, DecisionInput, Effect } from "../decide/decision.ts";
 import { pause } from "../decide/pause-run.ts";
 import { REVERIFY_WITHIN_MS } from "../decide/reverify.ts";
 import { awaitsCurrentNode, evaluateNode } from "../decide/step/evaluate-node.ts";
-import type { Run, RunPhase } from "../model/run.ts";
+import type { Achieved, Run, RunPhase } from "../model/run.ts";
 import { shortList, truncateEvidence } from "../model/truncate-evidence.ts";
 
+/** In real time. A command that has waited for longer, such as for a stagger or a slow probe, needs a newer observation of a key node. */
+const KEY_NODE_MAX_AGE_MS = 5_000;
+
 /** Null if the next command may run. */
-export function recheckAchieved(run: Run, input: DecisionInput): Decision | null {
+export function recheckAchieved(run: Run, input: DecisionInput, phase: RunPhase): Decision | null {
+  const keyNodes = listKeyNodes(run, input, phase);
+  const heldBackMs = input.timers.heldBackMs ?? input.now;
+  // A quick answer must outlast the wait for a slow one.
+  const keyMaxAgeMs = KEY_NODE_MAX_AGE_MS * input.speed + input.now - heldBackMs;
   const waiting: string[] = [];
   let missing: string | null = null;
   const probeRequests: Effect[] = [];
   for (const [node, condition] of everything(run)) {
-    const evaluation = evaluateNode(run, input, node, condition, 0);
-    if (evaluation.verdict.holds === "yes" || awaitsCurrentNode(run, input, evaluation)) continue;
-    if (evaluation.verdict.holds !== "unknown") {
+    const isKey = keyNodes.includes(node);
+    const evaluation = evaluateNode(run, input, node, condition, isKey ? run.floor : 0);
+    const { holds } = evaluation.verdict;
+    const isOld = isKey && holds === "yes" && (evaluation.ageMs ?? 0) > keyMaxAgeMs;
+    if ((holds === "yes" && !isOld) || awaitsCurrentNode(run, input, evaluation)) continue;
+    if (holds === "no" || holds === "hopeless") {
       const { what, state } = spokenState(input.definition, node, condition);
       const reason = `${what} was ${state}, and is no longer: ${evaluation.verdict.evidence.join(", ")}`;
       return pause(input, "changed", reason, node);
     }
     missing ??= node;
-    waiting.push(`${node} (${evaluation.verdict.evidence[0] ?? "not seen"})`);
+    waiting.push(`${node} (${isOld ? "no new result yet" : (evaluation.verdict.evidence[0] ?? "not seen")})`);
     probeRequests.push(evaluation.probeRequest);
   }
   if (waiting.length === 0) return null;
-  const heldBackMs = input.timers.heldBackMs ?? input.now;
   const timers = { ...input.timers, heldBackMs };
   if (input.now - heldBackMs > scaledDeadline(REVERIFY_WITHIN_MS, input.speed)) {
     const reason = `not seen any more, so nothing further is stopped or started: ${shortList(waiting, "; ")}`;
@@ -38,6 +49,29 @@ export function recheckAchieved(run: Run, input: DecisionInput): Decision | null
   const sentence = `Before the next command, checking that the steps done so far still hold: waiting for ${shortList(waiting, "; ")}.`;
   return { sentence, timers, effects: probeRequests };
 }
+
+/** The probes of key nodes that `recheckAchieved` will read, so that they can run beside the step's own. */
+export function listKeyProbes(run: Run, input: DecisionInput, phase: RunPhase): Effect[] {
+  return listKeyNodes(run, input, phase).flatMap((node) =>
+    listConditions(run.achieved.get(node)).map((condition) => evaluateNode(run, input, node, condition).probeRequest),
+  );
+}
+
+/**
+ * The nodes on whose earlier stop or start the commands of this phase rely: a bound node, such as the leader, and the node of a role that
+ * exists only once. Their number does not grow with the cluster. A roll has its requirements instead.
+ */
+function listKeyNodes(run: Run, { definition }: DecisionInput, { plan, steps }: RunPhase): string[] {
+  if (plan.part === "roll") return [];
+  const bound = Object.values(run.bound).map(({ node }) => node);
+  return [...new Set([...bound, ...listSingleNodes(run.cluster, definition)])].filter(
+    (node) => run.achieved.get(node)?.part === plan.part && !steps.has(node),
+  );
+}
+
+const listSingleNodes = memoizeLast(({ nodes }: Run["cluster"], definition: Definition): readonly string[] =>
+  nodes.filter(({ roles }) => roles.some((role) => definition.roles[role]?.max === 1)).map(({ name }) => name),
+);
 
 /**
  * A check may wait in vain for a node that it has passed, or does not cover. Pauses if such a node has lost what the run
@@ -58,7 +92,10 @@ export function pauseIfBlocked(run: Run, input: DecisionInput, { plan }: RunPhas
 }
 
 function everything(run: Run): [node: string, condition: string][] {
-  return [...run.achieved].flatMap(([node, { condition, also }]) =>
-    [condition, also].flatMap((one): [string, string][] => (one === null ? [] : [[node, one]])),
+  return [...run.achieved].flatMap(([node, achieved]) =>
+    listConditions(achieved).map((condition): [string, string] => [node, condition]),
   );
 }
+
+const listConditions = (achieved: Achieved | undefined): string[] =>
+  achieved ? [achieved.condition, achieved.also].filter((condition) => condition !== null) : [];

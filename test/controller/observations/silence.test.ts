@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { hostsView } from "../../../controller/api/messages/hosts-message.ts";
 import { statusView } from "../../../controller/api/messages/status-message.ts";
-import { recordPulse } from "../../../controller/observations/observation-store.ts";
+import { freshObservations, recordHeartbeat, recordPulse } from "../../../controller/observations/observation-store.ts";
 import { upWorld } from "../../support/atscale-sight.ts";
 import { FakeOffice, fleetOf, NOW, planned, record, runOf, WALL } from "../api/fake-orchestrator.ts";
 
@@ -80,4 +80,31 @@ test("a host can be declared dead only after three missed heartbeats, however lo
   await expect(orchestrator.hostDead(dead)).rejects.toThrow("the agent on bi-05 was heard 60 s ago");
   pass(31_000, ...others);
   await expect(orchestrator.hostDead(dead)).resolves.toHaveLength(1);
+});
+
+const readForRun = (orchestrator: FakeOffice, node: string) =>
+  freshObservations(orchestrator.observations, "bi-prod", { floor: 0, maxAgeMs: 30_000, now: orchestrator.now() })(
+    node,
+    "services",
+  );
+
+test("a run does not act on the last observation of a silent agent", () => {
+  const { orchestrator, pass } = office();
+  pass(9_000, ...others);
+  expect(readForRun(orchestrator, "bi-05")).toMatchObject({ seen: true });
+  pass(1_000, ...others);
+  expect(readForRun(orchestrator, "bi-05")).toMatchObject({ seen: false, reason: "the agent on bi-05 is silent" });
+  expect(readForRun(orchestrator, "bi-04")).toMatchObject({ seen: true });
+});
+
+test("a run does not act on an observation of an earlier boot", () => {
+  const { orchestrator, pass, now } = office();
+  const known = orchestrator.observations.agents.get("bi-05");
+  if (!known) throw new TypeError("no heartbeat");
+  pass(5_000);
+  recordHeartbeat(orchestrator.observations, { ...known, receivedAt: now() });
+  expect(readForRun(orchestrator, "bi-05")).toMatchObject({ seen: true });
+  const heartbeat = { ...known.heartbeat, boot: "the next" };
+  recordHeartbeat(orchestrator.observations, { heartbeat, receivedAt: now(), retained: false });
+  expect(readForRun(orchestrator, "bi-05")).toMatchObject({ reason: "bi-05 has rebooted since its last result" });
 });

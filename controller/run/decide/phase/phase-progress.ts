@@ -5,7 +5,7 @@ import { bindingOf } from "../../../plan/phases/select.ts";
 import { copyOnce } from "../../edit-maps.ts";
 import { isOver, type OpenCommand, type Run, type RunPhase, type Step } from "../../model/run.ts";
 import { listed } from "../../model/truncate-evidence.ts";
-import { pauseIfBlocked, recheckAchieved } from "../../preconditions/achieved-precondition.ts";
+import { listKeyProbes, pauseIfBlocked, recheckAchieved } from "../../preconditions/achieved-precondition.ts";
 import { checkBeforeStop, listChecksAhead } from "../../preconditions/checks-precondition.ts";
 import { checkRequirements, missingMeanwhile } from "../../preconditions/requirements-precondition.ts";
 import { checkRoles } from "../../preconditions/roles-precondition.ts";
@@ -137,7 +137,9 @@ function heldBack(run: Run, input: DecisionInput, phase: RunPhase, acted: readon
   if (byRole) return byRole;
   const at = { ...input, timers: { ...input.timers, rulesSinceMs: null } };
   return (
-    checkRequirements(run, at, phase, acted) ?? recheckAchieved(run, at) ?? checkCopiesBeforeCommand(run, at, phase)
+    checkRequirements(run, at, phase, acted) ??
+    recheckAchieved(run, at, phase) ??
+    checkCopiesBeforeCommand(run, at, phase)
   );
 }
 
@@ -157,7 +159,8 @@ function listEarlyProbes(run: Run, input: DecisionInput, phase: RunPhase, nodes:
     const value = readExpression(run, input, next, expression);
     return value.known ? [] : (value.probeRequest ?? []);
   });
-  return [...checks.flatMap((check) => check?.effects ?? []), ...given].flatMap((effect) => {
+  const requests = [...checks.flatMap((check) => check?.effects ?? []), ...listKeyProbes(run, input, phase), ...given];
+  return requests.flatMap((effect) => {
     if (effect.do !== "probe") return [];
     const probes = effect.probes.filter((probe) => !hasEnded(read(effect.node, probe)));
     return probes.length > 0 ? [{ ...effect, probes }] : [];

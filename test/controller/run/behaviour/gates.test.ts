@@ -6,6 +6,7 @@ import {
   emptyObservations,
   type ObservationStore,
   recordObservation,
+  recordPulse,
 } from "../../../../controller/observations/observation-store.ts";
 import { decide } from "../../../../controller/run/decide/decide-run.ts";
 import { freshTimers } from "../../../../controller/run/decide/timers.ts";
@@ -55,8 +56,10 @@ describe("a gate", () => {
     expect(decided(run, retained, now)).toEqual(["look e1"]);
   });
 
-  test("does not open on observations older than 30 s", async () => {
+  test("does not open on observations older than 30 s, or of a silent agent", async () => {
     const { run, fleet: observations, now } = await aboutToOpen();
+    expect(decided(run, observations, now + 29_000)).toEqual(["look e1"]);
+    for (const host of observations.agents.keys()) recordPulse(observations, host, now + 29_000);
     expect(decided(run, observations, now + 29_000)).toEqual(["step-seen"]);
     expect(decided(run, observations, now + 31_000)).toEqual(["look e1"]);
   });

@@ -1,0 +1,44 @@
+/** The nodes that a command depends on are seen anew before it, and a host that is gone vouches for nothing. */
+import { expect, test } from "vitest";
+import { atscaleScene, type Scene } from "../../../simulation/cases/scenes.ts";
+
+/** A start, at the moment when this node is seen up. */
+async function startUntil(node: string): Promise<Scene> {
+  const scene = atscaleScene({ start: "stopped" });
+  await scene.fleet.start("start", { leader: "e1" });
+  await scene.fleet.journalled(
+    `${node} is up`,
+    (one) => one.type === "step-seen" && one.phase > 0 && one.node === node,
+  );
+  return scene;
+}
+
+test.each([
+  { role: "leader", lost: "e1", after: "e2" },
+  { role: "coordinator", lost: "c1", after: "e1" },
+])("nothing is started after the $role has lost power", async ({ lost, after }) => {
+  const { fleet, begun } = await startUntil(after);
+  const before = begun();
+  fleet.host(lost).switchOff();
+  expect((await fleet.settled()).life).toMatchObject({ is: "paused" });
+  expect(begun()).toEqual(before);
+});
+
+test("a command that had to wait for its own node needs a newer observation of the leader", async () => {
+  const { fleet, begun } = await startUntil("e2");
+  fleet.delivers = ({ node }) => !node.startsWith("q");
+  await fleet.pass(3_000);
+  fleet.delivers = ({ node }) => !node.startsWith("q") && node !== "e1";
+  await fleet.pass(6_000);
+  fleet.delivers = ({ node }) => node !== "e1";
+  expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "unseen", node: "e1" });
+  expect(begun()).toEqual(["start c1", "start e1", "start e2"]);
+});
+
+test("key nodes are probed without waiting for the step's own probe, and other nodes are not", async () => {
+  const { fleet } = await startUntil("e2");
+  fleet.delivers = ({ node }) => !node.startsWith("q");
+  await fleet.pass(3_000);
+  const probed = fleet.delivered.flatMap(({ observation: { token, node } }) => (token >= fleet.run.floor ? node : []));
+  expect(new Set(probed)).toEqual(new Set(["c1", "e1"]));
+});
