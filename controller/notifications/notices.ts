@@ -150,6 +150,7 @@ const SEVERITIES: Readonly<Record<AttentionReason, Severity | null>> = {
   "approval-waiting": null,
   "cluster-stopped": "critical",
   "autostart-blocked": "critical",
+  "cluster-missing": "critical",
   "dead-host-answers": "critical",
   "node-differs": "warning",
   "agent-silent": "warning",

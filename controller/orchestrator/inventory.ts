@@ -2,10 +2,12 @@
 import type { Clock } from "../../shared/clock.ts";
 import { readCluster, readNeeds } from "../../shared/cluster/load-cluster.ts";
 import { missingKeys } from "../../shared/cluster/missing-keys.ts";
+import { clusterName } from "../../shared/cluster/schema.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { InputError, MusterError, type Problem } from "../../shared/errors.ts";
 import { LIMITS } from "../../shared/limits.ts";
 import { encodeBody } from "../journal/journal-entry.ts";
+import { agentPresence } from "../observations/agent-presence.ts";
 import { type Needs, needsProblems } from "../orders/needs.ts";
 import type { ClusterRegistry } from "../store/cluster-registry.ts";
 import type { EventStore } from "../store/event-store.ts";
@@ -24,6 +26,8 @@ export interface ClusterFilesDependencies {
 
 /** What the journal adds to the text of a file: its path, who applied it, the writer and a hash. */
 const ENVELOPE_BYTES = 8_192;
+/** Agents choose these names, and each becomes an alarm. */
+const MOST_MISSING = 100;
 
 /** What `storeClusterFile` would do among clusters with these needs. Throws InputError if it would refuse the file. */
 export function previewClusterFile(
@@ -88,8 +92,9 @@ export async function removeCluster(
   reason: string,
 ): Promise<void> {
   const { store, clusters, starter, clock } = parts;
-  // A cluster whose definition is gone is stored but not loaded, and can be removed too.
-  if (!store.state.files.has(name)) clusters.get(name);
+  // A cluster whose definition is gone is stored but not loaded, and can be removed too. So can one that only agents know.
+  const probing = listMissingClusters(parts).get(name);
+  if (!store.state.files.has(name) && !probing) clusters.get(name);
   parts.orderRegistry.mustBeFree(name, "a removal");
   if (starter.isStarting(name)) throw new MusterError("run-open", `someone is starting a run of ${name} right now`);
   const dependents = [...store.state.files].flatMap(([other, { file, text }]) => {
@@ -97,7 +102,7 @@ export async function removeCluster(
     return other !== name && needs.includes(name) ? [other] : [];
   });
   if (dependents.length > 0) throw new MusterError("cluster-needed", `${name} is needed by ${dependents.join(", ")}`);
-  const hosts = new Set(clusters.known.get(name)?.cluster.nodes.map(({ host }) => host));
+  const hosts = probing ?? new Set(clusters.known.get(name)?.cluster.nodes.map(({ host }) => host));
   // Before the write, so that no run starts during it.
   clusters.delete(name);
   try {
@@ -108,6 +113,28 @@ export async function removeCluster(
   }
   for (const host of hosts) releaseNodes(parts, host, [name]);
   parts.announce();
+}
+
+/** The clusters that agents were told to probe, and that the journal has neither as stored nor as removed, each with those hosts. */
+export function listMissingClusters({
+  store,
+  observations,
+  leadership,
+  clock,
+}: OrchestratorParts): Map<string, Set<string>> {
+  const missing = new Map<string, Set<string>>();
+  // A standby may not have read the newest events.
+  if (!leadership.mayIssue()) return missing;
+  const { files, removed } = store.state;
+  for (const [host, { heartbeat }] of observations.agents)
+    for (const node of heartbeat.nodes) {
+      const [cluster = ""] = node.split("/", 1);
+      if (files.has(cluster) || removed.has(cluster) || !clusterName.safeParse(cluster).success) continue;
+      if (agentPresence(observations, host, clock.now()).is !== "present") continue;
+      if (missing.has(cluster) || missing.size < MOST_MISSING)
+        missing.set(cluster, (missing.get(cluster) ?? new Set<string>()).add(host));
+    }
+  return missing;
 }
 
 /** Tells an agent to stop probing the removed clusters that its heartbeat or `also` names. If the call fails, the next heartbeat repeats it. */

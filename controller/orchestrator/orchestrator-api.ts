@@ -151,6 +151,8 @@ export interface OrchestratorApi {
   products(): readonly Definition[];
   /** Invalid definitions, and the clusters that cannot be planned. */
   listUnusable(): readonly Unusable[];
+  /** Clusters that the journal lacks, each with the hosts whose agents still probe it. */
+  listMissingClusters(): ReadonlyMap<string, ReadonlySet<string>>;
   facts(cluster: string): Facts;
   drainedHosts(): ReadonlyMap<string, DrainedHost>;
   apply(file: string, text: string, who: string): Promise<{ readonly known: KnownCluster; readonly changed: boolean }>;

@@ -24,7 +24,7 @@ import { notifiedLog } from "../store/projection.ts";
 import type { RunResults } from "../store/run-results.ts";
 import { isArmed, UPS_LOG, type UpsEvent } from "../ups/ups-state.ts";
 import { prepareOverruling } from "./execution/overrule-gate.ts";
-import { previewClusterFile, releaseNodes, removeCluster, storeClusterFile } from "./inventory.ts";
+import { listMissingClusters, previewClusterFile, releaseNodes, removeCluster, storeClusterFile } from "./inventory.ts";
 import { type Assignment, assignNodes } from "./node-assignment.ts";
 import type { HostDeadRequest, OrchestratorApi, RunRecord } from "./orchestrator-api.ts";
 import { connectParts, type OrchestratorDependencies, type OrchestratorParts } from "./orchestrator-parts.ts";
@@ -164,6 +164,7 @@ export class Orchestrator implements OrchestratorApi {
     announce();
   }
 
+  listMissingClusters = (): ReadonlyMap<string, ReadonlySet<string>> => listMissingClusters(this.#parts);
   listUnusable = (): readonly Unusable[] => this.#parts.clusters.listUnusable();
   products = (): readonly Definition[] => [...this.#dependencies.definitions.values()];
   facts = (cluster: string): Facts => this.#parts.facts(cluster);

@@ -45,6 +45,7 @@ const ATTENTION_REASONS = [
   "file-differs",
   "site-differs",
   "autostart-blocked",
+  "cluster-missing",
 ] as const;
 export type AttentionReason = (typeof ATTENTION_REASONS)[number];
 
@@ -102,6 +103,14 @@ export function attention(
     command,
     reason,
   }));
+}
+
+export function reportMissingClusters(orchestrator: OrchestratorApi): AttentionInput[] {
+  return [...orchestrator.listMissingClusters()].map(([cluster, hosts]) => {
+    const seen = `agents probe it on ${list([...hosts].sort())}, but the journal has no file of it, so Muster neither stops nor starts it`;
+    const message = sanitize(`${seen}. Apply its file again; if it is retired, run muster cluster remove ${cluster}`);
+    return { cluster, reason: "cluster-missing", message, command: `muster apply -f ${cluster}.yaml` };
+  });
 }
 
 interface Found {

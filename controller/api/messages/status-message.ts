@@ -4,7 +4,7 @@ import type { AttentionInput } from "../../../shared/wire/generated/muster/contr
 import type { StatusInput } from "../../../shared/wire/generated/muster/controller/v1/Status.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import { natsAway } from "../context.ts";
-import { attention } from "./attention.ts";
+import { attention, reportMissingClusters } from "./attention.ts";
 import { clusterView } from "./cluster-message.ts";
 import { currentCluster, lastSeenMs } from "./cluster-state.ts";
 import { drainedHostView, unreachableHosts } from "./hosts-message.ts";
@@ -24,6 +24,7 @@ export function statusView(orchestrator: OrchestratorApi, cluster: string, wallM
     attention: [
       ...(isFed ? ups.alarms : []),
       ...listUnusable(orchestrator).filter((one) => cluster === "" || one.cluster === cluster),
+      ...(cluster === "" ? reportMissingClusters(orchestrator) : []),
       ...current.flatMap((now) => attention(orchestrator, now, unreachable, wallMs)),
     ],
     drained: [...(drained?.values() ?? [])].map(drainedHostView),
@@ -41,7 +42,10 @@ export function attentionNow(orchestrator: OrchestratorApi, wallMs: number): Att
   return orchestrator
     .clusters()
     .flatMap((known) => attention(orchestrator, currentCluster(orchestrator, known), unreachable, wallMs))
-    .concat(listUnusable(orchestrator).filter(({ cluster }) => cluster !== ""));
+    .concat(
+      listUnusable(orchestrator).filter(({ cluster }) => cluster !== ""),
+      reportMissingClusters(orchestrator),
+    );
 }
 
 const listUnusable = (orchestrator: OrchestratorApi): AttentionInput[] =>

@@ -188,6 +188,7 @@ export class FakeOffice implements OrchestratorApi {
   local = false;
   busIsLocal = () => this.local;
   clusters = () => this.known;
+  listMissingClusters = () => new Map<string, Set<string>>();
   listUnusable = () => [];
   products = (): readonly Definition[] => [atscale];
   facts = (_cluster: string): Facts => this.remembered;

@@ -119,7 +119,8 @@ export async function beginAgent(ports: AgentPorts): Promise<AgentLife> {
     runsCommand: (node, probe) => "run" in (definitionOf(node).probes[probe] ?? {}),
     send: (observation) => void process.call("bus.publish", () => ports.publish(observation)),
     nodes: {
-      learn: (named) => {
+      learn: (named, _beatMs, removed = []) => {
+        for (const [name, { cluster }] of nodes) if (removed.includes(cluster)) nodes.delete(name);
         for (const node of named) nodes.set(`${node.cluster}/${node.node}`, node);
       },
       all: () => [...nodes.values()],
@@ -143,7 +144,7 @@ export async function beginAgent(ports: AgentPorts): Promise<AgentLife> {
       digests: Object.fromEntries([...installed].map(([product, { digest }]) => [product, digest])),
       earlier: earlier.map(({ product, digest }) => definitionName(product, digest)),
     };
-    const alive = { ...about, ...held, journal, epoch, address: host, nodes: [], degraded: "" };
+    const alive = { ...about, ...held, journal, epoch, address: host, nodes: [...nodes.keys()], degraded: "" };
     void process.call("bus.beat", () => ports.sayAlive(alive));
     if (ports.looksOnBeat) observer.beat();
   };
