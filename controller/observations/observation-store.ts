@@ -44,6 +44,8 @@ export interface ObservedNode {
   changes: number;
   /** The number of its observations. */
   held: number;
+  /** Its host's boot id in the newest live one, and when that id was first received. */
+  boot?: { readonly id: string; readonly sinceMs: number };
 }
 
 export interface ObservationStore {
@@ -98,14 +100,20 @@ function forgetExcess(store: ObservationStore): void {
   }
 }
 
-function count({ nodes }: ObservationStore, { observation }: ReceivedObservation, more: -1 | 0 | 1): void {
+function count({ nodes }: ObservationStore, received: ReceivedObservation, more: -1 | 0 | 1): void {
+  const { observation, retained, receivedAt } = received;
   const name = `${observation.cluster}/${observation.node}`;
   const node = nodes.get(name) ?? { changes: 0, held: 0 };
   node.changes += 1;
   node.held += more;
+  if (more >= 0 && !retained && node.boot?.id !== observation.boot)
+    node.boot = { id: observation.boot, sinceMs: receivedAt };
   if (node.held > 0) nodes.set(name, node);
   else nodes.delete(name);
 }
+
+export const findObservedBoot = ({ nodes }: ObservationStore, cluster: string, node: string): ObservedNode["boot"] =>
+  nodes.get(`${cluster}/${node}`)?.boot;
 
 export function recordHeartbeat(observations: ObservationStore, received: ReceivedHeartbeat): void {
   const known = observations.agents.get(received.heartbeat.host);

@@ -20,6 +20,7 @@ import {
   learnFromAbort,
   learnFromUps,
 } from "../autostart/boot-record.ts";
+import { learnStartedNodes } from "../autostart/learn-started-nodes.ts";
 import { numberOf } from "../journal/chain.ts";
 import { isOrderId, ORDER, type OrderEvent } from "../orders/order-events.ts";
 import { isRollHalf } from "../plan/drain/roll-halves.ts";
@@ -209,6 +210,7 @@ function applyRunEvent(state: StoredState, log: string, event: RunEvent, evolved
   learnDrains(state.drained, run, event);
   learnBoots(state.boots, run, event);
   if (run.life.is !== "ended") return;
+  if (isNewest) learnStartedNodes(state.boots, run);
   state.runs.delete(log);
   const outline = outlineOf(run);
   state.ended.set(log, outline);

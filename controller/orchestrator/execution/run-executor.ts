@@ -15,18 +15,19 @@ import { confirmReboot } from "../../agents/await-reboot.ts";
 import { type CommandDelivery, type Outcome, sendCommand, settle } from "../../agents/command-delivery.ts";
 import { nodeMessage } from "../../agents/node-message.ts";
 import { FOR_START, type ProbeScheduler, RUN_HEARTBEAT_MS, USUAL } from "../../agents/probe-scheduler.ts";
-import type { ObservationStore } from "../../observations/observation-store.ts";
+import { findObservedBoot, type ObservationStore } from "../../observations/observation-store.ts";
 import type { ProxyTarget } from "../../plan/proxies/proxy-target.ts";
 import { isReboot } from "../../plan/reboots.ts";
 import { maxObservationAge, scaledDeadline } from "../../run/decide/deadlines.ts";
 import { decide } from "../../run/decide/decide-run.ts";
-import type { Effect, UnstampedEvent } from "../../run/decide/decision.ts";
+import type { DecisionInput, Effect, UnstampedEvent } from "../../run/decide/decision.ts";
 import { freshTimers, type Timers } from "../../run/decide/timers.ts";
 import { waitsForDatabase } from "../../run/log/database-wait.ts";
 import { probesMayFollow, selectWritable } from "../../run/model/event-rules.ts";
 import { currentPhase, getActingNode, type Run } from "../../run/model/run.ts";
 import type { RunEvent } from "../../run/model/run-events.ts";
 import { type OperatorRequest, validateRequest } from "../../run/operator-request.ts";
+import { areKeyNodesUnchanged } from "../../run/preconditions/achieved-precondition.ts";
 import { CommandDeliveries } from "./command-deliveries.ts";
 import { JournalledRun, type JournalledRunDependencies } from "./journalled-run.ts";
 import { Alarm, DecisionPace, StallDetector } from "./pacing.ts";
@@ -143,20 +144,13 @@ export class RunExecutor {
 
   /** Makes one decision and carries it out. Returns whether anything was written to the journal. */
   async #turn(): Promise<boolean> {
-    const { observations, clock, probeScheduler, speed, decider = decide } = this.#dependencies;
+    const { clock, probeScheduler, speed, decider = decide } = this.#dependencies;
     // Observations that arrived during a stall are older than their arrival time says.
     if (this.#stalls.turn()) this.#run.ignoreEarlierObservations();
     const began = performance.now();
     this.#pace.begins();
     const run = this.#run.current;
-    const input = {
-      definition: this.definition,
-      observations,
-      now: clock.now(),
-      speed,
-      timers: this.#timers,
-      proxies: this.#proxies.targets,
-    };
+    const input = this.#readInput();
     const decision = decider(run, input);
     this.#run.noteWait(waitsForDatabase(run, input, decision));
     trace({ at: "decided", run: run.id, tookMs: performance.now() - began });
@@ -181,6 +175,12 @@ export class RunExecutor {
     return await this.#perform(decision.effects);
   }
 
+  #readInput(): DecisionInput {
+    const { observations, clock, speed } = this.#dependencies;
+    const { definition } = this;
+    return { definition, observations, now: clock.now(), speed, timers: this.#timers, proxies: this.#proxies.targets };
+  }
+
   #staggerEndsIn(run: Run): number {
     const { issuedMs } = this.#timers;
     const staggerMs = currentPhase(run)?.phase.plan.staggerMs ?? 0;
@@ -196,7 +196,7 @@ export class RunExecutor {
     // Operator requests take precedence over the next command.
     const mayIssue = this.#requests.isEmpty && this.#dependencies.mayIssue();
     const events = effects.flatMap((effect) => (effect.do === "append" ? [effect.event] : []));
-    const drafts = selectWritable(events, mayIssue).map((draft) => this.#addBoot(draft));
+    const drafts = selectWritable(events, mayIssue).map((draft) => this.#addSeenIn(this.#addBoot(draft)));
     if (drafts.every(({ type }) => probesMayFollow(type))) {
       this.#run.note(drafts);
       return drafts.length > 0;
@@ -228,7 +228,8 @@ export class RunExecutor {
       this.#run.current.life.is === "running" &&
       this.#run.current.open.has(id) &&
       mayIssue() &&
-      clock.now() <= goodUntilMs;
+      clock.now() <= goodUntilMs &&
+      areKeyNodesUnchanged(this.#run.current, this.#readInput(), issued.phase);
     const delivery = { node: this.#message(node), action, parameters };
     this.#deliveries.deliver(id, this.#hostOf(node), async (carried) => {
       if (boot === undefined) return await sendCommand(carried, delivery, maySend);
@@ -243,6 +244,16 @@ export class RunExecutor {
     if (draft.type !== "command-issued" || !isReboot(this.definition, draft.action)) return draft;
     const agent = this.#dependencies.observations.agents.get(this.#hostOf(getActingNode(draft.id)));
     return { ...draft, boot: agent?.heartbeat.boot ?? "" };
+  }
+
+  /** Lets the run and autostart tell that a node's host has rebooted since this event. */
+  #addSeenIn(draft: UnstampedEvent): UnstampedEvent & Pick<RunEvent, "seenIn"> {
+    const isOfStep = draft.type === "step-seen" || draft.type === "step-already" || draft.type === "command-issued";
+    const node = isOfStep ? draft.node : draft.type === "command-performed" ? getActingNode(draft.id) : null;
+    if (node === null) return draft;
+    const { cluster, boots } = this.#run.current;
+    const boot = findObservedBoot(this.#dependencies.observations, cluster.name, node)?.id;
+    return boot && boot !== boots?.get(node) ? { ...draft, seenIn: { node, boot } } : draft;
   }
 
   async #findRebootObstacle(node: string, boot: string): Promise<string | null> {

@@ -20,6 +20,7 @@ import { compareLimits } from "./limits-outcome.ts";
 import { abortInstead, abortingAtPause, pause } from "./pause-run.ts";
 import { advancePhase } from "./phase/phase-progress.ts";
 import { startPhase } from "./phase/phase-start.ts";
+import { pauseIfRebooted } from "./phase/rebooted-hosts.ts";
 import { readOutcome } from "./restart-outcome.ts";
 import { reverify } from "./reverify.ts";
 import { findLostDebt } from "./step/issue-command.ts";
@@ -78,7 +79,7 @@ function decideNext(run: Run, input: DecisionInput): Decision {
   }
   return current.phase.state === "ahead"
     ? startPhase(run, input, current.index)
-    : advancePhase(run, input, current.index);
+    : pauseIfRebooted(run, input, current.phase, advancePhase(run, input, current.index));
 }
 
 function end(run: Run, input: DecisionInput, how: "done" | "aborted", outcome: readonly string[] = []): Decision {

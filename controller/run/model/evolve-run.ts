@@ -22,6 +22,7 @@ export function fold(events: readonly RunEvent[]): Run | null {
 /** `edit`: for a series of events, shared by their calls. Only the run after the last one may be kept then. */
 export function evolve(run: Run, event: RunEvent, edit: EditMap = copyAlways): Run {
   const next = { ...run, events: run.events + 1, lastAtMs: event.atMs };
+  if (event.seenIn) next.boots = edit(run.boots ?? new Map<string, string>()).set(event.seenIn.node, event.seenIn.boot);
   switch (event.type) {
     case "run-created":
       return next;

@@ -219,6 +219,8 @@ export interface Run {
   readonly marks: ReadonlyMap<string, Readonly<Record<string, unknown>>>;
   /** By node: its last command, and when it was issued according to the journal. */
   readonly issued: ReadonlyMap<string, { readonly action: string; readonly atMs: number }>;
+  /** By node: the boot of its host in which the run last verified it or gave it a command. Missing in older logs. */
+  readonly boots?: ReadonlyMap<string, string>;
   readonly bound: Readonly<Record<string, BoundNow>>;
   /** What was observed instead of `bound` at a pause. */
   readonly seenInstead: ({ readonly binding: string } & BoundNow) | null;

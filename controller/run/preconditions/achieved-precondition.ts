@@ -50,6 +50,17 @@ export function recheckAchieved(run: Run, input: DecisionInput, phase: RunPhase)
   return { sentence, timers, effects: probeRequests };
 }
 
+/** For a command that is decided and has not reached its agent yet: whether the newest observations of the key nodes still allow it. */
+export function areKeyNodesUnchanged(run: Run, input: DecisionInput, index: number): boolean {
+  const phase = run.phases[index];
+  return (phase ? listKeyNodes(run, input, phase) : []).every((node) =>
+    listConditions(run.achieved.get(node)).every((condition) => {
+      const evaluation = evaluateNode(run, input, node, condition, 0);
+      return evaluation.verdict.holds === "yes" || awaitsCurrentNode(run, input, evaluation);
+    }),
+  );
+}
+
 /** The probes of key nodes that `recheckAchieved` will read, so that they can run beside the step's own. */
 export function listKeyProbes(run: Run, input: DecisionInput, phase: RunPhase): Effect[] {
   return listKeyNodes(run, input, phase).flatMap((node) =>

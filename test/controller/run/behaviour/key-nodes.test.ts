@@ -4,7 +4,7 @@ import { atscaleScene, type Scene } from "../../../simulation/cases/scenes.ts";
 
 /** A start, at the moment when this node is seen up. */
 async function startUntil(node: string): Promise<Scene> {
-  const scene = atscaleScene({ start: "stopped" });
+  const scene = atscaleScene({ start: "stopped", looksOnBeat: true });
   await scene.fleet.start("start", { leader: "e1" });
   await scene.fleet.journalled(
     `${node} is up`,
@@ -16,12 +16,23 @@ async function startUntil(node: string): Promise<Scene> {
 test.each([
   { role: "leader", lost: "e1", after: "e2" },
   { role: "coordinator", lost: "c1", after: "e1" },
-])("nothing is started after the $role has lost power", async ({ lost, after }) => {
+])("nothing is started on the last observation of a $role that is gone", async ({ lost, after }) => {
   const { fleet, begun } = await startUntil(after);
   const before = begun();
-  fleet.host(lost).switchOff();
-  expect((await fleet.settled()).life).toMatchObject({ is: "paused" });
+  fleet.cutOff(lost);
+  expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "unseen", node: lost });
   expect(begun()).toEqual(before);
+});
+
+test("a command that has not reached its agent is not sent again once the leader is silent", async () => {
+  const { fleet, begun } = await startUntil("e1");
+  fleet.fate = (_host, kind) => (kind === "execute" ? "lost" : "through");
+  await fleet.journalled("the replica's start", (event) => event.type === "command-issued");
+  fleet.host("e1").switchOff();
+  await fleet.pass(18_000);
+  fleet.fate = () => "through";
+  await fleet.pass(15_000);
+  expect(begun()).toEqual(["start c1", "start e1"]);
 });
 
 test("a command that had to wait for its own node needs a newer observation of the leader", async () => {
