@@ -42,7 +42,10 @@ export function typicalPhaseMs(run: Run, index: number, earlier: readonly RunOut
   return median(spans);
 }
 
-/** The estimated time left of an open run. Null if it has ended or there are no comparable runs. `wallMs`: now. */
+/** Half of all phases take a little longer than the median. Beyond this, earlier runs do not tell when one ends. */
+const TOLERATED_OVERRUN_MS = 10_000;
+
+/** The estimated time left of an open run. Null if it has ended, is overdue, or there are no comparable runs. `wallMs`: now. */
 export function leftMs(run: Run, earlier: readonly RunOutline[], wallMs: number): number | null {
   const current = currentPhase(run);
   if (run.life.is === "ended" || run.life.is === "aborting" || !current) return null;
@@ -52,6 +55,7 @@ export function leftMs(run: Run, earlier: readonly RunOutline[], wallMs: number)
     const usual = typicalPhaseMs(run, index, earlier);
     if (usual === null) return null;
     const spent = phase.beganAtMs === null ? 0 : wallMs - phase.beganAtMs;
+    if (spent > usual + TOLERATED_OVERRUN_MS) return null;
     left += Math.max(0, usual - spent);
   }
   return left;

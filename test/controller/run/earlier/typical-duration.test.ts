@@ -45,7 +45,8 @@ test("the remaining time of an open run is the typical duration of its remaining
   const earlier = [stopped(1, open.phases.length)];
   expect(leftMs(open, earlier, began)).toBe(whole);
   expect(leftMs(open, earlier, began + 20_000)).toBe(whole - 20_000);
-  expect(leftMs(open, earlier, began + 10 * MINUTE_MS)).toBe(whole - MINUTE_MS);
+  expect(leftMs(open, earlier, began + 65_000)).toBe(whole - MINUTE_MS);
+  expect(leftMs(open, earlier, began + 75_000), "a phase that hangs has no estimate").toBeNull();
 });
 
 test("without earlier runs there is no estimate", () => {
