@@ -16,7 +16,7 @@ import { Turns } from "../agents/turns.ts";
 import { agentPresence } from "../observations/agent-presence.ts";
 import { resolveBinding } from "../observations/bindings.ts";
 import { evaluateOnNode, ROLL_CALL_PROBE } from "../observations/node-evaluation.ts";
-import { noObservations } from "../observations/observation-reader.ts";
+import { noObservations, type Reading } from "../observations/observation-reader.ts";
 import type { Orchestrator } from "../orchestrator/orchestrator.ts";
 import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
 import { listBootFindings } from "../plan/checks/boot-checks.ts";
@@ -139,7 +139,7 @@ async function inspectCluster(
     const probes = listOwn(node).map((probe) => ({
       probe,
       reading: mayRun(probe) ? readObservation(node.name, probe) : null,
-      isOptional: isOptionalProbe(definition, probe),
+      isOptional: isOptionalProbe(definition, probe, readObservation(node.name, probe)),
     }));
     return {
       name: node.name,
@@ -169,12 +169,17 @@ async function inspectCluster(
   };
 }
 
-/** Whether a healthy node may lack it: it is the listing of versions, or conditions only report that it has no result. */
-function isOptionalProbe({ running, conditions }: Definition, probe: string): boolean {
+/**
+ * Whether a healthy node may lack it: it is the listing of versions, conditions only report that it has no result, or they do without
+ * its program. A refused login is a fault even then.
+ */
+export function isOptionalProbe({ running, conditions }: Definition, probe: string, reading: Reading): boolean {
+  const lacksProgram = !reading.seen && reading.code === "program-missing";
   const clauses = Object.values(conditions).flatMap(({ all }) =>
     all.filter(({ that }) => freeNames(that).has(variableOf(probe))),
   );
-  return clauses.length === 0 ? probe === running?.listedBy : clauses.every(({ unknown }) => unknown === "report");
+  if (clauses.length === 0) return probe === running?.listedBy;
+  return clauses.every(({ unknown }) => unknown === "report" || (unknown === "pass" && lacksProgram));
 }
 
 /** Those that some procedure may run on this node. A host need not have the programs of other roles. */
