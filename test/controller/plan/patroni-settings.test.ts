@@ -78,6 +78,18 @@ describe("what sites configure on purpose", () => {
     ).toEqual(["yes", "yes", "no"]);
   });
 
+  test.each([
+    ["running", true, false],
+    ["running", false, true],
+    ["streaming", true, true],
+  ])(
+    "a delayed replica that is %s and far behind, holding WAL back: %s, refuses a stop: %s",
+    (state, holdsBack, isRefused) => {
+      const behind = { ...delay({ receiving: state === "streaming", holdsBack }), state, lag: 9e9 };
+      expect(rules(observe([LEADER, behind, REPLICA]).plan("stop")).includes("replica-lag")).toBe(isRefused);
+    },
+  );
+
   test("a logical consumer is named, and refuses a restart if it does not confirm", () => {
     const consume = (stalled: boolean) => restart({ work: { consumers: [{ slot: "cdc", pid: 9, stalled }] } });
     expect(rules(consume(true))).toEqual(["consumers-confirm"]);
