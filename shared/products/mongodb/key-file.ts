@@ -1,6 +1,7 @@
 /** The key file, with which the members of a set log in to each other. No key leaves the host. */
-import { createHash } from "node:crypto";
+import { pbkdf2 } from "node:crypto";
 import { join } from "node:path";
+import { promisify } from "node:util";
 import type { InspectedHost } from "../../inspection/inspection.ts";
 import type { Configuration } from "./configuration.ts";
 import { parseKeyFile } from "./parse-texts.ts";
@@ -8,7 +9,11 @@ import { parseKeyFile } from "./parse-texts.ts";
 const KEY_LENGTH = { least: 6, most: 1024 };
 /** Even a short fingerprint would help to guess a shorter key. */
 const COMPARED_FROM_LENGTH = 16;
-const FINGERPRINT_DIGITS = 4;
+const FINGERPRINT_BYTES = 2;
+/** Ten times what it costs to try a guess against a recorded SCRAM-SHA-256 login. Unlike scrypt, PBKDF2 needs no memory. */
+const FINGERPRINT_ROUNDS = 150_000;
+/** A rotation needs the old key and the new one. */
+const MOST_COMPARED_KEYS = 2;
 
 export async function findKeyFault(host: InspectedHost, { get, listPaths }: Configuration): Promise<string | null> {
   const [file] = listPaths("security.keyFile");
@@ -33,7 +38,11 @@ interface MemberLogins {
   readonly isNewer: boolean;
 }
 
-export async function describeLogins(host: InspectedHost, configuration: Configuration): Promise<MemberLogins> {
+export async function describeLogins(
+  host: InspectedHost,
+  configuration: Configuration,
+  setName: string,
+): Promise<MemberLogins> {
   const { get, listPaths, dbPath } = configuration;
   const mode = get("security.clusterAuthMode") || "keyFile";
   const [file] = mode === "x509" ? [] : listPaths("security.keyFile");
@@ -50,6 +59,13 @@ export async function describeLogins(host: InspectedHost, configuration: Configu
   const keys = parseKeyFile(file, text);
   if (keys.some((key) => key.length < COMPARED_FROM_LENGTH))
     throw new Error(`a key of fewer than ${COMPARED_FROM_LENGTH} characters is not compared between hosts`);
-  const fingerprints = keys.map((key) => createHash("sha256").update(key).digest("hex").slice(0, FINGERPRINT_DIGITS));
+  if (keys.length > MOST_COMPARED_KEYS) throw new Error(`more than ${MOST_COMPARED_KEYS} keys are not compared`);
+  if (setName === "") throw new Error("keys are not compared without the name of the set");
+  const fingerprints = await Promise.all(keys.map((key) => deriveFingerprint(key, setName)));
   return { accepted: [...accepted, ...fingerprints], isNewer: entry.modifiedMs > (lock?.modifiedMs ?? 0) };
+}
+
+async function deriveFingerprint(key: string, setName: string): Promise<string> {
+  const salt = `muster shares-key ${setName}`;
+  return (await promisify(pbkdf2)(key, salt, FINGERPRINT_ROUNDS, FINGERPRINT_BYTES, "sha256")).toString("hex");
 }

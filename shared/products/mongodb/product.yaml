@@ -189,9 +189,13 @@ probes:
     verbs: [checks]
     given:
       me: { probe: server, is: '"me" in @hello ? @hello.me : ""' }
+      setName: { probe: server, is: '"setName" in @hello ? @hello.setName : ""' }
       pids: { probe: processes, is: "@servers.map(p, p.pid)" }
     inspect:
-      { name: mongodb/rejoin, unit: "{unit}", user: "{user}", with: { me: "{me}", port: "{port}", pids: "{pids}" } }
+      name: mongodb/rejoin
+      unit: "{unit}"
+      user: "{user}"
+      with: { me: "{me}", setName: "{setName}", port: "{port}", pids: "{pids}" }
     within: 30s
     byHand: *output-config
   features:
@@ -420,7 +424,7 @@ rules:
     about: every
     passes: >-
       sharding.number == 0 && !@router && !("configsvr" in @hello) &&
-      !(has(set.failed.concern) && set.failed.concern.contains("shard nodes"))
+      ("arbiter" in node.roles || !(has(set.failed.concern) && set.failed.concern.contains("shard nodes")))
     unknown: pass # a stopped member has only its file
     says: '"belongs to a sharded cluster, which Muster does not support: its balancer, routers, shards and config servers have an order of their own"'
     passesWhen: the nodes are a replica set without sharding

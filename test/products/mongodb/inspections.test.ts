@@ -85,11 +85,11 @@ test("a copy of the data does not pass for the data in use", async () => {
   expect(await copy.read("rejoin", { pids })).toMatchObject({ data: { ok: false } });
 });
 
-test("only short fingerprints of long keys leave the host", async () => {
-  const readLogins = async (key: string, startedSeconds = 2 ** 32) => {
+test("only short, salted fingerprints of long keys leave the host", async () => {
+  const readLogins = async (key: string, startedSeconds = 2 ** 32, setName = "rs0") => {
     const { folder, read } = configure(WITH_KEY, { key, "data/mongod.lock": "7" });
     utimesSync(join(folder, "data/mongod.lock"), startedSeconds, startedSeconds);
-    return ((await read("rejoin")) as { logins: { accepted: string[] } }).logins;
+    return ((await read("rejoin", { setName })) as { logins: { accepted: string[] } }).logins;
   };
   const one = await readLogins(KEY.replace("b", "\r\nb"));
   expect(one).toEqual({ accepted: [expect.stringMatching(/^\w{4}$/)], isNewer: false });
@@ -97,5 +97,8 @@ test("only short fingerprints of long keys leave the host", async () => {
     accepted: [one.accepted[0], expect.not.stringMatching(String(one.accepted))],
     isNewer: true,
   });
+  expect((await readLogins(KEY, 1, "rs1")).accepted).not.toEqual(one.accepted);
+  expect(await readLogins(KEY, 1, "")).toEqual({ unread: expect.stringContaining("name of the set") });
+  expect(await readLogins(`- ${KEY}\n`.repeat(3))).toEqual({ unread: expect.stringContaining("more than 2") });
   expect(await readLogins("secret")).toEqual({ unread: expect.stringContaining("not compared") });
 });

@@ -1,5 +1,5 @@
 /**
- * Whether a running member would return to its set. `me` is its name in rs.conf(); `port` and `pids` are those of the running server.
+ * Whether a running member would return to its set. `me` is its name in rs.conf(); `setName`, `port` and `pids` are those of the running server.
  * Each part of the result serves one check. A part that could not be read has only `unread`, with the reason.
  */
 import { join } from "node:path";
@@ -11,13 +11,13 @@ import { describeError } from "../../../text.ts";
 import { type Configuration, listListeners, readConfiguration } from "../configuration.ts";
 import { describeLogins } from "../key-file.ts";
 
-export const inspect: Inspection = async (host, { me = "", port = "", pids = "" }) => {
+export const inspect: Inspection = async (host, { me = "", setName = "", port = "", pids = "" }) => {
   const configuration = await readConfiguration(host);
   const explain = (error: unknown) => ({ unread: toOutcome([describeError(error)]).says });
   return {
     address: await checkAddress(host, configuration, me, Number(port)).catch(explain),
     data: await checkData(host, configuration, pids).catch(explain),
-    logins: await describeLogins(host, configuration).catch(explain),
+    logins: await describeLogins(host, configuration, setName).catch(explain),
     program: await describeProgram(host, configuration).catch(explain),
   };
 };
