@@ -90,7 +90,7 @@ export function plan(request: PlanRequest): Plan {
       ...warnOfUnchecked(snapshot, request, bound.boundNodes),
       ...planWarnings(request, nodes, phases, bound.bindings, refused, proxied.pausesPooler),
       // Last, because a confirmation shows only the first warning.
-      ...warnOfUncheckedRules({ request, snapshot, boundNodes: bound.boundNodes }, allPhases),
+      ...warnOfUncheckedRules({ request, snapshot, boundNodes: bound.boundNodes }, nodes, allPhases),
     ],
     notes: [
       ...notes,

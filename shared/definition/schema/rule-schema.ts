@@ -53,7 +53,7 @@ const ruleShape = z.strictObject({
   agree: expression.optional(),
   /** Numbers, as CEL: the measured value, and the limit that it may reach by itself. A refused plan says whether it is getting there. */
   falls: z.strictObject({ value: expression, to: expression }).optional(),
-  /** What to do if the result is unknown. `warn` refuses nothing, and the plan says that the rule was not checked. */
+  /** What to do if the result is unknown. With `warn` the plan says "Not checked" and why; `pass` leaves out why on a stopped node. */
   unknown: z.enum(["refuse", "pass", "warn"]).default("refuse"),
   /** CEL yielding text. */
   says: expression,

@@ -61,7 +61,7 @@ function plan(line: string, outputs: readonly Outputs[], { learner = -1, options
   const readCaptured = captureReader(capture, definition);
   const readObservation: typeof readCaptured = (node, probe) =>
     probe === cannotAsk ? { seen: false, why: "cannot-ask", reason: "no such program" } : readCaptured(node, probe);
-  const { nodes, notes, refused } = createPlan({
+  const { nodes, notes, refused, warnings } = createPlan({
     cluster,
     definition,
     verb,
@@ -72,6 +72,7 @@ function plan(line: string, outputs: readonly Outputs[], { learner = -1, options
   });
   return {
     text: JSON.stringify({ nodes, notes, refused }),
+    warnings: warnings.join("\n"),
     states: nodes.map(({ isNow, evidence }) => `${isNow}: ${evidence}`),
     refused: refused.map(({ rule, message }) => `${rule}: ${message}`).join("\n"),
   };
@@ -203,6 +204,14 @@ test("a member that would found its own cluster is neither stopped nor started",
   expect(plan("start", [STOPPED, STOPPED, { ...STOPPED, ...moved }]).refused).toMatch(/^own-cluster: n2 .*\/new/);
   expect(plan("start", [{ ...STOPPED, ...forced }]).refused).toBe("");
   expect(plan("start", repeat({ ...EMPTY, ...moved })).refused).toBe("");
+});
+
+test("a start says that it could not read a member's configuration", () => {
+  const unread = { founding: { exit: 1, stdout: "", stderr: "Permission denied" } };
+  expect(plan("start", [STOPPED, STOPPED, { ...STOPPED, ...unread }])).toMatchObject({
+    refused: "",
+    warnings: expect.stringContaining("Not checked: own-cluster on n2: founding of n2"),
+  });
 });
 
 test("a voter that was added but never started stops a roll, and a restart names it", () => {

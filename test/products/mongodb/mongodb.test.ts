@@ -212,6 +212,18 @@ test("a member that does not find itself in rs.conf() is not called empty or rem
   expect(JSON.stringify(made)).not.toMatch(/is empty|removed|unexpected output/);
 });
 
+test("a rule that refuses nothing when it is unknown is reported as not checked", () => {
+  const listUnchecked = (verb: string, members: Member[]): string[] =>
+    createPlan(verb, members).warnings.filter((line) => /^Not checked: (sharded|standalone|other-set)/.test(line));
+  expect(listUnchecked("restart", [PRIMARY, {}, ARBITER])).toEqual([]);
+  expect(listUnchecked("restart", [PRIMARY, {}, { probes: { sharding: undefined } }])).toEqual([
+    expect.stringMatching(/^Not checked: sharded on n2: /),
+  ]);
+  expect(listUnchecked("start", [STOPPED, STOPPED, STOPPED])).toEqual([
+    "Not checked: sharded, standalone, other-set on n0, n1, n2: not read while a node is stopped",
+  ]);
+});
+
 const REJOINS = {
   ...{ address: { ok: true }, data: { ok: true }, logins: { accepted: ["aaaa"], isNewer: false } },
   program: { series: "8.3", oldest: "8.0", accepted: ["8.0", "8.2", "8.3"] },
