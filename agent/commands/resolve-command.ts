@@ -5,7 +5,13 @@
 
 import { type CommandEnvironment, expandEnvironment } from "../../shared/definition/command-environment.ts";
 import type { ActionDefinition, Definition } from "../../shared/definition/schema.ts";
-import { checkParameters, expandWords, resolveTemplate, templateContext } from "../../shared/definition/template.ts";
+import {
+  checkParameters,
+  expandUser,
+  expandWords,
+  resolveTemplate,
+  templateContext,
+} from "../../shared/definition/template.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { type HostDefinitions, nodeDefinition } from "../node-definition.ts";
 import type { NodeRef } from "../node-ref.ts";
@@ -58,7 +64,7 @@ export function resolveCommand(request: CommandRequest, rules: HostRules): Resol
   const [program = "", ...rest] = expandWords(action.run, (template) => resolveTemplate(template, context));
   return {
     argv: [program, ...rest],
-    user: action.user === undefined ? null : resolveTemplate(action.user, context),
+    user: expandUser(action.user, (template) => resolveTemplate(template, context)),
     login: action.login,
     ...(action.limits && { limits: true }),
     ends: action.ends,

@@ -8,7 +8,7 @@ import type { ServerDefinition } from "../../shared/definition/schema/server-sch
 import { tryOr } from "../../shared/errors.ts";
 import { listPids } from "../../shared/proc-stat.ts";
 import type { FoundServer, Listener, Stray } from "../../shared/state/found-server.ts";
-import { whyUnsafeForRoot } from "../host/unsafe-for-root.ts";
+import { isRoot, whyUnsafeForRoot } from "../host/unsafe-for-root.ts";
 import type { ProbeDependencies } from "../probes/probe-dependencies.ts";
 import { type DENIED, findOldest, type ProcessEntry, readProcess, readUnit } from "../probes/process-entry.ts";
 import { isNamed, optionValue } from "../probes/process-summary.ts";
@@ -108,7 +108,7 @@ export async function searchServers(
         running: true,
         // A user of a directory service has only a number in /etc/passwd.
         user: dependencies.accounts.nameOf(first.uid).replace(/^\d+$/, (uid) => unit.user || uid),
-        unitUser: unit.user || "root",
+        unitUser: isRoot ? unit.user || "root" : "",
         home: dirname(findProgram(unit, server) ?? unit.command[0] ?? "/"),
         environmentFile: unit.environmentFile,
         program: pathOf(first.exe),

@@ -89,10 +89,15 @@ export function resolveTemplate(template: string, context: TemplateContext): str
 
 /** Expands a command line. An argument is left out if it reads an optional value that is not set; the program never is. */
 export function expandWords(words: readonly string[], expand: (template: string) => string): string[] {
-  const isUnset = ([placeholder, name = ""]: RegExpExecArray): boolean =>
-    OPTIONAL.test(name) && expand(placeholder) === "";
-  return words.flatMap((word, i) => (i > 0 && [...word.matchAll(PLACEHOLDER)].some(isUnset) ? [] : expand(word)));
+  return words.flatMap((word, i) => (i > 0 && readsUnset(word, expand) ? [] : expand(word)));
 }
+
+/** The user of an action. Null stands for the agent's own: the action names none, or an optional value that is not set. */
+export const expandUser = (user: string | undefined, expand: (template: string) => string): string | null =>
+  user === undefined || readsUnset(user, expand) ? null : expand(user);
+
+const readsUnset = (template: string, expand: (template: string) => string): boolean =>
+  [...template.matchAll(PLACEHOLDER)].some(([written, name = ""]) => OPTIONAL.test(name) && expand(written) === "");
 
 /** Expands each field. One that expands to "" is left out, as that is the value of an option that is not set. */
 export function expandFields<K extends string>(

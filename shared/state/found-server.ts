@@ -15,7 +15,7 @@ export const foundServerSchema = z.object({
   running: z.boolean(),
   user: z.string(),
   uid: z.number().optional(),
-  /** Who the unit starts it as; it may change to `user` afterwards. */
+  /** Who the unit starts it as; it may change to `user` afterwards. "" if the agent is not root, and so cannot act as another user. */
   unitUser: z.string().optional(),
   /** The folder of the program that the unit's file starts. Only root can choose it. */
   home: z.string(),

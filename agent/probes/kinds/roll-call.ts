@@ -4,7 +4,7 @@
 
 import { expandEnvironment } from "../../../shared/definition/command-environment.ts";
 import type { ActionDefinition, Definition } from "../../../shared/definition/schema.ts";
-import { expandWords } from "../../../shared/definition/template.ts";
+import { expandUser, expandWords } from "../../../shared/definition/template.ts";
 import type { Site } from "../../../shared/state/found-server.ts";
 import { whyNoSecrets } from "../../host/command-secrets.ts";
 import { whyNotExecutable } from "../../host/may-execute.ts";
@@ -48,7 +48,7 @@ export async function rollCall(
   let user: RollCallValue["user"] = { name: null, exists: true };
   for (const [name, action] of Object.entries(definition.actions)) {
     const argv = expandWords(action.run, (template) => expand(template, placeholders(action)));
-    const as = action.user === undefined ? null : expand(action.user);
+    const as = expandUser(action.user, expand);
     const who = await runAs(as, dependencies.rehearsal !== undefined, dependencies.accounts, signal);
     if (who.kind === "cannot" && who.found.kind === "unknown") return { yields: unknown(who.reason) };
     const exists = who.kind !== "cannot" || who.found.kind === "found";

@@ -74,7 +74,7 @@ export function typeAction(
     { parameters: checkParameters(name, action, parameters) },
   );
   const line = commandLine({ ...action, argv: action.run }, context);
-  return { host: node.host, user: resolveTemplate(action.user ?? "root", context), line };
+  return { host: node.host, user: resolveTemplate(action.user ?? "", context) || "root", line };
 }
 
 /** Text for display, with the node's option values filled in. */

@@ -176,7 +176,8 @@ function routeServers(
     return missing ? fail(missing) : "settled";
   }
   const address = findRouteAddress(turn.run.cluster, target.proxy, leader);
-  const values = { from: joinIds(from), to: joinIds(to), backends: joinBackends([...from, ...to]), address };
+  const paused = findHoldingPause(turn, target)?.parameters.backends ?? "";
+  const values = { from: joinIds(from), to: joinIds(to), backends: joinBackends([...from, ...to]), address, paused };
   if (turn.issue(target, "route", values, `Pointing ${name} at ${leader}.`)) return "pending";
   return fail(describeResult(turn.listCommands(target, "route").at(-1)));
 }

@@ -134,9 +134,9 @@ export class ProxyTurn {
     if (this.#busy.has(proxy)) return true;
     const declared = target.definition.actions[action]?.parameters ?? {};
     const parameters = Object.fromEntries(Object.entries(values).filter(([key]) => key in declared));
-    const tries = this.listTries(target, action).filter(
-      (one) => JSON.stringify(one.parameters) === JSON.stringify(parameters),
-    );
+    // A route stays the same command when the pause has ended.
+    const identify = (given: object): string => JSON.stringify({ ...given, paused: undefined });
+    const tries = this.listTries(target, action).filter((one) => identify(one.parameters) === identify(parameters));
     if (tries.length >= TRIES) return false;
     const last = tries.at(-1);
     if (last && !hasSucceeded(last) && !this.hasWaited(`retry/${last.id}`, RETRY_AFTER_MS)) {

@@ -6,7 +6,7 @@ import { expression, timeSchema } from "./parts.ts";
 export const PROXY_ACTIONS = {
   drain: ["servers"],
   undrain: ["servers"],
-  route: ["from", "to", "backends", "address"],
+  route: ["from", "to", "backends", "address", "paused"],
   pause: ["backends", "seconds"],
   resume: ["backends"],
 } as const;

@@ -12,7 +12,13 @@ servers:
 
 options:
   unit: { type: text, pattern: "[A-Za-z0-9][A-Za-z0-9._@-]*", default: haproxy, why: "its service" }
-  user: { type: user, default: root, decidedBy: host, found: found.haproxy.unitUser, why: "starts HAProxy" }
+  user:
+    type: text
+    pattern: "[a-z_][a-z0-9_-]*"
+    default: ""
+    decidedBy: host
+    found: found.haproxy.unitUser
+    why: "uses the socket; not set: the agent's own user"
   socket:
     type: path
     default: /run/haproxy/admin.sock
@@ -23,7 +29,7 @@ options:
   drainWithin: { type: duration, default: 10s, why: "how long a stop waits for the node's connections to end" }
 
 endpoints:
-  socket: { user: "{user}", run: ["{agent}", call, haproxy, "{socket}"] }
+  socket: { user: "{optional_user}", run: ["{agent}", call, haproxy, "{socket}"] }
 
 actions:
   drain:

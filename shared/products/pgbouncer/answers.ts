@@ -5,7 +5,7 @@ export type Row = Readonly<Record<string, string>>;
 
 export interface Answer {
   readonly rows: readonly Row[];
-  /** PgBouncer's own error, or "". */
+  /** PgBouncer's first error, or "". */
   readonly error: string;
   /** The console waits for the next command. */
   readonly isComplete: boolean;
@@ -27,15 +27,16 @@ const HEADER_BYTES = 5;
 const COLUMN_BYTES = 18;
 
 /** Reads the whole messages of PostgreSQL's protocol that have arrived. Throws on a damaged one. */
-export function parseAnswer(bytes: Buffer): Answer {
+export function parseAnswer(bytes: Buffer, commands = 1): Answer {
   const rows: Row[] = [];
   let columns: readonly string[] = [];
   let error = "";
+  let answered = 0;
   for (const [type, body] of splitMessages(bytes)) {
-    if (type === "Z") return { rows, error, isComplete: true };
+    if (type === "Z" && ++answered === commands) return { rows, error, isComplete: true };
     if (type === "T") columns = parseColumns(body);
     if (type === "D") rows.push(parseRow(body, columns));
-    if (type === "E") error = /(?:^|\0)M([^\0]+)/.exec(body.toString())?.[1] ?? "it gave no reason";
+    if (type === "E") error ||= /(?:^|\0)M([^\0]+)/.exec(body.toString())?.[1] ?? "it gave no reason";
     if (type === "R" && body.readInt32BE() !== 0)
       throw new Error("it asks for a password, which it does not ask of its own user: check the option user");
   }

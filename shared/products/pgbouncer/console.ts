@@ -6,8 +6,8 @@ import { connect } from "node:net";
 import { LIMITS } from "../../limits.ts";
 import { parseAnswer, type Row } from "./answers.ts";
 
-/** Rejects with `Refused` if PgBouncer answers with an error. `title` names the command in errors. */
-export type Query = (command: string, title?: string) => Promise<readonly Row[]>;
+/** Rejects with `Refused` if PgBouncer answers with an error. `title` names the command in errors. A list is sent in one write. */
+export type Query = (command: string | readonly string[], title?: string) => Promise<readonly Row[]>;
 
 class Refused extends Error {}
 
@@ -27,9 +27,9 @@ export async function withConsole<Result>(
   // An error reaches the caller through the next read.
   const socket = connect({ path, signal }).on("error", () => {});
   const chunks: AsyncIterator<Buffer> = socket[Symbol.asyncIterator]();
-  const send = async (title: string, message: Buffer): Promise<readonly Row[]> => {
-    socket.write(message);
-    return await readAnswer(chunks).catch((error: Error) => {
+  const send = async (title: string, messages: readonly Buffer[]): Promise<readonly Row[]> => {
+    socket.write(Buffer.concat(messages));
+    return await readAnswer(chunks, messages.length).catch((error: Error) => {
       if (error instanceof Refused) throw new Refused(`PgBouncer refused ${title}: ${error.message}`);
       throw new Error(
         `${title} ${signal.aborted ? `did not complete within ${withinMs} ms` : `failed: ${error.message}`}`,
@@ -37,13 +37,15 @@ export async function withConsole<Result>(
     });
   };
   try {
-    await send("the login at the console", encodeMessage("", LOGIN));
-    return await use((command, title = command) => send(title, encodeMessage("Q", `${command}\0`)));
+    await send("the login at the console", [encodeMessage("", LOGIN)]);
+    return await use((command, title = String(command)) => send(title, [command].flat().map(encodeQuery)));
   } finally {
     if (socket.writable) socket.write(encodeMessage("X", ""));
     socket.destroy();
   }
 }
+
+const encodeQuery = (command: string): Buffer => encodeMessage("Q", `${command}\0`);
 
 function encodeMessage(type: string, body: string): Buffer {
   const message = Buffer.from(`${type}\0\0\0\0${body}`);
@@ -51,12 +53,12 @@ function encodeMessage(type: string, body: string): Buffer {
   return message;
 }
 
-async function readAnswer(chunks: AsyncIterator<Buffer>): Promise<readonly Row[]> {
+async function readAnswer(chunks: AsyncIterator<Buffer>, commands: number): Promise<readonly Row[]> {
   let bytes = Buffer.alloc(0);
   while (bytes.length <= LIMITS.outputBytes) {
     const { done, value } = await chunks.next();
     if (!done) bytes = Buffer.concat([bytes, value]);
-    const { rows, error, isComplete } = parseAnswer(bytes);
+    const { rows, error, isComplete } = parseAnswer(bytes, commands);
     if (error !== "" && (isComplete || done)) throw new Refused(error);
     if (isComplete) return rows;
     if (done) throw new Error("PgBouncer closed the connection");

@@ -1,4 +1,5 @@
 /** Reads and replaces PgBouncer's files. Only a file that its user may write is changed, so a link or an include gains that user nothing. */
+import { spawnSync } from "node:child_process";
 import fs, { constants, type Stats } from "node:fs";
 import { userInfo } from "node:os";
 import { basename, dirname, resolve } from "node:path";
@@ -8,6 +9,11 @@ import { runAsRoot } from "./rights.ts";
 
 /** Keeps every byte, whatever the encoding of comments and passwords. */
 const BYTES = "latin1";
+/** Linux's flag for a descriptor that only names a file. */
+const O_PATH = 0o10000000;
+const COPY_WITHIN_MS = 5_000;
+/** With these errors the file itself may still be written. */
+const NOT_REPLACEABLE = ["EACCES", "EPERM", "EROFS", "EBUSY", "ENOSPC", "EDQUOT"];
 
 /** `name`: as a file that was read here has it. */
 export const locateFile = (folder: string, name: string): string =>
@@ -21,44 +27,76 @@ export function readSettingsFile(path: string): string {
 }
 
 /**
- * After a crash the file has its old text or the new. Its folder often belongs to root, so root writes the draft and renames it. All steps
- * go through one descriptor of the folder, and follow no link. `writer` tells apart the drafts of poolers that share the file.
+ * Replaces the file, so that it has its old text or the new after a crash. Where that is impossible, it is written in place.
+ * Its folder often belongs to root, so root writes the draft and renames it. All steps go through one descriptor of the folder, and follow
+ * no link. `writer` tells apart the drafts of poolers that share the file.
  */
-export function replaceSettingsFile(path: string, before: string, after: string, writer: string): void {
+export function changeSettingsFile(path: string, before: string, after: string, writer: string): void {
   const real = fs.realpathSync(path);
-  withDescriptor(dirname(real), constants.O_RDONLY | constants.O_DIRECTORY, (folder) => {
-    const file = `/proc/self/fd/${folder}/${basename(real)}`;
-    const draft = `${dirname(file)}/.${basename(real)}.muster-${writer}`;
-    checkOwnership(real, fs.lstatSync(file));
-    const stat = withDescriptor(file, constants.O_RDWR | constants.O_NOFOLLOW | constants.O_NONBLOCK, (opened) => {
-      const own = fs.fstatSync(opened);
-      checkOwnership(real, own);
-      if (own.size > LIMITS.outputBytes || ![before, after].includes(fs.readFileSync(opened, BYTES)))
-        throw new Error(`${real} was changed by something else meanwhile`);
-      return own;
+  try {
+    withDescriptor(dirname(real), O_PATH | constants.O_DIRECTORY, (folder) => {
+      const file = `/proc/self/fd/${folder}/${basename(real)}`;
+      withDescriptor(file, constants.O_RDWR | constants.O_NOFOLLOW | constants.O_NONBLOCK, (opened) => {
+        const stat = fs.fstatSync(opened);
+        const text = stat.isFile() && stat.size <= LIMITS.outputBytes ? fs.readFileSync(opened, BYTES) : null;
+        if (text === after) return;
+        if (text !== before) throw new Error("it was changed by something else meanwhile");
+        const isReplaced = stat.nlink <= 1 && runAsRoot(() => tryReplacing(file, opened, after, writer));
+        if (!isReplaced) writeInPlace(opened, before, after);
+      });
     });
-    runAsRoot(() => {
-      const removeDraft = (): void => tryOr(() => fs.unlinkSync(draft), undefined);
-      removeDraft();
-      try {
-        writeDraft(draft, after, stat);
-        fs.renameSync(draft, file);
-      } catch (cause) {
-        removeDraft();
-        throw new Error(`${real} could not be replaced: ${(cause as Error).message.split(",")[0]}`, { cause });
-      }
+  } catch (cause) {
+    throw new Error(`${real} could not be changed: ${(cause as Error).message.split(",")[0]}`, { cause });
+  }
+}
+
+function tryReplacing(file: string, original: number, text: string, writer: string): boolean {
+  const draft = `${dirname(file)}/.${basename(file)}.muster-${writer}`;
+  const removeDraft = (): void => tryOr(() => fs.unlinkSync(draft), undefined);
+  removeDraft();
+  try {
+    withDescriptor(dirname(file), constants.O_RDONLY, (folder) => {
+      writeDraft(draft, text, original);
+      fs.renameSync(draft, file);
       fs.fsyncSync(folder);
     });
+    return true;
+  } catch (error) {
+    removeDraft();
+    if (NOT_REPLACEABLE.includes((error as NodeJS.ErrnoException).code ?? "")) return false;
+    throw error;
+  }
+}
+
+function writeDraft(path: string, text: string, original: number): void {
+  const { uid, gid, mode } = fs.fstatSync(original);
+  withDescriptor(path, constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL, (draft) => {
+    fs.fchownSync(draft, uid, gid);
+    copyAttributes(original, draft);
+    fs.fchmodSync(draft, mode & 0o777);
+    fs.writeFileSync(draft, text, BYTES);
+    fs.fsyncSync(draft);
   });
 }
 
-function writeDraft(path: string, text: string, { uid, gid, mode }: Stats): void {
-  withDescriptor(path, constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL, (draft) => {
-    fs.writeFileSync(draft, text, BYTES);
-    fs.fchownSync(draft, uid, gid);
-    fs.fchmodSync(draft, mode & 0o777);
-    fs.fsyncSync(draft);
+/** Node has no call for access control lists, SELinux labels or other extended attributes. */
+function copyAttributes(from: number, to: number): void {
+  const args = ["--attributes-only", "--preserve=all", "/proc/self/fd/3", "/proc/self/fd/4"];
+  const { status, stderr, error } = spawnSync("/bin/cp", args, {
+    stdio: ["ignore", "ignore", "pipe", from, to],
+    timeout: COPY_WITHIN_MS,
   });
+  if (status !== 0) throw new Error(`its attributes were not copied: ${error?.message ?? String(stderr).trim()}`);
+}
+
+/** In one write, with empty lines over the rest of a longer text: the file is valid whenever this process dies. */
+function writeInPlace(file: number, before: string, after: string): void {
+  const padded = after.padEnd(before.length, "\n");
+  const isWhole = fs.writeSync(file, padded, 0, BYTES) === padded.length;
+  if (!isWhole) fs.writeSync(file, before, 0, BYTES);
+  fs.ftruncateSync(file, (isWhole ? after : before).length);
+  fs.fsyncSync(file);
+  if (!isWhole) throw new Error("only a part could be written; the old text was put back");
 }
 
 function withDescriptor<Result>(path: string, flags: number, use: (descriptor: number) => Result): Result {
@@ -70,38 +108,40 @@ function withDescriptor<Result>(path: string, flags: number, use: (descriptor: n
   }
 }
 
-/** An access control list does not count: the new file would not have it. */
-function checkOwnership(path: string, stat: Stats): void {
-  const { uid, username } = userInfo();
-  const byGroup = process.getgroups?.().includes(stat.gid) ? constants.S_IWGRP : constants.S_IWOTH;
-  if (!stat.isFile()) throw new Error(`${path} is not a regular file`);
-  if ((stat.mode & (stat.uid === uid ? constants.S_IWUSR : byGroup)) === 0)
-    throw new Error(`PgBouncer's user ${username} may not write ${path}`);
-}
-
-/** Throws if `replaceSettingsFile` would. It runs as PgBouncer's user in a probe, where the agent's unit makes /etc look read-only. */
-export function checkReplaceable(path: string): void {
+/**
+ * Throws if `changeSettingsFile` would. Returns why it would write in place, or "".
+ * It runs as PgBouncer's user in a probe, where the agent's unit makes /etc look read-only.
+ */
+export function checkChangeable(path: string, isAgentRoot: boolean): string {
   const real = fs.realpathSync(path);
   const stat = fs.statSync(real);
-  checkOwnership(real, stat);
-  fs.accessSync(dirname(real), constants.R_OK);
-  const hasRoot = tryOr(() => fs.statSync(`/proc/${process.ppid}`).uid === 0, true);
-  checkWritable(real, ["EROFS"]);
-  checkWritable(dirname(real), hasRoot ? ["EROFS", "EACCES"] : ["EROFS"]);
+  if (!mayWrite(real)) throw new Error(`PgBouncer's user ${userInfo().username} may not write ${real}`);
   const mount = findMount(real);
-  if (mount?.point === real) throw new Error(`${real} is a mount point, so it cannot be replaced`);
   if (mount?.isReadOnly) throw new Error(`${real} is on a read-only file system`);
-  const { bfree, bsize, blocks, files, ffree } = fs.statfsSync(real);
-  if ((blocks > 0 && bfree * bsize <= stat.size) || (files > 0 && ffree === 0))
+  const { bfree, bavail, bsize, blocks, files, ffree } = fs.statfsSync(real);
+  if (blocks > 0 && (isAgentRoot ? bfree : bavail) * bsize <= stat.size)
     throw new Error(`the file system of ${real} is full`);
+  if (files > 0 && ffree === 0) return "its file system has no free inode";
+  if (mount?.point === real) return "it is a mount point";
+  if (stat.nlink > 1) return "it has several hard links";
+  return isAgentRoot ? "" : explainMissingRights(real, stat);
 }
 
-function checkWritable(path: string, harmless: readonly string[]): void {
+function explainMissingRights(path: string, { uid, gid }: Stats): string {
+  if (!mayWrite(dirname(path))) return "the agent may not write its folder";
+  const isOwn = uid === process.getuid?.() && process.getgroups?.().includes(gid);
+  return isOwn ? "" : "the agent may not give a new file the same owner and group";
+}
+
+/** Linux checks the rights, with any access control list, before it checks whether the mount is read-only. */
+function mayWrite(path: string): boolean {
   try {
-    fs.accessSync(path, constants.W_OK);
-  } catch (cause) {
-    const { code = "", message } = cause as NodeJS.ErrnoException;
-    if (!harmless.includes(code)) throw new Error(`${path} cannot be changed: ${message.split(",")[0]}`, { cause });
+    fs.accessSync(path, constants.R_OK | constants.W_OK);
+    return true;
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code !== "EROFS" && code !== "EACCES" && code !== "EPERM") throw error;
+    return code === "EROFS";
   }
 }
 

@@ -1,15 +1,16 @@
 /** Finds, without changing anything, why a route would fail after the leader has moved. It runs as PgBouncer's user. */
 import { lookup } from "node:dns/promises";
 import { once } from "node:events";
-import { createReadStream, existsSync } from "node:fs";
+import { createReadStream, existsSync, statSync } from "node:fs";
 import { connect, isIP } from "node:net";
 import { createInterface } from "node:readline";
 import type { ProxyObstacle } from "../../definition/schema/proxy-schema.ts";
+import { tryOr } from "../../errors.ts";
 import { describeError } from "../../text.ts";
 import { type Row, sharesPort, toSettings } from "./answers.ts";
 import { type Configuration, findParameter, findRoute } from "./configuration.ts";
 import { listDatabases, withConsole } from "./console.ts";
-import { checkReplaceable, locateFile } from "./files.ts";
+import { checkChangeable, locateFile } from "./files.ts";
 import type { Pooler } from "./pause.ts";
 import { type Files, findMainFile, readFiles } from "./route.ts";
 import { type Finding, tryLoading } from "./try-loading.ts";
@@ -60,13 +61,20 @@ async function checkLine(
 ): Promise<Finding[]> {
   try {
     const line = findRoute(await reading, database);
-    checkReplaceable(locateFile(folder, line.file));
-    const unreachable = await reach(findParameter(line, "port")?.value ?? "5432");
-    return line.key === "*" ? [...unreachable, { kind: "caveat", why: WILDCARD }] : unreachable;
+    const port = findParameter(line, "port")?.value ?? "5432";
+    const findings = [...checkFile(locateFile(folder, line.file)), ...(await reach(port))];
+    return line.key === "*" ? [...findings, { kind: "caveat", why: WILDCARD }] : findings;
   } catch (error) {
-    const passesWhen = `the host of ${database} stands in a file that PgBouncer's user may write, and that can be replaced`;
+    const passesWhen = `the host of ${database} stands in a file that PgBouncer's user may write`;
     return [{ kind: "impossible", why: describeError(error), passesWhen }];
   }
+}
+
+function checkFile(path: string): Finding[] {
+  const isAgentRoot = tryOr(() => statSync(`/proc/${process.ppid}`).uid === 0, true);
+  const reason = checkChangeable(path, isAgentRoot);
+  const why = `${path} is written in place, because ${reason}. If its host crashes at that moment, the file may be damaged, so keep a copy`;
+  return reason === "" ? [] : [{ kind: "caveat", why }];
 }
 
 async function tryConnecting(addresses: readonly string[], port: string): Promise<Finding[]> {

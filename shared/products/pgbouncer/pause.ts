@@ -59,6 +59,9 @@ export async function endPause(pooler: Pooler): Promise<void> {
   await callSystemd("systemctl", ["stop", `${nameTimer(pooler)}.timer`]);
 }
 
+/** The errors of `RESUME` that leave nothing to do. */
+export const NOT_PAUSED = /is not paused|no such database/;
+
 /** Nothing tries again after the timer, so a busy PgBouncer gets a long time. */
 const RESUME_WITHIN_MS = 30_000;
 
@@ -66,8 +69,7 @@ export function resume({ socket, databases }: Pooler): Promise<void> {
   return withConsole(
     socket,
     async (query) => {
-      for (const name of databases)
-        await query(`RESUME ${quoteName(name)}`).catch(ignoreRefusal(/is not paused|no such database/));
+      for (const name of databases) await query(`RESUME ${quoteName(name)}`).catch(ignoreRefusal(NOT_PAUSED));
     },
     RESUME_WITHIN_MS,
   );

@@ -51,10 +51,11 @@ actions:
   resume: { endpoint: console, run: [resume, "{backends}"], parameters: { backends: *names } }
   route:
     endpoint: console
-    run: [route, "{backends}", "{address}", "{config}", "{folder}"]
+    run: [route, "{backends}", "{address}", "{config}", "{folder}", "{paused}"]
     parameters:
       backends: *names
       address: { pattern: "[A-Za-z0-9:][A-Za-z0-9._:-]*", why: "of the leader" }
+      paused: { pattern: *list, why: "databases that are resumed with the reload" }
 
 probes:
   state: { endpoint: console, user: "{user}", run: [state, "{leaderBackends}"], format: json, within: 10s, every: 2s }

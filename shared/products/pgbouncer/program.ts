@@ -3,7 +3,7 @@
  *
  *     USER SOCKET-FOLDER PORT state | resume | expire DATABASES
  *                             pause DATABASES SECONDS AGENT
- *                             route DATABASES ADDRESS CONFIG FOLDER
+ *                             route DATABASES ADDRESS CONFIG FOLDER PAUSED
  *                             obstacles DATABASES ADDRESSES CONFIG FOLDER PROGRAM
  */
 import { crc32 } from "node:zlib";
@@ -19,7 +19,7 @@ export async function run(args: readonly string[]): Promise<unknown> {
   const [user = "", sockets = "", port = "", verb = "", names = "", value = "", ...paths] = args;
   const id = `${port}-${crc32(`${sockets} ${names}`)}`;
   const pooler: Pooler = { user, socket: `${sockets}/.s.PGSQL.${port}`, databases: splitList(names), id };
-  const [config = "", folder = "", program = ""] = paths;
+  const [config = "", folder = "", last = ""] = paths;
   const files = { config, folder: folder || "/" };
   actAs(user);
   switch (verb) {
@@ -32,10 +32,10 @@ export async function run(args: readonly string[]): Promise<unknown> {
     case "expire":
       return await resume(pooler);
     case "route":
-      return await route(pooler, value, files);
+      return await route(pooler, value, files, splitList(last));
     case "obstacles": {
       const { findObstacles } = await import("./obstacles.ts");
-      return { obstacles: await findObstacles(pooler, splitList(value), files, program) };
+      return { obstacles: await findObstacles(pooler, splitList(value), files, last) };
     }
     default:
       throw new Error(`there is no action "${verb}"`);

@@ -1,9 +1,9 @@
 /** Points databases at another host: in PgBouncer's files, so that a restart keeps it, and then by a reload. */
 import { type Row, toSettings } from "./answers.ts";
 import { type Configuration, changeHosts, readConfiguration } from "./configuration.ts";
-import { listDatabases, withConsole } from "./console.ts";
-import { locateFile, readSettingsFile, replaceSettingsFile } from "./files.ts";
-import type { Pooler } from "./pause.ts";
+import { ignoreRefusal, listDatabases, quoteName, withConsole } from "./console.ts";
+import { changeSettingsFile, locateFile, readSettingsFile } from "./files.ts";
+import { NOT_PAUSED, type Pooler } from "./pause.ts";
 
 export interface Files {
   readonly config: string;
@@ -21,14 +21,23 @@ export const findMainFile = ({ conffile }: Row, { config }: Files): string =>
 export const readFiles = (settings: Row, files: Files): Promise<Configuration> =>
   readConfiguration(findMainFile(settings, files), async (name) => readSettingsFile(locateFile(files.folder, name)));
 
-export function route({ socket, databases, id }: Pooler, address: string, files: Files): Promise<void> {
+/** `paused`: the databases that the run has paused. Those that move are resumed. */
+export function route(
+  { socket, databases, id }: Pooler,
+  address: string,
+  files: Files,
+  paused: readonly string[],
+): Promise<void> {
   return withConsole(
     socket,
     async (query) => {
       const configuration = await readFiles(toSettings(await query("SHOW CONFIG")), files);
       for (const [name, text] of changeHosts(configuration, databases, address))
-        replaceSettingsFile(locateFile(files.folder, name), configuration.texts.get(name) ?? "", text, id);
-      await query("RELOAD");
+        changeSettingsFile(locateFile(files.folder, name), configuration.texts.get(name) ?? "", text, id);
+      // After the reload a client's login opens a server connection. A pause would close it, which counts as a failed login and blocks the
+      // pool for server_login_retry. PgBouncer serves no client between commands that arrive together.
+      const resumes = databases.filter((name) => paused.includes(name)).map((name) => `RESUME ${quoteName(name)}`);
+      await query(["RELOAD", ...resumes], "RELOAD").catch(ignoreRefusal(NOT_PAUSED));
       // Before version 1.25 a reload that fails is answered like any other.
       const listed = await listDatabases(query, databases);
       const left = databases.filter((name) => !listed.some((row) => row.name === name && row.host === address));

@@ -1,9 +1,11 @@
 /** PgBouncer's answers and files. The lab has the real console. */
 import fs from "node:fs";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { createServer } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
+import { expect, onTestFinished, test } from "vitest";
 import { describeDatabases, parseAnswer } from "../../../shared/products/pgbouncer/answers.ts";
 import { changeHosts, readConfiguration } from "../../../shared/products/pgbouncer/configuration.ts";
-import { checkReplaceable, replaceSettingsFile } from "../../../shared/products/pgbouncer/files.ts";
+import { route } from "../../../shared/products/pgbouncer/route.ts";
 import { judgeLoading } from "../../../shared/products/pgbouncer/try-loading.ts";
 import { createTemporaryFolder } from "../../support/temporary-folder.ts";
 
@@ -31,40 +33,35 @@ test.each([
   ["%include main", "main includes itself"],
 ])("%j cannot be changed", (main, message) => expect(change({ main }, "a")).rejects.toThrow(message));
 
-function createFile(mode: number) {
+/** A console that answers each command, and refuses those that `errors` names. Returns the commands of each packet. */
+async function routeBehindConsole(paused: string[], errors: Record<string, string>): Promise<string[][]> {
   const folder = createTemporaryFolder();
-  const file = `${folder}/pool.ini`;
-  fs.writeFileSync(file, "old");
-  fs.chmodSync(file, mode);
-  return { folder, file };
+  const [socket, config] = [`${folder}/socket`, `${folder}/pool.ini`];
+  fs.writeFileSync(config, "[databases]\n* = host=old\n");
+  const encode = (type: string, body: string) => `${type}\0\0\0${String.fromCharCode(body.length + 4)}${body}`;
+  const rows = ["a", "b"].map((name) => encode("D", `\0\x02\0\0\0\x01${name}\0\0\0\x03new`));
+  const table = encode("T", `\0\x02name${"\0".repeat(19)}host${"\0".repeat(19)}`) + rows.join("");
+  const packets: string[][] = [];
+  const server = createServer((client) =>
+    client.on("data", async (packet) => {
+      const commands = String(packet).match(/(user|SHOW|RE)[\w "]*/g) ?? [];
+      packets.push(commands);
+      for (const command of commands) {
+        const refusal = errors[command] ? encode("E", `M${errors[command]}\0\0`) : "";
+        client.write((command === "SHOW DATABASES" ? table : refusal) + encode("Z", "I"));
+        await sleep(1);
+      }
+    }),
+  ).listen(socket);
+  onTestFinished(() => void server.close());
+  await route({ user: "", socket, databases: ["a", "b"], id: "1" }, "new", { config, folder }, paused);
+  return packets;
 }
 
-test("a replaced file keeps its owner, its mode and a link to it, and a link in the draft's place is not followed", () => {
-  const { folder, file } = createFile(0o660);
-  if (process.getuid?.() === 0) fs.chownSync(file, 65534, 0);
-  const { uid, gid, mode } = fs.statSync(file);
-  fs.symlinkSync(file, `${folder}/link`);
-  fs.symlinkSync(`${folder}/other`, `${folder}/.pool.ini.muster-1`);
-  replaceSettingsFile(`${folder}/link`, "old", "new", "1");
-  expect(fs.statSync(file)).toMatchObject({ uid, gid, mode });
-  expect([fs.readFileSync(file, "utf8"), fs.readdirSync(folder)]).toEqual(["new", ["link", "pool.ini"]]);
-});
-
-test("the old text stays until the new one is on the disk", () => {
-  const { folder, file } = createFile(0o640);
-  const sync = vi.spyOn(fs, "fsyncSync").mockImplementation(() => {
-    throw new Error("EIO");
-  });
-  onTestFinished(() => sync.mockRestore());
-  expect(() => replaceSettingsFile(file, "old", "new", "1")).toThrow("could not be replaced: EIO");
-  expect([fs.readFileSync(file, "utf8"), fs.readdirSync(folder)]).toEqual(["old", ["pool.ini"]]);
-});
-
-test("a file that is read-only, or was changed meanwhile, is not replaced", () => {
-  const { file } = createFile(0o440);
-  expect(() => checkReplaceable(file)).toThrow("may not write");
-  expect(() => replaceSettingsFile(file, "old", "new", "1")).toThrow("may not write");
-  expect(() => replaceSettingsFile(createFile(0o640).file, "older", "new", "1")).toThrow("changed by something else");
+test("the moved databases that the run has paused are resumed in one packet with the reload", async () => {
+  const expired = { 'RESUME "a"': "database a is not paused" };
+  expect(await routeBehindConsole(["a", "c"], expired)).toContainEqual(["RELOAD", 'RESUME "a"']);
+  await expect(routeBehindConsole(["a"], { ...expired, RELOAD: "it failed" })).rejects.toThrow("RELOAD: it failed");
 });
 
 test("an error in the files is reported by its place alone, and silence proves nothing", () => {

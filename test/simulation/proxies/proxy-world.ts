@@ -84,6 +84,10 @@ export class ProxyWorld {
     if (action === "route" && first === "shop") {
       if (!this.database.isWritable) return 1;
       this.database.host = second;
+      if (argv.at(-1) === "shop") {
+        if (!this.#passes("primary", second)) this.delays.push(`resumed while writes went to ${second}`);
+        this.isPaused = false;
+      }
     }
     for (const server of select(first)) {
       if (action === "route") server.health = 0;

@@ -2,7 +2,7 @@
  * Rolls behind proxies that cannot be drained, paused or routed, from the start or from the middle of the run on.
  * @module-tag long
  */
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import type { ProxyObstacle } from "../../../shared/definition/schema/proxy-schema.ts";
 import { listReleasedDigests, readReleasedDefinition } from "../../../shared/products/released-definitions.ts";
 import { openProxiedSite } from "../../released/proxied-site.ts";
@@ -84,12 +84,16 @@ test.each(["route", "pause"])("a %s that becomes impossible stops the run before
 
 test("a route that fails after the switchover is made when the run is resumed", async () => {
   const { proxies, ...site } = await openSite();
+  const run = vi.spyOn(proxies, "run");
   proxies.database.isWritable = false;
   await site.start();
   expect(await site.settle()).toMatchObject({ is: "paused", reason: expect.stringContaining("pool does not lead to") });
   expect(proxies.delays).not.toContain("only the timer ended a pause");
   proxies.database.isWritable = true;
   await site.expectDoneAfterResume();
+  const routes = run.mock.calls.filter(([action, argv]) => action === "route" && argv.includes("pgbouncer"));
+  // A route may end only a pause that the run still holds.
+  expect(routes.map(([, argv]) => argv.at(-1))).toEqual([...Array(5).fill("shop"), ""]);
 });
 
 test("a pooler whose host falls silent during the switchover is not taken for routed", async () => {
