@@ -1,8 +1,8 @@
 /** Reads and replaces PgBouncer's files. Only a file that its user may write is changed, so a link or an include gains that user nothing. */
-import { spawnSync } from "node:child_process";
 import fs, { constants, type Stats } from "node:fs";
 import { userInfo } from "node:os";
 import { basename, dirname, resolve } from "node:path";
+import { execaSync } from "execa";
 import { tryOr } from "../../errors.ts";
 import { LIMITS } from "../../limits.ts";
 import { runAsRoot } from "./rights.ts";
@@ -82,11 +82,10 @@ function writeDraft(path: string, text: string, original: number): void {
 /** Node has no call for access control lists, SELinux labels or other extended attributes. */
 function copyAttributes(from: number, to: number): void {
   const args = ["--attributes-only", "--preserve=all", "/proc/self/fd/3", "/proc/self/fd/4"];
-  const { status, stderr, error } = spawnSync("/bin/cp", args, {
-    stdio: ["ignore", "ignore", "pipe", from, to],
-    timeout: COPY_WITHIN_MS,
-  });
-  if (status !== 0) throw new Error(`its attributes were not copied: ${error?.message ?? String(stderr).trim()}`);
+  // The library's types know only small descriptors.
+  const stdio = ["ignore", "ignore", "pipe", from as 3, to as 4] as const;
+  const ended = execaSync("/bin/cp", args, { stdio, reject: false, timeout: COPY_WITHIN_MS });
+  if (ended.failed) throw new Error(`its attributes were not copied: ${ended.stderr || ended.shortMessage}`);
 }
 
 /** In one write, with empty lines over the rest of a longer text: the file is valid whenever this process dies. */

@@ -11,7 +11,6 @@ import { describeDatabases, toSettings } from "./answers.ts";
 import { listDatabases, withConsole } from "./console.ts";
 import { endPause, type Pooler, pause, resume } from "./pause.ts";
 import { actAs } from "./rights.ts";
-import { route } from "./route.ts";
 
 const splitList = (list: string): string[] => list.split(",").filter(Boolean);
 
@@ -31,8 +30,10 @@ export async function run(args: readonly string[]): Promise<unknown> {
       return await endPause(pooler);
     case "expire":
       return await resume(pooler);
-    case "route":
+    case "route": {
+      const { route } = await import("./route.ts");
       return await route(pooler, value, files, splitList(last));
+    }
     case "obstacles": {
       const { findObstacles } = await import("./obstacles.ts");
       return { obstacles: await findObstacles(pooler, splitList(value), files, last) };
