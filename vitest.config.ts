@@ -1,14 +1,15 @@
 import { fileURLToPath } from "node:url";
 import { defineConfig } from "vitest/config";
 import LongestFirst from "./test/setup/longest-first.ts";
+import { CURRENT_STAGE, listStageFiles } from "./test/setup/stages.ts";
 
 export default defineConfig({
   test: {
-    include: ["test/**/*.test.ts"],
+    include: CURRENT_STAGE ? listStageFiles(process.cwd(), CURRENT_STAGE) : ["test/**/*.test.ts"],
     // Half a minute to minutes each, on a machine with nothing else to do: npm run long.
     // On a cluster of real databases, which takes minutes to boot: npm run lab -- test CLUSTER.
     exclude: [
-      ...(process.env.MUSTER_LONG ? [] : ["test/long/**"]),
+      ...(process.env.MUSTER_LONG || CURRENT_STAGE ? [] : ["test/long/**"]),
       ...(process.env.MUSTER_LAB ? [] : ["test/lab/*/**"]),
     ],
     tags: [
@@ -34,6 +35,8 @@ export default defineConfig({
     testTimeout: 120_000,
     hookTimeout: 120_000,
     expect: { poll: { timeout: 60_000 } },
-    reporters: ["default", "./test/setup/closing-line.ts"],
+    reporters: ["stage-reporter", "closing-line"].map((name) =>
+      fileURLToPath(new URL(`test/setup/${name}.ts`, import.meta.url)),
+    ),
   },
 });

@@ -12,14 +12,12 @@ let project: string;
 beforeEach(() => {
   project = createTemporaryFolder();
   symlinkSync(join(root, "node_modules"), join(project, "node_modules"));
-  mkdirSync(join(project, "test"));
+  mkdirSync(join(project, "test/demo"), { recursive: true });
   writeFileSync(join(project, "package.json"), '{"type":"module"}');
   // The project's own settings and reporter, with other tests.
-  const reporter = JSON.stringify(join(root, "test/setup/closing-line.ts"));
   writeFileSync(
     join(project, "vitest.config.ts"),
-    `import own from ${JSON.stringify(join(root, "vitest.config.ts"))};
-     export default { ...own, test: { ...own.test, reporters: ["default", ${reporter}] } };`,
+    `export { default } from ${JSON.stringify(join(root, "vitest.config.ts"))};`,
   );
 });
 
@@ -40,9 +38,20 @@ test("a test that would pass at a second try fails", async () => {
   expect(exitCode).not.toBe(0);
 });
 
-test("a clean run does not mention skipped tests, nor the long ones that it left out", async () => {
-  const { exitCode, last } = await run(`test("a", () => {}); test("b", { tags: ["long"] }, () => { throw 1; });`);
+test.each([
+  ["test", "() => {}", "() => { throw 1; }"],
+  ["guarantees", "() => { throw 1; }", "() => {}"],
+])("the stage %s neither runs nor mentions the tests of another", async (stage, ordinary, long) => {
+  writeFileSync(
+    join(project, "test/slow.test.ts"),
+    `import { test } from "vitest"; test("c", { tags: ["long"] }, () => {});`,
+  );
+  const { exitCode, last, stdout } = await run(
+    `test("a", ${ordinary}); test("b", { tags: ["long"] }, ${long});`,
+    stage,
+  );
   expect({ exitCode, last }).toEqual({ exitCode: 0, last: "1 passed, 0 failed" });
+  expect(stdout).not.toContain("skipped");
 });
 
 test("an error that no test awaits fails the run", { tags: ["long"] }, async () => {
@@ -71,15 +80,15 @@ test("skipped ones are named only if there are any", () => {
   expect(closingLine(3, 1, 2)).toBe("3 passed, 1 failed, 2 skipped");
 });
 
-async function run(body: string) {
-  writeFileSync(join(project, "test/some.test.ts"), `import { test } from "vitest";\n${body}\n`);
-  const words = [join(root, "node_modules/vitest/vitest.mjs"), "run", "--tagsFilter=!long"];
+async function run(body: string, stage = "test") {
+  writeFileSync(join(project, "test/demo/some.test.ts"), `import { test } from "vitest";\n${body}\n`);
+  const words = [join(root, "node_modules/vitest/vitest.mjs"), "run"];
   const { exitCode, stdout } = await execa(process.execPath, words, {
     cwd: project,
     reject: false,
     all: true,
-    env: { NO_COLOR: "1" },
+    env: { NO_COLOR: "1", MUSTER_STAGE: stage },
   });
   const lines = stdout.trimEnd().split("\n");
-  return { exitCode, last: lines.at(-1) };
+  return { exitCode, stdout, last: lines.at(-1) };
 }

@@ -34,11 +34,7 @@ interface Counts {
 
 /** A file that does not load and a failing hook count as one failure each, because no test may report them. */
 function countOf(module: TestModule): Counts {
-  const states = [...module.children.allTests()].flatMap((test) => {
-    const { state } = test.result();
-    // A long test that npm test leaves out is not one that cannot run here.
-    return state === "skipped" && test.tags.includes("long") ? [] : [state];
-  });
+  const states = [...module.children.allTests()].map((test) => test.result().state);
   const hooks = [...module.children.allSuites()].filter((suite) => suite.errors().length > 0).length;
   const broken = module.errors().length > 0 ? 1 : 0;
   return {

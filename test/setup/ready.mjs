@@ -33,6 +33,7 @@ const CHECKS = [
   ["biome", "check", "."],
 ];
 const [target = "", ...args] = process.argv.slice(2);
+const runsTests = ["test", "guarantees", "long"].includes(target);
 /** What `npm run bench` measures when it is named: `npm run bench -- status`. */
 const benches = {
   "--peers": "test/bench/peers/main.ts",
@@ -67,7 +68,7 @@ try {
 }
 
 async function main() {
-  const targets = ["test", "long", "check", "knip", "generate", ...Object.keys(entries)];
+  const targets = ["test", "guarantees", "long", "check", "knip", "generate", ...Object.keys(entries)];
   if (!targets.includes(target))
     throw new NotReady(`What shall run? One of: ${targets.join(", ")}. Not: ${target || "nothing"}`);
   checkPlatform(process.versions.node, process.platform, process.arch);
@@ -94,7 +95,7 @@ async function fetchTools() {
     testsUse(/MUSTER_SHELLCHECK/) && ifAny(ensureShellcheck),
     testsUse(/tools\/pyflakes/) && ifAny(ensurePyflakes),
     // Only long tests build packages.
-    !isQuickSuite() && testsUse(/tools\/packaging/) && ifAny(ensurePackagingTools),
+    !isStage() && testsUse(/tools\/packaging/) && ifAny(ensurePackagingTools),
     needsNut() && ifAny(ensureNut),
     needsConsole() && ensureConsole(root),
   ]);
@@ -109,15 +110,17 @@ async function fetchTools() {
 
 async function runTarget() {
   const tools = await fetchTools();
-  const bundled = isQuickSuite() || target === "long";
+  const bundled = isStage() || target === "long";
   if (bundled) await rm(PROGRAMS, { recursive: true, force: true });
   const env = {
     // Each test file starts dozens of processes, which would all strip and compile the same files again.
     NODE_COMPILE_CACHE: join(root, ".tools/compile-cache"),
     ...tools,
     ...(bundled ? { MUSTER_PROGRAMS: PROGRAMS } : {}),
+    ...(isStage() ? { MUSTER_STAGE: target } : {}),
   };
   if (target === "test") await runStages(root, testStages(), env);
+  else if (target === "guarantees") await runStages(root, [BUNDLE, ["vitest", "run", ...args]], env);
   else if (target === "long") await runStages(root, [BUNDLE, ["vitest", "run", ...args]], { ...env, MUSTER_LONG: "1" });
   else if (target === "muster") await runHere(root, entries.muster, args, env);
   else await runStages(root, [["node", ...nodeFlags(), entries[target], ...args]], env);
@@ -125,7 +128,6 @@ async function runTarget() {
 
 /** Tells whether the selected tests, or what they import, mention a tool. Only those tools are downloaded. */
 function scanTests() {
-  const runsTests = target === "test" || target === "long";
   if (!runsTests || !namesFiles()) return () => runsTests;
   const all = readdirSync(join(root, "test"), { recursive: true }).map((path) => `test/${path}`);
   const filters = args.filter((arg) => arg.startsWith("test/")).map((arg) => arg.replace(/:\d+$/, ""));
@@ -164,11 +166,11 @@ function needsBrowser() {
 }
 
 function needsConsole() {
-  return needsBrowser() || (target === "demo" && args.includes("--console"));
+  return needsBrowser() || isQuickSuite() || (target === "demo" && args.includes("--console"));
 }
 
 function testsConsole() {
-  if (target !== "test" && target !== "long") return false;
+  if (!runsTests || isQuickSuite()) return false;
   return !namesFiles() || args.some((arg) => /^test\/(long\/)?console/.test(arg));
 }
 
@@ -186,11 +188,16 @@ async function ifAny(ensure) {
 /** Cheapest first: a type error needs no test run. If files are named, only they run, in seconds. */
 function testStages() {
   if (namesFiles()) return [["vitest", "run", ...args]];
-  return [...CHECKS, ["knip", "--no-progress"], BUNDLE, ["vitest", "run", "--tagsFilter=!long", ...args]];
+  return [...CHECKS, ["knip", "--no-progress"], BUNDLE, ["vitest", "run", ...args]];
 }
 
 function namesFiles() {
   return args.some((arg) => arg.startsWith("test/"));
+}
+
+/** test/setup/stages.ts chooses the tests of a stage. */
+function isStage() {
+  return isQuickSuite() || target === "guarantees";
 }
 
 function isQuickSuite() {

@@ -173,7 +173,7 @@ describe("what is run", () => {
       "biome check .",
       "knip --no-progress",
       `bundle ${join(project, ".tools/programs")} agent controller`,
-      "vitest run --tagsFilter=!long",
+      "vitest run",
     ]);
     expect(all.exitCode).toBe(0);
     expect((await ready(["test", "test/some"])).stdout).toBe("vitest run test/some");
@@ -191,7 +191,7 @@ describe("what is run", () => {
     const { exitCode, stdout, stderr } = await ready(["test"]);
     expect({ exitCode, last: stdout.split("\n").at(-1) }).toEqual({
       exitCode: 0,
-      last: "vitest run --tagsFilter=!long",
+      last: "vitest run",
     });
     expect(stderr).toContain("This needs etcd, and there is no apt-get here to fetch it with");
     for (const named of ["MUSTER_ETCD=/path/to/etcd", "MUSTER_PROMTOOL=/path/to/promtool"])
@@ -215,6 +215,16 @@ describe("what is run", () => {
     const last = async (...args: string[]) => (await ready(["long", ...args])).stdout.split("\n").at(-1);
     expect(await last("--retry=0")).toBe("vitest run --retry=0");
     expect(await last("test/long/orders.test.ts", "--retry=0")).toBe("vitest run test/long/orders.test.ts --retry=0");
+  });
+
+  test("tells vitest its stage, unless it runs all tests or whole files", async () => {
+    program("nats-server", "true");
+    await ready(["muster"]); // installs
+    for (const check of ["tsc", "biome", "knip", "vitest"]) stage(check, 0);
+    entry("systemd/bundle.ts", "console.log('stage', process.env.MUSTER_STAGE)");
+    expect((await ready(["test"])).stdout).toContain("stage test");
+    expect((await ready(["guarantees"])).stdout).toBe("stage guarantees\nvitest run");
+    expect((await ready(["long"])).stdout).toContain("stage undefined");
   });
 
   test("has to be named", async () => {

@@ -8,7 +8,7 @@ import { atscaleScene, type Scene, type SceneOptions } from "../../../simulation
 import { THREE } from "../../../simulation/products/atscale.ts";
 import { gateFaults } from "../../../support/gate-judge.ts";
 
-/** npm test takes a sample of the events. */
+/** CI takes a sample of the events. */
 const STRIDE = process.env.MUSTER_LONG ? 1 : 4;
 
 async function goOn({ fleet }: Scene): Promise<void> {

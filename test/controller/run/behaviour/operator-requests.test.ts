@@ -37,7 +37,7 @@ describe("pause", () => {
     expect(await fleet.ask({ do: "resume", who, accept: [] })).not.toContain("Paused");
   });
 
-  test("no command begins between any pause and its resume", { tags: ["long"], timeout: 60_000 }, async () => {
+  test("no command begins between any pause and its resume", { tags: ["long"] }, async () => {
     for (let at = 1; at < 12; at += 1) {
       const scene = atscaleScene({ nodes: THREE, leader: "e2", seed: at });
       const { fleet } = scene;

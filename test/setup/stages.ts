@@ -1,0 +1,65 @@
+/**
+ * Which tests run in each stage of `.ci/run`: first `npm test`, then `npm run guarantees`. No test runs in both.
+ * An entry of the two lists is the beginning of a path. Each stage ends with its slowest files.
+ */
+import { globSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+
+/** Their long tests run in the second stage. Only `npm run long` runs the other long tests. */
+export const GUARANTEES = [
+  // Crashes
+  "test/controller/run/behaviour/crash.test.ts",
+  "test/controller/run/ocient/halfway.test.ts",
+  "test/controller/run/singlestore/halfway.test.ts",
+  "test/simulation/crash-points.test.ts",
+  "test/scenarios/atscale-crash.test.ts",
+  "test/agent/api/agent.test.ts",
+  "test/controller/journal/race.test.ts",
+  // Pauses
+  "test/controller/run/behaviour/operator-requests.test.ts",
+  "test/controller/run/behaviour/checks.test.ts",
+  "test/scenarios/atscale-halfway.test.ts",
+  // Access
+  "test/security/lock-outs.test.ts",
+  "test/security/standby.test.ts",
+  // Upgrades
+  "test/simulation/upgrades.test.ts",
+  "test/released/",
+  "test/shared/products/released-definitions.test.ts",
+  // The demo
+  "test/demo/",
+];
+
+/** Their ordinary tests run in the second stage, which keeps `npm test` within ten minutes. Only the second stage fetches a browser. */
+export const DEFERRED = [
+  "test/console/",
+  "test/screens/screens.test.ts",
+  "test/fuzz/",
+  "test/simulation/crash-points.test.ts",
+  "test/lab/agent.test.ts",
+  "test/lab/transient-units.test.ts",
+  "test/security/lock-outs.test.ts",
+];
+
+/** Undefined where all tests run, or the files that were named. */
+export const CURRENT_STAGE: string | undefined = process.env.MUSTER_STAGE;
+
+/** The npm script that runs a test. `file` is relative to the project. */
+export function findStage(file: string, hasLongTag: boolean): "test" | "guarantees" | "long" {
+  const isIn = (paths: readonly string[]): boolean => paths.some((path) => file.startsWith(path));
+  if (hasLongTag || file.startsWith("test/long/")) return isIn(GUARANTEES) ? "guarantees" : "long";
+  return isIn(DEFERRED) ? "guarantees" : "test";
+}
+
+/** Vitest's filter for the tests of a file in a stage. Empty if it can have none. */
+export function buildTagsFilter(file: string, stage: string): string {
+  return ["long", "!long"].filter((tag) => findStage(file, tag === "long") === stage).join(" or ");
+}
+
+/** The files that a stage has to load. */
+export function listStageFiles(root: string, stage: string): string[] {
+  return globSync("test/**/*.test.ts", { cwd: root }).filter((file) => {
+    const filter = buildTagsFilter(file, stage);
+    return filter === "!long" ? !/\* @module-tag long\b/.test(readFileSync(join(root, file), "utf8")) : filter !== "";
+  });
+}
