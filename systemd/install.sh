@@ -60,7 +60,7 @@ install_tree() {
   fi
   install -m 755 "$node" "$fresh/node"
   install -m 755 "$source/systemd/nut/after-stop" "$fresh"
-  if programs | grep -q controller; then install -m 755 "$source/systemd/nats/newest-nats-server" "$fresh"; fi
+  if programs | grep -q controller; then install -m 755 "$source"/systemd/nats/*-nats-server "$fresh"; fi
   if programs | grep -q agent; then install -m 755 "$source"/systemd/patching/patch-* "$fresh"; fi
   chmod -R u=rwX,go=rX "$fresh"
   if [ -d "$lib" ]; then mv "$lib" "$lib.old.$$"; fi

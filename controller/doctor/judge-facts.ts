@@ -1,5 +1,6 @@
 /** Turns facts into findings. What was not seen is never ok. Pure. */
 
+import { judgeNatsVersion } from "../../shared/bus/judge-nats-version.ts";
 import type { Diagnosis } from "../../shared/wire/generated/muster/controller/v1/Diagnosis.ts";
 import type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.ts";
 import type { HostFacts } from "../agents/agents.ts";
@@ -106,7 +107,7 @@ function judgeNats({ server: subject, answer }: NatsFact): Result[] {
   if (!answer.ok) return [{ code: "nats-unreachable", subject, detail: answer.error }];
   const { version, journal } = answer.value;
   if (journal && !journal.ok) return [{ code: "nats-journal-unavailable", subject, detail: journal.error }];
-  const results: Result[] = [{ code: /^2\.\d\./.test(version) ? "nats-old" : "nats-answers", subject, about: version }];
+  const results: Result[] = [{ code: judgeNatsVersion(version), subject, about: version }];
   if (!journal) return results;
   const { storedBytes, limitBytes, offlineReplicas } = journal.value;
   if (offlineReplicas.length > 0)

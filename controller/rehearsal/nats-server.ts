@@ -53,9 +53,9 @@ export async function startNatsServer(options: NatsServerOptions): Promise<NatsS
   }
   await mkdir(dir, { recursive: true });
   await writeFile(files.settings, serverSettings(dir, port, cluster));
-  const child = execa(await obtainNatsServer(signal), ["-c", files.settings], {
-    // Avoids a race at the start of 2.10, after which the server never joins its cluster: docs/install.md.
-    env: cluster ? { GOMAXPROCS: "1" } : {},
+  const program = await obtainNatsServer(signal);
+  const child = execa(program, ["-c", files.settings], {
+    env: cluster && (await hasStartRace(program)) ? { GOMAXPROCS: "1" } : {},
     stdio: "ignore",
     detached,
     reject: false,
@@ -67,6 +67,12 @@ export async function startNatsServer(options: NatsServerOptions): Promise<NatsS
   if (!detached) signal.addEventListener("abort", () => void started.stop(), { once: true });
   log.info({ pid: server.pid, port: server.port }, "started nats-server");
   return started;
+}
+
+/** On several cores, 2.10 sometimes never joins its cluster. It is used where no newer one can be fetched. */
+async function hasStartRace(program: string): Promise<boolean> {
+  const { failed, stdout } = await execa(program, ["--version"], { timeout: READY_WITHIN_MS, reject: false });
+  return !failed && stdout.includes("v2.10.");
 }
 
 async function ready(child: ServerProcess, files: ServerFiles, signal: AbortSignal): Promise<RunningServer> {

@@ -1,7 +1,7 @@
 /**
  * Translates errors of the NATS client to Muster's.
  */
-import { NatsError } from "nats";
+import { ErrorCode, NatsError } from "nats";
 import { MusterError } from "../errors.ts";
 
 /** err_code values of nats-server's API errors (its server/errors.json). */
@@ -42,6 +42,14 @@ export function busError(error: unknown, doing: string): MusterError {
   if (isStoreTooSmall(error) || apiCode(error) === STORE_LIMIT_REACHED || why.includes("no space left"))
     return new MusterError("bus-away", `${doing}: NATS has no storage left (${why}). ${MAKE_ROOM}`, { cause: error });
   return new MusterError("bus-away", `${doing}: NATS did not confirm it (${why})`, { cause: error });
+}
+
+/** From 2.14 on, a server that cannot write to its disk tells only its own log. */
+export function writeError(error: unknown, doing: string): MusterError {
+  const failure = busError(error, doing);
+  if (!(error instanceof NatsError && error.code === ErrorCode.Timeout)) return failure;
+  const advice = "Free disk space on the hosts of NATS if journalctl -u muster-nats shows a write error";
+  return new MusterError("bus-away", `${failure.message}. ${advice}`, { cause: error });
 }
 
 const describeError = (error: unknown): string =>

@@ -21,7 +21,7 @@ import { MusterError } from "../errors.ts";
 import { Certificates } from "../identity/certificates.ts";
 import type { Logger } from "../log.ts";
 import type { Bus, BusMessage, StoredMessage, StreamShape } from "./bus.ts";
-import { busError, isConflict, isInFlight, isNameInUse, isStoreTooSmall } from "./nats-errors.ts";
+import { busError, isConflict, isInFlight, isNameInUse, isStoreTooSmall, writeError } from "./nats-errors.ts";
 import { readMessages, subjectsUnder } from "./nats-read.ts";
 import { lastMessage } from "./nats-request.ts";
 
@@ -269,7 +269,7 @@ export async function createMessage(nc: NatsConnection, subject: string, bytes: 
       return "created" as const;
     } catch (error) {
       if (isConflict(error)) return "exists" as const;
-      if (!isInFlight(error) || systemClock.now() > until) throw busError(error, `creating ${subject}`);
+      if (!isInFlight(error) || systemClock.now() > until) throw writeError(error, `creating ${subject}`);
       await systemClock.sleep(IN_FLIGHT_MS);
     }
   }
@@ -279,7 +279,7 @@ async function putMessage(nc: NatsConnection, subject: string, bytes: Uint8Array
   try {
     await nc.jetstream().publish(subject, bytes, { timeout: ACK_WITHIN_MS });
   } catch (error) {
-    throw busError(error, `storing ${subject}`);
+    throw writeError(error, `storing ${subject}`);
   }
 }
 

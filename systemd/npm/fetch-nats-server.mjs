@@ -1,7 +1,7 @@
 /** Prints the path of a nats-server for the rehearsals of an npm installation: the tarball's if it runs here, else one that apt downloads. */
 import { fileURLToPath } from "node:url";
 import { ensureServer, ensureServerFrom } from "../build/debian-server.mjs";
-import { SERVER } from "../build/nats-server.mjs";
+import { SERVER, SUITES } from "../build/nats-server.mjs";
 import { capture } from "../build/run.mjs";
 import { makeCacheFolder } from "./cache-folder.mjs";
 
@@ -14,7 +14,11 @@ try {
   process.exitCode = 1;
 }
 
-/** The first way needs neither root nor current package lists; the second also works on Ubuntu. */
-function downloadServer(cache) {
-  return ensureServerFrom(cache, SERVER, "trixie", () => false).catch(() => ensureServer(cache, SERVER));
+/** A suite needs neither root nor current package lists; the last way also works on Ubuntu. */
+async function downloadServer(cache) {
+  for (const suite of Object.keys(SUITES)) {
+    const fetched = await ensureServerFrom(cache, SERVER, suite, () => false).catch(() => null);
+    if (fetched) return fetched;
+  }
+  return await ensureServer(cache, SERVER);
 }

@@ -51,6 +51,7 @@ const CONTENTS: Readonly<Record<PackageName, readonly string[]>> = {
     "usr/lib/muster/controller/console",
     "usr/lib/systemd/system/muster-controller.service",
     "usr/lib/muster/newest-nats-server",
+    "usr/lib/muster/run-nats-server",
     "usr/lib/systemd/system/muster-nats.service",
     "etc/default/muster-controller",
     "etc/muster/controller.yaml",

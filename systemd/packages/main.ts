@@ -3,18 +3,24 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs"
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { execa } from "execa";
+import { judgeNatsVersion, OLDEST_SUPPORTED_NATS } from "../../shared/bus/judge-nats-version.ts";
 import { buildPackages } from "./build.ts";
 import type { Release } from "./release.ts";
 
 const ROOT = fileURLToPath(new URL("../..", import.meta.url)).replace(/\/$/, "");
 const OUT = join(ROOT, "dist");
+/** As docs/install.md promises. Debian's testing suite may come to need a newer one. */
+const NATS_GLIBC_MINOR = 34;
+const CHOOSE_NATS = `Set MUSTER_NATS_SERVER to NATS's own release, ${OLDEST_SUPPORTED_NATS} or newer.`;
 
 async function main(): Promise<void> {
   const natsServer = process.env.MUSTER_NATS_SERVER;
   if (!natsServer) throw new Error("Run it as: npm run package");
   const nats = (await execa(natsServer, ["--version"])).stdout.replace(/^\D*/, "");
   if (nats.localeCompare("2.10.27", "en", { numeric: true }) < 0)
-    throw new Error(`nats-server ${nats} may hang after a full disk. Set MUSTER_NATS_SERVER to 2.10.27 or newer.`);
+    throw new Error(`nats-server ${nats} may hang after a full disk. ${CHOOSE_NATS}`);
+  if (judgeNatsVersion(nats) === "nats-vulnerable")
+    throw new Error(`nats-server ${nats} lets clients past their permissions. ${CHOOSE_NATS}`);
   const { version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")) as { version: string };
   const release: Release = {
     version,
@@ -29,6 +35,15 @@ async function main(): Promise<void> {
   await buildPackages(ROOT, release, natsServer, OUT);
   for (const file of readdirSync(OUT).sort())
     console.log(`${(statSync(join(OUT, file)).size / 1e6).toFixed(1).padStart(6)} MB  dist/${file}`);
+  warnOfNats(natsServer, nats);
+}
+
+function warnOfNats(program: string, version: string): void {
+  const warn = (problem: string) => console.warn(`The packaged nats-server ${version} ${problem}. ${CHOOSE_NATS}`);
+  if (judgeNatsVersion(version) === "nats-unsupported") warn("gets no more fixes");
+  const symbols = readFileSync(program, "latin1").matchAll(/\0GLIBC_2\.(\d+)/g);
+  const minor = Math.max(0, ...symbols.map(([, digits]) => Number(digits)));
+  if (minor > NATS_GLIBC_MINOR) warn(`needs glibc 2.${minor}, so it does not run on RHEL 9`);
 }
 
 /** In seconds: SOURCE_DATE_EPOCH, else that of the last commit, else that of package.json. */

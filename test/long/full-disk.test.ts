@@ -56,7 +56,10 @@ test.skipIf(!canMount).each([
 
     rmSync(join(disk, "filler"));
     if (ends) await fleet.stop("c1").then(() => fleet.startController());
-    await vi.waitFor(async () => expect((await root.call("GetRun", { run: "shop" })).state).toBe("done"), PATIENTLY);
+    await vi.waitFor(async () => {
+      await fleet.restartNatsIfKilled();
+      expect((await root.call("GetRun", { run: "shop" })).state).toBe("done");
+    }, PATIENTLY);
     expect(readFileSync(at("world/stops"), "utf8")).toBe("n-h1\nn-h2\n");
 
     // What was written around the failure can be read again.

@@ -135,7 +135,8 @@ export class TestFleet {
     if (!existsSync(users)) writeFileSync(users, natsUsers(new FleetIdentity(this.stateOf(by)).members.all, fleet));
     writeFileSync(join(this.dir, "nats.conf"), this.natsSettings(by));
     const log = openSync(join(this.dir, "nats.log"), "w");
-    this.#nats = spawn(findNatsServer(), ["-c", join(this.dir, "nats.conf")], { stdio: ["ignore", log, log] });
+    const words = [findNatsServer(), join(this.dir, "nats.conf"), this.dir];
+    this.#nats = spawn(file("../../systemd/nats/run-nats-server"), words, { stdio: ["ignore", log, log] });
     closeSync(log);
     await vi.waitFor(() => expect(this.logOf("nats")).toContain("Server is ready"), PATIENTLY);
   }
@@ -150,6 +151,11 @@ export class TestFleet {
       .replace("/var/lib/muster/nats", join(this.dir, "jetstream"))
       .replace("/run/muster/nats/nats.pid", join(this.dir, "nats.pid"))
       .replace("0.0.0.0:4222", this.addressOf("nats"));
+  }
+
+  /** As its unit does. */
+  async restartNatsIfKilled(): Promise<void> {
+    if (this.#nats?.signalCode) await this.startNats();
   }
 
   async stopNats(): Promise<void> {

@@ -78,7 +78,7 @@ test("the same sources always give the same files, which do not tell where the c
         "-r",
         "--exclude=after-stop",
         "--exclude=node",
-        "--exclude=newest-nats-server",
+        "--exclude=*-nats-server",
         "--exclude=patch-apt",
         "--exclude=patch-dnf",
         lib,

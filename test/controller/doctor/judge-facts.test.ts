@@ -28,7 +28,7 @@ const disk = (
     disks: [{ folder: `/${SECRET}`, freeBytes, sizeBytes }],
   }),
 });
-const nats = (journal: Partial<JournalFact>, version = "2.10.27") => ({
+const nats = (journal: Partial<JournalFact>, version = "2.15.1") => ({
   nats: [
     {
       server: "n:4222",
@@ -105,6 +105,13 @@ test.each<[verdict: string, code: string, fault: Fault]>([
     { nats: [{ server: "n", answer: ok({ version: "", journal: failed("503") }) }] },
   ],
   ["warning", "nats-old", nats({}, "2.9.10")],
+  ["warning", "nats-unsupported", nats({}, "2.10.27")],
+  ["failed", "nats-vulnerable", nats({}, "2.11.14")],
+  ["warning", "nats-unsupported", nats({}, "2.11.15")],
+  ["failed", "nats-vulnerable", nats({}, "2.12.0-preview.1")],
+  ["warning", "nats-unsupported", nats({}, "2.12.6")],
+  ["ok", "nats-answers", nats({}, "2.14.0")],
+  ["unknown", "nats-version-unknown", nats({}, "")],
   ["warning", "nats-replica-offline", nats({ offlineReplicas: ["n2"] })],
   ["warning", "nats-store-filling", nats({ storedBytes: 0.9 * GB })],
   ["failed", "nats-store-full", nats({ storedBytes: GB })],
