@@ -21,19 +21,19 @@ export interface ManualSite {
   readonly harm: () => Promise<readonly string[]>;
   /** The leader or an administrator, and shell commands that stop and start it. */
   readonly early: { readonly findHost: () => Promise<string>; readonly stop: string; readonly start: string };
-  /** A vendor's tool whose output a `sed` script changes during a run, and the reason that the gate must give offline. */
+  /** A vendor's tool whose output a shell filter changes during a run, and the reason that the gate must give offline. */
   readonly unknownForm: {
     readonly during: "stop" | "start";
     readonly findHosts: () => Promise<readonly string[]>;
     readonly tool: string;
-    readonly edit: string;
+    readonly filter: string;
     readonly reason: RegExp;
   };
 }
 
-/** Arguments: the tool, and a `sed` script. The original keeps its name, by which a simulator knows it. */
-const WRAP_TOOL = `mkdir -p /usr/lib/original; cp -a "$1" /usr/lib/original/; printf '%s\\n' "$2" >/usr/lib/original/edit.sed
-printf '#!/bin/bash\\nset -o pipefail\\n/usr/lib/original/%s "$@" | sed -Ef /usr/lib/original/edit.sed\\n' "$(basename "$1")" >"$1.new"
+/** Arguments: the tool, and a shell filter. The original keeps its name, by which a simulator knows it. */
+const WRAP_TOOL = `mkdir -p /usr/lib/original; cp -a "$1" /usr/lib/original/; printf '%s\\n' "$2" >/usr/lib/original/filter.sh
+printf '#!/bin/bash\\nset -o pipefail\\n/usr/lib/original/%s "$@" | sh /usr/lib/original/filter.sh\\n' "$(basename "$1")" >"$1.new"
 chmod 755 "$1.new"; mv "$1.new" "$1"`;
 const UNWRAP_TOOL = `cp -a "/usr/lib/original/$(basename "$1")" "$1.new"; mv "$1.new" "$1"`;
 
@@ -72,10 +72,10 @@ function typeAlong(hosts: Hosts, admin: string, line: string, onOffer = async (_
 
 /** Overrules the first gate that is offered, repairs the tool, and types on. Returns the last screen. */
 async function runWithUnknownForm(hosts: Hosts, { admin, cluster, unknownForm }: ManualSite) {
-  const { during, findHosts, tool, edit } = unknownForm;
+  const { during, findHosts, tool, filter } = unknownForm;
   const affected = await findHosts();
   const change = (script: string) =>
-    Promise.all(affected.map((host) => hosts.run(host, ["sh", "-ec", script, "sh", tool, edit])));
+    Promise.all(affected.map((host) => hosts.run(host, ["sh", "-ec", script, "sh", tool, filter])));
   if (during === "start") expect((await typeAlong(hosts, admin, `stop ${cluster} --manual --yes`)).exitCode).toBe(0);
   await change(WRAP_TOOL);
   let isOverruled = false;

@@ -20,7 +20,7 @@ testManualRuns(hosts, {
     during: "stop",
     findHosts: async () => ["at-qe1"],
     tool: "/opt/atscale/bin/atscale_service_control",
-    edit: "s/no such file|refused connection/is dormant/",
+    filter: "sed -E 's/no such file|refused connection/is dormant/'",
     reason: /supervisor/,
   },
 });

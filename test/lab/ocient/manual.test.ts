@@ -13,7 +13,7 @@ testManualRuns(hostsAt(place), {
     during: "start",
     findHosts: async () => ["oc-sql1", "oc-sql2"],
     tool: "/usr/local/bin/pyocient",
-    edit: "y/[]{}/()<>/",
-    reason: /queries/,
+    filter: "cat; echo '(0 rows)'",
+    reason: /no rows in the output/,
   },
 });

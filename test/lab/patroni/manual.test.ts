@@ -30,7 +30,7 @@ testManualRuns(hosts, {
       return database.nodes.filter((node) => node !== leader).slice(0, 1);
     },
     tool: `${selectPaths(readVariant()).programs}/psql`,
-    edit: "y/{}/<>/",
+    filter: "sed -E 'y/{}/<>/'",
     reason: /JSON/,
   },
 });

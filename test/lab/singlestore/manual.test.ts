@@ -20,7 +20,7 @@ testManualRuns(hostsAt(place), {
     during: "start",
     findHosts: async () => ["ss-leaf1"],
     tool: "/usr/bin/memsqlctl",
-    edit: "s/pending/quiescing/g",
+    filter: "sed -E 's/pending/quiescing/g'",
     reason: /unknown state/,
   },
 });
