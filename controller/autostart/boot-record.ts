@@ -14,7 +14,7 @@ import { UPS_ACTOR, type UpsEvent, type UpsState } from "../ups/ups-state.ts";
 export const bootsLog = (cluster: string): string => `${cluster}.boots`;
 /** `who` of the orders that autostart creates. No user can have this name. */
 export const AUTOSTART_ACTOR = "Muster (autostart)";
-/** In place of a boot id: the UPS has stopped the node, which is owed a start whether its host reboots or not. */
+/** In place of a boot id: the UPS or autostart has stopped the node, which is owed a start whether its host reboots or not. */
 export const STOPPED_BY_UPS = "";
 
 interface HostBoot {
@@ -116,6 +116,11 @@ export function learnBoots(records: BootRecords, run: Run, event: RunEvent): voi
   if (event.type === "skipped") release([event.node]);
   else if (event.type === "abort-asked") {
     if (isWhole && event.who !== AUTOSTART_ACTOR && event.who !== UPS_ACTOR) records.delete(name);
+  } else if (run.approval?.is === "autostart") {
+    if (event.type !== "command-issued" || run.plan.verb !== "stop") return;
+    const known = record.nodes[event.node];
+    if (known)
+      records.set(name, { ...record, nodes: { ...record.nodes, [event.node]: { ...known, boot: STOPPED_BY_UPS } } });
   } else if (event.type === "run-created" && isOwn && run.plan.verb === "stop") {
     const owed = Object.entries(record.nodes).map(([node, { host }]) => [node, { host, boot: STOPPED_BY_UPS }]);
     records.set(name, { nodes: Object.fromEntries(owed), tried: null });
@@ -127,8 +132,12 @@ export function learnBoots(records: BootRecords, run: Run, event: RunEvent): voi
 }
 
 /** A person who aborts an unattended start takes its clusters. The UPS aborts one only for a stop. */
-export function learnFromAbort(records: BootRecords, { verb, options, clusters }: Order, { outage }: UpsState): void {
-  if (verb !== "start" || !options.unattended || outage?.phase === "stopping") return;
+export function learnFromAbort(
+  records: BootRecords,
+  { verb, options, clusters, approval }: Order,
+  { outage }: UpsState,
+): void {
+  if ((verb !== "start" && approval?.is !== "autostart") || !options.unattended || outage?.phase === "stopping") return;
   for (const cluster of clusters) records.delete(cluster);
 }
 

@@ -178,6 +178,11 @@ function findOtherWork(
   const open = run?.life.is === "ended" ? null : run;
   // The next order aborts it.
   const isLeftOver = open?.isUnattended && open.life.is === "paused" && open.life.rule !== "asked";
+  if (order?.isOwn && open?.verb === "stop" && open.life.is === "running")
+    return {
+      state: "starting",
+      sentence: `Muster stops the nodes that run without a leader, and then starts ${view.cluster} in order: ${open.id}`,
+    };
   const isStarting = open?.isUnattended && open.verb === "start" && open.life.is === "running";
   if (isStarting || (order?.isOwn && (!open || isLeftOver)))
     return { state: "starting", sentence: `Muster is starting ${names}: ${open?.id ?? order?.id}` };
@@ -257,7 +262,9 @@ function chooseNodes(view: AutostartView, wanted: readonly Wanted[], due: readon
 function explainStart(started: readonly Wanted[]): string {
   if (started.length === 0) return "every node is up, and the last start has not finished";
   const rebooted = started.filter(({ known }) => known.boot !== STOPPED_BY_UPS);
-  return rebooted.length > 0 ? `${nameHosts(rebooted)} rebooted` : "the start after the power cut was given up";
+  return rebooted.length > 0
+    ? `${nameHosts(rebooted)} rebooted`
+    : "Muster has stopped these nodes by itself, and they are still down";
 }
 
 /** Whether a node is up, or has run all along: the others join it, so this is not the first start of the cluster. */

@@ -28,6 +28,8 @@ export interface Copy {
   readonly set?: string;
   /** The copy may be more recent than the last value of `by` says. */
   readonly atLeast: boolean;
+  /** It holds the record with which the writer shut down: the last value of `by` that a copy can have, unless writing went on. */
+  readonly endsAt?: number;
   /** For display. */
   readonly says: string;
 }
@@ -36,31 +38,35 @@ export interface Copies {
   /** Most recent first, as far as it can be compared. */
   readonly read: readonly Copy[];
   readonly unread: readonly UnreadCopy[];
+  /** Those of stopped nodes that are left out, and hold nothing that the most recent of `read` lacks. */
+  readonly spared?: readonly Copy[];
 }
 
 /** A copy that cannot be compared with the others. */
 interface UnreadCopy {
   readonly node: string;
-  readonly is: "unread" | "empty" | "left-out" | "outdated";
+  /** `needed`: it is left out, was read, and may hold data that the others lack. */
+  readonly is: "unread" | "empty" | "left-out" | "needed" | "outdated";
   readonly reason: string;
   /** A probe has no observation that is fresh enough. */
   readonly look: boolean;
 }
 
 /** By node, for display. */
-export function describeCopies({ read, unread }: Copies): Record<string, string> {
+export function describeCopies({ read, unread, spared = [] }: Copies): Record<string, string> {
   return Object.fromEntries([
     ...read.map(({ node, says }) => [node, says]),
+    ...spared.map(({ node, says }) => [node, `${says}, left out`]),
     ...unread.map(({ node, is, reason }) => [
       node,
-      `${is === "empty" || is === "outdated" ? is : "not read"}: ${reason}`,
+      `${is === "empty" || is === "outdated" ? is : is === "needed" ? "left out" : "not read"}: ${reason}`,
     ]),
   ]);
 }
 
 /**
  * Null if the definition compares no copies. Nodes that are left out count as unread: they may have the most recent
- * copy.
+ * copy. Those of them in `stopped` are read, to see whether the cluster can do without them.
  */
 export function copiesOf(
   cluster: Cluster,
@@ -68,20 +74,37 @@ export function copiesOf(
   name: string,
   readObservation: ObservationReader,
   without: readonly string[],
+  stopped: readonly string[] = [],
 ): Copies | null {
   const binding = definition.bindings[name];
   if (!binding?.furthest) return null;
   const read: Copy[] = [];
   const unread: UnreadCopy[] = [];
   for (const node of candidates(cluster, binding)) {
-    const copy = without.includes(node.name)
-      ? { is: "left-out" as const, reason: "it is left out", look: false }
-      : readCopy(cluster, definition, binding.furthest, node, readObservation);
+    const copy =
+      without.includes(node.name) && !stopped.includes(node.name)
+        ? { is: "left-out" as const, reason: "it is left out", look: false }
+        : readCopy(cluster, definition, binding.furthest, node, readObservation);
     if ("reason" in copy) unread.push({ node: node.name, ...copy });
     else read.push(copy);
   }
   const rank = (a: Copy, b: Copy) => comparePositions(b.by, a.by) || Number(countSet(setOf(b)) - countSet(setOf(a)));
-  return { read: read.toSorted(rank), unread };
+  const all = { read: read.toSorted(rank), unread };
+  return stopped.length > 0 ? setAside(all, stopped) : all;
+}
+
+/** Takes these nodes out of the choice. Each is spared if a copy that remains is known to hold all of its data. */
+function setAside(all: Copies, nodes: readonly string[]): Copies {
+  const { read = [], aside = [] } = Object.groupBy(all.read, ({ node }) => (nodes.includes(node) ? "aside" : "read"));
+  const far = furthest(all);
+  const keepsNewest = far.is === "decided" && far.nodes.some((node) => !nodes.includes(node));
+  const spared = aside.filter(
+    (copy) => keepsNewest || read.some((one) => one.of === copy.of && lacks(one, copy) === "no"),
+  );
+  const needed = aside
+    .filter((copy) => !spared.includes(copy))
+    .map(({ node, says }): UnreadCopy => ({ node, is: "needed", reason: says, look: false }));
+  return { read, unread: [...needed, ...all.unread], spared };
 }
 
 const setOf = ({ set = "" }: Copy): RangeSet => parseRangeSet(set) ?? new Map();
@@ -99,10 +122,10 @@ export function findDiverged({ read }: Copies): readonly [Copy, Copy] | null {
 /** The probes that show how recent a copy is. */
 export function probesOfCopies(
   { probes }: Definition,
-  { of, by, set, atLeast, says, empty }: FurthestDefinition,
+  { of, by, set, atLeast, endsAt, says, empty }: FurthestDefinition,
 ): string[] {
   const names = new Set(
-    [of, by, set, atLeast, says, empty].flatMap((source) => (source ? [...freeNames(source)] : [])),
+    [of, by, set, atLeast, endsAt, says, empty].flatMap((source) => (source ? [...freeNames(source)] : [])),
   );
   return Object.keys(probes).filter((probe) => names.has(variableOf(probe)));
 }
@@ -113,6 +136,8 @@ export type Furthest =
 
 export function furthest({ read, unread }: Copies): Furthest {
   const [missing] = unread;
+  if (missing?.is === "needed")
+    return undecided(`${missing.node} is left out, and its copy may be the newest: ${missing.reason}`);
   if (missing)
     return undecided(
       `the copy of ${missing.node} ${missing.is === "outdated" ? "was rolled back" : "cannot be read"}: ${missing.reason}`,
@@ -120,12 +145,25 @@ export function furthest({ read, unread }: Copies): Furthest {
   const [first] = read;
   const other = read.find(({ of }) => of !== first?.of);
   if (first && other) return undecided(`${first.node} and ${other.node} do not hold copies of the same`);
-  const nodes = read.filter((copy) => read.every((one) => one === copy || lacks(copy, one) === "no"));
+  const ahead = read.filter((copy) => read.every((one) => one === copy || lacks(copy, one) === "no"));
+  const nodes = ahead.length > 0 ? ahead : listComplete(read);
   if (nodes.length > 0) return { is: "decided", nodes: nodes.map(({ node }) => node) };
   const diverged = findDiverged({ read, unread });
   if (diverged) return undecided(`${diverged[0].node} and ${diverged[1].node} have diverged`);
   const open = read.filter(({ atLeast }) => atLeast).map(({ node }) => node);
   return undecided(`${open.join(" and ")} may be newer than the disk shows`);
+}
+
+/**
+ * The copies that hold the writer's last record, as after a leader has stepped down. Only for all copies of a cluster, most recent first:
+ * had the writer gone on, its own copy would show that.
+ */
+function listComplete(read: readonly Copy[]): Copy[] {
+  const top = read[0]?.by ?? [];
+  const ended = read.filter(({ by, endsAt }) => endsAt !== undefined && comparePositions(by.slice(0, -1), top) === 0);
+  // Two ends may be those of two writers.
+  const isOneEnd = ended.every(({ endsAt = 0 }) => endsAt === ended[0]?.endsAt && endsAt >= (top.at(-1) ?? 0));
+  return isOneEnd ? ended : [];
 }
 
 /** A copy of different data than this node's. */
@@ -171,7 +209,7 @@ function readCopy(
   node: ClusterNode,
   readObservation: ObservationReader,
 ): Copy | Omit<UnreadCopy, "node"> {
-  const { of, by, set, atLeast, says, empty } = declared;
+  const { of, by, set, atLeast, endsAt, says, empty } = declared;
   const readings = probesOfCopies(definition, declared).map((probe) => ({
     probe,
     reading: readObservation(node.name, probe),
@@ -194,12 +232,15 @@ function readCopy(
     return { is: "unread", reason: "its transactions are not a set of the form SOURCE:1-5:8", look: false };
   if (!held && (numbers.length === 0 || numbers.some(Number.isNaN)))
     return { is: "unread", reason: "its position is not a list of numbers", look: false };
+  const end = read(endsAt, undefined);
+  const last = end.known && end.value !== null ? Number(end.value) : Number.NaN;
   return {
     node: node.name,
     of: whose === null ? null : String(whose),
     by: numbers,
     ...(held ? { set: formatSet(held) } : {}),
     atLeast: open === true,
+    ...(last >= (numbers.at(-1) ?? Number.NaN) && { endsAt: last }),
     says: sanitize(String(said)),
   };
 }

@@ -14,11 +14,12 @@ import {
   STOPPED_FOR_MS,
   type StartRequest,
 } from "../autostart/decide-autostart.ts";
+import { chooseLeaderlessStop } from "../autostart/leaderless-stop.ts";
 import { agentPresence } from "../observations/agent-presence.ts";
 import type { ObservationReader } from "../observations/observation-reader.ts";
 import { latestObservations, type ObservationStore, observationKey } from "../observations/observation-store.ts";
 import { nodeStateNow } from "../plan/node-states.ts";
-import type { Facts, Refusal } from "../plan/plan-types.ts";
+import type { Facts, PlanOptions, Refusal } from "../plan/plan-types.ts";
 import type { RunOutline } from "../run/earlier/run-outline.ts";
 import type { KnownCluster } from "../store/cluster-registry.ts";
 import type { EventStore } from "../store/event-store.ts";
@@ -146,13 +147,18 @@ export class AutostartExecutor implements AutostartApi {
 
   /** An order keeps people from the cluster, so none is created while the plan is refused. Never rejects. */
   async #start(name: string, start: StartRequest, facts: string): Promise<void> {
-    const { planner, clock } = this.#dependencies;
+    const { planner, clusters, clock } = this.#dependencies;
     const memory = this.#remember(name);
     memory.isPlanning = true;
     let refused: readonly Refusal[];
     try {
-      ({ refused } = await planner.plan(name, "start", { overrides: [], without: start.without, leader: null }));
-      if (refused.length === 0) await this.#order(name, start);
+      const options = { overrides: [], without: start.without, leader: null };
+      const plan = await planner.plan(name, "start", options);
+      const known = clusters.get(name);
+      const stop = chooseLeaderlessStop(this.#view(known), known.definition, plan);
+      const last = stop ? await planner.plan(name, "stop", stop) : plan;
+      refused = stop && last.refused.length > 0 ? [...plan.refused, ...last.refused] : last.refused;
+      if (refused.length === 0) await this.#order(name, start, stop ? "stop" : "start", stop ?? options);
     } catch (error) {
       refused = [refuse("plan-failed", describeError(error), "the start can be planned")];
     }
@@ -163,21 +169,22 @@ export class AutostartExecutor implements AutostartApi {
   }
 
   /** Only if the same is decided on what the plan has just observed. */
-  async #order(name: string, planned: StartRequest): Promise<void> {
+  async #order(name: string, planned: StartRequest, verb: "stop" | "start", options: PlanOptions): Promise<void> {
     const { clusters, leadership, store, orders } = this.#dependencies;
     const known = clusters.get(name);
     if (!known.cluster.autostart || !leadership.mayIssue()) return;
     const view = this.#view(known);
     const { start } = decideAutostart(view);
     if (!start || JSON.stringify(start) !== JSON.stringify(planned)) return;
-    const { due, without, reason } = start;
+    const { due, without } = start;
+    const reason = verb === "stop" ? `${start.reason}, and other nodes run without a leader` : start.reason;
     const boots = view.nodes.flatMap(({ node, host, boot }) =>
       boot !== null && view.record.nodes[node] && !without.includes(node) ? [[node, { host, boot }] as const] : [],
     );
     await this.#write(name, { type: "autostart-tried", boots: Object.fromEntries(boots), due });
     await startUnattended(orders, {
-      ...{ verb: "start", clusters: [name], who: AUTOSTART_ACTOR, reason },
-      options: { overrides: [], without, withinMs: START_WITHIN_MS },
+      ...{ verb, clusters: [name], who: AUTOSTART_ACTOR, reason },
+      options: { ...options, withinMs: START_WITHIN_MS },
       approval: { is: "autostart", who: store.state.files.get(name)?.who ?? "" },
     });
   }

@@ -6,7 +6,7 @@ import { inspectDocument } from "../../shared/document/read.ts";
 import type { Problem } from "../../shared/errors.ts";
 import { LIMITS } from "../../shared/limits.ts";
 import { applyOverrides } from "../plan/checks/overrides.ts";
-import type { Plan, Refusal } from "../plan/plan-types.ts";
+import type { Facts, Plan, PlannedNode, Refusal } from "../plan/plan-types.ts";
 
 /** By cluster: the clusters it reads from, known or not. */
 export type Needs = ReadonlyMap<string, readonly string[]>;
@@ -86,6 +86,18 @@ export interface RelatedCluster {
   readonly state: "up" | "stopped" | "partial" | "unknown";
   /** Its open run. The state may change at any time then, so it does not count. */
   readonly run: string | null;
+  /** It is partly up, and that is enough to start a cluster that needs it. */
+  readonly serves?: boolean;
+}
+
+/** Apart from drained hosts, most nodes of each role are up and the rest is stopped, and no stop has begun. */
+export function servesWithoutSome(nodes: readonly PlannedNode[], { drained, takenDown }: Facts): boolean {
+  const counted = nodes.filter(({ host }) => !drained?.has(host));
+  if (takenDown || counted.some(({ isNow }) => isNow !== "up" && isNow !== "stopped")) return false;
+  return [...new Set(nodes.flatMap(({ roles }) => roles))].every((role) => {
+    const own = counted.filter(({ roles }) => roles.includes(role));
+    return 2 * own.filter(({ isNow }) => isNow === "up").length > own.length;
+  });
 }
 
 export interface RelatedClusters {
@@ -117,11 +129,13 @@ export function withNeedsRefusals(
 
 /** Unknown counts as running for a dependent, and as not up for a cluster that is needed. */
 export function needsRefusals(verb: string, cluster: string, { dependents, needs }: RelatedClusters): Refusal[] {
+  const isEnough = (one: RelatedCluster): boolean =>
+    settled(one, "up") || (verb === "start" && one.serves === true && one.run === null);
   return [
     ...(TAKES_DOWN.includes(verb)
       ? dependents.filter((n) => !settled(n, "stopped")).map((n) => neededBy(verb, cluster, n))
       : []),
-    ...(BRINGS_UP.includes(verb) ? needs.filter((n) => !settled(n, "up")).map((n) => needsDown(verb, cluster, n)) : []),
+    ...(BRINGS_UP.includes(verb) ? needs.filter((n) => !isEnough(n)).map((n) => needsDown(verb, cluster, n)) : []),
   ];
 }
 

@@ -243,6 +243,8 @@ export interface PlannedBinding {
   readonly about?: string;
   /** For a start: what each copy must still show right before the first command. */
   readonly copies?: readonly Copy[];
+  /** For a start: the nodes that are left out, and were seen stopped with a copy that is no newer. That is checked again too. */
+  readonly spared?: readonly string[];
 }
 
 export interface PlannedNode {

@@ -20,7 +20,12 @@ export interface ControlData {
   readonly location: string;
   /** The same position in bytes, so that two copies of one database can be compared. Exact below 2^53. */
   readonly position: number;
+  /** Only in recovery, if the latest checkpoint is that of a leader's shutdown: the position at which its record ends at the latest. */
+  readonly shutdownEnd?: number;
 }
+
+/** A checkpoint record has up to 120 bytes, and may span a page header of up to 40. */
+const CHECKPOINT_BYTES = 160;
 
 export function readControldata(raw: RawOutput): ParseResult<ControlData> {
   const damage = findDamage(raw);
@@ -39,7 +44,13 @@ export function readControldata(raw: RawOutput): ParseResult<ControlData> {
     return { ok: false, reason: `no control data in the output (exit ${raw.exit}): ${shortenText(said, 200)}` };
   }
   const furthest = recovery !== null && recovery.position > checkpoint.position ? recovery : checkpoint;
-  return { ok: true, value: { systemId, state, ...furthest } };
+  // A leader that goes on logs its running transactions between a checkpoint's REDO location and its record.
+  const followsShutdown =
+    ["in archive recovery", "shut down in recovery"].includes(state) &&
+    checkpoint.timeline === furthest.timeline &&
+    fields.get("latest checkpoint's redo location") === checkpoint.location;
+  const shutdown = followsShutdown && { shutdownEnd: checkpoint.position + CHECKPOINT_BYTES };
+  return { ok: true, value: { systemId, state, ...furthest, ...shutdown } };
 }
 
 /** Why the control file tells nothing, with the remedy. After a wrong checksum pg_controldata still prints every field and exits 0. */

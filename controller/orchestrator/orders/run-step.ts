@@ -55,7 +55,7 @@ function chooseOptions({ clusters, clock, orderRegistry }: OrderContext, order: 
   if (deadline)
     options = applyShortcuts(options, deadline.clusters[cluster], isTimeShort(order, deadline, step, clock.wall()));
   // Never in a start: the silent node may hold the newest data.
-  if (deadline && order.options.unattended && verb === "stop") {
+  if (deadline && order.options.unattended && verb === "stop" && order.approval?.is !== "autostart") {
     const silent = listSilentNodes(orderRegistry.readSituation(), cluster, waiting !== null);
     options = { ...options, without: [...new Set([...silent, ...(step.without ?? [])])] };
   }

@@ -11,14 +11,14 @@ interface UnattendedRequest {
   readonly who: string;
   readonly reason: string;
   readonly approval: GivenApproval;
-  readonly options: Omit<PlanOptions, "leader"> & { readonly withinMs: number };
+  readonly options: Omit<PlanOptions, "leader"> & { readonly withinMs: number; readonly leader?: string | null };
 }
 
 /** Throws plan-refused, and what creating an order throws. */
 export async function startUnattended(orders: OrderApi, { options, ...request }: UnattendedRequest): Promise<Order> {
   const { order, plan } = await orders.start({
     ...{ ...request, pin: "", ticket: "", onPause: "ask" },
-    options: { ...options, leader: null, unattended: true },
+    options: { leader: null, ...options, unattended: true },
   });
   if (order) return order;
   const [refusal] = plan.plans.flatMap(({ refused }) => refused);

@@ -5,9 +5,11 @@ import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import type { HeldDefinitions } from "../../../shared/products/held-definitions.ts";
 import { FOR_START, type ProbeMode, USUAL } from "../../agents/probe-scheduler.ts";
+import { agentPresence } from "../../observations/agent-presence.ts";
 import { resolveBinding } from "../../observations/bindings.ts";
 import { ROLL_CALL_PROBE } from "../../observations/node-evaluation.ts";
 import type { ObservationReader } from "../../observations/observation-reader.ts";
+import { listComparable } from "../../plan/bindings/binding-by-copies.ts";
 import { judgesBoot, listNeedsProbes } from "../../plan/checks/boot-checks.ts";
 import { listCheckProbes, listChecks } from "../../plan/checks/stop-checks.ts";
 import { measures, withTrend } from "../../plan/checks/trend.ts";
@@ -15,7 +17,7 @@ import { plan } from "../../plan/create-plan.ts";
 import { listPendingProbes, type PendingProbe, refusePending } from "../../plan/intrusive-probes.ts";
 import { type ClusterSnapshot, evaluateState, goalOf, nodeStateNow } from "../../plan/node-states.ts";
 import { partsOf } from "../../plan/phases/phases.ts";
-import type { Facts, Plan, PlannedNode, PlanOptions } from "../../plan/plan-types.ts";
+import type { Facts, Plan, PlannedNode, PlanOptions, PlanRequest } from "../../plan/plan-types.ts";
 import { probesOf } from "../../plan/required-probes.ts";
 import { observeProxies } from "./observe-proxies.ts";
 import { type ProbeAllDependencies, probeAll } from "./probe-all.ts";
@@ -41,6 +43,7 @@ export interface LivePlannerDependencies extends ProbeAllDependencies {
   readonly shownFloor?: number | undefined;
 }
 
+/** A node that is left out is not probed, unless the start is refused without it and it is stopped: its copy may show that it is not needed. */
 export async function livePlan(
   dependencies: LivePlannerDependencies,
   cluster: Cluster,
@@ -49,12 +52,42 @@ export async function livePlan(
   facts: Facts,
   options: PlanOptions,
 ): Promise<Plan> {
+  const beganReally = (dependencies.technical ?? systemClock).now();
+  const planWithout = (unprobed: readonly string[]): Promise<Plan> =>
+    probeAndPlan(dependencies, { cluster, definition, verb, facts, options }, unprobed, beganReally);
+  const first = await planWithout(options.without);
+  const comparable = listComparable(cluster, definition, verb, options).filter(
+    ({ host }) => agentPresence(dependencies.observations, host, dependencies.now()).is !== "silent",
+  );
+  if (first.refused.length === 0 || comparable.length === 0) return first;
+  const seen = await liveNodes(
+    dependencies,
+    cluster,
+    definition,
+    facts,
+    comparable.map(({ host }) => host),
+  );
+  const stopped = seen.flatMap(({ node, isNow }) => (isNow === "stopped" ? node : []));
+  return stopped.length === 0 ? first : await planWithout(options.without.filter((node) => !stopped.includes(node)));
+}
+
+async function probeAndPlan(
+  dependencies: LivePlannerDependencies,
+  {
+    cluster,
+    definition,
+    verb,
+    facts,
+    options,
+  }: Pick<PlanRequest, "cluster" | "definition" | "verb" | "facts" | "options">,
+  unprobed: readonly string[],
+  beganReally: number,
+): Promise<Plan> {
   const { now, signal, technical = systemClock } = dependencies;
   const began = now();
-  const beganReally = technical.now();
   let mode = USUAL;
   const probe = (floor?: number) =>
-    probeForPlan(dependencies, cluster, definition, facts, { ...options, verb }, mode, floor);
+    probeForPlan(dependencies, cluster, definition, facts, { ...options, verb, without: unprobed }, mode, floor);
   const wallMs = dependencies.wall?.();
   const about = { cluster, definition, verb, facts, options, ...(wallMs === undefined ? {} : { wallMs }) };
   const observing = cluster.proxies && observeProxies(dependencies, cluster, verb, options);
@@ -64,7 +97,7 @@ export async function livePlan(
     const made = (read: ObservationReader) => plan({ ...about, proxies, readObservation: read, probing: "live" });
     const snapshot = { cluster, definition, readObservation, baseline: facts.baseline };
     if (cluster.nodes.length > NODES_PER_TURN) await cacheNodeStates(snapshot, technical);
-    const awaited = listAwaited(snapshot, verb, options);
+    const awaited = listAwaited(snapshot, verb, unprobed);
     if (awaited.length > 0) {
       // Any other refusal would advise on copies that are only about to be read.
       if (signal.aborted || (mode === FOR_START && technical.now() - beganReally >= INTRUSIVE_WITHIN_MS))
@@ -93,7 +126,7 @@ async function cacheNodeStates(snapshot: ClusterSnapshot, clock: Pick<Clock, "sl
 }
 
 /** Only a start waits for intrusive probes. While a node is up, the others join it, and none needs to be started. */
-function listAwaited(snapshot: ClusterSnapshot, verb: string, { without }: PlanOptions): PendingProbe[] {
+function listAwaited(snapshot: ClusterSnapshot, verb: string, without: readonly string[]): PendingProbe[] {
   const { cluster, definition, readObservation } = snapshot;
   const pending = listPendingProbes(cluster, definition, readObservation, without);
   if (pending.length === 0 || !partsOf(definition, verb).includes("start")) return [];

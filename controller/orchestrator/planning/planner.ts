@@ -23,6 +23,7 @@ import {
   needsOf,
   type RelatedCluster,
   type RelatedClusters,
+  servesWithoutSome,
   unknownNeeds,
   withNeedsRefusals,
 } from "../../orders/needs.ts";
@@ -372,6 +373,8 @@ async function relatedCluster(
 ): Promise<RelatedCluster> {
   const nodes = await liveNodes(dependencies, cluster, definition, dependencies.facts(cluster.name));
   const state = clusterState(nodes);
+  if (state !== "up" && servesWithoutSome(nodes, dependencies.facts(cluster.name)))
+    return { cluster: cluster.name, state: "partial", serves: true, run: dependencies.openRun(cluster.name) };
   switch (state) {
     case "up":
     case "stopped":

@@ -3,11 +3,13 @@
  * person cannot choose an older copy without being told. Pure.
  */
 
-import { type ClusterNode, nodeNamed } from "../../../shared/cluster/cluster.ts";
-import { candidates, type ObservedBinding } from "../../observations/bindings.ts";
+import { type Cluster, type ClusterNode, nodeNamed } from "../../../shared/cluster/cluster.ts";
+import type { Definition } from "../../../shared/definition/schema.ts";
+import { candidates, type ObservedBinding, resolveBinding } from "../../observations/bindings.ts";
 import { type Copies, copiesOf, describeCopies, furthest } from "../../observations/furthest.ts";
 import { type ClusterSnapshot, evaluateState, goalOf } from "../node-states.ts";
-import type { BindingFact, Part, PlannedBinding, PlanRequest } from "../plan-types.ts";
+import { bindingOf } from "../phases/select.ts";
+import type { BindingFact, Part, PlannedBinding, PlanOptions, PlanRequest } from "../plan-types.ts";
 import { accept, fromFact, type Outcome, refuse, remembered, unseen } from "./binding-outcome.ts";
 import {
   advisedOf,
@@ -20,7 +22,14 @@ import {
   unknownBinding,
   when,
 } from "./binding-refusals.ts";
-import { type CopyEvidence, hasPassedRecord, listCopies, refuseDefect, warnOfLoss } from "./first-copy.ts";
+import {
+  type CopyEvidence,
+  hasPassedRecord,
+  listCopies,
+  refuseDefect,
+  refuseNeeded,
+  warnOfLoss,
+} from "./first-copy.ts";
 import { findRollback, rankWithRecord } from "./recorded-copies.ts";
 
 interface Question {
@@ -47,11 +56,26 @@ export function copiesToGoBy(
     if (!parts.includes("start")) return null;
     if (parts[0] !== "start" && !candidates(cluster, binding).every((node) => isStopped(snapshot, node))) return null;
   }
-  const copies = copiesOf(cluster, definition, name, request.readObservation, options.without);
+  const leftOut = listComparable(cluster, definition, request.verb, options);
+  const stopped = leftOut.filter((node) => isStopped(snapshot, node)).map((node) => node.name);
+  const copies = copiesOf(cluster, definition, name, request.readObservation, options.without, stopped);
   const fact = facts.bindings[name];
   const recorded = fact?.copies ?? [];
   const identity = recorded.find(({ node }) => node === fact?.node)?.of ?? fact?.identity ?? null;
   return copies && { name, copies: rankWithRecord(copies, recorded), recorded, identity };
+}
+
+/** The nodes that a start leaves out, and whose copies it reads if they are stopped. A person who names the first node has given them up. */
+export function listComparable(
+  cluster: Cluster,
+  { bindings }: Definition,
+  verb: string,
+  { without, leader }: PlanOptions,
+): ClusterNode[] {
+  if (verb !== "start" || leader !== null) return [];
+  return Object.values(bindings)
+    .flatMap((binding) => (binding.furthest && !binding.furthest.afterStart ? candidates(cluster, binding) : []))
+    .filter(({ name }) => without.includes(name));
 }
 
 export const isStopped = (snapshot: ClusterSnapshot, node: ClusterNode): boolean =>
@@ -104,8 +128,11 @@ function checkFirstCopy(chosen: Outcome, evidence: CopyEvidence, { facts, option
     ...(defect ? { about: "", detail: describeCopies(copies)[node] ?? "" } : {}),
     ...(defect && outcome.bound.standing === "confirmed-at-stop" ? { standing: "remembered" } : {}),
     ...(expected.length > 0 ? { copies: expected } : {}),
+    ...(copies.spared?.length ? { spared: copies.spared.map((copy) => copy.node) } : {}),
   };
-  if (!defect) return { ...outcome, bound, warnings: warnOfLoss(evidence, node, last) };
+  const needed = copies.unread.flatMap((one) => (one.is === "needed" ? refuseNeeded(evidence, one.node) : []));
+  if (!defect)
+    return { ...outcome, bound, refused: [...outcome.refused, ...needed], warnings: warnOfLoss(evidence, node, last) };
   const others = outcome.refused.filter(({ rule }) => rule !== `${name}-identity`);
   return { bound, refused: [defect, ...others], notes: [] };
 }
@@ -120,13 +147,25 @@ export function byCopies(question: Question): Outcome {
     return { bound: shown(bound, copies), refused: [...behind(name, given, copies), ...contradiction], notes: [] };
   }
   const [contradicting] = contradiction;
-  if (contradicting) return refuse(contradicting);
   const far = furthest(copies);
+  if (contradicting && !(far.is === "decided" && awaitsElection(request, name))) return refuse(contradicting);
   if (far.is === "decided") return decided(question, advised ?? far.nodes[0] ?? "");
   // What a finished stop recorded stands, unless a copy is more recent.
   if (fact?.standing === "confirmed-at-stop")
     return { ...accept(shown(fromFact(fact), copies)), refused: behind(name, fact.node, copies) };
   return refuse(fact ? unconfirmed(name, fact, copies, request.wallMs) : unknownBinding(name, copies));
+}
+
+/**
+ * Whether nodes run that could elect one of themselves, and have not. A start then only adds a better candidate. Not so where the first
+ * node has a command of its own, which founds a cluster.
+ */
+export function awaitsElection({ cluster, definition, verb, readObservation }: PlanRequest, name: string): boolean {
+  const { start } = definition.procedures;
+  const phases = verb === "start" && start && "phases" in start ? start.phases : [];
+  const own = phases.filter(({ on }) => bindingOf(on) === name);
+  const startsAlike = own.length > 1 && own.every((phase) => phase.do === own[0]?.do && !phase.before);
+  return startsAlike && resolveBinding(cluster, definition, name, readObservation).is === "absent";
 }
 
 function decided({ request, name, fact, copies, identity: known }: Question, node: string): Outcome {

@@ -121,7 +121,8 @@ function namesLast(name: string, advised: string | null, { read, unread }: Copie
   if (!top || read.some(({ of }) => of !== top.of))
     return `all hold copies of one database, or you name the last ${name}`;
   const missing = unread.map(({ node }) => node).join(", ");
-  return `every copy can be read. If the data of ${missing} are lost for good, use --leader ${top.node}, the newest copy that is left; writes that only ${missing} had are then lost`;
+  const cure = unread.every(({ is }) => is === "needed") ? `the start includes ${missing}` : "every copy can be read";
+  return `${cure}. If the data of ${missing} are lost for good, use --leader ${top.node}, the newest copy that is left; writes that only ${missing} had are then lost`;
 }
 
 /** The bound node runs, perhaps started by hand. Stopped nodes that join it give up whatever it lacks. */
@@ -204,6 +205,7 @@ export function advisedOf(copies: Copies, fact: BindingFact | undefined): string
   if (far.is === "decided") return far.nodes.find((node) => node === fact?.node) ?? far.nodes[0] ?? null;
   const [top] = copies.read;
   if (!top || findDiverged(copies) || copies.read.some(({ of }) => of !== top.of)) return null;
+  if (copies.unread.some(({ is }) => is === "needed")) return null;
   return copies.unread.length === 0 || top.node === fact?.node ? top.node : null;
 }
 

@@ -32,11 +32,14 @@ interface Defect {
 function findDefect({ copies, recorded, identity }: CopyEvidence, node: string): Defect | null {
   const before = recorded.find((one) => one.node === node);
   const outdated: Defect = { kind: "outdated", says: `is older than it was when last read (${before?.says})` };
-  const copy = copies.read.find((one) => one.node === node);
+  const copy = [...copies.read, ...(copies.spared ?? [])].find((one) => one.node === node);
   if (!copy) {
     const is = copies.unread.find((one) => one.node === node)?.is;
     if (is === "outdated") return outdated;
-    return { kind: "unread", says: is === "empty" ? "is empty" : is === "left-out" ? "is left out" : "cannot be read" };
+    return {
+      kind: "unread",
+      says: is === "empty" ? "is empty" : is === "left-out" || is === "needed" ? "is left out" : "cannot be read",
+    };
   }
   if (identity !== null && copy.of !== null && copy.of !== identity)
     return { kind: "foreign", says: `belongs to another cluster (${copy.of}, not ${identity})` };
@@ -68,6 +71,15 @@ export function refuseDefect(evidence: CopyEvidence, node: string, how = "use"):
   };
 }
 
+/** For a node that is left out, whose copy was expected to hold nothing that the first node lacks. */
+export const refuseNeeded = ({ name, copies }: CopyEvidence, node: string): Refusal => ({
+  rule: `${name}-left-out`,
+  message: `${node} is left out, and is not seen stopped with a copy that the others can do without. ${listCopies(copies)}`,
+  passesWhen: `that is seen, or a new start includes ${node}`,
+  override: `${name}-left-out:${node}`,
+  risk: `loses any writes that only ${node} has`,
+});
+
 /**
  * Some sites let Muster read no copy at all, and a cluster may be rebuilt on purpose. There is then no better copy to protect, and the plan
  * warns instead.
@@ -75,6 +87,7 @@ export function refuseDefect(evidence: CopyEvidence, node: string, how = "use"):
 function isTolerated({ copies, recorded, identity }: CopyEvidence, node: string, { kind }: Defect): boolean {
   if (kind === "outdated") return false;
   if (kind === "foreign") return copies.unread.length === 0 && copies.read.every(({ of }) => of !== identity);
+  if (copies.unread.some(({ is }) => is === "needed")) return false;
   if (copies.read.length > 0 || recorded.some((one) => one.node === node)) return false;
   const empty = copies.unread.filter(({ is }) => is === "empty");
   return empty.length === copies.unread.length || !empty.some((one) => one.node === node);

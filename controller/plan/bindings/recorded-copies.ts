@@ -16,7 +16,7 @@ export function findRollback(copy: Copy, recorded: readonly Copy[]): Copy | null
  * A snapshot of a leader still says that it leads, and would rank above replicas that have newer data. So a copy that was rolled back
  * keeps its rank only if no copy below it has a higher position. Otherwise it is not compared. An exact copy (no `atLeast`) keeps its rank.
  */
-export function rankWithRecord({ read, unread }: Copies, recorded: readonly Copy[]): Copies {
+export function rankWithRecord({ read, unread, ...others }: Copies, recorded: readonly Copy[]): Copies {
   const misranked = read.filter(
     (copy, rank) =>
       copy.atLeast &&
@@ -24,6 +24,7 @@ export function rankWithRecord({ read, unread }: Copies, recorded: readonly Copy
       read.slice(rank + 1).some(({ of, by }) => of === copy.of && (by.at(-1) ?? 0) > (copy.by.at(-1) ?? 0)),
   );
   return {
+    ...others,
     read: read.filter((copy) => !misranked.includes(copy)),
     unread: [
       ...unread,

@@ -3,6 +3,7 @@ import { type ClusterNode, findNode } from "../../../shared/cluster/cluster.ts";
 import { suggestNodes } from "../../../shared/cluster/names.ts";
 import { unknownMembers } from "../../observations/bindings.ts";
 import { evaluateOnNode, ROLL_CALL_PROBE } from "../../observations/node-evaluation.ts";
+import { awaitsElection } from "../bindings/binding-by-copies.ts";
 import { STATE_CHECK } from "../drain/drain-phases.ts";
 import { drainRefusals } from "../drain/drained-nodes.ts";
 import { appliesTo, isRollHalf, procedureOf, whyNotDrainable } from "../drain/roll-halves.ts";
@@ -171,11 +172,14 @@ function wrongWay(
   });
 }
 
-/** Whether nodes return to a cluster that has served without them: no stop has begun, and the node that must start first of all copies is up. */
-const isRejoin = ({ facts }: PlanRequest, phases: readonly PlannedPhase[]): boolean =>
-  !facts.takenDown &&
+/** Whether nodes return to a cluster that has served without them: no stop has begun, and the node that must start first of all copies is up, or is waited for. */
+const isRejoin = (request: PlanRequest, phases: readonly PlannedPhase[]): boolean =>
+  !request.facts.takenDown &&
   phases.some(
-    ({ on, nodes, already }) => on !== "all" && on.is !== undefined && nodes.length === 0 && already.length > 0,
+    ({ on, nodes, already }) =>
+      on !== "all" &&
+      on.is !== undefined &&
+      ((nodes.length === 0 && already.length > 0) || awaitsElection(request, on.is)),
   );
 
 /** For a start: nodes that already run although an earlier one is not up yet. */

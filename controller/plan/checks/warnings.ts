@@ -2,6 +2,7 @@
 
 import { isEnabledHere } from "../../../shared/definition/feature-flags.ts";
 import type { SelectorDefinition } from "../../../shared/definition/schema.ts";
+import { ROLL_CALL_PROBE } from "../../observations/node-evaluation.ts";
 import { isRollHalf, procedureOf } from "../drain/roll-halves.ts";
 import { warnOfIntrusive } from "../intrusive-probes.ts";
 import { partsOf } from "../phases/phases.ts";
@@ -64,10 +65,14 @@ function vendorWarnings(
   });
 }
 
-function withoutWarnings({ options, cluster }: PlanRequest): string[] {
+function withoutWarnings({ options, cluster, readObservation }: PlanRequest): string[] {
   return options.without
     .filter((name) => cluster.nodes.some((node) => node.name === name))
-    .map((name) => `${name} is left out and taken as down: nothing is done or checked there`);
+    .map((name) =>
+      readObservation(name, ROLL_CALL_PROBE).seen
+        ? `${name} is left out: it was checked, and gets no command`
+        : `${name} is left out and taken as down: nothing is done or checked there`,
+    );
 }
 
 function nothingChecked(phases: readonly PlannedPhase[]): string[] {

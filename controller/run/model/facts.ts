@@ -44,6 +44,8 @@ export function applyFact(facts: Facts, event: FactEvent): Facts {
 /** `run`: its state after the event. */
 export function learnFromRun(known: Facts, run: Run, event: RunEvent): Facts {
   const facts = trackLimits(known.debts === run.debts ? known : { ...known, debts: run.debts }, run, event);
+  // Such a stop is part of a recovery: the cluster is meant to run, and what it finds running is less than what must come back.
+  if (run.approval?.is === "autostart" && run.plan.verb === "stop") return facts;
   switch (event.type) {
     case "run-created":
       if (halfOf(run) === "drain") {

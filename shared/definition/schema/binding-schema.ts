@@ -19,6 +19,8 @@ export const furthestSchema = z
     afterStart: z.boolean().optional(),
     /** True if the last of these numbers is a lower bound: the node crashed and reports its last checkpoint, so it may have come further. */
     atLeast: expression.optional(),
+    /** If the copy holds the record of its writer's shutdown: the highest last number that belongs to that record. Otherwise unknown. */
+    endsAt: expression.optional(),
     /** True if the node is known to hold no data of any cluster, as after a replaced disk. It is refused as the first. */
     empty: expression.optional(),
     /** For people: what is compared. */

@@ -146,8 +146,8 @@ export function* listExpressions(d: DefinitionFile): Generator<Written> {
   for (const [name, { probe, rows, is, identity, detail, row, about, furthest }] of Object.entries(d.bindings)) {
     yield* all(["bindings", name], { rows, identity, about }, [variableOf(probe), ...READABLE.listing.names]);
     yield* all(["bindings", name], { is, detail, row }, [variableOf(probe), ...READABLE.listedRow.names]);
-    const { of, by, set, atLeast, says, empty } = furthest ?? {};
-    yield* all(["bindings", name, "furthest"], { of, by, set, atLeast, says, empty });
+    const { of, by, set, atLeast, endsAt, says, empty } = furthest ?? {};
+    yield* all(["bindings", name, "furthest"], { of, by, set, atLeast, endsAt, says, empty });
   }
   for (const [name, note] of Object.entries(d.notes)) yield* one(["notes", name, "says"], note.says);
   for (const [name, { passes, says }] of Object.entries(d.checks ?? {})) yield* all(["checks", name], { passes, says });

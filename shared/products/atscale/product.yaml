@@ -56,6 +56,11 @@ options:
     default: false
     perRun: true
     why: "start query engines one after the other: slower, and each is back in the load balancer before the next one starts"
+  leaderless:
+    type: flag
+    default: false
+    perRun: true
+    why: "stop nodes that run on while no Postgres takes writes, so that the newest copy can start first"
   balancer:
     { type: flag, default: false, why: "take query engines out of the site's load balancer from stop until /ping" }
   balancerProgram:
@@ -495,12 +500,26 @@ bindings:
         [controldata.timeline, controldata.state in ["in production", "shut down", "shutting down", "in crash recovery"] ? 1.0 : 0.0,
         controldata.position]
       atLeast: controldata.state != "shut down in recovery"
+      endsAt: controldata.shutdownEnd # a leader that loses its store shuts down, and runs on as a replica
       says: '"TL " + string(controldata.timeline) + " at " + controldata.location + " (" + controldata.state + ")"'
       byHand: the same system identifier, and no newer timeline; on the same timeline a state with the word recovery. Otherwise this copy was the last leader, so stop here
 
 rules:
+  # Without Consul there is no listing, so each copy speaks for itself.
+  still-leads:
+    verbs: [stop, restart]
+    when: leaderless
+    on: { roles: [database, engine] }
+    about: every
+    passes: ports.ports.exists(p, p.port == option.postgresPort && p.state == "closed") || controldata.state == "in archive recovery"
+    says: '"may take writes: its Postgres listens, and is " + controldata.state'
+    passesWhen: the stop is planned without the option leaderless
+    overridable: false
+    recheck: true
+    source: "[inferred]"
   paused:
     verbs: [stop, restart]
+    unless: leaderless
     on: { is: leader }
     passes: "!postgres.paused"
     says: '"cannot be stopped: Patroni is in maintenance mode, and would leave Postgres running alone, taking writes"'
@@ -524,6 +543,7 @@ rules:
     source: "reference: patroni docs, pause"
   replica-lag:
     verbs: [stop, restart]
+    unless: leaderless
     on: { roles: [database, engine], isNot: leader }
     # After a stop that failed halfway, the replica is no longer listed and can never catch up. An engine that runs without its copy is refused.
     passes: '@lagWithinLimit || services.services.exists(s, s.name == "database" && s.state == "STOPPED") && !@running.exists(s, s.name == "engine")'

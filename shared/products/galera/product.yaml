@@ -434,9 +434,13 @@ rules:
   left-out-runs:
     verbs: [start]
     about: left-out
-    passes: peers.exists(p, p.unit.active == "active")
+    passes:
+      let:
+        wasChecked: '!node.unread.exists(probe, probe in ["unit", "ports", "processes"])'
+        isStopped: '@down && ports.ports.all(p, p.state == "closed") && size(@servers) == 0'
+      is: '@wasChecked && @isStopped || peers.exists(p, p.unit.active == "active")'
     unknown: pass # a silent host does not tell
-    says: '"is left out, so nobody checks it: if it still takes writes, the others become a second cluster beside it"'
+    says: '"is left out, and was not seen stopped: if it still takes writes, the others become a second cluster beside it"'
     passesWhen: it is not left out, or you know that it is off
   data-missing: { recheckBefore: start }
   volume-missing: { recheckBefore: start }

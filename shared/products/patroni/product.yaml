@@ -620,6 +620,7 @@ bindings:
         [controldata.timeline, controldata.state in ["in production", "shut down", "shutting down", "in crash recovery"] ? 1.0 : 0.0,
         controldata.position]
       atLeast: controldata.state != "shut down in recovery"
+      endsAt: controldata.shutdownEnd # a leader that loses its store shuts down, and runs on as a replica
       says: '"TL " + string(controldata.timeline) + " at " + controldata.location + " (" + controldata.state + ")"'
       byHand: the same system identifier, and no newer timeline; on the same timeline a state with the word recovery. Otherwise this copy was the last leader, so stop here
 

@@ -4,6 +4,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { betterThan, copiesOf, furthest } from "../../../controller/observations/furthest.ts";
+import { readControldata } from "../../../shared/parsers/controldata.ts";
 import { definition } from "../../agent/probes/support.ts";
 import { atscale, clusterOf, sightOf } from "../../support/atscale-sight.ts";
 import { PostgresHistory, type Step } from "./postgres-history.ts";
@@ -30,6 +31,7 @@ const node = fc.nat(2);
 const step: fc.Arbitrary<Step> = fc.oneof(
   { weight: 5, arbitrary: fc.constant<Step>({ does: "write" }) },
   { weight: 1, arbitrary: fc.constant<Step>({ does: "switch over" }) },
+  { weight: 1, arbitrary: fc.constantFrom<Step>({ does: "step down" }, { does: "restart" }) },
   {
     weight: 8,
     arbitrary: fc.record({
@@ -59,6 +61,37 @@ test("if the disks decide who leads first, no write of the last leader is lost, 
     { numRuns: 5_000 },
   );
   expect(decided).toBeGreaterThan(2_000);
+});
+
+/** Checkpoint, REDO and minimum recovery locations, as PostgreSQL 15 printed them around a leader's restart as a replica. */
+const [STEPPED_DOWN, LAGGING] = ["0/3016170 0/3016170 0/3016170", "0/2000060 0/2000028 0/2000100"];
+
+test.each([
+  ["lags", LAGGING, ["e1"]],
+  ["has replayed the shutdown", "0/2000060 0/2000028 0/30161E8", ["e1"]],
+  ["has made it a restart point", "0/3016170 0/3016170 0/30161E8", ["e2", "e1"]],
+  ["has passed an older shutdown", "0/2000028 0/2000028 0/3000000", ["e1"]],
+  ["goes beyond the shutdown", "0/2000060 0/2000028 0/3016300", null],
+  ["ends with another shutdown", "0/3010000 0/3010000 0/3010000", null],
+])("a leader has stepped down, and another copy %s", (_, other, nodes) => {
+  const show = (locations: string) => {
+    const [checkpoint, redo, recovery] = locations.split(" ");
+    const stdout = `Database system identifier: 7
+Database cluster state: in archive recovery
+Latest checkpoint location: ${checkpoint}
+Latest checkpoint's REDO location: ${redo}
+Latest checkpoint's TimeLineID: 1
+Minimum recovery ending location: ${recovery}
+Min recovery ending loc's timeline: 1`;
+    const read = readControldata({ exit: 0, stdout, stderr: "" });
+    return { controldata: read.ok ? read.value : expect.unreachable() };
+  };
+  const sight = sightOf({ e1: show(STEPPED_DOWN), e2: show(other), e3: show(LAGGING) });
+  const decide = (without: string[], stopped: string[]) =>
+    furthest(copiesOf(cluster, atscale, "leader", sight, without, stopped) ?? expect.unreachable());
+  expect(decide([], [])).toMatchObject(nodes ? { nodes } : { is: "undecided" });
+  expect(decide(["e3"], ["e3"])).toMatchObject(nodes ? { nodes } : { is: "undecided" });
+  expect(decide(["e3"], []).is).toBe("undecided");
 });
 
 describe("a product whose copies report one exact number (Galera's seqno)", () => {

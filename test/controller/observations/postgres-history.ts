@@ -10,11 +10,13 @@ interface Copy {
   timeline: number;
   /** Ids of its writes. */
   log: number[];
-  readonly control: { state: string; timeline: number; position: number };
+  /** The last record of a leader's shutdown that it holds. */
+  shutdown?: { timeline: number; at: number };
+  readonly control: { state: string; timeline: number; position: number; shutdownEnd?: number };
 }
 
 export type Step =
-  | { readonly does: "write" | "switch over" }
+  | { readonly does: "write" | "switch over" | "step down" | "restart" }
   | { readonly does: "follow" | "checkpoint" | "crash" | "stop" | "start" | "promote"; readonly node: number };
 
 export class PostgresHistory {
@@ -41,7 +43,12 @@ export class PostgresHistory {
       this.#writes += 1;
       leader?.log.push(this.#writes);
     } else if (step.does === "switch over") this.#switchOver();
-    else if (copy) this.#act(step.does, copy, leader);
+    else if (leader && (step.does === "step down" || step.does === "restart")) {
+      this.#stop(leader);
+      // A restart by patronictl stays on its timeline.
+      Object.assign(leader, { up: true, leads: step.does === "restart" });
+      this.#write(leader, leader.leads ? "in production" : "in archive recovery");
+    } else if (copy) this.#act(step.does, copy, leader);
   }
 
   /** Writes of the last leader that this copy lacks. */
@@ -74,6 +81,8 @@ export class PostgresHistory {
   #stop(copy: Copy): void {
     if (copy.leads) for (const other of this.copies) if (other.up && other !== copy) other.log = [...copy.log];
     if (copy.leads) for (const other of this.copies) if (other.up) other.timeline = copy.timeline;
+    if (copy.leads)
+      for (const one of this.copies) if (one.up) one.shutdown = { timeline: copy.timeline, at: copy.log.length };
     copy.up = false;
     this.#write(copy, copy.leads ? "shut down" : "shut down in recovery");
   }
@@ -104,5 +113,8 @@ export class PostgresHistory {
 
   #write(copy: Copy, state: string): void {
     Object.assign(copy.control, { state, timeline: copy.timeline, position: copy.log.length * 1000 });
+    if (!copy.leads && copy.shutdown?.timeline === copy.timeline)
+      copy.control.shutdownEnd = copy.shutdown.at * 1000 + 160;
+    else delete copy.control.shutdownEnd;
   }
 }

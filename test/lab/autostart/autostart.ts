@@ -1,6 +1,8 @@
 /** With `autostart`, every product returns after a crash or a blackout while a client writes, and nobody types a command. */
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest";
 import type { Diagnosis } from "../../../shared/wire/generated/muster/controller/v1/Diagnosis.ts";
+import { expectDone } from "../adopt.ts";
+import { answersAs, asAtScale } from "../atscale/vendor.ts";
 import { ADMIN } from "../three-nodes/database.ts";
 import { listCommands } from "../three-nodes/judge.ts";
 import { muster, sharedCluster } from "../three-nodes/shared-cluster.ts";
@@ -21,6 +23,9 @@ import {
 import { listSites } from "./sites.ts";
 
 const limit = { timeout: 3 * RETURNS_WITHIN_MS };
+const WITHOUT_ONE_WITHIN_MS = 5 * 60_000;
+/** The stop keeps systemd from restarting them. */
+const KILL_UNITS = 'systemctl kill -s KILL "$@"; systemctl stop "$@"';
 const REPLACE_DISK =
   'mv "$1" "$1.kept" && mkdir "$1" && chown --reference="$1.kept" "$1" && chmod --reference="$1.kept" "$1"';
 const RETURN_DISK = '[ ! -e "$1.kept" ] || { rm -rf "$1" && mv "$1.kept" "$1"; }';
@@ -149,6 +154,61 @@ export function testAutostart(product: keyof ReturnType<typeof listSites>, { uns
     await runOnDisk(newest, RETURN_DISK);
     await awaitReturn();
   });
+
+  if (product === "galera" || product === "patroni")
+    test.each(["drained", "killed"])("after a blackout the others return without a %s node", limit, async (how) => {
+      const leader = await site.leader?.(hosts);
+      const host = nodes.findLast((node) => node !== leader) ?? "";
+      const awaitOthers = () =>
+        until(`every cluster is at rest without ${host}`, WITHOUT_ONE_WITHIN_MS, async () =>
+          (await readStatus(hosts)).clusters?.every(
+            ({ up, run, order, autostart }) => up === nodes.length - 1 && autostart?.watched === up && !run && !order,
+          ),
+        );
+      if (how === "drained") await expectDone(hosts, ADMIN, `host drain ${host} --yes`);
+      else await hosts.run(host, ["sh", "-c", KILL_UNITS, "sh", ...site.units], LONG);
+      await awaitOthers();
+      await awaitWrite(hosts, site);
+      const before = await listCommands(hosts, [host]);
+      await hosts.crash(ADMIN);
+      await Promise.all(nodes.map((node) => hosts.crash(node)));
+      await boot([...nodes, ADMIN]);
+      await awaitOthers();
+      await awaitWrite(hosts, site);
+      await awaitOthers();
+      await show(`log ${cluster}`);
+      expect(await listCommands(hosts, [host])).toEqual(before);
+      await expectDone(
+        hosts,
+        ADMIN,
+        how === "drained" ? `host return ${host} --yes` : `start ${clusters.join(" ")} --yes`,
+      );
+      await until(`${host} has rejoined`, RETURNS_WITHIN_MS, () => site.inStep(hosts));
+    });
+
+  if (product === "atscale") {
+    test("without a leader: the nodes that ran on are stopped, and the newest copy leads", limit, async () => {
+      await Promise.all([ADMIN, "at-coord", "at-eng1"].map((host) => hosts.crash(host)));
+      await boot(["at-coord", "at-eng1", ADMIN]);
+      await awaitWrite(hosts, site);
+      await awaitReturn();
+      expect(await answersAs(hosts, "at-eng1", "primary")).toBe(true);
+    });
+
+    test("without a leader: one that had stepped down before the blackout leads again", limit, async () => {
+      const first = ["at-coord", "at-eng2", "at-qe1", "at-qe2", ADMIN];
+      await Promise.all(first.map((host) => hosts.crash(host)));
+      await until("at-eng1 has stepped down", WITHOUT_ONE_WITHIN_MS, async () => {
+        const command = `/opt/atscale/current/bin/database/pg_controldata ${site.data}`;
+        return (await asAtScale(hosts, "at-eng1", command)).stdout.includes("in archive recovery");
+      });
+      await hosts.crash("at-eng1");
+      await boot(["at-eng1", ...first]);
+      await awaitWrite(hosts, site);
+      await awaitReturn();
+      expect(await answersAs(hosts, "at-eng1", "primary")).toBe(true);
+    });
+  }
 
   test("a cluster that a person stopped stays down after its hosts reboot", limit, async () => {
     expect((await muster(hosts, `stop ${clusters.join(" ")} --yes`, RETURNS_WITHIN_MS)).exitCode).toBe(0);

@@ -161,8 +161,39 @@ describe("after a loss of power", () => {
     expect(waiting[0]?.passesWhen).toContain("systemctl kill -s KILL mariadb");
   });
 
-  test("a member that is left out may be the newest, or run: nobody is advised", async () => {
+  test("a stopped member that is left out is read, and holds up the start only if it is the newest", async () => {
     const { fleet, hosts } = scene();
+    for (const node of ["n1", "n2", "n3"]) {
+      hosts.loses(node);
+      hosts.write();
+    }
+    expect((await fleet.plan("start", { without: ["n3"] })).refused).toMatchObject([
+      { message: expect.stringContaining("n3 is left out, and its copy may be the newest"), override: "--leader NODE" },
+    ]);
+    const plan = await fleet.start("start", { without: ["n1"] });
+    expect(plan.warnings.join()).not.toContain("lost");
+    expect((await fleet.settled()).life).toMatchObject(DONE);
+    expect([hosts.begun, hosts.harm]).toEqual([["vouch n3", "bootstrap n3", "start n2"], []]);
+  });
+
+  test.each(["has a newer copy", "runs", "is silent"])(
+    "nothing is bootstrapped if a member that is left out %s after the plan",
+    async (change) => {
+      const { fleet, hosts } = scene();
+      hosts.loseEverything();
+      await fleet.start("start", { without: ["n3"] });
+      await fleet.until(() => hosts.begun.length > 0, "the first command");
+      if (change === "runs") hosts.units.n3 = "activating";
+      else if (change === "is silent") fleet.cutOff("n3");
+      else hosts.seqno.n3 = 200;
+      expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "first-left-out", node: "n3" });
+      expect(hosts.begun).toEqual(["vouch n1"]);
+    },
+  );
+
+  test("a silent member that is left out may be the newest, or run: nobody is advised", async () => {
+    const { fleet, hosts } = scene();
+    fleet.cutOff("n3");
     hosts.loseEverything();
     const { refused } = await fleet.plan("start", { without: ["n3"] });
     expect(refused.map(({ rule, override }) => [rule, override])).toEqual([

@@ -12,10 +12,11 @@ import {
 } from "../../../observations/furthest.ts";
 import type { ObservationReader } from "../../../observations/observation-reader.ts";
 import { refuseDiverged, refuseMixed, refuseRunning } from "../../../plan/bindings/binding-refusals.ts";
-import { type CopyEvidence, refuseDefect } from "../../../plan/bindings/first-copy.ts";
+import { type CopyEvidence, listCopies, refuseDefect, refuseNeeded } from "../../../plan/bindings/first-copy.ts";
 import { rankWithRecord } from "../../../plan/bindings/recorded-copies.ts";
 import { chooseFirst } from "../../../plan/bindings/started-copies.ts";
 import { listPendingProbes, refusePending } from "../../../plan/intrusive-probes.ts";
+import { goalOf } from "../../../plan/node-states.ts";
 import type { Refusal } from "../../../plan/plan-types.ts";
 import type { BoundNow, Run, RunPhase } from "../../model/run.ts";
 import { skippedIn } from "../../model/skipped-nodes.ts";
@@ -25,7 +26,7 @@ import { currentObservations } from "../current-observations.ts";
 import { scaledDeadline } from "../deadlines.ts";
 import type { Decision, DecisionInput, Effect } from "../decision.ts";
 import { pause } from "../pause-run.ts";
-import { isStopped } from "../step/evaluate-node.ts";
+import { evaluateNode, isStopped } from "../step/evaluate-node.ts";
 import { watching } from "../timers.ts";
 
 /** For all copies to be reported: an agent that restarts is back well within this time. */
@@ -116,6 +117,8 @@ export function checkCopies(run: Run, input: DecisionInput, phase: RunPhase, run
   if (!evidence) return null;
   const recovering = awaitIntrusive(run, input, phase);
   if (recovering) return recovering;
+  const doubted = running ? null : checkSpared(run, input, evidence);
+  if (doubted) return doubted;
   const found = running
     ? refuseRunning(binding, expected.node, evidence.copies, (node) => isStopped(run, input, node))
     : (refuseDiverged(binding, evidence.copies) ??
@@ -142,6 +145,28 @@ export function checkCopies(run: Run, input: DecisionInput, phase: RunPhase, run
   const now: BoundNow = { node: instead.node, identity: instead.of, detail: instead.says };
   const reason = `the planned ${binding} is not the newest copy: planned ${describeBound(expected)}, but ${describeBound(now)} is ahead`;
   return pause(input, "roles-changed", reason, now.node, { binding, ...now });
+}
+
+/** Null if every node that the plan could do without is still stopped, with a copy that is no newer. */
+function checkSpared(run: Run, input: DecisionInput, evidence: CopyEvidence): Decision | null {
+  const { name, copies } = evidence;
+  const doubted = (run.plan.bindings[name]?.spared ?? []).filter(
+    (node) => !copies.spared?.some((copy) => copy.node === node) && !isWaived(run, refuseNeeded(evidence, node)),
+  );
+  const [first] = doubted;
+  if (first === undefined) return null;
+  const heldBackMs = input.timers.heldBackMs ?? input.now;
+  if (input.now - heldBackMs > scaledDeadline(COPIES_WITHIN_MS, input.speed))
+    return pauseFor(input, refuseNeeded(evidence, first), first);
+  const unread = copies.unread.flatMap(({ node, is }) => (is === "unread" || doubted.includes(node) ? node : []));
+  return {
+    sentence: `Checking again that the start can do without ${shortList(doubted)}. ${listCopies(copies)}.`,
+    timers: { ...input.timers, heldBackMs },
+    effects: [
+      ...doubted.map((node) => evaluateNode(run, input, node, goalOf(input.definition, "stop")).probeRequest),
+      ...requestCopies(run, input, name, unread, "start"),
+    ],
+  };
 }
 
 /** Any node whose position is being recovered may turn out to be the newest. This wait does not count against the shorter deadlines. */
@@ -201,7 +226,8 @@ function readCopies(run: Run, input: DecisionInput, binding: string, part: "stop
   const current = currentObservations(run, input);
   const read: ObservationReader = (node, probe) =>
     isAsked(input, probe, part) ? current(node, probe) : { seen: false, why: "not-asked", reason: "not run in a stop" };
-  return copiesOf(run.cluster, input.definition, binding, read, [...run.plan.without, ...skippedIn(run)]);
+  const stopped = run.plan.bindings[binding]?.spared?.filter((node) => isStopped(run, input, node));
+  return copiesOf(run.cluster, input.definition, binding, read, [...run.plan.without, ...skippedIn(run)], stopped);
 }
 
 function requestCopies(

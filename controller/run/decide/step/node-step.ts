@@ -118,7 +118,7 @@ function ahead(context: Context, step: Step & { is: "ahead" }): StepDecision {
 /** Autostart does not start a node that was up in its plan: a person may have stopped it since. */
 function leaveStopped(context: Context): StepDecision | null {
   const { run, view: input, node } = context;
-  if (run.approval?.is !== "autostart") return null;
+  if (run.approval?.is !== "autostart" || run.plan.verb !== "start") return null;
   const stopped = goalOfPart(input.definition, "stop");
   if (stopped === null || !run.plan.nodes.some((one) => one.node === node && one.isNow === "up")) return null;
   const seen = evaluateNode(run, input, node, stopped);

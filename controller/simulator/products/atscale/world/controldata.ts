@@ -68,7 +68,7 @@ function printControldata(world: World, node: string): string {
     ["Database cluster state", state],
     ["pg_control last modified", cDate(world, primary ? checkpointMs : asOf(world, node))],
     ["Latest checkpoint location", printLsn(checkpoint)],
-    ["Latest checkpoint's REDO location", printLsn(checkpoint)],
+    ["Latest checkpoint's REDO location", printLsn(checkpoint - (hasShutDown(world, node) ? 0 : RUNNING_XACTS_BYTES))],
     ["Latest checkpoint's REDO WAL file", walFile(timeline, checkpoint)],
     ["Latest checkpoint's TimeLineID", timeline],
     ["Latest checkpoint's PrevTimeLineID", timeline],
@@ -125,10 +125,17 @@ function clusterState(world: World, node: string): ClusterState {
   return alive ? "in archive recovery" : "shut down in recovery";
 }
 
+/** What a leader that goes on logs during a checkpoint. */
+const RUNNING_XACTS_BYTES = 56;
+
+/** Whether its log ends with its own shutdown. A leader steps down by a restart as a replica. */
+const hasShutDown = (world: World, node: string): boolean =>
+  clusterState(world, node) === "shut down" || (node === world.store.lastLeader && !isPrimary(world, node));
+
 /** A leader also creates checkpoints at its shutdown and promotion. A replica gets them from its leader. */
 function lastCheckpointMs(world: World, node: string): number {
   const endMs = asOf(world, node);
-  if (clusterState(world, node) === "shut down") return endMs;
+  if (hasShutDown(world, node)) return endMs;
   const regularMs = Math.floor(endMs / CHECKPOINT_EVERY_MS) * CHECKPOINT_EVERY_MS;
   const { ledSinceMs } = world.store;
   return ledSinceMs <= endMs ? Math.max(regularMs, ledSinceMs) : regularMs;

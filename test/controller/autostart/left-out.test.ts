@@ -1,0 +1,32 @@
+/** A blackout while one node is meant to stay down. */
+import { expect, test } from "vitest";
+import { openSite } from "../ups/site.ts";
+import { MINUTE_MS, openAtscale } from "./atscale-site.ts";
+
+test("the cluster returns once the host of a stopped node is back, and shows an older copy", async () => {
+  const { fleet, hosts, begun, harms, cut, awaitReturn } = await openAtscale();
+  hosts.killed("e1");
+  hosts.revived("e1");
+  await fleet.pass(MINUTE_MS);
+  cut("c1", "e2", "q1");
+  fleet.host("e1").switchOff();
+  await fleet.pass(MINUTE_MS);
+  expect(begun()).toEqual([]);
+  fleet.host("e1").switchOn(5_000);
+  await awaitReturn();
+  expect([begun(), harms()]).toEqual([["start c1", "start e2", "start q1"], []]);
+});
+
+test.each([
+  ["a drained node", ["c"], [], true],
+  ["a stopped node", [], ["db-c"], true],
+  ["most nodes stopped", [], ["db-b", "db-c"], false],
+])("whether a cluster returns if the one that it needs has %s", async (_, hosts, stopped, returns) => {
+  const { stage, world, order } = await openSite({ armed: false, more: "autostart: true\n" });
+  if (hosts.length > 0) await order([], { hosts }, "drain");
+  for (const node of stopped) void world.run(node, "stop");
+  await stage.pass(MINUTE_MS);
+  for (const host of stage.hosts.values()) host.losePower(20_000);
+  await stage.pass(2 * MINUTE_MS);
+  expect([world.isUp("app-d"), world.isUp("db-c")]).toEqual([returns, false]);
+});
