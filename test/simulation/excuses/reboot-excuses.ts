@@ -1,4 +1,30 @@
 /** What the judge of `--reboots` excuses. */
 import type { Catalogue } from "./excuse.ts";
 
-export const REBOOT_EXCUSES = {} satisfies Catalogue;
+export const REBOOT_EXCUSES = {
+  "person-took-over": {
+    reason:
+      "A person's run or order is unfinished, or a person aborted the start. Autostart leaves the cluster to them.",
+    ceiling: 0.25,
+  },
+  "needed-node-stays-down": {
+    reason: "The cluster cannot work without a node that was drained, or down before the reboot.",
+    ceiling: 0.12,
+  },
+  "newest-copy-stays-down": {
+    reason: "A node that must stay down has writes that all others lack.",
+    ceiling: 0.02,
+  },
+  "copy-needs-its-server": {
+    reason: "The product shows a copy only while its server runs, so that of a node that stays down may be the newest.",
+    ceiling: 0.25,
+  },
+  "volume-damaged": {
+    reason: "A volume is still unmounted, empty or foreign: the node's own, or one that may hold the newest copy.",
+    ceiling: 0.25,
+  },
+  "order-without-node": {
+    reason: "The vendor's order names a node that stays down, and that the started node can work without.",
+    ceiling: 0.1,
+  },
+} satisfies Catalogue;

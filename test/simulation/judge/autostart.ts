@@ -2,10 +2,24 @@
  * Judges autostart by what really ran on the hosts, when they booted, and what people did. Of Muster it reads only who created a run, and
  * in the end whether an alarm is raised.
  */
+
+import { AUTOSTART_ACTOR } from "../../../controller/autostart/boot-record.ts";
 import type { RunEvent } from "../../../controller/run/model/run-events.ts";
+import { UPS_ACTOR } from "../../../controller/ups/ups-state.ts";
+import { findLoss, findObstacle, type Obstacle } from "../reboots/obstacles.ts";
 import type { Stage } from "../stage.ts";
 import { findSubject } from "./relied.ts";
 import { DATA_HARMS, namesNode, Waivers } from "./waivers.ts";
+
+interface Alarm {
+  readonly reason?: string;
+  readonly message?: string;
+}
+
+/** The alarms that fit each cause. */
+const OF_STUCK_START = ["autostart-blocked", "run-paused", "ups-not-started"];
+const OF_PEOPLES_WORK = ["order-paused", "node-differs", "cluster-stopped"];
+const OF_HELD_NODES = ["node-differs", "host-drained", "cluster-stopped", "debt"];
 
 interface OwnRun {
   readonly fromMs: number;
@@ -17,8 +31,6 @@ interface OwnRun {
 }
 
 export class AutostartJudge {
-  /** Why a node may be down in the end, with an alarm. Empty if everything must come back. */
-  readonly excuses = new Set<string>();
   /** Whether the UPS has been on battery for long enough to be noticed. */
   isOnBattery = false;
   /** The commands that autostart has run. */
@@ -30,6 +42,8 @@ export class AutostartJudge {
   readonly #ranIn = new Map<string, number>();
   readonly #own = new Map<string, OwnRun>();
   readonly #ofPeople = new Set<string>();
+  /** By node: the run in which a person gave it up, until it runs again. */
+  readonly #takenOver = new Map<string, string>();
   readonly #waivers = new Waivers();
 
   constructor(stage: Stage) {
@@ -54,7 +68,10 @@ export class AutostartJudge {
 
   /** Call it when Muster has had every chance to see what runs. */
   confirmRunning(): void {
-    for (const node of this.#nodes.filter(this.#isRunning)) this.#ranIn.set(node, this.#countBoots(node));
+    for (const node of this.#nodes.filter(this.#isRunning)) {
+      this.#ranIn.set(node, this.#countBoots(node));
+      this.#takenOver.delete(node);
+    }
   }
 
   /** The node is down on purpose, and Muster has had every chance to know. */
@@ -64,37 +81,63 @@ export class AutostartJudge {
 
   listMissing = (): string[] => this.#nodes.filter((node) => !this.#isRunning(node) && !this.#held.has(node));
 
-  /** `alarms`: what Muster says needs a person. */
-  judgeEnd(alarms: readonly string[]): void {
-    const { world, witness } = this.#stage;
-    for (const { harm, message, atMs } of world.harms.filter((one) => !this.#waivers.covers(one))) {
-      const own = [...this.#own.values()].find(({ fromMs, toMs }) => fromMs <= atMs && atMs <= toMs);
-      // No order can be kept with a node that stays down, unless the other one cannot work without it.
-      const isAboutLeftOut = !harm.includes("-without-") && own?.without.some((node) => namesNode(message, node));
-      // Harm to data counts whoever's run is open.
-      if (DATA_HARMS.includes(harm) || (own && !isAboutLeftOut))
-        witness.fault(`harm: ${harm}: ${message} (at ${Math.round(atMs)})`);
-    }
+  /** `alarms`: what Muster says needs a person. `order`: a person's order that has not ended. */
+  judgeEnd(alarms: readonly Alarm[], order: string | null): void {
+    this.#judgeHarms();
+    const { witness } = this.#stage;
+    const held = [...this.#held.keys()].filter((node) => !this.#isRunning(node));
+    const open = [...this.#ofPeople][0] ?? order;
+    const said = alarms.map(({ reason, message }) => `${reason}: ${message}`).join("; ");
     const missing = this.listMissing();
-    if (this.excuses.size === 0 && missing.length + alarms.length > 0)
-      witness.fault(`liveness: nothing is in the way; down: ${missing}; alarms: ${alarms.join("; ")}`);
-    else if (missing.length > 0 && alarms.length === 0 && !this.excuses.has("a person's stop"))
-      witness.fault(`silence: ${missing} down, and no alarm`);
+    for (const node of missing) {
+      const run = open ?? this.#takenOver.get(node) ?? null;
+      const obstacle: Obstacle | null = run
+        ? { name: "person-took-over", cause: `${run} is ${open ? "unfinished" : "given up"}` }
+        : findObstacle(this.#stage, node, held);
+      const expected = run ? [...OF_STUCK_START, ...OF_PEOPLES_WORK] : OF_STUCK_START;
+      if (!obstacle) witness.fault(`liveness: nothing keeps ${node} down; held: ${held}; alarms: ${said}`);
+      else if (alarms.some(({ reason = "" }) => expected.includes(reason)))
+        witness.excuse(obstacle.name, { node, run, cause: obstacle.cause });
+      else witness.fault(`silence: ${node} is down, because ${obstacle.cause}; alarms: ${said}`);
+    }
+    if (missing.length > 0 || open || this.#takenOver.size > 0) return;
+    if (alarms.some(({ reason = "" }) => held.length === 0 || !OF_HELD_NODES.includes(reason)))
+      witness.fault(`liveness: every wanted node runs; held: ${held}; alarms: ${said}`);
+  }
+
+  #judgeHarms(): void {
+    const { world, witness } = this.#stage;
+    for (const one of world.harms) {
+      const { harm, node, message, atMs } = one;
+      const [run = null, own] = [...this.#own].find(([, { fromMs, toMs }]) => fromMs <= atMs && atMs <= toMs) ?? [];
+      // Plain storms judge the order of people's runs. Harm to data counts whoever's run is open.
+      const isOfData = DATA_HARMS.includes(harm);
+      if ((!own && !isOfData) || this.#waivers.covers(one)) continue;
+      const isAboutLeftOut = !harm.includes("-without-") && own?.without.some((other) => namesNode(message, other));
+      if (isAboutLeftOut && !isOfData) witness.excuse("order-without-node", { node, run, cause: message });
+      else witness.fault(`harm: ${harm}: ${message} (at ${Math.round(atMs)})`);
+    }
   }
 
   #takeEvent(log: string, event: RunEvent): void {
     const { nowMs } = this.#stage.clock;
     const own = this.#own.get(log);
     this.#waivers.takeEvent(log, event, nowMs);
+    if (event.type === "skipped") this.#takenOver.set(event.node, log);
+    if (event.type === "abort-asked" && (this.#ofPeople.has(log) || ![AUTOSTART_ACTOR, UPS_ACTOR].includes(event.who)))
+      for (const node of this.#nodes) this.#takenOver.set(node, log);
     if (event.type === "run-ended") {
       if (own) own.toMs = nowMs;
       this.#ofPeople.delete(log);
     }
-    if (event.type !== "run-created") return;
+    if (event.type === "run-created") this.#beginRun(log, event);
+  }
+
+  #beginRun(log: string, event: Extract<RunEvent, { type: "run-created" }>): void {
     this.look();
     const by = event.approval?.is;
-    // What the UPS stops is owed a start, also without a reboot.
-    if (by === "armed" && event.plan.verb === "stop") this.#ranIn.clear();
+    // What Muster stops by itself is owed a start, also without a reboot.
+    if ((by === "armed" || by === "autostart") && event.plan.verb === "stop") this.#ranIn.clear();
     if (by === "autostart") this.#beginOwnRun(log, event.plan.without);
     else if (by !== "armed") {
       this.#ofPeople.add(log);
@@ -120,6 +163,8 @@ export class AutostartJudge {
     const hasCrashed = own.down.includes(node) && this.#ranIn.get(node) === this.#countBoots(node);
     const why = own.held.get(node) ?? (hasCrashed ? "its host has not rebooted" : null);
     if (why !== null) this.#stage.witness.fault(`unwanted: autostart ran ${action} on ${node}, although ${why}`);
+    const loss = findLoss(this.#stage, node, action, own.without);
+    if (loss !== null) this.#stage.witness.fault(`harm: autostart ran ${action} on ${node}, although ${loss}`);
     this.starts += 1;
   }
 

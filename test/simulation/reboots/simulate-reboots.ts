@@ -72,10 +72,7 @@ class Site implements Storm {
     if (this.#upsd && draw.chance(0.8)) await this.#desk.call(({ ups }) => ups.arm("ann", "a simulation"));
     await stage.pass(NOTICED_MS);
     judge.confirmRunning();
-    for (const node of judge.listMissing()) {
-      judge.hold(node, "it was down from the beginning");
-      judge.excuses.add("a node that stays down");
-    }
+    for (const node of judge.listMissing()) judge.hold(node, "it was down from the beginning");
     const [name, prepare] = draw.pick(Object.entries(this.#preludes));
     stage.say(name);
     await prepare();
@@ -94,15 +91,12 @@ class Site implements Storm {
       await this.#apply();
       await this.#settle();
     }
-    const deadlock = stage.world.explainDeadlock?.();
-    if (deadlock) judge.excuses.add(deadlock);
     const office = stage.leader?.office;
     const ofUps = office?.ups.describe().alarms.filter(({ reason }) => reason === "ups-not-started") ?? [];
-    const alarms = office
-      ? [...attentionNow(office, 0), ...ofUps].map(({ reason, message }) => `${reason}: ${message}`)
-      : [];
-    stage.say(`alarms: ${alarms.join("; ")}; excuses: ${[...judge.excuses]}; ${stage.world.summary?.()}`);
-    judge.judgeEnd(alarms);
+    const alarms = office ? [...attentionNow(office, 0), ...ofUps] : [];
+    const order = office?.orders.all().find(({ life, options }) => life.is !== "ended" && !options.unattended);
+    stage.say(`alarms: ${JSON.stringify(alarms)}; ${stage.world.summary?.()}`);
+    judge.judgeEnd(alarms, order?.id ?? null);
     judgeChain(stage);
     await judgeSnapshots(stage);
   }
@@ -115,7 +109,6 @@ class Site implements Storm {
     "everybody sleeps": async () => undefined,
     "it is a holiday": async () => undefined,
     "a person stops the cluster": async () => {
-      this.judge.excuses.add("a person's stop");
       await this.operator.start("stop", null);
       await this.#finishOrNot();
     },
@@ -125,18 +118,17 @@ class Site implements Storm {
     },
     "a node is stopped by hand, or crashes": async () => {
       const host = this.dice.pick(this.#hosts);
-      this.judge.excuses.add("a node that stays down");
       this.#endNodes(host);
       await this.stage.pass(NOTICED_MS);
       for (const node of this.#listNodes(host)) this.judge.hold(node, "it was down before the reboot");
     },
     "a host is drained": async () => {
-      if (await this.#order("drain", { hosts: [this.dice.pick(this.#hosts).name] })) this.judge.excuses.add("a drain");
+      await this.#order("drain", { hosts: [this.dice.pick(this.#hosts).name] });
       await this.#finishOrNot();
     },
     "a host is patched": async () => {
       await this.#order("patch", { hosts: [this.dice.pick(this.#hosts).name], reboot: "always" });
-      await this.#finishOrNot(true);
+      await this.#finishOrNot();
     },
   };
 
@@ -184,7 +176,7 @@ class Site implements Storm {
     }
     // Without the record of a stop, an old snapshot of the leader looks like the leader: see docs/runs.md.
     const damaged = draw.chance(0.25) ? (stage.world.disks?.damage(false) ?? []) : [];
-    if (damaged.length > 0) judge.excuses.add(`damaged volumes ${JSON.stringify(damaged)}`);
+    if (damaged.length > 0) stage.say(`damaged volumes ${JSON.stringify(damaged)}`);
     if (draw.chance(0.3)) for (const one of [...stage.controllers, ...this.#hosts]) one.wallOffsetMs += 3_600_000;
     meanwhile?.();
     for (const host of this.#hosts) host.switchOn(draw.chance(0.1) ? 240_000 : draw.between(3_000, 60_000));
@@ -205,7 +197,6 @@ class Site implements Storm {
       const isRough = this.#weather === "rough" && draw.chance(0.6);
       const [name, blow] = draw.pick(isRough ? ROUGH_BLOWS : BLOWS);
       stage.say(name);
-      if (isRough) judge.excuses.add(name);
       await blow(this);
     }
     clear(stage);
@@ -239,23 +230,19 @@ class Site implements Storm {
   }
 
   /** A reboot in the middle of a person's work is that person's to deal with. */
-  async #finishOrNot(hasRebooted = false): Promise<void> {
+  async #finishOrNot(): Promise<void> {
     const { stage, dice: draw, judge, operator } = this;
     const isCut = draw.chance(0.3);
     await stage.clock.until(() => !this.#isBusy(), isCut ? draw.below(30_000) : 3_600_000);
     const isDone = !operator.open && stage.leader?.office?.orders.all()[0]?.life.is !== "paused" && !this.#isBusy();
-    const restMs = isDone ? draw.pick([3_000, NOTICED_MS]) : 0;
-    if (isDone) await stage.pass(restMs);
-    else judge.excuses.add("a person's unfinished work");
-    if (hasRebooted && restMs < NOTICED_MS) judge.excuses.add("a reboot before the first heartbeat after a patch");
+    if (isDone) await stage.pass(draw.pick([3_000, NOTICED_MS]));
     judge.look();
   }
 
-  /** Whether it has begun. Some products have no drain, and some clusters can spare no host. */
-  async #order(verb: string, options: Partial<PlanOptions>): Promise<boolean> {
+  /** Some products have no drain, and some clusters can spare no host. */
+  async #order(verb: string, options: Partial<PlanOptions>): Promise<void> {
     const refused = await this.#desk.start([], options, verb).catch((error: Error) => [error.message]);
     this.stage.say(`${verb}: ${refused.join("; ") || "begun"}`);
-    return refused.length === 0;
   }
 
   #cut(host: SimHost | undefined, forMs: number): void {
