@@ -67,7 +67,11 @@ function judgePostgres({ world }: AtscaleHosts, node: string, held: readonly str
   return isLed ? null : findNewestHeld(postgresNodes(world), held, (one) => asOf(world, one));
 }
 
-function findNewestHeld(copies: readonly string[], held: readonly string[], measure: (node: string) => number): Obstacle | null {
+function findNewestHeld(
+  copies: readonly string[],
+  held: readonly string[],
+  measure: (node: string) => number,
+): Obstacle | null {
   const reach = Math.max(...copies.filter((node) => !held.includes(node)).map(measure));
   const newest = copies.find((node) => measure(node) > reach);
   return newest ? { name: "newest-copy-stays-down", cause: `only ${newest} has the last writes` } : null;

@@ -87,6 +87,8 @@ class Site implements Storm {
     if (stage.witness.faults.length > 0) return;
     // NATS has lost even the cluster's file, and the controller that has a copy does not lead.
     if (stage.leader?.office?.clusters().length === 0) {
+      const isReported = attentionNow(stage.leader.office, 0).some(({ reason }) => reason === "cluster-missing");
+      if (!isReported) stage.witness.fault("silence: the leader has lost its cluster, and raises no alarm");
       stage.say("the lost cluster file is applied again");
       await this.#apply();
       await this.#settle();
