@@ -205,6 +205,8 @@ probes:
 values:
   running: services.services.filter(s, s.state == "RUNNING")
   alive: '["RUNNING", "STARTING", "STOPPING", "BACKOFF", "UNKNOWN"]'
+  # A supervisor that is shutting down lists no services, and answers every call with this fault.
+  shutsDown: has(node.failed.services) && node.failed.services.contains("SHUTDOWN_STATE")
   stoppingNames: services.services.filter(s, s.state == "STOPPING").map(s, s.name)
   designCenterOk: design_center.status == 200 && design_center.body.contains("design center OK")
   authenticationStatus: 'type(authentication.json) == map && has(authentication.json.status) ? authentication.json.status : ""'
@@ -302,8 +304,10 @@ conditions:
 
   stopping:
     says: some service is stopping
-    all: [{ that: 'services.supervisor == "up" && services.services.exists(s, s.state == "STOPPING")' }]
-    progress: '@stoppingNames.join(", ") + (size(@stoppingNames) == 1 ? " is" : " are") + " stopping"'
+    all: [{ that: '@shutsDown || services.supervisor == "up" && size(@stoppingNames) > 0' }]
+    progress: >-
+      @shutsDown ? "its supervisor is stopping the services" :
+      @stoppingNames.join(", ") + (size(@stoppingNames) == 1 ? " is" : " are") + " stopping"
     lastError:
       let:
         wait: >-
