@@ -15,12 +15,12 @@ export const METRICS = {
   muster_agents: {
     type: "gauge",
     labels: ["state"],
-    help: "Agents: present, silent, awaited after a restart of the controller, or never seen.",
+    help: "Agents: present, silent, awaited after a restart of the controller, or never-seen.",
   },
   muster_cluster_nodes: {
     type: "gauge",
     labels: ["cluster", "state"],
-    help: "Nodes by what was last seen of them; unknown is neither up nor stopped.",
+    help: "Nodes by what was last seen of them: up, stopped, moving, partial or unknown.",
   },
   muster_restart_nodes: {
     type: "gauge",
@@ -60,7 +60,7 @@ export const METRICS = {
   muster_runs_total: {
     type: "counter",
     labels: ["cluster", "verb", "result"],
-    help: "Runs that have ended, since the journal began.",
+    help: "Runs that have ended since the journal began: done, failed or aborted.",
   },
   muster_run_last_duration_seconds: {
     type: "gauge",

@@ -10,7 +10,9 @@ export interface FoundPage {
 /** `pages`: the installed files, relative to the manual's folder. */
 export function findPage(asked: string, pages: readonly string[]): FoundPage | null {
   const name = asked.replace(/^docs\/|#.*/g, "");
-  const page = [name, `${name}.md`, `${name}/README.md`].find((one) => pages.includes(one));
+  const page = [name, `products/${name.toLowerCase()}`]
+    .flatMap((path) => [path, `${path}.md`, `${path}/README.md`])
+    .find((one) => pages.includes(one));
   if (page) return { page, section: undefined };
   const [moved, section] = MOVED_PAGES[name.endsWith(".md") ? name : `${name}.md`]?.split("#") ?? [];
   return moved ? { page: moved, section } : null;

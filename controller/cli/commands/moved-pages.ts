@@ -16,7 +16,7 @@ export const MOVED_PAGES: Readonly<Record<string, string>> = {
   "exit-codes.md": "reference.md#exit-codes",
   "files.md": "reference.md#files",
   "first-copy.md": "runs.md#which-copy-starts-first",
-  "glossary.md": "reference.md#glossary",
+  "glossary.md": "concepts.md#glossary",
   "host-power.md": "power.md#power-hosts-off-and-on",
   "hosts.md": "install.md#hosts",
   "http-api.md": "reference.md#http-api",

@@ -5,10 +5,11 @@ import { QUESTIONS } from "../new-product/questions.ts";
 import type { TestFlags } from "../test-product/test-product.ts";
 
 export function addProduct(program: MusterCommand): void {
-  const command = program.command("product").summary("write the definition of a product of your own");
+  const command = program.command("product").summary("try a product's probes, or define your own");
   command.examples([
     ["muster product new keydb", "asks some questions, and writes a definition that works"],
     ["muster product test products/keydb/product.yaml", "what its probes see on this host, while you edit it"],
+    ["muster product test wh-prod.yaml --once", "what the probes see of this cluster's node on this host"],
   ]);
   addNew(command);
   addTest(command);

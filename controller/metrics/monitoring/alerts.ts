@@ -21,7 +21,7 @@ const needsPerson = (reasons: string) => `max by (cluster, reason) (muster_needs
 const NAMED = "run-paused|order-paused|cluster-stopped|autostart-blocked|agent-silent|debt|ups-.*";
 const CLUSTER = "{{ $labels.cluster }}";
 
-const ALERTS: readonly Alert[] = [
+export const ALERTS: readonly Alert[] = [
   {
     alert: "MusterRunNeedsPerson",
     expr: needsPerson('reason=~"run-paused|order-paused"'),

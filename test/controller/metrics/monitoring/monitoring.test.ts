@@ -7,13 +7,14 @@ import { execa } from "execa";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
 import { cutSection } from "../../../../controller/cli/commands/find-page.ts";
+import { readManualPage } from "../../../../controller/cli/manual/read-manual.ts";
 import { METRICS } from "../../../../controller/metrics/catalogue.ts";
 import { findTool } from "../../../support/monitoring-tools.ts";
 
 const promtool = findTool("promtool", "MUSTER_PROMTOOL", "alert rules and dashboard, tried by Prometheus");
 const FOLDER = fileURLToPath(new URL("../../../../docs/monitoring", import.meta.url));
 const RULES = join(FOLDER, "alerts.yaml");
-const page = readFileSync(join(FOLDER, "README.md"), "utf8");
+const page = readManualPage("reference/monitoring").text;
 const dashboard = readFileSync(join(FOLDER, "dashboard.json"), "utf8");
 const expressions: readonly string[] = JSON.parse(dashboard).panels.flatMap(
   ({ targets }: { targets: readonly { expr: string }[] }) => targets.map(({ expr }) => expr),

@@ -1,0 +1,32 @@
+/** Writes the reference of alerts and metrics from their catalogues. Pure. */
+import { METRICS } from "../../metrics/catalogue.ts";
+import { ALERTS } from "../../metrics/monitoring/alerts.ts";
+import { formatCode, formatSection, formatTable, joinParagraphs } from "./markdown.ts";
+
+export function writeMonitoringReference(): string {
+  const alerts = ALERTS.map((rule) => [
+    formatCode(rule.alert),
+    rule.severity,
+    rule.for,
+    `${rule.summary}. ${rule.description}`.replaceAll(/\{\{ \$(?:labels\.)?(\w+)[^}]*\}\}/g, "{$1}"),
+  ]);
+  const metrics = Object.entries(METRICS).map(([name, { type, labels, help }]) => [
+    formatCode(name),
+    type,
+    labels.join(", "),
+    help,
+  ]);
+  return joinParagraphs(
+    "# Monitoring: reference",
+    formatSection(
+      "Alerts",
+      "`muster docs monitoring/alerts.yaml` prints these rules for Prometheus.",
+      formatTable(["alert", "severity", "fires after", "says"], alerts),
+    ),
+    formatSection(
+      "Metrics",
+      "Each controller serves these at `/metrics`.",
+      formatTable(["metric", "type", "labels", "meaning"], metrics),
+    ),
+  );
+}
