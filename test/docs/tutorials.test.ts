@@ -47,7 +47,11 @@ function openShell(env: Readonly<Record<string, string>>): (commands: readonly s
   const cwd = createTemporaryFolder();
   const muster = `muster() { "${process.execPath}" "${neededProgram("controller/cli/main.ts")}" "$@"; }`;
   return async (commands) => {
-    const { stdout } = await execa("sh", ["-ec", [muster, "exec 2>&1", ...commands].join("\n")], { cwd, env, stdin: "ignore" });
+    const { stdout } = await execa("sh", ["-ec", [muster, "exec 2>&1", ...commands].join("\n")], {
+      cwd,
+      env,
+      stdin: "ignore",
+    });
     return stdout;
   };
 }

@@ -97,7 +97,8 @@ function describeSchedule(probe: ProbeDefinition): string {
   return `on request${named ? ` (${named})` : ""}`;
 }
 
-const nameUser = (user: string | undefined, fill: Fill): string => (user ? formatCode(fill(user)) : "the agent's user");
+const nameUser = (user: string | undefined, fill: Fill): string =>
+  user && fill(user) ? formatCode(fill(user)) : "the agent's user";
 
 function formatCommand({ run, env, secrets }: Pick<CommandProbe, "run" | "env" | "secrets">, fill: Fill): string {
   return [

@@ -1,7 +1,12 @@
 /** The definitions that commands use without a controller. */
 import { basename, dirname, join } from "node:path";
 import { BUNDLED_PRODUCTS } from "../../../shared/config/parts.ts";
-import { type Definitions, definitionFiles, type LoadedProducts, loadProducts } from "../../../shared/products/load-products.ts";
+import {
+  type Definitions,
+  definitionFiles,
+  type LoadedProducts,
+  loadProducts,
+} from "../../../shared/products/load-products.ts";
 
 const FOLDERS = [BUNDLED_PRODUCTS, "/etc/muster/products.d"];
 

@@ -15,7 +15,7 @@ test.each([...installedProducts().definitions])("the reference of %s is complete
     if (!proxy) expect(cutSection(page, `command-${name}`)).toContain("runs it in the phase");
   }
   for (const name of Object.keys(probes)) expect(page).toContain(`### Probe \`${name}\`\n\nIt runs on `);
-  expect(page).not.toMatch(/`undefined`|\[object|\{(literal|optional)_| `` /);
+  expect(page).not.toMatch(/`undefined`|\[object|\{(literal|optional)_| ``[ .,:]/);
   expect(listManual().text).toContain(`reference/${product}`);
 });
 
