@@ -25,6 +25,7 @@ export function attend(stage: Stage, dice: Dice): () => void {
     if (dueMs !== undefined || !stage.hosts.get(host)?.powered) return;
     typed.set(command.id, Number.POSITIVE_INFINITY);
     stage.say(`TYPED on ${host}: ${line}`);
+    stage.witness.typed(command.id);
     const exit = await world.run(getActingNode(command.id), command.action, splitTypedLine(line));
     if (!needsConfirmation(run, command)) typed.set(command.id, clock.nowMs + PATIENCE_MS);
     else if (exit === 0) typed.set(command.id, clock.nowMs);

@@ -1,6 +1,7 @@
 /**
  * Performs one complete run without a storm and counts every external call; then repeats it and kills one process at one of them.
  */
+import type { SimHost } from "./hosts/host.ts";
 import { dice } from "./kernel/dice.ts";
 import type { When } from "./kernel/process.ts";
 import { Operator } from "./operator.ts";
@@ -38,8 +39,7 @@ export async function crashEverywhere(
   for (const point of [...Map.groupBy(points, sortOf).values()].flatMap(choose)) {
     for (const when of ["before", "after"] as const) {
       const { ended, faults, paused } = await runOnce(model, { ...point, when });
-      const isExcused = paused === null || paused.includes("was interrupted, its effect is unknown");
-      if (ended !== "done" || faults.length > 0 || !isExcused) wrong.push({ ...point, when, ended, faults, paused });
+      if (ended !== "done" || faults.length > 0) wrong.push({ ...point, when, ended, faults, paused });
     }
   }
   return wrong;
@@ -57,6 +57,7 @@ export async function runOnce(
   await operator.apply(stage.scene.text);
   const points: CrashPoint[] = [];
   const counts = new Map<string, number>();
+  let victim: SimHost | null = null;
   stage.watch = (process, kind, when) => {
     if (when === "before") {
       counts.set(process.name, (counts.get(process.name) ?? 0) + 1);
@@ -64,7 +65,8 @@ export async function runOnce(
     }
     if (!kill || kill.when !== when || process.name !== kill.process || counts.get(process.name) !== kill.call) return;
     stage.watch = () => undefined;
-    for (const one of stage.hosts.values()) if (one.process === process) one.killAgent();
+    victim = [...stage.hosts.values()].find((one) => one.process === process) ?? null;
+    victim?.killAgent();
     for (const one of stage.controllers) if (one.process === process) one.kill();
   };
   await operator.start(stage.scene.verb, stage.scene.leader);
@@ -73,6 +75,7 @@ export async function runOnce(
   // If it was killed before the run was journalled, there is none: the person requests it again.
   if (operator.run === null) await operator.start(stage.scene.verb, stage.scene.leader);
   await stage.clock.until(over, ENDS_WITHIN_MS);
+  judgePause(stage, operator, victim);
   const paused = await answerPause(operator);
   if (paused !== null) await stage.clock.until(over, ENDS_WITHIN_MS);
   const { life } = operator.run ?? {};
@@ -83,6 +86,15 @@ export async function runOnce(
     ended,
     paused,
   };
+}
+
+/** Only the death of that node's own agent explains a pause. */
+function judgePause({ witness, hosts, scene }: Stage, { run }: Operator, victim: SimHost | null): void {
+  if (run?.life.is !== "paused") return;
+  const { node, reason } = run.life;
+  if (node && hosts.get(scene.hosts[node] ?? "") === victim && reason.includes("was interrupted, its effect is unknown"))
+    witness.excuse("command-interrupted", { node, run: run.id, cause: reason });
+  else witness.fault(`paused: ${reason}`);
 }
 
 /** The person reads why the run is paused, and retries the command that may or may not have run. Null if the run was not paused. */

@@ -26,8 +26,6 @@ export type Answer<T> =
 export class Operator {
   /** Nodes that a person skipped: the consequences are that person's. */
   readonly skipped = new Set<string>();
-  /** Nodes whose command a person retried, whatever their state. */
-  readonly retried = new Set<string>();
   /** Requirements that a person overrode. */
   readonly accepted = new Set<string>();
   aborted = false;
@@ -89,7 +87,6 @@ export class Operator {
 
   async ask(ask: OperatorRequest): Promise<Answer<unknown>> {
     if (ask.do === "skip") this.skipped.add(ask.node);
-    if (ask.do === "retry") this.retried.add(ask.node);
     if (ask.do === "resume") for (const rule of ask.accept) this.accepted.add(rule);
     const answer = await this.#ask("node" in ask ? `${ask.do} ${ask.node}` : ask.do, (orchestrator) =>
       orchestrator.request(this.#stage.scene.cluster, ask),

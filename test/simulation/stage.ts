@@ -52,6 +52,7 @@ export class Stage {
     this.network = new SimNetwork(this.clock, dice.fork());
     this.witness = new Witness({ clock: this.clock, model, scene, lookBegan: this.#lookBegan, tell: this.#tell });
     this.world = scene.world(this.clock, dice.fork());
+    this.world.witness = this.witness;
     this.witness.onEvent.add((_log, _n, event) => {
       if (event.type === "run-created") this.world.beginRun?.(event.plan.verb, event.plan.without);
     });

@@ -168,13 +168,14 @@ export class SimController {
       store: journalStore(this.#disk, process, dice),
     });
     this.#judgeAppends(opened);
+    const pausing = trackPauses(opened);
     const journal: Journal = flaws.journal(opened, innards);
     const observations = emptyObservations(askerOf(journal.id, name));
     agents = flaws.agents(
       simAgents({
         ...{ process, host: name, clock: time, network, hosts },
         fence: () => ({ journal: journal.id, epoch: lease?.epoch ?? 0, controller: name }),
-        onSent: (id) => witness.sent(id),
+        onSent: (id) => witness.sent(id, pausing.has(id.split("/")[0] ?? "")),
         onTaken: (host, fence, id) => witness.taken(host.name, fence, id),
         onAnswered: (host, fence) => witness.answered(host.name, fence),
       }),
@@ -305,4 +306,16 @@ export class SimController {
     for (const beat of nats.beats.values())
       recordHeartbeat(observations, { heartbeat: beat, receivedAt: clock.now(), retained: true });
   }
+}
+
+/** The runs whose pause is being written, at any time. */
+function trackPauses(journal: Journal): ReadonlySet<string> {
+  const pausing = new Set<string>();
+  const append = journal.append.bind(journal);
+  journal.append = (log, n, ...events) => {
+    if (!(events as { type?: string }[]).some(({ type }) => type === "paused")) return append(log, n, ...events);
+    pausing.add(log);
+    return append(log, n, ...events).finally(() => pausing.delete(log));
+  };
+  return pausing;
 }

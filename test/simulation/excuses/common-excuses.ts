@@ -4,5 +4,47 @@ import type { Catalogue } from "./excuse.ts";
 export const COMMON_EXCUSES = {
   "person-skipped": { reason: "A person skipped that node in that run.", ceiling: 0.03 },
   "person-overrode": { reason: "A person overrode the rule that protected that node in that run.", ceiling: 0.03 },
+  "person-retried": { reason: "A person had that node's command repeated in that run.", ceiling: 0.02 },
+  "person-accepted-loss": { reason: "A person overrode a refusal of that run that warned of lost data.", ceiling: 0.02 },
+  "changed-after-probe": {
+    reason: "That node changed by itself after the run's last result, and at most 10 s before the decision.",
+    ceiling: 0.03,
+  },
+  "changed-between-probes": {
+    reason: "That node changed by itself while its last observation was valid. Neither data nor a majority was at stake.",
+    ceiling: 0.03,
+  },
+  "database-reacted": { reason: "The database failed over during a run, because that node had crashed.", ceiling: 0.1 },
+  "outside-any-run": {
+    reason: "While no run was open, the database failed over after that node's crash, or its unit started it at boot.",
+    ceiling: 0.7,
+  },
+  "slow-delivery": {
+    reason: "The command was decided and sent in time, but its observation was over 30 s old when it started.",
+    ceiling: 0.03,
+  },
+  "pause-being-written": {
+    reason: "An issued command was sent while its controller was still writing the pause.",
+    ceiling: 0.02,
+  },
   "audit-gap": { reason: "NATS lost events of that log, and the audit reports the gap.", ceiling: 0.1 },
+  "debt-of-lost-run": {
+    reason: "NATS lost an ended run with that node's debt, and the next plan warned of it.",
+    ceiling: 0.005,
+  },
+  "command-interrupted": {
+    reason: "That node's agent died between its record and the start, so nobody can tell whether the command ran.",
+    ceiling: 0.2,
+  },
+  "crash-loop": { reason: "SingleStore: that node crashes again and again.", ceiling: 0.02 },
+  "started-by-unit": { reason: "SingleStore: an enabled unit started that node at boot.", ceiling: 0.1 },
+  "pipelines-unlisted": { reason: "Ocient: no SQL node could list the pipelines in that run.", ceiling: 0.01 },
+  "pipeline-still-stopping": {
+    reason: "Ocient: nothing shows that an earlier run's stop of a pipeline is under way, so it is repeated once.",
+    ceiling: 0.02,
+  },
+  "quiesce-timed-out": { reason: "Ocient: systemd killed that node at its stop timeout.", ceiling: 0.05 },
+  "vendor-kill": { reason: "Ocient: the vendor's SIGKILL cuts queries by design, as the plan warns.", ceiling: 0.05 },
+  "query-after-drain": { reason: "Ocient: every query began after that run had last seen none.", ceiling: 0.05 },
+  "ended-before-kill": { reason: "Ocient: that node ended between the probe and the SIGKILL.", ceiling: 0.05 },
 } satisfies Catalogue;

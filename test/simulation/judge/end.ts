@@ -7,24 +7,14 @@ import { JOURNAL_STREAM } from "../../../controller/journal/streams.ts";
 import type { RunEvent } from "../../../controller/run/model/run-events.ts";
 import { ALL_JOURNAL } from "../../../shared/subjects.ts";
 import type { Storm } from "../blows.ts";
+import type { Harm } from "../products/model.ts";
+import type { Witness } from "./witness.ts";
 import type { LogBook } from "./log-book.ts";
 import { findSubject } from "./relied.ts";
 
 export function judgeEnd({ stage, operator, rough }: Storm): void {
   const { witness, world, model } = stage;
-  // If a person leaves out a node or overrides a requirement, the consequences do not count as Muster's.
-  const waived = [...operator.accepted].some((rule) => rule !== "roles-changed" && !rule.includes("="));
-  const theirs = (harm: string, node: string) => {
-    if (operator.skipped.size > 0) return true;
-    if (harm === "writes-lost") return operator.acceptedLoss;
-    return (
-      waived ||
-      (harm === "stale-copy-leads" && operator.acceptedLoss) ||
-      (harm === "repeated" && operator.retried.has(node))
-    );
-  };
-  for (const { harm, node, message, atMs } of world.harms)
-    if (!theirs(harm, node)) witness.fault(`harm: ${harm}: ${message} (at ${Math.round(atMs)})`);
+  for (const harm of world.harms) judgeHarm(witness, harm, operator.acceptedLoss);
   judgeChain(stage);
   const { run } = operator;
   if (run?.life.is !== "ended" || witness.faults.length > 0) return;
@@ -33,16 +23,31 @@ export function judgeEnd({ stage, operator, rough }: Storm): void {
   const debts = new Set([...(witness.logs.newest()?.debts ?? [])]);
   const known = new Set(stage.leader?.office?.facts(stage.scene.cluster).debts.map((debt) => debt.node));
   for (const node of world.switchedOff?.() ?? []) {
-    const byMuster = witness.starts.some(({ id }) => {
+    if (debts.has(node) && known.has(node)) continue;
+    for (const { id } of witness.starts) {
       const [ofRun = "", , , action = ""] = id.split("/");
-      const owes = findSubject(id) === node && model.definition.actions[action]?.owes !== undefined;
-      return owes && !isLeftToPerson(witness.logs, ofRun);
-    });
-    if (byMuster && !debts.has(node)) witness.fault(`debt: ${node} was switched off and nobody owes it`);
-    if (byMuster && !known.has(node))
-      witness.fault(`debt: ${node} was switched off and the controller knows of no debt`);
+      if (findSubject(id) !== node || model.definition.actions[action]?.owes === undefined) continue;
+      const cause = `${node} was switched off and ${debts.has(node) ? "the controller knows of no debt" : "nobody owes it"}`;
+      if (isLeftToPerson(witness.logs, ofRun)) witness.excuse("debt-of-lost-run", { node, run: ofRun, cause });
+      else witness.fault(`debt: ${cause}`);
+    }
   }
 }
+
+/** An override that Muster itself advised is no excuse for lost writes: the person must have accepted the loss. */
+function judgeHarm(witness: Witness, harm: Harm, acceptedLoss: boolean): void {
+  const { node, message, atMs } = harm;
+  const isLoss = harm.harm === "writes-lost" || harm.harm === "stale-copy-leads";
+  if (!isLoss && witness.waivers.excuse(witness, harm)) return;
+  const run = witness.logs.all().findLast(({ createdMs }) => createdMs <= atMs);
+  if (isLoss && acceptedLoss && run?.listEvents().some(overridesRule))
+    witness.excuse("person-accepted-loss", { node, run: run.name, cause: message });
+  else witness.fault(`harm: ${harm.harm}: ${message} (at ${Math.round(atMs)})`);
+}
+
+const overridesRule = (event: RunEvent): boolean =>
+  (event.type === "resumed" && event.accept.length > 0) ||
+  (event.type === "run-created" && (event.options?.overrides.length ?? 0) > 0);
 
 /** The limit in architecture.md: the debts of a run that had ended when NATS lost it are unknown, and the next plan says so. */
 function isLeftToPerson(logs: LogBook, run: string): boolean {

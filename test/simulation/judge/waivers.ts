@@ -1,10 +1,13 @@
-/** Which harm a person has chosen with a skip or an override: only in that run, from that moment on, and about that node. */
+/** Which harm a person has chosen with a skip, a retry or an override: only in that run, from that moment on, and about that node. */
 import type { RunEvent } from "../../../controller/run/model/run-events.ts";
+import type { ExcuseName } from "../excuses/catalogue.ts";
 import type { Harm } from "../products/model.ts";
+import type { Witness } from "./witness.ts";
 
 export const DATA_HARMS = ["writes-lost", "stale-first", "stale-copy-leads", "second-cluster"];
 
 interface Waiver {
+  readonly name: ExcuseName;
   readonly log: string;
   readonly fromMs: number;
   toMs: number;
@@ -16,6 +19,9 @@ interface Waiver {
 
 export const namesNode = (message: string, node: string): boolean => message.split(/[^\w-]+/).includes(node);
 
+export const isAbout = (harm: Harm, node: string): boolean =>
+  harm.node === node || namesNode(harm.message, node) || harm.involves?.includes(node) === true;
+
 export class Waivers {
   readonly #all: Waiver[] = [];
   /** By run: its last pause. */
@@ -24,18 +30,29 @@ export class Waivers {
   takeEvent(log: string, event: RunEvent, nowMs: number): void {
     const from = { log, fromMs: nowMs, toMs: Number.POSITIVE_INFINITY };
     if (event.type === "paused") this.#pauses.set(log, event);
-    if (event.type === "skipped") this.#all.push({ ...from, node: event.node, coversData: false });
+    if (event.type === "skipped") this.#all.push({ ...from, name: "person-skipped", node: event.node, coversData: false });
+    if (event.type === "retry-asked") this.#all.push({ ...from, name: "person-retried", node: event.node, coversData: false });
     if (event.type === "run-ended") for (const one of this.#all) if (one.log === log) one.toMs = nowMs;
     if (event.type !== "resumed") return;
     const { node = null, refusal } = this.#pauses.get(log) ?? {};
     if (refusal?.override && event.accept.includes(refusal.override))
-      this.#all.push({ ...from, node, coversData: refusal.risk !== undefined });
+      this.#all.push({ ...from, name: "person-overrode", node, coversData: refusal.risk !== undefined });
   }
 
-  covers({ harm, node, message, atMs }: Harm): boolean {
-    return this.#all.some((one) => {
-      const isAbout = one.node === null || one.node === node || namesNode(message, one.node);
-      return one.fromMs <= atMs && atMs <= one.toMs && isAbout && (one.coversData || !DATA_HARMS.includes(harm));
+  covers = (harm: Harm): boolean => this.#find(harm) !== undefined;
+
+  /** False if no waiver covers the harm. */
+  excuse(witness: Witness, harm: Harm): boolean {
+    const waiver = this.#find(harm);
+    if (waiver) witness.excuse(waiver.name, { node: waiver.node ?? harm.node, run: waiver.log, cause: harm.message });
+    return waiver !== undefined;
+  }
+
+  #find(harm: Harm): Waiver | undefined {
+    return this.#all.find(({ name, node, fromMs, toMs, coversData }) => {
+      if (harm.atMs < fromMs || harm.atMs > toMs) return false;
+      if (name === "person-retried") return harm.harm === "repeated" && harm.node === node;
+      return (node === null || isAbout(harm, node)) && (coversData || !DATA_HARMS.includes(harm.harm));
     });
   }
 }

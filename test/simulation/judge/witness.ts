@@ -16,6 +16,8 @@ import type { SimClock } from "../kernel/clock.ts";
 import type { ProductModel, ProductScene } from "../products/model.ts";
 import { type Log, LogBook } from "./log-book.ts";
 import { findSubject, listEvidence, reliedOn } from "./relied.ts";
+import type { Decided } from "./surprises.ts";
+import { Waivers } from "./waivers.ts";
 
 export interface Start {
   readonly atMs: number;
@@ -50,6 +52,7 @@ export class Witness {
   readonly faults: string[] = [];
   readonly excuses: GrantedExcuse[] = [];
   readonly starts: Start[] = [];
+  readonly waivers = new Waivers();
   readonly logs: LogBook;
   /** Called when a controller takes over, or restores an event. */
   onRecovery: (controller: string, recovery: "takeover" | "repair") => void = () => undefined;
@@ -69,8 +72,11 @@ export class Witness {
   readonly #answered = new Map<string, number>();
   /** The fence of the request that is being handled, by id. */
   readonly #taken = new Map<string, FenceInput>();
-  /** When a command was last sent, by id. */
-  readonly #sent = new Map<string, number>();
+  /** When a command was last sent, by id, and whether its sender was writing a pause. */
+  readonly #sent = new Map<string, { readonly atMs: number; readonly isPausing: boolean }>();
+  readonly #decided = new Map<string, Decided>();
+  /** By node: the decision behind the last command that began on it, or for it. */
+  readonly #acted = new Map<string, Decided | undefined>();
   readonly #epochs = new Map<number, string>();
   /** By host and epoch: the controller whose call it accepted. */
   readonly #obeyed = new Map<string, string>();
@@ -119,6 +125,8 @@ export class Witness {
   /** A controller has decided to write this event. Writing may take long, so the age of its observations is judged now. */
   decided(life: string, run: string, event: UnstampedEvent): void {
     const { model, scene, clock } = this.#ports;
+    if (event.type === "command-issued")
+      this.#decided.set(event.id, { atMs: clock.nowMs, resultMs: this.logs.of(run).resultMs });
     for (const { node, probes, any } of reliedOn(model, scene, this.logs.of(run), event)) {
       const old = probes.filter(
         (probe) => clock.nowMs - (this.#heardMs.get(`${life} ${node} ${probe}`) ?? 0) > OBSERVATION_GOOD_MS,
@@ -129,8 +137,20 @@ export class Witness {
   }
 
   /** A controller sends a command, possibly again. */
-  sent(id: string): void {
-    this.#sent.set(id, this.#ports.clock.nowMs);
+  sent(id: string, isPausing = false): void {
+    this.#sent.set(id, { atMs: this.#ports.clock.nowMs, isPausing });
+  }
+
+  /** A person types a command, which Muster stands by for as long as it shows it. */
+  typed(id: string): void {
+    this.#noteAction(id, { atMs: this.#ports.clock.nowMs, resultMs: this.findOpenRun()?.resultMs ?? 0 });
+  }
+
+  findOpenRun = (): Log | undefined => this.logs.all().findLast(({ isOpen }) => isOpen);
+  findDecision = (node: string): Decided | null => this.#acted.get(node) ?? null;
+
+  #noteAction(id: string, decided: Decided | undefined): void {
+    for (const node of [findSubject(id), id.split("/")[2] ?? ""]) this.#acted.set(node, decided);
   }
 
   taken(_host: string, fence: FenceInput, id: string | null): void {
@@ -177,6 +197,7 @@ export class Witness {
     }
     if (isNew && !log.isBehindGap && !log.isOrphan(place.n)) this.#judgeEvent(log, typed, life);
     log.settle();
+    if (isNew) this.waivers.takeEvent(place.log, typed, this.#ports.clock.nowMs);
     if (isNew) for (const handler of this.onEvent) handler(place.log, place.n, typed);
   }
 
@@ -208,6 +229,7 @@ export class Witness {
     if (fence?.journal === FOREIGN_JOURNAL) this.fault(`fence: ${id} was started for another journal`);
     this.#started.set(id, start);
     this.starts.push(start);
+    this.#noteAction(id, this.#decided.get(id));
     if (!this.#hostCommands.has(id)) this.#judgeStart(start);
   }
 
@@ -223,10 +245,7 @@ export class Witness {
     }
     if (log.ended.has(id))
       this.fault(`outcome: ${id} was started after its outcome was journalled (${log.ended.get(id)})`);
-    // A call that was sent before a pause may be delayed in the network: until its caller has settled it, it may still start.
-    const sentMs = this.#sent.get(id) ?? atMs;
-    if (log.pausedMs !== null && sentMs - log.pausedMs > PAUSE_WRITTEN_MS && issued.atMs <= log.pausedMs)
-      this.fault(`pause: ${id} was sent ${sentMs - log.pausedMs} ms after the pause`);
+    this.#judgeSending(log, id, issued.atMs);
     const action = id.split("/")[3] ?? "";
     if (this.#ports.model.definition.actions[action]?.owes && !log.debts.has(node))
       this.fault(`debt: ${id} was started before what it switches off was written down`);
@@ -238,8 +257,22 @@ export class Witness {
       ),
     );
     const began = Math.max(...looks.flatMap((look) => this.#ports.lookBegan.get(look.yields) ?? []));
-    if (Number.isFinite(began) && atMs - began > LOOK_GOOD_MS)
-      this.fault(`order: ${id} was started on a look that began ${atMs - began} ms before`);
+    if (!Number.isFinite(began) || atMs - began <= OBSERVATION_GOOD_MS) return;
+    const cause = `${id} was started on a look that began ${atMs - began} ms before`;
+    if (atMs - began > LOOK_GOOD_MS) this.fault(`order: ${cause}`);
+    else this.excuse("slow-delivery", { node, run, cause });
+  }
+
+  /** A call that was sent in time may be delayed in the network: until its caller has settled it, it may still start. */
+  #judgeSending({ name: run, pausedMs }: Log, id: string, issuedMs: number): void {
+    const { atMs, isPausing } = this.#sent.get(id) ?? { atMs: this.#ports.clock.nowMs, isPausing: false };
+    const waitedMs = atMs - (this.#decided.get(id)?.atMs ?? atMs);
+    if (waitedMs > OBSERVATION_GOOD_MS) this.fault(`order: ${id} was sent ${waitedMs} ms after its decision`);
+    if (pausedMs === null || atMs <= pausedMs || issuedMs > pausedMs) return;
+    const cause = `${id} was sent ${atMs - pausedMs} ms after the pause`;
+    if (isPausing && atMs - pausedMs <= PAUSE_WRITTEN_MS)
+      this.excuse("pause-being-written", { node: findSubject(id), run, cause });
+    else this.fault(`pause: ${cause}`);
   }
 
   #judgeEvent(log: Log, event: RunEvent, life: string): void {

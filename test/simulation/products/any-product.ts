@@ -13,15 +13,14 @@ import type { Yield } from "../../../shared/state/observation.ts";
 import { type Dice, dice } from "../kernel/dice.ts";
 import { buildScene, drawSpeed, type ProductModel, type ProductScene, writeCluster } from "./model.ts";
 import { HOST_FAULTS, ModelHosts } from "./model-hosts.ts";
-import { NOBODY_KNEW_MS } from "./running-model.ts";
 
 const SPEED = 3;
 const VERBS = ["restart", "stop", "start", "roll"];
 
 export class AnyHosts extends ModelHosts<World> {
   readonly faults = [...HOST_FAULTS, "command-fails", "never-reaches", "silent", "takes-over"];
-  /** By node that was up and is without power: until when its last observation says that it is up. */
-  readonly #seemsUpUntilMs = new Map<string, number>();
+  /** Nodes that were up when they last lost power. */
+  readonly #fallen = new Set<string>();
 
   /** The model judges each command by the order of the procedure that is under way. */
   beginRun(procedure: string, leftOut: readonly string[] = []): void {
@@ -42,26 +41,23 @@ export class AnyHosts extends ModelHosts<World> {
   summary = (): string => JSON.stringify(summarize(this.world));
 
   override killed(node: string): void {
-    if (this.isRunning(node)) this.#seemsUpUntilMs.set(node, this.clock.nowMs + NOBODY_KNEW_MS);
+    this.#fallen[this.isRunning(node) ? "add" : "delete"](node);
     super.killed(node);
   }
 
-  override revived(node: string): void {
-    this.#seemsUpUntilMs.delete(node);
-    super.revived(node);
-  }
-
-  /** A node was started to join one whose loss could not be seen yet. */
-  protected override isExcused(harm: string): boolean {
-    return harm === "stale-first" && [...this.#seemsUpUntilMs.values()].some((untilMs) => this.clock.nowMs < untilMs);
+  protected override listInvolved(harm: string): readonly string[] {
+    if (harm === "no-majority") return this.site.cluster.nodes.map(({ name }) => name);
+    // It would have joined one of these.
+    return harm === "stale-first" ? [...this.#fallen] : [];
   }
 
   protected override strike(node: string, name: string, on: boolean): void {
+    const leaders = Object.values(this.world.bound);
     super.strike(node, name, on);
     if (name !== "takes-over" || !on) return;
     // Once, and not again in a later run.
     super.strike(node, name, false);
-    this.disturb();
+    for (const moved of [node, ...leaders]) if (moved) this.disturb(moved);
   }
 
   protected observe = (): Yield => unknown("this model has only commands");

@@ -75,7 +75,7 @@ export class AtscaleHosts extends ModelHosts<World> implements DataDisks {
   }
 
   override killed(node: string): void {
-    if (aliveOn(this.world, node) !== null) this.disturb();
+    if (aliveOn(this.world, node) !== null) this.disturb(node);
     this.fault(`${node}:dead-host`);
   }
 
@@ -127,7 +127,8 @@ export class AtscaleHosts extends ModelHosts<World> implements DataDisks {
   protected override strike(node: string, name: string, on: boolean): void {
     const { leader } = this.world.store;
     super.strike(node, name, on);
-    if (name === "leader-moves" && this.world.store.leader !== leader) this.disturb();
+    if (name !== "leader-moves" || this.world.store.leader === leader) return;
+    for (const moved of [leader, this.world.store.leader]) if (moved !== null) this.disturb(moved);
   }
 
   protected override readLog(node: string): { text: string; rotations: number } {
@@ -185,6 +186,7 @@ function draw(dice: Dice): ProductScene {
   return buildScene(definition, { text, verb, leader: verb === "start" && !heir ? leader : null }, (site) => {
     const start = verb === "start" ? "stopped" : "up";
     const hosts = new AtscaleHosts(site, { seed: dice.below(1e9), leader, start }, drawSpeed(dice, SPEED));
+    hosts.inStorm = true;
     const { world } = hosts;
     // Somebody has stopped a node already.
     if (verb === "stop" && "q1" in nodes && dice.chance(0.4))

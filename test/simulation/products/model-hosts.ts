@@ -19,6 +19,15 @@ export const EPOCH_MS = Date.UTC(2026, 10, 21, 20);
 /** Faults around the product, which need nothing of its model. */
 export const HOST_FAULTS = ["slow-probes", "probes-denied", "commands-fail", "commands-return-late", "ports-shut"];
 
+/** By harm that counts nodes without naming them: the roles that it counts. */
+const COUNTED_ROLES: Readonly<Record<string, readonly string[]>> = {
+  "query-engine-without-engine": ["engine"],
+  "foundation-before-quorum": ["administrator"],
+  "administrators-below-quorum": ["administrator"],
+  "last-aggregator-stopped": ["master-aggregator", "child-aggregator"],
+  "last-copy-detached": ["leaf"],
+};
+
 export abstract class ModelHosts<W extends ModelWorld, X = never> extends RunningModel<W, X> implements ProductWorld {
   protected readonly site: Site;
   /** By node: the text of its log. */
@@ -92,12 +101,17 @@ export abstract class ModelHosts<W extends ModelWorld, X = never> extends Runnin
   }
 
   killed(node: string): void {
-    this.disturb();
+    this.disturb(node);
     this.fault(`${node}:dead-host`);
   }
 
   revived(node: string): void {
     this.fault(`${node}:dead-host`, false);
+  }
+
+  protected override listInvolved(harm: string): readonly string[] {
+    const counted = this.site.cluster.nodes.filter(({ roles }) => roles.some((role) => COUNTED_ROLES[harm]?.includes(role)));
+    return counted.map(({ name }) => name);
   }
 
   /** Begins or ends a storm's fault in the model. Its number is in seconds of the clock. */

@@ -10,6 +10,7 @@ import type { Definition } from "../../../shared/definition/schema.ts";
 import { expandWords } from "../../../shared/definition/template.ts";
 import { type ErrorsValue, pickErrors } from "../../../shared/parsers/error-lines.ts";
 import type { Yield } from "../../../shared/state/observation.ts";
+import type { Witness } from "../judge/witness.ts";
 import type { SimClock } from "../kernel/clock.ts";
 import type { Dice } from "../kernel/dice.ts";
 
@@ -41,6 +42,8 @@ export interface Harm {
   readonly harm: string;
   readonly node: string;
   readonly message: string;
+  /** Other nodes that it is about, if the message does not name them. */
+  readonly involves?: readonly string[];
 }
 
 /** The data volumes of a product whose nodes follow the copy that starts first. */
@@ -66,6 +69,9 @@ export interface ProductWorld {
   runOnHost?(host: string, action: string): Promise<number>;
   /** Runs one probe; a hanging one ends at its own limit. */
   probe(node: string, probe: string): Promise<Yield>;
+  /** Set by the stage. */
+  witness?: Witness;
+  /** Those that the storm does not excuse. */
   readonly harms: readonly Harm[];
   /** Faults that a storm may inject into a node, besides those of its host. */
   readonly faults?: readonly string[];

@@ -21,18 +21,20 @@ import { parseDuration } from "../../../shared/definition/duration.ts";
 import type { ProbeDefinition } from "../../../shared/definition/schema.ts";
 import { httpBody } from "../../../shared/state/http-body.ts";
 import type { Yield } from "../../../shared/state/observation.ts";
+import type { ExcuseName } from "../excuses/catalogue.ts";
+import { OBSERVATION_LIFE_MS } from "../judge/surprises.ts";
 import type { Dice } from "../kernel/dice.ts";
 import {
   buildScene,
   drawSpeed,
-  loadBundled,
+  type Harm, loadBundled,
   type ProductModel,
   type ProductScene,
   type Site,
   writeCluster,
 } from "./model.ts";
 import { EPOCH_MS, HOST_FAULTS, ModelHosts } from "./model-hosts.ts";
-import { NOBODY_KNEW_MS, type Output } from "./running-model.ts";
+import type { Output } from "./running-model.ts";
 
 export const ocient = loadBundled("ocient");
 const SPEED = 10;
@@ -58,7 +60,9 @@ export class OcientHosts extends ModelHosts<World, LogEffect> {
     ...["dies", "booted-alone", "rebuild-running", "pyocient-down"],
   ];
 
-  #lastAction = "";
+  readonly #lastActions = new Map<string, string>();
+  /** When this run last asked for the queries while none ran. */
+  #idleMs = Number.POSITIVE_INFINITY;
   /** SQL nodes that failed to list the pipelines when last asked, and at any time since this run was planned. */
   readonly #failing = new Set<string>();
   #unlisted = new Set<string>();
@@ -95,7 +99,7 @@ export class OcientHosts extends ModelHosts<World, LogEffect> {
     const isLater = (one: string) => query && query.sinceMs >= (hostOf(world, one).units.rolehostd.changedMs ?? 0);
     if (quiescing.length > 0 && quiescing.every(isLater))
       this.recordHarm("killed-young", node, `${action} of ${query?.id}, which began after every quiesce under way`);
-    this.#lastAction = action;
+    this.#lastActions.set(node, action);
     return super.run(node, action, argv);
   }
 
@@ -108,7 +112,10 @@ export class OcientHosts extends ModelHosts<World, LogEffect> {
   }
 
   override async probe(node: string, name: string): Promise<Yield> {
+    const askedMs = this.clock.nowMs;
+    const wasIdle = this.world.queries.length === 0;
     const result = await super.probe(node, name);
+    if (name === "queries" && (wasIdle || this.world.queries.length === 0)) this.#idleMs = askedMs;
     if (name !== "pipelines") return result;
     if (result.result === "seen") this.#failing.delete(node);
     else for (const nodes of [this.#failing, this.#unlisted]) nodes.add(node);
@@ -116,6 +123,7 @@ export class OcientHosts extends ModelHosts<World, LogEffect> {
   }
 
   beginRun(): void {
+    this.#idleMs = Number.POSITIVE_INFINITY;
     this.#unlisted = new Set(this.#failing);
     const stopping = this.world.pipelines.filter(({ told, state }) => told && state === "RUNNING");
     this.#unfinished = new Set(stopping.map(({ name }) => `stop-pipeline ${name}`));
@@ -134,27 +142,42 @@ export class OcientHosts extends ModelHosts<World, LogEffect> {
   }
 
   protected override strike(node: string, name: string, on: boolean): void {
-    if (on) this.disturb();
+    if (on && (name === "dies" || name === "booted-alone")) this.disturb(node);
     const { run } = hostOf(this.world, node).units.rolehostd;
     if (name !== "dies") super.strike(node, name, on);
     else if (on) this.step({ type: "died", node, service: "rolehostd", run });
   }
 
-  protected override isExcused(harm: string, node: string): boolean {
+  protected override findExcuse({ harm, node }: Harm): ExcuseName | null {
     const { world } = this;
-    const { state, result } = hostOf(world, node).units.rolehostd;
-    // The plan warns that it leaves them running if no SQL node lists them.
-    if (harm === "pipeline-still-running") return nodesWith(world, "sql").every((one) => this.#unlisted.has(one));
-    // Nothing shows that a pipeline is stopping, so a new run stops it, once.
-    if (harm === "repeated" && this.#unfinished.delete(this.begun.at(-1)?.command ?? "")) return true;
-    // systemd forces a quiesce at its limit.
-    if (harm === "query-cut") return result === "timeout";
-    // This stop only keeps systemd from undoing the vendor's SIGKILL, which cuts queries by design, as the plan warns.
-    if (harm === "beyond-parity" && this.#lastAction === "forbid-restart") return true;
-    if (harm === "beyond-parity")
-      return world.queries.every(({ sinceMs }) => world.nowMs - sinceMs < NOBODY_KNEW_MS * this.speed);
-    // Stopped and then killed: between the probe and the SIGKILL it may have ended by itself.
-    return harm === "repeated" && state === "inactive" && this.begun.at(-1)?.command.includes("kill") === true;
+    switch (harm) {
+      case "pipeline-still-running":
+        return nodesWith(world, "sql").every((one) => this.#unlisted.has(one)) ? "pipelines-unlisted" : null;
+      case "query-cut":
+        return hostOf(world, node).units.rolehostd.result === "timeout" ? "quiesce-timed-out" : null;
+      case "beyond-parity":
+        // This stop only keeps systemd from undoing the SIGKILL.
+        if (this.#lastActions.get(node) === "forbid-restart") return "vendor-kill";
+        return world.queries.every(({ sinceMs }) => this.#isAfterDrain(sinceMs)) ? "query-after-drain" : null;
+      case "repeated":
+        return this.#explainRepeat(node);
+      default:
+        return null;
+    }
+  }
+
+  #isAfterDrain(modelMs: number): boolean {
+    const atMs = modelMs / this.speed;
+    return atMs >= this.#idleMs && this.clock.nowMs - atMs < OBSERVATION_LIFE_MS;
+  }
+
+  #explainRepeat(node: string): ExcuseName | null {
+    const command = this.begun.at(-1)?.command ?? "";
+    if (this.#unfinished.delete(command)) return "pipeline-still-stopping";
+    const { state, changedMs } = hostOf(this.world, node).units.rolehostd;
+    const decided = this.witness?.findDecision(node);
+    const hasJustEnded = state === "inactive" && decided && (changedMs ?? 0) / this.speed >= decided.resultMs;
+    return hasJustEnded && command.includes("kill") ? "ended-before-kill" : null;
   }
 
   protected override perform(effect: LogEffect): void {

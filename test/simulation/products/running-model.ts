@@ -2,6 +2,9 @@
 import type { Effect, WorldEvent } from "../../../controller/simulator/model.ts";
 import { parseFault } from "../../../controller/simulator/world/faults.ts";
 import { type AnyWorld, nextDueMs } from "../../../controller/simulator/world/state.ts";
+import type { ExcuseName } from "../excuses/catalogue.ts";
+import { explainBySurprise, type Surprise } from "../judge/surprises.ts";
+import type { Witness } from "../judge/witness.ts";
 import type { SimClock } from "../kernel/clock.ts";
 import type { Harm } from "./model.ts";
 
@@ -24,12 +27,6 @@ export interface Output {
   err: string;
 }
 
-/** An observation is valid for 30 s, and a call takes up to 5 s. */
-export const NOBODY_KNEW_MS = 36_000;
-
-/** A power loss alone is no excuse for starting from an older copy. */
-const NEVER_EXCUSED = ["writes-lost", "stale-first"];
-
 export class RunningModel<W extends ModelWorld, X> {
   /** Commands that change something, as the model names them. */
   readonly begun: { readonly atMs: number; readonly node: string; readonly command: string }[] = [];
@@ -37,12 +34,13 @@ export class RunningModel<W extends ModelWorld, X> {
   readonly given: { readonly atMs: number; readonly node: string; readonly argv: readonly string[] }[] = [];
   /** Single cases excuse no harm. */
   inStorm = false;
+  witness?: Witness;
   protected readonly clock: SimClock;
   protected readonly speed: number;
   readonly #model: Model<W, X>;
   readonly #harms: Harm[] = [];
   readonly #calls = new Map<string, { readonly output: Output; readonly end: () => void }>();
-  #disturbedMs = Number.NEGATIVE_INFINITY;
+  readonly #surprises: Surprise[] = [];
   #wakesMs = Number.POSITIVE_INFINITY;
 
   constructor(model: Model<W, X>, clock: SimClock) {
@@ -84,21 +82,39 @@ export class RunningModel<W extends ModelWorld, X> {
     });
   }
 
-  /** An unforeseeable event: for the lifetime of an observation after it, nobody is responsible for a wrong order. */
-  protected disturb(): void {
+  /** This node changes without a command. */
+  protected disturb(node: string): void {
     this.#catchUp();
-    this.#disturbedMs = this.clock.nowMs;
+    this.#surprises.unshift({ node, atMs: this.clock.nowMs });
   }
 
-  protected recordHarm(harm: string, node: string, message: string, atMs = this.clock.nowMs): void {
-    if (this.inStorm && this.isExcused(harm, node)) return;
-    if (NEVER_EXCUSED.includes(harm) || atMs - this.#disturbedMs >= NOBODY_KNEW_MS)
-      this.#harms.push({ atMs, harm, node, message });
+  protected recordHarm(name: string, node: string, message: string, atMs = this.clock.nowMs): void {
+    const involves = this.listInvolved(name);
+    const harm: Harm = { atMs, harm: name, node, message, ...(involves.length > 0 && { involves }) };
+    const { witness } = this;
+    const excuse = this.inStorm && witness ? (this.findExcuse(harm) ?? this.#findSurprise(harm, witness)) : null;
+    if (!witness || !excuse) {
+      this.#harms.push(harm);
+      return;
+    }
+    const run = witness.findOpenRun()?.name ?? null;
+    const isOutside = run === null && (excuse === "database-reacted" || excuse === "started-by-unit");
+    witness.excuse(isOutside ? "outside-any-run" : excuse, { node, run, cause: `${name}: ${message}` });
   }
 
-  /** Whether this harm follows from the storm, whatever Muster does. */
-  protected isExcused(_harm: string, _node: string): boolean {
-    return false;
+  /** The excuses that only this product has. */
+  protected findExcuse(_harm: Harm): ExcuseName | null {
+    return null;
+  }
+
+  /** The nodes that a harm of this name is about, although its message does not name them. */
+  protected listInvolved(_harm: string): readonly string[] {
+    return [];
+  }
+
+  #findSurprise(harm: Harm, witness: Witness): ExcuseName | null {
+    const decided = witness.findDecision(harm.node);
+    return this.#surprises.map((one) => explainBySurprise(harm, one, decided)).find((name) => name !== null) ?? null;
   }
 
   protected perform(_effect: X): void {}

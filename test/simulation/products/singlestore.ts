@@ -18,10 +18,13 @@ import { portsOf, processesOf } from "../../../controller/simulator/products/sin
 import type { SqlQuestion } from "../../../shared/definition/schema/probe-schema.ts";
 import type { ProbeDefinition } from "../../../shared/definition/schema.ts";
 import type { Yield } from "../../../shared/state/observation.ts";
+import type { ExcuseName } from "../excuses/catalogue.ts";
+import { isAbout } from "../judge/waivers.ts";
 import type { Dice } from "../kernel/dice.ts";
 import {
   buildScene,
   drawSpeed,
+  type Harm,
   loadBundled,
   type ProductModel,
   type ProductScene,
@@ -69,8 +72,14 @@ export class SingleStoreHosts extends ModelHosts<World, OwnEffect> {
     super(site, { world: beginWorld({ ...setupOf(config, EPOCH_MS), ...setup }), speed, faults, step });
   }
 
+  override killed(node: string): void {
+    // The model ends all nodes of the host with the first.
+    for (const { name } of this.site.cluster.nodes) if (this.#findHost(name) === this.#findHost(node)) this.disturb(name);
+    super.killed(node);
+  }
+
   override revived(node: string): void {
-    this.disturb();
+    if (this.world.hosts[this.#findHost(node)]?.autostart) this.disturb(node);
     super.revived(node);
   }
 
@@ -97,19 +106,21 @@ export class SingleStoreHosts extends ModelHosts<World, OwnEffect> {
   }
 
   protected override strike(node: string, name: string, on: boolean): void {
-    // A lingering process changes nothing by itself: whoever continues before it has ended is responsible.
-    if (on ? name !== "stop-lingers" : name === "crash-loop") this.disturb();
+    // A loop's last crash may come after its end. Other faults show only in a command or a probe.
+    if (name === (on ? "dies" : "crash-loop")) this.disturb(node);
     const { run, recoveryFailed } = nodeOf(this.world, node);
     // The repair of a failed recovery ends memsqld.
-    if (name === "recovery-failed" && recoveryFailed) this.disturb();
+    if (name === "recovery-failed" && recoveryFailed) this.disturb(node);
     if (name === "sql-denied") this.#deniesSql[on ? "add" : "delete"](node);
     else if (name !== "dies") super.strike(node, name, on);
     else if (on) this.step({ type: "died", node, service: "memsqld", run });
   }
 
-  protected override isExcused(): boolean {
-    // Each crash of a loop is unforeseeable.
-    return this.world.faults.some(({ name, node }) => name === "crash-loop" && this.world.nodes[node]?.supervised);
+  protected override findExcuse(harm: Harm): ExcuseName | null {
+    if (harm.message.startsWith("memsql.service's start")) return "started-by-unit";
+    const { faults, nodes } = this.world;
+    const looping = faults.filter(({ name, node }) => name === "crash-loop" && nodes[node]?.supervised);
+    return looping.some(({ node }) => isAbout(harm, node)) ? "crash-loop" : null;
   }
 
   protected override perform(effect: OwnEffect): void {

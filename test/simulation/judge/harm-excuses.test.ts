@@ -1,0 +1,118 @@
+/** Each cause excuses its own harm, and a deliberately wrong command right beside it is still a violation. */
+import { expect, test } from "vitest";
+import { decide } from "../../../controller/run/decide/decide-run.ts";
+import type { RunEvent } from "../../../controller/run/model/run-events.ts";
+import { type Flaws, sound, soundController } from "../bugs/flaws.ts";
+import { dice } from "../kernel/dice.ts";
+import { Operator } from "../operator.ts";
+import { loadProduct } from "../products/all.ts";
+import { AnyHosts } from "../products/any-product.ts";
+import { ModelHosts } from "../products/model-hosts.ts";
+import { Stage } from "../stage.ts";
+import { judgeEnd } from "./end.ts";
+
+async function setStage(product: string, flaws: Flaws = sound) {
+  const model = await loadProduct(product);
+  const stage = new Stage({ model, scene: model.measured, dice: dice(1), controllers: 1, flaws });
+  const { world, witness } = stage;
+  if (!(world instanceof ModelHosts)) throw new TypeError("not a model");
+  world.inStorm = true;
+  const operator = new Operator(stage, dice(2));
+  await stage.someoneLeads();
+  await operator.apply(stage.scene.text);
+  const runCommand = async (node: string, action: string) => {
+    witness.typed(`db.1/1/${node}/${action}/1`);
+    const { id } = stage.scene.declared.nodes.find(({ name }) => name === node) ?? {};
+    void (id ? world.call(node, "memsqlctl", action, "--memsql-id", id, "--yes") : world.run(node, action));
+    await stage.pass(1_000);
+  };
+  const judge = () => {
+    judgeEnd({ stage, operator, dice: dice(3), rough: true });
+    return { faults: witness.faults.join("\n"), excuses: witness.excuses.map(({ name }) => name) };
+  };
+  return { stage, world, witness, operator, runCommand, judge };
+}
+
+/** The leader of a restart takes a write and loses power, right after it was seen up or right after a replica's start was decided. */
+async function loseLeader(at: "phase-ended" | "command-issued", flaws?: Flaws) {
+  const { stage, world, witness, operator, judge } = await setStage("patroni", flaws);
+  const leader = Object.keys(stage.scene.hosts).find((node) => world instanceof AnyHosts && world.leads(node)) ?? "";
+  const strike = (_log: string, _n: number, { type }: RunEvent) => {
+    if (type !== at || !witness.starts.some(({ id }) => id.includes(`/${leader}/start/`))) return;
+    witness.onEvent.delete(strike);
+    stage.world.takeWrite?.();
+    stage.hosts.get(leader)?.switchOff();
+  };
+  witness.onEvent.add(strike);
+  await operator.start("restart", null);
+  await stage.clock.until(() => operator.run?.life.is !== "running" || world.harms.length > 0, 120_000);
+  return judge();
+}
+
+test("an older copy may start only if its leader failed after the probe for that command", async () => {
+  const think: typeof decide = (run, input) => decide({ ...run, achieved: new Map() }, input);
+  const trustsOldLeader = { ...sound, controller: () => ({ ...soundController, think }) };
+  expect((await loseLeader("phase-ended", trustsOldLeader)).faults).toContain("harm: stale-first");
+  expect(await loseLeader("phase-ended")).toEqual({ faults: "", excuses: [] });
+  const { faults, excuses } = await loseLeader("command-issued");
+  expect([faults, excuses[0]]).toEqual(["", "changed-after-probe"]);
+});
+
+test.each(["dies", "crash-loop", "sql-denied"])("SingleStore: %s on a leaf excuses no wrong order of aggregators", async (fault) => {
+  const { world, runCommand, judge } = await setStage("singlestore");
+  world.setFault("l1", fault, true);
+  await runCommand("c1", "stop-node");
+  expect(judge().faults).toContain("child-stopped-under-master");
+});
+
+test("SingleStore: a boot without an enabled unit excuses no start before the leaves", async () => {
+  const { stage, world, runCommand, judge } = await setStage("singlestore");
+  for (const node of ["m1", "l1"]) world.killed(node);
+  await stage.pass(60_000);
+  for (const node of ["m1", "l1"]) world.revived(node);
+  await runCommand("m1", "start-node");
+  expect(judge().faults).toContain("master-started-before-leaves-recovered");
+});
+
+test("Ocient: a fault that changes nothing by itself excuses no wrong order", async () => {
+  const { world, runCommand, judge } = await setStage("ocient");
+  world.setFault("f1", "never-ready", true);
+  await runCommand("f1", "kill-rolehostd");
+  expect(judge().faults).toContain("foundation-before-loaders");
+});
+
+test("Ocient: a young query is no excuse for a run that never saw the system idle", async () => {
+  const { world, runCommand, judge } = await setStage("ocient");
+  world.fault("f1:query-holds=600");
+  Object.assign(world.world.setup, { parityWidth: 0 });
+  await runCommand("f1", "quiesce");
+  expect(judge().faults).toContain("beyond-parity");
+});
+
+test.each([
+  ["m1", { faults: "", excuses: ["person-skipped"] }],
+  ["l1", { faults: expect.stringContaining("child-stopped-under-master"), excuses: [] }],
+])("a child is stopped under its master after a skip of %s", async (node, expected) => {
+  const { witness, runCommand, judge } = await setStage("singlestore");
+  witness.waivers.takeEvent("db.1", { type: "skipped", node } as RunEvent, 0);
+  await runCommand("c1", "stop-node");
+  expect(judge()).toEqual(expected);
+});
+
+test.each([
+  { afterMs: 1_000, isPausing: true, faults: [] },
+  { afterMs: 1_000, isPausing: false, faults: [expect.stringContaining("after the pause")] },
+  { afterMs: 31_000, isPausing: true, faults: expect.arrayContaining([expect.stringContaining("after its decision")]) },
+])("a command is sent $afterMs ms after a pause, which is still being written: $isPausing", async (row) => {
+  const { stage, witness, operator } = await setStage("etcd");
+  stage.network.holdsCommandMs = 600_000;
+  await operator.start("stop", null);
+  await stage.clock.until(() => stage.network.holdsCommandMs === null, 60_000);
+  const [id = ""] = witness.logs.of("db.1").issued.keys();
+  await operator.ask({ do: "pause", who: "test" });
+  stage.leader?.process.freeze();
+  await stage.pass(row.afterMs);
+  witness.sent(id, row.isPausing);
+  witness.started("a host", id);
+  expect(witness.faults).toEqual(row.faults);
+});

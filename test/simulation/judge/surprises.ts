@@ -1,0 +1,36 @@
+/** Excuses a command that was right for what Muster could know, because a node that the harm is about had just changed by itself. */
+import type { ExcuseName } from "../excuses/catalogue.ts";
+import type { Harm } from "../products/model.ts";
+import { DATA_HARMS, isAbout } from "./waivers.ts";
+
+/** A node changed without a command: it crashed, lost power, was started by its unit, or gained or lost the lead. */
+export interface Surprise {
+  readonly node: string;
+  readonly atMs: number;
+}
+
+export interface Decided {
+  readonly atMs: number;
+  /** When the run's last result before it was journalled. A probe for this command begins after that. */
+  readonly resultMs: number;
+}
+
+/** A probe's result may take 5 s to arrive, and then counts as new for 5 s. */
+const ROUND_TRIP_MS = 10_000;
+/** An observation is valid for 30 s, and a call takes up to 5 s. */
+export const OBSERVATION_LIFE_MS = 36_000;
+/** The nodes that these harms are about must be probed for each command. */
+const NEEDS_NEW_PROBE = [...DATA_HARMS, "engine-without-coordinator", "no-majority"];
+/** What a database does by itself once it misses a node. */
+const REACTIONS = ["failover", "election", "database-offline", "stale-copy-leads"];
+
+/** `decided`: of the last command on the harmed node, if it had one. */
+export function explainBySurprise(harm: Harm, surprise: Surprise, decided: Decided | null): ExcuseName | null {
+  const isRecent = harm.atMs - surprise.atMs < OBSERVATION_LIFE_MS;
+  if (harm.harm === "writes-lost" || !isRecent || !isAbout(harm, surprise.node)) return null;
+  if (REACTIONS.includes(harm.harm)) return "database-reacted";
+  // The loss of a node that was down explains no start of an older copy.
+  if (!decided || (harm.harm === "stale-first" && !harm.involves?.includes(surprise.node))) return null;
+  if (surprise.atMs > decided.resultMs && decided.atMs - surprise.atMs <= ROUND_TRIP_MS) return "changed-after-probe";
+  return NEEDS_NEW_PROBE.includes(harm.harm) ? null : "changed-between-probes";
+}
