@@ -92,7 +92,11 @@ export async function runOnce(
 function judgePause({ witness, hosts, scene }: Stage, { run }: Operator, victim: SimHost | null): void {
   if (run?.life.is !== "paused") return;
   const { node, reason } = run.life;
-  if (node && hosts.get(scene.hosts[node] ?? "") === victim && reason.includes("was interrupted, its effect is unknown"))
+  if (
+    node &&
+    hosts.get(scene.hosts[node] ?? "") === victim &&
+    reason.includes("was interrupted, its effect is unknown")
+  )
     witness.excuse("command-interrupted", { node, run: run.id, cause: reason });
   else witness.fault(`paused: ${reason}`);
 }

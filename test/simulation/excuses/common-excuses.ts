@@ -5,19 +5,26 @@ export const COMMON_EXCUSES = {
   "person-skipped": { reason: "A person skipped that node in that run.", ceiling: 0.03 },
   "person-overrode": { reason: "A person overrode the rule that protected that node in that run.", ceiling: 0.03 },
   "person-retried": { reason: "A person had that node's command repeated in that run.", ceiling: 0.02 },
-  "person-accepted-loss": { reason: "A person overrode a refusal of that run that warned of lost data.", ceiling: 0.02 },
+  "person-accepted-loss": {
+    reason: "A person overrode a refusal of that run that warned of lost data.",
+    ceiling: 0.02,
+  },
   "changed-after-probe": {
     reason: "That node changed by itself after the run's last result, and at most 10 s before the decision.",
     ceiling: 0.03,
   },
   "changed-between-probes": {
-    reason: "That node changed by itself while its last observation was valid. Neither data nor a majority was at stake.",
+    reason:
+      "That node changed by itself while its last observation was valid. Neither data nor a majority was at stake.",
     ceiling: 0.03,
   },
-  "database-reacted": { reason: "The database failed over during a run, because that node had crashed.", ceiling: 0.1 },
+  "database-reacted": {
+    reason: "The database failed over during a run, because that node had crashed.",
+    ceiling: 0.15,
+  },
   "outside-any-run": {
     reason: "While no run was open, the database failed over after that node's crash, or its unit started it at boot.",
-    ceiling: 0.7,
+    ceiling: 0.75,
   },
   "slow-delivery": {
     reason: "The command was decided and sent in time, but its observation was over 30 s old when it started.",

@@ -8,9 +8,9 @@ import type { RunEvent } from "../../../controller/run/model/run-events.ts";
 import { ALL_JOURNAL } from "../../../shared/subjects.ts";
 import type { Storm } from "../blows.ts";
 import type { Harm } from "../products/model.ts";
-import type { Witness } from "./witness.ts";
 import type { LogBook } from "./log-book.ts";
 import { findSubject } from "./relied.ts";
+import type { Witness } from "./witness.ts";
 
 export function judgeEnd({ stage, operator, rough }: Storm): void {
   const { witness, world, model } = stage;

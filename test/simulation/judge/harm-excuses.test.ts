@@ -58,12 +58,15 @@ test("an older copy may start only if its leader failed after the probe for that
   expect([faults, excuses[0]]).toEqual(["", "changed-after-probe"]);
 });
 
-test.each(["dies", "crash-loop", "sql-denied"])("SingleStore: %s on a leaf excuses no wrong order of aggregators", async (fault) => {
-  const { world, runCommand, judge } = await setStage("singlestore");
-  world.setFault("l1", fault, true);
-  await runCommand("c1", "stop-node");
-  expect(judge().faults).toContain("child-stopped-under-master");
-});
+test.each(["dies", "crash-loop", "sql-denied"])(
+  "SingleStore: %s on a leaf excuses no wrong order of aggregators",
+  async (fault) => {
+    const { world, runCommand, judge } = await setStage("singlestore");
+    world.setFault("l1", fault, true);
+    await runCommand("c1", "stop-node");
+    expect(judge().faults).toContain("child-stopped-under-master");
+  },
+);
 
 test("SingleStore: a boot without an enabled unit excuses no start before the leaves", async () => {
   const { stage, world, runCommand, judge } = await setStage("singlestore");

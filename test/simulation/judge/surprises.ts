@@ -19,18 +19,26 @@ export interface Decided {
 const ROUND_TRIP_MS = 10_000;
 /** An observation is valid for 30 s, and a call takes up to 5 s. */
 export const OBSERVATION_LIFE_MS = 36_000;
+/** Three heartbeats of a run, the last of which may be 5 s late. */
+const SILENT_MS = 20_000;
 /** The nodes that these harms are about must be probed for each command. */
 const NEEDS_NEW_PROBE = [...DATA_HARMS, "engine-without-coordinator", "no-majority"];
 /** What a database does by itself once it misses a node. */
 const REACTIONS = ["failover", "election", "database-offline", "stale-copy-leads"];
 
-/** `decided`: of the last command on the harmed node, if it had one. */
-export function explainBySurprise(harm: Harm, surprise: Surprise, decided: Decided | null): ExcuseName | null {
+/** `decided`: of the last command on the harmed node, if it had one. `isOff`: the changed node is still without power. */
+export function explainBySurprise(
+  harm: Harm,
+  surprise: Surprise,
+  decided: Decided | null,
+  isOff: boolean,
+): ExcuseName | null {
   const isRecent = harm.atMs - surprise.atMs < OBSERVATION_LIFE_MS;
   if (harm.harm === "writes-lost" || !isRecent || !isAbout(harm, surprise.node)) return null;
   if (REACTIONS.includes(harm.harm)) return "database-reacted";
   // The loss of a node that was down explains no start of an older copy.
   if (!decided || (harm.harm === "stale-first" && !harm.involves?.includes(surprise.node))) return null;
   if (surprise.atMs > decided.resultMs && decided.atMs - surprise.atMs <= ROUND_TRIP_MS) return "changed-after-probe";
-  return NEEDS_NEW_PROBE.includes(harm.harm) ? null : "changed-between-probes";
+  const isKnown = isOff && decided.atMs - surprise.atMs > SILENT_MS;
+  return isKnown || NEEDS_NEW_PROBE.includes(harm.harm) ? null : "changed-between-probes";
 }

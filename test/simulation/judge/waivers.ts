@@ -30,8 +30,10 @@ export class Waivers {
   takeEvent(log: string, event: RunEvent, nowMs: number): void {
     const from = { log, fromMs: nowMs, toMs: Number.POSITIVE_INFINITY };
     if (event.type === "paused") this.#pauses.set(log, event);
-    if (event.type === "skipped") this.#all.push({ ...from, name: "person-skipped", node: event.node, coversData: false });
-    if (event.type === "retry-asked") this.#all.push({ ...from, name: "person-retried", node: event.node, coversData: false });
+    if (event.type === "skipped")
+      this.#all.push({ ...from, name: "person-skipped", node: event.node, coversData: false });
+    if (event.type === "retry-asked")
+      this.#all.push({ ...from, name: "person-retried", node: event.node, coversData: false });
     if (event.type === "run-ended") for (const one of this.#all) if (one.log === log) one.toMs = nowMs;
     if (event.type !== "resumed") return;
     const { node = null, refusal } = this.#pauses.get(log) ?? {};

@@ -110,7 +110,9 @@ export abstract class ModelHosts<W extends ModelWorld, X = never> extends Runnin
   }
 
   protected override listInvolved(harm: string): readonly string[] {
-    const counted = this.site.cluster.nodes.filter(({ roles }) => roles.some((role) => COUNTED_ROLES[harm]?.includes(role)));
+    const counted = this.site.cluster.nodes.filter(({ roles }) =>
+      roles.some((role) => COUNTED_ROLES[harm]?.includes(role)),
+    );
     return counted.map(({ name }) => name);
   }
 

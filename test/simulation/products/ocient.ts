@@ -27,7 +27,8 @@ import type { Dice } from "../kernel/dice.ts";
 import {
   buildScene,
   drawSpeed,
-  type Harm, loadBundled,
+  type Harm,
+  loadBundled,
   type ProductModel,
   type ProductScene,
   type Site,

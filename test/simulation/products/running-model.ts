@@ -1,6 +1,6 @@
 /** Runs a model of controller/simulator on the simulation's clock, and records its commands and its harm. */
 import type { Effect, WorldEvent } from "../../../controller/simulator/model.ts";
-import { parseFault } from "../../../controller/simulator/world/faults.ts";
+import { hasFault, parseFault } from "../../../controller/simulator/world/faults.ts";
 import { type AnyWorld, nextDueMs } from "../../../controller/simulator/world/state.ts";
 import type { ExcuseName } from "../excuses/catalogue.ts";
 import { explainBySurprise, type Surprise } from "../judge/surprises.ts";
@@ -114,7 +114,11 @@ export class RunningModel<W extends ModelWorld, X> {
 
   #findSurprise(harm: Harm, witness: Witness): ExcuseName | null {
     const decided = witness.findDecision(harm.node);
-    return this.#surprises.map((one) => explainBySurprise(harm, one, decided)).find((name) => name !== null) ?? null;
+    for (const one of this.#surprises) {
+      const excuse = explainBySurprise(harm, one, decided, hasFault(this.#model.world, one.node, "dead-host"));
+      if (excuse) return excuse;
+    }
+    return null;
   }
 
   protected perform(_effect: X): void {}

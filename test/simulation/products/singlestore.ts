@@ -74,7 +74,8 @@ export class SingleStoreHosts extends ModelHosts<World, OwnEffect> {
 
   override killed(node: string): void {
     // The model ends all nodes of the host with the first.
-    for (const { name } of this.site.cluster.nodes) if (this.#findHost(name) === this.#findHost(node)) this.disturb(name);
+    for (const { name } of this.site.cluster.nodes)
+      if (this.#findHost(name) === this.#findHost(node)) this.disturb(name);
     super.killed(node);
   }
 
