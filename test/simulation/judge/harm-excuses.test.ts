@@ -50,7 +50,7 @@ async function loseLeader(at: "phase-ended" | "command-issued", flaws?: Flaws) {
 }
 
 test("an older copy may start only if its leader failed after the probe for that command", async () => {
-  const think: typeof decide = (run, input) => decide({ ...run, achieved: new Map() }, input);
+  const think: typeof decide = (run, input) => decide(Object.assign(run, { achieved: new Map() }), input);
   const trustsOldLeader = { ...sound, controller: () => ({ ...soundController, think }) };
   expect((await loseLeader("phase-ended", trustsOldLeader)).faults).toContain("harm: stale-first");
   expect(await loseLeader("phase-ended")).toEqual({ faults: "", excuses: [] });
