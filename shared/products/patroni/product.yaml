@@ -871,12 +871,13 @@ discovery:
       given:
         running: found.patroni.unit
         wrapper: "@wrapper"
+        # It fails on a stopped member: without the variables, patronictl could reach another cluster of that name.
         # Without a file, the script drops the arguments -c /dev/null.
         dropped: '@set.config == "/dev/null" ? 2 : 0'
       each:
         - printf '%s\n' '#!/bin/bash' \
         - >-
-          'while IFS= read -rd "" v; do [[ $v != PATRONI_* ]] || export "$v"; done </proc/$(systemctl show -p MainPID --value {running})/environ' \
+          'while IFS= read -rd "" v; do [[ $v != PATRONI_* ]] || export "$v"; done </proc/$(systemctl show -p MainPID --value {running})/environ || exit' \
         - >-
           'shift {dropped}; exec {patronictl} "$@"' | install -m 755 /dev/stdin {wrapper}
 
