@@ -42,6 +42,8 @@ const ROLE_FOR: Readonly<Record<FleetMethod, Role>> = {
   ExportJournal: "operator",
   Capture: "operator",
   Discover: "operator",
+  // Nobody masks the comments of a cluster file. Operators have the same text from the journal.
+  GetClusterFile: "operator",
   StartRun: "operator",
   Pause: "operator",
   Resume: "operator",

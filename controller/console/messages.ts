@@ -1,9 +1,10 @@
 /** What the API answers: the controller's messages, as JSON. */
 import type { RunPhase } from "../../shared/wire/generated/muster/controller/v1/RunPhase.ts";
 
+export type { AppliedFile } from "../../shared/wire/generated/muster/controller/v1/AppliedFile.ts";
 export type { Approval } from "../../shared/wire/generated/muster/controller/v1/Approval.ts";
 export type { Attention } from "../../shared/wire/generated/muster/controller/v1/Attention.ts";
-
+export type { BindingStatus } from "../../shared/wire/generated/muster/controller/v1/BindingStatus.ts";
 export type { Choice } from "../../shared/wire/generated/muster/controller/v1/Choice.ts";
 export type { ClusterStatus } from "../../shared/wire/generated/muster/controller/v1/ClusterStatus.ts";
 export type { DrainedHost } from "../../shared/wire/generated/muster/controller/v1/DrainedHost.ts";
@@ -23,14 +24,19 @@ export type { OrderPlan } from "../../shared/wire/generated/muster/controller/v1
 export type { OrderStep } from "../../shared/wire/generated/muster/controller/v1/OrderStep.ts";
 export type { Pause } from "../../shared/wire/generated/muster/controller/v1/Pause.ts";
 export type { Pending } from "../../shared/wire/generated/muster/controller/v1/Pending.ts";
+export type { Picture } from "../../shared/wire/generated/muster/controller/v1/Picture.ts";
 export type { Plan } from "../../shared/wire/generated/muster/controller/v1/Plan.ts";
 export type { PlannedPhase } from "../../shared/wire/generated/muster/controller/v1/PlannedPhase.ts";
+export type { Quorum } from "../../shared/wire/generated/muster/controller/v1/Quorum.ts";
+export type { QuotedError } from "../../shared/wire/generated/muster/controller/v1/QuotedError.ts";
 export type { Refusal } from "../../shared/wire/generated/muster/controller/v1/Refusal.ts";
+export type { RelatedCluster } from "../../shared/wire/generated/muster/controller/v1/RelatedCluster.ts";
 export type { Run } from "../../shared/wire/generated/muster/controller/v1/Run.ts";
 export type { RunInfo } from "../../shared/wire/generated/muster/controller/v1/RunInfo.ts";
 export type { RunNode } from "../../shared/wire/generated/muster/controller/v1/RunNode.ts";
 export type { RunStep } from "../../shared/wire/generated/muster/controller/v1/RunStep.ts";
 export type { Status } from "../../shared/wire/generated/muster/controller/v1/Status.ts";
+export type { Tier } from "../../shared/wire/generated/muster/controller/v1/Tier.ts";
 export type { Timeline } from "../../shared/wire/generated/muster/controller/v1/Timeline.ts";
 export type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.ts";
 export type { WindowList } from "../../shared/wire/generated/muster/controller/v1/WindowList.ts";

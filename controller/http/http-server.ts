@@ -27,6 +27,8 @@ export interface HttpOptions {
   readonly access: ConsoleAccess;
   /** This controller's name. */
   readonly name: string;
+  /** Marks every page of the console. */
+  readonly isRehearsal?: boolean;
   readonly log: Logger;
   readonly signal: AbortSignal;
 }
@@ -64,7 +66,7 @@ export async function openHttp(options: HttpOptions): Promise<HttpServer> {
     routes: [...ROUTES, ...sessions, ...watching],
     leader: () => leading().leader || null,
     pages: () => {
-      pages ??= readPages(pagesFolder());
+      pages ??= readPages(pagesFolder(), options.isRehearsal);
       return pages;
     },
   };

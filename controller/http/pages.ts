@@ -30,7 +30,10 @@ const TYPES: Readonly<Record<string, string>> = {
 /** As Vite writes it: index-B2x4Qw9d.js. */
 const LASTING = /^\/assets\/.*-[\w-]{8}\.\w+$/;
 
-export function readPages(folder: string): Pages {
+/** The mark is in the page itself, so that it also shows before a login and while the controller does not answer. */
+const markRehearsal = (page: Buffer): Buffer => Buffer.from(String(page).replace("<html", "<html data-rehearsal"));
+
+export function readPages(folder: string, isRehearsal = false): Pages {
   if (!existsSync(folder))
     throw new HttpError(404, "not-found", "the console is not built in this clone: npx vite build controller/console");
   const names = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
@@ -38,7 +41,7 @@ export function readPages(folder: string): Pages {
     names.map((entry) => {
       const file = join(entry.parentPath, entry.name);
       const path = `/${relative(folder, file)}`;
-      const bytes = readFileSync(file);
+      const bytes = isRehearsal && path === "/index.html" ? markRehearsal(readFileSync(file)) : readFileSync(file);
       const type = TYPES[extname(path)] ?? "application/octet-stream";
       return [path, { type, bytes, gzipped: gzipSync(bytes), lasting: LASTING.test(path) }];
     }),

@@ -48,6 +48,7 @@ export function webConsole(
         const browserCertificate = http.tls;
         const server = await openHttp({
           ...{ listen, certificates, browserCertificate, urlAt, api, access, name, log, signal },
+          isRehearsal: rehearsal !== undefined,
         });
         url = server.url;
         return server;

@@ -50,7 +50,9 @@ const spans = [{ kind: "command", fromMs: 0, toMs: 60_000, phase: 1 }] as const;
 const bar = { spans, times: sumSpans(spans) };
 const rows = cluster.nodes.slice(0, 12).map(({ node }) => ({ ...bar, name: node }));
 const timeline = { ...bar, phases: [], rows, totalRows: NODES };
-const status = { attention: [], degraded: "", drained: [], clusters: [cluster] };
+const tiers = [{ name: "Engines", mode: "serial", nodes: cluster.nodes.map(({ node }) => node) }];
+const picture = { tiers, bindings: [], quorums: [], notes: [], proxies: [], needs: [], neededBy: [], run: null };
+const status = { picture, attention: [], degraded: "", drained: [], clusters: [cluster] };
 const session = { name: "ann", role: "operator", clusters: [], controller: "bench", leads: true, leader: "" };
 
 const server = createServer((request, response) => {

@@ -92,7 +92,7 @@ describe.skipIf(whySkipped !== "")(`the web console${whySkipped}`, { timeout: WI
     await page.getByRole("link", { name: /^restart/i }).waitFor();
     await tabTo(page, /^restart/i);
     await page.keyboard.press("Enter");
-    await page.getByRole("button", { name: "Start the restart" }).waitFor();
+    await page.getByRole("button", { name: /^Restart bi-1/ }).waitFor();
     await tabTo(page, /^Reason/);
     await page.keyboard.type("TLS");
     await tabTo(page, /^Type bi-1/);

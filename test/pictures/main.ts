@@ -1,5 +1,5 @@
 /**
- * `npm run pictures`: draws the pictures of the README again. The console shows a rehearsed restart; the terminal shows a screen that the tests
+ * `npm run pictures`: draws the pictures of the README again. The console shows a rehearsed restart and stop; the terminal shows a screen that the tests
  * keep.
  */
 import { readFileSync } from "node:fs";
@@ -12,14 +12,13 @@ const ROOT = new URL("../../", import.meta.url);
 const picture = (name: string) => fileURLToPath(new URL(`docs/images/${name}.png`, ROOT));
 /** Slow enough that the run is still under way when its picture is taken, and that probes, which take real time, do not dominate it. */
 const SPEED = 3;
-/** Simulated time: long enough to show in the timeline. */
-const PAUSE_MS = 20_000;
 const WITHIN_MS = 240_000;
 
 const browser = await chromium.launch({ executablePath: process.env.MUSTER_BROWSER ?? "chromium" });
 try {
   await drawTerminal(browser);
   await drawConsole(browser);
+  await drawCluster(browser);
 } finally {
   await browser.close();
 }
@@ -63,16 +62,16 @@ async function drawConsole(browser: Browser): Promise<void> {
   await small.getByText("Paused for").waitFor();
   await small.screenshot({ path: picture("console-phone") });
   await phone.close();
-  await scene.pass(PAUSE_MS);
-  await scene.resume();
-  const { state, sentence } = await scene.settled();
-  if (state !== "done") throw new Error(`the restart is ${state}: ${sentence}`);
-  const sharp = await browser.newPage({
-    viewport: { width: 1000, height: 800 },
-    deviceScaleFactor: 1.5,
-    storageState: await wide.storageState(),
-  });
-  await sharp.goto(address);
-  const { y = 0, height = 0 } = (await sharp.locator(".timeline").boundingBox({ timeout: WITHIN_MS })) ?? {};
-  await sharp.screenshot({ path: picture("timeline"), clip: { x: 0, y: 0, width: 1000, height: y + height + 16 } });
+}
+
+async function drawCluster(browser: Browser): Promise<void> {
+  const text = readFileSync(new URL("docs/examples/oc-prod.yaml", ROOT), "utf8");
+  await using scene = await rehearsed({ text, speed: SPEED });
+  const page = await browser.newPage({ viewport: { width: 1200, height: 700 } });
+  page.setDefaultTimeout(WITHIN_MS);
+  await page.goto((await scene.call<{ link: string }>("openConsole", { who: "ann" })).link);
+  await page.getByRole("link", { name: "oc-prod", exact: true }).click();
+  await scene.begin("stop");
+  await page.getByRole("link", { name: /: Foundation nodes$/ }).waitFor();
+  await page.screenshot({ path: picture("cluster") });
 }

@@ -113,6 +113,7 @@ const CALLS: Readonly<Record<FleetMethod, readonly Row[]>> = {
   Retry: [[OPERATORS, RUN]],
   Skip: [[OPERATORS, RUN]],
   HostDead: [[FLEET_OPERATORS, { host: "bi-01" }]],
+  GetClusterFile: [[OPERATORS, { cluster }]],
   Capture: [[OPERATORS, { cluster }]],
   Discover: [[FLEET_OPERATORS, { hosts: ["bi-01"] }]],
   ExportJournal: [
@@ -177,6 +178,7 @@ const HTTP: Readonly<Record<string, Row>> = {
   "POST /v1/orders/plans": [MEMBERS, { ...STOP, clusters }],
   "POST /v1/approvals/{approval}/approve": [NAMED_APPROVERS, { plan: "p" }],
   "POST /v1/approvals/{approval}/decline": [APPROVERS, {}],
+  "GET /v1/clusters/{cluster}/file": [OPERATORS],
   "POST /v1/approvals": [OPERATORS, { ...PLANNED, cluster }],
   "POST /v1/clusters/{cluster}/runs": [OPERATORS, PLANNED],
   "POST /v1/orders": [OPERATORS, { ...PLANNED, clusters }],

@@ -21,7 +21,14 @@ export function inventoryCalls({
   clock,
 }: ApiContext): Pick<
   Answers,
-  "ListClusters" | "ListHosts" | "ListWindows" | "ListProducts" | "Apply" | "PreviewApply" | "RemoveCluster"
+  | "ListClusters"
+  | "GetClusterFile"
+  | "ListHosts"
+  | "ListWindows"
+  | "ListProducts"
+  | "Apply"
+  | "PreviewApply"
+  | "RemoveCluster"
 > {
   const listWarnings = ({ cluster }: KnownCluster, needs: Needs): string[] => [
     ...unknownNeeds(needs, [cluster.name]),
@@ -34,6 +41,11 @@ export function inventoryCalls({
   ];
   return {
     ListClusters: () => ({ clusters: orchestrator.clusters().map(clusterInfo) }),
+    GetClusterFile: ({ cluster }) => {
+      requireFields({ cluster });
+      const { version, text, warning } = orchestrator.cluster(cluster);
+      return { cluster, version, text, warning };
+    },
     ListHosts: async ({ facts }) => {
       const hosts = facts
         ? await leading(orchestrator, () => withFacts(orchestrator, hostsView(orchestrator)))

@@ -1,6 +1,8 @@
 /** Returns the status, once or as a stream, and handles calls about the UPS. */
+
 import type { ArmUpsRequest } from "../../../shared/wire/generated/muster/controller/v1/ArmUpsRequest.ts";
 import { type Answers, type ApiContext, leading, requireFields } from "../context.ts";
+import { buildPicture } from "../messages/picture-message.ts";
 import { statusView } from "../messages/status-message.ts";
 import { streamView } from "../stream-view.ts";
 
@@ -15,7 +17,8 @@ export function statusCalls(context: ApiContext): Pick<Answers, "GetStatus" | "W
     WatchStatus: ({ cluster }, signal) =>
       streamView(context, signal, () => {
         if (cluster !== "") void orchestrator.refresh(cluster);
-        return { view: statusView(orchestrator, cluster, clock.wall()), last: false };
+        const picture = cluster === "" ? null : buildPicture(orchestrator, cluster, clock.wall());
+        return { view: { ...statusView(orchestrator, cluster, clock.wall()), picture }, last: false };
       }),
   };
 }

@@ -1,17 +1,14 @@
 /** One cluster of the status: state, nodes with evidence and age, bindings and debts. */
 
-import { findNode } from "../../../shared/cluster/cluster.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import type { BindingStatusInput } from "../../../shared/wire/generated/muster/controller/v1/BindingStatus.ts";
 import type { ClusterInfoInput } from "../../../shared/wire/generated/muster/controller/v1/ClusterInfo.ts";
 import type { ClusterStatusInput } from "../../../shared/wire/generated/muster/controller/v1/ClusterStatus.ts";
 import type { NodeStatusInput } from "../../../shared/wire/generated/muster/controller/v1/NodeStatus.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
-import { evaluateRequirement } from "../../plan/checks/requirement.ts";
 import { readNotes } from "../../plan/checks/shown-notes.ts";
-import { type ClusterSnapshot, evaluateState } from "../../plan/node-states.ts";
 import { describeNeed } from "../../plan/pending-restart.ts";
-import type { Facts } from "../../plan/plan-types.ts";
+import { findQuotedError } from "../../run/decide/step/last-error.ts";
 import { outlineOf } from "../../run/earlier/run-outline.ts";
 import { leftMs } from "../../run/earlier/typical-duration.ts";
 import type { Run } from "../../run/model/run.ts";
@@ -20,6 +17,7 @@ import { NO_AGE, wireAge } from "./age.ts";
 import { statusBindings } from "./bindings-message.ts";
 import type { CurrentCluster, CurrentNode, LastSeen } from "./cluster-state.ts";
 import { inOrder } from "./order-message.ts";
+import { describeQuorums } from "./quorum-message.ts";
 import { debtsOf, stateOf } from "./run-message.ts";
 import { isOnItsWayUp } from "./starting-nodes.ts";
 
@@ -57,7 +55,10 @@ export function clusterView(
         watched: now.autostart.watched,
       },
     }),
-    quorums: [...quorumsOf(now.snapshot, facts), ...readNotes(now.snapshot, "status").flatMap(({ texts }) => texts)],
+    quorums: [
+      ...describeQuorums(now.snapshot, facts),
+      ...readNotes(now.snapshot, "status").flatMap(({ texts }) => texts),
+    ],
     ...progressOf(orchestrator, now.open?.run ?? null, wallMs),
   };
 }
@@ -104,37 +105,6 @@ function nodeView(
 /** No age for the cluster if one node was never observed. */
 const oldest = (ages: readonly number[]) => (ages.length === 0 || ages.includes(NO_AGE) ? NO_AGE : Math.max(...ages));
 
-/**
- * For the status: how many nodes of a group meet a requirement, and how many of them are spare.
- * For example "admins 3/3, 1 spare", "admins 1/3 of 2 needed", or "admins 2/3 ?" if a node is unknown.
- */
-function quorumsOf(snapshot: ClusterSnapshot, { drained }: Facts): string[] {
-  const { cluster, definition } = snapshot;
-  const evaluateCondition = (name: string, condition: string) => {
-    const node = findNode(cluster, name);
-    if (!node) throw new TypeError(`unknown node ${name}`);
-    return evaluateState(snapshot, node, condition);
-  };
-  return Object.values(definition.requirements).flatMap((requirement) => {
-    if (requirement.status === undefined) return [];
-    const question = {
-      cluster,
-      definition,
-      self: null,
-      without: [],
-      down: drained ? cluster.nodes.flatMap(({ name, host }) => (drained.has(host) ? name : [])) : [],
-      relaxed: false,
-      boundNodes: {},
-      evaluate: evaluateCondition,
-    };
-    const { showing, unseen, members, needed } = evaluateRequirement(question, requirement);
-    const count = `${requirement.status} ${showing.length}/${members}`;
-    const spare = showing.length - (needed ?? 0);
-    if (needed === null || spare >= 0) return [needed === null ? count : `${count}, ${spare} spare`];
-    return [unseen.length > 0 ? `${count} ?` : `${count} of ${needed} needed`];
-  });
-}
-
 /** The progress of a run in one line: phase, time paused, time left. */
 function progressOf(orchestrator: OrchestratorApi, run: Run | null, wallMs: number) {
   if (!run) return { runPhase: 0, runPhases: 0, runPausedMs: NO_AGE, runLeftMs: NO_AGE };
@@ -142,6 +112,7 @@ function progressOf(orchestrator: OrchestratorApi, run: Run | null, wallMs: numb
   return {
     runPhase: phase,
     runPhases: phases,
+    runError: findQuotedError(run),
     runPausedMs: run.life.is === "paused" ? wireAge(wallMs - run.life.atMs) : NO_AGE,
     runLeftMs: wireAge(leftMs(run, orchestrator.runs(run.cluster.name), wallMs)),
   };

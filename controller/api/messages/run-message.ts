@@ -20,6 +20,7 @@ import { typedFlags } from "../../plan/typed-flags.ts";
 import { turnBackCommand } from "../../run/advice.ts";
 import { realDeadline } from "../../run/decide/deadlines.ts";
 import { type OngoingWork, ongoingWork } from "../../run/decide/ongoing-work.ts";
+import { findQuotedError } from "../../run/decide/step/last-error.ts";
 import { describeBlockedIo, describeHoldUp } from "../../run/decide/step/stalled-wait.ts";
 import { freshTimers } from "../../run/decide/timers.ts";
 import type { RunOutline } from "../../run/earlier/run-outline.ts";
@@ -168,6 +169,7 @@ function pauseView(
     choices: choicesOf(run, definition, { observations, now }),
     node: life.node ?? "",
     ...outputOf(run, life.node),
+    error: findQuotedError(run),
     excerpts: (life.excerpts ?? []).map(({ source, lines }) => ({
       source: sanitize(source),
       lines: lines.map(sanitize),

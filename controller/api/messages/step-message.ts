@@ -12,6 +12,7 @@ import { type BoundNodes, select } from "../../plan/phases/select.ts";
 import { phaseQuorum } from "../../run/decide/phase/phase-quorum.ts";
 import { evaluateNode, type NodeEvaluation } from "../../run/decide/step/evaluate-node.ts";
 import { aboutHolders } from "../../run/decide/step/holders.ts";
+import { findPrintedError } from "../../run/decide/step/last-error.ts";
 import { freshTimers } from "../../run/decide/timers.ts";
 import { listShown } from "../../run/model/evolve-manual.ts";
 import { isOver, type Run, type RunPhase, type Step } from "../../run/model/run.ts";
@@ -72,6 +73,12 @@ function outcomeOf(ended: Ended): string {
   }
 }
 
+const describeFailure = memoizeLast((step: Step & { is: "ended" }): Pick<RunStepInput, "failure" | "error"> => {
+  const { ended } = step;
+  if (ended.outcome === "void" || (ended.outcome === "exited" && ended.code === 0)) return {};
+  return ended.outcome === "unknown" ? { failure: "unknown" } : { failure: "failed", error: findPrintedError(step) };
+});
+
 function stepsAhead({ run, definition }: StepViewInput, phase: RunPhase): RunStepInput[] {
   const already = new Set(phase.plan.already);
   const names = new Set([...phase.plan.nodes, ...already]);
@@ -114,6 +121,7 @@ function begun(context: StepViewInput, phase: RunPhase, index: number, node: str
         ...withHolders(context, phase, index, node),
         command: now.command,
         outcome: outcomeOf(now.ended),
+        ...describeFailure(now),
       };
     case "already":
       return { ...step(node, "already", now.evidence), ...still(context, phase, index, node, now.evidence) };

@@ -1,17 +1,31 @@
 /** `muster cluster`, `clusters` and `apply`: the clusters that the controller knows. */
 
-import { sanitize } from "../../../shared/parsers/sanitize.ts";
+import { sanitize, sanitizeLines } from "../../../shared/parsers/sanitize.ts";
 import { type CliContext, type MusterCommand, printResult } from "../context/cli-context.ts";
 import { currentUser } from "../context/current-user.ts";
 
 export function addCluster(program: MusterCommand): void {
-  const group = program.command("cluster").summary("remove a cluster from Muster");
-  group.examples([["muster cluster remove bi-old", "`muster apply` adds it again"]]);
+  const group = program.command("cluster").summary("show a cluster's file, or remove the cluster");
+  group.examples([
+    ["muster cluster show bi-prod", "the file that Muster uses for it"],
+    ["muster cluster remove bi-old", "`muster apply` adds it again"],
+  ]);
+  group
+    .command("show <cluster>")
+    .description("print the applied cluster file; needs the operator role")
+    .perform((context, name: string) => showCluster(context, name));
   group
     .command("remove <cluster>")
     .description("stop managing a cluster: keeps its history and does not touch its database")
     .option("--reason <text>", "why, for the journal", "")
     .perform((context, name: string, { reason }: { readonly reason: string }) => removeCluster(context, name, reason));
+}
+
+/** Only the file goes to stdout, so that it can be saved and applied again. */
+async function showCluster(context: CliContext, cluster: string): Promise<number> {
+  const file = await (await context.fleet()).call("GetClusterFile", { cluster });
+  if (file.warning !== "") context.terminal.err(`! ${sanitize(file.warning)}`);
+  return printResult(context, file, () => sanitizeLines(file.text).join("\n").replace(/\n$/, ""));
 }
 
 async function removeCluster(context: CliContext, name: string, reason: string): Promise<number> {

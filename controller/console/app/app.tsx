@@ -1,12 +1,15 @@
 /** The frame around every page: where one can go, how old the newest word is, and the page that the address names. */
+
 import { useEffect } from "preact/hooks";
 import { age } from "../../../shared/duration-text.ts";
 import type { Problem } from "../live/api.ts";
 import { access, session } from "../live/session.ts";
 import { isStale, silenceMs, streamProblem } from "../live/tab-stream.ts";
+import type { Session } from "../messages.ts";
 import { ApprovalPage } from "../pages/approval.tsx";
 import { ApprovalsPage } from "../pages/approvals.tsx";
 import { ClusterPage } from "../pages/cluster.tsx";
+import { ClusterFilePage } from "../pages/cluster-file.tsx";
 import { HistoryPage } from "../pages/history.tsx";
 import { HostsPage } from "../pages/hosts.tsx";
 import { NodePage } from "../pages/node.tsx";
@@ -20,6 +23,7 @@ import { Command, ProblemNote } from "../parts/page-parts.tsx";
 import { isOrderId } from "../run/ask-button.tsx";
 import { announce, announced } from "./announce.ts";
 import { Help, helpOpen } from "./help.tsx";
+import { RehearsalBanner } from "./rehearsal.tsx";
 import { address } from "./router.ts";
 
 const PLACES = [
@@ -37,16 +41,18 @@ export function App() {
         Skip to the page
       </a>
       <header class="top">
+        <RehearsalBanner />
         <a class="brand" href="/">
           <Sign /> Muster
         </a>
         {value.is === "in" && <Places />}
         {value.is === "in" && <Freshness />}
+        {value.is === "in" && <User session={value.session} />}
         <button type="button" class="help-button" aria-label="Keys and help" onClick={toggleHelp}>
           ?
         </button>
       </header>
-      <main id="main" tabIndex={-1}>
+      <main id="main" class={isStale.value ? "outdated" : undefined} tabIndex={-1}>
         <LeaderNote />
         {value.is === "in" && <Shown />}
         {value.is === "out" && <LoggedOut problem={value.problem} />}
@@ -83,6 +89,16 @@ function Places() {
         </a>
       ))}
     </nav>
+  );
+}
+
+function User({ session: { name, role, clusters } }: { readonly session: Session }) {
+  const rights = clusters.length > 0 ? `${role} of ${clusters.join(", ")}` : role;
+  return (
+    <span class="user" title={`${name || "root"}, ${rights}`}>
+      <span class="unseen">Logged in as </span>
+      <b>{name || "root"}</b> <span class="dim">{rights}</span>
+    </span>
   );
 }
 
@@ -135,17 +151,23 @@ function LeaderNote() {
   );
 }
 
+const LISTS = new Map([
+  ["history", HistoryPage],
+  ["hosts", HostsPage],
+  ["power", PowerPage],
+  ["approvals", ApprovalsPage],
+]);
+
 /** The page that the address names. `key` makes a new page of each cluster and run. */
 function Page() {
   const { parts } = address.value;
   const [first, one = "", two = "", three = ""] = parts;
   if (first === undefined) return <Overview />;
-  if (first === "history" && parts.length === 1) return <HistoryPage />;
-  if (first === "hosts" && parts.length === 1) return <HostsPage />;
-  if (first === "power" && parts.length === 1) return <PowerPage />;
-  if (first === "approvals" && parts.length === 1) return <ApprovalsPage />;
+  const List = parts.length === 1 && LISTS.get(first);
+  if (List) return <List />;
   if (first === "approvals" && parts.length === 2) return <ApprovalPage key={one} name={one} />;
   if (first === "clusters" && parts.length === 2) return <ClusterPage key={one} name={one} />;
+  if (first === "clusters" && two === "file" && parts.length === 3) return <ClusterFilePage key={one} name={one} />;
   if (first === "clusters" && two === "plan" && parts.length === 4)
     return <PlanPage key={`${one} ${three}`} cluster={one} verb={three} />;
   if (first === "plan" && parts.length === 2) return <PlanPage key={one} verb={one} />;

@@ -10,8 +10,8 @@ const KEYS: readonly (readonly [keys: string, does: string])[] = [
   ["g h", "history"],
   ["g o", "hosts"],
   ["g p", "power and the UPS"],
-  ["j  k", "next or previous row"],
-  ["Enter", "open the row"],
+  ["j  k", "next or previous row or node"],
+  ["Enter", "open the row or node"],
   ["u", "up: from a node to its run, from a run to its cluster"],
   ["p", "pause the run that is shown"],
   ["1 … 9", "a choice of a paused run"],
@@ -61,7 +61,7 @@ function pressed(key: string): boolean {
 }
 
 function moveRow(by: number): void {
-  const rows = [...document.querySelectorAll<HTMLElement>("a[data-row]")].filter((row) => row.checkVisibility());
+  const rows = [...document.querySelectorAll<HTMLElement>("[data-row]")].filter((row) => row.checkVisibility());
   const at = rows.indexOf(document.activeElement as HTMLElement);
   const next = rows[at < 0 ? (by > 0 ? 0 : rows.length - 1) : Math.min(rows.length - 1, Math.max(0, at + by))];
   next?.focus();

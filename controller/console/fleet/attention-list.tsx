@@ -1,6 +1,8 @@
 /** What needs a person, each with a button that leads to the choices. */
+
 import { to } from "../app/router.ts";
 import type { Attention, Status } from "../messages.ts";
+import { ErrorQuote, omitQuote } from "../parts/output.tsx";
 import { Command } from "../parts/page-parts.tsx";
 import { nameSome } from "../parts/sentence.ts";
 import { linkPlan } from "../plan/plan-options.ts";
@@ -26,10 +28,12 @@ export function AttentionList({ attention, status }: AttentionListProps) {
         const [label, href] = findNextStep(first, status) ?? [];
         const clusters = [first, ...others].map((one) => one.cluster);
         const subject = reason.startsWith("ups-") ? "UPS" : nameSome(clusters, "clusters");
+        const error = reason === "run-paused" ? status.clusters.find(({ name }) => name === cluster)?.runError : null;
         return (
           <li key={`${index} ${cluster} ${reason}`}>
+            {error && <ErrorQuote error={error} />}
             <p>
-              <strong>{subject}</strong> {message}
+              <strong>{subject}</strong> {omitQuote(message, error)}
             </p>
             {href && href !== location.pathname && (
               <a data-row class="button main" href={href}>

@@ -1,5 +1,7 @@
 /** The nodes of a cluster: what is seen of each, and what autostart is about to do with it. */
+
 import type { ClusterStatus, NodeStatus } from "../messages.ts";
+import { Evidence } from "../parts/evidence.tsx";
 import { Ago } from "../parts/page-parts.tsx";
 import { State } from "../parts/state.tsx";
 import { type Column, Table } from "../parts/table.tsx";
@@ -53,12 +55,12 @@ export function NodeTable({ cluster }: { readonly cluster: ClusterStatus }) {
 
 function describeEvidence({ evidence, state, needsRestart, restartReason }: NodeStatus) {
   return (
-    <span>
-      {evidence}
+    <div>
+      <Evidence text={evidence} />
       {needsRestart === "yes" && <strong> · Needs a restart ({restartReason})</strong>}
       {needsRestart === "unknown" && state !== "unknown" && (
         <span class="dim"> · Unknown whether it needs a restart ({restartReason})</span>
       )}
-    </span>
+    </div>
   );
 }

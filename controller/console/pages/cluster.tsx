@@ -1,18 +1,20 @@
-/** One cluster: what can be done with it, its open run, its nodes, and what was run before. */
+/** One cluster: its picture, what can be done with it, its open run, its nodes, and what was run before. */
 
 import { omitState } from "../../../shared/text.ts";
 import { to } from "../app/router.ts";
 import { useRead } from "../app/use-read.ts";
 import { AttentionList } from "../fleet/attention-list.tsx";
+import { ClusterState } from "../fleet/cluster-state.tsx";
 import { DrainedHosts } from "../fleet/drained-hosts.tsx";
 import { NodeTable } from "../fleet/node-table.tsx";
 import { encoded } from "../live/api.ts";
 import { mayActOn } from "../live/session.ts";
 import { useStatus } from "../live/status.ts";
 import type { ClusterStatus, Products, Runs, WindowList } from "../messages.ts";
-import { Age, Loading, PageFoot, Title, Up } from "../parts/page-parts.tsx";
+import { Loading, PageFoot, Title, Up } from "../parts/page-parts.tsx";
 import { dateAndTime } from "../parts/sentence.ts";
 import { State, toneOf } from "../parts/state.tsx";
+import { ClusterPicture } from "../picture/cluster-picture.tsx";
 import { OpenOrders, RunList } from "../run/run-list.tsx";
 
 const EARLIER = 8;
@@ -31,14 +33,15 @@ export function ClusterPage({ name }: { readonly name: string }) {
       <Up href="/">Clusters</Up>
       <div class="title-line">
         <Title tab={name}>{name}</Title>
-        <State is={cluster.state} />
+        <ClusterState of={cluster} />
       </div>
       <p class="about">
-        {[cluster.title, `${cluster.up}/${cluster.declared} nodes up`, ...cluster.quorums].filter(Boolean).join(" · ")}
+        {cluster.title} · <a href={to("clusters", name, "file")}>Cluster file</a>
       </p>
       <AttentionList attention={attention} status={status} />
-      {cluster.run === "" && <Verbs cluster={name} verbs={[...verbs, "patch"]} />}
       {cluster.run !== "" && !attention.some(({ reason }) => reason === "run-paused") && <OpenRun cluster={cluster} />}
+      <ClusterPicture status={status} />
+      {cluster.run === "" && <Verbs cluster={name} verbs={[...verbs, "patch"]} />}
       {cluster.autostart && cluster.autostart.state !== "blocked" && (
         <p class={cluster.autostart.state === "ready" ? "dim" : "note busy"}>Autostart: {cluster.autostart.sentence}</p>
       )}
@@ -48,7 +51,6 @@ export function ClusterPage({ name }: { readonly name: string }) {
       <DrainedHosts drained={status.drained.filter(({ clusters }) => clusters.includes(name))} />
       <h2>Nodes</h2>
       <NodeTable cluster={cluster} />
-      <Bindings cluster={cluster} />
       {runs && runs.runs.length > 0 && (
         <>
           <h2>Earlier runs</h2>
@@ -69,7 +71,8 @@ function Verbs({ cluster, verbs }: { readonly cluster: string; readonly verbs: r
     <div class="verbs pairs">
       {verbs.map((verb) => (
         <a key={verb} class="button" href={to("clusters", cluster, "plan", verb)}>
-          <span class="verb">{verb}</span> …<code>{`muster ${verb} ${cluster}`}</code>
+          <span class="verb">{verb}</span> …
+          <code>{`muster ${verb} ${cluster}${verb === "quiesce" ? " NODE" : ""}`}</code>
         </a>
       ))}
       <span class="dim">
@@ -94,23 +97,6 @@ function Debts({ cluster: { debts } }: { readonly cluster: ClusterStatus }) {
       it first.
     </p>
   ));
-}
-
-function Bindings({ cluster: { bindings } }: { readonly cluster: ClusterStatus }) {
-  return (
-    <>
-      {bindings.map(({ name, title, node, standing, detail, ageMs }) => (
-        <p key={name} class="dim">
-          {title || name}: {[node || "?", detail, standing === "seen" ? "" : standing].filter(Boolean).join(" · ")}
-          {ageMs >= 0 && (
-            <>
-              , seen <Age ms={ageMs} /> ago
-            </>
-          )}
-        </p>
-      ))}
-    </>
-  );
 }
 
 const WINDOWS_AGAIN_MS = 30_000;

@@ -1,4 +1,5 @@
 /** One node in a run: what was seen and how old that is, its commands, and the last lines of their output. */
+
 import { to } from "../app/router.ts";
 import { useRead } from "../app/use-read.ts";
 import { encoded } from "../live/api.ts";
@@ -6,8 +7,9 @@ import { useRun } from "../live/run-stream.ts";
 import type { RunNode } from "../messages.ts";
 import { Age, Loading, PageFoot, ProblemNote, Title, Up } from "../parts/page-parts.tsx";
 import { State } from "../parts/state.tsx";
-import { GateLine } from "../run/phase-list.tsx";
+import { GateLine, StepEvidence } from "../run/phase-list.tsx";
 import { LogRow } from "../run/run-log.tsx";
+import { findStepState } from "../run/step-state.ts";
 
 const AGAIN_MS = 1_000;
 
@@ -31,16 +33,16 @@ export function NodePage({ run, node }: { readonly run: string; readonly node: s
               {index} {name} <span class="dim">{part}</span>
             </h3>
             {step && (
-              <p>
-                <State is={step.state} /> {[step.outcome, step.progress, step.says].filter(Boolean).join(" · ")}{" "}
+              <div>
+                <State is={findStepState(step, live?.state ?? "")} /> <StepEvidence step={step} />
                 {step.lookAgeMs >= 0 && (
                   <span class="dim">
                     checked <Age ms={step.lookAgeMs} /> ago
                   </span>
                 )}
-              </p>
+              </div>
             )}
-            {state === "begun" && <GateLine gate={gate} within={within} />}
+            {state === "begun" && live?.endedMs === 0 && <GateLine gate={gate} within={within} />}
           </li>
         ))}
       </ol>

@@ -2,15 +2,15 @@
 
 import { useState } from "preact/hooks";
 import { about, inOneUnit } from "../../../shared/duration-text.ts";
-import { omitState } from "../../../shared/text.ts";
 import { to } from "../app/router.ts";
 import { AttentionList, groupAttention } from "../fleet/attention-list.tsx";
+import { ClusterState } from "../fleet/cluster-state.tsx";
 import { DrainedHosts } from "../fleet/drained-hosts.tsx";
 import { findAutostart } from "../fleet/node-table.tsx";
 import { useStatus } from "../live/status.ts";
 import type { ClusterStatus } from "../messages.ts";
 import { Ago, Command, Loading, PageFoot, Title } from "../parts/page-parts.tsx";
-import { State, toneOf } from "../parts/state.tsx";
+import { toneOf } from "../parts/state.tsx";
 import { type Column, Table } from "../parts/table.tsx";
 import { linkPlan } from "../plan/plan-options.ts";
 import { OpenOrders } from "../run/run-list.tsx";
@@ -65,7 +65,7 @@ const COLUMNS: readonly Column<ClusterStatus>[] = [
       </a>
     ),
   },
-  { heading: "State", class: "corner", cell: ({ state }) => <State is={state} /> },
+  { heading: "State", class: "corner", cell: (cluster) => <ClusterState of={cluster} /> },
   { heading: "Product", cell: ({ title, product }) => title || product },
   {
     heading: "Nodes",
@@ -126,7 +126,8 @@ function OpenRun({ cluster }: { readonly cluster: ClusterStatus }) {
       {/* Phases count from 0, and the one that it has reached is not finished. */}
       {runPhases > 0 && <progress max={runPhases + 1} value={runPhase} aria-label="Finished phases" />}
       <span class="dim">{[`phase ${runPhase}/${runPhases}`, paused, left].filter(Boolean).join(" · ")}</span>
-      <span class="sentence">{omitState("paused", runSentence)}</span>
+      {/* The reason of a pause stands above, with what needs a person. */}
+      {paused === "" && <span class="sentence">{runSentence}</span>}
     </a>
   );
 }

@@ -1,4 +1,5 @@
 /** All nodes of one phase, to find one among many. */
+
 import { useSignal } from "@preact/signals";
 import { to } from "../app/router.ts";
 import { useRead } from "../app/use-read.ts";
@@ -8,7 +9,8 @@ import type { Run, RunStep } from "../messages.ts";
 import { Ago, Loading, PageFoot, ProblemNote, Title, Up } from "../parts/page-parts.tsx";
 import { State } from "../parts/state.tsx";
 import { type Column, Table } from "../parts/table.tsx";
-import { GateLine } from "../run/phase-list.tsx";
+import { GateLine, StepEvidence } from "../run/phase-list.tsx";
+import { findStepState } from "../run/step-state.ts";
 
 /** The whole run is large: it is read again only so often, while the run's own stream keeps the page honest. */
 const AGAIN_MS = 5_000;
@@ -22,8 +24,8 @@ export function PhasePage({ run, index }: { readonly run: string; readonly index
   if (problem && !value) return <ProblemNote problem={problem} />;
   if (!value) return <Loading what={`phase ${index} of ${run}`} />;
   const phase = value.phases[index];
-  const steps = (phase?.steps ?? []).filter(({ node, state, says }) =>
-    `${node} ${state} ${says}`.toLowerCase().includes(filter.value.toLowerCase()),
+  const steps = (phase?.steps ?? []).filter((step) =>
+    `${step.node} ${findStepState(step, value.state)} ${step.says}`.toLowerCase().includes(filter.value.toLowerCase()),
   );
   const columns: Column<RunStep>[] = [
     {
@@ -34,10 +36,10 @@ export function PhasePage({ run, index }: { readonly run: string; readonly index
         </a>
       ),
     },
-    { heading: "State", class: "corner", cell: ({ state }) => <State is={state} /> },
+    { heading: "State", class: "corner", cell: (step) => <State is={findStepState(step, value.state)} /> },
     {
       heading: "Evidence",
-      cell: ({ outcome, progress, says }) => [outcome, progress, says].filter(Boolean).join(" · "),
+      cell: (step) => <StepEvidence step={step} />,
     },
     { heading: "Checked", class: "end", cell: ({ lookAgeMs }) => lookAgeMs >= 0 && <Ago ms={lookAgeMs} /> },
   ];

@@ -2,14 +2,16 @@
 
 import { useEffect } from "preact/hooks";
 import { about, between, took } from "../../../shared/duration-text.ts";
-import { describeRunningCommands } from "../../../shared/text.ts";
+import { describeRunningCommands, nameCommandPlace } from "../../../shared/text.ts";
 import { announce } from "../app/announce.ts";
 import { to } from "../app/router.ts";
 import { useRun } from "../live/run-stream.ts";
 import type { Run } from "../messages.ts";
+import { ErrorQuote } from "../parts/output.tsx";
 import { Labelled, Loading, PageFoot, ProblemNote, Title, Up } from "../parts/page-parts.tsx";
 import { upper } from "../parts/sentence.ts";
 import { State } from "../parts/state.tsx";
+import { ClusterPicture } from "../picture/cluster-picture.tsx";
 import { RefusalList } from "../plan/refusals.tsx";
 import { Controls } from "../run/ask-button.tsx";
 import { ManualCommands } from "../run/manual-commands.tsx";
@@ -19,7 +21,7 @@ import { RunLog } from "../run/run-log.tsx";
 import { RunTimeline } from "../run/timeline.tsx";
 
 export function RunPage({ id }: { readonly id: string }) {
-  const { run, entries, problem } = useRun(id);
+  const { run, entries, problem, status } = useRun(id, { withStatus: true });
   const state = run?.state ?? "";
   const verdict = run?.verdict ?? "";
   useEffect(() => {
@@ -32,6 +34,7 @@ export function RunPage({ id }: { readonly id: string }) {
     run.phases.flatMap(({ steps }) => steps),
     run.mode,
   );
+  const pause = run.state === "paused" ? run.pause : null;
   const shown = run.id || id;
   return (
     <div class="run">
@@ -42,20 +45,19 @@ export function RunPage({ id }: { readonly id: string }) {
         </Title>
         <State is={run.state} />
       </div>
-      <About run={run} />
+      {!pause && <About run={run} />}
       {run.hindrances.map((text) => (
         <p key={text} class="note bad">
           {text}
         </p>
       ))}
-      {run.state === "paused" && run.pause ? (
-        <Paused target={target} meanwhile={meanwhile} pause={run.pause} />
-      ) : (
-        <Sentence run={run} />
-      )}
+      {!pause?.error && <FirstError run={run} />}
+      {pause ? <Paused target={target} meanwhile={meanwhile} pause={pause} /> : <Sentence run={run} />}
+      {pause && <About run={run} />}
       <ManualCommands run={run} target={target} />
       {run.refused.length > 0 && <RefusalList refused={run.refused} />}
       {run.state === "running" && <Controls target={target} />}
+      {status && <ClusterPicture status={status} />}
       {run.id !== "" && <RunTimeline id={run.id} isOpen={run.endedMs === 0} events={run.events} rowsAre="nodes" />}
       {run.phases.length > 0 && (
         <div class="columns">
@@ -89,6 +91,12 @@ function About({ run }: { readonly run: Run }) {
       />
     </>
   );
+}
+
+/** A failed command stays the first thing to read after its run was aborted. */
+function FirstError({ run }: { readonly run: Run }) {
+  const step = run.phases.find(({ state }) => state === "begun")?.steps.find(({ error }) => error);
+  return step ? <ErrorQuote error={{ source: "command", place: nameCommandPlace(step), text: step.error }} /> : null;
 }
 
 function Sentence({ run }: { readonly run: Run }) {

@@ -1,9 +1,11 @@
 /** A button that changes something. It says first what will happen, and which command does the same. */
+
 import { useSignal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { useRef } from "preact/hooks";
 import { quoteForShell } from "../../../shared/text.ts";
 import { announce } from "../app/announce.ts";
+import { RehearsalNote } from "../app/rehearsal.tsx";
 import { ApiError, type Problem } from "../live/api.ts";
 import { renewSession } from "../live/session.ts";
 import { Command, ProblemNote } from "./page-parts.tsx";
@@ -79,6 +81,7 @@ export function ConfirmButton({ act, reason: takes, does, allowed, ...look }: Co
               />
             </label>
           )}
+          <RehearsalNote />
           {problem.value && <ProblemNote problem={problem.value} />}
           <div class="actions">
             <button type="submit" class="main" disabled={busy.value}>

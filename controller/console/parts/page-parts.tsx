@@ -4,6 +4,7 @@ import { computed, useSignal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { useEffect } from "preact/hooks";
 import { age } from "../../../shared/duration-text.ts";
+import { nameTab } from "../app/rehearsal.tsx";
 import type { Problem } from "../live/api.ts";
 import { silenceMs, streamProblem } from "../live/tab-stream.ts";
 import { sentence } from "./sentence.ts";
@@ -12,7 +13,7 @@ import { toneOf } from "./state.tsx";
 /** `tab`: what the browser's tab says. */
 export function Title({ tab, children }: { readonly tab: string; readonly children: ComponentChildren }) {
   useEffect(() => {
-    document.title = `${tab} · Muster`;
+    nameTab(`${tab} · Muster`);
   }, [tab]);
   return <h1 tabIndex={-1}>{children}</h1>;
 }

@@ -55,6 +55,8 @@ const TONES: Readonly<Record<string, readonly [Tone, string]>> = {
   "autostart is starting it": ["busy", "▶"],
   "autostart waits": ["busy", "◐"],
   "autostart is blocked": ["warn", "❚❚"],
+  "not verified": ["warn", "▲"],
+  "not reached": ["calm", "–"],
   failed: ["bad", "✖"],
   silent: ["bad", "✖"],
   "never seen": ["bad", "✖"],
@@ -75,13 +77,13 @@ const WORDS: Readonly<Record<string, string>> = {
 };
 
 export const toneOf = (state: string): Tone => TONES[state]?.[0] ?? "unknown";
+export const signOf = (state: string): string => TONES[state]?.[1] ?? "?";
 const wordOf = (state: string): string => WORDS[state] ?? state;
 
 export function State({ is }: { readonly is: string }) {
-  const [tone, sign] = TONES[is] ?? ["unknown", "?"];
   return (
-    <span class={`state ${tone}`}>
-      <span aria-hidden="true">{sign}</span> {wordOf(is)}
+    <span class={`state ${toneOf(is)}`}>
+      <span aria-hidden="true">{signOf(is)}</span> {wordOf(is)}
     </span>
   );
 }

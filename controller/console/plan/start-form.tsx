@@ -2,7 +2,8 @@
 
 import { useSignal } from "@preact/signals";
 import { useMemo } from "preact/hooks";
-import { quoteForShell } from "../../../shared/text.ts";
+import { capitalize, quoteForShell } from "../../../shared/text.ts";
+import { RehearsalNote } from "../app/rehearsal.tsx";
 import { go, to } from "../app/router.ts";
 import { ApiError, type Problem, send } from "../live/api.ts";
 import { renewSession } from "../live/session.ts";
@@ -35,7 +36,11 @@ export function StartForm({ plan, request, isEdited, changed }: StartFormProps) 
     : subjects.length === 1
       ? subject
       : `${verb} ${subject}`;
-  const does = options.powerOff ? "Stop and power off" : options.powerOn ? "Power on and start" : `Start the ${verb}`;
+  const does = options.powerOff
+    ? "Stop and power off"
+    : options.powerOn
+      ? "Power on and start"
+      : `${capitalize(verb)} ${subject}`;
   const needsReason = options.overrides.includes("window");
   const [typed, reason, ticket] = [useSignal(""), useSignal(""), useSignal("")];
   const busy = useSignal(false);
@@ -104,6 +109,7 @@ export function StartForm({ plan, request, isEdited, changed }: StartFormProps) 
           onInput={(e) => (typed.value = e.currentTarget.value)}
         />
       </label>
+      <RehearsalNote />
       {isEdited && <p class="note warn">The options have changed. Press “Plan with these” first.</p>}
       {problem.value && <ProblemNote problem={problem.value} />}
       <button type="submit" class="main" disabled={busy.value || isEdited || typed.value !== confirmation}>

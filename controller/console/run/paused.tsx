@@ -5,6 +5,7 @@ import { age } from "../../../shared/duration-text.ts";
 import { capitalize } from "../../../shared/text.ts";
 import { nowMs } from "../live/clock.ts";
 import type { Choice, Pause } from "../messages.ts";
+import { ErrorQuote, Output, omitQuote } from "../parts/output.tsx";
 import { Age, Command } from "../parts/page-parts.tsx";
 import { sentence, timeOfDay } from "../parts/sentence.ts";
 import { AskButton, type AskTarget } from "./ask-button.tsx";
@@ -24,7 +25,8 @@ export function Paused({ target, pause, meanwhile }: PausedProps) {
       <p class="paused-title">
         Paused for {age(Math.max(0, Date.now() - pause.sinceMs))}, since {timeOfDay(pause.sinceMs)}
       </p>
-      <p class="reason">{sentence(pause.reason)}</p>
+      {pause.error && <ErrorQuote error={pause.error} />}
+      <p class="reason">{sentence(omitQuote(pause.reason, pause.error))}</p>
       <p>{meanwhile}</p>
       {pause.goingOn.map(({ node, says }) => (
         <p key={node} class="note warn">
@@ -32,11 +34,20 @@ export function Paused({ target, pause, meanwhile }: PausedProps) {
         </p>
       ))}
       {pause.roles && <RolesTable roles={pause.roles} />}
+      <div class="choose">
+        <h2>
+          Choose <span class="dim">or leave it paused; checks continue</span>
+        </h2>
+        <ol class="choices">
+          {pause.choices.map((choice, i) => (
+            <ChoiceRow key={choice.command} choice={choice} number={i + 1} target={target} />
+          ))}
+        </ol>
+      </div>
       {pause.output.length > 0 && (
         <>
           <h2>Last output of the command{pause.node === "" ? "" : ` on ${pause.outputOn || pause.node}`}</h2>
-          {/* biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls must be reachable by keyboard. */}
-          <pre tabIndex={0}>{pause.output.join("\n")}</pre>
+          <Output lines={pause.output} />
         </>
       )}
       {pause.excerpts.map(({ source, lines }) => (
@@ -44,19 +55,9 @@ export function Paused({ target, pause, meanwhile }: PausedProps) {
           <h2>
             Log on {pause.node}: {source}
           </h2>
-          {/* biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls must be reachable by keyboard. */}
-          <pre tabIndex={0}>{lines.join("\n")}</pre>
+          <Output lines={lines} />
         </Fragment>
       ))}
-      <h2>Choose</h2>
-      <ol class="choices">
-        {pause.choices.map((choice, i) => (
-          <ChoiceRow key={choice.command} choice={choice} number={i + 1} target={target} />
-        ))}
-        <li>
-          <span class="does">Leave it paused; checks continue</span>
-        </li>
-      </ol>
     </section>
   );
 }
@@ -70,7 +71,7 @@ function ChoiceRow({
   readonly number: number;
   readonly target: AskTarget;
 }) {
-  const { does, command, follows, asks, accept, node, host } = choice;
+  const { does, command, follows, asks, accept, node, host, risks } = choice;
   return (
     <li>
       {isAsk(asks) ? (
@@ -78,7 +79,7 @@ function ChoiceRow({
           ask={{ ...target, does: asks, accept, node, host }}
           command={command}
           follows={follows}
-          kind={number === 1 && asks !== "hard-off" ? "main" : "plain"}
+          kind={number === 1 && asks !== "hard-off" && risks.length === 0 ? "main" : "plain"}
           keyName={String(number)}
         >
           {asks === "abort" ? "Abort" : capitalize(does)}
@@ -87,6 +88,7 @@ function ChoiceRow({
         <span class="does">{capitalize(does)}</span>
       )}
       {!isAsk(asks) && <Command text={command} />}
+      {risks.length > 0 && <span class="risk">▲ risky</span>}
       {follows !== "" && <p class="follows">{sentence(follows)}</p>}
     </li>
   );

@@ -1,10 +1,13 @@
 /** The phases of a run with their counts. Of each only the nodes that need attention are listed: 1,000 nodes are a few rows. */
+
 import { spelled, took } from "../../../shared/duration-text.ts";
-/** What gets no command and needs no look. */ import { isVerified } from "../../../shared/wire/step-states.ts";
+import { isVerified } from "../../../shared/wire/step-states.ts";
 import { to } from "../app/router.ts";
 import type { Gate, Run, RunPhase, RunStep } from "../messages.ts";
+import { Evidence } from "../parts/evidence.tsx";
 import { Age } from "../parts/page-parts.tsx";
-import { State, toneOf } from "../parts/state.tsx";
+import { State, signOf, toneOf } from "../parts/state.tsx";
+import { findStepState } from "./step-state.ts";
 
 export function PhaseList({ run }: { readonly run: Run }) {
   const parts = [...new Set(run.phases.map(({ part }) => part))];
@@ -35,14 +38,14 @@ function PhaseRow({ phase, run }: { readonly phase: RunPhase; readonly run: Run 
   const { index, name, state, elapsedMs, usualMs, steps } = phase;
   const all = countSteps(phase, () => true);
   const verified = countSteps(phase, isVerified);
-  const shown = state === "done" && countSteps(phase, (step) => step.state === "skipped") > 0 ? "skipped" : state;
+  const shown = findPhaseState(phase, run.state);
   const time = state === "ahead" ? (usualMs >= 0 ? `usually ${took(usualMs)}` : "") : took(elapsedMs);
   const open = state === "begun" && run.endedMs === 0;
   return (
-    <li class={`phase ${state} ${toneOf(run.state === "paused" && state === "begun" ? "paused" : shown)}`}>
+    <li class={`phase ${state} ${toneOf(shown)}`}>
       <a data-row class="phase-line" href={to("runs", run.id, index)}>
         <span class="sign" aria-hidden="true">
-          {SIGNS[shown] ?? "·"}
+          {shown === "skipped" ? "!" : signOf(shown)}
         </span>
         <span class="phase-name">{name}</span>
         <span class="count">
@@ -54,7 +57,7 @@ function PhaseRow({ phase, run }: { readonly phase: RunPhase; readonly run: Run 
       {state !== "ahead" && steps.length > 0 && (
         <ul class="steps">
           {steps.map((step) => (
-            <StepRow key={step.node} step={step} href={to("runs", run.id, index, step.node)} />
+            <StepRow key={step.node} step={step} runState={run.state} href={to("runs", run.id, index, step.node)} />
           ))}
         </ul>
       )}
@@ -63,26 +66,46 @@ function PhaseRow({ phase, run }: { readonly phase: RunPhase; readonly run: Run 
   );
 }
 
-const SIGNS: Readonly<Record<string, string>> = { done: "✔", skipped: "!", begun: "▶", ahead: "·" };
+/** The phase that a run has reached is paused or aborted with it. */
+function findPhaseState(phase: RunPhase, runState: string): string {
+  if (phase.state === "begun") return phase.steps.some(({ failure }) => failure === "failed") ? "failed" : runState;
+  return phase.state === "done" && countSteps(phase, ({ state }) => state === "skipped") > 0 ? "skipped" : phase.state;
+}
 
-function StepRow({ step, href }: { readonly step: RunStep; readonly href: string }) {
-  const { node, state, outcome, says, lookAgeMs, progress } = step;
+function StepRow({
+  step,
+  runState,
+  href,
+}: {
+  readonly step: RunStep;
+  readonly runState: string;
+  readonly href: string;
+}) {
   return (
     <li class="step">
       <a data-row href={href}>
-        {node}
+        {step.node}
       </a>
-      <State is={state} />
-      <span class="says">
-        {[outcome, progress, says].filter(Boolean).join(" · ")}
-        {lookAgeMs >= 0 && (
+      <State is={findStepState(step, runState)} />
+      <div class="says">
+        <StepEvidence step={step} />
+        {step.lookAgeMs >= 0 && (
           <span class="dim">
-            {outcome || progress || says ? " · " : ""}
-            checked <Age ms={lookAgeMs} /> ago
+            checked <Age ms={step.lookAgeMs} /> ago
           </span>
         )}
-      </span>
+      </div>
     </li>
+  );
+}
+
+export function StepEvidence({ step: { error, outcome, progress, says } }: { readonly step: RunStep }) {
+  return (
+    <div>
+      {error && <p class="step-error">{error}</p>}
+      <p>{[outcome, says.startsWith(progress) ? "" : progress].filter(Boolean).join(" · ")}</p>
+      <Evidence text={says} />
+    </div>
   );
 }
 

@@ -1,8 +1,10 @@
 /** The log of a run or order, newest first. A search covers all of it. */
+
 import { useMemo, useState } from "preact/hooks";
 import { useRead } from "../app/use-read.ts";
 import { encoded, read } from "../live/api.ts";
 import type { LogEntry, LogPage } from "../messages.ts";
+import { Output } from "../parts/output.tsx";
 import { Command, ProblemNote, SearchField } from "../parts/page-parts.tsx";
 import { timeOfDay } from "../parts/sentence.ts";
 
@@ -98,10 +100,7 @@ export function LogRow({ entry, withDay }: { readonly entry: LogEntry; readonly 
         {says}
         {reason !== "" && !says.includes(reason) && <span class="dim"> “{reason}”</span>}
         {phase !== "" && <span class="dim"> · {phase}</span>}
-        {command && command.output.length > 0 && (
-          // biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls must be reachable by keyboard.
-          <pre tabIndex={0}>{command.output.join("\n")}</pre>
-        )}
+        {command && command.output.length > 0 && <Output lines={command.output} />}
       </div>
     </li>
   );

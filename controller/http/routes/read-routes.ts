@@ -14,6 +14,10 @@ export const READ_ROUTES: readonly Route[] = [
     says: "The clusters that are known.",
     rpc: "ListClusters",
   }),
+  callRoute("GET", "/v1/clusters/{cluster}/file", {
+    says: "The applied cluster file, with its comments. Needs the operator role for that cluster.",
+    rpc: "GetClusterFile",
+  }),
   callRoute("GET", "/v1/clusters/{cluster}/windows", {
     says: "The next five maintenance windows.",
     rpc: "ListWindows",

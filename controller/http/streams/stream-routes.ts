@@ -30,14 +30,7 @@ export const STREAM_ROUTES: readonly Route[] = [
     answer: {
       is: "stream",
       events: { status: "Status" },
-      stream: async ({ cluster }, { calls, caller, signal }, to) => {
-        const request = { cluster: String(cluster) };
-        for await (const data of calls.watch("WatchStatus", request, caller, signal)) {
-          // Whoever was removed meanwhile hears no more.
-          calls.admit("WatchStatus", request, caller);
-          await to.send({ event: "status", data });
-        }
-      },
+      stream: ({ cluster }, context, to) => sendStatus(String(cluster), context, to),
     },
   },
   {
@@ -45,11 +38,14 @@ export const STREAM_ROUTES: readonly Route[] = [
     path: "/v1/runs/{run}/events",
     says: "A run until it ends: its state, and each entry of its log. Resumes after the last id that the reader has, at any controller.",
     rpc: "WatchRun",
+    query: RESUMABLE.query.extend({
+      status: z.stringbool().default(false).describe("Also sends the status of the run's cluster."),
+    }),
     answer: {
       is: "stream",
-      events: { entry: "LogEntry", run: "Run", end: "Run" },
-      stream: ({ run, after }, context, to) =>
-        follow(isOrderId(String(run)) ? "order" : "run", String(run), after, context, to),
+      events: { entry: "LogEntry", run: "Run", status: "Status", end: "Run" },
+      stream: ({ run, ...query }, context, to) =>
+        follow(isOrderId(String(run)) ? "order" : "run", String(run), query, context, to),
     },
   },
   {
@@ -60,26 +56,35 @@ export const STREAM_ROUTES: readonly Route[] = [
     answer: {
       is: "stream",
       events: { entry: "LogEntry", order: "Order", end: "Order" },
-      stream: ({ order, after }, context, to) => follow("order", String(order), after, context, to),
+      stream: ({ order, after }, context, to) => follow("order", String(order), { after }, context, to),
     },
   },
 ];
 
+async function sendStatus(cluster: string, { calls, caller, signal }: RequestContext, to: EventStream): Promise<void> {
+  for await (const data of calls.watch("WatchStatus", { cluster }, caller, signal)) {
+    // Whoever was removed meanwhile hears no more.
+    calls.admit("WatchStatus", { cluster }, caller);
+    if (!signal.aborted) await to.send({ event: "status", data });
+  }
+}
+
 async function follow(
   event: "run" | "order",
   name: string,
-  asked: unknown,
+  query: { readonly after?: unknown; readonly status?: unknown },
   context: RequestContext,
   to: EventStream,
 ): Promise<void> {
   const { calls, caller } = context;
-  const from = readHeader(context, LAST_ID, after) || Number(asked);
+  const from = readHeader(context, LAST_ID, after) || Number(query.after);
   const over = new AbortController();
   const signal = AbortSignal.any([context.signal, over.signal]);
   const [get, watch] = event === "run" ? (["GetRun", "WatchRun"] as const) : (["GetOrder", "WatchOrder"] as const);
   const buildRequest = (id: string) => (event === "run" ? { run: id, steps: "exceptions" } : { order: id });
   // The name of a cluster means its newest run, which may be another one in a moment.
-  const id = (await calls.call(get, buildRequest(name), caller)).id || name;
+  const found = await calls.call(get, buildRequest(name), caller);
+  const id = found.id || name;
   let last: unknown = null;
   const state = async () => {
     for await (const data of calls.watch(watch, buildRequest(id), caller, signal)) {
@@ -95,9 +100,12 @@ async function follow(
       await to.send({ event: "entry", ...(isResumable && { id: data.last }), data });
     }
   };
+  // A run can be followed even if its cluster has no status, because its definition is invalid.
+  if (query.status && "cluster" in found) sendStatus(found.cluster, { ...context, signal }, to).catch(() => {});
   try {
     await Promise.all([state(), log()]);
-    if (!signal.aborted) await to.send({ event: "end", data: last });
+    over.abort();
+    if (!context.signal.aborted) await to.send({ event: "end", data: last });
   } finally {
     over.abort();
   }

@@ -124,7 +124,7 @@ async function planPatch(context: OrderContext, scope: OrderScope): Promise<Draf
 
 const WARNINGS = {
   outage: (name: string) =>
-    `OUTAGE: ${name} is stopped, and serves nothing until all its hosts are patched, one after the other.`,
+    `OUTAGE: this patch will stop ${name}. It will serve nothing until all its hosts are patched, one after the other.`,
   stopped: (name: string) => `${name} is stopped, and stays so.`,
   control: (hosts: string) =>
     `A controller or NATS runs on ${hosts}. During that reboot Muster may not answer, and no other host is patched; the order continues if both start at boot.`,

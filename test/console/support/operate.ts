@@ -28,7 +28,7 @@ export function operateConsole(page: () => Page, faults: string[]) {
       .getByLabel(/^Reason/)
       .fill("kernel update");
     await page().getByLabel("to continue").fill(typed);
-    await press(button);
+    await page().locator("form.start [type=submit]", { hasText: button }).click();
   }
 
   async function confirm(name: RegExp, on = page()): Promise<void> {

@@ -16,7 +16,7 @@ export interface ServedConsole extends AsyncDisposable {
   link(path: string, who?: string): string;
 }
 
-export async function serveConsole(office: OrchestratorApi): Promise<ServedConsole> {
+export async function serveConsole(office: OrchestratorApi, isRehearsal = false): Promise<ServedConsole> {
   const state = mkdtempSync(join(tmpdir(), "muster-test-"));
   const stop = new AbortController();
   const shared = { log: silentLogger(), signal: stop.signal };
@@ -25,7 +25,7 @@ export async function serveConsole(office: OrchestratorApi): Promise<ServedConso
   const access = new ConsoleAccess({ signer: rehearsalSigner(state), state, clock: systemClock });
   const http = await openHttp({
     ...{ listen: "127.0.0.1:0", certificates: undefined, browserCertificate: undefined, api, access },
-    ...{ urlAt: (port) => `http://127.0.0.1:${port}`, name: "ctl-1", ...shared },
+    ...{ urlAt: (port) => `http://127.0.0.1:${port}`, name: "ctl-1", isRehearsal, ...shared },
   });
   http.begin(office, () => null);
   return {

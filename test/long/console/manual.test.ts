@@ -19,7 +19,7 @@ test(`shows each command of a manual stop, and asks before each phase of a start
     await page.getByLabel(label).check();
     await press("Plan with these");
     await see(`${flag} --plan`);
-    await start("bi", `Start the ${verb}`);
+    await start("bi", `${verb} bi`);
   };
 
   await begin("stop", /^\s*Manual/, "--manual");

@@ -41,12 +41,12 @@ describe.skipIf(whySkipped !== "")(`a patch night in the console${whySkipped}`, 
     await page.getByText("Options", { exact: true }).click();
     await page.getByLabel("The job").fill("disks");
     await page.getByLabel("to continue").fill("etcd-2");
-    expect(await page.getByRole("button", { name: "Start the drain" }).isDisabled(), "the job is not planned yet").toBe(
+    expect(await page.getByRole("button", { name: /^Drain etcd-2/ }).isDisabled(), "the job is not planned yet").toBe(
       true,
     );
     await press("Plan with these");
     await see(/--job disks --plan/);
-    await start("etcd-2", "Start the drain");
+    await start("etcd-2", "Drain etcd-2");
     await reach("done");
     expect(await scene.begun()).toEqual([expect.stringMatching(/^etcd-2 .*stop/)]);
 
@@ -57,7 +57,7 @@ describe.skipIf(whySkipped !== "")(`a patch night in the console${whySkipped}`, 
     await see("Drained hosts");
     await inspect();
     await follow("Return etcd-2");
-    await start("etcd-2", "Start the return");
+    await start("etcd-2", "Return etcd-2");
     await reach("done");
     expect((await scene.status()).drained).toEqual([]);
   });
@@ -72,7 +72,7 @@ describe.skipIf(whySkipped !== "")(`a patch night in the console${whySkipped}`, 
     await see("Refused by");
     await inspect();
     await press("Wait for the window");
-    await start("etcd-lab", "Start the roll");
+    await start("etcd-lab", "Roll etcd-lab");
     await see("waiting for a window or turn");
     await inspect();
     await visit("/");
@@ -90,7 +90,7 @@ describe.skipIf(whySkipped !== "")(`a patch night in the console${whySkipped}`, 
       .getByLabel(/^Reason/)
       .and(page.locator(":invalid"))
       .waitFor();
-    await start("etcd-lab", "Start the roll");
+    await start("etcd-lab", "Roll etcd-lab");
     await reach("done");
     await page.getByLabel("Search the log").fill("overrode window");
     await see("1 matching entry.");
@@ -125,8 +125,8 @@ describe.skipIf(whySkipped !== "")(`a patch night in the console${whySkipped}`, 
   test("offers an outage for a product that cannot roll", async () => {
     await visit("/clusters/bi-pair/plan/patch");
     await press("Plan with an outage of bi-pair");
-    await see("Start the patch");
-    await see("OUTAGE: bi-pair");
+    await see("Type bi-pair to continue");
+    await see("OUTAGE: this patch will stop bi-pair");
   });
 
   // Everybody is an admin in a rehearsal, so the session's answer is replaced. test/controller/api tests the refusals.
@@ -148,7 +148,7 @@ describe.skipIf(whySkipped !== "")(`a patch night in the console${whySkipped}`, 
     await page.route("**/v1/session", (route) => route.fulfill({ json }), { times: 2 });
     await page.route("**/plans", (route) => route.fulfill({ status: 421, json: problem }), { times: 1 });
     await visit("/clusters/bi-pair/plan/stop");
-    await see("Start the stop");
+    await see("Type bi-pair to continue");
   });
 
   test("stops several clusters, and links the order and its runs to each other", async () => {
@@ -157,7 +157,7 @@ describe.skipIf(whySkipped !== "")(`a patch night in the console${whySkipped}`, 
     await page.getByText("Several clusters at once").click();
     await page.getByLabel("All clusters").check();
     await follow(/^stop/i);
-    await start("stop 2 clusters", "Start the stop");
+    await start("stop 2 clusters", "Stop 2 clusters");
     await reach("done");
     await inspect();
     await follow(/^stop bi-pair/);

@@ -77,7 +77,7 @@ test(
     await see("UNKNOWN whether it fits in 30 min");
     await see("--within 30m --plan");
     await inspect();
-    await start("etcd-lab", "Start the stop");
+    await start("etcd-lab", "Stop etcd-lab");
     await reach("done");
     await see(/deadline \d\d:\d\d/);
     await scene.begin("start");

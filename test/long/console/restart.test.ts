@@ -119,7 +119,7 @@ describe.skipIf(whySkipped !== "")(`the web console${whySkipped}`, { timeout: 2 
     for (const path of paths) {
       await page.goto(new URL(path, page.url()).href);
       await page.locator(".page-foot").waitFor();
-      if (path.includes("plan")) await page.getByRole("button", { name: "Start the stop" }).waitFor();
+      if (path.includes("plan")) await page.getByRole("button", { name: /^Stop bi-pair/ }).waitFor();
       await page.emulateMedia({ colorScheme: "light" });
       found.push(...(await barriers(page)));
       await page.emulateMedia({ colorScheme: "dark" });

@@ -118,7 +118,17 @@ describe("stop of several clusters", () => {
     const held = {
       ...first,
       state: "paused",
-      pause: { ...pause, choices, node: "", output: [], excerpts: [], roles: null, goingOn: [], outputOn: "" },
+      pause: {
+        ...pause,
+        choices,
+        node: "",
+        output: [],
+        excerpts: [],
+        roles: null,
+        goingOn: [],
+        outputOn: "",
+        error: null,
+      },
     };
     const ran = await stop(await controller(showing(first, held)));
     expect(ran.exit).toBe(5);

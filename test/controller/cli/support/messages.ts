@@ -119,6 +119,8 @@ export const stepOf = (node: string, state: string, given: Partial<RunStep> = {}
   node,
   state,
   says: "",
+  failure: "",
+  error: "",
   lookAgeMs: -1,
   command: "",
   progress: "",
@@ -149,6 +151,7 @@ export const pausedRun = (): Run =>
       roles: null,
       goingOn: [],
       outputOn: "",
+      error: null,
       output: ["\u001b[31mcannot stop: disk full\u001b[0m"],
       choices: [
         choiceOf("run the command on bi-04 once more", "muster retry bi-prod.42 bi-04"),

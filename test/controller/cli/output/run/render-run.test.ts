@@ -181,6 +181,7 @@ describe("the status", () => {
     order: "",
     orderSentence: "",
     autostart: null,
+    runError: null,
   };
   const attention = [
     {
@@ -190,7 +191,16 @@ describe("the status", () => {
       reason: "run-paused",
     },
   ];
-  const status = { clusters: [cluster], attention, controller: "c1", epoch: 3, drained: [], ups: null, degraded: "" };
+  const status = {
+    clusters: [cluster],
+    attention,
+    controller: "c1",
+    epoch: 3,
+    drained: [],
+    ups: null,
+    picture: null,
+    degraded: "",
+  };
 
   it("names versions and pending restarts, and does not say that there is nothing to do", () => {
     const [node] = cluster.nodes as [(typeof cluster.nodes)[number]];

@@ -55,10 +55,19 @@ test("the status shows how many are up, and who is not", () => {
       debts: [],
     },
     ...{ run: "", runState: "", runSentence: "", runPhase: 0, runPhases: 0, runPausedMs: -1, runLeftMs: -1 },
-    ...{ order: "", orderSentence: "", autostart: null, quorums: [], seenAgeMs: 999 },
+    ...{ order: "", orderSentence: "", autostart: null, runError: null, quorums: [], seenAgeMs: 999 },
   };
   const screen = renderStatus(
-    { clusters: [cluster], attention: [], controller: "m", epoch: 1, drained: [], ups: null, degraded: "" },
+    {
+      clusters: [cluster],
+      attention: [],
+      controller: "m",
+      epoch: 1,
+      drained: [],
+      ups: null,
+      picture: null,
+      degraded: "",
+    },
     true,
     STYLE,
   );

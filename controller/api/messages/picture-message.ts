@@ -1,0 +1,92 @@
+/** What the console draws of a cluster besides its status: tiers, quorums, neighbours, and where its open run is. */
+
+import type { BindingStatusInput } from "../../../shared/wire/generated/muster/controller/v1/BindingStatus.ts";
+import type { PictureInput } from "../../../shared/wire/generated/muster/controller/v1/Picture.ts";
+import type { PictureRunInput } from "../../../shared/wire/generated/muster/controller/v1/PictureRun.ts";
+import type { RelatedClusterInput } from "../../../shared/wire/generated/muster/controller/v1/RelatedCluster.ts";
+import { isVerified } from "../../../shared/wire/step-states.ts";
+import { agentPresence } from "../../observations/agent-presence.ts";
+import type { OrchestratorApi, RunRecord } from "../../orchestrator/orchestrator-api.ts";
+import { readNotes } from "../../plan/checks/shown-notes.ts";
+import { listStopTiers } from "../../plan/phases/stop-tiers.ts";
+import { currentPhase, type Run } from "../../run/model/run.ts";
+import { NO_AGE } from "./age.ts";
+import { statusBindings } from "./bindings-message.ts";
+import { currentCluster } from "./cluster-state.ts";
+import { listQuorums } from "./quorum-message.ts";
+import { stateOf } from "./run-message.ts";
+import { stepViews } from "./step-message.ts";
+
+/** Throws MusterError("not-found"). */
+export function buildPicture(orchestrator: OrchestratorApi, name: string, wallMs: number): PictureInput {
+  const { snapshot, open } = currentCluster(orchestrator, orchestrator.cluster(name));
+  const { cluster, definition } = snapshot;
+  const { observations } = orchestrator;
+  const facts = orchestrator.facts(name);
+  const observed = statusBindings(snapshot, facts.bindings, wallMs, observations.speed);
+  const bindings = observed.map((binding) => (open ? fillFromRun(binding, open.run) : binding));
+  const boundNodes = Object.fromEntries(bindings.map((binding) => [binding.name, binding.node || undefined]));
+  const options = { ...cluster.options, ...open?.run.cluster.options };
+  const dependents = orchestrator.clusters().filter((other) => other.cluster.needs.includes(name));
+  return {
+    tiers: listStopTiers({ ...cluster, options }, definition, boundNodes),
+    bindings,
+    quorums: listQuorums(snapshot, facts),
+    notes: readNotes(snapshot, "status").flatMap(({ texts }) => texts),
+    proxies: (cluster.proxies ?? []).map((proxy) => ({
+      name: proxy.name,
+      product: proxy.product,
+      host: proxy.host,
+      agentReports: agentPresence(observations, proxy.host, orchestrator.now()).is === "present",
+    })),
+    needs: cluster.needs.map((needed) => describeRelated(orchestrator, needed)),
+    neededBy: dependents.map((other) => describeRelated(orchestrator, other.cluster.name)),
+    run: open && locateRun(orchestrator, open),
+  };
+}
+
+/** Nobody is seen leading while the leader stops or starts. A roll moves the leader, so its plan says nothing of the present. */
+function fillFromRun(binding: BindingStatusInput, run: Run): BindingStatusInput {
+  const bound = run.bound[binding.name ?? ""];
+  const isObserved = binding.standing === "seen" || binding.standing === "disagreed";
+  if (!bound || isObserved || run.plan.phases.some(({ part }) => part === "roll")) return binding;
+  return { ...binding, node: bound.node, detail: bound.detail, standing: "planned", ageMs: NO_AGE };
+}
+
+function describeRelated(orchestrator: OrchestratorApi, name: string): RelatedClusterInput {
+  const known = orchestrator.clusters().find(({ cluster }) => cluster.name === name);
+  if (!known) return { name, state: "unknown" };
+  const { state, nodes, open } = currentCluster(orchestrator, known);
+  const up = nodes.filter(({ isNow }) => isNow === "up").length;
+  const runState = open ? stateOf(open.run) : "";
+  return { name, title: known.definition.title, state, runState, up, declared: nodes.length };
+}
+
+function locateRun(orchestrator: OrchestratorApi, { run, definition }: RunRecord): PictureRunInput | null {
+  const current = currentPhase(run);
+  if (!current) return null;
+  const { phase, index } = current;
+  const input = { run, definition, observations: orchestrator.observations, now: orchestrator.now() };
+  const steps = stepViews(input, phase, index).filter(({ state = "" }) => state !== "ahead" && !isVerified({ state }));
+  return {
+    phase: index,
+    name: phase.plan.name,
+    part: phase.plan.part,
+    // The status has the evidence of every node already.
+    steps: steps.map((step) => ({ ...step, says: "" })),
+    pausedAt: run.life.is === "paused" ? (run.life.node ?? "") : "",
+    skipped: [...new Set(run.phases.flatMap(({ skips }) => [...(skips?.keys() ?? [])]))],
+    without: [...run.plan.without],
+    finished: phase.plan.part === "roll" ? listFinished(run) : [],
+  };
+}
+
+/** In a roll a node is up before and after its turn, so its state does not show how far the run is. */
+function listFinished({ phases }: Run): string[] {
+  const acting = phases.filter(({ plan }) => plan.kind === "act");
+  const due = new Set(acting.flatMap(({ state, plan }) => (state === "ahead" ? plan.nodes : [])));
+  const verified = new Set<string>();
+  for (const [node, step] of acting.flatMap(({ steps }) => [...steps]))
+    (isVerified({ state: step.is }) ? verified : due).add(node);
+  return [...verified].filter((node) => !due.has(node));
+}

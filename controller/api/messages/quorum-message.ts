@@ -1,0 +1,58 @@
+/** How many nodes of a group meet a requirement, and how many of them are spare. */
+
+import { nodeNamed } from "../../../shared/cluster/cluster.ts";
+import type { RequirementDefinition } from "../../../shared/definition/schema.ts";
+import type { QuorumInput } from "../../../shared/wire/generated/muster/controller/v1/Quorum.ts";
+import { evaluateRequirement, type RequirementResult } from "../../plan/checks/requirement.ts";
+import { type ClusterSnapshot, evaluateState } from "../../plan/node-states.ts";
+import { bindingOf } from "../../plan/phases/select.ts";
+import type { Facts } from "../../plan/plan-types.ts";
+
+/** For the status: "admins 3/3, 1 spare", "admins 1/3 of 2 needed", or "admins 1/3 ?" if a node is unknown. */
+export function describeQuorums(snapshot: ClusterSnapshot, facts: Facts): string[] {
+  return Object.values(snapshot.definition.requirements).flatMap((requirement) => {
+    if (requirement.status === undefined) return [];
+    const { showing, unseen, members, needed } = countNodes(snapshot, facts, requirement);
+    const count = `${requirement.status} ${showing.length}/${members}`;
+    const spare = showing.length - (needed ?? 0);
+    if (needed === null || spare >= 0) return [needed === null ? count : `${count}, ${spare} spare`];
+    return [unseen.length > 0 ? `${count} ?` : `${count} of ${needed} needed`];
+  });
+}
+
+/**
+ * The majorities and parities that Muster keeps when it stops a node. A floor such as "another leaf is online" is not among
+ * them: it does not mean that all leaves but one may fail.
+ */
+export function listQuorums(snapshot: ClusterSnapshot, facts: Facts): QuorumInput[] {
+  const { requirements, roles } = snapshot.definition;
+  const present = new Set(snapshot.cluster.nodes.flatMap((node) => node.roles));
+  return Object.values(requirements).flatMap((requirement) => {
+    const { of, self, enough, lessBy = "" } = requirement;
+    if (self !== "down" || bindingOf(of) !== null || (enough !== "majority" && lessBy === "")) return [];
+    const { showing, unseen, members, needed } = countNodes(snapshot, facts, requirement);
+    if (members === 0 || needed === null) return [];
+    const counted = of === "all" ? [] : (of.roles ?? []).filter((role) => present.has(role));
+    const titles = counted.map((role) => roles[role]?.title ?? role);
+    return { roles: titles, option: lessBy, members, healthy: showing.length, unknown: unseen.length, needed };
+  });
+}
+
+function countNodes(
+  snapshot: ClusterSnapshot,
+  { drained }: Facts,
+  requirement: RequirementDefinition,
+): RequirementResult {
+  const { cluster, definition } = snapshot;
+  const question = {
+    cluster,
+    definition,
+    self: null,
+    without: [],
+    down: drained ? cluster.nodes.flatMap(({ name, host }) => (drained.has(host) ? name : [])) : [],
+    relaxed: false,
+    boundNodes: {},
+    evaluate: (name: string, condition: string) => evaluateState(snapshot, nodeNamed(cluster, name), condition),
+  };
+  return evaluateRequirement(question, requirement);
+}

@@ -1,0 +1,107 @@
+/** The head of the picture: how many nodes are up, who leads, and how many more may fail. */
+import type { ComponentChildren } from "preact";
+import type { BindingStatus, ClusterStatus, Picture, Quorum } from "../messages.ts";
+import { Ago } from "../parts/page-parts.tsx";
+import type { DrawnNode } from "./drawn-nodes.ts";
+import { describeSpare } from "./spare-nodes.ts";
+
+const STANDINGS: Readonly<Record<string, string>> = {
+  planned: " for this run",
+  remembered: " when last seen",
+  "confirmed-at-stop": " at the last stop",
+};
+
+/** Only a leader that is seen now is simply "Leader". */
+export const nameStanding = ({ title, standing }: BindingStatus): string => `${title}${STANDINGS[standing] ?? ""}`;
+
+interface FactsProps {
+  readonly cluster: ClusterStatus;
+  readonly picture: Picture;
+  readonly nodes: readonly DrawnNode[];
+}
+
+export function Facts({ cluster, picture: { bindings, quorums, notes }, nodes }: FactsProps) {
+  const states = Map.groupBy(nodes, ({ state }) => state);
+  const others = [...states].flatMap(([state, { length }]) => (state === "up" ? [] : `${length} ${state}`));
+  const isTakenDown = ["stopping", "stopped", "starting"].includes(cluster.state);
+  return (
+    <dl class="picture-facts">
+      <Fact label="Nodes" value={`${states.get("up")?.length ?? 0} of ${nodes.length} seen up`}>
+        {others.sort().join(", ")}
+      </Fact>
+      {bindings.map((binding) => (
+        <BindingFact key={binding.name} binding={binding} />
+      ))}
+      {notes.length > 0 && <Fact label={`${cluster.title} status`} value={notes.join(" · ")} />}
+      {quorums.map((quorum) => (
+        <QuorumFact key={`${quorum.roles} ${quorum.option}`} quorum={quorum} isTakenDown={isTakenDown} />
+      ))}
+      {quorums.length === 0 && (
+        <Fact label="Quorum" value={`Not counted for ${cluster.title}`} tone="calm">
+          <a href="/hosts">Ask whether a host can go down</a>
+        </Fact>
+      )}
+    </dl>
+  );
+}
+
+function BindingFact({ binding }: { readonly binding: BindingStatus }) {
+  const { node, standing, detail, ageMs } = binding;
+  const missing = standing === "disagreed" ? "The nodes disagree" : "Unknown";
+  const tone = standing === "seen" ? "" : node === "" ? "unknown" : "calm";
+  return (
+    <Fact label={nameStanding(binding)} value={node || missing} tone={tone}>
+      {detail}
+      {ageMs >= 0 && (
+        <>
+          {detail && " · "}seen <Ago ms={ageMs} />
+        </>
+      )}
+    </Fact>
+  );
+}
+
+/** More would not be counted at a glance. */
+const MOST_PIPS = 15;
+
+/** `isTakenDown`: a cluster that is stopped has no quorum, and that is no alarm. */
+function QuorumFact({ quorum, isTakenDown }: { readonly quorum: Quorum; readonly isTakenDown: boolean }) {
+  const { roles, option, members, healthy, unknown, needed } = quorum;
+  const { text, tone } = describeSpare(quorum);
+  const group = roles.join(" and ") || "Cluster";
+  const fill = (at: number): string => (at < healthy ? "full" : at < healthy + unknown ? "dashed" : "");
+  return (
+    <Fact
+      label={option === "" ? `${group} quorum` : `${group} nodes, by ${option}`}
+      value={text}
+      tone={tone === "bad" && isTakenDown ? "calm" : tone}
+    >
+      {members <= MOST_PIPS && (
+        <span class="pips" aria-hidden="true">
+          {[...Array(members).keys()].map((at) => (
+            <i key={at} class={`${fill(at)} ${at === needed ? "spare" : ""}`} />
+          ))}
+        </span>
+      )}
+      {healthy} of {members} healthy, {unknown > 0 && `${unknown} unknown, `}
+      {needed} needed
+    </Fact>
+  );
+}
+
+interface FactProps {
+  readonly label: string;
+  readonly value: ComponentChildren;
+  readonly tone?: string;
+  readonly children?: ComponentChildren;
+}
+
+function Fact({ label, value, tone, children }: FactProps) {
+  return (
+    <div class={tone}>
+      <dt>{label}</dt>
+      <dd class="value">{value}</dd>
+      {children && <dd>{children}</dd>}
+    </div>
+  );
+}
