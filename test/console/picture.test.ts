@@ -5,7 +5,7 @@ import { atscale, FIVE_NODES, leader, listing, replica, stoppedNode, upWorld } f
 import { barriers, openBrowser, overflow, tabTo, whySkipped } from "./support/browser.ts";
 import { WITHIN_MS } from "./support/operate.ts";
 import { type ServedConsole, serveConsole } from "./support/serve-console.ts";
-import { ERROR, RUN, StopSite } from "./support/stop-site.ts";
+import { ERROR, RUN, StopSite, UNSEEN } from "./support/stop-site.ts";
 
 const PHONE = { width: 320, height: 640 };
 const LONG = { tags: ["long"] };
@@ -74,7 +74,7 @@ describe.skipIf(whySkipped !== "")(`a cluster in the console${whySkipped}`, { ti
   test("folds 300 nodes, keeps those that need attention in sight, and unfolds by keyboard", LONG, async () => {
     const site = new StopSite(300);
     site.beginStop("q-290");
-    site.observe({ "q-100": stoppedNode("query-engine"), "q-200": {} });
+    site.observe({ "q-100": stoppedNode("query-engine"), "q-200": UNSEEN });
     site.failStop("q-290");
     await open(site, "/clusters/bi-prod");
     const tier = picture().getByRole("listitem", { name: "Query engines" });
@@ -95,7 +95,7 @@ describe.skipIf(whySkipped !== "")(`a cluster in the console${whySkipped}`, { ti
     await page.keyboard.press("Enter");
     expect(await listNodes()).toHaveLength(300);
     await page.keyboard.press("Enter");
-    site.observe(Object.fromEntries(Array.from({ length: 50 }, (_, i) => [`q-${i + 1}`, {}])));
+    site.observe(Object.fromEntries(Array.from({ length: 50 }, (_, i) => [`q-${i + 1}`, UNSEEN])));
     await tier.getByText("Not shown: 45 more nodes").waitFor();
     expect((await listNodes(tier))[0]).toBe("q-290");
   });
@@ -114,6 +114,7 @@ describe.skipIf(whySkipped !== "")(`a cluster in the console${whySkipped}`, { ti
         return part.contains(part.ownerDocument.elementFromPoint(x + 10, y + height / 2)) ? "" : part.textContent;
       }),
     );
+    expect(await page.locator(".step .evidence summary").textContent()).toMatch(/^5 services RUNNING/);
     expect(covered.length).toBeGreaterThan(3);
     expect(covered.filter(Boolean)).toEqual([]);
     expect(
@@ -165,7 +166,7 @@ describe.skipIf(whySkipped !== "")(`a cluster in the console${whySkipped}`, { ti
     await picture().getByText("2 more may fail").waitFor();
     expect(await picture().getByLabel("Proxies").textContent()).toBe("lb haproxy on lb-1 ? agent not reporting");
     expect(await picture().getByLabel("Needs").textContent()).toContain("wh ? unknown");
-    site.observe({ "bi-04": {}, "bi-05": stoppedNode("query-engine") });
+    site.observe({ "bi-04": UNSEEN, "bi-05": stoppedNode("query-engine") });
     await picture().getByText("No more may fail").waitFor();
     await inspect();
 

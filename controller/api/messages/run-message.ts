@@ -25,6 +25,7 @@ import { describeBlockedIo, describeHoldUp } from "../../run/decide/step/stalled
 import { freshTimers } from "../../run/decide/timers.ts";
 import type { RunOutline } from "../../run/earlier/run-outline.ts";
 import { leftMs, typicalDuration, typicalPhaseMs } from "../../run/earlier/typical-duration.ts";
+import { listShown } from "../../run/model/evolve-manual.ts";
 import { currentPhase, type Run, type RunPhase } from "../../run/model/run.ts";
 import { choicesOf } from "../../run/pause-options.ts";
 import { natsAway, type RefusedPlan } from "../context.ts";
@@ -142,6 +143,8 @@ function phaseView(
   earlier: readonly RunOutline[],
 ): PhaseMessage {
   const until = phase.endedAtMs ?? endedAt(seeing.run) ?? wallMs;
+  // A wait for a person has no deadline.
+  const awaitsPerson = listShown(seeing.run).some(({ command }) => command.phase === index && !command.remedy);
   return {
     index,
     name: phase.plan.name,
@@ -151,7 +154,9 @@ function phaseView(
     steps: stepViews(seeing, phase, index),
     gate: gateView(phase.plan.gate),
     elapsedMs: phase.beganAtMs === null ? 0 : wireAge(until - phase.beganAtMs),
-    within: withinView(phase.plan.withinMs && realDeadline(phase.plan.withinMs, seeing.observations.speed)),
+    within: awaitsPerson
+      ? ""
+      : withinView(phase.plan.withinMs && realDeadline(phase.plan.withinMs, seeing.observations.speed)),
     usualMs: wireAge(typicalPhaseMs(seeing.run, index, earlier)),
     endedMs: phase.endedAtMs ?? 0,
   };

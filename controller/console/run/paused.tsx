@@ -72,6 +72,7 @@ function ChoiceRow({
   readonly target: AskTarget;
 }) {
   const { does, command, follows, asks, accept, node, host, risks } = choice;
+  const isRisky = risks.length > 0 || asks === "hard-off" || asks === "host-dead";
   return (
     <li>
       {isAsk(asks) ? (
@@ -79,7 +80,7 @@ function ChoiceRow({
           ask={{ ...target, does: asks, accept, node, host }}
           command={command}
           follows={follows}
-          kind={number === 1 && asks !== "hard-off" && risks.length === 0 ? "main" : "plain"}
+          kind={number === 1 && !isRisky ? "main" : "plain"}
           keyName={String(number)}
         >
           {asks === "abort" ? "Abort" : capitalize(does)}
@@ -88,7 +89,7 @@ function ChoiceRow({
         <span class="does">{capitalize(does)}</span>
       )}
       {!isAsk(asks) && <Command text={command} />}
-      {risks.length > 0 && <span class="risk">▲ risky</span>}
+      {isRisky && <span class="risk">▲ risky</span>}
       {follows !== "" && <p class="follows">{sentence(follows)}</p>}
     </li>
   );

@@ -1,10 +1,11 @@
 /** An in-memory AtScale cluster of any size, whose stop advances as far as a test says. */
 import type { RunEventBody } from "../../../controller/run/model/run-events.ts";
 import { FakeOffice, fleetOf, planned, record, runOf } from "../../controller/api/fake-orchestrator.ts";
-import { atscale, clusterOf, FIVE_NODES, upNode, upWorld, type World } from "../../support/atscale-sight.ts";
+import { atscale, clusterOf, FIVE_NODES, Unseen, upNode, upWorld, type World } from "../../support/atscale-sight.ts";
 
 export const RUN = "bi-prod.42";
 export const ERROR = "ERROR: the engine did not stop";
+export const UNSEEN = { services: new Unseen("no answer", "unknown") };
 
 const nameCommand = (node: string): string => `${RUN}/1/${node}/stop/1`;
 
@@ -21,7 +22,9 @@ export class StopSite extends FakeOffice {
   /** Replaces what is seen of these nodes. */
   observe(nodes: World): void {
     this.world = { ...this.world, ...nodes };
-    this.observations = fleetOf(this.world);
+    const stored = this.observations.observations;
+    for (const [key, { observation }] of stored) if (observation.node in nodes) stored.delete(key);
+    fleetOf(nodes, {}, this.observations);
     this.change();
   }
 

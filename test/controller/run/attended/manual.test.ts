@@ -66,7 +66,7 @@ test.for([
 ] as const)("%s: a stop of %s out of turn is reported within 5 s", async ([product, node, action]) => {
   const { fleet, ...desk } = await openDesk(product);
   await desk.begin("stop db --manual");
-  await desk.awaitCommand();
+  expect(await desk.awaitCommand()).not.toMatch(/pauses\s+after/);
   void fleet.hosts.run(node, action);
   await fleet.until(fleet.isSettled, "the pause", 5_000);
   const screen = await desk.why();
