@@ -94,6 +94,7 @@ test("the web console is a client of the HTTP API: of the rest it has only types
       "shared/text.ts",
       "shared/order-progress.ts",
       "shared/timeline/spans.ts",
+      "shared/shorten-text.ts",
       "shared/wire/step-states.ts",
     ].includes(to);
   expect(told(others.filter(({ from, to }) => !inside(from) || !allowed(to)))).toEqual([]);

@@ -66,6 +66,7 @@ const STATES: Readonly<Record<string, readonly string[]>> = {
   ],
   "Approval.state": listAll<ApprovalLife["is"]>()("waiting", "approved", "declined", "expired", "outdated", "replaced"),
   "ClusterStatus.state": CLUSTER_STATES,
+  "RelatedCluster.state": CLUSTER_STATES,
   "DiagnosedCluster.state": CLUSTER_STATES,
   "NodeStatus.state": NODE_STATES,
   "DrainedHost.state": listAll<DrainedHost["state"]>()("draining", "drained", "returning", "incomplete"),

@@ -114,7 +114,7 @@ describe.skipIf(whySkipped !== "")(`a cluster in the console${whySkipped}`, { ti
         return part.contains(part.ownerDocument.elementFromPoint(x + 10, y + height / 2)) ? "" : part.textContent;
       }),
     );
-    expect(await page.locator(".step .evidence summary").textContent()).toMatch(/^5 services RUNNING/);
+    expect(await page.locator(".step .evidence summary").textContent()).toMatch(/^5 RUNNING/);
     expect(covered.length).toBeGreaterThan(3);
     expect(covered.filter(Boolean)).toEqual([]);
     expect(

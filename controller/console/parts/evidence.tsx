@@ -1,14 +1,16 @@
 /** What was seen of a node. Long evidence is summed up, and opens as a list. */
-import { splitItems } from "../../../shared/shorten-text.ts";
-import { truncateEvidence } from "../../run/model/truncate-evidence.ts";
+import { shortenText, splitItems } from "../../../shared/shorten-text.ts";
 
 /** About three lines on a phone. */
 const MOST_CHARACTERS = 120;
+/** More items of one kind are counted. */
+const MOST_ALIKE = 3;
 
 export function Evidence({ text }: { readonly text: string }) {
   if (text.length <= MOST_CHARACTERS) return <>{text}</>;
-  const lines = groupAlike(splitItems(text));
-  const summary = truncateEvidence(lines);
+  const groups = groupAlike(splitItems(text));
+  const lines = groups.map((group) => group.join(", "));
+  const summary = shortenText(groups.map(summarizeGroup).join(", "), MOST_CHARACTERS);
   if (summary === text) return <>{text}</>;
   return (
     <details class="evidence">
@@ -22,15 +24,24 @@ export function Evidence({ text }: { readonly text: string }) {
   );
 }
 
-/** Services are a name and a state; other items are alike if they begin with the same word, such as "pid". */
-const findKind = (item: string): string => (/^\S+ [A-Z]{2,}$/.test(item) ? "" : (item.split(" ", 1)[0] ?? ""));
+/** Service managers print a name and a state: "engine RUNNING". */
+const findServiceState = (item: string): string | undefined => /^\S+ ([A-Z]{2,})$/.exec(item)?.[1];
 
-function groupAlike(items: readonly string[]): string[] {
+/** Services are alike by their state, and other items by their first word, such as "pid". */
+const findKind = (item: string): string | undefined => findServiceState(item) ?? item.split(" ", 1)[0];
+
+function summarizeGroup(items: readonly string[]): string {
+  if (items.length <= MOST_ALIKE) return items.join(", ");
+  const state = findServiceState(items[0] ?? "");
+  return state ? `${items.length} ${state}` : `${items[0]} and ${items.length - 1} more`;
+}
+
+function groupAlike(items: readonly string[]): string[][] {
   const groups: string[][] = [];
   for (const item of items) {
     const last = groups.at(-1);
     if (last && findKind(last[0] ?? "") === findKind(item)) last.push(item);
     else groups.push([item]);
   }
-  return groups.map((group) => group.join(", "));
+  return groups;
 }
