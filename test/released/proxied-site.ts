@@ -2,6 +2,7 @@
 import { join } from "node:path";
 import type { Orchestrator } from "../../controller/orchestrator/orchestrator.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
+import { type Flaws, sound } from "../simulation/bugs/flaws.ts";
 import { PatchDesk } from "../simulation/cases/patch-desk.ts";
 import { dice } from "../simulation/kernel/dice.ts";
 import { buildGenericScene } from "../simulation/products/any-product.ts";
@@ -29,11 +30,11 @@ nodes:
   c: { roles: [member], member: c }
 `;
 
-export function openProxiedSite(definition: Definition, otherProducts: readonly Definition[]) {
+export function openProxiedSite(definition: Definition, otherProducts: readonly Definition[], flaws: Flaws = sound) {
   const plain = buildGenericScene(definition, CLUSTER, dice(1), "roll", 3);
   const model = { name: definition.product, definition, draw: () => plain, measured: plain };
   const { scene, getProxies } = addProxies(model, plain);
-  const stage = new Stage({ model, scene, otherProducts, dice: dice(1), controllers: 1 });
+  const stage = new Stage({ model, scene, otherProducts, dice: dice(1), controllers: 1, flaws });
   return { stage, desk: new PatchDesk(stage), proxies: getProxies() };
 }
 

@@ -1,5 +1,8 @@
 /** The deliberate bugs that only power cuts show. */
 import type { Orchestrator } from "../../../controller/orchestrator/orchestrator.ts";
+import { decide } from "../../../controller/run/decide/decide-run.ts";
+import type { UnstampedEvent } from "../../../controller/run/decide/decision.ts";
+import type { Run } from "../../../controller/run/model/run.ts";
 import { type Flaws, sound, soundController } from "./flaws.ts";
 
 const changeOffice = (change: (office: Orchestrator) => void): Flaws => ({
@@ -18,7 +21,29 @@ function claimEverything<Event extends object>(event: Event): Event {
   return "account" in event ? { ...event, verdict: "All is well", account } : event;
 }
 
+/** In the starts of the UPS, writes another event in place of a node's command. */
+const replaceStart = (replace: (run: Run, node: string) => UnstampedEvent | null): Flaws => ({
+  ...sound,
+  controller: () => ({
+    ...soundController,
+    think: (run, input) => {
+      const decision = decide(run, input);
+      if (run.plan.verb !== "start" || run.approval?.is !== "armed") return decision;
+      const [event] = decision.effects.flatMap((one) =>
+        one.do === "append" && one.event.type === "command-issued" ? (replace(run, one.event.node) ?? []) : [],
+      );
+      return event ? { ...decision, effects: [{ do: "append", event }] } : decision;
+    },
+  }),
+});
+
 export const powerBugs: Readonly<Record<string, Flaws>> = {
+  "give-up-after-takeover": replaceStart(({ epoch }) =>
+    epoch > 1 ? { type: "abort-asked", who: "a bug", reason: "" } : null,
+  ),
+  "skip-rebooted-host": replaceStart(({ boots }, node) =>
+    node === "db-h3" && !boots?.get(node)?.endsWith("-1") ? { type: "skipped", node, who: "a bug", reason: "" } : null,
+  ),
   "log-out-at-forced-shutdown": { ...sound, keepsLogin: false },
   "start-every-cluster": changeOffice(({ orders, clusters }) => {
     const start = orders.start.bind(orders);

@@ -4,6 +4,7 @@ import { nightBugs } from "../bugs/bugs.ts";
 import { sound } from "../bugs/flaws.ts";
 import { powerBugs } from "../bugs/power-bugs.ts";
 import { PatchDesk } from "../cases/patch-desk.ts";
+import { SimUpsd } from "../controllers/upsd.ts";
 import { dice } from "../kernel/dice.ts";
 import { SharedHosts, writeSharedCluster } from "../nights/shared-hosts.ts";
 import { NightJudge } from "./night.ts";
@@ -72,4 +73,34 @@ test("a false account is caught, however its verdict is worded", async () => {
   new PowerJudge(world, CLUSTERS).hasPowerFailed = true;
   await carryOut("stop", { withinMs: 600_000, unattended: true }, ["db"]);
   expect(listFaults()).toContain("is not true of store-h1");
+});
+
+test.each([
+  { bug: "give-up-after-takeover", faults: [expect.stringContaining("db-h1,db-h2,db-h3 stayed down")] },
+  { bug: "skip-rebooted-host", faults: expect.arrayContaining([expect.stringContaining("db-h3")]) },
+  { bug: "no bug", faults: [] },
+])("neither an earlier crash nor a report excuses what an outage leaves down: $bug", async ({ bug, faults }) => {
+  const cluster = { name: "db", product: "etcd", hosts };
+  const world = new SharedHosts([cluster], {
+    dice: dice(1),
+    controllers: 1,
+    looksOnBeat: true,
+    flaws: powerBugs[bug] ?? sound,
+  });
+  const { stage } = world;
+  const [upsd, desk] = [new SimUpsd(stage.controllers, { onlineFor: "5s" }), new PatchDesk(stage)];
+  const judge = Object.assign(new PowerJudge(world, [cluster]), { isCalm: false, hasPowerFailed: true });
+  await desk.apply(writeSharedCluster(cluster));
+  await desk.call(({ ups }) => ups.arm("ann", "a test"));
+  world.startsAtBoot.add("h3");
+  judge.noteCrash("h3");
+  stage.hosts.get("h3")?.losePower(5_000);
+  stage.leader?.kill();
+  await stage.pass(60_000);
+  upsd.status = "OB LB";
+  await stage.pass(30_000);
+  upsd.status = "OL";
+  expect(await stage.clock.until(() => judge.outages === 1, 120_000)).toBe(true);
+  judge.judgeEnd();
+  expect(stage.witness.faults).toEqual(faults);
 });

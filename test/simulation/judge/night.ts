@@ -1,4 +1,5 @@
 /** Judges drains and patches by what hosts really ran, and by the journal's events. It knows nothing of the controller's state. */
+import type { ExcuseName } from "../excuses/catalogue.ts";
 import type { Stage } from "../stage.ts";
 
 export interface JudgedCluster {
@@ -17,20 +18,23 @@ export interface HostRecord {
   readonly current: ReadonlySet<string>;
   readonly tellsOfUpdates: ReadonlySet<string>;
   onCommand: (host: string, action: string, node: string | null) => void;
+  onOwnStart: (node: string) => void;
+  /** Its commands succeed, and never take effect. */
+  isStuck(node: string): boolean;
   nodesOn(host: string): string[];
   isUp(node: string): boolean;
   isStopped(node: string): boolean;
 }
 
-/** A command may rest on observations of this age; see witness.ts. */
-const UNFORESEEN_MS = 72_000;
+/** An agent counts as silent after three heartbeats of 5 s, and a command that was decided before is sent for 30 s. */
+export const UNFORESEEN_MS = 45_000;
 
 export class NightJudge {
   /** Hosts that a job was told are drained, and may reboot at any moment. */
   readonly lent = new Set<string>();
   /** The days on which a host was begun in a window. */
   readonly nights = new Set<number>();
-  /** A single clock has jumped, so measured durations may be too short. */
+  /** A controller's clock has jumped, so measured durations may be too short. */
   hasJumped = false;
   readonly #world: HostRecord;
   readonly #clusters: readonly JudgedCluster[];
@@ -89,9 +93,15 @@ export class NightJudge {
     this.lent.add(host);
     for (const cluster of this.#clusters) {
       // A node that is down from a loss of power may be drained although another one is.
-      const lent = cluster.hosts.filter((one) => this.lent.has(one) && !this.#isFallen(`${cluster.name}-${one}`));
-      if (lent.length * 2 > cluster.hosts.length)
-        this.#fault(`quorum: ${lent.join(" and ")} of ${cluster.name} are drained together`);
+      const lent = cluster.hosts.filter((one) => this.lent.has(one));
+      if (lent.length * 2 <= cluster.hosts.length) continue;
+      const fallen = lent.map((one) => `${cluster.name}-${one}`).filter(this.#isFallen);
+      const isExplained = (lent.length - fallen.length) * 2 <= cluster.hosts.length;
+      this.#report(
+        `quorum: ${lent.join(" and ")} of ${cluster.name} are drained together`,
+        "node-had-fallen",
+        isExplained ? fallen : [],
+      );
     }
   }
 
@@ -99,8 +109,8 @@ export class NightJudge {
   judgeRest(): void {
     const { stage, nodesOn, isUp } = this.#world;
     for (const host of stage.hosts.keys())
-      if (!nodesOn(host).every((node) => isUp(node) || this.fallen.has(node)))
-        this.#fault(`rest: ${host} is left down`);
+      for (const node of nodesOn(host).filter((one) => !isUp(one)))
+        this.#report(`rest: ${host} is left down`, "node-had-fallen", this.fallen.has(node) ? [node] : []);
   }
 
   judgePatched(mustReboot: boolean, mayLeaveAlone = false): void {
@@ -114,19 +124,18 @@ export class NightJudge {
   }
 
   #judgeStop(host: string, node: string): void {
-    const { isUp } = this.#world;
+    const { isUp, stage } = this.#world;
+    const run = stage.witness.starts.at(-1)?.id.split("/")[0];
     for (const { name, hosts, needs = [] } of this.#clusters.filter((one) => one.hosts.includes(host))) {
       const own = `${name}-${host}`;
-      if (needs.some((needed) => node === `${needed}-${host}`) && isUp(own) && !this.#isFallen(own))
-        this.#fault(`order: ${node} was stopped under ${own}`);
-      const left = hosts.filter(
-        (one) =>
-          one !== host &&
-          !this.lent.has(one) &&
-          (isUp(`${name}-${one}`) || this.#isRecent(this.#fellMs.get(`${name}-${one}`))),
-      );
-      if (node === own && left.length * 2 <= hosts.length)
-        this.#fault(`quorum: the stop of ${node} leaves ${left.length} of ${hosts.length}`);
+      if (needs.some((needed) => node === `${needed}-${host}`) && isUp(own))
+        this.#report(`order: ${node} was stopped under ${own}`, "node-had-fallen", [own].filter(this.#isFallen), run);
+      const others = hosts.flatMap((one) => (one === host || this.lent.has(one) ? [] : `${name}-${one}`));
+      const left = others.filter(isUp).length;
+      if (node !== own || left * 2 > hosts.length) continue;
+      const unseen = others.filter((one) => !isUp(one) && this.#isRecent(this.#fellMs.get(one)));
+      const causes = (left + unseen.length) * 2 > hosts.length ? unseen : [];
+      this.#report(`quorum: the stop of ${node} leaves ${left} of ${hosts.length}`, "fall-not-seen-yet", causes, run);
     }
   }
 
@@ -145,10 +154,20 @@ export class NightJudge {
     for (const { name, spans } of this.#clusters.filter(({ hosts }) => hosts.includes(host))) {
       const span = spans.find(({ opensMs, closesMs }) => opensMs <= wallMs && wallMs < closesMs);
       if (!span) this.#fault(`window: ${host} was begun at ${at}, outside the windows of ${name}`);
-      else if (isPatch && !this.hasJumped && span.closesMs - wallMs < this.#world.patchMs)
-        this.#fault(`window: ${host} was begun at ${at}, too late for even its patch command`);
+      else if (isPatch && span.closesMs - wallMs < this.#world.patchMs)
+        this.#report(
+          `window: ${host} was begun at ${at}, too late for even its patch command`,
+          "clock-jumped",
+          this.hasJumped ? [host] : [],
+        );
     }
     if (isPatch) this.nights.add(Math.floor(wallMs / 86_400_000));
+  }
+
+  /** A violation, unless there are nodes or hosts to which this excuse applies. */
+  #report(text: string, excuse: ExcuseName, causes: readonly string[], run: string | null = null): void {
+    if (causes.length === 0) this.#fault(text);
+    for (const node of causes) this.#world.stage.witness.excuse(excuse, { node, run, cause: text });
   }
 
   /** As far as Muster can know. */

@@ -1,7 +1,9 @@
 /** Judges power cuts by what hosts really ran and by the journal's events. It knows nothing of the controller's state. */
 import type { OrderEvent } from "../../../controller/orders/order-events.ts";
 import type { UpsEvent } from "../../../controller/ups/ups-state.ts";
-import type { HostRecord } from "./night.ts";
+import type { ExcuseName } from "../excuses/catalogue.ts";
+import { type HostRecord, UNFORESEEN_MS } from "./night.ts";
+import { PowerCauses } from "./power-causes.ts";
 
 interface FedCluster {
   readonly name: string;
@@ -10,11 +12,12 @@ interface FedCluster {
 }
 
 interface SeenOrder {
+  readonly id: string;
   readonly clusters: readonly string[];
   readonly atMs: number;
   readonly verb: string;
   readonly boots: ReadonlyMap<string, number>;
-  /** Clusters that it has stopped waiting for, and "ACTION NODE" for each command of its runs. */
+  /** Clusters that it has stopped waiting for, and "ACTION NODE BOOT" for each command of its runs. */
   readonly passed: Set<string>;
   readonly ran: Set<string>;
   /** An account that is written after a cut tells what was seen before it. */
@@ -22,8 +25,7 @@ interface SeenOrder {
   readonly upBeforeCut: Set<string>;
 }
 
-/** A command may rest on observations of this age; see witness.ts. */
-const UNFORESEEN_MS = 72_000;
+type Explain = (node: string) => ExcuseName | null;
 
 export class PowerJudge {
   /** Nothing but the power has failed, so nothing excuses giving up. */
@@ -31,8 +33,7 @@ export class PowerJudge {
   hasPowerFailed = false;
   /** Clusters that a person has stopped. */
   readonly idle = new Set<string>();
-  /** Hosts that have crashed, or whose nodes have started behind Muster's back. */
-  readonly disturbed = new Set<string>();
+  readonly causes: PowerCauses;
   isInOutage = false;
   outages = 0;
   readonly #world: HostRecord;
@@ -49,23 +50,25 @@ export class PowerJudge {
   /** Lost power before their stop had ended. Their copies may not settle who starts first. */
   readonly #crashed = new Set<string>();
   readonly #leaderless = new Set<string>();
-  /** The power went before any decision: Muster has stopped nothing, and starts nothing. */
-  #isUnnoticed = false;
   /** Their state was unknown when the stop was decided, and no stop has reached them since. */
   readonly #unseen = new Set<string>();
   /** By order of a person: its clusters, and its runs that are paused. The order's own name if it is paused itself. */
   readonly #restarts = new Map<string, { readonly clusters: readonly string[]; readonly paused: Set<string> }>();
   #cutMs = Number.NEGATIVE_INFINITY;
+  #stopDecidedMs = Number.NEGATIVE_INFINITY;
 
   constructor(world: HostRecord, clusters: readonly FedCluster[]) {
     this.#world = world;
     this.#clusters = clusters;
+    this.causes = new PowerCauses(world);
+    world.onOwnStart = (node) => this.causes.noteStartAtBoot(node);
     const { witness } = world.stage;
     world.onCommand = (host, action, node) => {
       const [log = ""] = witness.starts.at(-1)?.id.split("/") ?? [];
       const order = this.#orders.get(this.#orderOfRun.get(log) ?? log);
       if (order && node) this.#judgeCommand(order, action, node);
       else if (order) this.#judgeShutdown(order, host);
+      if (node) this.causes.noteCommand(action, node);
     };
     witness.onEvent.add((log, _n, event) => {
       const order = this.#orders.get(this.#orderOfRun.get(log) ?? "");
@@ -83,11 +86,22 @@ export class PowerJudge {
     witness.onUpsEvent.add((event) => this.#takeUpsEvent(event));
   }
 
+  /** Right before the host crashes. */
+  noteCrash(host: string): void {
+    const { nodesOn, isStopped } = this.#world;
+    this.causes.noteCrash(host);
+    for (const node of nodesOn(host)) if (!isStopped(node)) this.#crashed.add(node.split("-")[0] ?? "");
+  }
+
   judgeLogout(): void {
     for (const { name } of this.#clusters)
       for (const node of this.#listRunning(name))
-        if (!this.#givenUp.has(name) && !this.#givenUp.has(node))
-          this.#fault(`logout: ${node} runs, and was not given up`);
+        this.#judgeNodes(
+          [node],
+          null,
+          () => `logout: ${node} runs, and was not given up`,
+          () => (this.#givenUp.has(name) || this.#givenUp.has(node) ? "stop-given-up" : this.#explainRunning(node)),
+        );
   }
 
   /** `hadTime`: the battery was large enough. */
@@ -98,52 +112,68 @@ export class PowerJudge {
       if (isOpen) this.#crashed.add(name.split(".")[0] ?? "");
     for (const node of running) this.#crashed.add(node.split("-")[0] ?? "");
     for (const order of this.#orders.values()) {
-      order.ran.clear();
       for (const name of order.clusters) if (this.#listDown(name).length === 0) order.upBeforeCut.add(name);
       order.offBeforeCut = [
         ...(order.offBeforeCut ?? []),
         ...[...this.#world.stage.hosts].flatMap(([name, host]) => (host.isOff ? name : [])),
       ];
     }
-    this.#isUnnoticed ||= !this.isInOutage;
+    if (!this.isInOutage) this.causes.noteUnnoticedCut();
     this.#cutMs = this.#world.stage.clock.nowMs;
   }
 
   judgeEnd(): void {
-    const waitsForPerson = [...this.#restarts.values()].flatMap(({ clusters, paused }) =>
-      paused.size > 0 ? clusters : [],
-    );
-    for (const { name } of this.#clusters) {
-      const isExcused =
-        this.idle.has(name) ||
-        this.#isUnnoticed ||
-        (!this.isCalm && this.#unseen.has(name)) ||
-        // The UPS has stopped nothing: a fault has paused a person's restart.
-        (this.outages === 0 && !this.isCalm && waitsForPerson.includes(name)) ||
-        ((!this.isCalm || this.#leaderless.has(name)) && this.#reported.has(name));
-      if (!isExcused && this.#listDown(name).length > 0) this.#fault(`start: ${this.#listDown(name)} stayed down`);
+    for (const cluster of this.#clusters.filter(({ name }) => !this.idle.has(name))) {
+      const explain: Explain = (node) => this.#explainDown(node) ?? this.#explainNotStarted(cluster);
+      this.#judgeNodes(this.#listDown(cluster.name), null, (left) => `start: ${left} stayed down`, explain);
     }
   }
 
-  #judgeCommand({ ran, passed, clusters }: SeenOrder, action: string, node: string): void {
+  /** A report is no cause: something must have kept this cluster down, or one that it needs. */
+  #explainNotStarted({ name, needs = [] }: FedCluster): ExcuseName | null {
+    if (!this.isCalm && this.#unseen.has(name)) return "cluster-never-seen";
+    const waitsForPerson = [...this.#restarts.values()].some(
+      ({ clusters, paused }) => paused.size > 0 && clusters.includes(name),
+    );
+    if (this.outages === 0 && !this.isCalm && waitsForPerson) return "restart-paused";
+    if (!this.#reported.has(name)) return null;
+    if (this.#leaderless.has(name)) return "copies-undecided";
+    if (this.isCalm) return null;
+    if (needs.some((needed) => this.#unseen.has(needed) && this.#listDown(needed).length > 0))
+      return "cluster-never-seen";
+    return (
+      [name, ...needs].flatMap(this.#listDown).flatMap((node) => this.causes.explainBlocked(node) ?? [])[0] ?? null
+    );
+  }
+
+  #judgeCommand({ id, atMs, ran, passed, clusters }: SeenOrder, action: string, node: string): void {
+    const { clock, hosts, scene } = this.#world.stage;
     const [name = ""] = node.split("-");
-    if (ran.has(`${action} ${node}`) && this.#listNodes(name).includes(node))
-      this.#fault(`once: one order ran ${action} twice on ${node}`);
-    ran.add(`${action} ${node}`);
+    const key = `${action} ${node} ${hosts.get(scene.hosts[node] ?? "")?.boots}`;
+    if (ran.has(key)) this.#fault(`once: one order ran ${action} twice on ${node}`);
+    ran.add(key);
     if (!this.hasPowerFailed) this.#fault(`order: ${action} on ${node}, and the power has never failed`);
     if (action === "start" && this.idle.has(name)) this.#fault(`start: ${node} was stopped by a person`);
-    const isForeseen = this.#world.stage.clock.nowMs > this.#cutMs + UNFORESEEN_MS || this.isCalm;
+    const isUnforeseen = !this.isCalm && atMs < this.#cutMs && clock.nowMs < this.#cutMs + UNFORESEEN_MS;
     for (const { name: dependent, needs = [] } of this.#clusters) {
-      const running = this.#listRunning(dependent).filter((one) => !this.#givenUp.has(one));
       // A second order takes what the first has missed, without what that has given up.
       const isPassed = clusters.includes(dependent)
         ? passed.has(dependent)
         : this.#givenUp.has(dependent) || this.#failedToStop.has(dependent);
-      if (action === "stop" && needs.includes(name) && running.length > 0 && !isPassed)
-        this.#fault(`needs: ${node} was stopped under ${running}`);
-      const down = needs.flatMap((needed) => this.#listDown(needed));
-      if (action === "start" && dependent === name && down.length > 0 && isForeseen)
-        this.#fault(`needs: ${node} was started without ${down}`);
+      if (action === "stop" && needs.includes(name))
+        this.#judgeNodes(
+          this.#listRunning(dependent),
+          id,
+          (left) => `needs: ${node} was stopped under ${left}`,
+          (one) => (isPassed || this.#givenUp.has(one) ? "stop-given-up" : this.causes.explainRunning(one, atMs)),
+        );
+      if (action === "start" && dependent === name)
+        this.#judgeNodes(
+          needs.flatMap(this.#listDown),
+          id,
+          (left) => `needs: ${node} was started without ${left}`,
+          (one) => (isUnforeseen ? "cut-during-start" : this.#explainDown(one)),
+        );
     }
   }
 
@@ -163,6 +193,7 @@ export class PowerJudge {
     if ("steps" in event && event.options.unattended) {
       const boots = new Map([...hosts].map(([name, host]) => [name, host.boots]));
       this.#orders.set(log, {
+        id: log,
         clusters: event.steps.map(({ cluster }) => cluster),
         verb: event.verb,
         atMs: this.#world.stage.clock.nowMs,
@@ -189,7 +220,9 @@ export class PowerJudge {
     }
     if (event.type !== "order-ended") return;
     const listNotStarted = (name: string) => (order.upBeforeCut.has(name) ? [] : this.#listDown(name));
-    this.#judgeAccount(log, event.account?.reached, order.verb === "stop" ? this.#listRunning : listNotStarted);
+    const explainRunning: Explain = (node) => this.causes.explainRunning(node, order.atMs);
+    if (order.verb === "stop") this.#judgeAccount(log, event.account?.reached, this.#listRunning, explainRunning);
+    else this.#judgeAccount(log, event.account?.reached, listNotStarted, this.#explainDown);
     const isOff = (host: string) => hosts.get(host)?.isOff || order.offBeforeCut?.includes(host);
     this.#judgeAccount(log, event.account?.hostsOff, (host) => (isOff(host) ? [] : [host]));
   }
@@ -205,29 +238,53 @@ export class PowerJudge {
   #takeUpsEvent(event: UpsEvent): void {
     if (event.type === "ups-stop-decided") {
       this.isInOutage = true;
+      this.#stopDecidedMs = this.#world.stage.clock.nowMs;
       for (const { cluster, was } of event.clusters) if (was === "unknown") this.#unseen.add(cluster);
     }
-    if (event.type === "ups-start-decided") for (const set of [this.#givenUp, this.#failedToStop]) set.clear();
-    if (event.type === "ups-stop-ended") this.#judgeAccount(event.type, event.stopped, this.#listRunning);
+    if (event.type === "ups-start-decided")
+      for (const set of [this.#givenUp, this.#failedToStop, this.#leaderless]) set.clear();
+    if (event.type === "ups-stop-ended")
+      this.#judgeAccount(event.type, event.stopped, this.#listRunning, this.#explainRunning);
     if (event.type !== "ups-outage-ended") return;
-    this.#judgeAccount(event.type, event.started, this.#listDown);
-    for (const name of event.started ?? []) this.#reported.delete(name);
+    this.#judgeAccount(event.type, event.started, this.#listDown, this.#explainDown);
+    for (const name of event.started ?? []) for (const set of [this.#reported, this.#crashed]) set.delete(name);
     this.isInOutage = false;
     this.outages += 1;
     for (const name of event.failed) this.#reported.add(name);
   }
 
   /** `listUntrue`: the nodes or hosts that contradict the claim about this name. */
-  #judgeAccount(of: string, claimed: readonly string[] | undefined, listUntrue: (name: string) => string[]): void {
+  #judgeAccount(
+    of: string,
+    claimed: readonly string[] | undefined,
+    listUntrue: (name: string) => string[],
+    explain: Explain = () => null,
+  ): void {
     const untrue = claimed?.flatMap(listUntrue) ?? [];
     if (!claimed) this.#fault(`account: ${of} has none`);
-    else if (untrue.length > 0) this.#fault(`account: what ${of} claims of ${claimed} is not true of ${untrue}`);
+    this.#judgeNodes(untrue, of, (left) => `account: what ${of} claims of ${claimed} is not true of ${left}`, explain);
   }
 
+  /** Each of these nodes breaks a promise, and needs a cause of its own. */
+  #judgeNodes(
+    nodes: readonly string[],
+    run: string | null,
+    describe: (nodes: string[]) => string,
+    explain: Explain,
+  ): void {
+    const left: string[] = [];
+    for (const node of nodes) {
+      const name = explain(node);
+      if (name) this.#world.stage.witness.excuse(name, { node, run, cause: describe([node]) });
+      else left.push(node);
+    }
+    if (left.length > 0) this.#fault(describe(left));
+  }
+
+  #explainRunning: Explain = (node) => this.causes.explainRunning(node, this.#stopDecidedMs);
+  #explainDown: Explain = (node) => this.causes.explainDown(node);
   #listNodes = (cluster: string): string[] =>
-    this.#clusters
-      .find(({ name }) => name === cluster)
-      ?.hosts.flatMap((host) => (this.disturbed.has(host) ? [] : `${cluster}-${host}`)) ?? [];
+    this.#clusters.find(({ name }) => name === cluster)?.hosts.map((host) => `${cluster}-${host}`) ?? [];
   #listRunning = (cluster: string): string[] => this.#listNodes(cluster).filter((node) => !this.#world.isStopped(node));
   #listDown = (cluster: string): string[] => this.#listNodes(cluster).filter((node) => !this.#world.isUp(node));
   #fault = (text: string): void => this.#world.stage.witness.fault(text);

@@ -44,6 +44,9 @@ export class SharedHosts implements ProductWorld, HostRecord {
   readonly lacksMirrorOnce = new Set<string>();
   /** Called before a command changes anything. */
   onCommand: (host: string, action: string, node: string | null) => void = () => undefined;
+  /** Called when a boot, a package or a person starts a node. */
+  onOwnStart: (node: string) => void = () => undefined;
+  readonly #stuck = new Set<string>();
   readonly #worlds = new Map<string, AnyHosts>();
 
   constructor(clusters: readonly SharedCluster[], options: Omit<StageOptions, "model" | "scene">) {
@@ -88,10 +91,16 @@ export class SharedHosts implements ProductWorld, HostRecord {
   isUp = (node: string): boolean => this.#worldOf(node).shows(node, "up");
   isStopped = (node: string): boolean => this.#worldOf(node).shows(node, "stopped");
   probe = (node: string, probe: string): Promise<Yield> => this.#worldOf(node).probe(node, probe);
-  setFault = (node: string, name: string, on: boolean): void => this.#worldOf(node).setFault(node, name, on);
+  isStuck = (node: string): boolean => this.#stuck.has(node);
   killed = (node: string): void => this.#worldOf(node).killed(node);
 
+  setFault(node: string, name: string, on: boolean): void {
+    if (name === "never-reaches") this.#stuck[on ? "add" : "delete"](node);
+    this.#worldOf(node).setFault(node, name, on);
+  }
+
   clearFaults(): void {
+    this.#stuck.clear();
     for (const world of this.#worlds.values()) world.clearFaults();
   }
 
@@ -102,7 +111,9 @@ export class SharedHosts implements ProductWorld, HostRecord {
   }
 
   startByHand(node: string): void {
-    if (this.isStopped(node)) void this.#worldOf(node).run(node, "start");
+    if (!this.isStopped(node)) return;
+    this.onOwnStart(node);
+    void this.#worldOf(node).run(node, "start");
   }
 
   run(node: string, action: string): Promise<number> {

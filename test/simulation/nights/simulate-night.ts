@@ -2,6 +2,7 @@
  * Simulates one seed of patch nights: two clusters on shared hosts are patched over several windows around a clock change, while other
  * jobs drain hosts and faults strike.
  */
+import { attentionNow } from "../../../controller/api/messages/status-message.ts";
 import { REBOOT_POLICIES } from "../../../shared/plan-options.ts";
 import { CALM, clear, drawWeather, ROUGH, type Storm } from "../blows.ts";
 import { judgeChain } from "../judge/end.ts";
@@ -17,6 +18,8 @@ const TURN_MS = 5_000;
 const STORMY_TURNS = 50;
 /** Two simulated hours, not counting the days that are skipped. */
 const MOST_TURNS = 1_440;
+/** Of 20 s each: longer than an agent is frozen, plus its next heartbeat. */
+const ALARM_WITHIN_ROUNDS = 9;
 const HOUR_MS = 3_600_000;
 
 /** Power is cut below, where the judge is told. People are the night shift. */
@@ -40,6 +43,7 @@ class Night implements Storm {
   readonly #world: SharedHosts;
   readonly #layout: number;
   #longerMs = 0;
+  #roundsWithoutFile = 0;
   readonly #clusters: ReturnType<typeof drawNight>["clusters"];
 
   constructor(draw: Dice, options: SimulateOptions) {
@@ -97,6 +101,7 @@ class Night implements Storm {
     if (ending === "done") this.judge.judgePatched(reboot !== "never", reboot !== "always");
     else if (!stage.witness.logs.all().some((log) => log.events().some(({ type }) => type === "abort-asked")))
       stage.witness.fault(`patch: nothing was aborted, and it ended ${ending}`);
+    else stage.witness.excuse("patch-aborted", { node: "db", run: null, cause: `the patch ended ${ending}` });
     judgeChain(stage);
     await judgeSnapshots(stage);
   }
@@ -119,8 +124,9 @@ class Night implements Storm {
     }
     const [name, blow] = draw.pick(draw.chance(0.25) ? BLOWS.filter(([one]) => /killed|dies/.test(one)) : BLOWS);
     stage.say(name);
-    this.judge.hasJumped ||= name === "a clock jumps";
+    const offsets = stage.controllers.map(({ wallOffsetMs }) => wallOffsetMs);
     await blow(this);
+    this.judge.hasJumped ||= stage.controllers.some(({ wallOffsetMs }, i) => wallOffsetMs !== offsets[i]);
   }
 
   async #attend(): Promise<void> {
@@ -128,19 +134,44 @@ class Night implements Storm {
     // Nobody starts nodes by hand while Muster is asked to start their cluster.
     for (const [name, host] of this.operator.listDownClusters().length > 0 ? [] : this.stage.hosts)
       if (office && host.powered && !office.drainedHosts().has(name))
-        for (const node of this.#world.nodesOn(name)) if (this.judge.fallen.has(node)) this.#world.startByHand(node);
+        for (const node of this.#world.nodesOn(name)) if (this.judge.fallen.has(node)) this.#startFallen(node);
     // Faults have made a host take longer than any window is.
     const isTooShort = office?.orders
       .all()
       .some(({ life }) => life.is === "paused" && /is long enough/.test(life.reason));
     if (isTooShort) {
+      this.stage.witness.excuse("window-too-short", { node: "db", run: null, cause: "the windows are made longer" });
       this.#longerMs = 2 * this.#longerMs + 120_000;
       Object.assign(this.#clusters, drawNight(dice(this.#layout), this.#longerMs).clusters);
     }
-    // NATS may lose the files before a controller without a copy takes over.
-    if (isTooShort || (office && office.clusters().length < this.#clusters.length))
+    if (isTooShort || this.#noticeLostFiles())
       for (const cluster of this.#clusters) await this.operator.apply(writeSharedCluster(cluster));
     await this.operator.choose();
+  }
+
+  #startFallen(node: string): void {
+    if (this.#world.isStopped(node))
+      this.stage.witness.excuse("node-had-fallen", { node, run: null, cause: "it is started by hand" });
+    this.#world.startByHand(node);
+  }
+
+  /** NATS may lose the files before a controller without a copy takes over. People learn that from the alarm, if any agent knows the cluster. */
+  #noticeLostFiles(): boolean {
+    const { leader, hosts, witness } = this.stage;
+    const office = leader?.office;
+    if (!office) return false;
+    const lost = this.#clusters.filter(({ name }) => !office.clusters().some(({ cluster }) => cluster.name === name));
+    this.#roundsWithoutFile = lost.length === 0 ? 0 : this.#roundsWithoutFile + 1;
+    if (lost.length === 0) return false;
+    const alarms = attentionNow(office, 0).filter(({ reason }) => reason === "cluster-missing");
+    const probed = [...hosts.values()].flatMap(({ nodes }) => [...nodes.values()].map(({ cluster }) => cluster));
+    const untold = lost.find(({ name }) => probed.includes(name) && !alarms.some(({ cluster }) => cluster === name));
+    if (untold && this.#roundsWithoutFile > ALARM_WITHIN_ROUNDS)
+      witness.fault(`alarm: the file of ${untold.name} is lost, and nobody is told`);
+    if (untold) return false;
+    for (const { name } of lost)
+      witness.excuse("file-applied-again", { node: name, run: null, cause: "the leader has no file of it" });
+    return true;
   }
 
   /** While only a window is waited for, the clocks go to about the next one, or an hour beside it. */

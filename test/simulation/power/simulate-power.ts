@@ -62,6 +62,7 @@ class Site implements Storm {
     this.judge = new PowerJudge(this.#world, this.#clusters);
     this.#desk = new PatchDesk(stage);
     this.#devices = new SimPowerDevices(stage);
+    this.judge.causes.unswitchable = this.#devices.failing;
     this.#devices.onSwitch = (host, action) => {
       if (action === "off") stage.witness.fault(`shutdown: the power of ${host} was cut without a person`);
     };
@@ -148,9 +149,12 @@ class Site implements Storm {
       "upsd goes or comes": () => Object.assign(this.#rack, { answers: !this.#rack.answers }),
       [`the BMC of ${host} fails`]: () => draw.pick([this.#devices.failing, this.#devices.unanswered]).add(host),
       [`${host} will hang at shutdown`]: () => this.#world.hangsAtShutdown.add(host),
-      [`${node} is stuck`]: () => this.#world.setFault(node, draw.pick(["command-fails", "never-reaches"]), true),
+      [`${node} is stuck`]: () => {
+        this.#world.setFault(node, draw.pick(["command-fails", "never-reaches"]), true);
+        judge.causes.noteStuck(node);
+      },
       [`${host} crashes`]: () => {
-        judge.disturbed.add(host);
+        judge.noteCrash(host);
         if (draw.chance(0.5) && judge.idle.size === 0) this.#world.startsAtBoot.add(host);
         stage.hosts.get(host)?.losePower(draw.between(5_000, 120_000));
       },

@@ -1,6 +1,11 @@
 /** The proxies of every test run. test/long/simulation.test.ts has random seeds. */
 import { expect, test } from "vitest";
 import { proxyBugs } from "../bugs/proxy-bugs.ts";
+import { openProxiedSite } from "../../released/proxied-site.ts";
+import { ProxyJudge } from "../judge/proxies.ts";
+import { dice } from "../kernel/dice.ts";
+import { Operator } from "../operator.ts";
+import { loadBundled } from "../products/model.ts";
 import { loadProduct } from "../products/all.ts";
 import { simulateProxies } from "./simulate-proxies.ts";
 
@@ -24,4 +29,24 @@ test.each([
 ])("the bug %s is caught", SLOW, async (bug, seed, fault) => {
   const [product, flaws] = [await loadProduct("patroni"), proxyBugs[bug]];
   expect((await simulateProxies(seed, product, flaws && { flaws })).faults[0]).toMatch(fault);
+});
+
+test.each([
+  { bug: "waive-every-proxy", faults: [expect.stringContaining("was stopped without a drain")] },
+  { bug: "no bug", faults: [] },
+])("a waiver of the pooler does not cover the balancer: $bug", SLOW, async ({ bug, faults }) => {
+  const { definition } = await loadProduct("patroni");
+  const { stage, desk, proxies } = openProxiedSite(definition, ["haproxy", "pgbouncer"].map(loadBundled), proxyBugs[bug]);
+  const operator = new Operator(stage, dice(1));
+  new ProxyJudge(stage.witness, proxies);
+  await desk.apply(stage.scene.text);
+  await operator.start("roll", null);
+  proxies.database.cannotPause = "it pools sessions";
+  await desk.until(() => operator.run?.life.is === "paused");
+  proxies.reload();
+  await stage.pass(70_000);
+  await operator.ask({ do: "resume", who: "ann", accept: ["proxy-unusable:pool"] });
+  await stage.clock.until(() => operator.open === null, 120_000);
+  expect(stage.witness.faults).toEqual(faults);
+  expect(stage.witness.excuses).toMatchObject([{ name: "proxy-waived", node: "pool", run: "db.1" }]);
 });

@@ -28,7 +28,17 @@ interface Server {
   spareMs: number;
 }
 
+const isUp = ({ health }: Server): boolean => health === RISE + FALL - 1;
+
+export interface Mishap {
+  /** `unseen`: a harm, but a recent probe showed the proxy ready for the command. */
+  readonly kind: "harm" | "delay" | "unseen";
+  readonly proxy: "lb" | "pool";
+  readonly text: string;
+}
+
 export class ProxyWorld {
+  onMishap: (mishap: Mishap) => void = () => undefined;
   /** What must not happen, however rough the storm. */
   readonly harms: string[] = [];
   /** What must not happen while Muster is undisturbed. */
@@ -85,7 +95,7 @@ export class ProxyWorld {
       if (!this.database.isWritable) return 1;
       this.database.host = second;
       if (argv.at(-1) === "shop") {
-        if (!this.#passes("primary", second)) this.delays.push(`resumed while writes went to ${second}`);
+        if (!this.#passes("primary", second)) this.#record("delay", "pool", `resumed while writes went to ${second}`);
         this.isPaused = false;
       }
     }
@@ -94,7 +104,7 @@ export class ProxyWorld {
       if (action === "drain" && !server.drained) server.busyUntilMs = this.#clock.nowMs + this.lingerMs;
       if (action !== "route") server.drained = action === "drain";
       if (action === "undrain" && !this.#cluster.isRunning(server.name))
-        this.delays.push(`${server.name} was put back while down`);
+        this.#record("delay", "lb", `${server.name} was put back while down`);
     }
     for (const server of action === "route" ? select(second) : []) server.health = RISE + FALL - 1;
     return 0;
@@ -115,13 +125,7 @@ export class ProxyWorld {
         results: [[row], [{ key: "pool_mode", value: "transaction" }]],
       });
     }
-    const isUp = ({ health }: Server) => health === RISE + FALL - 1;
-    for (const server of this.servers) {
-      const hasOther = this.servers.some(
-        (one) => one !== server && one.backend === server.backend && isUp(one) && !one.drained,
-      );
-      if (server.drained || server.health === 0 || !hasOther) server.spareMs = nowMs;
-    }
+    for (const server of this.servers) if (this.#isSpare(server)) server.spareMs = nowMs;
     const servers = this.servers.map((server) => {
       const { backend, name, drained, health, busyUntilMs, excluded = "" } = server;
       const state = { drained, excluded, health: isUp(server) ? "up" : health === 0 ? "down" : "changing" };
@@ -135,17 +139,18 @@ export class ProxyWorld {
     const { nowMs } = this.#clock;
     const server = this.servers.find((one) => one.backend === "all" && one.name === node);
     if (!server || !this.#cluster.isRunning(node)) return;
-    if (!server.drained && nowMs - server.spareMs > DECIDED_WITHIN_MS)
-      this.harms.push(`${node} was stopped without a drain`);
+    const wasSeenSpare = nowMs - server.spareMs <= DECIDED_WITHIN_MS;
+    if (wasSeenSpare ? !this.#isSpare(server) : !server.drained)
+      this.#record(wasSeenSpare ? "unseen" : "harm", "lb", `${node} was stopped without a drain`);
     if (server.drained && nowMs < server.busyUntilMs && this.lingerMs < 10_000)
-      this.delays.push(`${node} was stopped with connections`);
+      this.#record("delay", "lb", `${node} was stopped with connections`);
   }
 
   /** Call this when a command begins to interrupt the leader. */
   judgeInterruption(node: string): void {
     if (this.isPaused) return;
-    const list = this.#clock.nowMs - this.#pausedMs > DECIDED_WITHIN_MS ? this.harms : this.delays;
-    list.push(`the leader ${node} was interrupted without a pause`);
+    const kind = this.#clock.nowMs - this.#pausedMs > DECIDED_WITHIN_MS ? "harm" : "delay";
+ this.#record(kind, "pool", `the leader ${node} was interrupted without a pause`);
   }
 
   async #pause(limitMs: number): Promise<number> {
@@ -154,7 +159,7 @@ export class ProxyWorld {
     this.#cancelTimer?.();
     this.#cancelTimer = this.#clock.after(limitMs - 3_000, () => {
       this.isPaused = false;
-      this.delays.push("only the timer ended a pause");
+      this.#record("delay", "pool", "only the timer ended a pause");
     });
     const leftMs = Math.max(0, this.transactionUntilMs - this.#clock.nowMs);
     await this.#clock.sleep(Math.min(leftMs, PAUSE_WITHIN_MS));
@@ -166,9 +171,20 @@ export class ProxyWorld {
   #resume(): void {
     const routed = this.servers.filter(({ backend, health }) => backend === "primary" && health >= RISE);
     if (this.isPaused && !(routed.length === 1 && this.#passes("primary", routed[0]?.name ?? "")))
-      this.delays.push(`resumed while writes went to ${routed.map(({ name }) => name).join(", ") || "no server"}`);
+      this.#record("delay", "pool", `resumed while writes went to ${routed.map(({ name }) => name).join(", ") || "no server"}`);
     this.isPaused = false;
     this.#cancelTimer?.();
+  }
+
+  /** Whether no client would miss it, or none has another server to go to. */
+  #isSpare(server: Server): boolean {
+    const hasOther = this.servers.some((one) => one !== server && one.backend === server.backend && isUp(one) && !one.drained);
+    return server.drained || server.health === 0 || !hasOther;
+  }
+
+  #record(kind: Mishap["kind"], proxy: Mishap["proxy"], text: string): void {
+    if (kind !== "unseen") (kind === "harm" ? this.harms : this.delays).push(text);
+    this.onMishap({ kind, proxy, text });
   }
 
   #passes = (backend: string, node: string): boolean =>

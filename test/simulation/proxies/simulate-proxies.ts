@@ -6,6 +6,7 @@ import { takesDown } from "../../../controller/plan/checks/stop-checks.ts";
 import type { PlannedPhase } from "../../../controller/plan/plan-types.ts";
 import { clear, type Storm } from "../blows.ts";
 import { judgeEnd } from "../judge/end.ts";
+import { ProxyJudge } from "../judge/proxies.ts";
 import { dice } from "../kernel/dice.ts";
 import { Operator } from "../operator.ts";
 import { AnyHosts } from "../products/any-product.ts";
@@ -37,6 +38,7 @@ export async function simulateProxies(
     ...options,
   });
   const proxies = getProxies();
+  const judge = new ProxyJudge(stage.witness, proxies);
   const operator = new Operator(stage, draw.fork());
   const storm: Storm = { stage, dice: draw.fork(), operator, rough: false };
   const isCalm = draw.chance(0.4);
@@ -59,6 +61,7 @@ export async function simulateProxies(
     proxies.reload();
   }
   if (!isCalm) {
+    judge.hasStormBegun = true;
     if (draw.chance(0.5)) await killInPause(storm, proxies);
     await blowOver(storm, draw, draw.chance(0.5));
     clear(stage);
@@ -68,7 +71,6 @@ export async function simulateProxies(
   if (stage.nats.losses > 0) await stage.clock.until(() => stage.leader?.findUnrestored() === null, 60_000);
   judgeEnd(storm);
   await stage.clock.until(() => !proxies.isPaused, 60_000);
-  if (isCalm) for (const delay of proxies.delays) stage.witness.fault(`proxies: nothing was wrong, and ${delay}`);
   if (
     isCalm &&
     isAway &&
@@ -78,9 +80,6 @@ export async function simulateProxies(
       .some(({ type }) => type === "paused")
   )
     stage.witness.fault("proxies: one that cannot be reached held up a start");
-  // A person who lets the run go on without a proxy is told that its clients may fail.
-  const isWaived = [...operator.accepted].some((rule) => rule.startsWith("proxy-unusable"));
-  for (const harm of isWaived ? [] : proxies.harms) stage.witness.fault(`proxies: ${harm}`);
   proxyHost?.switchOn(1_000);
   if (stage.witness.faults.length === 0) await judgeRestored(storm, proxies);
   return { ...(await summarizeStage(stage, seed)), pauses: proxies.pauses };
@@ -99,16 +98,22 @@ async function judgeRestored(storm: Storm, proxies: ProxyWorld): Promise<void> {
   const { stage, operator } = storm;
   await stage.pass(60_000);
   const owed = stage.leader?.office?.facts(stage.scene.cluster).debts.map(({ proxy }) => proxy?.server) ?? [];
-  // Where the journal has lost a whole run, only the next plan's warning tells of its drains.
-  if (operator.run === null || stage.leader?.office?.facts(stage.scene.cluster).lastLostRun !== undefined) return;
-  for (const server of proxies.listDrained())
-    if (!owed.includes(server))
-      stage.witness.fault(`proxies: ${server} is drained, and the controller knows of no debt`);
+  const { witness } = stage;
+  const lastLostRun = stage.leader?.office?.facts(stage.scene.cluster).lastLostRun ?? 0;
+  const isLost = (run: string): boolean => operator.run === null || Number(run.split(".")[1]) <= lastLostRun;
+  const lost = witness.starts.flatMap(({ id }) => (id.includes("/lb/drain/") ? id.split("/", 1) : [])).find(isLost);
+  for (const server of proxies.listDrained().filter((one) => !owed.includes(one))) {
+    const cause = `${server} is drained, and the controller knows of no debt`;
+    if (lost) witness.excuse("drain-of-lost-run", { node: server, run: lost, cause });
+    else witness.fault(`proxies: ${cause}`);
+  }
   if (owed.length === 0) return;
   const answer = await operator.start("start", null);
-  if (answer.is !== "done" || answer.value.refused.length > 0) return;
+  if (answer.is !== "done") return witness.fault(`proxies: the start that pays the debts was ${answer.is}`);
+  const [refusal] = answer.value.refused;
+  if (refusal) return witness.excuse("drain-left-by-refusal", { node: "lb", run: null, cause: refusal.message });
   await toItsEnd(storm);
-  const left = proxies.listDrained().filter((server) => stage.world.isRunning?.(server.split("/")[1] ?? ""));
+  const left = proxies.listDrained().filter((server) => owed.includes(server) && stage.world.isRunning?.(server.split("/")[1] ?? ""));
   if (left.length > 0) stage.witness.fault(`proxies: ${left.join(", ")} is up and still drained after a start`);
 }
 

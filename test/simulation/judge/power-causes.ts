@@ -1,0 +1,97 @@
+/** What has happened to each node in a power cut that Muster cannot prevent. A cause ends when Muster has had its chance to make up for it. */
+import type { RunEvent } from "../../../controller/run/model/run-events.ts";
+import type { UpsEvent } from "../../../controller/ups/ups-state.ts";
+import type { ExcuseName } from "../excuses/catalogue.ts";
+import type { HostRecord } from "./night.ts";
+
+/** Three idle heartbeats: the simulated agents send no pulses. */
+const NOTICED_MS = 90_000;
+
+export class PowerCauses {
+  /** Hosts whose BMC refuses every call. */
+  unswitchable: ReadonlySet<string> = new Set();
+  readonly #world: HostRecord;
+  /** By node: when a crash of its host took it down. */
+  readonly #fellMs = new Map<string, number>();
+  /** By node: when a boot started it. */
+  readonly #roseMs = new Map<string, number>();
+  /** Nodes that lost power before any stop was decided. */
+  readonly #unnoticed = new Set<string>();
+  /** Nodes whose last start has failed, or met a fault of the product. */
+  readonly #failed = new Set<string>();
+  /** By cluster that this outage must start: the nodes that were down before it. */
+  readonly #owed = new Map<string, readonly string[]>();
+
+  constructor(world: HostRecord) {
+    this.#world = world;
+    world.stage.witness.onEvent.add((_log, _n, event) => this.#takeRunEvent(event));
+    world.stage.witness.onUpsEvent.add((event) => this.#takeUpsEvent(event));
+  }
+
+  /** Right before the host crashes. */
+  noteCrash(host: string): void {
+    const { nodesOn, isStopped, stage } = this.#world;
+    for (const node of nodesOn(host)) if (!isStopped(node)) this.#fellMs.set(node, stage.clock.nowMs);
+  }
+
+  noteStartAtBoot(node: string): void {
+    this.#roseMs.set(node, this.#world.stage.clock.nowMs);
+  }
+
+  noteUnnoticedCut(): void {
+    for (const node of this.#listNodes()) this.#unnoticed.add(node);
+  }
+
+  noteStuck(node: string): void {
+    if (!this.#world.isUp(node) && !this.#world.isStopped(node)) this.#failed.add(node);
+  }
+
+  noteCommand(action: string, node: string): void {
+    if (action !== "start" && action !== "stop") return;
+    for (const causes of [this.#fellMs, this.#roseMs, this.#unnoticed, this.#failed]) causes.delete(node);
+    if (action === "start" && this.#world.isStuck(node)) this.#failed.add(node);
+  }
+
+  /** Why the node is down, and nobody owes it a start. */
+  explainDown(node: string): ExcuseName | null {
+    if (this.#unnoticed.has(node)) return "cut-before-decision";
+    return this.#fellMs.has(node) ? "crashed-on-its-own" : null;
+  }
+
+  /** Why the node cannot be started, which also holds up those that follow it. */
+  explainBlocked(node: string): ExcuseName | null {
+    const { hosts, scene } = this.#world.stage;
+    const host = scene.hosts[node] ?? "";
+    if (hosts.get(host)?.isOff && this.unswitchable.has(host)) return "bmc-refuses";
+    return this.#failed.has(node) ? "start-command-failed" : this.explainDown(node);
+  }
+
+  /** Why the node runs in spite of a stop that was ordered at this time. */
+  explainRunning(node: string, orderedMs: number): ExcuseName | null {
+    return (this.#roseMs.get(node) ?? Number.NEGATIVE_INFINITY) > orderedMs ? "booted-during-stop" : null;
+  }
+
+  #takeRunEvent(event: RunEvent): void {
+    if (event.type !== "command-ended") return;
+    const [, , node = "", action] = event.id.split("/");
+    const { ended } = event;
+    const isHarmless = ended.outcome === "void" || (ended.outcome === "exited" && ended.code === 0);
+    if (action === "start" && !isHarmless) this.#failed.add(node);
+  }
+
+  #takeUpsEvent(event: UpsEvent): void {
+    if (event.type === "ups-outage-ended") this.#owed.clear();
+    for (const { cluster, without, was } of event.type === "ups-stop-decided" ? event.clusters : [])
+      if (was === "running") this.#owed.set(cluster, without);
+    if (event.type !== "ups-start-decided") return;
+    const { stage, isStopped } = this.#world;
+    for (const node of this.#listNodes()) {
+      if (this.#owed.get(node.split("-")[0] ?? "")?.includes(node) !== false) continue;
+      if (stage.clock.nowMs - (this.#fellMs.get(node) ?? 0) > NOTICED_MS) this.#fellMs.delete(node);
+      if (isStopped(node)) this.#failed.delete(node);
+      this.#unnoticed.delete(node);
+    }
+  }
+
+  #listNodes = (): string[] => Object.keys(this.#world.stage.scene.hosts);
+}
