@@ -23,7 +23,10 @@ export const proxyBugs: Readonly<Record<string, Flaws>> = {
     { ...input, proxies: proxies.map((one) => ({ ...one, proxy: { ...one.proxy, backends: [] } })) },
   ]),
   // A person has waived one of them.
-  "waive-every-proxy": misled((run, input) => [{ ...run, overrides: run.overrides.map((one) => ({ ...one, node: null })) }, input]),
+  "waive-every-proxy": misled((run, input) => [
+    { ...run, overrides: run.overrides.map((one) => ({ ...one, node: null })) },
+    input,
+  ]),
   // What an earlier run has drained.
   "forget-to-put-back": misled((run, input) => [
     { ...run, debts: run.debts.filter((debt) => debt.run === run.id) },

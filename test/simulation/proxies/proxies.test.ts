@@ -36,7 +36,11 @@ test.each([
   { bug: "no bug", faults: [] },
 ])("a waiver of the pooler does not cover the balancer: $bug", SLOW, async ({ bug, faults }) => {
   const { definition } = await loadProduct("patroni");
-  const { stage, desk, proxies } = openProxiedSite(definition, ["haproxy", "pgbouncer"].map(loadBundled), proxyBugs[bug]);
+  const { stage, desk, proxies } = openProxiedSite(
+    definition,
+    ["haproxy", "pgbouncer"].map(loadBundled),
+    proxyBugs[bug],
+  );
   const operator = new Operator(stage, dice(1));
   new ProxyJudge(stage.witness, proxies);
   await desk.apply(stage.scene.text);

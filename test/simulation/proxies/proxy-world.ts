@@ -150,7 +150,7 @@ export class ProxyWorld {
   judgeInterruption(node: string): void {
     if (this.isPaused) return;
     const kind = this.#clock.nowMs - this.#pausedMs > DECIDED_WITHIN_MS ? "harm" : "delay";
- this.#record(kind, "pool", `the leader ${node} was interrupted without a pause`);
+    this.#record(kind, "pool", `the leader ${node} was interrupted without a pause`);
   }
 
   async #pause(limitMs: number): Promise<number> {
@@ -171,14 +171,20 @@ export class ProxyWorld {
   #resume(): void {
     const routed = this.servers.filter(({ backend, health }) => backend === "primary" && health >= RISE);
     if (this.isPaused && !(routed.length === 1 && this.#passes("primary", routed[0]?.name ?? "")))
-      this.#record("delay", "pool", `resumed while writes went to ${routed.map(({ name }) => name).join(", ") || "no server"}`);
+      this.#record(
+        "delay",
+        "pool",
+        `resumed while writes went to ${routed.map(({ name }) => name).join(", ") || "no server"}`,
+      );
     this.isPaused = false;
     this.#cancelTimer?.();
   }
 
   /** Whether no client would miss it, or none has another server to go to. */
   #isSpare(server: Server): boolean {
-    const hasOther = this.servers.some((one) => one !== server && one.backend === server.backend && isUp(one) && !one.drained);
+    const hasOther = this.servers.some(
+      (one) => one !== server && one.backend === server.backend && isUp(one) && !one.drained,
+    );
     return server.drained || server.health === 0 || !hasOther;
   }
 

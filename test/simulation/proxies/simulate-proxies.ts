@@ -113,7 +113,9 @@ async function judgeRestored(storm: Storm, proxies: ProxyWorld): Promise<void> {
   const [refusal] = answer.value.refused;
   if (refusal) return witness.excuse("drain-left-by-refusal", { node: "lb", run: null, cause: refusal.message });
   await toItsEnd(storm);
-  const left = proxies.listDrained().filter((server) => owed.includes(server) && stage.world.isRunning?.(server.split("/")[1] ?? ""));
+  const left = proxies
+    .listDrained()
+    .filter((server) => owed.includes(server) && stage.world.isRunning?.(server.split("/")[1] ?? ""));
   if (left.length > 0) stage.witness.fault(`proxies: ${left.join(", ")} is up and still drained after a start`);
 }
 
