@@ -81,6 +81,8 @@ const CAUGHT_AS: Record<string, RegExp> = {
   "drain-the-needed-first": /order: /,
   "log-out-at-forced-shutdown": /logout: /,
   "stop-all-at-once": /needs: /,
+  "give-up-after-takeover": /(calm|start): /,
+  "skip-rebooted-host": /(account|calm|start): /,
   "report-everything-stopped": /account: /,
 };
 
@@ -118,7 +120,7 @@ test.each(Object.entries(powerBugs))("power cuts catch the bug %s", LONG, async 
 test.each([
   [52, "a failed start is not repeated after the majority has come up"],
   [266, "a cluster that has lost its power again is not reported as started"],
-  [376667604, "a start whose node crashes after its command is given up, and reported"],
+  [376667604, "a start whose node crashes after its command is planned again"],
 ])("power cut %i: %s", LONG, async (seed) => {
   expect((await simulatePower(seed)).faults).toEqual([]);
 });

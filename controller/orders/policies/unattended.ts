@@ -16,6 +16,8 @@ import { append } from "./policy.ts";
 
 /** A pause is checked again after this time. */
 const RESUME_AFTER_MS = 10_000;
+/** An agent may refuse for a passing reason, such as a busy systemd. Planning again at once would use up the runs. */
+const REFUSAL_RESTS_MS = 30_000;
 /** Runs of one step. */
 const MOST_RUNS = 3;
 
@@ -72,11 +74,7 @@ function answerPause(order: Order, { index, runs, cluster }: RunStep, run: Run, 
   if (life.is !== "paused" || life.rule === "asked" || !definition) return [];
   const silent = order.verb === "stop" ? listSilentNodes(situation, cluster, true) : [];
   const dropped = listDroppedPhases(order, run, definition);
-  const unproven = run.phases.flatMap(({ plan, steps }) => {
-    const isUnproven = (step: Step) =>
-      step.is === "ended" || (plan.until === null && step.is === "seen" && step.command !== null);
-    return dropped.includes(plan.name) ? [] : [...steps].flatMap(([node, step]) => (isUnproven(step) ? node : []));
-  });
+  const unproven = listUnproven(run, dropped, situation.wallMs);
   const wouldRepeat = unproven.some((node) => !silent.includes(node));
   const leftOut = unproven.length > 0 && { without: unproven };
   // The step is ahead again then, and the next turn aborts the run.
@@ -87,6 +85,27 @@ function answerPause(order: Order, { index, runs, cluster }: RunStep, run: Run, 
   if (accept.length > 0 && run.plan.verb !== "stop") return [];
   if (Math.abs(situation.wallMs - life.atMs) < RESUME_AFTER_MS * run.pauses) return [];
   return [{ do: "ask-run", run: id, request: { do: "resume", who: order.who, accept } }];
+}
+
+/** The nodes on which a new plan might run a command on top of what an earlier one did. */
+function listUnproven({ phases, life, issued }: Run, dropped: readonly string[], wallMs: number): string[] {
+  const rebooted = life.is === "paused" && life.rule === "host-rebooted" ? life.node : null;
+  return phases.flatMap(({ plan, steps }, index) => {
+    const isUnproven = (node: string, step: Step): boolean => {
+      if (step.is !== "ended") return plan.until === null && step.is === "seen" && step.command !== null;
+      // A refused command has never begun. Those for its earlier values have.
+      if (step.ended.outcome === "refused" && !step.item)
+        return Math.abs(wallMs - (issued.get(node)?.atMs ?? wallMs)) < REFUSAL_RESTS_MS;
+      if (plan.until === null) return true;
+      const isSeenLater = phases
+        .slice(index + 1)
+        .some((later) => later.plan.until === plan.until && later.steps.get(node)?.is === "seen");
+      return node !== rebooted && !isSeenLater;
+    };
+    return dropped.includes(plan.name)
+      ? []
+      : [...steps].flatMap(([node, step]) => (isUnproven(node, step) ? node : []));
+  });
 }
 
 /** Those that a new plan, which takes every shortcut, would leave out. */

@@ -24,8 +24,8 @@ export const proxyBugs: Readonly<Record<string, Flaws>> = {
   ]),
   // A person has waived one of them.
   "waive-every-proxy": misled((run, input) => [
-    { ...run, overrides: run.overrides.map((one) => ({ ...one, node: null })) },
-    input,
+    run,
+    run.overrides.some(({ rule }) => rule === "proxy-unusable") ? { ...input, proxies: [] } : input,
   ]),
   // What an earlier run has drained.
   "forget-to-put-back": misled((run, input) => [

@@ -18,7 +18,7 @@ export class PowerCauses {
   /** Nodes that lost power before any stop was decided. */
   readonly #unnoticed = new Set<string>();
   /** Nodes whose last start has failed, or met a fault of the product. */
-  readonly #failed = new Set<string>();
+  readonly #failed = new Map<string, ExcuseName>();
   /** By cluster that this outage must start: the nodes that were down before it. */
   readonly #owed = new Map<string, readonly string[]>();
 
@@ -38,18 +38,18 @@ export class PowerCauses {
     this.#roseMs.set(node, this.#world.stage.clock.nowMs);
   }
 
-  noteUnnoticedCut(): void {
-    for (const node of this.#listNodes()) this.#unnoticed.add(node);
+  noteUnnoticedCut(nodes: readonly string[] = this.#listNodes()): void {
+    for (const node of nodes) this.#unnoticed.add(node);
   }
 
   noteStuck(node: string): void {
-    if (!this.#world.isUp(node) && !this.#world.isStopped(node)) this.#failed.add(node);
+    if (!this.#world.isUp(node) && !this.#world.isStopped(node)) this.#failed.set(node, "start-command-failed");
   }
 
   noteCommand(action: string, node: string): void {
     if (action !== "start" && action !== "stop") return;
     for (const causes of [this.#fellMs, this.#roseMs, this.#unnoticed, this.#failed]) causes.delete(node);
-    if (action === "start" && this.#world.isStuck(node)) this.#failed.add(node);
+    if (action === "start" && this.#world.isStuck(node)) this.#failed.set(node, "start-command-failed");
   }
 
   /** Why the node is down, and nobody owes it a start. */
@@ -63,7 +63,7 @@ export class PowerCauses {
     const { hosts, scene } = this.#world.stage;
     const host = scene.hosts[node] ?? "";
     if (hosts.get(host)?.isOff && this.unswitchable.has(host)) return "bmc-refuses";
-    return this.#failed.has(node) ? "start-command-failed" : this.explainDown(node);
+    return this.#failed.get(node) ?? this.explainDown(node);
   }
 
   /** Why the node runs in spite of a stop that was ordered at this time. */
@@ -76,7 +76,8 @@ export class PowerCauses {
     const [, , node = "", action] = event.id.split("/");
     const { ended } = event;
     const isHarmless = ended.outcome === "void" || (ended.outcome === "exited" && ended.code === 0);
-    if (action === "start" && !isHarmless) this.#failed.add(node);
+    if (action === "start" && !isHarmless)
+      this.#failed.set(node, ended.outcome === "refused" ? "start-command-refused" : "start-command-failed");
   }
 
   #takeUpsEvent(event: UpsEvent): void {

@@ -55,6 +55,8 @@ export class PowerJudge {
   /** By order of a person: its clusters, and its runs that are paused. The order's own name if it is paused itself. */
   readonly #restarts = new Map<string, { readonly clusters: readonly string[]; readonly paused: Set<string> }>();
   #cutMs = Number.NEGATIVE_INFINITY;
+  /** The last decision was to start. */
+  #isStarting = false;
   #stopDecidedMs = Number.NEGATIVE_INFINITY;
 
   constructor(world: HostRecord, clusters: readonly FedCluster[]) {
@@ -119,6 +121,7 @@ export class PowerJudge {
       ];
     }
     if (!this.isInOutage) this.causes.noteUnnoticedCut();
+    else if (this.#isStarting && !this.isCalm) this.causes.noteUnnoticedCut(running);
     this.#cutMs = this.#world.stage.clock.nowMs;
   }
 
@@ -236,6 +239,7 @@ export class PowerJudge {
   }
 
   #takeUpsEvent(event: UpsEvent): void {
+    if (event.type.endsWith("-decided")) this.#isStarting = event.type === "ups-start-decided";
     if (event.type === "ups-stop-decided") {
       this.isInOutage = true;
       this.#stopDecidedMs = this.#world.stage.clock.nowMs;

@@ -1,0 +1,41 @@
+/** Which mishaps the start after a power cut overcomes without a person. */
+import { expect, test } from "vitest";
+import { NODES, openSite } from "./site.ts";
+
+async function stopSite() {
+  const site = await openSite();
+  await site.reach("OB LB", "stopped");
+  site.ran.length = 0;
+  return site;
+}
+
+test("a start that an agent has refused for a moment is planned again", async () => {
+  const site = await stopSite();
+  const { units } = site.stage.hosts.get("d") ?? expect.unreachable();
+  units.away = true;
+  await site.reach("OL", "starting");
+  await site.until(() => site.office().openRuns("app")[0]?.run.life.is === "paused");
+  await site.stage.pass(20_000);
+  units.away = false;
+  await site.stage.pass(60_000);
+  expect(site.running()).toEqual(NODES);
+  expect(site.ran.toSorted()).toEqual(NODES.map((node) => `start ${node}`));
+});
+
+test("a start that a reboot has undone is planned again, for that node alone", async () => {
+  const site = await stopSite();
+  const host = site.stage.hosts.get("b") ?? expect.unreachable();
+  site.stage.witness.onEvent.add((_log, _n, event) => {
+    if (event.type === "command-ended" && event.id.includes("/db-b/") && host.boots === 1) host.losePower(5_000);
+  });
+  await site.hold("OL", 120);
+  expect(site.running()).toEqual(NODES);
+  expect(site.ran.toSorted()).toEqual(["app-d", "db-a", "db-b", "db-b", "db-c"].map((node) => `start ${node}`));
+});
+
+test("a start that has run and failed is not repeated", async () => {
+  const site = await stopSite();
+  site.world.setFault("app-d", "command-fails", true);
+  await site.hold("OL", 180);
+  expect(site.ran.filter((line) => line === "start app-d")).toHaveLength(1);
+});
