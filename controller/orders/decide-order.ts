@@ -76,8 +76,12 @@ export function decideObstacle(order: Order, index: number, obstacle: Obstacle):
   return [append(selectPolicy(order).block(order, step, obstacle))];
 }
 
-function decideOverdue(order: Order, { wallMs }: Situation): OrderEffect[] {
-  const command = listOpenCommands(order).find((one) => wallMs > findTimeLimit(order, one));
+function decideOverdue(order: Order, { wallMs, countWatchedMs }: Situation): OrderEffect[] {
+  const command = listOpenCommands(order).find((one) => {
+    // Clocks are often set just after a power cut, and that must not end the wait for a host that boots.
+    const mayBoot = (one.action === "power-on" || one.action === "await-agent") && countWatchedMs(one) < one.withinMs;
+    return !mayBoot && wallMs > findTimeLimit(order, one);
+  });
   return command ? decideObstacle(order, command.step, explainOverdue(command)) : [];
 }
 

@@ -11,7 +11,7 @@ import { agentPresence } from "../../observations/agent-presence.ts";
 import type { ObservationStore } from "../../observations/observation-store.ts";
 import type { OpenWork, Wanting } from "../../orders/occupancy.ts";
 import { findOrderRefusal, findRefusal } from "../../orders/occupancy.ts";
-import type { Order } from "../../orders/order.ts";
+import type { HostCommand, Order } from "../../orders/order.ts";
 import { evolveOrder, isPower, isWanted, listRuns, recordRun } from "../../orders/order.ts";
 import type { OrderEvent } from "../../orders/order-events.ts";
 import { isOrderId, ORDER } from "../../orders/order-events.ts";
@@ -43,6 +43,7 @@ export class OrderRegistry implements OpenWork {
   readonly #dependencies: OrderRegistryDependencies;
   /** A screen asks for the same order several times. */
   #lastRead: Order | undefined;
+  readonly #watchedSinceMs = new WeakMap<HostCommand, number>();
 
   constructor(dependencies: OrderRegistryDependencies) {
     this.#dependencies = dependencies;
@@ -118,6 +119,11 @@ export class OrderRegistry implements OpenWork {
     const { store, clusters, observations, clock, fleet } = this.#dependencies;
     return {
       wallMs: clock.wall(),
+      countWatchedMs: (command) => {
+        const sinceMs = this.#watchedSinceMs.get(command) ?? clock.now();
+        this.#watchedSinceMs.set(command, sinceMs);
+        return clock.now() - sinceMs;
+      },
       clusters: clusters.known,
       openOrders: this.openOrders,
       past: this.#orders,

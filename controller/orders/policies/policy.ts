@@ -9,7 +9,7 @@ import type { agentPresence } from "../../observations/agent-presence.ts";
 import type { OfOrder } from "../../run/model/run-events.ts";
 import type { OperatorRequest } from "../../run/operator-request.ts";
 import type { OpenWork } from "../occupancy.ts";
-import type { Order, OrderStep } from "../order.ts";
+import type { HostCommand, Order, OrderStep } from "../order.ts";
 import { isRun } from "../order.ts";
 import type { OrderEventBody } from "../order-events.ts";
 import { nameStep } from "../order-events.ts";
@@ -34,6 +34,8 @@ export const append = (event: OrderEventBody): OrderEffect => ({ do: "append", e
 /** All that a decision reads beside its order, at one moment. */
 export interface Situation extends OpenWork {
   readonly wallMs: number;
+  /** For how long this controller has waited for the command, by its monotonic clock. */
+  readonly countWatchedMs: (command: HostCommand) => number;
   readonly clusters: ReadonlyMap<string, { readonly cluster: Cluster; readonly definition: Definition }>;
   readonly past: PastOrders;
   /** Whether the step is being checked and planned, which is not in the journal. */

@@ -39,3 +39,15 @@ test("a start that has run and failed is not repeated", async () => {
   await site.hold("OL", 180);
   expect(site.ran.filter((line) => line === "start app-d")).toHaveLength(1);
 });
+
+test("a clock that is set while a host boots does not end the wait for it", async () => {
+  const site = await openSite({ settings: { powerOff: true } });
+  await site.reach("OB LB", "stopped");
+  const givenUp: string[] = [];
+  site.stage.witness.onOrderEvent.add((event) => void (event.type === "order-gave-up" && givenUp.push(event.reason)));
+  await site.reach("OL", "starting");
+  await site.until(() => [...site.stage.hosts.values()].some(({ isOff, powered }) => !isOff && !powered));
+  site.world.setWall(site.world.wallMs + 600_000);
+  await site.reach("OL", "idle");
+  expect([givenUp, site.running()]).toEqual([[], NODES]);
+});
