@@ -40,6 +40,7 @@ describe.skipIf(whySkipped !== "")(`the web console${whySkipped}`, { timeout: 2 
     await page.goto(link);
     await page.getByRole("link", { name: "bi-pair", exact: true }).waitFor();
     expect(page.url(), "the link works once, and must not stay in the address").not.toContain("link=");
+    expect(await page.getByRole("banner").textContent()).toContain("REHEARSAL");
     await page.keyboard.press("j");
     await page.keyboard.press("Enter");
     await page.getByRole("link", { name: /^restart/i }).waitFor();
