@@ -8,8 +8,8 @@ export function addDocs(program: MusterCommand): void {
     .argument("[page]", "the page or file to print")
     .examples([
       ["muster docs", "list the pages and files"],
-      ["muster docs singlestore", "how to prepare a product"],
-      ["muster docs reference/singlestore", "its options, commands, statements and rules"],
+      ["muster docs PRODUCT", "how to prepare a product"],
+      ["muster docs reference/PRODUCT", "its options, commands, statements and rules"],
       ["muster docs examples/bi-prod.yaml > bi.yaml", "an example"],
     ])
     .perform(async (context, page: string | undefined) => {

@@ -16,13 +16,15 @@ The column "set" marks three special cases:
 const COMMANDS = `These commands change something. An agent runs one only when a run asks for it, and a node that is already in the wanted state
 is left alone. A restart is a stop and a start. Drains, returns and patches take the steps of a roll.`;
 
+const PROXY_COMMANDS = "`muster docs proxies` explains when Muster runs these commands, and what they do.";
+
 const PROBES = `Probes read the state of a node. The periodic ones run every ${formatDuration(IDLE_HEARTBEAT_MS)}, and every ${formatDuration(RUN_HEARTBEAT_MS)} during a run. They also run when
 a process or unit changes, and when somebody asks for the status. The others run on request: for a plan, a run, \`doctor\` or \`capture\`.
 Those that name no occasion also run when an agent is given its nodes, as after \`muster apply\` or a restart of Muster.
 While a step waits, the agent repeats the probes that it waits for: \`muster docs definitions/probes\` gives the intervals.
 
-An inspection is code in the agent, so its commands are not listed here. It reads the server's files, and may run system tools and the
-server's own program to validate them. The product's page describes these checks.`;
+An inspection is code in the agent, so its commands are not listed here. It reads the server's files or socket,
+and may run system tools and the server's own program to validate its configuration.`;
 
 const RULES = `A rule refuses a plan or pauses a run, and its message says what it found. If a rule can be overridden, give
 \`--override RULE[:NODE]\` to the plan, or \`--accept RULE[:NODE]\` to \`muster resume\`. \`muster docs runs\` has the rules that all products share.`;
@@ -39,7 +41,7 @@ export function writeProductReference(definition: Definition): string {
 option, and a name in braces stands for a value from the node. \`muster plan\` shows the commands with the values of your own cluster.
 The agent's user is root, unless you have changed its unit.`,
     formatSection("Options", OPTIONS, tabulateOptions(definition)),
-    formatSection("Commands", COMMANDS, joinParagraphs(...commands)),
+    formatSection("Commands", definition.proxy ? PROXY_COMMANDS : COMMANDS, joinParagraphs(...commands)),
     formatSection("Probes", PROBES, joinParagraphs(...readings)),
     formatSection("Servers", "The agent finds servers in the process list.", describeServers(definition)),
     formatSection("Rules", RULES, tabulateRules(definition)),
