@@ -1,5 +1,6 @@
 /** In a manual run no host starts a command, and in a stepwise run none starts before a person has answered for its phase. */
-import type { RunEvent } from "../../../controller/run/model/run-events.ts";
+import type { IssuedCommand, RunEvent } from "../../../controller/run/model/run-events.ts";
+import type { Log } from "./log-book.ts";
 import type { Witness } from "./witness.ts";
 
 export function judgeAttendance(witness: Witness): void {
@@ -10,18 +11,29 @@ export function judgeAttendance(witness: Witness): void {
     const { manual, step } = (created.length === 1 && created[0]?.options) || {};
     for (const { id } of manual ? witness.starts : [])
       if (id.startsWith(`${log.name}/`)) witness.fault(`manual: ${id} was started by an agent`);
-    if (step) judgeGoAheads(witness, log.events());
+    if (step) judgeGoAheads(witness, log);
   }
 }
 
-function judgeGoAheads(witness: Witness, events: Iterable<RunEvent>): void {
+function judgeGoAheads(witness: Witness, log: Log): void {
+  const events = log.events();
+  const asWritten = listUncleared(log.listEvents());
+  for (const event of listUncleared(events)) {
+    // An orphan was written after other events than those that now stand before it, and is judged by those.
+    if (!log.isOrphan(events.indexOf(event) + 1) || asWritten.includes(event))
+      witness.fault(`step: ${event.id} was issued without a go-ahead`);
+  }
+}
+
+function listUncleared(events: readonly RunEvent[]): (RunEvent & IssuedCommand)[] {
+  const uncleared: (RunEvent & IssuedCommand)[] = [];
   const cleared = new Set<number>();
   let [phase, isAsking] = [0, false];
   for (const event of events) {
     if (event.type === "phase-began") phase = event.phase;
     if (event.type === "paused") isAsking = event.rule === "go-ahead";
     if (event.type === "resumed" && isAsking) cleared.add(phase);
-    if (event.type === "command-issued" && !cleared.has(event.phase))
-      witness.fault(`step: ${event.id} was issued without a go-ahead`);
+    if (event.type === "command-issued" && !cleared.has(event.phase)) uncleared.push(event);
   }
+  return uncleared;
 }

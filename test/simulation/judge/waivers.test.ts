@@ -30,6 +30,14 @@ test("an override covers lost data only if its refusal warned of a risk", () => 
   expect(waive(...override("writes are lost")).covers(lost)).toBe(true);
 });
 
+test("an accepted requirement covers its node, and accepted roles cover nothing", () => {
+  const accept = (rule: string, node: string) =>
+    waive({ type: "paused", rule, node }, { type: "resumed", accept: [rule] });
+  expect([late, lost].map(accept("parity-kept", "n2").covers)).toEqual([true, false]);
+  expect(accept("parity-kept", "n3").covers(late)).toBe(false);
+  expect(accept("roles-changed", "n2").covers(late)).toBe(false);
+});
+
 test("a resume that overrides nothing covers nothing", () => {
   expect(waive(override()[0] ?? {}, { type: "resumed", accept: [] }).covers(late)).toBe(false);
 });

@@ -36,9 +36,11 @@ export class Waivers {
       this.#all.push({ ...from, name: "person-retried", node: event.node, coversData: false });
     if (event.type === "run-ended") for (const one of this.#all) if (one.log === log) one.toMs = nowMs;
     if (event.type !== "resumed") return;
-    const { node = null, refusal } = this.#pauses.get(log) ?? {};
-    if (refusal?.override && event.accept.includes(refusal.override))
-      this.#all.push({ ...from, name: "person-overrode", node, coversData: refusal.risk !== undefined });
+    const { node = null, refusal, rule } = this.#pauses.get(log) ?? {};
+    // A requirement is overridden by its name. Accepting new roles waives nothing.
+    const override = refusal ? refusal.override : rule;
+    if (override && override !== "roles-changed" && event.accept.includes(override))
+      this.#all.push({ ...from, name: "person-overrode", node, coversData: refusal?.risk !== undefined });
   }
 
   covers = (harm: Harm): boolean => this.#find(harm) !== undefined;
