@@ -2,7 +2,8 @@
  * Decides for one cluster what is recorded about its nodes, and whether those whose hosts have rebooted are started now. It knows no rule
  * of a start: those are the plan's. Pure.
  */
-import type { PlannedNode, Refusal } from "../plan/plan-types.ts";
+import type { Definition } from "../../shared/definition/schema.ts";
+import type { Plan, PlannedNode, Refusal } from "../plan/plan-types.ts";
 import type { RunOutline } from "../run/earlier/run-outline.ts";
 import type { Run } from "../run/model/run.ts";
 import { listed } from "../run/model/truncate-evidence.ts";
@@ -257,6 +258,16 @@ function chooseNodes(view: AutostartView, wanted: readonly Wanted[], due: readon
     sentence: `Muster cannot start ${names} yet, and keeps checking. ${reasons.join(". ")}`,
     ...{ start, command: formatPlanCommand(cluster, start.without), isStuck: true },
   };
+}
+
+/** The requirements that a start relaxes for nodes that are meant to stay down. The definition limits how many may be missing. */
+export function listAllowances(
+  { record }: AutostartView,
+  { requirements }: Definition,
+  { without, refused }: Plan,
+): string[] {
+  if (without.some((node) => Object.hasOwn(record.nodes, node))) return [];
+  return refused.flatMap(({ rule, override }) => (override === rule && requirements[rule]?.allBut ? rule : []));
 }
 
 function explainStart(started: readonly Wanted[]): string {

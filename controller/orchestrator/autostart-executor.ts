@@ -9,6 +9,7 @@ import {
   type AutostartView,
   decideAutostart,
   decideRecord,
+  listAllowances,
   listDoubtedHosts,
   type NodeView,
   STOPPED_FOR_MS,
@@ -62,6 +63,12 @@ interface NodeState extends Pick<NodeView, "boot" | "isNow"> {
   /** When it was first seen so, and when it was observed last. */
   readonly firstMs: number;
   readonly observedMs: number;
+}
+
+interface NextRun {
+  readonly verb: "stop" | "start";
+  readonly options: PlanOptions;
+  readonly refused: readonly Refusal[];
 }
 
 /** What only this controller knows of a cluster. The next leader finds it out again. Times are monotonic. */
@@ -147,18 +154,14 @@ export class AutostartExecutor implements AutostartApi {
 
   /** An order keeps people from the cluster, so none is created while the plan is refused. Never rejects. */
   async #start(name: string, start: StartRequest, facts: string): Promise<void> {
-    const { planner, clusters, clock } = this.#dependencies;
+    const { clock } = this.#dependencies;
     const memory = this.#remember(name);
     memory.isPlanning = true;
     let refused: readonly Refusal[];
     try {
-      const options = { overrides: [], without: start.without, leader: null };
-      const plan = await planner.plan(name, "start", options);
-      const known = clusters.get(name);
-      const stop = chooseLeaderlessStop(this.#view(known), known.definition, plan);
-      const last = stop ? await planner.plan(name, "stop", stop) : plan;
-      refused = stop && last.refused.length > 0 ? [...plan.refused, ...last.refused] : last.refused;
-      if (refused.length === 0) await this.#order(name, start, stop ? "stop" : "start", stop ?? options);
+      const { verb, options, ...planned } = await this.#plan(name, start);
+      refused = planned.refused;
+      if (refused.length === 0) await this.#order(name, start, verb, options);
     } catch (error) {
       refused = [refuse("plan-failed", describeError(error), "the start can be planned")];
     }
@@ -166,6 +169,23 @@ export class AutostartExecutor implements AutostartApi {
     const againMs = Math.min(Math.max(PLAN_AGAIN_MS, 2 * before), LONGEST_PLAN_AGAIN_MS);
     memory.refusal = refused.length > 0 ? { refused, facts, atMs: clock.now(), againMs } : null;
     memory.isPlanning = false;
+  }
+
+  /** The next run on the way to this start. */
+  async #plan(name: string, { without }: StartRequest): Promise<NextRun> {
+    const { planner, clusters } = this.#dependencies;
+    const plain = { overrides: [], without, leader: null };
+    const plan = await planner.plan(name, "start", plain);
+    const known = clusters.get(name);
+    const view = this.#view(known);
+    const stop = chooseLeaderlessStop(view, known.definition, plan);
+    if (stop) {
+      const { refused } = await planner.plan(name, "stop", stop);
+      return { verb: "stop", options: stop, refused: refused.length > 0 ? [...plan.refused, ...refused] : [] };
+    }
+    const overrides = listAllowances(view, known.definition, plan);
+    const refused = plan.refused.filter(({ override }) => !overrides.includes(override ?? ""));
+    return { verb: "start", options: { ...plain, overrides }, refused };
   }
 
   /** Only if the same is decided on what the plan has just observed. */

@@ -1,5 +1,7 @@
 /** A blackout while one node is meant to stay down. */
 import { expect, test } from "vitest";
+import { OC_PROD } from "../../scenarios/ocient-clusters.ts";
+import { ocientScene } from "../../simulation/cases/scenes.ts";
 import { openSite } from "../ups/site.ts";
 import { MINUTE_MS, openAtscale } from "./atscale-site.ts";
 
@@ -15,6 +17,22 @@ test("the cluster returns once the host of a stopped node is back, and shows an 
   fleet.host("e1").switchOn(5_000);
   await awaitReturn();
   expect([begun(), harms()]).toEqual([["start c1", "start e2", "start q1"], []]);
+});
+
+test.each([
+  [["f-1"], true],
+  [["f-1", "f-2"], false],
+])("whether Ocient, with a parity width of 1, starts a node while %j stay down", async (stopped, starts) => {
+  const { fleet, hosts, begun } = ocientScene({ text: `${OC_PROD}autostart: true\n`, looksOnBeat: true });
+  for (const node of stopped) {
+    hosts.killed(node);
+    hosts.revived(node);
+  }
+  await fleet.plan("start");
+  await fleet.pass(5_000);
+  fleet.host("f-3").losePower(5_000);
+  await fleet.pass(MINUTE_MS);
+  expect(begun()).toEqual(starts ? ["f-3 start rolehostd"] : []);
 });
 
 test.each([

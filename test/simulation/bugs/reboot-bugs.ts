@@ -1,6 +1,9 @@
 /** The deliberate bugs that only reboots with autostart show. */
+import { unknown } from "../../../agent/probes/probe-answer.ts";
 import type { Journal } from "../../../controller/journal/journal.ts";
-import { type Flaws, sound, soundController } from "./flaws.ts";
+import type { Orchestrator } from "../../../controller/orchestrator/orchestrator.ts";
+import type { ControlData } from "../../../shared/parsers/controldata.ts";
+import { type ControllerFlaws, type Flaws, sound, soundController } from "./flaws.ts";
 
 type Stored = Awaited<ReturnType<Journal["all"]>>["events"][number];
 
@@ -22,6 +25,47 @@ const misread = (change: (event: Record<string, unknown>) => object): Flaws => (
   }),
 });
 
+const inController = (build: () => Partial<ControllerFlaws>): Flaws => ({
+  ...sound,
+  controller: () => ({ ...soundController, ...build() }),
+});
+
+/** Learns nothing of the nodes that autostart leaves out. */
+function ignoreLeftOut(): Partial<ControllerFlaws> {
+  let leader: Orchestrator | undefined;
+  return {
+    office(office) {
+      leader = office;
+      return office;
+    },
+    observation(seen, retained) {
+      const isLeftOut = leader?.autostart.describe(seen.cluster)?.start?.without.includes(seen.node);
+      return { observation: isLeftOut ? { ...seen, yields: unknown("it is left out") } : seen, retained };
+    },
+  };
+}
+
+/** Only the general alarms about stopped nodes remain. */
+function hideBlockedStart(office: Orchestrator): Orchestrator {
+  const describe = office.autostart.describe.bind(office.autostart);
+  office.autostart.describe = (name) => (describe(name)?.state === "blocked" ? null : describe(name));
+  return office;
+}
+
+const overlookShutdown: ControllerFlaws["observation"] = (observation, retained) => {
+  const { probe, yields } = observation;
+  if (probe !== "controldata" || yields.result !== "seen") return { observation, retained };
+  const { shutdownEnd: _, ...value } = yields.value as ControlData;
+  return { observation: { ...observation, yields: { ...yields, value } }, retained };
+};
+
+/** The product that shows a bug, unless every product does. */
+export const SHOWN_BY: Readonly<Record<string, string>> = {
+  "leave-a-stopped-copy-unread": "galera",
+  "hide-a-blocked-start": "mysql",
+  "overlook-a-leaders-shutdown": "atscale",
+};
+
 export const rebootBugs: Readonly<Record<string, Flaws>> = {
   // Takes a person's stop for one of the UPS, after which a start is owed.
   "start-what-a-person-stopped": misread((event) =>
@@ -29,4 +73,7 @@ export const rebootBugs: Readonly<Record<string, Flaws>> = {
   ),
   "start-what-was-down-before": misread((event) => (event.type === "nodes-seen" ? { ...event, down: [] } : event)),
   "forget-what-ran": misread((event) => (event.type === "nodes-seen" ? { ...event, up: {} } : event)),
+  "leave-a-stopped-copy-unread": inController(ignoreLeftOut),
+  "hide-a-blocked-start": inController(() => ({ office: hideBlockedStart })),
+  "overlook-a-leaders-shutdown": inController(() => ({ observation: overlookShutdown })),
 };

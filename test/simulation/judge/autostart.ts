@@ -9,7 +9,7 @@ import { UPS_ACTOR } from "../../../controller/ups/ups-state.ts";
 import { findLoss, findObstacle, type Obstacle } from "../reboots/obstacles.ts";
 import type { Stage } from "../stage.ts";
 import { findSubject } from "./relied.ts";
-import { DATA_HARMS, namesNode, Waivers } from "./waivers.ts";
+import { DATA_HARMS, namesNode } from "./waivers.ts";
 
 interface Alarm {
   readonly reason?: string;
@@ -44,7 +44,6 @@ export class AutostartJudge {
   readonly #ofPeople = new Set<string>();
   /** By node: the run in which a person gave it up, until it runs again. */
   readonly #takenOver = new Map<string, string>();
-  readonly #waivers = new Waivers();
 
   constructor(stage: Stage) {
     this.#stage = stage;
@@ -112,7 +111,7 @@ export class AutostartJudge {
       const [run = null, own] = [...this.#own].find(([, { fromMs, toMs }]) => fromMs <= atMs && atMs <= toMs) ?? [];
       // Plain storms judge the order of people's runs. Harm to data counts whoever's run is open.
       const isOfData = DATA_HARMS.includes(harm);
-      if ((!own && !isOfData) || this.#waivers.covers(one)) continue;
+      if ((!own && !isOfData) || witness.waivers.excuse(witness, one)) continue;
       const isAboutLeftOut = !harm.includes("-without-") && own?.without.some((other) => namesNode(message, other));
       if (isAboutLeftOut && !isOfData) witness.excuse("order-without-node", { node, run, cause: message });
       else witness.fault(`harm: ${harm}: ${message} (at ${Math.round(atMs)})`);
@@ -122,7 +121,6 @@ export class AutostartJudge {
   #takeEvent(log: string, event: RunEvent): void {
     const { nowMs } = this.#stage.clock;
     const own = this.#own.get(log);
-    this.#waivers.takeEvent(log, event, nowMs);
     if (event.type === "skipped") this.#takenOver.set(event.node, log);
     if (event.type === "abort-asked" && (this.#ofPeople.has(log) || ![AUTOSTART_ACTOR, UPS_ACTOR].includes(event.who)))
       for (const node of this.#nodes) this.#takenOver.set(node, log);

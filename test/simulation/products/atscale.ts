@@ -86,14 +86,6 @@ export class AtscaleHosts extends ModelHosts<World> implements DataDisks {
 
   isRunning = (node: string): boolean => aliveOn(this.world, node) !== null;
 
-  explainDeadlock(): string | null {
-    const { world } = this;
-    if (world.store.leader !== null) return null;
-    const isAhead = (node: string) => this.isRunning(node) && !world.setup.nodes[node]?.roles.includes("coordinator");
-    if (Object.keys(world.hosts).some(isAhead)) return "nodes run on without a leader";
-    return postgresOf(world, world.store.lastLeader).wasLeader ? null : "the last leader had stepped down";
-  }
-
   summary = (): string => JSON.stringify(summarize(this.world));
 
   damage(withSnapshots = true): { node: string; fault: string }[] {

@@ -82,8 +82,6 @@ export interface ProductWorld {
   beginRun?(verb: string, without?: readonly string[]): void;
   /** Whether the node's server runs, by the model's own state. */
   isRunning?(node: string): boolean;
-  /** Why, as things are, no rule lets the cluster be started without a person; null if one does. */
-  explainDeadlock?(): string | null;
   /** The nodes that are up take a write, which the others miss. */
   takeWrite?(): void;
   /** All processes of the node are gone, as after a power loss or reboot. */
