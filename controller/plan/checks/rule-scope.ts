@@ -37,7 +37,7 @@ export function ruleScope(
   const unread = probesOf(request.definition, node).filter((probe) => !(variableOf(probe) in scope));
   return {
     ...scope,
-    node: { ...(scope.node as Values), startsAs, stoppedAt, unread },
+    node: { ...(scope.node as Values), startsAs, stoppedAt, unread, verb: request.verb },
     ...(row ? { row } : {}),
     ...(boundNode ? { bearer: valuesOf(request, snapshot, boundNode) } : {}),
     get peers() {

@@ -35,14 +35,14 @@ export const READABLE = {
   /** Rules, notes and checks. */
   rule: {
     names: [...CONTROLLER_NAMES, "bearer", "peers"],
-    nodeFields: [...CONTROLLER_FIELDS, "startsAs", "unread", "stoppedAt"],
+    nodeFields: [...CONTROLLER_FIELDS, "startsAs", "unread", "stoppedAt", "verb"],
   },
   /** A phase's `held`. */
   held: { names: [...CONTROLLER_NAMES, "self"], nodeFields: CONTROLLER_FIELDS },
   /** A named value is judged again wherever it is used. */
   value: {
     names: [...CONTROLLER_NAMES, "bearer", "peers", "self"],
-    nodeFields: [...CONTROLLER_FIELDS, "each", "startsAs", "unread", "stoppedAt"],
+    nodeFields: [...CONTROLLER_FIELDS, "each", "startsAs", "unread", "stoppedAt", "verb"],
   },
 } as const;
 

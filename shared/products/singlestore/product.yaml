@@ -193,11 +193,13 @@ values:
     [@planned.map(p, [p.node].map(node, [p.nodes].map(nodes, @me.id)[0]).map(id, p.numbers.numbers.filter(n, n.id == id)[0].number)[0])]
     .map(kept, @shown.filter(l, !(string(l.nodeid) in kept)))[0]
   awayFound: size(@away) + size(@planned) == size(@shown) && size(@away) == 1 + size(@leavesLeftOut)
+  # About a `row` of SHOW LEAVES. A start brings back those that it includes, unless they are detached.
+  willServe: '(row.state == "online" || node.verb == "start" && row.state != "detached") && !(row in @away)'
   # An availability group has a copy of every partition, wherever the replicas are placed.
   otherGroupWhole:
     let: { others: "@shown.filter(o, o.availability_group != @away[0].availability_group)" }
-    is: size(@others) > 0 && @others.all(o, o.state == "online" && !(o in @away))
-  pairsUp: '@away.all(l, @shown.exists(o, o.host == l.pair_host && o.port == l.pair_port && o.state == "online" && !(o in @away)))'
+    is: size(@others) > 0 && @others.all(row, @willServe)
+  pairsUp: '@away.all(l, @shown.exists(row, row.host == l.pair_host && row.port == l.pair_port && @willServe))'
   paired: peers.exists(p, has(p.needs) && has(p.needs.fanout) && p.needs.fanout.all(v, v.value.lowerAscii() == "paired"))
   copiesStay: '@awayFound ? @otherGroupWhole || (@paired && @pairsUp) : unknown("the plan''s leaves are not all found in SHOW LEAVES")'
   offline: >-

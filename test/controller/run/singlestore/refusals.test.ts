@@ -62,9 +62,20 @@ describe("without a leaf", () => {
     );
   });
 
-  test("whose pair the master calls offline, no procedure is possible", async () => {
+  test("whose pair the master calls offline, no stop is possible", async () => {
     const scene = singlestoreScene({ text: WH_PROD, faults: ["leaf-3:leaf-offline"] });
     expect(await refusedBy(scene, "stop", { without: ["leaf-1"] })).toContain("leaf-pair");
+  });
+
+  test("whose pair has crashed too, a start brings that pair back", async () => {
+    const scene = singlestoreScene({ text: WH_PROD, attachDelaySeconds: 10 });
+    for (const leaf of ["leaf-1", "leaf-3"]) {
+      scene.hosts.killed(leaf);
+      await scene.fleet.pass(60_000);
+      scene.hosts.revived(leaf);
+    }
+    expect(await refusedBy(scene, "stop", { without: ["leaf-1"] })).toContain("leaf-pair");
+    expect(await done(scene, "start", { without: ["leaf-1"] })).toMatch(/^UP without leaf-1/);
   });
 
   test("with the master down one leaf may be left out; with two it is unknown whether they are a pair", async () => {
