@@ -3,7 +3,7 @@
 import { expect, test } from "vitest";
 import { attendedBugs, bugs, nightBugs } from "../simulation/bugs/bugs.ts";
 import { powerBugs } from "../simulation/bugs/power-bugs.ts";
-import { rebootBugs } from "../simulation/bugs/reboot-bugs.ts";
+import { rebootBugs, SHOWN_BY } from "../simulation/bugs/reboot-bugs.ts";
 import { crashEverywhere } from "../simulation/crash-points.ts";
 import { simulateNight } from "../simulation/nights/simulate-night.ts";
 import { simulatePower } from "../simulation/power/simulate-power.ts";
@@ -141,12 +141,14 @@ test.each(products)(
 );
 
 test.each(Object.entries(rebootBugs))("reboots catch the bug %s", LONG, async (bug, flaws) => {
-  const product = await loadProduct("rabbitmq");
+  const product = await loadProduct(SHOWN_BY[bug] ?? "rabbitmq");
   for (let seed = 1; seed <= 200; seed += 1) {
     const [fault] = (await simulateReboots(seed, product, { flaws })).faults;
     if (fault === undefined) continue;
     console.log(`${bug}: seed ${seed}: ${fault}`);
-    expect(fault).toMatch(bug.startsWith("start-") ? /unwanted: / : /liveness: /);
+    expect(fault).toMatch(
+      bug.startsWith("start-") ? /unwanted: / : bug.startsWith("hide-") ? /silence: / : /liveness: /,
+    );
     return expect((await simulateReboots(seed, product)).faults).toEqual([]);
   }
   expect.fail("no seed catches it");

@@ -6,7 +6,7 @@
 import { AUTOSTART_ACTOR } from "../../../controller/autostart/boot-record.ts";
 import type { RunEvent } from "../../../controller/run/model/run-events.ts";
 import { UPS_ACTOR } from "../../../controller/ups/ups-state.ts";
-import { findLoss, findObstacle, type Obstacle } from "../reboots/obstacles.ts";
+import { findLackingRole, findLoss, findObstacle, type Obstacle } from "../reboots/obstacles.ts";
 import type { Stage } from "../stage.ts";
 import { findSubject } from "./relied.ts";
 import { DATA_HARMS, namesNode } from "./waivers.ts";
@@ -100,8 +100,11 @@ export class AutostartJudge {
       else witness.fault(`silence: ${node} is down, because ${obstacle.cause}; alarms: ${said}`);
     }
     if (missing.length > 0 || open || this.#takenOver.size > 0) return;
-    if (alarms.some(({ reason = "" }) => held.length === 0 || !OF_HELD_NODES.includes(reason)))
-      witness.fault(`liveness: every wanted node runs; held: ${held}; alarms: ${said}`);
+    if (alarms.every(({ reason = "" }) => held.length > 0 && OF_HELD_NODES.includes(reason))) return;
+    // A server may run, and wait in vain for a node that stays down.
+    const lacking = findLackingRole(this.#stage, held);
+    if (lacking) witness.excuse(lacking.name, { node: this.#stage.scene.cluster, run: null, cause: lacking.cause });
+    else witness.fault(`liveness: every wanted node runs; held: ${held}; alarms: ${said}`);
   }
 
   #judgeHarms(): void {

@@ -40,7 +40,7 @@ export function findLoss({ world }: Stage, node: string, action: string, without
 const listWithRoles = ({ scene }: Stage, wanted: readonly string[]): string[] =>
   scene.declared.nodes.flatMap(({ name, roles }) => (roles.some((role) => wanted.includes(role)) ? name : []));
 
-function findLackingRole(stage: Stage, held: readonly string[]): Obstacle | null {
+export function findLackingRole(stage: Stage, held: readonly string[]): Obstacle | null {
   for (const [role, { min = 0 }] of Object.entries(stage.model.definition.roles))
     if (min > 0 && listWithRoles(stage, [role]).every((node) => held.includes(node)))
       return { name: "needed-node-stays-down", cause: `every ${role} stays down` };
