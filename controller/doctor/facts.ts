@@ -58,6 +58,8 @@ export interface JournalFact {
   /** Null where neither the server nor its configuration file says it. */
   readonly limitBytes: number | null;
   readonly offlineReplicas: readonly string[];
+  /** The configuration file on this host sets an interval between syncs. */
+  readonly delaysSync: boolean;
 }
 
 export interface DiskFact {

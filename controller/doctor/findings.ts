@@ -1,6 +1,6 @@
 /** Everything that `muster doctor` can find, in the order in which to fix it. Codes are released: they may be added, never changed. Pure. */
 
-import { OLDEST_SUPPORTED_NATS } from "../../shared/bus/judge-nats-version.ts";
+import { OLDEST_SYNCING_NATS } from "../../shared/bus/judge-nats-version.ts";
 import { sanitize } from "../../shared/parsers/sanitize.ts";
 import { shortenText } from "../../shared/shorten-text.ts";
 import type { Finding } from "../../shared/wire/generated/muster/controller/v1/Finding.ts";
@@ -10,7 +10,7 @@ type Entry =
   | readonly [check: string, verdict: "ok", message: string]
   | readonly [check: string, verdict: "skipped" | "warning" | "unknown" | "failed", message: string, remedy: string];
 
-const UPGRADE_NATS = `Upgrade Muster's packages, or put nats-server ${OLDEST_SUPPORTED_NATS} or newer into /usr/local/bin. Then: systemctl restart muster-nats`;
+const UPGRADE_NATS = `Upgrade Muster's packages, or put nats-server ${OLDEST_SYNCING_NATS} or newer into /usr/local/bin. Then: systemctl restart muster-nats muster-controller`;
 
 const SECONDARIES =
   "On hosts with a secondary upsmon, leave FINALDELAY at 5 and give the same seconds to /usr/lib/muster/after-stop in SHUTDOWNCMD (docs/power.md).";
@@ -33,7 +33,9 @@ const CATALOGUE = {
   "nats-store-limit-unknown": ["nats", "skipped", "the limit of its store is not in /etc/muster/nats.conf", "Compare what is stored with max_file_store in its configuration."],
   "nats-vulnerable": ["nats", "failed", "nats-server {} lets an agent send trace messages into the journal (CVE-2026-33249)", UPGRADE_NATS],
   "nats-old": ["nats", "warning", "nats-server {} gets no more fixes, and may hang after a full disk", UPGRADE_NATS],
-  "nats-unsupported": ["nats", "warning", "nats-server {} gets no more fixes, not even for security", UPGRADE_NATS],
+  "nats-unsupported": ["nats", "warning", "nats-server {} gets no more fixes, and may lose events in a power cut", UPGRADE_NATS],
+  "nats-unsynced": ["nats", "warning", "nats-server {} may lose events in a power cut", UPGRADE_NATS],
+  "nats-sync-delayed": ["nats", "warning", "may lose events in a power cut, because /etc/muster/nats.conf delays its syncs", "Remove sync_interval from that file, then: systemctl restart muster-nats"],
   "nats-version-unknown": ["nats", "unknown", "answers, but its version could not be read", "On its host: journalctl -u muster-nats | grep Version"],
   "disk-free": ["disk", "ok", "enough free space"],
   "disk-low": ["disk", "warning", "less than 10% free", "Enlarge the disk or free space. Do not delete files of Muster or of a database."],

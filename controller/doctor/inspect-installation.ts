@@ -103,6 +103,7 @@ async function inspectJournal(connection: NatsConnection): Promise<JournalFact> 
   return {
     storedBytes: storage / config.num_replicas,
     limitBytes: limits.max_storage > 0 ? limits.max_storage / config.num_replicas : configured,
+    delaysSync: file.ok && /^([^#/\n]{0,200}[ \t{,])?sync(_interval)?[ \t:="']{1,9}\d/im.test(file.value),
     offlineReplicas: (cluster?.replicas ?? []).filter(({ offline }) => offline).map(({ name }) => name),
   };
 }

@@ -109,7 +109,8 @@ function judgeNats({ server: subject, answer }: NatsFact): Result[] {
   if (journal && !journal.ok) return [{ code: "nats-journal-unavailable", subject, detail: journal.error }];
   const results: Result[] = [{ code: judgeNatsVersion(version), subject, about: version }];
   if (!journal) return results;
-  const { storedBytes, limitBytes, offlineReplicas } = journal.value;
+  const { storedBytes, limitBytes, offlineReplicas, delaysSync } = journal.value;
+  if (delaysSync) results.push({ code: "nats-sync-delayed", subject });
   if (offlineReplicas.length > 0)
     results.push({ code: "nats-replica-offline", subject, detail: offlineReplicas.join(", ") });
   if (limitBytes === null)

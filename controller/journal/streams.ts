@@ -40,6 +40,7 @@ export const stateStream = (replicas: 1 | 3): StreamShape => ({
   perSubject: 1,
   mostBytes: LIMITS.retainedBytes,
   storage: "file",
+  expendable: true,
   denyDelete: false,
   denyPurge: false,
 });

@@ -26,6 +26,8 @@ export interface StreamShape {
   /** Beyond this the oldest messages are dropped. Left out: no limit. */
   readonly mostBytes?: number;
   readonly storage: "file" | "memory";
+  /** Its messages may be lost, so a single server need not sync each one. To change that, it is created again, empty. */
+  readonly expendable?: true;
   readonly denyDelete: boolean;
   readonly denyPurge: boolean;
 }

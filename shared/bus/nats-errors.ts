@@ -21,6 +21,7 @@ export const isConflict = (error: unknown): boolean => apiCode(error) === WRONG_
 /** From 2.11 on, with replicas: another write to the subject is being replicated, and may still fail. */
 export const isInFlight = (error: unknown): boolean => apiCode(error) === WRITE_IN_FLIGHT;
 export const isNoMessage = (error: unknown): boolean => apiCode(error) === NO_MESSAGE_FOUND;
+export const isNoStream = (error: unknown): boolean => apiCode(error) === STREAM_NOT_FOUND;
 export const isNameInUse = (error: unknown): boolean => apiCode(error) === STREAM_NAME_IN_USE;
 
 /** Also of an error that `busError` or another MusterError wraps. */
@@ -38,7 +39,7 @@ export function isStoreTooSmall(error: unknown): boolean {
 export function busError(error: unknown, doing: string): MusterError {
   if (error instanceof MusterError) return error;
   const why = describeError(error);
-  if (apiCode(error) === STREAM_NOT_FOUND) return new MusterError("no-stream", `${doing}: ${why}`, { cause: error });
+  if (isNoStream(error)) return new MusterError("no-stream", `${doing}: ${why}`, { cause: error });
   if (isStoreTooSmall(error) || apiCode(error) === STORE_LIMIT_REACHED || why.includes("no space left"))
     return new MusterError("bus-away", `${doing}: NATS has no storage left (${why}). ${MAKE_ROOM}`, { cause: error });
   return new MusterError("bus-away", `${doing}: NATS did not confirm it (${why})`, { cause: error });

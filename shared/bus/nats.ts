@@ -11,6 +11,7 @@ import {
   nanos,
   RetentionPolicy,
   StorageType,
+  type StreamAPI,
   type StreamConfig,
   type Subscription,
   type TlsOptions,
@@ -21,7 +22,16 @@ import { MusterError } from "../errors.ts";
 import { Certificates } from "../identity/certificates.ts";
 import type { Logger } from "../log.ts";
 import type { Bus, BusMessage, StoredMessage, StreamShape } from "./bus.ts";
-import { busError, isConflict, isInFlight, isNameInUse, isStoreTooSmall, writeError } from "./nats-errors.ts";
+import { isVersionBefore, OLDEST_SYNCING_NATS } from "./judge-nats-version.ts";
+import {
+  busError,
+  isNoStream,
+  isConflict,
+  isInFlight,
+  isNameInUse,
+  isStoreTooSmall,
+  writeError,
+} from "./nats-errors.ts";
 import { readMessages, subjectsUnder } from "./nats-read.ts";
 import { lastMessage } from "./nats-request.ts";
 
@@ -294,8 +304,14 @@ export async function ensureStream(nc: NatsConnection, shape: StreamShape): Prom
   }
 }
 
+/** The client's types lack `persist_mode`. */
+type StreamSettings = Partial<StreamConfig> & { name: string; persist_mode?: "async" };
+
 async function shapeStream(nc: NatsConnection, shape: StreamShape): Promise<void> {
-  const config: Partial<StreamConfig> & { name: string } = {
+  // Replicas cannot skip the sync, but they share one among all messages that wait.
+  const skipsSync =
+    shape.expendable && shape.replicas === 1 && !isVersionBefore(nc.info?.version ?? "", OLDEST_SYNCING_NATS);
+  const config: StreamSettings = {
     name: shape.name,
     subjects: [...shape.subjects],
     retention: RetentionPolicy.Limits,
@@ -307,6 +323,7 @@ async function shapeStream(nc: NatsConnection, shape: StreamShape): Promise<void
     discard: DiscardPolicy.Old,
     deny_delete: shape.denyDelete,
     deny_purge: shape.denyPurge,
+    ...(skipsSync ? { persist_mode: "async" } : {}),
   };
   try {
     const { streams } = await nc.jetstreamManager({ timeout: STREAM_WITHIN_MS, checkAPI: false });
@@ -314,10 +331,22 @@ async function shapeStream(nc: NatsConnection, shape: StreamShape): Promise<void
       await streams.add(config);
     } catch (error) {
       if (!isNameInUse(error)) throw error;
-      await reshape(() => streams.update(shape.name, config), shape.name);
+      if (shape.expendable && (await deleteIfModeDiffers(streams, config))) await streams.add(config);
+      else await reshape(() => streams.update(shape.name, config), shape.name);
     }
   } catch (error) {
     throw busError(error, `creating the stream ${shape.name}`);
+  }
+}
+
+/** NATS cannot change the mode of a stream. Returns whether the stream is gone, which another controller may have seen to. */
+async function deleteIfModeDiffers(streams: StreamAPI, { name, persist_mode }: StreamSettings): Promise<boolean> {
+  try {
+    const present: StreamSettings = (await streams.info(name)).config;
+    return present.persist_mode !== persist_mode && (await streams.delete(name));
+  } catch (error) {
+    if (isNoStream(error)) return true;
+    throw error;
   }
 }
 

@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs"
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { execa } from "execa";
-import { judgeNatsVersion, OLDEST_SUPPORTED_NATS } from "../../shared/bus/judge-nats-version.ts";
+import { judgeNatsVersion, OLDEST_SYNCING_NATS } from "../../shared/bus/judge-nats-version.ts";
 import { buildPackages } from "./build.ts";
 import type { Release } from "./release.ts";
 
@@ -11,7 +11,7 @@ const ROOT = fileURLToPath(new URL("../..", import.meta.url)).replace(/\/$/, "")
 const OUT = join(ROOT, "dist");
 /** As docs/install.md promises. Debian's testing suite may come to need a newer one. */
 const NATS_GLIBC_MINOR = 34;
-const CHOOSE_NATS = `Set MUSTER_NATS_SERVER to NATS's own release, ${OLDEST_SUPPORTED_NATS} or newer.`;
+const CHOOSE_NATS = `Set MUSTER_NATS_SERVER to NATS's own release, ${OLDEST_SYNCING_NATS} or newer.`;
 
 async function main(): Promise<void> {
   const natsServer = process.env.MUSTER_NATS_SERVER;

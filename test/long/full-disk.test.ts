@@ -4,7 +4,10 @@ import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync
 import { join } from "node:path";
 import { execa } from "execa";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { ensureStreams, JOURNAL_STREAM } from "../../controller/journal/streams.ts";
+import { ALL_JOURNAL, journalSubject } from "../../shared/subjects.ts";
 import { PATIENTLY, PRODUCT, TestFleet } from "../security/fleet.ts";
+import { createNatsHosts } from "../support/nats-hosts.ts";
 
 const NAMESPACE = ["--map-root-user", "--mount"];
 const canMount = !(await execa("unshare", [...NAMESPACE, "true"], { reject: false })).failed;
@@ -68,6 +71,42 @@ test.skipIf(!canMount).each([
     await fleet.startNats();
     await fleet.startController();
     await fleet.run(root, "start");
+  },
+);
+
+test.skipIf(!canMount).each([
+  [3, "run"],
+  [3, "start"],
+  [1, "start"],
+] as const)(
+  "%i NATS servers that %s on a full disk keep the journal, and recover",
+  { timeout: 300_000 },
+  async (count, when) => {
+    await using hosts = await createNatsHosts(count);
+    const disk = await mountSmallDisk(join(hosts.dir, "disk"));
+    for (const [i, { store }] of hosts.all.entries()) {
+      await execa("mv", [store, `${disk}/${i}`]);
+      symlinkSync(`${disk}/${i}`, store);
+    }
+    await hosts.start();
+    const bus = await hosts.connect();
+    const write = (n: number) => bus.create(journalSubject("shop.1", n), Buffer.alloc(10_000));
+    await vi.waitFor(() => ensureStreams(bus, count).then(() => write(1)), PATIENTLY);
+
+    expect(() => writeFileSync(join(disk, "filler"), Buffer.alloc(16 << 20))).toThrow("ENOSPC");
+    if (when === "start") await Promise.all(hosts.all.map((host) => host.stop().then(() => host.start())));
+    await vi.waitFor(async () => {
+      await expect(write(2)).rejects.toMatchObject({ code: "bus-away" });
+      expect(hosts.all.filter(({ log }) => log.includes("no space left")).length).toBeGreaterThan(count / 2);
+    }, PATIENTLY);
+
+    rmSync(join(disk, "filler"));
+    await vi.waitFor(async () => {
+      // As the unit does.
+      for (const host of hosts.all) if (!host.isRunning) await host.start();
+      await write(2);
+      expect(await Array.fromAsync(bus.readAll(JOURNAL_STREAM, ALL_JOURNAL))).toHaveLength(2);
+    }, PATIENTLY);
   },
 );
 

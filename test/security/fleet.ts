@@ -78,7 +78,7 @@ export class TestFleet {
    */
   static async create(hosts: readonly string[], authority: Authority | null = null): Promise<TestFleet> {
     const fleet = new TestFleet(hosts, authority);
-    const names = ["nats", "routes", "c1", "c2", "c1-http", "c2-http", ...hosts];
+    const names = ["nats", "routes", "c1", "c2", "c3", "c1-http", "c2-http", "c3-http", ...hosts];
     for (const [i, port] of (await freePorts(names.length)).entries()) fleet.#ports.set(names[i] ?? "", port);
     mkdirSync(join(fleet.dir, "products/door"), { recursive: true });
     writeFileSync(join(fleet.dir, "products/door/product.yaml"), PRODUCT);

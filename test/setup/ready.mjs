@@ -42,6 +42,7 @@ const benches = {
   console: "test/bench/console.ts",
   decisions: "test/bench/decisions.ts",
   gates: "test/bench/gates/main.ts",
+  journal: "test/bench/journal.ts",
   memory: "test/bench/controller-memory.ts",
   "ok-to-stop": "test/bench/ok-to-stop.ts",
   status: "test/bench/status.ts",

@@ -21,10 +21,11 @@ after_purge() {
   remove_unused
 }
 
-# Whether this package brings the host's newest nats-server, and another one is running.
+# Whether this package brings the host's newest nats-server, and another one is running; or an earlier unit started it, without syncing.
 nats_is_outdated() {
   on_systemd || return
   own=/usr/lib/muster/nats-server
   runs=/proc/$(systemctl show --property=MainPID --value muster-nats.service)/exe
+  if grep -qsF /etc/muster/nats.conf "${runs%exe}cmdline"; then return; fi
   [ -e "$runs" ] && [ "$(PATH=/usr/local/sbin:/usr/local/bin:$PATH /usr/lib/muster/newest-nats-server)" = "$own" ] && ! cmp -s "$runs" "$own"
 }

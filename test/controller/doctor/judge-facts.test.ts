@@ -32,7 +32,10 @@ const nats = (journal: Partial<JournalFact>, version = "2.15.1") => ({
   nats: [
     {
       server: "n:4222",
-      answer: ok({ version, journal: ok({ storedBytes: 0, limitBytes: GB, offlineReplicas: [], ...journal }) }),
+      answer: ok({
+        version,
+        journal: ok({ storedBytes: 0, limitBytes: GB, offlineReplicas: [], delaysSync: false, ...journal }),
+      }),
     },
   ],
 });
@@ -110,7 +113,9 @@ test.each<[verdict: string, code: string, fault: Fault]>([
   ["warning", "nats-unsupported", nats({}, "2.11.15")],
   ["failed", "nats-vulnerable", nats({}, "2.12.0-preview.1")],
   ["warning", "nats-unsupported", nats({}, "2.12.6")],
-  ["ok", "nats-answers", nats({}, "2.14.0")],
+  ["warning", "nats-unsynced", nats({}, "2.14.0")],
+  ["ok", "nats-answers", nats({}, "2.15.0")],
+  ["warning", "nats-sync-delayed", nats({ delaysSync: true })],
   ["unknown", "nats-version-unknown", nats({}, "")],
   ["warning", "nats-replica-offline", nats({ offlineReplicas: ["n2"] })],
   ["warning", "nats-store-filling", nats({ storedBytes: 0.9 * GB })],

@@ -32,7 +32,7 @@ async function threefold(client: JetStreamClient, name: string): Promise<void> {
 }
 
 test.skipIf(!canWatch)(
-  "an acknowledged message is not yet on any disk",
+  "by default, an acknowledged message is not yet on any disk",
   { tags: ["long"], timeout: 120_000 },
   async () => {
     const connection = await connect({ servers: servers.map(({ url }) => url) });
