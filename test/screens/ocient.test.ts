@@ -32,7 +32,7 @@ interface Night {
 let night: Night;
 beforeAll(async () => {
   night = { ...(await heldNight()), ...(await startNight()) };
-}, 120_000);
+});
 
 const SCREENS: Readonly<Record<string, (night: Night, style: TextStyle) => string>> = {
   "ocient-confirmation": ({ stop }, style) => renderPlan(masked(stop), ["", `Plan ${masked(stop).id}.`], style),

@@ -15,6 +15,7 @@ export const GUARANTEES = [
   "test/scenarios/atscale-crash.test.ts",
   "test/agent/api/agent.test.ts",
   "test/controller/journal/race.test.ts",
+  "test/long/nats-power-cut.test.ts",
   // Pauses
   "test/controller/run/behaviour/operator-requests.test.ts",
   "test/controller/run/behaviour/checks.test.ts",

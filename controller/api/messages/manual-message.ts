@@ -17,7 +17,7 @@ export function manualView(
   { run, ...sight }: StepViewInput,
   wallMs: number,
 ): Pick<RunMessage, "commands" | "withdrawn" | "choices"> {
-  if (!run.options?.manual || run.life.is !== "running") return {};
+  if (!run.options?.manual || run.life.is !== "running") return { commands: [], withdrawn: [], choices: [] };
   const { speed } = sight.observations;
   const shown = listShown(run);
   const isStuck = ({ standing }: ShutGate): boolean =>
