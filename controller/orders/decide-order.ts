@@ -17,6 +17,7 @@ import {
   endOrder,
   explainOverdue,
   findTimeLimit,
+  mayStillBoot,
   listDue,
   listInState,
   nameSubject,
@@ -77,11 +78,9 @@ export function decideObstacle(order: Order, index: number, obstacle: Obstacle):
 }
 
 function decideOverdue(order: Order, { wallMs, countWatchedMs }: Situation): OrderEffect[] {
-  const command = listOpenCommands(order).find((one) => {
-    // Clocks are often set just after a power cut, and that must not end the wait for a host that boots.
-    const mayBoot = (one.action === "power-on" || one.action === "await-agent") && countWatchedMs(one) < one.withinMs;
-    return !mayBoot && wallMs > findTimeLimit(order, one);
-  });
+  const command = listOpenCommands(order).find(
+    (one) => !mayStillBoot(one, countWatchedMs(one)) && wallMs > findTimeLimit(order, one),
+  );
   return command ? decideObstacle(order, command.step, explainOverdue(command)) : [];
 }
 

@@ -54,6 +54,10 @@ export function describeWait(order: Order, step: OrderStep): string {
 export const findTimeLimit = ({ resumedAtMs }: Order, { startedAtMs, withinMs }: HostCommand): number =>
   Math.max(startedAtMs, resumedAtMs) + withinMs;
 
+/** Clocks are often set just after a power cut, and that must not end the wait for a host that boots. */
+export const mayStillBoot = ({ action, withinMs }: HostCommand, watchedMs: number): boolean =>
+  (action === "power-on" || action === "await-agent") && watchedMs < withinMs;
+
 export function explainOverdue({ action, withinMs, note }: HostCommand): Obstacle {
   const within = `within ${inTwoUnits(withinMs)}`;
   switch (action) {
