@@ -3,6 +3,7 @@
  * the parsers, inspections and programs of products, which a clone finds by their place, become lists.
  */
 import { globSync, readFileSync } from "node:fs";
+import { createRequire } from "node:module";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Plugin } from "rolldown";
@@ -45,6 +46,7 @@ export function moveTables(program: string): Plugin {
     load(id) {
       // Amazon's certificates, for a form of the option `ssl` that Muster does not use.
       if (id.endsWith("/mysql2/lib/constants/ssl_profiles.js")) return "module.exports = {};";
+      if (id.endsWith("/mysql2/lib/constants/errors.js")) return keepNamedErrors(id);
       if (!id.includes("/iconv-lite/encodings/tables/")) return null;
       const name = `charset-${basename(id)}`;
       this.emitFile({ type: "asset", fileName: `${program}/parts/${name}`, source: readFileSync(id) });
@@ -52,6 +54,14 @@ export function moveTables(program: string): Plugin {
       return { code: `module.exports = ${load}("./${name}");`, moduleType: "js" };
     },
   };
+}
+
+/** Of the names of some 2,000 error numbers, those that a probe looks for. Number and text of an error come from the server. */
+function keepNamedErrors(file: string): string {
+  const probes = globSync(join(ROOT, "agent/probes/**/*.ts")).map((path) => readFileSync(path, "utf8"));
+  const named = new Set<unknown>(probes.join().match(/\bER_\w+/g));
+  const kept = Object.entries(createRequire(file)(file)).filter(([, name]) => named.has(name));
+  return `module.exports = ${JSON.stringify(Object.fromEntries(kept))};`;
 }
 
 function listInspections(): string {
