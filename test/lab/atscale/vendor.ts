@@ -45,10 +45,12 @@ export async function switchover(hosts: Hosts, from: Engine, to: Engine): Promis
     const streaming = "select count(*) from pg_stat_replication where state = 'streaming'";
     return (await hosts.exec(CLIENT, ["psql", leader, "-Atc", streaming])).stdout.trim() === "1";
   });
+  // Patroni 2 knows only --master.
+  const flag = (await patronictl(hosts, from, "switchover --help")).stdout.includes("--leader") ? "leader" : "master";
   await patronictl(
     hosts,
     from,
-    `switchover ${PATRONI_SCOPE} --leader ${qualified(from)} --candidate ${qualified(to)} --force`,
+    `switchover ${PATRONI_SCOPE} --${flag} ${qualified(from)} --candidate ${qualified(to)} --force`,
   );
 }
 
