@@ -25,10 +25,10 @@ import type { Bus, BusMessage, StoredMessage, StreamShape } from "./bus.ts";
 import { isVersionBefore, OLDEST_SYNCING_NATS } from "./judge-nats-version.ts";
 import {
   busError,
-  isNoStream,
   isConflict,
   isInFlight,
   isNameInUse,
+  isNoStream,
   isStoreTooSmall,
   writeError,
 } from "./nats-errors.ts";

@@ -11,7 +11,7 @@ import { tryOr } from "../../shared/errors.ts";
 import { silentLogger } from "../../shared/log.ts";
 import { until } from "../lab/until.ts";
 import { freePorts } from "./nats.ts";
-import { loseTails, readFiles, findSynced, STRACE } from "./unsynced-files.ts";
+import { findSynced, loseTails, readFiles, STRACE } from "./unsynced-files.ts";
 
 const RUN = join(import.meta.dirname, "../../systemd/nats/run-nats-server");
 const READY_WITHIN_MS = 90_000;

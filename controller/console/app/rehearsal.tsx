@@ -1,7 +1,7 @@
 /** A rehearsal has the names of real clusters, so every page, tab and confirmation says that it is one. */
 import icon from "../icon-rehearsal.svg";
 
-export const isRehearsal: boolean = "rehearsal" in document.documentElement.dataset;
+const isRehearsal: boolean = "rehearsal" in document.documentElement.dataset;
 
 export function nameTab(title: string): void {
   document.title = isRehearsal ? `REHEARSAL · ${title}` : title;

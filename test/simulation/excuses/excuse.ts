@@ -1,6 +1,6 @@
 /** An excuse is a named reason why a judge lets something pass that would otherwise be a violation. */
 
-export interface Excuse {
+interface Excuse {
   /** Why Muster cannot prevent it, or who chose it. */
   readonly reason: string;
   /** The share of one product's storms, above 0 and below 1, that may need it. */

@@ -1,12 +1,12 @@
 /** The proxies of every test run. test/long/simulation.test.ts has random seeds. */
 import { expect, test } from "vitest";
-import { proxyBugs } from "../bugs/proxy-bugs.ts";
 import { openProxiedSite } from "../../released/proxied-site.ts";
+import { proxyBugs } from "../bugs/proxy-bugs.ts";
 import { ProxyJudge } from "../judge/proxies.ts";
 import { dice } from "../kernel/dice.ts";
 import { Operator } from "../operator.ts";
-import { loadBundled } from "../products/model.ts";
 import { loadProduct } from "../products/all.ts";
+import { loadBundled } from "../products/model.ts";
 import { simulateProxies } from "./simulate-proxies.ts";
 
 const SLOW = { timeout: 600_000 };
