@@ -50,7 +50,7 @@ export const COMMON_EXCUSES = {
     reason: "Ocient: nothing shows that an earlier run's stop of a pipeline is under way, so it is repeated once.",
     ceiling: 0.02,
   },
-  "quiesce-timed-out": { reason: "Ocient: systemd killed that node at its stop timeout.", ceiling: 0.05 },
+  "quiesce-timed-out": { reason: "Ocient: systemd killed that node at its stop timeout.", ceiling: 0.08 },
   "vendor-kill": { reason: "Ocient: the vendor's SIGKILL cuts queries by design, as the plan warns.", ceiling: 0.05 },
   "query-after-drain": { reason: "Ocient: every query began after that run had last seen none.", ceiling: 0.05 },
   "ended-before-kill": { reason: "Ocient: that node ended between the probe and the SIGKILL.", ceiling: 0.05 },

@@ -3,13 +3,13 @@ import { expect, test } from "vitest";
 import { decide } from "../../../controller/run/decide/decide-run.ts";
 import type { RunEvent } from "../../../controller/run/model/run-events.ts";
 import { type Flaws, sound, soundController } from "../bugs/flaws.ts";
+import { judgeEnd } from "../judge/end.ts";
 import { dice } from "../kernel/dice.ts";
 import { Operator } from "../operator.ts";
 import { loadProduct } from "../products/all.ts";
 import { AnyHosts } from "../products/any-product.ts";
 import { ModelHosts } from "../products/model-hosts.ts";
 import { Stage } from "../stage.ts";
-import { judgeEnd } from "./end.ts";
 
 async function setStage(product: string, flaws: Flaws = sound) {
   const model = await loadProduct(product);
