@@ -8,7 +8,7 @@ import { renderStatus } from "../../controller/cli/output/render-status.ts";
 import { renderExplain } from "../../controller/cli/output/run/render-explain.ts";
 import { renderRunTree } from "../../controller/cli/output/run/run-tree.ts";
 import type { TextStyle } from "../../controller/cli/output/text/style.ts";
-import { recordHeartbeat } from "../../controller/observations/observation-store.ts";
+import { findObservedBoot, recordHeartbeat } from "../../controller/observations/observation-store.ts";
 import type { PlanOptions } from "../../controller/plan/plan-types.ts";
 import type { Plan } from "../../shared/wire/generated/muster/controller/v1/Plan.ts";
 import type { Run } from "../../shared/wire/generated/muster/controller/v1/Run.ts";
@@ -95,14 +95,15 @@ function statusOf({ fleet }: OcientScene): Status {
   const now = fleet.clock.now();
   orchestrator.now = () => now;
   orchestrator.observations = fleet.view;
-  for (const { host } of fleet.cluster.nodes) hear(orchestrator, host, now);
+  for (const { name, host } of fleet.cluster.nodes)
+    hear(orchestrator, host, findObservedBoot(fleet.view, fleet.cluster.name, name)?.id ?? "", now);
   orchestrator.known = [{ cluster: fleet.cluster, text: "", definition: ocient, version: 1, warning: "", behind: [] }];
   orchestrator.records = [{ run: fleet.run, sentence: fleet.sentence, definition: ocient }];
   return statusView(orchestrator, "", now + fleet.controller.wallOffsetMs) as Status;
 }
 
-function hear({ observations }: FakeOffice, host: string, now: number): void {
-  const life = { boot: "b", start: "s", sequence: 9, atMs: now, journal: "j", epoch: 1 };
+function hear({ observations }: FakeOffice, host: string, boot: string, now: number): void {
+  const life = { boot, start: "s", sequence: 9, atMs: now, journal: "j", epoch: 1 };
   const about = { version: "0.1.0", address: `${host}:7420`, nodes: [], earlier: [], degraded: "" };
   const beat = {
     host,
