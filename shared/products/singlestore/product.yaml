@@ -199,7 +199,7 @@ values:
   otherGroupWhole:
     let: { others: "@shown.filter(o, o.availability_group != @away[0].availability_group)" }
     is: size(@others) > 0 && @others.all(row, @willServe)
-  pairsUp: '@away.all(l, @shown.exists(row, row.host == l.pair_host && row.port == l.pair_port && @willServe))'
+  pairsUp: "@away.all(l, @shown.exists(row, row.host == l.pair_host && row.port == l.pair_port && @willServe))"
   paired: peers.exists(p, has(p.needs) && has(p.needs.fanout) && p.needs.fanout.all(v, v.value.lowerAscii() == "paired"))
   copiesStay: '@awayFound ? @otherGroupWhole || (@paired && @pairsUp) : unknown("the plan''s leaves are not all found in SHOW LEAVES")'
   offline: >-
