@@ -13,6 +13,7 @@ const VENDORS_WORDS = [
   "authenticat|password|login failed", // pyocient
   "denied", // MariaDB and MySQL
   "shard nodes", // MongoDB
+  "SHUTDOWN_STATE", // supervisorctl
 ];
 const SEARCHES = ["contains", "matches", "startsWith", "endsWith", "indexOf", "split"];
 const REASONS = ["failed", "says", "error"];
