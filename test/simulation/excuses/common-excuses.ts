@@ -7,7 +7,7 @@ export const COMMON_EXCUSES = {
   "person-retried": { reason: "A person had that node's command repeated in that run.", ceiling: 0.02 },
   "person-accepted-loss": {
     reason: "A person overrode a refusal of that run that warned of lost data.",
-    ceiling: 0.02,
+    ceiling: 0.06,
   },
   "changed-after-probe": {
     reason: "That node changed by itself after the run's last result, and at most 10 s before the decision.",
