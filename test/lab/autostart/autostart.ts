@@ -169,7 +169,9 @@ export function testAutostart(product: keyof ReturnType<typeof listSites>, { uns
       else await hosts.run(host, ["sh", "-c", KILL_UNITS, "sh", ...site.units], LONG);
       await awaitOthers();
       await awaitWrite(hosts, site);
-      const before = await listCommands(hosts, [host]);
+      // The position of a killed Galera node is read by a probe that runs in a unit.
+      const listActions = async () => (await listCommands(hosts, [host])).filter((one) => !one.includes(" probe:"));
+      const before = await listActions();
       await hosts.crash(ADMIN);
       await Promise.all(nodes.map((node) => hosts.crash(node)));
       await boot([...nodes, ADMIN]);
@@ -177,7 +179,7 @@ export function testAutostart(product: keyof ReturnType<typeof listSites>, { uns
       await awaitWrite(hosts, site);
       await awaitOthers();
       await show(`log ${cluster}`);
-      expect(await listCommands(hosts, [host])).toEqual(before);
+      expect(await listActions()).toEqual(before);
       await expectDone(
         hosts,
         ADMIN,
