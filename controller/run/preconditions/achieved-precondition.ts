@@ -1,6 +1,6 @@
 /**
  * Checks before each command, and while a check waits, that everything the run has achieved still holds, with
- * observations as recent as a gate needs. The nodes that the others depend on are probed anew for each command.
+ * observations as recent as a gate needs. The nodes that the others depend on are probed again for each command.
  */
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { memoizeLast } from "../../../shared/memoize-last.ts";

@@ -1,4 +1,4 @@
-/** The nodes that a command depends on are seen anew before it, and a host that is gone vouches for nothing. */
+/** The nodes that a command depends on are seen again before it, and a host that is gone vouches for nothing. */
 import { expect, test } from "vitest";
 import { atscaleScene, type Scene } from "../../../simulation/cases/scenes.ts";
 
