@@ -5,7 +5,7 @@
  */
 
 import { userInfo } from "node:os";
-import type { Readable } from "node:stream";
+import type { Readable, Writable } from "node:stream";
 import { setImmediate as turn } from "node:timers/promises";
 import { execa } from "execa";
 import { systemClock } from "../../shared/clock.ts";
@@ -26,6 +26,8 @@ export interface BoundedCommand {
   readonly withinMs: number;
   /** Text for its standard input. */
   readonly input?: string;
+  /** In place of `input`: gets the pipes of the started command. */
+  readonly talk?: (stdin: Writable, stdout: Readable, stderr: Readable) => void;
 }
 
 export type Ending =
@@ -58,6 +60,7 @@ export async function runBounded(
   const stdout = new CappedText(child.stdout, LIMITS.outputBytes);
   const stderr = new CappedText(child.stderr, LIMITS.outputBytes);
   try {
+    if (nodeChildProcess.stdin) command.talk?.(nodeChildProcess.stdin, child.stdout, child.stderr);
     const exit = await within(exited, command.withinMs, signal);
     if (exit === null) {
       const gone = await killLadder(pid, exited);
@@ -77,13 +80,13 @@ export async function runBounded(
 }
 
 /** The error's code if execa refuses the arguments. Its messages quote the command line, which may hold secrets: only codes are passed on. */
-function launch({ argv: [file, ...args], input }: BoundedCommand) {
+function launch({ argv: [file, ...args], input, talk }: BoundedCommand) {
   try {
     return execa(file, args, {
       cwd: "/",
       env: cleanEnvironment(),
       extendEnv: false,
-      stdin: input === undefined ? "ignore" : Buffer.from(input),
+      stdin: talk ? "pipe" : input === undefined ? "ignore" : Buffer.from(input),
       // `maxBuffer` would close the pipe, and the command would fail instead of being truncated.
       buffer: false,
       detached: true,
