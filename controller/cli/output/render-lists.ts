@@ -61,14 +61,18 @@ export function renderHosts(message: readonly HostInfo[], style: TextStyle, coll
         age(ageMs),
         version || "-",
         address || "-",
-        joinParts([nodes.join(", "), observeOnly ? "observes only" : runner, degraded]),
+        observeOnly ? "observes only" : runner || "-",
+        nodes.join(", ") || "-",
       ],
       tone: state === "PRESENT" ? (degraded === "" ? ("plain" as const) : ("warn" as const)) : ("bad" as const),
     }),
   );
-  const table = columns(["HOST", "AGENT", "HEARD", "VERSION", "ADDRESS", "NODES"], rows, style);
+  const table = columns(["HOST", "AGENT", "HEARD", "VERSION", "ADDRESS", "RUNNER", "NODES"], rows, style);
+  const warnings = sanitizeMessage(message)
+    .flatMap(({ host, degraded }) => (degraded === "" ? [] : wrap(`! ${host}: ${degraded}`, style.width)))
+    .map((line) => paint(style, "warn", line));
   const drained = drainedLines(sanitizeMessage(message.flatMap((host) => host.drained ?? [])), style);
-  return [...table, ...drained, ...(collecting ? ["", ...wrap(more, style.width)] : [])].join("\n");
+  return [...table, ...warnings, ...drained, ...(collecting ? ["", ...wrap(more, style.width)] : [])].join("\n");
 }
 
 export function drainedLines(hosts: readonly DrainedHost[], style: TextStyle): string[] {

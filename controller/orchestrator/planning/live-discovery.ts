@@ -27,6 +27,8 @@ interface ProductFindings extends ProductSightings {
   readonly strays: readonly (Stray & { readonly host: string })[];
   /** The hosts that could not be asked, with the reason. */
   readonly unasked: ReadonlyMap<string, string>;
+  /** By host that answered: whether its agent has searched for servers. */
+  readonly searched: ReadonlyMap<string, boolean>;
   readonly proxies: readonly ProxySighting[];
 }
 
@@ -53,10 +55,12 @@ export async function liveDiscovery(
         `the definition of ${definition.product} does not say how to detect its roles`,
       );
   }
+  const unsearched = listUnsearched(products);
+  const proxyHosts = hosts.filter((host) => !unsearched.has(host));
   const proxies: ProxySighting[] = [];
   for (const definition of dependencies.proxies ?? []) {
     const any = { ...request, product: "", options: {} };
-    proxies.push(...(await surveyProduct(dependencies, definition, any, hosts, silent)).proxies);
+    proxies.push(...(await surveyProduct(dependencies, definition, any, proxyHosts, silent)).proxies);
   }
   const isPart = (product: string, host: string): boolean =>
     products.some(
@@ -70,8 +74,9 @@ export async function liveDiscovery(
         unsupported === "" && roles.length + unknown.length + asks.length > 0 && !isPart(definition.product, host),
     );
     // Where nothing tells that a product is there, its probes fail for that very reason.
-    const isThere = definition.servers || definition.discovery?.present || open.some(({ roles }) => roles.length > 0);
-    return { definition, sightings: isThere || !isWhole ? open : [] };
+    const isThere = definition.discovery?.present || open.some(({ roles }) => roles.length > 0);
+    const found = open.filter(({ host }) => definition.servers && !unsearched.has(host));
+    return { definition, sightings: isThere || !isWhole ? open : found };
   });
   const clusters = groupClusters(nodes, dependencies.managed, proxies);
   const strays = products.flatMap(({ definition, strays: own }) =>
@@ -90,12 +95,21 @@ export async function liveDiscovery(
   const others = hosts.flatMap((host): DiscoveredHost[] => {
     const unknown = [...new Set(products.flatMap(({ unasked }) => unasked.get(host) ?? []))];
     if (inClusters.has(host) && unknown.length === 0) return [];
-    const nothing = isWhole ? "no database runs there" : `nothing of ${definitions[0]?.title} was seen running`;
+    const noDatabase = unsearched.has(host)
+      ? "no database was seen; its agent cannot search for servers in a rehearsal or without systemd"
+      : "no database runs there";
+    const nothing = isWhole ? noDatabase : `nothing of ${definitions[0]?.title} was seen running`;
     const seen = unmanaged.flatMap((one) => (one.host === host ? [one.says] : []));
     const says = unknown.length + seen.length > 0 ? [...unknown, ...seen] : [nothing];
     return [{ host, roles: [], member: null, says, unknown }];
   });
   return { clusters, unmanaged, others };
+}
+
+/** Simulated hosts and those without systemd. They are probed for every product, so a probe that fails there shows nothing. */
+function listUnsearched(products: readonly ProductFindings[]): Set<string> {
+  const answered = new Set(products.flatMap(({ searched }) => [...searched.keys()]));
+  return new Set([...answered].filter((host) => !products.some(({ searched }) => searched.get(host))));
 }
 
 /** `silent`: the hosts that gave no answer, which are not waited for again. */
@@ -125,6 +139,7 @@ async function surveyProduct(
   });
   const called = await probeOnce(dependencies, createCluster(wholeHosts), definition, () => [ROLL_CALL_PROBE]);
   const strays: ProductFindings["strays"][number][] = [];
+  const searched = new Map<string, boolean>();
   const nodes = wholeHosts.flatMap((node) => {
     const reading = called(node.name, ROLL_CALL_PROBE);
     if (!reading.seen && reading.why === "not-looked") {
@@ -136,6 +151,7 @@ async function surveyProduct(
       return [];
     }
     const site = reading.seen ? readSite(reading.value) : null;
+    if (reading.seen) searched.set(node.host, site !== null);
     strays.push(...(site?.strays ?? []).map((stray) => ({ ...stray, host: node.host })));
     return site && definition.servers ? listServerNodes(definition, node, site, given) : [node];
   });
@@ -148,7 +164,7 @@ async function surveyProduct(
   };
   const sightings = nodes.flatMap((node) => readSightings(survey, node));
   const proxies = definition.proxy ? nodes.flatMap((node) => readProxySightings(survey, node)) : [];
-  return { definition, strays, unasked, proxies, sightings: markUnsupported(definition, sightings) };
+  return { definition, strays, unasked, searched, proxies, sightings: markUnsupported(definition, sightings) };
 }
 
 /** A provisional node for each running server. A unit that the request names selects among them. */

@@ -40,6 +40,12 @@ test("writes the roles that it sees, members without a host, and why a host is l
   expect(stdout).toMatch(/^# bi-09: its agent has never reported$/m);
 });
 
+test("reports no product and no proxy that it has not seen on a host", { tags: ["long"] }, async () => {
+  const { stdout, stderr } = await discover("--host", "bi-01", "--host", "bi-02");
+  const named = [...definitions.keys()].filter((product) => `${stdout}${stderr}`.toLowerCase().includes(product));
+  expect(named, `${stdout}${stderr}`).toEqual(["atscale"]);
+});
+
 test("leaves the hosts of known clusters alone unless they are named, and names their clusters", {
   tags: ["long"],
 }, async () => {
