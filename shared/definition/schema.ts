@@ -12,7 +12,14 @@ import type { heldSchema, phaseSchema } from "./schema/phase-schema.ts";
 import { type CommandProbe, type ProbeDefinition, probeSchema } from "./schema/probe-schema.ts";
 import { type firstPhaseSchema, procedureSchema, type rollSchema } from "./schema/procedure-schema.ts";
 import { proxySchema } from "./schema/proxy-schema.ts";
-import { checkSchema, noteSchema, requirementSchema, riskSchema, ruleSchema } from "./schema/rule-schema.ts";
+import {
+  checkSchema,
+  noteSchema,
+  requirementSchema,
+  riskSchema,
+  ruleSchema,
+  toleranceSchema,
+} from "./schema/rule-schema.ts";
 import { discoverySchema, serverSchema } from "./schema/server-schema.ts";
 
 export type { CommandProbe, ProbeDefinition };
@@ -98,6 +105,7 @@ export const definitionSchema = z.strictObject({
     .strictObject({ up: name, stopped: name, goingUp: name.optional(), goingDown: name.optional() })
     .optional(),
   requirements: z.record(name, requirementSchema).default({}),
+  tolerances: z.record(name, toleranceSchema).optional(),
   rules: z.record(name, ruleSchema).default({}),
   notes: z.record(name, noteSchema).default({}),
   checks: z.record(name, checkSchema).optional(),
@@ -125,6 +133,7 @@ export type CheckDefinition = z.infer<typeof checkSchema>;
 export type RiskDefinition = z.infer<typeof riskSchema>;
 export type RollDefinition = z.infer<typeof rollSchema>;
 export type RequirementDefinition = DefinitionFile["requirements"][string];
+export type ToleranceDefinition = z.infer<typeof toleranceSchema>;
 export type HeldDefinition = z.infer<typeof heldSchema>;
 export type OptionDefinition = DefinitionFile["options"][string];
 

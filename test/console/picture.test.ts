@@ -53,6 +53,7 @@ describe.skipIf(whySkipped !== "")(`a cluster in the console${whySkipped}`, { ti
     await open(site, "/clusters/bi-prod");
     await seeNode(/^bi-02 Leader up/);
     expect(await listNodes()).toEqual(["bi-04", "bi-05", "bi-03", "bi-02", "bi-01"]);
+    expect(await picture().textContent()).toContain("Coordinator and engines1 more may fail3 of 3 healthy");
     const header = await page.getByRole("banner").textContent();
     expect(header).toContain("Logged in as ann");
     expect(`${header} ${await page.title()}`).not.toMatch(/rehearsal/i);
@@ -159,7 +160,7 @@ describe.skipIf(whySkipped !== "")(`a cluster in the console${whySkipped}`, { ti
       options: {},
     };
     const cluster = { ...known.cluster, needs: ["wh"], proxies: [proxy] };
-    site.known = [{ ...known, cluster, definition: { ...atscale, requirements: { floor } } }];
+    site.known = [{ ...known, cluster, definition: { ...atscale, requirements: { floor }, tolerances: {} } }];
     const served = await open(site, "/clusters/bi-prod");
     await page.clock.install();
     await page.reload();

@@ -13,13 +13,13 @@ import { currentPhase, type Run } from "../../run/model/run.ts";
 import { NO_AGE } from "./age.ts";
 import { statusBindings } from "./bindings-message.ts";
 import { currentCluster } from "./cluster-state.ts";
-import { listQuorums } from "./quorum-message.ts";
+import { listQuorums, listTolerances } from "./quorum-message.ts";
 import { stateOf } from "./run-message.ts";
 import { stepViews } from "./step-message.ts";
 
 /** Throws MusterError("not-found"). */
 export function buildPicture(orchestrator: OrchestratorApi, name: string, wallMs: number): PictureInput {
-  const { snapshot, open } = currentCluster(orchestrator, orchestrator.cluster(name));
+  const { snapshot, nodes, open } = currentCluster(orchestrator, orchestrator.cluster(name));
   const { cluster, definition } = snapshot;
   const { observations } = orchestrator;
   const facts = orchestrator.facts(name);
@@ -31,7 +31,7 @@ export function buildPicture(orchestrator: OrchestratorApi, name: string, wallMs
   return {
     tiers: listStopTiers({ ...cluster, options }, definition, boundNodes),
     bindings,
-    quorums: listQuorums(snapshot, facts),
+    quorums: [...listQuorums(snapshot, facts), ...listTolerances(snapshot, facts, nodes)],
     notes: readNotes(snapshot, "status").flatMap(({ texts }) => texts),
     proxies: (cluster.proxies ?? []).map((proxy) => ({
       name: proxy.name,

@@ -4,9 +4,10 @@ import { nodeNamed } from "../../../shared/cluster/cluster.ts";
 import type { RequirementDefinition } from "../../../shared/definition/schema.ts";
 import type { QuorumInput } from "../../../shared/wire/generated/muster/controller/v1/Quorum.ts";
 import { evaluateRequirement, type RequirementResult } from "../../plan/checks/requirement.ts";
+import { judgeTolerance } from "../../plan/checks/tolerance.ts";
 import { type ClusterSnapshot, evaluateState } from "../../plan/node-states.ts";
-import { bindingOf } from "../../plan/phases/select.ts";
-import type { Facts } from "../../plan/plan-types.ts";
+import { bindingOf, select } from "../../plan/phases/select.ts";
+import type { Facts, PlannedNode } from "../../plan/plan-types.ts";
 
 /** For the status: "admins 3/3, 1 spare", "admins 1/3 of 2 needed", or "admins 1/3 ?" if a node is unknown. */
 export function describeQuorums(snapshot: ClusterSnapshot, facts: Facts): string[] {
@@ -35,6 +36,28 @@ export function listQuorums(snapshot: ClusterSnapshot, facts: Facts): QuorumInpu
     const counted = of === "all" ? [] : (of.roles ?? []).filter((role) => present.has(role));
     const titles = counted.map((role) => roles[role]?.title ?? role);
     return { roles: titles, option: lessBy, members, healthy: showing.length, unknown: unseen.length, needed };
+  });
+}
+
+/** The definition's own counts, for what no majority or parity describes. `nodes`: the present state of each. */
+export function listTolerances(
+  snapshot: ClusterSnapshot,
+  { drained }: Facts,
+  nodes: readonly PlannedNode[],
+): QuorumInput[] {
+  const states = new Map(nodes.map(({ node, host, isNow }) => [node, drained?.has(host) ? "stopped" : isNow]));
+  const down = [...states].flatMap(([node, state]) => (state === "up" ? [] : node));
+  return Object.values(snapshot.definition.tolerances ?? {}).flatMap((tolerance) => {
+    const members = select(snapshot.cluster, tolerance.of, {});
+    if (members.length === 0) return [];
+    const { up = [], unknown = [] } = Object.groupBy(members, ({ name }) => states.get(name) ?? "unknown");
+    const { spare, whyUnknown } = {
+      spare: -1,
+      whyUnknown: "",
+      ...judgeTolerance({ ...snapshot, down }, tolerance, up),
+    };
+    const counts = { members: members.length, healthy: up.length, unknown: unknown.length, needed: up.length - spare };
+    return { title: tolerance.title, note: tolerance.note ?? "", whyUnknown, ...counts };
   });
 }
 

@@ -44,7 +44,12 @@ export function forgetStates(cluster: ClusterStatus, picture: Picture): [Cluster
     evidence: `It was last reported as ${node.state}.`,
   }));
   const bindings = picture.bindings.map((one) => (one.standing === "seen" ? { ...one, standing: "remembered" } : one));
-  const quorums = picture.quorums.map((one) => ({ ...one, healthy: 0, unknown: one.members }));
+  const quorums = picture.quorums.map((one) => ({
+    ...one,
+    healthy: 0,
+    unknown: one.members,
+    needed: Math.min(one.needed, one.members),
+  }));
   return [
     { ...cluster, nodes },
     { ...picture, bindings, quorums, notes: [], run: null },

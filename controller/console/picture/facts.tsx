@@ -34,7 +34,11 @@ export function Facts({ cluster, picture: { bindings, quorums, notes }, nodes }:
       ))}
       {notes.length > 0 && <Fact label={`${cluster.title} status`} value={notes.join(" · ")} />}
       {quorums.map((quorum) => (
-        <QuorumFact key={`${quorum.roles} ${quorum.option}`} quorum={quorum} isTakenDown={isTakenDown} />
+        <QuorumFact
+          key={`${quorum.title} ${quorum.roles} ${quorum.option}`}
+          quorum={quorum}
+          isTakenDown={isTakenDown}
+        />
       ))}
       {quorums.length === 0 && (
         <Fact label="Quorum" value={`Not counted for ${cluster.title}`} tone="calm">
@@ -66,25 +70,26 @@ const MOST_PIPS = 15;
 
 /** `isTakenDown`: a cluster that is stopped has no quorum, and that is no alarm. */
 function QuorumFact({ quorum, isTakenDown }: { readonly quorum: Quorum; readonly isTakenDown: boolean }) {
-  const { roles, option, members, healthy, unknown, needed } = quorum;
+  const { roles, option, members, healthy, unknown, needed, title, note, whyUnknown } = quorum;
   const { text, tone } = describeSpare(quorum);
   const group = roles.join(" and ") || "Cluster";
   const fill = (at: number): string => (at < healthy ? "full" : at < healthy + unknown ? "dashed" : "");
   return (
     <Fact
-      label={option === "" ? `${group} quorum` : `${group} nodes, by ${option}`}
+      label={title || (option === "" ? `${group} quorum` : `${group} nodes, by ${option}`)}
       value={text}
       tone={tone === "bad" && isTakenDown ? "calm" : tone}
     >
       {members <= MOST_PIPS && (
         <span class="pips" aria-hidden="true">
           {[...Array(members).keys()].map((at) => (
-            <i key={at} class={`${fill(at)} ${at === needed ? "spare" : ""}`} />
+            <i key={at} class={`${fill(at)} ${at === needed && !title ? "spare" : ""}`} />
           ))}
         </span>
       )}
-      {healthy} of {members} healthy, {unknown > 0 && `${unknown} unknown, `}
-      {needed} needed
+      {healthy} of {members} healthy{unknown > 0 && `, ${unknown} unknown`}
+      {!title && `, ${needed} needed`}
+      {(whyUnknown || note) && <small>{whyUnknown || note}</small>}
     </Fact>
   );
 }

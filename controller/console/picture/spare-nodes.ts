@@ -1,13 +1,15 @@
 /** How many more nodes of a quorum may fail, in words. An unknown node never counts as healthy, nor as failed. Pure. */
 import type { Quorum } from "../messages.ts";
 
-export function describeSpare({ healthy, unknown, needed }: Pick<Quorum, "healthy" | "unknown" | "needed">): {
+type Counts = Pick<Quorum, "healthy" | "unknown" | "needed"> & { readonly whyUnknown?: string };
+
+export function describeSpare({ healthy, unknown, needed, whyUnknown }: Counts): {
   readonly text: string;
   readonly tone: "good" | "warn" | "bad" | "unknown";
 } {
   const spare = healthy - needed;
   if (spare > 0) return { text: `${spare} more may fail`, tone: unknown > 0 ? "warn" : "good" };
   if (spare === 0) return { text: "No more may fail", tone: "warn" };
-  if (spare + unknown >= 0) return { text: "Unknown", tone: "unknown" };
+  if (whyUnknown || spare + unknown >= 0) return { text: "Unknown", tone: "unknown" };
   return { text: "Too few are healthy", tone: "bad" };
 }

@@ -1,6 +1,6 @@
 /** The notes of a definition that stand outside plans: in the status, and in the summary of a run. Pure. */
 import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
-import { evaluate } from "../../../shared/definition/conditions/expression.ts";
+import { type Evaluated, evaluate } from "../../../shared/definition/conditions/expression.ts";
 import { variableOf } from "../../../shared/definition/conditions/probe-variable.ts";
 import { findProbedNode } from "../../../shared/definition/coordinator.ts";
 import { isEnabledHere } from "../../../shared/definition/feature-flags.ts";
@@ -37,21 +37,29 @@ export function readNotes(snapshot: ClusterSnapshot, place: "status" | "summary"
 }
 
 function readNote(snapshot: ClusterSnapshot, name: string, node: ClusterNode, says: string): ShownNote {
-  const readings = probesReadBy(snapshot.definition, node, [says]).map((probe) => ({
+  const { result, awaited } = evaluateForDisplay(snapshot, node, says);
+  const texts = result.known && Array.isArray(result.value) ? result.value.slice(0, MOST_TEXTS).map(limitText) : [];
+  return { name, node, texts, unknown: result.known ? null : result.reason, awaited };
+}
+
+/** If the result is unknown because a probe has no value, its reason is that probe's. */
+export function evaluateForDisplay(
+  snapshot: ClusterSnapshot,
+  node: ClusterNode,
+  source: string,
+): { readonly result: Evaluated; readonly awaited: readonly string[] } {
+  const readings = probesReadBy(snapshot.definition, node, [source]).map((probe) => ({
     probe,
     reading: snapshot.readObservation(findProbedNode(snapshot, node.name, probe), probe),
   }));
   const awaited = readings.flatMap(({ probe, reading }) => (hasEnded(reading) ? [] : probe));
   const result = evaluate(
-    says,
+    source,
     nodeScope({ ...snapshot, node, baseline: snapshot.baseline[node.name] ?? {} }, readings),
   );
-  if (result.known) {
-    const texts = Array.isArray(result.value) ? result.value.slice(0, MOST_TEXTS).map(limitText) : [];
-    return { name, node, texts, unknown: null, awaited };
-  }
+  if (result.known) return { result, awaited };
   const absent = readings.find(({ probe }) => variableOf(probe) === result.absent)?.reading;
-  return { name, node, texts: [], unknown: limitText(absent?.seen === false ? absent.reason : result.reason), awaited };
+  return { result: { ...result, reason: limitText(absent?.seen === false ? absent.reason : result.reason) }, awaited };
 }
 
 const limitText = (text: unknown): string => sanitize(String(text)).slice(0, LONGEST_TEXT);

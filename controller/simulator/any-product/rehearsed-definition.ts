@@ -41,6 +41,11 @@ export function rehearsedDefinition(definition: DefinitionFile): object {
     conditions: each(definition.conditions, conditionCopy),
     bindings: each(definition.bindings, bindingCopy),
     requirements: each(definition.requirements, (requirement) => ({ ...requirement, waits: time(requirement.waits) })),
+    tolerances: each(definition.tolerances ?? {}, (one) => ({
+      ...one,
+      takesOver: "true",
+      spare: 'unknown("a rehearsal does not simulate this")',
+    })),
     rules: each(definition.rules, (rule) => (readsProduct(definition, rule) ? passing(rule) : rule)),
     procedures: each(definition.procedures, (procedure) =>
       "phases" in procedure ? { ...procedure, first: undefined, phases: procedure.phases.map(phaseCopy) } : procedure,

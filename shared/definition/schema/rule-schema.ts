@@ -32,6 +32,20 @@ export const requirementSchema = z.strictObject({
   source: z.string().optional(),
 });
 
+/** How many more nodes of a group may fail, where no requirement tells it. The console shows it, and no decision reads it. */
+export const toleranceSchema = z.strictObject({
+  title: z.string().min(1),
+  of: selectorSchema,
+  /** CEL on each node of the group that is up: whether it could serve in place of the others. One such node must stay. */
+  takesOver: expression.default("true"),
+  /** CEL on the same nodes, yielding a further limit. The lowest counts; below 0, too few are left. */
+  spare: expression.optional(),
+  /** The nodes on which `spare` is evaluated instead, whether they are up or not. */
+  toldBy: selectorSchema.optional(),
+  /** What the number leaves out. */
+  note: z.string().optional(),
+});
+
 /** Refuses a plan, unless overridden by name. */
 const ruleShape = z.strictObject({
   verbs: z.array(z.string()).min(1),

@@ -149,6 +149,8 @@ export function* listExpressions(d: DefinitionFile): Generator<Written> {
     const { of, by, set, atLeast, endsAt, says, empty } = furthest ?? {};
     yield* all(["bindings", name, "furthest"], { of, by, set, atLeast, endsAt, says, empty });
   }
+  for (const [name, { takesOver, spare }] of Object.entries(d.tolerances ?? {}))
+    yield* all(["tolerances", name], { takesOver, spare });
   for (const [name, note] of Object.entries(d.notes)) yield* one(["notes", name, "says"], note.says);
   for (const [name, { passes, says }] of Object.entries(d.checks ?? {})) yield* all(["checks", name], { passes, says });
   for (const [name, { passes, agree, says }] of Object.entries(d.rules))

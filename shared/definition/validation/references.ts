@@ -32,6 +32,7 @@ export function badReferences(document: ReadDocument<DefinitionFile>): Problem[]
   ofBindings(d, need);
   ofRules(d, need);
   checkRisks(d, need);
+  checkTolerances(d, need);
   ofProxy(d, need);
   for (const [name, procedure] of Object.entries(d.procedures)) {
     const at = ["procedures", name];
@@ -116,6 +117,13 @@ function ofConditions(d: DefinitionFile, need: Need): void {
     for (const key of ["allBut", "lessBy"] as const)
       need([...at, key], "number option", requirement[key], optionsOf(d, "number"));
   }
+}
+
+/** They select by role alone, so no binding is known there. */
+function checkTolerances(d: DefinitionFile, need: Need): void {
+  for (const [name, tolerance] of Object.entries(d.tolerances ?? {}))
+    for (const key of ["of", "toldBy"] as const)
+      selector({ ...d, bindings: {} }, need, ["tolerances", name, key], tolerance[key] ?? "all");
 }
 
 function ofBindings(d: DefinitionFile, need: Need): void {

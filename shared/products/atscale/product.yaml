@@ -508,6 +508,26 @@ bindings:
       says: '"TL " + string(controldata.timeline) + " at " + controldata.location + " (" + controldata.state + ")"'
       byHand: the same system identifier, and no newer timeline; on the same timeline a state with the word recovery. Otherwise this copy was the last leader, so stop here
 
+tolerances:
+  failover:
+    title: Coordinator and engines
+    of: { roles: [coordinator, engine] }
+    # With synchronous copies Patroni promotes only one of those.
+    takesOver: >-
+      "engine" in node.roles && (!("leader" in node.mayBear) || row.role != "replica" ||
+      postgres.members.all(m, !(m.role in ["sync_standby", "quorum_standby"])))
+    spare:
+      let:
+        voters: declared.filter(n, "coordinator" in n.roles || "engine" in n.roles)
+        aboveMajority: size(@voters.filter(n, !(n.name in node.down))) - size(@voters) / 2 - 1
+      cases:
+        - when: declared.exists(n, "database" in n.roles)
+          then: unknown("with separate database hosts, Muster does not know which hosts vote in Consul")
+        - { when: '!@running.exists(s, s.name == "service_registry")', then: 'unknown("its service_registry does not run")' }
+        - { when: '@aboveMajority > 0 && "engine" in node.roles && postgres.paused', then: "0" }
+      otherwise: "@aboveMajority"
+    note: This assumes that each of them votes in Consul, and that no tag forbids a failover.
+
 rules:
   # Without Consul there is no listing, so each copy speaks for itself.
   still-leads:

@@ -128,15 +128,16 @@ probes:
   wsrep:
     endpoint: server
     ask:
-      status: "SHOW GLOBAL STATUS WHERE Variable_name IN ('wsrep_local_state_comment', 'wsrep_cluster_status', 'wsrep_cluster_size', 'wsrep_last_committed', 'wsrep_ready', 'wsrep_cluster_state_uuid')"
+      status: "SHOW GLOBAL STATUS WHERE Variable_name IN ('wsrep_local_state_comment', 'wsrep_cluster_status', 'wsrep_cluster_size', 'wsrep_cluster_weight', 'wsrep_last_committed', 'wsrep_ready', 'wsrep_cluster_state_uuid')"
       variables: "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('wsrep_on', 'wsrep_reject_queries', 'wsrep_desync', 'version', 'wsrep_cluster_name', 'wsrep_node_name', 'wsrep_cluster_address')"
       members: "SELECT node_name AS name, node_incoming_address AS address FROM mysql.wsrep_cluster_members ORDER BY node_name"
+      weight: &own-weight "SELECT REGEXP_SUBSTR(@@wsrep_provider_options, '(?<=pc.weight = )[0-9]+') AS value"
   weight:
     beats: false
     verbs: [ok-to-stop, drain, roll]
     endpoint: server
     ask:
-      own: "SELECT REGEXP_SUBSTR(@@wsrep_provider_options, '(?<=pc.weight = )[0-9]+') AS value"
+      own: *own-weight
       total: "SHOW GLOBAL STATUS LIKE 'wsrep_cluster_weight'"
   # The unit's own program is a shell.
   needs:
@@ -383,6 +384,24 @@ requirements:
     show: up
     says: another member that takes writes
     passesWhen: one of the others is up, in the primary component
+
+# After a crash, the others stay primary only with more than half of the weight of their last component.
+tolerances:
+  quorum:
+    title: Primary component
+    of: { roles: [member] }
+    spare:
+      let:
+        own: int(wsrep.weight[0].value)
+        total: '@status.filter(r, r.variable_name == "wsrep_cluster_weight").map(r, r.value).join("")'
+        seenUp: size(declared) - size(node.down)
+      cases:
+        - { when: '@total == ""', then: 'unknown("it reports no wsrep_cluster_weight")' }
+        - when: int(@size) != @seenUp && size(@members) != @seenUp
+          then: unknown("the members of its component are not those that were seen up")
+        - { when: "@own == 0", then: "@seenUp" }
+      otherwise: (int(@total) - 1) / 2 / @own
+    note: This counts members that crash at the same time, by their pc.weight.
 
 rules:
   # A member that leaves cleanly takes its weight out of the quorum, so any weight that stays is enough, also an arbitrator's.

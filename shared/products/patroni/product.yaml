@@ -653,6 +653,28 @@ requirements:
     says: another member that takes writes
     passesWhen: one of the others leads
 
+tolerances:
+  failover:
+    title: Members
+    of: { roles: [member] }
+    takesOver:
+      any:
+        - "@leads"
+        - all:
+            - "!@paused && (@synchronous || !@synchronousMode) && @mayLead.exists(m, m.name == row.name)"
+            - postgres.receiving && !postgres.delayed && !has(patroni.json.watchdog_failed)
+    spare:
+      let:
+        confirmers: size(@mayBeSynchronous) + size(@members.filter(m, m.role in ["sync_standby", "quorum_standby"]))
+      cases:
+        - { when: "!postgres.recovery && postgres.commitsWait", then: "-1" }
+        # In strict mode the next leader needs a synchronous replica of its own.
+        - { when: "@strictMode", then: "@confirmers - size(node.down) > 1 ? 1 : 0" }
+        # With quorum commit, a failover may need an answer from every replica.
+        - { when: '@members.exists(m, m.role == "quorum_standby")', then: "size(node.down) == 0 ? 1 : 0" }
+      otherwise: size(declared)
+    note: Patroni's store (etcd, Consul) must also keep its own quorum.
+
 rules:
   successor-stays:
     verbs: [ok-to-stop, drain]

@@ -417,7 +417,7 @@ probes:
         SELECT HOST, PORT, AVAILABILITY_GROUP, PAIR_HOST, PAIR_PORT, LOWER(STATE) AS STATE, NODE_ID AS NODEID
         FROM information_schema.LEAVES
       aggregators: SELECT HOST, PORT, LOWER(STATE) AS STATE FROM information_schema.AGGREGATORS
-      databases: SELECT DATABASE_NAME, SUMMARY FROM information_schema.MV_DISTRIBUTED_DATABASES_STATUS
+      databases: SELECT DATABASE_NAME, SUMMARY, NUM_PARTITIONS, REPLICATING FROM information_schema.MV_DISTRIBUTED_DATABASES_STATUS
       delay: "SHOW VARIABLES LIKE 'attach_rebalance_delay_seconds'"
   # For a discovery, which asks for a whole host: its first aggregator, and its first node.
   leaves: { endpoint: topology, run: ["SELECT HOST, PORT FROM information_schema.LEAVES"] }
@@ -921,6 +921,27 @@ requirements:
     says: a cluster that can do without its master
     passesWhen: consensus_enabled is OFF, every leaf is online or detached, and no database is offline
     source: "[inferred]"
+
+tolerances:
+  leaves:
+    title: Leaves
+    of: { roles: [leaf] }
+    toldBy: { roles: [master-aggregator] }
+    # A partition has two copies at most, so a second failure may take its last one.
+    spare:
+      let:
+        allUp: '@allLeavesOnline && !(node.name in node.down) && !declared.exists(n, "leaf" in n.roles && n.name in node.down)'
+        hasTwoGroups: cluster.leaves.exists(l, l.availability_group != cluster.leaves[0].availability_group)
+      cases:
+        - { when: "!@running", then: "0" }
+        - { when: 'cluster.databases.exists(d, d.summary.lowerAscii() == "offline")', then: "-1" }
+        - { when: "!@allUp || !@hasTwoGroups || size(@healthy) < size(cluster.databases)", then: "0" }
+        - { when: "cluster.databases.all(d, double(d.replicating) >= double(d.num_partitions))", then: "1" }
+      otherwise: unknown("it does not report a replica for every partition")
+  aggregators:
+    title: Aggregators
+    of: { roles: [master-aggregator, child-aggregator] }
+    note: Without the master, no leaf fails over and schema changes fail.
 
 rules:
   redundancy:

@@ -25,7 +25,10 @@ test("counts Ocient's majority and its parity, and no unseen node as healthy", (
 });
 
 test("does not take SingleStore's floor of one leaf for a quorum", () => {
-  expect(drawUnseen("wh-prod").quorums).toEqual([]);
+  expect(drawUnseen("wh-prod").quorums).toMatchObject([
+    { title: "Leaves", members: 4, healthy: 0, unknown: 4 },
+    { title: "Aggregators", healthy: 0 },
+  ]);
 });
 
 test.each([
