@@ -11,6 +11,7 @@ import {
 } from "../shared/definition/options.ts";
 import type { Definition } from "../shared/definition/schema.ts";
 import { MusterError } from "../shared/errors.ts";
+import { memoizeLast } from "../shared/memoize-last.ts";
 import { sameValue } from "../shared/state/same-value.ts";
 import type { NodeRef } from "./node-ref.ts";
 
@@ -34,12 +35,27 @@ export interface KnownServers {
 
 /** Throws MusterError("bad-parameter") with every problem. */
 export function optionsHere(node: NodeRef, definition: Definition, here: HostOptions): OptionValues {
+  const found = here.servers?.findOptions(node, definition);
+  return resolveOnce(node, definition, here.pinnedOptions, here.rehearsal, here.servers, found);
+}
+
+/** Each probe needs them several times. What was found is another object after each search for servers. */
+const resolveOnce = memoizeLast(
+  (
+    node: NodeRef,
+    definition: Definition,
+    pinnedOptions: HostOptions["pinnedOptions"],
+    rehearsal: object | undefined,
+    servers: KnownServers | undefined,
+    found: OptionValues | undefined,
+  ): OptionValues => resolveHere(node, definition, { pinnedOptions, rehearsal, servers }, found ?? {}),
+);
+
+function resolveHere(node: NodeRef, definition: Definition, here: HostOptions, ofServers: OptionValues): OptionValues {
   const pinned = readOptionValues(definition, here.pinnedOptions[node.product] ?? {});
   // What the cluster file states wins over what was found. An option that hosts decide may be stated as its default, or as it was found.
   const found = Object.fromEntries(
-    Object.entries(here.servers?.findOptions(node, definition) ?? {}).filter(
-      ([name, value]) => (node.options[name] ?? value) === value,
-    ),
+    Object.entries(ofServers).filter(([name, value]) => (node.options[name] ?? value) === value),
   );
   const host = here.rehearsal === undefined ? { ...hostOptions(definition, pinned), ...found, ...pinned } : pinned;
   // The controller sends a stated default only where it could be found. It yields to a pin, as other defaults do.

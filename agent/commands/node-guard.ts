@@ -52,6 +52,11 @@ export class NodeGuard {
     this.#of(node).commands.delete(id);
   }
 
+  /** Whether a command runs for the node CLUSTER/NODE. */
+  hasCommand(name: string): boolean {
+    return (this.#nodes.get(name)?.commands.size ?? 0) > 0;
+  }
+
   block(node: NodeName, id: string, reason: string): void {
     this.#of(node).probes.set(id, reason);
     this.#of(node).begun += 1;

@@ -3,11 +3,14 @@
  * expensive, so one that is running or has just ended serves all of them.
  */
 import type { Clock } from "../../shared/clock.ts";
+import type { UnitProperties } from "../systemd/read-units.ts";
 import type { ProbeAnswer } from "./probe-answer.ts";
 import { intervalByCost } from "./probe-pace.ts";
 
 /** Real milliseconds: all periodic probes of one interval start well within this. */
 export const CACHE_FOR_MS = 1_000;
+/** Shorter than the interval of a repeated check, so that each repetition reads its unit again. */
+const UNITS_FOR_MS = 500;
 
 interface CachedAnswer {
   readonly answer: Promise<ProbeAnswer>;
@@ -19,6 +22,8 @@ interface CachedAnswer {
 export class ProbeCache {
   readonly #clock: Pick<Clock, "now">;
   readonly #known = new Map<string, CachedAnswer>();
+  readonly #units = new Map<string, Promise<UnitProperties[]>>();
+  #unitsSinceMs = 0;
 
   constructor(clock: Pick<Clock, "now">) {
     this.#clock = clock;
@@ -36,6 +41,20 @@ export class ProbeCache {
   /** The next probes whose names begin so run again, whatever is known or running. */
   forget(prefix: string): void {
     for (const name of this.#known.keys()) if (name.startsWith(prefix)) this.#known.delete(name);
+  }
+
+  /** The checks before a stop all describe the same unit, and one read of its thirty properties serves them. */
+  shareUnits(names: readonly string[], read: () => Promise<UnitProperties[]>): Promise<UnitProperties[]> {
+    if (this.#clock.now() - this.#unitsSinceMs >= UNITS_FOR_MS) this.forgetUnits();
+    const key = names.join(" ");
+    const units = this.#units.get(key) ?? read();
+    this.#units.set(key, units);
+    return units;
+  }
+
+  forgetUnits(): void {
+    this.#units.clear();
+    this.#unitsSinceMs = this.#clock.now();
   }
 
   /** A probe that ran for its own sake can be shared too. */

@@ -9,6 +9,7 @@ import type { HostDefinitions } from "../node-definition.ts";
 import type { NodeRef } from "../node-ref.ts";
 import type { HostOptions, KnownServers } from "../options-here.ts";
 import type { UnitDependencies } from "../systemd/next-start.ts";
+import type { ShowUnit } from "../systemd/show-unit.ts";
 import type { IntrusiveJobs } from "./intrusive/intrusive-jobs.ts";
 import type { Attempts } from "./kinds/errors.ts";
 import type { UnkillableProcesses } from "./leftover-probes.ts";
@@ -30,6 +31,8 @@ export interface ProbeDependencies extends HostDefinitions, HostOptions, UnitDep
   /** Left out where no command runs. */
   readonly attempts?: Attempts | undefined;
   readonly servers?: ServerFinder | undefined;
+  /** Left out on a host without systemd, and outside the running agent. */
+  readonly showUnit?: ShowUnit | undefined;
   readonly cache: ProbeCache;
   /** Listening sockets of this host, on any address. */
   readonly listeners: ReadListeners;

@@ -1,6 +1,5 @@
 /** How each kind of probe is run. */
-import { existsSync } from "node:fs";
-import { type ByProbeKind, commandOf } from "../../shared/definition/probe-kind.ts";
+import type { ByProbeKind } from "../../shared/definition/probe-kind.ts";
 import { expectsAccess, httpRequestOf } from "../../shared/definition/schema/probe-schema.ts";
 import { expandFields } from "../../shared/definition/template.ts";
 import { listSecretFiles } from "../commands/execution/masked-output.ts";
@@ -19,6 +18,7 @@ import { replacedProbe } from "./kinds/replaced.ts";
 import { mayServe } from "./kinds/secret.ts";
 import { sqlProbe, sqlQuestion } from "./kinds/sql.ts";
 import { tcpProbe } from "./kinds/tcp.ts";
+import { unitProbe } from "./kinds/unit.ts";
 import { cannotAsk, type ProbeAnswer, seen, unknown } from "./probe-answer.ts";
 import type { ProbeDependencies } from "./probe-dependencies.ts";
 import { sampleActivity } from "./sample-activity.ts";
@@ -43,11 +43,7 @@ export const RUN_BY_KIND: ByProbeKind<ProbeContext, Promise<ProbeAnswer>> = {
   inspect: (probe, { key, expand, dependencies, signal }) => inspectProbe(probe, expand, key, dependencies, signal),
   needs: (probe, { key, expand, listUnits, dependencies, signal }) =>
     needsProbe(probe, expand, { key, units: listUnits() }, dependencies, signal),
-  unit: (probe, { key, expand, dependencies, signal }) => {
-    const command = commandOf(probe);
-    const run = rehearsed(command.run, dependencies.rehearsal?.sysroot);
-    return commandProbe({ ...command, run }, expand, key, dependencies, signal);
-  },
+  unit: (probe, { key, expand, dependencies, signal }) => unitProbe(probe, expand, key, dependencies, signal),
   tcp: ({ tcp, within }, { expand, dependencies, signal }) => {
     const listeners = dependencies.rehearsal ? null : dependencies.listeners;
     const targets = tcp.map((template) => expand(template));
@@ -139,10 +135,3 @@ async function findOwner(user: string | undefined, context: ProbeContext): Promi
 /** A rehearsal runs everything as one user. */
 const userOf = (template: string, { expand, dependencies }: ProbeContext) =>
   dependencies.rehearsal ? null : expand(template);
-
-/** The systemctl of the simulated host, if it has one. */
-function rehearsed(run: readonly string[], sysroot: string | undefined): string[] {
-  const [program = "", ...rest] = run;
-  const standIn = `${sysroot ?? ""}${program}`;
-  return [existsSync(standIn) ? standIn : program, ...rest];
-}

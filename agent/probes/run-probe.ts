@@ -16,6 +16,7 @@ import type { Definition, ProbeDefinition } from "../../shared/definition/schema
 import { resolveTemplate, templateContext } from "../../shared/definition/template.ts";
 import { templatesOf } from "../../shared/definition/validation/templates.ts";
 import { MusterError } from "../../shared/errors.ts";
+import { memoizeLast } from "../../shared/memoize-last.ts";
 import type { Failure } from "../../shared/state/failure-code.ts";
 import { isIntrusive, isPending } from "../../shared/state/intrusive-probe.ts";
 import { describeError } from "../../shared/text.ts";
@@ -48,7 +49,7 @@ export async function runProbe(
     const options = servers ? listOwnOptions(node, definition, dependencies) : null;
     const answer = await dependencies.cache.keep(
       keyOf(node, name),
-      runKind(definition, node, name, expand, dependencies, signal, onBeat, forStart),
+      runKind(definition, node, name, expand, shareUnits(dependencies), signal, onBeat, forStart),
     );
     return options && answer.yields.result === "seen" ? { ...answer, yields: { ...answer.yields, options } } : answer;
   } catch (error) {
@@ -59,6 +60,13 @@ export async function runProbe(
     return { yields: seen({ ...noneReady(definition, dependencies.runner, error.message), ...(site && { site }) }) };
   }
 }
+
+/** Not for the search for servers, which keeps its result and so needs the unit as it is now. */
+const shareUnits = memoizeLast((dependencies: ProbeDependencies): ProbeDependencies => {
+  const readUnits: ProbeDependencies["readUnits"] = (names) =>
+    dependencies.cache.shareUnits(names, async () => (await import("../systemd/read-units.ts")).readUnits(names));
+  return { readUnits, ...dependencies };
+});
 
 /** A log that does not answer must not hold up a command. A length that is recorded later only leaves out some of its lines. */
 const MARKED_WITHIN_MS = 1_000;
@@ -160,6 +168,7 @@ const SHORTCUT_SHARE = 0.1;
 async function admitProbe(probe: ProbeDefinition, inputs: ProbeInputs, plain: Expand): Promise<Expand | ProbeAnswer> {
   const unasked = await whyNotProbed(probe, inputs);
   if (unasked !== null) return { yields: { result: "unknown", ...unasked, notAsked: true } };
+  if (Object.keys(probe.given).length === 0) return plain;
   const given = await givenBy(probe, inputs);
   if (!given.known) return answerUnknown(given.reason, given.code);
   return (template, parameters = {}) => plain(template, { ...given.value, ...parameters });
@@ -190,9 +199,8 @@ function expander(definition: Definition, node: NodeRef, dependencies: ProbeDepe
     ...(rehearsal?.sysroot === undefined ? {} : { sysroot: rehearsal.sysroot }),
     ...(rehearsal?.address === undefined ? {} : { address: rehearsal.address }),
   };
-  const templateNode = { node: node.node, ...node.keys };
-  return (template, parameters = {}) =>
-    resolveTemplate(template, templateContext(definition, options, templateNode, { ...extras, parameters }));
+  const context = templateContext(definition, options, { node: node.node, ...node.keys }, extras);
+  return (template, parameters) => resolveTemplate(template, parameters ? { ...context, ...parameters } : context);
 }
 
 // What a probe takes from other probes of the same node before it runs: whether it runs at all, and values for its templates.

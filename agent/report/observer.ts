@@ -37,6 +37,8 @@ export interface ObserverDependencies {
   readonly onBeat?: (node: NodeRef, probe: string) => boolean;
   /** Lets no earlier result of another probe serve the next probes of this node. */
   readonly forget?: (node: NodeRef) => void;
+  /** Called before the probes of a new token, which must not use what was read of the host before it. */
+  readonly onToken?: () => void;
   readonly runsCommand: (node: NodeRef, probe: string) => boolean;
   /** Digest of the definition that this node is probed with; empty if this host has none of its product. */
   readonly digestOf: (node: NodeRef) => string;
@@ -70,8 +72,10 @@ export class Observer implements ProbeService {
   request(request: ProbeRequest): ProbeReceipt {
     const { token, asker } = request;
     const before = this.#asked.asker;
-    if (token > this.#asked.token || asker.journal !== this.#asked.journal)
+    if (token > this.#asked.token || asker.journal !== this.#asked.journal) {
       this.#asked = { token, journal: asker.journal, asker: askerOf(asker.journal, asker.controller) };
+      this.#dependencies.onToken?.();
+    }
     if (this.#asked.asker !== before) this.#watches.endAll();
     const kept = request.once ? [] : request.looks.map((probed) => probed.node);
     this.#dependencies.nodes.learn(kept, request.beatMs, request.forget);

@@ -8,7 +8,6 @@ import { type Clock, systemClock } from "../../shared/clock.ts";
 import type { AgentConfig } from "../../shared/config/agent.ts";
 import { listWrongSettings } from "../../shared/config/find-mistakes.ts";
 import { listBootUnits } from "../../shared/definition/boot-setup.ts";
-import { probeCommand } from "../../shared/definition/probe-kind.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { resolveTemplate, templateContext } from "../../shared/definition/template.ts";
 import type { Logger } from "../../shared/log.ts";
@@ -67,6 +66,8 @@ export interface ReportingOptions {
   readonly runs?: () => AgentBeat["runs"];
   /** Null or left out on a host without systemd. */
   readonly watchUnits?: NodeWatchDependencies["watchUnits"];
+  readonly hasCommand?: NodeWatchDependencies["hasCommand"];
+  readonly showUnit?: ProbeDependencies["showUnit"];
   /** From 0 up to, but not including, 1; for the jitter. */
   readonly random?: () => number;
 }
@@ -133,6 +134,7 @@ export function createReporting(options: ReportingOptions): Reporting {
     runsCommand: (node, name) => runsCommand(nodeDefinition(node, probes), name),
     digestOf: (node) => nodeDefinition(node, probes)?.digest ?? "",
     forget: ({ cluster, node }) => probes.cache.forget(`${cluster}/${node}/`),
+    onToken: () => probes.cache.forgetUnits(),
     send: (observation) => {
       outbox.send(observation);
       watch?.learn(observation);
@@ -140,8 +142,10 @@ export function createReporting(options: ReportingOptions): Reporting {
     nodes,
     heartbeat: beats,
   });
-  const { watchUnits = null } = options;
-  const watch = realTime ? new NodeWatch({ clock, watchUnits, look: (node) => observer.look(node) }, over) : null;
+  const { watchUnits = null, hasCommand } = options;
+  const watch = realTime
+    ? new NodeWatch({ clock, watchUnits, hasCommand, look: (node) => observer.look(node) }, over)
+    : null;
   const sayAlive = () => {
     // Not kept while the bus is down: an old heartbeat says nothing.
     if (!bus.connected) return;
@@ -218,6 +222,7 @@ function probeDependencies(options: ReportingOptions): ProbeDependencies {
     intrusive,
     attempts,
     servers: options.servers,
+    showUnit: options.showUnit,
     unkillable: new UnkillableProcesses(),
     cache: new ProbeCache(systemClock),
     listeners: (wanted) => readListeners("/proc", wanted),
@@ -238,7 +243,7 @@ function earlierDefinitions({ definitions: { definitions }, held }: ReportingOpt
 
 function runsCommand(definition: Definition | undefined, name: string): boolean {
   const probe = definition?.probes[name];
-  return probe !== undefined && ("inspect" in probe || probeCommand(probe) !== null);
+  return probe !== undefined && ("inspect" in probe || "run" in probe);
 }
 
 /**

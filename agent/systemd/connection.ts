@@ -4,6 +4,7 @@
 import type { EventEmitter } from "node:events";
 import { DBusError, Message, type MessageBus, type MessageLike, systemBus } from "@jellybrick/dbus-next";
 import { describeError } from "../../shared/text.ts";
+import { batchWrites } from "./batch-writes.ts";
 
 /** systemd answers in milliseconds. If it is stopped or reloads a thousand units, a command must not wait forever. */
 const CALL_MS = 10_000;
@@ -32,7 +33,7 @@ export class Connection {
     connect: () => MessageBus = systemBus,
   ) {
     this.#connect = connect;
-    this.#prepare = (bus) => prepare((message) => call(bus, message, new Promise<never>(() => {})));
+    this.#prepare = (bus) => prepare((message) => call(bus, message, new Set()));
     this.#onMessage = onMessage;
     this.#onBroken = onBroken;
   }
@@ -49,7 +50,7 @@ export class Connection {
       throw new BusAway(`cannot reach the system bus: ${describeError(error)}`, { cause: error });
     }
     try {
-      return await call(live.bus, message, live.broken);
+      return await call(live.bus, message, live.waiting);
     } catch (error) {
       if (error instanceof ReplyLost) live.drop();
       throw error;
@@ -67,11 +68,13 @@ export class Connection {
 
   async #open(): Promise<Live> {
     const bus = this.#connect();
+    batchWrites(bus);
     this.#bus = bus;
     const { promise: broken, reject } = Promise.withResolvers<never>();
     broken.catch(() => {});
+    const waiting: Waiting = new Set([reject]);
     const drop = () => {
-      reject(new ReplyLost("the connection to the system bus broke"));
+      for (const fail of waiting) fail(new ReplyLost("the connection to the system bus broke"));
       if (this.#bus === bus) this.#live = null;
       bus.disconnect();
       this.#onBroken();
@@ -82,14 +85,16 @@ export class Connection {
     await within(Promise.race([new Promise<void>((resolve) => bus.once("connect", resolve)), broken]));
     bus.on("message", this.#onMessage);
     await within(Promise.race([this.#prepare(bus), broken]));
-    return { bus, broken, drop };
+    return { bus, waiting, drop };
   }
 }
 
+/** Called when the connection breaks. A race with one lasting promise would keep every reply in memory. */
+type Waiting = Set<(error: Error) => void>;
+
 interface Live {
   readonly bus: MessageBus;
-  /** Rejects when the connection breaks. */
-  readonly broken: Promise<never>;
+  readonly waiting: Waiting;
   drop(): void;
 }
 
@@ -99,14 +104,19 @@ function onEnd(bus: MessageBus, end: () => void): void {
   _connection?.once("end", end);
 }
 
-async function call(bus: MessageBus, message: MessageLike, broken: Promise<never>): Promise<Message> {
+async function call(bus: MessageBus, message: MessageLike, waiting: Waiting): Promise<Message> {
+  const { promise, resolve, reject } = Promise.withResolvers<Message | null>();
+  waiting.add(reject);
   try {
-    const reply = await within(Promise.race([bus.call(new Message(message)), broken]));
+    bus.call(new Message(message)).then(resolve, reject);
+    const reply = await within(promise);
     if (!reply) throw new ReplyLost("no reply");
     return reply;
   } catch (error) {
     if (error instanceof DBusError && !UNANSWERED.has(error.type)) throw error;
     throw new ReplyLost(describeError(error), { cause: error });
+  } finally {
+    waiting.delete(reject);
   }
 }
 
@@ -135,6 +145,10 @@ export const MANAGER = {
   path: "/org/freedesktop/systemd1",
   interface: `${SYSTEMD}.Manager`,
 } as const;
+
+/** As systemd's bus_label_escape does it. */
+export const formatUnitPath = (unit: string): string =>
+  `/org/freedesktop/systemd1/unit/${unit.replaceAll(/[^A-Za-z0-9]|^[0-9]/g, (c) => `_${c.charCodeAt(0).toString(16).padStart(2, "0")}`)}`;
 
 /** The bus itself. */
 export const DAEMON = {

@@ -3,7 +3,7 @@
  */
 import type { Message, MessageBus, MessageLike } from "@jellybrick/dbus-next";
 import type { UnitWatch } from "../watch/node-watch.ts";
-import { Connection, DAEMON, MANAGER, SYSTEMD } from "./connection.ts";
+import { Connection, DAEMON, formatUnitPath, MANAGER, SYSTEMD } from "./connection.ts";
 
 /** After the connection broke, as when the bus restarts. Heartbeats probe all the same. */
 const AGAIN_MS = 5_000;
@@ -42,7 +42,7 @@ export function watchUnits(changed: (unit: string) => void, connect?: () => Mess
   const bus = new Connection(prepare, hear, reopen, connect);
   return {
     listen: (wanted) => {
-      const paths = new Map([...wanted].map((unit) => [pathOf(unit), unit]));
+      const paths = new Map([...wanted].map((unit) => [formatUnitPath(unit), unit]));
       for (const [path, unit] of paths) {
         if (units.has(path)) continue;
         units.set(path, { unit, state: "" });
@@ -67,7 +67,3 @@ function stateIn(changed: unknown): string {
   const { ActiveState, SubState } = (changed ?? {}) as Record<string, { readonly value: unknown } | undefined>;
   return ActiveState || SubState ? `${ActiveState?.value} ${SubState?.value}` : "";
 }
-
-/** As systemd's bus_label_escape does it. */
-const pathOf = (unit: string) =>
-  `/org/freedesktop/systemd1/unit/${unit.replaceAll(/[^A-Za-z0-9]|^[0-9]/g, (c) => `_${c.charCodeAt(0).toString(16).padStart(2, "0")}`)}`;

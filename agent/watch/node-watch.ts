@@ -31,6 +31,8 @@ export interface NodeWatchDependencies {
   readonly clock: Clock;
   /** Null on a host without systemd. */
   readonly watchUnits: ((changed: (unit: string) => void) => UnitWatch) | null;
+  /** Whether a command of Muster runs for the node CLUSTER/NODE. */
+  readonly hasCommand?: ((node: string) => boolean) | undefined;
   /** Probes the node CLUSTER/NODE now. */
   readonly look: (node: string) => void;
 }
@@ -46,11 +48,13 @@ export class NodeWatch {
   readonly #ends = new ProcessEnds();
   readonly #units: UnitWatch | null;
   readonly #looks: PacedLooks;
+  readonly #hasCommand: (node: string) => boolean;
   readonly #signal: AbortSignal;
   #timer: NodeJS.Timeout | null = null;
 
-  constructor({ clock, watchUnits, look }: NodeWatchDependencies, signal: AbortSignal) {
+  constructor({ clock, watchUnits, hasCommand = () => false, look }: NodeWatchDependencies, signal: AbortSignal) {
     this.#signal = signal;
+    this.#hasCommand = hasCommand;
     this.#looks = new PacedLooks(clock, look, signal);
     this.#units = watchUnits?.((unit) => this.#changed(({ units }) => units.has(unit))) ?? null;
     signal.addEventListener("abort", () => this.#close(), { once: true });
@@ -88,7 +92,7 @@ export class NodeWatch {
 
   #changed(concerns: (node: Known) => boolean): void {
     if (this.#signal.aborted) return;
-    for (const [name, node] of this.#nodes) if (concerns(node)) this.#looks.changed(name);
+    for (const [name, node] of this.#nodes) if (concerns(node)) this.#looks.changed(name, this.#hasCommand(name));
   }
 
   #close(): void {
@@ -164,11 +168,13 @@ class PacedLooks {
     this.#signal = signal;
   }
 
-  changed(node: string): void {
+  /** `isCommanded`: the run probes the node itself when the command ends, so only the later looks are needed. */
+  changed(node: string, isCommanded: boolean): void {
     const now = this.#clock.now();
     const pace = this.#paces.get(node) ?? { left: LOOKS_AT_ONCE, at: now, due: [], waits: false };
     this.#paces.set(node, pace);
-    pace.due = [now, ...AGAIN_AFTER_MS.map((ms) => now + ms)];
+    const firstMs = isCommanded ? Math.min(now + AGAIN_AFTER_MS[0], ...pace.due) : now;
+    pace.due = [firstMs, ...AGAIN_AFTER_MS.map((ms) => now + ms)];
     this.#lookIfDue(node, pace);
     if (!pace.waits) void this.#follow(node, pace);
   }
@@ -178,7 +184,7 @@ class PacedLooks {
     while (pace.due.length > 0 && !this.#signal.aborted) {
       const waitMs = Math.max((pace.due[0] ?? 0) - this.#clock.now(), this.#restMs(pace), 1);
       // Another change may have made a look due earlier.
-      await trySleep(this.#clock, Math.min(waitMs, LOOK_EVERY_MS), this.#signal);
+      await trySleep(this.#clock, Math.min(waitMs, AGAIN_AFTER_MS[0]), this.#signal);
       if (!this.#signal.aborted) this.#lookIfDue(node, pace);
     }
     pace.waits = false;

@@ -6,11 +6,13 @@
 import { fileURLToPath } from "node:url";
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { readSystemctlShow } from "../../shared/parsers/systemctl-show.ts";
 import { bootNodes } from "./lab.ts";
 import { describeOnRealHosts } from "./on-real-hosts.ts";
 import type { TriedUnit } from "./start-units.ts";
 
 const START_UNITS = fileURLToPath(new URL("start-units.ts", import.meta.url));
+const SHOW_UNIT = new URL("../../agent/systemd/show-unit.ts", import.meta.url);
 const WITHIN_MS = 180_000;
 
 const withFile = (content: string): TriedUnit => ({
@@ -58,5 +60,21 @@ describeOnRealHosts("a unit's next start", () => {
     expect(lines).toHaveLength(units.length);
     for (const [i, { predicted, started }] of lines.map((line) => JSON.parse(line)).entries())
       expect.soft(predicted, JSON.stringify(units[i])).toEqual(started);
+  });
+
+  test("the bus tells the same state of a unit as systemctl", { timeout: WITHIN_MS }, async () => {
+    await using lab = await bootNodes(1);
+    const service = "[Service]\nExecStart=/bin/sleep %i\nTimeoutStopSec=infinity\n";
+    await lab.write("n1", "/etc/systemd/system/a-db@.service", service);
+    await lab.run("n1", ["sh", "-ec", "systemctl mask gone; systemctl start a-db@600 a-db@fails; sleep 1"]);
+    const names = ["a-db@600", "a-db@fails", "a-db@1.5.service", "gone", "3rd", "dbus", "udev"];
+    const script = `const { connectUnitProbe } = await import("${SHOW_UNIT}");
+      const show = connectUnitProbe(new AbortController().signal);
+      for (const name of process.argv.slice(1)) console.log(JSON.stringify(await show(name, 10000)));
+      process.exit();`;
+    const shown = await lab.run("n1", [process.execPath, "--input-type=module", "-e", script, ...names, ...names]);
+    const parse = (stdout: string) => readSystemctlShow({ exit: 0, stdout, stderr: "" });
+    const expected = await Promise.all(names.map((name) => lab.run("n1", ["systemctl", "show", name]).then(parse)));
+    expect(shown.split("\n").map((line) => parse(JSON.parse(line)))).toEqual([...expected, ...expected]);
   });
 });

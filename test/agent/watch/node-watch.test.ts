@@ -6,7 +6,7 @@ import { LOOK_EVERY_MS, LOOKS_AT_ONCE, NodeWatch, type UnitWatch } from "../../.
 import { isRunning, until } from "../probes/support.ts";
 import { HandClock, settled } from "../report/support.ts";
 
-function bench() {
+function bench(hasCommand = () => false) {
   const clock = new HandClock();
   const stop = new AbortController();
   const looks: string[] = [];
@@ -18,7 +18,7 @@ function bench() {
     heard.changed = changed;
     return { listen: (units) => void Object.assign(heard, { listens: units }), close: () => {} };
   };
-  const watch = new NodeWatch({ clock, watchUnits, look: (node) => looks.push(node) }, stop.signal);
+  const watch = new NodeWatch({ clock, watchUnits, hasCommand, look: (node) => looks.push(node) }, stop.signal);
   onTestFinished(() => stop.abort());
   const learn = (value: unknown, node = "toy-1", probe = "processes") =>
     watch.learn({ cluster: "toys", node, probe, yields: { result: "seen", value } });
@@ -66,6 +66,22 @@ test("neither a server's workers nor a person's shell count", async () => {
   server.kill("SIGKILL");
   await until("a look", () => looks.length > 0);
   expect(looks).toEqual(["toys/toy-1"]);
+});
+
+test("changes during a command lead to one later look, and a change after it to one at once", async () => {
+  let isCommanded = true;
+  const { clock, looks, heard, learn } = bench(() => isCommanded);
+  learn({ unit: "db.service" }, "toy-1", "unit");
+  for (let changes = 0; changes < 4; changes += 1) {
+    heard.changed("db.service");
+    expect(looks).toEqual([]);
+    await clock.advance(500);
+    await settled();
+  }
+  expect(looks).toHaveLength(1);
+  isCommanded = false;
+  heard.changed("db.service");
+  expect(looks).toHaveLength(2);
 });
 
 test("the node of a unit that changes is probed, also when the unit starts again after its end", () => {

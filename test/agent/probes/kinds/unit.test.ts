@@ -26,6 +26,17 @@ test("a unit's state comes from the simulated host's systemctl", async () => {
   );
 });
 
+test.each([
+  ["ActiveState=failed\n", "failed"],
+  [null, "active"],
+])("systemctl is started only if the bus gives no answer: %j", async (shown, active) => {
+  const sysroot = folder();
+  mkdirSync(join(sysroot, "usr/bin"), { recursive: true });
+  script(join(sysroot, SYSTEMCTL), "echo ActiveState=active");
+  const at = ports({ definitions: new Map([["toy", units]]), rehearsal: { sysroot }, showUnit: async () => shown });
+  expect((await runProbe(node(), "service", at, calm())).yields).toMatchObject({ value: { active } });
+});
+
 test("a failing systemctl is unknown, with its message", async () => {
   const sysroot = folder();
   mkdirSync(join(sysroot, "usr/bin"), { recursive: true });
