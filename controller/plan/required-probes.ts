@@ -27,7 +27,13 @@ export function probesOn(definition: Definition, node: Roles, condition: Conditi
 }
 
 /** All probes of a node but those for its errors, which tell only of a command, and those for a discovery. */
-export const probesOf = (definition: Definition, node: Roles): string[] => listProbes(definition, node, false);
+export function probesOf(definition: Definition, node: Roles): string[] {
+  const known = within(keptLists, definition, newMap);
+  const key = node.roles.join(" ");
+  const probes = known.get(key) ?? listProbes(definition, node, false);
+  known.set(key, probes);
+  return [...probes];
+}
 
 export const listErrorProbes = (definition: Definition, node: Roles): string[] => listProbes(definition, node, true);
 
@@ -86,6 +92,7 @@ function appliesTo(definition: Definition, probe: string, node: Roles): boolean 
 
 type ByRoles = Map<string, readonly string[]>;
 const kept = new WeakMap<Definition, WeakMap<ConditionDefinition, ByRoles>>();
+const keptLists = new WeakMap<Definition, ByRoles>();
 const newWeakMap = () => new WeakMap<ConditionDefinition, ByRoles>();
 const newMap = (): ByRoles => new Map();
 

@@ -27,6 +27,8 @@ export const listLines = (text: string): string[] =>
 /** The value of a JSON text, with sanitized texts in it. Undefined if it is not JSON, or beyond the limits. */
 export function sanitizedJson(text: string): unknown {
   try {
+    // A reviver is called for each value, and makes parsing many times slower.
+    if (PLAIN.test(text) && !/\\[ubfr]/.test(text)) return parseJson(text);
     return parseJson(text, (_, item) => (typeof item === "string" ? sanitize(item) : item));
   } catch {
     return undefined;

@@ -76,7 +76,8 @@ function broken(
   node: ClusterNode,
   boundNodes: BoundNodes,
 ): BrokenRule[] {
-  const scope = ruleScope(request, snapshot, node, boundNodes);
+  const sources = [written.passes, written.says, written.falls?.value, written.falls?.to];
+  const scope = ruleScope(request, snapshot, node, boundNodes, sources);
   const rule = { ...written, passesWhen: withOptions(written.passesWhen, scope.option) };
   const passes = rule.passes ?? "true";
   const result = evaluate(passes, scope);
@@ -129,7 +130,7 @@ function disagreement(
   nodes: readonly ClusterNode[],
 ): BrokenRule[] {
   const results = nodes.map((node) => {
-    const scope = ruleScope(request, snapshot, node, {});
+    const scope = ruleScope(request, snapshot, node, {}, [expression, rule.says]);
     return { node, scope, result: evaluate(expression, scope) };
   });
   const silent = results.find(

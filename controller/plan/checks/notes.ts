@@ -38,7 +38,7 @@ export function planNotes(request: PlanRequest, snapshot: ClusterSnapshot, bound
       (node) => !request.options.without.includes(node.name),
     );
     const notesByNode = about.flatMap((node) => {
-      const result = evaluate(says, ruleScope(request, snapshot, node, boundNodes));
+      const result = evaluate(says, ruleScope(request, snapshot, node, boundNodes, [says]));
       const texts = result.known && Array.isArray(result.value) ? result.value : [];
       const said = texts.map((text) => `${node.name} ${sanitize(String(text))}`);
       return said.length > 0 ? [said] : [];

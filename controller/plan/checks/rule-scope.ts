@@ -18,17 +18,19 @@ type Values = Readonly<Record<string, unknown>>;
 
 /**
  * The node's readings, the row about it (from its own listing, otherwise from another), the readings of the first
- * binding's bound node, and those of all other nodes.
+ * binding's bound node, and those of all other nodes. With `sources`, the costly parts are built only if one of these expressions reads them.
  */
 export function ruleScope(
   request: PlanRequest,
   snapshot: ClusterSnapshot,
   node: ClusterNode,
   boundNodes: BoundNodes,
+  sources?: readonly (string | undefined)[],
 ): Values {
-  const scope = valuesOf(request, snapshot, node);
-  const row = "row" in scope ? scope.row : rowElsewhere(request, node);
-  const boundNode = findNode(request.cluster, Object.values(boundNodes)[0] ?? "");
+  const isRead = (name: string): boolean => sources?.some((source) => source && freeNames(source).has(name)) ?? true;
+  const scope = valuesOf(request, snapshot, node, isRead("row"));
+  const row = isRead("row") ? (scope.row ?? rowElsewhere(request, node)) : null;
+  const boundNode = isRead("bearer") && findNode(request.cluster, Object.values(boundNodes)[0] ?? "");
   // A node that goes down alone comes back as a follower.
   const isRolled = request.verb === "roll" || isRollHalf(request.verb);
   const startsAs = isRolled ? [] : Object.keys(boundNodes).filter((binding) => boundNodes[binding] === node.name);
@@ -75,13 +77,13 @@ function isInCapture({ readObservation }: PlanRequest, node: ClusterNode, probe:
   return reading.seen || reading.why !== "not-looked";
 }
 
-function valuesOf(request: PlanRequest, snapshot: ClusterSnapshot, node: ClusterNode): Values {
+function valuesOf(request: PlanRequest, snapshot: ClusterSnapshot, node: ClusterNode, withRow = true): Values {
   const readings = probesOf(request.definition, node).map((probe) => ({
     probe,
     reading: request.readObservation(node.name, probe),
   }));
   const about = { without: request.options.without, down: snapshot.down ?? listDrained(request) };
-  return nodeScope({ ...snapshot, node, baseline: snapshot.baseline[node.name] ?? {}, about }, readings);
+  return nodeScope({ ...snapshot, node, baseline: snapshot.baseline[node.name] ?? {}, about }, readings, withRow);
 }
 
 const listDrained = memoizeLast((request: PlanRequest) => listDrainedNodes(request));

@@ -78,6 +78,9 @@ export interface NeededProbes {
   readonly stale: boolean;
 }
 
+/** A field that may be a probe of a peer or of the bound node. Those of these variables are not, even if a probe has their name. */
+const FIELD_OF_NODE = /(?<=\.)(?<!\b(?:baseline|option)\.)\w+/g;
+
 /** The probes that the rule reads: of its own nodes, of listings, of the bound node, and of the others. */
 export function neededProbes(
   question: RuleInput,
@@ -87,6 +90,7 @@ export function neededProbes(
   const { cluster, definition, readObservation, options } = question.request;
   const source = rule.passes ?? rule.agree ?? "";
   const names = freeNames(source);
+  const fields = new Set(source.match(FIELD_OF_NODE));
   const wanted = new Map<string, Set<string>>();
   const want = (node: string, probes: readonly string[]) => {
     if (probes.length > 0 && !options.without.includes(node))
@@ -107,7 +111,7 @@ export function neededProbes(
     if (names.has("peers") || (names.has("bearer") && node.name === boundNode))
       want(
         node.name,
-        probesOf(definition, node).filter((probe) => new RegExp(`\\.${variableOf(probe)}\\b`).test(source)),
+        probesOf(definition, node).filter((probe) => fields.has(variableOf(probe))),
       );
   return [...wanted].map(([node, probes]) => {
     const needed = [...probes].map((probe) => readObservation(node, probe));
