@@ -25,6 +25,7 @@ import { recall } from "../../lab/running.ts";
 import { type DatabaseOf, getLabName } from "../../lab/three-nodes/database.ts";
 import { DEFAULT_VARIANT, formatFlags } from "../../lab/variant.ts";
 import { type Bench, runBench } from "../run-bench.ts";
+import { formatRest, measureRest, RESTING_LABS, type RestSample } from "./at-rest.ts";
 import { takeBlackoutSample } from "./blackout.ts";
 import { CONTENDERS, installContenders } from "./contenders.ts";
 import { formatOwnTimes, measureOwnTime, type OwnTime } from "./own-time.ts";
@@ -70,6 +71,10 @@ const command = new Command("npm run bench -- outage")
   .addOption(createFilter("--by", Object.keys(CONTENDERS)))
   .option("--blackout", "instead: from the last agent's start to the first write, with autostart")
   .option("--own-time", "instead: Muster's own time for each step of a restart of AtScale, Ocient or SingleStore")
+  .option(
+    "--rest",
+    "instead: the agents' cost at rest on Patroni or AtScale, and how soon they notice a killed process",
+  )
   .option("--proxy", "the client writes through HAProxy, and PgBouncer for Patroni")
   .option("--dirty <gb>", "Patroni's leader has so many GB of dirty buffers before each sample", parseCount, 0)
   .option("--rounds <n>", "with all members up", parseCount, 5)
@@ -81,6 +86,7 @@ const options = command.opts<{
   by: string[];
   blackout?: boolean;
   ownTime?: boolean;
+  rest?: boolean;
   proxy?: boolean;
   dirty: number;
   rounds: number;
@@ -98,7 +104,7 @@ else
       ? SIMULATED
       : options.dirty > 0
         ? ["patroni"]
-        : Object.keys(options.blackout ? SITES : products);
+        : Object.keys(options.rest ? RESTING_LABS : options.blackout ? SITES : products);
     const other = command.args.find((name) => !known.includes(name));
     if (other) command.error(`With these flags ${other} is not measured. One of: ${known.join(", ")}`);
     const file = join(REPOSITORY, ".tools/outage", `${new Date().toISOString()}.jsonl`);
@@ -108,6 +114,7 @@ else
     for (const name of command.args.length > 0 ? command.args : known) {
       const [site, product] = [SITES[name], products[name]];
       if (options.ownTime) await measureOwnTimes(name, file, bench);
+      else if (options.rest) await measureAtRest(name, file, bench);
       else if (options.blackout && site) await measureBlackouts(name, site, file, bench);
       else if (product) await measureProduct(product, file, bench);
     }
@@ -160,6 +167,14 @@ async function measureOwnTimes(product: string, file: string, { say, signal }: B
   }
 }
 
+async function measureAtRest(product: string, file: string, { signal }: Bench): Promise<void> {
+  await using hosts = await openLab(product);
+  for await (const sample of measureRest(hosts, product, getLab(product).admin, options.rounds)) {
+    signal.throwIfAborted();
+    appendFileSync(file, `${JSON.stringify(sample)}\n`);
+  }
+}
+
 function getLab(name: string): LabCluster {
   const cluster = listClusters(DEFAULT_VARIANT)[name];
   if (!cluster) throw new TypeError(`the lab has no cluster ${name}`);
@@ -178,9 +193,11 @@ async function openLab(name: string) {
 
 function printReport(files: readonly string[]): void {
   const lines = files.flatMap((file) => readFileSync(file, "utf8").split("\n").filter(Boolean));
-  const all = lines.map((line): Sample | OwnTime => JSON.parse(line));
+  const all = lines.map((line): Sample | OwnTime | RestSample => JSON.parse(line));
   const [samples, own] = [all.filter((one) => "verb" in one), all.filter((one) => "steps" in one)];
-  console.log([formatSamples(samples), own.length > 0 && formatOwnTimes(own)].filter(Boolean).join("\n\n"));
+  const rest = all.filter((one) => "resting" in one);
+  const tables = [formatSamples(samples), own.length > 0 && formatOwnTimes(own), rest.length > 0 && formatRest(rest)];
+  console.log(tables.filter(Boolean).join("\n\n"));
   if (samples.some(({ lost, down, outcome }) => lost > 0 || (!down && outcome !== "done"))) process.exitCode = 1;
 }
 
