@@ -49,6 +49,10 @@ export const LIMITS = {
   serverSettings: { bytes: 512 * KIB, tokens: 50_000 },
   /** Entries of a folder with files of settings. */
   settingsFiles: 256,
+  /** The results of validators that an agent keeps; the size of each, and the paths that it depends on. */
+  keptPasses: 16,
+  passCharacters: 200_000,
+  passPaths: 4_000,
   /** How much of the end of a log is searched. An idle log grows by some MiB a month. */
   searchedBytes: 64 * MIB,
   /** Files and folders whose owner is checked. */

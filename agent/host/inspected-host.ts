@@ -21,10 +21,12 @@ import { type NextStart, readNextStart, withoutSuffix } from "../systemd/next-st
 import { findServerCommand } from "../systemd/server-command.ts";
 import { VARIABLE_NAME } from "../systemd/variables.ts";
 import type { Account } from "./accounts.ts";
-import { cleanEnvironment, runBounded } from "./bounded-command.ts";
+import { cleanEnvironment } from "./bounded-command.ts";
+import { validate } from "./kept-passes.ts";
 import { inCommandPath } from "./may-execute.ts";
 import { type Argv, runAs } from "./run-as.ts";
 import { isRoot, whyUnsafeForRoot } from "./unsafe-for-root.ts";
+import { NOT_RUN, openShell, type UserShell } from "./user-shell.ts";
 
 export interface InspectedServer {
   /** Gives the user, the folder and the environment. */
@@ -61,8 +63,10 @@ export async function withInspectedHost<Result>(
   if (who.kind === "cannot") throw new Error(who.reason);
   const account = who.kind === "switch" ? who.account : null;
   const uid = account?.uid ?? process.getuid?.() ?? -1;
-  const asAgent = createRun([], server, dependencies, stop);
-  const run = account ? createRun(await buildSwitch(account, start, asAgent), server, dependencies, stop) : asAgent;
+  await using asAgent = createRunner([], server, dependencies, stop);
+  await using asUser =
+    account && createRunner(await buildSwitch(account, start, asAgent.run), server, dependencies, stop);
+  const { run } = asUser ?? asAgent;
   const folder = start?.folder ?? server.folder ?? "/";
   const ofAccount = account && { USER: account.name, LOGNAME: account.name, HOME: account.home };
   const environment: Variables = start
@@ -74,6 +78,7 @@ export async function withInspectedHost<Result>(
     ...{ user, folder, environment, signal },
     ...createFileReaders(run, folder, user),
     run: (argv, options) => run(argv, { folder, environment, ...options }),
+    validate: (validator) => validate(host, validator),
     askSocket: (path, request) =>
       account ? askSocketOf(account, path, request, signal) : askSocket(path, request, signal),
     findCommand: (programs, simplify = (script) => script) => {
@@ -129,30 +134,32 @@ async function buildSwitch({ name }: Account, start: NextStart | null, asAgent: 
   return ["runuser", "-u", name, ...groups.flatMap((group, i) => [i === 0 ? "-g" : "-G", group]), "--"];
 }
 
-/** The shell's exit codes for a program that it could not run. From 129 on runuser reports a signal. */
-const NOT_RUN = 126;
+/** From 129 on the shell reports a signal. */
 const LAST_SIGNAL = 192;
 const RUN_FAILURES: ReadonlyMap<number, FailureCode> = new Map([[127, "program-missing"]]);
 
 /** The command reaches a shell of the user through a pipe, so that its variables neither show in `ps` nor act on runuser, which is root. */
-function createRun(
+function createRunner(
   switchUser: readonly string[],
   { key, withinMs }: InspectedServer,
   { processGroups, unkillable }: Dependencies,
   stop: AbortSignal,
-): Run {
+): { readonly run: Run } & AsyncDisposable {
   const [first = "", ...rest] = [...switchUser, "/usr/bin/env", "-i", "/bin/sh", "-s"];
   const argv: Argv = [inCommandPath(first), ...rest];
   const endMs = performance.now() + withinMs;
-  return async ([name = "", ...args], options, leftMs = endMs - performance.now()) => {
+  let shell: UserShell | undefined;
+  const runNow: Run = async ([name = "", ...args], options, leftMs = endMs - performance.now()) => {
     const stuck = unkillable.pid(key);
     if (stuck !== null) throw new Error(`process ${stuck} of an earlier check was killed but still exists`);
     const runsAsRoot = isRoot && switchUser.length === 0;
     const program = runsAsRoot ? inCommandPath(name) : name;
-    const unsafe = isRoot ? whyUnsafeForRoot(runsAsRoot ? program : argv[0]) : null;
-    if (unsafe !== null) throw new Error(unsafe);
-    const input = writeScript([program, ...args], options);
-    const ending = await runBounded({ argv, input, withinMs: Math.max(1, leftMs) }, processGroups, stop);
+    if (runsAsRoot) requireSafeForRoot(program);
+    if (!shell || shell.hasEnded()) {
+      if (isRoot) requireSafeForRoot(argv[0]);
+      shell = openShell({ argv, withinMs: Math.max(1, leftMs) }, processGroups, stop);
+    }
+    const ending = await shell.run(writeScript([program, ...args], options));
     if (ending.kind === "overdue" && !ending.gone) unkillable.note(key, ending.pid);
     if (ending.kind === "not-started") throw new Error(`${first} could not be started: ${ending.code}`);
     if (ending.kind === "signalled") throw new Error(`${name} was ended by ${ending.signal}`);
@@ -160,12 +167,29 @@ function createRun(
     if (ending.truncated) throw new Error(`${name} printed more than ${LIMITS.outputBytes / 1024 / 1024} MiB`);
     return requireStarted(name, ending.raw);
   };
+  let idle: Promise<unknown> = Promise.resolve();
+  return {
+    run: (...call) => {
+      const result = idle.then(() => runNow(...call));
+      idle = result.catch(() => {});
+      return result;
+    },
+    [Symbol.asyncDispose]: async () => {
+      await idle;
+      await shell?.close();
+    },
+  };
+}
+
+function requireSafeForRoot(program: string): void {
+  const unsafe = whyUnsafeForRoot(program);
+  if (unsafe !== null) throw new Error(unsafe);
 }
 
 function requireStarted(name: string, raw: RawOutput): RawOutput {
   const { exit, stderr } = raw;
   const said = stderr.trim().split("\n").at(-1) || `it exited with ${exit}`;
-  if ((exit >= NOT_RUN && exit <= LAST_SIGNAL) || (exit !== 0 && stderr.startsWith("runuser: ")))
+  if (exit >= NOT_RUN && exit <= LAST_SIGNAL)
     throw new ProbeError(`${name} could not be run: ${said}`, RUN_FAILURES.get(exit));
   return raw;
 }
@@ -176,7 +200,7 @@ function writeScript(argv: readonly string[], { environment = {}, folder = "/", 
   return [
     `cd -- ${quoteForShell(folder)} || exit ${NOT_RUN}`,
     ...variables.map(([name, value]) => `export ${name}=${quoteForShell(value)}`),
-    input === undefined ? `${command} </dev/null` : `printf %s ${quoteForShell(input)} | ${command}`,
+    input === undefined ? command : `printf %s ${quoteForShell(input)} | ${command}`,
     "",
   ].join("\n");
 }

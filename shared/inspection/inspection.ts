@@ -25,6 +25,8 @@ export interface InspectedHost {
   findCommand(programs: readonly string[], simplify?: (script: string) => string): ServerCommand;
   /** Rejects if the program cannot be run, is killed, or prints more than `LIMITS.outputBytes`. */
   run(argv: readonly string[], options?: RunOptions): Promise<RawOutput>;
+  /** Runs the validator, unless it has passed before and its inputs are proved to be the same. */
+  validate<Result>(validator: Validator<Result>): Promise<Result>;
   /** Null if there is no such file. Rejects with `Unreadable` if the user may not read it. */
   readFile(path: string): Promise<string | null>;
   /** The same for a part of a binary file, of at most half of `LIMITS.outputBytes`. */
@@ -37,6 +39,29 @@ export interface InspectedHost {
   askSocket(path: string, request: string): Promise<string>;
   /** An empty folder of the user, which is removed after the inspection. */
   makeTemporaryFolder(): Promise<string>;
+}
+
+/** Its result is JSON, and depends only on what is stated here: not on the time, free space, addresses or a running server. */
+export interface Validator<Result> {
+  /** What its programs run with. A `ServerCommand` counts with all its fields. */
+  readonly command: Pick<ServerCommand, "environment" | "folder">;
+  /** Tells it from other validators, and holds whatever else it is given. */
+  readonly question: readonly string[];
+  run(): Promise<Result>;
+  /** Null unless the result is a pass, and all its inputs are known. */
+  listInputs(result: Result): Promise<ValidatorInputs | null>;
+}
+
+/** Paths, also those that were sought and are missing. A folder stands for the names in it. */
+export interface ValidatorInputs {
+  /** Their libraries are added. A script among them makes the inputs unknown. */
+  readonly programs: readonly string[];
+  /** Compared by content, so they may be written again. */
+  readonly settings?: readonly string[];
+  /** Compared by inode and time of change. */
+  readonly installed?: readonly string[];
+  /** Only their type, owner and permissions count. */
+  readonly present?: readonly string[];
 }
 
 /** A `ServerCommand` fits here. */

@@ -3,7 +3,13 @@ import { readFile } from "node:fs/promises";
 import { resolve } from "node:path";
 import { parseJson } from "../../document/parse-json.ts";
 import { tryOr } from "../../errors.ts";
-import type { InspectedHost, ServerCommand, Variables } from "../../inspection/inspection.ts";
+import type {
+  InspectedHost,
+  RunOptions,
+  ServerCommand,
+  ValidatorInputs,
+  Variables,
+} from "../../inspection/inspection.ts";
 import { readSetting } from "../../inspection/settings.ts";
 
 export const PROGRAMS = ["patroni", "patroni.py"];
@@ -21,6 +27,8 @@ interface Loaded {
   readonly stores?: readonly string[];
   /** What Patroni would write into postgresql.conf. */
   readonly parameters?: Variables;
+  /** What it read for `parameters`. */
+  readonly inputs?: ValidatorInputs;
   readonly error?: { readonly step: "import" | "load" | "parameters"; readonly type: string; readonly text: string };
 }
 
@@ -44,10 +52,19 @@ export async function loadConfiguration(
   const file = locate(command.args.find((word) => !word.startsWith("-")) ?? "");
   const input = await readFile(new URL("load_configuration.py", import.meta.url), "utf8");
   const argv = [...(await findPython(host, command)), "-B", "-", command.program, file, ...flags];
-  const { exit, stdout } = await host.run(argv, { ...command, input });
-  // Neither output is quoted, because both may hold a password.
-  const loaded = tryOr(() => parseJson(stdout.trim().split("\n").at(-1) ?? "") as Loaded | null, null);
-  if (exit !== 0 || !loaded) throw new Error(`${argv[0]} exited with ${exit} and printed no configuration of Patroni`);
+  let inputs: ValidatorInputs | undefined;
+  const loaded = await host.validate({
+    command,
+    question: [...argv, input],
+    run: async () => {
+      const { inputs: stated, ...rest } = await runLoader(host, argv, { ...command, input });
+      inputs = stated;
+      return rest;
+    },
+    // Another program than Python, such as env, might choose another Python next time.
+    listInputs: async (result) =>
+      inputs && inputs.programs[0] === argv[0] && findFault(result, file) === null ? inputs : null,
+  });
   if (loaded.error?.step === "import") throw new StartFault(`Patroni cannot be loaded: ${loaded.error.text}`);
   const fault = findFault(loaded, file || "the unit's environment");
   if (fault !== null) {
@@ -56,6 +73,14 @@ export async function loadConfiguration(
   }
   const get = (...keys: string[]): string => readSetting(loaded.settings, ...keys);
   return { ...loaded, command, file, get, getPath: (...keys) => locate(get(...keys)) };
+}
+
+async function runLoader(host: InspectedHost, argv: readonly string[], options: RunOptions): Promise<Loaded> {
+  const { exit, stdout } = await host.run(argv, options);
+  // Neither output is quoted, because both may hold a password.
+  const loaded = tryOr(() => parseJson(stdout.trim().split("\n").at(-1) ?? "") as Loaded | null, null);
+  if (exit !== 0 || !loaded) throw new Error(`${argv[0]} exited with ${exit} and printed no configuration of Patroni`);
+  return loaded;
 }
 
 async function findPython(host: InspectedHost, { interpreter, program }: ServerCommand): Promise<string[]> {

@@ -1,9 +1,10 @@
 /** Has PostgreSQL read the settings that Patroni would write at the next start, and collects the paths that they name. */
 import { basename, join, resolve } from "node:path";
-import type { InspectedHost } from "../../inspection/inspection.ts";
+import type { InspectedHost, Variables } from "../../inspection/inspection.ts";
 import { findSetting } from "../../inspection/settings.ts";
 import { requireMatchingKey } from "./certificates.ts";
 import { type Configuration, findProgram, resolveLinks, StartFault, SYSTEM_TOOL } from "./configuration.ts";
+import { listSettingsFiles } from "./postgres-files.ts";
 import { addCreatedFolder, requireFolder, type StartPaths } from "./start-paths.ts";
 
 const LIBRARY_FOLDERS = ["lib/postgresql", "lib64/pgsql", "lib64/postgresql", "lib", "lib64"];
@@ -11,7 +12,7 @@ const LIBRARY_FOLDERS = ["lib/postgresql", "lib64/pgsql", "lib64/postgresql", "l
 const LAST_WITH_STATISTICS_FOLDER = 14;
 const MOST_TABLESPACES = 100;
 
-interface Server {
+interface Installation {
   readonly host: InspectedHost;
   readonly config: Configuration;
   readonly program: string;
@@ -20,6 +21,11 @@ interface Server {
   readonly configFolder: string;
   /** A temporary postgresql.conf. */
   readonly settingsFile: string;
+}
+
+interface Server extends Installation {
+  /** The settings that name paths, and their switches. */
+  readonly settings: Variables;
 }
 
 /** Rejects with `StartFault` at the first fault. */
@@ -36,20 +42,58 @@ export async function examinePostgres(host: InspectedHost, config: Configuration
   paths.writes.push(data);
   paths.reads.push(program);
   requireFolder(paths, join(data, "pg_wal"));
-  const installed = /\) (\d+)/.exec((await host.run([program, "--version"], config.command)).stdout)?.[1];
+  const installed = await host.validate({
+    command: config.command,
+    question: [program, "--version"],
+    run: async () => /\) (\d+)/.exec((await host.run([program, "--version"], config.command)).stdout)?.[1],
+    listInputs: async (version) => (version === major ? { programs: [program] } : null),
+  });
   if (installed && installed !== major)
     throw new StartFault(`${program} is PostgreSQL ${installed}, but ${data} is of ${major}`);
   const configFolder = config.getPath("postgresql.config_dir") || data;
   const settingsFile = join(await host.makeTemporaryFolder(), "postgresql.conf");
-  const server: Server = { host, config, program, major, data, configFolder, settingsFile };
-  await writeSettings(server);
+  const installation: Installation = { host, config, program, major, data, configFolder, settingsFile };
+  const server: Server = { ...installation, settings: await readSettings(installation) };
   await addFolders(server, paths);
   await requireLibraries(server);
   await addTlsFiles(server, paths);
   await addHbaFile(server, paths);
 }
 
-async function writeSettings({ host, config, configFolder, settingsFile }: Server): Promise<void> {
+/** One question is always asked: whether the server accepts its settings also depends on locales, time zones and limits. */
+async function readSettings(installation: Installation): Promise<Variables> {
+  const { host, config, program, major, data } = installation;
+  const { base, text } = await writeSettings(installation);
+  const sockets = await askSetting(installation, "unix_socket_directories");
+  const others = await host.validate({
+    command: config.command,
+    question: [program, major, data, text],
+    run: () => askOtherSettings(installation),
+    listInputs: async ({ data_directory }) => {
+      if (Object.keys(config.parameters ?? {}).some((name) => /^include/i.test(name))) return null;
+      const settings = await listSettingsFiles(host, [base, join(data_directory || data, "postgresql.auto.conf")]);
+      return settings && { programs: [program], settings };
+    },
+  });
+  return { ...others, unix_socket_directories: sockets };
+}
+
+async function askOtherSettings(installation: Installation): Promise<Variables> {
+  const settings: Record<string, string> = {};
+  const ask = async (...names: string[]): Promise<void> => {
+    for (const name of names) settings[name] = await askSetting(installation, name);
+  };
+  await ask("data_directory", "logging_collector", "shared_preload_libraries", "ssl");
+  if (Number(installation.major) <= LAST_WITH_STATISTICS_FOLDER) await ask("stats_temp_directory");
+  if (settings.logging_collector === "on") await ask("log_directory");
+  if (settings.shared_preload_libraries) await ask("dynamic_library_path");
+  if (settings.ssl === "on") await ask("ssl_cert_file", "ssl_key_file", "ssl_ca_file", "ssl_crl_file");
+  return settings;
+}
+
+/** Returns the file's text, and the file that it includes. */
+async function writeSettings(installation: Installation): Promise<{ base: string; text: string }> {
+  const { host, config, configFolder, settingsFile } = installation;
   if (!config.parameters)
     throw new Error(`Patroni did not list its settings for PostgreSQL: ${config.error?.type}: ${config.error?.text}`);
   const stem = join(configFolder, config.get("postgresql.config_base_name") || "postgresql");
@@ -60,10 +104,11 @@ async function writeSettings({ host, config, configFolder, settingsFile }: Serve
     .join("");
   const { exit, stderr } = await host.run(["dd", `of=${settingsFile}`, "status=none"], { ...SYSTEM_TOOL, input });
   if (exit !== 0) throw new Error(stderr.trim());
+  return { base: resolve(configFolder, base), text: input };
 }
 
 /** With -C the server reads its files and exits, before it takes a lock or opens a port. */
-async function askSetting({ host, config, program, data, settingsFile }: Server, name: string): Promise<string> {
+async function askSetting({ host, config, program, data, settingsFile }: Installation, name: string): Promise<string> {
   const argv = [program, "-D", data, `--config-file=${settingsFile}`, "-C", name];
   const { exit, stdout, stderr } = await host.run(argv, config.command);
   if (exit === 0) return stdout.trim();
@@ -73,31 +118,27 @@ async function askSetting({ host, config, program, data, settingsFile }: Server,
   );
 }
 
-async function askPath(server: Server, name: string): Promise<string> {
-  const path = await askSetting(server, name);
-  return path && resolve(server.data, path);
-}
+const getPath = ({ settings, data }: Server, name: string): string =>
+  settings[name] ? resolve(data, settings[name]) : "";
 
-const askList = async (server: Server, name: string): Promise<string[]> =>
-  (await askSetting(server, name)).split(",").flatMap((item) => item.trim().replaceAll('"', "") || []);
+const getList = ({ settings }: Server, name: string): string[] =>
+  (settings[name] ?? "").split(",").flatMap((item) => item.trim().replaceAll('"', "") || []);
 
 async function addFolders(server: Server, paths: StartPaths): Promise<void> {
-  const { host, config, data, major } = server;
-  const statistics = Number(major) <= LAST_WITH_STATISTICS_FOLDER ? ["stats_temp_directory"] : [];
-  for (const setting of ["unix_socket_directories", ...statistics]) {
+  const { host, config, data } = server;
+  for (const setting of ["unix_socket_directories", "stats_temp_directory"]) {
     // Patroni creates these folders only where its own configuration names them.
     const created = config
       .get(`postgresql.parameters.${setting}`)
       .split(",")
       .map((name) => name.trim());
     // A socket whose name begins with @ has no folder.
-    for (const name of (await askList(server, setting)).filter((one) => !one.startsWith("@"))) {
+    for (const name of getList(server, setting).filter((one) => !one.startsWith("@"))) {
       if (created.includes(name)) await addCreatedFolder(host, paths, resolve(data, name));
       else requireFolder(paths, resolve(data, name));
     }
   }
-  if ((await askSetting(server, "logging_collector")) === "on")
-    paths.writes.push(await askPath(server, "log_directory"));
+  if (server.settings.logging_collector === "on") paths.writes.push(getPath(server, "log_directory"));
   const tablespaces = (await host.listFolder(join(data, "pg_tblspc"))) ?? [];
   for (const { name } of tablespaces.filter(({ type }) => type === "folder").slice(0, MOST_TABLESPACES))
     requireFolder(paths, await resolveLinks(host, join(data, "pg_tblspc", name)));
@@ -111,7 +152,7 @@ async function findReadable(host: InspectedHost, files: readonly string[]): Prom
 
 async function requireLibraries(server: Server): Promise<void> {
   const { host, program, data } = server;
-  const names = await askList(server, "shared_preload_libraries");
+  const names = getList(server, "shared_preload_libraries");
   if (names.length === 0) return;
   const home = resolve(await resolveLinks(host, program), "../..");
   const bundled = await findReadable(
@@ -119,7 +160,7 @@ async function requireLibraries(server: Server): Promise<void> {
     LIBRARY_FOLDERS.map((folder) => join(home, folder, "plpgsql.so")),
   );
   if (bundled === null) throw new Error(`PostgreSQL's libraries were not found in ${home}`);
-  const searched = (await askSetting(server, "dynamic_library_path")).split(":");
+  const searched = (server.settings.dynamic_library_path ?? "").split(":");
   for (const name of names) {
     const files = (name.includes("/") ? [name] : searched.map((folder) => `${folder}/${name}`))
       .map((place) => resolve(data, place.replace("$libdir", resolve(bundled, ".."))))
@@ -130,10 +171,10 @@ async function requireLibraries(server: Server): Promise<void> {
 }
 
 async function addTlsFiles(server: Server, paths: StartPaths): Promise<void> {
-  if ((await askSetting(server, "ssl")) !== "on") return;
-  const [certificate, key] = [await askPath(server, "ssl_cert_file"), await askPath(server, "ssl_key_file")];
+  if (server.settings.ssl !== "on") return;
+  const [certificate, key] = [getPath(server, "ssl_cert_file"), getPath(server, "ssl_key_file")];
   paths.certificates.push(certificate);
-  paths.reads.push(key, await askPath(server, "ssl_ca_file"), await askPath(server, "ssl_crl_file"));
+  paths.reads.push(key, getPath(server, "ssl_ca_file"), getPath(server, "ssl_crl_file"));
   await requireMatchingKey(server.host, certificate, key);
   const entry = await server.host.stat(key);
   if (entry && entry.mode & (entry.owner === "root" ? 0o037 : 0o077))

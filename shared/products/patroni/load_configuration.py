@@ -4,15 +4,24 @@ Arguments: Patroni's script, its file or folder (may be empty), and optionally -
 `patroni --validate-config` cannot replace this: it reports the ports of the running member, rejects settings that a start
 accepts, and exits with 0 in some versions. The output holds passwords, so the agent publishes only named keys of it.
 """
+import contextlib
+import glob
 import inspect
 import json
 import logging
 import os
 import pkgutil
+import shutil
+import site
 import subprocess
 import sys
 
 SECTIONS = ["scope", "name", "restapi", "ctl", "log", "postgresql", "citus"]
+
+
+def name_server(postgresql):
+    name = (postgresql.get("bin_name") or {}).get("postgres", "postgres")
+    return os.path.join(postgresql.get("bin_dir") or "", name)
 
 
 def filter_parameters(postgresql):
@@ -23,12 +32,42 @@ def filter_parameters(postgresql):
         version = int(file.read()) * 10000
     known = []
     if len(inspect.signature(transform).parameters) > 3:
-        name = (postgresql.get("bin_name") or {}).get("postgres", "postgres")
-        listed = subprocess.check_output([os.path.join(postgresql.get("bin_dir") or "", name), "--describe-config"])
+        listed = subprocess.check_output([name_server(postgresql), "--describe-config"])
         known = [{line.split("\t")[0].lower() for line in listed.decode("utf8", "replace").splitlines()}]
     given = postgresql["parameters"].items()
     kept = [(name, transform(version, name.lower(), value, *known)) for name, value in given if value is not None]
     return {name: str(value) for name, value in kept if value is not None}
+
+
+def list_installed(package):
+    """The code that was loaded, and every place where other code would have been found first."""
+    modules = [getattr(module, "__dict__", {}) for name, module in list(sys.modules.items()) if name != "__main__"]
+    paths = [module.get(key) for module in modules for key in ("__file__", "__cached__")]
+    paths += sys.path + list(sys.path_importer_cache)
+    for folder in site.getsitepackages() + [site.getusersitepackages()]:
+        paths += [folder] + glob.glob(os.path.join(glob.escape(folder), "*.pth"))
+    paths += [os.path.join(os.path.dirname(sys.executable), name) for name in ("pyvenv.cfg", "../pyvenv.cfg")]
+    # Later versions keep the valid parameters in YAML files, to which a site may add its own.
+    for folder, _, names in os.walk(os.path.join(package, "postgresql", "available_parameters")):
+        paths += [folder] + [os.path.join(folder, name) for name in names]
+    with open("/proc/self/maps") as maps:
+        paths += [line[line.index("/") : -1] for line in maps if "/" in line]
+    return [path for path in paths if path]
+
+
+def list_inputs(script, path, postgresql, package):
+    """In the form of ValidatorInputs."""
+    settings = [os.path.join(postgresql["data_dir"], name) for name in ("patroni.dynamic.json", "PG_VERSION")]
+    if path:
+        settings += [path] + glob.glob(os.path.join(glob.escape(path), "*.y*ml"))
+        settings += glob.glob(os.path.join(glob.escape(path), ".*.y*ml"))
+    server = name_server(postgresql)
+    sought = [os.path.join(folder, server) for folder in os.get_exec_path()]
+    return {
+        "programs": [sys.executable, shutil.which(server) or server],
+        "settings": settings,
+        "installed": sorted(set([script] + sought + list_installed(package))),
+    }
 
 
 def describe_error(step, error):
@@ -55,6 +94,10 @@ def load_configuration(script, path, *flags):
             loaded["parameters"] = filter_parameters(config["postgresql"])
         except Exception as error:
             loaded["error"] = describe_error("parameters", error)
+    if "parameters" in loaded:
+        # Without its inputs the result is only not reused.
+        with contextlib.suppress(Exception):
+            loaded["inputs"] = list_inputs(script, path, config["postgresql"], patroni.__path__[0])
     return loaded
 
 

@@ -16,6 +16,17 @@ test("a program gets the unit's folder and variables, and its arguments and inpu
   expect(ended).toEqual({ exit: 3, stdout: [at, text, text, text].join("|"), stderr: "" });
 });
 
+test("one shell runs all programs, and none gets the variables or the output of another", async () => {
+  await onHost(describeUnit(["/bin/db"]), async (host) => {
+    const run = (script: string, environment = {}) => host.run(["/bin/sh", "-c", script], { environment });
+    const first = await run("(sleep 0.2; echo late) & echo $PPID", { A: "1" });
+    await expect(run("head -c 2000000 /dev/zero")).rejects.toThrow("printed more than 1 MiB");
+    expect(await Promise.all([run("sleep 0.3; cat; echo $A$PPID"), run("echo $PPID")])).toEqual([first, first]);
+    await expect(run("kill -9 $PPID")).rejects.toThrow("SIGKILL");
+    expect(await run("printf again")).toMatchObject({ stdout: "again" });
+  });
+});
+
 test("files are read from the unit's folder, and a missing one is null", async () => {
   const at = folder();
   writeFileSync(join(at, "a: b"), Buffer.from([65, 0, 255, 66]), { mode: 0o600 });

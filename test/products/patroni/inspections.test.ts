@@ -17,6 +17,7 @@ const playHost = (print: (argv: readonly string[]) => string, files: Record<stri
     origin: "unit",
   }),
   run: async (argv) => ({ exit: 0, stdout: print(argv), stderr: "" }),
+  validate: (validator) => validator.run(),
   readFile: async (path) => files[path] ?? null,
   readBytes: async () => null,
   askSocket: async () => "",

@@ -14,8 +14,15 @@ const LONGEST_ELECTION_MS = 50_000;
 export const inspect: Inspection = async (host) => {
   try {
     const configuration = await readConfiguration(host);
+    const { command } = configuration;
+    const rejected = await host.validate({
+      command,
+      question: ["etcd --version"],
+      run: () => findRejectedFlag(host, configuration),
+      listInputs: async (rejection) => (rejection === null ? { programs: [command.program] } : null),
+    });
     const fault =
-      (await findRejectedFlag(host, configuration)) ??
+      rejected ??
       findWrongType(configuration.file, configuration.settings) ??
       findConflict(configuration) ??
       findWrongValue(configuration) ??

@@ -1,0 +1,122 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { execa } from "execa";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { KEPT_FOR_MS } from "../../../agent/host/kept-passes.ts";
+import type { UnitProperties } from "../../../agent/systemd/read-units.ts";
+import type { ValidatorInputs } from "../../../shared/inspection/inspection.ts";
+import { LIMITS } from "../../../shared/limits.ts";
+import { describeUnit, onHost } from "../../support/inspected-host.ts";
+import { folder } from "../probes/support.ts";
+
+const FILES = `umask 022; mkdir -p etc/conf.d old lib data; cp /bin/true server; echo 'exit 0' >wrapper; chmod +x wrapper
+echo a >etc/main; echo b >old/main; echo a >etc/optional; echo a >module; ln -s etc current; ln -s current/main config`;
+const INPUTS: ValidatorInputs = {
+  programs: ["./server"],
+  settings: ["config", "etc/conf.d", "etc/absent", "etc/optional"],
+  installed: ["module"],
+  present: ["data"],
+};
+
+interface Attempt {
+  readonly unit?: Partial<UnitProperties>;
+  readonly question?: string;
+  /** A script that runs while the validator does. */
+  readonly meanwhile?: string;
+}
+
+/** `validate` returns the number of the run whose result it got. */
+async function prepare(inputs: ValidatorInputs | null = INPUTS) {
+  const cwd = folder();
+  const change = (script: string) => execa("sh", ["-ec", script], { cwd });
+  await change(FILES);
+  // No pass is kept for files that are younger than a tick of the kernel's clock.
+  await sleep(60);
+  let runs = 0;
+  const validate = ({ unit, question = "", meanwhile }: Attempt = {}): Promise<number> =>
+    onHost(
+      describeUnit(["/db"], { WorkingDirectory: cwd, Environment: [`LD_LIBRARY_PATH=${cwd}/lib`], ...unit }),
+      (host) =>
+        host.validate({
+          command: host.findCommand(["db"]),
+          question: [question],
+          run: async () => {
+            if (meanwhile) await change(meanwhile);
+            return ++runs;
+          },
+          listInputs: async () => inputs,
+        }),
+    );
+  return { change, validate };
+}
+
+test("a pass serves again, also after its settings were written again and other files have changed", async () => {
+  const { change, validate } = await prepare();
+  await validate();
+  await change("echo a >new; chmod 644 new; mv new etc/main; touch data/table etc/other");
+  expect(await validate()).toBe(1);
+});
+
+const CHANGES = [
+  "cp -p etc/main time; echo b >etc/main; touch -r time etc/main",
+  "cp -p module time; echo b >module; touch -r time module",
+  "touch etc/absent",
+  "touch etc/conf.d/new",
+  "rm etc/optional",
+  "chmod 600 etc/main",
+  "ln -sfn old current",
+  "mv etc gone; mv old etc",
+  "cp /bin/false server",
+  "ln -s $(ldd server | grep -o '/[^ ]*/libc.so.6') lib/",
+  "rmdir data",
+];
+
+test.for(CHANGES)("the validator runs again after: %s", async (script) => {
+  const { change, validate } = await prepare();
+  expect([await validate(), await validate()]).toEqual([1, 1]);
+  await change(script);
+  expect(await validate()).toBe(2);
+});
+
+test.for(CHANGES)("no pass is kept if this happens during the validation: %s", async (meanwhile) => {
+  const { validate } = await prepare();
+  expect([await validate({ meanwhile }), await validate()]).toEqual([1, 2]);
+});
+
+test.for<Attempt>([
+  { question: "other" },
+  { unit: { Environment: ["A=1"] } },
+  { unit: { ExecStart: [["/db", ["/db", "--flag"], false]] } },
+])("a pass does not serve %j", async (other) => {
+  const { validate } = await prepare();
+  expect([await validate(), await validate(other), await validate()]).toEqual([1, 2, 1]);
+});
+
+test.for([null, { programs: ["./wrapper"] }, { programs: ["true"] }, { programs: [], settings: ["/proc/version"] }])(
+  "nothing is kept with the inputs %j",
+  async (inputs) => {
+    const { validate } = await prepare(inputs);
+    expect([await validate(), await validate()]).toEqual([1, 2]);
+  },
+);
+
+test.runIf(process.getuid?.() === 0).for(["etc", "module"])(
+  "losing the group that may read %s ends a pass",
+  async (path) => {
+    const { change, validate } = await prepare();
+    await change(`chmod o= ${path}; sleep 0.06`);
+    const unit = { User: "nobody", SupplementaryGroups: ["0"] };
+    expect([await validate({ unit }), await validate({ unit })]).toEqual([1, 1]);
+    expect(await validate({ unit: { User: "nobody" } })).toBe(2);
+  },
+);
+
+test("a pass expires, and gives way to newer ones", async () => {
+  const { validate } = await prepare({ programs: [] });
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  onTestFinished(() => void vi.useRealTimers());
+  await validate();
+  vi.advanceTimersByTime(KEPT_FOR_MS);
+  expect([await validate(), await validate()]).toEqual([2, 2]);
+  for (let i = 0; i < LIMITS.keptPasses; i++) await validate({ question: `${i}` });
+  expect(await validate()).toBe(LIMITS.keptPasses + 3);
+});
