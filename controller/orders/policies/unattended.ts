@@ -1,4 +1,4 @@
-/** What an unattended order does in a person's place. It never retries a command, skips a node or declares a host dead. Pure. */
+/** What an unattended order does in a person's place. It never repeats a command that has begun, skips a node or declares a host dead. Pure. */
 
 import { isEnabledHere } from "../../../shared/definition/feature-flags.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
@@ -67,7 +67,7 @@ function answerRuns(order: Order, situation: Situation): OrderEffect[] {
   });
 }
 
-/** A new plan would repeat a command whose goal was not seen, or that has none. While there is one, the run only checks again. */
+/** A new plan would repeat a command whose goal was not seen, or that has none. While there is one, the run checks again, or retries what was refused. */
 function answerPause(order: Order, { index, runs, cluster }: RunStep, run: Run, situation: Situation): OrderEffect[] {
   const { id, life } = run;
   const definition = situation.clusters.get(cluster)?.definition;
@@ -80,6 +80,13 @@ function answerPause(order: Order, { index, runs, cluster }: RunStep, run: Run, 
   // The step is ahead again then, and the next turn aborts the run.
   if (currentPhase(run) && run.open.size === 0 && !wouldRepeat && runs.length < MOST_RUNS)
     return [append({ type: "order-repeated", step: index, anew: [id], reason: life.reason, ...leftOut })];
+  const { node } = life;
+  const step = currentPhase(run)?.phase.steps.get(node ?? "");
+  if (life.rule === "command-refused" && node !== null && step?.is === "ended" && step.ended.outcome === "refused") {
+    const restedMs = Math.abs(situation.wallMs - (run.issued.get(node)?.atMs ?? life.atMs));
+    if (restedMs < RESUME_AFTER_MS * step.attempt) return [];
+    return [{ do: "ask-run", run: id, request: { do: "retry", who: order.who, node } }];
+  }
   const accept = life.rule === "roles-changed" ? [life.rule] : [];
   // Which copy starts first is a person's decision.
   if (accept.length > 0 && run.plan.verb !== "stop") return [];

@@ -9,17 +9,35 @@ async function stopSite() {
   return site;
 }
 
-test("a start that an agent has refused for a moment is planned again", async () => {
+test.each([
+  { hosts: ["d"], cluster: "app", seconds: 20 },
+  { hosts: ["d"], cluster: "app", seconds: 200 },
+  { hosts: ["b"], cluster: "db", seconds: 20 },
+  { hosts: ["b", "c"], cluster: "db", seconds: 100 },
+])("a start that $hosts refused for $seconds s is sent again, and runs once", async ({ hosts, cluster, seconds }) => {
   const site = await stopSite();
-  const { units } = site.stage.hosts.get("d") ?? expect.unreachable();
-  units.away = true;
+  const refusing = hosts.map((host) => site.stage.hosts.get(host) ?? expect.unreachable());
+  for (const { units } of refusing) units.away = true;
   await site.reach("OL", "starting");
-  await site.until(() => site.office().openRuns("app")[0]?.run.life.is === "paused");
-  await site.stage.pass(20_000);
-  units.away = false;
+  await site.until(() => site.office().openRuns(cluster)[0]?.run.life.is === "paused");
+  await site.stage.pass(seconds * 1000);
+  for (const { units } of refusing) units.away = false;
   await site.stage.pass(60_000);
   expect(site.running()).toEqual(NODES);
   expect(site.ran.toSorted()).toEqual(NODES.map((node) => `start ${node}`));
+});
+
+test("a majority that is up goes on without a node only after its third refusal", async () => {
+  const site = await stopSite();
+  const { units } = site.stage.hosts.get("b") ?? expect.unreachable();
+  units.away = true;
+  const steps: string[] = [];
+  site.stage.witness.onEvent.add((log, _n, event) => {
+    if (log.startsWith("db.") && event.type === "retry-asked") steps.push(`retry ${event.node}`);
+    if (log.startsWith("db.") && event.type === "phase-ended" && event.phase === 1) steps.push("goes on");
+  });
+  await site.hold("OL", 90);
+  expect(steps).toEqual(["retry db-b", "retry db-b", "goes on"]);
 });
 
 test("a start that a reboot has undone is planned again, for that node alone", async () => {

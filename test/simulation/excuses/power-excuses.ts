@@ -19,10 +19,6 @@ export const POWER_EXCUSES = {
     reason: "A start failed or never took effect, and only a person repeats a command. The cluster was reported.",
     ceiling: 0.12,
   },
-  "start-command-refused": {
-    reason: "An agent refused the start, and a new plan was refused too or would have repeated another command.",
-    ceiling: 0.01,
-  },
   "booted-during-stop": { reason: "An enabled unit started the node after the stop was ordered.", ceiling: 0.02 },
   "stop-given-up": {
     reason: "The journal says that the node's stop was given up or overtaken, to save the others.",

@@ -75,9 +75,8 @@ export class PowerCauses {
     if (event.type !== "command-ended") return;
     const [, , node = "", action] = event.id.split("/");
     const { ended } = event;
-    const isHarmless = ended.outcome === "void" || (ended.outcome === "exited" && ended.code === 0);
-    if (action === "start" && !isHarmless)
-      this.#failed.set(node, ended.outcome === "refused" ? "start-command-refused" : "start-command-failed");
+    const isHarmless = ["void", "refused"].includes(ended.outcome) || (ended.outcome === "exited" && ended.code === 0);
+    if (action === "start" && !isHarmless) this.#failed.set(node, "start-command-failed");
   }
 
   #takeUpsEvent(event: UpsEvent): void {

@@ -32,7 +32,7 @@ export class Waivers {
     if (event.type === "paused") this.#pauses.set(log, event);
     if (event.type === "skipped")
       this.#all.push({ ...from, name: "person-skipped", node: event.node, coversData: false });
-    if (event.type === "retry-asked")
+    if (event.type === "retry-asked" && !this.#wasRefused(log, event.node))
       this.#all.push({ ...from, name: "person-retried", node: event.node, coversData: false });
     if (event.type === "run-ended") for (const one of this.#all) if (one.log === log) one.toMs = nowMs;
     if (event.type !== "resumed") return;
@@ -50,6 +50,12 @@ export class Waivers {
     const waiver = this.#find(harm);
     if (waiver) witness.excuse(waiver.name, { node: waiver.node ?? harm.node, run: waiver.log, cause: harm.message });
     return waiver !== undefined;
+  }
+
+  /** Then its retry repeats nothing. */
+  #wasRefused(log: string, node: string): boolean {
+    const pause = this.#pauses.get(log);
+    return pause?.rule === "command-refused" && pause.node === node;
   }
 
   #find(harm: Harm): Waiver | undefined {

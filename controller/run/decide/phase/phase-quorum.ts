@@ -18,6 +18,8 @@ import { aboutHolders, holdersNow } from "../step/holders.ts";
 
 /** Of the evidence for one requirement. */
 const MOST_CHARACTERS = 240;
+/** After so many attempts, a node whose agent keeps refusing no longer holds up the others. */
+const MOST_REFUSED_ATTEMPTS = 3;
 
 export interface PhaseQuorum {
   /** Ends the phase. Null while something is missing. */
@@ -32,7 +34,7 @@ export function phaseQuorum(run: Run, input: DecisionInput, phase: RunPhase, ind
   const names = phase.plan.enough ?? [];
   const acts = phase.plan.kind === "act";
   const busy = [...phase.steps.values()].some((step) => step.is === "open" || (acts && step.is === "ahead"));
-  if (names.length === 0 || busy) return null;
+  if (names.length === 0 || busy || awaitsRetry(run, input, phase)) return null;
   const seen = names.map((name) => ({ name, ...observedRequirement(run, input, name, null) }));
   const short = seen.filter(({ holds }) => holds !== "yes");
   const awaited = short.filter(({ name }) => !(phase.plan.held && isWaived(run, phase, name)));
@@ -59,6 +61,14 @@ export function phaseQuorum(run: Run, input: DecisionInput, phase: RunPhase, ind
     missing,
     probeRequests: [],
   };
+}
+
+/** A node whose command was refused will not follow by itself, and cannot be retried once the phase has ended. */
+function awaitsRetry(run: Run, input: DecisionInput, { plan, steps }: RunPhase): boolean {
+  return [...steps].some(([node, step]) => {
+    if (step.is !== "ended" || step.ended.outcome !== "refused" || step.attempt >= MOST_REFUSED_ATTEMPTS) return false;
+    return plan.until !== null && evaluateNode(run, input, node, plan.until, 0).verdict.holds === "no";
+  });
 }
 
 const isWaived = (run: Run, { plan }: RunPhase, name: string): boolean =>
