@@ -104,10 +104,13 @@ function selectReturnSteps(
   });
 }
 
-function startsNode(definition: Definition, phase: PhaseDefinition): boolean {
+const startsNode = (definition: Definition, phase: PhaseDefinition): boolean =>
+  isStartAction(definition, phase.do, goalOf(definition, phase));
+
+export function isStartAction(definition: Definition, action: string, goal: string | null): boolean {
   const { start } = definition.procedures;
-  const ofStart = start !== undefined && "phases" in start && start.phases.some((one) => one.do === phase.do);
-  return phaseKind(phase.do) === "act" && (ofStart || goalOf(definition, phase) === standingGoal(definition, "start"));
+  const ofStart = start !== undefined && "phases" in start && start.phases.some((one) => one.do === action);
+  return phaseKind(action) === "act" && (ofStart || goal === standingGoal(definition, "start"));
 }
 
 /** A step takes a single observation as "already there". A check also needs the state to be steady. */

@@ -12,6 +12,7 @@ import { REVERIFY_WITHIN_MS } from "../decide/reverify.ts";
 import { awaitsCurrentNode, evaluateNode } from "../decide/step/evaluate-node.ts";
 import type { Achieved, Run, RunPhase } from "../model/run.ts";
 import { shortList, truncateEvidence } from "../model/truncate-evidence.ts";
+import { readKeyRequirements } from "./requirements-precondition.ts";
 
 /** In real time. A command that has waited for longer, such as for a stagger or a slow probe, needs a newer observation of a key node. */
 const KEY_NODE_MAX_AGE_MS = 5_000;
@@ -25,8 +26,11 @@ export function recheckAchieved(run: Run, input: DecisionInput, phase: RunPhase)
   const waiting: string[] = [];
   let missing: string | null = null;
   const probeRequests: Effect[] = [];
-  for (const [node, condition] of everything(run)) {
-    const isKey = keyNodes.includes(node);
+  const achieved = everything(run).map(([node, condition]) => ({ node, condition, isKey: keyNodes.includes(node) }));
+  const required = readKeyRequirements(run, input, phase, run.floor).flatMap(({ nodes, condition }) =>
+    nodes.map((node) => ({ node, condition, isKey: true })),
+  );
+  for (const { node, condition, isKey } of [...achieved, ...required]) {
     const evaluation = evaluateNode(run, input, node, condition, isKey ? run.floor : 0);
     const { holds } = evaluation.verdict;
     const isOld = isKey && holds === "yes" && (evaluation.ageMs ?? 0) > keyMaxAgeMs;
@@ -53,7 +57,11 @@ export function recheckAchieved(run: Run, input: DecisionInput, phase: RunPhase)
 /** For a command that is decided and has not reached its agent yet: whether the newest observations of the key nodes still allow it. */
 export function areKeyNodesUnchanged(run: Run, input: DecisionInput, index: number): boolean {
   const phase = run.phases[index];
-  return (phase ? listKeyNodes(run, input, phase) : []).every((node) =>
+  if (!phase) return true;
+  // A remedy ends what holds up a command that has already begun.
+  const required = phase.remedies.length > 0 ? [] : readKeyRequirements(run, input, phase, 0);
+  if (required.some(({ isMet }) => !isMet)) return false;
+  return listKeyNodes(run, input, phase).every((node) =>
     listConditions(run.achieved.get(node)).every((condition) => {
       const evaluation = evaluateNode(run, input, node, condition, 0);
       return evaluation.verdict.holds === "yes" || awaitsCurrentNode(run, input, evaluation);
@@ -70,7 +78,7 @@ export function listKeyProbes(run: Run, input: DecisionInput, phase: RunPhase): 
 
 /**
  * The nodes on whose earlier stop or start the commands of this phase rely: a bound node, such as the leader, and the node of a role that
- * exists only once. Their number does not grow with the cluster. A roll has its requirements instead.
+ * exists only once. Their number does not grow with the cluster. A roll has key requirements instead.
  */
 function listKeyNodes(run: Run, { definition }: DecisionInput, { plan, steps }: RunPhase): string[] {
   if (plan.part === "roll") return [];

@@ -5,6 +5,8 @@
 
 import { timeMs } from "../../../shared/definition/duration.ts";
 import { evaluateRequirement, type RequirementResult } from "../../plan/checks/requirement.ts";
+import { isStartAction } from "../../plan/drain/drain-phases.ts";
+import { startsLeaderFirst } from "../../plan/drain/drained-nodes.ts";
 import { halfOf } from "../../plan/drain/roll-halves.ts";
 import { scaledDeadline } from "../decide/deadlines.ts";
 import type { Decision, DecisionInput, Effect } from "../decide/decision.ts";
@@ -70,7 +72,7 @@ export function checkRequirements(
   const { pauses, missing, timers, probeRequests, objects } = missingOf(
     run,
     input,
-    phase.plan.requires ?? [],
+    [...new Set([...(phase.plan.requires ?? []), ...listLeaderRequirements(run, input, phase)])],
     nodes,
     needs,
     () => true,
@@ -78,6 +80,57 @@ export function checkRequirements(
   if (pauses) return pauses;
   if (missing.length === 0) return null;
   return { sentence: `Before the next command: ${missing[0]}.`, timers, effects: probeRequests, objects };
+}
+
+/** An old copy must not start without a leader, so what a roll needs during a start must also hold before it. */
+function listLeaderRequirements(run: Run, { definition }: DecisionInput, { plan }: RunPhase): readonly string[] {
+  const followsLeader = plan.part === "roll" && run.cluster.nodes.length > 1 && startsLeaderFirst(definition);
+  return followsLeader && isStartAction(definition, plan.action, plan.until) ? (plan.meanwhile ?? []) : [];
+}
+
+/** A requirement on which the data or the majority depends. */
+interface KeyRequirement {
+  readonly isMet: boolean;
+  /** Just enough nodes to meet it, the most recently seen first. */
+  readonly nodes: readonly string[];
+  readonly condition: string;
+}
+
+/** Those of a roll's command, by the newest observations that carry `floor`. */
+export function readKeyRequirements(run: Run, input: DecisionInput, phase: RunPhase, floor: number): KeyRequirement[] {
+  const [self] = phase.steps.keys();
+  if (phase.plan.part !== "roll" || self === undefined) return [];
+  const { requirements } = input.definition;
+  const majorities = (phase.plan.requires ?? []).filter(
+    (rule) => requirements[rule]?.enough === "majority" && requirements[rule].self === "down",
+  );
+  return [...majorities, ...listLeaderRequirements(run, input, phase)]
+    .filter((rule) => !isWaived(run, input, rule, self))
+    .map((rule) => readSupport({ ...run, floor }, input, rule, self));
+}
+
+function readSupport(run: Run, input: DecisionInput, rule: string, self: string): KeyRequirement {
+  const { holds, showing, needed } = observedRequirement(run, input, rule, self);
+  const condition = input.definition.requirements[rule]?.show ?? "";
+  const nodes = showing
+    .map((node) => ({ node, ageMs: evaluateNode(run, input, node, condition).ageMs ?? 0 }))
+    .toSorted((a, b) => a.ageMs - b.ageMs)
+    .slice(0, needed ?? showing.length)
+    .map(({ node }) => node);
+  return { isMet: holds === "yes", nodes, condition };
+}
+
+/** Where one node is enough, such as the leader, only the one that met the requirement last is asked at first. */
+function selectFirstProbes(
+  run: Run,
+  input: DecisionInput,
+  rule: string,
+  self: string,
+  all: readonly Effect[],
+): readonly Effect[] {
+  if (input.definition.requirements[rule]?.enough !== 1) return all;
+  const [last] = observedRequirement({ ...run, floor: 0 }, input, rule, self).showing;
+  return last === undefined ? all : all.filter((effect) => effect.do === "probe" && effect.node === last);
 }
 
 interface Missing {
@@ -112,8 +165,7 @@ function missingOf(
   const since = new Map(input.timers.missing);
   for (const [node, rule] of nodes.flatMap((node) => rules.map((rule) => [node, rule] as const))) {
     const key = `${rule}/${node}`;
-    const isWaived = input.definition.requirements[rule]?.overridable && isOverridden(run, rule, node);
-    const seen = isWaived ? null : observedRequirement(run, input, rule, node);
+    const seen = isWaived(run, input, rule, node) ? null : observedRequirement(run, input, rule, node);
     if (seen === null || seen.holds === "yes") {
       since.delete(key);
       continue;
@@ -128,7 +180,9 @@ function missingOf(
     }
     const isChecking = seen.holds === "unknown" && input.now - sinceMs < CHECKING_MS;
     if (tells(seen.holds)) missing.push(isChecking ? `checking what ${needs(node)}` : says);
-    probeRequests.push(...seen.probeRequests);
+    probeRequests.push(
+      ...(isChecking ? selectFirstProbes(run, input, rule, node, seen.probeRequests) : seen.probeRequests),
+    );
   }
   return { pauses: null, missing, objects, timers: { ...input.timers, missing: since }, probeRequests };
 }
@@ -140,6 +194,9 @@ function isOverdue(run: Run, input: DecisionInput, rule: string, holds: "no" | "
   const limitMs = holds === "no" ? waitsMs : Math.max(waitsMs, REVERIFY_WITHIN_MS);
   return forMs > scaledDeadline(limitMs, input.speed);
 }
+
+const isWaived = (run: Run, { definition }: DecisionInput, rule: string, node: string): boolean =>
+  definition.requirements[rule]?.overridable === true && isOverridden(run, rule, node);
 
 /** Whether a person allowed it by name, in the plan or since, for every node or for this one. */
 export function isOverridden(run: Run, rule: string, node: string | null): boolean {
