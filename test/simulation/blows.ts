@@ -157,13 +157,21 @@ export const ROUGH: Readonly<Record<string, Blow>> = {
   "a host loses power": async ({ stage, dice }) => {
     dice.pick([...stage.hosts.values()]).losePower(dice.between(5_000, 60_000));
   },
-  "a host loses power at a call": async (storm) => {
-    await atCall(storm, ({ victim }) => "losePower" in victim && victim.losePower(storm.dice.between(5_000, 60_000)), [
-      "disk.overwrite",
-      "disk.rename",
-      "disk.syncFolder",
-      "units.startTransient",
-    ]);
+  "a host loses power at a call": async ({ stage, dice }) => {
+    const kinds = dice.chance(0.5) ? ["units.startTransient"] : ["disk.overwrite", "disk.rename", "disk.syncFolder"];
+    const when = dice.pick(["before", "after"] as const);
+    let left = dice.below(kinds.length);
+    const { watch: before } = stage;
+    // It strikes whichever host makes the call: one that was drawn beforehand rarely gets the next command.
+    stage.watch = (caller, kind, at) => {
+      before(caller, kind, at);
+      if (at !== when || !kinds.includes(kind)) return;
+      const victim = [...stage.hosts.values()].find(({ process }) => process === caller);
+      if (!victim || left-- !== 0) return;
+      stage.say(`${caller.name} at ${kind}, ${when}`);
+      victim.losePower(dice.between(5_000, 60_000));
+    };
+    await stage.clock.until(() => left < 0, 30_000);
   },
   "NATS loses its tail": async (storm) => {
     const { stage, dice } = storm;

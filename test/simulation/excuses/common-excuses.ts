@@ -10,7 +10,7 @@ export const COMMON_EXCUSES = {
     ceiling: 0.06,
   },
   "changed-after-probe": {
-    reason: "That node changed by itself after the run's last result, and at most 10 s before the decision.",
+    reason: "That node changed by itself after a new probe of it for this very command, or after the decision.",
     ceiling: 0.03,
   },
   "changed-between-probes": {

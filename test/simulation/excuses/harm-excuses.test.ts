@@ -2,6 +2,7 @@
 import { expect, test } from "vitest";
 import { decide } from "../../../controller/run/decide/decide-run.ts";
 import type { RunEvent } from "../../../controller/run/model/run-events.ts";
+import { bugs } from "../bugs/bugs.ts";
 import { type Flaws, sound, soundController } from "../bugs/flaws.ts";
 import { judgeEnd } from "../judge/end.ts";
 import { dice } from "../kernel/dice.ts";
@@ -56,6 +57,46 @@ test("an older copy may start only if its leader failed after the probe for that
   expect(await loseLeader("phase-ended")).toEqual({ faults: "", excuses: [] });
   const { faults, excuses } = await loseLeader("command-issued");
   expect([faults, excuses[0]]).toEqual(["", "changed-after-probe"]);
+});
+
+test("a leader that fails a moment before a start is no excuse if nobody has probed it for that start", async () => {
+  const think: typeof decide = (run, input) => {
+    for (const { plan } of run.phases) Object.assign(plan, { meanwhile: [] });
+    return decide(run, input);
+  };
+  const trustsOldLeader = { ...sound, controller: () => ({ ...soundController, think }) };
+  expect((await loseOthersInRoll(trustsOldLeader)).faults).toContain("harm: stale-first");
+  expect(await loseOthersInRoll(sound)).toEqual({ faults: "", excuses: [] });
+});
+
+/** The other nodes take a write and lose power, right after the first node of a roll was seen stopped. */
+async function loseOthersInRoll(flaws: Flaws) {
+  const { stage, world, witness, operator, judge } = await setStage("patroni", flaws);
+  const strike = (_log: string, _n: number, event: RunEvent) => {
+    if (event.type !== "step-seen" || witness.starts.length === 0) return;
+    witness.onEvent.delete(strike);
+    stage.world.takeWrite?.();
+    for (const host of stage.hosts.values()) if (host.name !== event.node) host.switchOff();
+  };
+  witness.onEvent.add(strike);
+  await operator.start("roll", null);
+  await stage.clock.until(() => world.harms.length > 0, 60_000);
+  return judge();
+}
+
+test.each([
+  { bug: "lie-about-fsync", faults: expect.stringContaining("was started twice") },
+  { bug: "no bug", faults: "" },
+])("a loss of power before the agent's answer excuses no second start: $bug", async ({ bug, faults }) => {
+  const { stage, witness, operator } = await setStage("galera", bugs[bug]);
+  stage.watch = (_caller, kind, when) => {
+    if (kind !== "units.startTransient" || when !== "after") return;
+    stage.watch = () => undefined;
+    stage.hosts.get(witness.starts[0]?.host ?? "")?.losePower(5_000);
+  };
+  await operator.start("stop", null);
+  await stage.pass(30_000);
+  expect(witness.faults.join("\n")).toEqual(faults);
 });
 
 test.each(["dies", "crash-loop", "sql-denied"])(

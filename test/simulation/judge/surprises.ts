@@ -13,10 +13,34 @@ export interface Decided {
   readonly atMs: number;
   /** When the run's last result before it was journalled. A probe for this command begins after that. */
   readonly resultMs: number;
+  /** Whether the decision had a new observation of that node, by a probe that began after that result and by this time. */
+  readonly wasProbed: (node: string, byMs: number) => boolean;
 }
 
-/** A probe's result may take 5 s to arrive, and then counts as new for 5 s. */
-const ROUND_TRIP_MS = 10_000;
+/** When each controller process heard of each node, and when those probes began. */
+export class ProbeHistory {
+  readonly #probes = new Map<string, { readonly beganMs: number; readonly heardMs: number }[]>();
+
+  add(life: string, node: string, beganMs: number, heardMs: number): void {
+    const probes = this.#probes.get(`${life} ${node}`) ?? [];
+    while (probes[0] && heardMs - probes[0].heardMs > 2 * OBSERVATION_LIFE_MS) probes.shift();
+    probes.push({ beganMs, heardMs });
+    this.#probes.set(`${life} ${node}`, probes);
+  }
+
+  describeDecision(life: string, atMs: number, resultMs: number): Decided {
+    const wasProbed = (node: string, byMs: number): boolean =>
+      (this.#probes.get(`${life} ${node}`) ?? [])
+        .filter(({ heardMs }) => heardMs <= atMs && atMs - heardMs <= NEW_FOR_MS)
+        .some(({ beganMs }) => beganMs >= resultMs && beganMs <= byMs);
+    return { atMs, resultMs, wasProbed };
+  }
+}
+
+/** The probes for one command do not end together, so the first result must last for a while. */
+const NEW_FOR_MS = 5_000;
+/** A result may also take 5 s to arrive. */
+const ROUND_TRIP_MS = NEW_FOR_MS + 5_000;
 /** An observation is valid for 30 s, and a call takes up to 5 s. */
 export const OBSERVATION_LIFE_MS = 36_000;
 /** Three heartbeats of a run, the last of which may be 5 s late. */
@@ -38,7 +62,9 @@ export function explainBySurprise(
   if (REACTIONS.includes(harm.harm)) return "database-reacted";
   // The loss of a node that was down explains no start of an older copy.
   if (!decided || (harm.harm === "stale-first" && !harm.involves?.includes(surprise.node))) return null;
-  if (surprise.atMs > decided.resultMs && decided.atMs - surprise.atMs <= ROUND_TRIP_MS) return "changed-after-probe";
+  const isInStep = surprise.atMs > decided.resultMs && decided.atMs - surprise.atMs <= ROUND_TRIP_MS;
+  if (isInStep && (surprise.atMs > decided.atMs || decided.wasProbed(surprise.node, surprise.atMs)))
+    return "changed-after-probe";
   const isKnown = isOff && decided.atMs - surprise.atMs > SILENT_MS;
   return isKnown || NEEDS_NEW_PROBE.includes(harm.harm) ? null : "changed-between-probes";
 }

@@ -16,7 +16,7 @@ import type { SimClock } from "../kernel/clock.ts";
 import type { ProductModel, ProductScene } from "../products/model.ts";
 import { type Log, LogBook } from "./log-book.ts";
 import { findSubject, listEvidence, reliedOn } from "./relied.ts";
-import type { Decided } from "./surprises.ts";
+import { type Decided, ProbeHistory } from "./surprises.ts";
 import { Waivers } from "./waivers.ts";
 
 export interface Start {
@@ -65,6 +65,7 @@ export class Witness {
   readonly #hostCommands = new Set<string>();
   readonly #ports: WitnessPorts;
   readonly #heardMs = new Map<string, number>();
+  readonly #probes = new ProbeHistory();
   readonly #started = new Map<string, Start>();
   /** The newest observations that were received, newest first, by controller process, node and probe. */
   readonly #heard = new Map<string, readonly Observation[]>();
@@ -120,13 +121,15 @@ export class Witness {
     // A late or repeated one contains nothing new.
     if (newest?.start === observation.start && newest.sequence >= observation.sequence) return;
     this.#heard.set(key, [observation, ...before].slice(0, REMEMBERED));
+    const beganMs = this.#ports.lookBegan.get(observation.yields);
+    if (beganMs !== undefined) this.#probes.add(life, observation.node, beganMs, this.#ports.clock.nowMs);
   }
 
   /** A controller has decided to write this event. Writing may take long, so the age of its observations is judged now. */
   decided(life: string, run: string, event: UnstampedEvent): void {
     const { model, scene, clock } = this.#ports;
     if (event.type === "command-issued")
-      this.#decided.set(event.id, { atMs: clock.nowMs, resultMs: this.logs.of(run).resultMs });
+      this.#decided.set(event.id, this.#probes.describeDecision(life, clock.nowMs, this.logs.of(run).resultMs));
     for (const { node, probes, any } of reliedOn(model, scene, this.logs.of(run), event)) {
       const old = probes.filter(
         (probe) => clock.nowMs - (this.#heardMs.get(`${life} ${node} ${probe}`) ?? 0) > OBSERVATION_GOOD_MS,
@@ -143,7 +146,8 @@ export class Witness {
 
   /** A person types a command, which Muster stands by for as long as it shows it. */
   typed(id: string): void {
-    this.#noteAction(id, { atMs: this.#ports.clock.nowMs, resultMs: this.findOpenRun()?.resultMs ?? 0 });
+    const resultMs = this.findOpenRun()?.resultMs ?? 0;
+    this.#noteAction(id, { atMs: this.#ports.clock.nowMs, resultMs, wasProbed: () => true });
   }
 
   findOpenRun = (): Log | undefined => this.logs.all().findLast(({ isOpen }) => isOpen);
