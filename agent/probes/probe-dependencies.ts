@@ -10,11 +10,13 @@ import type { NodeRef } from "../node-ref.ts";
 import type { HostOptions, KnownServers } from "../options-here.ts";
 import type { UnitDependencies } from "../systemd/next-start.ts";
 import type { ShowUnit } from "../systemd/show-unit.ts";
+import type { ConfirmedListings } from "./confirmed-listings.ts";
 import type { IntrusiveJobs } from "./intrusive/intrusive-jobs.ts";
 import type { Attempts } from "./kinds/errors.ts";
 import type { UnkillableProcesses } from "./leftover-probes.ts";
 import type { ReadListeners } from "./listening-ports.ts";
 import type { ProbeCache } from "./probe-cache.ts";
+import type { PsqlSessions } from "./psql-sessions.ts";
 
 export interface ProbeDependencies extends HostDefinitions, HostOptions, UnitDependencies {
   /** The name of this host in cluster files. */
@@ -33,6 +35,9 @@ export interface ProbeDependencies extends HostDefinitions, HostOptions, UnitDep
   readonly servers?: ServerFinder | undefined;
   /** Left out on a host without systemd, and outside the running agent. */
   readonly showUnit?: ShowUnit | undefined;
+  /** Both are left out where each look must run its command, as for a capture. */
+  readonly listings?: ConfirmedListings | undefined;
+  readonly sessions?: PsqlSessions | undefined;
   readonly cache: ProbeCache;
   /** Listening sockets of this host, on any address. */
   readonly listeners: ReadListeners;

@@ -1,7 +1,7 @@
 /** How each kind of probe is run. */
 import type { ByProbeKind } from "../../shared/definition/probe-kind.ts";
 import { expectsAccess, httpRequestOf } from "../../shared/definition/schema/probe-schema.ts";
-import { expandFields } from "../../shared/definition/template.ts";
+import { expandFields, expandWords } from "../../shared/definition/template.ts";
 import { listSecretFiles } from "../commands/execution/masked-output.ts";
 import { readSpellings } from "../host/command-secrets.ts";
 import { commandProbe } from "./kinds/command.ts";
@@ -33,13 +33,25 @@ interface ProbeContext {
   readonly listUnits: () => readonly string[];
   readonly dependencies: ProbeDependencies;
   readonly signal: AbortSignal;
+  readonly onBeat: boolean;
   /** What the node's `processes` probes find. */
   readonly listOwnPids: () => Promise<readonly number[]>;
 }
 
 export const RUN_BY_KIND: ByProbeKind<ProbeContext, Promise<ProbeAnswer>> = {
-  run: (probe, { key, expand, dependencies, signal }) =>
-    (probe.asUnit === undefined ? commandProbe : unitCommandProbe)(probe, expand, key, dependencies, signal),
+  run: (probe, context) => {
+    const { key, expand, dependencies, signal, listOwnPids } = context;
+    const { listings, sessions } = dependencies;
+    if (probe.asUnit !== undefined) return unitCommandProbe(probe, expand, key, dependencies, signal);
+    if (probe.psqlSocket && sessions) return sessions.read(probe, context, context.onBeat);
+    const runCommand = (within: number) => commandProbe({ ...probe, within }, expand, key, dependencies, signal);
+    if (!(probe.confirmedBy && listings)) return runCommand(probe.within);
+    const line = JSON.stringify([key, expandWords(probe.run, expand), expandFields(probe.env, expand)]);
+    return listings.read(
+      { key: line, server: probe.confirmedBy, withinMs: probe.within, listOwnPids, runCommand },
+      signal,
+    );
+  },
   inspect: (probe, { key, expand, dependencies, signal }) => inspectProbe(probe, expand, key, dependencies, signal),
   needs: (probe, { key, expand, listUnits, dependencies, signal }) =>
     needsProbe(probe, expand, { key, units: listUnits() }, dependencies, signal),

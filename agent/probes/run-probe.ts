@@ -145,7 +145,7 @@ async function runKind(
   const listUnits = () => listBootUnits(definition, node.roles).flatMap((unit) => plain(unit) || []);
   const listOwnPids = () => listProbedPids(definition, node, readProbe);
   const execute = (one: ProbeDefinition) =>
-    byKind(RUN_BY_KIND, one, { key: nameOf(node, name), expand, listUnits, listOwnPids, dependencies, signal });
+    byKind(RUN_BY_KIND, one, { key: nameOf(node, name), expand, listUnits, listOwnPids, dependencies, signal, onBeat });
   if (!("run" in probe && probe.shortcut)) return execute(probe);
   const { run, askIf } = probe.shortcut;
   const shortcut = { ...probe, run, askIf, secrets: undefined, within: Math.ceil(probe.within * SHORTCUT_SHARE) };

@@ -30,6 +30,7 @@ export interface ObserverDependencies {
     signal: AbortSignal,
     onBeat: boolean,
     forStart: boolean,
+    raw: boolean,
   ) => Promise<ProbeAnswer>;
   /** The probes that apply to a node. */
   readonly probesOf: (node: NodeRef) => readonly string[];
@@ -134,7 +135,7 @@ export class Observer implements ProbeService {
     const digest = digestOf(node);
     const atMs = wall();
     const beganMs = clock.now();
-    const answer = await this.#dependencies.probe(node, probe, this.#ended.signal, onBeat, forStart);
+    const answer = await this.#dependencies.probe(node, probe, this.#ended.signal, onBeat, forStart, raw);
     if (this.#ended.signal.aborted) return;
     const tookMs = Math.round(clock.now() - beganMs);
     if (!this.#watches.record(job, { beganMs, tookMs, token, yields: answer.yields })) return;

@@ -22,12 +22,14 @@ import { ProbeProcessGroups } from "../host/probe-process-groups.ts";
 import { nodeDefinition } from "../node-definition.ts";
 import type { NodeRef } from "../node-ref.ts";
 import { type HostOptions, optionsHere } from "../options-here.ts";
+import { ConfirmedListings } from "../probes/confirmed-listings.ts";
 import { UnkillableProcesses } from "../probes/leftover-probes.ts";
 import { readListeners } from "../probes/listening-ports.ts";
 import type { ProbeAnswer } from "../probes/probe-answer.ts";
 import { ProbeCache } from "../probes/probe-cache.ts";
 import type { ProbeDependencies } from "../probes/probe-dependencies.ts";
 import { findPace } from "../probes/probe-pace.ts";
+import { PsqlSessions } from "../probes/psql-sessions.ts";
 import { markLogs, probeNames, runProbe } from "../probes/run-probe.ts";
 import { NodeWatch, type NodeWatchDependencies } from "../watch/node-watch.ts";
 import { Heartbeat, healthText, newInstance, PULSE_MS, pulse } from "./heartbeat.ts";
@@ -105,6 +107,7 @@ export function createReporting(options: ReportingOptions): Reporting {
   };
 
   const probes = probeDependencies(options);
+  const sparing = { ...probes, listings: new ConfirmedListings(systemClock), sessions: new PsqlSessions(systemClock) };
   const beats = new Heartbeat(
     {
       clock,
@@ -122,8 +125,8 @@ export function createReporting(options: ReportingOptions): Reporting {
     host: config.host,
     instance,
     wall: clock.wall,
-    probe: async (node, name, until, onBeat, forStart) => {
-      const answer = await runProbe(node, name, probes, until, onBeat, forStart);
+    probe: async (node, name, until, onBeat, forStart, raw) => {
+      const answer = await runProbe(node, name, raw || config.rehearsal ? probes : sparing, until, onBeat, forStart);
       // A resting probe yields a value without running.
       if (!(onBeat && nodeDefinition(node, probes)?.probes[name]?.rests)) noteAnswer(node, name, answer);
       return answer;

@@ -15,6 +15,7 @@ export function contradictions({ file, lineOf, value }: ReadDocument<DefinitionF
     ...findFilledByNodes(value),
     ...findIncompleteIntrusive(value),
     ...findBadAsUnit(value),
+    ...findBadSavings(value),
     ...findBadChecks(value),
     ...findBadCoordinators(value),
     ...findMisplacedFirst(value),
@@ -87,6 +88,31 @@ function* findBadAsUnit({ probes }: DefinitionFile): Generator<Found> {
         message: `the probe ${name} runs as its unit would, so it cannot have \`login\`, \`secrets\` or \`intrusive\``,
         fix: "remove that key, or `asUnit`",
       };
+}
+
+const LISTING_FORMATS = { supervisord: "supervisorctl", patroni: "patronictl" } as const;
+
+function* findBadSavings({ probes }: DefinitionFile): Generator<Found> {
+  for (const [name, probe] of Object.entries(probes)) {
+    if (!("run" in probe && (probe.confirmedBy || probe.psqlSocket))) continue;
+    const path = ["probes", name];
+    const keys = (["confirmedBy", "psqlSocket", "shortcut", "asUnit", "intrusive"] as const).filter(
+      (key) => probe[key],
+    );
+    if (keys.length > 1)
+      yield {
+        path,
+        message: `the probe ${name} cannot have both \`${keys[0]}\` and \`${keys[1]}\``,
+        fix: "remove one",
+      };
+    const format = probe.confirmedBy && LISTING_FORMATS[probe.confirmedBy];
+    if (format && format !== probe.format)
+      yield {
+        path,
+        message: `${probe.confirmedBy} confirms only the format ${format}`,
+        fix: "use that format, or remove `confirmedBy`",
+      };
+  }
 }
 
 function* findBadCoordinators({ roles, actions, probes, procedures }: DefinitionFile): Generator<Found> {

@@ -80,8 +80,8 @@ function* byHand({ probes, conditions, rules, bindings, byHand: values }: Defini
 /** Everything in which the agent fills in placeholders. An sql statement is constant text without any. */
 export function templatesOf(probe: ProbeDefinition): object {
   if ("run" in probe) {
-    const { run, user, asUnit, env, secrets, keptUntilChanged, shortcut } = probe;
-    return { run, user, asUnit, env, secrets, keptUntilChanged, shortcut: { run: shortcut?.run } };
+    const { run, user, asUnit, env, secrets, keptUntilChanged, psqlSocket, shortcut } = probe;
+    return { run, user, asUnit, env, secrets, keptUntilChanged, psqlSocket, shortcut: { run: shortcut?.run } };
   }
   if ("sql" in probe) return { sql: { ...probe.sql, ask: undefined } };
   const {

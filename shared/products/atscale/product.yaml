@@ -110,12 +110,14 @@ probes:
     run: ["{root}/bin/atscale_service_control", status]
     user: "{user}"
     format: supervisorctl
+    confirmedBy: supervisord
     rests: { probe: processes, while: size(processes.processes) == 0, is: '{"supervisor": "down", "services": []}' }
   postgres:
     on: [engine, database]
     run: ["{root}/current/bin/database/postgres_nodes"]
     user: "{user}"
     format: patronictl
+    confirmedBy: patroni
     within: 15s # may never return while Consul is down
     askIf: { probe: services, that: services.supervisor == "up" }
   # postgres_nodes lists a copy as running, lag 0, before its leader keeps anything for it: such a copy may miss rows for good. Only Postgres

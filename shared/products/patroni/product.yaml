@@ -188,7 +188,12 @@ probes:
       contains: { config: "{config}" }
       arguments: { data: -D }
   # What Patroni does not tell: whether a copy receives, and on the leader, who does and how much each has not written down yet.
-  postgres: { endpoint: psql, run: [{ file: replication.sql }], format: json, within: 10s }
+  postgres:
+    endpoint: psql
+    run: [{ file: replication.sql }]
+    psqlSocket: "{socket}/.s.PGSQL.{postgresPort}"
+    format: json
+    within: 10s
   controldata:
     { run: ["{programs}/pg_controldata", "{data}"], user: "{user}", format: controldata, within: 10s, beats: false }
   control:

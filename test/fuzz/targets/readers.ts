@@ -1,10 +1,12 @@
 /** All parsers of programs' output, and of HTTP answers. */
+
 import { readFileSync } from "node:fs";
 import { convertToJson, encodeCommand, readReply } from "../../../agent/probes/kinds/op-msg.ts";
 import { findComplaint } from "../../../controller/agents/power-devices.ts";
 import { parseError, parseReading, parseVariable } from "../../../controller/ups/nut-protocol.ts";
 import { formatSet, parseRangeSet, subtractSet } from "../../../shared/definition/conditions/range-set.ts";
 import { tryOr } from "../../../shared/errors.ts";
+import { confirmMembers, confirmServices } from "../../../shared/parsers/confirm-listing.ts";
 import { pickErrors } from "../../../shared/parsers/error-lines.ts";
 import { yieldOf } from "../../../shared/parsers/parser.ts";
 import { parsers } from "../../../shared/parsers/registry.ts";
@@ -105,6 +107,15 @@ export const readers: Targets = {
     const samples = ["listeners.tcp.a = ::1:5 # b\n", '[{rabbit,[{tcp_listeners,[{"a",1},{{1,2,3,4},5}]}]}].'];
     for (const text of hostileTexts(samples, length, seed, TEXTS))
       listPorts(new Map([...parseConf(text), ...parseTerms(text)]), "tcp");
+  },
+  confirmations: (seed, length) => {
+    const xml = "<struct><name>name</name><value><string>a</string></value></struct></methodResponse>";
+    const json =
+      '{"members": [{"name": "a", "host": "a", "port": 1, "role": "replica", "state": "running", "lag": 0}]}';
+    for (const text of hostileTexts([xml, json], length, seed, TEXTS)) {
+      confirmServices({ supervisor: "up", services: [{ name: "a", state: "RUNNING", pid: 2, detail: "" }] }, text);
+      confirmMembers({ cluster: "a", systemId: null, paused: false, members: [] }, text);
+    }
   },
   fence: (seed, length) =>
     hostileTexts(["2026-01-01 00:00:00,000 ERROR: Failed\n\n"], length, seed, TEXTS).map(findComplaint),
