@@ -114,11 +114,11 @@ async function sql(
 
 async function call(product: string, args: string[]): Promise<void> {
   const { programs } = await import("../shared/products/bundled-programs.ts");
-  const { programHost } = await import("./host/program-host.ts");
+  const { createProgramHost } = await import("./host/program-host.ts");
   try {
     const load = Object.hasOwn(programs, product) ? programs[product] : undefined;
     if (!load) throw new Error(`${NAME} has no code for "${product}", only for ${Object.keys(programs).join(", ")}`);
-    const result = await (await load()).run(args, programHost);
+    const result = await (await load()).run(args, createProgramHost());
     if (result !== undefined) console.log(JSON.stringify(result));
   } catch (error) {
     console.error((error as Error).message);

@@ -27,6 +27,7 @@ import { commandSlug } from "./commands/command-id.ts";
 import { Commands } from "./commands/commands.ts";
 import { detachedRunner } from "./commands/execution/detached-runner.ts";
 import { Output, sweepOutputs } from "./commands/execution/output.ts";
+import { addOwnCalls } from "./commands/execution/own-call-runner.ts";
 import { systemProcessTable } from "./commands/execution/process-table.ts";
 import type { Runner } from "./commands/execution/runner.ts";
 import { processesInControlGroup, systemdRunner } from "./commands/execution/systemd-runner.ts";
@@ -127,10 +128,17 @@ async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady,
   const { pinnedOptions, rehearsal } = config;
   const servers = isReal ? new HostServers(config.state, pinnedOptions, systemClock) : undefined;
   const rules = { definitions: products.definitions, held, pinnedOptions, rehearsal, patching, servers };
-  const common = { ledger, closed, fence, runner, rules, log, outputs, disk: systemDisk, clock: systemClock };
+  const common = { ledger, closed, fence, rules, log, outputs, disk: systemDisk, clock: systemClock };
   let reporting: Reporting | null = null;
   const markLogs = ({ node, id }: CommandRequest) => reporting?.markLogs(node, id);
-  const commands = await Commands.open({ ...common, guard, markLogs, accounts: systemAccounts(), boot: instance.boot });
+  const commands = await Commands.open({
+    ...common,
+    runner: addOwnCalls(runner, instance.boot),
+    guard,
+    markLogs,
+    accounts: systemAccounts(),
+    boot: instance.boot,
+  });
   void sweep(outputs, ledger, systemClock, log, signal);
 
   const started = (): Reporting => {

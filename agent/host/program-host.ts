@@ -1,7 +1,15 @@
 /** What `muster-agent call` offers to a product's code. Each part is loaded at its first use, since some calls run while clients wait. */
 import type { ProgramHost } from "../../shared/products/bundled-programs.ts";
 
-export const programHost: ProgramHost = {
+const TOOL_WITHIN_MS = 10_000;
+
+/** `caller`: inside the agent, the user as whom the command would have been started. `stop` ends its connections and tools. */
+export const createProgramHost = (caller: string | null = null, stop = new AbortController().signal): ProgramHost => ({
+  async connect(path, signal, user) {
+    const { connectAs } = await import("./connect-as.ts");
+    return await connectAs(caller ?? user ?? null, path, AbortSignal.any([signal, stop]));
+  },
+
   async readService(name) {
     const { readUnits } = await import("../systemd/read-units.ts");
     const [unit] = await readUnits([name]);
@@ -13,10 +21,25 @@ export const programHost: ProgramHost = {
 
   async run(name, ...args) {
     const { execa } = await import("execa");
-    const { inCommandPath } = await import("./may-execute.ts");
-    const { isRoot, whyUnsafeForRoot } = await import("./unsafe-for-root.ts");
-    const unsafe = isRoot ? whyUnsafeForRoot(name) : null;
-    if (unsafe !== null) throw new Error(unsafe);
-    await execa(inCommandPath(name), args, { stdio: "inherit" });
+    await execa(await findProgram(name, caller), args, { stdio: "inherit" });
   },
-};
+
+  async tryTool(name, ...args) {
+    const { runBounded } = await import("./bounded-command.ts");
+    const { ProbeProcessGroups } = await import("./probe-process-groups.ts");
+    const argv = [await findProgram(name, caller), ...args] as const;
+    const ending = await runBounded({ argv, withinMs: TOOL_WITHIN_MS }, new ProbeProcessGroups(), stop);
+    if (ending.kind === "not-started") return `${name} could not be started: ${ending.code}`;
+    if (ending.kind !== "exited") return `${name} did not finish`;
+    return ending.raw.exit === 0 ? null : ending.raw.stderr.trim() || `${name} exited with ${ending.raw.exit}`;
+  },
+});
+
+async function findProgram(name: string, caller: string | null): Promise<string> {
+  const { inCommandPath } = await import("./may-execute.ts");
+  const { isRoot, whyUnsafeForRoot } = await import("./unsafe-for-root.ts");
+  if (isRoot && caller !== null) throw new Error(`a command of the user ${caller} may not run ${name} as root`);
+  const unsafe = isRoot ? whyUnsafeForRoot(name) : null;
+  if (unsafe !== null) throw new Error(unsafe);
+  return inCommandPath(name);
+}

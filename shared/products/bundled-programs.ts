@@ -3,18 +3,30 @@
  * In an installation this module is a list, which systemd/bundle/plugins.ts writes.
  */
 import { globSync } from "node:fs";
+import type { Socket } from "node:net";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { BUNDLED_PRODUCTS } from "../config/parts.ts";
 
-/** A result is printed as JSON. Earlier definitions call it too, so its arguments and results may grow but never change. */
-type Program = (args: readonly string[], host: ProgramHost) => Promise<unknown>;
+interface Program {
+  /** A result is printed as JSON. Earlier definitions call it too, so its arguments and results may grow but never change. */
+  run(args: readonly string[], host: ProgramHost): Promise<unknown>;
+  /**
+   * Whether a running agent may make this call itself. It must be safe to cut off and to repeat, have deadlines, and reach the host only
+   * through `connect` and `tryTool`.
+   */
+  runsInAgent?(args: readonly string[]): boolean;
+}
 
 export interface ProgramHost {
   /** Rejects if systemd has no such service. */
   readService(name: string): Promise<Service>;
   /** Passes its output on, and rejects if it fails. As root it runs only what root owns. */
   run(program: string, ...args: string[]): Promise<void>;
+  /** The same for a tool that answers at once. Returns its error, or null. */
+  tryTool(program: string, ...args: string[]): Promise<string | null>;
+  /** Opens a Unix socket until `signal` aborts. A command of root may name the user whose rights count, and whom the server sees. */
+  connect(path: string, signal: AbortSignal, user?: string): Promise<Socket>;
 }
 
 /** A unit and its ExecStart, whose variables are not expanded. */
@@ -27,7 +39,7 @@ export interface Service {
   readonly flags: readonly string[];
 }
 
-export const programs: Readonly<Record<string, () => Promise<{ run: Program }>>> = Object.fromEntries(
+export const programs: Readonly<Record<string, () => Promise<Program>>> = Object.fromEntries(
   globSync("*/program.ts", { cwd: BUNDLED_PRODUCTS }).map((file) => [
     dirname(file),
     () => import(pathToFileURL(join(BUNDLED_PRODUCTS, file)).href),

@@ -17,6 +17,7 @@ import { describeError } from "../../../shared/text.ts";
 import { type Ending, runBounded } from "../../host/bounded-command.ts";
 import { blankSecrets, readSpellings, whyNoSecrets } from "../../host/command-secrets.ts";
 import { inCommandPath, whyNotExecutable } from "../../host/may-execute.ts";
+import { findOwnCall } from "../../host/own-call.ts";
 import { type Argv, argvAs, runAs } from "../../host/run-as.ts";
 import { isRoot, whyUnsafeForRoot } from "../../host/unsafe-for-root.ts";
 import { answerUnknown, cannotAsk, type ProbeAnswer, unknown } from "../probe-answer.ts";
@@ -37,6 +38,12 @@ export async function commandProbe(
     );
   const command = await prepareCommand(probe, expand, dependencies, signal);
   if ("yields" in command) return command;
+  const call = dependencies.rehearsal ? null : await findOwnCall(expandWords(probe.run, expand));
+  if (call) {
+    const user = probe.user === undefined ? null : expand(probe.user);
+    const raw = await call(user, AbortSignal.any([signal, AbortSignal.timeout(probe.within)]));
+    return command.read({ kind: "exited", raw, truncated: raw.stdout.length > LIMITS.outputBytes });
+  }
   const ending = await runBounded({ argv: command.argv, withinMs: probe.within }, dependencies.processGroups, signal);
   if (ending.kind === "overdue" && !ending.gone) dependencies.unkillable.note(key, ending.pid);
   return command.read(ending);

@@ -35,8 +35,14 @@ function drainIn(turn: ProxyTurn, target: ProxyTarget, phase: number, nodes: rea
   const isGoing = ({ node }: ProxyServer): boolean => node !== null && nodes.includes(node);
   const listOthers = ({ backend }: ProxyServer): ProxyServer[] =>
     balanced.filter((other) => other.backend === backend && !isGoing(other) && !other.drained && !other.excluded);
+  // A drain has several steps, and the server shows only the first.
+  const lastDrain = turn.listCommands(target, "drain").at(-1);
+  const cutOff = lastDrain?.ended?.outcome === "interrupted" ? lastDrain.parameters.servers?.split(",") : [];
   const serving = balanced.filter(
-    (server) => isGoing(server) && (!server.drained || server.partlyDrained) && server.health !== "down",
+    (server) =>
+      isGoing(server) &&
+      (!server.drained || server.partlyDrained || cutOff?.includes(server.id)) &&
+      server.health !== "down",
   );
   // Draining the last server of a backend would only begin the outage sooner.
   const { last = [], out = [] } = Object.groupBy(serving, (server) =>

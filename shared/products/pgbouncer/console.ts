@@ -2,12 +2,15 @@
  * PgBouncer's console at its Unix socket, which lets its own user in without a password. Clients wait while these commands start, so they
  * load no driver.
  */
-import { connect } from "node:net";
+import type { Socket } from "node:net";
 import { LIMITS } from "../../limits.ts";
 import { parseAnswer, type Row } from "./answers.ts";
 
 /** Rejects with `Refused` if PgBouncer answers with an error. `title` names the command in errors. A list is sent in one write. */
 export type Query = (command: string | readonly string[], title?: string) => Promise<readonly Row[]>;
+
+/** Opens the socket as PgBouncer's user, until the signal aborts. */
+export type Connect = (signal: AbortSignal) => Promise<Socket>;
 
 class Refused extends Error {}
 
@@ -19,13 +22,16 @@ const LISTINGS = 3;
 
 /** `withinMs`: for all commands together. */
 export async function withConsole<Result>(
-  path: string,
+  connect: Connect,
   use: (query: Query) => Promise<Result>,
   withinMs = ANSWER_WITHIN_MS,
 ): Promise<Result> {
   const signal = AbortSignal.timeout(withinMs);
+  const socket = await connect(signal).catch((cause: Error) => {
+    throw new Error(`the login at the console failed: ${cause.message}`, { cause });
+  });
   // An error reaches the caller through the next read.
-  const socket = connect({ path, signal }).on("error", () => {});
+  socket.on("error", () => {});
   const chunks: AsyncIterator<Buffer> = socket[Symbol.asyncIterator]();
   const send = async (title: string, messages: readonly Buffer[]): Promise<readonly Row[]> => {
     socket.write(Buffer.concat(messages));

@@ -22,12 +22,12 @@ const WILDCARD = "Muster changes the line for *, so every other database of that
 
 /** `addresses`: what a route would write for each node. */
 export async function findObstacles(
-  { socket, databases }: Pooler,
+  { open, databases }: Pooler,
   addresses: readonly string[],
   files: Files,
   program: string,
 ): Promise<ProxyObstacle[]> {
-  const { settings, listed } = await withConsole(socket, async (query) => ({
+  const { settings, listed } = await withConsole(open, async (query) => ({
     settings: toSettings(await query("SHOW CONFIG")),
     listed: await listDatabases(query, databases),
   }));

@@ -1,12 +1,11 @@
 /** Pauses and resumes databases. A timer of systemd ends each pause, whatever becomes of Muster. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { ignoreRefusal, type Query, quoteName, withConsole } from "./console.ts";
-import { runAsRoot } from "./rights.ts";
+import type { ProgramHost } from "../bundled-programs.ts";
+import { type Connect, ignoreRefusal, type Query, quoteName, withConsole } from "./console.ts";
 
 export interface Pooler {
   readonly user: string;
-  /** The path of its Unix socket. */
-  readonly socket: string;
+  readonly open: Connect;
   readonly databases: readonly string[];
   /** Identifies the socket with these databases, in the names of units and files. */
   readonly id: string;
@@ -17,32 +16,41 @@ const PAUSE_WITHIN_MS = 2_000;
 /** The timer fires so long before the limit. */
 const RESUMING_SECONDS = 3;
 const POLL_MS = 20;
-const SYSTEMD_WITHIN_MS = 10_000;
 
 const nameTimer = ({ id }: Pooler): string => `muster-resume-${id}`;
 
 /** `expire`: the command that the timer runs. */
-export async function pause(pooler: Pooler, limitSeconds: number, expire: readonly string[]): Promise<void> {
+export async function pause(
+  host: ProgramHost,
+  pooler: Pooler,
+  limitSeconds: number,
+  expire: readonly string[],
+): Promise<void> {
   const timer = nameTimer(pooler);
   // The timer comes first: PgBouncer stays paused whatever becomes of the client that asked.
-  await callSystemd("systemctl", ["stop", `${timer}.timer`, `${timer}.service`]);
-  const error = await callSystemd("systemd-run", [
+  await host.tryTool("systemctl", "stop", `${timer}.timer`, `${timer}.service`);
+  const seconds = Math.max(limitSeconds - RESUMING_SECONDS, RESUMING_SECONDS);
+  const firesMs = performance.now() + seconds * 1000;
+  const error = await host.tryTool(
+    "systemd-run",
     ...["--quiet", "--collect", `--unit=${timer}`, `--uid=${pooler.user}`],
-    `--on-active=${Math.max(limitSeconds - RESUMING_SECONDS, RESUMING_SECONDS)}`,
+    `--on-active=${seconds}`,
     ...["--timer-property=AccuracySec=100ms", "--timer-property=RemainAfterElapse=no", ...expire],
-  ]);
+  );
   if (error !== null) throw new Error(`the timer that would end the pause could not be started: ${error}`);
   try {
     await withConsole(
-      pooler.socket,
+      pooler.open,
       async (query) => {
         for (const name of pooler.databases) await query(`PAUSE ${quoteName(name)}`);
         while (await hasTransactions(query, pooler.databases)) await sleep(POLL_MS);
       },
       PAUSE_WITHIN_MS,
     );
+    if (performance.now() >= firesMs)
+      throw new Error("the pause began so late that its timer may have fired before it");
   } catch (failure) {
-    await endPause(pooler);
+    await endPause(host, pooler);
     throw failure;
   }
 }
@@ -54,9 +62,9 @@ async function hasTransactions(query: Query, databases: readonly string[]): Prom
 }
 
 /** The timer stays if PgBouncer could not be resumed. */
-export async function endPause(pooler: Pooler): Promise<void> {
+export async function endPause(host: ProgramHost, pooler: Pooler): Promise<void> {
   await resume(pooler);
-  await callSystemd("systemctl", ["stop", `${nameTimer(pooler)}.timer`]);
+  await host.tryTool("systemctl", "stop", `${nameTimer(pooler)}.timer`);
 }
 
 /** The errors of `RESUME` that leave nothing to do. */
@@ -65,19 +73,12 @@ export const NOT_PAUSED = /is not paused|no such database/;
 /** Nothing tries again after the timer, so a busy PgBouncer gets a long time. */
 const RESUME_WITHIN_MS = 30_000;
 
-export function resume({ socket, databases }: Pooler): Promise<void> {
+export function resume({ open, databases }: Pooler): Promise<void> {
   return withConsole(
-    socket,
+    open,
     async (query) => {
       for (const name of databases) await query(`RESUME ${quoteName(name)}`).catch(ignoreRefusal(NOT_PAUSED));
     },
     RESUME_WITHIN_MS,
   );
-}
-
-/** Returns its error, or null. The library is loaded here, when no client waits. */
-async function callSystemd(tool: string, args: readonly string[]): Promise<string | null> {
-  const { execaSync } = await import("execa");
-  const ended = runAsRoot(() => execaSync(tool, args, { reject: false, timeout: SYSTEMD_WITHIN_MS }));
-  return ended.failed ? ended.stderr || String(ended.shortMessage) : null;
 }

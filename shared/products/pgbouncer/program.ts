@@ -1,33 +1,52 @@
 /**
- * PgBouncer's actions and probes. The console knows its own user by the peer of the socket, so the agent cannot ask it itself.
+ * PgBouncer's actions and probes. The console knows its own user by the peer of the socket.
  *
  *     USER SOCKET-FOLDER PORT state | resume | expire DATABASES
  *                             pause DATABASES SECONDS AGENT
  *                             route DATABASES ADDRESS CONFIG FOLDER PAUSED
  *                             obstacles DATABASES ADDRESSES CONFIG FOLDER PROGRAM
  */
+import { connect } from "node:net";
 import { crc32 } from "node:zlib";
+import type { ProgramHost } from "../bundled-programs.ts";
 import { describeDatabases, toSettings } from "./answers.ts";
-import { listDatabases, withConsole } from "./console.ts";
+import { type Connect, listDatabases, withConsole } from "./console.ts";
 import { endPause, type Pooler, pause, resume } from "./pause.ts";
 import { actAs } from "./rights.ts";
 
 const splitList = (list: string): string[] => list.split(",").filter(Boolean);
 
-export async function run(args: readonly string[]): Promise<unknown> {
+/** A route and its check use PgBouncer's files, which takes a process with the rights of its user. */
+export const runsInAgent = ([, , , verb = ""]: readonly string[]): boolean =>
+  ["state", "pause", "resume"].includes(verb);
+
+export async function run(args: readonly string[], host: ProgramHost): Promise<unknown> {
   const [user = "", sockets = "", port = "", verb = "", names = "", value = "", ...paths] = args;
   const id = `${port}-${crc32(`${sockets} ${names}`)}`;
-  const pooler: Pooler = { user, socket: `${sockets}/.s.PGSQL.${port}`, databases: splitList(names), id };
+  const path = `${sockets}/.s.PGSQL.${port}`;
+  const becomesUser = !runsInAgent(args);
+  const open: Connect = async (signal) =>
+    becomesUser ? connect({ path, signal }) : await host.connect(path, signal, user);
+  const pooler: Pooler = { user, open, databases: splitList(names), id };
   const [config = "", folder = "", last = ""] = paths;
   const files = { config, folder: folder || "/" };
-  actAs(user);
+  if (becomesUser) actAs(user);
   switch (verb) {
     case "state":
       return await readState(pooler);
     case "pause":
-      return await pause(pooler, Number(value), [...paths, "call", "pgbouncer", user, sockets, port, "expire", names]);
+      return await pause(host, pooler, Number(value), [
+        ...paths,
+        "call",
+        "pgbouncer",
+        user,
+        sockets,
+        port,
+        "expire",
+        names,
+      ]);
     case "resume":
-      return await endPause(pooler);
+      return await endPause(host, pooler);
     case "expire":
       return await resume(pooler);
     case "route": {
@@ -43,8 +62,8 @@ export async function run(args: readonly string[]): Promise<unknown> {
   }
 }
 
-function readState({ socket, databases }: Pooler): Promise<object> {
-  return withConsole(socket, async (query) => {
+function readState({ open, databases }: Pooler): Promise<object> {
+  return withConsole(open, async (query) => {
     const settings = toSettings(await query("SHOW CONFIG"));
     return { servers: describeDatabases(await listDatabases(query, databases), await query("SHOW POOLS"), settings) };
   });

@@ -1,4 +1,4 @@
-/** A command that root starts acts as PgBouncer's user, and takes root's rights back only for the timer and to replace a file. */
+/** A command that root starts acts as PgBouncer's user, and takes root's rights back only to replace a file. */
 import { userInfo } from "node:os";
 
 const isStartedByRoot = process.getuid?.() === 0;

@@ -23,13 +23,13 @@ export const readFiles = (settings: Row, files: Files): Promise<Configuration> =
 
 /** `paused`: the databases that the run has paused. Those that move are resumed. */
 export function route(
-  { socket, databases, id }: Pooler,
+  { open, databases, id }: Pooler,
   address: string,
   files: Files,
   paused: readonly string[],
 ): Promise<void> {
   return withConsole(
-    socket,
+    open,
     async (query) => {
       const configuration = await readFiles(toSettings(await query("SHOW CONFIG")), files);
       for (const [name, text] of changeHosts(configuration, databases, address))

@@ -7,7 +7,7 @@ import { findLeader, LONG } from "../patroni/database.ts";
 import { restartClient } from "../three-nodes/client.ts";
 import { ADMIN, CLIENT, PROXY } from "../three-nodes/database.ts";
 import { listDrained } from "../three-nodes/haproxy.ts";
-import { untilItWrites } from "../three-nodes/judge.ts";
+import { listCommands, untilItWrites } from "../three-nodes/judge.ts";
 import { LIMIT } from "../three-nodes/patching.ts";
 import { expectExit, expectNoFailedWrite, judgeEachTest } from "../three-nodes/proxied.ts";
 import { muster, sharedCluster, untilItRests } from "../three-nodes/shared-cluster.ts";
@@ -65,7 +65,9 @@ describe("Patroni behind PgBouncer and HAProxy", () => {
   });
 
   test("a restart fails no write", LIMIT, async () => {
+    const units = await listCommands(hosts, [PROXY]);
     await run(0, `restart ${cluster} --yes`);
+    expect(await listCommands(hosts, [PROXY]), "the proxies' commands need no unit").toEqual(units);
     await run(0, `log ${cluster}`);
     await expectNoFailedWrite(hosts);
   });

@@ -17,13 +17,19 @@ export function judgeEachTest(hosts: Hosts, database: Database): void {
   afterEach(async ({ task }) => {
     if (task.result?.state === "fail") return console.log((await muster(hosts, `log ${database.cluster}`)).stdout);
     const { acknowledged, missing, twice } = await judge(hosts, database);
-    const onProxy = await listCommands(hosts, [PROXY]);
+    const onProxy = [await listCommands(hosts, [PROXY]), await listBegunCommands(hosts)].flat();
     const drained = await listDrained(hosts);
     if (drained.length > 0) console.log((await muster(hosts, `log ${database.cluster}`)).stdout);
     expect({ missing, twice, drained }).toEqual({ missing: [], twice: [], drained: [] });
     expect(onProxy).toEqual([...new Set(onProxy)]);
     Object.assign(task.meta, { writes: { acknowledged, missing: missing.length } });
   }, LIMIT.timeout);
+}
+
+/** By the agent's log: most commands on a proxy have no unit. */
+async function listBegunCommands(hosts: Hosts): Promise<string[]> {
+  const log = await hosts.run(PROXY, ["journalctl", "--output=cat", "--unit=muster-agent"]);
+  return [...log.matchAll(/"cmd":"([^"]+)".*"starting command"/g)].map(([, id = ""]) => id);
 }
 
 /** Returns what Muster printed. */

@@ -4,6 +4,7 @@ import { chownSync, readFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { createProgramHost } from "../../../agent/host/program-host.ts";
 import { formatId, mergeServers, parseState, STATE_REQUEST } from "../../../shared/products/haproxy/answers.ts";
 import { readProcesses } from "../../../shared/products/haproxy/processes.ts";
 import { run } from "../../../shared/products/haproxy/program.ts";
@@ -58,7 +59,7 @@ test("a socket without level admin, and an answer that is cut off, are errors", 
 
 test("a route takes the old leader down before the new one up, in the servers that they track", async () => {
   const { socket, changes } = await listen();
-  await run([socket, "route", "tracking/a,checked/a", "tracking/b"]);
+  await run([socket, "route", "tracking/a,checked/a", "tracking/b"], createProgramHost());
   expect(changes).toEqual(["set server checked/a health down", "set server checked/b health up"]);
 });
 
@@ -67,9 +68,9 @@ test("a drain clears the server from its stick table, and any answer to a change
     "show table": "# table: sticky, type: ip, size:1, used:1\n\n",
     "set server w/x state drain": "No such server.\n\n",
   });
-  await run([socket, "drain", "sticky/b"]);
+  await run([socket, "drain", "sticky/b"], createProgramHost());
   expect(changes).toEqual(["set server sticky/b state drain", "clear table sticky data.server_id eq 2"]);
-  await expect(run([socket, "drain", "w/x"])).rejects.toThrow("No such server.");
+  await expect(run([socket, "drain", "w/x"], createProgramHost())).rejects.toThrow("No such server.");
 });
 
 test("with nbproc every process must have a socket of its own", async () => {

@@ -1,6 +1,6 @@
 /** PgBouncer's answers and files. The lab has the real console. */
 import fs from "node:fs";
-import { createServer } from "node:net";
+import { connect, createServer } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { describeDatabases, parseAnswer } from "../../../shared/products/pgbouncer/answers.ts";
@@ -54,7 +54,12 @@ async function routeBehindConsole(paused: string[], errors: Record<string, strin
     }),
   ).listen(socket);
   onTestFinished(() => void server.close());
-  await route({ user: "", socket, databases: ["a", "b"], id: "1" }, "new", { config, folder }, paused);
+  await route(
+    { user: "", open: async () => connect(socket), databases: ["a", "b"], id: "1" },
+    "new",
+    { config, folder },
+    paused,
+  );
   return packets;
 }
 

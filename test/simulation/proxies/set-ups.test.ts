@@ -107,6 +107,24 @@ test("a pooler whose host falls silent during the switchover is not taken for ro
   await site.expectDoneAfterResume();
 });
 
+test.each(["drain", "pause", "resume"])("a %s that is cut off after its first effect is repeated", async (cut) => {
+  const { proxies, host, ...site } = await openSite();
+  const run = proxies.run.bind(proxies);
+  const commands: string[] = [];
+  vi.spyOn(proxies, "run").mockImplementation(async (action, argv) => {
+    const code = await run(action, argv);
+    if (action === cut && commands.push(argv.join(" ")) === 1) {
+      host.switchOff();
+      host.switchOn(100);
+    }
+    return code;
+  });
+  await site.start();
+  expect(await site.settle()).toMatchObject({ how: "done" });
+  expect(commands.slice(0, 2)).toEqual([expect.stringContaining(cut), commands[0]]);
+  expect([proxies.isPaused, proxies.harms, proxies.listDrained()]).toEqual([false, [], []]);
+});
+
 test("what a balancer cannot do is named, and neither listed as a step nor tried", async () => {
   const site = await openSite();
   site.proxies.obstacles = [
