@@ -19,6 +19,8 @@ const VISITED = 10_000;
 const POLL_MS = 250;
 /** Units that one node is known to have run in. */
 const UNITS_MOST = 64;
+/** Nobody follows the progress of a shorter command. */
+const QUICK_COMMAND_MS = 2_000;
 
 /** Hears of changes of systemd units. */
 export interface UnitWatch {
@@ -48,12 +50,15 @@ export class NodeWatch {
   readonly #ends = new ProcessEnds();
   readonly #units: UnitWatch | null;
   readonly #looks: PacedLooks;
+  readonly #clock: Clock;
+  readonly #awaited = new Set<string>();
   readonly #hasCommand: (node: string) => boolean;
   readonly #signal: AbortSignal;
   #timer: NodeJS.Timeout | null = null;
 
   constructor({ clock, watchUnits, hasCommand = () => false, look }: NodeWatchDependencies, signal: AbortSignal) {
     this.#signal = signal;
+    this.#clock = clock;
     this.#hasCommand = hasCommand;
     this.#looks = new PacedLooks(clock, look, signal);
     this.#units = watchUnits?.((unit) => this.#changed(({ units }) => units.has(unit))) ?? null;
@@ -92,7 +97,22 @@ export class NodeWatch {
 
   #changed(concerns: (node: Known) => boolean): void {
     if (this.#signal.aborted) return;
-    for (const [name, node] of this.#nodes) if (concerns(node)) this.#looks.changed(name, this.#hasCommand(name));
+    for (const [name, node] of this.#nodes) {
+      if (!concerns(node)) continue;
+      if (this.#hasCommand(name)) void this.#awaitCommand(name);
+      else this.#looks.changed(name);
+    }
+  }
+
+  /** A run probes the node itself when its command ends. So a change during the command needs a look only if the command goes on. */
+  async #awaitCommand(name: string): Promise<void> {
+    // The next poll may come after the command, and would take the processes that it has ended for another change.
+    this.#ended(this.#ends.ended());
+    if (this.#awaited.has(name)) return;
+    this.#awaited.add(name);
+    const hasSlept = await trySleep(this.#clock, QUICK_COMMAND_MS, this.#signal);
+    this.#awaited.delete(name);
+    if (hasSlept && this.#hasCommand(name)) this.#looks.changed(name);
   }
 
   #close(): void {
@@ -168,13 +188,11 @@ class PacedLooks {
     this.#signal = signal;
   }
 
-  /** `isCommanded`: the run probes the node itself when the command ends, so only the later looks are needed. */
-  changed(node: string, isCommanded: boolean): void {
+  changed(node: string): void {
     const now = this.#clock.now();
     const pace = this.#paces.get(node) ?? { left: LOOKS_AT_ONCE, at: now, due: [], waits: false };
     this.#paces.set(node, pace);
-    const firstMs = isCommanded ? Math.min(now + AGAIN_AFTER_MS[0], ...pace.due) : now;
-    pace.due = [firstMs, ...AGAIN_AFTER_MS.map((ms) => now + ms)];
+    pace.due = [now, ...AGAIN_AFTER_MS.map((ms) => now + ms)];
     this.#lookIfDue(node, pace);
     if (!pace.waits) void this.#follow(node, pace);
   }
@@ -184,7 +202,7 @@ class PacedLooks {
     while (pace.due.length > 0 && !this.#signal.aborted) {
       const waitMs = Math.max((pace.due[0] ?? 0) - this.#clock.now(), this.#restMs(pace), 1);
       // Another change may have made a look due earlier.
-      await trySleep(this.#clock, Math.min(waitMs, AGAIN_AFTER_MS[0]), this.#signal);
+      await trySleep(this.#clock, Math.min(waitMs, LOOK_EVERY_MS), this.#signal);
       if (!this.#signal.aborted) this.#lookIfDue(node, pace);
     }
     pace.waits = false;

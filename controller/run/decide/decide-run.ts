@@ -18,6 +18,7 @@ import { scaledDeadline } from "./deadlines.ts";
 import type { Decision, DecisionInput } from "./decision.ts";
 import { compareLimits } from "./limits-outcome.ts";
 import { abortInstead, abortingAtPause, pause } from "./pause-run.ts";
+import { addFirstStartProbes } from "./phase/early-probes.ts";
 import { advancePhase } from "./phase/phase-progress.ts";
 import { startPhase } from "./phase/phase-start.ts";
 import { pauseIfRebooted } from "./phase/rebooted-hosts.ts";
@@ -78,7 +79,7 @@ function decideNext(run: Run, input: DecisionInput): Decision {
     return Array.isArray(notes) ? end(run, input, "done", [...outcome, ...notes]) : notes;
   }
   return current.phase.state === "ahead"
-    ? startPhase(run, input, current.index)
+    ? addFirstStartProbes(run, input, current.phase, startPhase(run, input, current.index))
     : pauseIfRebooted(run, input, current.phase, advancePhase(run, input, current.index));
 }
 

@@ -68,10 +68,15 @@ test("neither a server's workers nor a person's shell count", async () => {
   expect(looks).toEqual(["toys/toy-1"]);
 });
 
-test("changes during a command lead to one later look, and a change after it to one at once", async () => {
+test("a change during a command needs a look only if the command goes on, and one after it at once", async () => {
   let isCommanded = true;
   const { clock, looks, heard, learn } = bench(() => isCommanded);
   learn({ unit: "db.service" }, "toy-1", "unit");
+  heard.changed("db.service");
+  isCommanded = false;
+  await clock.advance(20_000);
+  await settled();
+  isCommanded = true;
   for (let changes = 0; changes < 4; changes += 1) {
     heard.changed("db.service");
     expect(looks).toEqual([]);

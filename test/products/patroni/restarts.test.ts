@@ -8,6 +8,7 @@ import type { ProcessActivity } from "../../../shared/state/process-activity.ts"
 import { Fleet } from "../../simulation/cases/fleet.ts";
 import { ScriptedHosts } from "../../simulation/cases/scripted.ts";
 import { describeErrors } from "../../simulation/products/model.ts";
+import { countStepCost } from "../../simulation/step-cost.ts";
 
 const definition = loadDefinition(join(BUNDLED_PRODUCTS, "patroni/product.yaml"));
 
@@ -103,10 +104,14 @@ class Members extends ScriptedHosts {
   }
 }
 
-async function roll(prepare: (hosts: Members) => unknown, options: Partial<PlanOptions> = {}, verb = "roll") {
+function createFleet(looksOnBeat = false) {
   const nodes = Object.fromEntries(["n1", "n2", "n3"].map((member) => [member, { roles: ["member"], member }]));
   const text = JSON.stringify({ cluster: "pg", product: "patroni", nodes });
-  const fleet = new Fleet(definition, text, (site) => new Members(site), true);
+  return new Fleet(definition, text, (site) => new Members(site), looksOnBeat);
+}
+
+async function roll(prepare: (hosts: Members) => unknown, options: Partial<PlanOptions> = {}, verb = "roll") {
+  const fleet = createFleet(true);
   const { hosts } = fleet;
   prepare(hosts);
   const plan = await fleet.start(verb, options);
@@ -117,6 +122,46 @@ async function roll(prepare: (hosts: Members) => unknown, options: Partial<PlanO
 
 const lower = (hosts: Members) => Object.assign(hosts, { configured: { ...USUAL, max_connections: 60 } });
 const IF_NEEDED = { ifNeeded: true };
+
+test.each([
+  ["restart", 41, 14],
+  ["roll", 44, 16],
+])("a step of a %s takes at most %i probes, of which %i may start a process", async (verb, probes, programs) => {
+  const fleet = createFleet();
+  fleet.hosts.tookMs = 500;
+  await fleet.start(verb);
+  expect((await fleet.settled()).life).toMatchObject({ how: "done" });
+  const observations = fleet.delivered.map(({ observation }) => observation);
+  const cost = countStepCost(definition, observations, fleet.hosts.begun.length);
+  expect.soft(cost.probes).toBeLessThanOrEqual(probes);
+  expect.soft(cost.programs).toBeLessThanOrEqual(programs);
+});
+
+test("between the leader's stop and its start, each host is asked once", async () => {
+  const fleet = createFleet();
+  const calls: string[] = [];
+  fleet.onWritten = (_log, _n, { type }) => {
+    if (type === "phase-ended") calls.length = 0;
+  };
+  fleet.fate = (host, kind) => {
+    if (kind === "look") calls.push(host);
+    return "through";
+  };
+  await fleet.start("restart");
+  await fleet.until(() => fleet.hosts.begun.includes("start n1"), "the leader starts");
+  expect(calls.toSorted()).toEqual(["n1", "n2", "n3"]);
+});
+
+test("no node is started before its processes are seen, since they may show a server outside its unit", async () => {
+  const fleet = createFleet();
+  await fleet.start("roll");
+  await fleet.until(() => fleet.run.achieved.has("n2"), "the first node is stopped");
+  fleet.delivers = ({ probe }) => probe !== "servers";
+  await fleet.pass(10_000);
+  expect(fleet.hosts.begun).toEqual(["stop n2"]);
+  fleet.delivers = () => true;
+  expect((await fleet.settled()).life).toMatchObject({ how: "done" });
+});
 
 test("a stop begins with a checkpoint on the leader, only if it has written much", async () => {
   const stop = (sinceCheckpoint: number) => roll((hosts) => Object.assign(hosts, { sinceCheckpoint }), {}, "stop");

@@ -1,28 +1,28 @@
 /** Works through a phase: its steps one at a time or in parallel, until every node has reached its goal. */
 
-import { hasEnded } from "../../../observations/observation-reader.ts";
 import { bindingOf } from "../../../plan/phases/select.ts";
 import { copyOnce } from "../../edit-maps.ts";
 import { isOver, type OpenCommand, type Run, type RunPhase, type Step } from "../../model/run.ts";
 import { listed } from "../../model/truncate-evidence.ts";
-import { listKeyProbes, pauseIfBlocked, recheckAchieved } from "../../preconditions/achieved-precondition.ts";
+import { pauseIfBlocked, recheckAchieved } from "../../preconditions/achieved-precondition.ts";
 import { checkBeforeStop, listChecksAhead } from "../../preconditions/checks-precondition.ts";
 import { checkRequirements, missingMeanwhile } from "../../preconditions/requirements-precondition.ts";
 import { checkRoles } from "../../preconditions/roles-precondition.ts";
 import { checkRules } from "../../preconditions/rules-precondition.ts";
-import { currentObservations } from "../current-observations.ts";
 import { scaledDeadline } from "../deadlines.ts";
 import type { Decision, DecisionInput, Effect } from "../decision.ts";
 import { pause } from "../pause-run.ts";
-import { readExpression } from "../step/evaluate-node.ts";
 import { decideStep, type StepDecision, sentenceOf } from "../step/node-step.ts";
 import { type Timers, waitingEach, watching } from "../timers.ts";
 import { checkCopiesBeforeCommand, endPhase } from "./copies-recheck.ts";
+import { listEarlyProbes } from "./early-probes.ts";
 import { phaseQuorum, waitForQuorum } from "./phase-quorum.ts";
 import { startPhase } from "./phase-start.ts";
 
 /** Twice the expected time of such a statement. After it, a person should check the host. */
 const LEFT_WITHIN_MS = 2 * 60_000;
+/** The other nodes are probed during a step only if it lasts this long. The next command has requirements of its own. */
+const MEANWHILE_AFTER_MS = 1_000;
 
 export function advancePhase(run: Run, input: DecisionInput, index: number): Decision {
   const phase = run.phases[index];
@@ -106,10 +106,11 @@ function together(run: Run, input: DecisionInput, phase: RunPhase, index: number
     ...(issuing.length > 0 ? { rulesSinceMs: null, missing: new Map(), checks: new Map() } : {}),
   };
   const issued = staggered(issuing, phase.plan.staggerMs, timers, input.now);
+  const isLongWait = [...timers.missing.values()].some((sinceMs) => input.now - sinceMs >= MEANWHILE_AFTER_MS);
   const effects: Effect[] = [
     ...othersOf(decided),
     ...issued.flatMap((step) => step.effects),
-    ...meanwhile.probeRequests,
+    ...(isLongWait ? meanwhile.probeRequests : []),
     ...(waits.some((node) => phase.steps.get(node)?.is === "ended") ? listChecksAhead(run, at, index) : []),
     ...(advances ? [] : listEarlyProbes(run, at, phase, nodes)),
   ];
@@ -141,30 +142,6 @@ function heldBack(run: Run, input: DecisionInput, phase: RunPhase, acted: readon
     recheckAchieved(run, at, phase) ??
     checkCopiesBeforeCommand(run, at, phase)
   );
-}
-
-/** What the checks before the next command will read and have no observation of yet: one round of probes serves them all. */
-function listEarlyProbes(run: Run, input: DecisionInput, phase: RunPhase, nodes: readonly string[]): Effect[] {
-  const { plan, steps } = phase;
-  const next = nodes.find((node) => steps.get(node)?.is === "ahead");
-  if (plan.kind !== "act" || next === undefined || plan.already.includes(next)) return [];
-  const read = currentObservations(run, input);
-  const checks = [
-    checkBeforeStop(run, input, phase, [next]),
-    checkRoles(run, input, phase),
-    checkRules(run, input, phase),
-    checkRequirements(run, input, phase, [next]),
-  ];
-  const given = Object.values(input.definition.actions[plan.action]?.given ?? {}).flatMap((expression) => {
-    const value = readExpression(run, input, next, expression);
-    return value.known ? [] : (value.probeRequest ?? []);
-  });
-  const requests = [...checks.flatMap((check) => check?.effects ?? []), ...listKeyProbes(run, input, phase), ...given];
-  return requests.flatMap((effect) => {
-    if (effect.do !== "probe") return [];
-    const probes = effect.probes.filter((probe) => !hasEnded(read(effect.node, probe)));
-    return probes.length > 0 ? [{ ...effect, probes }] : [];
-  });
 }
 
 /** More nodes than this are summarized: each has a line of its own next to the sentence. */

@@ -64,6 +64,18 @@ export function awaitsCurrentNode(run: Run, { definition }: DecisionInput, evalu
     .some((node) => node !== probeRequest.node && current.includes(node));
 }
 
+/** One quick probe can show that a goal is not met, before the list of processes shows what blocks it, such as a server outside its unit. */
+export function awaitsProcesses(run: Run, input: DecisionInput, { condition, probeRequest }: NodeEvaluation): boolean {
+  if (condition.blocked.length === 0 || probeRequest.do !== "probe") return false;
+  const read = currentObservations(run, input);
+  return probeRequest.probes.some((name) => {
+    const probe = input.definition.probes[name];
+    return (
+      probe && !probe.shared && ("processes" in probe || "unit" in probe) && !hasEnded(read(probeRequest.node, name))
+    );
+  });
+}
+
 /** An expression on the node's readings, as text. "not known" if it cannot be evaluated. */
 export function observedValue(run: Run, input: DecisionInput, name: string, expression: string): string {
   const read = readExpression(run, input, name, expression, 0);

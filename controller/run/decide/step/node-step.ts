@@ -17,7 +17,7 @@ import type { DecisionInput, Effect } from "../decision.ts";
 import { pause } from "../pause-run.ts";
 import { steadily, type Timers } from "../timers.ts";
 import { conditionAnnotations } from "./condition-annotations.ts";
-import { evaluateNode, type NodeEvaluation, underway } from "./evaluate-node.ts";
+import { awaitsProcesses, evaluateNode, type NodeEvaluation, underway } from "./evaluate-node.ts";
 import { type Context, checkFailure, countRestarts, isNeeded } from "./failed-node.ts";
 import { aboutHolders } from "./holders.ts";
 import { issueCommand, owedAlready } from "./issue-command.ts";
@@ -90,7 +90,7 @@ function ahead(context: Context, step: Step & { is: "ahead" }): StepDecision {
       const blocked = blockedNow(context, evaluation) ?? continuePause(context) ?? leaveStopped(context);
       if (blocked) return blocked;
       const moving = underway(run, input, node, phase.plan);
-      if (moving === "unknown") {
+      if (moving === "unknown" || awaitsProcesses(run, input, evaluation)) {
         if (overdue(context))
           return pausing(
             context,
