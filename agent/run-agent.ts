@@ -318,6 +318,8 @@ function stampOf(file: string): string {
 const CHECK_EVERY_MS = 15_000;
 /** A collection blocks the agent for some tens of milliseconds, so it must be worth it. */
 const GROWTH_BYTES = 2 * 1024 * 1024;
+/** Each heartbeat takes back that much of what a collection returned. So below this size, which is within the 75 MB, twice the growth is left. */
+const SMALL_BYTES = 74 * 1024 * 1024;
 /** At most, until the agent is as small as it was at rest: the first may fall into work whose sockets and timers are still alive. */
 const COLLECTIONS = 3;
 
@@ -327,7 +329,8 @@ export async function releaseMemory(signal: AbortSignal): Promise<void> {
   let restingRss = Number.POSITIVE_INFINITY;
   let collectionsDue = 0;
   while (globalThis.gc && !signal.aborted) {
-    if (process.memoryUsage.rss() > collectedRss + GROWTH_BYTES) collectionsDue = COLLECTIONS;
+    const rss = process.memoryUsage.rss();
+    if (rss > collectedRss + GROWTH_BYTES * (rss < SMALL_BYTES ? 2 : 1)) collectionsDue = COLLECTIONS;
     if (collectionsDue > 0) {
       collectionsDue -= 1;
       globalThis.gc({ type: "major", execution: "sync", flavor: "last-resort" });

@@ -108,9 +108,12 @@ const codeOf = (error: unknown) => (error as NodeJS.ErrnoException).code ?? "";
 const isGone = (error: unknown) => ["ENOENT", "ESRCH"].includes(codeOf(error));
 const isDenied = (error: unknown) => ["EACCES", "EPERM"].includes(codeOf(error));
 
+const PADDING = /(?<!\0)\0*$/;
+
 /** Arguments end with a zero byte. A process that changed its title may have left anything behind. */
 function splitCommandLine(text: string): string[] {
-  const parts = text.split("\0");
+  // PostgreSQL pads each title with hundreds of zeros, which would all become parts.
+  const parts = text.slice(0, text.search(PADDING)).split("\0");
   while (parts.length > 0 && parts.at(-1)?.trim() === "") parts.pop();
   return parts;
 }
