@@ -46,11 +46,14 @@ export type BootEventBody =
 export type BootEvent = { readonly atMs: number; readonly ignorable: true } & BootEventBody;
 type Try = Extract<BootEvent, { type: "autostart-tried" }>;
 
-export interface Tries {
+interface Tries {
   /** The boot of the last try, and the number of tries in it. */
   readonly boot: string;
   readonly count: number;
-  /** The number of boots in a row that needed a start. */
+  /** How many of them were starts of this node, and whether the last one was. The others ended before its turn. */
+  readonly starts: number;
+  readonly isStart: boolean;
+  /** The number of boots in a row with such a start. */
   readonly boots: number;
   readonly atMs: number;
 }
@@ -99,8 +102,25 @@ export function applyBootEvent(records: BootRecords, cluster: string, event: Boo
 
 export const countTry = (before: Tries | undefined, boot: string, atMs: number): Tries =>
   before?.boot === boot
-    ? { ...before, count: before.count + 1, atMs }
-    : { boot, count: 1, boots: (before?.boots ?? 0) + 1, atMs };
+    ? { ...before, count: before.count + 1, isStart: false, atMs }
+    : { boot, count: 1, starts: 0, isStart: false, boots: before?.boots ?? 0, atMs };
+
+/** The pauses that say nothing about the cluster. */
+const INTERRUPTIONS = ["asked", "resume-gap", "journal-behind"];
+
+/** A try becomes a start of a node with its first command, or when the run fails on that node or as a whole. */
+function countStarts(record: BootRecord, event: RunEvent): BootRecord {
+  if (event.type !== "command-issued" && (event.type !== "paused" || INTERRUPTIONS.includes(event.rule))) return record;
+  const nodes = { ...record.nodes };
+  for (const name of record.tried?.due.filter((one) => event.node === null || event.node === one) ?? []) {
+    const known = nodes[name];
+    if (!known?.tries || known.tries.isStart) continue;
+    const { starts, boots } = known.tries;
+    const tries = { ...known.tries, starts: starts + 1, isStart: true, boots: starts === 0 ? boots + 1 : boots };
+    nodes[name] = { ...known, tries };
+  }
+  return { ...record, nodes };
+}
 
 /** Whoever stops, starts or leaves out a node has decided about it. It counts again once it is seen up. `run`: its state after the event. */
 export function learnBoots(records: BootRecords, run: Run, event: RunEvent): void {
@@ -117,7 +137,8 @@ export function learnBoots(records: BootRecords, run: Run, event: RunEvent): voi
   else if (event.type === "abort-asked") {
     if (isWhole && event.who !== AUTOSTART_ACTOR && event.who !== UPS_ACTOR) records.delete(name);
   } else if (run.approval?.is === "autostart") {
-    if (event.type !== "command-issued" || run.plan.verb !== "stop") return;
+    if (event.type !== "command-issued" || run.plan.verb !== "stop")
+      return void records.set(name, countStarts(record, event));
     const known = record.nodes[event.node];
     if (known)
       records.set(name, { ...record, nodes: { ...record.nodes, [event.node]: { ...known, boot: STOPPED_BY_UPS } } });

@@ -23,13 +23,15 @@ const OWN_START_MS = 20_000;
 /** Hosts boot at different speeds, and probes fail right after a boot: no person is asked before this. */
 const PATIENCE_MS = 30_000;
 /** Starts of a node in one boot, and boots in a row after which it is started. */
-const MOST_TRIES = 3;
+const MOST_STARTS = 3;
 const MOST_BOOTS = 5;
+/** Tries in one boot, with those that ended before the node's turn. Each writes to the journal, and delays the alarm. */
+const MOST_TRIES = 10;
 /** A node that has been up for so long is not on a host that keeps rebooting. */
 const STABLE_AFTER_MS = 600_000;
 /** A run that pauses later than this has kept people waiting long enough, even if another try follows. */
 const QUIET_FOR_MS = 120_000;
-/** Times the number of failed tries. */
+/** Times the number of failed starts. */
 const BETWEEN_TRIES_MS = 30_000;
 
 export interface NodeView extends Pick<PlannedNode, "node" | "host" | "isNow"> {
@@ -202,10 +204,13 @@ function findWait(
   names: string,
 ): Finding | null {
   const { cluster, run, awaited, wallMs } = view;
-  const left = due.filter((one) => explainLimit(one, wallMs) === null);
-  if (due[0] && left.length === 0) {
+  const spent = due.find((one) => explainLimit(one, wallMs) !== null);
+  // The first start of a cluster includes a node that keeps failing, so each further try would start that one again.
+  const most = spent && !isServing(view, wanted) ? MOST_STARTS : MOST_TRIES;
+  const left = due.filter((one) => explainLimit(one, wallMs, most) === null);
+  if (spent && left.length === 0) {
     const next = run?.life.is === "paused" ? `continue ${run.id}` : `run muster start ${cluster}`;
-    const sentence = `Muster no longer tries to start ${names}: ${explainLimit(due[0], wallMs)}. Fix the cause, then ${next}`;
+    const sentence = `Muster no longer tries to start ${names}: ${explainLimit(spent, wallMs)}. Fix the cause, then ${next}`;
     return { state: "blocked", sentence, command: `muster why ${run?.id ?? cluster}` };
   }
   if (awaited.length > 0) return { waitsFor: `${listed(awaited)}, which ${cluster} needs` };
@@ -253,6 +258,11 @@ function chooseNodes(view: AutostartView, wanted: readonly Wanted[], due: readon
   }
   if (refused.length === 0) return { state: "starting", sentence: `Muster is planning the start of ${names}`, start };
   const reasons = refused.map(({ rule, message, passesWhen }) => `${rule}: ${message}. Passes when ${passesWhen}`);
+  const unrecorded = nodes.filter((one) => !isKept(one) && !one.isDrained && !view.record.nodes[one.node]);
+  if (unrecorded.length > 0)
+    reasons.push(
+      `Muster has no record that ${nameNodes(unrecorded)} should run. To include every node, see muster plan start ${cluster}`,
+    );
   return {
     state,
     sentence: `Muster cannot start ${names} yet, and keeps checking. ${reasons.join(". ")}`,
@@ -284,14 +294,16 @@ const isServing = ({ nodes }: AutostartView, wanted: readonly Wanted[]): boolean
   wanted.some(({ isNow, boot, known }) => isNow === "partial" && boot === known.boot);
 
 /** Null if the node may be tried once more. */
-function explainLimit({ host, boot, known }: Wanted, wallMs: number): string | null {
-  const { count, boots } = countTry(known.tries, boot ?? "", wallMs);
-  if (boots > MOST_BOOTS) return `${host} keeps rebooting, and it was started after ${MOST_BOOTS} boots in a row`;
-  return count > MOST_TRIES ? `${MOST_TRIES} starts have failed` : null;
+function explainLimit({ node, host, boot, known }: Wanted, wallMs: number, mostTries = MOST_TRIES): string | null {
+  const { count, starts, boots } = countTry(known.tries, boot ?? "", wallMs);
+  if (starts === 0 && boots >= MOST_BOOTS)
+    return `${host} keeps rebooting, and it was started after ${MOST_BOOTS} boots in a row`;
+  if (starts >= MOST_STARTS) return `${starts} starts of ${node} have failed`;
+  return count > mostTries ? `${count - 1 - starts} tries ended before ${node} got a command` : null;
 }
 
 const isResting = ({ boot, known: { tries } }: Wanted, wallMs: number): boolean =>
-  tries?.boot === boot && Math.abs(wallMs - tries.atMs) < BETWEEN_TRIES_MS * tries.count;
+  tries?.boot === boot && Math.abs(wallMs - tries.atMs) < BETWEEN_TRIES_MS * Math.max(1, tries.starts);
 
 const formatPlanCommand = (cluster: string, without: readonly string[]): string =>
   `muster plan start ${cluster}${without.length > 0 ? ` --without ${without.join(",")}` : ""}`;
