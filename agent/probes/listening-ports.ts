@@ -1,8 +1,9 @@
 /**
  * The TCP ports with a listener on this host, on any address, from /proc/net/tcp and tcp6.
  */
-import { closeSync, existsSync, openSync, readSync } from "node:fs";
-import { join } from "node:path";
+import { closeSync, existsSync, openSync, readFileSync, readSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { tryOr } from "../../shared/errors.ts";
 
 export type Listeners =
   | { readonly kind: "known"; readonly ports: ReadonlySet<number> }
@@ -13,6 +14,7 @@ export type ReadListeners = (wanted: readonly number[]) => Listeners;
 
 /** The local port of a row in state 0A (include/net/tcp_states.h: TCP_LISTEN). */
 const LISTENER = /:([0-9A-F]{4}) \w+:\w{4} 0A /g;
+const CONNECTION = /:\w{4} \w+:\w{4} (?!0A)\w\w /;
 /** The inode follows the queues, the timer, the retransmits, the uid and the timeout. */
 const LISTENER_INODE = new RegExp(`${LISTENER.source}(?:\\S+ +){5}(\\d+)`, "g");
 
@@ -48,9 +50,12 @@ export function readListeningSockets(proc: string, ports: readonly number[]): st
   return inodes;
 }
 
-/** Whole rows, some at a time. A host without IPv6 has no tcp6. Without tcp, proc is missing. */
+const hasNoIpv6Socket = (net: string): boolean =>
+  /^TCP6: inuse 0$/m.test(tryOr(() => readFileSync(join(net, "sockstat6"), "utf8"), ""));
+
+/** Whole rows, some at a time, until the first connection. A host without IPv6 has no tcp6. Without tcp, proc is missing. */
 export function* readRows(file: string): Generator<string> {
-  if (file.endsWith("6") && !existsSync(file)) return;
+  if (file.endsWith("6") && (!existsSync(file) || hasNoIpv6Socket(dirname(file)))) return;
   const handle = openSync(file, "r");
   try {
     const page = Buffer.alloc(PAGE_BYTES);
@@ -59,7 +64,9 @@ export function* readRows(file: string): Generator<string> {
       size = readSync(handle, page, { length: reads < SINGLE_ROWS ? ROW_BYTES : PAGE_BYTES });
       text += page.toString("latin1", 0, size);
       const end = size === 0 ? text.length : text.lastIndexOf("\n") + 1;
-      yield text.slice(0, end);
+      const rows = text.slice(0, end);
+      yield rows;
+      if (CONNECTION.test(rows)) return;
       text = text.slice(end);
     }
   } finally {
