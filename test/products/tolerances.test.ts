@@ -3,7 +3,6 @@ import { expect, test } from "vitest";
 import { listQuorums, listTolerances } from "../../controller/api/messages/quorum-message.ts";
 import { describeSpare } from "../../controller/console/picture/spare-nodes.ts";
 import { nodeStateNow } from "../../controller/plan/node-states.ts";
-import { noFacts } from "../../controller/plan/plan-types.ts";
 import { probesReadBy } from "../../controller/plan/required-probes.ts";
 import { readCluster } from "../../shared/cluster/load-cluster.ts";
 import { BUNDLED_PRODUCTS } from "../../shared/config/parts.ts";
@@ -24,7 +23,7 @@ function observe(product: string, nodes: readonly (readonly [string, object])[])
 
 function describeFirst(snapshot: ReturnType<typeof observe>): string {
   const states = snapshot.cluster.nodes.map((node) => nodeStateNow(snapshot, node));
-  const [first] = listTolerances(snapshot, noFacts, states);
+  const [first] = listTolerances(snapshot, [], states);
   return describeSpare({ healthy: 0, unknown: 0, needed: 0, ...first }).text;
 }
 
@@ -36,7 +35,7 @@ test.each([...definitions].filter(([, { proxy }]) => !proxy))(
       definition.product,
       roles.map((role) => [role, {}]),
     );
-    expect([...listQuorums(snapshot, noFacts), ...listTolerances(snapshot, noFacts, [])]).not.toEqual([]);
+    expect([...listQuorums(snapshot, []), ...listTolerances(snapshot, [], [])]).not.toEqual([]);
     const sources = Object.values(definition.tolerances ?? {}).flatMap(({ takesOver, spare = "0" }) => [
       takesOver,
       spare,

@@ -8,12 +8,13 @@ import { isVerified } from "../../../shared/wire/step-states.ts";
 import { agentPresence } from "../../observations/agent-presence.ts";
 import type { OrchestratorApi, RunRecord } from "../../orchestrator/orchestrator-api.ts";
 import { readNotes } from "../../plan/checks/shown-notes.ts";
+import { takesDown } from "../../plan/checks/stop-checks.ts";
 import { listStopTiers } from "../../plan/phases/stop-tiers.ts";
 import { currentPhase, type Run } from "../../run/model/run.ts";
 import { NO_AGE } from "./age.ts";
 import { statusBindings } from "./bindings-message.ts";
 import { currentCluster } from "./cluster-state.ts";
-import { listQuorums, listTolerances } from "./quorum-message.ts";
+import { listDrainedNodes, listQuorums, listTolerances } from "./quorum-message.ts";
 import { stateOf } from "./run-message.ts";
 import { stepViews } from "./step-message.ts";
 
@@ -28,10 +29,11 @@ export function buildPicture(orchestrator: OrchestratorApi, name: string, wallMs
   const boundNodes = Object.fromEntries(bindings.map((binding) => [binding.name, binding.node || undefined]));
   const options = { ...cluster.options, ...open?.run.cluster.options };
   const dependents = orchestrator.clusters().filter((other) => other.cluster.needs.includes(name));
+  const leaving = [...listDrainedNodes(snapshot, facts), ...(open ? listStoppingNodes(open) : [])];
   return {
     tiers: listStopTiers({ ...cluster, options }, definition, boundNodes),
     bindings,
-    quorums: [...listQuorums(snapshot, facts), ...listTolerances(snapshot, facts, nodes)],
+    quorums: [...listQuorums(snapshot, leaving), ...listTolerances(snapshot, leaving, nodes)],
     notes: readNotes(snapshot, "status").flatMap(({ texts }) => texts),
     proxies: (cluster.proxies ?? []).map((proxy) => ({
       name: proxy.name,
@@ -43,6 +45,13 @@ export function buildPicture(orchestrator: OrchestratorApi, name: string, wallMs
     neededBy: dependents.map((other) => describeRelated(orchestrator, other.cluster.name)),
     run: open && locateRun(orchestrator, open),
   };
+}
+
+/** A node may still be seen up after its stop command has begun. */
+function listStoppingNodes({ run, definition }: RunRecord): string[] {
+  const phase = currentPhase(run)?.phase;
+  if (!phase || !takesDown(definition, phase.plan)) return [];
+  return [...phase.steps].flatMap(([node, { is }]) => (is === "open" || is === "ended" ? node : []));
 }
 
 /** Nobody is seen leading while the leader stops or starts. A roll moves the leader, so its plan says nothing of the present. */

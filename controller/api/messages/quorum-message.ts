@@ -9,11 +9,14 @@ import { type ClusterSnapshot, evaluateState } from "../../plan/node-states.ts";
 import { bindingOf, select } from "../../plan/phases/select.ts";
 import type { Facts, PlannedNode } from "../../plan/plan-types.ts";
 
+export const listDrainedNodes = ({ cluster }: ClusterSnapshot, { drained }: Facts): string[] =>
+  drained ? cluster.nodes.flatMap(({ name, host }) => (drained.has(host) ? name : [])) : [];
+
 /** For the status: "admins 3/3, 1 spare", "admins 1/3 of 2 needed", or "admins 1/3 ?" if a node is unknown. */
 export function describeQuorums(snapshot: ClusterSnapshot, facts: Facts): string[] {
   return Object.values(snapshot.definition.requirements).flatMap((requirement) => {
     if (requirement.status === undefined) return [];
-    const { showing, unseen, members, needed } = countNodes(snapshot, facts, requirement);
+    const { showing, unseen, members, needed } = countNodes(snapshot, listDrainedNodes(snapshot, facts), requirement);
     const count = `${requirement.status} ${showing.length}/${members}`;
     const spare = showing.length - (needed ?? 0);
     if (needed === null || spare >= 0) return [needed === null ? count : `${count}, ${spare} spare`];
@@ -23,15 +26,15 @@ export function describeQuorums(snapshot: ClusterSnapshot, facts: Facts): string
 
 /**
  * The majorities and parities that Muster keeps when it stops a node. A floor such as "another leaf is online" is not among
- * them: it does not mean that all leaves but one may fail.
+ * them: it does not mean that all leaves but one may fail. `leaving`: nodes that count as down although they may still be up.
  */
-export function listQuorums(snapshot: ClusterSnapshot, facts: Facts): QuorumInput[] {
+export function listQuorums(snapshot: ClusterSnapshot, leaving: readonly string[]): QuorumInput[] {
   const { requirements, roles } = snapshot.definition;
   const present = new Set(snapshot.cluster.nodes.flatMap((node) => node.roles));
   return Object.values(requirements).flatMap((requirement) => {
     const { of, self, enough, lessBy = "" } = requirement;
     if (self !== "down" || bindingOf(of) !== null || (enough !== "majority" && lessBy === "")) return [];
-    const { showing, unseen, members, needed } = countNodes(snapshot, facts, requirement);
+    const { showing, unseen, members, needed } = countNodes(snapshot, leaving, requirement);
     if (members === 0 || needed === null) return [];
     const counted = of === "all" ? [] : (of.roles ?? []).filter((role) => present.has(role));
     const titles = counted.map((role) => roles[role]?.title ?? role);
@@ -42,10 +45,11 @@ export function listQuorums(snapshot: ClusterSnapshot, facts: Facts): QuorumInpu
 /** The definition's own counts, for what no majority or parity describes. `nodes`: the present state of each. */
 export function listTolerances(
   snapshot: ClusterSnapshot,
-  { drained }: Facts,
+  leaving: readonly string[],
   nodes: readonly PlannedNode[],
 ): QuorumInput[] {
-  const states = new Map(nodes.map(({ node, host, isNow }) => [node, drained?.has(host) ? "stopped" : isNow]));
+  const states = new Map(nodes.map(({ node, isNow }) => [node, isNow]));
+  for (const node of leaving) states.set(node, "moving");
   const down = [...states].flatMap(([node, state]) => (state === "up" ? [] : node));
   return Object.values(snapshot.definition.tolerances ?? {}).flatMap((tolerance) => {
     const members = select(snapshot.cluster, tolerance.of, {});
@@ -63,7 +67,7 @@ export function listTolerances(
 
 function countNodes(
   snapshot: ClusterSnapshot,
-  { drained }: Facts,
+  down: readonly string[],
   requirement: RequirementDefinition,
 ): RequirementResult {
   const { cluster, definition } = snapshot;
@@ -72,7 +76,7 @@ function countNodes(
     definition,
     self: null,
     without: [],
-    down: drained ? cluster.nodes.flatMap(({ name, host }) => (drained.has(host) ? name : [])) : [],
+    down,
     relaxed: false,
     boundNodes: {},
     evaluate: (name: string, condition: string) => evaluateState(snapshot, nodeNamed(cluster, name), condition),

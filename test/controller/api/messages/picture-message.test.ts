@@ -5,6 +5,7 @@ import { findQuotedError } from "../../../../controller/run/decide/step/last-err
 import { loadCluster } from "../../../../shared/cluster/load-cluster.ts";
 import { BUNDLED_PRODUCTS } from "../../../../shared/config/parts.ts";
 import { loadProducts } from "../../../../shared/products/load-products.ts";
+import { StopSite } from "../../../console/support/stop-site.ts";
 import { leader, listing, replica, stoppedWorld, upWorld } from "../../../support/atscale-sight.ts";
 import { FakeOffice, fleetOf, planned, record, runOf, WALL } from "../fake-orchestrator.ts";
 
@@ -29,6 +30,13 @@ test("does not take SingleStore's floor of one leaf for a quorum", () => {
     { title: "Leaves", members: 4, healthy: 0, unknown: 4 },
     { title: "Aggregators", healthy: 0 },
   ]);
+});
+
+test("does not count on a node whose stop command has begun, although it is still seen up", () => {
+  const site = new StopSite();
+  expect(buildPicture(site, "bi-prod", WALL).quorums).toMatchObject([{ healthy: 3, needed: 2 }]);
+  site.beginStop("bi-03");
+  expect(buildPicture(site, "bi-prod", WALL).quorums).toMatchObject([{ healthy: 2, needed: 2 }]);
 });
 
 test.each([
