@@ -18,6 +18,7 @@ import { formatDuration } from "../../../shared/duration-text.ts";
 import { IDLE_HEARTBEAT_MS } from "../../agents/probe-scheduler.ts";
 import { quoted } from "../../plan/runbook/typed-command.ts";
 import { formatBlock, formatCode, joinParagraphs, joinSentences, listCode } from "./markdown.ts";
+import type { TracedCommands } from "./traced-commands.ts";
 
 type Fill = (template: string) => string;
 
@@ -30,7 +31,12 @@ export function fillDefaults({ options }: Definition, template: string): string 
   return resolveTemplate(template, Object.fromEntries(values));
 }
 
-export function describeAction(definition: Definition, name: string, action: ActionDefinition): string {
+export function describeAction(
+  definition: Definition,
+  name: string,
+  action: ActionDefinition,
+  traced: TracedCommands,
+): string {
   const fill: Fill = (template) => fillDefaults(definition, template);
   const uses = listUses(definition, name);
   return joinParagraphs(
@@ -42,12 +48,19 @@ export function describeAction(definition: Definition, name: string, action: Act
       action.optional && "The run continues if it fails.",
     ),
     formatBlock([formatCommand(action, fill)]),
+    describeCall(action.run, fill, traced),
     uses.map((use) => `- ${use}`).join("\n"),
   );
 }
 
-export function describeProbe(definition: Definition, name: string, probe: ProbeDefinition): string {
-  const [sentence, lines] = byKind(WORK, probe, (template) => fillDefaults(definition, template));
+export function describeProbe(
+  definition: Definition,
+  name: string,
+  probe: ProbeDefinition,
+  traced: TracedCommands,
+): string {
+  const fill: Fill = (template) => fillDefaults(definition, template);
+  const [sentence, lines] = byKind(WORK, probe, fill);
   const shown = lines.filter(Boolean);
   return joinParagraphs(
     `### Probe ${formatCode(name)}`,
@@ -59,7 +72,32 @@ export function describeProbe(definition: Definition, name: string, probe: Probe
       `${sentence}${shown.length > 0 ? ":" : "."}`,
     ),
     shown.length > 0 && formatBlock(shown),
+    "run" in probe && describeCall(probe.run, fill, traced),
+    "run" in probe &&
+      probe.confirmedBy &&
+      `The agent skips the command while these requests to ${probe.confirmedBy}, without a login, show no change:\n\n${formatBlock(traced[`confirmedBy ${probe.confirmedBy}`] ?? [])}`,
+    "run" in probe &&
+      probe.psqlSocket &&
+      "In plans and runs the program stays connected for some seconds, and repeats its statement.",
+    "inspect" in probe && describeInspection(probe.inspect.name, traced),
+    "errors" in probe &&
+      probe.errors.units.length > 0 &&
+      `The agent's user reads a journal with:\n\n${formatBlock(traced.errors ?? [])}`,
   );
+}
+
+export function describeInspection(name: string, traced: TracedCommands): string {
+  const lines = traced[`inspect ${name}`] ?? [];
+  if (lines.length === 0) return "The inspection has no commands of its own.";
+  return `Each time, the inspection runs or sends those of the following that it needs:\n\n${formatBlock(lines)}`;
+}
+
+/** What `muster-agent call` does in turn; "" for any other command. */
+function describeCall([, command, product, ...words]: readonly string[], fill: Fill, traced: TracedCommands): string {
+  const lines = words.flatMap((verb) => traced[`${command} ${product} ${verb}`] ?? []);
+  if (lines.length === 0) return "";
+  const user = words.includes("{user}") ? `talks to the server as ${nameUser("{user}", fill)}. It ` : "";
+  return `That call ${user}runs or sends those of the following that it needs:\n\n${formatBlock(lines)}`;
 }
 
 /** The phases that issue an action. */
@@ -130,7 +168,10 @@ function describeStatements({ user, port, socket, session = [], ask }: SqlQuesti
 
 const WORK: ByProbeKind<Fill, Work> = {
   run: describeCommand,
-  unit: (probe, fill) => describeCommand(commandOf(probe), fill),
+  unit: (probe, fill) => [
+    "The agent asks systemd over D-Bus. If that fails, its own user runs",
+    [formatCommand(commandOf(probe), fill)],
+  ],
   sql: ({ sql }, fill) => describeStatements(sql, fill),
   tcp: ({ tcp }, fill) => [`The agent opens a TCP connection to ${listCode(tcp.map(fill))}`, []],
   http: (probe, fill) => ["The agent sends this request", [`GET ${fill(httpRequestOf(probe).url)}`]],
@@ -143,7 +184,10 @@ const WORK: ByProbeKind<Fill, Work> = {
   processes: () => ["The agent reads the process list from `/proc`", []],
   replaced: () => ["The agent checks whether the server's files have changed since it started", []],
   owned: ({ owned }, fill) => [`The agent checks who owns the files in ${listCode(owned.under.map(fill))}`, []],
-  needs: ({ needs }, fill) => [`As ${nameUser(needs.user, fill)}, the agent examines what a start needs`, []],
+  needs: ({ needs }, fill) => [
+    `As ${nameUser(needs.user, fill)}, the agent examines what a start needs, with the system tools below`,
+    [],
+  ],
   inspect: ({ inspect: { name, unit, user } }, fill) => [
     `The agent runs its inspection ${formatCode(name)} as ${unit ? "the server's user" : nameUser(user, fill)}`,
     [],

@@ -3,8 +3,9 @@ import type { CheckDefinition, Definition, OptionDefinition } from "../../../sha
 import { formatDuration } from "../../../shared/duration-text.ts";
 import { IDLE_HEARTBEAT_MS, RUN_HEARTBEAT_MS } from "../../agents/probe-scheduler.ts";
 import { quoted } from "../../plan/runbook/typed-command.ts";
-import { describeAction, describeProbe, fillDefaults } from "./describe-commands.ts";
+import { describeAction, describeInspection, describeProbe, fillDefaults } from "./describe-commands.ts";
 import { formatBlock, formatCode, formatSection, formatTable, joinParagraphs, listCode } from "./markdown.ts";
+import type { TracedCommands } from "./traced-commands.ts";
 
 const OPTIONS = `Set an option under \`options\` in the cluster file, or for one host under \`pinnedOptions\` in its \`agent.yaml\`.
 The column "set" marks three special cases:
@@ -23,18 +24,22 @@ a process or unit changes, and when somebody asks for the status. The others run
 Those that name no occasion also run when an agent is given its nodes, as after \`muster apply\` or a restart of Muster.
 While a step waits, the agent repeats the probes that it waits for: \`muster docs definitions/probes\` gives the intervals.
 
-An inspection is code in the agent, so its commands are not listed here. It reads the server's files or socket,
-and may run system tools and the server's own program to validate its configuration.`;
+An inspection is code in the agent that reads a server's configuration, files or socket. In its commands, \`{program}\` is the server's own program.`;
+
+const SERVERS = `The agent finds servers in the process list. It searches when a listener, a server or its configuration changes, and otherwise every 5 minutes.`;
+
+const TOOLS = `Inspections and the probes of what a start needs use these tools whenever they run. A server's files are read as the server's user.
+Groups, devices and the host's boot configuration are read as the agent's user.`;
 
 const RULES = `A rule refuses a plan or pauses a run, and its message says what it found. If a rule can be overridden, give
 \`--override RULE[:NODE]\` to the plan, or \`--accept RULE[:NODE]\` to \`muster resume\`. \`muster docs runs\` has the rules that all products share.`;
 
 const CHECKS = `Muster makes these checks before it stops a node. You can override each of them.`;
 
-export function writeProductReference(definition: Definition): string {
+export function writeProductReference(definition: Definition, traced: TracedCommands): string {
   const { title, product, digest, actions, probes } = definition;
-  const commands = Object.entries(actions).map(([name, action]) => describeAction(definition, name, action));
-  const readings = Object.entries(probes).map(([name, probe]) => describeProbe(definition, name, probe));
+  const commands = Object.entries(actions).map(([name, action]) => describeAction(definition, name, action, traced));
+  const readings = Object.entries(probes).map(([name, probe]) => describeProbe(definition, name, probe, traced));
   return joinParagraphs(
     `# ${title}: reference`,
     `This page is generated from the definition \`${product}@${digest}\` on this machine. Commands and users are shown with the default of each
@@ -43,7 +48,8 @@ The agent's user is root, unless you have changed its unit.`,
     formatSection("Options", OPTIONS, tabulateOptions(definition)),
     formatSection("Commands", definition.proxy ? PROXY_COMMANDS : COMMANDS, joinParagraphs(...commands)),
     formatSection("Probes", PROBES, joinParagraphs(...readings)),
-    formatSection("Servers", "The agent finds servers in the process list.", describeServers(definition)),
+    formatSection("Servers", SERVERS, describeServers(definition, traced)),
+    formatSection("System tools", TOOLS, listTools(definition, traced)),
     formatSection("Rules", RULES, tabulateRules(definition)),
     formatSection("Checks before a stop", CHECKS, tabulateChecks(definition)),
     formatSection("Shortcuts", "A stop with a deadline may take these shortcuts.", tabulateShortcuts(definition)),
@@ -68,13 +74,20 @@ function formatDefault({ default: value }: OptionDefinition): string {
   return formatCode(typeof value === "string" ? value : JSON.stringify(value));
 }
 
-function describeServers({ servers = {} }: Definition): string {
+function describeServers({ servers = {} }: Definition, traced: TracedCommands): string {
   return joinParagraphs(
     ...Object.values(servers).flatMap(({ named, inspect, run }) => [
-      `It looks for ${listCode(named)}${inspect ? `, and reads the settings with its inspection ${formatCode(inspect)}` : ""}.`,
+      `It looks for ${listCode(named)}${inspect ? `, and reads the settings with its inspection ${formatCode(inspect)}, as the server's user` : ""}.`,
+      inspect && describeInspection(inspect, traced),
       run && `To read the settings, it runs this as the server's user:\n\n${formatBlock([run.map(quoted).join(" ")])}`,
     ]),
   );
+}
+
+function listTools({ probes, servers = {} }: Definition, { tools = [], needs = [] }: TracedCommands): string {
+  const readers = [...Object.values(probes), ...Object.values(servers)];
+  if (readers.some((one) => "needs" in one)) return formatBlock([...tools, ...needs]);
+  return readers.some((one) => "inspect" in one) ? formatBlock(tools) : "";
 }
 
 function tabulateRules(definition: Definition): string {

@@ -10,6 +10,7 @@ import { cutSection, findPage } from "../commands/find-page.ts";
 import { installedProducts, listInstalledProducts } from "../offline/known-products.ts";
 import { writeMonitoringReference } from "./monitoring-reference.ts";
 import { writeProductReference } from "./product-reference.ts";
+import { readTracedCommands } from "./traced-commands.ts";
 
 interface ManualAnswer {
   /** For `-o json`. */
@@ -61,5 +62,5 @@ function readReference(product: string): string {
     const unknown = `there is no product ${shorten(product)}; ${suggestProduct(product, [...definitions.values()])}`;
     throw new MusterError("bad-input", describeInvalid(definitions, product) ?? unknown);
   }
-  return writeProductReference(definition);
+  return writeProductReference(definition, readTracedCommands());
 }

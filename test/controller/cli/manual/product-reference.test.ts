@@ -3,10 +3,11 @@ import { expect, test } from "vitest";
 import { cutSection } from "../../../../controller/cli/commands/find-page.ts";
 import { writeProductReference } from "../../../../controller/cli/manual/product-reference.ts";
 import { listManual, readManualPage } from "../../../../controller/cli/manual/read-manual.ts";
+import { readTracedCommands } from "../../../../controller/cli/manual/traced-commands.ts";
 import { installedProducts } from "../../../../controller/cli/offline/known-products.ts";
 
 test.each([...installedProducts().definitions])("the reference of %s is complete", (product, definition) => {
-  const page = writeProductReference(definition);
+  const page = writeProductReference(definition, readTracedCommands());
   const { options, rules, requirements, checks, shortcuts, actions, probes, proxy } = definition;
   for (const name of Object.keys({ ...options, ...rules, ...requirements, ...checks, ...shortcuts }))
     expect(page).toContain(`\n| \`${name}\` |`);
@@ -15,6 +16,7 @@ test.each([...installedProducts().definitions])("the reference of %s is complete
     if (!proxy) expect(cutSection(page, `command-${name}`)).toContain("runs it in the phase");
   }
   for (const name of Object.keys(probes)) expect(page).toContain(`### Probe \`${name}\`\n\nIt runs on `);
+  expect(page.match(/^That call /gm)?.length).toBe(page.match(/muster-agent call /g)?.length);
   expect(page).not.toMatch(/`undefined`|\[object|\{(literal|optional)_| ``[ .,:]/);
   expect(listManual().text).toContain(`reference/${product}`);
 });
@@ -27,6 +29,16 @@ test("a reference gives each statement with its user, its nodes and its frequenc
   expect(cutSection(text, "probe-cluster")).toMatch(/`master-aggregator` nodes every 30s.* as `root`.*\.LEAVES/s);
   expect(cutSection(text, "probe-work")).toMatch(/on request \(the checks before a stop\).*MV_BACKUP_STATUS/s);
   expect(text).toContain("| `holdAutostart` | flag | `false` | run |");
+});
+
+test.each([
+  ["pgbouncer", "command-pause", /as `postgres`.*systemd-run .*^PAUSE /ms, "RELOAD"],
+  ["haproxy", "command-undrain", /set server \{id\} state ready/, "state drain"],
+  ["mysql", "probe-validator", /checks before a stop.*as the server's user.*--validate-config/s, "--bootstrap"],
+])("the reference of %s lists what the code behind its %s runs", (product, section, listed, other) => {
+  const text = cutSection(readManualPage(`reference/${product}`).text, section);
+  expect(text).toMatch(listed);
+  expect(text).not.toContain(other);
 });
 
 test.each([
