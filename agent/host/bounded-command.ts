@@ -24,6 +24,8 @@ const DRAIN_MS = 200;
 export interface BoundedCommand {
   readonly argv: readonly [string, ...string[]];
   readonly withinMs: number;
+  /** Brings the deadline forward to the moment when it aborts. */
+  readonly overdue?: AbortSignal;
   /** Text for its standard input. */
   readonly input?: string;
   /** In place of `input`: gets the pipes of the started command. */
@@ -61,7 +63,8 @@ export async function runBounded(
   const stderr = new CappedText(child.stderr, LIMITS.outputBytes);
   try {
     if (nodeChildProcess.stdin) command.talk?.(nodeChildProcess.stdin, child.stdout, child.stderr);
-    const exit = await within(exited, command.withinMs, signal);
+    const over = command.overdue ? AbortSignal.any([signal, command.overdue]) : signal;
+    const exit = await within(exited, command.withinMs, over);
     if (exit === null) {
       const gone = await killLadder(pid, exited);
       return signal.aborted ? { kind: "stopped" } : { kind: "overdue", pid, gone };

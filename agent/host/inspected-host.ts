@@ -25,8 +25,9 @@ import { cleanEnvironment } from "./bounded-command.ts";
 import { validate } from "./kept-passes.ts";
 import { inCommandPath } from "./may-execute.ts";
 import { type Argv, runAs } from "./run-as.ts";
-import { isRoot, whyUnsafeForRoot } from "./unsafe-for-root.ts";
-import { NOT_RUN, openShell, type UserShell } from "./user-shell.ts";
+import { runInShell } from "./shared-shells.ts";
+import { isRoot } from "./unsafe-for-root.ts";
+import { NOT_RUN, requireSafeForRoot } from "./user-shell.ts";
 
 export interface InspectedServer {
   /** Gives the user, the folder and the environment. */
@@ -63,10 +64,8 @@ export async function withInspectedHost<Result>(
   if (who.kind === "cannot") throw new Error(who.reason);
   const account = who.kind === "switch" ? who.account : null;
   const uid = account?.uid ?? process.getuid?.() ?? -1;
-  await using asAgent = createRunner([], server, dependencies, stop);
-  await using asUser =
-    account && createRunner(await buildSwitch(account, start, asAgent.run), server, dependencies, stop);
-  const { run } = asUser ?? asAgent;
+  const asAgent = createRun([], server, dependencies, stop);
+  const run = account ? createRun(await buildSwitch(account, start, asAgent), server, dependencies, stop) : asAgent;
   const folder = start?.folder ?? server.folder ?? "/";
   const ofAccount = account && { USER: account.name, LOGNAME: account.name, HOME: account.home };
   const environment: Variables = start
@@ -139,27 +138,23 @@ const LAST_SIGNAL = 192;
 const RUN_FAILURES: ReadonlyMap<number, FailureCode> = new Map([[127, "program-missing"]]);
 
 /** The command reaches a shell of the user through a pipe, so that its variables neither show in `ps` nor act on runuser, which is root. */
-function createRunner(
+function createRun(
   switchUser: readonly string[],
   { key, withinMs }: InspectedServer,
   { processGroups, unkillable }: Dependencies,
   stop: AbortSignal,
-): { readonly run: Run } & AsyncDisposable {
+): Run {
   const [first = "", ...rest] = [...switchUser, "/usr/bin/env", "-i", "/bin/sh", "-s"];
   const argv: Argv = [inCommandPath(first), ...rest];
   const endMs = performance.now() + withinMs;
-  let shell: UserShell | undefined;
-  const runNow: Run = async ([name = "", ...args], options, leftMs = endMs - performance.now()) => {
+  return async ([name = "", ...args], options, leftMs = endMs - performance.now()) => {
     const stuck = unkillable.pid(key);
     if (stuck !== null) throw new Error(`process ${stuck} of an earlier check was killed but still exists`);
     const runsAsRoot = isRoot && switchUser.length === 0;
     const program = runsAsRoot ? inCommandPath(name) : name;
     if (runsAsRoot) requireSafeForRoot(program);
-    if (!shell || shell.hasEnded()) {
-      if (isRoot) requireSafeForRoot(argv[0]);
-      shell = openShell({ argv, withinMs: Math.max(1, leftMs) }, processGroups, stop);
-    }
-    const ending = await shell.run(writeScript([program, ...args], options));
+    const script = writeScript([program, ...args], options);
+    const ending = await runInShell({ argv, script, endMs: performance.now() + leftMs }, processGroups, stop);
     if (ending.kind === "overdue" && !ending.gone) unkillable.note(key, ending.pid);
     if (ending.kind === "not-started") throw new Error(`${first} could not be started: ${ending.code}`);
     if (ending.kind === "signalled") throw new Error(`${name} was ended by ${ending.signal}`);
@@ -167,23 +162,6 @@ function createRunner(
     if (ending.truncated) throw new Error(`${name} printed more than ${LIMITS.outputBytes / 1024 / 1024} MiB`);
     return requireStarted(name, ending.raw);
   };
-  let idle: Promise<unknown> = Promise.resolve();
-  return {
-    run: (...call) => {
-      const result = idle.then(() => runNow(...call));
-      idle = result.catch(() => {});
-      return result;
-    },
-    [Symbol.asyncDispose]: async () => {
-      await idle;
-      await shell?.close();
-    },
-  };
-}
-
-function requireSafeForRoot(program: string): void {
-  const unsafe = whyUnsafeForRoot(program);
-  if (unsafe !== null) throw new Error(unsafe);
 }
 
 function requireStarted(name: string, raw: RawOutput): RawOutput {

@@ -1,48 +1,68 @@
 /**
- * One shell that runs the programs of an inspection in turn. Starting a process from Node and changing its user costs many times more
+ * One shell that runs the programs of inspections in turn. Starting a process from Node and changing its user costs many times more
  * than a fork of that shell.
  */
 import { randomUUID } from "node:crypto";
 import type { Readable, Writable } from "node:stream";
 import { LIMITS } from "../../shared/limits.ts";
-import { type BoundedCommand, type Ending, runBounded } from "./bounded-command.ts";
+import { type Ending, runBounded } from "./bounded-command.ts";
 import type { ProbeProcessGroups } from "./probe-process-groups.ts";
+import type { Argv } from "./run-as.ts";
+import { isRoot, whyUnsafeForRoot } from "./unsafe-for-root.ts";
 
 export interface UserShell {
   /** Runs the script in a subshell. Call it only after the last call has resolved. If the shell ends first, that is the result. */
-  run(script: string): Promise<Ending>;
+  run(script: string, withinMs: number, stop: AbortSignal): Promise<Ending>;
   hasEnded(): boolean;
-  close(): Promise<Ending>;
+  close(): void;
 }
 
 type Pipes = readonly [stdin: Writable, stdout: Readable, stderr: Readable];
 
-/** `command` starts `sh -s`. Its deadline is that of all scripts together. */
-export function openShell(command: BoundedCommand, groups: ProbeProcessGroups, stop: AbortSignal): UserShell {
+/** Only a backstop: each script has its own deadline. */
+const LIFETIME_MS = 24 * 60 * 60_000;
+/** How long the shell gets to exit after the end of its input. */
+const EXIT_MS = 2_000;
+
+export function requireSafeForRoot(program: string): void {
+  const unsafe = isRoot ? whyUnsafeForRoot(program) : null;
+  if (unsafe !== null) throw new Error(unsafe);
+}
+
+/** `argv` starts `sh -s`. A script that is overdue or stopped is killed together with the shell. */
+export function openShell(argv: Argv, groups: ProbeProcessGroups): UserShell {
+  requireSafeForRoot(argv[0]);
+  const overdue = new AbortController();
+  const kill = (): void => overdue.abort("overdue");
   const started = Promise.withResolvers<Pipes>();
   const talk = (...pipes: Pipes): void => {
-    // If the shell is gone, its ending says why.
-    pipes[0].on("error", () => {}).write("trap : HUP\n");
+    // If the shell is gone, its ending says why. After SIGTERM it waits for its program, which may clean up.
+    pipes[0].on("error", () => {}).write("trap : HUP; trap exit TERM\n");
     started.resolve(pipes);
   };
   let hasEnded = false;
   let hasAnswered = false;
-  const ended = runBounded({ ...command, talk }, groups, stop).then((ending): Ending => {
+  const command = { argv, talk, withinMs: LIFETIME_MS, overdue: overdue.signal };
+  const ended = runBounded(command, groups, new AbortController().signal).then((ending): Ending => {
     hasEnded = true;
     if (ending.kind !== "exited") return ending;
     // The shell's status is not a program's, and its output holds what earlier programs printed.
     return { ...ending, raw: { exit: NOT_RUN, stdout: "", stderr: hasAnswered ? SHELL_ENDED : ending.raw.stderr } };
   });
   return {
-    run: async (script) => {
+    run: async (script, withinMs, stop) => {
+      const deadline = setTimeout(kill, withinMs);
+      stop.addEventListener("abort", kill);
       const ending = await Promise.race([started.promise.then((pipes) => runScript(pipes, script)), ended]);
+      clearTimeout(deadline);
+      stop.removeEventListener("abort", kill);
       hasAnswered = true;
-      return ending;
+      return overdue.signal.aborted ? ended : ending;
     },
     hasEnded: () => hasEnded,
     close: () => {
       void started.promise.then(([stdin]) => stdin.end());
-      return ended;
+      setTimeout(kill, EXIT_MS).unref();
     },
   };
 }

@@ -58,7 +58,7 @@ async function runTool(host: Host, argv: readonly string[]): Promise<string> {
 const runFind = async (host: Host, links: "-L" | "-P", paths: readonly string[], prints: string): Promise<string> =>
   paths.length === 0 ? "" : await runTool(host, ["find", links, ...paths, "-maxdepth", "0", ...prints.split(" ")]);
 
-const ACCESS = String.raw`-printf \0%p/%y/%m/%U/%G/ , -readable -printf r , -executable -printf x`;
+const ACCESS = String.raw`-printf \0%p/%y/%m/%U/%G/ , -readable -printf r , -writable -printf w , -executable -printf x`;
 /** Unlike the time of modification, the time of change cannot be set. A folder's changes with its entries. */
 const IDENTITY = "-printf /%D/%i/%s/%C@";
 const CONTENT = `-type f -size -${LIMITS.outputBytes}c -exec sha256sum {} + -o ${IDENTITY}`;
@@ -86,25 +86,32 @@ export async function isUnchangedSince(host: Host, paths: InputPaths, sinceMs: n
   const steps = await walkPaths(host, [...read, ...paths.present]);
   const types = await runTool(host, ["stat", "-f", "-c", "%T", ...read]);
   if (!types.split("\n").every((type) => LOCAL_TYPES.test(type))) return false;
-  const targets = await readEntries(host, "-L", [...new Set([...read, ...[...steps.keys()].map(dirname)])]);
+  const targets = await readEntries(host, "-L", [
+    ...new Set([...read, ...paths.present, ...[...steps.keys()].map(dirname)]),
+  ]);
   const hasChanged = (path: string): boolean => isRecent(targets.get(path)?.changedMs ?? 0);
   // Replacing an entry changes both it and its folder. One of the two may also change for the sake of another entry.
   const isReplaced = ([path, entry]: [string, Entry | undefined]): boolean =>
     hasChanged(dirname(path)) && (!entry || isRecent(entry.changedMs));
-  return !read.some(hasChanged) && !steps.entries().some(isReplaced);
+  // A folder that only has to be present may gain entries meanwhile.
+  const files = paths.present.filter((path) => !targets.get(path)?.isFolder);
+  return ![...read, ...files].some(hasChanged) && !steps.entries().some(isReplaced);
 }
 
 interface Entry {
   readonly changedMs: number;
   /** Empty unless it is a link. */
   readonly target: string;
+  readonly isFolder: boolean;
 }
 
 async function readEntries(host: Host, links: "-L" | "-P", paths: readonly string[]): Promise<Map<string, Entry>> {
-  const fields = (await runFind(host, links, paths, String.raw`-printf %p\0%C@\0%l\0`)).split("\0");
+  const fields = (await runFind(host, links, paths, String.raw`-printf %p\0%C@\0%l\0%y\0`)).split("\0");
   const entries = new Map<string, Entry>();
-  for (let i = 0; i + 3 < fields.length; i += 3)
-    entries.set(fields[i] ?? "", { changedMs: Number(fields[i + 1]) * 1000, target: fields[i + 2] ?? "" });
+  for (let i = 0; i + 4 < fields.length; i += 4) {
+    const [path = "", changed, target = "", type] = fields.slice(i, i + 4);
+    entries.set(path, { changedMs: Number(changed) * 1000, target, isFolder: type === "d" });
+  }
   return entries;
 }
 

@@ -2,7 +2,7 @@
 import type { CommandProbe, ProbeOf } from "../../../shared/definition/schema/probe-schema.ts";
 import { expandFields, expandWords } from "../../../shared/definition/template.ts";
 import { inspections } from "../../../shared/inspection/bundled-inspections.ts";
-import type { InspectedHost, Variables } from "../../../shared/inspection/inspection.ts";
+import type { InspectedHost, ValidatorInputs, Variables } from "../../../shared/inspection/inspection.ts";
 import { LIMITS } from "../../../shared/limits.ts";
 import { withoutSecrets } from "../../../shared/parsers/without-secrets.ts";
 import { shortenText } from "../../../shared/shorten-text.ts";
@@ -46,9 +46,38 @@ export function unitCommandProbe(
   const server = { ...expandFields({ unit: probe.asUnit, user: probe.user }, expand), key, withinMs: probe.within };
   return answerOnHost(server, dependencies, signal, async (host, start) => {
     const environment = { ...host.environment, ...expandFields(probe.env, expand) };
-    const raw = await host.run([...expandWords(probe.run, expand), ...(start?.command ?? [])], { environment });
+    const argv = [...expandWords(probe.run, expand), ...(start?.command ?? [])];
+    let stated: readonly string[] = [];
+    const raw = await host.validate({
+      command: { environment, folder: host.folder },
+      question: argv,
+      run: async () => {
+        const printed = await host.run(argv, { environment });
+        stated = printed.stdout.match(INPUT_LINES) ?? [];
+        return { ...printed, stdout: printed.stdout.replaceAll(INPUT_LINES, "") };
+      },
+      listInputs: async ({ exit }) => (exit === 0 && stated.length > 0 ? parseInputs(argv[0] ?? "", stated) : null),
+    });
     return { yields: readWith(probe.format, raw), raw };
   });
+}
+
+const INPUT_LINES = /^muster-input .*\n?/gm;
+
+/** Null if a line is malformed, since it may stand for any input. */
+function parseInputs(program: string, lines: readonly string[]): ValidatorInputs | null {
+  const inputs: Record<keyof ValidatorInputs, string[]> = {
+    programs: [],
+    settings: [],
+    installed: [program],
+    present: [],
+  };
+  for (const line of lines) {
+    const [, kind, path] = /^muster-input (programs|settings|installed|present) (.+)/.exec(line) ?? [];
+    if (!path) return null;
+    inputs[kind as keyof ValidatorInputs].push(path);
+  }
+  return program.includes("/") ? inputs : null;
 }
 
 export async function runInspection(name: string, host: InspectedHost, inputs: Variables): Promise<object> {

@@ -9,7 +9,8 @@ import { examineBoot, listCreatedByStart } from "../../boot/examine-boot.ts";
 import { type NextStart, readNextStart, withoutSuffix } from "../../systemd/next-start.ts";
 import { type ProbeAnswer, seen, unknown } from "../probe-answer.ts";
 import type { ProbeDependencies } from "../probe-dependencies.ts";
-import { commandProbe } from "./command.ts";
+import { readWith } from "./command.ts";
+import { answerOnHost } from "./inspect.ts";
 
 /** With less a disk counts as full. Low, because a server that fits into the rest must not be refused. */
 const LEAST_MIB = 16;
@@ -19,7 +20,7 @@ const LEAST_INODES = 16;
  * Its arguments are pairs of a function and its subject. A fault wins over what could not be checked.
  * The agent's unit sees /usr, /etc and /boot read-only, so there only the file system's own state counts.
  */
-const SCRIPT = String.raw`export LC_ALL=C; faults= doubts=
+const SCRIPT = String.raw`export LC_ALL=C; faults= doubts= uid=
 fault() { faults="$faults$*
 "; }
 doubt() { doubts="$doubts$*
@@ -36,7 +37,8 @@ writes() {
   [ -d "$at" ] || [ -f "$at" ] || return
   room=$(stat -f -c '%a %f %S %b %d %c' -- "$at" 2>&1) || { doubt "$room"; return; }
   set -- "$1" $room
-  if [ "$(id -u)" = 0 ]; then free=$(($3 * $4 / 1048576)); else free=$(($2 * $4 / 1048576)); fi
+  [ -n "$uid" ] || uid=$(id -u)
+  if [ "$uid" = 0 ]; then free=$(($3 * $4 / 1048576)); else free=$(($2 * $4 / 1048576)); fi
   [ "$5" = 0 ] || [ "$free" -ge ${LEAST_MIB} ] || fault "only $free MB free for $1"
   [ "$7" = 0 ] || [ "$6" -ge ${LEAST_INODES} ] || fault "only $6 inodes free for $1"
 }
@@ -61,9 +63,10 @@ export async function needsProbe(
 ): Promise<ProbeAnswer> {
   const examine: Examine = async (pairs, user) => {
     if (pairs.length === 0) return [];
-    const run = ["/bin/sh", "-c", SCRIPT, "needs", ...pairs];
-    const probe = { run, user, within, login: false, format: "outcome", given: {} };
-    return [(await commandProbe(probe, (word) => word, key, dependencies, signal)).yields];
+    const answer = await answerOnHost({ key, user, withinMs: within }, dependencies, signal, async (host) => ({
+      yields: readWith("outcome", await host.run(["/bin/sh", "-c", SCRIPT, "needs", ...pairs])),
+    }));
+    return [answer.yields];
   };
   // The hosts of a rehearsal have neither units nor disks of their own.
   if (dependencies.rehearsal) return { yields: seen({ ...toOutcome([]), boot: [] }) };

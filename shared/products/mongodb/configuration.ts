@@ -25,15 +25,16 @@ export async function readConfiguration(host: InspectedHost): Promise<Configurat
   const command = host.findCommand(["mongod"]);
   if (command.args.some((word) => /^--?configExpand/.test(word)))
     throw new Error("with --configExpand, reading the configuration runs commands");
-  // The output has passwords too, so it is never passed on whole.
-  const { exit, stdout, stderr } = await host.run([command.program, "--outputConfig", ...command.args], command);
-  if (exit !== 0) {
-    const errors = listErrors(stdout, stderr).join("; ");
-    throw errors ? new Rejected(errors) : new Error("mongod --outputConfig failed without a message");
-  }
-  const settings = parseSettings("the output of mongod --outputConfig", stdout.replaceAll(/^\{.*/gm, ""), "yaml");
+  const settings = await host.validate({
+    command,
+    question: ["mongod --outputConfig"],
+    run: () => readSettings(host, command),
+    listInputs: async (read) => {
+      const file = readSetting(read, "config");
+      return file === "" ? null : { programs: [command.program], settings: [file] };
+    },
+  });
   const get = (...keys: string[]): string => readSetting(settings, ...keys);
-  if (get("outputConfig") !== "true") throw new Error("mongod --outputConfig printed no configuration");
   return {
     command,
     dbPath: resolve(command.folder, get("storage.dbPath") || "/data/db"),
@@ -43,6 +44,19 @@ export async function readConfiguration(host: InspectedHost): Promise<Configurat
     get,
     listPaths: (...keys) => keys.flatMap((key) => (get(key) === "" ? [] : resolve(command.folder, get(key)))),
   };
+}
+
+/** They have passwords too, so they are never passed on whole. */
+async function readSettings(host: InspectedHost, command: ServerCommand): Promise<unknown> {
+  const { exit, stdout, stderr } = await host.run([command.program, "--outputConfig", ...command.args], command);
+  if (exit !== 0) {
+    const errors = listErrors(stdout, stderr).join("; ");
+    throw errors ? new Rejected(errors) : new Error("mongod --outputConfig failed without a message");
+  }
+  const settings = parseSettings("the output of mongod --outputConfig", stdout.replaceAll(/^\{.*/gm, ""), "yaml");
+  if (readSetting(settings, "outputConfig") !== "true")
+    throw new Error("mongod --outputConfig printed no configuration");
+  return settings;
 }
 
 /** mongod passes over a name that does not resolve, and over IPv6 addresses unless net.ipv6 is on. */

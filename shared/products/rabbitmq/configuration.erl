@@ -54,6 +54,8 @@ try
   io:format("named ~ts~n", [maps:get(nodename, Context)]),
   Used = [Place || Place <- [Data, Get(mnesia, dir, Data), Get(rabbit, data_dir, Data)], filelib:is_file(filename:join(Place, "rabbit_serial"))],
   [io:format("blank ~ts~n", [Data]) || Used =:= []],
+  % If this fails, the check runs again next time.
+  catch PrintInputs(Context, Home),
   End(0)
 catch
   throw:{error, Fault} when Fault =:= failed_to_parse_configuration_file; Fault =:= failed_to_prepare_configuration;

@@ -149,6 +149,7 @@ actions:
       RABBITMQ_NODENAME: "{nodeName}"
       RABBITMQ_USE_LONGNAME: "{longNames}"
       ERL_EPMD_PORT: "{epmdPort}"
+      ERL_AFLAGS: "+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none"
     expected: 10m
     source: "rabbitmq.com/docs/rolling-upgrade"
 
@@ -187,6 +188,17 @@ probes:
     beats: false
     verbs: [ok-to-stop, drain, roll]
     run: [eval, --formatter, json, { file: queues.erl }]
+    shortcut:
+      askIf: { probe: processes, that: "!@servers.exists(p, p.contains.tls)" }
+      run:
+        - "{erlCall}"
+        - -address
+        - "{clusterAddress}:{clusterPort}"
+        - -R
+        - -fetch_stdout
+        - -no_result_term
+        - -a
+        - file: queues-call.erl
     format: json
   # The data folders, each named after its node. Others, such as lost+found, are not entered.
   folders:
@@ -240,7 +252,7 @@ probes:
     beats: false
     verbs: [checks]
     script: configuration.sh
-    run: ["{ctl}", { file: configuration.erl }]
+    run: ["{ctl}", { file: inputs.erl }, { file: configuration.erl }]
     asUnit: "{unit}"
     user: "{user}"
     format: outcome

@@ -16,14 +16,22 @@ test("a program gets the unit's folder and variables, and its arguments and inpu
   expect(ended).toEqual({ exit: 3, stdout: [at, text, text, text].join("|"), stderr: "" });
 });
 
-test("one shell runs all programs, and none gets the variables or the output of another", async () => {
+test("no program gets the variables or the output of another, and a shell that ends is replaced", async () => {
   await onHost(describeUnit(["/bin/db"]), async (host) => {
     const run = (script: string, environment = {}) => host.run(["/bin/sh", "-c", script], { environment });
-    const first = await run("(sleep 0.2; echo late) & echo $PPID", { A: "1" });
+    await run("(sleep 0.2; echo late) &", { A: "1" });
+    expect(await run('sleep 0.3; cat; printf "$A"')).toEqual({ exit: 0, stdout: "", stderr: "" });
     await expect(run("head -c 2000000 /dev/zero")).rejects.toThrow("printed more than 1 MiB");
-    expect(await Promise.all([run("sleep 0.3; cat; echo $A$PPID"), run("echo $PPID")])).toEqual([first, first]);
     await expect(run("kill -9 $PPID")).rejects.toThrow("SIGKILL");
     expect(await run("printf again")).toMatchObject({ stdout: "again" });
+  });
+});
+
+test("a program that hangs does not hold up the next one", async () => {
+  await onHost(describeUnit(["/bin/db"], { WorkingDirectory: folder() }), async (host) => {
+    await host.run(["mkfifo", "pipe"]);
+    const [read] = await Promise.all([host.readFile("pipe"), host.run(["tee", "pipe"], { input: "next" })]);
+    expect(read).toBe("next");
   });
 });
 
@@ -102,6 +110,21 @@ test("a command with asUnit gets the unit's variables, and its expanded command 
   const yields = await probe(AS_UNIT, { Environment: ["A=1", "FLAGS=-f 'a b'"] });
   expect(yields).toMatchObject({ value: { text: "1|/bin/true|-f|a b|" } });
 });
+
+test.for([
+  ["echo muster-input installed /bin/true", true],
+  ["echo muster-input installed /bin/true; false", false],
+  ["echo muster-input installed /bin/true; echo muster-input other /etc", false],
+  ["true", false],
+] as const)(
+  "a command with asUnit is reused only if it passes and states its inputs: %s",
+  async ([script, isReused]) => {
+    const written = { ...AS_UNIT, run: ["/bin/sh", "-c", `echo $$; ${script}`], format: "outcome" };
+    const [first, second] = [await probe(written, {}), await probe(written, {})];
+    expect(first).toMatchObject({ value: { lines: [expect.stringMatching(/^\d+$/)] } });
+    expect(JSON.stringify(first) === JSON.stringify(second)).toBe(isReused);
+  },
+);
 
 test.for([
   [AS_UNIT, NO_FILE, "EnvironmentFile is missing"],

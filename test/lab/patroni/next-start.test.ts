@@ -1,6 +1,6 @@
 /** Faults that would keep a member from starting again, and work that its stop would interrupt. */
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { expectAllChecked, expectRefusedBeforeStop } from "../three-nodes/next-start.ts";
+import { expectAllChecked, expectHeldAfterPlan, expectRefusedBeforeStop } from "../three-nodes/next-start.ts";
 import { muster, restore } from "../three-nodes/shared-cluster.ts";
 import { until } from "../until.ts";
 import { CONFIG, selectPaths } from "./configuration.ts";
@@ -41,6 +41,11 @@ test.for([
   },
   { says: "the unit patroni is masked", cause: "systemctl mask patroni", repair: "systemctl unmask patroni" },
 ])("nothing is stopped: $says", limit, (fault) => expectRefusedBeforeStop(hosts, database, { host: "pg-2", ...fault }));
+
+test("a configuration that breaks after the plan keeps its member running", limit, async () => {
+  const fault = { says: "names pg_gone", ...setParameter('"shared_preload_libraries": "pg_gone"') };
+  await expectHeldAfterPlan(hosts, database, { host: (await findRoles()).leader, ...fault });
+});
 
 test("a setting that Patroni leaves out, and a library that exists, are not refused", limit, async () => {
   const { cause, repair } = setParameter('"work_men": "4MB", "shared_preload_libraries": "pg_stat_statements"');

@@ -1,6 +1,6 @@
 /** Faults that would keep a node from starting again. */
 import { beforeEach, test } from "vitest";
-import { expectAllChecked, expectRefusedBeforeStop } from "../three-nodes/next-start.ts";
+import { expectAllChecked, expectHeldAfterPlan, expectRefusedBeforeStop } from "../three-nodes/next-start.ts";
 import { untilPlanNames } from "../three-nodes/running-work.ts";
 import { restore, sharedCluster } from "../three-nodes/shared-cluster.ts";
 import { readVariant } from "../variant.ts";
@@ -26,6 +26,10 @@ test.for([
   { says: "is masked", cause: "systemctl mask rabbitmq-server", repair: "systemctl unmask rabbitmq-server" },
 ])("nothing is stopped: $says", limit, (fault) =>
   expectRefusedBeforeStop(hosts, database, { host: "mq-2", verbs: ["roll"], ...fault }),
+);
+
+test("a configuration that breaks after the plan keeps its node running", limit, () =>
+  expectHeldAfterPlan(hosts, database, { host: "mq-3", says: "hartbeat", ...append("rabbitmq.conf", "hartbeat = 30") }),
 );
 
 test("the plan names an enabled plugin that is missing, and is not refused", limit, async () => {

@@ -1,11 +1,13 @@
 /** Breaks a node's next start, and shows that Muster stops nothing. */
 import { expect } from "vitest";
 import type { Hosts } from "../hosts.ts";
+import { until } from "../until.ts";
 import { CLIENT, type Database } from "./database.ts";
 import { listCommands, untilItWrites } from "./judge.ts";
 import { muster } from "./shared-cluster.ts";
 
 const REFUSED = 3;
+const DETACHED = 130;
 const WITHIN_MS = 5 * 60_000;
 
 export interface StartFault {
@@ -43,6 +45,24 @@ export async function expectRefusedBeforeStop(hosts: Hosts, database: Database, 
   await untilItWrites(hosts);
   expect(await readHarm()).toEqual(before);
   await expectAllChecked(hosts, database);
+}
+
+/** The fault arises after the plan's checks have passed. Its host must be the last of the roll. */
+export async function expectHeldAfterPlan(hosts: Hosts, { cluster, unit }: Database, fault: StartFault): Promise<void> {
+  const { host, cause, repair, says } = fault;
+  const readPid = () => hosts.run(host, ["systemctl", "show", unit, "--property=MainPID"]);
+  const before = await readPid();
+  expect(await muster(hosts, `roll ${cluster} --yes --detach`, WITHIN_MS)).toMatchObject({ exitCode: DETACHED });
+  try {
+    await hosts.run(host, ["sh", "-ec", cause]);
+    await until("the run names the fault", WITHIN_MS, async () =>
+      (await muster(hosts, `why ${cluster}`)).stdout.replaceAll(/\s+/g, " ").includes(says),
+    );
+    expect(await readPid()).toBe(before);
+  } finally {
+    await muster(hosts, `abort ${cluster}`);
+    await hosts.run(host, ["sh", "-ec", repair]);
+  }
 }
 
 /** A healthy cluster is not refused, and every check could run. */
