@@ -9,20 +9,21 @@ export interface AnsweringAgents extends AsyncDisposable {
   /** By host. */
   readonly addresses: Readonly<Record<string, string>>;
   /** The nodes that a controller has asked about, as CLUSTER/NODE. */
-  readonly asked: ReadonlySet<string>;
+  readonly asked: Set<string>;
 }
 
-export async function answeringAgents(directory: string, hosts: readonly string[]): Promise<AnsweringAgents> {
+/** `answers`: by method, for agents that do more. */
+export async function answeringAgents(directory: string, hosts: readonly string[], answers: Readonly<Record<string, (request: never) => object>> = {}): Promise<AnsweringAgents> {
   await mkdir(directory);
   const socket = join(directory, "all");
   const server = new Server();
-  const answer = (_: unknown, done: (error: null, answer: object) => void) => done(null, {});
   const asked = new Set<string>();
-  const look = ({ request }: { request: LookRequest }, done: (error: null, answer: object) => void) => {
-    for (const { node } of request.looks) asked.add(`${node?.cluster}/${node?.node}`);
-    done(null, {});
+  const answer = (method: string) => ({ request }: { request: Partial<LookRequest> }, done: (error: null, answer: object) => void) => {
+    for (const { node } of request.looks ?? []) asked.add(`${node?.cluster}/${node?.node}`);
+    done(null, answers[method]?.(request as never) ?? {});
   };
-  server.addService(AgentClient.service, { Look: look, Describe: answer, Settle: answer, CloseRun: answer });
+  const methods = ["Look", "Describe", "Settle", "CloseRun", ...Object.keys(answers)];
+  server.addService(AgentClient.service, Object.fromEntries(methods.map((method) => [method, answer(method)])));
   await new Promise<void>((resolve, reject) => {
     server.bindAsync(`unix:${socket}`, ServerCredentials.createInsecure(), (error) =>
       error ? reject(error) : resolve(),

@@ -2,6 +2,7 @@
  * npm run bench -- memory: the memory of a controller. How much more it holds after each finished run, and how much memory and CPU time the
  * whole process takes with 5,000 nodes at rest.
  */
+import type { TlsConfig } from "../../shared/config/parts.ts";
 import { readFileSync } from "node:fs";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -9,7 +10,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { PULSE_MS } from "../../agent/report/heartbeat.ts";
 import { openJournal } from "../../controller/journal/journal.ts";
-import { startDaemon } from "../../controller/rehearsal/daemon.ts";
+import { type Daemon, startDaemon } from "../../controller/rehearsal/daemon.ts";
 import { EventStore } from "../../controller/store/event-store.ts";
 import { encodeObservation } from "../../shared/state/observation.ts";
 import { agentSubject, pulseSubject, stateSubject } from "../../shared/subjects.ts";
@@ -17,7 +18,7 @@ import { agentHeartbeatCodec } from "../../shared/wire/codecs.ts";
 import { makeAuthority } from "../support/certificates.ts";
 import { finishRuns } from "../support/finished-runs.ts";
 import { heldMb } from "../support/heap.ts";
-import { natsScene } from "../support/nats.ts";
+import { type NatsScene, natsScene } from "../support/nats.ts";
 import { answeringAgents } from "./answering-agents.ts";
 import { BEAT_S, idleCluster, NODES_EACH, reportOf } from "./idle-fleet.ts";
 
@@ -73,15 +74,8 @@ async function atRest(): Promise<AtRest> {
   );
   const hosts = clusters.flatMap(({ cluster }) => cluster.nodes.map(({ host }) => host));
   await using agents = await answeringAgents(join(dir, "agents"), hosts);
-  const settings = {
-    agents: { addresses: agents.addresses },
-    ...{ name: "bench", socket: join(dir, "api.sock"), listen: "localhost:0", state: join(dir, "state") },
-    ...{ nats: { servers: [nats.url], tls: false }, clusters: join(dir, "clusters"), logLevel: "error", http: false },
-    tls: await authority.issue("controller/bench"),
-  };
-  await writeFile(join(dir, "controller.yaml"), JSON.stringify(settings));
-  const argv = [...(await asInstalled()), CONTROLLER, "--config", join(dir, "controller.yaml")];
-  const controller = await startDaemon({ name: "controller", argv, dir, logName: "controller", signal });
+  const tls = await authority.issue("controller/bench");
+  const controller = await startController(scene, { nats: nats.url, addresses: agents.addresses, tls });
   try {
     const bus = await scene.connect(nats);
     // From then on it leads and knows all clusters.
@@ -106,12 +100,35 @@ async function atRest(): Promise<AtRest> {
     // A starved controller that leads nobody takes less memory.
     if (agents.asked.size < REACHED * NODES)
       throw new Error(`the machine is too busy: ${agents.asked.size} of ${NODES} agents were reached`);
-    const status = await readFile(`/proc/${controller.pid}/status`, "utf8");
-    const restMb = Number(/VmRSS:\s+(\d+) kB/.exec(status)?.[1]) / 1024;
+    const restMb = await readMemoryMb(controller.pid);
     return { restMb, restCpu: (cpuSecondsOf(controller.pid) - cpuS) / ((BEATS - 1) * BEAT_S) };
   } finally {
     await controller.stop();
   }
+}
+
+interface ControllerSetup {
+  readonly nats: string;
+  readonly addresses: Readonly<Record<string, string>>;
+  readonly tls: TlsConfig;
+}
+
+/** It listens on api.sock in the scene's folder. `options`: for Node. */
+export async function startController({ directory: dir, signal }: NatsScene, { nats, addresses, tls }: ControllerSetup, options: readonly string[] = []): Promise<Daemon> {
+  const settings = {
+    agents: { addresses },
+    ...{ name: "bench", socket: join(dir, "api.sock"), listen: "localhost:0", state: join(dir, "state") },
+    ...{ nats: { servers: [nats], tls: false }, clusters: join(dir, "clusters"), logLevel: "error", http: false },
+    tls,
+  };
+  await writeFile(join(dir, "controller.yaml"), JSON.stringify(settings));
+  const argv = [...(await asInstalled()), ...options, CONTROLLER, "--config", join(dir, "controller.yaml")];
+  return await startDaemon({ name: "controller", argv, dir, logName: "controller", signal });
+}
+
+export async function readMemoryMb(pid: number): Promise<number> {
+  const status = await readFile(`/proc/${pid}/status`, "utf8");
+  return Number(/VmRSS:\s+(\d+) kB/.exec(status)?.[1]) / 1024;
 }
 
 /** Of all its threads. */
