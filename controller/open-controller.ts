@@ -1,4 +1,5 @@
 /** Opens everything that a controller works with, in the order in which the parts need each other. */
+
 import type { Bus } from "../shared/bus/bus.ts";
 import { connect } from "../shared/bus/nats.ts";
 import { type Clock, compressedClock, systemClock } from "../shared/clock.ts";
@@ -24,6 +25,7 @@ import { markJournalFormat } from "./journal/journal-format.ts";
 import { checkStoredFormat } from "./leadership/epochs.ts";
 import { emptyObservations } from "./observations/observation-store.ts";
 import { Orchestrator } from "./orchestrator/orchestrator.ts";
+import { JobThread } from "./orchestrator/thread/job-thread.ts";
 import { NutClient } from "./orchestrator/ups/nut-client.ts";
 
 /** What a controller is started with. */
@@ -104,6 +106,7 @@ export async function openController(setup: ControllerSetup): Promise<Controller
     log,
     signal,
     onLost,
+    thread: new JobThread(signal),
     probeScheduler: new ProbeScheduler({ agents, observations, clock, log, speed, onLost }),
     ups: config.ups && { config: config.ups, port: new NutClient(config.ups) },
     degraded: status.degraded,

@@ -12,6 +12,7 @@ import type { Logger } from "../shared/log.ts";
 import { followProducts, readStamps } from "../shared/products/follow-products.ts";
 import { KeptDefinitions } from "../shared/products/kept-definitions.ts";
 import { loadProducts } from "../shared/products/load-products.ts";
+import { visitInSlices } from "../shared/slices.ts";
 import { createNotifier } from "../shared/systemd-notify.ts";
 import { subscribe } from "./agents/subscriptions.ts";
 import type { Api } from "./api/api-server.ts";
@@ -195,7 +196,7 @@ async function lead(
   presence.request();
   const { signal } = stopping;
   await importClusterFiles(orchestrator, config.clusters, { definitions, clock: systemClock, log, signal });
-  for (const { cluster } of orchestrator.clusters()) orchestrator.assignNodes(cluster.name);
+  await visitInSlices(systemClock, orchestrator.clusters(), ({ cluster }) => orchestrator.assignNodes(cluster.name));
   tellOfRemovals();
   for (const line of unreachableAdvice(orchestrator)) log.warn(line);
   tellOutside(orchestrator, { ...config, consoleUrl }, log, signal);

@@ -91,6 +91,7 @@ function controllerPrograms(): Programs {
     .filter((file) => existsSync(join(ROOT, `${file}.ts`)));
   return {
     "controller/main": "controller/main.ts",
+    "controller/orchestrator/thread/main": "controller/orchestrator/thread/main.ts",
     "controller/rehearsal/agent/main": "agent/main.ts",
     ...Object.fromEntries(simulated.sort().map((file) => [file, `${file}.ts`])),
   };

@@ -15,7 +15,7 @@ import type { FenceInput } from "../../shared/wire/generated/muster/agent/v1/Fen
 import type { HostFactsResponse as HostFacts } from "../../shared/wire/generated/muster/agent/v1/HostFactsResponse.ts";
 import type { NodeInput } from "../../shared/wire/generated/muster/agent/v1/Node.ts";
 import type { ProbeWatchInput } from "../../shared/wire/generated/muster/agent/v1/ProbeWatch.ts";
-import { Turns } from "./turns.ts";
+import { CallPace, Turns } from "./turns.ts";
 
 export type { CommandUpdate, HostFacts, WireCommand };
 
@@ -26,6 +26,8 @@ export const ENDS_WITHIN_MS = 250;
 
 /** Routine calls go to every host when a controller starts. All at once they took it hundreds of MB, and longer than an answer may take. */
 const ROUTINE_CALLS = 128;
+/** Begun in one turn of the event loop. With its connection and the observations that follow, each takes some milliseconds. */
+export const CALLS_PER_TURN = 16;
 
 export interface ProbeRequest {
   readonly token: number;
@@ -79,6 +81,8 @@ interface AgentsOptions {
   readonly judge?: (host: string, refusal: MusterError) => MusterError;
 }
 
+type Ask<T> = (c: Client, deadline: Date, done: (error: ServiceError | null, answer?: T) => void) => void;
+
 export function connectAgents({
   addressOf,
   certificates,
@@ -87,22 +91,20 @@ export function connectAgents({
 }: AgentsOptions): Agents {
   const connections = new AgentConnections(addressOf, certificates);
   const turns = new Turns(ROUTINE_CALLS);
-  const call = <T>(
-    host: string,
-    ask: (c: Client, deadline: Date, done: (error: ServiceError | null, answer?: T) => void) => void,
-    routine = false,
-  ) => {
-    const answer = () =>
-      new Promise<T>((resolve, reject) => {
-        const { client, release } = connections.take(host, routine);
-        ask(client, new Date(Date.now() + CALL_WITHIN_MS), (error, answer) => {
-          release();
-          if (error) reject(judge(host, fromServiceError(error, "agent-away")));
-          else if (answer === undefined)
-            reject(new MusterError("agent-away", `the agent on ${host} sent an empty answer`));
-          else resolve(answer);
-        });
+  const pace = new CallPace(CALLS_PER_TURN);
+  const callNow = <T>(host: string, ask: Ask<T>, routine = false) =>
+    new Promise<T>((resolve, reject) => {
+      const { client, release } = connections.take(host, routine);
+      ask(client, new Date(Date.now() + CALL_WITHIN_MS), (error, answer) => {
+        release();
+        if (error) reject(judge(host, fromServiceError(error, "agent-away")));
+        else if (answer === undefined)
+          reject(new MusterError("agent-away", `the agent on ${host} sent an empty answer`));
+        else resolve(answer);
       });
+    });
+  const call = <T>(host: string, ask: Ask<T>, routine = false) => {
+    const answer = () => pace.begin(() => callNow(host, ask, routine));
     return routine ? turns.take(answer) : answer();
   };
   return {
@@ -122,7 +124,8 @@ export function connectAgents({
     execute: async (host, { id, node, action, parameters }) => {
       const parametersJson = JSON.stringify(parameters);
       const request = { fence: fence(), id, node, action, parametersJson, endsWithinMs: ENDS_WITHIN_MS };
-      const { command } = await call<{ command: WireCommand | null }>(host, (c, deadline, done) =>
+      // A command never waits in line: its sender has just checked that it may still be sent.
+      const { command } = await callNow<{ command: WireCommand | null }>(host, (c, deadline, done) =>
         c.execute(request, { deadline }, done),
       );
       if (!command) throw new MusterError("internal", `the agent on ${host} answered Execute without a command`);
@@ -144,10 +147,11 @@ export function connectAgents({
       ).commands;
     },
     closeRun: async (host, run) => {
-      await call(host, (c, deadline, done) => c.closeRun({ fence: fence(), run }, { deadline }, done));
+      await call(host, (c, deadline, done) => c.closeRun({ fence: fence(), run }, { deadline }, done), true);
     },
     end: () => {
       turns.end();
+      pace.end();
       connections.end();
     },
   };

@@ -12,7 +12,7 @@ import { isIntrusive } from "../../shared/state/intrusive-probe.ts";
 import { describeError } from "../../shared/text.ts";
 import { trace } from "../../shared/trace.ts";
 import { type ObservationStore, observationKey } from "../observations/observation-store.ts";
-import type { Agents } from "./agents.ts";
+import { type Agents, CALLS_PER_TURN } from "./agents.ts";
 import { nodeMessage } from "./node-message.ts";
 
 /** Interval of the probes that no agent watches: fast enough for a person who watches, cheap enough for the host. */
@@ -27,8 +27,6 @@ export const PROBE_LOST_MS = 20_000;
 export const RUN_HEARTBEAT_MS = 5_000;
 /** Heartbeat interval of idle hosts: `status` is then at most 90 s old. */
 export const IDLE_HEARTBEAT_MS = 30_000;
-/** Calls begun in one turn of the event loop. Connecting to thousands of hosts at once would delay the leader's heartbeat beyond its lease. */
-const HOSTS_PER_TURN = 64;
 
 interface WantedProbes {
   readonly node: string;
@@ -135,21 +133,22 @@ export class ProbeScheduler {
       const declared = findNode(cluster, node);
       if (!declared) continue;
       const { host } = declared;
-      const open: string[] = [];
+      const open = new Map<string, string>();
       for (const probe of probes) {
         const isWatched = this.#watches.findState(cluster.name, declared, probe) === "accepted";
         const everyMs = definition.probes[probe]?.every ?? 0;
-        const waitMs = this.#dueIn(observationKey(cluster.name, node, probe), one, everyMs, isWatched);
-        if (waitMs <= 0) open.push(probe);
+        const key = observationKey(cluster.name, node, probe);
+        const waitMs = this.#dueIn(key, one, everyMs, isWatched);
+        if (waitMs <= 0) open.set(probe, key);
         else nextMs = Math.min(nextMs, waitMs);
       }
-      if (open.length === 0) continue;
-      for (const probe of open) this.#mark(cluster.name, node, probe, floor);
-      due.set(host, [...(due.get(host) ?? []), { node, probes: open, floor }]);
+      if (open.size === 0) continue;
+      for (const key of open.values()) this.#mark(key, floor);
+      due.set(host, [...(due.get(host) ?? []), { node, probes: [...open.keys()], floor }]);
     }
     const sendAll = async (): Promise<void> => {
       for (const [i, [host, looks]] of [...due].entries()) {
-        if (i > 0 && i % HOSTS_PER_TURN === 0) await this.#dependencies.clock.sleep(1);
+        if (i > 0 && i % CALLS_PER_TURN === 0) await this.#dependencies.clock.sleep(0);
         void this.#send(cluster, definition, host, looks, beatMs, mode);
       }
     };
@@ -208,8 +207,7 @@ export class ProbeScheduler {
     if (requested) this.#requested.set(key, { ...requested, before: "not asked" });
   }
 
-  #mark(cluster: string, node: string, probe: string, floor: number): void {
-    const key = observationKey(cluster, node, probe);
+  #mark(key: string, floor: number): void {
     this.#requested.set(key, {
       floor,
       at: this.#dependencies.clock.now(),

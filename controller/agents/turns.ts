@@ -1,3 +1,6 @@
+/** Limits on the calls to agents. */
+import { setImmediate } from "node:timers/promises";
+
 /** Lets so many calls be open at a time. The others wait in line. */
 export class Turns {
   #free: number;
@@ -22,5 +25,29 @@ export class Turns {
   /** Those that still wait never call. */
   end(): void {
     this.#waiting = [];
+  }
+}
+
+/** Lets so many calls begin in one turn of the event loop. The others wait in line. */
+export class CallPace {
+  readonly #turns: Turns;
+
+  constructor(perTurn: number) {
+    this.#turns = new Turns(perTurn);
+  }
+
+  begin<T>(call: () => Promise<T>): Promise<T> {
+    return new Promise((resolve, reject) => {
+      const holdTurn = (): Promise<void> => {
+        resolve(call());
+        return setImmediate();
+      };
+      this.#turns.take(holdTurn).catch(reject);
+    });
+  }
+
+  /** Those that still wait never call. */
+  end(): void {
+    this.#turns.end();
   }
 }

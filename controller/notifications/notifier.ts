@@ -3,9 +3,11 @@
  * acknowledged, so the next leader sends the rest.
  * It must never hold up a run: it only reads its state, and waits for nobody but the receivers.
  */
+
 import type { Clock } from "../../shared/clock.ts";
 import type { NotificationsConfig } from "../../shared/config/notifications.ts";
 import type { Logger } from "../../shared/log.ts";
+import { prepareNodeStates } from "../api/messages/cluster-state.ts";
 import { attentionNow } from "../api/messages/status-message.ts";
 import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
 import type { RunResults } from "../store/run-results.ts";
@@ -58,6 +60,12 @@ export class Notifier {
     this.#receivers = Object.entries(config.receivers).map(
       ([name, receiver]) => new Receiver(name, receiver, { orchestrator, clock, log, linkOf, signal }),
     );
+  }
+
+  /** Call this before a turn, so that it does not evaluate thousands of nodes at once. */
+  async prepare(): Promise<void> {
+    const { orchestrator, clock } = this.#dependencies;
+    if (clock.now() - this.#lookedAt >= CLUSTERS_EVERY_MS) await prepareNodeStates(orchestrator);
   }
 
   /** Sends what is new. Resolves when receivers have answered; another turn may begin before. */

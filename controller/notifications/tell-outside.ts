@@ -4,7 +4,7 @@ import { hostname } from "node:os";
 import { systemClock } from "../../shared/clock.ts";
 import type { ControllerConfig } from "../../shared/config/controller.ts";
 import type { Logger } from "../../shared/log.ts";
-import { currentCluster } from "../api/messages/cluster-state.ts";
+import { currentCluster, prepareNodeStates } from "../api/messages/cluster-state.ts";
 import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
 import { CLUSTERS_EVERY_MS, Notifier } from "./notifier.ts";
 import { RefusedError } from "./post-json.ts";
@@ -46,10 +46,14 @@ export function tellOutside(
   if (Object.keys(notifications.receivers).length > 0) {
     const notifier = new Notifier({ ...shared, config: notifications, console: consoleUrl }, signal);
     // A slow receiver must not hold up the others.
-    void repeatTurn("notify", () => Promise.race([notifier.turn(), systemClock.sleep(0)]));
+    void repeatTurn("notify", async () => {
+      await notifier.prepare();
+      await Promise.race([notifier.turn(), systemClock.sleep(0)]);
+    });
   } else {
     // A node's start is timed from the first look that shows it, so somebody must look.
     const look = async (): Promise<void> => {
+      await prepareNodeStates(orchestrator);
       for (const known of orchestrator.clusters()) currentCluster(orchestrator, known);
     };
     void repeatTurn("check the clusters", look, CLUSTERS_EVERY_MS);

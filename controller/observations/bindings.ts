@@ -1,7 +1,9 @@
 /** Resolves a binding (such as the leader) from the listings of all nodes that can report it. */
+
 import { type Cluster, type ClusterNode, findNode } from "../../shared/cluster/cluster.ts";
 import { evaluate } from "../../shared/definition/conditions/expression.ts";
 import type { BindingDefinition, Definition } from "../../shared/definition/schema.ts";
+import { memoizeLast } from "../../shared/memoize-last.ts";
 import { listedRows, listingScope } from "./listed-rows.ts";
 import { matchRow, type Row } from "./match-member.ts";
 import type { ObservationReader } from "./observation-reader.ts";
@@ -28,13 +30,13 @@ export type ObservedBinding =
   | { readonly is: "unknown"; readonly reason: string };
 
 /** The candidates of the binding: the nodes of the first role of `among` that the cluster has. */
-export function candidates(cluster: Cluster, binding: BindingDefinition): readonly ClusterNode[] {
+export const candidates = memoizeLast((cluster: Cluster, binding: BindingDefinition): readonly ClusterNode[] => {
   for (const role of binding.among) {
     const nodes = cluster.nodes.filter((node) => node.roles.includes(role));
     if (nodes.length > 0) return nodes;
   }
   return [];
-}
+});
 
 export function resolveBinding(
   cluster: Cluster,

@@ -13,14 +13,17 @@ export interface Evaluation {
   readonly movement: ProgressSigns;
 }
 
+/** Without its reader, which may hold a copy of all observations. */
+type Question = Omit<ConditionInput, "readObservation">;
+
 interface Known {
-  readonly question: ConditionInput;
+  readonly question: Question;
   readonly readings: readonly { readonly probe: string; readonly reading: Reading }[];
   readonly judged: Evaluation;
 }
 
 /** By cluster, then by node: a joined key would have to be built and hashed at each call. */
-const newest = new WeakMap<ConditionDefinition, Map<string, Map<string, Known>>>();
+const newest = new WeakMap<ConditionDefinition, Map<string, Map<string, Known[]>>>();
 
 export function cachedEvaluation(
   condition: ConditionDefinition,
@@ -34,14 +37,26 @@ export function cachedEvaluation(
     newest.set(condition, (newest.get(condition) ?? new Map()).set(question.cluster.name, nodes));
   }
   const key = question.node.name;
-  const known = nodes.get(key);
+  const slots = nodes.get(key) ?? new Array<Known>(SLOTS);
+  const slot = chooseSlot(question, readings);
+  const known = slots[slot];
   if (known && sameQuestion(known.question, question) && sameReadings(known.readings, readings)) return known.judged;
   const evaluation = judge();
-  nodes.set(key, { question, readings, judged: evaluation });
+  const { readObservation: _, ...kept } = question;
+  slots[slot] = { question: kept, readings, judged: evaluation };
+  nodes.set(key, slots);
   return evaluation;
 }
 
-function sameQuestion(a: ConditionInput, b: ConditionInput): boolean {
+const SLOTS = 3;
+
+/** The status, a run that waits for newer observations, and the view of that run ask in turns. None may displace another's result. */
+function chooseSlot({ about }: Question, readings: Known["readings"]): number {
+  if (!about) return 0;
+  return readings.some(({ reading }) => !reading.seen && reading.why === "stale") ? 1 : 2;
+}
+
+function sameQuestion(a: Question, b: Question): boolean {
   return (
     a.cluster === b.cluster &&
     a.definition === b.definition &&

@@ -15,7 +15,9 @@ const match = memoizeLast((row: Row, cluster: Cluster, keys: readonly string[]):
   for (const key of keys) {
     const name = row[key];
     if (typeof name !== "string" || name === "") continue;
-    const nodes = cluster.nodes.filter((node) => names(node).some((known) => sameHost(known, name)));
+    const nodes = (indexNodes(cluster.nodes).get(findLabel(name)) ?? []).filter((node) =>
+      names(node).some((known) => sameHost(known, name)),
+    );
     if (nodes.length === 1 && nodes[0]) return { node: nodes[0] };
     if (nodes.length > 1) {
       return {
@@ -30,6 +32,20 @@ const match = memoizeLast((row: Row, cluster: Cluster, keys: readonly string[]):
     reason: `"${shown.join(", ")}" is not a declared node: add it, or give its node \`member: ${shown[0] ?? "?"}\``,
   };
 });
+
+/** By the first label of each of their names: a listing has a row for every node. */
+const indexNodes = memoizeLast((nodes: readonly ClusterNode[]): ReadonlyMap<string, readonly ClusterNode[]> => {
+  const index = new Map<string, ClusterNode[]>();
+  for (const node of nodes)
+    for (const label of new Set(names(node).map(findLabel))) {
+      const known = index.get(label);
+      if (known) known.push(node);
+      else index.set(label, [node]);
+    }
+  return index;
+});
+
+const findLabel = (name: string): string => bare(name).split(".", 1)[0] ?? "";
 
 /** A declared member name replaces the host names. */
 const names = (node: ClusterNode) => (node.member ? [node.member] : [node.name, node.host]);

@@ -130,6 +130,14 @@ export function recordPulse({ agents }: ObservationStore, host: string, received
   if (known) known.pulsedAt = Math.max(known.pulsedAt ?? receivedAt, receivedAt);
 }
 
+/** The store as it is now, for a reader that is used over many turns of the event loop. Only pulses and counters change in place. */
+export const copyObservations = (store: ObservationStore): ObservationStore => ({
+  ...store,
+  observations: new Map(store.observations),
+  nodes: new Map(store.nodes.entries().map(([name, node]) => [name, { ...node }])),
+  agents: new Map(store.agents.entries().map(([host, agent]) => [host, { ...agent }])),
+});
+
 export interface Freshness {
   /** Observations must carry at least this token. */
   readonly floor: number;

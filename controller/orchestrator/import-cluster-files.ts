@@ -2,13 +2,18 @@
  * Imports cluster files from /etc/muster/clusters at startup. Only files with a new name are imported; for one that
  * differs from the store, logs a warning that names `apply`.
  */
+
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
+import { setImmediate } from "node:timers/promises";
 import type { Clock } from "../../shared/clock.ts";
-import { loadCluster } from "../../shared/cluster/load-cluster.ts";
+import { readCluster } from "../../shared/cluster/load-cluster.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
+import { readText } from "../../shared/document/read-text.ts";
+import { LIMITS } from "../../shared/limits.ts";
 import type { Logger } from "../../shared/log.ts";
 import type { Orchestrator } from "./orchestrator.ts";
+import type { OrchestratorApi } from "./orchestrator-api.ts";
 
 const LEADS_AGAIN_MS = 250;
 
@@ -21,15 +26,20 @@ export interface ImportDependencies {
 }
 
 export async function importClusterFiles(
-  orchestrator: Pick<Orchestrator, "apply" | "clusters" | "isRemovedCluster" | "leading" | "warnOf">,
+  orchestrator: Pick<Orchestrator, "apply" | "clusters" | "isRemovedCluster" | "leading" | "warnOf"> &
+    Pick<OrchestratorApi, "prepareFile">,
   directory: string,
   { definitions, clock, log, signal }: ImportDependencies,
 ): Promise<void> {
   for (const file of clusterFiles(directory)) {
-    // A starved controller may not write for a moment, and goes on leading.
-    while (!orchestrator.leading().leads) await clock.sleep(LEADS_AGAIN_MS, signal);
     try {
-      const { cluster, text } = loadCluster(file, definitions);
+      const text = readText(file, LIMITS.clusterFile.bytes);
+      await orchestrator.prepareFile?.(text);
+      // Hundreds of small files take a second too.
+      await setImmediate();
+      // A starved controller may not write for a moment, and goes on leading.
+      while (!orchestrator.leading().leads) await clock.sleep(LEADS_AGAIN_MS, signal);
+      const { cluster } = readCluster(file, text, definitions);
       const known = orchestrator.clusters().find((k) => k.cluster.name === cluster.name);
       if (orchestrator.isRemovedCluster(cluster.name)) {
         log.warn({ file, cluster: cluster.name }, "ignored the file of a removed cluster; muster apply adds it again");
@@ -41,6 +51,7 @@ export async function importClusterFiles(
         log.warn({ file, cluster: cluster.name }, "a cluster file differs from the stored one, which stays in use");
       }
     } catch (error) {
+      signal.throwIfAborted();
       log.error({ file, err: error }, "a cluster file was not imported");
     }
   }

@@ -1,5 +1,7 @@
 /** Adds clusters to the inventory, and removes them. A removed cluster's history, debts and run numbers stay, and no command goes to a host. */
+
 import type { Clock } from "../../shared/clock.ts";
+import { parseAhead } from "../../shared/cluster/inspect-cluster-file.ts";
 import { readCluster, readNeeds } from "../../shared/cluster/load-cluster.ts";
 import { missingKeys } from "../../shared/cluster/missing-keys.ts";
 import { clusterName } from "../../shared/cluster/schema.ts";
@@ -28,6 +30,18 @@ export interface ClusterFilesDependencies {
 const ENVELOPE_BYTES = 8_192;
 /** Agents choose these names, and each becomes an alarm. */
 const MOST_MISSING = 100;
+
+/** Call this before reading the stored files or these `texts`. If the thread fails, they are parsed on the event loop. */
+export async function prepareClusterFiles(
+  { store, thread, log }: OrchestratorParts,
+  ...texts: string[]
+): Promise<void> {
+  if (!thread) return;
+  const stored = [...store.state.files.values()].map(({ text }) => text);
+  await parseAhead([...stored, ...texts], (text) => thread.parse(text)).catch((err: unknown) =>
+    log.warn({ err }, "cannot read a large cluster file in another thread"),
+  );
+}
 
 /** What `storeClusterFile` would do among clusters with these needs. Throws InputError if it would refuse the file. */
 export function previewClusterFile(

@@ -1,8 +1,12 @@
 /** Has agents probe their nodes outside runs: at every heartbeat, and at once when somebody asks. */
+
 import type { Clock } from "../../shared/clock.ts";
+import { listNodesOn } from "../../shared/cluster/cluster.ts";
+import { visitInSlices } from "../../shared/slices.ts";
 import type { Agents } from "../agents/agents.ts";
 import { nodeMessage } from "../agents/node-message.ts";
 import { IDLE_HEARTBEAT_MS, type ProbeScheduler, ROUTINE, RUN_HEARTBEAT_MS } from "../agents/probe-scheduler.ts";
+import { requestInSlices } from "../agents/request-in-slices.ts";
 import { agentPresence } from "../observations/agent-presence.ts";
 import { ROLL_CALL_PROBE } from "../observations/node-evaluation.ts";
 import type { ObservationStore } from "../observations/observation-store.ts";
@@ -17,6 +21,8 @@ export interface NodeAssignmentDependencies {
   readonly clusters: ClusterRegistry;
   readonly runs: RunRegistry;
   readonly probeScheduler: ProbeScheduler;
+  /** Real time, even in a rehearsal. */
+  readonly technical: Clock;
 }
 
 export interface Assignment {
@@ -28,7 +34,7 @@ export interface Assignment {
 
 /** Does nothing before this controller leads. */
 export function assignNodes(
-  { leadership: { lease }, clusters, runs, probeScheduler }: NodeAssignmentDependencies,
+  { leadership: { lease }, clusters, runs, probeScheduler, technical }: NodeAssignmentDependencies,
   name: string,
   { host, probes }: Assignment = {},
 ): void {
@@ -36,16 +42,16 @@ export function assignNodes(
   if (!lease || !known) return;
   const { cluster, definition } = known;
   const floor = lease.nextToken();
-  const nodes = cluster.nodes.filter((node) => host === undefined || node.host === host);
+  const nodes = host === undefined ? cluster.nodes : listNodesOn(cluster, host);
   const now = probes ?? Object.keys(definition.probes).filter((probe) => !definition.probes[probe]?.verbs);
   const wanted = nodes.map((node) => ({ node: node.name, probes: now, floor }));
-  if (runs.openOf(name)) probeScheduler.request(cluster, definition, wanted, RUN_HEARTBEAT_MS);
-  else probeScheduler.request(cluster, definition, wanted, IDLE_HEARTBEAT_MS, ROUTINE);
+  if (runs.openOf(name)) void requestInSlices(technical, probeScheduler, cluster, definition, wanted, RUN_HEARTBEAT_MS);
+  else void requestInSlices(technical, probeScheduler, cluster, definition, wanted, IDLE_HEARTBEAT_MS, ROUTINE);
 }
 
 /** What `assignNodesOnRestart` needs from the orchestrator. */
 interface Assigner {
-  clusters(): readonly KnownCluster[];
+  listClustersOn(host: string): readonly string[];
   assignNodes(cluster: string, assignment: Assignment): void;
   reviewDefinitions(host: string): void;
 }
@@ -60,9 +66,7 @@ export function assignNodesOnRestart(orchestrator: Assigner): (host: string, sta
     orchestrator.reviewDefinitions(host);
     if (lives.get(host) === start) return false;
     lives.set(host, start);
-    for (const { cluster } of orchestrator.clusters()) {
-      if (cluster.nodes.some((node) => node.host === host)) orchestrator.assignNodes(cluster.name, { host });
-    }
+    for (const name of orchestrator.listClustersOn(host)) orchestrator.assignNodes(name, { host });
     return true;
   };
 }
@@ -115,20 +119,20 @@ export class NodeRefresher {
     const began = clock.now();
     const receivedAt = (key: string) => observations.observations.get(key)?.receivedAt ?? Number.NEGATIVE_INFINITY;
     const missing = new Set<string>();
-    for (const node of cluster.nodes) {
+    await visitInSlices(technical, cluster.nodes, (node) => {
       const beating = probesOf(definition, node).filter((probe) => definition.probes[probe]?.beats !== false);
       const keys = [...beating, ROLL_CALL_PROBE]
         .map((probe) => observationKey(cluster.name, node.name, probe))
         .filter((key) => observations.observations.has(key));
       const isHeard = agentPresence(observations, node.host, began).is === "present";
-      if (!isHeard || keys.every((key) => began - receivedAt(key) <= FRESH_MS)) continue;
+      if (!isHeard || keys.every((key) => began - receivedAt(key) <= FRESH_MS)) return;
       const looks = [{ node: nodeMessage(cluster, definition, node), probes: [] }];
       for (const key of keys) missing.add(key);
       // A host that does not answer is shown with what is known of it.
       agents.probe(node.host, { token: 0, looks, beatMs: 0, raw: false, once: false, light: true }).catch(() => {
         for (const key of keys) missing.delete(key);
       });
-    }
+    });
     const until = technical.now() + ANSWERS_WITHIN_MS;
     while (missing.size > 0 && technical.now() < until && !signal.aborted) {
       await technical.sleep(POLL_MS, signal).catch(() => {});

@@ -24,7 +24,14 @@ import { notifiedLog } from "../store/projection.ts";
 import type { RunResults } from "../store/run-results.ts";
 import { isArmed, UPS_LOG, type UpsEvent } from "../ups/ups-state.ts";
 import { prepareOverruling } from "./execution/overrule-gate.ts";
-import { listMissingClusters, previewClusterFile, releaseNodes, removeCluster, storeClusterFile } from "./inventory.ts";
+import {
+  listMissingClusters,
+  prepareClusterFiles,
+  previewClusterFile,
+  releaseNodes,
+  removeCluster,
+  storeClusterFile,
+} from "./inventory.ts";
 import { type Assignment, assignNodes } from "./node-assignment.ts";
 import type { HostDeadRequest, OrchestratorApi, RunRecord } from "./orchestrator-api.ts";
 import { connectParts, type OrchestratorDependencies, type OrchestratorParts } from "./orchestrator-parts.ts";
@@ -63,6 +70,7 @@ export class Orchestrator implements OrchestratorApi {
   async replay(since?: Since): Promise<void> {
     const { store, clusters } = this.#parts;
     await store.replay(since);
+    await prepareClusterFiles(this.#parts);
     clusters.load(store.state.files);
     for (const cluster of clusters.known.keys()) clusters.review(cluster);
   }
@@ -136,11 +144,10 @@ export class Orchestrator implements OrchestratorApi {
     const held = JSON.stringify([beat?.digests, beat?.earlier]);
     if (this.#heldBy.get(host) === held) return;
     this.#heldBy.set(host, held);
-    for (const { cluster } of this.clusters())
-      if (cluster.nodes.some((node) => node.host === host) && this.#parts.clusters.review(cluster.name))
-        this.assignNodes(cluster.name);
+    for (const name of this.listClustersOn(host)) if (this.#parts.clusters.review(name, host)) this.assignNodes(name);
   }
 
+  listClustersOn = (host: string): string[] => this.#parts.clusters.listOn(host);
   now = (): number => this.#dependencies.clock.now();
   epoch = (): number => this.#parts.leadership.lease?.epoch ?? 0;
   busIsLocal = (): boolean => this.#dependencies.busIsLocal();
@@ -170,6 +177,8 @@ export class Orchestrator implements OrchestratorApi {
   facts = (cluster: string): Facts => this.#parts.facts(cluster);
   drainedHosts: OrchestratorApi["drainedHosts"] = () => this.#parts.drainedHosts();
   warnOf = (cluster: string, warning: string): void => this.#parts.clusters.warn(cluster, warning);
+
+  prepareFile = (text: string): Promise<void> => prepareClusterFiles(this.#parts, text);
 
   async apply(file: string, text: string, who: string): Promise<{ known: KnownCluster; changed: boolean }> {
     this.#parts.leadership.mustLead();

@@ -269,7 +269,8 @@ function mayRun(
   answers: ReadonlyMap<string, Answer>,
 ): string {
   const may = names.filter((name) => answers.get(name)?.actions?.[action]?.ok === true).length;
-  const [first] = cluster.nodes.filter((node) => names.includes(node.name));
+  const named = new Set(names);
+  const first = cluster.nodes.find((node) => named.has(node.name));
   return `${may}/${names.length} may run ${spoken(cluster, definition, action, first)}`;
 }
 

@@ -2,7 +2,7 @@
  * The known clusters: each stored file, read with one of the definitions that this controller holds. It is that of the cluster's open run, or
  * the newest that all its hosts hold: so a fleet that is upgraded host by host can still be stopped.
  */
-import type { Cluster } from "../../shared/cluster/cluster.ts";
+import { type Cluster, listNodesOn } from "../../shared/cluster/cluster.ts";
 import { productOf, readCluster, readNeeds } from "../../shared/cluster/load-cluster.ts";
 import { suggestCluster } from "../../shared/cluster/suggest-cluster.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
@@ -57,6 +57,8 @@ export class ClusterRegistry {
   /** Stored clusters that fit no definition held here. */
   readonly #unread = new Map<string, Pick<Cluster, "name" | "product" | "needs"> & { readonly reason: string }>();
   readonly #hosts = new Map<string, ReadonlyMap<string, string>>();
+  /** The installed digest, if none of these nodes' hosts lacked it at the last review. */
+  readonly #heldByAll = new WeakMap<Cluster["nodes"], string>();
   readonly #dependencies: ClusterRegistryDependencies;
 
   constructor(dependencies: ClusterRegistryDependencies) {
@@ -100,6 +102,13 @@ export class ClusterRegistry {
     return this.#hosts.get(getServedCluster(cluster))?.get(node) ?? null;
   }
 
+  /** The names of the clusters with a node on this host. */
+  listOn(host: string): string[] {
+    const names: string[] = [];
+    for (const { cluster } of this.known.values()) if (listNodesOn(cluster, host).length > 0) names.push(cluster.name);
+    return names.sort((a, b) => a.localeCompare(b));
+  }
+
   /** Makes the stored files the known clusters. */
   load(files: ReadonlyMap<string, StoredFile>): void {
     for (const name of [...this.known.keys(), ...this.#unread.keys()]) if (!files.has(name)) this.delete(name);
@@ -139,10 +148,13 @@ export class ClusterRegistry {
     }
   }
 
-  /** Call this when a host, this controller or a run may need another definition. Returns whether the cluster has another one now. */
-  review(name: string): boolean {
+  /**
+   * Call this when a host, this controller or a run may need another definition. Returns whether the cluster has another one now.
+   * `host`: the only one whose definitions have changed.
+   */
+  review(name: string, host?: string): boolean {
     const known = this.known.get(name);
-    if (!known) return false;
+    if (!known || (host !== undefined && this.#staysInstalled(known, host))) return false;
     const wanted = this.#wanted(known.cluster);
     if (wanted.digest === known.definition.digest && String(wanted.behind) === String(known.behind)) return false;
     // During an upgrade this is reached once for each host, and a large file takes a second to read.
@@ -191,14 +203,27 @@ export class ClusterRegistry {
     throw first;
   }
 
+  /** Whether no host lacked the installed definition, and this one does not either. Asking all hosts for each would be quadratic. */
+  #staysInstalled({ cluster, definition }: KnownCluster, host: string): boolean {
+    const own = { ...cluster, nodes: listNodesOn(cluster, host) };
+    return (
+      this.#heldByAll.get(cluster.nodes) === definition.digest &&
+      this.#dependencies.without(own, definition.digest).length === 0
+    );
+  }
+
   #wanted(cluster: Cluster): { readonly digest: string; readonly behind: readonly string[] } {
     const { held, inUse, without } = this.#dependencies;
     const digests = held.digests(cluster.product);
     const [installed = ""] = digests;
     const used = inUse(cluster.name);
+    this.#heldByAll.delete(cluster.nodes);
     if (used !== null && held.find(cluster.product, used)) return { digest: used, behind: [] };
     const behind = without(cluster, installed);
-    if (behind.length === 0) return { digest: installed, behind };
+    if (behind.length === 0) {
+      this.#heldByAll.set(cluster.nodes, installed);
+      return { digest: installed, behind };
+    }
     const common = findCommonDigest(held, cluster.product, (digest) => without(cluster, digest).length === 0);
     return common === undefined ? { digest: installed, behind: [] } : { digest: common, behind };
   }

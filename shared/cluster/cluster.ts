@@ -68,6 +68,17 @@ const byName = memoizeLast(
   (nodes: readonly ClusterNode[]): ReadonlyMap<string, ClusterNode> => new Map(nodes.map((node) => [node.name, node])),
 );
 
+/** In constant time: the first heartbeat of every host asks every cluster. */
+export const listNodesOn = ({ nodes }: Pick<Cluster, "nodes">, host: string): readonly ClusterNode[] =>
+  byHost(nodes).get(host) ?? [];
+
+const byHost = memoizeLast((nodes: readonly ClusterNode[]) => Map.groupBy(nodes, ({ host }) => host));
+
+/** Evaluating more nodes than this takes too long for one turn of the controller's event loop. */
+const MOST_NODES_OF_SMALL = 128;
+
+export const isLarge = ({ nodes }: Pick<Cluster, "nodes">): boolean => nodes.length > MOST_NODES_OF_SMALL;
+
 export function nodeNamed(cluster: Cluster, name: string): ClusterNode {
   const node = findNode(cluster, name);
   if (!node) throw new TypeError(`cluster ${cluster.name} declares no node ${name}`);

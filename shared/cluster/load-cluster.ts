@@ -2,6 +2,7 @@
  * Reads a cluster file and validates it against its product's definition. Reports all errors at once, each with its line and what to write
  * instead.
  */
+
 import { createHash } from "node:crypto";
 import { withFeatureFlags } from "../definition/feature-flags.ts";
 import { isNodeOption, readOptionValues, resolveOptions } from "../definition/options.ts";
@@ -10,7 +11,7 @@ import type { Definition } from "../definition/schema.ts";
 import { isNormalText, normalizeText } from "../document/decode-text.ts";
 import { type Difference, listDifferences } from "../document/list-differences.ts";
 import { oneOf, shorten } from "../document/nearest.ts";
-import { type Inspected, inspectDocument, readDocument } from "../document/read.ts";
+import { type Inspected, readDocument } from "../document/read.ts";
 import { readText } from "../document/read-text.ts";
 import { isSingleWord, readName } from "../document/spellings.ts";
 import { InputError, type Problem } from "../errors.ts";
@@ -20,6 +21,7 @@ import type { Definitions } from "../products/load-products.ts";
 import { suggestProduct } from "../products/suggest-product.ts";
 import { sameValue } from "../state/same-value.ts";
 import type { Cluster, ClusterNode } from "./cluster.ts";
+import { inspectClusterFile } from "./inspect-cluster-file.ts";
 import { findProxyProblems, readProxies } from "./proxies.ts";
 import { type ClusterFile, clusterFileSchema } from "./schema.ts";
 
@@ -33,11 +35,11 @@ export function loadCluster(
 
 /** The product that a file names, however wrong the rest is. */
 export const productOf = (file: string, text: string): string | null =>
-  partialCluster(inspectDocument(file, text, clusterFileSchema, LIMITS.clusterFile).raw).product?.toLowerCase() ?? null;
+  partialCluster(inspectClusterFile(file, text).raw).product?.toLowerCase() ?? null;
 
 /** The clusters that a file needs, whatever its product's definition says. */
 export const readNeeds = (file: string, text: string): readonly string[] =>
-  inspectDocument(file, text, clusterFileSchema, LIMITS.clusterFile).value?.needs ?? [];
+  inspectClusterFile(file, text).value?.needs ?? [];
 
 /** Its name and needs, whatever its product's definition says. Throws InputError if it is malformed. */
 export const readOutline = (file: string, text: string): Pick<ClusterFile, "cluster" | "needs"> =>
@@ -45,7 +47,7 @@ export const readOutline = (file: string, text: string): Pick<ClusterFile, "clus
 
 /** What is written differently, whatever the product's definition says. `before`: undefined for a new cluster. */
 export function compareClusterFiles(before: string | undefined, after: string): Difference[] {
-  const readData = (text: string): unknown => inspectDocument("", text, clusterFileSchema, LIMITS.clusterFile).raw;
+  const readData = (text: string): unknown => inspectClusterFile("", text).raw;
   // A new cluster is listed with its name first, and node by node.
   return listDifferences(
     before === undefined ? { cluster: undefined, product: undefined, nodes: {} } : readData(before),
@@ -79,7 +81,7 @@ const read = memoizeLast((definitions: Definitions, file: string, text: string, 
 });
 
 function validateCluster(definitions: Definitions, file: string, text: string, fileDigest: string): Read {
-  const document = inspectDocument(file, text, clusterFileSchema, LIMITS.clusterFile);
+  const document = inspectClusterFile(file, text);
   const written = partialCluster(document.raw);
   const product =
     written.product && readName(written.product, [...definitions.keys(), ...(definitions.invalid?.keys() ?? [])]);
@@ -235,13 +237,23 @@ function roleProblems(file: string, document: Document, loose: PartialCluster, d
     const seen = new Set<string>();
     for (const [i, role] of roles.entries()) {
       if (problems.length > LIMITS.problems) return problems;
-      const line = lineOf(["nodes", name, "roles", i]);
+      const path = ["nodes", name, "roles", i];
       if (!Object.hasOwn(definition.roles, role)) {
         const known = oneOf(role, Object.keys(definition.roles));
         const fix = isSingleWord(role) ? known : `for several roles write a list: [a, b]; ${known}`;
-        problems.push({ file, line, message: `node ${name} has the unknown role "${shorten(role)}"`, fix });
+        problems.push({
+          file,
+          line: lineOf(path),
+          message: `node ${name} has the unknown role "${shorten(role)}"`,
+          fix,
+        });
       } else if (seen.has(role)) {
-        problems.push({ file, line, message: `node ${name} has the role "${role}" twice`, fix: "keep one of them" });
+        problems.push({
+          file,
+          line: lineOf(path),
+          message: `node ${name} has the role "${role}" twice`,
+          fix: "keep one of them",
+        });
       }
       seen.add(role);
     }
@@ -254,6 +266,7 @@ function roleProblems(file: string, document: Document, loose: PartialCluster, d
 function roleCounts(file: string, { lineOf }: Document, { nodes }: PartialCluster, definition: Definition): Problem[] {
   return Object.entries(definition.roles).flatMap(([role, { min, max }]) => {
     const count = nodes.filter((node) => node.roles.includes(role)).length;
+    if (count >= min && count <= (max ?? count)) return [];
     const line = lineOf(["nodes"]);
     if (count < min) {
       const fix = `give ${min === 1 ? "one node" : `${min} nodes`} the role: \`NAME: { roles: [${role}] }\``;
@@ -266,12 +279,9 @@ function roleCounts(file: string, { lineOf }: Document, { nodes }: PartialCluste
         },
       ];
     }
-    if (max !== undefined && count > max) {
-      const fix = `leave the role to ${max === 1 ? "one of them" : `${max} of them`}`;
-      const message = `${definition.title} allows at most ${max} ${role}, and this cluster has ${count}`;
-      return [{ file, line, message, fix }];
-    }
-    return [];
+    const fix = `leave the role to ${max === 1 ? "one of them" : `${max} of them`}`;
+    const message = `${definition.title} allows at most ${max} ${role}, and this cluster has ${count}`;
+    return [{ file, line, message, fix }];
   });
 }
 

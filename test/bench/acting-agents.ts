@@ -1,4 +1,6 @@
 /** Stands in for the agents of AtScale clusters: they report, answer probes, and stop and start their nodes at once. */
+
+import { probesOf } from "../../controller/plan/required-probes.ts";
 import type { Bus } from "../../shared/bus/bus.ts";
 import type { Cluster, ClusterNode } from "../../shared/cluster/cluster.ts";
 import { encodeObservation, type Yield } from "../../shared/state/observation.ts";
@@ -8,7 +10,6 @@ import type { CommandInput } from "../../shared/wire/generated/muster/agent/v1/C
 import type { ExecuteRequest } from "../../shared/wire/generated/muster/agent/v1/ExecuteRequest.ts";
 import type { LookRequest } from "../../shared/wire/generated/muster/agent/v1/LookRequest.ts";
 import type { SettleRequest } from "../../shared/wire/generated/muster/agent/v1/SettleRequest.ts";
-import { probesOf } from "../../controller/plan/required-probes.ts";
 import { atscale, leader, listing, replica, stoppedNode, Unseen, upNode } from "../support/atscale-sight.ts";
 import { BEAT_S, reportOf } from "./idle-fleet.ts";
 
@@ -81,7 +82,11 @@ export class ActingAgents {
 
   /** `asked`: empty for the probes of a heartbeat. */
   #report({ cluster, node, isUp, token }: Host, asked: readonly string[]): void {
-    const { name, host, roles: [role = ""] } = node;
+    const {
+      name,
+      host,
+      roles: [role = ""],
+    } = node;
     const members = role === "engine" ? listing(leader(`${cluster}-1`), replica(`${cluster}-2`)) : undefined;
     const values = { ...stoppedNode(role), ...(isUp && upNode(role, members)) };
     const probes = ["roll-call", ...probesOf(atscale, node)].filter((probe) =>

@@ -13,15 +13,21 @@ export interface AnsweringAgents extends AsyncDisposable {
 }
 
 /** `answers`: by method, for agents that do more. */
-export async function answeringAgents(directory: string, hosts: readonly string[], answers: Readonly<Record<string, (request: never) => object>> = {}): Promise<AnsweringAgents> {
+export async function answeringAgents(
+  directory: string,
+  hosts: readonly string[],
+  answers: Readonly<Record<string, (request: never) => object>> = {},
+): Promise<AnsweringAgents> {
   await mkdir(directory);
   const socket = join(directory, "all");
   const server = new Server();
   const asked = new Set<string>();
-  const answer = (method: string) => ({ request }: { request: Partial<LookRequest> }, done: (error: null, answer: object) => void) => {
-    for (const { node } of request.looks ?? []) asked.add(`${node?.cluster}/${node?.node}`);
-    done(null, answers[method]?.(request as never) ?? {});
-  };
+  const answer =
+    (method: string) =>
+    ({ request }: { request: Partial<LookRequest> }, done: (error: null, answer: object) => void) => {
+      for (const { node } of request.looks ?? []) asked.add(`${node?.cluster}/${node?.node}`);
+      done(null, answers[method]?.(request as never) ?? {});
+    };
   const methods = ["Look", "Describe", "Settle", "CloseRun", ...Object.keys(answers)];
   server.addService(AgentClient.service, Object.fromEntries(methods.map((method) => [method, answer(method)])));
   await new Promise<void>((resolve, reject) => {

@@ -2,7 +2,7 @@
  * npm run bench -- memory: the memory of a controller. How much more it holds after each finished run, and how much memory and CPU time the
  * whole process takes with 5,000 nodes at rest.
  */
-import type { TlsConfig } from "../../shared/config/parts.ts";
+
 import { readFileSync } from "node:fs";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -12,6 +12,7 @@ import { PULSE_MS } from "../../agent/report/heartbeat.ts";
 import { openJournal } from "../../controller/journal/journal.ts";
 import { type Daemon, startDaemon } from "../../controller/rehearsal/daemon.ts";
 import { EventStore } from "../../controller/store/event-store.ts";
+import type { TlsConfig } from "../../shared/config/parts.ts";
 import { encodeObservation } from "../../shared/state/observation.ts";
 import { agentSubject, pulseSubject, stateSubject } from "../../shared/subjects.ts";
 import { agentHeartbeatCodec } from "../../shared/wire/codecs.ts";
@@ -114,7 +115,11 @@ interface ControllerSetup {
 }
 
 /** It listens on api.sock in the scene's folder. `options`: for Node. */
-export async function startController({ directory: dir, signal }: NatsScene, { nats, addresses, tls }: ControllerSetup, options: readonly string[] = []): Promise<Daemon> {
+export async function startController(
+  { directory: dir, signal }: NatsScene,
+  { nats, addresses, tls }: ControllerSetup,
+  options: readonly string[] = [],
+): Promise<Daemon> {
   const settings = {
     agents: { addresses },
     ...{ name: "bench", socket: join(dir, "api.sock"), listen: "localhost:0", state: join(dir, "state") },

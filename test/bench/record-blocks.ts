@@ -1,5 +1,7 @@
 /** Loaded into a controller with --import: logs each long turn of its event loop, in CPU time of the main thread. */
+
 import { writeSync } from "node:fs";
+import { isMainThread } from "node:worker_threads";
 
 const TICK_MS = 5;
 const SHORTEST_MS = 10;
@@ -16,6 +18,6 @@ setInterval(() => {
   const { user, system } = process.threadCpuUsage();
   const now = { cpuMs: (user + system) / 1000, atMs: Date.now() };
   const block: Block = { blockMs: now.cpuMs - last.cpuMs, fromMs: last.atMs, toMs: now.atMs };
-  if (block.blockMs >= SHORTEST_MS) writeSync(2, `${JSON.stringify(block)}\n`);
+  if (isMainThread && block.blockMs >= SHORTEST_MS) writeSync(2, `${JSON.stringify(block)}\n`);
   last = now;
 }, TICK_MS).unref();

@@ -27,6 +27,8 @@ const RECORDER = new URL("./record-blocks.ts", import.meta.url).href;
 const COMMANDS = 4;
 const WAIT_MS = 300_000;
 const POLL_MS = 100;
+/** How often the status or the run is read while it is waited for. */
+const VIEW_MS = 1000;
 
 const text = { type: "string" } as const;
 const flags = z
@@ -37,7 +39,10 @@ const flags = z
     verb: z.enum(["restart", "stop", "start"]).default("restart"),
     rest: z.coerce.number().min(0).default(10),
   })
-  .parse(parseArgs({ options: { hosts: text, rounds: text, verb: text, rest: text, shape: { ...text, multiple: true } } }).values);
+  .parse(
+    parseArgs({ options: { hosts: text, rounds: text, verb: text, rest: text, shape: { ...text, multiple: true } } })
+      .values,
+  );
 
 type Shape = (typeof flags.shape)[number];
 type Measured = Record<string, number>;
@@ -86,9 +91,20 @@ async function measureRound(shape: Shape): Promise<Measured> {
 
   const measured: Measured = {};
   const readStatus = () => session.call("GetStatus", { cluster: "" });
-  const awaitLeader = () => waitUntil("a leader", async () => (await readStatus()).epoch > 0, 1000);
-  const awaitHosts = () => waitUntil("a call to each host", () => shape === "silent" || server.asked.size === hosts.length);
-  const awaitCommands = (count: number) => waitUntil(`${count} commands`, () => agents.commands.size >= count);
+  const awaitLeader = () => waitUntil("a leader", async () => (await readStatus()).epoch > 0, VIEW_MS);
+  const awaitHosts = () =>
+    waitUntil("a call to each host", () => shape === "silent" || server.asked.size === hosts.length);
+  const awaitRun = (what: string, holds: (state: string) => boolean): Promise<void> =>
+    waitUntil(
+      what,
+      async () => {
+        const { state, sentence } = await session.call("GetRun", { run: "bi-0.1" });
+        if (state !== "running" && state !== "done") throw new Error(`the run is ${state}: ${sentence}`);
+        return holds(state);
+      },
+      VIEW_MS,
+    );
+  const awaitCommands = (count: number) => awaitRun(`${count} commands`, () => agents.commands.size >= count);
   const measure = async (stage: string, work: () => Promise<void>): Promise<void> => {
     const beganMs = Date.now();
     await work();
@@ -96,7 +112,9 @@ async function measureRound(shape: Shape): Promise<Measured> {
     await sleep(POLL_MS);
     const longestMs = findLongestBlock(controller, beganMs - POLL_MS / 2);
     measured[`${stage}, ms`] = longestMs;
-    console.error(`${shape}: ${stage} took ${(Date.now() - beganMs) / 1000} s, and blocked for ${longestMs.toFixed(0)} ms`);
+    console.error(
+      `${shape}: ${stage} took ${(Date.now() - beganMs) / 1000} s, blocked for ${longestMs.toFixed(0)} ms, and left ${(await readMemoryMb(controller.pid)).toFixed(0)} MB`,
+    );
   };
   const options = { leader: verb === "start" ? "bi-0-1" : "", overrides: [] as string[] };
   const request = { cluster: "bi-0", verb, options };
@@ -118,7 +136,6 @@ async function measureRound(shape: Shape): Promise<Measured> {
         const { run, plan } = await session.call("StartRun", { ...request, who: "bench", reason: "bench" });
         if (!run) throw new Error(`the run was refused: ${plan?.refused[0]?.message}`);
         await awaitCommands(verb === "start" ? size / 2 : COMMANDS);
-        await session.call("GetRun", { run: run.id });
       });
     measured["in use, MB"] = await readMemoryMb(controller.pid);
     await controller.kill();
@@ -132,7 +149,7 @@ async function measureRound(shape: Shape): Promise<Measured> {
       await awaitHosts();
       if (shape === "silent") return await sleep(flags.rest * 1000);
       if (verb !== "start") return await awaitCommands(Math.min(size, before + COMMANDS));
-      await waitUntil("the run's end", async () => (await session.call("GetRun", { run: "bi-0.1" })).state === "done", 2000);
+      await awaitRun("the run's end", (state) => state === "done");
     });
     return measured;
   } finally {

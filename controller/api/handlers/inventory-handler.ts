@@ -74,6 +74,7 @@ export function inventoryCalls({
     Apply: ({ file, text, who }) =>
       leading(orchestrator, async () => {
         requireFields({ file, who });
+        await orchestrator.prepareFile?.(text);
         const before = orchestrator.clusters();
         const { known, changed } = await orchestrator.apply(file, text, who);
         const needs = needsOf(orchestrator.clusters().map(({ cluster }) => cluster));
@@ -83,6 +84,7 @@ export function inventoryCalls({
     PreviewApply: ({ file, text, together }) =>
       leading(orchestrator, async () => {
         requireFields({ file });
+        await orchestrator.prepareFile?.(text);
         const before = orchestrator.clusters();
         const others = needsOf([...before.map(({ cluster }) => cluster), ...together]);
         const { known, changed, storedText } = orchestrator.previewApply(file, text, others);
@@ -150,7 +152,7 @@ function placesOf({ clusters, observations }: Source, { product, digest: own }: 
   return [...new Set([own, ...elsewhere])].map((digest) => {
     const holding = beats.filter((beat) => holdsDefinition(beat, product, digest));
     const hosts = holding.flatMap(({ host, digests }) => (digests[product] === digest ? [host] : []));
-    const kept = holding.flatMap(({ host }) => (hosts.includes(host) ? [] : [host]));
+    const kept = holding.flatMap(({ host, digests }) => (digests[product] === digest ? [] : [host]));
     const names = using.flatMap(({ cluster, definition }) => (definition.digest === digest ? [cluster.name] : []));
     return { digest, controller: digest === own, hosts: hosts.sort(), kept: kept.sort(), clusters: names };
   });

@@ -1,11 +1,16 @@
 /** Handles runs: read, watch and operator requests. */
 
+import { systemClock } from "../../../shared/clock.ts";
+import { isLarge } from "../../../shared/cluster/cluster.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import type { RunInput as RunMessage } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
+import { evaluateAhead } from "../../orchestrator/execution/evaluate-ahead.ts";
 import type { RunRecord } from "../../orchestrator/orchestrator-api.ts";
+import { freshTimers } from "../../run/decide/timers.ts";
 import type { OperatorRequest } from "../../run/operator-request.ts";
 import { type Answers, type ApiContext, leading, requireFields } from "../context.ts";
 import { unapprovedView } from "../messages/approval-message.ts";
+import { prepareNodeStates } from "../messages/cluster-state.ts";
 import { runNodeView } from "../messages/log-message.ts";
 import { waitingView } from "../messages/order-message.ts";
 import { hindrancesOf, refusedView, runInfo, runView } from "../messages/run-message.ts";
@@ -37,7 +42,10 @@ export function runCalls(
         orchestrator.openRuns(run).length === 0 &&
         (orchestrator.clusters().some(({ cluster }) => cluster.name === run) ||
           orchestrator.listUnusable().some(({ cluster }) => run !== "" && cluster === run));
-      if (wantsPresent && isIdleCluster()) await orchestrator.refresh(run);
+      if (wantsPresent && isIdleCluster()) {
+        await orchestrator.refresh(run);
+        await prepareNodeStates(orchestrator, run);
+      }
       const present = wantsPresent && isIdleCluster() ? statusView(orchestrator, run, clock.wall()) : null;
       const message =
         unapprovedView(orchestrator, run, clock.wall()) ??
@@ -78,7 +86,7 @@ async function* watch(
   const { id, cluster } = (await named(context, name)).run;
   const isOver = () => context.orchestrator.openRuns(cluster.name).every(({ run }) => run.id !== id);
   const frame = async () => {
-    const record = await context.orchestrator.run(id);
+    const record = await named(context, id);
     return { view: shown(view(context, record)), last: record.run.life.is === "ended" };
   };
   yield* streamView(context, signal, frame, isOver);
@@ -113,7 +121,16 @@ function refusedNow({ orchestrator, refusals }: ApiContext, name: string): RunMe
 
 async function named({ orchestrator }: ApiContext, run: string): Promise<RunRecord> {
   requireFields({ run });
-  return await orchestrator.run(run);
+  const record = await orchestrator.run(run);
+  if (!isLarge(record.run.cluster) || record.run.life.is === "ended") return record;
+  const { observations } = orchestrator;
+  const input = { definition: record.definition, observations, speed: observations.speed, timers: freshTimers };
+  // A view shows any live observation.
+  await evaluateAhead(systemClock, { ...record.run, floor: 0, reverify: false }, () => ({
+    ...input,
+    now: orchestrator.now(),
+  }));
+  return await orchestrator.run(record.run.id);
 }
 
 function view({ orchestrator, clock }: ApiContext, record: RunRecord): RunMessage {

@@ -2,6 +2,7 @@
 
 import type { ArmUpsRequest } from "../../../shared/wire/generated/muster/controller/v1/ArmUpsRequest.ts";
 import { type Answers, type ApiContext, leading, requireFields } from "../context.ts";
+import { prepareNodeStates } from "../messages/cluster-state.ts";
 import { buildPicture } from "../messages/picture-message.ts";
 import { statusView } from "../messages/status-message.ts";
 import { streamView } from "../stream-view.ts";
@@ -12,11 +13,13 @@ export function statusCalls(context: ApiContext): Pick<Answers, "GetStatus" | "W
     GetStatus: async ({ cluster }) => {
       // Who names a cluster wants to know how it is now. For all of them, every host of the fleet would have to be asked.
       if (cluster !== "") await orchestrator.refresh(cluster);
+      await prepareNodeStates(orchestrator, cluster);
       return statusView(orchestrator, cluster, clock.wall());
     },
     WatchStatus: ({ cluster }, signal) =>
-      streamView(context, signal, () => {
+      streamView(context, signal, async () => {
         if (cluster !== "") void orchestrator.refresh(cluster);
+        await prepareNodeStates(orchestrator, cluster);
         const picture = cluster === "" ? null : buildPicture(orchestrator, cluster, clock.wall());
         return { view: { ...statusView(orchestrator, cluster, clock.wall()), picture }, last: false };
       }),

@@ -3,8 +3,10 @@
  * all of it.
  */
 
+import { systemClock } from "../../../shared/clock.ts";
 import type { Cluster, ClusterNode } from "../../../shared/cluster/cluster.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
+import { visitInSlices } from "../../../shared/slices.ts";
 import type { AutostartDecision } from "../../autostart/decide-autostart.ts";
 import type { Baseline } from "../../observations/condition-input.ts";
 import {
@@ -47,14 +49,36 @@ export interface CurrentCluster {
   readonly autostart: AutostartDecision | null;
 }
 
+/** Call this before a view of one cluster, or with "" of all. It evaluates their nodes in slices, and the view only those that change meanwhile. */
+export async function prepareNodeStates(orchestrator: OrchestratorApi, name = ""): Promise<void> {
+  const clusters = orchestrator.clusters().filter(({ cluster }) => name === "" || cluster.name === name);
+  const nodes = clusters.values().flatMap((known) => {
+    const time = orchestrator.now();
+    const snapshot = takeSnapshot(orchestrator, known, time);
+    return known.cluster.nodes.map((node) => ({ snapshot, node, time }));
+  });
+  await visitInSlices(systemClock, nodes, ({ snapshot, node, time }) =>
+    nodeNow(snapshot, node, orchestrator.observations, time),
+  );
+}
+
+function takeSnapshot(
+  orchestrator: OrchestratorApi,
+  { cluster, definition }: KnownCluster,
+  time: number,
+): ClusterSnapshot {
+  const [open] = orchestrator.openRuns(cluster.name);
+  const readObservation = latestObservations(orchestrator.observations, cluster.name, time, definition);
+  const baseline = { ...orchestrator.facts(cluster.name).baseline, ...open?.run.plan.baseline };
+  return { cluster, definition, readObservation, baseline };
+}
+
 export function currentCluster(orchestrator: OrchestratorApi, known: KnownCluster): CurrentCluster {
-  const { cluster, definition } = known;
+  const { cluster } = known;
   const open = orchestrator.openRuns(cluster.name)[0] ?? null;
   const { observations } = orchestrator;
   const time = orchestrator.now();
-  const readObservation = latestObservations(observations, cluster.name, time, definition);
-  const baseline = { ...orchestrator.facts(cluster.name).baseline, ...open?.run.plan.baseline };
-  const snapshot: ClusterSnapshot = { cluster, definition, readObservation, baseline };
+  const snapshot = takeSnapshot(orchestrator, known, time);
   const nodes = cluster.nodes.map((node) => nodeNow(snapshot, node, observations, time));
   const starting = findStartingNodes(snapshot, nodes, observations, time);
   const isStarting =

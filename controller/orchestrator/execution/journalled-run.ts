@@ -16,6 +16,9 @@ import type { RunEvent } from "../../run/model/run-events.ts";
 import { stampEvent } from "../../store/event-store.ts";
 import { StallDetector } from "./pacing.ts";
 
+/** Encoding and applying the events of thousands of nodes at once would block the event loop. */
+export const EVENTS_PER_WRITE = 256;
+
 export interface JournalledRunDependencies {
   readonly journal: Pick<Journal, "append">;
   readonly clock: Clock;
@@ -106,13 +109,14 @@ export class JournalledRun {
   }
 
   /**
-   * Resolves when the events, and all that were noted before, are on disk, after a single fsync. Nothing may follow from
+   * Resolves when the events, and all that were noted before, are on disk, after one fsync for each write. Nothing may follow from
    * them before.
    */
   async append(drafts: readonly UnstampedEvent[]): Promise<void> {
     if (drafts.length === 0) return;
     await this.written();
-    await this.#write(drafts.map((draft) => this.#stamp(draft)));
+    for (let i = 0; i < drafts.length; i += EVENTS_PER_WRITE)
+      await this.#write(drafts.slice(i, i + EVENTS_PER_WRITE).map((draft) => this.#stamp(draft)));
   }
 
   /** Whether the run waits for the database from now on. The next event records until when it did. */

@@ -64,6 +64,8 @@ const REST_MS_PER_NODE = 0.02;
 const SHORTEST_MS = 2;
 /** Nobody notices a longer one, and after a stall of the machine it would add to it. */
 const LONGEST_MS = 50;
+/** Beyond a thousand nodes, decisions would otherwise leave no time for the calls that they wait for. */
+const LONGEST_MS_PER_NODE = 0.05;
 
 /**
  * Lets a run rest between its decisions. One about a thousand nodes takes milliseconds, and their observations arrive one by one: whatever
@@ -86,7 +88,12 @@ export class DecisionPace {
   /** `nodes`: of the phase that the decision was about. A busy machine rests for at least as long as it has decided. */
   ends(nodes: number): void {
     const now = this.#clock.now();
-    this.#nextMs = now + Math.min(LONGEST_MS, Math.max(now - this.#beganMs, nodes * REST_MS_PER_NODE));
+    this.#nextMs =
+      now +
+      Math.min(
+        Math.max(LONGEST_MS, nodes * LONGEST_MS_PER_NODE),
+        Math.max(now - this.#beganMs, nodes * REST_MS_PER_NODE),
+      );
   }
 
   /** Resolves when the next decision may be made. */

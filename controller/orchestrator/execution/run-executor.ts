@@ -4,10 +4,11 @@
  */
 
 import type { Clock } from "../../../shared/clock.ts";
-import { findNode } from "../../../shared/cluster/cluster.ts";
+import { findNode, isLarge } from "../../../shared/cluster/cluster.ts";
 import { routeProbes } from "../../../shared/definition/coordinator.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { MusterError } from "../../../shared/errors.ts";
+import { visitInSlices } from "../../../shared/slices.ts";
 import { describeError } from "../../../shared/text.ts";
 import { trace } from "../../../shared/trace.ts";
 import type { Agents } from "../../agents/agents.ts";
@@ -29,7 +30,8 @@ import type { RunEvent } from "../../run/model/run-events.ts";
 import { type OperatorRequest, validateRequest } from "../../run/operator-request.ts";
 import { areKeyNodesUnchanged } from "../../run/preconditions/achieved-precondition.ts";
 import { CommandDeliveries } from "./command-deliveries.ts";
-import { JournalledRun, type JournalledRunDependencies } from "./journalled-run.ts";
+import { evaluateAhead } from "./evaluate-ahead.ts";
+import { EVENTS_PER_WRITE, JournalledRun, type JournalledRunDependencies } from "./journalled-run.ts";
 import { Alarm, DecisionPace, StallDetector } from "./pacing.ts";
 import { isProxyCommand, ProxyCalls, SENT_WITHIN_MS } from "./proxy-calls.ts";
 
@@ -116,6 +118,7 @@ export class RunExecutor {
         this.#alarm.reset();
         await this.#takeResults();
         await this.#takeRequests();
+        if (isLarge(this.run.cluster) && this.run.life.is === "running") await this.#evaluateAhead();
         if (!(await this.#turn())) {
           if (this.run.life.is === "ended") break;
           this.#run.writeBehind();
@@ -141,6 +144,14 @@ export class RunExecutor {
 
   /** Call this when something changed, to decide again soon. */
   wake = (): void => this.#alarm.wake();
+
+  /** It may take seconds, which are no stall as long as the event loop turns. */
+  #evaluateAhead(): Promise<void> {
+    return evaluateAhead(this.#dependencies.callClock, this.#run.current, () => {
+      if (this.#stalls.turn()) this.#run.ignoreEarlierObservations();
+      return this.#readInput();
+    });
+  }
 
   /** Makes one decision and carries it out. Returns whether anything was written to the journal. */
   async #turn(): Promise<boolean> {
@@ -171,7 +182,7 @@ export class RunExecutor {
       this.#deliveries.deliver(id, this.#hostOf(node), async (delivery) =>
         this.#confirm(delivery, await settle(delivery)),
       );
-    this.#pace.ends(currentPhase(run)?.phase.steps.size ?? 0);
+    this.#pace.ends(run.reverify ? run.cluster.nodes.length : (currentPhase(run)?.phase.steps.size ?? 0));
     return await this.#perform(decision.effects);
   }
 
@@ -197,7 +208,7 @@ export class RunExecutor {
     const mayIssue = this.#requests.isEmpty && this.#dependencies.mayIssue();
     const events = effects.flatMap((effect) => (effect.do === "append" ? [effect.event] : []));
     const drafts = selectWritable(events, mayIssue).map((draft) => this.#addSeenIn(this.#addBoot(draft)));
-    if (drafts.every(({ type }) => probesMayFollow(type))) {
+    if (drafts.length <= EVENTS_PER_WRITE && drafts.every(({ type }) => probesMayFollow(type))) {
       this.#run.note(drafts);
       return drafts.length > 0;
     }
@@ -210,10 +221,11 @@ export class RunExecutor {
     const { clock, speed } = this.#dependencies;
     const isWanted = () => this.#dependencies.mayIssue() && clock.now() <= decidedMs + SENT_WITHIN_MS * speed;
     await this.#run.append(drafts);
-    for (const draft of drafts) {
+    await visitInSlices(this.#dependencies.callClock, drafts, (draft) => {
+      if (this.#over.signal.aborted) return;
       if (draft.type === "command-issued") this.#send(draft, decidedMs);
       if (draft.type === "proxy-command-issued") this.#proxies.send(draft, isWanted);
-    }
+    });
     return drafts.length > 0;
   }
 

@@ -1,9 +1,10 @@
 /** Plans a cluster from live observations: asks every agent to run all probes, and uses only the results. */
 
-import { type Clock, systemClock } from "../../../shared/clock.ts";
-import type { Cluster } from "../../../shared/cluster/cluster.ts";
+import { systemClock } from "../../../shared/clock.ts";
+import { type Cluster, isLarge } from "../../../shared/cluster/cluster.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import type { HeldDefinitions } from "../../../shared/products/held-definitions.ts";
+import { visitInSlices } from "../../../shared/slices.ts";
 import { FOR_START, type ProbeMode, USUAL } from "../../agents/probe-scheduler.ts";
 import { agentPresence } from "../../observations/agent-presence.ts";
 import { resolveBinding } from "../../observations/bindings.ts";
@@ -19,6 +20,7 @@ import { type ClusterSnapshot, evaluateState, goalOf, nodeStateNow } from "../..
 import { partsOf } from "../../plan/phases/phases.ts";
 import type { Facts, Plan, PlannedNode, PlanOptions, PlanRequest } from "../../plan/plan-types.ts";
 import { probesOf } from "../../plan/required-probes.ts";
+import type { JobThread } from "../thread/job-thread.ts";
 import { observeProxies } from "./observe-proxies.ts";
 import { type ProbeAllDependencies, probeAll } from "./probe-all.ts";
 
@@ -31,12 +33,12 @@ const AGAIN_MS = 1_000;
 const TREND_MS = 5_000;
 /** How long a plan waits for intrusive probes: with one more round of probes, less than a client waits. Real time. */
 const INTRUSIVE_WITHIN_MS = 40_000;
-/** Nodes evaluated in one turn of the event loop: thousands at once would delay the leader's heartbeat until a standby takes over. */
-const NODES_PER_TURN = 256;
 
 export interface LivePlannerDependencies extends ProbeAllDependencies {
   /** For the definitions of proxies. */
   readonly held?: HeldDefinitions;
+  /** Makes the plans of large clusters. */
+  readonly thread?: JobThread | undefined;
   /** Gives the age of recorded bindings, for display. */
   readonly wall?: () => number;
   /** Observations with this token or a later one serve as the first round of a plan. */
@@ -83,8 +85,10 @@ async function probeAndPlan(
   unprobed: readonly string[],
   beganReally: number,
 ): Promise<Plan> {
-  const { now, signal, technical = systemClock } = dependencies;
+  const { now, signal, thread, technical = systemClock } = dependencies;
   const began = now();
+  const makePlan = (request: PlanRequest): Plan | Promise<Plan> =>
+    thread && isLarge(cluster) ? thread.plan(request) : plan(request);
   let mode = USUAL;
   const probe = (floor?: number) =>
     probeForPlan(dependencies, cluster, definition, facts, { ...options, verb, without: unprobed }, mode, floor);
@@ -94,34 +98,27 @@ async function probeAndPlan(
   for (let floor = dependencies.shownFloor; ; floor = undefined) {
     const readObservation = await probe(floor);
     const proxies = observing ? await observing : [];
-    const made = (read: ObservationReader) => plan({ ...about, proxies, readObservation: read, probing: "live" });
+    const made = (read: ObservationReader) => makePlan({ ...about, proxies, readObservation: read, probing: "live" });
     const snapshot = { cluster, definition, readObservation, baseline: facts.baseline };
-    if (cluster.nodes.length > NODES_PER_TURN) await cacheNodeStates(snapshot, technical);
     const awaited = listAwaited(snapshot, verb, unprobed);
     if (awaited.length > 0) {
       // Any other refusal would advise on copies that are only about to be read.
       if (signal.aborted || (mode === FOR_START && technical.now() - beganReally >= INTRUSIVE_WITHIN_MS))
-        return { ...made(readObservation), refused: awaited.map(refusePending) };
+        return { ...(await made(readObservation)), refused: awaited.map(refusePending) };
       if (mode !== FOR_START) {
         mode = FOR_START;
         continue;
       }
     } else if (signal.aborted || now() - began >= planDeadlines(cluster, definition, verb, readObservation)) {
-      const first = made(readObservation);
-      if (!measures(first) || signal.aborted) return first;
       const probedMs = now();
+      const first = await made(readObservation);
+      if (!measures(first) || signal.aborted) return first;
       await technical.sleep(TREND_MS, signal).catch(() => undefined);
-      return withTrend(first, made(await probe()), now() - probedMs);
+      const again = await probe();
+      const apartMs = now() - probedMs;
+      return withTrend(first, await made(again), apartMs);
     }
     await technical.sleep(AGAIN_MS);
-  }
-}
-
-/** Fills the evaluation cache, which is about half of a plan's work. The plan itself is made in one turn, of one set of observations. */
-async function cacheNodeStates(snapshot: ClusterSnapshot, clock: Pick<Clock, "sleep">): Promise<void> {
-  for (const [i, node] of snapshot.cluster.nodes.entries()) {
-    nodeStateNow(snapshot, node);
-    if ((i + 1) % NODES_PER_TURN === 0) await clock.sleep(1);
   }
 }
 
@@ -147,7 +144,12 @@ export async function liveNodes(
   );
   const without = others.map(({ name }) => name);
   const readObservation = await probeForPlan(dependencies, cluster, definition, facts, { without, verb: "" });
-  return nodes.map((node) => nodeStateNow({ cluster, definition, readObservation, baseline: facts.baseline }, node));
+  const snapshot = { cluster, definition, readObservation, baseline: facts.baseline };
+  const states: PlannedNode[] = [];
+  await visitInSlices(dependencies.technical ?? systemClock, nodes, (node) =>
+    states.push(nodeStateNow(snapshot, node)),
+  );
+  return states;
 }
 
 /** How long disagreeing listings may need to agree, in the clock's milliseconds. They are probed again until then. */
@@ -185,10 +187,11 @@ export async function probeForPlan(
   const isWanted = (probe: string) => !isSkipped(probe) && (definition.probes[probe]?.verbs?.includes(verb) ?? true);
   const checks = listChecks({ cluster, definition, verb, options });
   const mayBoot = (options.rebooted || options.warnsOfBoot) && judgesBoot({ verb, options });
+  const leftOut = new Set(without);
   const { read } = await probeAll(dependencies, cluster, definition, {
     mode,
     floor,
-    nodes: cluster.nodes.filter((node) => !without.includes(node.name)),
+    nodes: cluster.nodes.filter((node) => !leftOut.has(node.name)),
     listProbes: (node) => {
       const ofChecks = [
         ...listCheckProbes(definition, node, checks),

@@ -40,6 +40,7 @@ import { applyWindowRule } from "../../windows/window-rule.ts";
 import type { Leadership } from "../leadership.ts";
 import type { DiscoveryRequest } from "../orchestrator-api.ts";
 import type { RunRegistry } from "../run-registry.ts";
+import type { JobThread } from "../thread/job-thread.ts";
 import { liveDiscovery } from "./live-discovery.ts";
 import { type LivePlannerDependencies, liveNodes, livePlan, probeForPlan } from "./live-planner.ts";
 import { refuseObservingHosts } from "./observing-hosts.ts";
@@ -66,6 +67,7 @@ export interface PlannerDependencies {
   readonly probeScheduler: ProbeScheduler;
   /** Without it, only heartbeats show which agents are there. */
   readonly presence?: Pick<PresenceCollector, "collect">;
+  readonly thread?: JobThread;
   readonly clock: Clock;
   /** Real time, even in a rehearsal. */
   readonly technical: Clock;
@@ -112,6 +114,7 @@ export class Planner {
       ...(await this.#probing()),
       facts,
       held: this.#dependencies.held,
+      thread: this.#dependencies.thread,
       wall: () => clock.wall(),
       known: clusters.known,
       unusable: clusters.listUnusable(),

@@ -1,15 +1,22 @@
 /** Has the agents run all probes of a cluster once, and waits until they have answered or are not going to. */
 
 import { type Clock, systemClock } from "../../../shared/clock.ts";
-import { type Cluster, type ClusterNode, findNode } from "../../../shared/cluster/cluster.ts";
+import { type Cluster, type ClusterNode, findNode, isLarge } from "../../../shared/cluster/cluster.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { listAllInputs } from "../../../shared/definition/validation/probe-cycles.ts";
+import { visitInSlices } from "../../../shared/slices.ts";
 import { isIntrusive } from "../../../shared/state/intrusive-probe.ts";
 import type { Observation, RawOutput } from "../../../shared/state/observation.ts";
 import { type ProbeMode, type ProbeScheduler, RUN_HEARTBEAT_MS } from "../../agents/probe-scheduler.ts";
+import { requestInSlices } from "../../agents/request-in-slices.ts";
 import { agentPresence } from "../../observations/agent-presence.ts";
 import { hasEnded, type ObservationReader } from "../../observations/observation-reader.ts";
-import { freshObservations, type ObservationStore, observationKey } from "../../observations/observation-store.ts";
+import {
+  copyObservations,
+  freshObservations,
+  type ObservationStore,
+  observationKey,
+} from "../../observations/observation-store.ts";
 import { readRaw } from "../../plan/capture-reader.ts";
 import { probesOf } from "../../plan/required-probes.ts";
 
@@ -61,6 +68,7 @@ type ProbeAnswer =
 
 /** Only what was observed after the request. */
 export interface ProbeResults {
+  /** For a large cluster, which is evaluated over many turns, it shows the moment at which the round ended. */
   readonly read: ObservationReader;
   readonly findAnswer: (node: string, probe: string) => ProbeAnswer;
 }
@@ -80,11 +88,14 @@ export async function probeAll(
     beatMs = RUN_HEARTBEAT_MS,
   } = round;
   const floor = round.floor ?? nextToken();
-  const wanted = nodes.map((declared) => ({ declared, node: declared.name, probes: listProbes(declared), floor }));
+  const wanted: { declared: ClusterNode; node: string; probes: readonly string[]; floor: number }[] = [];
+  await visitInSlices(technical, nodes, (declared) =>
+    wanted.push({ declared, node: declared.name, probes: listProbes(declared), floor }),
+  );
   const findDeadline = computeDeadlines(definition, nodes);
   // No age limit: the slowest probe may take long.
-  const createReader = () =>
-    freshObservations(observations, cluster.name, {
+  const createReader = (store = observations) =>
+    freshObservations(store, cluster.name, {
       floor,
       maxAgeMs: Number.POSITIVE_INFINITY,
       now: now(),
@@ -98,11 +109,11 @@ export async function probeAll(
       answers.set(key, received.observation);
     return answers.get(key);
   };
-  const began = technical.now();
-  const listAwaited = (among: typeof wanted) => {
+  let began = technical.now();
+  const createJudge = () => {
     const waitedMs = technical.now() - began;
     const read = createReader();
-    return among.filter(({ declared, node, probes }) => {
+    return ({ declared, node, probes }: (typeof wanted)[number]): boolean => {
       if (waitedMs > REFUSED_WITHIN_MS && probeScheduler.silent.has(declared.host)) {
         const isBusy =
           probeScheduler.late.has(declared.host) && agentPresence(observations, declared.host, now()).is === "present";
@@ -113,7 +124,16 @@ export async function probeAll(
         return false;
       const missing = probes.filter((probe) => (mode.raw ? !keepAnswer(node, probe) : !hasEnded(read(node, probe))));
       return missing.some((probe) => waitedMs <= findDeadline(probe)) && !isEnough?.(declared, missing, read);
+    };
+  };
+  /** From the first node that is awaited: judging all the others at each poll would be quadratic. */
+  const skipAnswered = async (among: typeof wanted): Promise<typeof wanted> => {
+    const isAwaited = createJudge();
+    let first = among.length;
+    await visitInSlices(technical, among.entries(), ([i, one]) => {
+      if (i < first && isAwaited(one)) first = i;
     });
+    return among.slice(first);
   };
   let awaited = wanted;
   // Kept on arrival: the observation of the next heartbeat replaces this one and has no raw output.
@@ -122,11 +142,14 @@ export async function probeAll(
   };
   const forget = mode.raw ? onChange?.(keepAll) : undefined;
   try {
-    probeScheduler.request(cluster, definition, round.floor === undefined ? wanted : listAwaited(wanted), beatMs, mode);
+    const unanswered = round.floor === undefined ? wanted : wanted.filter(createJudge());
+    await requestInSlices(technical, probeScheduler, cluster, definition, unanswered, beatMs, mode);
+    // The last host has as long to answer as the first.
+    began = technical.now();
     while (!signal.aborted) {
-      awaited = listAwaited(awaited);
+      awaited = await skipAnswered(awaited);
       // An agent that has restarted meanwhile says nothing about its earlier answer.
-      if (awaited.length === 0) awaited = listAwaited(wanted);
+      if (awaited.length === 0) awaited = await skipAnswered(wanted);
       if (awaited.length === 0) break;
       await technical.sleep(POLL_MS);
     }
@@ -135,7 +158,7 @@ export async function probeAll(
   }
   const late = `no answer within ${Math.round((technical.now() - began) / 1000)} s`;
   return {
-    read: createReader(),
+    read: createReader(isLarge(cluster) ? copyObservations(observations) : observations),
     findAnswer: (node, probe) => {
       const observation = keepAnswer(node, probe);
       if (observation) return { is: "answered", observation };

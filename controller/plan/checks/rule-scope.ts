@@ -53,8 +53,13 @@ export function ruleScope(
  * declaration.
  */
 function peersOf(request: PlanRequest, snapshot: ClusterSnapshot, { name }: ClusterNode): Values[] {
-  return request.cluster.nodes.filter((node) => node.name !== name).map((node) => valuesOf(request, snapshot, node));
+  return listValues(snapshot, request).filter((_, i) => request.cluster.nodes[i]?.name !== name);
 }
+
+/** Built once for a plan or a decision, in which every node may read all others. */
+const listValues = memoizeLast((snapshot: ClusterSnapshot, request: PlanRequest): readonly Values[] =>
+  request.cluster.nodes.map((node) => valuesOf(request, snapshot, node)),
+);
 
 /** The capture lacks the probe: this is a warning and refuses nothing. */
 export function isMissingInCapture(request: PlanRequest, node: ClusterNode, expression: string): boolean {

@@ -117,7 +117,7 @@ function nodesToSee(run: Run, goals: ReadonlyMap<string, Goal>): string[] {
 type Goal = Pick<Achieved, "condition" | "phase">;
 
 /** By node: the goal of its current or next step, otherwise of its last one. */
-function goalsAhead(run: Run): ReadonlyMap<string, Goal> {
+export function goalsAhead(run: Run): ReadonlyMap<string, Goal> {
   const current = currentPhase(run)?.index ?? 0;
   const goals = new Map<string, Goal>();
   const phases = [...run.phases.entries()];

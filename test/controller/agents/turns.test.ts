@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { Turns } from "../../../controller/agents/turns.ts";
+import { CallPace, Turns } from "../../../controller/agents/turns.ts";
 
 test("no more calls are open than allowed, each in its turn, whether or not the one before succeeded", async () => {
   const turns = new Turns(2);
@@ -22,6 +22,15 @@ test("no more calls are open than allowed, each in its turn, whether or not the 
   open[2]?.(false);
   open[3]?.(false);
   expect((await calls).map(({ status }) => status)).toEqual(["fulfilled", "rejected", "fulfilled", "fulfilled"]);
+});
+
+test("calls begin a few in each turn of the event loop, even if none is answered", async () => {
+  const pace = new CallPace(2);
+  const begun: number[] = [];
+  for (const i of [0, 1, 2, 3, 4]) void pace.begin(() => new Promise(() => begun.push(i)));
+  expect(begun).toEqual([0, 1]);
+  await new Promise((resolve) => setImmediate(resolve));
+  expect(begun).toEqual([0, 1, 2, 3]);
 });
 
 test("after the end those that still wait never call", async () => {

@@ -14,9 +14,6 @@ import { createLogger } from "../../../shared/log.ts";
 
 const NODES = 5000;
 const SLOW = { timeout: 600_000 };
-/** On shared cores the controller can be busy for longer than the command line waits; docs/reference.md says to repeat the command. */
-const BUSY_MS = 120_000;
-const NO_ANSWER = 4;
 const withHeap = (main: string): string[] => [
   "--max-old-space-size=512",
   fileURLToPath(new URL(`../../../${main}`, import.meta.url)),
@@ -81,10 +78,7 @@ async function startFleet(declared: readonly string[], running: readonly string[
   });
   const muster = async (exit: number, ...args: string[]): Promise<string> => {
     const argv = [...withHeap("controller/cli/main.ts"), ...args, "--controller", common("c").listen];
-    const run = () => execa(process.execPath, argv, { reject: false, all: true, stdin: "ignore" });
-    const until = Date.now() + BUSY_MS;
-    let ran = await run();
-    while (ran.exitCode === NO_ANSWER && args[0] !== "stop" && Date.now() < until) ran = await run();
+    const ran = await execa(process.execPath, argv, { reject: false, all: true, stdin: "ignore" });
     expect(ran.exitCode, ran.all.slice(-2000) + readFileSync(join(dir, "c.log"), "utf8").slice(-2000)).toBe(exit);
     return ran.all;
   };

@@ -1,0 +1,75 @@
+/** Parses and plans large clusters in another thread. Each job has its own, whose memory is returned when the job ends. */
+import { once } from "node:events";
+import { Worker } from "node:worker_threads";
+import { systemClock } from "../../../shared/clock.ts";
+import type { ParsedClusterFile } from "../../../shared/cluster/inspect-cluster-file.ts";
+import { MusterError } from "../../../shared/errors.ts";
+import { visitInSlices } from "../../../shared/slices.ts";
+import { describeError } from "../../../shared/text.ts";
+import { Turns } from "../../agents/turns.ts";
+import { ROLL_CALL_PROBE } from "../../observations/node-evaluation.ts";
+import { observationKey } from "../../observations/observation-store.ts";
+import type { Plan, PlanRequest } from "../../plan/plan-types.ts";
+import { listReadableProbes } from "../../plan/required-probes.ts";
+import { neededProgram } from "../../rehearsal/programs.ts";
+import type { ThreadMessage } from "./main.ts";
+
+/** Each takes about 100 MB. With two, one slow plan holds up no other cluster. */
+const THREADS = 2;
+/** Less than a client waits for a plan. */
+const JOB_WITHIN_MS = 20 * 60_000;
+/** Equal values within one message are copied once. */
+const NODES_PER_MESSAGE = 32;
+
+export class JobThread {
+  readonly #turns = new Turns(THREADS);
+  readonly #signal: AbortSignal;
+
+  constructor(signal: AbortSignal) {
+    this.#signal = signal;
+  }
+
+  parse(text: string): Promise<ParsedClusterFile> {
+    return this.#run("reading a cluster file", [{ do: "parse", text }]);
+  }
+
+  /** The request's reader is called over many turns, so what it reads must not change. */
+  plan(request: PlanRequest): Promise<Plan> {
+    return this.#run(`planning ${request.cluster.name}`, listPlanMessages(request));
+  }
+
+  #run<Result>(job: string, messages: Iterable<ThreadMessage>): Promise<Result> {
+    return this.#turns.take(async () => {
+      const worker = new Worker(neededProgram("controller/orchestrator/thread/main.ts"));
+      const late = AbortSignal.timeout(JOB_WITHIN_MS);
+      try {
+        const [[result]] = await Promise.all([
+          once(worker, "message", { signal: AbortSignal.any([this.#signal, late]) }),
+          visitInSlices(systemClock, messages, (message) => worker.postMessage(message)),
+        ]);
+        return result as Result;
+      } catch (cause) {
+        if (this.#signal.aborted) throw new MusterError("controller-away", "this controller is stopping");
+        const reason = late.aborted ? `it took over ${JOB_WITHIN_MS / 60_000} minutes` : describeError(cause);
+        throw new MusterError("internal", `${job} failed: ${reason}`, { cause });
+      } finally {
+        await worker.terminate();
+      }
+    });
+  }
+}
+
+function* listPlanMessages({ readObservation, ...request }: PlanRequest): Generator<ThreadMessage, void> {
+  const { cluster, definition } = request;
+  for (let i = 0; i < cluster.nodes.length; i += NODES_PER_MESSAGE) {
+    const readings = cluster.nodes
+      .slice(i, i + NODES_PER_MESSAGE)
+      .flatMap((node) =>
+        [...listReadableProbes(definition, node), ROLL_CALL_PROBE].map(
+          (probe) => [observationKey(cluster.name, node.name, probe), readObservation(node.name, probe)] as const,
+        ),
+      );
+    yield { do: "keep", readings };
+  }
+  yield { do: "plan", request };
+}

@@ -1,0 +1,33 @@
+/** Entry point of the controller's second thread: does one pure job with the data that it is sent, and answers with the result. */
+import { parentPort } from "node:worker_threads";
+import { inspectClusterFile, type ParsedClusterFile } from "../../../shared/cluster/inspect-cluster-file.ts";
+import type { Reading } from "../../observations/observation-reader.ts";
+import { emptyObservations, freshObservations, observationKey } from "../../observations/observation-store.ts";
+import { plan } from "../../plan/create-plan.ts";
+import type { Plan, PlanRequest } from "../../plan/plan-types.ts";
+
+/** The readings of a plan come before it, by `observationKey`. */
+export type ThreadMessage =
+  | { readonly do: "keep"; readonly readings: readonly (readonly [string, Reading])[] }
+  | { readonly do: "plan"; readonly request: Omit<PlanRequest, "readObservation"> }
+  | { readonly do: "parse"; readonly text: string };
+
+const readings = new Map<string, Reading>();
+
+function makePlan(request: Omit<PlanRequest, "readObservation">): Plan {
+  const { name } = request.cluster;
+  const readMissing = freshObservations(emptyObservations(), name, { floor: 0, maxAgeMs: 0, now: 0 });
+  const readObservation = (node: string, probe: string): Reading =>
+    readings.get(observationKey(name, node, probe)) ?? readMissing(node, probe);
+  return plan({ ...request, readObservation });
+}
+
+function parseFile(text: string): ParsedClusterFile {
+  const { problems, value, raw } = inspectClusterFile("", text);
+  return { problems, value, raw };
+}
+
+parentPort?.on("message", (message: ThreadMessage) => {
+  if (message.do === "keep") for (const [key, reading] of message.readings) readings.set(key, reading);
+  else parentPort?.postMessage(message.do === "plan" ? makePlan(message.request) : parseFile(message.text));
+});

@@ -1,0 +1,21 @@
+/** Long loops that let the event loop turn, so that calls and the lease's heartbeat do not wait for their end. */
+import type { Clock } from "./clock.ts";
+
+/** Several loops may take a slice in the same turn. The loops of a small cluster end within their first. */
+const SLICE_MS = 15;
+
+/** Anything may change between two items. `clock`: real time, even in a rehearsal. */
+export async function visitInSlices<Item>(
+  clock: Pick<Clock, "now" | "sleep">,
+  items: Iterable<Item>,
+  visit: (item: Item) => void,
+): Promise<void> {
+  let beganMs = clock.now();
+  for (const item of items) {
+    if (clock.now() - beganMs >= SLICE_MS) {
+      await clock.sleep(0);
+      beganMs = clock.now();
+    }
+    visit(item);
+  }
+}
