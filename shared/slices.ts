@@ -1,21 +1,30 @@
 /** Long loops that let the event loop turn, so that calls and the lease's heartbeat do not wait for their end. */
+import { type Cluster, isLarge } from "./cluster/cluster.ts";
 import type { Clock } from "./clock.ts";
 
 /** Several loops may take a slice in the same turn. The loops of a small cluster end within their first. */
 const SLICE_MS = 15;
 
-/** Anything may change between two items. `clock`: real time, even in a rehearsal. */
+/** Returns whether it took several slices, between which anything may change. `clock`: real time, even in a rehearsal. */
 export async function visitInSlices<Item>(
   clock: Pick<Clock, "now" | "sleep">,
   items: Iterable<Item>,
   visit: (item: Item) => void,
-): Promise<void> {
+): Promise<boolean> {
   let beganMs = clock.now();
+  let isSliced = false;
   for (const item of items) {
     if (clock.now() - beganMs >= SLICE_MS) {
       await clock.sleep(0);
+isSliced = true;
       beganMs = clock.now();
     }
     visit(item);
   }
+  return isSliced;
+}
+
+/** Separates two pieces of work on all nodes of a large cluster. It takes a timer for other timers and I/O to get their turn. */
+export async function yieldIfLarge(clock: Pick<Clock, "sleep">, cluster: Pick<Cluster, "nodes">): Promise<void> {
+  if (isLarge(cluster)) await clock.sleep(1);
 }

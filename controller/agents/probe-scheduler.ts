@@ -3,7 +3,7 @@
  * out. Those that a run keeps waiting for are watched by their agents.
  */
 import type { Clock } from "../../shared/clock.ts";
-import { type Cluster, type ClusterNode, findNode } from "../../shared/cluster/cluster.ts";
+import { type Cluster, type ClusterNode, findNode, isLarge } from "../../shared/cluster/cluster.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { isPastDeadline } from "../../shared/grpc/channel.ts";
@@ -100,7 +100,9 @@ export class ProbeScheduler {
         const requested = this.#requested.get(key);
         if (!requested || requested.floor < floor) return false;
         const answer = observations.observations.get(key)?.observation;
-        return (answer !== undefined && answer.token >= floor) || clock.now() - requested.at >= PROBE_AGAIN_MS;
+        // In a large cluster a request may still wait in line, and a watch would be one more call.
+const isSlow = !isLarge(cluster) && clock.now() - requested.at >= PROBE_AGAIN_MS;
+return (answer !== undefined && answer.token >= floor) || isSlow;
       };
       if (!node) continue;
       const waits = probes.every(isAnsweredOrSlow);

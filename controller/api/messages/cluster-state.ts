@@ -30,10 +30,11 @@ import type { PlannedNode } from "../../plan/plan-types.ts";
 import { probesOn } from "../../plan/required-probes.ts";
 import { currentPhase, type Run } from "../../run/model/run.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
-import { findStartingNodes, isOnItsWayUp, type Starting } from "./starting-nodes.ts";
+import { findStartingNodes, isOnItsWayUp, mayComeUp, type Starting } from "./starting-nodes.ts";
 
 export interface CurrentNode extends PlannedNode {
   readonly restart: PendingRestart;
+  readonly mayComeUp: boolean;
 }
 
 export interface CurrentCluster {
@@ -52,12 +53,18 @@ export interface CurrentCluster {
 /** Call this before a view of one cluster, or with "" of all. It evaluates their nodes in slices, and the view only those that change meanwhile. */
 export async function prepareNodeStates(orchestrator: OrchestratorApi, name = ""): Promise<void> {
   const clusters = orchestrator.clusters().filter(({ cluster }) => name === "" || cluster.name === name);
+  // What arrives during one pass is left for the next, which is shorter.
+  if (await evaluateNodes(orchestrator, clusters)) await evaluateNodes(orchestrator, clusters);
+}
+
+/** Returns whether the event loop has turned meanwhile. */
+function evaluateNodes(orchestrator: OrchestratorApi, clusters: readonly KnownCluster[]): Promise<boolean> {
   const nodes = clusters.values().flatMap((known) => {
     const time = orchestrator.now();
     const snapshot = takeSnapshot(orchestrator, known, time);
     return known.cluster.nodes.map((node) => ({ snapshot, node, time }));
   });
-  await visitInSlices(systemClock, nodes, ({ snapshot, node, time }) =>
+  return visitInSlices(systemClock, nodes, ({ snapshot, node, time }) =>
     nodeNow(snapshot, node, orchestrator.observations, time),
   );
 }
@@ -165,7 +172,8 @@ function nodeNow(
   const { value, readings } = recordReadings(snapshot.readObservation, (readObservation) => {
     const recorded = { ...snapshot, readObservation };
     const { state, by } = judgeNode(recorded, node);
-    return { by, state: { ...state, restart: findPendingRestart(recorded, node, state.isNow) } };
+const restart = findPendingRestart(recorded, node, state.isNow);
+    return { by, state: { ...state, restart, mayComeUp: mayComeUp(recorded, node, state.isNow) } };
   });
   const condition = value.by === null ? undefined : definition.conditions[value.by];
   const probes = condition ? probesOn(definition, node, condition) : [];

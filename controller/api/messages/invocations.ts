@@ -23,6 +23,7 @@ export function invocations(cluster: Cluster, definition: Definition, phase: Pla
   if (!action) return [];
   const used = new Set(action.run.flatMap(placeholders));
   const names = Object.keys(action.parameters);
+  const resolve = createResolver(definition, cluster, action);
   return phase.nodes.flatMap((node) => {
     const acting = findActingNode({ cluster, definition }, node, phase.action);
     const given = phase.given?.[node];
@@ -32,8 +33,9 @@ export function invocations(cluster: Cluster, definition: Definition, phase: Pla
       const parameters = Object.fromEntries(names.map((name) => [name, values[name] ?? findPlaceholder(name)]));
       // What a command is repeated for stays a placeholder: its values are in `each`.
       const isKnown = (name: string): boolean => name in values || (name === action.each?.parameter && each.length > 0);
+const { argv = [], user = "" } = resolve(acting, parameters);
       return {
-        ...invocation(definition, cluster, action, acting, parameters),
+argv, user,
         node,
         each: [...each],
         runsOn: acting.name,
@@ -45,6 +47,18 @@ export function invocations(cluster: Cluster, definition: Definition, phase: Pla
       };
     });
   });
+}
+
+/** Resolves each distinct command line once: thousands of nodes mostly have the same. */
+function createResolver(definition: Definition, cluster: Cluster, action: ActionDefinition): (node: ClusterNode, parameters: Readonly<Record<string, string>>) => InvocationInput {
+  const namesNode = /\{(node|member|id|port)\b/.test([...action.run, action.user].join());
+  const known = new Map<string, InvocationInput>();
+  return (node, parameters) => {
+    const key = JSON.stringify([namesNode && node.name, node.options, parameters]);
+    const resolved = known.get(key) ?? invocation(definition, cluster, action, node, parameters);
+    known.set(key, resolved);
+    return resolved;
+  };
 }
 
 const NOTHING_GIVEN: GivenValues = { values: {} };

@@ -33,7 +33,7 @@ const lastSeen = new WeakMap<ObservationStore, Map<string, Map<string, LastSeen>
 /** By node. Must be called every half minute or so, because it times a start from the call that first sees it. */
 export function findStartingNodes(
   snapshot: ClusterSnapshot,
-  states: readonly PlannedNode[],
+  states: readonly (PlannedNode & { readonly mayComeUp: boolean })[],
   observations: ObservationStore,
   now: number,
 ): ReadonlyMap<string, Starting> {
@@ -47,8 +47,7 @@ export function findStartingNodes(
   for (const [index, node] of cluster.nodes.entries()) {
     const [isNow, last] = [states[index]?.isNow ?? "unknown", before?.get(node.name)];
     const isAtRest = isNow === "up" || isNow === "stopped";
-    const isUnderway = !isAtRest && mayComeUp(snapshot, node, actions, isNow);
-    if (!isAtRest && !isUnderway) {
+    if (!isAtRest && !states[index]?.mayComeUp) {
       if (last) after.set(node.name, last);
       continue;
     }
@@ -76,13 +75,10 @@ function listStartActions(definition: Definition): ActionDefinition[] {
   return last.length > 0 ? last : all.map(({ underway: _, ...action }) => action);
 }
 
-/** Of a node that is neither up nor stopped. */
-function mayComeUp(
-  snapshot: ClusterSnapshot,
-  node: ClusterNode,
-  actions: readonly ActionDefinition[],
-  isNow: PlannedNode["isNow"],
-): boolean {
+/** False for a node that is up or stopped. */
+export function mayComeUp(snapshot: ClusterSnapshot, node: ClusterNode, isNow: PlannedNode["isNow"]): boolean {
+  if (isNow === "up" || isNow === "stopped") return false;
+  const actions = listStartActions(snapshot.definition);
   const isUnderway = ({ underway }: ActionDefinition): boolean =>
     underway === undefined ? isNow === "partial" : evaluateState(snapshot, node, underway).verdict.holds === "yes";
   if (isNow !== "moving" && !actions.some(isUnderway)) return false;

@@ -1,5 +1,6 @@
 /** One node's step in a phase, for display: its state, and what is observed now or why nothing is. */
 
+import { countActive } from "../../run/decide/phase/phase-progress.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { memoizeLast } from "../../../shared/memoize-last.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
@@ -52,8 +53,7 @@ export const isActive = (phase: RunPhase, node: string): boolean => activeIn(pha
 const activeIn = memoizeLast(({ state, steps, plan }: RunPhase): ReadonlySet<string> => {
   if (state !== "begun") return new Set();
   const unfinished = [...steps].flatMap(([name, one]) => (isOver(one) ? [] : [name]));
-  const serial = plan.mode === "serial" && plan.kind === "act";
-  return new Set(serial ? unfinished.slice(0, 1) : unfinished);
+  return new Set(unfinished.slice(0, countActive(plan)));
 });
 
 const formatExit = (code: number): string => `exited ${code}`;

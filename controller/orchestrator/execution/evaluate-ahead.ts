@@ -2,6 +2,7 @@
  * Fills the evaluation cache in slices before a decision about a large cluster, or a view of its run. These are still made in one turn, from
  * the newest observations, and evaluate whatever has changed since.
  */
+import { countActive } from "../../run/decide/phase/phase-progress.ts";
 import type { Clock } from "../../../shared/clock.ts";
 import { visitInSlices } from "../../../shared/slices.ts";
 import type { DecisionInput } from "../../run/decide/decision.ts";
@@ -42,10 +43,11 @@ function* listQuestions(run: Run, { actions }: DecisionInput["definition"]): Gen
     return;
   }
   const phase = currentPhase(run)?.phase;
-  if (!phase || (phase.plan.mode === "serial" && phase.plan.kind === "act")) return;
+  if (!phase) return;
   const underway = actions[phase.plan.action]?.underway;
-  for (const [node, step] of phase.steps) {
-    if (!isOver(step)) yield [node, phase.plan.until, run.floor];
+  const unfinished = phase.steps.entries().filter(([, step]) => !isOver(step));
+  for (const [node, step] of unfinished.take(countActive(phase.plan))) {
+    yield [node, phase.plan.until, run.floor];
     if (step.is === "ahead" && underway !== undefined) yield [node, underway, run.floor];
   }
 }

@@ -1,5 +1,6 @@
 /** Works through a phase: its steps one at a time or in parallel, until every node has reached its goal. */
 
+import { ROLL_CALL_ACTION } from "../../../plan/roll-call.ts";
 import { bindingOf } from "../../../plan/phases/select.ts";
 import { copyOnce } from "../../edit-maps.ts";
 import { isOver, type OpenCommand, type Run, type RunPhase, type Step } from "../../model/run.ts";
@@ -24,6 +25,15 @@ const LEFT_WITHIN_MS = 2 * 60_000;
 /** The other nodes are probed during a step only if it lasts this long. The next command has requirements of its own. */
 const MEANWHILE_AFTER_MS = 1_000;
 
+/** Each answer makes room for the next node. A decision about all of thousands would be repeated for every few answers. */
+const CALLED_AT_ONCE = 256;
+
+/** How many of a phase's unfinished steps are in progress. Checks change nothing, so their nodes are checked in parallel. */
+export function countActive({ mode, kind, action }: RunPhase["plan"]): number {
+  if (mode === "serial" && kind === "act") return 1;
+  return action === ROLL_CALL_ACTION ? CALLED_AT_ONCE : Number.POSITIVE_INFINITY;
+}
+
 export function advancePhase(run: Run, input: DecisionInput, index: number): Decision {
   const phase = run.phases[index];
   if (!phase) throw new TypeError(`run ${run.id} has no phase ${index}`);
@@ -31,9 +41,7 @@ export function advancePhase(run: Run, input: DecisionInput, index: number): Dec
   const left = [...run.open.values()].filter((command) => command.phase === index);
   if (unfinished.length === 0 && left.length > 0) return waitForLeft(input, index, left);
   if (unfinished.length === 0) return endPhase(run, input, phase, index);
-  // Checks change nothing, so all nodes are checked in parallel.
-  const serial = phase.plan.mode === "serial" && phase.plan.kind === "act";
-  const active = serial ? unfinished.slice(0, 1) : unfinished;
+  const active = unfinished.slice(0, countActive(phase.plan));
   // After a pause, all nodes are probed again first. That wait has a key of its own, so every other wait then starts
   // from zero.
   const waits = new Map(

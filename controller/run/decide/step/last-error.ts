@@ -22,11 +22,11 @@ const quoteLog = (text: string): string => `Its log says: ${text}`;
 const quoteCommand = (text: string): string => `The command says: ${text}`;
 
 /** The logs are read first. One that does not answer does not prevent the pause. */
-export function pauseWithError({ run, view: input, phase, node }: Context, wanted: AwaitedPause): Decision {
+export function pauseWithError({ run, view: input, phase, node, edit }: Context, wanted: AwaitedPause): Decision {
   const due = input.timers.errorsAwaited.get(node) ?? wanted;
   const last = lastError(run, input, node, phase.steps.get(node), due);
   if (last.is === "awaited") {
-    const timers = { ...input.timers, errorsAwaited: new Map(input.timers.errorsAwaited).set(node, due) };
+    const timers = { ...input.timers, errorsAwaited: edit(input.timers.errorsAwaited).set(node, due) };
     return { sentence: `${due.reason}. Reading its last error.`, timers, effects: last.probeRequests };
   }
   const reason = [due.reason, ...last.says].map((part) => part.replace(/\.$/, "")).join(". ");
