@@ -1,5 +1,5 @@
 /** Long loops that let the event loop turn, so that calls and the lease's heartbeat do not wait for their end. */
-import { type Cluster, isLarge } from "./cluster/cluster.ts";
+import { isLarge } from "./cluster/cluster.ts";
 import type { Clock } from "./clock.ts";
 
 /** Several loops may take a slice in the same turn. The loops of a small cluster end within their first. */
@@ -25,6 +25,6 @@ isSliced = true;
 }
 
 /** Separates two pieces of work on all nodes of a large cluster. It takes a timer for other timers and I/O to get their turn. */
-export async function yieldIfLarge(clock: Pick<Clock, "sleep">, cluster: Pick<Cluster, "nodes">): Promise<void> {
+export async function yieldIfLarge(clock: Pick<Clock, "sleep">, cluster: { readonly nodes: readonly unknown[] }): Promise<void> {
   if (isLarge(cluster)) await clock.sleep(1);
 }

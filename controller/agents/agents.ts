@@ -181,6 +181,8 @@ async function* follow(
 
 /** Longer than between two looks at a node that a run waits for. */
 const IDLE_MS = 60_000;
+/** Beyond these, the one that was used longest ago is closed. Those to 5,000 hosts would double the controller's memory. */
+const MOST_IDLE = 1_024;
 
 export type Client = InstanceType<typeof AgentClient>;
 
@@ -194,6 +196,8 @@ interface Connection {
 
 export class AgentConnections {
   readonly #open = new Map<string, Connection>();
+  /** In the order of their last calls. */
+  readonly #idle = new Map<Connection, string>();
   readonly #addressOf: (host: string) => string;
   readonly #certificates: Certificates | undefined;
   readonly #idleMs: number;
@@ -208,6 +212,7 @@ export class AgentConnections {
   take(host: string, routine = false): { readonly client: Client; readonly release: () => void } {
     const connection = this.#open.get(host) ?? this.#connect(host);
     clearTimeout(connection.idle);
+    this.#idle.delete(connection);
     connection.calls += 1;
     connection.routine &&= routine;
     const release = () => {
@@ -216,13 +221,19 @@ export class AgentConnections {
       // A failed channel would dial its host every second until it is closed, and thousands of them starve the controller.
       const state = connection.client.getChannel().getConnectivityState(false);
       if (connection.routine || state === connectivityState.TRANSIENT_FAILURE) this.#close(host, connection);
-      else connection.idle = setTimeout(() => this.#close(host, connection), this.#idleMs).unref();
+      else this.#keep(host, connection);
     };
     return { client: connection.client, release };
   }
 
   end(): void {
     for (const [host, connection] of this.#open) this.#close(host, connection);
+  }
+
+  #keep(host: string, connection: Connection): void {
+    connection.idle = setTimeout(() => this.#close(host, connection), this.#idleMs).unref();
+    const [oldest] = this.#idle.set(connection, host);
+    if (oldest && this.#idle.size > MOST_IDLE) this.#close(oldest[1], oldest[0]);
   }
 
   #connect(host: string): Connection {
@@ -236,6 +247,7 @@ export class AgentConnections {
 
   #close(host: string, connection: Connection): void {
     clearTimeout(connection.idle);
+    this.#idle.delete(connection);
     connection.client.close();
     if (this.#open.get(host) === connection) this.#open.delete(host);
   }

@@ -51,18 +51,26 @@ interface PackedEvent {
   readonly brotli: string;
 }
 
-/** Fast, and with a window that spans all the lists of nodes in a plan. */
-const PACKING = { params: { [constants.BROTLI_PARAM_QUALITY]: 5, [constants.BROTLI_PARAM_LGWIN]: 24 } };
+/** The first is several times as fast. The second is for an event that would not fit otherwise. */
+const QUALITIES = [2, 5] as const;
+/** It spans all the lists of nodes in a plan. */
+const WINDOW_BITS = 24;
 
 /** `after`: the hash of the event before, see chain.ts; null if there is none. */
 export function encodeBody(by: EventWriter, event: object, after: string | null = null): string {
   const head = { by: { instance: by.instance, epoch: by.epoch }, ...(after === null ? {} : { after }) };
-  const body = JSON.stringify({ ...head, event });
-  const bytes = Buffer.byteLength(body);
-  // What could not be unpacked stays too long, and is refused.
-  if (bytes <= LIMITS.messageBytes || bytes > LIMITS.eventBytes) return body;
-  const brotli = brotliCompressSync(JSON.stringify(event), PACKING).toString("base64");
-  return JSON.stringify({ ...head, event: { type: "packed", brotli } satisfies PackedEvent });
+  const wrap = (json: string): string => `${JSON.stringify(head).slice(0, -1)},"event":${json}}`;
+  const json = JSON.stringify(event);
+  let body = wrap(json);
+  for (const quality of QUALITIES) {
+    const bytes = Buffer.byteLength(body);
+    // What could not be unpacked stays too long, and is refused.
+    if (bytes <= LIMITS.messageBytes || bytes > LIMITS.eventBytes) break;
+    const params = { [constants.BROTLI_PARAM_QUALITY]: quality, [constants.BROTLI_PARAM_LGWIN]: WINDOW_BITS };
+    const brotli = brotliCompressSync(json, { params }).toString("base64");
+    body = wrap(JSON.stringify({ type: "packed", brotli } satisfies PackedEvent));
+  }
+  return body;
 }
 
 /** Throws if Muster did not write this body. */

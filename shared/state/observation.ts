@@ -80,10 +80,11 @@ export function encodeObservation(observation: Observation): Uint8Array {
 /** Throws on malformed bytes; the caller logs, counts and drops them. `parse`: reads the value. */
 export function decodeObservation(bytes: Uint8Array, parse: (json: string) => unknown = parseJson): Observation {
   const wire: WireObservation = observationCodec.decode(bytes);
-  const { result, valueJson, optionsJson, reason, failureCode, notAsked, cannotAsk, raw, ...rest } = wire;
-  if (!rest.cluster || !rest.node || !rest.probe || !rest.start)
+  const { result, valueJson, optionsJson, reason, failureCode, notAsked, cannotAsk, raw } = wire;
+  const { cluster, node, host, probe, token, asker, boot, start, sequence, atMs, tookMs, digest } = wire;
+  if (!cluster || !node || !probe || !start)
     throw new TypeError("an observation without its names");
-  if ([rest.cluster, rest.node, rest.probe, rest.host].some((name) => name.length > LIMITS.nameCharacters))
+  if ([cluster, node, probe, host].some((name) => name.length > LIMITS.nameCharacters))
     throw new RangeError("an observation with a name that no node has");
   const yields: Yield =
     result === "SEEN"
@@ -99,5 +100,7 @@ export function decodeObservation(bytes: Uint8Array, parse: (json: string) => un
           ...(notAsked ? { notAsked } : {}),
           ...(cannotAsk ? { cannotAsk } : {}),
         };
-  return { ...rest, yields, ...(raw ? { raw } : {}) };
+  // A spread is slower, and its result larger: a controller holds tens of thousands.
+const observation = { cluster, node, host, probe, token, asker, boot, start, sequence, atMs, tookMs, digest, yields };
+return raw ? { ...observation, raw } : observation;
 }

@@ -3,8 +3,9 @@
  * whole process takes with 5,000 nodes at rest.
  */
 
+import { execa } from "execa";
 import { readFileSync } from "node:fs";
-import { mkdir, readFile, writeFile } from "node:fs/promises";
+import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
@@ -36,7 +37,8 @@ const PULSE_S = PULSE_MS / 1000;
 /** Of the times in /proc/PID/stat: USER_HZ is 100 on every Linux that Node runs on. */
 const TICKS_PER_S = 100;
 const LAUNCHER = fileURLToPath(new URL("../../systemd/bin/muster-controller", import.meta.url));
-const CONTROLLER = fileURLToPath(new URL("../../controller/main.ts", import.meta.url));
+const BUNDLER = fileURLToPath(new URL("../../systemd/bundle.ts", import.meta.url));
+const PROGRAMS = fileURLToPath(new URL("../../.tools/bench-programs", import.meta.url));
 
 interface AtRest {
   readonly restMb: number;
@@ -127,8 +129,20 @@ export async function startController(
     tls,
   };
   await writeFile(join(dir, "controller.yaml"), JSON.stringify(settings));
-  const argv = [...(await asInstalled()), ...options, CONTROLLER, "--config", join(dir, "controller.yaml")];
+  const argv = [...(await asInstalled()), ...options, await bundleController(), "--config", join(dir, "controller.yaml")];
   return await startDaemon({ name: "controller", argv, dir, logName: "controller", signal });
+}
+
+let programs = process.env.MUSTER_PROGRAMS;
+
+/** What hosts run. Started from its sources, a controller also holds the memory for stripping types and checking the definitions. */
+async function bundleController(): Promise<string> {
+  if (programs === undefined) {
+    await rm(PROGRAMS, { recursive: true, force: true });
+    await execa(process.execPath, [BUNDLER, PROGRAMS, "controller"]);
+    programs = PROGRAMS;
+  }
+  return join(programs, "controller/main.js");
 }
 
 export async function readMemoryMb(pid: number): Promise<number> {

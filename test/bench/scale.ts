@@ -120,6 +120,7 @@ async function measureRound(shape: Shape): Promise<Measured> {
   const request = { cluster: "bi-0", verb, options };
   try {
     await awaitLeader();
+    measured["empty, MB"] = await readMemoryMb(controller.pid);
     await measure("apply", async () => {
       for (const file of files) await session.call("Apply", { file: "bi.yaml", text: file, who: "bench" });
       await awaitHosts();

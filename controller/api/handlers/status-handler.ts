@@ -1,5 +1,6 @@
 /** Returns the status, once or as a stream, and handles calls about the UPS. */
 
+import { yieldIfLarge } from "../../../shared/slices.ts";
 import type { ArmUpsRequest } from "../../../shared/wire/generated/muster/controller/v1/ArmUpsRequest.ts";
 import { type Answers, type ApiContext, leading, requireFields } from "../context.ts";
 import { prepareNodeStates } from "../messages/cluster-state.ts";
@@ -14,7 +15,9 @@ export function statusCalls(context: ApiContext): Pick<Answers, "GetStatus" | "W
       // Who names a cluster wants to know how it is now. For all of them, every host of the fleet would have to be asked.
       if (cluster !== "") await orchestrator.refresh(cluster);
       await prepareNodeStates(orchestrator, cluster);
-      return statusView(orchestrator, cluster, clock.wall());
+const view = statusView(orchestrator, cluster, clock.wall());
+await yieldIfLarge(clock, { nodes: view.clusters?.flatMap(({ nodes = [] }) => nodes) ?? [] });
+return view;
     },
     WatchStatus: ({ cluster }, signal) =>
       streamView(context, signal, async () => {

@@ -59,7 +59,7 @@ export function attention(
   unreachable: ReadonlySet<string>,
   wallMs: number,
 ): AttentionInput[] {
-  const hosts = new Map(hostsOf(orchestrator, now));
+  const hosts = hostsOf(orchestrator, now);
   const removed = [...hosts.keys()].filter(orchestrator.isRemoved);
   for (const host of removed) hosts.delete(host);
   const drains = [...(orchestrator.facts(now.known.cluster.name).drained?.values() ?? [])];
@@ -120,9 +120,10 @@ interface Found {
 }
 type Hosts = ReadonlyMap<string, AgentPresence>;
 
-function hostsOf(orchestrator: OrchestratorApi, { known }: CurrentCluster): Hosts {
+function hostsOf(orchestrator: OrchestratorApi, { known }: CurrentCluster): Map<string, AgentPresence> {
+const now = orchestrator.now();
   return new Map(
-    known.cluster.nodes.map(({ host }) => [host, agentPresence(orchestrator.observations, host, orchestrator.now())]),
+    known.cluster.nodes.map(({ host }) => [host, agentPresence(orchestrator.observations, host, now)]),
   );
 }
 

@@ -62,8 +62,11 @@ async function openRuns(bus: Bus, { open, heads }: Snapshot): Promise<DecodedEve
   const runs: DecodedEvent[][] = [];
   for (const log of open) {
     const numbers = Array.from({ length: heads[log] ?? 0 }, (_, i) => i + 1);
-    const bodies = await Promise.all(numbers.map((n) => readBody(bus, journalSubject(log, n))));
-    const events = bodies.flatMap((body, i) => (body === null ? [] : [{ log, n: i + 1, body, ...decodeBody(body) }]));
+    const events: DecodedEvent[] = [];
+    for (let i = 0; i < numbers.length; i += TOGETHER) {
+      const bodies = await Promise.all(numbers.slice(i, i + TOGETHER).map((n) => readBody(bus, journalSubject(log, n))));
+      for (const [at, body] of bodies.entries()) if (body !== null) events.push({ log, n: i + at + 1, body, ...decodeBody(body) });
+    }
     if (events.length === 0 || events.length < numbers.length) return null;
     runs.push(events);
   }
@@ -73,7 +76,7 @@ async function openRuns(bus: Bus, { open, heads }: Snapshot): Promise<DecodedEve
 // After a loss, a snapshot's last event may be restored at its old sequence number with other events before it. A leader that missed those
 // would try to write their numbers forever.
 
-/** Logs that are asked about at the same time. */
+/** Messages that are asked for at the same time. */
 const TOGETHER = 64;
 
 /** Whether the next event of a log lies in the part of the stream that the snapshot claims to cover. `later`: the events after that part. */

@@ -74,3 +74,18 @@ test("a routine call closes the connection that it opened, and leaves one that o
   used.release();
   expect(isClosed(used.client)).toBe(false);
 });
+
+test("of over a thousand idle connections, the one that was used longest ago is closed", async () => {
+  const connections = await agents();
+  const use = (host: string): Client => {
+    const { client, release } = connections.take(host);
+    release();
+    return client;
+  };
+  const busy = connections.take("busy");
+  const clients = Array.from({ length: 1024 }, (_, i) => use(`h${i}`));
+  use("h0");
+  use("one-more");
+  expect(clients.flatMap((client, i) => (isClosed(client) ? i : []))).toEqual([1]);
+  expect(isClosed(busy.client)).toBe(false);
+});
