@@ -106,7 +106,7 @@ export async function openController(setup: ControllerSetup): Promise<Controller
     log,
     signal,
     onLost,
-    thread: new JobThread(signal),
+    thread: new JobThread(signal, log),
     probeScheduler: new ProbeScheduler({ agents, observations, clock, log, speed, onLost }),
     ups: config.ups && { config: config.ups, port: new NutClient(config.ups) },
     degraded: status.degraded,

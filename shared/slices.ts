@@ -1,6 +1,7 @@
 /** Long loops that let the event loop turn, so that calls and the lease's heartbeat do not wait for their end. */
-import { isLarge } from "./cluster/cluster.ts";
+
 import type { Clock } from "./clock.ts";
+import { isLarge } from "./cluster/cluster.ts";
 
 /** Several loops may take a slice in the same turn. The loops of a small cluster end within their first. */
 const SLICE_MS = 15;
@@ -16,7 +17,7 @@ export async function visitInSlices<Item>(
   for (const item of items) {
     if (clock.now() - beganMs >= SLICE_MS) {
       await clock.sleep(0);
-isSliced = true;
+      isSliced = true;
       beganMs = clock.now();
     }
     visit(item);
@@ -25,6 +26,9 @@ isSliced = true;
 }
 
 /** Separates two pieces of work on all nodes of a large cluster. It takes a timer for other timers and I/O to get their turn. */
-export async function yieldIfLarge(clock: Pick<Clock, "sleep">, cluster: { readonly nodes: readonly unknown[] }): Promise<void> {
+export async function yieldIfLarge(
+  clock: Pick<Clock, "sleep">,
+  cluster: { readonly nodes: readonly unknown[] },
+): Promise<void> {
   if (isLarge(cluster)) await clock.sleep(1);
 }

@@ -101,8 +101,8 @@ export class ProbeScheduler {
         if (!requested || requested.floor < floor) return false;
         const answer = observations.observations.get(key)?.observation;
         // In a large cluster a request may still wait in line, and a watch would be one more call.
-const isSlow = !isLarge(cluster) && clock.now() - requested.at >= PROBE_AGAIN_MS;
-return (answer !== undefined && answer.token >= floor) || isSlow;
+        const isSlow = !isLarge(cluster) && clock.now() - requested.at >= PROBE_AGAIN_MS;
+        return (answer !== undefined && answer.token >= floor) || isSlow;
       };
       if (!node) continue;
       const waits = probes.every(isAnsweredOrSlow);

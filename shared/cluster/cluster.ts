@@ -77,7 +77,8 @@ const byHost = memoizeLast((nodes: readonly ClusterNode[]) => Map.groupBy(nodes,
 /** Evaluating more nodes than this takes too long for one turn of the controller's event loop. */
 const MOST_NODES_OF_SMALL = 128;
 
-export const isLarge = ({ nodes }: { readonly nodes: readonly unknown[] }): boolean => nodes.length > MOST_NODES_OF_SMALL;
+export const isLarge = ({ nodes }: { readonly nodes: readonly unknown[] }): boolean =>
+  nodes.length > MOST_NODES_OF_SMALL;
 
 export function nodeNamed(cluster: Cluster, name: string): ClusterNode {
   const node = findNode(cluster, name);

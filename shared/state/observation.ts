@@ -82,8 +82,7 @@ export function decodeObservation(bytes: Uint8Array, parse: (json: string) => un
   const wire: WireObservation = observationCodec.decode(bytes);
   const { result, valueJson, optionsJson, reason, failureCode, notAsked, cannotAsk, raw } = wire;
   const { cluster, node, host, probe, token, asker, boot, start, sequence, atMs, tookMs, digest } = wire;
-  if (!cluster || !node || !probe || !start)
-    throw new TypeError("an observation without its names");
+  if (!cluster || !node || !probe || !start) throw new TypeError("an observation without its names");
   if ([cluster, node, probe, host].some((name) => name.length > LIMITS.nameCharacters))
     throw new RangeError("an observation with a name that no node has");
   const yields: Yield =
@@ -101,6 +100,6 @@ export function decodeObservation(bytes: Uint8Array, parse: (json: string) => un
           ...(cannotAsk ? { cannotAsk } : {}),
         };
   // A spread is slower, and its result larger: a controller holds tens of thousands.
-const observation = { cluster, node, host, probe, token, asker, boot, start, sequence, atMs, tookMs, digest, yields };
-return raw ? { ...observation, raw } : observation;
+  const observation = { cluster, node, host, probe, token, asker, boot, start, sequence, atMs, tookMs, digest, yields };
+  return raw ? { ...observation, raw } : observation;
 }

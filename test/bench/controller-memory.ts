@@ -3,12 +3,12 @@
  * whole process takes with 5,000 nodes at rest.
  */
 
-import { execa } from "execa";
 import { readFileSync } from "node:fs";
 import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
+import { execa } from "execa";
 import { PULSE_MS } from "../../agent/report/heartbeat.ts";
 import { openJournal } from "../../controller/journal/journal.ts";
 import { type Daemon, startDaemon } from "../../controller/rehearsal/daemon.ts";
@@ -129,7 +129,13 @@ export async function startController(
     tls,
   };
   await writeFile(join(dir, "controller.yaml"), JSON.stringify(settings));
-  const argv = [...(await asInstalled()), ...options, await bundleController(), "--config", join(dir, "controller.yaml")];
+  const argv = [
+    ...(await asInstalled()),
+    ...options,
+    await bundleController(),
+    "--config",
+    join(dir, "controller.yaml"),
+  ];
   return await startDaemon({ name: "controller", argv, dir, logName: "controller", signal });
 }
 

@@ -1,7 +1,7 @@
 /** Handles plans and starts runs from them. */
 
-import { yieldIfLarge } from "../../../shared/slices.ts";
 import { MusterError } from "../../../shared/errors.ts";
+import { yieldIfLarge } from "../../../shared/slices.ts";
 import type { StartRunRequest } from "../../../shared/wire/generated/muster/controller/v1/StartRunRequest.ts";
 import type { StartRunResponseInput } from "../../../shared/wire/generated/muster/controller/v1/StartRunResponse.ts";
 import { freshObservations } from "../../observations/observation-store.ts";
@@ -29,9 +29,9 @@ export function planCalls(context: ApiContext): Pick<Answers, "MakePlan" | "Star
       const plan = await namingLeader(orchestrator, () => orchestrator.plan(cluster, verb, options));
       const refusal = refusedWhileOccupied(orchestrator, plan);
       if (refusal === plan) noteRefusal(context, plan, options, known.definition.title);
-const view = viewOf(context, known, refusal, options, byHand ? beganAt : null);
-await yieldIfLarge(context.clock, known.cluster);
-return view;
+      const view = viewOf(context, known, refusal, options, byHand ? beganAt : null);
+      await yieldIfLarge(context.clock, known.cluster);
+      return view;
     },
     StartRun: (request) => leading(orchestrator, () => start(context, request)),
   };
@@ -123,13 +123,13 @@ async function start(context: ApiContext, request: StartRunRequest): Promise<Sta
     ...withoutApproval(request),
   });
   noteRefusal(context, plan, options, known.definition.title);
-await yieldIfLarge(clock, known.cluster);
+  await yieldIfLarge(clock, known.cluster);
   const planned = viewOf(context, known, plan, options);
-await yieldIfLarge(clock, known.cluster);
+  await yieldIfLarge(clock, known.cluster);
   if (!run) return { plan: planned };
   const moment = { now: orchestrator.now(), wallMs: clock.wall() };
-const started = runView(run, orchestrator.observations, moment, orchestrator.runs(cluster));
-await yieldIfLarge(clock, known.cluster);
+  const started = runView(run, orchestrator.observations, moment, orchestrator.runs(cluster));
+  await yieldIfLarge(clock, known.cluster);
   return { run: started, plan: planned };
 }
 

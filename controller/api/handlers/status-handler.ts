@@ -15,9 +15,9 @@ export function statusCalls(context: ApiContext): Pick<Answers, "GetStatus" | "W
       // Who names a cluster wants to know how it is now. For all of them, every host of the fleet would have to be asked.
       if (cluster !== "") await orchestrator.refresh(cluster);
       await prepareNodeStates(orchestrator, cluster);
-const view = statusView(orchestrator, cluster, clock.wall());
-await yieldIfLarge(clock, { nodes: view.clusters?.flatMap(({ nodes = [] }) => nodes) ?? [] });
-return view;
+      const view = statusView(orchestrator, cluster, clock.wall());
+      await yieldIfLarge(clock, { nodes: view.clusters?.flatMap(({ nodes = [] }) => nodes) ?? [] });
+      return view;
     },
     WatchStatus: ({ cluster }, signal) =>
       streamView(context, signal, async () => {

@@ -121,10 +121,8 @@ interface Found {
 type Hosts = ReadonlyMap<string, AgentPresence>;
 
 function hostsOf(orchestrator: OrchestratorApi, { known }: CurrentCluster): Map<string, AgentPresence> {
-const now = orchestrator.now();
-  return new Map(
-    known.cluster.nodes.map(({ host }) => [host, agentPresence(orchestrator.observations, host, now)]),
-  );
+  const now = orchestrator.now();
+  return new Map(known.cluster.nodes.map(({ host }) => [host, agentPresence(orchestrator.observations, host, now)]));
 }
 
 function paused(orchestrator: OrchestratorApi, { open, known }: CurrentCluster, wallMs: number): Found[] {

@@ -172,7 +172,7 @@ function nodeNow(
   const { value, readings } = recordReadings(snapshot.readObservation, (readObservation) => {
     const recorded = { ...snapshot, readObservation };
     const { state, by } = judgeNode(recorded, node);
-const restart = findPendingRestart(recorded, node, state.isNow);
+    const restart = findPendingRestart(recorded, node, state.isNow);
     return { by, state: { ...state, restart, mayComeUp: mayComeUp(recorded, node, state.isNow) } };
   });
   const condition = value.by === null ? undefined : definition.conditions[value.by];

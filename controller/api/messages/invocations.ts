@@ -33,9 +33,10 @@ export function invocations(cluster: Cluster, definition: Definition, phase: Pla
       const parameters = Object.fromEntries(names.map((name) => [name, values[name] ?? findPlaceholder(name)]));
       // What a command is repeated for stays a placeholder: its values are in `each`.
       const isKnown = (name: string): boolean => name in values || (name === action.each?.parameter && each.length > 0);
-const { argv = [], user = "" } = resolve(acting, parameters);
+      const { argv = [], user = "" } = resolve(acting, parameters);
       return {
-argv, user,
+        argv,
+        user,
         node,
         each: [...each],
         runsOn: acting.name,
@@ -50,7 +51,11 @@ argv, user,
 }
 
 /** Resolves each distinct command line once: thousands of nodes mostly have the same. */
-function createResolver(definition: Definition, cluster: Cluster, action: ActionDefinition): (node: ClusterNode, parameters: Readonly<Record<string, string>>) => InvocationInput {
+function createResolver(
+  definition: Definition,
+  cluster: Cluster,
+  action: ActionDefinition,
+): (node: ClusterNode, parameters: Readonly<Record<string, string>>) => InvocationInput {
   const namesNode = /\{(node|member|id|port)\b/.test([...action.run, action.user].join());
   const known = new Map<string, InvocationInput>();
   return (node, parameters) => {

@@ -1,6 +1,5 @@
 /** One node's step in a phase, for display: its state, and what is observed now or why nothing is. */
 
-import { countActive } from "../../run/decide/phase/phase-progress.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { memoizeLast } from "../../../shared/memoize-last.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
@@ -10,6 +9,7 @@ import type { RunStepInput } from "../../../shared/wire/generated/muster/control
 import { type ObservationStore, observationKey } from "../../observations/observation-store.ts";
 import { spokenState } from "../../plan/node-states.ts";
 import { type BoundNodes, select } from "../../plan/phases/select.ts";
+import { countActive } from "../../run/decide/phase/phase-progress.ts";
 import { phaseQuorum } from "../../run/decide/phase/phase-quorum.ts";
 import { evaluateNode, type NodeEvaluation } from "../../run/decide/step/evaluate-node.ts";
 import { aboutHolders } from "../../run/decide/step/holders.ts";

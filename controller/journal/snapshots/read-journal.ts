@@ -64,8 +64,11 @@ async function openRuns(bus: Bus, { open, heads }: Snapshot): Promise<DecodedEve
     const numbers = Array.from({ length: heads[log] ?? 0 }, (_, i) => i + 1);
     const events: DecodedEvent[] = [];
     for (let i = 0; i < numbers.length; i += TOGETHER) {
-      const bodies = await Promise.all(numbers.slice(i, i + TOGETHER).map((n) => readBody(bus, journalSubject(log, n))));
-      for (const [at, body] of bodies.entries()) if (body !== null) events.push({ log, n: i + at + 1, body, ...decodeBody(body) });
+      const bodies = await Promise.all(
+        numbers.slice(i, i + TOGETHER).map((n) => readBody(bus, journalSubject(log, n))),
+      );
+      for (const [at, body] of bodies.entries())
+        if (body !== null) events.push({ log, n: i + at + 1, body, ...decodeBody(body) });
     }
     if (events.length === 0 || events.length < numbers.length) return null;
     runs.push(events);

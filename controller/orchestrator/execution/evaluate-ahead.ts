@@ -2,10 +2,11 @@
  * Fills the evaluation cache in slices before a decision about a large cluster, or a view of its run. These are still made in one turn, from
  * the newest observations, and evaluate whatever has changed since.
  */
-import { countActive } from "../../run/decide/phase/phase-progress.ts";
+
 import type { Clock } from "../../../shared/clock.ts";
 import { visitInSlices } from "../../../shared/slices.ts";
 import type { DecisionInput } from "../../run/decide/decision.ts";
+import { countActive } from "../../run/decide/phase/phase-progress.ts";
 import { goalsAhead } from "../../run/decide/reverify.ts";
 import { evaluateNode } from "../../run/decide/step/evaluate-node.ts";
 import { currentPhase, isOver, type Run } from "../../run/model/run.ts";

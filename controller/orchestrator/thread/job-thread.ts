@@ -1,14 +1,17 @@
 /** Parses and plans large clusters in another thread. Each job has its own, whose memory is returned when the job ends. */
+
 import { once } from "node:events";
 import { Worker } from "node:worker_threads";
 import { systemClock } from "../../../shared/clock.ts";
 import type { ParsedClusterFile } from "../../../shared/cluster/inspect-cluster-file.ts";
 import { MusterError } from "../../../shared/errors.ts";
+import type { Logger } from "../../../shared/log.ts";
 import { visitInSlices } from "../../../shared/slices.ts";
-import { describeError } from "../../../shared/text.ts";
+import { BUILD } from "../../../shared/version.ts";
 import { Turns } from "../../agents/turns.ts";
 import { ROLL_CALL_PROBE } from "../../observations/node-evaluation.ts";
 import { observationKey } from "../../observations/observation-store.ts";
+import { plan } from "../../plan/create-plan.ts";
 import type { Plan, PlanRequest } from "../../plan/plan-types.ts";
 import { listReadableProbes } from "../../plan/required-probes.ts";
 import { neededProgram } from "../../rehearsal/programs.ts";
@@ -24,8 +27,10 @@ const NODES_PER_MESSAGE = 32;
 export class JobThread {
   readonly #turns = new Turns(THREADS);
   readonly #signal: AbortSignal;
+  readonly #log: Pick<Logger, "warn">;
 
-  constructor(signal: AbortSignal) {
+  constructor(signal: AbortSignal, log: Pick<Logger, "warn">) {
+    this.#log = log;
     this.#signal = signal;
   }
 
@@ -35,12 +40,17 @@ export class JobThread {
 
   /** The request's reader is called over many turns, so what it reads must not change. */
   plan(request: PlanRequest): Promise<Plan> {
-    return this.#run(`planning ${request.cluster.name}`, listPlanMessages(request));
+    return this.#run<Plan>(`planning ${request.cluster.name}`, listPlanMessages(request)).catch((err: unknown) => {
+      if (err instanceof MusterError) throw err;
+      this.#log.warn({ err, cluster: request.cluster.name }, "cannot plan in another thread; calls wait for this plan");
+      return plan(request);
+    });
   }
 
+  /** Throws a MusterError if the event loop would do no better. */
   #run<Result>(job: string, messages: Iterable<ThreadMessage>): Promise<Result> {
     return this.#turns.take(async () => {
-      const worker = new Worker(neededProgram("controller/orchestrator/thread/main.ts"));
+      const worker = new Worker(neededProgram("controller/orchestrator/thread/main.ts"), { workerData: BUILD });
       const late = AbortSignal.timeout(JOB_WITHIN_MS);
       try {
         const [[result]] = await Promise.all([
@@ -50,8 +60,9 @@ export class JobThread {
         return result as Result;
       } catch (cause) {
         if (this.#signal.aborted) throw new MusterError("controller-away", "this controller is stopping");
-        const reason = late.aborted ? `it took over ${JOB_WITHIN_MS / 60_000} minutes` : describeError(cause);
-        throw new MusterError("internal", `${job} failed: ${reason}`, { cause });
+        if (late.aborted) throw new MusterError("internal", `${job} took over ${JOB_WITHIN_MS / 60_000} minutes`);
+        const isFull = (cause as NodeJS.ErrnoException).code === "ERR_WORKER_OUT_OF_MEMORY";
+        throw isFull ? new MusterError("internal", `${job} ran out of memory`, { cause }) : cause;
       } finally {
         await worker.terminate();
       }

@@ -1,6 +1,8 @@
 /** Entry point of the controller's second thread: does one pure job with the data that it is sent, and answers with the result. */
-import { parentPort } from "node:worker_threads";
+
+import { parentPort, workerData } from "node:worker_threads";
 import { inspectClusterFile, type ParsedClusterFile } from "../../../shared/cluster/inspect-cluster-file.ts";
+import { BUILD } from "../../../shared/version.ts";
 import type { Reading } from "../../observations/observation-reader.ts";
 import { emptyObservations, freshObservations, observationKey } from "../../observations/observation-store.ts";
 import { plan } from "../../plan/create-plan.ts";
@@ -11,6 +13,9 @@ export type ThreadMessage =
   | { readonly do: "keep"; readonly readings: readonly (readonly [string, Reading])[] }
   | { readonly do: "plan"; readonly request: Omit<PlanRequest, "readObservation"> }
   | { readonly do: "parse"; readonly text: string };
+
+// An update replaces the files of a controller that still runs.
+if (workerData !== BUILD) throw new Error(`the installed version is ${BUILD} by now`);
 
 const readings = new Map<string, Reading>();
 

@@ -1,7 +1,7 @@
 /** Works through a phase: its steps one at a time or in parallel, until every node has reached its goal. */
 
-import { ROLL_CALL_ACTION } from "../../../plan/roll-call.ts";
 import { bindingOf } from "../../../plan/phases/select.ts";
+import { ROLL_CALL_ACTION } from "../../../plan/roll-call.ts";
 import { copyOnce } from "../../edit-maps.ts";
 import { isOver, type OpenCommand, type Run, type RunPhase, type Step } from "../../model/run.ts";
 import { listed } from "../../model/truncate-evidence.ts";

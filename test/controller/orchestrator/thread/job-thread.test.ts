@@ -5,7 +5,8 @@ import { noFacts, type PlanRequest } from "../../../../controller/plan/plan-type
 import { inspectClusterFile, parseAhead } from "../../../../shared/cluster/inspect-cluster-file.ts";
 import { atscale, clusterOf, FIVE_NODES, sightOf, upNode, upWorld } from "../../../support/atscale-sight.ts";
 
-const thread = new JobThread(new AbortController().signal);
+const log = { warn: vi.fn() };
+const thread = new JobThread(new AbortController().signal, log);
 
 /** No node has a result for `config`, so a rule reads the peers of each. */
 function createRequest(more: number): PlanRequest {
@@ -25,6 +26,7 @@ function createRequest(more: number): PlanRequest {
 test("the thread makes the same plan as the event loop", async () => {
   const request = createRequest(40);
   expect(await thread.plan(request)).toEqual(plan(request));
+  expect(log.warn).not.toHaveBeenCalled();
 });
 
 test("a plan reads in proportion to its nodes, even if each reads its peers", () => {
@@ -37,10 +39,15 @@ test("a plan reads in proportion to its nodes, even if each reads its peers", ()
   expect(countReadings(60)).toBeLessThanOrEqual(2 * countReadings(30));
 });
 
-test("a job that throws, or whose controller stops, fails with the reason", async () => {
-  const broken = { ...createRequest(0), facts: null as never };
-  await expect(thread.plan(broken)).rejects.toThrow(/planning bi-prod failed: .*null/);
-  await expect(new JobThread(AbortSignal.abort()).parse("")).rejects.toMatchObject({ code: "controller-away" });
+test("if the thread fails, the event loop makes the plan", async () => {
+  const request = { ...createRequest(0), cannotBeCopied: () => {} };
+  const warn = vi.fn();
+  expect(await new JobThread(new AbortController().signal, { warn }).plan(request)).toEqual(plan(request));
+  expect(warn).toHaveBeenCalledOnce();
+});
+
+test("a job ends when its controller stops", async () => {
+  await expect(new JobThread(AbortSignal.abort(), log).parse("")).rejects.toMatchObject({ code: "controller-away" });
 });
 
 test("only a long file is parsed ahead, once, and has the same problems and lines", async () => {
