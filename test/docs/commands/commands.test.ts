@@ -30,9 +30,11 @@ const ofProducts = [
     }),
 ];
 
-/** Without the calls that only pass on another's command. */
-const traceAgent = (file: string, name: string): string[] =>
-  [...traceCommands(file, name).lines].filter((line) => !/^(\{\w+\} ?)*$/.test(line));
+/** Without the calls that only pass on another's command. A script of several lines is listed once, with its last arguments. */
+function traceAgent(file: string, name: string): string[] {
+  const lines = [...traceCommands(file, name).lines].filter((line) => !/^(\{\w+\} ?)*$/.test(line));
+  return [...new Map(lines.map((line) => [line.replace(/\n.*$/, ""), line])).values()];
+}
 
 test("the list of commands matches the source", () => {
   const tools = traceAgent("agent/host/inspected-host.ts", "withInspectedHost");

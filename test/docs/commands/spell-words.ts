@@ -78,6 +78,8 @@ export function nameValue(node: Node | undefined): string {
       return "";
     case "Identifier":
       return node.name;
+    case "NewExpression":
+      return "values";
     case "MemberExpression":
       return nameValue(node.computed ? node.object : node.property);
     case "CallExpression":
