@@ -61,11 +61,14 @@ export function describeProbe(
 ): string {
   const fill: Fill = (template) => fillDefaults(definition, template);
   const [sentence, lines] = byKind(WORK, probe, fill);
+  const schedule = definition.proxy
+    ? "the proxy's host on request"
+    : `${nameNodes({ roles: probe.on })} ${describeSchedule(probe)}`;
   const shown = lines.filter(Boolean);
   return joinParagraphs(
     `### Probe ${formatCode(name)}`,
     joinSentences(
-      `It runs on ${nameNodes({ roles: probe.on })} ${describeSchedule(probe)}, for at most ${formatDuration(probe.within)}.`,
+      `It runs on ${schedule}, for at most ${formatDuration(probe.within)}.`,
       probe.when && `It needs the option ${formatCode(probe.when)}.`,
       probe.askIf && `The result of ${formatCode(probe.askIf.probe)} decides whether it is needed.`,
       probe.rests && `The result of ${formatCode(probe.rests.probe)} can suspend its periodic runs.`,

@@ -19,6 +19,8 @@ is left alone. A restart is a stop and a start. Drains, returns and patches take
 
 const PROXY_COMMANDS = "`muster docs proxies` explains when Muster runs these commands, and what they do.";
 
+const PROXY_PROBES = `A proxy has no periodic probes. They run for plans and for \`muster discover\`, and repeatedly while a run needs the proxy.`;
+
 const PROBES = `Probes read the state of a node. The periodic ones run every ${formatDuration(IDLE_HEARTBEAT_MS)}, and every ${formatDuration(RUN_HEARTBEAT_MS)} during a run. They also run when
 a process or unit changes, and when somebody asks for the status. The others run on request: for a plan, a run, \`doctor\` or \`capture\`.
 Those that name no occasion also run when an agent is given its nodes, as after \`muster apply\` or a restart of Muster.
@@ -47,7 +49,7 @@ option, and a name in braces stands for a value from the node. \`muster plan\` s
 The agent's user is root, unless you have changed its unit.`,
     formatSection("Options", OPTIONS, tabulateOptions(definition)),
     formatSection("Commands", definition.proxy ? PROXY_COMMANDS : COMMANDS, joinParagraphs(...commands)),
-    formatSection("Probes", PROBES, joinParagraphs(...readings)),
+    formatSection("Probes", definition.proxy ? PROXY_PROBES : PROBES, joinParagraphs(...readings)),
     formatSection("Servers", SERVERS, describeServers(definition, traced)),
     formatSection("System tools", TOOLS, listTools(definition, traced)),
     formatSection("Rules", RULES, tabulateRules(definition)),

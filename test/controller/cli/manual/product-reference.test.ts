@@ -34,6 +34,7 @@ test("a reference gives each statement with its user, its nodes and its frequenc
 test.each([
   ["pgbouncer", "command-pause", /as `postgres`.*systemd-run .*^PAUSE /ms, "RELOAD"],
   ["haproxy", "command-undrain", /set server \{id\} state ready/, "state drain"],
+  ["haproxy", "probe-state", /on request.*show servers state/s, "every 30s"],
   ["mysql", "probe-validator", /checks before a stop.*as the server's user.*--validate-config/s, "--bootstrap"],
 ])("the reference of %s lists what the code behind its %s runs", (product, section, listed, other) => {
   const text = cutSection(readManualPage(`reference/${product}`).text, section);
