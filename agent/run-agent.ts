@@ -145,7 +145,13 @@ async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady,
     if (!reporting) throw new MusterError("bus-away", "the agent is starting and has no bus yet");
     return reporting;
   };
-  const looker: ProbeService = { request: (request) => started().probes.request(request) };
+  let askedMs = Number.NEGATIVE_INFINITY;
+  const looker: ProbeService = {
+    request: (request) => {
+      askedMs = systemClock.now();
+      return started().probes.request(request);
+    },
+  };
   const hostFacts = () => started().hostFacts();
   const identity = {
     ...{ host: config.host, version: BUILD, ...instance, runner: runner.name },
@@ -213,7 +219,7 @@ async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady,
   void followProducts({ folders: config.products, products, stamps, clock: systemClock, log, onChange }, signal);
   onReady({ address: served.address, host: config.host, pid: process.pid });
   await notifier.ready();
-  void releaseMemory(signal);
+  void releaseMemory(signal, () => systemClock.now() - askedMs < BUSY_MS);
   void keepStatus(reporting, notifier, signal);
 
   await served.closed;
@@ -322,16 +328,20 @@ const GROWTH_BYTES = 2 * 1024 * 1024;
 const SMALL_BYTES = 74 * 1024 * 1024;
 /** At most, until the agent is as small as it was at rest: the first may fall into work whose sockets and timers are still alive. */
 const COLLECTIONS = 3;
+/** So soon after a request for probes, a run probably waits for this agent. A collection would delay it, and discard the code that it needs. */
+const BUSY_MS = 5_000;
+/** Above this size the agent collects even then. */
+const LARGE_BYTES = 90 * 1024 * 1024;
 
 /** Runs until the signal aborts. `gc` exists where systemd/bin/muster-agent started this process. */
-export async function releaseMemory(signal: AbortSignal): Promise<void> {
+export async function releaseMemory(signal: AbortSignal, isBusy: () => boolean = () => false): Promise<void> {
   let collectedRss = 0;
   let restingRss = Number.POSITIVE_INFINITY;
   let collectionsDue = 0;
   while (globalThis.gc && !signal.aborted) {
     const rss = process.memoryUsage.rss();
     if (rss > collectedRss + GROWTH_BYTES * (rss < SMALL_BYTES ? 2 : 1)) collectionsDue = COLLECTIONS;
-    if (collectionsDue > 0) {
+    if (collectionsDue > 0 && (rss > LARGE_BYTES || !isBusy())) {
       collectionsDue -= 1;
       globalThis.gc({ type: "major", execution: "sync", flavor: "last-resort" });
       collectedRss = process.memoryUsage.rss();

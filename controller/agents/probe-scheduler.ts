@@ -21,6 +21,8 @@ export const PROBE_AGAIN_MS = 1_000;
 const PROBE_AGAIN_FLOOR_MS = 250;
 /** A watched probe is requested after all when so many of its reports are missing: its agent may have restarted. */
 const MISSED_REPORTS = 2;
+/** A watch would not report sooner than a confirming probe that is due so soon, and would cost two more calls. */
+const CONFIRMED_SOON_MS = 250;
 /** A probe without an answer after this time is sent again: the call or the observation may be lost. */
 export const PROBE_LOST_MS = 20_000;
 /** Heartbeat interval of hosts whose cluster has an open run. */
@@ -34,6 +36,8 @@ interface WantedProbes {
   readonly floor: number;
   /** They must run once more at this monotonic time, even if nothing changes. */
   readonly confirmAtMs?: number;
+  /** Only these of them need a watch. Default: all. */
+  readonly awaited?: readonly string[];
 }
 
 /** Options of a probe request that is not the usual one. */
@@ -93,7 +97,7 @@ export class ProbeScheduler {
     if (speed !== 1) return;
     const watched = new Map<ClusterNode, Set<string>>();
     let token = 0;
-    for (const { node: name, probes, floor } of wanted) {
+    for (const { node: name, probes, floor, confirmAtMs, awaited } of wanted) {
       const node = findNode(cluster, name);
       const isAnsweredOrSlow = (probe: string) => {
         const key = observationKey(cluster.name, name, probe);
@@ -105,10 +109,13 @@ export class ProbeScheduler {
         return (answer !== undefined && answer.token >= floor) || isSlow;
       };
       if (!node) continue;
-      const waits = probes.every(isAnsweredOrSlow);
+      const isConfirmedSoon = confirmAtMs !== undefined && Math.abs(confirmAtMs - clock.now()) < CONFIRMED_SOON_MS;
+      const waits = !isConfirmedSoon && probes.every(isAnsweredOrSlow);
       for (const probe of probes) {
         const declared = definition.probes[probe];
         if (!declared || isIntrusive(declared)) continue;
+        // The others are polled, which thousands of hosts cannot afford.
+        if (awaited && !awaited.includes(probe) && !isLarge(cluster)) continue;
         if (waits || this.#watches.findState(cluster.name, node, probe) !== "none")
           watched.set(node, (watched.get(node) ?? new Set<string>()).add(probe));
       }

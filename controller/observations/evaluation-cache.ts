@@ -11,6 +11,7 @@ import type { Reading } from "./observation-reader.ts";
 export interface Evaluation {
   readonly verdict: ConditionResult;
   readonly movement: ProgressSigns;
+  readonly unmet?: readonly string[] | undefined;
 }
 
 /** Without its reader, which may hold a copy of all observations. */

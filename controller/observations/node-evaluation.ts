@@ -31,6 +31,8 @@ export const ROLL_CALL_PROBE = "roll-call";
 export interface ConditionOnNode {
   readonly verdict: ConditionResult;
   readonly movement: ProgressSigns;
+  /** The expressions of the clauses that are false or unknown. */
+  readonly unmet?: readonly string[] | undefined;
   /** Identifies the observations used. Changes when any of them is replaced. */
   readonly readingIds: string;
   /** Age of the oldest observation used. Null if there is none, or in a capture. */
@@ -48,10 +50,12 @@ export function evaluateOnNode(
     reading: question.readObservation(findProbedNode(question, question.node.name, probe), probe),
   }));
   const unseen = (name: string) => missing(readings, name, question.forgiving ?? false);
-  const { verdict, movement } = cachedEvaluation(condition, question, readings, () => {
+  const { verdict, movement, unmet } = cachedEvaluation(condition, question, readings, () => {
     const scope = nodeScope(question, readings, readsName(condition, "row"));
+    const clauses: string[] = [];
     return {
-      verdict: evaluateCondition(condition, question.node.roles, scope, unseen),
+      verdict: evaluateCondition(condition, question.node.roles, scope, unseen, (that) => clauses.push(that)),
+      unmet: clauses.length > 0 ? clauses : undefined,
       movement: progressSigns(condition, scope),
     };
   });
@@ -62,7 +66,7 @@ export function evaluateOnNode(
     made = made === "" ? reading.id : `${made} ${reading.id}`;
     if (reading.ageMs !== null) ageMs = Math.max(ageMs ?? 0, reading.ageMs);
   }
-  return { verdict, movement, readingIds: made, ageMs };
+  return { verdict, movement, unmet, readingIds: made, ageMs };
 }
 
 /** `withRow`: false if nothing reads `row`, because finding it evaluates all listings. */
@@ -99,16 +103,21 @@ export function findNodeOptions(
 ): Cluster["options"] {
   for (const { probe, reading } of readings)
     if (reading.seen && reading.options && !definition.probes[probe]?.shared)
-      return nodeOptions(cluster, node, acceptOptions(reading.options, definition));
+      return mergeOptions(reading.options, cluster, node, definition);
   return nodeOptions(cluster, node);
 }
 
 /** An agent cannot change the options that belong to the whole cluster. */
-const acceptOptions = memoizeLast(
-  (reported: Readonly<Record<string, unknown>>, definition: Definition): Cluster["options"] =>
-    Object.fromEntries(
-      Object.entries(reported).filter(([name]) => isNodeOption(definition, name)),
-    ) as Cluster["options"],
+const mergeOptions = memoizeLast(
+  (
+    reported: Readonly<Record<string, unknown>>,
+    cluster: Cluster,
+    node: ClusterNode,
+    definition: Definition,
+  ): Cluster["options"] => {
+    const accepted = Object.entries(reported).filter(([name]) => isNodeOption(definition, name));
+    return nodeOptions(cluster, node, Object.fromEntries(accepted) as Cluster["options"]);
+  },
 );
 
 /** The bindings for which this node is a candidate. */

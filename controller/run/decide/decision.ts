@@ -33,6 +33,8 @@ export type Effect =
       readonly floor: number;
       /** They must run once more at this monotonic time, even if nothing changes. */
       readonly confirmAtMs?: number;
+      /** Only these of them can end the wait, so the others need not be repeated quickly. Default: all. */
+      readonly awaited?: readonly string[];
     }
   /** Ask the agent for the outcome of a command. */
   | { readonly do: "settle"; readonly node: string; readonly id: string }

@@ -34,13 +34,14 @@ export interface Unseen {
 
 /**
  * `scope` has one entry per probe that yielded a value, and `node`, `option`, `baseline`. `unseen` says why a probe is missing. A clause
- * that reads a missing probe is unknown, unless the rest of the expression decides without it.
+ * that reads a missing probe is unknown, unless the rest of the expression decides without it. `onUnmet` gets each clause that is false or unknown.
  */
 export function evaluateCondition(
   condition: ConditionDefinition,
   roles: readonly string[],
   scope: Scope,
   unseen: (name: string) => Unseen | null,
+  onUnmet?: (that: string) => void,
 ): ConditionResult {
   const inVain = blockedOrHopeless(condition, roles, scope);
   if (inVain) return inVain;
@@ -53,6 +54,7 @@ export function evaluateCondition(
   let held = 0;
   for (const clause of condition.all.filter((c) => applies(c, roles))) {
     const result = evaluate(clause.that, scope);
+    if (!result.known || result.value !== true) onUnmet?.(clause.that);
     if (!result.known) {
       const { is, says } = withoutAnswer(clause, result, scope, unseen);
       ({ forgiven, unasked, unknown })[is].push(says);

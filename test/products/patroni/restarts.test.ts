@@ -1,6 +1,6 @@
 /** What a roll takes and achieves, on members that load limits as PostgreSQL does. test/lab/patroni/restarts.test.ts has real ones. */
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import type { PlanOptions } from "../../../controller/plan/plan-types.ts";
 import { BUNDLED_PRODUCTS } from "../../../shared/config/parts.ts";
 import { loadDefinition } from "../../../shared/definition/load-definition.ts";
@@ -125,7 +125,7 @@ const IF_NEEDED = { ifNeeded: true };
 
 test.each([
   ["restart", 41, 14],
-  ["roll", 44, 16],
+  ["roll", 44, 17],
 ])("a step of a %s takes at most %i probes, of which %i may start a process", async (verb, probes, programs) => {
   const fleet = createFleet();
   fleet.hosts.tookMs = 500;
@@ -150,6 +150,21 @@ test("between the leader's stop and its start, each host is asked once", async (
   await fleet.start("restart");
   await fleet.until(() => fleet.hosts.begun.includes("start n1"), "the leader starts");
   expect(calls.toSorted()).toEqual(["n1", "n2", "n3"]);
+});
+
+test("while only a process is waited for, the probes that already show a stop run about once a second", async () => {
+  const fleet = createFleet();
+  const { hosts } = fleet;
+  hosts.left = [{ pid: 31 }];
+  fleet.host("n1").watchFloorMs = 0;
+  await fleet.start("stop");
+  await fleet.until(() => hosts.up().length === 0, "the leader's unit is down");
+  const probe = vi.spyOn(hosts, "probe");
+  await fleet.pass(10_000);
+  const count = (name: string) => probe.mock.calls.filter(([node, one]) => node === "n1" && one === name).length;
+  expect(count("ports")).toBeGreaterThan(8);
+  expect(count("ports")).toBeLessThan(12);
+  expect(count("processes")).toBeGreaterThan(15);
 });
 
 test("no node is started before its processes are seen, since they may show a server outside its unit", async () => {

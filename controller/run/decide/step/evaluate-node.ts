@@ -1,8 +1,8 @@
 /**
  * Evaluates the conditions of a run on a node. Only observations requested after the last result in the journal count.
  */
-import { type ClusterNode, findNode } from "../../../../shared/cluster/cluster.ts";
-import { evaluate } from "../../../../shared/definition/conditions/expression.ts";
+import { type ClusterNode, findNode, isLarge } from "../../../../shared/cluster/cluster.ts";
+import { evaluate, freeNames } from "../../../../shared/definition/conditions/expression.ts";
 import { findProbedNode } from "../../../../shared/definition/coordinator.ts";
 import type { ConditionDefinition } from "../../../../shared/definition/schema.ts";
 import { memoizeLast } from "../../../../shared/memoize-last.ts";
@@ -64,6 +64,18 @@ export function awaitsCurrentNode(run: Run, { definition }: DecisionInput, evalu
     .some((node) => node !== probeRequest.node && current.includes(node));
 }
 
+/** For a request while a goal is seen not to be met: the probes of its unmet clauses. In a large cluster, no probe is repeated quickly. */
+export function selectAwaited(
+  run: Run,
+  { definition }: DecisionInput,
+  name: string,
+  { verdict, unmet }: NodeEvaluation,
+): { awaited?: readonly string[] } {
+  const node = findNode(run.cluster, name);
+  if (!node || !unmet || verdict.holds !== "no" || isLarge(run.cluster)) return {};
+  return { awaited: probesReadBy(definition, node, unmet) };
+}
+
 /** One quick probe can show that a goal is not met, before the list of processes shows what blocks it, such as a server outside its unit. */
 export function awaitsProcesses(run: Run, input: DecisionInput, { condition, probeRequest }: NodeEvaluation): boolean {
   if (condition.blocked.length === 0 || probeRequest.do !== "probe") return false;
@@ -107,7 +119,7 @@ export function readExpression(
     reading: question.readObservation(findProbedNode(question, name, probe), probe),
   }));
   const result = evaluate(expression, {
-    ...nodeScope(question, readings),
+    ...nodeScope(question, readings, freeNames(expression).has("row")),
     ...readPeers(question, expression, probes),
     ...about,
   });

@@ -41,7 +41,10 @@ export function checkFailure(context: Context, evaluation: NodeEvaluation, waite
   if (evaluation.verdict.holds === "yes" || !wasStarted(context)) return NO_SIGNS;
   const { says, probes } = findFailure(context.run, context.view, context.node, evaluation.condition, waitedMs);
   const pauses = says !== null && isNeeded(context) && !holdsUpFollowUp(context, evaluation);
-  return { says: pauses ? says : null, probeRequests: request(context, probes) };
+  return {
+    says: pauses ? says : null,
+    probeRequests: request(context, probes).map((effect) => ({ ...effect, awaited: [] })),
+  };
 }
 
 /** For a node that starts by itself, or whose command still runs. */

@@ -17,7 +17,7 @@ import type { DecisionInput, Effect } from "../decision.ts";
 import { pause } from "../pause-run.ts";
 import { steadily, type Timers } from "../timers.ts";
 import { conditionAnnotations } from "./condition-annotations.ts";
-import { awaitsProcesses, evaluateNode, type NodeEvaluation, underway } from "./evaluate-node.ts";
+import { awaitsProcesses, evaluateNode, type NodeEvaluation, selectAwaited, underway } from "./evaluate-node.ts";
 import { type Context, checkFailure, countRestarts, isNeeded } from "./failed-node.ts";
 import { aboutHolders } from "./holders.ts";
 import { issueCommand, owedAlready } from "./issue-command.ts";
@@ -277,7 +277,7 @@ function verify(context: Context, failure: Failure | null): StepDecision {
     );
   }
   return waitForNode(at, () => waiting(at, evaluation), [
-    { ...evaluation.probeRequest, ...confirmation },
+    { ...evaluation.probeRequest, ...confirmation, ...selectAwaited(run, input, node, evaluation) },
     ...ending.probeRequests,
   ]);
 }
