@@ -144,6 +144,18 @@ test.each([
 });
 
 test.each([
+  ["c1", { faults: "", excuses: ["person-overrode"] }],
+  ["l1", { faults: expect.stringContaining("child-stopped-under-master"), excuses: [] }],
+])("a child is stopped under its master after an override for %s", async (node, expected) => {
+  const { witness, runCommand, judge } = await setStage("singlestore");
+  const [rule, atMs] = ["another-aggregator", 0];
+  witness.waivers.takeEvent("db.1", { type: "paused", rule, node } as RunEvent, atMs);
+  witness.waivers.takeEvent("db.1", { type: "resumed", who: "ann", accept: [rule], token: 1, atMs }, atMs);
+  await runCommand("c1", "stop-node");
+  expect(judge()).toEqual(expected);
+});
+
+test.each([
   { afterMs: 1_000, isPausing: true, faults: [] },
   { afterMs: 1_000, isPausing: false, faults: [expect.stringContaining("after the pause")] },
   { afterMs: 31_000, isPausing: true, faults: expect.arrayContaining([expect.stringContaining("after its decision")]) },
