@@ -19,9 +19,10 @@ import { FOR_START, type ProbeScheduler, RUN_HEARTBEAT_MS, USUAL } from "../../a
 import { findObservedBoot, type ObservationStore } from "../../observations/observation-store.ts";
 import type { ProxyTarget } from "../../plan/proxies/proxy-target.ts";
 import { isReboot } from "../../plan/reboots.ts";
-import { maxObservationAge, scaledDeadline } from "../../run/decide/deadlines.ts";
+import { scaledDeadline } from "../../run/decide/deadlines.ts";
 import { decide } from "../../run/decide/decide-run.ts";
 import type { DecisionInput, Effect, UnstampedEvent } from "../../run/decide/decision.ts";
+import { findSendLimit } from "../../run/decide/send-limit.ts";
 import { freshTimers, type Timers } from "../../run/decide/timers.ts";
 import { waitsForDatabase } from "../../run/log/database-wait.ts";
 import { probesMayFollow, selectWritable } from "../../run/model/event-rules.ts";
@@ -232,10 +233,10 @@ export class RunExecutor {
   #send(issued: Extract<UnstampedEvent, { type: "command-issued" }>, decidedMs: number): void {
     const { id, action, parameters = {}, boot } = issued;
     const node = getActingNode(id);
-    const { clock, mayIssue, speed } = this.#dependencies;
+    const { clock, mayIssue } = this.#dependencies;
     // The observations before a command are valid for a limited time. If the journal or the agent takes longer, the
     // command is not sent any more.
-    const goodUntilMs = decidedMs + maxObservationAge(speed);
+    const goodUntilMs = decidedMs + findSendLimit(this.#run.current, this.#readInput(), issued.phase);
     const maySend = () =>
       this.#run.current.life.is === "running" &&
       this.#run.current.open.has(id) &&

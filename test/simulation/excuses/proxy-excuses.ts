@@ -2,21 +2,33 @@
 import type { Catalogue } from "./excuse.ts";
 
 export const PROXY_EXCUSES = {
-  "proxy-waived": { reason: "A person let this run go on without this proxy.", ceiling: 0.03 },
+  "proxy-waived": { reason: "A person let this run go on without this proxy.", ceiling: 0.01 },
   "proxy-changed-unseen": {
     reason: "A reload or a health check changed the balancer between its last observation and the stop.",
-    ceiling: 0.1,
+    ceiling: 0.01,
   },
-  "clients-delayed": {
-    reason: "A storm held Muster up, so a pause or the wait for connections ran out, or a node changed meanwhile.",
-    ceiling: 0.2,
+  "pause-ran-out": {
+    reason: "In the last 15 s of that pause, a fault cut the controller off or kept the cluster without a leader.",
+    ceiling: 0.14,
+  },
+  "resumed-without-route": {
+    reason: "Right before that resume, a fault cut the controller off or kept the cluster without a leader.",
+    ceiling: 0.01,
+  },
+  "arrived-after-pause": {
+    reason: "The leader's command was sent during the pause, and began after the pause had ended.",
+    ceiling: 0.01,
+  },
+  "fell-before-return": {
+    reason: "That node lost power between its probe and its return to the balancer.",
+    ceiling: 0.01,
   },
   "drain-of-lost-run": {
     reason: "NATS lost the whole run that drained the server. The next plan warns of that.",
-    ceiling: 0.02,
+    ceiling: 0.01,
   },
   "drain-left-by-refusal": {
     reason: "The start that would put the server back is refused. The debt stays listed.",
-    ceiling: 0.05,
+    ceiling: 0.01,
   },
 } satisfies Catalogue;

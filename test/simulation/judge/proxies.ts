@@ -1,29 +1,94 @@
 /** Judges what the clients of proxies suffer, at the moment when it happens. */
+import { hasFault } from "../../../controller/simulator/world/faults.ts";
 import type { ExcuseName } from "../excuses/catalogue.ts";
+import { AnyHosts } from "../products/any-product.ts";
 import type { Mishap, ProxyWorld } from "../proxies/proxy-world.ts";
-import type { Witness } from "./witness.ts";
+import type { Stage } from "../stage.ts";
+
+const SAMPLE_MS = 250;
+/** Undisturbed for so long, Muster must have ended a pause: it waits 10 s for the leader's command, and 3 s for a proxy. */
+const ENOUGH_MS = 15_000;
+/** A balancer's own checks find the leader within this time. */
+const CHECKED_MS = 9_000;
 
 export class ProxyJudge {
-  /** Until then nothing holds Muster up. */
-  hasStormBegun = false;
+  readonly #stage: Stage;
+  readonly #proxies: ProxyWorld;
   /** "RUN RULE:PROXY" for each rule that a person has accepted. */
   readonly #accepted = new Set<string>();
+  /** The last moments at which the pool was paused, and at which a fault was in effect during that pause. */
+  #pausedMs = Number.NEGATIVE_INFINITY;
+  #hinderedMs = Number.NEGATIVE_INFINITY;
 
-  constructor(witness: Witness, proxies: ProxyWorld) {
+  constructor(stage: Stage, proxies: ProxyWorld) {
+    const { witness } = stage;
+    this.#stage = stage;
+    this.#proxies = proxies;
     witness.onEvent.add((log, _n, event) => {
       if (event.type === "resumed") for (const rule of event.accept) this.#accepted.add(`${log} ${rule}`);
     });
+    proxies.onPause = () => {
+      this.#hinderedMs = Number.NEGATIVE_INFINITY;
+      this.#watchPause();
+    };
     proxies.onMishap = (mishap) => {
-      const run = witness.starts.at(-1)?.id.split("/")[0] ?? null;
-      const name = this.#explain(mishap, run);
+      const command = witness.starts.at(-1)?.id;
+      const run = command?.split("/")[0] ?? null;
+      const isWaived = mishap.kind !== "timer" && this.#accepted.has(`${run} proxy-unusable:${mishap.proxy}`);
+      const name = isWaived ? "proxy-waived" : this.#explain(mishap, command ?? "");
       if (name) witness.excuse(name, { node: mishap.proxy, run, cause: mishap.text });
-      else witness.fault(`proxies: ${mishap.kind === "delay" ? "nothing was wrong, and " : ""}${mishap.text}`);
+      else witness.fault(`proxies: ${mishap.text}`);
     };
   }
 
-  #explain({ kind, proxy }: Mishap, run: string | null): ExcuseName | null {
-    if (kind === "delay") return this.hasStormBegun ? "clients-delayed" : null;
-    if (this.#accepted.has(`${run} proxy-unusable:${proxy}`)) return "proxy-waived";
-    return kind === "unseen" ? "proxy-changed-unseen" : null;
+  #explain({ kind }: Mishap, command: string): ExcuseName | null {
+    const { clock, witness } = this.#stage;
+    const undisturbedMs = clock.nowMs - this.#hinderedMs;
+    switch (kind) {
+      case "timer":
+        return undisturbedMs < ENOUGH_MS ? "pause-ran-out" : null;
+      case "misrouted":
+        return undisturbedMs < CHECKED_MS ? "resumed-without-route" : null;
+      case "unpaused":
+        return (witness.findSentMs(command) ?? clock.nowMs) <= this.#pausedMs ? "arrived-after-pause" : null;
+      case "just-fallen":
+        return "fell-before-return";
+      case "unseen":
+        return "proxy-changed-unseen";
+      case "early":
+      case "harm":
+        return null;
+    }
+  }
+
+  #watchPause(): void {
+    const { clock } = this.#stage;
+    if (!this.#proxies.isPaused) return;
+    this.#pausedMs = clock.nowMs;
+    if (this.#isCutOff() || this.#lacksLeader()) this.#hinderedMs = clock.nowMs;
+    clock.after(SAMPLE_MS, () => this.#watchPause());
+  }
+
+  /** Whether no controller can now see the nodes, write its journal and reach the proxies. */
+  #isCutOff(): boolean {
+    const { leader, nats, network, hosts, clock, world } = this.#stage;
+    if (!leader || !nats.available || !nats.led || clock.nowMs <= network.troubledUntilMs) return true;
+    return [...hosts.values()].some(({ name, process, units, disk }) => {
+      const isSilent = world instanceof AnyHosts && hasFault(world.world, name, "silent");
+      const isParted = !network.joined(name, "nats") || !network.joined(name, leader.name);
+      return isSilent || isParted || !process.alive || process.frozen || units.away || disk.failing;
+    });
+  }
+
+  /** Whether the next leader is overdue: a node hangs, or none leads because the run was halted or hindered. */
+  #lacksLeader(): boolean {
+    const { witness, world, scene } = this.#stage;
+    if (!(world instanceof AnyHosts)) return false;
+    const nodes = Object.keys(scene.hosts);
+    if (nodes.some((node) => hasFault(world.world, node, "never-reaches"))) return true;
+    const run = witness.findOpenRun();
+    const isHalted = !run || run.pausedMs !== null || run.events().some(({ type }) => type === "abort-asked");
+    const wasHindered = Number.isFinite(this.#hinderedMs);
+    return this.#proxies.findLeader() === undefined && (isHalted || wasHindered);
   }
 }

@@ -151,6 +151,7 @@ export class Witness {
   }
 
   findOpenRun = (): Log | undefined => this.logs.all().findLast(({ isOpen }) => isOpen);
+  findSentMs = (id: string): number | undefined => this.#sent.get(id)?.atMs;
   findDecision = (node: string): Decided | null => this.#acted.get(node) ?? null;
 
   #noteAction(id: string, decided: Decided | undefined): void {

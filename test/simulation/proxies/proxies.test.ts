@@ -42,7 +42,7 @@ test.each([
     proxyBugs[bug],
   );
   const operator = new Operator(stage, dice(1));
-  new ProxyJudge(stage.witness, proxies);
+  new ProxyJudge(stage, proxies);
   await desk.apply(stage.scene.text);
   await operator.start("roll", null);
   proxies.database.cannotPause = "it pools sessions";
@@ -53,4 +53,44 @@ test.each([
   await stage.clock.until(() => operator.open === null, 120_000);
   expect(stage.witness.faults).toEqual(faults);
   expect(stage.witness.excuses).toMatchObject([{ name: "proxy-waived", node: "pool", run: "db.1" }]);
+});
+
+/** A roll, at the moment when the pool is paused for the switchover. */
+async function rollUntilPause(bug = "no bug") {
+  const { definition } = await loadProduct("patroni");
+  const { stage, desk, proxies } = openProxiedSite(
+    definition,
+    ["haproxy", "pgbouncer"].map(loadBundled),
+    proxyBugs[bug],
+  );
+  new ProxyJudge(stage, proxies);
+  await desk.apply(stage.scene.text);
+  await new Operator(stage, dice(1)).start("roll", null);
+  expect(await stage.clock.until(() => proxies.isPaused, 120_000)).toBe(true);
+  return { stage, proxies };
+}
+
+test.each([
+  { bug: "forget-to-resume", awayMs: 1_000, faults: [expect.stringContaining("only the timer")], excuses: [] },
+  { bug: "no bug", awayMs: 1_000, faults: [], excuses: [] },
+  { bug: "no bug", awayMs: 30_000, faults: [], excuses: [{ name: "pause-ran-out" }] },
+])("only a lasting fault excuses a pause that runs out: $bug, NATS away for $awayMs ms", SLOW, async (row) => {
+  const { stage } = await rollUntilPause(row.bug);
+  stage.nats.led = false;
+  await stage.pass(row.awayMs);
+  stage.nats.led = true;
+  await stage.pass(40_000);
+  expect(stage.witness.faults).toEqual(row.faults);
+  expect(stage.witness.excuses).toMatchObject(row.excuses);
+});
+
+test("a switchover that could not be sent during its pause waits for another pause", SLOW, async () => {
+  const { stage, proxies } = await rollUntilPause();
+  stage.network.cut("m1", proxies.findLeader() ?? "");
+  await stage.clock.until(() => !proxies.isPaused, 30_000);
+  stage.network.heal();
+  await stage.pass(40_000);
+  expect(stage.witness.faults).toEqual([]);
+  expect(stage.witness.starts.filter(({ id }) => id.includes("/hand-over/"))).toHaveLength(1);
+  expect(proxies.pauses).toBe(2);
 });

@@ -14,6 +14,8 @@ const [RISE, FALL] = [2, 3];
 const PAUSE_WITHIN_MS = 2_000;
 /** An observation is good for 30 s, and so is the command that was decided by it. */
 const DECIDED_WITHIN_MS = 65_000;
+/** A probe's result and the command that follows from it may each take 5 s to arrive. */
+const UNNOTICED_MS = 10_000;
 
 interface Server {
   readonly backend: string;
@@ -26,19 +28,22 @@ interface Server {
   busyUntilMs: number;
   /** When a probe last showed that no client would miss it. */
   spareMs: number;
+  /** When its node last lost power while it was up. */
+  fellMs?: number;
 }
 
 const isUp = ({ health }: Server): boolean => health === RISE + FALL - 1;
 
 export interface Mishap {
-  /** `unseen`: a harm, but a recent probe showed the proxy ready for the command. */
-  readonly kind: "harm" | "delay" | "unseen";
+  /** `unseen`: a harm, but a recent probe showed the proxy ready for the command. The later ones are delays. */
+  readonly kind: "harm" | "unseen" | "timer" | "misrouted" | "unpaused" | "just-fallen" | "early";
   readonly proxy: "lb" | "pool";
   readonly text: string;
 }
 
 export class ProxyWorld {
   onMishap: (mishap: Mishap) => void = () => undefined;
+  onPause: () => void = () => undefined;
   /** What must not happen, however rough the storm. */
   readonly harms: string[] = [];
   /** What must not happen while Muster is undisturbed. */
@@ -82,6 +87,14 @@ export class ProxyWorld {
     for (const server of this.servers) Object.assign(server, { drained: false, busyUntilMs: 0, health: RISE });
   }
 
+  /** Call this right before the node loses power. */
+  noteFall(node: string): void {
+    for (const server of this.servers)
+      if (server.name === node && this.#cluster.isRunning(node)) server.fellMs = this.#clock.nowMs;
+  }
+
+  findLeader = (): string | undefined => this.servers.find(({ name }) => this.#passes("primary", name))?.name;
+
   listDrained = (): string[] =>
     this.servers.flatMap(({ backend, name, drained }) => (drained ? `${backend}/${name}` : []));
 
@@ -95,7 +108,8 @@ export class ProxyWorld {
       if (!this.database.isWritable) return 1;
       this.database.host = second;
       if (argv.at(-1) === "shop") {
-        if (!this.#passes("primary", second)) this.#record("delay", "pool", `resumed while writes went to ${second}`);
+        if (!this.#passes("primary", second))
+          this.#record("misrouted", "pool", `resumed while writes went to ${second}`);
         this.isPaused = false;
       }
     }
@@ -104,7 +118,11 @@ export class ProxyWorld {
       if (action === "drain" && !server.drained) server.busyUntilMs = this.#clock.nowMs + this.lingerMs;
       if (action !== "route") server.drained = action === "drain";
       if (action === "undrain" && !this.#cluster.isRunning(server.name))
-        this.#record("delay", "lb", `${server.name} was put back while down`);
+        this.#record(
+          this.#hasJustFallen(server) ? "just-fallen" : "early",
+          "lb",
+          `${server.name} was put back while down`,
+        );
     }
     for (const server of action === "route" ? select(second) : []) server.health = RISE + FALL - 1;
     return 0;
@@ -143,23 +161,24 @@ export class ProxyWorld {
     if (wasSeenSpare ? !this.#isSpare(server) : !server.drained)
       this.#record(wasSeenSpare ? "unseen" : "harm", "lb", `${node} was stopped without a drain`);
     if (server.drained && nowMs < server.busyUntilMs && this.lingerMs < 10_000)
-      this.#record("delay", "lb", `${node} was stopped with connections`);
+      this.#record("early", "lb", `${node} was stopped with connections`);
   }
 
   /** Call this when a command begins to interrupt the leader. */
   judgeInterruption(node: string): void {
     if (this.isPaused) return;
-    const kind = this.#clock.nowMs - this.#pausedMs > DECIDED_WITHIN_MS ? "harm" : "delay";
+    const kind = this.#clock.nowMs - this.#pausedMs > DECIDED_WITHIN_MS ? "harm" : "unpaused";
     this.#record(kind, "pool", `the leader ${node} was interrupted without a pause`);
   }
 
   async #pause(limitMs: number): Promise<number> {
     this.pauses += 1;
     this.isPaused = true;
+    this.onPause();
     this.#cancelTimer?.();
     this.#cancelTimer = this.#clock.after(limitMs - 3_000, () => {
       this.isPaused = false;
-      this.#record("delay", "pool", "only the timer ended a pause");
+      this.#record("timer", "pool", "only the timer ended a pause");
     });
     const leftMs = Math.max(0, this.transactionUntilMs - this.#clock.nowMs);
     await this.#clock.sleep(Math.min(leftMs, PAUSE_WITHIN_MS));
@@ -172,7 +191,7 @@ export class ProxyWorld {
     const routed = this.servers.filter(({ backend, health }) => backend === "primary" && health >= RISE);
     if (this.isPaused && !(routed.length === 1 && this.#passes("primary", routed[0]?.name ?? "")))
       this.#record(
-        "delay",
+        "misrouted",
         "pool",
         `resumed while writes went to ${routed.map(({ name }) => name).join(", ") || "no server"}`,
       );
@@ -192,6 +211,8 @@ export class ProxyWorld {
     if (kind !== "unseen") (kind === "harm" ? this.harms : this.delays).push(text);
     this.onMishap({ kind, proxy, text });
   }
+
+  #hasJustFallen = ({ fellMs }: Server): boolean => fellMs !== undefined && this.#clock.nowMs - fellMs <= UNNOTICED_MS;
 
   #passes = (backend: string, node: string): boolean =>
     this.#cluster.isRunning(node) && (backend === "all" || this.#cluster.leads(node));

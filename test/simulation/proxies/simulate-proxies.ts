@@ -38,7 +38,7 @@ export async function simulateProxies(
     ...options,
   });
   const proxies = getProxies();
-  const judge = new ProxyJudge(stage.witness, proxies);
+  new ProxyJudge(stage, proxies);
   const operator = new Operator(stage, draw.fork());
   const storm: Storm = { stage, dice: draw.fork(), operator, rough: false };
   const isCalm = draw.chance(0.4);
@@ -61,7 +61,6 @@ export async function simulateProxies(
     proxies.reload();
   }
   if (!isCalm) {
-    judge.hasStormBegun = true;
     if (draw.chance(0.5)) await killInPause(storm, proxies);
     await blowOver(storm, draw, draw.chance(0.5));
     clear(stage);
@@ -135,6 +134,11 @@ export function addProxies({ definition }: Pick<ProductModel, "definition">, pla
         cluster.probe.bind(cluster),
         cluster.beginRun.bind(cluster),
       ];
+      const kill = cluster.killed.bind(cluster);
+      cluster.killed = (node) => {
+        own.noteFall(node);
+        kill(node);
+      };
       let verb = "";
       cluster.beginRun = (procedure, leftOut) => {
         verb = procedure;

@@ -1,0 +1,11 @@
+/** For how long a command that is decided may still be sent. After that the run decides again. Pure. */
+import type { Run } from "../model/run.ts";
+import { maxObservationAge } from "./deadlines.ts";
+import type { DecisionInput } from "./decision.ts";
+
+/** A command on the leader must arrive before a timer ends the poolers' pause, of which a third may have passed at the decision. */
+export function findSendLimit(run: Run, { proxies = [], speed }: DecisionInput, phase: number): number {
+  const pauses = run.proxies?.commands.filter((one) => one.action === "pause" && one.phase === phase) ?? [];
+  const paused = proxies.filter(({ proxy }) => pauses.some((one) => one.proxy === proxy.name));
+  return Math.min(maxObservationAge(speed), ...paused.map(({ pauseLimitMs }) => (pauseLimitMs / 3) * speed));
+}
