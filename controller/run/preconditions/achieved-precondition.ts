@@ -15,7 +15,7 @@ import { shortList, truncateEvidence } from "../model/truncate-evidence.ts";
 import { readKeyRequirements } from "./requirements-precondition.ts";
 
 /** In real time. A command that has waited for longer, such as for a stagger or a slow probe, needs a newer observation of a key node. */
-const KEY_NODE_MAX_AGE_MS = 5_000;
+export const KEY_NODE_MAX_AGE_MS = 5_000;
 
 /** Null if the next command may run. */
 export function recheckAchieved(run: Run, input: DecisionInput, phase: RunPhase): Decision | null {

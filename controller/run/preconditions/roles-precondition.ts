@@ -12,6 +12,7 @@ import { pause } from "../decide/pause-run.ts";
 import { differs, ROLES_WITHIN_MS } from "../decide/phase/phase-start.ts";
 import type { Run, RunPhase } from "../model/run.ts";
 import { shortList } from "../model/truncate-evidence.ts";
+import { KEY_NODE_MAX_AGE_MS } from "./achieved-precondition.ts";
 
 /**
  * Null if the next step may run. Near the end of a stop it is normal that no listing answers: then the last known
@@ -40,7 +41,7 @@ export function checkRoles(run: Run, input: DecisionInput, phase: RunPhase): Dec
     return !reading.seen && reading.why === "stale";
   });
   const stands = isFirst || seen.is === "seen" || seen.is === "unknown";
-  if (waiting.length === 0 && stands) return null;
+  if (waiting.length === 0 && stands) return seen.is === "seen" ? renewListings(run, input, binding, seen.by) : null;
   const heldBackMs = input.timers.heldBackMs ?? input.now;
   const timers = { ...input.timers, heldBackMs };
   if (input.now - heldBackMs > scaledDeadline(ROLES_WITHIN_MS, input.speed)) {
@@ -54,5 +55,21 @@ export function checkRoles(run: Run, input: DecisionInput, phase: RunPhase): Dec
     effects: probed.map(
       ({ name }): Effect => ({ do: "probe", node: name, probes: [declared.probe], floor: run.floor }),
     ),
+  };
+}
+
+/** The lead may have moved while the command waited, so one listing must be new. If none answers, they expire, which ends this wait. */
+function renewListings(run: Run, input: DecisionInput, binding: string, reporters: readonly string[]): Decision | null {
+  const probe = input.definition.bindings[binding]?.probe ?? "";
+  const read = currentObservations(run, input);
+  const isNew = (node: string): boolean => {
+    const reading = read(node, probe);
+    return reading.seen && (reading.ageMs ?? 0) <= KEY_NODE_MAX_AGE_MS * input.speed;
+  };
+  if (reporters.some(isNew)) return null;
+  return {
+    sentence: `Checking again who is ${binding}, because the next command has had to wait.`,
+    timers: input.timers,
+    effects: reporters.map((node): Effect => ({ do: "probe", node, probes: [probe], floor: run.floor })),
   };
 }

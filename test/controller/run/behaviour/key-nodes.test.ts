@@ -53,3 +53,22 @@ test("key nodes are probed without waiting for the step's own probe, and other n
   const probed = fleet.delivered.flatMap(({ observation: { token, node } }) => (token >= fleet.run.floor ? node : []));
   expect(new Set(probed)).toEqual(new Set(["c1", "e1"]));
 });
+
+test("a replica's stop that had to wait needs a newer listing of the roles", async () => {
+  const { fleet, begun } = atscaleScene();
+  const { phases } = await fleet.start("stop");
+  const index = phases.findIndex(({ action, nodes }) => action === "stop" && nodes.includes("e2"));
+  const listing = fleet.definition.bindings.leader?.probe;
+  fleet.onWritten = (_log, _n, event) => {
+    if (event.type === "phase-ended" && event.phase === index - 1) fleet.delivers = ({ probe }) => probe === listing;
+  };
+  await fleet.until(() => fleet.run.phases[index]?.state === "begun", "the replicas' phase begins");
+  fleet.delivers = () => false;
+  await fleet.pass(6_000);
+  fleet.delivers = ({ probe }) => probe !== listing;
+  await fleet.pass(20_000);
+  expect(begun()).not.toContain("stop e2");
+  expect(fleet.sentences).toContainEqual(expect.stringContaining("has had to wait"));
+  fleet.delivers = () => true;
+  await fleet.until(() => begun().includes("stop e2"), "the replica's stop", 60_000);
+});
