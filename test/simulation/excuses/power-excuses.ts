@@ -19,6 +19,10 @@ export const POWER_EXCUSES = {
     reason: "A start failed or never took effect, and only a person repeats a command. The cluster was reported.",
     ceiling: 0.12,
   },
+  "old-copy-booted": {
+    reason: "An enabled unit started an older copy, and a newer one would lose writes by joining it. It was reported.",
+    ceiling: 0.02,
+  },
   "booted-during-stop": { reason: "An enabled unit started the node after the stop was ordered.", ceiling: 0.02 },
   "stop-given-up": {
     reason: "The journal says that the node's stop was given up or overtaken, to save the others.",

@@ -19,6 +19,8 @@ export interface HostRecord {
   readonly tellsOfUpdates: ReadonlySet<string>;
   onCommand: (host: string, action: string, node: string | null) => void;
   onOwnStart: (node: string) => void;
+  /** Those that its copy has. */
+  countWrites(node: string): number;
   /** Its commands succeed, and never take effect. */
   isStuck(node: string): boolean;
   nodesOn(host: string): string[];

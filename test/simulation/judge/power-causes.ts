@@ -66,6 +66,15 @@ export class PowerCauses {
     return this.#failed.get(node) ?? this.explainDown(node);
   }
 
+  /** Whether only nodes that a boot has started run, and a stopped one has writes that they lack. */
+  hasBootedOldCopy(cluster: string): boolean {
+    const { isStopped, countWrites } = this.#world;
+    const nodes = this.#listNodes().filter((node) => node.split("-")[0] === cluster);
+    const running = nodes.filter((node) => !isStopped(node));
+    const newest = Math.max(...nodes.map(countWrites));
+    return running.length > 0 && running.every((node) => this.#roseMs.has(node) && countWrites(node) < newest);
+  }
+
   /** Why the node runs in spite of a stop that was ordered at this time. */
   explainRunning(node: string, orderedMs: number): ExcuseName | null {
     return (this.#roseMs.get(node) ?? Number.NEGATIVE_INFINITY) > orderedMs ? "booted-during-stop" : null;

@@ -141,6 +141,7 @@ export class PowerJudge {
     if (this.outages === 0 && !this.isCalm && waitsForPerson) return "restart-paused";
     if (!this.#reported.has(name)) return null;
     if (this.#leaderless.has(name)) return "copies-undecided";
+    if (this.causes.hasBootedOldCopy(name)) return "old-copy-booted";
     if (this.isCalm) return null;
     if (needs.some((needed) => this.#unseen.has(needed) && this.#listDown(needed).length > 0))
       return "cluster-never-seen";

@@ -92,6 +92,7 @@ export class SharedHosts implements ProductWorld, HostRecord {
   isStopped = (node: string): boolean => this.#worldOf(node).shows(node, "stopped");
   probe = (node: string, probe: string): Promise<Yield> => this.#worldOf(node).probe(node, probe);
   isStuck = (node: string): boolean => this.#stuck.has(node);
+  countWrites = (node: string): number => this.#worldOf(node).world.hosts[node]?.writes ?? 0;
   killed = (node: string): void => this.#worldOf(node).killed(node);
 
   setFault(node: string, name: string, on: boolean): void {
