@@ -73,9 +73,8 @@ function spellBody(callee: Term, args: readonly Term[]): string[] | undefined {
 
 /** The variable, field or function that it comes from, or "". */
 export function nameValue(node: Node | undefined): string {
-  switch (node?.type) {
-    case undefined:
-      return "";
+  if (!node) return "";
+  switch (node.type) {
     case "Identifier":
       return node.name;
     case "NewExpression":
