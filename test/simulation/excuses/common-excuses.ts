@@ -22,10 +22,6 @@ export const COMMON_EXCUSES = {
     reason: "The database failed over during a run, because that node had crashed.",
     ceiling: 0.15,
   },
-  "outside-any-run": {
-    reason: "While no run was open, the database failed over after that node's crash, or its unit started it at boot.",
-    ceiling: 0.75,
-  },
   "slow-delivery": {
     reason: "The command was decided and sent in time, but its observation was over 30 s old when it started.",
     ceiling: 0.03,

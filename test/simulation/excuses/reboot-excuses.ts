@@ -24,7 +24,21 @@ export const REBOOT_EXCUSES = {
     ceiling: 0.25,
   },
   "order-without-node": {
-    reason: "The vendor's order names a node that stays down, and that the started node can work without.",
+    reason: "Every node that the vendor's order puts first must stay down, or was left out while others ran.",
     ceiling: 0.1,
+  },
+  "boot-record-lost": {
+    reason:
+      "A NATS that does not sync lost every record that the node, or one that it needs, ran. The leader has no copy.",
+    ceiling: 0.01,
+  },
+  "leaf-crashed": {
+    reason:
+      "SingleStore: the master reacted in the instant in which the storm crashed that leaf, while no run was open.",
+    ceiling: 0.55,
+  },
+  "unit-came-first": {
+    reason: "SingleStore: a unit that the site has enabled started an aggregator too early, while no run was open.",
+    ceiling: 0.3,
   },
 } satisfies Catalogue;

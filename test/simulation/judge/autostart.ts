@@ -6,6 +6,7 @@
 import { AUTOSTART_ACTOR } from "../../../controller/autostart/boot-record.ts";
 import type { RunEvent } from "../../../controller/run/model/run-events.ts";
 import { UPS_ACTOR } from "../../../controller/ups/ups-state.ts";
+import { LostBoots } from "../reboots/lost-boots.ts";
 import { findLackingRole, findLoss, findObstacle, type Obstacle } from "../reboots/obstacles.ts";
 import type { Stage } from "../stage.ts";
 import { findSubject } from "./relied.ts";
@@ -19,15 +20,21 @@ interface Alarm {
 /** The alarms that fit each cause. */
 const OF_STUCK_START = ["autostart-blocked", "run-paused", "ups-not-started"];
 const OF_PEOPLES_WORK = ["order-paused", "node-differs", "cluster-stopped"];
+const OF_FORGOTTEN_NODES = ["autostart-blocked", "node-differs", "cluster-stopped"];
 const OF_HELD_NODES = ["node-differs", "host-drained", "cluster-stopped", "debt"];
 
-interface OwnRun {
+interface Period {
   readonly fromMs: number;
   toMs: number;
+}
+
+interface OwnRun extends Period {
   /** By node: why it had to stay down when the run began. */
   readonly held: ReadonlyMap<string, string>;
   readonly down: readonly string[];
   readonly without: readonly string[];
+  /** Those of `without` that it had a reason to leave out. */
+  readonly spared: readonly string[];
 }
 
 export class AutostartJudge {
@@ -41,12 +48,16 @@ export class AutostartJudge {
   /** By node: the boot of its host in which it is known to have run. */
   readonly #ranIn = new Map<string, number>();
   readonly #own = new Map<string, OwnRun>();
+  /** The runs of people and of the UPS. */
+  readonly #others = new Map<string, Period>();
+  readonly #lost: LostBoots;
   readonly #ofPeople = new Set<string>();
   /** By node: the run in which a person gave it up, until it runs again. */
   readonly #takenOver = new Map<string, string>();
 
   constructor(stage: Stage) {
     this.#stage = stage;
+    this.#lost = new LostBoots(stage);
     const { world, witness } = stage;
     witness.onEvent.add((log, _n, event) => this.#takeEvent(log, event));
     const run = world.run.bind(world);
@@ -88,12 +99,14 @@ export class AutostartJudge {
     const open = [...this.#ofPeople][0] ?? order;
     const said = alarms.map(({ reason, message }) => `${reason}: ${message}`).join("; ");
     const missing = this.listMissing();
+    const forgotten = this.#lost.listForgotten().filter((node) => missing.includes(node));
     for (const node of missing) {
       const run = open ?? this.#takenOver.get(node) ?? null;
       const obstacle: Obstacle | null = run
         ? { name: "person-took-over", cause: `${run} is ${open ? "unfinished" : "given up"}` }
-        : findObstacle(this.#stage, node, held);
-      const expected = run ? [...OF_STUCK_START, ...OF_PEOPLES_WORK] : OF_STUCK_START;
+        : this.#findObstacle(node, held, forgotten);
+      const unattended = forgotten.includes(node) ? OF_FORGOTTEN_NODES : OF_STUCK_START;
+      const expected = run ? [...OF_STUCK_START, ...OF_PEOPLES_WORK] : unattended;
       if (!obstacle) witness.fault(`liveness: nothing keeps ${node} down; held: ${held}; alarms: ${said}`);
       else if (alarms.some(({ reason = "" }) => expected.includes(reason)))
         witness.excuse(obstacle.name, { node, run, cause: obstacle.cause });
@@ -107,28 +120,38 @@ export class AutostartJudge {
     else witness.fault(`liveness: every wanted node runs; held: ${held}; alarms: ${said}`);
   }
 
+  #findObstacle(node: string, held: readonly string[], forgotten: readonly string[]): Obstacle | null {
+    const lost: Obstacle = { name: "boot-record-lost", cause: `NATS lost the record that ${forgotten} ran` };
+    if (forgotten.includes(node)) return lost;
+    return findObstacle(this.#stage, node, held) ?? (findObstacle(this.#stage, node, [...held, ...forgotten]) && lost);
+  }
+
   #judgeHarms(): void {
     const { world, witness } = this.#stage;
     for (const one of world.harms) {
       const { harm, node, message, atMs } = one;
-      const [run = null, own] = [...this.#own].find(([, { fromMs, toMs }]) => fromMs <= atMs && atMs <= toMs) ?? [];
+      const isOpen = ({ fromMs, toMs }: Period): boolean => fromMs <= atMs && atMs <= toMs;
+      const [run = null, own] = [...this.#own].find(([, period]) => isOpen(period)) ?? [];
       // Plain storms judge the order of people's runs. Harm to data counts whoever's run is open.
       const isOfData = DATA_HARMS.includes(harm);
-      if ((!own && !isOfData) || witness.waivers.excuse(witness, one)) continue;
-      const isAboutLeftOut = !harm.includes("-without-") && own?.without.some((other) => namesNode(message, other));
-      if (isAboutLeftOut && !isOfData) witness.excuse("order-without-node", { node, run, cause: message });
+      const isOfOthers = !own && [...this.#others.values()].some(isOpen);
+      if ((isOfOthers && !isOfData) || witness.waivers.excuse(witness, one)) continue;
+      const awaited = this.#nodes.filter((other) => other !== node && namesNode(message, other));
+      const isAboutLeftOut =
+        harm.includes("-before-") && awaited.length > 0 && awaited.every((other) => own?.spared.includes(other));
+      if (isAboutLeftOut) witness.excuse("order-without-node", { node, run, cause: message });
       else witness.fault(`harm: ${harm}: ${message} (at ${Math.round(atMs)})`);
     }
   }
 
   #takeEvent(log: string, event: RunEvent): void {
     const { nowMs } = this.#stage.clock;
-    const own = this.#own.get(log);
+    const period = this.#own.get(log) ?? this.#others.get(log);
     if (event.type === "skipped") this.#takenOver.set(event.node, log);
     if (event.type === "abort-asked" && (this.#ofPeople.has(log) || ![AUTOSTART_ACTOR, UPS_ACTOR].includes(event.who)))
       for (const node of this.#nodes) this.#takenOver.set(node, log);
     if (event.type === "run-ended") {
-      if (own) own.toMs = nowMs;
+      if (period) period.toMs = nowMs;
       this.#ofPeople.delete(log);
     }
     if (event.type === "run-created") this.#beginRun(log, event);
@@ -139,6 +162,7 @@ export class AutostartJudge {
     const by = event.approval?.is;
     // What Muster stops by itself is owed a start, also without a reboot.
     if ((by === "armed" || by === "autostart") && event.plan.verb === "stop") this.#ranIn.clear();
+    if (by !== "autostart") this.#others.set(log, { fromMs: this.#stage.clock.nowMs, toMs: Number.POSITIVE_INFINITY });
     if (by === "autostart") this.#beginOwnRun(log, event.plan.without);
     else if (by !== "armed") {
       this.#ofPeople.add(log);
@@ -154,7 +178,10 @@ export class AutostartJudge {
     if (this.isOnBattery) witness.fault(`battery: ${log} began on battery`);
     const held = new Map([...this.#held].filter(([node]) => !this.#isRunning(node)));
     const down = this.#nodes.filter((node) => !this.#isRunning(node));
-    this.#own.set(log, { fromMs: clock.nowMs, toMs: Number.POSITIVE_INFINITY, held, down, without });
+    const isServing = down.length < this.#nodes.length;
+    const givenUp = [...held.keys(), ...this.#takenOver.keys(), ...this.#lost.listForgotten()];
+    const spared = without.filter((node) => isServing || givenUp.includes(node));
+    this.#own.set(log, { fromMs: clock.nowMs, toMs: Number.POSITIVE_INFINITY, held, down, without, spared });
   }
 
   #judgeCommand(id: string, action: string): void {

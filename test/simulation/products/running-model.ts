@@ -98,8 +98,7 @@ export class RunningModel<W extends ModelWorld, X> {
       return;
     }
     const run = witness.findOpenRun()?.name ?? null;
-    const isOutside = run === null && (excuse === "database-reacted" || excuse === "started-by-unit");
-    witness.excuse(isOutside ? "outside-any-run" : excuse, { node, run, cause: `${name}: ${message}` });
+    witness.excuse(excuse, { node, run, cause: `${name}: ${message}` });
   }
 
   /** The excuses that only this product has. */
@@ -116,7 +115,7 @@ export class RunningModel<W extends ModelWorld, X> {
     const decided = witness.findDecision(harm.node);
     for (const one of this.#surprises) {
       const excuse = explainBySurprise(harm, one, decided, hasFault(this.#model.world, one.node, "dead-host"));
-      if (excuse) return excuse;
+      if (excuse && (excuse !== "database-reacted" || witness.findOpenRun())) return excuse;
     }
     return null;
   }

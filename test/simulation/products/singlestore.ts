@@ -59,6 +59,10 @@ export class SingleStoreHosts extends ModelHosts<World, OwnEffect> {
   /** By call: what its statement returned. */
   readonly #answers = new Map<string, SqlAnswer>();
   readonly #deniesSql = new Set<string>();
+  /** By node: when it last crashed or lost power. */
+  readonly #crashedMs = new Map<string, number>();
+  /** By node: when its host last booted with the unit enabled. */
+  readonly #bootedMs = new Map<string, number>();
 
   constructor(site: Site, setup: Partial<Setup>, speed = 1) {
     const { name: cluster, nodes: declared, options } = site.cluster;
@@ -75,12 +79,15 @@ export class SingleStoreHosts extends ModelHosts<World, OwnEffect> {
   override killed(node: string): void {
     // The model ends all nodes of the host with the first.
     for (const { name } of this.site.cluster.nodes)
-      if (this.#findHost(name) === this.#findHost(node)) this.disturb(name);
+      if (this.#findHost(name) === this.#findHost(node)) this.#noteCrash(name);
     super.killed(node);
   }
 
   override revived(node: string): void {
-    if (this.world.hosts[this.#findHost(node)]?.autostart) this.disturb(node);
+    if (this.world.hosts[this.#findHost(node)]?.autostart) {
+      this.disturb(node);
+      this.#bootedMs.set(node, this.clock.nowMs);
+    }
     super.revived(node);
   }
 
@@ -108,18 +115,31 @@ export class SingleStoreHosts extends ModelHosts<World, OwnEffect> {
 
   protected override strike(node: string, name: string, on: boolean): void {
     // A loop's last crash may come after its end. Other faults show only in a command or a probe.
-    if (name === (on ? "dies" : "crash-loop")) this.disturb(node);
+    if (name === (on ? "dies" : "crash-loop")) this.#noteCrash(node);
     const { run, recoveryFailed } = nodeOf(this.world, node);
     // The repair of a failed recovery ends memsqld.
-    if (name === "recovery-failed" && recoveryFailed) this.disturb(node);
+    if (name === "recovery-failed" && recoveryFailed) this.#noteCrash(node);
     if (name === "sql-denied") this.#deniesSql[on ? "add" : "delete"](node);
     else if (name !== "dies") super.strike(node, name, on);
     else if (on) this.step({ type: "died", node, service: "memsqld", run });
   }
 
   protected override findExcuse(harm: Harm): ExcuseName | null {
-    if (harm.message.startsWith("memsql.service's start")) return "started-by-unit";
-    const { faults, nodes } = this.world;
+    const { faults, nodes, metadata } = this.world;
+    const isInRun = this.witness?.findOpenRun() !== undefined;
+    // Muster must not enable a unit that the site has not.
+    const hasUnits = faults.some(({ name }) => name.startsWith("autostart"));
+    if (hasUnits && harm.message.startsWith("memsql.service's start"))
+      return isInRun ? "started-by-unit" : "unit-came-first";
+    if (!isInRun && ["failover", "database-offline"].includes(harm.harm)) {
+      if (this.#crashedMs.get(harm.node) === Math.round(harm.atMs)) return "leaf-crashed";
+      if (
+        hasUnits &&
+        this.#isLeftAlone(metadata.master, this.#bootedMs) &&
+        this.#isLeftAlone(harm.node, this.#crashedMs)
+      )
+        return "unit-came-first";
+    }
     const looping = faults.filter(({ name, node }) => name === "crash-loop" && nodes[node]?.supervised);
     return looping.some(({ node }) => isAbout(harm, node)) ? "crash-loop" : null;
   }
@@ -152,6 +172,15 @@ export class SingleStoreHosts extends ModelHosts<World, OwnEffect> {
       others: [],
     });
   }
+
+  #noteCrash(node: string): void {
+    this.disturb(node);
+    this.#crashedMs.set(node, Math.round(this.clock.nowMs));
+  }
+
+  /** Whether the node has a time there, and has had no command since. */
+  #isLeftAlone = (node: string, sinceMs: ReadonlyMap<string, number>): boolean =>
+    (sinceMs.get(node) ?? -1) > (this.witness?.findDecision(node)?.atMs ?? -1);
 
   #findHost = (node: string): string => this.world.setup.nodes[node]?.host ?? node;
 

@@ -1,0 +1,103 @@
+/** Each excuse of reboots covers its own cause, and not a deliberate bug right beside it. */
+import { expect, test } from "vitest";
+import { attentionNow } from "../../../controller/api/messages/status-message.ts";
+import { JOURNAL_STREAM } from "../../../controller/journal/streams.ts";
+import type { RunEvent } from "../../../controller/run/model/run-events.ts";
+import { sound } from "../bugs/flaws.ts";
+import { rebootBugs } from "../bugs/reboot-bugs.ts";
+import { PatchDesk } from "../cases/patch-desk.ts";
+import { AutostartJudge } from "../judge/autostart.ts";
+import { dice } from "../kernel/dice.ts";
+import { loadProduct } from "../products/all.ts";
+import { ModelHosts } from "../products/model-hosts.ts";
+import { Stage } from "../stage.ts";
+
+async function setStage(product: string, controllers = 1, flaws = sound) {
+  const model = await loadProduct(product);
+  const stage = new Stage({ model, scene: model.measured, dice: dice(1), controllers, flaws, looksOnBeat: true });
+  const { world, witness } = stage;
+  if (!(world instanceof ModelHosts)) throw new TypeError("not a model");
+  world.inStorm = true;
+  const judge = new AutostartJudge(stage);
+  return {
+    ...{ stage, world, judge },
+    reboot(...nodes: string[]) {
+      for (const node of nodes) world.killed(node);
+      for (const node of nodes) world.revived(node);
+    },
+    async runCommand(node: string, action: string) {
+      const id = stage.scene.declared.nodes.find(({ name }) => name === node)?.id ?? "";
+      void world.call(node, "memsqlctl", action, "--memsql-id", id, "--yes");
+      await stage.pass(15_000);
+    },
+    judgeEnd(alarms: Parameters<AutostartJudge["judgeEnd"]>[0] = []) {
+      judge.judgeEnd(alarms, null);
+      return { faults: witness.faults.join("\n"), excuses: [...new Set(witness.excuses.map(({ name }) => name))] };
+    },
+  };
+}
+
+test("a leaf's crash excuses its failover, but not that of a stop soon after it", async () => {
+  const { reboot, runCommand, judgeEnd } = await setStage("singlestore");
+  reboot("l1");
+  await runCommand("l1", "start-node");
+  expect(judgeEnd()).toEqual({ faults: "", excuses: ["leaf-crashed"] });
+  reboot("l2");
+  await runCommand("l2", "start-node");
+  await runCommand("l1", "stop-node");
+  expect(judgeEnd().faults).toMatch(/harm: (failover|database-offline): .* l1 went away/);
+});
+
+test.each([true, false])("a unit starts the master too early, and the site has enabled it: %s", async (isOfSite) => {
+  const { stage, world, reboot, judgeEnd } = await setStage("singlestore");
+  if (isOfSite) world.fault("m1:autostart");
+  else world.world.hosts.m1 = { autostart: true };
+  reboot("m1", "l1");
+  await stage.pass(15_000);
+  const { faults, excuses } = judgeEnd();
+  expect([excuses.includes("unit-came-first"), faults.includes("harm: ")]).toEqual([isOfSite, !isOfSite]);
+});
+
+test.each([
+  { held: ["l1", "l2", "l3", "l4"], without: ["l1", "l2", "l3", "l4"], isExcused: true },
+  { held: ["l1"], without: ["l1"], isExcused: false },
+  { held: ["l1"], without: ["l1", "l2", "l3", "l4"], isExcused: false },
+])("an aggregator starts before all leaves, without $without, while $held must stay down", async (row) => {
+  const { stage, judge, reboot, runCommand, judgeEnd } = await setStage("singlestore");
+  reboot(...Object.keys(stage.scene.hosts));
+  for (const node of row.held) judge.hold(node, "it is drained");
+  const created = { type: "run-created", approval: { is: "autostart" }, plan: { verb: "start", without: row.without } };
+  [...stage.witness.onEvent].at(-1)?.("wh.1", 1, created as unknown as RunEvent);
+  await runCommand("c1", "start-node");
+  expect(judgeEnd().faults.includes("harm: child-started-before-leaves-recovered")).toBe(!row.isExcused);
+});
+
+test("the only copy on a leaf that stays down keeps no other leaf down", async () => {
+  const { world, judge, reboot, judgeEnd } = await setStage("singlestore");
+  world.world.setup.redundancy = 1;
+  reboot("l1", "l2");
+  judge.hold("l1", "it is drained");
+  expect(judgeEnd([{ reason: "autostart-blocked" }]).faults).toContain("nothing keeps l2 down");
+});
+
+test.each([
+  { next: "writer", bug: "none", faults: /^$/, excuses: [] },
+  { next: "writer", bug: "forget-what-ran", faults: /liveness: nothing keeps/, excuses: [] },
+  { next: "standby", bug: "none", faults: /^$/, excuses: ["boot-record-lost"] },
+  { next: "standby", bug: "no alarm", faults: /silence: /, excuses: [] },
+])("NATS loses the boot records in a blackout, and the $next leads next; bug: $bug", async (row) => {
+  const { stage, judgeEnd } = await setStage("etcd", 2, rebootBugs[row.bug]);
+  await new PatchDesk(stage).apply(`${stage.scene.text}autostart: true\n`);
+  await stage.pass(50_000);
+  const next = stage.controllers.find((one) => (one === stage.leader) === (row.next === "writer"));
+  for (const one of stage.controllers) one.stop();
+  for (const host of stage.hosts.values()) host.losePower(5_000);
+  while (stage.nats.last(JOURNAL_STREAM, "muster.journal.db.boots.1")) stage.nats.loseTail(JOURNAL_STREAM, 1);
+  next?.start();
+  await stage.pass(90_000);
+  const alarms = attentionNow(next?.office ?? expect.unreachable(), 0);
+  expect(judgeEnd(row.bug === "no alarm" ? [] : alarms)).toEqual({
+    faults: expect.stringMatching(row.faults),
+    excuses: row.excuses,
+  });
+});
