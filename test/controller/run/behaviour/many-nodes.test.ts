@@ -8,11 +8,11 @@ test("every node answers the roll call before the first command, and is started 
   const more = Array.from({ length: 260 }, (_, i) => [`q${i}`, ["query-engine"]]);
   const nodes: Nodes = { ...THREE, ...Object.fromEntries(more) };
   const names = Object.keys(nodes);
-  const { fleet, begun, harms } = atscaleScene({ nodes, start: "stopped" });
+  const { fleet, hosts, begun, harms } = atscaleScene({ nodes, start: "stopped" });
   await fleet.start("start", { leader: "e1" });
   await fleet.until(() => fleet.run.open.size > 0, "the first command");
   expect(fleet.events().filter(({ type }) => type === "step-seen")).toHaveLength(names.length);
-  await fleet.until(() => fleet.hosts.begun.length === names.length, "every command");
+  await fleet.until(() => hosts.begun.length === names.length, "every command");
   expect(begun().toSorted()).toEqual(names.map((name) => `start ${name}`).toSorted());
   expect(harms()).toEqual([]);
 });
