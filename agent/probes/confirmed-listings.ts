@@ -1,9 +1,8 @@
 /**
- * Spares a probe's command while its server, asked at its own socket, shows the same as the command last did. The command alone reports
- * a change or a failure.
+ * Spares a probe's command while its server, asked at its own socket, confirms the command's last listing. The command alone reports
+ * a failure.
  */
 import type { Clock } from "../../shared/clock.ts";
-import type { ListingServer } from "../../shared/definition/schema/probe-schema.ts";
 import { startTicksOf } from "../../shared/proc-stat.ts";
 import type { ServerSocket } from "./listing-servers.ts";
 import { type ProbeAnswer, seen } from "./probe-answer.ts";
@@ -16,7 +15,9 @@ const SERVER_SHARE = 0.1;
 export interface ListingProbe {
   /** Of the node, the probe and its command line. */
   readonly key: string;
-  readonly server: ListingServer;
+  /** The name of its program. */
+  readonly server: string;
+  readonly format: string;
   readonly withinMs: number;
   listOwnPids(): Promise<readonly number[]>;
   runCommand(withinMs: number): Promise<ProbeAnswer>;
@@ -58,7 +59,8 @@ export class ConfirmedListings {
 
 async function confirm(last: Listing, probe: ListingProbe, signal: AbortSignal): Promise<object | null> {
   const { findServerSocket, PROTOCOLS } = await import("./listing-servers.ts");
-  const protocol = PROTOCOLS[probe.server];
+  const protocol = PROTOCOLS[probe.format];
+  if (!protocol) return null;
   if (!last.socket || startTicksOf(last.socket.pid) !== last.socket.startTicks) {
     const found = await findServerSocket(probe.server, await probe.listOwnPids());
     if (!found) return null;

@@ -1,7 +1,6 @@
 /** Finds and asks the servers that can confirm a listing. Only sockets of the node's own processes are used, and no secret is sent. */
 import type { IncomingMessage } from "node:http";
 import { connect } from "node:net";
-import type { ListingServer } from "../../shared/definition/schema/probe-schema.ts";
 import { LIMITS } from "../../shared/limits.ts";
 import { confirmMembers, confirmServices } from "../../shared/parsers/confirm-listing.ts";
 import type { PatroniList } from "../../shared/parsers/patronictl.ts";
@@ -21,7 +20,7 @@ export interface ServerSocket {
 
 interface Protocol {
   isUsable(server: ServerSocket, signal: AbortSignal): Promise<boolean>;
-  /** Null unless the server shows the same as `listed`. */
+  /** The present listing; null if the command must tell. */
   confirm(listed: unknown, server: ServerSocket, signal: AbortSignal): Promise<object | null>;
 }
 
@@ -33,14 +32,15 @@ const callSupervisor = (server: ServerSocket, method: string, signal: AbortSigna
     `<methodCall><methodName>supervisor.${method}</methodName><params></params></methodCall>`,
   );
 
-export const PROTOCOLS: Readonly<Record<ListingServer, Protocol>> = {
-  supervisord: {
+/** By the format of the listing. */
+export const PROTOCOLS: Readonly<Record<string, Protocol>> = {
+  supervisorctl: {
     isUsable: async (server, signal) =>
       (await callSupervisor(server, "getAPIVersion", signal)).includes("<string>3.0<"),
     confirm: async (listed, server, signal) =>
       confirmServices(listed as SupervisorStatus, await callSupervisor(server, "getAllProcessInfo", signal)),
   },
-  patroni: {
+  patronictl: {
     // Patroni 1 answers /cluster from its memory, and not from the store.
     isUsable: async (server, signal) => /"version": ?"[2-4]\./.test(await ask(server, "/health", signal)),
     confirm: async (listed, server, signal) =>
@@ -49,7 +49,7 @@ export const PROTOCOLS: Readonly<Record<ListingServer, Protocol>> = {
 };
 
 /** Where the first of these processes listens that runs the program; a Unix socket comes first. */
-export async function findServerSocket(program: ListingServer, pids: readonly number[]): Promise<ServerSocket | null> {
+export async function findServerSocket(program: string, pids: readonly number[]): Promise<ServerSocket | null> {
   for (const pid of pids) {
     const startTicks = startTicksOf(pid);
     const entry = readProcess("/proc", pid, () => true);

@@ -2,7 +2,7 @@
  * What probes need from the host and the agent. Tests and rehearsals replace it.
  */
 
-import type { Definition } from "../../shared/definition/schema.ts";
+import type { CommandProbe, Definition } from "../../shared/definition/schema.ts";
 import type { Site } from "../../shared/state/found-server.ts";
 import type { ProbeProcessGroups } from "../host/probe-process-groups.ts";
 import type { HostDefinitions } from "../node-definition.ts";
@@ -15,8 +15,8 @@ import type { IntrusiveJobs } from "./intrusive/intrusive-jobs.ts";
 import type { Attempts } from "./kinds/errors.ts";
 import type { UnkillableProcesses } from "./leftover-probes.ts";
 import type { ReadListeners } from "./listening-ports.ts";
+import type { ProbeAnswer } from "./probe-answer.ts";
 import type { ProbeCache } from "./probe-cache.ts";
-import type { PsqlSessions } from "./psql-sessions.ts";
 
 export interface ProbeDependencies extends HostDefinitions, HostOptions, UnitDependencies {
   /** The name of this host in cluster files. */
@@ -37,7 +37,7 @@ export interface ProbeDependencies extends HostDefinitions, HostOptions, UnitDep
   readonly showUnit?: ShowUnit | undefined;
   /** Both are left out where each look must run its command, as for a capture. */
   readonly listings?: ConfirmedListings | undefined;
-  readonly sessions?: PsqlSessions | undefined;
+  readonly sessions?: CommandSessions | undefined;
   readonly cache: ProbeCache;
   /** Listening sockets of this host, on any address. */
   readonly listeners: ReadListeners;
@@ -49,6 +49,18 @@ export interface ProbeDependencies extends HostDefinitions, HostOptions, UnitDep
   readonly checkRunner?: ((onBeat: boolean) => Promise<string | null>) | undefined;
   /** Whether the ledger has room for another command. */
   readonly ledgerRoom: () => boolean;
+}
+
+export interface Look {
+  readonly key: string;
+  readonly expand: (template: string) => string;
+  readonly dependencies: ProbeDependencies;
+  readonly signal: AbortSignal;
+}
+
+/** Commands that stay to answer several looks. */
+export interface CommandSessions {
+  read(probe: CommandProbe, look: Look, onBeat: boolean): Promise<ProbeAnswer>;
 }
 
 /** The servers of this host. Left out where none is looked for, as on a simulated one. */

@@ -11,7 +11,7 @@ import { LIMITS } from "../../shared/limits.ts";
 import { type Ending, runBounded } from "../host/bounded-command.ts";
 import { commandProbe, type PreparedCommand, prepareCommand } from "./kinds/command.ts";
 import type { ProbeAnswer } from "./probe-answer.ts";
-import type { ProbeDependencies } from "./probe-dependencies.ts";
+import type { CommandSessions, Look } from "./probe-dependencies.ts";
 
 /** At most this long, a session holds up a smart shutdown, or answers although new logins fail. */
 export const SESSION_MS = 5_000;
@@ -21,14 +21,7 @@ const END_MARK = "muster-end-of-answer";
 /** After its own statement, psql reads more from its input, and exits at the first error. */
 const READ_INPUT = ["--set=ON_ERROR_STOP=1", "--file=-"];
 
-interface Look {
-  readonly key: string;
-  readonly expand: (template: string) => string;
-  readonly dependencies: ProbeDependencies;
-  readonly signal: AbortSignal;
-}
-
-export class PsqlSessions {
+export class PsqlSessions implements CommandSessions {
   readonly #clock: Clock;
   /** By command line. One that is answering is not here. */
   readonly #idle = new Map<string, Session>();

@@ -48,7 +48,7 @@ export const RUN_BY_KIND: ByProbeKind<ProbeContext, Promise<ProbeAnswer>> = {
     if (!(probe.confirmedBy && listings)) return runCommand(probe.within);
     const line = JSON.stringify([key, expandWords(probe.run, expand), expandFields(probe.env, expand)]);
     return listings.read(
-      { key: line, server: probe.confirmedBy, withinMs: probe.within, listOwnPids, runCommand },
+      { key: line, server: probe.confirmedBy, format: probe.format, withinMs: probe.within, listOwnPids, runCommand },
       signal,
     );
   },

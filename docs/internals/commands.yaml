@@ -67,10 +67,10 @@ needs:
     [ -z "$doubts" ] || { printf %s "$doubts"; exit 75; }' needs {need} {path}
 errors:
   - /usr/bin/journalctl --unit={unit} --since=@{sinceMs} --reverse --lines=1000 --output=cat --all --quiet --no-pager
-confirmedBy supervisord:
+confirmedBy supervisorctl:
   - POST /RPC2 <methodCall><methodName>supervisor.getAPIVersion</methodName><params></params></methodCall>
   - POST /RPC2 <methodCall><methodName>supervisor.getAllProcessInfo</methodName><params></params></methodCall>
-confirmedBy patroni:
+confirmedBy patronictl:
   - GET /health
   - GET /cluster
 inspect atscale/hosts: []

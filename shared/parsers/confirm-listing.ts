@@ -1,5 +1,5 @@
 /**
- * Whether a server's own answer shows the same as the last listing of its command-line tool. Whatever is unfamiliar counts as a difference.
+ * Whether a server's own answer confirms the last listing of its command-line tool. Whatever is unfamiliar counts as a difference.
  * Sources: Supervisor's XML-RPC API; Patroni's REST API, whose /cluster has the data that `patronictl list` prints.
  */
 import { z } from "zod";
@@ -11,13 +11,17 @@ import { readSupervisorctl, type SupervisorStatus } from "./supervisorctl.ts";
 
 const TEXT_MEMBER = /<name>(name|group|statename|description)<\/name>\s?<value><string>([^<]*)</g;
 
-/** `xml`: the answer to getAllProcessInfo. Returns the listing with the present uptimes, or null if a service, state or pid differs. */
+/** `xml`: the answer to getAllProcessInfo. Returns the present states of the listed services, or null if it has other services. */
 export function confirmServices(listed: SupervisorStatus, xml: string): SupervisorStatus | null {
   if (xml.includes("<fault>") || !xml.trimEnd().endsWith("</methodResponse>")) return null;
   const rows = xml.split("<struct>").slice(1).map(formatService);
   if (rows.length === 0 || rows.length !== listed.services.length) return null;
   const read = readSupervisorctl({ exit: 0, stdout: rows.join("\n"), stderr: "" });
-  return read.ok && sameValue(listStates(read.value), listStates(listed)) ? read.value : null;
+  if (!read.ok || !sameValue(listNames(read.value), listNames(listed))) return null;
+  // A process that both list proves that this is the supervisor which the command asks.
+  return read.value.services.some(({ pid }, index) => pid !== null && pid === listed.services[index]?.pid)
+    ? read.value
+    : null;
 }
 
 function formatService(struct: string): string {
@@ -27,8 +31,7 @@ function formatService(struct: string): string {
   return row.replaceAll("&lt;", "<").replaceAll("&gt;", ">").replaceAll("&amp;", "&");
 }
 
-const listStates = ({ services }: SupervisorStatus): string[] =>
-  services.map(({ name, state, pid }) => `${name} ${state} ${pid}`);
+const listNames = ({ services }: SupervisorStatus): string[] => services.map(({ name }) => name);
 
 const lagSchema = z.union([z.number(), z.literal("unknown")]).optional();
 const clusterSchema = z.object({

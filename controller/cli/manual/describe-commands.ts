@@ -78,7 +78,7 @@ export function describeProbe(
     "run" in probe && describeCall(probe.run, fill, traced),
     "run" in probe &&
       probe.confirmedBy &&
-      `The agent skips the command while these requests to ${probe.confirmedBy}, without a login, show no change:\n\n${formatBlock(traced[`confirmedBy ${probe.confirmedBy}`] ?? [])}`,
+      `The agent skips the command while these requests to ${probe.confirmedBy}, without a login, confirm its last listing:\n\n${formatBlock(traced[`confirmedBy ${probe.format}`] ?? [])}`,
     "run" in probe &&
       probe.psqlSocket &&
       "In plans and runs the program stays connected for some seconds, and repeats its statement.",

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { parse } from "yaml";
 
-/** By `inspect NAME`, `call PRODUCT VERB`, `confirmedBy SERVER`, `needs` and `errors`. `tools` has what inspections share. */
+/** By `inspect NAME`, `call PRODUCT VERB`, `confirmedBy FORMAT`, `needs` and `errors`. `tools` has what inspections share. */
 export type TracedCommands = Readonly<Record<string, readonly string[]>>;
 
 export const readTracedCommands = (): TracedCommands =>

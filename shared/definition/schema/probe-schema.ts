@@ -65,8 +65,8 @@ const commandProbe = z.strictObject({
    * Unless it yields a value, `run` follows.
    */
   shortcut: z.strictObject({ run: z.array(template).min(1), askIf: whichNodes.askIf }).optional(),
-  /** The server that the command lists. While its own socket shows the same as the command last did, the command is not run. */
-  confirmedBy: z.enum(["supervisord", "patroni"]).optional(),
+  /** The program of the server that the command asks. While its own socket confirms the last listing, the command is not run. */
+  confirmedBy: z.string().min(1).optional(),
   /** For a psql whose last argument is its statement: the server's socket. One psql then answers the looks of some seconds. */
   psqlSocket: template.optional(),
   /** The parser for the output: one of shared/parsers or the product's own. */
@@ -327,7 +327,6 @@ export type ProbeKind = keyof typeof probeSchemas;
 export type ProbeOf<K extends ProbeKind> = z.infer<(typeof probeSchemas)[K]>;
 export type ProbeDefinition = ProbeOf<ProbeKind>;
 export type CommandProbe = ProbeOf<"run">;
-export type ListingServer = NonNullable<CommandProbe["confirmedBy"]>;
 export type SqlQuestion = ProbeOf<"sql">["sql"];
 export type TlsSettings = z.infer<typeof tlsSettings>;
 export type HttpRequest = z.infer<typeof httpRequest>;

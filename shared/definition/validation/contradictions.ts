@@ -90,7 +90,7 @@ function* findBadAsUnit({ probes }: DefinitionFile): Generator<Found> {
       };
 }
 
-const LISTING_FORMATS = { supervisord: "supervisorctl", patroni: "patronictl" } as const;
+const CONFIRMED_FORMATS: readonly string[] = ["supervisorctl", "patronictl"];
 
 function* findBadSavings({ probes }: DefinitionFile): Generator<Found> {
   for (const [name, probe] of Object.entries(probes)) {
@@ -105,12 +105,11 @@ function* findBadSavings({ probes }: DefinitionFile): Generator<Found> {
         message: `the probe ${name} cannot have both \`${keys[0]}\` and \`${keys[1]}\``,
         fix: "remove one",
       };
-    const format = probe.confirmedBy && LISTING_FORMATS[probe.confirmedBy];
-    if (format && format !== probe.format)
+    if (probe.confirmedBy && !CONFIRMED_FORMATS.includes(probe.format))
       yield {
         path,
-        message: `${probe.confirmedBy} confirms only the format ${format}`,
-        fix: "use that format, or remove `confirmedBy`",
+        message: `no server can confirm the format ${probe.format}`,
+        fix: `use ${CONFIRMED_FORMATS.join(" or ")}, or remove \`confirmedBy\``,
       };
   }
 }

@@ -4,8 +4,8 @@ import { execa } from "execa";
 import { expect, onTestFinished, test } from "vitest";
 import { CONFIRMED_FOR_MS, ConfirmedListings } from "../../../agent/probes/confirmed-listings.ts";
 import { readWith } from "../../../agent/probes/kinds/command.ts";
-import type { ListingServer } from "../../../shared/definition/schema/probe-schema.ts";
-import { calm, folder } from "./support.ts";
+import { contradictions } from "../../../shared/definition/validation/contradictions.ts";
+import { calm, definition, folder } from "./support.ts";
 
 /** Answers with the file that is named after the method or the path. */
 const SERVER = `const fs = require("node:fs");
@@ -19,7 +19,7 @@ require("node:http").createServer(async (request, response) => {
   console.log("ready");
 });`;
 
-async function startServer(server: ListingServer, format: string, stdout: string) {
+async function startServer(server: string, format: string, stdout: string) {
   const cwd = folder();
   const write = (name: string, text: string) => writeFileSync(`${cwd}/${name}`, text);
   write(server, SERVER);
@@ -34,7 +34,7 @@ async function startServer(server: ListingServer, format: string, stdout: string
     return { yields: readWith(format, raw), raw };
   };
   const listOwnPids = async () => [child.pid ?? 0];
-  const look = () => listings.read({ key: "", server, withinMs: 600_000, listOwnPids, runCommand }, calm());
+  const look = () => listings.read({ key: "", server, format, withinMs: 600_000, listOwnPids, runCommand }, calm());
   const runsCommand = async () => "raw" in (await look());
   expect(await runsCommand()).toBe(true);
   return { write, stop, state, look, runsCommand, readAsked: () => readFileSync(`${cwd}/asked`, "utf8") };
@@ -50,7 +50,7 @@ const SERVICE = Object.entries({
   .join("");
 const SERVICES = `<methodResponse><struct>\n${SERVICE}</struct></methodResponse>\n`;
 
-test("supervisord supplies the uptime, and the command reports everything else", async () => {
+test("supervisord answers only for the services that the command has listed", async () => {
   const { write, stop, look, runsCommand } = await startServer(
     "supervisord",
     "supervisorctl",
@@ -58,7 +58,6 @@ test("supervisord supplies the uptime, and the command reports everything else",
   );
   write("getAPIVersion", "<string>3.0</string>");
   for (const [from, to] of [
-    ["RUNNING", "STOPPING"],
     ["pid 7", "pid 8"],
     ["apps", "engine"],
     ["</struct>", "</struct><struct></struct>"],
@@ -72,6 +71,23 @@ test("supervisord supplies the uptime, and the command reports everything else",
   expect((await look()).yields).toMatchObject({ value: { services: [{ detail: "pid 7, uptime 0:01:00" }] } });
   await stop();
   expect(await runsCommand()).toBe(true);
+});
+
+test("supervisord itself tells that one of its services has ended", async () => {
+  const listed = "apps:engine   RUNNING   pid 7\napps:egress   RUNNING   pid 8";
+  const { write, look } = await startServer("supervisord", "supervisorctl", listed);
+  const ended = SERVICE.replace("engine", "egress").replace("RUNNING", "EXITED").replace("pid 7, uptime", "Dec 28");
+  write("getAPIVersion", "<string>3.0</string>");
+  write("getAllProcessInfo", SERVICES.replace("</struct>", `</struct><struct>${ended}</struct>`));
+  expect((await look()).yields).toMatchObject({ value: { services: [{ pid: 7 }, { state: "EXITED", pid: null }] } });
+});
+
+test.each([
+  [{ format: "json" }, "no server can confirm the format json"],
+  [{ format: "patronictl", psqlSocket: "/s" }, "cannot have both `confirmedBy` and `psqlSocket`"],
+])("a definition cannot combine confirmedBy with %j", (keys, message) => {
+  const value = definition({ probes: { list: { run: ["/list"], confirmedBy: "patroni", ...keys } } });
+  expect(JSON.stringify(contradictions({ file: "toy.yaml", text: "", lineOf: () => 1, value }))).toContain(message);
 });
 
 const LISTED = "Member\tHost\tRole\tState\tTL\tLag in MB\na\ta:10520\tReplica\trunning\t2\t0\n";
