@@ -8,7 +8,7 @@ import { LIMITS } from "../../shared/limits.ts";
 import { COMMAND_PATH } from "./may-execute.ts";
 
 /** Absolute, but not normalized: only the kernel knows where `..` leads after a link. */
-export type InputPaths = Required<Omit<ValidatorInputs, "programs">>;
+export type InputPaths = Required<Omit<ValidatorInputs, "programs">> & { readonly folder: string };
 
 type Host = Pick<InspectedHost, "run">;
 
@@ -43,7 +43,8 @@ export async function completeInputs(
   return {
     settings: list(settings),
     installed: list([...programs, ...libraries, ...installed, ...OF_SYSTEM]),
-    present: list([folder, ...present]),
+    present: list(present),
+    folder,
   };
 }
 
@@ -63,8 +64,12 @@ const ACCESS = String.raw`-printf \0%p/%y/%m/%U/%G/ , -readable -printf r , -wri
 const IDENTITY = "-printf /%D/%i/%s/%C@";
 const CONTENT = `-type f -size -${LIMITS.outputBytes}c -exec sha256sum {} + -o ${IDENTITY}`;
 
-/** The text differs once an input does. */
-export async function describeInputs(host: Host, { settings, installed, present }: InputPaths): Promise<string> {
+/** The text differs once an input does. It is taken in the validator's folder, which the user must still be able to enter. */
+export async function describeInputs(
+  { run }: Host,
+  { settings, installed, present, folder }: InputPaths,
+): Promise<string> {
+  const host: Host = { run: (argv, options) => run(argv, { ...options, folder }) };
   return [
     await runFind(host, "-L", settings, `${ACCESS} , ${CONTENT}`),
     await runFind(host, "-L", installed, `${ACCESS} , ${IDENTITY}`),

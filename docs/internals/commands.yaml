@@ -140,7 +140,7 @@ inspect patroni/find:
   - realpath -m -- {path}
   - test -f {path} -a -x {path}
 inspect patroni/paths:
-  - "{python} -B - {program} {file} --parameters < load_configuration.py"
+  - "{python} -B - {program} {file} < load_configuration.py"
   - test -f {path} -a -x {path}
   - "{program} --version"
   - dd of={settingsFile} status=none < {input}

@@ -27,7 +27,7 @@ interface Loaded {
   readonly stores?: readonly string[];
   /** What Patroni would write into postgresql.conf. */
   readonly parameters?: Variables;
-  /** What it read for `parameters`. */
+  /** What it read. */
   readonly inputs?: ValidatorInputs;
   readonly error?: { readonly step: "import" | "load" | "parameters"; readonly type: string; readonly text: string };
 }
@@ -43,15 +43,11 @@ export interface Configuration extends Loaded {
 }
 
 /** Rejects with `StartFault` if Patroni could not load it either. */
-export async function loadConfiguration(
-  host: InspectedHost,
-  command: ServerCommand,
-  flags: readonly "--parameters"[] = [],
-): Promise<Configuration> {
+export async function loadConfiguration(host: InspectedHost, command: ServerCommand): Promise<Configuration> {
   const locate = (path: string): string => path && resolve(command.folder, path);
   const file = locate(command.args.find((word) => !word.startsWith("-")) ?? "");
   const input = await readFile(new URL("load_configuration.py", import.meta.url), "utf8");
-  const argv = [...(await findPython(host, command)), "-B", "-", command.program, file, ...flags];
+  const argv = [...(await findPython(host, command)), "-B", "-", command.program, file];
   let inputs: ValidatorInputs | undefined;
   const loaded = await host.validate({
     command,

@@ -1,6 +1,6 @@
 """Loads a member's configuration with Patroni's own code, and prints it as JSON. For Python 3.6 and Patroni 2.0 or newer.
 
-Arguments: Patroni's script, its file or folder (may be empty), and optionally --parameters.
+Arguments: Patroni's script, and its file or folder (may be empty).
 `patroni --validate-config` cannot replace this: it reports the ports of the running member, rejects settings that a start
 accepts, and exits with 0 in some versions. The output holds passwords, so the agent publishes only named keys of it.
 """
@@ -74,7 +74,7 @@ def describe_error(step, error):
     return {"step": step, "type": type(error).__name__, "text": str(error)}
 
 
-def load_configuration(script, path, *flags):
+def load_configuration(script, path):
     # A checkout of Patroni has the package beside the script.
     sys.path[:] = [os.path.dirname(os.path.realpath(script))] + [folder for folder in sys.path if folder]
     logging.disable(logging.CRITICAL)
@@ -89,12 +89,11 @@ def load_configuration(script, path, *flags):
         return {"error": describe_error("load", error)}
     stores = [name for _, name, _ in pkgutil.iter_modules(patroni.dcs.__path__) if name in config]
     loaded = {"settings": {name: config.get(name) for name in SECTIONS + stores}, "stores": stores}
-    if "--parameters" in flags:
-        try:
-            loaded["parameters"] = filter_parameters(config["postgresql"])
-        except Exception as error:
-            loaded["error"] = describe_error("parameters", error)
-    if "parameters" in loaded:
+    try:
+        loaded["parameters"] = filter_parameters(config["postgresql"])
+    except Exception as error:
+        loaded["error"] = describe_error("parameters", error)
+    else:
         # Without its inputs the result is only not reused.
         with contextlib.suppress(Exception):
             loaded["inputs"] = list_inputs(script, path, config["postgresql"], patroni.__path__[0])

@@ -110,6 +110,13 @@ test.runIf(process.getuid?.() === 0).for(["etc", "module"])(
   },
 );
 
+test("a pass ends with the validator's folder", async () => {
+  const { change, validate } = await prepare({ programs: [] });
+  expect([await validate(), await validate()]).toEqual([1, 1]);
+  await change('rm -r "$PWD"');
+  expect(await validate()).toBe(2);
+});
+
 test("a pass expires, and gives way to newer ones", async () => {
   const { validate } = await prepare({ programs: [] });
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });

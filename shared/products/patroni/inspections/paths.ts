@@ -11,7 +11,7 @@ export const inspect: Inspection = async (host) => {
   const paths: StartPaths = { reads: [], writes: [], creates: [], certificates: [], hba: [], hbaAtStart: [] };
   let fault = "";
   try {
-    const config = await loadConfiguration(host, host.findCommand(PROGRAMS), ["--parameters"]);
+    const config = await loadConfiguration(host, host.findCommand(PROGRAMS));
     await examinePatroni(host, config, paths);
     await examinePostgres(host, config, paths);
   } catch (error) {
