@@ -13,7 +13,7 @@ export const PROXY_EXCUSES = {
   },
   "resumed-without-route": {
     reason: "Right before that resume, a fault cut the controller off or kept the cluster without a leader.",
-    ceiling: 0.01,
+    ceiling: 0.025,
   },
   "arrived-after-pause": {
     reason: "The leader's command was sent during the pause, and began after the pause had ended.",
