@@ -18,7 +18,7 @@ import { isSocket } from "./unix-socket.ts";
 /** Detects a silent peer within 15 s, because a cut cable sends no reset. The server allows pings this often (`serve`). */
 export const KEEPALIVE_TIME_MS = 10_000;
 export const KEEPALIVE_TIMEOUT_MS = 5_000;
-/** The keepalive timeout for and of a controller, which answers no ping while it reads or plans a cluster of thousands of nodes. */
+/** The keepalive timeout for and of a controller, which may answer a ping late if it has thousands of nodes and a loaded machine. */
 export const BUSY_TIMEOUT_MS = 20_000;
 /** Finds a restarted daemon within this time; the library's own back-off grows to two minutes. */
 const MAX_RECONNECT_MS = 1_000;

@@ -5,6 +5,7 @@
 
 import type { Clock } from "../../../shared/clock.ts";
 import { visitInSlices } from "../../../shared/slices.ts";
+import { select } from "../../plan/phases/select.ts";
 import type { DecisionInput } from "../../run/decide/decision.ts";
 import { countActive } from "../../run/decide/phase/phase-progress.ts";
 import { goalsAhead } from "../../run/decide/reverify.ts";
@@ -35,7 +36,7 @@ export async function evaluateAhead(
     });
 }
 
-function* listQuestions(run: Run, { actions }: DecisionInput["definition"]): Generator<Question, void> {
+function* listQuestions(run: Run, { actions, requirements }: DecisionInput["definition"]): Generator<Question, void> {
   for (const [node, { condition, also }] of run.achieved)
     for (const one of [condition, also]) if (one !== null) yield [node, one, run.reverify ? run.floor : 0];
   if (run.reverify) {
@@ -45,6 +46,9 @@ function* listQuestions(run: Run, { actions }: DecisionInput["definition"]): Gen
   }
   const phase = currentPhase(run)?.phase;
   if (!phase) return;
+  const { requires = [], enough = [], meanwhile = [] } = phase.plan;
+  for (const { of, show, self } of [...requires, ...enough, ...meanwhile].flatMap((name) => requirements[name] ?? []))
+    if (self !== "only") for (const { name } of select(run.cluster, of, {})) yield [name, show, run.floor];
   const underway = actions[phase.plan.action]?.underway;
   const unfinished = phase.steps.entries().filter(([, step]) => !isOver(step));
   for (const [node, step] of unfinished.take(countActive(phase.plan))) {

@@ -1,6 +1,7 @@
 /** Parses and plans large clusters in another thread. Each job has its own, whose memory is returned when the job ends. */
 
 import { once } from "node:events";
+import { existsSync } from "node:fs";
 import { Worker } from "node:worker_threads";
 import { systemClock } from "../../../shared/clock.ts";
 import type { ParsedClusterFile } from "../../../shared/cluster/inspect-cluster-file.ts";
@@ -14,10 +15,12 @@ import { observationKey } from "../../observations/observation-store.ts";
 import { plan } from "../../plan/create-plan.ts";
 import type { Plan, PlanRequest } from "../../plan/plan-types.ts";
 import { listReadableProbes } from "../../plan/required-probes.ts";
-import { neededProgram } from "../../rehearsal/programs.ts";
 import type { ThreadMessage } from "./main.ts";
 
-/** Each takes about 100 MB. With two, one slow plan holds up no other cluster. */
+const SOURCE = new URL("./main.ts", import.meta.url);
+/** An installation has only the bundled program. */
+const PROGRAM = existsSync(SOURCE) ? SOURCE : new URL("./main.js", import.meta.url);
+/** Each holds a copy of its cluster's readings. With two, one slow plan holds up no other cluster. */
 const THREADS = 2;
 /** Less than a client waits for a plan. */
 const JOB_WITHIN_MS = 20 * 60_000;
@@ -50,7 +53,7 @@ export class JobThread {
   /** Throws a MusterError if the event loop would do no better. */
   #run<Result>(job: string, messages: Iterable<ThreadMessage>): Promise<Result> {
     return this.#turns.take(async () => {
-      const worker = new Worker(neededProgram("controller/orchestrator/thread/main.ts"), { workerData: BUILD });
+      const worker = new Worker(PROGRAM, { workerData: BUILD });
       const late = AbortSignal.timeout(JOB_WITHIN_MS);
       try {
         const [[result]] = await Promise.all([

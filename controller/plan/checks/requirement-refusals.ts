@@ -3,8 +3,10 @@
  * more nodes than are left.
  */
 
-import { findNode } from "../../../shared/cluster/cluster.ts";
+import { nodeNamed } from "../../../shared/cluster/cluster.ts";
 import type { RequirementDefinition } from "../../../shared/definition/schema.ts";
+import { memoizeLast } from "../../../shared/memoize-last.ts";
+import type { ConditionOnNode } from "../../observations/node-evaluation.ts";
 import { listDrainedNodes } from "../drain/drained-nodes.ts";
 import { type ClusterSnapshot, evaluateState } from "../node-states.ts";
 import type { BoundNodes } from "../phases/select.ts";
@@ -63,17 +65,25 @@ function guardRefusal(
   };
   // The cluster file alone decides this, without probes.
   if (request.probing === "none") return never === null ? [] : refuse(never);
-  const nodeOf = (node: string) => findNode(snapshot.cluster, node);
-  const evaluateCondition = (node: string, condition: string) => {
-    const declared = nodeOf(node);
-    if (!declared) throw new TypeError(`unknown node ${node}`);
-    return evaluateState(snapshot, declared, condition);
-  };
-  const verdict = evaluateRequirement({ ...question, evaluate: evaluateCondition }, requirement);
+  const verdict = evaluateRequirement({ ...question, evaluate: createEvaluator(snapshot) }, requirement);
   if (verdict.holds === "yes") return [];
   const cannot = verdict.holds === "unknown" ? "unknown: " : "";
   return refuse(`${cannot}${verdict.evidence}`);
 }
+
+/** Evaluates each condition once on a node: the requirements of every step may ask about all the other nodes. */
+const createEvaluator = memoizeLast((snapshot: ClusterSnapshot) => {
+  const results = new Map(
+    Object.keys(snapshot.definition.conditions).map((name) => [name, new Map<string, ConditionOnNode>()]),
+  );
+  return (node: string, condition: string): ConditionOnNode => {
+    const known = results.get(condition)?.get(node);
+    if (known) return known;
+    const result = evaluateState(snapshot, nodeNamed(snapshot.cluster, node), condition);
+    results.get(condition)?.set(node, result);
+    return result;
+  };
+});
 
 /** Waiting does not help: what is missing is not declared, or was left out. */
 function declaredMore({ cluster, definition }: PlanRequest): string {
