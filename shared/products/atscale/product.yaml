@@ -525,7 +525,10 @@ tolerances:
       cases:
         - when: declared.exists(n, "database" in n.roles)
           then: unknown("with separate database hosts, Muster does not know which hosts vote in Consul")
-        - { when: '!@running.exists(s, s.name == "service_registry")', then: 'unknown("its service_registry does not run")' }
+        - {
+            when: '!@running.exists(s, s.name == "service_registry")',
+            then: 'unknown("its service_registry does not run")',
+          }
         - { when: '@aboveMajority > 0 && "engine" in node.roles && postgres.paused', then: "0" }
       otherwise: "@aboveMajority"
     note: This assumes that each of them votes in Consul, and that no tag forbids a failover.
