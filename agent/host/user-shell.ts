@@ -4,7 +4,9 @@
  */
 import { randomUUID } from "node:crypto";
 import type { Readable, Writable } from "node:stream";
+import { tryOr } from "../../shared/errors.ts";
 import { LIMITS } from "../../shared/limits.ts";
+import { listPids, readProcStat } from "../../shared/proc-stat.ts";
 import { type Ending, runBounded } from "./bounded-command.ts";
 import type { ProbeProcessGroups } from "./probe-process-groups.ts";
 import type { Argv } from "./run-as.ts";
@@ -45,6 +47,8 @@ export function openShell(argv: Argv, groups: ProbeProcessGroups): UserShell {
   const command = { argv, talk, withinMs: LIFETIME_MS, overdue: overdue.signal };
   const ended = runBounded(command, groups, new AbortController().signal).then((ending): Ending => {
     hasEnded = true;
+    const stuck = ending.kind === "overdue" ? findStuckProcess(ending.pid) : undefined;
+    if (stuck) return { kind: "overdue", pid: stuck, gone: false };
     if (ending.kind !== "exited") return ending;
     // The shell's status is not a program's, and its output holds what earlier programs printed.
     return { ...ending, raw: { exit: NOT_RUN, stdout: "", stderr: hasAnswered ? SHELL_ENDED : ending.raw.stderr } };
@@ -66,6 +70,13 @@ export function openShell(argv: Argv, groups: ProbeProcessGroups): UserShell {
     },
   };
 }
+
+/** A program that waits for a dead mount outlives its killed shell. */
+const findStuckProcess = (group: number): number | undefined =>
+  tryOr(listPids, []).find((pid) => {
+    const stat = readProcStat(pid);
+    return stat?.group === group && stat.state === "D";
+  });
 
 /** A shell's exit code for a program that it could not run. */
 export const NOT_RUN = 126;
