@@ -107,11 +107,7 @@ export class ProxyWorld {
     if (action === "route" && first === "shop") {
       if (!this.database.isWritable) return 1;
       this.database.host = second;
-      if (argv.at(-1) === "shop") {
-        if (!this.#passes("primary", second))
-          this.#record("misrouted", "pool", `resumed while writes went to ${second}`);
-        this.isPaused = false;
-      }
+      if (argv.at(-1) === "shop") this.#resumeTowards(second);
     }
     for (const server of select(first)) {
       if (action === "route") server.health = 0;
@@ -126,6 +122,11 @@ export class ProxyWorld {
     }
     for (const server of action === "route" ? select(second) : []) server.health = RISE + FALL - 1;
     return 0;
+  }
+
+  #resumeTowards(node: string): void {
+    if (!this.#passes("primary", node)) this.#record("misrouted", "pool", `resumed while writes went to ${node}`);
+    this.isPaused = false;
   }
 
   async probe(proxy: string, probe: string): Promise<Yield> {
