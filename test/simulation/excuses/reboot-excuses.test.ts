@@ -72,14 +72,6 @@ test.each([
   expect(judgeEnd().faults.includes("harm: child-started-before-leaves-recovered")).toBe(!row.isExcused);
 });
 
-test("the only copy on a leaf that stays down keeps no other leaf down", async () => {
-  const { world, judge, reboot, judgeEnd } = await setStage("singlestore");
-  world.world.setup.redundancy = 1;
-  reboot("l1", "l2");
-  judge.hold("l1", "it is drained");
-  expect(judgeEnd([{ reason: "autostart-blocked" }]).faults).toContain("nothing keeps l2 down");
-});
-
 test.each([
   { next: "writer", bug: "none", faults: /^$/, excuses: [] },
   { next: "writer", bug: "forget-what-ran", faults: /liveness: nothing keeps/, excuses: [] },

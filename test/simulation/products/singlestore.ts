@@ -124,6 +124,12 @@ export class SingleStoreHosts extends ModelHosts<World, OwnEffect> {
     else if (on) this.step({ type: "died", node, service: "memsqld", run });
   }
 
+  /** The model reports the storm's own kill as harm. */
+  protected override recordHarm(name: string, node: string, message: string, atMs = this.clock.nowMs): void {
+    const isBlow = this.inStorm && name === "killed" && this.#crashedMs.get(node) === Math.round(atMs);
+    if (!isBlow) super.recordHarm(name, node, message, atMs);
+  }
+
   protected override findExcuse(harm: Harm): ExcuseName | null {
     const { faults, nodes, metadata } = this.world;
     const isInRun = this.witness?.findOpenRun() !== undefined;

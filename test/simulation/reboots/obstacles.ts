@@ -27,7 +27,7 @@ export function findObstacle(stage: Stage, node: string, held: readonly string[]
   if (lacking) return lacking;
   if (world instanceof AnyHosts) return judgeCopies(world, held);
   if (world instanceof AtscaleHosts) return judgePostgres(world, node, held);
-  return world instanceof SingleStoreHosts ? judgeLeaves(stage, world, node, held) : null;
+  return world instanceof SingleStoreHosts ? judgeLeaves(stage, world, held) : null;
 }
 
 /** What a command of autostart costs although the model records no harm: that takes every stop and every `--without` for a person's choice. */
@@ -77,14 +77,8 @@ function findNewestHeld(
   return newest ? { name: "newest-copy-stays-down", cause: `only ${newest} has the last writes` } : null;
 }
 
-function judgeLeaves(
-  stage: Stage,
-  { world }: SingleStoreHosts,
-  node: string,
-  held: readonly string[],
-): Obstacle | null {
-  const leaves = listWithRoles(stage, ["leaf"]);
-  const away = leaves.filter((leaf) => held.includes(leaf));
-  if (away.length === 0 || leaves.includes(node) || world.setup.redundancy > 1) return null;
+function judgeLeaves(stage: Stage, { world }: SingleStoreHosts, held: readonly string[]): Obstacle | null {
+  const away = listWithRoles(stage, ["leaf"]).filter((node) => held.includes(node));
+  if (away.length === 0 || world.setup.redundancy > 1) return null;
   return { name: "needed-node-stays-down", cause: `${away} holds the only copy of its partitions` };
 }
