@@ -36,14 +36,19 @@ export async function evaluateAhead(
     });
 }
 
-function* listQuestions(run: Run, { actions, requirements }: DecisionInput["definition"]): Generator<Question, void> {
+function* listQuestions(run: Run, definition: DecisionInput["definition"]): Generator<Question, void> {
   for (const [node, { condition, also }] of run.achieved)
     for (const one of [condition, also]) if (one !== null) yield [node, one, run.reverify ? run.floor : 0];
   if (run.reverify) {
     for (const [node, { condition }] of goalsAhead(run))
       if (!run.achieved.has(node)) yield [node, condition, run.floor];
-    return;
-  }
+  } else yield* listPhaseQuestions(run, definition);
+}
+
+function* listPhaseQuestions(
+  run: Run,
+  { actions, requirements }: DecisionInput["definition"],
+): Generator<Question, void> {
   const phase = currentPhase(run)?.phase;
   if (!phase) return;
   const { requires = [], enough = [], meanwhile = [] } = phase.plan;

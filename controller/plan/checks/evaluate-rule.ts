@@ -2,7 +2,7 @@
  * Evaluates one rule of the definition on every node that it applies to, for a plan and again before each command.
  * Unknown refuses like false, unless the rule says otherwise.
  */
-import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
+import { type ClusterNode, findNode } from "../../../shared/cluster/cluster.ts";
 import { type Evaluated, evaluate, freeNames } from "../../../shared/definition/conditions/expression.ts";
 import { variableOf } from "../../../shared/definition/conditions/probe-variable.ts";
 import { isEnabledHere } from "../../../shared/definition/feature-flags.ts";
@@ -49,11 +49,19 @@ export function ruleNodes(input: RuleInput, rule: RuleDefinition): readonly Clus
   if (!isEnabledHere(request.definition, rule, request.cluster.options)) return [];
   const binding = bindingOf(rule.on);
   if (binding !== null && boundNodes[binding] === undefined) return [];
-  const selected = select(request.cluster, rule.on, boundNodes).filter((node) => isCandidate(request, binding, node));
+  const isOfActed = rule.about === "acted" && rule.agree === undefined;
+  // A run asks for each node in turn.
+  const nodes =
+    isOfActed && acted.size === 1
+      ? [...acted].flatMap((name) => findNode(request.cluster, name) ?? [])
+      : request.cluster.nodes;
+  const selected = select({ ...request.cluster, nodes }, rule.on, boundNodes).filter((node) =>
+    isCandidate(request, binding, node),
+  );
   const leftOut = ({ name: node }: ClusterNode) => request.options.without.includes(node);
   const about = selected.filter((node) => leftOut(node) === (rule.about === "left-out"));
   if (rule.about === "starting") return about.filter((node) => isStarting(input, node));
-  return rule.about === "acted" && rule.agree === undefined ? about.filter((node) => acted.has(node.name)) : about;
+  return isOfActed ? about.filter((node) => acted.has(node.name)) : about;
 }
 
 /** A node that returns may have started at boot. The plan of a restart counts only the nodes of its stop as acted on. */

@@ -2,11 +2,18 @@
  * Repeats the definition's checks while clients are still served: before the first command of a stop or restart, for all nodes, and in a
  * roll before a node's first command and before its stop.
  */
-import { findNode } from "../../../shared/cluster/cluster.ts";
+import { type ClusterNode, findNode, isLarge } from "../../../shared/cluster/cluster.ts";
+import { memoizeLast } from "../../../shared/memoize-last.ts";
 import { hasEnded, type ObservationReader } from "../../observations/observation-reader.ts";
 import { freshObservations } from "../../observations/observation-store.ts";
 import { ruleNodes } from "../../plan/checks/evaluate-rule.ts";
-import { evaluateCheck, listCheckProbes, listChecks, takesDown } from "../../plan/checks/stop-checks.ts";
+import {
+  evaluateCheck,
+  listCheckProbes,
+  listChecks,
+  type StopCheck,
+  takesDown,
+} from "../../plan/checks/stop-checks.ts";
 import { maxObservationAge, scaledDeadline } from "../decide/deadlines.ts";
 import type { Decision, DecisionInput, Effect } from "../decide/decision.ts";
 import { pause } from "../decide/pause-run.ts";
@@ -19,6 +26,8 @@ import { ruleInput } from "./rule-input.ts";
 const ANSWER_WITHIN_MS = 30_000;
 /** A pass that was observed after the last command had ended, while its goal was waited for, counts for this long. */
 const PASS_GOOD_MS = 5_000;
+
+type ProbeRequest = Effect & { do: "probe" };
 
 /** No effects: the command may run, and `timers` are to be kept. Null: nothing is checked before this command. */
 export function checkBeforeStop(
@@ -37,18 +46,24 @@ export function checkBeforeStop(
   const since = new Map<string, number>();
   const countMs = (key: string) => now - (since.set(key, input.timers.checks.get(key) ?? now).get(key) ?? now);
   const held: { says: string; request: Effect }[] = [];
-  const unanswered: (Effect & { do: "probe" })[] = [];
+  const unanswered: ProbeRequest[] = [];
   const pairs = checks.flatMap((check) =>
     ruleNodes({ ...plain, acted: new Set(guarded) }, check.rule)
       .filter(({ name }) => !isOverridden(run, check.name, name) && !(check.interrupts && wasStopped(run, name)))
       .map((node) => ({ check, node, key: `${check.name}/${node.name}` })),
   );
+  const findSources = createSourceFinder(run, input);
+  // Evaluating thousands of nodes again for every few answers would leave no time to ask the others.
+  const awaited = (isLarge(run.cluster) ? pairs : []).flatMap(({ check, node, key }): ProbeRequest[] => {
+    const { probes, withinMs, readObservation } = findSources(check, node);
+    const open = probes.filter((probe) => !hasEnded(readObservation(node.name, probe)));
+    const waits = open.length > 0 && countMs(`${key}/asked`) <= withinMs;
+    return waits ? [{ do: "probe", node: node.name, probes: open, floor: run.floor }] : [];
+  });
+  const holding = [...input.timers.checks].filter(([key]) => !key.endsWith("/asked"));
+  if (awaited.length > 0 && holding.length === 0) return awaitAnswers(input, since, awaited);
   for (const { check, node, key } of pairs) {
-    const probes = listCheckProbes(definition, node, [check]);
-    const takesMs = probes.reduce((sum, probe) => sum + (definition.probes[probe]?.within ?? 0), 0);
-    // A quick answer must outlast the wait for a slow one.
-    const demand = { floor: run.floor, maxAgeMs: maxObservationAge(speed) + takesMs, now, digest: definition.digest };
-    const readObservation = freshObservations(input.observations, run.cluster.name, demand);
+    const { probes, withinMs, readObservation } = findSources(check, node);
     const findBroken = (read: ObservationReader) =>
       evaluateCheck(
         {
@@ -69,7 +84,7 @@ export function checkBeforeStop(
     const holds = check.effect === "waits" && (broken.known || input.timers.checks.has(key));
     if (holds && countMs(key) <= scaledDeadline(check.waitsMs, speed))
       held.push({ says: `${message}; waiting until ${passesWhen}`, request });
-    else if (!holds && open.length > 0 && countMs(`${key}/asked`) <= scaledDeadline(takesMs + ANSWER_WITHIN_MS, speed))
+    else if (!holds && open.length > 0 && countMs(`${key}/asked`) <= withinMs)
       unanswered.push({ ...request, probes: open });
     else if (holds || broken.known) return pause(input, check.name, message, node.name, null, { passesWhen, override });
   }
@@ -84,6 +99,42 @@ export function checkBeforeStop(
       objects: true,
     };
   }
+  return awaitAnswers(input, since, unanswered);
+}
+
+interface CheckSources {
+  readonly probes: readonly string[];
+  /** How long their answers are waited for. */
+  readonly withinMs: number;
+  readonly readObservation: ObservationReader;
+}
+
+/** Nodes with the same roles share a result. */
+function createSourceFinder(
+  run: Run,
+  { definition, observations, now, speed }: DecisionInput,
+): (check: StopCheck, node: ClusterNode) => CheckSources {
+  const found = new Map<string, CheckSources>();
+  return (check, node) => {
+    const key = `${check.name} ${node.roles}`;
+    const known = found.get(key);
+    if (known) return known;
+    const probes = listCheckProbes(definition, node, [check]);
+    const takesMs = probes.reduce((sum, probe) => sum + (definition.probes[probe]?.within ?? 0), 0);
+    // A quick answer must outlast the wait for a slow one.
+    const demand = { floor: run.floor, maxAgeMs: maxObservationAge(speed) + takesMs, now, digest: definition.digest };
+    const readObservation = freshObservations(observations, run.cluster.name, demand);
+    const sources = { probes, withinMs: scaledDeadline(takesMs + ANSWER_WITHIN_MS, speed), readObservation };
+    found.set(key, sources);
+    return sources;
+  };
+}
+
+function awaitAnswers(
+  input: DecisionInput,
+  since: ReadonlyMap<string, number>,
+  unanswered: readonly ProbeRequest[],
+): Decision {
   const sentence = `Before the stop: checking ${shortList([...new Set(unanswered.map(({ node }) => node))])} again.`;
   return { sentence, timers: { ...input.timers, checks: since }, effects: unanswered };
 }
@@ -142,5 +193,9 @@ function listGuardedNodes(
   });
 }
 
-const wasStopped = ({ plan }: Run, name: string): boolean =>
-  plan.nodes.some(({ node, isNow }) => node === name && isNow === "stopped");
+const wasStopped = ({ plan }: Run, name: string): boolean => listStopped(plan).has(name);
+
+const listStopped = memoizeLast(
+  ({ nodes }: Run["plan"]): ReadonlySet<string> =>
+    new Set(nodes.flatMap(({ node, isNow }) => (isNow === "stopped" ? node : []))),
+);
