@@ -4,6 +4,7 @@
  */
 
 import { systemClock } from "../../../shared/clock.ts";
+import { isLarge } from "../../../shared/cluster/cluster.ts";
 import type { Cluster, ClusterNode } from "../../../shared/cluster/cluster.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { visitInSlices } from "../../../shared/slices.ts";
@@ -53,6 +54,7 @@ export interface CurrentCluster {
 /** Call this before a view of one cluster, or with "" of all. It evaluates their nodes in slices, and the view only those that change meanwhile. */
 export async function prepareNodeStates(orchestrator: OrchestratorApi, name = ""): Promise<void> {
   const clusters = orchestrator.clusters().filter(({ cluster }) => name === "" || cluster.name === name);
+  if (!isLarge({ nodes: clusters.flatMap(({ cluster }) => cluster.nodes) })) return;
   // What arrives during one pass is left for the next, which is shorter.
   if (await evaluateNodes(orchestrator, clusters)) await evaluateNodes(orchestrator, clusters);
 }
