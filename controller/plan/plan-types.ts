@@ -60,6 +60,8 @@ export interface Facts {
   readonly debts: readonly Debt[];
   /** A stop has begun, and no start has finished since: the current state is not the normal one. */
   readonly takenDown: boolean;
+  /** Since that stop, an unfinished start has seen the node up that must start first of all copies. */
+  readonly isFirstBack?: true;
   /** The number of the newest run that hosts know, if the journal ends before it. Never stored. */
   readonly lastLostRun?: number;
   /** The cluster's drained hosts, if there are any. Stored apart from the facts. */

@@ -172,14 +172,14 @@ function wrongWay(
   });
 }
 
-/** Whether nodes return to a cluster that has served without them: no stop has begun, and the node that must start first of all copies is up, or is waited for. */
+/** Whether nodes return to a cluster that has served without them: no stop has begun since, and the node that must start first of all copies is up, or is waited for. */
 const isRejoin = (request: PlanRequest, phases: readonly PlannedPhase[]): boolean =>
-  !request.facts.takenDown &&
+  (!request.facts.takenDown || request.facts.isFirstBack === true) &&
   phases.some(
     ({ on, nodes, already }) =>
       on !== "all" &&
       on.is !== undefined &&
-      ((nodes.length === 0 && already.length > 0) || awaitsElection(request, on.is)),
+      ((nodes.length === 0 && already.length > 0) || (!request.facts.takenDown && awaitsElection(request, on.is))),
   );
 
 /** For a start: nodes that already run although an earlier one is not up yet. */

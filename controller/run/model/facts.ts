@@ -57,7 +57,7 @@ export function learnFromRun(known: Facts, run: Run, event: RunEvent): Facts {
     case "command-issued":
     case "command-shown": {
       const { phase, node } = event.type === "command-shown" ? event.command : event;
-      if (run.phases[phase]?.plan.part === "stop") return { ...facts, takenDown: true };
+      if (run.phases[phase]?.plan.part === "stop") return setTakenDown(facts, true);
       return doubtBoundNodes(facts, run, node);
     }
     case "phase-began": {
@@ -66,6 +66,7 @@ export function learnFromRun(known: Facts, run: Run, event: RunEvent): Facts {
       return withBinding(facts, { binding, node, identity, detail, atMs: event.atMs, standing: "seen", run: run.id });
     }
     case "phase-ended": {
+      if (facts.takenDown && hasStartedFirst(run, event.phase)) return { ...facts, isFirstBack: true };
       // At once, since a restart or an aborted stop never confirms it.
       const binding = run.phases[event.phase]?.plan.remembers ?? "";
       const last = run.remembered[binding];
@@ -78,10 +79,21 @@ export function learnFromRun(known: Facts, run: Run, event: RunEvent): Facts {
     }
     case "run-ended":
       if (event.how !== "done" || halfOf(run)) return facts;
-      return run.phases.at(-1)?.plan.part === "stop" ? confirm(facts, run) : { ...facts, takenDown: false };
+      return run.phases.at(-1)?.plan.part === "stop" ? confirm(facts, run) : setTakenDown(facts, false);
     default:
       return facts;
   }
+}
+
+const setTakenDown = ({ isFirstBack: _, ...facts }: Facts, takenDown: boolean): Facts => ({ ...facts, takenDown });
+
+/** Whether this phase has started a bound node, and has seen it at its goal. */
+function hasStartedFirst({ phases }: Run, index: number): boolean {
+  const phase = phases[index];
+  if (!phase) return false;
+  const { part, kind, hook, remembers, on } = phase.plan;
+  if (part !== "start" || kind !== "act" || hook || remembers || on === "all" || on.is === undefined) return false;
+  return [...phase.steps.values()].some(({ is }) => is === "seen");
 }
 
 /** A node's limits are kept from the run that may stop it until a run has brought it back and compared them. */

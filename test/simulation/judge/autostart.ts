@@ -50,6 +50,8 @@ export class AutostartJudge {
   readonly #own = new Map<string, OwnRun>();
   /** The runs of people and of the UPS. */
   readonly #others = new Map<string, Period>();
+  /** The returns of drained hosts that have not ended as done. */
+  readonly #returns = new Set<string>();
   readonly #lost: LostBoots;
   readonly #ofPeople = new Set<string>();
   /** By node: the run in which a person gave it up, until it runs again. */
@@ -113,7 +115,8 @@ export class AutostartJudge {
       else witness.fault(`silence: ${node} is down, because ${obstacle.cause}; alarms: ${said}`);
     }
     if (missing.length > 0 || open || this.#takenOver.size > 0) return;
-    if (alarms.every(({ reason = "" }) => held.length > 0 && OF_HELD_NODES.includes(reason))) return;
+    const fitting = held.length > 0 ? OF_HELD_NODES : this.#returns.size > 0 ? ["host-drained"] : [];
+    if (alarms.every(({ reason = "" }) => fitting.includes(reason))) return;
     // A server may run, and wait in vain for a node that stays down.
     const lacking = findLackingRole(this.#stage, held);
     if (lacking) witness.excuse(lacking.name, { node: this.#stage.scene.cluster, run: null, cause: lacking.cause });
@@ -153,6 +156,7 @@ export class AutostartJudge {
     if (event.type === "run-ended") {
       if (period) period.toMs = nowMs;
       this.#ofPeople.delete(log);
+      if (event.how === "done" && this.#returns.has(log)) this.#returns.clear();
     }
     if (event.type === "run-created") this.#beginRun(log, event);
   }
@@ -166,6 +170,7 @@ export class AutostartJudge {
     if (by === "autostart") this.#beginOwnRun(log, event.plan.without);
     else if (by !== "armed") {
       this.#ofPeople.add(log);
+      if (event.plan.verb === "return") this.#returns.add(log);
       if (event.plan.verb === "stop")
         for (const node of this.#nodes) this.#held.set(node, "a person has stopped its cluster");
       if (event.plan.verb === "drain")

@@ -139,12 +139,9 @@ export class SingleStoreHosts extends ModelHosts<World, OwnEffect> {
       return isInRun ? "started-by-unit" : "unit-came-first";
     if (!isInRun && ["failover", "database-offline"].includes(harm.harm)) {
       if (this.#crashedMs.get(harm.node) === Math.round(harm.atMs)) return "leaf-crashed";
-      if (
-        hasUnits &&
-        this.#isLeftAlone(metadata.master, this.#bootedMs) &&
-        this.#isLeftAlone(harm.node, this.#crashedMs)
-      )
-        return "unit-came-first";
+      const bootedMs = this.#bootedMs.get(metadata.master) ?? -1;
+      const isLeftAlone = (node: string): boolean => (this.witness?.findDecision(node)?.atMs ?? -1) < bootedMs;
+      if (hasUnits && isLeftAlone(metadata.master) && isLeftAlone(harm.node)) return "unit-came-first";
     }
     const looping = faults.filter(({ name, node }) => name === "crash-loop" && nodes[node]?.supervised);
     return looping.some(({ node }) => isAbout(harm, node)) ? "crash-loop" : null;
@@ -183,10 +180,6 @@ export class SingleStoreHosts extends ModelHosts<World, OwnEffect> {
     this.disturb(node);
     this.#crashedMs.set(node, Math.round(this.clock.nowMs));
   }
-
-  /** Whether the node has a time there, and has had no command since. */
-  #isLeftAlone = (node: string, sinceMs: ReadonlyMap<string, number>): boolean =>
-    (sinceMs.get(node) ?? -1) > (this.witness?.findDecision(node)?.atMs ?? -1);
 
   #findHost = (node: string): string => this.world.setup.nodes[node]?.host ?? node;
 
