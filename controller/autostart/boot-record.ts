@@ -8,7 +8,7 @@ import type { Order } from "../orders/order.ts";
 import { halfOf } from "../plan/drain/roll-halves.ts";
 import type { PlannedNode, Refusal } from "../plan/plan-types.ts";
 import type { Run } from "../run/model/run.ts";
-import type { RunEvent } from "../run/model/run-events.ts";
+import type { IssuedCommand, RunEvent } from "../run/model/run-events.ts";
 import { UPS_ACTOR, type UpsEvent, type UpsState } from "../ups/ups-state.ts";
 
 export const bootsLog = (cluster: string): string => `${cluster}.boots`;
@@ -148,9 +148,12 @@ export function learnBoots(records: BootRecords, run: Run, event: RunEvent): voi
   } else if (isOwn) return;
   else if (event.type === "run-created" && isWhole) records.delete(name);
   else if (event.type === "run-created" && halfOf(run)) release(run.options?.nodes ?? []);
-  else if (event.type === "command-issued" && run.plan.verb !== "start") release([event.node]);
-  else if (event.type === "command-shown" && run.plan.verb !== "start") release([event.command.node]);
+  else if (event.type === "command-issued" && run.plan.verb !== "start") release([findSubject(event)]);
+  else if (event.type === "command-shown" && run.plan.verb !== "start") release([findSubject(event.command)]);
 }
+
+/** A remedy runs on another node, which stays up. */
+const findSubject = ({ node, remedy }: IssuedCommand): string => remedy?.node ?? node;
 
 /** A person who aborts an unattended start takes its clusters. The UPS aborts one only for a stop. */
 export function learnFromAbort(

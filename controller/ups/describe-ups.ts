@@ -157,7 +157,7 @@ function listAlarms(site: DescribedSite): Ups["alarms"] {
   if (outage || last?.type !== "ups-outage-ended") return alarms;
   const down = clusters
     .filter(({ name, runs }) => last.failed.includes(name) && (runs[0]?.startedAtMs ?? 0) <= last.atMs)
-    .flatMap(({ name, nodes }) => (clusterState(nodes) === "up" ? [] : name));
+    .flatMap(({ name, nodes }) => (clusterState(nodes.filter(({ isDrained }) => !isDrained)) === "up" ? [] : name));
   if (down.length === 0) return alarms;
   const message = `not started after the power cut: ${listed(down)}`;
   return [...alarms, raise("ups-not-started", message, `muster plan start ${down.join(" ")}`)];
