@@ -4,8 +4,7 @@
  */
 
 import { systemClock } from "../../../shared/clock.ts";
-import { isLarge } from "../../../shared/cluster/cluster.ts";
-import type { Cluster, ClusterNode } from "../../../shared/cluster/cluster.ts";
+import { type Cluster, type ClusterNode, isLarge } from "../../../shared/cluster/cluster.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { visitInSlices } from "../../../shared/slices.ts";
 import type { AutostartDecision } from "../../autostart/decide-autostart.ts";

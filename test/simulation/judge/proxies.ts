@@ -1,7 +1,5 @@
 /** Judges what the clients of proxies suffer, at the moment when it happens. */
-import { hasFault } from "../../../controller/simulator/world/faults.ts";
 import type { ExcuseName } from "../excuses/catalogue.ts";
-import { AnyHosts } from "../products/any-product.ts";
 import type { Mishap, ProxyWorld } from "../proxies/proxy-world.ts";
 import type { Stage } from "../stage.ts";
 
@@ -74,7 +72,7 @@ export class ProxyJudge {
     const { leader, nats, network, hosts, clock, world } = this.#stage;
     if (!leader || !nats.available || !nats.led || clock.nowMs <= network.troubledUntilMs) return true;
     return [...hosts.values()].some(({ name, process, units, disk }) => {
-      const isSilent = world instanceof AnyHosts && hasFault(world.world, name, "silent");
+      const isSilent = world.hasStormFault?.(name, "silent");
       const isParted = !network.joined(name, "nats") || !network.joined(name, leader.name);
       return isSilent || isParted || !process.alive || process.frozen || units.away || disk.failing;
     });
@@ -83,9 +81,9 @@ export class ProxyJudge {
   /** Whether the next leader is overdue: a node hangs, or none leads because the run was halted or hindered. */
   #lacksLeader(): boolean {
     const { witness, world, scene } = this.#stage;
-    if (!(world instanceof AnyHosts)) return false;
+    if (!world.hasStormFault) return false;
     const nodes = Object.keys(scene.hosts);
-    if (nodes.some((node) => hasFault(world.world, node, "never-reaches"))) return true;
+    if (nodes.some((node) => world.hasStormFault?.(node, "never-reaches"))) return true;
     const run = witness.findOpenRun();
     const isHalted = !run || run.pausedMs !== null || run.events().some(({ type }) => type === "abort-asked");
     const wasHindered = Number.isFinite(this.#hinderedMs);

@@ -95,6 +95,8 @@ export abstract class ModelHosts<W extends ModelWorld, X = never> extends Runnin
     if (!HOST_FAULTS.includes(name)) this.strike(node, name, on);
   }
 
+  hasStormFault = (node: string, name: string): boolean => this.#stormFaults.has(`${node}:${name}`);
+
   clearFaults(): void {
     for (const [node = "", name = ""] of [...this.#stormFaults].map((text) => text.split(":")))
       this.setFault(node, name, false);

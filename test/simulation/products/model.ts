@@ -76,6 +76,7 @@ export interface ProductWorld {
   /** Faults that a storm may inject into a node, besides those of its host. */
   readonly faults?: readonly string[];
   setFault?(node: string, name: string, on: boolean): void;
+  hasStormFault?(node: string, name: string): boolean;
   /** Ends all faults that `setFault` began. */
   clearFaults?(): void;
   /** A run with this verb begins, and leaves these nodes out. */
