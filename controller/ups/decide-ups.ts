@@ -24,6 +24,8 @@ export interface ClusterView {
   /** Empty if its file or definition is invalid. */
   readonly nodes: readonly (Pick<PlannedNode, "node" | "isNow"> & {
     readonly isDrained: boolean;
+    /** The other nodes are managed through it (`via`), and none can take its place. */
+    readonly isEssential?: boolean;
     /** Its host was powered on after the last run and has not reported yet: the node may have started at boot. */
     readonly isBooting?: boolean;
   })[];
@@ -183,7 +185,7 @@ function chooseDeadline({ config, power, stopMs }: Battery): number {
 function continueStart(site: Site, outage: Outage): UpsAction | null {
   const ordered = new Set(site.orders.filter((one) => isOfPhase(one, outage)).flatMap(({ clusters }) => clusters));
   const owed = listOwed(site);
-  const left = owed.filter(({ name, nodes }) => nodes.length > 0 && !ordered.has(name));
+  const left = owed.filter((view) => view.nodes.length > 0 && !ordered.has(view.name) && !findLackingNode(view));
   if (left.length > 0) {
     if (findStartObstacle(site) !== null) return null;
     // `without` names nodes of one cluster, which therefore gets its own order.
@@ -203,13 +205,21 @@ function continueStart(site: Site, outage: Outage): UpsAction | null {
       : "failed",
   );
   const others = site.clusters.filter((view) => !owed.some(({ name }) => name === view.name));
+  const causes = failed.flatMap((view) => {
+    const node = findLackingNode(view);
+    return node ? `. ${view.name} cannot start without ${node}, which was drained or stopped before the power cut` : [];
+  });
   return append({
     type: "ups-outage-ended",
-    verdict: `${outage.stop?.verdict}. Power is back. Started: ${joinNames(started)}${listUnder("not started", failed)}${listUnder("left alone", others)}`,
+    verdict: `${outage.stop?.verdict}. Power is back. Started: ${joinNames(started)}${listUnder("not started", failed)}${listUnder("left alone", others)}${causes.join("")}`,
     started: started.map(({ name }) => name),
     failed: failed.map(({ name }) => name),
   });
 }
+
+/** A node that stays down, and without which a start could only wait for its deadline. */
+const findLackingNode = ({ nodes, without }: ClusterView & Pick<StoppedCluster, "without">): string | undefined =>
+  nodes.find(({ node, isNow, isEssential }) => isEssential && isNow !== "up" && without.includes(node))?.node;
 
 function abandonOutage(site: Site): UpsAction | null {
   const [open] = listOpenOrders(site.orders);

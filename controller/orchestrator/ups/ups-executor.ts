@@ -257,6 +257,7 @@ export class UpsExecutor implements UpsApi {
       const { is } = agentPresence(observations, node.host, clock.now());
       return is === "silent" || (is !== "present" && last?.stop?.unverified.includes(node.name));
     };
+    const managing = new Set(Object.values(definition.actions).map(({ via }) => via));
     return cluster.nodes.map((node) => {
       const isNow = isLost(node)
         ? "unknown"
@@ -265,6 +266,7 @@ export class UpsExecutor implements UpsApi {
         node: node.name,
         isNow,
         isDrained: drained?.has(node.host) ?? false,
+        isEssential: node.roles.some((role) => managing.has(role) && definition.roles[role]?.max === 1),
         // Reads the open orders, and only the account of a stop needs it.
         get isBooting() {
           const command = orderRegistry.traceHost(node.host)?.switched;

@@ -264,6 +264,11 @@ values:
   lostOfCluster: '@lostPartitions.filter(n, n.substring(0, n.lastIndexOf("_")) in @userDatabases)'
   # For the master: the leaves that answer, and what is wrong with their disks.
   readLeaves: '@planned.filter(p, has(p.nodes) && has(p.databases) && p.databases.databases.all(d, d.state != "recovering"))'
+  # Leaves on the master's own host were detached by its drain, and return after it.
+  unreadyLeaves:
+    let:
+      isRecovered: 'has(p.databases) && p.databases.databases.all(d, d.state in option.recoveredStates || d.state == "offline")'
+    is: "@planned.filter(p, p.node.host != node.host && !@isRecovered).map(p, p.node.name)"
   changedLeaves:
     let:
       change: "@isOtherNode ? [@otherNode] : size(@lostPartitions) > 0 ? [@lacks] : []"
@@ -1029,6 +1034,19 @@ rules:
     byHand: before the master starts, every leaf lists the partitions that it had
     recheck: true
     source: "[inferred]"
+  # A return has the steps of a roll, which expect running leaves. A start waits for them in a phase of its own.
+  leaves-first:
+    about: acted
+    verbs: [return]
+    on: { roles: [master-aggregator] }
+    passes: "@running || size(@unreadyLeaves) == 0"
+    says: '"would start before these leaves are seen recovered: " + @unreadyLeaves.join(", ")'
+    passesWhen: >-
+      they have recovered; muster start with --override host-drained starts the cluster in its own order. With an override of
+      this rule their partitions fail over, which can lose asynchronously replicated writes
+    byHand: before the master starts, every leaf has recovered
+    recheck: true
+    source: U2
   ma-redundancy:
     verbs: [stop, restart]
     on: { roles: [master-aggregator] }
@@ -1290,7 +1308,7 @@ risks:
     before: { roles: [leaf] }
     says: if {node} still runs, the leaves stop under its queries
   partitions-missing:
-    accepting: [data-missing]
+    accepting: [data-missing, leaves-first]
     says: the master starts and fails the missing partitions over. A database that has no other copy of one goes offline
     codes: [master-started-before-leaves-recovered, child-started-before-leaves-recovered, failover, database-offline]
   empty-leaf-attached:
@@ -1316,6 +1334,9 @@ shortcuts:
   no-repair:
     overrides: [orphans, redundancy-needed, balance-needed]
     cost: "orphan, unpaired or unbalanced partitions are left for after the next start"
+  degraded:
+    overrides: [not-online]
+    cost: "the cluster stops with a node missing, and partitions may move at the next start"
 
 boot:
   units: [{ unit: "{autostartUnit}" }]

@@ -1,0 +1,81 @@
+/** Power cuts that find a SingleStore cluster with a node missing, in virtual time. */
+import { expect, test } from "vitest";
+import { PatchDesk } from "../../simulation/cases/patch-desk.ts";
+import { SimUpsd } from "../../simulation/controllers/upsd.ts";
+import { dice } from "../../simulation/kernel/dice.ts";
+import { buildScene, writeCluster } from "../../simulation/products/model.ts";
+import { product, SingleStoreHosts } from "../../simulation/products/singlestore.ts";
+import { Stage } from "../../simulation/stage.ts";
+
+const ROLES = { m1: "master-aggregator", c1: "child-aggregator", l1: "leaf", l2: "leaf" };
+const NODES = Object.keys(ROLES);
+
+async function openSite() {
+  const nodes = Object.entries(ROLES).map(([name, role], i) => [name, { roles: [role], id: `A${i}`.repeat(20) }]);
+  const text = writeCluster("wh", "singlestore", Object.fromEntries(nodes), { redundancy: 2 });
+  const scene = buildScene(product.definition, { text, verb: "roll" }, (site) =>
+    Object.assign(new SingleStoreHosts(site, { attachDelaySeconds: 2, snapshotted: true }, 20), { inStorm: true }),
+  );
+  const stage = new Stage({ model: product, scene, dice: dice(1), controllers: 1, looksOnBeat: true });
+  const upsd = new SimUpsd(stage.controllers, { onlineFor: "5s" });
+  const desk = new PatchDesk(stage);
+  await desk.apply(text);
+  await desk.call(({ ups }) => ups.arm("ann", "CHG-7"));
+  await stage.pass(35_000);
+  return {
+    stage,
+    listRunning: () => NODES.filter((node) => stage.world.isRunning?.(node)),
+    describeUps: () => stage.leader?.office?.ups.describe(),
+    async order(verb: string, host: string): Promise<string[]> {
+      const refused = await desk.start([], { hosts: [host] }, verb);
+      await stage.pass(35_000);
+      return refused;
+    },
+    async setPower(status: string): Promise<void> {
+      upsd.status = status;
+      await stage.pass(90_000);
+    },
+  };
+}
+
+test.each([
+  ["c1", "drained"],
+  ["l1", "drained"],
+  ["c1", "down"],
+  ["l1", "down"],
+])("the UPS stops and starts the rest while %s is %s", async (node, state) => {
+  const site = await openSite();
+  if (state === "drained") expect(await site.order("drain", node)).toEqual([]);
+  else site.stage.hosts.get(node)?.losePower(5_000);
+  await site.stage.pass(50_000);
+  await site.setPower("OB LB");
+  expect(site.listRunning()).toEqual([]);
+  await site.setPower("OL");
+  expect(site.listRunning()).toEqual(NODES.filter((one) => one !== node));
+  expect(site.describeUps()?.phase).toBe("idle");
+  expect(site.stage.witness.faults).toEqual([]);
+});
+
+test.each([
+  ["stopped", 5_000],
+  ["silent", 3_600_000],
+])("a return does not start the master while a leaf is %s", async (_, offMs) => {
+  const site = await openSite();
+  await site.order("drain", "m1");
+  site.stage.hosts.get("l1")?.losePower(offMs);
+  await site.stage.pass(50_000);
+  expect(await site.order("return", "m1")).toContain(
+    "leaves-first: m1 would start before these leaves are seen recovered: l1",
+  );
+  expect(site.listRunning()).toEqual(["c1", "l2"]);
+});
+
+test("the UPS reports at once that it cannot start a cluster whose master is drained", async () => {
+  const site = await openSite();
+  await site.order("drain", "m1");
+  await site.setPower("OB LB");
+  await site.setPower("OL");
+  expect(site.listRunning()).toEqual([]);
+  expect(site.describeUps()?.alarms.map(({ reason }) => reason)).toContain("ups-not-started");
+  expect(JSON.stringify(site.describeUps())).toContain("wh cannot start without m1");
+});
