@@ -13,6 +13,7 @@ import { checkJournalFormat } from "../../../controller/journal/journal-format.t
 import { needsProblems } from "../../../controller/orders/needs.ts";
 import { readCapture } from "../../../controller/plan/capture-file.ts";
 import { judgeWindow } from "../../../controller/windows/window-rule.ts";
+import { inspectClusterFile } from "../../../shared/cluster/inspect-cluster-file.ts";
 import { readCluster } from "../../../shared/cluster/load-cluster.ts";
 import { missingKeys } from "../../../shared/cluster/missing-keys.ts";
 import { agentConfigSchema } from "../../../shared/config/agent.ts";
@@ -39,6 +40,7 @@ const DEFINITION = readFileSync(atscale.file, "utf8");
 const MEMBERS = "- Member: a\n  Role: Leader\n  State: running\n";
 
 export const loaders: Targets = {
+  "shared/cluster/inspect-cluster-file.ts": of(CLUSTER, (text) => inspectClusterFile("f", text).lineOf(["nodes"])),
   "shared/cluster/load-cluster.ts": of(CLUSTER + WINDOWS, (text) =>
     judgeWindow([readCluster("f", text, new Map([["atscale", atscale]])).cluster], null, Date.UTC(2026, 11, 20)),
   ),
