@@ -23,17 +23,28 @@ const READ_INPUT = ["--set=ON_ERROR_STOP=1", "--file=-"];
 
 export class PsqlSessions implements CommandSessions {
   readonly #clock: Clock;
-  /** By command line. One that is answering is not here. */
+  /** By command line without the statement. One that is answering is not here. */
   readonly #idle = new Map<string, Session>();
   /** By command line: how psql failed while the socket did not exist. */
   readonly #failures = new Map<string, { readonly answer: ProbeAnswer; readonly atMs: number }>();
+  /** By socket: resolves when the last look has ended, or may hang. */
+  readonly #turns = new Map<string, Promise<void>>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
-  /** A periodic look opens no session. */
+  /** The probes of one socket take turns, so that they share a session. A periodic look opens none. */
   async read(probe: CommandProbe, look: Look, onBeat: boolean): Promise<ProbeAnswer> {
+    const socket = look.expand(probe.psqlSocket ?? "");
+    const [before, turn] = [this.#turns.get(socket), Promise.withResolvers<void>()];
+    this.#turns.set(socket, turn.promise);
+    await before;
+    using _overrun = setTimeout(turn.resolve, probe.within * SESSION_SHARE);
+    return await this.#answer(probe, look, socket, onBeat).finally(turn.resolve);
+  }
+
+  async #answer(probe: CommandProbe, look: Look, socket: string, onBeat: boolean): Promise<ProbeAnswer> {
     const { key, expand, dependencies, signal } = look;
     const command = await prepareCommand(
       { ...probe, run: [...probe.run, ...READ_INPUT] },
@@ -43,7 +54,7 @@ export class PsqlSessions implements CommandSessions {
     );
     if ("yields" in command) return command;
     const line = JSON.stringify(command.argv);
-    const socket = expand(probe.psqlSocket ?? "");
+    const login = JSON.stringify(command.argv.slice(0, -1 - READ_INPUT.length));
     const atMs = this.#clock.now();
     const wasMissing = !existsSync(socket);
     const failure = this.#failures.get(line);
@@ -51,15 +62,15 @@ export class PsqlSessions implements CommandSessions {
     this.#failures.delete(line);
 
     let { within } = probe;
-    const kept = this.#idle.get(line);
-    this.#idle.delete(line);
+    const kept = this.#idle.get(login);
+    this.#idle.delete(login);
     if (kept?.isOpen) {
       const late = Promise.withResolvers<null>();
       const shareMs = Math.ceil(within * SESSION_SHARE);
       using _timer = setTimeout(late.resolve, shareMs, null);
       const ending = await Promise.race([kept.ask(`${expandWords(probe.run, expand).at(-1)}\n;`), late.promise]);
       const answer = ending && command.read(ending);
-      if (answer?.yields.result === "seen") return this.#keep(line, kept, answer);
+      if (answer?.yields.result === "seen") return this.#keep(login, kept, answer);
       kept.close();
       if (ending === null) within -= shareMs;
     }
@@ -67,22 +78,22 @@ export class PsqlSessions implements CommandSessions {
     const isOnce = onBeat || within < probe.within || dependencies.unkillable.pid(key) !== null;
     const answer = isOnce
       ? await commandProbe({ ...probe, within }, expand, key, dependencies, signal)
-      : await this.#open(line, command, within, look);
+      : await this.#open(login, command, within, look);
     if (answer.yields.result === "unknown" && wasMissing) this.#failures.set(line, { answer, atMs });
     return answer;
   }
 
-  async #open(line: string, command: PreparedCommand, withinMs: number, look: Look): Promise<ProbeAnswer> {
+  async #open(login: string, command: PreparedCommand, withinMs: number, look: Look): Promise<ProbeAnswer> {
     const session = new Session(command, withinMs, look);
     void trySleep(this.#clock, Math.min(SESSION_MS, withinMs / 2), look.signal).then(() => {
       session.close();
-      if (this.#idle.get(line) === session) this.#idle.delete(line);
+      if (this.#idle.get(login) === session) this.#idle.delete(login);
     });
-    return this.#keep(line, session, command.read(await session.ask("")));
+    return this.#keep(login, session, command.read(await session.ask("")));
   }
 
-  #keep(line: string, session: Session, answer: ProbeAnswer): ProbeAnswer {
-    if (session.isOpen && !this.#idle.has(line)) this.#idle.set(line, session);
+  #keep(login: string, session: Session, answer: ProbeAnswer): ProbeAnswer {
+    if (session.isOpen && !this.#idle.has(login)) this.#idle.set(login, session);
     else session.close();
     return answer;
   }

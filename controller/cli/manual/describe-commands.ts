@@ -81,7 +81,7 @@ export function describeProbe(
       `The agent skips the command while these requests to ${probe.confirmedBy}, without a login, confirm its last listing:\n\n${formatBlock(traced[`confirmedBy ${probe.format}`] ?? [])}`,
     "run" in probe &&
       probe.psqlSocket &&
-      "In plans and runs the program stays connected for some seconds, and repeats its statement.",
+      "In plans and runs the program stays connected for some seconds, and runs the statements of later probes too.",
     "inspect" in probe && describeInspection(probe.inspect.name, traced),
     "errors" in probe &&
       probe.errors.units.length > 0 &&

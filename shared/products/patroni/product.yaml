@@ -191,7 +191,7 @@ probes:
   postgres:
     endpoint: psql
     run: [{ file: replication.sql }]
-    psqlSocket: "{socket}/.s.PGSQL.{postgresPort}"
+    psqlSocket: &socket "{socket}/.s.PGSQL.{postgresPort}"
     format: json
     within: 10s
   controldata:
@@ -228,7 +228,7 @@ probes:
         creates: ["{creates}"],
         certificates: ["{certificates}"],
       }
-  work: { beats: false, verbs: [checks], endpoint: psql, run: [{ file: work.sql }], format: json }
+  work: { beats: false, verbs: [checks], endpoint: psql, run: [{ file: work.sql }], psqlSocket: *socket, format: json }
   archiver:
     beats: false
     verbs: [checks]
@@ -241,6 +241,7 @@ probes:
     verbs: [checks]
     endpoint: psql
     run: ["select line_number || ': ' || error from pg_hba_file_rules where type is null limit 3"]
+    psqlSocket: *socket
     format: outcome
   stored: { needs: { user: "{user}", data: "{data}" } }
 

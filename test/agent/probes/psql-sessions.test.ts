@@ -11,6 +11,7 @@ answer "no such socket"
 [ "$3" = --file=- ] || exit 0
 while read -r word rest; do case $word in
   select) while [ -e hangs ]; do sleep 0.1; done; answer "connection lost" ;;
+  show) printf '{"n": %s}\n' "$rest" ;;
   '\echo') echo "$rest" ;;
 esac; done`;
 
@@ -27,11 +28,16 @@ function createHost(within = "5m") {
     format: "json",
     within,
   };
-  const at = ports({ definitions: new Map([["toy", definition({ probes: { postgres } })]]), rehearsal: {}, sessions });
+  const work = { ...postgres, run: [`${root}/psql`, "show 7"] };
+  const at = ports({
+    definitions: new Map([["toy", definition({ probes: { postgres, work } })]]),
+    rehearsal: {},
+    sessions,
+  });
   return {
     root,
     serve: (n: number) => writeFileSync(`${root}/socket`, `{"n": ${n}}\n`),
-    look: async (onBeat = false) => (await runProbe(node(), "postgres", at, over.signal, onBeat)).yields,
+    look: async (onBeat = false, name = "postgres") => (await runProbe(node(), name, at, over.signal, onBeat)).yields,
     listStarted: () => readFileSync(`${root}/started`, "utf8").trim().split("\n"),
     age: () => {
       nowMs += SESSION_MS;
@@ -50,6 +56,13 @@ test("one psql gives each look a new answer, and ends after some seconds", async
   age();
   await until("psql ends", () => !listStarted().some(isRunning));
   expect(await look()).toEqual({ result: "seen", value: { n: 3 } });
+});
+
+test("probes that are requested together share one psql, and each gets its own answer", async () => {
+  const { serve, look, listStarted } = createHost();
+  serve(1);
+  expect(await Promise.all([look(), look(false, "work")])).toMatchObject([{ value: { n: 1 } }, { value: { n: 7 } }]);
+  expect(listStarted()).toHaveLength(1);
 });
 
 test("a periodic look leaves no connection", async () => {
