@@ -3,7 +3,7 @@ import type { ProgramHost } from "../../shared/products/bundled-programs.ts";
 
 const TOOL_WITHIN_MS = 10_000;
 
-/** `caller`: inside the agent, the user as whom the command would have been started. `stop` ends its connections and tools. */
+/** `caller`: the command's user, if the call runs inside the agent. `stop` closes its connections and kills its tools. */
 export const createProgramHost = (caller: string | null = null, stop = new AbortController().signal): ProgramHost => ({
   async connect(path, signal, user) {
     const { connectAs } = await import("./connect-as.ts");

@@ -1,6 +1,6 @@
 /**
- * Makes the reading of properties cheap. The library encodes each message anew and writes it alone, which costs the agent more than systemd's
- * answer. It offers no hook for either, so this replaces one method of its connection. A library without that method is left as it is.
+ * Speeds up property reads. The library encodes and writes each message separately, which costs the agent more than reading the
+ * reply. It offers no hook for either, so this replaces one method of its connection. A library without that method is left as it is.
  */
 import type { Writable } from "node:stream";
 import type { Message, MessageBus } from "@jellybrick/dbus-next";

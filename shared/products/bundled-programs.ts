@@ -25,7 +25,7 @@ export interface ProgramHost {
   run(program: string, ...args: string[]): Promise<void>;
   /** The same for a tool that answers at once. Returns its error, or null. */
   tryTool(program: string, ...args: string[]): Promise<string | null>;
-  /** Opens a Unix socket until `signal` aborts. A command of root may name the user whose rights count, and whom the server sees. */
+  /** Opens a Unix socket until `signal` aborts. A command that runs as root can pass `user` to connect as that user. */
   connect(path: string, signal: AbortSignal, user?: string): Promise<Socket>;
 }
 
