@@ -1,5 +1,5 @@
 /** The person beside a manual or stepwise run: types each shown command once, confirms it where asked, and gives each go-ahead. */
-import { needsConfirmation, offerConfirmation } from "../../controller/run/attended/person-word.ts";
+import { mayFail, needsConfirmation, offerConfirmation } from "../../controller/run/attended/person-word.ts";
 import { listShown } from "../../controller/run/model/evolve-manual.ts";
 import { GO_AHEAD, getActingNode, type Run, type ShownCommand } from "../../controller/run/model/run.ts";
 import { splitTypedLine } from "../support/typed-commands.ts";
@@ -28,7 +28,7 @@ export function attend(stage: Stage, dice: Dice): () => void {
     stage.witness.typed(command.id);
     const exit = await world.run(getActingNode(command.id), command.action, splitTypedLine(line));
     if (!needsConfirmation(run, command)) typed.set(command.id, clock.nowMs + PATIENCE_MS);
-    else if (exit === 0) typed.set(command.id, clock.nowMs);
+    else if (exit === 0 || mayFail(run, stage.model.definition, command)) typed.set(command.id, clock.nowMs);
     else await clock.sleep(PATIENCE_MS).then(() => typed.delete(command.id));
   };
   void (async () => {

@@ -1,6 +1,7 @@
 /** What a manual run asks of the person, as part of its wire message. */
 import type { RunInput as RunMessage } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
 import {
+  mayFail,
   needsConfirmation,
   offerConfirmation,
   offerOverruling,
@@ -26,6 +27,7 @@ export function manualView(
     commands: shown.map(({ command, typed, isRepeated }) => ({
       ...{ id: command.id, node: command.node, action: command.action, ...typed },
       needsConfirmation: needsConfirmation(run, command),
+      mayFail: mayFail(run, sight.definition, command),
       confirmation: offerConfirmation(run, command),
       parameters: { ...command.parameters },
       repeated: isRepeated,

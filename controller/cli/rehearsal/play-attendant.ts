@@ -16,11 +16,12 @@ export function playAttendant(
   const who = currentUser(terminal.env);
   const typed = new Set<string>();
   const type = async (run: string, command: ManualCommand): Promise<void> => {
-    const { id, action, host, needsConfirmation, confirmation } = command;
+    const { id, action, host, needsConfirmation, confirmation, mayFail } = command;
     typed.add(id);
     const complaint = await runByHand(command);
     if (complaint === null && !needsConfirmation) return;
-    if (complaint === null) return void (await fleet.call("Resume", { run, who, accept: confirmation?.accept ?? [] }));
+    if (complaint === null || mayFail)
+      return void (await fleet.call("Resume", { run, who, accept: confirmation?.accept ?? [] }));
     await fleet.call("Pause", { run, who, reason: sanitize(`${action} failed on ${host}, ${complaint}`) });
     typed.delete(id);
   };

@@ -10,7 +10,7 @@ export function ManualCommands({ run, target }: { readonly run: Run; readonly ta
   return (
     <section aria-label="Your turn" aria-live="polite">
       <ul class="choices">
-        {run.commands.map(({ id, host, user, line, repeated, needsConfirmation, confirmation }) => (
+        {run.commands.map(({ id, host, user, line, repeated, needsConfirmation, confirmation, mayFail }) => (
           <li key={id}>
             {repeated && (
               <p class="note warn">This command was shown before. If you have already run it, do not run it again.</p>
@@ -21,7 +21,7 @@ export function ManualCommands({ run, target }: { readonly run: Run; readonly ta
             <Command text={line} />
             <p class="follows">
               {needsConfirmation
-                ? "Muster may not see its result. Once it has succeeded, confirm it."
+                ? `Muster may not see its result. Once it has ${mayFail ? "ended, even with an error" : "succeeded"}, confirm it.`
                 : "Muster continues when it sees the result. Confirm the command only if it does not."}
             </p>
             {confirmation && <WordButton choice={confirmation} target={target} />}

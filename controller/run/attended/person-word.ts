@@ -1,5 +1,6 @@
 /** What a person tells a manual run with `resume --accept`: that they ran a command, or that a node is fine although its gate is shut. Pure. */
 import { routeProbes } from "../../../shared/definition/coordinator.ts";
+import type { Definition } from "../../../shared/definition/schema.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { spokenState } from "../../plan/node-states.ts";
 import type { Choice } from "../choice.ts";
@@ -81,6 +82,10 @@ const acceptWord = ({ id }: Run, word: string): Pick<Choice, "command" | "asks" 
 /** Whether no probe shows that the command has run. */
 export const needsConfirmation = ({ phases }: Run, { phase, node, remedy }: IssuedCommand): boolean =>
   remedy !== undefined || phases[phase]?.plan.until === null || phases[phase]?.values[node] !== undefined;
+
+/** Whether an automatic run would continue after its failure. */
+export const mayFail = ({ phases }: Run, { actions }: Definition, { phase, action }: IssuedCommand): boolean =>
+  phases[phase]?.plan.until === null && actions[action]?.optional === true;
 
 export const offerConfirmation = (run: Run, command: IssuedCommand): Choice => ({
   does: `confirm that you ran ${command.action} on ${getActingNode(command.id)}`,

@@ -5,16 +5,14 @@ import type { Run } from "../../../../shared/wire/generated/muster/controller/v1
 import { wrap } from "../text/wrap.ts";
 
 export function renderCommand(command: ManualCommand, width: number): string[] {
-  const { host, user, line, repeated, needsConfirmation, confirmation } = command;
+  const { host, user, line, repeated, needsConfirmation, confirmation, mayFail } = command;
+  const when = mayFail ? "Once it has ended, even with an error" : "Once it has succeeded";
   return [
     ...(repeated ? wrap("This command was shown before. If you have already run it, do not run it again.", width) : []),
     `Run on ${host} (it runs as ${user}):`,
     `  ${line}`,
     ...(needsConfirmation
-      ? [
-          ...wrap("Muster may not see its result. Once it has succeeded, confirm it:", width),
-          `  ${confirmation?.command}`,
-        ]
+      ? [...wrap(`Muster may not see its result. ${when}, confirm it:`, width), `  ${confirmation?.command}`]
       : []),
   ];
 }

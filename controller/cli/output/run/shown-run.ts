@@ -32,7 +32,7 @@ function findQuestion({ pause, commands }: Run): Question | undefined {
   if (pause?.rule === GO_AHEAD) return { key: String(pause.sinceMs), text: "Go ahead?", accept: [] };
   const command = sanitizeMessage(commands.find(({ needsConfirmation }) => needsConfirmation));
   if (!command?.confirmation) return undefined;
-  const text = `Has ${command.action} succeeded on ${command.host}?`;
+  const text = `Has ${command.action} ${command.mayFail ? "ended" : "succeeded"} on ${command.host}?`;
   return { key: `${command.id} ${command.line}`, text, accept: command.confirmation.accept };
 }
 

@@ -4,8 +4,8 @@ import { Fleet } from "../../../simulation/cases/fleet.ts";
 import { type Hosts, TABLES } from "../../../simulation/choices/rows.ts";
 import { findConfirmations, findShownCommands, splitTypedLine } from "../../../support/typed-commands.ts";
 
-export async function openDesk(product: keyof typeof TABLES) {
-  const { definition, text, build } = TABLES[product];
+export async function openDesk(product: keyof typeof TABLES, definition = TABLES[product].definition) {
+  const { text, build } = TABLES[product];
   const fleet = new Fleet<Hosts>(definition, text, build, true);
   const cli = await openCli(fleet);
   const why = async () => (await cli.muster(`why ${fleet.run.id}`)).out;

@@ -1,6 +1,7 @@
 /** Manual and stepwise runs, judged by the simulators' record of harm and by what the agents really started. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
+import { TABLES } from "../../../simulation/choices/rows.ts";
 import { createTemporaryFolder } from "../../../support/temporary-folder.ts";
 import { findShownCommands } from "../../../support/typed-commands.ts";
 import { openDesk } from "./desk.ts";
@@ -41,6 +42,17 @@ test("a snapshot waits for the person's word, which counts once and is recorded"
     /Continue with: muster stop db --manual.*Confirmed but not seen: snapshot on m1 by ann/,
   );
   expect(desk.commands()).toEqual([]);
+});
+
+test.each([
+  [false, "Once it has succeeded, confirm it"],
+  [true, "Once it has ended, even with an error, confirm it"],
+])("a command with optional: %s says: %s", async (optional, advice) => {
+  const { definition } = TABLES.singlestore;
+  const snapshot = { ...(definition.actions.snapshot ?? expect.unreachable()), optional };
+  const desk = await openDesk("singlestore", { ...definition, actions: { ...definition.actions, snapshot } });
+  await desk.begin("stop db --manual");
+  expect((await desk.awaitCommand()).replaceAll(/\s+/g, " ")).toContain(advice);
 });
 
 test("a person may take longer than any deadline, and type while the controller is down", long, async () => {
