@@ -16,6 +16,7 @@ import {
   type StartRequest,
 } from "../autostart/decide-autostart.ts";
 import { chooseLeaderlessStop } from "../autostart/leaderless-stop.ts";
+import { refuseRiskyStart } from "../autostart/risky-start.ts";
 import { agentPresence } from "../observations/agent-presence.ts";
 import type { ObservationReader } from "../observations/observation-reader.ts";
 import { latestObservations, type ObservationStore, observationKey } from "../observations/observation-store.ts";
@@ -172,9 +173,9 @@ export class AutostartExecutor implements AutostartApi {
   }
 
   /** The next run on the way to this start. */
-  async #plan(name: string, { without }: StartRequest): Promise<NextRun> {
+  async #plan(name: string, start: StartRequest): Promise<NextRun> {
     const { planner, clusters } = this.#dependencies;
-    const plain = { overrides: [], without, leader: null };
+    const plain = { overrides: [], without: start.without, leader: null };
     const plan = await planner.plan(name, "start", plain);
     const known = clusters.get(name);
     const view = this.#view(known);
@@ -185,7 +186,8 @@ export class AutostartExecutor implements AutostartApi {
     }
     const overrides = listAllowances(view, known.definition, plan);
     const refused = plan.refused.filter(({ override }) => !overrides.includes(override ?? ""));
-    return { verb: "start", options: { ...plain, overrides }, refused };
+    const risks = refuseRiskyStart(view, known.cluster, known.definition, start);
+    return { verb: "start", options: { ...plain, overrides }, refused: [...refused, ...risks] };
   }
 
   /** Only if the same is decided on what the plan has just observed. */

@@ -50,6 +50,8 @@ const shortcutSchema = z.strictObject({
   set: z.record(z.string(), z.boolean()).default({}),
   /** Rules that do not refuse such a stop. */
   overrides: z.array(name).default([]),
+  /** The overrides hold only for the nodes of this role. */
+  role: name.optional(),
   /** Shown in the plan. */
   cost: z.string().min(1),
 });

@@ -103,12 +103,18 @@ export const needsShortcuts = (timing: ClusterTiming | undefined, withinMs: numb
 export const mergeFlags = (shortcuts: readonly Shortcut[]): Record<string, boolean> =>
   Object.fromEntries(shortcuts.flatMap(({ set }) => Object.entries(set)));
 
+/** An override may name a node after its rule. */
+export const listOverriddenRules = ({ overrides }: Shortcut): string[] =>
+  overrides.map((one) => one.replace(/:.*/, ""));
+
 /** Those that change something for this cluster. */
 function listShortcuts({ cluster, definition }: DefinedCluster, fixed: readonly string[]): Shortcut[] {
-  return Object.entries(definition.shortcuts ?? {}).flatMap(([name, shortcut]) => {
+  return Object.entries(definition.shortcuts ?? {}).flatMap(([name, { role, ...shortcut }]) => {
+    const suffixes = role ? cluster.nodes.flatMap((node) => (node.roles.includes(role) ? `:${node.name}` : [])) : [""];
+    const overrides = shortcut.overrides.flatMap((rule) => suffixes.map((suffix) => rule + suffix));
     const changed = Object.keys(shortcut.set).filter((flag) => cluster.options[flag] !== shortcut.set[flag]);
-    const applies = changed.length + shortcut.overrides.length > 0 && !changed.some((flag) => fixed.includes(flag));
-    return applies ? { name, ...shortcut } : [];
+    const applies = changed.length + overrides.length > 0 && !changed.some((flag) => fixed.includes(flag));
+    return applies ? { name, ...shortcut, overrides } : [];
   });
 }
 
@@ -192,7 +198,9 @@ export function forecastStop(
     unknown: `UNKNOWN whether it fits in ${limit}: ${doubts.join("; ")}.`,
   }[verdict];
   const shortcuts = Object.entries(clusters).flatMap(([cluster, timing]) =>
-    timing.shortcuts.map(({ name, cost, overrides: rules }) => {
+    timing.shortcuts.map((shortcut) => {
+      const { name, cost } = shortcut;
+      const rules = listOverriddenRules(shortcut);
       const taken = rules.length > 0 ? rules.some((rule) => overrides(cluster, rule)) : isShort(cluster);
       return { cluster, name, cost, taken };
     }),

@@ -11,7 +11,7 @@ import { isPower, isRun, pickSteps } from "../order.ts";
 import type { Deadline, OrderEventBody } from "../order-events.ts";
 import { nameStep } from "../order-events.ts";
 import type { ClusterTiming, Shortcut } from "../plans/estimate-stop.ts";
-import { mergeFlags, needsShortcuts } from "../plans/estimate-stop.ts";
+import { listOverriddenRules, mergeFlags, needsShortcuts } from "../plans/estimate-stop.ts";
 import { endOrder, isSettled, listInState, listReached } from "../steps.ts";
 import type { OrderEffect, Policy, Situation } from "./policy.ts";
 import { append } from "./policy.ts";
@@ -156,9 +156,10 @@ function writeAccount(order: Order): ReturnType<Policy["conclude"]> {
   return [isComplete ? "done" : "failed", parts.join(". ")];
 }
 
-function wasTaken({ set, overrides }: Shortcut, stop: StopOutline | undefined): boolean {
-  if (overrides.length > 0) return overrides.some((rule) => stop?.overridden.includes(rule));
-  return Object.entries(set).every(([flag, value]) => stop?.flags[flag] === value);
+function wasTaken(shortcut: Shortcut, stop: StopOutline | undefined): boolean {
+  const rules = listOverriddenRules(shortcut);
+  if (rules.length > 0) return rules.some((rule) => stop?.overridden.includes(rule));
+  return Object.entries(shortcut.set).every(([flag, value]) => stop?.flags[flag] === value);
 }
 
 function explainMiss({ state, skipped, givenUp = "", work }: RunStep): string {

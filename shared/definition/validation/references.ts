@@ -31,7 +31,7 @@ export function badReferences(document: ReadDocument<DefinitionFile>): Problem[]
   ofConditions(d, need);
   ofBindings(d, need);
   ofRules(d, need);
-  checkRisks(d, need);
+  checkRisksAndShortcuts(d, need);
   checkTolerances(d, need);
   ofProxy(d, need);
   for (const [name, procedure] of Object.entries(d.procedures)) {
@@ -158,7 +158,9 @@ function ofRules(d: DefinitionFile, need: Need): void {
     for (const name of Object.keys(pins)) need(["discovery", "asks", i, "pins", name], "option", name, d.options);
 }
 
-function checkRisks(d: DefinitionFile, need: Need): void {
+function checkRisksAndShortcuts(d: DefinitionFile, need: Need): void {
+  for (const [name, { role }] of Object.entries(d.shortcuts ?? {}))
+    need(["shortcuts", name, "role"], "role", role, d.roles);
   const known = { ...d.rules, ...d.requirements, ...d.checks };
   for (const [name, risk] of Object.entries(d.risks ?? {})) {
     for (const key of ["skipping", "before"] as const) selector(d, need, ["risks", name, key], risk[key] ?? "all");

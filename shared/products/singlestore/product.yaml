@@ -1337,6 +1337,11 @@ shortcuts:
   degraded:
     overrides: [not-online]
     cost: "the cluster stops with a node missing, and partitions may move at the next start"
+  # Not the master: if it still ran, it would fail over each leaf that stops.
+  without-aggregator:
+    overrides: [aggregator-left-out]
+    role: child-aggregator
+    cost: "if a child aggregator that is left out still runs, its queries fail when the leaves stop"
 
 boot:
   units: [{ unit: "{autostartUnit}" }]

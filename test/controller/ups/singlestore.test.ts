@@ -10,7 +10,7 @@ import { Stage } from "../../simulation/stage.ts";
 const ROLES = { m1: "master-aggregator", c1: "child-aggregator", l1: "leaf", l2: "leaf" };
 const NODES = Object.keys(ROLES);
 
-async function openSite() {
+async function openSite(settings = "") {
   const nodes = Object.entries(ROLES).map(([name, role], i) => [name, { roles: [role], id: `A${i}`.repeat(20) }]);
   const text = writeCluster("wh", "singlestore", Object.fromEntries(nodes), { redundancy: 2 });
   const scene = buildScene(product.definition, { text, verb: "roll" }, (site) =>
@@ -19,7 +19,7 @@ async function openSite() {
   const stage = new Stage({ model: product, scene, dice: dice(1), controllers: 1, looksOnBeat: true });
   const upsd = new SimUpsd(stage.controllers, { onlineFor: "5s" });
   const desk = new PatchDesk(stage);
-  await desk.apply(text);
+  await desk.apply(text + settings);
   await desk.call(({ ups }) => ups.arm("ann", "CHG-7"));
   await stage.pass(35_000);
   return {
@@ -78,4 +78,44 @@ test("the UPS reports at once that it cannot start a cluster whose master is dra
   expect(site.listRunning()).toEqual([]);
   expect(site.describeUps()?.alarms.map(({ reason }) => reason)).toContain("ups-not-started");
   expect(JSON.stringify(site.describeUps())).toContain("wh cannot start without m1");
+});
+
+test.each([
+  ["c1", []],
+  ["l1", []],
+  ["m1", ["c1", "l1", "l2"]],
+])("while the host of %s is off, the UPS's stop leaves %j running", async (node, running) => {
+  const site = await openSite();
+  site.stage.hosts.get(node)?.losePower(3_600_000);
+  await site.stage.pass(100_000);
+  await site.setPower("OB LB");
+  expect(site.listRunning()).toEqual(running);
+});
+
+test("autostart keeps the master down until a leaf that crashed after it is back", async () => {
+  const { stage, listRunning } = await openSite("autostart: true\n");
+  stage.hosts.get("m1")?.losePower(20_000);
+  await stage.pass(3_000);
+  stage.hosts.get("l1")?.losePower(200_000);
+  await stage.pass(190_000);
+  expect(listRunning()).toEqual(["c1", "l2"]);
+  expect(stage.leader?.office?.autostart.describe("wh")).toMatchObject({
+    state: "blocked",
+    sentence: expect.stringContaining("failover: in a start without l1,"),
+    command: "muster plan start wh --without l1",
+  });
+  await stage.pass(120_000);
+  expect(listRunning()).toEqual(NODES);
+  expect(stage.world.harms).toEqual([]);
+});
+
+test.each([
+  ["m1", "c1"],
+  ["c1", "l1"],
+])("autostart starts %s while the host of %s stays off", async (rebooted, off) => {
+  const { stage, listRunning } = await openSite("autostart: true\n");
+  stage.hosts.get(off)?.losePower(3_600_000);
+  stage.hosts.get(rebooted)?.losePower(20_000);
+  await stage.pass(190_000);
+  expect(listRunning()).toEqual(NODES.filter((node) => node !== off));
 });
