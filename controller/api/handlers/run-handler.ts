@@ -3,6 +3,7 @@
 import { systemClock } from "../../../shared/clock.ts";
 import { isLarge } from "../../../shared/cluster/cluster.ts";
 import { MusterError } from "../../../shared/errors.ts";
+import { yieldIfLarge } from "../../../shared/slices.ts";
 import type { RunInput as RunMessage } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
 import { evaluateAhead } from "../../orchestrator/execution/evaluate-ahead.ts";
 import type { RunRecord } from "../../orchestrator/orchestrator-api.ts";
@@ -53,7 +54,7 @@ export function runCalls(
         waitingView(orchestrator, run) ??
         (present && orchestrator.clusterOf(run) === null
           ? { cluster: run, state: "none" }
-          : shown(view(context, await named(context, run))));
+          : shown(await viewInOwnTurn(context, await named(context, run))));
       return { ...message, present };
     },
     GetRunNode: async ({ run, node }) => {
@@ -87,7 +88,7 @@ async function* watch(
   const isOver = () => context.orchestrator.openRuns(cluster.name).every(({ run }) => run.id !== id);
   const frame = async () => {
     const record = await named(context, id);
-    return { view: shown(view(context, record)), last: record.run.life.is === "ended" };
+    return { view: shown(await viewInOwnTurn(context, record)), last: record.run.life.is === "ended" };
   };
   yield* streamView(context, signal, frame, isOver);
 }
@@ -131,6 +132,13 @@ async function named({ orchestrator }: ApiContext, run: string): Promise<RunReco
     now: orchestrator.now(),
   }));
   return await orchestrator.run(record.run.id);
+}
+
+/** Encoding the view of a large run takes longer than making it. */
+async function viewInOwnTurn(context: ApiContext, record: RunRecord): Promise<RunMessage> {
+  const message = view(context, record);
+  await yieldIfLarge(systemClock, record.run.cluster);
+  return message;
 }
 
 function view({ orchestrator, clock }: ApiContext, record: RunRecord): RunMessage {

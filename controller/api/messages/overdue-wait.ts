@@ -1,4 +1,5 @@
 /** Tells when a run that has not paused yet should be checked by a person. Pure. */
+import { isLarge } from "../../../shared/cluster/cluster.ts";
 import { inOneUnit } from "../../../shared/duration-text.ts";
 import { formatCount } from "../../../shared/text.ts";
 import type { ObservationReader } from "../../observations/observation-reader.ts";
@@ -43,8 +44,11 @@ function describeOutage({ run, definition }: RunRecord, readObservation: Observa
   const { cluster, plan } = run;
   const snapshot = { cluster, definition, readObservation, baseline: plan.baseline };
   const nodes = cluster.nodes.filter(({ name }) => !plan.without.includes(name));
+  const isRoll = plan.phases.some(({ part }) => part === "roll");
+  // Counting would evaluate every node for each view of the run.
+  if (isLarge(cluster)) return isRoll ? "" : `muster status ${cluster.name} shows which nodes are up`;
   const up = nodes.filter((node) => nodeStateNow(snapshot, node).isNow === "up").length;
   if (up === 0) return "sees no node up";
-  if (up === nodes.length || plan.phases.some(({ part }) => part === "roll")) return "";
+  if (up === nodes.length || isRoll) return "";
   return `sees only ${up} of ${formatCount(nodes.length, "node")} up`;
 }

@@ -114,6 +114,7 @@ export class JournalledRun {
    */
   async append(drafts: readonly UnstampedEvent[]): Promise<void> {
     if (drafts.length === 0) return;
+    if (this.#unwritten.length > EVENTS_PER_WRITE) this.writeBehind();
     await this.written();
     for (let i = 0; i < drafts.length; i += EVENTS_PER_WRITE)
       await this.#write(drafts.slice(i, i + EVENTS_PER_WRITE).map((draft) => this.#stamp(draft)));
@@ -138,10 +139,10 @@ export class JournalledRun {
   /** Writes what was noted, and then these events, which change the run only now. */
   async #write(events: readonly RunEvent[]): Promise<void> {
     const { journal, log, clock, speed } = this.#dependencies;
-    const noted = [...this.#unwritten];
+    const noted = this.#unwritten.slice(0, events.length === 0 ? EVENTS_PER_WRITE : undefined);
     const all = [...noted.map(({ event }) => event), ...events];
     const { id, events: known } = this.#run;
-    const next = known - noted.length + 1;
+    const next = known - this.#unwritten.length + 1;
     const stalls = new StallDetector(clock, speed);
     stalls.turn();
     const began = performance.now();

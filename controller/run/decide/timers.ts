@@ -31,10 +31,20 @@ export interface Timers {
   readonly rulesSinceMs: number | null;
   /** By check and node: since when it holds up the next command. */
   readonly checks: ReadonlyMap<string, number>;
+  readonly checked?: CheckedNodes | undefined;
   /** In a manual run: since when a shown command would not be sent, and since when something speaks against it. */
   readonly objection?: { readonly sinceMs: number; readonly objectedMs: number | undefined } | undefined;
   /** By key: since when something about a proxy is waited for. */
   readonly proxies?: ReadonlyMap<string, number>;
+}
+
+/** How far the checks before a stop have come in a large cluster. */
+interface CheckedNodes {
+  /** The run's floor at that time. */
+  readonly floor: number;
+  readonly count: number;
+  /** Running work on a later node has delayed the stop since they passed. */
+  readonly isOutdated: boolean;
 }
 
 export interface AwaitedPause {

@@ -26,6 +26,8 @@ import { ruleInput } from "./rule-input.ts";
 const ANSWER_WITHIN_MS = 30_000;
 /** A pass that was observed after the last command had ended, while its goal was waited for, counts for this long. */
 const PASS_GOOD_MS = 5_000;
+/** More nodes are checked group by group, so that no decision evaluates thousands. */
+const CHECKED_AT_ONCE = 256;
 
 type ProbeRequest = Effect & { do: "probe" };
 
@@ -36,12 +38,33 @@ export function checkBeforeStop(
   phase: RunPhase,
   acted: readonly string[],
 ): Decision | null {
-  const { definition, now, speed } = input;
+  const { definition } = input;
   const checks = listChecks({ cluster: run.cluster, definition, verb: run.plan.verb, options: run.options }).filter(
     ({ effect }) => effect !== "warns",
   );
   const guarded = checks.length === 0 ? [] : listGuardedNodes(run, input, phase, acted);
   if (guarded.length === 0) return null;
+  const fromStart = { floor: run.floor, count: 0, isOutdated: false };
+  let checked = input.timers.checked?.floor === run.floor ? input.timers.checked : fromStart;
+  let { timers } = input;
+  for (;;) {
+    const end = checked.count + CHECKED_AT_ONCE;
+    const decision = checkNodes(run, { ...input, timers }, phase, checks, guarded.slice(checked.count, end));
+    const isOutdated = checked.isOutdated || (decision.objects === true && checked.count > 0);
+    timers = { ...decision.timers, checked: { ...checked, isOutdated } };
+    if (decision.effects.length > 0 || (end >= guarded.length && !isOutdated)) return { ...decision, timers };
+    checked = isOutdated ? fromStart : { ...checked, count: end };
+  }
+}
+
+function checkNodes(
+  run: Run,
+  input: DecisionInput,
+  phase: RunPhase,
+  checks: readonly StopCheck[],
+  guarded: readonly string[],
+): Decision {
+  const { now, speed } = input;
   const plain = ruleInput(run, input, phase, []);
   const since = new Map<string, number>();
   const countMs = (key: string) => now - (since.set(key, input.timers.checks.get(key) ?? now).get(key) ?? now);
@@ -53,7 +76,7 @@ export function checkBeforeStop(
       .map((node) => ({ check, node, key: `${check.name}/${node.name}` })),
   );
   const findSources = createSourceFinder(run, input);
-  // Evaluating thousands of nodes again for every few answers would leave no time to ask the others.
+  // Evaluating hundreds of nodes again for every few answers would leave no time to ask the others.
   const awaited = (isLarge(run.cluster) ? pairs : []).flatMap(({ check, node, key }): ProbeRequest[] => {
     const { probes, withinMs, readObservation } = findSources(check, node);
     const open = probes.filter((probe) => !hasEnded(readObservation(node.name, probe)));

@@ -1,4 +1,5 @@
 /** Requests at once what the decisions before a command would request one after the other. They still judge the results themselves. Pure. */
+import { isLarge } from "../../../../shared/cluster/cluster.ts";
 import { isIntrusive } from "../../../../shared/state/intrusive-probe.ts";
 import { hasEnded } from "../../../observations/observation-reader.ts";
 import type { Run, RunPhase, Step } from "../../model/run.ts";
@@ -18,7 +19,7 @@ export function listEarlyProbes(run: Run, input: DecisionInput, phase: RunPhase,
   const next = nodes.find((node) => steps.get(node)?.is === "ahead");
   if (plan.kind !== "act" || next === undefined || plan.already.includes(next)) return [];
   const checks = [
-    checkBeforeStop(run, input, phase, [next]),
+    plan.part === "stop" && isLarge(run.cluster) ? null : checkBeforeStop(run, input, phase, [next]),
     checkRoles(run, input, phase),
     checkRules(run, input, phase),
     checkRequirements(run, input, phase, [next]),

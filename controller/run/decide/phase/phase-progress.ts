@@ -111,7 +111,7 @@ function together(run: Run, input: DecisionInput, phase: RunPhase, index: number
   timers = {
     ...timers,
     heldBackMs: null,
-    ...(issuing.length > 0 ? { rulesSinceMs: null, missing: new Map(), checks: new Map() } : {}),
+    ...(issuing.length > 0 ? { rulesSinceMs: null, missing: new Map(), checks: new Map(), checked: undefined } : {}),
   };
   const issued = staggered(issuing, phase.plan.staggerMs, timers, input.now);
   const isLongWait = [...timers.missing.values()].some((sinceMs) => input.now - sinceMs >= MEANWHILE_AFTER_MS);

@@ -87,3 +87,16 @@ test("an append waits for what was noted during an earlier write, so that no eve
   await appended;
   expect(writes.flatMap(({ types }) => types)).toEqual(["phase-began", "step-seen", "phase-ended"]);
 });
+
+test("what was seen of hundreds of nodes is written in parts, in order and before the next result", async () => {
+  const { run, writes } = rig();
+  run.note([began, ...Array.from({ length: 599 }, () => seen)]);
+  const appended = run.append([ended]);
+  await turn();
+  for (const write of writes) {
+    write.answer("written");
+    await turn();
+  }
+  await appended;
+  expect(writes.map(({ n, types }) => `${n}+${types.length}`)).toEqual(["2+256", "258+256", "514+88", "602+1"]);
+});

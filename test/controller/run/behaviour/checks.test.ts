@@ -152,6 +152,20 @@ test("a restart checks every node again before its first stop", async () => {
   expect((await fleet.settled()).life).toMatchObject(DONE);
 });
 
+test("hundreds of nodes are checked in groups, and from the first again after a wait", { tags: ["long"] }, async () => {
+  const { fleet, hosts } = scriptScene(definition, Hosts, 260);
+  await fleet.start("restart");
+  hosts.flaws.add("backup n260");
+  await fleet.until(() => fleet.sentence.includes("n260 runs a backup"), "the last group is checked");
+  hosts.flaws.add("typo n3");
+  await fleet.pass(60_000);
+  expect(fleet.run.life.is).toBe("running");
+  hosts.flaws.delete("backup n260");
+  await fleet.until(() => fleet.isSettled() || hosts.begun.length > 0, "the checks have ended");
+  expect(fleet.run.life).toMatchObject({ is: "paused", reason: TYPO });
+  expect(hosts.begun).toEqual([]);
+});
+
 test("no check runs at rest, for a start, or once a restart has stopped a node, even after a takeover", async () => {
   const { fleet, hosts } = stage();
   await fleet.plan("start");
