@@ -7,7 +7,7 @@ import { listed } from "../run/model/truncate-evidence.ts";
 import type { AutostartView, StartRequest } from "./decide-autostart.ts";
 
 /**
- * For the node of a role that exists only once, such as SingleStore's master: it must not start before a node that ran and is not back.
+ * For the node of a role that exists only once: it must not start before a node that ran and is not back.
  * While it runs, it has already reacted to that absence, and other nodes may join.
  */
 export function refuseRiskyStart(

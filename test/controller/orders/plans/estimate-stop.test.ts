@@ -7,7 +7,7 @@ import { loadBundled } from "../../../simulation/products/model.ts";
 const definition = loadBundled("singlestore");
 const declare = (name: string, ...needs: string[]) => ({
   definition,
-  cluster: { name, needs, nodes: [{}], options: { snapshot: true } } as unknown as Cluster,
+  cluster: { name, needs, nodes: [{ roles: ["leaf"] }], options: { snapshot: true } } as unknown as Cluster,
 });
 /** With the 2 s of planning it takes `seconds`, and the snapshot 100 s more. */
 const stopIn = (seconds: number, snapshot = true, nodes = 1) => {
