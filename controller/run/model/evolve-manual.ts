@@ -53,7 +53,7 @@ export function evolveManual(run: Run, event: ManualEvent & { readonly atMs: num
   }
 }
 
-/** Without an id, all of them: a paused run checks nothing, so it vouches for no command. */
+/** Without an id, all of them: nothing is checked during a pause or a takeover, so no command is vouched for. */
 export function withdrawShown({ manual }: Run, id?: string): Pick<Run, "manual"> {
   if (!manual) return {};
   const shown = manual.shown.map((one) =>

@@ -30,6 +30,7 @@ export function evolve(run: Run, event: RunEvent, edit: EditMap = copyAlways): R
       return {
         ...next,
         ...noteTakeover(run),
+        ...withdrawShown(run),
         waited: waitedUntil(run, event.atMs),
         epoch: event.epoch,
         floor: event.token,

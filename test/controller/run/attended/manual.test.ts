@@ -72,6 +72,18 @@ test("a person may take longer than any deadline, and type while the controller 
   expect(fleet.hosts.harms).toEqual([]);
 });
 
+test("after a takeover a command is shown again only when it has been checked again", async () => {
+  const { fleet, ...desk } = await openDesk("atscale");
+  await desk.begin("stop db --manual");
+  const before = findShownCommands(await desk.awaitCommand());
+  fleet.crash();
+  await fleet.pass(5_000);
+  fleet.takeOver();
+  await fleet.journalled("the same command", ({ type }) => type === "command-shown");
+  expect(findShownCommands(await desk.why())).toEqual(before);
+  expect(fleet.run.manual?.shown).toMatchObject(before.map(() => ({ isRepeated: true })));
+});
+
 test.for([
   ["atscale", "e1", "stop"],
   ["ocient", "a1", "kill-rolehostd"],
