@@ -153,17 +153,23 @@ export function isBrokenByStop({ requirements }: Definition, name: string): bool
   return requirement?.overridable === true && requirement.self === "down";
 }
 
-/** Whether it only asks that a node still shows the goal of its `before`, or of an earlier phase of its roll. No plan can see that yet. */
+/**
+ * Whether it only asks that a node still shows the goal of its `before` or of an earlier phase of its roll, or that all nodes of a start
+ * still show the goal of an earlier phase. No plan can see that yet.
+ */
 export function isReachedByRun({ requirements, procedures, actions }: Definition, name: string): boolean {
   const requirement = requirements[name];
-  if (requirement?.self !== "only") return false;
+  if (!requirement) return false;
   const reaches = (action = ""): boolean => actions[action]?.goal === requirement.show;
   const needs = (phase: PhaseDefinition): boolean =>
     [...phase.requires, ...(actions[phase.do]?.requires ?? [])].includes(name);
   return Object.entries(procedures).some(([verb, procedure]) => {
     const phases = procedure && "phases" in procedure ? procedure.phases : [];
     const first = phases.findIndex(needs);
-    const earlier = verb === "roll" ? phases.slice(0, Math.max(first, 0)) : [];
-    return reaches(phases[first]?.before) || earlier.some((phase) => reaches(phase.do));
+    const earlier = phases.slice(0, Math.max(first, 0));
+    if (requirement.self === "only")
+      return reaches(phases[first]?.before) || (verb === "roll" && earlier.some((phase) => reaches(phase.do)));
+    const isOfAll = verb === "start" && requirement.enough === "planned";
+    return isOfAll && earlier.some(({ on, until }) => on === "all" && until === requirement.show);
   });
 }

@@ -120,6 +120,7 @@ actions:
     each:
       parameter: need
       of: '!@seesPrimary && @hello.secondary && @preferred ? ["now"] : []'
+    requires: [all-running]
     optional: true
     expected: 1m
     source: "[inferred]"
@@ -129,6 +130,7 @@ actions:
     sql: ['{"replSetFreeze": 0}']
     parameters: { need: { pattern: now, why: "the command runs only where it is needed" } }
     each: { parameter: need, of: '!@leads && (has(mark.frozen) || !@seesPrimary) ? ["now"] : []' }
+    requires: [all-running]
     optional: true
     expected: 1m
     source: replSetFreeze
@@ -391,6 +393,13 @@ bindings:
     disagreesFor: 30s
 
 requirements:
+  all-running:
+    of: all
+    show: running
+    enough: planned
+    overridable: true
+    says: every member still running when the freeze ends
+    passesWhen: that member runs again. Override if there is a primary; an election without the member rolls back the writes that only it holds
   majority-up:
     of: { roles: [member, arbiter] }
     show: running
