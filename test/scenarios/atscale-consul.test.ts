@@ -18,7 +18,8 @@ test("a start that lacks a voter pauses early, names Consul, and continues after
   timeout: 240_000,
 }, async () => {
   const faults = ["*:consul-drops-voters", "e1:volume-empty"];
-  await using scene = await scenario({ text: PAIR, leader: "e1", start: "stopped", faults, speed: 60 });
+  // At a higher speed the step's deadline shrinks to the same floor as the wait for an election.
+  await using scene = await scenario({ text: PAIR, leader: "e1", start: "stopped", faults, speed: 25 });
   await scene.begin("start", { leader: "e2" });
   const { pause } = await scene.settled("stay");
   expect(pause).toMatchObject({ rule: "stalled", node: "e2", reason: expect.stringContaining("run Consul alone") });

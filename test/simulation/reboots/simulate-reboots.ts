@@ -208,13 +208,17 @@ class Site implements Storm {
   async #settle(): Promise<void> {
     const { stage, judge } = this;
     const endMs = stage.clock.nowMs + SETTLES_WITHIN_MS;
+    let lastState: string | undefined;
     for (let quietMs = 0; quietMs < QUIET_MS && stage.witness.faults.length === 0; ) {
       await stage.pass(TURN_MS);
       judge.look();
       const office = stage.leader?.office;
       const { state } = office?.autostart.describe(stage.scene.cluster) ?? {};
       const isBusy = !office || this.#isBusy() || state === "starting" || office.ups.describe().phase !== "idle";
-      quietMs = isBusy || this.#hosts.some(({ powered }) => !powered) ? 0 : quietMs + TURN_MS;
+      // An alarm that clears shows that autostart has found a way, and its next plan may take a minute.
+      const isUnblocked = lastState === "blocked" && state === "waiting";
+      lastState = state;
+      quietMs = isBusy || isUnblocked || this.#hosts.some(({ powered }) => !powered) ? 0 : quietMs + TURN_MS;
       // A start that waits for what does not come is given up after an hour.
       if (office?.ups.describe().phase === "starting" && this.operator.open?.run.life.is !== "running")
         for (const one of stage.controllers) one.wallOffsetMs += 60_000;

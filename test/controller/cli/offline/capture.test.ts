@@ -71,7 +71,9 @@ describe("a capture of a rehearsal", { timeout: WITHIN_MS }, () => {
     const { stdout, stderr, exitCode } = await overSsh(on, dir, script);
     const leftOut = stderr.replaceAll(/^left out: (\S+) of bi-0\d: a check of this kind needs an agent$/gm, "$1");
     expect(exitCode).toBe(0);
-    expect(new Set(leftOut.split("\n"))).toEqual(new Set(["receiver", "replaced", "needs", "volume"]));
+    expect(new Set(leftOut.split("\n"))).toEqual(
+      new Set(["receiver", "replaced", "needs", "volume", "archiver", "stored"]),
+    );
     const file = join(dir, "ssh.capture");
     await writeFile(file, stdout);
     const [planned, seen] = await Promise.all([offline("stop", file), live("stop")]);
