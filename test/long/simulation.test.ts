@@ -40,7 +40,10 @@ test.each([
 
 test("a patch whose cluster has lost every node ends after the start that its pause advises", LONG, async () => {
   const trace: string[] = [];
-  expect((await simulateNight(17060880, { tell: (line) => trace.push(line) })).faults).toEqual([]);
+  for (let seed = 1; seed <= 12; seed += 1) {
+    const { faults } = await simulateNight(seed, { blackout: true, tell: (line) => trace.push(line) });
+    expect(faults, `seed ${seed}`).toEqual([]);
+  }
   expect(trace).toContainEqual(expect.stringContaining("start db: accepted"));
 });
 

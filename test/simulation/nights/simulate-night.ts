@@ -27,10 +27,10 @@ const BLOWS = Object.entries({ ...CALM, ...ROUGH }).filter(([name]) => !/power|p
 
 export async function simulateNight(
   seed: number,
-  options: SimulateOptions = {},
+  { blackout = false, ...options }: SimulateOptions & { blackout?: boolean } = {},
 ): Promise<Simulated & { nights: number }> {
   const night = new Night(dice(seed), options);
-  await night.run();
+  await night.run(blackout);
   return { ...(await summarizeStage(night.stage, seed)), product: "patch nights", nights: night.judge.nights.size };
 }
 
@@ -70,7 +70,8 @@ class Night implements Storm {
     }
   }
 
-  async run(): Promise<void> {
+  /** `blackout`: when the first host is down, all the others lose power too. */
+  async run(blackout: boolean): Promise<void> {
     const { stage, dice: draw, operator } = this;
     await stage.someoneLeads();
     for (const cluster of this.#clusters) {
@@ -84,9 +85,11 @@ class Night implements Storm {
     });
     const [jobsTurn, blowChance] = [draw.below(30), draw.pick([0, 0.05, 0.15])];
     stage.network.weather = drawWeather(draw);
+    let awaitsBlackout = blackout;
     for (let turn = 0; (ending === null || operator.jobs > 0) && stage.witness.faults.length === 0; turn += 1) {
       await stage.pass(TURN_MS);
       this.judge.noteRecoveries();
+      if (awaitsBlackout) awaitsBlackout = !this.#cutOtherHosts();
       if (turn === jobsTurn && draw.chance(0.6)) this.#startJobs();
       if (turn < STORMY_TURNS && draw.chance(blowChance)) await this.#strike();
       if (turn === STORMY_TURNS) clear(stage);
@@ -104,6 +107,17 @@ class Night implements Storm {
     else stage.witness.excuse("patch-aborted", { node: "db", run: null, cause: `the patch ended ${ending}` });
     judgeChain(stage);
     await judgeSnapshots(stage);
+  }
+
+  /** False while no host is down. */
+  #cutOtherHosts(): boolean {
+    const others = [...this.stage.hosts.values()].filter(({ powered }) => powered);
+    if (others.length === this.stage.hosts.size) return false;
+    for (const host of others) {
+      this.judge.notePowerLoss(host.name);
+      host.losePower(5_000);
+    }
+    return true;
   }
 
   #startJobs(): void {
