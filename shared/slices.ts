@@ -6,23 +6,20 @@ import { isLarge } from "./cluster/cluster.ts";
 /** Several loops may take a slice in the same turn. The loops of a small cluster end within their first. */
 const SLICE_MS = 15;
 
-/** Returns whether it took several slices, between which anything may change. `clock`: real time, even in a rehearsal. */
+/** Anything may change between two slices. `clock`: real time, even in a rehearsal. */
 export async function visitInSlices<Item>(
   clock: Pick<Clock, "now" | "sleep">,
   items: Iterable<Item>,
   visit: (item: Item) => void,
-): Promise<boolean> {
+): Promise<void> {
   let beganMs = clock.now();
-  let isSliced = false;
   for (const item of items) {
     if (clock.now() - beganMs >= SLICE_MS) {
       await clock.sleep(0);
-      isSliced = true;
       beganMs = clock.now();
     }
     visit(item);
   }
-  return isSliced;
 }
 
 /** Separates two pieces of work on all nodes of a large cluster. It takes a timer for other timers and I/O to get their turn. */

@@ -20,6 +20,9 @@ import {
 } from "../observations/observation-store.ts";
 import { ParsedValues } from "../observations/parsed-values.ts";
 
+/** NATS delivers thousands at once, and calls must not wait behind them. */
+const RETAINED_PER_TURN = 1_000;
+
 interface SubscriptionHandlers {
   /** The host on which this node is declared; null if no cluster of this controller has it, as for a discovery. */
   readonly hostOf: (cluster: string, node: string) => string | null;
@@ -45,8 +48,8 @@ export async function subscribe(
   bus.onReconnect(listens, signal);
   listens();
   try {
-    for await (const message of bus.readAll(STATE_STREAM, ALL_STATES)) tolerate(() => take(message, true));
-    for await (const message of bus.readAll(STATE_STREAM, ALL_AGENTS)) tolerate(() => receiveHeartbeat(message, true));
+    await readRetained(ALL_STATES, take);
+    await readRetained(ALL_AGENTS, receiveHeartbeat);
   } catch (error) {
     log.warn({ err: error }, "earlier agent reports cannot be read; waiting for the next heartbeats");
   }
@@ -72,11 +75,16 @@ export async function subscribe(
     recordHeartbeat(observations, { heartbeat, receivedAt: clock.now(), retained });
     if (!retained) handlers.onAgent(heartbeat.host, heartbeat.start);
   }
-  function tolerate(work: () => void): void {
-    try {
-      work();
-    } catch (error) {
-      log.warn({ err: error }, "dropped a malformed message of the stream");
+  async function readRetained(subject: string, receive: typeof take): Promise<void> {
+    let count = 0;
+    for await (const message of bus.readAll(STATE_STREAM, subject)) {
+      try {
+        receive(message, true);
+      } catch (error) {
+        log.warn({ err: error }, "dropped a malformed message of the stream");
+      }
+      count += 1;
+      if (count % RETAINED_PER_TURN === 0) await clock.sleep(1);
     }
   }
 }

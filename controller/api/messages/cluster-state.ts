@@ -50,24 +50,44 @@ export interface CurrentCluster {
   readonly autostart: AutostartDecision | null;
 }
 
-/** Call this before a view of one cluster, or with "" of all. It evaluates their nodes in slices, and the view only those that change meanwhile. */
-export async function prepareNodeStates(orchestrator: OrchestratorApi, name = ""): Promise<void> {
-  const clusters = orchestrator.clusters().filter(({ cluster }) => name === "" || cluster.name === name);
-  if (!isLarge({ nodes: clusters.flatMap(({ cluster }) => cluster.nodes) })) return;
-  // What arrives during one pass is left for the next, which is shorter.
-  if (await evaluateNodes(orchestrator, clusters)) await evaluateNodes(orchestrator, clusters);
+interface PreparedNodes {
+  readonly nodes: readonly CurrentNode[];
+  /** The time from which their ages count. */
+  readonly time: number;
+  readonly validUntil: number;
 }
 
-/** Returns whether the event loop has turned meanwhile. */
-function evaluateNodes(orchestrator: OrchestratorApi, clusters: readonly KnownCluster[]): Promise<boolean> {
-  const nodes = clusters.values().flatMap((known) => {
+/** Long enough for the views that follow a preparation. */
+const PREPARED_FOR_MS = 1_000;
+const prepared = new WeakMap<Cluster, PreparedNodes>();
+
+/**
+ * Call this before a view of one cluster, or with "" of all. It evaluates many nodes in slices, and the view shows each as it was in its
+ * slice. After a takeover they change faster than they can be evaluated, so catching up would never end.
+ */
+export async function prepareNodeStates(orchestrator: OrchestratorApi, name = ""): Promise<void> {
+  const clusters = orchestrator.clusters().filter(({ cluster }) => name === "" || cluster.name === name);
+  for (const { cluster } of clusters) prepared.delete(cluster);
+  if (!isLarge({ nodes: clusters.flatMap(({ cluster }) => cluster.nodes) })) return;
+  const results = new Map<Cluster, Omit<PreparedNodes, "validUntil">>();
+  const pending = clusters.values().flatMap((known) => {
     const time = orchestrator.now();
     const snapshot = takeSnapshot(orchestrator, known, time);
-    return known.cluster.nodes.map((node) => ({ snapshot, node, time }));
+    const nodes: CurrentNode[] = [];
+    results.set(known.cluster, { nodes, time });
+    return known.cluster.nodes.map((node) => ({ snapshot, node, time, nodes }));
   });
-  return visitInSlices(systemClock, nodes, ({ snapshot, node, time }) =>
-    nodeNow(snapshot, node, orchestrator.observations, time),
+  await visitInSlices(systemClock, pending, ({ snapshot, node, time, nodes }) =>
+    nodes.push(nodeNow(snapshot, node, orchestrator.observations, time)),
   );
+  const validUntil = orchestrator.now() + PREPARED_FOR_MS;
+  for (const [cluster, result] of results) prepared.set(cluster, { ...result, validUntil });
+}
+
+function readPreparedNodes(cluster: Cluster, now: number): CurrentNode[] | null {
+  const found = prepared.get(cluster);
+  if (!found || now > found.validUntil) return null;
+  return found.nodes.map((node) => (node.ageMs === null ? node : { ...node, ageMs: node.ageMs + now - found.time }));
 }
 
 function takeSnapshot(
@@ -87,7 +107,8 @@ export function currentCluster(orchestrator: OrchestratorApi, known: KnownCluste
   const { observations } = orchestrator;
   const time = orchestrator.now();
   const snapshot = takeSnapshot(orchestrator, known, time);
-  const nodes = cluster.nodes.map((node) => nodeNow(snapshot, node, observations, time));
+  const nodes =
+    readPreparedNodes(cluster, time) ?? cluster.nodes.map((node) => nodeNow(snapshot, node, observations, time));
   const starting = findStartingNodes(snapshot, nodes, observations, time);
   const isStarting =
     starting.size > 0 && nodes.every((one) => one.isNow === "up" || isOnItsWayUp(starting.get(one.node)));

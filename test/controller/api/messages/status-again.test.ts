@@ -1,8 +1,18 @@
 /** The status keeps what has not changed between two calls. Judged by a status of the same observations that kept nothing. */
 import { expect, test } from "vitest";
+import { prepareNodeStates } from "../../../../controller/api/messages/cluster-state.ts";
 import { statusView } from "../../../../controller/api/messages/status-message.ts";
 import { observationKey, recordObservation } from "../../../../controller/observations/observation-store.ts";
-import { leader, listing, replica, stoppedNode, Unseen, upWorld } from "../../../support/atscale-sight.ts";
+import {
+  atscale,
+  clusterOf,
+  leader,
+  listing,
+  replica,
+  stoppedNode,
+  Unseen,
+  upWorld,
+} from "../../../support/atscale-sight.ts";
 import { FakeOffice, fleetOf, NOW, WALL } from "../fake-orchestrator.ts";
 
 function scene() {
@@ -82,4 +92,21 @@ test("every change shows at the next call: a stopped node, another leader, a lis
   expect(status()).toMatchObject({ state: "unknown" });
   for (const [node, values] of Object.entries(upWorld())) observe(node, values);
   expect(status()).toMatchObject({ state: "up", bindings: [{ node: "bi-02" }] });
+});
+
+test("a large cluster is shown as its slices found it, with true ages, and the next call sees what has changed", async () => {
+  const roles = Array.from({ length: 200 }, (_, i) => ["coordinator", "engine", "engine"][i] ?? "query-engine");
+  const nodes = Object.fromEntries(roles.map((role, i) => [`n${i}`, { roles: [role] }]));
+  const cluster = clusterOf(JSON.stringify({ cluster: "bi-prod", product: "atscale", nodes }));
+  const office = new FakeOffice();
+  const known = office.clusters().map((one) => ({ ...one, cluster, definition: atscale }));
+  office.clusters = () => known;
+  office.observations = fleetOf({ n0: stoppedNode("coordinator") }, { ageMs: 100 });
+  const readNodes = () => statusView(office, "", WALL).clusters?.[0]?.nodes ?? [];
+  await prepareNodeStates(office);
+  fleetOf({ n9: stoppedNode("query-engine") }, {}, office.observations);
+  office.now = () => NOW + 500;
+  expect([readNodes()[0], readNodes()[9]]).toMatchObject([{ state: "stopped", ageMs: 600 }, { state: "unknown" }]);
+  await prepareNodeStates(office);
+  expect(readNodes()[9]).toMatchObject({ state: "stopped" });
 });
