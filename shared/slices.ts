@@ -5,16 +5,20 @@ import { isLarge } from "./cluster/cluster.ts";
 
 /** Several loops may take a slice in the same turn. The loops of a small cluster end within their first. */
 const SLICE_MS = 15;
+/** A busy event loop would starve a loop whose caller has a deadline, so its slices grow once it is late. */
+const LATE_SLICE_MS = 100;
 
 /** Anything may change between two slices. `clock`: real time, even in a rehearsal. */
 export async function visitInSlices<Item>(
   clock: Pick<Clock, "now" | "sleep">,
   items: Iterable<Item>,
   visit: (item: Item) => void,
+  lateAfterMs = Number.POSITIVE_INFINITY,
 ): Promise<void> {
   let beganMs = clock.now();
+  const lateAtMs = beganMs + lateAfterMs;
   for (const item of items) {
-    if (clock.now() - beganMs >= SLICE_MS) {
+    if (clock.now() - beganMs >= (beganMs < lateAtMs ? SLICE_MS : LATE_SLICE_MS)) {
       await clock.sleep(0);
       beganMs = clock.now();
     }

@@ -57,6 +57,8 @@ export class ClusterRegistry {
   /** Stored clusters that fit no definition held here. */
   readonly #unread = new Map<string, Pick<Cluster, "name" | "product" | "needs"> & { readonly reason: string }>();
   readonly #hosts = new Map<string, ReadonlyMap<string, string>>();
+  /** By host: the clusters with a node there. */
+  readonly #clustersOn = new Map<string, Set<string>>();
   /** The installed digest, if none of these nodes' hosts lacked it at the last review. */
   readonly #heldByAll = new WeakMap<Cluster["nodes"], string>();
   readonly #dependencies: ClusterRegistryDependencies;
@@ -104,9 +106,7 @@ export class ClusterRegistry {
 
   /** The names of the clusters with a node on this host. */
   listOn(host: string): string[] {
-    const names: string[] = [];
-    for (const { cluster } of this.known.values()) if (listNodesOn(cluster, host).length > 0) names.push(cluster.name);
-    return names.sort((a, b) => a.localeCompare(b));
+    return [...(this.#clustersOn.get(host) ?? [])].sort((a, b) => a.localeCompare(b));
   }
 
   /** Makes the stored files the known clusters. */
@@ -116,6 +116,7 @@ export class ClusterRegistry {
   }
 
   delete(name: string): void {
+    this.#indexHosts(name, []);
     this.known.delete(name);
     this.#unread.delete(name);
     this.#hosts.delete(name);
@@ -127,6 +128,7 @@ export class ClusterRegistry {
     if (known && known.version === stored.version && known.text === stored.text) return;
     try {
       const read = this.#read(cluster, stored);
+      this.#indexHosts(cluster, read.cluster.nodes);
       this.known.set(cluster, { ...read, text: stored.text, version: stored.version, warning: "" });
       const { nodes, proxies = [] } = read.cluster;
       this.#hosts.set(cluster, new Map([...nodes, ...proxies].map(({ name, host }) => [name, host])));
@@ -173,6 +175,16 @@ export class ClusterRegistry {
   warn(cluster: string, warning: string): void {
     const known = this.known.get(cluster);
     if (known) this.known.set(cluster, { ...known, warning });
+  }
+
+  /** Call this before the known cluster is replaced. */
+  #indexHosts(name: string, nodes: Cluster["nodes"]): void {
+    for (const { host } of this.known.get(name)?.cluster.nodes ?? []) {
+      const names = this.#clustersOn.get(host);
+      names?.delete(name);
+      if (names?.size === 0) this.#clustersOn.delete(host);
+    }
+    for (const { host } of nodes) this.#clustersOn.set(host, new Set(this.#clustersOn.get(host)).add(name));
   }
 
   /** With the wanted definition; if the file does not fit that, with the newest that it fits. Throws InputError about the installed one. */

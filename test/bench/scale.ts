@@ -90,7 +90,12 @@ async function measureRound(shape: Shape): Promise<Measured> {
   let session = openSession(`unix:${join(scene.directory, "api.sock")}`, undefined);
 
   const measured: Measured = {};
-  const readStatus = () => session.call("GetStatus", { cluster: "" });
+  const readStatus = async () => {
+    const askedMs = Date.now();
+    const status = await session.call("GetStatus", { cluster: "" });
+    measured["slowest status, ms"] = Math.max(measured["slowest status, ms"] ?? 0, Date.now() - askedMs);
+    return status;
+  };
   const awaitLeader = () => waitUntil("a leader", async () => (await readStatus()).epoch > 0, VIEW_MS);
   const awaitHosts = () =>
     waitUntil("a call to each host", () => shape === "silent" || server.asked.size === hosts.length);

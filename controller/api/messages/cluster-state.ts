@@ -59,6 +59,8 @@ interface PreparedNodes {
 
 /** Long enough for the views that follow a preparation. */
 const PREPARED_FOR_MS = 1_000;
+/** A client waits 15 s for the status. */
+const LATE_AFTER_MS = 3_000;
 const prepared = new WeakMap<Cluster, PreparedNodes>();
 
 /**
@@ -77,8 +79,11 @@ export async function prepareNodeStates(orchestrator: OrchestratorApi, name = ""
     results.set(known.cluster, { nodes, time });
     return known.cluster.nodes.map((node) => ({ snapshot, node, time, nodes }));
   });
-  await visitInSlices(systemClock, pending, ({ snapshot, node, time, nodes }) =>
-    nodes.push(nodeNow(snapshot, node, orchestrator.observations, time)),
+  await visitInSlices(
+    systemClock,
+    pending,
+    ({ snapshot, node, time, nodes }) => nodes.push(nodeNow(snapshot, node, orchestrator.observations, time)),
+    LATE_AFTER_MS,
   );
   const validUntil = orchestrator.now() + PREPARED_FOR_MS;
   for (const [cluster, result] of results) prepared.set(cluster, { ...result, validUntil });
