@@ -80,6 +80,13 @@ const MOST_NODES_OF_SMALL = 128;
 export const isLarge = ({ nodes }: { readonly nodes: readonly unknown[] }): boolean =>
   nodes.length > MOST_NODES_OF_SMALL;
 
+/** About twice what a busy controller takes for a call and its answers. */
+const QUEUE_MS_PER_NODE = 20;
+
+/** What a deadline for probing all these nodes must add, because their calls wait in the controller's own queue. */
+export const estimateCallQueueMs = (cluster: { readonly nodes: readonly unknown[] }): number =>
+  isLarge(cluster) ? cluster.nodes.length * QUEUE_MS_PER_NODE : 0;
+
 export function nodeNamed(cluster: Cluster, name: string): ClusterNode {
   const node = findNode(cluster, name);
   if (!node) throw new TypeError(`cluster ${cluster.name} declares no node ${name}`);

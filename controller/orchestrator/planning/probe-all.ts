@@ -1,7 +1,13 @@
 /** Has the agents run all probes of a cluster once, and waits until they have answered or are not going to. */
 
 import { type Clock, systemClock } from "../../../shared/clock.ts";
-import { type Cluster, type ClusterNode, findNode, isLarge } from "../../../shared/cluster/cluster.ts";
+import {
+  type Cluster,
+  type ClusterNode,
+  estimateCallQueueMs,
+  findNode,
+  isLarge,
+} from "../../../shared/cluster/cluster.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { listAllInputs } from "../../../shared/definition/validation/probe-cycles.ts";
 import { visitInSlices } from "../../../shared/slices.ts";
@@ -188,11 +194,12 @@ function computeDeadlines(definition: Definition, nodes: readonly ClusterNode[])
     const commands = onHost.flatMap((node) => probesOf(definition, node).filter(isCommand));
     if (commands.length > COMMANDS_AT_ONCE) queueMs = Math.max(queueMs, sumRunMs(commands) / COMMANDS_AT_ONCE);
   }
+  const callsMs = estimateCallQueueMs({ nodes });
   return (name) => {
     // A periodic run that has just begun ends first.
     const runs = probes[name]?.beats === false ? 1 : 2;
     const ms = runs * computeRunMs(name) + (isCommand(name) ? queueMs : 0) + TRANSIT_MS;
-    return Math.min(Math.max(ms, SHORTEST_WAIT_MS), LONGEST_WAIT_MS);
+    return Math.min(Math.max(ms, SHORTEST_WAIT_MS) + callsMs, LONGEST_WAIT_MS);
   };
 }
 

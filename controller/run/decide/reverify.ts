@@ -2,6 +2,7 @@
  * After a takeover, or when a person resumes: probes every node of the plan, and continues only if everything achieved
  * still holds.
  */
+import { estimateCallQueueMs } from "../../../shared/cluster/cluster.ts";
 import { spokenState } from "../../plan/node-states.ts";
 import { isVouchedFor } from "../model/evolve-manual.ts";
 import { type Achieved, currentPhase, type Run } from "../model/run.ts";
@@ -52,7 +53,7 @@ export function reverify(run: Run, input: DecisionInput): Decision {
       timers,
       effects: [{ do: "append", event: { type: "looked-anew" } }],
     };
-  if (input.now - timers.sinceMs > scaledDeadline(REVERIFY_WITHIN_MS, input.speed))
+  if (input.now - timers.sinceMs > scaledDeadline(REVERIFY_WITHIN_MS + estimateCallQueueMs(run.cluster), input.speed))
     return pause(
       at,
       "unseen",

@@ -74,3 +74,26 @@ test.each([
     );
   },
 );
+
+test("the deadline of a round of 1,000 hosts allows for the queue of their calls", async () => {
+  const toy = readDefinition("toy.yaml", `${TOY}probes: { pid: { file: /run/toy.pid, within: 5s } }`);
+  const nodes = Object.fromEntries(Array.from({ length: 1000 }, (_, i) => [`n${i}`, { roles: ["main"] }]));
+  const text = JSON.stringify({ cluster: "toys", product: "toy", nodes });
+  const { cluster } = readCluster("toys.yaml", text, new Map([["toy", toy]]));
+  let time = 0;
+  const now = () => time;
+  const sleep = async (ms: number) => {
+    time += ms > 1 ? 1_000 : 0;
+  };
+  const dependencies = {
+    probeScheduler: { request: () => 0, silent: new Map() } as unknown as ProbeScheduler,
+    observations: emptyObservations(),
+    now,
+    technical: { ...systemClock, now, sleep },
+    onChange: () => () => {},
+    nextToken: () => 1,
+    signal: new AbortController().signal,
+  };
+  const captured = await liveCapture(dependencies, cluster, toy);
+  expect(captured.at(-1)?.probes[0]?.output).toEqual({ missing: "no answer within 41 s" });
+});
