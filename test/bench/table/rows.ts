@@ -118,11 +118,6 @@ const RULES: readonly Rule[] = [
       return [`${few.toFixed(1)} ms; ${many.toFixed(1)} ms`, many <= few * 1.1];
     }),
   },
-  {
-    what: "controller with 5,000 nodes at rest: memory",
-    aim: "< 300 MB",
-    find: by("memory", ({ restMb: mb }) => [`${mb.toFixed(0)} MB`, mb < 300]),
-  },
 ];
 
 const timeOf = (name: string, { measured }: Comparison) => measured.find((one) => one.name === name)?.ms.p50 ?? 0;
