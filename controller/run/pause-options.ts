@@ -1,4 +1,5 @@
 /** What a person can do about a paused run: each option with its exact command and its consequences. Pure. */
+
 import type { Definition } from "../../shared/definition/schema.ts";
 import { agentPresence } from "../observations/agent-presence.ts";
 import { emptyObservations } from "../observations/observation-store.ts";
@@ -10,6 +11,7 @@ import type { DecisionInput } from "./decide/decision.ts";
 import { listRemediesLeft } from "./decide/step/holders.ts";
 import { freshTimers } from "./decide/timers.ts";
 import { isOnDeadHost } from "./model/evolve-host-dead.ts";
+import { needsNewPlan } from "./model/evolve-request.ts";
 import { evolve } from "./model/evolve-run.ts";
 import type { Run, Step } from "./model/run.ts";
 import { currentPhase, GO_AHEAD, getActingNode } from "./model/run.ts";
@@ -51,7 +53,7 @@ function ownChoices(run: Run, pause: Paused, input: DecisionInput): Choice[] {
       ? [end, ...regardless]
       : [goOnOnce(run, refusal), ...regardless, ...(rule === "blocked" ? overruling : []), end];
   }
-  if (rule === "roles-changed") return [acceptRoles(run), end];
+  if (rule === "roles-changed") return needsNewPlan(run) ? [end] : [acceptRoles(run), end];
   if (rule === GO_AHEAD) return [{ ...goOn(run), does: "go ahead", follows: "everything is checked again first" }, end];
   if (rule === "journal-behind") return [end];
   const remedies = offerRemedies(run, definition, pause);

@@ -93,13 +93,19 @@ function accept(run: Run, rules: readonly string[]): Run {
   return rebind(run, binding, now);
 }
 
-/** Selects the nodes of unfinished phases again, with this node bound. */
+/** A roll has separate phases for each node, chosen and ordered by the planned roles. For another leader it needs a new plan. */
+export function needsNewPlan({ seenInstead, bound, phases }: Run): boolean {
+  if (!seenInstead || bound[seenInstead.binding]?.node === seenInstead.node) return false;
+  return phases.some(({ state, plan }) => state !== "done" && plan.part === "roll");
+}
+
+/** Selects the nodes of unfinished phases again, with this node bound. A phase of a roll keeps its node. */
 export function rebind(run: Run, binding: string, now: BoundNow): Run {
   const without = [...run.plan.without, ...skippedIn(run)];
   const bound = { ...run.bound, [binding]: now };
   const boundNodes = Object.fromEntries(Object.entries(bound).map(([name, b]) => [name, b.node]));
   const phases = run.phases.map((phase): RunPhase => {
-    if (phase.state === "done" || bindingOf(phase.plan.on) !== binding) return phase;
+    if (phase.state === "done" || phase.plan.part === "roll" || bindingOf(phase.plan.on) !== binding) return phase;
     const names = select(run.cluster, phase.plan.on, boundNodes).map((n) => n.name);
     const nodes = names.filter((name) => !without.includes(name));
     const plan = { ...phase.plan, nodes, already: [] };
