@@ -169,6 +169,7 @@ async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady,
     probes: looker,
     hostFacts,
     controlUnits,
+    findServers: () => started().findServers(),
     log,
     onRemovedControllers,
   });

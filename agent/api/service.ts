@@ -17,6 +17,7 @@ import type { CommandUpdateInput as WireUpdate } from "../../shared/wire/generat
 import type { Fence as WireFence } from "../../shared/wire/generated/muster/agent/v1/Fence.ts";
 import type { HostFactsResponse } from "../../shared/wire/generated/muster/agent/v1/HostFactsResponse.ts";
 import type { Look as WireLook } from "../../shared/wire/generated/muster/agent/v1/Look.ts";
+import type { RunningServers } from "../../shared/wire/generated/muster/agent/v1/RunningServers.ts";
 import type { Command, Outcome } from "../commands/command-outcome.ts";
 import type { Commands } from "../commands/commands.ts";
 import type { Fence, FenceToken } from "../commands/fence.ts";
@@ -31,6 +32,7 @@ export interface AgentServiceDependencies {
   readonly probes: ProbeService;
   readonly hostFacts: () => Promise<HostFactsResponse>;
   readonly controlUnits?: () => string[];
+  readonly findServers?: () => Promise<RunningServers>;
   readonly log: Logger;
   /** Gets the keys of removed controllers that an accepted call names. */
   readonly onRemovedControllers?: (keys: readonly string[]) => void;
@@ -60,6 +62,7 @@ export function agentService(dependencies: AgentServiceDependencies): Service {
         epoch,
         hostCommands: HOST_ACTIONS.map((action) => describeHostCommand(commands.patching, action)),
         controlUnits: dependencies.controlUnits?.() ?? [],
+        servers: (request.withServers && (await dependencies.findServers?.())) || null,
         open: commands.open().map(encodeCommand),
       };
     }, onError),

@@ -138,7 +138,7 @@ export const RUN_BY_KIND: ByProbeKind<ProbeContext, Promise<ProbeAnswer>> = {
 /** The id of the user whose logs are read; the probe's answer instead, if the host does not know that user. */
 async function findOwner(user: string | undefined, context: ProbeContext): Promise<number | undefined | ProbeAnswer> {
   const name = user === undefined ? null : userOf(user, context);
-  if (name === null) return undefined;
+  if (name === null || name === "") return undefined;
   const found = await context.dependencies.accounts.byName(name, context.signal);
   if (found.kind === "found") return found.account.uid;
   return { yields: unknown(found.kind === "unknown" ? found.reason : `this host has no user ${name}`) };

@@ -16,6 +16,7 @@ import type { LoadedProducts } from "../../shared/products/load-products.ts";
 import { ANNOUNCE_SPREAD_MS, agentSubject, PRESENCE_REQUEST } from "../../shared/subjects.ts";
 import { type AgentBeat, agentHeartbeatCodec } from "../../shared/wire/codecs.ts";
 import type { HostFactsResponse } from "../../shared/wire/generated/muster/agent/v1/HostFactsResponse.ts";
+import type { RunningServers } from "../../shared/wire/generated/muster/agent/v1/RunningServers.ts";
 import type { ProbeService } from "../api/api-types.ts";
 import { systemAccounts } from "../host/accounts.ts";
 import { ProbeProcessGroups } from "../host/probe-process-groups.ts";
@@ -31,6 +32,7 @@ import type { ProbeDependencies } from "../probes/probe-dependencies.ts";
 import { findPace } from "../probes/probe-pace.ts";
 import { PsqlSessions } from "../probes/psql-sessions.ts";
 import { markLogs, probeNames, runProbe } from "../probes/run-probe.ts";
+import { findRunningServers } from "../servers/running-servers.ts";
 import { NodeWatch, type NodeWatchDependencies } from "../watch/node-watch.ts";
 import { Heartbeat, healthText, newInstance, PULSE_MS, pulse } from "./heartbeat.ts";
 import { KnownNodes, nodesFile } from "./known-nodes.ts";
@@ -81,6 +83,8 @@ export interface Reporting {
   degraded(): string;
   /** Facts about this host for people. Throws MusterError. */
   hostFacts(): Promise<HostFactsResponse>;
+  /** Never rejects. */
+  findServers(): Promise<RunningServers>;
   /** Call this right before a command of the node. */
   markLogs(node: NodeRef, command: string): Promise<void>;
   /** Announces this agent soon. */
@@ -194,6 +198,7 @@ export function createReporting(options: ReportingOptions): Reporting {
     instance,
     degraded,
     announce,
+    findServers: () => findRunningServers(probes, config.power.ignoreServers),
     markLogs: (node, command) => markLogs(node, command, probes, over),
     hostFacts: async () => {
       const units = config.rehearsal ? [] : listProductUnits(nodes.all(), definitions.definitions, probes);

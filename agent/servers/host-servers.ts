@@ -161,7 +161,10 @@ export class HostServers implements ServerFinder {
       units,
       unnamed: Object.fromEntries(unnamed),
       drift: state.error === "" ? drift : [...drift, `its servers could not be looked for: ${state.error}`],
-      addresses: isDiscovery ? [hostname(), ...tryOr(interfaces, []).map(({ address }) => address)] : [],
+      addresses:
+        isDiscovery || definition.layout?.members
+          ? [hostname(), ...tryOr(interfaces, []).map(({ address }) => address)]
+          : [],
     };
   }
 

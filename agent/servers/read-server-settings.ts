@@ -47,11 +47,13 @@ export async function readServerSettings(
 
 async function readKeys(
   host: InspectedHost,
-  path: string | undefined,
-  { syntax, keys }: NonNullable<ServerDefinition["file"]>,
+  named: string | undefined,
+  { path: usual, syntax, keys }: NonNullable<ServerDefinition["file"]>,
 ): Promise<Variables> {
+  const path = named ?? usual;
   if (path === undefined) return {};
   const text = await host.readFile(path);
+  if (text === null && named === undefined) return {};
   if (text === null) throw new Error(`its configuration file ${path} is missing`);
   const content = parseSettings(path, text, syntax);
   return Object.fromEntries(Object.entries(keys).map(([name, paths]) => [name, readSetting(content, ...paths)]));

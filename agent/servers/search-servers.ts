@@ -123,7 +123,7 @@ export async function searchServers(
 
 const pathOf = (link: string | typeof DENIED | null): string => (typeof link === "string" ? link : "");
 
-function isServer(process: ProcessEntry, { named, contains, lacks }: ServerDefinition): boolean {
+export function isServer(process: ProcessEntry, { named, contains, lacks }: ServerDefinition): boolean {
   if (!isNamed(process, named)) return false;
   const line = process.argv.join(" ");
   return (contains === undefined || line.includes(contains)) && (lacks === undefined || !line.includes(lacks));

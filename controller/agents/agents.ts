@@ -61,6 +61,8 @@ export interface CommandRequest {
 export interface Agents {
   /** `routine`: nobody waits for the answer. */
   describe(host: string, routine?: boolean): Promise<Description>;
+  /** Null from an agent that is too old to search. */
+  findServers(host: string): Promise<Description["servers"]>;
   probe(host: string, order: ProbeRequest): Promise<{ readonly watching: boolean } | undefined>;
   hostFacts(host: string): Promise<HostFacts>;
   execute(host: string, request: CommandRequest): Promise<WireCommand>;
@@ -110,6 +112,11 @@ export function connectAgents({
   return {
     describe: (host, routine) =>
       call<Description>(host, (c, deadline, done) => c.describe({ fence: fence() }, { deadline }, done), routine),
+    findServers: async (host) => {
+      const ask: Ask<Description> = (c, deadline, done) =>
+        c.describe({ fence: fence(), withServers: true }, { deadline }, done);
+      return (await call(host, ask)).servers;
+    },
     probe: async (host, { looks, light = false, routine, ...order }) => {
       const named = looks.map(({ node, probes }) => ({ node, probes: [...probes] }));
       const request = () => ({ ...order, light, fence: fence(), looks: named });

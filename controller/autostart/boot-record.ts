@@ -24,6 +24,8 @@ function evolveRecord(record: WantedRecord, event: BootEvent, newestRun: number)
   switch (event.type) {
     case "nodes-forgotten":
       return event.lostRun === undefined ? record : { ...record, lostRun: event.lostRun };
+    case "nodes-serving":
+      return changeNodes(record, event.afterRun < newestRun ? [] : event.nodes, () => ({ wanted: "up", ...observed }));
     case "nodes-released":
       return changeNodes(record, Object.keys(event.hosts), (intent, node) => {
         const isFree = intent.wanted === "up" && (intent.heldBy ?? event.order) === event.order;

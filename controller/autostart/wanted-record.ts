@@ -124,6 +124,8 @@ export type BootEventBody =
       readonly stable: readonly string[];
       readonly afterRun: number;
     }
+  /** Without autostart: nodes that Muster had stopped were seen up. `afterRun`: the number of the newest run then. */
+  | { readonly type: "nodes-serving"; readonly nodes: readonly string[]; readonly afterRun: number }
   /** An order follows. `boots`: by node that it includes. `due`: those of them that it must bring back. */
   | {
       readonly type: "autostart-tried";

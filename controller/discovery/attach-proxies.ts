@@ -1,8 +1,9 @@
 /** Finds which of the proxies that were seen stand in front of a cluster. Pure. */
+
+import { isAt } from "../observations/is-at.ts";
 import { sameHost } from "../observations/match-member.ts";
 import type { ListedServer } from "../plan/proxies/proxy-state.ts";
 import type { DiscoveredProxy, ProxySighting, SeenBackend, Sighting } from "./discovered-site.ts";
-import { isAt } from "./is-at.ts";
 
 /** `hasLeader`: the product has a binding. */
 export function attachProxies(

@@ -2,9 +2,9 @@
 import type { Cluster } from "../../shared/cluster/cluster.ts";
 import { adviseBootSetup } from "../../shared/definition/boot-setup.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
+import { isAt } from "../observations/is-at.ts";
 import { attachProxies } from "./attach-proxies.ts";
 import type { DiscoveredCluster, ProxySighting, Sighting } from "./discovered-site.ts";
-import { isAt } from "./is-at.ts";
 
 export interface ProductSightings {
   readonly definition: Definition;

@@ -1,19 +1,17 @@
 /** What the probes of a provisional node show of it, by its definition's `discover` and `discovery`. Pure. What is unknown is reported, never guessed. */
 import { z } from "zod";
 import type { Cluster, ClusterNode, OptionValue } from "../../shared/cluster/cluster.ts";
-import { type Evaluated, evaluate, freeNames, type Scope } from "../../shared/definition/conditions/expression.ts";
+import { evaluate, type Scope } from "../../shared/definition/conditions/expression.ts";
 import { variableOf } from "../../shared/definition/conditions/probe-variable.ts";
 import { describeNode } from "../../shared/definition/conditions/scope.ts";
 import { readOptionValues, resolveOptions } from "../../shared/definition/options.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { LIMITS } from "../../shared/limits.ts";
 import { memoizeLast } from "../../shared/memoize-last.ts";
-import type { FailureCode } from "../../shared/state/failure-code.ts";
-import { readSite } from "../../shared/state/found-server.ts";
 import { sameValue } from "../../shared/state/same-value.ts";
+import { membersSchema, type NodeReading, readNodeLayout } from "../observations/layout/read-layout.ts";
 import { matchRow, type Row } from "../observations/match-member.ts";
-import { nodeScope, ROLL_CALL_PROBE } from "../observations/node-evaluation.ts";
-import type { ObservationReader, Reading } from "../observations/observation-reader.ts";
+import type { ObservationReader } from "../observations/observation-reader.ts";
 import { listedServersSchema } from "../plan/proxies/proxy-state.ts";
 import type { Ask, ProxySighting, Sighting } from "./discovered-site.ts";
 
@@ -75,7 +73,7 @@ export function readSightings(survey: Survey, node: ClusterNode): Sighting[] {
       : findMember(survey, node),
     identity: read(discovery?.identity, text, needed("which cluster it belongs to")) ?? "",
     name: read(discovery?.name, text) ?? "",
-    members: read(discovery?.members, texts, needed("which members it knows")) ?? [],
+    members: read(discovery?.members, membersSchema, needed("which members it knows"))?.map(({ name }) => name) ?? [],
     uses: read(discovery?.uses, texts, needed("which clusters it needs")) ?? [],
     addresses: [node.host, ...(site?.addresses ?? [])].map((address) => address.toLowerCase()),
     ports: Object.values(found).flatMap(({ ports }) => ports),
@@ -182,37 +180,10 @@ const listValues = memoizeLast(({ cluster, definition, readObservation }: Survey
   }),
 );
 
-function readCode(reading: Reading): FailureCode | "" {
-  if (reading.seen) return "";
-  return reading.code ?? (reading.why === "not-asked" || reading.why === "not-looked" ? "not-asked" : "other");
-}
-
-function readNode(survey: Survey, node: ClusterNode) {
-  const { cluster, definition, readObservation } = survey;
-  const readings = Object.keys(definition.probes).map((probe) => ({
-    probe,
-    reading: readObservation(node.name, probe),
-  }));
-  const rollCall = readObservation(node.name, ROLL_CALL_PROBE);
-  const site = rollCall.seen ? readSite(rollCall.value) : null;
-  const own = site?.servers.filter(({ server, unit }) => site.units[server] === unit) ?? [];
-  const found = Object.fromEntries(own.map((one) => [one.server, one]));
-  // Why a probe has no value tells what a person must supply.
-  const failed = readings.flatMap(({ probe, reading }) => (reading.seen ? [] : [[variableOf(probe), reading.reason]]));
-  const scope: Scope = {
-    found,
-    failed: Object.fromEntries(failed),
-    failureCode: Object.fromEntries(readings.map(({ probe, reading }) => [variableOf(probe), readCode(reading)])),
-    peers: listValues(survey).filter((peer) => peer.node.name !== node.name),
-    ...nodeScope({ cluster, definition, node, readObservation, baseline: {} }, readings),
-  };
-  const explain = (source: string, result: Evaluated): string => {
-    if (result.known) return "the definition's expression has a value of another type";
-    const read = readings.filter(({ probe, reading }) => !reading.seen && freeNames(source).has(variableOf(probe)));
-    const unseen = read.find(({ probe }) => variableOf(probe) === result.absent) ?? read[0];
-    return unseen && !unseen.reading.seen ? `${unseen.probe}: ${unseen.reading.reason}` : result.reason;
-  };
-  return { scope, site, found, explain };
+function readNode(survey: Survey, node: ClusterNode): NodeReading {
+  const reading = readNodeLayout({ ...survey, node, baseline: {} }, Object.keys(survey.definition.probes), true);
+  const peers = listValues(survey).filter((peer) => peer.node.name !== node.name);
+  return { ...reading, scope: { peers, ...reading.scope } };
 }
 
 /** The first key of a binding's match is the name in the listing. It is declared only if it does not match the host by itself. */

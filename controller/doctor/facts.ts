@@ -104,6 +104,8 @@ export interface ClusterFact {
   readonly autostart: boolean;
   /** What is right for its product, given the units that its agents reported. */
   readonly boot: BootSetup;
+  /** Where its file differs from the product, and what could not be compared. */
+  readonly layout?: { readonly differences: readonly string[]; readonly unchecked: readonly string[] };
   readonly nodes: readonly NodeFact[];
 }
 

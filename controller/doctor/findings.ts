@@ -87,6 +87,8 @@ const CATALOGUE = {
   "boot-unsafe": ["boot", "warning", "a unit starts at boot, without Muster's checks", "Write autostart: true in the cluster file and apply it. Then, on those hosts: systemctl disable UNIT"],
   "boot-stays-down": ["boot", "warning", "may stay down after a reboot or a blackout: autostart is off", "Write autostart: true in the cluster file and apply it."],
   "boot-unchecked": ["boot", "skipped", "not known whether its units start at boot", "Run systemctl is-enabled UNIT there. An old agent does not report it."],
+  "layout-differs": ["clusters", "failed", "its file differs from what the product reports", "Change that line of the cluster file, and run muster apply -f FILE."],
+  "layout-unchecked": ["clusters", "warning", "its file was not fully compared with the product", "Until that can be read, compare them yourself before each stop."],
   "cluster-up": ["clusters", "ok", "up"],
   "cluster-stopped": ["clusters", "ok", "stopped by Muster"],
   "cluster-off": ["clusters", "skipped", "stopped by Muster; not every node can be seen now", "Power its hosts on before the next start."],

@@ -15,6 +15,8 @@ import { ROUTINE } from "../agents/probe-scheduler.ts";
 import { Turns } from "../agents/turns.ts";
 import { agentPresence } from "../observations/agent-presence.ts";
 import { resolveBinding } from "../observations/bindings.ts";
+import { compareLayout, listAlarms } from "../observations/layout/compare-layout.ts";
+import { formatDifference } from "../observations/layout/differences.ts";
 import { evaluateOnNode, ROLL_CALL_PROBE } from "../observations/node-evaluation.ts";
 import { noObservations, type Reading } from "../observations/observation-reader.ts";
 import type { Orchestrator } from "../orchestrator/orchestrator.ts";
@@ -164,6 +166,10 @@ async function inspectCluster(
   return {
     ...{ name, product, digest: definition.digest, nodes },
     run: open ? "open" : wasStopped ? "stopped" : "other",
+    layout: {
+      differences: listAlarms(snapshot, request.facts.undeclared).map(formatDifference),
+      unchecked: nodes.every(({ state }) => state === "up") ? compareLayout(snapshot).unchecked : [],
+    },
     autostart: known.cluster.autostart ?? false,
     boot: adviseBootSetup(definition, cluster.nodes.flatMap(listUnits)),
   };

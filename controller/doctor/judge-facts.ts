@@ -175,6 +175,7 @@ function judgeFleet({ hosts, clusters, natsIsLocal }: FleetFacts, facts: Facts):
       cluster.nodes.flatMap((node) => (off.has(node.host) ? [] : judgeNode(cluster, node))),
     ),
     ...clusters.flatMap(judgeBoot),
+    ...clusters.flatMap(judgeLayout),
     ...clusters.map((cluster) => ({ code: judgeCluster(cluster, off), subject: cluster.name })),
   ];
 }
@@ -303,6 +304,11 @@ function judgeBoot({ name, autostart, boot }: ClusterFact): Result[] {
   if (results.length > 0) return results;
   return [{ code: autostart ? "boot-by-muster" : boot.autostart ? "boot-stays-down" : "boot-by-units", subject: name }];
 }
+
+const judgeLayout = ({ name: subject, layout }: ClusterFact): Result[] => [
+  ...(layout?.differences ?? []).map((detail): Result => ({ code: "layout-differs", subject, detail })),
+  ...(layout?.unchecked ?? []).map((detail): Result => ({ code: "layout-unchecked", subject, detail })),
+];
 
 function judgeCluster(cluster: ClusterFact, off: ReadonlySet<string>): FindingCode {
   const state = findState(cluster);

@@ -70,15 +70,15 @@ function pausedOrder(order: Order): Notice[] {
 
 /** `runs`: of one cluster. */
 export function finishedNotices(
-  runs: readonly Pick<RunOutline, "id" | "life" | "cluster" | "verb" | "startedAtMs" | "unverified">[],
+  runs: readonly Pick<RunOutline, "id" | "life" | "cluster" | "verb" | "startedAtMs" | "unverified" | "order">[],
   wallMs: number,
 ): Notice[] {
-  return runs.flatMap(({ id, life, cluster, verb, startedAtMs, unverified = [] }): Notice[] => {
+  return runs.flatMap(({ id, life, cluster, verb, startedAtMs, order, unverified = [] }): Notice[] => {
     if (life.is !== "ended" || wallMs - life.atMs > TOLD_WITHIN_MS) return [];
     return [
       {
         ...{ id: `${id}/ended`, event: "finished", cluster, run: id, over: false },
-        ...judgeRunResult({ verb, life, unverified }),
+        ...judgeRunResult({ verb, life, order, unverified }),
         severity:
           life.how === "failed" ? "critical" : life.how === "done" && unverified.length > 0 ? "warning" : "info",
         title: `${verb} of ${cluster} ${nameResult({ state: life.how, unverified })} after ${inTwoUnits(life.atMs - startedAtMs)}`,
@@ -99,9 +99,9 @@ export function finishedPatchNotices(
 ): Notice[] {
   return orders.flatMap((order) => {
     const { id, life, verb, options, startedAtMs } = order;
-    if (life.is !== "ended" || (verb !== "patch" && !switchesPower(options))) return [];
+    if (life.is !== "ended" || (verb !== "patch" && verb !== "stop" && !switchesPower(options))) return [];
     const result = judgeOrderResult(order, clusters);
-    const ended = order.clusters.map((cluster) => ({ id, verb, startedAtMs, life, cluster, ...result }));
+    const ended = order.clusters.map((cluster) => ({ id, verb, startedAtMs, life, cluster, order: null, ...result }));
     return finishedNotices(ended, wallMs).map((notice) => ({
       ...notice,
       ...result,
@@ -177,6 +177,7 @@ const SEVERITIES: Readonly<Record<AttentionReason, Severity | null>> = {
   debt: "warning",
   "binding-disputed": "warning",
   "member-undeclared": "warning",
+  "layout-differs": "warning",
   "definition-differs": "warning",
   "definition-invalid": "warning",
   "version-differs": "warning",

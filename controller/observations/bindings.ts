@@ -90,18 +90,21 @@ function spokenListing(cluster: Cluster, binding: BindingDefinition, by: string,
   return { rows, about: text(binding.about, scope) ?? "" };
 }
 
-/** Rows of any listing that match no declared node. They are reported prominently. */
-export function unknownMembers(cluster: Cluster, definition: Definition, readObservation: ObservationReader): string[] {
-  const found = new Set<string>();
-  for (const binding of Object.values(definition.bindings)) {
-    for (const node of candidates(cluster, binding)) {
-      for (const row of rowsOf(cluster, binding, node, readObservation) ?? []) {
-        const matched = matchRow(cluster, row, binding.match);
-        if (!matched.node) found.add(`${node.name} lists ${matched.reason}`);
-      }
-    }
-  }
-  return [...found];
+/** The rows of any binding's listing that match no declared node. Null if no listing was read. */
+export function listUnmatchedMembers(
+  cluster: Cluster,
+  definition: Definition,
+  readObservation: ObservationReader,
+): { readonly name: string }[] | null {
+  const listed = Object.values(definition.bindings).flatMap((binding) =>
+    candidates(cluster, binding)
+      .flatMap((node) => rowsOf(cluster, binding, node, readObservation) ?? [])
+      .map((row) => ({ row, keys: binding.match })),
+  );
+  const names = listed
+    .filter(({ row, keys }) => !matchRow(cluster, row, keys).node)
+    .map(({ row, keys }) => String(keys.map((key) => row[key]).find(Boolean) ?? "?"));
+  return listed.length > 0 ? [...new Set(names)].map((name) => ({ name })) : null;
 }
 
 type Listing =

@@ -181,7 +181,7 @@ export interface OrchestratorApi {
   /** Probes and plans, changes nothing. Also returns refused plans. */
   plan(cluster: string, verb: string, options: PlanOptions): Promise<Plan>;
   /** Whether these hosts can go down together, from new observations. Throws InputError for an unknown host. */
-  okToStop(hosts: readonly string[]): Promise<StopVerdict>;
+  okToStop(hosts: readonly string[], powerOff?: boolean): Promise<StopVerdict>;
   /** Runs every probe on every node, changes nothing. */
   capture(cluster: string): Promise<readonly CapturedNode[]>;
   /** Finds the clusters that run on the hosts, and changes nothing. Throws not-found, bad-input. */

@@ -26,11 +26,13 @@ import type { RunExecutorDependencies } from "./execution/run-executor.ts";
 import { RunStarter } from "./execution/run-starter.ts";
 import { Leadership } from "./leadership.ts";
 import { assignNodes, NodeRefresher } from "./node-assignment.ts";
+import { checkOrderHosts } from "./orders/inspect-hosts.ts";
 import { OrderExecutor } from "./orders/order-executor.ts";
 import { OrderRegistry } from "./orders/order-registry.ts";
 import { Orders, planOrder } from "./orders/orders.ts";
 import { StepRunner } from "./orders/step-runner.ts";
 import { BindingRecorder } from "./planning/binding-recorder.ts";
+import { checkHostPower } from "./planning/check-host-power.ts";
 import { spareObservingHosts } from "./planning/observing-hosts.ts";
 import { Planner } from "./planning/planner.ts";
 import { findRebootObstacle } from "./planning/reboot-check.ts";
@@ -109,6 +111,7 @@ export function connectParts(given: OrchestratorDependencies) {
     // A write that waited for NATS may end before the next heartbeat renews the lease. Commands wait for `mayIssue`.
     nextToken: () => (leadership.lease ?? leadership.mustLead()).nextToken(),
     mayIssue,
+    checkHostPower: (question) => checkHostPower(context, question),
     findRebootObstacle: (...reboot) =>
       findRebootObstacle({ ...context, observeNodes: planner.observeNodes.bind(planner) }, ...reboot),
     onEvent: (run, event) => {
@@ -149,7 +152,11 @@ export function connectParts(given: OrchestratorDependencies) {
   const context = { ...shared, planner, orderRegistry, mayIssue, announce, mustLead: () => leadership.mustLead() };
   const approved = approvalCheck(shared);
   const starter = new RunStarter({ ...context, mustBeApproved: approved.ofRun });
-  const executor = new OrderExecutor({ ...context, steps: new StepRunner({ ...context, starter }) });
+  const executor = new OrderExecutor({
+    ...context,
+    checkHosts: (order) => checkOrderHosts(context, order),
+    steps: new StepRunner({ ...context, starter }),
+  });
   const orders = new Orders({
     ...context,
     executor,

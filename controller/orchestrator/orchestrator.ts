@@ -36,7 +36,8 @@ import {
 import { type Assignment, assignNodes } from "./node-assignment.ts";
 import type { HostDeadRequest, OrchestratorApi, RunRecord } from "./orchestrator-api.ts";
 import { connectParts, type OrchestratorDependencies, type OrchestratorParts } from "./orchestrator-parts.ts";
-import { checkOkToStop } from "./planning/live-queries.ts";
+import { checkOkToPowerOff, checkOkToStop } from "./planning/live-queries.ts";
+import { recordSightings } from "./planning/record-sightings.ts";
 
 /** Interval for recording changed bindings. Plans do not depend on it, because they probe for themselves. */
 const FACTS_EVERY_MS = 2_000;
@@ -115,6 +116,7 @@ export class Orchestrator implements OrchestratorApi {
       try {
         if (leadership.mayIssue()) await store.secure();
         if (leadership.mayIssue()) await bindings.record();
+        if (leadership.mayIssue()) await recordSightings(this.#parts);
         if (leadership.mayIssue()) await store.keepSnapshot();
         if (leadership.mayIssue()) await this.#dependencies.fleet?.audit.drain(this.#writeAudit);
       } catch (error) {
@@ -228,8 +230,9 @@ export class Orchestrator implements OrchestratorApi {
   plan = (cluster: string, verb: string, options: PlanOptions): Promise<Plan> =>
     this.#parts.planner.plan(cluster, verb, options);
   probe: OrchestratorParts["planner"]["probe"] = (...round) => this.#parts.planner.probe(...round);
-  okToStop: OrchestratorApi["okToStop"] = (hosts) => {
+  okToStop: OrchestratorApi["okToStop"] = (hosts, powerOff) => {
     this.#parts.leadership.mustLead();
+    if (powerOff) return checkOkToPowerOff(this, this.#parts, hosts);
     return checkOkToStop(this, this.#parts.planner.observe, hosts);
   };
   capture: OrchestratorApi["capture"] = (cluster) => this.#parts.planner.capture(cluster);

@@ -11,6 +11,7 @@ import { FAILED_STEP_RULE, nameStep } from "./order-events.ts";
 import type { Decide, OrderEffect, Situation } from "./policies/policy.ts";
 import { append } from "./policies/policy.ts";
 import { selectPolicy } from "./policies/select-policy.ts";
+import { judgesHostPower } from "./results.ts";
 import type { Obstacle } from "./steps.ts";
 import {
   describeWait,
@@ -52,7 +53,7 @@ export function decideOrder(order: Order, isBeginning: (step: number) => boolean
   const ahead = listInState(order, "ahead");
   const [broken] = listInState(order, "broken");
   if (broken && !policy.persists && ahead.length > 0) return holdAfterFailure(order, broken, ahead);
-  if (ahead.length === 0 && open === "") return end(order, ...policy.conclude(order));
+  if (ahead.length === 0 && open === "") return conclude(order, ...policy.conclude(order));
   const { due = [], held = [] } = Object.groupBy(listDue(order), ({ waiting }) => (waiting ? "held" : "due"));
   const ready = policy.admit(order, due, isBeginning);
   const sentences = [
@@ -124,3 +125,11 @@ const end = (order: Order, how: "done" | "failed" | "aborted", verdict: string):
   sentence: verdict,
   effects: [append(endOrder(order, how, verdict))],
 });
+
+function conclude(order: Order, how: "done" | "failed", verdict: string): OrderDecision {
+  if (!judgesHostPower(order)) return end(order, how, verdict);
+  return {
+    sentence: "Checking what else runs on its hosts.",
+    effects: [{ do: "conclude", event: endOrder(order, how, verdict) }],
+  };
+}

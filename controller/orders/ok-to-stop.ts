@@ -29,6 +29,8 @@ interface StopReason extends Pick<Refusal, "rule" | "message" | "passesWhen"> {
 
 export interface StopVerdict {
   readonly ok: boolean;
+  /** The question was whether they may lose power as they are. */
+  readonly powerOff?: boolean;
   readonly reasons: readonly StopReason[];
   readonly notes: readonly string[];
   readonly clusters: readonly string[];

@@ -6,6 +6,7 @@
 import type { HostAction } from "../../shared/config/patching.ts";
 import type { Procedure } from "../../shared/definition/procedures.ts";
 import type { GivenApproval } from "../approvals/approval.ts";
+import type { PowerObstacle } from "../plan/hosts-down/host-power.ts";
 import type { PlanOptions } from "../plan/plan-types.ts";
 import type { Ended } from "../run/model/run-events.ts";
 import type { ClusterTiming } from "./plans/estimate-stop.ts";
@@ -167,6 +168,8 @@ export type OrderEventBody =
       readonly type: "order-ended";
       readonly how: "done" | "failed" | "aborted";
       readonly verdict: string;
+      /** Why hosts must not lose power. Missing if there is no such reason, and in older logs. */
+      readonly powerObstacles?: readonly PowerObstacle[];
       /** With a deadline: what the verdict calls stopped or up, and off. Missing in older logs. */
       readonly account?: { readonly reached: readonly string[]; readonly hostsOff: readonly string[] };
     };

@@ -4,6 +4,7 @@ import type { HostAction } from "../../shared/config/patching.ts";
 import { isHostAction } from "../../shared/config/patching.ts";
 import type { Backing } from "../approvals/lost-rights.ts";
 import { RIGHTS_LOST } from "../approvals/lost-rights.ts";
+import type { PowerObstacle } from "../plan/hosts-down/host-power.ts";
 import type { RunOutline } from "../run/earlier/run-outline.ts";
 import type { IssuedCommand, OrderEvent, PlannedStep, Power, RunVerb } from "./order-events.ts";
 
@@ -22,6 +23,7 @@ interface Ending {
   readonly is: "ended";
   readonly how: "done" | "failed" | "aborted";
   readonly verdict: string;
+  readonly powerObstacles?: readonly PowerObstacle[];
   readonly atMs: number;
 }
 
@@ -253,8 +255,10 @@ function applyEvent(order: Order, event: Exclude<OrderEvent, Created>): Order {
       // It never started and never will, so the step begins again.
       return ended.outcome === "void" || event.again ? forgetWork(changed, [id]) : changed;
     }
-    case "order-ended":
-      return { ...order, life: { is: "ended", how: event.how, verdict: event.verdict, atMs } };
+    case "order-ended": {
+      const { how, verdict, powerObstacles } = event;
+      return { ...order, life: { is: "ended", how, verdict, atMs, ...(powerObstacles && { powerObstacles }) } };
+    }
   }
 }
 

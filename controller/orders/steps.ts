@@ -8,6 +8,7 @@ import type { HostCommand, KnownPower, Order, OrderStep, PowerStep, StepState } 
 import { findCommand, isPower, isRun, pickSteps } from "./order.ts";
 import type { OrderEventBody, Power } from "./order-events.ts";
 import { nameStep } from "./order-events.ts";
+import type { OrderEnd } from "./results.ts";
 
 /** Why a step cannot continue without a person. */
 export interface Obstacle {
@@ -96,7 +97,7 @@ export const withdrawCommand = (command: HostCommand): OrderEventBody =>
   endPowerCommand(command, { outcome: "void" }, "failed", "on", "not sent: its checks are too old");
 
 /** The verdict is followed by what is known of the hosts' power: ". Hosts off: a, b; on: c". */
-export function endOrder(order: Order, how: "done" | "failed" | "aborted", verdict: string): OrderEventBody {
+export function endOrder(order: Order, how: "done" | "failed" | "aborted", verdict: string): OrderEnd {
   const byPower = Map.groupBy(order.steps.filter(isPower), ({ known }) => known?.power ?? "untouched");
   const parts = [...byPower].map(([power, some]) => `${power}: ${listed(some.map(({ host }) => host))}`);
   const hosts = parts.length > 0 ? `. Hosts ${parts.sort().join("; ")}` : "";

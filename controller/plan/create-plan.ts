@@ -16,10 +16,12 @@ import type { ObservationReader } from "../observations/observation-reader.ts";
 import { resolveBindings } from "./bindings/resolve-bindings.ts";
 import { refuseManualReboot, warnOfAttendance } from "./checks/attended-runs.ts";
 import { judgeBootChecks } from "./checks/boot-checks.ts";
+import { judgeLayout } from "./checks/layout-refusals.ts";
 import { planNotes, unaskedNotes } from "./checks/notes.ts";
 import { applyOverrides } from "./checks/overrides.ts";
 import { refusals } from "./checks/refusals.ts";
 import { mergeLoginRefusals } from "./checks/refused-logins.ts";
+import { judgeStartEvidence } from "./checks/start-evidence.ts";
 import { judgeChecks } from "./checks/stop-checks.ts";
 import { warnOfUncheckedRules } from "./checks/unchecked-rules.ts";
 import { planWarnings, vendorWarnings } from "./checks/warnings.ts";
@@ -73,12 +75,17 @@ function planProcedure(request: PlanRequest): Plan {
   const checked = judgeChecks({ request, snapshot, boundNodes: bound.boundNodes }, nodes, allPhases);
   const ofBoot = judgeBootChecks(request, allPhases);
   const ofGroups = judgeGroups(request, allPhases);
+  const ofLayout = judgeLayout(request, snapshot, nodes, allPhases);
+  const baseline = baselines(snapshot, nodes, request.facts);
+  const ofStart = judgeStartEvidence(request, { ...snapshot, baseline }, nodes, allPhases, bound.boundNodes);
   const all = [
     ...(procedure === undefined ? [unknownVerb(request)] : []),
     ...(procedure && "refused" in procedure ? [noSuchProcedure(verb, procedure.refused)] : []),
     ...bound.refused,
+    ...ofLayout.refused,
     ...(parts.length > 0 ? refusals(request, snapshot, nodes, allPhases, bound.boundNodes) : []),
     ...checked.refused,
+    ...ofStart.refused,
     ...ofBoot.refused,
     ...ofGroups.refused,
     ...proxied.refused,
@@ -98,9 +105,11 @@ function planProcedure(request: PlanRequest): Plan {
     verb,
     warnings: [
       ...warnOfAttendance(request),
+      ...ofLayout.warnings,
       ...ofGroups.warnings,
       ...bound.warnings,
       ...checked.warnings,
+      ...ofStart.warnings,
       ...ofBoot.warnings,
       ...proxied.warnings,
       ...warnOfDrains(request, snapshot),
@@ -110,6 +119,7 @@ function planProcedure(request: PlanRequest): Plan {
       ...planWarnings(request, nodes, phases, bound.bindings, refused, proxied.pausesPooler),
       // Last, because a confirmation shows only the first warning.
       ...warnOfUncheckedRules({ request, snapshot, boundNodes: bound.boundNodes }, nodes, allPhases),
+      ...ofLayout.unchecked,
     ].filter((text) => !isRepetition(text)),
     outageWarning: vendorWarnings(request, phases, bound.bindings, proxied.pausesPooler)[0],
     notes: [
@@ -136,7 +146,8 @@ function planProcedure(request: PlanRequest): Plan {
     ...(options.step && { mode: "step" as const }),
     overridden,
     ...(options.overrides.length > 0 ? { overrides: options.overrides } : {}),
-    baseline: baselines(snapshot, nodes, request.facts),
+    ...(ofLayout.undeclared.length > 0 && { undeclared: ofLayout.undeclared }),
+    baseline,
   };
   return { id: planId(request, draft), ...draft };
 }

@@ -9,6 +9,7 @@ import type { OptionValues, RebootPolicy } from "../../shared/plan-options.ts";
 import type { LimitsByNode } from "../../shared/state/process-limits.ts";
 import type { Baseline } from "../observations/condition-input.ts";
 import type { Copy } from "../observations/furthest.ts";
+import type { ListedMember } from "../observations/layout/read-layout.ts";
 import type { ObservationReader } from "../observations/observation-reader.ts";
 import type { ObservedProxy } from "./proxies/proxy-state.ts";
 
@@ -58,6 +59,8 @@ export interface Facts {
   readonly baseline: Readonly<Record<string, Baseline>>;
   /** The resource limits that nodes had before a run stopped them, until a run has compared them. */
   readonly limits?: LimitsByNode;
+  /** The members that the product last listed, and that the cluster file lacked then. */
+  readonly undeclared?: readonly ListedMember[];
   /** What runs switched off and have not yet restored. */
   readonly debts: readonly Debt[];
   /** A stop has begun, and no start has finished since: the current state is not the normal one. */
@@ -301,6 +304,8 @@ export interface Plan {
   readonly rollout?: PlannedRollout;
   /** Other clusters on the hosts that it reboots. */
   readonly neighbours?: readonly string[];
+  /** The members that the cluster file lacks. Missing if there are none. */
+  readonly undeclared?: readonly ListedMember[];
   /** Refusals that a person overrode. */
   readonly overridden: readonly string[];
   /**

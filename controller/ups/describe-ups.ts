@@ -153,7 +153,8 @@ function listAlarms(site: DescribedSite): Ups["alarms"] {
     hindrances.push("disarmed by the restore from a backup: run muster ups arm, or disarm to confirm it");
   if (hindrances.length > 0) alarms.push(raise("ups-hindered", hindrances.join("; ")));
   const stop = outage?.phase === "stopped" && isPowerCut(power.reading?.source) ? outage.stop : null;
-  if (stop && stop.running.length + stop.unknown.length > 0) alarms.push(raise("ups-not-stopped", stop.verdict));
+  if (stop && (stop.running.length + stop.unknown.length > 0 || stop.powerObstacles))
+    alarms.push(raise("ups-not-stopped", stop.verdict));
   if (outage || last?.type !== "ups-outage-ended") return alarms;
   const down = clusters
     .filter(({ name, runs }) => last.failed.includes(name) && (runs[0]?.startedAtMs ?? 0) <= last.atMs)

@@ -1,4 +1,6 @@
 /** The events of the UPS log, and the state folded from them. Event shapes never change. Pure. */
+
+import type { PowerObstacle } from "../plan/hosts-down/host-power.ts";
 import { isPowerCut, type PowerSource } from "./nut-protocol.ts";
 
 export const UPS_LOG = "_fleet.ups";
@@ -41,6 +43,8 @@ export type UpsEventBody =
   | {
       readonly type: "ups-stop-ended";
       readonly verdict: string;
+      /** Why hosts must not lose power. Missing if there is no such reason, and in older logs. */
+      readonly powerObstacles?: readonly PowerObstacle[];
       /** Missing in older logs. */
       readonly stopped?: readonly string[];
       readonly running: readonly string[];

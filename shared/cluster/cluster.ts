@@ -12,6 +12,8 @@ export interface Cluster {
   readonly name: string;
   readonly product: string;
   readonly nodes: readonly ClusterNode[];
+  /** Members that the product still lists, and that are gone for good. */
+  readonly retired?: readonly string[];
   readonly needs: readonly string[];
   /** Every option that the definition declares, with the file's value or its default. */
   readonly options: Readonly<Record<string, OptionValue>>;

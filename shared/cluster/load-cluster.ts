@@ -151,7 +151,12 @@ function explainMisplacedKey(problem: Problem, definition: Definition | undefine
   return option ? { ...problem, fix: `it is an option: write \`options: { ${option}: ... }\`` } : problem;
 }
 
-const describeCluster = ({ labels, description }: ClusterFile): Pick<Cluster, "labels" | "description"> => ({
+const describeCluster = ({
+  labels,
+  description,
+  retired,
+}: ClusterFile): Pick<Cluster, "labels" | "description" | "retired"> => ({
+  ...(retired && { retired }),
   ...(labels && { labels }),
   ...(description && { description }),
 });

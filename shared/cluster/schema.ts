@@ -51,6 +51,8 @@ export const clusterFileSchema = z.strictObject({
   /** For people. */
   description: z.string().max(500).optional(),
   nodes: z.record(nodeName, nodeSchema),
+  /** Members that the product still lists, and that are gone for good: by the names in its listing. */
+  retired: z.array(z.string().min(1).max(300)).max(1_000).optional(),
   /** Clusters that it reads from: started before it, stopped after it. */
   needs: z.array(clusterName).default([]),
   /** What a second person must approve before it starts: these procedures, or with `true` all. */

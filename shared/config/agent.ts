@@ -55,7 +55,14 @@ export const agentConfigSchema = z.strictObject({
     })
     .prefault({}),
   /** What `muster stop --power-off` runs on this host. Without it, Muster never powers this host off. */
-  power: z.strictObject({ powerOff: hostCommandSchema, powerOffWithin: deadlineSchema.prefault("5m") }).prefault({}),
+  power: z
+    .strictObject({
+      powerOff: hostCommandSchema,
+      powerOffWithin: deadlineSchema.prefault("5m"),
+      /** Units or products whose servers may run while this host loses power. A declared node always counts. */
+      ignoreServers: z.array(z.string().min(1).max(255)).max(64).default([]),
+    })
+    .prefault({}),
   /** Only in rehearsals and tests. */
   rehearsal: rehearsalSchema.optional(),
   logLevel: z.enum(["debug", "info", "warn", "error", "silent"]).default("info"),

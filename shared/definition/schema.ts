@@ -6,6 +6,7 @@ import { z } from "zod";
 import { actionSchema } from "./schema/action-schema.ts";
 import { bindingSchema, type furthestSchema } from "./schema/binding-schema.ts";
 import { conditionSchema } from "./schema/condition-schema.ts";
+import { layoutSchema } from "./schema/layout-schema.ts";
 import { optionSchema } from "./schema/option-schema.ts";
 import { expression, name, parameterName, type selectorSchema, template, valueName } from "./schema/parts.ts";
 import type { heldSchema, phaseSchema } from "./schema/phase-schema.ts";
@@ -123,6 +124,8 @@ export const definitionSchema = z.strictObject({
   /** By role, CEL over a host's probes: whether the host has that role. `muster discover` uses it for hosts without a cluster file. */
   discover: z.record(name, expression).default({}),
   discovery: discoverySchema.optional(),
+  /** Left out: only the listings of bindings are compared with the cluster file. */
+  layout: layoutSchema.optional(),
   procedures: z.record(name, procedureSchema),
   shortcuts: z.record(name, shortcutSchema).optional(),
   /** Makes it the definition of a proxy, which cluster files name under `proxies`. */

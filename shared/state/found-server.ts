@@ -64,7 +64,7 @@ const siteSchema = z.object({
   unnamed: z.record(z.string(), z.string()),
   /** Where the host differs from the cluster file or a pin, for people. */
   drift: z.array(z.string()),
-  /** The host's name and addresses. Only in a discovery. */
+  /** The host's name and addresses. Only in a discovery, and for a product that lists its members. */
   addresses: z.array(z.string()),
 });
 

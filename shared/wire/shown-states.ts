@@ -11,3 +11,8 @@ export const nameResult = ({
   readonly state: string;
   readonly unverified: readonly string[];
 }): string => (state === "done" && unverified.length > 0 ? "not verified" : state);
+
+/** The state whose colour a verdict has. "Do not power off" must not be green. */
+export const nameVerdictState = (
+  ended: Parameters<typeof nameResult>[0] & { readonly powerObstacles: readonly unknown[] },
+): string => (ended.state === "done" && ended.powerObstacles.length > 0 ? "not verified" : nameResult(ended));

@@ -133,6 +133,7 @@ async function stopAll(count: number): Promise<number> {
     ...{ who: "bench", reason: "", ticket: "", onPause: "ask", epoch: 1, token, atMs: Date.now() },
   });
   const executor: RunExecutor = new RunExecutor(run, definition, {
+    checkHostPower: async () => [],
     findRebootObstacle: async () => null,
     ...{ agents, observations, log, clock, callClock: clock, speed: 1 },
     probeScheduler: new ProbeScheduler({ agents, observations, clock, log, speed: 1, onLost: fail }),
@@ -193,6 +194,7 @@ const unused = {
   hostFacts: () => Promise.reject(new Error("not used")),
   settle: () => Promise.reject(new Error("not used")),
   closeRun: () => Promise.resolve(),
+  findServers: async () => null,
   end: () => undefined,
 };
 const command: WireCommand = {

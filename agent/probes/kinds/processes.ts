@@ -181,7 +181,7 @@ function sort(
 }
 
 /** False if the deadline came first. Leaves out the agent itself and the commands of running probes. */
-async function visitAll(
+export async function visitAll(
   { proc, processGroups, intrusive }: ScanDependencies,
   deadline: AbortSignal,
   isWanted: (program: Program) => boolean,
@@ -214,7 +214,7 @@ async function visitAll(
 const isLoading = ({ exe, argv }: Program): boolean => exe !== DENIED && argv.length === 0;
 
 /** The root as given and with links resolved; null if permission is denied. A missing root has no real path. */
-function withRealPath(root: string): string[] | null {
+export function withRealPath(root: string): string[] | null {
   const given = root.replace(/(?<=.)\/+$/, "");
   try {
     return [...new Set([given, realpathSync(given)])];
@@ -230,7 +230,7 @@ function productUid(account: AccountLookup | null): number | null {
 }
 
 /** Process 1 always exists and belongs to root. */
-const isVisible = (proc: string, pid: number) => existsSync(join(proc, String(pid), "stat"));
+export const isVisible = (proc: string, pid: number) => existsSync(join(proc, String(pid), "stat"));
 
 /** hidepid hides only other users' processes, and none from root. */
 const seesAllOf = (uid: number | null) => process.geteuid?.() === 0 || (uid !== null && uid === process.geteuid?.());

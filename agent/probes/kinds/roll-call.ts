@@ -25,6 +25,8 @@ export interface RollCallValue {
   readonly actions: Readonly<Record<string, ActionReadiness>>;
   /** Left out on a simulated host. */
   readonly site?: Site;
+  /** Only of a simulated host. */
+  readonly address?: string;
 }
 interface ActionReadiness {
   readonly ok: boolean;
@@ -63,7 +65,8 @@ export async function rollCall(
     actions[name] = { ok: miss === null, reason: miss ?? "", argv };
   }
   const value: RollCallValue = { digest: definition.digest, runner: dependencies.runner, user, actions };
-  return { yields: seen(site ? { ...value, site } : value) };
+  const address = dependencies.rehearsal?.address;
+  return { yields: seen({ ...value, ...(site && { site }), ...(address && { address }) }) };
 }
 
 /** If the node's options are refused, so that not even the command lines are known. */

@@ -13,6 +13,7 @@ import type { ApiContext } from "../context.ts";
 import { requireChoices, selectClusters } from "../context.ts";
 import { decodeCursor, encodeCursor } from "../cursors.ts";
 import { orderInfo } from "../messages/order-message.ts";
+import { describeRunPower } from "../messages/power-message.ts";
 import { runInfo } from "../messages/run-message.ts";
 
 const STATES = ["running", "paused", "aborting", "done", "failed", "aborted"];
@@ -45,7 +46,9 @@ export async function listHistory(
     matches: (run) => matches(runInfo(run, "")),
   });
   const sentences = new Map(orchestrator.openRuns(cluster || null).map(({ run, sentence }) => [run.id, sentence]));
-  const rows = runs.map((run) => runInfo(run, sentences.get(run.id) ?? ""));
+  const rows = runs.map(
+    (run): RunInfoInput => ({ ...runInfo(run, sentences.get(run.id) ?? ""), ...describeRunPower(orchestrator, run) }),
+  );
   for await (const order of request.orders ? readOrders(orchestrator) : []) {
     if (order.startedAtMs < (runs[limit]?.startedAtMs ?? sinceMs) || rows.length - runs.length > limit) break;
     const row = orderInfo(orchestrator, order, clock.wall());

@@ -1,5 +1,6 @@
 /** Lists and follows nodes, and returns one cluster or host. These calls show only the clusters that the caller's role is for. */
 import { z } from "zod";
+import { listNodesOn } from "../../../shared/cluster/cluster.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import type { NodeChangesInput } from "../../../shared/wire/generated/muster/controller/v1/NodeChanges.ts";
 import type { NodeListInput } from "../../../shared/wire/generated/muster/controller/v1/NodeList.ts";
@@ -23,7 +24,10 @@ const CURSOR = z.tuple([z.string(), z.string(), z.string()]);
 export function nodeCalls(context: ApiContext): Pick<Answers, "ListNodes" | "WatchNodes" | "GetCluster" | "GetHost"> {
   const { orchestrator, clock } = context;
   return {
-    ListNodes: (request) => listNodes(orchestrator, request),
+    ListNodes: (request) => ({
+      hiddenNodes: countHiddenNodes(orchestrator, request),
+      ...listNodes(orchestrator, request),
+    }),
     WatchNodes: (request, signal) => watchNodes(context, request, signal),
     GetCluster: async ({ cluster, visible }) => {
       requireFields({ cluster });
@@ -36,12 +40,27 @@ export function nodeCalls(context: ApiContext): Pick<Answers, "ListNodes" | "Wat
       const [found] = addPendingWork(named, orchestrator.orders.all(), clock.wall());
       const isVisible = (name: string): boolean => visible.length === 0 || visible.includes(name.split("/")[0] ?? "");
       const nodes = found?.nodes?.filter(isVisible) ?? [];
-      if (!found || (visible.length > 0 && nodes.length === 0))
-        throw new MusterError("not-found", `there is no host ${host}`);
+      if (!found) throw new MusterError("not-found", `there is no host ${host}`);
+      const hiddenNodes = countHiddenNodes(orchestrator, { host, visible });
       const drained = found.drained && { ...found.drained, clusters: found.drained.clusters?.filter(isVisible) ?? [] };
-      return { ...found, nodes, drained: drained ?? null };
+      return { ...found, nodes, hiddenNodes, drained: drained ?? null };
     },
   };
+}
+
+/** Throws not-allowed if the caller may see no node of the host: an empty answer would suggest that nothing runs there. */
+function countHiddenNodes(
+  orchestrator: OrchestratorApi,
+  { host, visible }: Pick<NodesRequest, "host" | "visible">,
+): number {
+  if (host === "" || visible.length === 0) return 0;
+  const owners = orchestrator.clusters().flatMap(({ cluster }) => listNodesOn(cluster, host).map(() => cluster.name));
+  const hidden = owners.filter((name) => !visible.includes(name)).length;
+  if (hidden < owners.length) return hidden;
+  throw new MusterError(
+    "not-allowed",
+    `your role is only for ${visible.join(", ")}, so it cannot show what runs on ${host}`,
+  );
 }
 
 function listVisible(
@@ -96,6 +115,7 @@ async function* watchNodes(
   request: NodesRequest,
   signal: AbortSignal,
 ): AsyncGenerator<NodeChangesInput> {
+  countHiddenNodes(context.orchestrator, request);
   let { after } = request;
   let isFirst = true;
   const frame = () => ({ view: listChanges(context.orchestrator, { ...request, after }), last: false });

@@ -14,6 +14,7 @@ import type { KnownCluster } from "../../store/cluster-registry.ts";
 import { type Answers, type ApiContext, leading, namingLeader, requireFields } from "../context.ts";
 import { type AboutPlan, planView } from "../messages/plan-message.ts";
 import { decodePlanOptions } from "../messages/plan-options.ts";
+import { describeRunPower } from "../messages/power-message.ts";
 import { runView } from "../messages/run-message.ts";
 
 export function planCalls(context: ApiContext): Pick<Answers, "MakePlan" | "StartRun"> {
@@ -130,7 +131,9 @@ async function start(context: ApiContext, request: StartRunRequest): Promise<Sta
   const moment = { now: orchestrator.now(), wallMs: clock.wall() };
   const started = runView(run, orchestrator.observations, moment, orchestrator.runs(cluster));
   await yieldIfLarge(clock, known.cluster);
-  return { run: started, plan: planned };
+  // A repeated key returns a run that may have ended long ago.
+  const power = describeRunPower(orchestrator, { ...run.run, cluster, verb });
+  return { run: { ...started, ...power }, plan: planned };
 }
 
 /** Who may set it is checked in access.ts. */

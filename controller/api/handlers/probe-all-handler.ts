@@ -15,13 +15,16 @@ export function surveyCalls(context: ApiContext): Pick<Answers, "Capture" | "Dis
   const { orchestrator } = context;
   return {
     Capture: ({ cluster, forReport }) => capture(context, cluster, forReport),
-    OkToStop: async ({ hosts }) => {
+    OkToStop: async ({ hosts, powerOff }) => {
       requireFields({ hosts: hosts.join("") });
       if (hosts.length > LIMITS.names || hosts.some((host) => host.length > LIMITS.nameCharacters))
         throw new MusterError("bad-input", `name at most ${LIMITS.names} hosts of ${LIMITS.nameCharacters} characters`);
-      const { ok, reasons, notes, clusters } = await namingLeader(orchestrator, () => orchestrator.okToStop(hosts));
+      const { ok, reasons, notes, clusters } = await namingLeader(orchestrator, () =>
+        orchestrator.okToStop(hosts, powerOff),
+      );
       return {
         ok,
+        powerOff,
         reasons: reasons.map((reason) => ({ ...reason, message: sanitize(reason.message) })),
         notes: notes.map(sanitize),
         clusters: [...clusters],

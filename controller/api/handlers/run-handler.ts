@@ -13,6 +13,7 @@ import { type Answers, type ApiContext, leading, requireFields } from "../contex
 import { unapprovedView } from "../messages/approval-message.ts";
 import { runNodeView } from "../messages/log-message.ts";
 import { waitingView } from "../messages/order-message.ts";
+import { describeRunPower } from "../messages/power-message.ts";
 import { hindrancesOf, refusedView, runView } from "../messages/run-message.ts";
 import { statusView } from "../messages/status-message.ts";
 import { onlyExceptions } from "../messages/step-message.ts";
@@ -141,6 +142,7 @@ function view({ orchestrator, clock }: ApiContext, record: RunRecord): RunMessag
   const old = record.run.life.is !== "ended" && orchestrator.natsAwaySince() !== null;
   return {
     ...shown,
+    ...describeRunPower(orchestrator, { ...record.run, cluster: record.run.cluster.name, verb: record.run.plan.verb }),
     hindrances: hindrancesOf(orchestrator, record),
     ...(old ? { sentence: `Before that: ${shown.sentence}` } : {}),
   };

@@ -9,6 +9,8 @@ import { isLeftToAutostart } from "../../autostart/decide-autostart.ts";
 import { readIntent } from "../../autostart/wanted-record.ts";
 import { type AgentPresence, agentPresence } from "../../observations/agent-presence.ts";
 import { holdsDefinition } from "../../observations/held-by-host.ts";
+import { listAlarms } from "../../observations/layout/compare-layout.ts";
+import { formatDifference } from "../../observations/layout/differences.ts";
 import { ROLL_CALL_PROBE } from "../../observations/node-evaluation.ts";
 import { versionGaps } from "../../observations/version-gap.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
@@ -21,7 +23,7 @@ import { compareNewestFirst } from "../../run/earlier/run-outline.ts";
 import { createOutageFilter } from "../../run/model/expected-outage.ts";
 import { reportLogins, reportProxies } from "./access-alarms.ts";
 import { waitingFor } from "./approval-message.ts";
-import { bindingNow, unknownMembersNow } from "./bindings-message.ts";
+import { bindingNow } from "./bindings-message.ts";
 import type { CurrentCluster } from "./cluster-state.ts";
 import { isExpectedDown } from "./hosts-message.ts";
 import { meanwhile, ongoingWorkNow } from "./run-message.ts";
@@ -43,6 +45,7 @@ const ATTENTION_REASONS = [
   "debt",
   "binding-disputed",
   "member-undeclared",
+  "layout-differs",
   "definition-differs",
   "definition-invalid",
   "version-differs",
@@ -98,7 +101,7 @@ export function attention(
     ...(isComingBack ? [] : [...fallen(orchestrator, now), ...owed(orchestrator, now, away)]),
     ...reportDrift(now),
     ...disagreement(now),
-    ...undeclared(now),
+    ...reportLayout(orchestrator, now),
     ...otherDigests(now, hosts),
     ...versionGaps(orchestrator.observations, hosts.keys(), VERSION).map((message) => ({
       reason: "version-differs" as const,
@@ -324,11 +327,14 @@ function disagreement({ snapshot, known }: CurrentCluster): Found[] {
   });
 }
 
-function undeclared({ snapshot, known }: CurrentCluster): Found[] {
-  return unknownMembersNow(snapshot).map((message) => ({
-    reason: "member-undeclared",
-    message,
-    command: `muster apply -f ${known.cluster.name}.yaml`,
+function reportLayout(orchestrator: OrchestratorApi, { snapshot, known }: CurrentCluster): Found[] {
+  const { name } = known.cluster;
+  const differences = listAlarms(snapshot, orchestrator.facts(name).undeclared);
+  const byReason = Map.groupBy(differences, ({ member }) => (member ? "member-undeclared" : "layout-differs"));
+  return [...byReason].map(([reason, same]) => ({
+    reason,
+    message: list(same.map(formatDifference), ". "),
+    command: `muster apply -f ${name}.yaml`,
   }));
 }
 

@@ -4,7 +4,7 @@ import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import type { BindingStatusInput } from "../../../shared/wire/generated/muster/controller/v1/BindingStatus.ts";
-import { type ObservedBinding, resolveBinding, unknownMembers } from "../../observations/bindings.ts";
+import { type ObservedBinding, resolveBinding } from "../../observations/bindings.ts";
 import type { ObservationReader } from "../../observations/observation-reader.ts";
 import { oldestMs, type ReadingOn, readAgain, recordReadings } from "../../observations/unchanged-node.ts";
 import type { ClusterSnapshot } from "../../plan/node-states.ts";
@@ -132,7 +132,6 @@ interface Known<Value> {
 }
 
 const bindings = new WeakMap<Cluster, Map<string, Known<ObservedBinding>>>();
-const strangers = new WeakMap<Cluster, Known<readonly string[]>>();
 
 const shown = new WeakMap<ClusterSnapshot, Map<string, ObservedBinding>>();
 
@@ -159,13 +158,4 @@ function resolveAgain({ cluster, definition, readObservation }: ClusterSnapshot,
   const resolved = recordReadings(readObservation, (read) => resolveBinding(cluster, definition, name, read));
   ofCluster.set(name, { definition, ...resolved });
   return resolved.value;
-}
-
-/** The same as `unknownMembers`. */
-export function unknownMembersNow({ cluster, definition, readObservation }: ClusterSnapshot): readonly string[] {
-  const known = strangers.get(cluster);
-  if (known?.definition === definition && readAgain(known.readings, readObservation)) return known.value;
-  const found = recordReadings(readObservation, (read) => unknownMembers(cluster, definition, read));
-  strangers.set(cluster, { definition, ...found });
-  return found.value;
 }

@@ -20,6 +20,7 @@ import { describeWait, listHostPower, mayCutPower } from "../../orders/steps.ts"
 import { typedFlags } from "../../plan/typed-flags.ts";
 import type { RunOutline } from "../../run/earlier/run-outline.ts";
 import { NO_AGE, wireAge } from "./age.ts";
+import { describeOrderPower } from "./power-message.ts";
 import { type RunState, stateOf } from "./run-message.ts";
 
 export type OrderState = Exclude<RunState, "aborting">;
@@ -45,6 +46,7 @@ export function orderView(orchestrator: OrchestratorApi, order: Order, wallMs: n
     endedMs: life.is === "ended" ? life.atMs : 0,
     sentence: sanitize(decideOrder(order).sentence),
     verdict: life.is === "ended" ? sanitize(life.verdict) : "",
+    ...describeOrderPower(orchestrator, order),
     ...(life.is === "paused" ? { pause: pauseView(order, life) } : {}),
   };
 }

@@ -82,7 +82,7 @@ export function runView(
     overdue: overdue !== "",
     ...(life.is === "paused" ? { pause: pauseView(seeing, life, going) } : {}),
     verdict: life.is === "ended" ? life.verdict : "",
-    ...judgeRunResult({ verb: run.plan.verb, life, unverified: listUnfinished(run) }),
+    ...judgeRunResult({ verb: run.plan.verb, life, order: run.order, unverified: listUnfinished(run) }),
     bindings: runBindings(run, definition, readObservation, speed),
     debts: debtsOf(run.debts),
     events: run.events,

@@ -136,11 +136,13 @@ function isSettled({ verb, flags }: Attempt, { plans }: OrderPlan, drain: Draine
   );
 }
 
-function reportUnchanged({ context, verb }: Attempt, why: string): number {
-  const verdict = `${why} Nothing to do.`;
+async function reportUnchanged({ context, fleet, verb, host }: Attempt, why: string): Promise<number> {
+  const answer = verb === "drain" ? await fleet.call("OkToStop", { hosts: [host], powerOff: true }) : null;
+  const obstacles = answer?.reasons.map(({ message }) => sanitize(message)).join("; ");
+  const verdict = `${why} ${obstacles ? `Do not power off: ${obstacles}.` : "Nothing to do."}`;
   return printResult(
     context,
-    { order: null, state: "done", verdict, changed: false, unverified: [], safeToPowerOff: verb === "drain" },
+    { order: null, state: "done", verdict, changed: false, unverified: [], safeToPowerOff: answer?.ok ?? false },
     () => verdict,
   );
 }

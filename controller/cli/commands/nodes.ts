@@ -52,6 +52,10 @@ async function showNodes(
     const page = await fleet.call("ListNodes", { ...request, cursor });
     nodes.push(...page.nodes);
     cursor = page.nextCursor;
+    if (cursor === "" && page.hiddenNodes > 0)
+      context.terminal.err(
+        `Not shown, because your role is not for their clusters: ${page.hiddenNodes} more on that host.`,
+      );
   } while (cursor !== "");
   const exit = printResult(context, { nodes }, (style) => renderNodes(nodes, style));
   const unchecked = needsRestart

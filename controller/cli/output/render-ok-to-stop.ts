@@ -6,16 +6,17 @@ import { wrapInTone, wrapUnder } from "./text/wrap.ts";
 
 export function renderOkToStop(
   hosts: readonly string[],
-  { ok, reasons, notes, clusters }: StopVerdict,
+  { ok, reasons, notes, clusters, powerOff }: StopVerdict,
   style: TextStyle,
 ): string {
   const names = [...new Set(hosts)];
-  const answer = `${listNames(names)} ${ok ? "can" : "cannot"} go down ${names.length > 1 ? "together " : ""}now.`;
+  const goDown = `${ok ? "can" : "cannot"} go down${names.length > 1 ? " together" : ""}`;
+  const answer = `${listNames(names)} ${powerOff ? `${ok ? "may" : "must not"} lose power` : goDown} now.`;
   const checked = clusters.length > 0 ? `Checked: ${listNames([...clusters])}.` : "No known cluster has a node there.";
   return [
     ...wrapInTone(style, ok ? "good" : "bad", ok ? "YES  " : "NO  ", `${answer} ${checked}`),
     ...reasons.flatMap(({ cluster, rule, message, passesWhen }) => [
-      `  ${cluster}  ${rule}`,
+      `  ${cluster && `${cluster}  `}${rule}`,
       ...wrapUnder("    ", `${message.replace(/\.$/, "")}. Passes when ${passesWhen}.`, style.width),
     ]),
     ...notes.flatMap((note) => wrapUnder("  note  ", note, style.width)),

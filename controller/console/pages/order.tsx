@@ -2,7 +2,7 @@
 import { useEffect, useState } from "preact/hooks";
 import { took } from "../../../shared/duration-text.ts";
 import { isStepFinished } from "../../../shared/order-progress.ts";
-import { nameResult } from "../../../shared/wire/shown-states.ts";
+import { nameResult, nameVerdictState } from "../../../shared/wire/shown-states.ts";
 import { announce } from "../app/announce.ts";
 import { to } from "../app/router.ts";
 import { useRead } from "../app/use-read.ts";
@@ -72,7 +72,7 @@ export function OrderPage({ id }: { readonly id: string }) {
           meanwhile={running.length > 0 ? `Still running: ${nameSome(running, "steps")}.` : "No further step begins."}
         />
       ) : (
-        <p class={`sentence-box ${toneOf(nameResult(order))}`}>{verdict || upper(order.sentence)}</p>
+        <p class={`sentence-box ${toneOf(nameVerdictState(order))}`}>{verdict || upper(order.sentence)}</p>
       )}
       {steps
         .filter((step) => step.state === "paused")

@@ -4,7 +4,7 @@ import { useEffect } from "preact/hooks";
 import { about, between, took } from "../../../shared/duration-text.ts";
 import { describeRunningCommands, nameCommandPlace } from "../../../shared/text.ts";
 import { recommendFirst } from "../../../shared/wire/recommend-first.ts";
-import { nameResult } from "../../../shared/wire/shown-states.ts";
+import { nameResult, nameVerdictState } from "../../../shared/wire/shown-states.ts";
 import { announce } from "../app/announce.ts";
 import { to } from "../app/router.ts";
 import { useRun } from "../live/run-stream.ts";
@@ -108,7 +108,7 @@ function Sentence({ run }: { readonly run: Run }) {
   const usually = usual && state === "running" ? ` Usual here: ${between(usual.lowMs, usual.highMs)} in all.` : "";
   const tone =
     state === "done"
-      ? toneOf(nameResult(run))
+      ? toneOf(nameVerdictState(run))
       : state === "failed" || state === "aborted" || run.withdrawn.length > 0
         ? "bad"
         : "";

@@ -48,8 +48,11 @@ export const READ_ROUTES: readonly Route[] = [
   callRoute("GET", "/v1/ok-to-stop", {
     says: "Whether these hosts can go down together now. A no is a normal answer. Takes as long as the slowest probe.",
     rpc: "OkToStop",
-    query: z.strictObject({ hosts: z.string().min(1).describe("Host names, separated by commas.") }),
-    request: ({ hosts }) => ({ hosts: hosts.split(",") }),
+    query: z.strictObject({
+      hosts: z.string().min(1).describe("Host names, separated by commas."),
+      powerOff: z.stringbool().default(false).describe("Ask instead whether they may lose power as they are now."),
+    }),
+    request: ({ hosts, powerOff }) => ({ powerOff, hosts: hosts.split(",") }),
   }),
   callRoute("GET", "/v1/doctor", {
     says: "Checks NATS, disks, certificates, versions, agents and probes. Takes as long as the slowest probe.",

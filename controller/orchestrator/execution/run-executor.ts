@@ -34,6 +34,7 @@ import type { AskSite } from "../site-checks/ask-site.ts";
 import { SiteCheckCalls } from "../site-checks/site-check-calls.ts";
 import { CommandDeliveries } from "./command-deliveries.ts";
 import { evaluateAhead } from "./evaluate-ahead.ts";
+import { type CheckHostPower, HostPowerCall } from "./host-power-call.ts";
 import { EVENTS_PER_WRITE, JournalledRun, type JournalledRunDependencies } from "./journalled-run.ts";
 import { Alarm, DecisionPace, StallDetector } from "./pacing.ts";
 import { isProxyCommand, ProxyCalls, SENT_WITHIN_MS } from "./proxy-calls.ts";
@@ -57,6 +58,7 @@ export interface RunExecutorDependencies extends JournalledRunDependencies {
   readonly mayIssue: () => boolean;
   /** Why this node's host must not be rebooted now; null if it may. */
   readonly findRebootObstacle: (run: Run, node: string, host: string) => Promise<string | null>;
+  readonly checkHostPower: CheckHostPower;
   /** The decision function. The simulation replaces it to test deliberate bugs. */
   readonly decider?: typeof decide | undefined;
   /** Those that the plan uses. */
@@ -74,6 +76,7 @@ export class RunExecutor {
   readonly #deliveries: CommandDeliveries;
   readonly #proxies: ProxyCalls;
   readonly #siteChecks: SiteCheckCalls;
+  readonly #hostPower: HostPowerCall;
   readonly #requests = new RequestQueue();
   readonly #over = new AbortController();
   readonly #alarm: Alarm;
@@ -99,6 +102,7 @@ export class RunExecutor {
       onChange: this.wake,
     });
     this.#siteChecks = new SiteCheckCalls(dependencies, this.wake);
+    this.#hostPower = new HostPowerCall(dependencies.checkHostPower, this.wake);
     this.#proxies = new ProxyCalls(dependencies.proxies ?? [], dependencies.probeScheduler, this.#deliveries);
   }
 
@@ -180,6 +184,7 @@ export class RunExecutor {
     const mode = currentPhase(run)?.phase.plan.part === "start" ? FOR_START : USUAL;
     probeScheduler.watch(run.cluster, this.definition, wanted);
     this.#siteChecks.request(run, decision.effects);
+    this.#hostPower.request(run, decision.effects);
     const dueMs = Math.min(
       probeScheduler.request(run.cluster, this.definition, wanted, RUN_HEARTBEAT_MS, mode),
       this.#proxies.request(decision.effects),
@@ -196,7 +201,11 @@ export class RunExecutor {
   #readInput(): DecisionInput {
     const { observations, clock, speed } = this.#dependencies;
     const { definition } = this;
-    const outside = { proxies: this.#proxies.targets, siteAnswers: this.#siteChecks.answers };
+    const outside = {
+      proxies: this.#proxies.targets,
+      siteAnswers: this.#siteChecks.answers,
+      hostPower: this.#hostPower.answer,
+    };
     return { definition, observations, now: clock.now(), speed, timers: this.#timers, ...outside };
   }
 

@@ -9,8 +9,14 @@ import type { Agents } from "../../agents/agents.ts";
 import type { PowerReading, PowerSetup } from "../../agents/power-devices.ts";
 import type { FleetIdentity } from "../../identity/fleet-identity.ts";
 import type { ObservationStore } from "../../observations/observation-store.ts";
-import type { Facts, Refusal } from "../../plan/plan-types.ts";
+import { isRun, listOpenCommands, type Order } from "../../orders/order.ts";
+import { listOrderHosts } from "../../orders/results.ts";
+import { listHostPower } from "../../orders/steps.ts";
+import { applyOverrides } from "../../plan/checks/overrides.ts";
+import type { PowerObstacle } from "../../plan/hosts-down/host-power.ts";
+import type { Facts, PlanOptions, Refusal } from "../../plan/plan-types.ts";
 import type { ClusterRegistry } from "../../store/cluster-registry.ts";
+import { checkHostPower } from "../planning/check-host-power.ts";
 import type { Planner } from "../planning/planner.ts";
 import type { RunRegistry } from "../run-registry.ts";
 import { refuse } from "./begin-step.ts";
@@ -79,14 +85,46 @@ export const whyCannotPowerOff = ({ hostCommands, version }: DescribeResponse): 
   hostCommands.find(({ action }) => action === "power-off")?.problem ??
   `its agent ${version} must be upgraded to power off`;
 
-/** From new observations. Unknown is not stopped. */
-export async function listUnstopped({ planner }: OrderContext, host: string, clusters: readonly string[]) {
-  const found = clusters.map(async (cluster) =>
-    (await planner.observeNodes(cluster, [host]))
-      .filter(({ isNow }) => isNow !== "stopped")
-      .map(({ node, isNow }) => ({ cluster, message: `${node} of ${cluster} is ${isNow}, not stopped` })),
+/** What forbids `--power-off` on this host. `toBeStopped`: the clusters that the plan stops first. */
+export async function refusePowerOff(
+  context: OrderContext,
+  host: string,
+  { overrides, withinMs }: PlanOptions,
+  toBeStopped: readonly string[] = [],
+): Promise<Refusal[]> {
+  const findState = (cluster: string) => (toBeStopped.includes(cluster) ? "to-be-stopped" : undefined);
+  const refusals = (await checkHostPower(context, { hosts: [host], findState }))
+    // Unread clusters are refused once for all hosts. Before a deadline, a shutdown is better than the loss of power.
+    .filter(({ rule }) => rule !== "cluster-unread" && (rule !== "host-unsearched" || withinMs === undefined))
+    .map(({ rule, what, remedy }) => ({
+      rule,
+      message: `${what} there`,
+      passesWhen: `that is resolved (${remedy})`,
+      override: rule === "undeclared-server" || rule === "host-unsearched" ? `${rule}:${host}` : null,
+    }));
+  return applyOverrides(refusals, overrides).refused;
+}
+
+/** The battery is running out, or the power-off of Muster's own host waits for the verdict. */
+const HURRIED_CHECK_MS = 4_000;
+
+/** After the last step of a stop or a drain. A host that was shut down was judged right before that. */
+export function checkOrderHosts(context: OrderContext, order: Order): Promise<PowerObstacle[]> {
+  const { verb, options, deadline, clusters, steps } = order;
+  const down = new Set(
+    listHostPower(order).flatMap(({ host, power, stopped }) => (stopped || power === "off" ? host : [])),
   );
-  return (await Promise.all(found)).flat();
+  const hosts = listOrderHosts(order, context.clusters.all());
+  const isHurried = deadline || listOpenCommands(order).length > 0;
+  const finished = steps.filter(isRun).filter(({ state, work }) => state === "done" && !work?.unverified?.length);
+  // Unless time is short, the clusters of a stop are probed again: the first may have stopped hours ago.
+  const stopped = new Set(isHurried || options.hosts ? finished.map(({ cluster }) => cluster) : []);
+  return checkHostPower(context, {
+    hosts: hosts.filter((host) => !down.has(host)),
+    wholeClusters: verb === "stop" ? clusters : [],
+    findState: (cluster) => (stopped.has(cluster) ? "stopped" : undefined),
+    withinMs: isHurried ? HURRIED_CHECK_MS : undefined,
+  });
 }
 
 /** Asks a host's agent whether it may run these actions. */

@@ -10,6 +10,8 @@ import type { OperatorOrderRequest } from "../../orders/order-request.ts";
 import { validateOrderRequest } from "../../orders/order-request.ts";
 import type { Decide } from "../../orders/policies/policy.ts";
 import { selectPolicy } from "../../orders/policies/select-policy.ts";
+import { addPowerVerdict, type OrderEnd } from "../../orders/results.ts";
+import type { PowerObstacle } from "../../plan/hosts-down/host-power.ts";
 import type { OfOrder } from "../../run/model/run-events.ts";
 import type { EventStore } from "../../store/event-store.ts";
 import type { ExecutorRegistry } from "../execution/executor-registry.ts";
@@ -26,6 +28,8 @@ export interface OrderExecutorDependencies extends AttemptClocks {
   readonly orderRegistry: OrderRegistry;
   readonly executors: Pick<ExecutorRegistry, "of">;
   readonly steps: Pick<StepRunner, "attempt" | "follow" | "close">;
+  /** What speaks against a power-off of its hosts. Never rejects. */
+  readonly checkHosts: (order: Order) => Promise<PowerObstacle[]>;
   /** False as soon as this controller may not start anything any more. */
   readonly mayIssue: () => boolean;
   readonly announce: () => void;
@@ -39,6 +43,8 @@ export class OrderExecutor {
   readonly #beginning = new Map<string, string>();
   /** By the units of an order, which stay the same object for as long as it is kept. */
   readonly #causesOf = memoizeLast((_: Order["units"]) => new Map<number, string>());
+  /** The orders whose hosts are being checked for their verdicts. */
+  readonly #concluding = new Set<string>();
   /** One turn at a time, so that nothing is decided twice. */
   #turning: Promise<unknown> = Promise.resolve();
 
@@ -90,6 +96,7 @@ export class OrderExecutor {
     const order = this.#reread(known);
     for (const effect of decide(order, this.#orders.readSituation(this.isBeginning))) {
       if (effect.do === "append") await this.write(order.id, effect.event);
+      else if (effect.do === "conclude") this.#conclude(order, effect.event);
       else if (effect.do === "begin") this.#begin(order, effect.step);
       else if (effect.do === "abort-order") await this.#answer(effect.order, effect.request);
       else if (effect.do === "decide-again") await this.#carryOut(order, decide);
@@ -100,6 +107,23 @@ export class OrderExecutor {
           ?.ask(effect.request)
           .catch((err: unknown) => log.warn({ run: effect.run, err }, `cannot ${effect.request.do} a run`));
     }
+  }
+
+  /** Other orders go on while the hosts are checked. If this one changes meanwhile, the next turn decides again. */
+  #conclude(order: Order, end: OrderEnd): void {
+    const { checkHosts, mayIssue, signal, log } = this.#dependencies;
+    if (this.#concluding.has(order.id)) return;
+    this.#concluding.add(order.id);
+    checkHosts(order)
+      .then((obstacles) =>
+        this.#inTurn(async () => {
+          const { life, lastAtMs } = this.#reread(order);
+          if (life.is !== order.life.is || lastAtMs !== order.lastAtMs || signal.aborted || !mayIssue()) return;
+          await this.write(order.id, addPowerVerdict(order, end, obstacles));
+        }),
+      )
+      .catch((err: unknown) => log.error({ order: order.id, err }, "cannot end an order"))
+      .finally(() => this.#concluding.delete(order.id));
   }
 
   async #answer(order: Order, request: OperatorOrderRequest): Promise<void> {

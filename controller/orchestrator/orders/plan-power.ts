@@ -16,7 +16,7 @@ import { needsAmong } from "../planning/planner.ts";
 import { refuseUnreadClusters } from "../planning/reboot-check.ts";
 import { refuse } from "./begin-step.ts";
 import type { InspectedHost, OrderContext } from "./inspect-hosts.ts";
-import { describeAgent, inspectPower, isControlHost, listUnstopped, whyCannotPowerOff } from "./inspect-hosts.ts";
+import { describeAgent, inspectPower, isControlHost, refusePowerOff, whyCannotPowerOff } from "./inspect-hosts.ts";
 
 /** Refusals of a start that no boot ends. The others are checked when the hosts are up. */
 const LASTING = ["no-procedure", "no-such-node", "no-selection", "definition-invalid", "host-drained", "needs-down"];
@@ -122,12 +122,18 @@ async function reviewPowerOff(
   if (planned.plans.some(isLeftOut)) return leave("a node there is left out of the stop");
   const others = listOthers(planned, clusters);
   const cannot = whyCannotPowerOff(agent);
+  const running = await refusePowerOff(
+    context,
+    host,
+    options,
+    planned.plans.map(({ cluster }) => cluster),
+  );
   const problems = [
     ...(cannot
       ? [refuse("cannot-power-off", cannot, "that is corrected and its agent is restarted (muster docs power)")]
       : []),
-    ...(await listUnstopped(context, host, others)).map(({ cluster, message }) =>
-      refuse("host-shared", message, `${cluster} is stopped or named too`),
+    ...running.map((one) =>
+      one.rule === "not-stopped" ? refuse("host-shared", one.message, "that cluster is stopped or named too") : one,
     ),
     ...refuseUnapproved(context, others, "stop"),
     ...(device?.is === "off"
@@ -139,9 +145,11 @@ async function reviewPowerOff(
   const unmanaged = last ? listOthers(planned, [...context.clusters.known.keys()]) : [];
   return {
     step: { ...step, argv, ...(last && { last }) },
-    refused: problems.map((one) =>
-      refuse(one.rule, `${host}: ${one.message}`, `${one.passesWhen}, or with --keep-on ${host}`),
-    ),
+    refused: problems.map((one) => ({
+      ...one,
+      message: `${host}: ${one.message}`,
+      passesWhen: `${one.passesWhen}, or with --keep-on ${host}`,
+    })),
     warnings: [
       ...(last
         ? ["Muster depends on it, so it goes last, unconfirmed. Switch it on yourself before the next start"]

@@ -14,7 +14,7 @@ import { refuseUnreadClusters } from "../planning/reboot-check.ts";
 import type { Attempt } from "./begin-step.ts";
 import { refuse } from "./begin-step.ts";
 import type { InspectedHost, OrderContext } from "./inspect-hosts.ts";
-import { describeAgent, listUnstopped, whyCannotPowerOff } from "./inspect-hosts.ts";
+import { describeAgent, refusePowerOff, whyCannotPowerOff } from "./inspect-hosts.ts";
 
 /** How long a person's decision to cut the power holds, and how long the device may then take. */
 const HARD_OFF_MS = 120_000;
@@ -67,13 +67,8 @@ export async function attemptPowerOff(context: OrderContext, order: Order, step:
   const busy = agent.open.find(({ id }) => !id.startsWith(`${order.id}/`));
   if (busy) return refuseStep("host-busy", `${busy.id} is still running there`, "that command has ended");
   const here = clusters.listOn(host);
-  const running = await listUnstopped(context, host, here);
-  if (running.length > 0)
-    return refuseStep(
-      "not-stopped",
-      running.map(({ message }) => message).join("; "),
-      "it is seen stopped, and nothing starts it again",
-    );
+  const running = await refusePowerOff(context, host, order.options);
+  if (running.length > 0) return { refused: running };
   for (const name of step.last ? clusters.known.keys() : here) orderRegistry.mustBeFree(name, { order: order.id });
   const { argv, withinMs } = command;
   return (

@@ -3,8 +3,10 @@ import type { ObservationReader } from "../../observations/observation-reader.ts
 import { needsOf } from "../../orders/needs.ts";
 import type { StopVerdict } from "../../orders/ok-to-stop.ts";
 import { decideOkToStop, findClustersOn } from "../../orders/ok-to-stop.ts";
+import { describeObstacle } from "../../plan/hosts-down/host-power.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
 import type { OrchestratorApi } from "../orchestrator-api.ts";
+import { checkHostPower, type HostPowerDependencies } from "./check-host-power.ts";
 
 type Fleet = Pick<
   OrchestratorApi,
@@ -47,4 +49,29 @@ export async function checkOkToStop(
     // The hosts of a cluster whose file cannot be read are not known.
     unusable: fleet.listUnusable().filter(({ cluster }) => names.has(cluster) || (cluster && !needs.has(cluster))),
   });
+}
+
+/** Answers `ok-to-stop --power-off`. An open run may start a node at any moment. */
+export async function checkOkToPowerOff(
+  fleet: Fleet,
+  dependencies: HostPowerDependencies,
+  hosts: readonly string[],
+): Promise<StopVerdict> {
+  const clusters = findClustersOn(fleet.clusters(), hosts, fleet.observations.agents).map(
+    ({ cluster }) => cluster.name,
+  );
+  const obstacles = await checkHostPower(dependencies, { hosts: [...new Set(hosts)] });
+  const reasons = [
+    ...obstacles.map((one) => ({
+      cluster: one.cluster,
+      rule: one.rule,
+      message: describeObstacle(one),
+      passesWhen: `that is resolved (${one.remedy})`,
+    })),
+    ...clusters.flatMap((cluster) => {
+      const message = fleet.occupied(cluster)?.message;
+      return message ? { cluster, rule: "run-open", message, passesWhen: "it has ended" } : [];
+    }),
+  ];
+  return { ok: reasons.length === 0, reasons, notes: [], clusters, powerOff: true };
 }

@@ -7,11 +7,13 @@ import { MusterError } from "../../../shared/errors.ts";
 import type { Logger } from "../../../shared/log.ts";
 import { describeError } from "../../../shared/text.ts";
 import type { Ups } from "../../../shared/wire/generated/muster/controller/v1/Ups.ts";
+import type { Agents } from "../../agents/agents.ts";
 import type { PowerSetup } from "../../agents/power-devices.ts";
 import { findHoldingWork, readIntent } from "../../autostart/wanted-record.ts";
 import { agentPresence } from "../../observations/agent-presence.ts";
 import { latestObservations, type ObservationStore } from "../../observations/observation-store.ts";
 import { estimateStop } from "../../orders/plans/estimate-stop.ts";
+import { type PowerObstacle, warnOfObstacles } from "../../plan/hosts-down/host-power.ts";
 import { nodeStateNow } from "../../plan/node-states.ts";
 import type { Facts } from "../../plan/plan-types.ts";
 import type { RunOutline } from "../../run/earlier/run-outline.ts";
@@ -26,6 +28,7 @@ import type { Leadership } from "../leadership.ts";
 import type { OrderApi, UpsApi } from "../orchestrator-api.ts";
 import type { OrderRegistry } from "../orders/order-registry.ts";
 import { startUnattended } from "../orders/start-unattended.ts";
+import { checkHostPower } from "../planning/check-host-power.ts";
 import type { Planner } from "../planning/planner.ts";
 import type { RunRegistry } from "../run-registry.ts";
 import { POLL_MS, UpsMonitor, type UpsSetup } from "./ups-monitor.ts";
@@ -44,6 +47,7 @@ interface UpsExecutorDependencies {
   readonly orders: OrderApi;
   readonly orderRegistry: OrderRegistry;
   readonly planner: Planner;
+  readonly agents: Agents;
   readonly power: PowerSetup;
   readonly observations: ObservationStore;
   readonly facts: (cluster: string) => Facts;
@@ -131,16 +135,50 @@ export class UpsExecutor implements UpsApi {
   async #turn(): Promise<void> {
     const { planner, technical } = this.#dependencies;
     let isProbed = false;
+    let obstacles: readonly PowerObstacle[] | null = null;
     for (let action = this.#decide(); action; action = this.#decide()) {
-      if (isProbed || action.do !== "append" || action.event.type === "ups-power-changed") {
-        await this.#carryOut(action);
-        continue;
-      }
-      // The event says what runs and what does not.
-      const probing = Promise.allSettled(this.#listNames().map((name) => planner.observeNodes(name)));
-      await Promise.race([probing, technical.sleep(PROBE_WITHIN_MS)]);
-      isProbed = true;
+      const event = action.do === "append" ? action.event : null;
+      if (event && event.type !== "ups-power-changed" && !isProbed) {
+        // The event says what runs and what does not.
+        const probing = Promise.allSettled(this.#listNames().map((name) => planner.observeNodes(name)));
+        await Promise.race([probing, technical.sleep(PROBE_WITHIN_MS)]);
+        isProbed = true;
+      } else if (event?.type !== "ups-stop-ended") await this.#carryOut(action);
+      else if (obstacles === null) obstacles = await this.#checkHosts(event.stopped ?? []);
+      else if (obstacles.length === 0) await this.#write(event);
+      else
+        await this.#write({
+          ...event,
+          powerObstacles: obstacles,
+          verdict: `${event.verdict}. ${warnOfObstacles(obstacles)}`,
+        });
     }
+  }
+
+  /** The report already names the clusters that have not stopped. A silent host is off, or has a node that it names. */
+  #checkHosts(stopped: readonly string[]): Promise<PowerObstacle[]> {
+    const { clusters, observations, clock, orderRegistry } = this.#dependencies;
+    const names = this.#listNames();
+    const hosts = new Set(
+      names.flatMap((name) => clusters.known.get(name)?.cluster.nodes.map(({ host }) => host) ?? []),
+    );
+    const isOn = (host: string): boolean => {
+      const presence = agentPresence(observations, host, clock.now());
+      const switched = orderRegistry.traceHost(host)?.switched;
+      return (
+        presence.is === "present" &&
+        !(switched?.action === "power-off" && switched.boot === presence.sighting.heartbeat.boot)
+      );
+    };
+    return checkHostPower(this.#dependencies, {
+      hosts: [...hosts].filter(isOn),
+      wholeClusters: names,
+      findState: (cluster) => {
+        if (stopped.includes(cluster)) return "stopped";
+        return names.includes(cluster) ? "to-be-stopped" : undefined;
+      },
+      withinMs: PROBE_WITHIN_MS,
+    });
   }
 
   #decide(): UpsAction | null {

@@ -14,11 +14,14 @@ import { isRun } from "../order.ts";
 import type { OrderEventBody } from "../order-events.ts";
 import { nameStep } from "../order-events.ts";
 import type { PastOrders } from "../past-orders.ts";
+import type { OrderEnd } from "../results.ts";
 import type { Obstacle } from "../steps.ts";
 import { endOrder, isSettled, listInState, nameSubject, nameWork } from "../steps.ts";
 
 export type OrderEffect =
   | { readonly do: "append"; readonly event: OrderEventBody }
+  /** Checks whether the hosts may lose power, and appends the event with that answer. */
+  | { readonly do: "conclude"; readonly event: OrderEnd }
   | { readonly do: "begin"; readonly step: number }
   | { readonly do: "ask-run"; readonly run: string; readonly request: OperatorRequest }
   | {

@@ -7,7 +7,7 @@ import { candidates, type ObservedBinding, resolveBinding } from "../../observat
 import type { ClusterSnapshot } from "../node-states.ts";
 import { type BoundNodes, bindingOf } from "../phases/select.ts";
 import { findProcedureOfPart } from "../phases/turns.ts";
-import type { BindingFact, Part, PlannedBinding, PlanRequest, Refusal } from "../plan-types.ts";
+import type { BindingFact, Part, PlannedBinding, PlanOptions, PlanRequest, Refusal } from "../plan-types.ts";
 import { byCopies, checkCopies, copiesToGoBy, isStopped } from "./binding-by-copies.ts";
 import { accept, fromFact, type Outcome, refuse, remembered, unseen } from "./binding-outcome.ts";
 import { contradicted, notACandidate, silentProbe, unconfirmed } from "./binding-refusals.ts";
@@ -65,13 +65,15 @@ function resolveOne(
   if (options.leader !== null && !able.map(nameOf).includes(options.leader))
     return refuse(notACandidate(name, options.leader, able.map(nameOf)));
   if (seen.is === "seen") return seenNow(name, seen, fact, options.leader);
+  if (isLedFromOutside(request.verb, options, seen))
+    return accept({ ...unseen, node: "an undeclared member", standing: "given" });
   if (isChosenInRun(request, name, parts, seen)) return planStartedCopies(request, name, parts, able.map(nameOf));
   const [only] = able;
   if (only && able.length === 1) return accept({ ...unseen, node: only.name, standing: "only" });
   if (evidence && evidence.copies.read.length > 0) return byCopies({ ...evidence, request, seen, fact });
   if (options.leader !== null) {
     const given = accept({ ...unseen, node: options.leader, standing: "given", ...remembered(fact, options.leader) });
-    return seen.is === "unknown" ? given : { ...given, refused: [contradicted(name, seen, true)] };
+    return { ...given, refused: refuseContradiction(name, seen) };
   }
   if (parts[0] === "stop") {
     const running = able.filter((node) => !isStopped(snapshot, node));
@@ -86,6 +88,16 @@ function resolveOne(
   const silent = binding.furthest ? null : silentProbe(binding.probe, able.map(nameOf), request.readObservation);
   return refuse(unconfirmed(name, fact, null, request.wallMs, silent));
 }
+
+/** Whether a stop with a deadline goes ahead under a leader that the cluster file lacks. Every declared node is then a follower. */
+export const isLedFromOutside = (
+  verb: string,
+  options: Pick<PlanOptions, "checks"> | null | undefined,
+  seen: ObservedBinding,
+): boolean => seen.is === "unmatched" && verb === "stop" && options?.checks === "skip";
+
+const refuseContradiction = (name: string, seen: Exclude<ObservedBinding, { is: "seen" }>): Refusal[] =>
+  seen.is === "unknown" ? [] : [contradicted(name, seen, true)];
 
 const nameOf = ({ name }: { readonly name: string }) => name;
 

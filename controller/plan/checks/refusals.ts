@@ -4,7 +4,6 @@ import { type ClusterNode, findNode } from "../../../shared/cluster/cluster.ts";
 import { suggestNodes } from "../../../shared/cluster/names.ts";
 import type { Procedure } from "../../../shared/definition/procedures.ts";
 import type { RuleDefinition } from "../../../shared/definition/schema.ts";
-import { unknownMembers } from "../../observations/bindings.ts";
 import { evaluateOnNode, ROLL_CALL_PROBE } from "../../observations/node-evaluation.ts";
 import { awaitsElection } from "../bindings/binding-by-copies.ts";
 import { STATE_CHECK } from "../drain/drain-phases.ts";
@@ -54,7 +53,6 @@ export function refusals(
       ? wrongWay(snapshot, own, request.verb === "drain" ? "stop" : "start", true)
       : wrongWay(snapshot, own, first, adopts(request, first))),
     ...(first === "start" && !adopts(request, first) && !isRejoin(request, own) ? aheadOfOrder(snapshot, own) : []),
-    ...unknownMembers(request.cluster, request.definition, request.readObservation).map(undeclaredNode),
     ...always,
   ];
   return request.verb === "drain" ? [...found, ...refuseUnsafeStop(request, found)] : found;
@@ -264,13 +262,6 @@ const noSuchNode = (flag: string, name: string, cluster: PlanRequest["cluster"])
   message: `${flag} ${name}: the cluster has no such node${suggestNodes(cluster, name)}`,
   passesWhen: "it names a declared node",
   override: null,
-});
-
-const undeclaredNode = (message: string): Refusal => ({
-  rule: "undeclared-node",
-  message,
-  passesWhen: "every listed member is a declared node",
-  override: "undeclared-node",
 });
 
 const acting = (phase: PlannedPhase) => (phase.kind === "check" ? [] : phase.nodes);

@@ -47,6 +47,7 @@ export function ruleScope(
       stoppedAt,
       unread,
       verb: request.verb,
+      retired: request.cluster.retired ?? [],
     },
     ...(row ? { row } : {}),
     ...(boundNode ? { bearer: valuesOf(request, snapshot, boundNode) } : {}),

@@ -7,8 +7,10 @@ import { isEnabledHere } from "../../../shared/definition/feature-flags.ts";
 import { phaseKind } from "../../../shared/definition/procedures.ts";
 import type { PhaseDefinition } from "../../../shared/definition/schema.ts";
 import { listNames } from "../../../shared/document/nearest.ts";
-import { resolveBinding, unknownMembers } from "../../observations/bindings.ts";
+import { resolveBinding } from "../../observations/bindings.ts";
+import { compareLayout } from "../../observations/layout/compare-layout.ts";
 import { evaluateRule } from "../checks/evaluate-rule.ts";
+import { refuseDifference } from "../checks/layout-refusals.ts";
 import { planNotes } from "../checks/notes.ts";
 import { type ClusterSnapshot, evaluateState, goalOf } from "../node-states.ts";
 import { goalOf as goalOfPhase } from "../phases/build-phase.ts";
@@ -68,7 +70,8 @@ export function findStopRefusals(
       ...checkGroupRequirements(group, phases, leaders.notes.length > 0),
       ...checkRules(asPlan, group),
       ...leaders.refused,
-      ...unknownMembers(cluster, definition, readObservation).slice(0, 1).map(refuseUndeclared),
+      // The plan of a drain has compared them already.
+      ...(verb === "drain" ? [] : compareLayout(snapshot).differences.map(refuseDifference)),
     ],
     notes: [...leaders.notes, ...planNotes(asPlan, { ...snapshot, down }, boundNodes)],
   };
@@ -133,11 +136,4 @@ const refuseUnrolled = ({ cluster, definition }: StopRequest, nodes: readonly Cl
   message: `${definition.title} has no procedure that stops ${listNames(nodes.map(({ name }) => name))} without an outage`,
   passesWhen: `the cluster is stopped: muster stop ${cluster.name}`,
   override: null,
-});
-
-const refuseUndeclared = (message: string): Refusal => ({
-  rule: "undeclared-node",
-  message,
-  passesWhen: "every listed member is a declared node",
-  override: "undeclared-node",
 });

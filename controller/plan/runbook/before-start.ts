@@ -5,6 +5,7 @@ import type { PhaseDefinition, RuleDefinition } from "../../../shared/definition
 import { withOptions } from "../../../shared/definition/with-options.ts";
 import { candidates } from "../../observations/bindings.ts";
 import { probesOfCopies } from "../../observations/furthest.ts";
+import { listTellers } from "../../observations/layout/compare-layout.ts";
 import { ruleNodes } from "../checks/evaluate-rule.ts";
 import { listChecks } from "../checks/stop-checks.ts";
 import { appliesTo, procedureOf } from "../drain/roll-halves.ts";
@@ -44,6 +45,7 @@ export function beginWork(input: RunbookInput): HandWork[] {
     ...on(mayRun),
     ...on(notAhead),
     ...copiesWork(input),
+    ...on(compareLayoutByHand),
     ...rules,
     ...on(maybeOwed),
   ]);
@@ -72,6 +74,23 @@ function notAhead(input: RunbookInput, node: ClusterNode): HandLine[] {
   return [
     say("It is down. If it is already running, stop it first or ask for help:"),
     ...checkLines(input, node, stopped),
+  ];
+}
+
+/** The steps come from the cluster file, which may be out of date. */
+function compareLayoutByHand(input: RunbookInput, node: ClusterNode): HandLine[] {
+  const { definition, snapshot, plan } = input;
+  const check = (source: string | undefined, expected: string): HandLine[] => {
+    const sources = source === undefined ? [] : [source];
+    const lines = probesReadBy(definition, node, sources).flatMap((probe) =>
+      askProbe(input, node, probe, statementsRead(probe, sources)),
+    );
+    return lines.length === 0 ? [] : [say("Begin only if this check passes:"), ...lines, see(expected)];
+  };
+  const listsMembers = plan.phases[0]?.part !== "start" && listTellers(snapshot.cluster, definition)[0] === node;
+  return [
+    ...(listsMembers ? check(definition.layout?.members, "no member that the cluster file lacks") : []),
+    ...check(definition.layout?.roles, "what fits its role here, unless it is stopped"),
   ];
 }
 

@@ -89,7 +89,12 @@ function decideNext(run: Run, input: DecisionInput): Decision {
     : pauseIfRebooted(run, input, current.phase, advancePhase(run, input, current.index));
 }
 
+/** An order judges its hosts itself, after its last step. */
+const judgesPower = ({ phases, order }: Run): boolean => !order && phases.at(-1)?.plan.part === "stop";
+
 function finishRun(run: Run, input: DecisionInput): Decision {
+  if (judgesPower(run) && input.hostPower?.floor !== run.floor)
+    return { ...rest(input, "Checking what else runs on its hosts."), effects: [{ do: "check-host-power" }] };
   const releases = compareReleases(run, input);
   if ("effects" in releases) return releases;
   const outcome = readOutcome(run, input);
@@ -111,10 +116,14 @@ function end(
   const shows = (node: string, condition: string): boolean =>
     evaluateNode(run, input, node, condition, 0).verdict.holds === "yes";
   const leaders = how === "done" && run.plan.verb === "roll" ? describeLeaders(run, input) : [];
-  const verdict = [summaryOf(run, input.definition, how, shows, leaders), ...describeLimits(limits), ...outcome].join(
-    ". ",
-  );
+  const powerObstacles = how === "done" && judgesPower(run) ? input.hostPower?.obstacles : undefined;
+  const verdict = [
+    summaryOf(run, input.definition, how, shows, leaders, powerObstacles),
+    ...describeLimits(limits),
+    ...outcome,
+  ].join(". ");
   const more = {
+    ...(powerObstacles?.length && { powerObstacles }),
     ...(series.length > 0 && { series }),
     ...(limits.length > 0 && { limits }),
     ...(how === "aborted" && { keepsWanted: true as const }),

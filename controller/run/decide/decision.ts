@@ -1,6 +1,7 @@
 /** The input and the result of `decide`. */
 import type { Definition } from "../../../shared/definition/schema.ts";
 import type { ObservationStore } from "../../observations/observation-store.ts";
+import type { PowerObstacle } from "../../plan/hosts-down/host-power.ts";
 import type { ProxyTarget } from "../../plan/proxies/proxy-target.ts";
 import type { RunEventBody } from "../model/run-events.ts";
 import type { Timers } from "./timers.ts";
@@ -18,6 +19,8 @@ export interface DecisionInput {
   readonly proxies?: readonly ProxyTarget[];
   /** The last answer of each of the site's checks. */
   readonly siteAnswers?: ReadonlyMap<string, TimedSiteAnswer>;
+  /** What speaks against a power-off of the run's hosts, and the run's floor when that was asked. */
+  readonly hostPower?: { readonly floor: number; readonly obstacles: readonly PowerObstacle[] } | undefined;
 }
 
 export interface SiteAnswer {
@@ -53,6 +56,7 @@ export type Effect =
       readonly awaited?: readonly string[];
     }
   | { readonly do: "ask-site"; readonly check: string }
+  | { readonly do: "check-host-power" }
   /** Ask the agent for the outcome of a command. */
   | { readonly do: "settle"; readonly node: string; readonly id: string }
   | { readonly do: "probe-proxy"; readonly proxy: string; readonly probes: readonly string[]; readonly floor: number }

@@ -156,6 +156,7 @@ export type PreconditionName =
   | "starting"
   | "site"
   | "checks"
+  | "layout"
   | "roles"
   | "rules"
   | "requirements"

@@ -148,11 +148,11 @@ export function evolve(run: Run, event: RunEvent, edit: EditMap = copyAlways): R
       };
     }
     case "run-ended": {
-      const { how, verdict, limits, atMs } = event;
+      const { how, verdict, limits, powerObstacles, atMs } = event;
       return {
         ...next,
         ...(event.series && { newSeries: event.series }),
-        life: { is: "ended", how, verdict, atMs, ...(limits && { limits }) },
+        life: { is: "ended", how, verdict, atMs, ...(limits && { limits }), ...(powerObstacles && { powerObstacles }) },
       };
     }
     default:

@@ -4,6 +4,7 @@
  */
 
 import { findNode } from "../../../shared/cluster/cluster.ts";
+import type { ListedMember } from "../../observations/layout/read-layout.ts";
 import { halfOf } from "../../plan/drain/roll-halves.ts";
 import type { BindingFact, Facts } from "../../plan/plan-types.ts";
 import { listReturnedNodes } from "./returned-nodes.ts";
@@ -25,6 +26,13 @@ export type FactEvent =
   | { readonly type: "attended-run-announced"; readonly atMs: number; readonly run: string }
   /** The same for a run with a canary, a soak or site checks, which an older controller would leave out. */
   | { readonly type: "rollout-announced"; readonly atMs: number; readonly run: string }
+  /** The members that the product lists and the cluster file lacks. A stopped product lists none, and they may still run. */
+  | {
+      readonly type: "members-compared";
+      readonly atMs: number;
+      readonly ignorable: true;
+      readonly undeclared: readonly ListedMember[];
+    }
   /** A candidate has been up since the stop that confirmed the binding. */
   | { readonly type: "fact-doubted"; readonly atMs: number; readonly binding: string; readonly node: string };
 
@@ -34,6 +42,8 @@ export function applyFact(facts: Facts, event: FactEvent): Facts {
       const { binding, node, identity, detail, atMs } = event;
       return withBinding(facts, { binding, node, identity, detail, atMs, standing: "seen", run: null });
     }
+    case "members-compared":
+      return { ...facts, undeclared: event.undeclared };
     case "attended-run-announced":
     case "rollout-announced":
       return facts;
@@ -51,7 +61,7 @@ export function learnFromRun(known: Facts, run: Run, event: RunEvent): Facts {
   if (run.approval?.is === "autostart" && run.plan.verb === "stop") return facts;
   switch (event.type) {
     case "run-created":
-      return recordBaseline(facts, run);
+      return recordBaseline(recordUndeclared(facts, run), run);
     case "command-issued":
     case "command-shown": {
       const { phase, node } = event.type === "command-shown" ? event.command : event;
@@ -85,6 +95,9 @@ export function learnFromRun(known: Facts, run: Run, event: RunEvent): Facts {
 
 const noteCommand = (facts: Facts, run: Run, phase: number, node: string): Facts =>
   run.phases[phase]?.plan.part === "stop" ? setTakenDown(facts, true) : doubtBoundNodes(facts, run, node);
+
+const recordUndeclared = (facts: Facts, { plan: { undeclared } }: Run): Facts =>
+  undeclared ? { ...facts, undeclared } : facts;
 
 function recordBaseline(facts: Facts, run: Run): Facts {
   if (halfOf(run) === "drain") {

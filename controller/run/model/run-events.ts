@@ -9,6 +9,7 @@ import type { Excerpt } from "../../../shared/parsers/error-lines.ts";
 import type { RawOutput } from "../../../shared/state/observation.ts";
 import type { GivenApproval } from "../../approvals/approval.ts";
 import type { Copy } from "../../observations/furthest.ts";
+import type { PowerObstacle } from "../../plan/hosts-down/host-power.ts";
 import type { Debt, Instance, JournalledPlan, PlannedPhase, PlanOptions } from "../../plan/plan-types.ts";
 import type { TypedAction } from "../../plan/runbook/typed-command.ts";
 import type { LimitsFinding } from "./limits-report.ts";
@@ -315,6 +316,8 @@ export type RunEventBody =
       readonly verdict: string;
       /** Of an aborted run: its nodes are still wanted up. Missing in older logs, and after a restore. */
       readonly keepsWanted?: true;
+      /** Why hosts must not lose power. Missing if there is no such reason, and in older logs. */
+      readonly powerObstacles?: readonly PowerObstacle[];
       /** What the verdict says about resource limits. Missing if it says nothing. */
       readonly limits?: readonly LimitsFinding[];
     };

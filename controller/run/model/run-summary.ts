@@ -6,6 +6,7 @@ import { isVerified } from "../../../shared/wire/step-states.ts";
 import { isStanding } from "../../approvals/approval.ts";
 import { takesDown } from "../../plan/checks/stop-checks.ts";
 import { halfOf } from "../../plan/drain/roll-halves.ts";
+import { type PowerObstacle, SAFE_TO_POWER_OFF, warnOfObstacles } from "../../plan/hosts-down/host-power.ts";
 import { isHandOver } from "../../plan/phases/turns.ts";
 import { describeNextSteps, describeWorkLeft, repeatHalfCommand } from "../advice.ts";
 import { findQuotedError } from "../decide/step/last-error.ts";
@@ -26,9 +27,11 @@ export function summaryOf(
   how: "done" | "failed" | "aborted",
   shows: Shows = () => false,
   leaders: readonly string[] = [],
+  powerObstacles?: readonly PowerObstacle[],
 ): string {
+  const hasStopped = how === "done" && run.phases.at(-1)?.plan.part === "stop";
   return [
-    reached(run, definition, how, shows),
+    hasStopped ? summarizeStop(run, powerObstacles) : reached(run, definition, how, shows),
     ...leaders,
     ...(how === "done" ? describeWriteGap(run, definition) : []),
     ...remarked(run),
@@ -84,17 +87,24 @@ function reached(run: Run, definition: Definition, how: "done" | "failed" | "abo
     return `${how === "aborted" ? "Aborted" : "Failed"}: ${nameCulprit(run)}${stands(run, definition, shows)}. ${describeNextSteps(run, definition)}`;
   const left = listUnverified(run, counts);
   const last = run.phases.at(-1)?.plan.part;
-  if (last === "stop") {
-    return left.length === 0
-      ? `SAFE TO POWER OFF: ${goal(run)} on ${hosts(run, counts.reached)}, ${timeOf(run)}`
-      : `NOT VERIFIED on ${left.join(", ")}: check there before you power off; ${hosts(run, counts.reached)} were seen stopped, ${timeOf(run)}`;
-  }
   if (run.manual?.disagreements.length) return `NOT VERIFIED on ${left.join(", ")}, ${timeOf(run)}`;
   if (halfOf(run)) return summarizeHalf(run, counts);
   if (last === "roll") return rolled(run, counts.reached, left);
   return left.length === 0
     ? `UP: every node was seen up, ${counts.reached.size}/${run.cluster.nodes.length} nodes${wholeSeen(run)}, ${timeOf(run)}`
     : `UP without ${left.join(", ")}, not checked${wholeSeen(run)}, ${timeOf(run)}`;
+}
+
+/** `obstacles`: undefined if the hosts were not judged. */
+function summarizeStop(run: Run, obstacles: readonly PowerObstacle[] | undefined): string {
+  const counts = count(run);
+  const left = listUnverified(run, counts);
+  const others = obstacles?.filter(({ rule, cluster }) => rule !== "not-stopped" || cluster !== run.cluster.name) ?? [];
+  const warning = others.length > 0 ? `. ${warnOfObstacles(others)}` : "";
+  if (left.length > 0)
+    return `NOT VERIFIED on ${left.join(", ")}: check there before you power off; ${hosts(run, counts.reached)} were seen stopped, ${timeOf(run)}${warning}`;
+  if (warning) return `Stopped, ${timeOf(run)}${warning}`;
+  return `${obstacles?.length === 0 ? SAFE_TO_POWER_OFF : "Stopped"}: ${goal(run)} on ${hosts(run, counts.reached)}, ${timeOf(run)}`;
 }
 
 const NODE_FAULTS: readonly string[] = [

@@ -6,6 +6,7 @@ import type { Excerpt } from "../../../shared/parsers/error-lines.ts";
 import type { GivenApproval } from "../../approvals/approval.ts";
 import type { Copy } from "../../observations/furthest.ts";
 import type { Override } from "../../plan/checks/overrides.ts";
+import type { PowerObstacle } from "../../plan/hosts-down/host-power.ts";
 import type { BoundNodes } from "../../plan/phases/select.ts";
 import type { Debt, Instance, Plan, PlannedPhase, PlanOptions } from "../../plan/plan-types.ts";
 import type { TypedAction } from "../../plan/runbook/typed-command.ts";
@@ -38,6 +39,7 @@ export type Life =
       readonly how: "done" | "failed" | "aborted";
       readonly verdict: string;
       readonly limits?: readonly LimitsFinding[];
+      readonly powerObstacles?: readonly PowerObstacle[];
       readonly atMs: number;
     };
 

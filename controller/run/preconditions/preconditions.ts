@@ -12,6 +12,7 @@ import { recheckAchieved } from "./achieved-precondition.ts";
 import { checkBeforeStop } from "./checks-precondition.ts";
 import { checkClusterRuns, rejoinsCluster } from "./cluster-runs-precondition.ts";
 import { releaseHold } from "./holds.ts";
+import { checkLayout, comparesLayout } from "./layout-precondition.ts";
 import { checkRequirements } from "./requirements-precondition.ts";
 import { checkRoles, renewListings, stopsByRole } from "./roles-precondition.ts";
 import { checkRules } from "./rules-precondition.ts";
@@ -43,6 +44,7 @@ const PRECONDITIONS: readonly Precondition[] = [
   },
   { name: "site", appliesTo: beginsTurn, check: checkSite },
   { name: "checks", appliesTo: (_run, _definition, { plan }) => plan.part !== "start", check: checkBeforeStop },
+  { name: "layout", appliesTo: comparesLayout, check: checkLayout, isProbedEarly: true },
   { name: "roles", appliesTo: stopsByRole, check: checkRoles, isProbedEarly: true },
   { name: "rules", appliesTo: always, check: checkRules, isProbedEarly: true },
   { name: "requirements", appliesTo: always, check: checkRequirements, isProbedEarly: true },

@@ -6,6 +6,7 @@
 
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { candidates, resolveBinding } from "../../observations/bindings.ts";
+import { isLedFromOutside } from "../../plan/bindings/resolve-bindings.ts";
 import { bindingOf } from "../../plan/phases/select.ts";
 import { currentObservations } from "../decide/current-observations.ts";
 import { ROLES_WITHIN_MS, scaledDeadline } from "../decide/deadlines.ts";
@@ -47,7 +48,8 @@ export function checkRoles(run: Run, input: DecisionInput, phase: RunPhase): Dec
     const reading = readObservation(name, declared.probe);
     return !reading.seen && reading.why === "stale";
   });
-  const stands = isFirst || seen.is === "seen" || seen.is === "unknown";
+  const stands =
+    isFirst || seen.is === "seen" || seen.is === "unknown" || isLedFromOutside(run.plan.verb, run.options, seen);
   if (waiting.length === 0 && stands) return null;
   const timers = holdBack(input, "roles");
   if (countHeldMs(input, "roles") > scaledDeadline(ROLES_WITHIN_MS, input.speed)) {

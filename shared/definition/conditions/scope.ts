@@ -24,6 +24,7 @@ export const READABLE = {
   /** An option's `found`, which the agent evaluates. */
   found: { names: ["found", "option"], nodeFields: [] },
   discovery: { names: [...CONTROLLER_NAMES, "found", "failed", "failureCode", "peers"], nodeFields: CONTROLLER_FIELDS },
+  layout: { names: [...CONTROLLER_NAMES, "found", "failed", "failureCode"], nodeFields: CONTROLLER_FIELDS },
   /** A binding's `rows`, `identity` and `about`. */
   listing: { names: ["node", "declared", "option"], nodeFields: DECLARED_FIELDS },
   /** A binding's `is`, `detail` and `row`. */
@@ -35,7 +36,16 @@ export const READABLE = {
   /** Rules, notes and checks. */
   rule: {
     names: [...CONTROLLER_NAMES, "bearer", "peers"],
-    nodeFields: [...CONTROLLER_FIELDS, "startsAs", "unread", "stoppedAt", "verb", "neighbours", "roleCounts"],
+    nodeFields: [
+      ...CONTROLLER_FIELDS,
+      "startsAs",
+      "unread",
+      "stoppedAt",
+      "verb",
+      "retired",
+      "neighbours",
+      "roleCounts",
+    ],
   },
   /** A phase's `held`. */
   held: { names: [...CONTROLLER_NAMES, "self"], nodeFields: CONTROLLER_FIELDS },

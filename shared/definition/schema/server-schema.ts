@@ -30,8 +30,14 @@ export const serverSchema = z.strictObject({
   settings: settings.default({}),
   /** Flags that take no value, so that an operand may follow them. */
   switches: z.array(z.string().min(1)).optional(),
-  /** More settings, from the file that the setting `config` names: for each, the first of its keys that is set, such as `storage.dbPath`. */
-  file: z.strictObject({ syntax: z.enum(["yaml", "ini", "json"]), keys: settings }).optional(),
+  /** More settings, from the file that the setting `config` names: for each, the first of its keys that is set, such as `storage.dbPath`. Without that setting, `path` is read if it exists. */
+  file: z
+    .strictObject({
+      path: z.string().startsWith("/").optional(),
+      syntax: z.enum(["yaml", "ini", "json"]),
+      keys: settings,
+    })
+    .optional(),
   /** An inspection that returns more settings. Its inputs are the others, and `unit`, `program`, `home`, `folder` and `pid`. */
   inspect: z.string().optional(),
   /** Prints more settings as KEY=VALUE. Runs as the server's user, with the others in `SERVER_name`. Not a template. */

@@ -81,6 +81,7 @@ function findPlace([section, entry, key, , part]: readonly PropertyKey[]): Place
   if (section === "options") return "found";
   if (section === "discover" || section === "discovery" || (section === "proxy" && entry === "backends"))
     return "discovery";
+  if (section === "layout") return "layout";
   if (section === "probes") return "probe";
   if (section === "actions" && key === "given") return "given";
   if (section === "rules" || section === "notes" || section === "checks") return "rule";
@@ -145,6 +146,7 @@ export function* listExpressions(d: DefinitionFile): Generator<Written> {
   yield* one(["proxy", "obstacles"], d.proxy?.obstacles);
   yield* all(["running"], d.running ?? {});
   yield* ofDiscovery(d);
+  yield* listLayoutExpressions(d);
   for (const [name, { probe, rows, is, identity, detail, row, about, furthest }] of Object.entries(d.bindings)) {
     yield* all(["bindings", name], { rows, identity, about }, [variableOf(probe), ...READABLE.listing.names]);
     yield* all(["bindings", name], { is, detail, row }, [variableOf(probe), ...READABLE.listedRow.names]);
@@ -166,6 +168,13 @@ export function* listExpressions(d: DefinitionFile): Generator<Written> {
       yield* all(["procedures", name, "phases", i, "held"], { by, besides });
     }
   }
+}
+
+function* listLayoutExpressions({ layout, probes }: DefinitionFile): Generator<Written> {
+  const { members, name, roles, options = {} } = layout ?? {};
+  const reads = [...Object.keys(probes).map(variableOf), ...READABLE.layout.names];
+  yield* all(["layout"], { members, name, roles }, reads);
+  yield* all(["layout", "options"], options, reads);
 }
 
 function* ofDiscovery(d: DefinitionFile): Generator<Written> {

@@ -34,6 +34,9 @@ export function badReferences(document: ReadDocument<DefinitionFile>): Problem[]
   checkRisksAndShortcuts(d, need);
   checkTolerances(d, need);
   ofProxy(d, need);
+  for (const role of d.layout?.toldBy ?? []) need(["layout", "toldBy"], "role", role, d.roles);
+  for (const option of Object.keys(d.layout?.options ?? {}))
+    need(["layout", "options", option], "option", option, d.options);
   for (const [name, procedure] of Object.entries(d.procedures)) {
     const at = ["procedures", name];
     if ("parts" in procedure) for (const part of procedure.parts) need(at, "procedure", part, d.procedures);

@@ -52,7 +52,14 @@ options:
     { type: number, default: 16, why: "one WAL segment; a copy further behind is stale (not documented by the vendor)" }
   keyServices:
     type: names-by-role
-    default: { coordinator: [coordinator], engine: [engine], query-engine: [engine], database: [database] }
+    default:
+      coordinator: [coordinator]
+      engine: [engine]
+      query-engine: [engine]
+      database: [database]
+      virtualization-supervisor: [virtualization_supervisor]
+      virtualization-worker: [virtualization_worker]
+      virtualization-listener: [virtualization_listener]
     why: "without these the role does not work, whatever else runs (not documented by the vendor)"
   startApart:
     type: flag
@@ -143,8 +150,9 @@ probes:
   config: { file: "{root}/conf/atscale.yaml", beats: false }
   # Only the names: the file may hold passwords.
   hosts:
-    beats: false
-    verbs: [discover]
+    on: [coordinator, engine]
+    every: 1s
+    rests: { probe: processes, while: size(processes.processes) == 0, is: '{"text": ""}' }
     inspect: { name: atscale/hosts, user: "{user}", with: { file: "{root}/conf/atscale.yaml" }, capturedAs: text }
   controldata:
     on: [engine, database]
@@ -236,6 +244,7 @@ values:
     !processes.processes.exists(p, p.name in ["postgres", "postmaster"] || p.name.startsWith("pg"))
   patronictl: 'option.root + "/" + option.patronictl + " -c " + option.root + "/" + option.patroniConfig'
   noRoleShown: unknown("supervisord does not answer, and only a started node shows its services")
+  configuredHosts: hosts.text.split("\n").filter(name, name != "")
   hasEngine: services.services.exists(s, s.name == "engine")
   hasDatabase: services.services.exists(s, s.name == "database")
   archivers: 'processes.processes.filter(p, p.name in ["postgres", "postmaster"] && p.contains.archiver)'
@@ -637,19 +646,6 @@ rules:
     passesWhen: conf/atscale.yaml is the same on every host
     byHand: the same sum on every host
     source: 'HELP 19128028317719: "must be identical"'
-  role-mismatch:
-    verbs: [stop, start, restart]
-    passes:
-      let:
-        hasKeyServices: node.roles.all(r, !(r in option.keyServices) || option.keyServices[r].all(n, services.services.exists(s, s.name == n)))
-      is: >-
-        services.supervisor == "down" ? unknown("a stopped node lists no services") :
-        @hasKeyServices && !(node.roles == ["query-engine"] && @hasDatabase)
-    unknown: warn
-    says: '"is declared " + node.roles.join(", ") + " and has the services " + services.services.map(s, s.name).join(", ")'
-    passesWhen: its declared roles are those whose services it has
-    byHand: the services of what it is here, or no answer from the supervisor
-    source: "[inferred]"
   root-owned:
     verbs: [start, restart]
     passes: size(owned.strangers) == 0
@@ -703,6 +699,33 @@ notes:
       " already: will not be required at the next start")
 
 # The roles of a host without a cluster file (muster discover). A stopped node shows none, which means unknown.
+layout:
+  toldBy: [coordinator, engine]
+  members: "@configuredHosts"
+  listsStopped: true
+  roles:
+    let:
+      hasKeyServices: node.roles.all(r, !(r in option.keyServices) || option.keyServices[r].all(n, services.services.exists(s, s.name == n)))
+      onlyQueries: '@hasEngine && !services.services.exists(s, s.name in ["database", "modeler"])'
+      # The Orchestrator moves these roles by stopping one service and starting another.
+      isReassigned: >-
+        @virtualizes != "" && !services.services.exists(s, s.state == "STOPPING") && !@someStarting &&
+        node.roles.exists(r, services.services.exists(s, s.name == r.split("-").join("_") && s.state == "STOPPED"))
+      fits:
+        all:
+          - "@hasKeyServices && !@isReassigned"
+          - '!@hasDatabase || "engine" in node.roles || "database" in node.roles'
+          - '!@hasEngine || "query-engine" in node.roles || "engine" in node.roles && (!@onlyQueries || !("leader" in node.mayBear))'
+    cases:
+      - { when: services.supervisor != "up" || size(services.services) == 0, then: "@noRoleShown" }
+      - { when: "@fits", then: node.roles }
+      - { when: "@onlyQueries", then: '["query-engine"]' }
+      - { when: "@hasEngine", then: '["engine"]' }
+      - { when: "@hasDatabase", then: '["database"]' }
+      - { when: "!@onlyVirtualizes", then: '["coordinator"]' }
+      - { when: '@virtualizes != ""', then: '["virtualization-" + @virtualizes]' }
+    otherwise: unknown("it has no service of a known role")
+
 discover:
   coordinator: 'services.supervisor != "up" ? @noRoleShown : !@hasEngine && services.services.exists(s, s.name == "coordinator")'
   # An engine with Design Center's modeler but without Postgres is an engine only if the databases have their own hosts.
@@ -722,7 +745,7 @@ discover:
 
 discovery:
   present: size(processes.processes) > 0
-  members: hosts.text.split("\n").filter(name, name != "")
+  members: "@configuredHosts"
   includes: [patroni]
   asks:
     - { for: tls, probe: ping, when: "@hasEngine && @needed", pins: { scheme: '"https"' } }

@@ -547,6 +547,9 @@ notes:
     says: >-
       @nameless && recovered.uuid != saved.uuid ? ["has data up to " + recovered["--wsrep_start_position"] + ", which may be inconsistent. Joining replaces them: back them up if no other copy is as new"] : []
 
+layout:
+  members: '@members.map(m, {"name": dyn(m.name), "runs": dyn(true)})'
+
 discover: { member: unit.loaded == "loaded" }
 
 discovery:

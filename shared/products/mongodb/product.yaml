@@ -452,13 +452,11 @@ rules:
     unknown: pass
     says: '"runs a mongod outside the unit " + option.unit + ", pid " + @outsiders.map(p, string(int(p.pid))).join(", ")'
     passesWhen: that process is ended with SIGTERM; if it serves another set, the option otherUnits names its service
-  # Majorities are counted by the cluster file. This also refuses a login that does not work, before anything stops.
+  # Majorities are counted by the cluster file, so a roll needs rs.conf() to compare it with.
   roles-differ:
     verbs: [restart, roll]
-    passes: >-
-      unit.mainPid == 0 || !@inSet || node.roles == [@role] &&
-      (@arbiter || @voters == size(declared.filter(n, !("non-voting" in n.roles))))
-    says: 'node.roles != [@role] ? "needs roles: [" + @role + "]" : "counts " + string(@voters) + " voters, and the cluster file does not"'
+    passes: unit.mainPid == 0 || !@inSet || @arbiter || @voters > 0
+    says: '"lists no voter in rs.conf()"'
     passesWhen: the agents can log in, and the cluster file has every member of rs.conf() with its role
   other-set:
     verbs: [start, restart, roll]
@@ -595,6 +593,18 @@ notes:
     verbs: [start, restart, roll]
     on: { roles: [member, non-voting] }
     says: 'data.exists ? [] : ["has no data in " + option.dbPath + ". If it lies elsewhere, set the option dbPath"]'
+
+layout:
+  toldBy: [member, non-voting]
+  # Only the configuration has the hidden members.
+  members:
+    let:
+      listedRole: 'c.arbiterOnly ? "arbiter" : c.votes > 0.0 ? "member" : "non-voting"'
+      runs: "@members.exists(m, m.name == c.host && m.health == 1.0)"
+    is: '@config.members.map(c, {"name": dyn(c.host), "roles": dyn([@listedRole]), "runs": dyn(@runs), "votes": dyn(c.votes > 0.0)})'
+  listsStopped: true
+  name: "@hello.me"
+  rolesReportedAs: roles-differ
 
 discover:
   member: 'unit.loaded == "loaded" && @discovered == "member"'

@@ -624,6 +624,9 @@ checks:
       is: '"runs work that its stop would interrupt: " + work.running.map(w, @what + " (connection " + string(int(w.id)) + ")").join(", ")'
     passesWhen: that work has ended
 
+layout:
+  members: '@listed.map(m, {"name": dyn(m.host), "runs": dyn(m.state != "UNREACHABLE"), "votes": dyn(true)})'
+
 discover: { member: 'unit.loaded == "loaded" && !unit.unit.startsWith("mariadb")' }
 
 discovery:

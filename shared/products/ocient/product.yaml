@@ -15,7 +15,11 @@ roles:
   loader: { title: Loader, why: "loads data, for pipelines or for LAT on the same host" }
 
 servers:
-  rolehostd: { named: [rolehostd], unit: rolehostdUnit }
+  rolehostd:
+    named: [rolehostd]
+    unit: rolehostdUnit
+    # The logger with the empty name takes all sources. The key is from public slides, not from the manual.
+    file: { path: /var/opt/ocient/rolehostd.conf, syntax: yaml, keys: { log: [loggingConfig..appender.logFilePath] } }
 
 options:
   systemctl: { type: path, default: /usr/bin/systemctl, decidedBy: host, why: "starts, stops and kills the units" }
@@ -30,7 +34,15 @@ options:
     type: path
     default: /var/opt/ocient/rolehostd.log
     decidedBy: host
+    found: 'has(found.rolehostd.settings.log) ? found.rolehostd.settings.log : "/var/opt/ocient/rolehostd.log"'
     why: "rolehostd's text log; its folder differs between releases (not documented by the vendor)"
+  logOwner:
+    type: text
+    pattern: "[A-Za-z0-9_.@-]*"
+    default: ""
+    decidedBy: host
+    found: 'found.rolehostd.user == "root" ? "" : found.rolehostd.user'
+    why: "the log must belong to this user, or be readable for everybody; empty: any owner"
   readyText:
     type: text
     pattern: "[^\r\n]+"
@@ -131,7 +143,7 @@ values:
         n.name.lowerAscii().split(".")[0] == node.host.lowerAscii().split(".")[0] ||
         option.statistics && !has(failed.sysconfig) && @showsRoles && sysconfig.json.node_name == n.name
       views: "(has(failed.listing) ? [] : [listing]) + peers.filter(p, has(p.listing)).map(p, p.listing)"
-      words: 'type(r.service_role_types) == list ? r.service_role_types.join(" ") : r.service_role_types == null ? "" : string(r.service_role_types)'
+      words: &role-words 'type(r.service_role_types) == list ? r.service_role_types.join(" ") : r.service_role_types == null ? "" : string(r.service_role_types)'
       ofViews: '@views.map(v, v.rows.map(r, {"name": string(r.name), "roles": @words.lowerAscii()}))'
       own: 'has(failed.roster) || has(failed.duties) ? [] : [{"roster": roster, "duties": duties}]'
       tables: '@own + peers.filter(p, has(p.roster) && has(p.duties)).map(p, {"roster": p.roster, "duties": p.duties})'
@@ -142,6 +154,9 @@ values:
       silence: '"no SQL node answered" + (!@portOpen ? "" : ": " + (has(failed.roster) ? failed.roster : failed.duties))'
       why: 'size(@views) + size(@tables) == 0 ? @silence : "the catalog lists no node with the name of this host and a known role"'
     is: "[@withThisHost].map(w, size(w) == 0 ? unknown(@why) : dyn(w[0]))[0]"
+  rolePatterns: >-
+    {"administrator": r"\badmin(istrator|istration)?\b", "sql": r"\bsql\b", "foundation": r"\b(lts|foundation)\b", "loader": r"\b(stream_?)?loader\b"}
+  ownName: 'option.statistics && @showsRoles ? sysconfig.json.node_name : unknown("/v1/sysconfig does not tell its name")'
   ownRoles:
     let: { isThisHost: *this-node }
     is: '@system.filter(n, @isThisHost).map(n, n.roles).join(" ")'
@@ -170,6 +185,11 @@ values:
   age: (age.processes.filter(p, p.pid == null || p.pid == rolehostd.mainPid).map(p, dyn(p.seconds)) + [dyn(null)])[0]
   # Right before its start command, Muster marks where the log ends.
   startedByMuster: has(mark.logSize)
+  readyLine: 'has(log.line) && log.line != null ? log.line : ""'
+  # With the option truncate a start empties the log in place. The time in the line then shows that it is new.
+  loggedSinceMark: >-
+    log.lastAt != null && (log.file != mark.logFile || log.lastAt >= mark.logSize ||
+    has(mark.logLine) && @readyLine != mark.logLine)
   process: 'string(int(rolehostd.mainPid)) + "@" + unit.ExecMainStartTimestampMonotonic'
   seenReadyBefore: has(baseline.process) && baseline.process == @process
   grace: durationSeconds(option.readyLogGrace)
@@ -217,7 +237,7 @@ actions:
     run: ["{systemctl}", start, "{rolehostdUnit}"]
     goal: ready
     underway: starting
-    marks: { logFile: log.file, logSize: log.size }
+    marks: { logFile: log.file, logSize: log.size, logLine: "@readyLine" }
     expected: 5m
     source: U1-U3
   # After a SIGKILL the unit is "failed" by design; systemd then counts starts and refuses the next one past its limit.
@@ -282,7 +302,7 @@ actions:
   reboot:
     run: ["{systemctl}", reboot]
     ends: reboot
-    marks: { logFile: log.file, logSize: log.size }
+    marks: { logFile: log.file, logSize: log.size, logLine: "@readyLine" }
     source: "[inferred]"
   cancel-query: { endpoint: query, run: ["CANCEL '{query}'"], source: docs.ocient.com/query-management }
   kill-query: { endpoint: query, run: ["KILL '{query}'"], source: docs.ocient.com/query-management }
@@ -297,7 +317,16 @@ byHand:
   pipelineName: { what: "its pipeline_name there" }
 
 probes:
-  errors: { errors: { units: ["{rolehostdUnit}", "{latUnit}"], files: ["{log}"], except: ["[ info]", "[ warn]"] } }
+  errors:
+    {
+      errors:
+        {
+          units: ["{rolehostdUnit}", "{latUnit}"],
+          files: ["{log}"],
+          user: "{optional_logOwner}",
+          except: ["[ info]", "[ warn]"],
+        },
+    }
   rolehostd:
     endpoint: show
     run: ["{rolehostdUnit}", -p, &state "Id,LoadState,ActiveState,SubState,MainPID,Result,NRestarts,TimeoutStopUSec"]
@@ -313,7 +342,7 @@ probes:
     run: ["{latUnit}", -p, *state]
     byHand: { run: ["{systemctl}", show, "{latUnit}", -p, "LoadState,ActiveState,MainPID,Result"] }
   lat-processes: { on: [loader], processes: { under: "{latRoot}", user: lat } }
-  log: { lines: { file: "{log}", find: "{readyText}" } }
+  log: { lines: { file: "{log}", find: "{readyText}", user: "{optional_logOwner}" } }
   age: { run: ["{ps}", -o, "pid=", -o, "etimes=", -C, "{rolehostdProcess}"], format: ps-ages }
   processes:
     processes: { named: ["{rolehostdProcess}"], containers: { data: ["{dataRoot}"], ports: ["{sqlPort}"] } }
@@ -355,6 +384,8 @@ probes:
   # docs.ocient.com/information-schema
   listing:
     { endpoint: catalog, run: ["SELECT name, service_role_types, software_version FROM information_schema.nodes"] }
+  # docs.ocient.com/configure-storage-spaces names the table. Its columns are [inferred].
+  spaces: { endpoint: catalog, run: ["SELECT name, parity_width FROM sys.storage_spaces"], every: 10s }
   needs: { needs: { unit: "{rolehostdUnit}", writes: ["{dataRoot}", "{log}"] } }
   lat-needs: { on: [loader], needs: { unit: "{latUnit}" } }
   replaced:
@@ -371,6 +402,7 @@ running:
   programs: replaced.programs
 
 baseline:
+  name: '@ownName != node.host ? @ownName : unknown("it has the name of its host")'
   statistics: '"foundation" in node.roles && option.statistics && @servesStats'
   privileged: '"sql" in node.roles && @seesQueries'
 
@@ -396,7 +428,7 @@ conditions:
         that:
           cases:
             - when: "@startedByMuster"
-              then: log.exists && log.lastAt != null && (log.file != mark.logFile || log.lastAt >= mark.logSize)
+              then: log.exists && @loggedSinceMark
             - { when: "@seenReadyBefore", then: "true" }
           otherwise: "@age != null && (@age >= @grace || @loggedSinceStart)"
         says:
@@ -472,7 +504,7 @@ conditions:
             awaitsReadyLine:
               cases:
                 - when: "@startedByMuster"
-                  then: log.exists && (log.lastAt == null || (log.file == mark.logFile && log.lastAt < mark.logSize))
+                  then: log.exists && !@loggedSinceMark
                 - { when: "@seenReadyBefore", then: "false" }
               otherwise: "@age != null && @age < @grace && !@loggedSinceStart"
           is: rolehostd.active == "activating" || (rolehostd.active == "active" && @awaitsReadyLine)
@@ -827,6 +859,12 @@ checks:
     passesWhen: its host has what LAT needs
 
 notes:
+  no-ready-line:
+    verbs: [stop, restart, roll]
+    once: true
+    says: >-
+      rolehostd.mainPid == 0 || !log.exists || log.lastAt != null || log.searchedFrom > 0 ? [] :
+      ["has no line \"" + option.readyText + "\" in " + option.log + ". Unless that log was rotated, Muster will not see its next start"]
   cuts:
     verbs: [stop, restart]
     unless: graceful
@@ -924,11 +962,27 @@ notes:
   failed:
     says: 'rolehostd.active == "failed" && rolehostd.result == "signal" ? ["was killed (SIGKILL), which is how the system is stopped"] : []'
 
+layout:
+  toldBy: [sql]
+  members:
+    let:
+      words: *role-words
+      roles: "@rolePatterns.filter(role, @words.lowerAscii().matches(@rolePatterns[role]))"
+    is: 'listing.rows.map(r, {"name": dyn(string(r.name)), "roles": dyn(@roles), "votes": dyn("administrator" in @roles)})'
+  listsStopped: true
+  name: "option.statistics && !has(failed.sysconfig) && @showsRoles ? @ownName : baseline.name"
+  options:
+    # A lower value in the file is only cautious. The space for metadata is not the user's to choose.
+    parityWidth:
+      let:
+        widths: '[option.parityWidth] + spaces.rows.filter(s, s.name.lowerAscii() != "systemstoragespace").map(s, double(s.parity_width))'
+      is: "@widths.filter(width, @widths.all(other, width <= other))[0]"
+
 discover:
-  administrator: '@ownRoles.matches(r"\badmin(istrator|istration)?\b")'
-  sql: '@ownRoles.matches(r"\bsql\b")'
-  foundation: '@ownRoles.matches(r"\b(lts|foundation)\b")'
-  loader: '@ownRoles.matches(r"\b(stream_?)?loader\b")'
+  administrator: "@ownRoles.matches(@rolePatterns.administrator)"
+  sql: "@ownRoles.matches(@rolePatterns.sql)"
+  foundation: "@ownRoles.matches(@rolePatterns.foundation)"
+  loader: "@ownRoles.matches(@rolePatterns.loader)"
 
 discovery:
   # A node may have another name than its host.

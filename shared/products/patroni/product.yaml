@@ -840,6 +840,9 @@ notes:
         programs: 'size(@postgresProcesses) == 0 ? ["runs no PostgreSQL from " + option.programs + ": set the option programs"] : []'
       is: "@data + @programs"
 
+layout:
+  members: '@members.map(m, {"name": dyn(m.name), "host": dyn(has(m.host) ? m.host : m.name), "runs": dyn(true)})'
+
 discover:
   # A running PostgreSQL must let the agent in.
   member: >-

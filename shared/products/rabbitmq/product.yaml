@@ -299,6 +299,7 @@ values:
   stray: 'unit.active in ["inactive", "failed"] && size(@servers) > 0'
   strayText: >-
     "runs outside its unit (pid " + @pids + "): end it with rabbitmqctl shutdown"
+  inMaintenance: cluster.maintenance_status.exists(n, n.matches(@ownName) && cluster.maintenance_status[n].contains("marked"))
   hasEpmd: processes.processes.exists(p, p.name == "epmd")
   listed: cluster.running_nodes.exists(n, n.matches(@ownName))
   clustered: >-
@@ -391,7 +392,7 @@ conditions:
         passesWhen: >-
           it is stopped and gets its volume back, or joins the others: see "Replace a disk" in docs/products/rabbitmq.md.
           Joining erases the node that joins, so check first which one has the data
-      - that: cluster.maintenance_status.exists(n, n.matches(@ownName) && cluster.maintenance_status[n].contains("marked"))
+      - that: "@inMaintenance"
         says: '"it is in maintenance mode and accepts no clients until rabbitmq-upgrade revive"'
         passesWhen: "{upgrade} revive has run on it"
       - that: "!@portOpen && size(@amqpPorts) > 0 && !(int(option.port) in @amqpPorts)"
@@ -577,6 +578,9 @@ checks:
     passesWhen: they are installed, or no longer in enabled_plugins
 
 notes:
+  maintenance-ends:
+    verbs: [stop, restart, roll]
+    says: '@inMaintenance ? ["is in maintenance mode. Its next start ends that mode, and it accepts clients again"] : []'
   classic-queues:
     verbs: [ok-to-stop]
     says: >-
@@ -618,6 +622,11 @@ notes:
     says: >-
       size(@ownFolders) > 0 ? [] : [@noData + (unit.active == "active" ? "" : ", so it starts empty unless its data is elsewhere") +
       ". Pin the option data in agent.yaml if RABBITMQ_MNESIA_BASE differs"]
+
+layout:
+  members: >-
+    cluster.members.map(n, {"name": dyn(n), "host": dyn(n.split("@")[1]), "runs": dyn(n in cluster.running_nodes), "votes": dyn(true)})
+  listsStopped: true
 
 discover: { member: unit.loaded == "loaded" }
 

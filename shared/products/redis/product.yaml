@@ -976,6 +976,16 @@ notes:
       ["has no append-only file: if systemd restarts it after a crash or a boot, every replica falls back to its last snapshot. Set appendonly yes, or Restart=no and disable the unit"]
 
 # Some packages install both units, so only one that runs counts.
+layout:
+  # The master's listing has the replicas. Only a Sentinel's file has the other Sentinels.
+  toldBy: [sentinel]
+  members:
+    let:
+      others: found.sentinel.settings.known.split(" ").map(one, one.split(",")).filter(one, one[0] == option.masterName && one[1] == "sentinel")
+      addresses: 'has(found.sentinel) ? @others.map(one, one[2]) : unknown("its agent has not found the file of Sentinel")'
+    is: >-
+      sentinel.master == "" ? [] : ([node.host] + @addresses).map(address, {"name": dyn(address), "role": dyn("sentinel"), "votes": dyn(true)})
+
 discover:
   server: 'has(found.server) || unit.loaded == "loaded" && (@down ? unknown("its server is stopped") : !server.cluster)'
   sentinel: >-

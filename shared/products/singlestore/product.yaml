@@ -66,7 +66,7 @@ options:
     why: "query gives up after a minute without a row, and a snapshot answers only at its end; --yes for a tool without that flag"
   recoveredStates:
     type: names
-    default: [pending, online, replicating, transition]
+    default: [pending, online, replicating, transition, replication-paused]
     why: "recovery has ended; nothing attaches partitions while the master is down, so leaves stop at pending"
   replayText:
     { type: text, pattern: "[^\r\n]+", default: eplaying, why: "memsql.log says replaying, in upper or lower case" }
@@ -168,7 +168,7 @@ values:
   pid: '[@programs.filter(p, p.name == "memsqld").map(p, p.pid)].map(pids, pids.filter(a, pids.all(b, a <= b))[0])[0]'
   recovered: databases.databases.filter(d, d.state in option.recoveredStates)
   tally: string(size(@recovered)) + "/" + string(size(databases.databases)) + " databases recovered"
-  online: '["online", "replicating"]'
+  online: '["online", "replicating", "replication-paused"]'
   # Searched as one text: a leaf has hundreds of databases, too many to compare each with each.
   onlineNames: '"`" + databases.databases.filter(d, d.state in @online).map(d, d.name).join("`") + "`"'
   listedNames: '"`" + databases.databases.map(d, d.name).join("`") + "`"'
@@ -217,6 +217,9 @@ values:
     : unknown("SHOW LEAVES does not show it: declare its host, as listed there, as member"))[0]
   leafAddress: '[@leaf].map(l, string(l.host) + ":" + string(l.port))[0]'
   masterId: 'master.nodes.filter(n, n.role == "master")[0].id'
+  roleNames: '{"master": "master-aggregator", "aggregator": "child-aggregator", "leaf": "leaf"}'
+  # Of a `row` of SHOW LEAVES or SHOW AGGREGATORS.
+  endpoint: '(row.host.contains(":") ? "[" + row.host + "]" : row.host) + ":" + string(int(row.port))'
   # About a `row` of placement.status.
   role: 'row.role == null ? "" : row.role.lowerAscii()'
   address: 'string(row.host) + ":" + string(row.port)'
@@ -563,7 +566,7 @@ conditions:
     byHand:
       nodes: "its Process State is Running, and it is connectable. RECOVERY_FAILED: stop here, call SingleStore support"
       databases: >-
-        every database is pending, online, replicating or transition (one that was offline before the stop may be so). While one is
+        every database is pending, online, replicating, replication paused or transition (one that was offline before the stop may be so). While one is
         recovering, wait, however long it takes. unrecoverable: stop here, call SingleStore support
     all:
       - { that: "@running", else: '"stopped"' }
@@ -1026,17 +1029,6 @@ rules:
     passesWhen: every other aggregator is online, and stays up
     byHand: consensus_enabled is OFF, or every other aggregator is online
     source: "Master Aggregator Redundancy [inferred]"
-  role-mismatch:
-    about: every
-    passes: >-
-      @me.role == "unknown" ||
-      @me.role == ("master-aggregator" in node.roles ? "master" : "child-aggregator" in node.roles ? "aggregator" : "leaf")
-    unknown: warn
-    says: '"is declared " + node.roles.join(", ") + ", and its host lists it as " + @me.role'
-    passesWhen: the cluster file declares the roles that the nodes have
-    byHand: the role that it has here, or Unknown while it is stopped
-    overridable: false
-    source: "1; promoting an aggregator is the operator's own decision [inferred]"
   outside-unit:
     reportedAs: stray-process
     verbs: [start]
@@ -1087,7 +1079,9 @@ rules:
   not-online:
     verbs: [stop, restart]
     on: { roles: [master-aggregator] }
-    passes: size(cluster.leaves) - size(@leavesOnline) + size(cluster.aggregators) - size(@aggregatorsOnline) <= size(node.without)
+    passes: >-
+      size((cluster.leaves + cluster.aggregators).filter(row, row.state != "online" && !node.retired.exists(name, name in [@endpoint, string(row.host)])))
+      <= size(node.without)
     says: '"reports as not online: " + (@leavesNotOnline + @aggregatorsNotOnline).join(", ")'
     passesWhen: >-
       SHOW LEAVES and SHOW AGGREGATORS say online of every node. muster start starts a stopped node, and attaches a leaf that
@@ -1287,16 +1281,30 @@ notes:
       @leavesLeftOut.map(p, "will find " + p.node.name +
       " away once it runs: it promotes the replicas of that leaf's partitions, their databases are degraded, and when the leaf is back they move again")
 
+layout:
+  toldBy: [master-aggregator]
+  members:
+    let:
+      ofLeaves: 'cluster.leaves.map(row, {"name": dyn(@endpoint), "roles": dyn(["leaf"]), "runs": dyn(row.state == "online")})'
+      ofAggregators: 'cluster.aggregators.map(row, {"name": dyn(@endpoint), "runs": dyn(row.state == "online")})'
+    is: "@ofLeaves + @ofAggregators"
+  listsStopped: true
+  roles: "[@roleNames[@me.role]]"
+  options:
+    # Each availability group has one copy. The groups themselves are never in the file: each turn reads them.
+    redundancy: >-
+      option.redundancy < 2.0 || cluster.leaves.exists(l, l.availability_group != cluster.leaves[0].availability_group) ? option.redundancy : 1.0
+
 discovery:
   present: processes.processes.exists(p, p.name == "memsqld" && !has(p.inContainer))
   # A leaf knows nothing of its cluster: it belongs to the aggregator that lists it.
   members: "[]"
   nodes:
     let:
-      role: '{"master": "master-aggregator", "aggregator": "child-aggregator", "leaf": "leaf"}[n.role]'
+      role: "@roleNames[n.role]"
       known: >-
         size(@aggregators) == 0 || n.id != @aggregators[0].id ? [] :
-        (leaves.rows + aggregators.rows).map(r, (r.host.contains(":") ? "[" + r.host + "]" : r.host) + ":" + string(int(r.port)))
+        (leaves.rows + aggregators.rows).map(row, @endpoint)
     is: >-
       @found.exists(n, n.role == "unknown") ? unknown("a stopped node does not tell its role") :
       @found.map(n, {"roles": dyn([@role]), "id": dyn(n.id), "port": dyn(n.port), "members": dyn(@known)})

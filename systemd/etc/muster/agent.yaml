@@ -72,6 +72,8 @@
 #  powerOff: [/usr/bin/systemctl, poweroff, --ignore-inhibitors]
 # The order pauses if the host is not off by then.
 #  powerOffWithin: 5m
+# Units or products that no cluster file declares, and that may lose power while they run, such as a local cache.
+#  ignoreServers: []
 
 # Only for rehearsals and tests: never set this on a host with a database. Default: none.
 #rehearsal:

@@ -11,6 +11,7 @@ import {
 } from "../../../controller/agents/agents.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { fromServiceError, KEEPALIVE_TIME_MS, KEEPALIVE_TIMEOUT_MS } from "../../../shared/grpc/channel.ts";
+import type { DescribeResponse } from "../../../shared/wire/generated/muster/agent/v1/DescribeResponse.ts";
 import type { FenceInput } from "../../../shared/wire/generated/muster/agent/v1/Fence.ts";
 import type { SimHost } from "../hosts/host.ts";
 import type { SimClock } from "../kernel/clock.ts";
@@ -39,6 +40,7 @@ export function simAgents(ports: CallPorts): Agents {
     process.call(`agent.${method}`, () => reach<T>(ports, host, method, { fence: fence(), ...request }));
   return {
     describe: (host) => call(host, "Describe", {}),
+    findServers: async (host) => (await call<DescribeResponse>(host, "Describe", { withServers: true })).servers,
     hostFacts: () => Promise.reject(new MusterError("internal", "the simulation asks for no facts")),
     probe: (host, { looks, watch, ...order }) => {
       const floorMs = ports.hosts.get(host)?.watchFloorMs ?? null;

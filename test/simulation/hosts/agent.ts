@@ -24,6 +24,7 @@ import { definitionName } from "../../../shared/products/held-definitions.ts";
 import type { Observation, Yield } from "../../../shared/state/observation.ts";
 import type { AgentBeat } from "../../../shared/wire/codecs.ts";
 import type { AgentHandlers } from "../../../shared/wire/generated/muster/agent/v1/Agent.ts";
+import type { RunningServers } from "../../../shared/wire/generated/muster/agent/v1/RunningServers.ts";
 import type { AgentFlaws } from "../bugs/flaws.ts";
 import type { SimProcess } from "../kernel/process.ts";
 import { PRINTED } from "../products/model.ts";
@@ -33,6 +34,7 @@ import { ROOM } from "./blank-disk.ts";
 export interface AgentPorts {
   /** Whether its agent.yaml sets `hasUpdates`. */
   readonly tellsOfUpdates: () => boolean;
+  readonly findServers: () => Promise<RunningServers>;
   readonly host: string;
   readonly process: SimProcess;
   readonly disk: Disk;
@@ -151,7 +153,15 @@ export async function beginAgent(ports: AgentPorts): Promise<AgentLife> {
   void beats.run(new AbortController().signal);
   const identity = { host, version: "", boot, start, digests: {}, runner: "systemd" as const };
   const hostFacts = () => Promise.reject(new TypeError("nobody looks at a simulated host"));
-  const { handlers } = agentService({ identity, fence, commands, probes: observer, hostFacts, log });
+  const { handlers } = agentService({
+    identity,
+    fence,
+    commands,
+    probes: observer,
+    hostFacts,
+    findServers: ports.findServers,
+    log,
+  });
   return { handlers: handlers as AgentHandlers, beat: () => observer.beat() };
 }
 

@@ -245,6 +245,7 @@ export class SimHost {
     void beginAgent({
       ...{ host: this.name, process, disk, units, nodes, onDisk, boot: `boot-${this.name}-${this.boots}`, start },
       ...{ looksOnBeat: ports.looksOnBeat, random: () => dice.below(1_000) / 1_000, flaws: ports.flaws },
+      findServers: async () => ({ found: world.findServers?.(this.name) ?? [], error: "" }),
       tellsOfUpdates: () => world.tellsOfUpdates?.has(this.name) === true,
       probe: async (node, probe, { digest }) => {
         const beganMs = clock.nowMs;

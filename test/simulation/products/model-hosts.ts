@@ -82,6 +82,12 @@ export abstract class ModelHosts<W extends ModelWorld, X = never> extends Runnin
     return exit ?? 0;
   }
 
+  findServers(host: string) {
+    const { nodes, product } = this.site.cluster;
+    const running = nodes.filter((node) => node.host === host && (this as ProductWorld).isRunning?.(node.name));
+    return running.map(() => ({ products: [product], program: product, unit: "", pid: 100 }));
+  }
+
   /** Runs a command like a person on the host. */
   call = (node: string, ...argv: string[]): Promise<Output> => this.execute(node, argv);
 
@@ -134,6 +140,11 @@ export abstract class ModelHosts<W extends ModelWorld, X = never> extends Runnin
     return own.includes("{") ? fill(own, given) : own;
   }
 
+  /** For a product that lists its members by address. */
+  protected locate(_node: string): { address?: string } {
+    return {};
+  }
+
   protected showPorts(node: string, asked: readonly string[], open: readonly { readonly port: number }[]): Yield {
     const isOpen = (port: number) => !this.#has(node, "ports-shut") && open.some((one) => one.port === port);
     const ports = asked.map((template) => Number(this.expand(node, template)));
@@ -177,7 +188,8 @@ export abstract class ModelHosts<W extends ModelWorld, X = never> extends Runnin
     }
     await this.clock.sleep(Math.ceil(this.probeMs / this.speed));
     if (hasFault(this.world, node, "dead-host")) return unknown("the host does not answer");
-    if (name === ROLL_CALL) return seen(answerRollCall(definition, (word) => this.expand(node, word)));
+    if (name === ROLL_CALL)
+      return seen({ ...answerRollCall(definition, (word) => this.expand(node, word)), ...this.locate(node) });
     if (!probe) return unknown(`${definition.product} has no probe ${name}`);
     if ("needs" in probe) return seen({ ok: true, exit: 0, says: "", lines: [], boot: [] });
     if ("replaced" in probe) return seen({ programs: [], settings: [], limits: [] });

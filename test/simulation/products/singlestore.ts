@@ -83,6 +83,10 @@ export class SingleStoreHosts extends ModelHosts<World, OwnEffect> {
     super.killed(node);
   }
 
+  protected override locate(node: string): { address: string } {
+    return { address: this.world.setup.nodes[node]?.address ?? "" };
+  }
+
   override revived(node: string): void {
     if (this.world.hosts[this.#findHost(node)]?.autostart) {
       this.disturb(node);

@@ -126,12 +126,13 @@ function waiting({ sentence: said, usual, state }: Run): string {
   return `${said}${usually}`;
 }
 
-function next({ state, verb, turnBack, debts, phases }: Run): string {
+function next({ state, verb, turnBack, debts, phases, undone, powerObstacles, cluster }: Run): string {
+  if (undone) return `For the present state: muster status ${cluster}`;
   const owed = debts.length > 0 ? " The next start or host return restores what is still disabled." : "";
   const unseen = listUnseen({ phases });
   if (state === "done" && unseen.length > 0) return `Not checked: ${unseen.join(", ")}. Check there by hand.${owed}`;
   if (state === "done" && verb === "stop" && turnBack !== "")
-    return `Nothing to do. To start it again: ${turnBack}${owed}`;
+    return `${powerObstacles.length > 0 ? "" : "Nothing to do. "}To start it again: ${turnBack}${owed}`;
   if (state === "done") return `Nothing to do.${owed}`;
   const turn = turnBack === "" ? "" : ` To reverse it instead: ${turnBack}.`;
   return `Muster does nothing more in this run.${turn}${owed}`;

@@ -1,7 +1,7 @@
 /** What `muster` prints about a run. */
 import { capitalize } from "../../../../shared/text.ts";
 import type { Run } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
-import { nameResult } from "../../../../shared/wire/shown-states.ts";
+import { nameVerdictState } from "../../../../shared/wire/shown-states.ts";
 import { GO_AHEAD } from "../../../run/model/run.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";
 import { paint, type TextStyle, toneOf } from "../text/style.ts";
@@ -25,7 +25,7 @@ export function shownRun(run: Run): RunOrOrder {
     outcome: (_, wallMs, style) =>
       run.state === "paused"
         ? renderExplain(run, wallMs, style)
-        : paint(style, toneOf(nameResult(run)), verdictOf(run)),
+        : paint(style, toneOf(nameVerdictState(run)), verdictOf(run)),
     answer: (_, style) => renderAnswer(run, style),
     explain: (wallMs, style) => renderExplain(run, wallMs, style),
   };

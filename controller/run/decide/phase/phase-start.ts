@@ -4,6 +4,7 @@
  */
 import { candidates, resolveBinding } from "../../../observations/bindings.ts";
 import type { ObservationReader } from "../../../observations/observation-reader.ts";
+import { isLedFromOutside } from "../../../plan/bindings/resolve-bindings.ts";
 import { bindingOf } from "../../../plan/phases/select.ts";
 import { isDebtOf } from "../../../plan/plan-types.ts";
 import { followBinding } from "../../model/evolve-run.ts";
@@ -45,6 +46,8 @@ export function startPhase(run: Run, input: DecisionInput, index: number): Decis
     return { sentence, timers, effects: probed.looks };
   }
   if (seen.is === "seen") return startSeen(run, at, phase, index, { binding, ...now(seen) });
+  if (expected && isLedFromOutside(run.plan.verb, run.options, seen))
+    return begun(run, at, phase, index, { binding, ...expected, seen: false });
   // In a start nothing is bound yet: the remembered node stands unless an observation contradicts it. In a stop that was planned without a
   // listing none is waited for.
   const stands =

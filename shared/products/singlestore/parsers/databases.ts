@@ -66,7 +66,7 @@ function databaseOf(cells: Cells): ListedDatabase | null {
   return {
     name,
     role: role === null ? null : (ROLES.get(squashed(role).replace(/^a?sync/, "")) ?? "unknown"),
-    state: state === "transitioning" ? "transition" : STATES.has(state) ? state : "unknown",
+    state: STATES.has(state) ? state : (RENAMED_STATES.get(state) ?? "unknown"),
   };
 }
 
@@ -76,6 +76,10 @@ const ROLES = new Map<string, NonNullable<ListedDatabase["role"]>>([
   ["slave", "replica"],
   ["reference", "reference"],
   ["orphan", "orphan"],
+]);
+const RENAMED_STATES = new Map([
+  ["transitioning", "transition"],
+  ["replicationpaused", "replication-paused"],
 ]);
 const STATES = new Set([
   "recovering",

@@ -38,6 +38,8 @@ const order = (state: string, steps: OrderStep[], given: Partial<Order> = {}): O
   deadlineMs: 0,
   unverified: [],
   safeToPowerOff: false,
+  powerObstacles: [],
+  undone: "",
   hosts: [],
   ...{ id: "order.7", verb: "stop", state, who: "ann@desk", reason: "", ticket: "", startedMs: WALL_MS },
   ...{ endedMs: 0, sentence: "", verdict: "", steps, pause: null },

@@ -66,7 +66,16 @@ export function phaseOf(given: Partial<PlannedPhase> = {}): PlannedPhase {
 export function runOf(given: Partial<Run> = {}): Run {
   return {
     id: "bi-prod.42",
-    ...{ mode: "", commands: [], withdrawn: [], unverified: [], safeToPowerOff: false, choices: [] },
+    ...{
+      mode: "",
+      commands: [],
+      withdrawn: [],
+      unverified: [],
+      safeToPowerOff: false,
+      powerObstacles: [],
+      undone: "",
+      choices: [],
+    },
     order: "",
     cluster: "bi-prod",
     product: "atscale",

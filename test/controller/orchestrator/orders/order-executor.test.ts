@@ -97,6 +97,7 @@ class Life {
       observations: emptyObservations(),
     });
     this.executor = new OrderExecutor({
+      checkHosts: async () => [],
       ...{ ...parts, orderRegistry, technical: clock, signal: new AbortController().signal },
       ...{ mayIssue: () => true, announce: () => undefined, executors: { of: () => undefined } },
       steps: { attempt: (order, step) => this.#begin(order, step), follow: () => undefined, close: () => undefined },

@@ -240,6 +240,10 @@ const TABLES: Readonly<Record<string, Table>> = {
         software_version: hasFault(world, name, "upgraded") && wasRestarted(world, name) ? "25.1.0" : "25.0.2",
       })),
   },
+  "sys.storage_spaces": {
+    columns: ["name", "parity_width"],
+    rows: ({ setup }) => [{ name: "data", parity_width: setup.parityWidth }],
+  },
   "sys.nodes": {
     columns: ["id", "name"],
     rows: ({ setup }) => Object.keys(setup.nodes).map((name, index) => ({ id: `node-${index}`, name })),

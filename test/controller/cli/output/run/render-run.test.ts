@@ -277,6 +277,8 @@ describe("text from hosts", () => {
             cluster: "",
             unverified: [],
             safeToPowerOff: false,
+            powerObstacles: [],
+            undone: "",
           },
         ],
         WIDE,
@@ -286,6 +288,7 @@ describe("text from hosts", () => {
           {
             host: evil,
             observeOnly: false,
+            hiddenNodes: 0,
             facts: null,
             drained: null,
             updates: null,

@@ -1,0 +1,80 @@
+/** What the verdict of an ended stop or drain is worth now. */
+import { listNodesOn } from "../../../shared/cluster/cluster.ts";
+import { sanitize } from "../../../shared/parsers/sanitize.ts";
+import type { RunInfoInput } from "../../../shared/wire/generated/muster/controller/v1/RunInfo.ts";
+import { readRunNumber } from "../../autostart/boot-record.ts";
+import { readIntent } from "../../autostart/wanted-record.ts";
+import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
+import type { Order } from "../../orders/order.ts";
+import { listRuns } from "../../orders/order.ts";
+import { judgeOrderResult, judgesHostPower, listOrderHosts } from "../../orders/results.ts";
+import { SAFE_TO_POWER_OFF } from "../../plan/hosts-down/host-power.ts";
+import type { RunOutline } from "../../run/earlier/run-outline.ts";
+
+/** Replaces these fields of a message. */
+type PowerFields = Pick<RunInfoInput, "safeToPowerOff" | "powerObstacles" | "undone" | "sentence"> & {
+  verdict?: string;
+};
+type Ending = Extract<(Order | RunOutline)["life"], { is: "ended" }>;
+type Stop = Pick<RunOutline, "id" | "cluster">;
+
+export function describeRunPower(
+  orchestrator: OrchestratorApi,
+  run: Stop & Pick<RunOutline, "verb" | "life" | "order">,
+): PowerFields {
+  const { life } = run;
+  if (life.is !== "ended" || life.how !== "done" || run.verb !== "stop") return {};
+  const fleet = orchestrator.clusters();
+  const hosts = fleet.find(({ cluster }) => cluster.name === run.cluster)?.cluster.nodes.map(({ host }) => host) ?? [];
+  const order = run.order && orchestrator.orders.find(run.order.id);
+  return {
+    ...(order && { safeToPowerOff: judgeOrderResult(order, fleet).safeToPowerOff }),
+    ...describeEnding(life, findLaterStart(orchestrator, hosts, life.atMs, [run])),
+  };
+}
+
+export function describeOrderPower(orchestrator: OrchestratorApi, order: Order): PowerFields {
+  const { life } = order;
+  if (life.is !== "ended" || !judgesHostPower(order)) return {};
+  if (life.how !== "done") return describeEnding(life, null);
+  const hosts = listOrderHosts(order, orchestrator.clusters());
+  if (order.verb === "stop")
+    return describeEnding(life, findLaterStart(orchestrator, hosts, life.atMs, listRuns(order)));
+  const drained = orchestrator.drainedHosts();
+  const back = hosts.find((host) => drained.get(host)?.verb !== "drain");
+  return describeEnding(life, back === undefined ? null : `${back} is no longer drained`);
+}
+
+function describeEnding({ verdict: then, powerObstacles = [] }: Ending, undone: string | null): PowerFields {
+  if (undone === null) return { powerObstacles: [...powerObstacles] };
+  // Nobody who skims the line, and no script that searches it, may find those words.
+  const verdict = sanitize(`${then.replace(SAFE_TO_POWER_OFF, "Stopped")}. Since then: ${undone}`);
+  return { powerObstacles: [...powerObstacles], safeToPowerOff: false, undone, verdict, sentence: verdict };
+}
+
+/** Of any cluster on these hosts. Runs of a stopped cluster are compared by number, because a clock that was without power may jump. */
+function findLaterStart(
+  orchestrator: OrchestratorApi,
+  hosts: readonly string[],
+  sinceMs: number,
+  stops: readonly Stop[],
+): string | null {
+  for (const { cluster } of orchestrator.clusters()) {
+    const nodes = hosts.flatMap((host) => listNodesOn(cluster, host));
+    if (nodes.length === 0) continue;
+    const stop = stops.findLast((one) => one.cluster === cluster.name);
+    const [start] = orchestrator
+      .runs(cluster.name)
+      .filter((run) => !judgesHostPower(run))
+      .filter((run) => (stop ? readRunNumber(run) > readRunNumber(stop) : run.startedAtMs >= sinceMs))
+      .sort((a, b) => readRunNumber(a) - readRunNumber(b));
+    if (start) return stop ? `started again by ${start.id}` : `${start.id} has started nodes on its hosts`;
+    const record = orchestrator.readWanted(cluster.name);
+    const serving = nodes.find(({ name }) => {
+      const intent = readIntent(record, name);
+      return intent.wanted === "up" && intent.sinceMs > sinceMs;
+    });
+    if (serving) return `${serving.name} of ${cluster.name} was seen running again`;
+  }
+  return null;
+}

@@ -1,0 +1,102 @@
+/** Pairs the members that a product lists with the nodes of the cluster file, one to one. Pure. */
+import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
+import { isAddress, isAt, type Place, splitEntry } from "../is-at.ts";
+import type { ListedMember } from "./read-layout.ts";
+
+export interface IdentifiedNode {
+  readonly node: ClusterNode;
+  /** Of its host. Empty if its agent has not reported them. */
+  readonly addresses: readonly string[];
+  /** What the node calls itself. Null if that is unknown. */
+  readonly ownName: string | null;
+}
+
+export interface Matching {
+  readonly pairs: ReadonlyMap<ClusterNode, ListedMember>;
+  readonly undeclared: readonly ListedMember[];
+  readonly unlisted: readonly ClusterNode[];
+  /** Members that may be declared nodes under another name. Only their number was compared. */
+  readonly unidentified: readonly ListedMember[];
+}
+
+type Match = (one: IdentifiedNode, member: ListedMember) => boolean;
+
+export const hasRoles = ({ roles: declared }: ClusterNode, { roles = [], role }: Omit<ListedMember, "name">): boolean =>
+  (role === undefined || declared.includes(role)) &&
+  (roles.length === 0 || [...roles, ...declared].every((one) => roles.includes(one) && declared.includes(one)));
+
+/** `teller`: the node that has listed them. */
+export function matchMembers(
+  nodes: readonly IdentifiedNode[],
+  members: readonly ListedMember[],
+  teller: ClusterNode,
+): Matching {
+  const isNamed: Match = ({ node, ownName }, { name }) =>
+    [node.member, ownName].some((own) => own?.toLowerCase() === name.toLowerCase());
+  const isOnHost: Match = (one, { name, host }) =>
+    [name, host ?? name].some((entry) => isAt(describePlace(one), entry, teller));
+  const index = Map.groupBy(
+    nodes.flatMap((one) => [...describePlace(one).addresses, one.ownName ?? ""].map((name) => ({ one, name }))),
+    ({ name }) => toIndexKey(name),
+  );
+  const pairs = new Map<ClusterNode, ListedMember>();
+  const left = new Set(members);
+  // The surest kind of match comes first, because a host may have several nodes.
+  const matches: Match[] = [
+    (one, member) => isOnHost(one, member) && member.role !== undefined && hasRoles(one.node, member),
+    isNamed,
+    (one, member) => isOnHost(one, member) && hasRoles(one.node, member),
+    isOnHost,
+  ];
+  for (const isMatch of matches)
+    for (const member of left) {
+      const near = [member.name, member.host ?? member.name, teller.host].flatMap(
+        (name) => index.get(toIndexKey(name)) ?? [],
+      );
+      const node = near.find(({ one }) => !pairs.has(one.node) && isMatch(one, member))?.one.node;
+      if (!node) continue;
+      pairs.set(node, member);
+      left.delete(member);
+    }
+  const byFile = nodes.filter((one) => {
+    const member = pairs.get(one.node);
+    return member && (one.node.member !== null || isOnHost(one, member));
+  });
+  const unpaired = nodes.filter(({ node }) => !pairs.has(node));
+  return { pairs, ...countRest(unpaired, [...left], 2 * byFile.length < nodes.length) };
+}
+
+/**
+ * A name that matches no node proves nothing if the product has its own names for most nodes, or if it is an address and those of a
+ * node are unknown. Such members are undeclared only if they outnumber the nodes that they could be.
+ */
+function countRest(
+  nodes: readonly IdentifiedNode[],
+  members: readonly ListedMember[],
+  hasOwnNames: boolean,
+): Omit<Matching, "pairs"> {
+  const mayBe: Match = ({ node, ownName, addresses }, member) =>
+    node.member === null &&
+    ownName === null &&
+    hasRoles(node, member) &&
+    (hasOwnNames || (addresses.length === 0 && isAddress(splitEntry(member.host ?? member.name).host)));
+  const unlisted = new Set(nodes);
+  const undeclared: ListedMember[] = [];
+  const unidentified: ListedMember[] = [];
+  for (const alike of Map.groupBy(members, ({ roles, role }) => `${roles} ${role}`).values()) {
+    const possible = [...unlisted].filter((one) => alike.some((member) => mayBe(one, member)));
+    (possible.length >= alike.length ? unidentified : undeclared).push(...alike);
+    if (possible.length <= alike.length) for (const one of possible) unlisted.delete(one);
+  }
+  return { undeclared, unidentified, unlisted: [...unlisted].map(({ node }) => node) };
+}
+
+function describePlace({ node: { name, host, member, port }, addresses }: IdentifiedNode): Place {
+  const names = [name, host, ...(member === null ? [] : [member]), ...addresses];
+  return { host, member, port, ports: [], addresses: names.map((one) => one.toLowerCase()) };
+}
+
+function toIndexKey(name: string): string {
+  const { host } = splitEntry(name);
+  return isAddress(host) ? host : (host.split(".", 1)[0] ?? "");
+}

@@ -1,0 +1,67 @@
+/** Writes to the journal what must still be known once a cluster is down: members that its file lacks, and nodes that served again after a stop. */
+import { bootsLog, readRunNumber } from "../../autostart/boot-record.ts";
+import { findHoldingWork, readIntent } from "../../autostart/wanted-record.ts";
+import { compareLayout, listUndeclared } from "../../observations/layout/compare-layout.ts";
+import { latestObservations } from "../../observations/observation-store.ts";
+import { type ClusterSnapshot, evaluateState, goalOf } from "../../plan/node-states.ts";
+import { noFacts } from "../../plan/plan-types.ts";
+import { factsLog, readWanted } from "../../store/projection.ts";
+import type { BindingRecorderDependencies } from "./binding-recorder.ts";
+
+export async function recordSightings(dependencies: BindingRecorderDependencies): Promise<void> {
+  const { store, clusters, runs, observations, clock } = dependencies;
+  for (const { cluster, definition } of clusters.known.values()) {
+    const open = runs.openOf(cluster.name);
+    // Observations from before the end of the last run say nothing about now.
+    const floor = open ? 0 : (runs.last(cluster.name)?.floor ?? 0);
+    const readObservation = latestObservations(observations, cluster.name, clock.now(), {
+      floor,
+      digest: definition.digest,
+    });
+    const { baseline } = open?.plan ?? store.state.facts.get(cluster.name) ?? noFacts;
+    const snapshot = { cluster, definition, readObservation, baseline };
+    await recordUndeclared(dependencies, snapshot);
+    // Autostart keeps its own record of the nodes that run.
+    if (!cluster.autostart && !open) await recordServing(dependencies, snapshot);
+  }
+}
+
+async function recordUndeclared(
+  { store, runs, clock }: BindingRecorderDependencies,
+  snapshot: ClusterSnapshot,
+): Promise<void> {
+  const { name } = snapshot.cluster;
+  const known = store.state.facts.get(name)?.undeclared ?? [];
+  const comparison = compareLayout(snapshot);
+  // A cluster that is going down may list only a part of its members.
+  const isListed = comparison.isListed && !runs.openOf(name);
+  const undeclared = listUndeclared(snapshot, { ...comparison, isListed }, known);
+  const names = new Set(known.map((member) => member.name));
+  if (undeclared.length === known.length && undeclared.every((member) => names.has(member.name))) return;
+  await store.write(factsLog(name), { type: "members-compared", atMs: clock.wall(), ignorable: true, undeclared });
+}
+
+async function recordServing(
+  { store, runs, facts, clock }: BindingRecorderDependencies,
+  snapshot: ClusterSnapshot,
+): Promise<void> {
+  const { cluster, definition } = snapshot;
+  const record = readWanted(store.state, cluster.name);
+  const last = runs.last(cluster.name);
+  const serving = cluster.nodes.filter((node) => {
+    const intent = readIntent(record, node.name);
+    const wasStopped = intent.heldBy ? !findHoldingWork(intent) && !store.state.ups.outage : intent.wanted === "down";
+    // A node that the stop has left out is still meant to go down.
+    if (!wasStopped || last?.stop?.unverified.includes(node.name)) return false;
+    const isUp = evaluateState(snapshot, node, goalOf(definition, "start")).verdict.holds === "yes";
+    return isUp && !facts(cluster.name).drained?.has(node.host);
+  });
+  if (serving.length === 0) return;
+  await store.write(bootsLog(cluster.name), {
+    type: "nodes-serving",
+    atMs: clock.wall(),
+    ignorable: true,
+    nodes: serving.map(({ name }) => name),
+    afterRun: readRunNumber(last),
+  });
+}

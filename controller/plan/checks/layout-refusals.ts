@@ -1,0 +1,62 @@
+/** What a difference between the cluster file and the product means for a plan. Pure. */
+import { compareLayout, listUndeclared } from "../../observations/layout/compare-layout.ts";
+import { type Difference, describeUndeclared, formatDifference } from "../../observations/layout/differences.ts";
+import type { ListedMember } from "../../observations/layout/read-layout.ts";
+import type { ClusterSnapshot } from "../node-states.ts";
+import type { Part, PlannedNode, PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
+
+interface LayoutFindings {
+  readonly refused: readonly Refusal[];
+  readonly warnings: readonly string[];
+  readonly unchecked: readonly string[];
+  readonly undeclared: readonly ListedMember[];
+}
+
+export const refuseDifference = ({ rule, node, message, passesWhen }: Difference): Refusal => ({
+  rule,
+  message,
+  passesWhen,
+  override: node === null ? rule : `${rule}:${node}`,
+});
+
+export const refusesPart = ({ refuses }: Difference, part: Part): boolean =>
+  refuses === "all" || (part !== "start" && (refuses === "stops" || part !== "stop"));
+
+export function judgeLayout(
+  { verb, options, probing, facts }: PlanRequest,
+  snapshot: ClusterSnapshot,
+  nodes: readonly PlannedNode[],
+  [first]: readonly PlannedPhase[],
+): LayoutFindings {
+  if (probing === "none" || !first) return { refused: [], warnings: [], unchecked: [], undeclared: [] };
+  const part = verb === "return" ? "start" : first.part;
+  const mustGoAhead = part === "stop" && options.checks === "skip";
+  const comparison = compareLayout(snapshot);
+  const { refusing = [], others = [] } = Object.groupBy(comparison.differences, (difference) =>
+    refusesPart(difference, part) && !mustGoAhead ? "refusing" : "others",
+  );
+  const undeclared = listUndeclared(snapshot, comparison, facts.undeclared);
+  const remembered = undeclared.filter((member) => !comparison.differences.some((one) => one.member === member));
+  // A stopped cluster lists nothing, and a plan already names the probes that its capture lacks.
+  const expectsAnswer = part !== "start" && probing === "live" && nodes.some(({ isNow }) => isNow !== "stopped");
+  const comparesCopies = Object.values(snapshot.definition.bindings).some(({ furthest }) => furthest);
+  const mayBeNewer = remembered.filter(
+    ({ mayLead }) => mayLead && comparesCopies && ["start", "restart"].includes(verb),
+  );
+  return {
+    refused: [
+      ...refusing.map(refuseDifference),
+      ...mayBeNewer.map((member) => ({
+        ...refuseDifference(describeUndeclared(snapshot.definition, member)),
+        message: `${member.name} was a member until the cluster went down, and is not a declared node, so its copy was not read`,
+        risk: `loses the writes that only ${member.name} has`,
+      })),
+    ],
+    warnings: [
+      ...others.flatMap((one) => (one.refuses === "turns" ? [] : `Not covered: ${formatDifference(one)}.`)),
+      ...remembered.map(({ name }) => `Not covered: ${name} was last listed as a member, and is not a declared node.`),
+    ],
+    unchecked: expectsAnswer ? comparison.unchecked.map((text) => `Not checked: ${text}`) : [],
+    undeclared,
+  };
+}
