@@ -26,7 +26,9 @@ export function isAt(node: Place, entry: string, from: Pick<Place, "host">): boo
   const { host, port } = splitEntry(entry);
   const ports = node.port === null ? node.ports : [node.port];
   if (port !== undefined && ports.length > 0 && !ports.includes(Number(port))) return false;
-  if (LOOPBACK.test(host)) return node.host === from.host;
+  // In a rehearsal, each host has a loopback address of its own, outside 127.0.
+  const isRehearsed = (address: string): boolean => /^127\.[1-9]/.test(address);
+  if (LOOPBACK.test(host) && !(isRehearsed(host) && node.addresses.some(isRehearsed))) return node.host === from.host;
   if (node.member?.toLowerCase() === host) return true;
   return node.addresses.some((own) => (isAddress(own) || isAddress(host) ? own === host : sameHost(own, host)));
 }

@@ -129,7 +129,7 @@ const end = (order: Order, how: "done" | "failed" | "aborted", verdict: string):
 function conclude(order: Order, how: "done" | "failed", verdict: string): OrderDecision {
   if (!judgesHostPower(order)) return end(order, how, verdict);
   return {
-    sentence: "Checking what else runs on its hosts.",
+    sentence: "Checking what else runs on each host.",
     effects: [{ do: "conclude", event: endOrder(order, how, verdict) }],
   };
 }

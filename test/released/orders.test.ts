@@ -1,7 +1,8 @@
 /** A controller and agents of this version open the journal and ledgers that 9ecb3e5 left: see test/fixtures/released/README.md. */
 import { readFileSync } from "node:fs";
 import { brotliDecompressSync } from "node:zlib";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
+import * as powerMessage from "../../controller/api/messages/power-message.ts";
 import { callAt, openSite, RECORDING, type Recording, showOrder } from "./order-site.ts";
 
 const { wallMs, streams, disks }: Recording = JSON.parse(
@@ -45,6 +46,11 @@ test("a drain, a deadline, a power cut, a waiting window and a patch show the sa
   const { world, desk } = openRecording();
   // No agent answers, so nothing changes.
   for (const host of world.stage.hosts.values()) host.switchOff();
+  const present = await callAt(desk, wallMs, "ListOrders", {});
+  expect(present.runs.find(({ id }) => id === "order.5")?.undone).toBe("started again by app.4");
+  // The release did not say that a stop had been undone. Everything else is the same.
+  vi.spyOn(powerMessage, "describeOrderPower").mockReturnValue({});
+  vi.spyOn(powerMessage, "describeRunPower").mockReturnValue({});
   const { runs } = await callAt(desk, wallMs, "ListOrders", {});
   expect(runs).toMatchObject(JSON.parse(SCREENS.get("list") ?? ""));
   expect(runs).toHaveLength(9);

@@ -72,8 +72,8 @@ test(
     expect(run).toBeNull();
     expect(plan?.refused.map(({ message, passesWhen, override }) => ({ message, passesWhen, override }))).toEqual([
       {
-        message: expect.stringMatching(/^e2 is declared query-engine and has the services .*database/),
-        passesWhen: "its declared roles are those whose services it has",
+        message: "e2 is declared query-engine, but AtScale shows it as engine",
+        passesWhen: "nodes.e2 in the cluster file has `roles: [engine]`",
         override: "--override role-mismatch:e2",
       },
     ]);

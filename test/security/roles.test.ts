@@ -56,7 +56,7 @@ const CALLS: Readonly<Record<FleetMethod, readonly Row[]>> = {
   ListNodes: [[MEMBERS], [OF_CLUSTER, { cluster }]],
   WatchNodes: [[OF_CLUSTER, { cluster }]],
   GetCluster: [[OF_CLUSTER, { cluster }]],
-  GetHost: [[MEMBERS, { host: "bi-01" }]],
+  GetHost: [[MEMBERS.filter((name) => !name.endsWith("-other")), { host: "bi-01" }]],
   ListWindows: [[MEMBERS, { cluster }]],
   ListProducts: [[MEMBERS]],
   GetStatus: [[MEMBERS, { cluster }]],
@@ -203,7 +203,7 @@ const HTTP: Readonly<Record<string, Row>> = {
   "GET /v1/nodes": [MEMBERS],
   "GET /v1/nodes/events": [MEMBERS],
   "GET /v1/clusters/{cluster}": [OF_CLUSTER],
-  "GET /v1/hosts/{host}": [MEMBERS],
+  "GET /v1/hosts/{host}": [MEMBERS.filter((name) => !name.endsWith("-other"))],
   "POST /v1/ups/arm": [FLEET_ADMINS, {}],
   "POST /v1/ups/disarm": [FLEET_ADMINS, {}],
 };

@@ -9,7 +9,7 @@ import { Stage } from "./stage.ts";
 import { countProbes, countStepCost } from "./step-cost.ts";
 
 test.each([
-  ["atscale", 35, 11],
+  ["atscale", 36, 12],
   ["ocient", 26, 13],
   ["singlestore", 33, 19],
 ])(

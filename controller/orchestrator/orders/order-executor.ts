@@ -11,7 +11,6 @@ import { validateOrderRequest } from "../../orders/order-request.ts";
 import type { Decide } from "../../orders/policies/policy.ts";
 import { selectPolicy } from "../../orders/policies/select-policy.ts";
 import { addPowerVerdict, type OrderEnd } from "../../orders/results.ts";
-import type { PowerObstacle } from "../../plan/hosts-down/host-power.ts";
 import type { OfOrder } from "../../run/model/run-events.ts";
 import type { EventStore } from "../../store/event-store.ts";
 import type { ExecutorRegistry } from "../execution/executor-registry.ts";
@@ -29,7 +28,7 @@ export interface OrderExecutorDependencies extends AttemptClocks {
   readonly executors: Pick<ExecutorRegistry, "of">;
   readonly steps: Pick<StepRunner, "attempt" | "follow" | "close">;
   /** What speaks against a power-off of its hosts. Never rejects. */
-  readonly checkHosts: (order: Order) => Promise<PowerObstacle[]>;
+  readonly checkHosts: (order: Order) => Promise<Parameters<typeof addPowerVerdict>[2]>;
   /** False as soon as this controller may not start anything any more. */
   readonly mayIssue: () => boolean;
   readonly announce: () => void;

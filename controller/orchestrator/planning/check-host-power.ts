@@ -15,9 +15,8 @@ import {
   judgeHostPower,
   type PowerObstacle,
 } from "../../plan/hosts-down/host-power.ts";
-import type { Facts } from "../../plan/plan-types.ts";
+import type { Facts, PlannedNode } from "../../plan/plan-types.ts";
 import type { ClusterRegistry } from "../../store/cluster-registry.ts";
-import type { Planner } from "./planner.ts";
 
 /** Longer than a round of probes usually waits for a host. */
 const CHECK_WITHIN_MS = 60_000;
@@ -26,7 +25,7 @@ const HOSTS_AT_ONCE = 128;
 
 export interface HostPowerDependencies {
   readonly clusters: ClusterRegistry;
-  readonly planner: Pick<Planner, "observeNodes">;
+  readonly planner: { observeNodes(cluster: string, hosts?: readonly string[]): Promise<PlannedNode[]> };
   readonly agents: Pick<Agents, "findServers">;
   readonly observations: ObservationStore;
   readonly facts: (cluster: string) => Facts;

@@ -48,9 +48,11 @@ function listStartPhases({ cluster, definition }: ClusterSnapshot, verb: string)
   const procedure = name === undefined ? undefined : definition.procedures[name];
   if (!procedure || !("phases" in procedure)) return [];
   const phases = procedure.phases.filter((phase) => !phase.owing && isEnabledHere(definition, phase, cluster.options));
-  return phases.slice(
-    phases.findLastIndex((phase) => goalOfPhase(definition, phase) === goalOf(definition, "stop")) + 1,
-  );
+  const endsStopped = (phase: PhaseDefinition): boolean => {
+    const goal = goalOfPhase(definition, phase) ?? "";
+    return [goal, definition.conditions[goal]?.state].includes(goalOf(definition, "stop") ?? "stopped");
+  };
+  return phases.slice(phases.findLastIndex(endsStopped) + 1);
 }
 
 /** Each node with its obstacle, or with null. */
@@ -101,10 +103,11 @@ function tryGate(
   }
   if (holds !== "unknown" || state !== "up") return null;
   const probes = probesOn(definition, node, condition);
-  const areTried = probes.every((probe) =>
-    wasTried(readObservation(findProbedNode(snapshot, node.name, probe), probe)),
-  );
-  return areTried ? `"${condition.says}" cannot be checked: ${evidence.join(", ")}` : null;
+  const readings = probes.map((probe) => readObservation(findProbedNode(snapshot, node.name, probe), probe));
+  // If all were read, the definition says "unknown" in order to wait, as for a replica's lag.
+  return readings.every(wasTried) && readings.some(({ seen }) => !seen)
+    ? `"${condition.says}" cannot be checked: ${evidence.join(", ")}`
+    : null;
 }
 
 /** A gate compares with what was marked before the command, such as the end of a log. Null if every mark has a value. */

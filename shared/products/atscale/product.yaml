@@ -244,6 +244,7 @@ values:
     !processes.processes.exists(p, p.name in ["postgres", "postmaster"] || p.name.startsWith("pg"))
   patronictl: 'option.root + "/" + option.patronictl + " -c " + option.root + "/" + option.patroniConfig'
   noRoleShown: unknown("supervisord does not answer, and only a started node shows its services")
+  hasKeyServices: node.roles.all(r, !(r in option.keyServices) || option.keyServices[r].all(n, services.services.exists(s, s.name == n)))
   configuredHosts: hosts.text.split("\n").filter(name, name != "")
   hasEngine: services.services.exists(s, s.name == "engine")
   hasDatabase: services.services.exists(s, s.name == "database")
@@ -646,6 +647,14 @@ rules:
     passesWhen: conf/atscale.yaml is the same on every host
     byHand: the same sum on every host
     source: 'HELP 19128028317719: "must be identical"'
+  role-mismatch:
+    verbs: [stop, start, restart]
+    passes: 'services.supervisor == "down" ? unknown("a stopped node lists no services") : @hasKeyServices'
+    unknown: warn
+    says: '"is declared " + node.roles.join(", ") + " and has the services " + services.services.map(s, s.name).join(", ")'
+    passesWhen: it has the key services of its roles
+    byHand: the services of what it is here, or no answer from the supervisor
+    source: "[inferred]"
   root-owned:
     verbs: [start, restart]
     passes: size(owned.strangers) == 0
@@ -705,7 +714,6 @@ layout:
   listsStopped: true
   roles:
     let:
-      hasKeyServices: node.roles.all(r, !(r in option.keyServices) || option.keyServices[r].all(n, services.services.exists(s, s.name == n)))
       onlyQueries: '@hasEngine && !services.services.exists(s, s.name in ["database", "modeler"])'
       # The Orchestrator moves these roles by stopping one service and starting another.
       isReassigned: >-

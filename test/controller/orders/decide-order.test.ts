@@ -65,7 +65,7 @@ it("ends when all have ended, failed where one of them did", () => {
   const all = [over("a.1", "done"), over("b.1", "done")];
   expect(does(ORDER, ...all, running("c.1"))).toEqual([]);
   const end = (how: "done" | "aborted") =>
-    decideOrder(withRuns(ORDER, ...all, over("c.1", how))).effects.map((i) => i.do === "append" && i.event);
+    decideOrder(withRuns(ORDER, ...all, over("c.1", how))).effects.map((i) => i.do === "conclude" && i.event);
   expect(end("done")).toMatchObject([{ type: "order-ended", how: "done" }]);
   expect(end("aborted")).toMatchObject([{ how: "failed", verdict: "Done in order: stop a, stop b; not done: stop c" }]);
 });

@@ -220,11 +220,11 @@ test("a start says that it could not read a member's configuration", () => {
   });
 });
 
-test("a voter that was added but never started stops a roll, and a restart names it", () => {
+test("a voter that was added but never started stops a roll and a restart", () => {
   const members = print(`${printMembers(false, false, false).stdout}cb41, unstarted, , http://n3:2380, , false\n`);
   expect(plan("roll", repeat({ members })).refused).toMatch(/n3:2380 was added but never started.*member remove cb41/);
   expect(plan("restart", repeat({ members }))).toMatchObject({
-    refused: "",
+    refused: expect.stringContaining("undeclared-node: etcd lists cb41"),
     text: expect.stringContaining("never started"),
   });
 });

@@ -38,7 +38,7 @@ const EMPTY: Member = { down: true, probes: { data: { exists: false } } };
 const ARBITER: Member = {
   role: "arbiter",
   hello: { secondary: false, arbiterOnly: true },
-  config: { priority: 0 },
+  config: { priority: 0, arbiterOnly: true },
   probes: { set: undefined },
 };
 const PASSIVE: Member = { hello: { passive: true }, config: { priority: 0 } };

@@ -166,7 +166,7 @@ test(
     await exits(0, "wait db --for up --timeout 5s");
     await exits(130, "stop -l env=prod --yes --detach");
     await exits(0, "wait db --for stopped");
-    expect(fleet.sentence).toMatch(/^SAFE TO POWER OFF/);
+    expect(await exits(0, "watch order.1")).toContain("SAFE TO POWER OFF");
     fleet.cutOff("f1");
     expect(await exits(1, "wait db --for stopped --timeout 1s")).toContain("f1 has no new observation");
 

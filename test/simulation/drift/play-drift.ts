@@ -11,7 +11,7 @@ const OVERRIDES = "--override undeclared-node --override not-a-member --override
 /** A probe that began before the change may arrive this much later. So may the command that was decided before an observation. */
 const TRANSIT_MS = 2_000;
 
-async function openDrifting(product: DriftingProduct, bug?: DriftBug) {
+export async function openDrifting(product: DriftingProduct, bug?: DriftBug) {
   const { definition, layout } = DRIFTING[product];
   const used = bug === "trusts-the-file" ? { ...definition, layout: undefined } : definition;
   const fleet = new Fleet(
@@ -69,7 +69,7 @@ export async function playDrift(seed: number, bug?: DriftBug) {
     const changedMs = fleet.clock.nowMs;
     if (needed.every((name) => world.isRunning(name) && !isBusy(name))) world.change(after);
     await pass(hasPaused ? 7_000 : 0);
-    if (hasPaused) await muster("resume db --detach");
+    if (hasPaused) await muster("resume db");
     await settle();
     const observation = fleet.delivered.find(
       ({ atMs, observation: { probe, yields } }) =>

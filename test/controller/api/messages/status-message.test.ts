@@ -254,7 +254,7 @@ describe("needs a person", () => {
 
   test("a listed member that is not a declared node", () => {
     const { attention } = statusOf(officeOf(upWorld(listing(leader("bi-02"), replica("bi-03"), replica("bi-09")))));
-    expect(attention[0]?.[0]).toContain('bi-02 lists "bi-09, bi-09:10520" is not a declared node');
+    expect(attention[0]?.[0]).toContain("AtScale lists bi-09, which is not a declared node");
     expect(attention[0]?.[1]).toBe("muster apply -f bi-prod.yaml");
   });
 

@@ -52,7 +52,7 @@ test("two clusters go off and come back by their needs, staggered, and a repeate
 
 test("a host on which another cluster runs is refused, or kept on", async () => {
   const { stop, listOff } = await stagePower([DB, { ...DB, name: "other", hosts: ["h2"] }]);
-  expect(await stop({}, ["db"])).toBe("host-shared: h2: other-h2 of other is up, not stopped");
+  expect(await stop({}, ["db"])).toBe("host-shared: h2: other runs there");
   await expect(stop({ keepOn: ["h9"] }, ["db"])).rejects.toThrow("--keep-on h9");
   expect(await stop({ keepOn: ["h2"] }, ["db"])).toContain("Hosts off: h1; on: h2");
   expect(listOff()).toEqual(["h1"]);
@@ -61,7 +61,7 @@ test("a host on which another cluster runs is refused, or kept on", async () => 
 test("a node that is started by hand after the stop keeps its host on, and its power cannot be cut", async () => {
   const { world, desk, stop, at, listOff } = await stagePower([DB], ["h2"]);
   at("host-command-issued", () => world.startByHand("db-h2"));
-  expect(await stop()).toContain("power-off h2: not-stopped: db-h2 of db is");
+  expect(await stop()).toContain("power-off h2: not-stopped: db runs there");
   await expect(desk.ask("hard-off", "h2")).rejects.toThrow("its nodes were seen stopped");
   await desk.ask("abort");
   expect(await desk.settle()).toContain("Hosts off: h1; untouched: h2");

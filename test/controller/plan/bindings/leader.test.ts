@@ -103,10 +103,10 @@ describe("member names", () => {
     expect(rules(made)).toContain("leader-unmatched");
   });
 
-  test("a listed member that is not a declared node refuses, once per listing engine", () => {
+  test("a listed member that is not a declared node refuses, once", () => {
     const made = planned("stop", upWorld(listing(leader("bi-02"), replica("bi-03"), replica("bi-09"))));
-    expect(rules(made)).toEqual(["undeclared-node", "undeclared-node"]);
-    expect(made.refused[0]?.message).toContain('bi-02 lists "bi-09, bi-09:10520" is not a declared node');
+    expect(rules(made)).toEqual(["undeclared-node"]);
+    expect(made.refused[0]?.message).toContain("AtScale lists bi-09, which is not a declared node");
   });
 
   test("a leader that is not a declared node refuses and nothing overrides it", () => {
