@@ -5,13 +5,14 @@
  */
 
 import { existsSync, mkdirSync, readFileSync, statSync } from "node:fs";
+import type { Bus } from "../shared/bus/bus.ts";
 import { connect } from "../shared/bus/nats.ts";
 import { type Clock, compressedClock, systemClock, trySleep } from "../shared/clock.ts";
 import type { AgentConfig } from "../shared/config/agent.ts";
 import { MusterError } from "../shared/errors.ts";
 import { reachedAt, serve } from "../shared/grpc/server.ts";
 import { isSocket } from "../shared/grpc/unix-socket.ts";
-import { natsOf } from "../shared/identity/nats-servers.ts";
+import { learnNatsServers, listServersToTry, natsOf } from "../shared/identity/nats-servers.ts";
 import { joinedFiles, ownCertificates } from "../shared/identity/own-certificates.ts";
 import type { Logger } from "../shared/log.ts";
 import { BOOT_ID_FILE } from "../shared/proc-stat.ts";
@@ -162,7 +163,17 @@ async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady,
   const removed = new RemovedControllers(config.state, log);
   const onRemovedControllers = (keys: readonly string[]) => removed.add(keys);
   const controlUnits = rehearsal ? () => [] : listControlUnits;
+  let connected: Bus | undefined;
+  const onNatsGroup = (servers: readonly string[], failed: readonly string[]): void => {
+    try {
+      learnNatsServers(config.state, servers);
+    } catch (err) {
+      log.warn({ err }, "cannot store the addresses of the NATS servers");
+    }
+    connected?.leave?.(failed);
+  };
   const service = agentService({
+    onNatsGroup,
     identity,
     fence,
     commands,
@@ -185,7 +196,9 @@ async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady,
     signal,
   });
 
-  const bus = await connect(natsOf(config), { log, signal, name: `agent ${config.host}`, certificates });
+  const listServers = config.nats.servers ? undefined : () => listServersToTry(config.state);
+  const bus = await connect(natsOf(config), { log, signal, name: `agent ${config.host}`, certificates, listServers });
+  connected = bus;
   reporting = createReporting({
     bus,
     log,

@@ -14,8 +14,11 @@ import { replaceFileSync } from "../shared/replace-file.ts";
 import type { JoinResponse } from "../shared/wire/generated/muster/controller/v1/JoinResponse.ts";
 import { authorityKeyFile } from "./identity/fleet-identity.ts";
 import { giveToOwner } from "./identity/give-to-owner.ts";
+import { configureLocalNats, locateGroupSettings } from "./replication/local-nats.ts";
+import { locateSiteRecord, siteSchema, writeSiteRecord } from "./replication/site-record.ts";
 
-export async function joinAsController({ name, state, tls }: ControllerConfig, controller: string): Promise<string> {
+export async function joinAsController(config: ControllerConfig, controller: string): Promise<string> {
+  const { name, state, tls } = config;
   const files = joinedFiles(state);
   if (tls)
     throw new MusterError(
@@ -28,14 +31,17 @@ export async function joinAsController({ name, state, tls }: ControllerConfig, c
       `this controller has a fleet already; to join another, stop it, and move what is in ${state} away`,
     );
   const token = await readToken("muster controller add");
-  const keep = ({ authorityKey, natsServers }: JoinResponse) => {
+  const keep = ({ authorityKey, natsServers, siteJson }: JoinResponse) => {
     replaceFileSync(authorityKeyFile(state), authorityKey);
     keepNatsServers(state, controller, natsServers);
+    const site = siteJson === "" ? { group: null, addresses: {} } : siteSchema.parse(JSON.parse(siteJson));
+    writeSiteRecord(state, site);
+    configureLocalNats(config, site.group);
   };
   await joinFleet({ controller, token, kind: "controller", name, files, keep });
-  giveToOwner(dirname(files.cert));
+  giveToOwner(dirname(files.cert), [locateSiteRecord(state), locateGroupSettings(state)]);
   return [
-    `${name} is a controller of the fleet of ${controller} now, and uses NATS there.`,
-    "Start it: systemctl enable --now muster-controller",
+    `${name} is a controller of the fleet of ${controller} now.`,
+    "Start it: systemctl enable --now muster-nats muster-controller",
   ].join("\n");
 }

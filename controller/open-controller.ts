@@ -7,7 +7,7 @@ import type { ControllerConfig } from "../shared/config/controller.ts";
 import { isLoopback } from "../shared/config/endpoint.ts";
 import type { Definition } from "../shared/definition/schema.ts";
 import type { Certificates } from "../shared/identity/certificates.ts";
-import { natsOf } from "../shared/identity/nats-servers.ts";
+import { natsOf, ON_THIS_HOST } from "../shared/identity/nats-servers.ts";
 import type { Logger } from "../shared/log.ts";
 import type { KeptDefinitions } from "../shared/products/kept-definitions.ts";
 import { askerOf } from "../shared/state/observation.ts";
@@ -28,6 +28,8 @@ import { Orchestrator } from "./orchestrator/orchestrator.ts";
 import { connectSiteChecks, passInRehearsal } from "./orchestrator/site-checks/ask-site.ts";
 import { JobThread } from "./orchestrator/thread/job-thread.ts";
 import { NutClient } from "./orchestrator/ups/nut-client.ts";
+import { readServerHost } from "./replication/local-nats.ts";
+import type { Peers } from "./replication/peers.ts";
 
 /** What a controller is started with. */
 interface ControllerSetup {
@@ -38,6 +40,7 @@ interface ControllerSetup {
   readonly certificates: Certificates | undefined;
   /** Null in a rehearsal. */
   readonly fleet: FleetIdentity | null;
+  readonly peers: Peers | null;
   readonly log: Logger;
   readonly notifier: Notifier;
   /** Aborting it stops the controller. */
@@ -53,16 +56,20 @@ export interface Controller extends ControllerSetup {
   readonly agents: Agents;
   readonly presence: PresenceCollector;
   readonly orchestrator: Orchestrator;
-  /** Tells one host, or all, which controllers were removed. */
+  /** Tells one host, or all, which controllers were removed, and the servers of the NATS group. */
   readonly tellOfRemovals: (host?: string) => void;
 }
 
 /** Waits for NATS, because the journal is there. */
 export async function openController(setup: ControllerSetup): Promise<Controller> {
-  const { config, certificates, definitions, held, log, fleet, notifier, stopping } = setup;
+  const { config, certificates, definitions, held, log, fleet, peers, notifier, stopping } = setup;
   const { signal } = stopping;
   const members = fleet?.members ?? null;
+  const group = peers?.record.group;
   const bus = await connect(natsOf(config), {
+    groupId: group?.id,
+    // Its own server, so that the death of another host does not break its connection.
+    listServers: group?.controllers.includes(config.name) && !config.nats.servers ? () => [ON_THIS_HOST] : undefined,
     log,
     signal,
     name: `controller ${config.name}`,
@@ -70,7 +77,7 @@ export async function openController(setup: ControllerSetup): Promise<Controller
   });
   const status = new ControllerStatus(bus, notifier);
   const { onWait } = status;
-  const { replicas } = config.nats;
+  const replicas = (group?.controllers.length ?? config.nats.replicas) > 1 ? 3 : 1;
   await checkStoredFormat(bus, { signal, onWait });
   const journal = await openJournal({ bus, directory: config.state, replicas, log, signal, onWait });
   await markJournalFormat(`${config.state}/journal`);
@@ -83,15 +90,17 @@ export async function openController(setup: ControllerSetup): Promise<Controller
       journal: journal.id,
       epoch: status.epoch,
       controller: config.name,
+      ...peers?.describeNatsGroup(),
       removedControllers: members ? removedControllerKeys(members.all) : [],
     }),
     judge: (host, refusal) => judgeRefusal(observations, host, refusal, { name: config.name, epoch: status.epoch }),
   });
-  const tellOfRemovals = tellRemovals({ members, agents, observations, leads: () => status.epoch > 0 });
+  const hasGroup = Boolean(peers?.describeNatsGroup().natsServers.length);
+  const tellOfRemovals = tellRemovals({ hasGroup, members, agents, observations, leads: () => status.epoch > 0 });
   const presence = new PresenceCollector({ bus, observations, clock: systemClock, signal });
   const clock = compressedClock(speed);
   const onLost = (reason: unknown) => stopping.abort(reason);
-  const natsHosts = natsOf(config).servers.map((server) => server.replace(/^.*[/@]/, "").replace(/:\d+$/, ""));
+  const natsHosts = natsOf(config).servers.map(readServerHost);
   const orchestrator = new Orchestrator({
     name: config.name,
     journal,
@@ -113,6 +122,7 @@ export async function openController(setup: ControllerSetup): Promise<Controller
       config.rehearsal && Object.keys(config.checks).length === 0 ? passInRehearsal : connectSiteChecks(config.checks),
     ups: config.ups && { config: config.ups, port: new NutClient(config.ups) },
     degraded: status.degraded,
+    redundancy: peers?.describe,
     // In a rehearsal, all hosts are on this machine.
     busIsLocal: () => !config.rehearsal && bus.listensOn !== null && isLoopback(bus.listensOn),
     natsAwaySince: status.natsAwaySince,
@@ -129,6 +139,8 @@ export class ControllerStatus {
   leaderAddress: string | null = null;
   /** Where that leader's console is. */
   leaderConsole: string | null = null;
+  /** Its files have events that the leader lacks. */
+  wantsLease = false;
   #waitingFor: string | null = null;
   readonly #bus: Pick<Bus, "connected" | "awaySince">;
   readonly #notifier: Pick<Notifier, "ready" | "status">;

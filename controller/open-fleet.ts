@@ -18,6 +18,7 @@ import { webConsole } from "./http/web-console.ts";
 import { FleetIdentity } from "./identity/fleet-identity.ts";
 import { exchangeMembers } from "./identity/member-exchange.ts";
 import { keepNatsUsers, knowsUser } from "./identity/nats-users-file.ts";
+import { Peers } from "./replication/peers.ts";
 
 /** Where other hosts reach the controller. */
 const ANYWHERE = "0.0.0.0:7410";
@@ -29,6 +30,7 @@ export interface OpenFleet {
   /** Undefined in a rehearsal, which has no members either. */
   readonly certificates: Certificates | undefined;
   readonly fleet: FleetIdentity | null;
+  readonly peers: Peers | null;
   /** Call this once the journal is there. */
   share(bus: Bus): Promise<void>;
 }
@@ -36,13 +38,17 @@ export interface OpenFleet {
 export async function openFleet(
   config: ControllerConfig,
   log: Logger,
-  signal: AbortSignal,
+  stopping: AbortController,
   doctor: Doctor,
 ): Promise<OpenFleet> {
+  const { signal } = stopping;
   const vouchedFor = config.tls ? new Certificates(config.tls).identity : null;
   const fleet = config.rehearsal ? null : new FleetIdentity(config.state, vouchedFor, log);
   await fleet?.create(config.name, systemClock.wall());
   const certificates = (fleet && ownCertificates(config.tls, config.state)) ?? undefined;
+  const peers =
+    fleet && certificates ? new Peers({ config, certificates, members: fleet.members, log, stopping }) : null;
+  doctor.readRedundancy = peers?.describe;
   const socket = `unix:${config.socket}`;
   const pages = webConsole(config, certificates, () => fleet?.members.all ?? new Map());
   const api = await openApi({
@@ -50,6 +56,7 @@ export async function openFleet(
     socket: certificates && socket,
     certificates,
     fleet,
+    peers,
     doctor,
     natsServers: natsOf(config).servers,
     log,
@@ -57,7 +64,8 @@ export async function openFleet(
     consoleLink: pages?.link,
   });
   const http = pages && (await pages.open(api, log, signal));
-  if (!fleet || !certificates) return { api, http, certificates, fleet: null, share: async () => {} };
+  if (!fleet || !certificates) return { api, http, certificates, fleet: null, peers, share: async () => {} };
+  void peers?.keepExchanging(api.reachedAt);
   const { members } = fleet;
   const { file, pidFile } = config.natsUsers;
   // A controller that keeps its state elsewhere does not create the default folder.
@@ -72,6 +80,7 @@ export async function openFleet(
     http,
     certificates,
     fleet,
+    peers,
     share: async (bus) => {
       await exchangeMembers(bus, { members, fleet: certificates.identity.fleet }, log, signal);
       if (waits) await keepUsers();

@@ -22,6 +22,7 @@ import { Doctor } from "./doctor/doctor.ts";
 import type { HttpServer } from "./http/http-server.ts";
 import { memberId } from "./identity/members.ts";
 import { retryWhileUnavailable } from "./journal/retry-while-unavailable.ts";
+import { keepRedundancy, yieldToFullerCopy } from "./keep-redundancy.ts";
 import { newestHeartbeat } from "./leadership/failure-detector.ts";
 import { type Lease, takeLease } from "./leadership/lease.ts";
 import { tellOutside } from "./notifications/tell-outside.ts";
@@ -46,11 +47,12 @@ export async function serve(config: ControllerConfig, log: Logger, stopping: Abo
   const notifier = createNotifier({ log, signal: stopping.signal });
   const doctor = new Doctor(config);
   try {
-    const { api, http, certificates, fleet, share } = await openFleet(config, log, stopping.signal, doctor);
+    const { api, http, certificates, fleet, peers, share } = await openFleet(config, log, stopping, doctor);
     const controller = await openController({
       config,
       certificates,
       fleet,
+      peers,
       definitions,
       held,
       log,
@@ -71,6 +73,7 @@ export async function serve(config: ControllerConfig, log: Logger, stopping: Abo
     );
     await listenToAgents(controller);
     doctor.begin(controller);
+    if (peers) keepRedundancy(controller, peers);
     const restore = pending && (await prepareRestore(controller, pending));
     const lease = await standBy(controller, { address: api.reachedAt, http: http?.url }, restore);
     await lead(controller, lease, http?.url, restore);
@@ -145,10 +148,11 @@ async function standBy(
   at: { readonly address: string; readonly http: string | undefined },
   restore: Restore | null,
 ): Promise<Lease> {
-  const { config, log, stopping, bus, status, journal, orchestrator } = controller;
+  const { config, log, stopping, bus, status, journal, orchestrator, peers } = controller;
   const standingBy = new AbortController();
   replayOnStandby(bus, orchestrator, log, AbortSignal.any([stopping.signal, standingBy.signal]));
   await mayStandBy(controller);
+  if (peers && !restore) await yieldToFullerCopy(controller, peers);
   const least = restore ? highestEpoch(orchestrator.observations, journal.id, restore.epoch) + chooseEpochSkip() : 0;
   const lease = await takeLease({
     bus,
@@ -161,7 +165,10 @@ async function standBy(
     signal: stopping.signal,
     onWait: status.onWait,
     atLeast: (known) => highestEpoch(orchestrator.observations, journal.id, Math.max(known, least)),
+    wantsLease: () => status.wantsLease,
     onStandby: (leader) => {
+      if (leader.controller !== config.name) peers?.learnAddresses({ [leader.controller]: leader.address });
+      peers?.copy.verifySoon();
       status.leaderAddress = leader.address;
       status.leaderConsole = leader.http ?? null;
     },
@@ -189,7 +196,8 @@ async function lead(
   restore: Restore | null,
 ): Promise<void> {
   const { config, definitions, log, journal, presence, orchestrator, stopping, tellOfRemovals } = controller;
-  const reconciled = await journal.begin(lease.epoch, lease.lost);
+  const begin = (comparesAll: boolean) => journal.begin(lease.epoch, lease.lost, comparesAll);
+  const reconciled = await (controller.peers?.copy.handOver(begin) ?? begin(false));
   log.info({ epoch: lease.epoch, reconciled }, "leading");
   await orchestrator.lead(lease, restore);
   if (restore) clearPendingRestore(config.state);

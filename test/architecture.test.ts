@@ -24,6 +24,7 @@ const LAYERS = [
   "backup",
   "doctor",
   "orchestrator",
+  "replication",
   "store",
   "agents",
   "autostart",

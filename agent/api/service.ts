@@ -36,6 +36,7 @@ export interface AgentServiceDependencies {
   readonly log: Logger;
   /** Gets the keys of removed controllers that an accepted call names. */
   readonly onRemovedControllers?: (keys: readonly string[]) => void;
+  readonly onNatsGroup?: (servers: readonly string[], failed: readonly string[]) => void;
 }
 
 export function agentService(dependencies: AgentServiceDependencies): Service {
@@ -45,6 +46,7 @@ export function agentService(dependencies: AgentServiceDependencies): Service {
     const token = { journal, epoch, controller };
     await fence.check(token);
     onRemovedControllers?.(removedControllers);
+    if (wire?.natsServers?.length) dependencies.onNatsGroup?.(wire.natsServers, wire.failedNatsServers);
     return token;
   };
   const onError = (error: unknown) => {

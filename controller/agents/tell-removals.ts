@@ -1,5 +1,5 @@
 /**
- * Tells agents which controllers were removed. Every call names them; hosts that are called for nothing else are called for this.
+ * Tells agents which controllers were removed, and the servers of a NATS group. Every call names them; hosts that are called for nothing else are called for this.
  */
 import type { MemberList } from "../identity/member-list.ts";
 import { removedControllerKeys } from "../identity/members.ts";
@@ -11,14 +11,21 @@ export interface TellRemovalsOptions {
   readonly members: MemberList | null;
   readonly agents: Pick<Agents, "describe">;
   readonly observations: Pick<ObservationStore, "agents">;
+  readonly hasGroup: boolean;
   /** Agents obey no others. */
   readonly leads: () => boolean;
 }
 
 /** Returns a function that tells one host, or all that have reported. It is called here after each change. */
-export function tellRemovals({ members, agents, observations, leads }: TellRemovalsOptions): (host?: string) => void {
+export function tellRemovals({
+  members,
+  agents,
+  observations,
+  leads,
+  hasGroup,
+}: TellRemovalsOptions): (host?: string) => void {
   const tell = (host?: string) => {
-    if (!members || !leads() || removedControllerKeys(members.all).length === 0) return;
+    if (!members || !leads() || (!hasGroup && removedControllerKeys(members.all).length === 0)) return;
     // A host that does not answer is told by the next call, or when its agent reports again.
     for (const one of host === undefined ? observations.agents.keys() : [host])
       agents.describe(one, true).catch(() => {});

@@ -80,6 +80,8 @@ const ROLE_FOR: Readonly<Record<FleetMethod, Role>> = {
   RemoveCluster: "admin",
   // It holds the key of the authority.
   Backup: "admin",
+  Replicate: "admin",
+  ExchangeReports: "admin",
   WhoAmI: "viewer",
   Logout: "viewer",
 };

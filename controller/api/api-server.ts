@@ -29,9 +29,11 @@ import type { FleetIdentity } from "../identity/fleet-identity.ts";
 import { rightsOf, rightsOfActor } from "../identity/members.ts";
 import type { Rights } from "../identity/roles.ts";
 import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
+import type { Peers } from "../replication/peers.ts";
 import { fleetAdmission, rightsOfCaller } from "./access.ts";
 import { fleetHandlers } from "./fleet-service.ts";
 import { type ConsoleLink, consoleCalls, memberCalls } from "./handlers/member-handler.ts";
+import { createReplicationCalls } from "./handlers/replication-handler.ts";
 import { type LocalCalls, localCalls } from "./local-calls.ts";
 import { getNodeTable } from "./nodes/node-table.ts";
 
@@ -43,6 +45,7 @@ export interface ApiOptions {
   readonly certificates?: Certificates | undefined;
   /** Null in a rehearsal: it has no members, and takes the names that callers give. */
   readonly fleet: FleetIdentity | null;
+  readonly peers?: Peers | null;
   /** Told to those who join. */
   readonly natsServers: readonly string[];
   readonly log: Logger;
@@ -86,6 +89,7 @@ export async function openApi(options: ApiOptions): Promise<Api> {
         (err) => log.debug({ err }, "no diagnosis"),
       ),
     }),
+    ...createReplicationCalls(options.peers ?? null, () => begun),
     ...consoleCalls(options.consoleLink ?? null),
   } as unknown as UntypedServiceImplementation;
   let admitToFleet: Admission | null = null;
@@ -107,6 +111,7 @@ export async function openApi(options: ApiOptions): Promise<Api> {
     definition: FleetClient.service,
     handlers: lookup,
     readmits: true,
+    listAddresses: () => options.peers?.listAddresses() ?? [],
   };
   const admit: Admission = (method, caller, request, service) => {
     if (service === JOINING_SERVICE) return;
@@ -203,6 +208,7 @@ function reflect(described: PackageDefinition): Reflection[] {
 const nameOf = (definition: Service["definition"]) => Object.values(definition)[0]?.path.split("/")[1] ?? "";
 
 interface JoiningOptions {
+  readonly peers?: Peers | null;
   readonly natsServers: readonly string[];
   readonly log: Logger;
   readonly clock?: Clock;
@@ -211,7 +217,7 @@ interface JoiningOptions {
 /** Answers those who join with a token: the only calls without a certificate. */
 export function joiningService(
   fleet: FleetIdentity,
-  { natsServers, log, clock = systemClock }: JoiningOptions,
+  { natsServers, peers, log, clock = systemClock }: JoiningOptions,
 ): Service {
   const handlers: JoiningHandlers = {
     Join: unary(
@@ -220,7 +226,8 @@ export function joiningService(
         if (!known) throw new MusterError("bad-input", `kind is "${kind}"; write one of ${IDENTITY_KINDS.join(", ")}`);
         const joined = await fleet.join({ secret, kind: known, name, publicKey }, clock.wall());
         log.info({ kind, name }, "joined the fleet");
-        return { ...joined, natsServers: [...natsServers] };
+        const siteJson = peers && kind === "controller" ? JSON.stringify(peers.record) : "";
+        return { ...joined, natsServers: [...natsServers], controllers: peers?.listAddresses() ?? [], siteJson };
       },
       (error) => log.warn({ err: error }, "refused to let somebody join"),
     ),

@@ -39,7 +39,7 @@ export function fleetHandlers(
     if (!(error instanceof MusterError) || error.code === "internal") log.error({ err: error }, "call failed");
   };
   const context: ApiContext = { orchestrator, clock, stopping, refusals: new Map() };
-  const answers: Omit<Answers, "Diagnose" | EarlyMethod> = {
+  const answers: Omit<Answers, "Diagnose" | "Replicate" | "ExchangeReports" | EarlyMethod> = {
     ...inventoryCalls(context),
     ...statusCalls(context),
     ...nodeCalls(context),

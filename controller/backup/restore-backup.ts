@@ -10,6 +10,7 @@ import type { ControllerConfig } from "../../shared/config/controller.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { sanitize } from "../../shared/parsers/sanitize.ts";
 import { formatCount } from "../../shared/text.ts";
+import { findOwner } from "../identity/give-to-owner.ts";
 import { MemberList } from "../identity/member-list.ts";
 import { type Member, memberId, remove } from "../identity/members.ts";
 import { decodeBody, decodeLine, encodeLine, type StoredEvent } from "../journal/journal-entry.ts";
@@ -182,16 +183,6 @@ function installDraft(
   fs.rmdirSync(marker);
   syncPath(state);
   return kept;
-}
-
-/** The user that the controller runs as. Null if files need no other owner. */
-function findOwner(state: string): { readonly uid: number; readonly gid: number } | null {
-  if (process.getuid?.() !== 0) return null;
-  const owned = [...FOLDERS, "."]
-    .map((name) => fs.statSync(join(state, name), { throwIfNoEntry: false }))
-    .find((stat) => stat && stat.uid !== 0);
-  const [, uid, gid] = /^muster:[^:]*:(\d+):(\d+):/m.exec(readIfPresent("/etc/passwd")) ?? [];
-  return owned ?? (uid ? { uid: Number(uid), gid: Number(gid) } : null);
 }
 
 const hasFiles = (folder: string): boolean =>

@@ -5,12 +5,14 @@ import { NotLeaderError } from "../../shared/errors.ts";
 import { BUILD } from "../../shared/version.ts";
 import type { DiagnoseRequest } from "../../shared/wire/generated/muster/controller/v1/DiagnoseRequest.ts";
 import type { Diagnosis } from "../../shared/wire/generated/muster/controller/v1/Diagnosis.ts";
+import type { Redundancy } from "../../shared/wire/generated/muster/controller/v1/Redundancy.ts";
 import { buildBundle } from "./bundle.ts";
 import { type FleetAccess, inspectFleet } from "./inspect-fleet.ts";
 import { inspectInstallation } from "./inspect-installation.ts";
 import { judgeFacts } from "./judge-facts.ts";
 
 export class Doctor {
+  readRedundancy: (() => Redundancy) | undefined;
   readonly #config: ControllerConfig;
   /** By cluster: callers at the same time share one round of probes. */
   readonly #running = new Map<string, Promise<Diagnosis>>();
@@ -47,6 +49,7 @@ export class Doctor {
     const state = !orchestrator ? "starting" : orchestrator.leading().leads ? "leading" : "not-leading";
     return judgeFacts({
       ...{ ...installation, fleet, atMs: systemClock.wall(), version: BUILD },
+      redundancy: this.readRedundancy?.(),
       ups: orchestrator?.ups.describe(),
       invalidFiles: installation.invalidFiles.concat(
         (orchestrator?.listUnusable() ?? [])

@@ -3,6 +3,7 @@
 import type { BootSetup } from "../../shared/definition/boot-setup.ts";
 import type { BootFinding } from "../../shared/state/boot-needs.ts";
 import { describeError } from "../../shared/text.ts";
+import type { Redundancy } from "../../shared/wire/generated/muster/controller/v1/Redundancy.ts";
 import type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.ts";
 import type { HostFacts } from "../agents/agents.ts";
 import type { Reading } from "../observations/observation-reader.ts";
@@ -27,6 +28,7 @@ export interface Facts extends InstallationFacts {
   readonly controller: ControllerFact;
   /** Null if no controller could ask the agents. */
   readonly fleet: FleetFacts | null;
+  readonly redundancy?: Redundancy | undefined;
   readonly ups?: Ups | undefined;
 }
 

@@ -37,6 +37,7 @@ export function judgeFacts(facts: Facts): Diagnosis {
   const { atMs, version, controller, fleet } = facts;
   const findings = groupResults([
     judgeController(controller),
+    ...judgeStandbys(facts),
     ...judgeInstallation(facts, atMs),
     ...(facts.ups ? judgeUps(facts.ups) : []),
     ...judgeObserving(facts),
@@ -71,6 +72,21 @@ export function judgeInstallation(
 function judgeController({ name: subject, state, problem: detail }: ControllerFact): Result {
   if (state !== "leading") return { code: `controller-${state}`, subject, detail };
   return { code: detail === "" ? "controller-leads" : "controller-hindered", subject, detail };
+}
+
+function judgeStandbys({ redundancy, controller }: Facts): Result[] {
+  if (!redundancy) return [];
+  const { controllers, alarms, survivesHostLoss, sentence: about } = redundancy;
+  const results = alarms.flatMap(({ reason, message: detail }): Result[] =>
+    reason === "journal-gap" ? [{ code: reason, subject: "journal", detail }] : [],
+  );
+  if (controllers.length === 1) return results;
+  for (const { name: subject, state, problem: detail } of controllers) {
+    if (detail !== "") results.push({ code: "standby-unfit", subject, detail });
+    else if (subject !== controller.name) results.push({ code: "standby-ready", subject, about: state });
+  }
+  const lacking = controllers.some(({ votes }) => votes) ? "redundancy-lost" : "redundancy-none";
+  return [...results, { code: survivesHostLoss ? "redundancy-whole" : lacking, subject: "fleet", about }];
 }
 
 /** Nobody is there to run the commands when autostart or a UPS acts. */

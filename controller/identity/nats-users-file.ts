@@ -42,7 +42,7 @@ export async function keepNatsUsers(options: NatsUsersFileOptions): Promise<void
     last = last
       .then(async () => {
         if (await write(options)) unread = true;
-        if (unread) unread = !signalReload(pidFile);
+        if (unread) unread = !signalNats(pidFile, "SIGHUP");
       })
       .catch((error: unknown) => log.error({ err: error, file }, CANNOT_UPDATE));
     return last;
@@ -77,12 +77,12 @@ async function write({ members, fleet, file, log }: NatsUsersFileOptions): Promi
 }
 
 /** False if no server runs. After a crash, the pid file may name another program. */
-function signalReload(pidFile: string): boolean {
+export function signalNats(pidFile: string, signal: NodeJS.Signals): boolean {
   try {
     const pid = Number(readFileSync(pidFile, "utf8"));
     // Signal 0 first: /proc hides a server of another user, which must be reported.
     if (!(pid > 1 && process.kill(pid, 0))) return false;
-    return readFileSync(`/proc/${pid}/cmdline`, "utf8").includes("nats") && process.kill(pid, "SIGHUP");
+    return readFileSync(`/proc/${pid}/cmdline`, "utf8").includes("nats") && process.kill(pid, signal);
   } catch (error) {
     if (["ENOENT", "ESRCH"].includes((error as NodeJS.ErrnoException).code ?? "")) return false;
     throw error;

@@ -1,5 +1,5 @@
 /** The copy of the journal on this controller's disk: one file per log. Each event is fsynced before its effect. */
-import { constants } from "node:fs";
+import { constants, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { type FileHandle, mkdir, open, readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { groupReadableFiles, replaceFiles } from "../../shared/replace-file.ts";
@@ -35,10 +35,14 @@ export async function openFiles(directory: string): Promise<JournalFiles> {
   };
   return {
     readAll: async (wanted = () => true) => {
-      const names = (await readdir(directory)).filter((name) => name.endsWith(JOURNAL_FILE)).sort();
-      const logs = names.map((name) => name.slice(0, -JOURNAL_FILE.length)).filter(wanted);
-      const texts = logs.map(async (log) => [log, await readFile(join(directory, nameOf(log)), "utf8")] as const);
-      return new Map(await Promise.all(texts));
+      const logs = (await listLogs(directory)).filter(wanted);
+      const texts = new Map<string, string>();
+      for (let i = 0; i < logs.length; i += OPEN_FILES) {
+        const some = logs.slice(i, i + OPEN_FILES);
+        const read = await Promise.all(some.map((log) => readLogFile(directory, log)));
+        for (const [at, log] of some.entries()) texts.set(log, read[at] ?? "");
+      }
+      return texts;
     },
     append: async (log, entries) => {
       const known = handles.get(log);
@@ -52,6 +56,7 @@ export async function openFiles(directory: string): Promise<JournalFiles> {
       const named = Iterator.from(texts).map(([log, text]) => {
         // It would append to the replaced file.
         closing.push(release(log));
+        keepIfDropped(join(directory, nameOf(log)), text);
         return [nameOf(log), text] as const;
       });
       await replaceFiles(directory, named, groupReadableFiles);
@@ -62,4 +67,25 @@ export async function openFiles(directory: string): Promise<JournalFiles> {
       await Promise.all([...handles.keys()].map(release));
     },
   };
+}
+
+const OPEN_FILES = 256;
+
+export async function listLogs(directory: string): Promise<string[]> {
+  const names = (await readdir(directory)).filter((name) => name.endsWith(JOURNAL_FILE)).sort();
+  return names.map((name) => name.slice(0, -JOURNAL_FILE.length));
+}
+
+/** Empty if there is none. */
+export const readLogFile = (directory: string, log: string): Promise<string> =>
+  readFile(join(directory, checkLogName(log) + JOURNAL_FILE), "utf8").catch((error: NodeJS.ErrnoException) => {
+    if (error.code === "ENOENT") return "";
+    throw error;
+  });
+
+/** Events that give way to those of the stream may exist nowhere else. */
+function keepIfDropped(path: string, next: string): void {
+  const text = existsSync(path) ? readFileSync(path, "utf8") : "";
+  if (next.startsWith(text.slice(0, text.lastIndexOf("\n") + 1))) return;
+  writeFileSync(`${path}.replaced-${Date.now()}`, text, { mode: 0o640, flush: true });
 }

@@ -30,6 +30,7 @@ import { maskOrphans } from "./mask-orphans.ts";
 import { readEvents, readEventsFrom } from "./read-events.ts";
 import { type Recovered, recover } from "./repair/recover.ts";
 import { StreamGuard } from "./repair/stream-guard.ts";
+import { correctOrder } from "./repair/written-order.ts";
 import { isUnavailable, type RetryOptions, retryWhileUnavailable } from "./retry-while-unavailable.ts";
 import { fileEndedRuns } from "./snapshots/file-ended-runs.ts";
 import { type ReadJournal, readOn } from "./snapshots/read-journal.ts";
@@ -67,7 +68,7 @@ export interface Journal {
    * Starts to lead: reconciles files and stream, and marks later events with this epoch. `signal` (usually the lease's
    * `lost`) aborts this and all appends. Events that the previous leader wrote until now remain valid.
    */
-  begin(epoch: number, signal?: AbortSignal): Promise<Recovered>;
+  begin(epoch: number, signal?: AbortSignal, comparesAll?: boolean): Promise<Recovered>;
   /**
    * Appends events `n`, n + 1 … to a log, counted from 1. `written`: all are in the stream and fsynced here, so their
    * effects may follow. `stale`: another controller wrote one of these numbers, so this one no longer leads and must
@@ -176,11 +177,11 @@ class StoredJournal implements Journal {
     this.#shutdown = { signal, onWait, ...(clock ? { clock } : {}) };
   }
 
-  async begin(epoch: number, signal?: AbortSignal): Promise<Recovered> {
+  async begin(epoch: number, signal?: AbortSignal, comparesAll = false): Promise<Recovered> {
     const over = signal ? AbortSignal.any([this.#shutdown.signal, signal]) : this.#shutdown.signal;
     const retryOptions = { ...this.#shutdown, signal: over };
     const sources = { bus: this.#bus, files: this.#files, journalId: this.id, log: this.#log };
-    const { report, heads, read, watermark } = await recover(sources, retryOptions);
+    const { report, heads, read, watermark } = await recover({ ...sources, comparesAll }, retryOptions);
     this.#read = read;
     this.#unfiled = read.snapshot;
     this.#leading = { epoch, retryOptions, heads, guard: new StreamGuard(sources, watermark, retryOptions) };
@@ -347,7 +348,7 @@ class StoredJournal implements Journal {
     const inOrder = contiguousEvents([...earlier, ...found], (log) => (snapshot ? headIn(snapshot, log) : 0));
     this.#reportGaps(inOrder.leftOut);
     const waiting = inOrder.leftOut.map(({ log, n, sequence, body }) => ({ log, n, sequence, body }));
-    const events = maskOrphans(inOrder.events, open.flat());
+    const events = maskOrphans(correctOrder(inOrder.events), open.flat());
     return { snapshot, open: open.map((run) => maskOrphans(run).map(({ event }) => event)), events, until, waiting };
   }
 

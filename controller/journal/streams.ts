@@ -23,6 +23,7 @@ const journalStream = (replicas: 1 | 3): StreamShape => ({
   subjects: [ALL_JOURNAL, ALL_LEASES, ALL_MEMBERS],
   replicas,
   storage: "file",
+  takesBatches: true,
   denyDelete: true,
   denyPurge: true,
 });

@@ -43,7 +43,7 @@ export async function leaderSilent(
   bus: Bus,
   clock: Clock,
   leader: Claim,
-  retryOptions: RetryOptions,
+  retryOptions: RetryOptions & { readonly wantsLease?: () => boolean },
 ): Promise<number | null> {
   const over = new AbortController();
   const heartbeats = listenForHeartbeats(bus, clock, over.signal);
@@ -61,6 +61,8 @@ export async function leaderSilent(
       const readLeader = () => Promise.all([claimStatus(bus, leader), bus.last(STATE_STREAM, CONTROLLER_HEARTBEAT)]);
       const [leads, newest] = await retryWhileUnavailable(readLeader, { ...retryOptions, onWait });
       if (leads.is !== "newest") return null;
+      // No heartbeat has this number, so the claimant waits until the leader's last one has expired.
+      if (retryOptions.wantsLease?.()) return -1;
       if (waited) answeringMs = clock.now();
       const place = newest?.sequence ?? 0;
       if (place !== heartbeat) {

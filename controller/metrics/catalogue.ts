@@ -12,6 +12,21 @@ export const METRICS = {
   muster_build_info: { type: "gauge", labels: ["version"], help: "The version of this controller; always 1." },
   muster_leader: { type: "gauge", labels: [], help: "1 on the controller that leads, 0 on those that stand by." },
   muster_nats_connected: { type: "gauge", labels: [], help: "1 while NATS answers this controller." },
+  muster_controller_state: {
+    type: "gauge",
+    labels: ["controller", "state"],
+    help: "Always 1, for each controller: leading, standby, starting, unreachable or removed.",
+  },
+  muster_journal_verified_copies: {
+    type: "gauge",
+    labels: [],
+    help: "Controllers whose files hold the whole journal.",
+  },
+  muster_survives_host_loss: {
+    type: "gauge",
+    labels: [],
+    help: "1 while three controllers and their NATS servers are healthy.",
+  },
   muster_agents: {
     type: "gauge",
     labels: ["state"],

@@ -30,10 +30,17 @@ type ValidUntil = ReadonlyMap<string, number>;
 /** `validUntil`: empty in a rehearsal, which has no certificates. `wallMs`: now. */
 export function metricsText(orchestrator: OrchestratorApi, validUntil: ValidUntil, wallMs: number): string {
   const hosts = hostsOf(orchestrator);
+  const redundancy = orchestrator.redundancy();
   return exposition({
     muster_build_info: [{ labels: { version: BUILD }, value: 1 }],
     muster_leader: [flag(orchestrator.leading().leads)],
     muster_nats_connected: [flag(orchestrator.natsAwaySince() === null)],
+    muster_controller_state: (redundancy?.controllers ?? []).map(({ name, state }) => ({
+      labels: { controller: name, state },
+      value: 1,
+    })),
+    muster_journal_verified_copies: redundancy ? [{ labels: {}, value: redundancy.verifiedCopies }] : [],
+    muster_survives_host_loss: redundancy ? [flag(redundancy.survivesHostLoss)] : [],
     muster_agents: agents(orchestrator, hosts),
     ...clusterSamples(statusView(orchestrator, "", wallMs)),
     muster_cluster_label: orchestrator

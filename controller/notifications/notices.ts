@@ -11,6 +11,7 @@ import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
 import type { Order } from "../orders/order.ts";
 import { switchesPower } from "../orders/plans/scope.ts";
 import { judgeOrderResult, judgeRunResult } from "../orders/results.ts";
+import type { RedundancyAlarm } from "../replication/judge-redundancy.ts";
 import type { RunOutline } from "../run/earlier/run-outline.ts";
 import { GO_AHEAD, type Run } from "../run/model/run.ts";
 import { listed } from "../run/model/truncate-evidence.ts";
@@ -158,7 +159,10 @@ export function approvalNotices({ approvals }: Pick<OrchestratorApi, "approvals"
 export const LASTS_MS = 120_000;
 
 /** Null: there is a notice of its own for it. */
-const SEVERITIES: Readonly<Record<AttentionReason, Severity | null>> = {
+const SEVERITIES: Readonly<Record<AttentionReason | RedundancyAlarm, Severity | null>> = {
+  "journal-gap": "critical",
+  "redundancy-lost": "warning",
+  "store-filling": "warning",
   "run-paused": null,
   "order-paused": null,
   "approval-waiting": null,
@@ -222,7 +226,13 @@ function noticeOf({ cluster = "", reason = "", message = "", command = "" }: Att
   return [
     {
       ...{ id: `${cluster}/${reason}`, event: "needs-person", cluster, run: null, severity, over: false },
-      ...{ title: `${cluster} needs a person`, text: message, command, page: `/clusters/${cluster}`, atMs: wallMs },
+      ...{
+        title: `${cluster || "Muster"} needs a person`,
+        text: message,
+        command,
+        page: cluster ? `/clusters/${cluster}` : "/",
+        atMs: wallMs,
+      },
     },
   ];
 }

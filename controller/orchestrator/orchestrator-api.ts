@@ -2,6 +2,7 @@
 
 import type { Definition } from "../../shared/definition/schema.ts";
 import type { MusterError } from "../../shared/errors.ts";
+import type { Redundancy } from "../../shared/wire/generated/muster/controller/v1/Redundancy.ts";
 import type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.ts";
 import type { HostFacts } from "../agents/agents.ts";
 import type { Approval, GivenApproval, WantedChange } from "../approvals/approval.ts";
@@ -142,6 +143,10 @@ export interface OrchestratorApi {
   collecting(): boolean;
   /** Since when NATS has been away, in milliseconds since 1970. Null while it answers. */
   natsAwaySince(): number | null;
+  /** Null in a rehearsal. */
+  redundancy(): Redundancy | null;
+  /** Open, and not paused. */
+  listMovingRuns(): string[];
   /** What hinders the controller now, empty if nothing. */
   degraded(): string;
   /** Facts about these hosts, without those whose agent does not answer within some seconds. */

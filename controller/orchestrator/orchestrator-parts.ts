@@ -5,6 +5,7 @@ import { powerSchema } from "../../shared/config/power.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import type { Logger } from "../../shared/log.ts";
 import { type HeldDefinitions, onlyInstalled } from "../../shared/products/held-definitions.ts";
+import type { Redundancy } from "../../shared/wire/generated/muster/controller/v1/Redundancy.ts";
 import type { Agents } from "../agents/agents.ts";
 import { connectPower, type PowerSetup } from "../agents/power-devices.ts";
 import type { PresenceCollector } from "../agents/presence-collector.ts";
@@ -79,6 +80,7 @@ export interface OrchestratorDependencies {
   readonly busIsLocal: () => boolean;
   /** Milliseconds since 1970, null while NATS answers. */
   readonly natsAwaySince: () => number | null;
+  readonly redundancy?: (() => Redundancy) | undefined;
   readonly leader: () => string | null;
   readonly signal: AbortSignal;
   /** Called when another controller leads: this one must stop. */

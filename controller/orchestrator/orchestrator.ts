@@ -155,6 +155,9 @@ export class Orchestrator implements OrchestratorApi {
   epoch = (): number => this.#parts.leadership.lease?.epoch ?? 0;
   busIsLocal = (): boolean => this.#dependencies.busIsLocal();
   natsAwaySince = (): number | null => this.#dependencies.natsAwaySince();
+  redundancy: OrchestratorApi["redundancy"] = () => this.#dependencies.redundancy?.() ?? null;
+  listMovingRuns = (): string[] =>
+    this.#parts.runs.allOpen().flatMap(({ id, life }) => (life.is === "paused" ? [] : id));
   degraded = (): string => this.#dependencies.degraded();
   collecting = (): boolean => this.#dependencies.presence?.collecting ?? false;
   leading = (): ReturnType<OrchestratorApi["leading"]> =>

@@ -19,6 +19,8 @@ export interface StopQuestion {
   readonly clusters: readonly ObservedCluster[];
   /** Of the whole fleet. */
   readonly needs: Needs;
+  /** Why Muster itself cannot spare them. */
+  readonly ofMuster?: readonly Refusal[];
   /** Clusters that may be on the hosts, and whose file or definition is invalid. */
   readonly unusable?: readonly { readonly cluster: string; readonly message: string }[];
 }
@@ -36,7 +38,14 @@ export interface StopVerdict {
   readonly clusters: readonly string[];
 }
 
-export function decideOkToStop({ hosts, drained, clusters, needs, unusable = [] }: StopQuestion): StopVerdict {
+export function decideOkToStop({
+  hosts,
+  drained,
+  clusters,
+  needs,
+  unusable = [],
+  ofMuster = [],
+}: StopQuestion): StopVerdict {
   const reasons = unusable.map(
     ({ cluster, message }): StopReason => ({
       cluster,
@@ -45,6 +54,7 @@ export function decideOkToStop({ hosts, drained, clusters, needs, unusable = [] 
       passesWhen: "that file is corrected; muster check FILE lists its errors",
     }),
   );
+  for (const { rule, message, passesWhen } of ofMuster) reasons.push({ cluster: "", rule, message, passesWhen });
   const notes: string[] = [];
   const atRisk = new Set<string>();
   const going = new Set(hosts);

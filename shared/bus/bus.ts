@@ -28,6 +28,8 @@ export interface StreamShape {
   readonly storage: "file" | "memory";
   /** Its messages may be lost, so a single server need not sync each one. To change that, it is created again, empty. */
   readonly expendable?: true;
+  /** For `createAll`. */
+  readonly takesBatches?: true;
   readonly denyDelete: boolean;
   readonly denyPurge: boolean;
 }
@@ -53,6 +55,8 @@ export interface Bus {
    * very message from an earlier attempt. After `bus-away` the message may be stored: read it back with `last`.
    */
   create(subject: string, bytes: Uint8Array): Promise<"created" | "exists">;
+  /** Creates all of up to 1,000 messages, or none. False if one exists, or if the server takes no batches. */
+  createAll?(messages: readonly BusMessage[]): Promise<boolean>;
   /** Stores a message unconditionally. Resolves once the stream (with replicas: a majority of them) has acknowledged it. */
   put(subject: string, bytes: Uint8Array): Promise<void>;
   /** The newest message of a subject (`*` and `>` allowed), from the stream's leader. Fails with `no-stream`. */
@@ -67,6 +71,8 @@ export interface Bus {
   /** Creates the stream, or corrects its configuration. Fails with `stream-differs` if NATS refuses that. */
   ensureStream(shape: StreamShape): Promise<void>;
 
+  /** Connects to another server if the present one is among these. */
+  leave?(servers: readonly string[]): void;
   /** Sends pending messages and closes the connection. */
   close(): Promise<void>;
 }

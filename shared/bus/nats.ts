@@ -4,36 +4,16 @@
  * ends with the signal.
  */
 import type { PeerCertificate } from "node:tls";
-import {
-  DiscardPolicy,
-  connect as dial,
-  type NatsConnection,
-  nanos,
-  RetentionPolicy,
-  StorageType,
-  type StreamAPI,
-  type StreamConfig,
-  type Subscription,
-  type TlsOptions,
-} from "nats";
+import { connect as dial, type NatsConnection, type Subscription, type TlsOptions } from "nats";
 import { type Clock, systemClock, trySleep } from "../clock.ts";
 import type { NatsConfig } from "../config/parts.ts";
 import { MusterError } from "../errors.ts";
 import { Certificates } from "../identity/certificates.ts";
 import type { Logger } from "../log.ts";
 import type { Bus, BusMessage, StoredMessage, StreamShape } from "./bus.ts";
-import { isVersionBefore, OLDEST_SYNCING_NATS } from "./judge-nats-version.ts";
-import {
-  busError,
-  isConflict,
-  isInFlight,
-  isNameInUse,
-  isNoStream,
-  isStoreTooSmall,
-  writeError,
-} from "./nats-errors.ts";
 import { readMessages, subjectsUnder } from "./nats-read.ts";
 import { lastMessage } from "./nats-request.ts";
+import { createBatch, createMessage, ensureStream, putMessage } from "./nats-write.ts";
 
 /** How long one server may take for the handshake. */
 const DIAL_WITHIN_MS = 5_000;
@@ -57,6 +37,10 @@ interface ConnectOptions {
   readonly name?: string;
   /** Unless the configuration has others for NATS. Without any, NATS is called in plain text, as in rehearsals. */
   readonly certificates?: Certificates | null;
+  /** The servers to try now, in this order, in place of the configured ones. */
+  readonly listServers?: (() => readonly string[]) | undefined;
+  /** Only a server whose name ends so is used: any other has another store. */
+  readonly groupId?: string | undefined;
 }
 
 /** Resolves after the first attempt, successful or not; keeps trying until the signal aborts or `close` is called. */
@@ -84,13 +68,20 @@ class NatsBus implements Bus {
   readonly #signal: AbortSignal;
   readonly #interests = new Set<Interest>();
   readonly #reconnectHandlers = new Set<() => void>();
+  readonly #listServers: ConnectOptions["listServers"];
+  readonly #groupId: string | undefined;
+  /** The one of `listServers` that was connected last, and those to leave. They are tried last. */
+  #server = "";
+  #failed: readonly string[] = [];
   #connection: NatsConnection | null = null;
   #loop: Promise<void> = Promise.resolve();
 
   constructor(
     config: NatsConfig,
-    { log, signal, clock = systemClock, name = "muster", certificates = null }: ConnectOptions,
+    { log, signal, clock = systemClock, name = "muster", certificates = null, listServers, groupId }: ConnectOptions,
   ) {
+    this.#listServers = listServers;
+    this.#groupId = groupId;
     this.#config = config;
     this.#log = log;
     this.#clock = clock;
@@ -135,6 +126,16 @@ class NatsBus implements Bus {
     return await createMessage(this.#open(), subject, bytes);
   }
 
+  async createAll(messages: readonly BusMessage[]): Promise<boolean> {
+    return await createBatch(this.#open(), messages);
+  }
+
+  leave(servers: readonly string[]): void {
+    const isNews = servers.includes(this.#server) && !this.#failed.includes(this.#server);
+    this.#failed = servers;
+    if (isNews) void this.#connection?.close();
+  }
+
   async put(subject: string, bytes: Uint8Array): Promise<void> {
     await putMessage(this.#open(), subject, bytes);
   }
@@ -168,7 +169,7 @@ class NatsBus implements Bus {
     let said = false;
     while (!this.#signal.aborted) {
       try {
-        const connection = await dial(dialOptions(this.#config, this.#name, this.#certificates));
+        const connection = await this.#dialAny();
         await this.#serve(connection, attemptOver);
         said = false;
       } catch (error) {
@@ -176,9 +177,34 @@ class NatsBus implements Bus {
         said = true;
       }
       attemptOver();
-      const pauseMs = (this.#certificates ? REDIAL_TLS_MS : REDIAL_MS) * (0.5 + Math.random() / 2);
+      const hasOthers = !said && (this.#listServers?.().length ?? 0) > 1;
+      const pauseMs = (this.#certificates && !hasOthers ? REDIAL_TLS_MS : REDIAL_MS) * (0.5 + Math.random() / 2);
       await trySleep(systemClock, pauseMs, this.#signal);
     }
+  }
+
+  async #dialAny(): Promise<NatsConnection> {
+    if (!this.#listServers) return await this.#dial(this.#config.servers);
+    const rank = (server: string): number => Number(server === this.#server || this.#failed.includes(server));
+    let failure: unknown;
+    for (const server of this.#listServers().toSorted((a, b) => rank(a) - rank(b))) {
+      try {
+        this.#signal.throwIfAborted();
+        const connection = await this.#dial([server]);
+        this.#server = server;
+        return connection;
+      } catch (error) {
+        failure ??= error;
+      }
+    }
+    throw failure;
+  }
+
+  async #dial(servers: string[]): Promise<NatsConnection> {
+    const connection = await dial(dialOptions({ ...this.#config, servers }, this.#name, this.#certificates));
+    if (!this.#groupId || connection.info?.server_name.endsWith(this.#groupId)) return connection;
+    await connection.close();
+    throw new Error(`the server has not joined the NATS group ${this.#groupId} yet`);
   }
 
   /** Runs from a new connection until its end. */
@@ -256,108 +282,4 @@ function tlsOptions(certificates: Certificates): TlsOptions {
   const { ca, cert, key } = certificates.config;
   const checkServerIdentity = (_: string, of: PeerCertificate) => certificates.whyNot(of, { kind: "controller" });
   return { caFile: ca, certFile: cert, keyFile: key, ...{ checkServerIdentity } };
-}
-
-// Creates a stream and writes to it over one open connection.
-
-/**
- * How long an acknowledgement may take. After its leader was killed, a stream has a new one within 4 to 8 s (measured with 2.9.10): callers
- * retry.
- */
-const ACK_WITHIN_MS = 2_000;
-/** Creating a stream with three replicas waits for an election. */
-const STREAM_WITHIN_MS = 5_000;
-/** About the time in which another writer's message is replicated. */
-const IN_FLIGHT_MS = 10;
-
-/** Expects sequence 0 only: with higher expectations, two writers can both succeed on three replicas. */
-export async function createMessage(nc: NatsConnection, subject: string, bytes: Uint8Array) {
-  const until = systemClock.now() + ACK_WITHIN_MS;
-  for (;;) {
-    try {
-      await nc.jetstream().publish(subject, bytes, { timeout: ACK_WITHIN_MS, expect: { lastSubjectSequence: 0 } });
-      return "created" as const;
-    } catch (error) {
-      if (isConflict(error)) return "exists" as const;
-      if (!isInFlight(error) || systemClock.now() > until) throw writeError(error, `creating ${subject}`);
-      await systemClock.sleep(IN_FLIGHT_MS);
-    }
-  }
-}
-
-async function putMessage(nc: NatsConnection, subject: string, bytes: Uint8Array): Promise<void> {
-  try {
-    await nc.jetstream().publish(subject, bytes, { timeout: ACK_WITHIN_MS });
-  } catch (error) {
-    throw writeError(error, `storing ${subject}`);
-  }
-}
-
-/** NATS reserves the bytes of a limit. A store that has less gets the stream without one: better than none. */
-export async function ensureStream(nc: NatsConnection, shape: StreamShape): Promise<void> {
-  try {
-    await shapeStream(nc, shape);
-  } catch (error) {
-    if (!shape.mostBytes || !isStoreTooSmall(error)) throw error;
-    const { mostBytes: _, ...unlimited } = shape;
-    await shapeStream(nc, unlimited);
-  }
-}
-
-/** The client's types lack `persist_mode`. */
-type StreamSettings = Partial<StreamConfig> & { name: string; persist_mode?: "async" };
-
-async function shapeStream(nc: NatsConnection, shape: StreamShape): Promise<void> {
-  // Replicas cannot skip the sync, but they share one among all messages that wait.
-  const skipsSync =
-    shape.expendable && shape.replicas === 1 && !isVersionBefore(nc.info?.version ?? "", OLDEST_SYNCING_NATS);
-  const config: StreamSettings = {
-    name: shape.name,
-    subjects: [...shape.subjects],
-    retention: RetentionPolicy.Limits,
-    storage: shape.storage === "file" ? StorageType.File : StorageType.Memory,
-    num_replicas: shape.replicas,
-    max_msgs_per_subject: shape.perSubject ?? -1,
-    max_age: nanos(shape.mostAgeMs ?? 0),
-    max_bytes: shape.mostBytes ?? -1,
-    discard: DiscardPolicy.Old,
-    deny_delete: shape.denyDelete,
-    deny_purge: shape.denyPurge,
-    ...(skipsSync ? { persist_mode: "async" } : {}),
-  };
-  try {
-    const { streams } = await nc.jetstreamManager({ timeout: STREAM_WITHIN_MS, checkAPI: false });
-    try {
-      await streams.add(config);
-    } catch (error) {
-      if (!isNameInUse(error)) throw error;
-      if (shape.expendable && (await deleteIfModeDiffers(streams, config))) await streams.add(config);
-      else await reshape(() => streams.update(shape.name, config), shape.name);
-    }
-  } catch (error) {
-    throw busError(error, `creating the stream ${shape.name}`);
-  }
-}
-
-/** NATS cannot change the mode of a stream. Returns whether the stream is gone, which another controller may have seen to. */
-async function deleteIfModeDiffers(streams: StreamAPI, { name, persist_mode }: StreamSettings): Promise<boolean> {
-  try {
-    const present: StreamSettings = (await streams.info(name)).config;
-    return present.persist_mode !== persist_mode && (await streams.delete(name));
-  } catch (error) {
-    if (isNoStream(error)) return true;
-    throw error;
-  }
-}
-
-async function reshape(update: () => Promise<unknown>, name: string): Promise<void> {
-  try {
-    await update();
-  } catch (error) {
-    const refused = error instanceof Error && "api_error" in error && error.api_error !== undefined;
-    if (!refused) throw error;
-    throw new MusterError("stream-differs", `The stream ${name} exists in another shape: ${error.message}`, {
-      cause: error,
-    });
-  }
 }

@@ -5,7 +5,7 @@ import type { ServerUnaryCall, ServerWritableStream, UntypedServiceImplementatio
 import { MusterError } from "../errors.ts";
 import { type Caller, callerWith, LOCAL } from "../identity/caller.ts";
 import type { HandlerLookup, Service } from "./service.ts";
-import { toServiceError } from "./status.ts";
+import { encodeAddresses, toServiceError } from "./status.ts";
 
 /**
  * Throws MusterError("not-allowed") unless this caller may make this call. `method` is its name in the proto file. It may write into the
@@ -17,7 +17,7 @@ type Call = ServerUnaryCall<object, unknown> | ServerWritableStream<object, unkn
 
 /** `local`: the calls come over a Unix socket that only root can open. */
 export function guardHandlers(
-  { name: service, definition, handlers, readmits }: Service,
+  { name: service, definition, handlers, readmits, listAddresses }: Service,
   admit: Admission,
   local: boolean,
 ): UntypedServiceImplementation {
@@ -28,6 +28,8 @@ export function guardHandlers(
         const caller = local ? LOCAL : callerWith(call.getAuthContext().sslPeerCertificate);
         // A call that streams its requests has none yet.
         admit(method, caller, call.request ?? {}, service);
+        const addresses = listAddresses?.() ?? [];
+        if (addresses.length > 1) call.sendMetadata(encodeAddresses(addresses));
         if (readmits && "write" in call) {
           const write = call.write.bind(call);
           call.write = (message: unknown) => {

@@ -9,6 +9,8 @@ export interface Service {
   readonly handlers: UntypedServiceImplementation | HandlerLookup;
   /** A stream is admitted again before each message, so that it ends when its caller is removed. */
   readonly readmits?: true;
+  /** Where else it is served. Every admitted caller is told, if there are several. */
+  readonly listAddresses?: () => readonly string[];
 }
 
 export type HandlerLookup = (method: string) => UntypedServiceImplementation[string] | undefined;

@@ -53,3 +53,14 @@ function fitProblems(problems: readonly Problem[]): readonly Problem[] {
   }
   return fitted;
 }
+
+const ADDRESSES_KEY = "muster-addresses-bin";
+
+export function encodeAddresses(addresses: readonly string[]): Metadata {
+  const metadata = new Metadata();
+  metadata.set(ADDRESSES_KEY, Buffer.from(addresses.join("\n")));
+  return metadata;
+}
+
+export const decodeAddresses = (metadata: Metadata): string[] =>
+  metadata.get(ADDRESSES_KEY)[0]?.toString().split("\n") ?? [];

@@ -1,13 +1,17 @@
-/** `npm run bench -- journal`: what it costs that NATS syncs every write. The two settings take turns, so that both meet the same load. */
+/** `npm run bench -- journal`: what it costs that NATS syncs every write, and how long a restore takes. The two settings take turns, so that both meet the same load. */
+
+import { deepStrictEqual } from "node:assert";
 import { openJournal } from "../../controller/journal/journal.ts";
+import { compareCopy } from "../../controller/journal/repair/compare-copy.ts";
 import { retryWhileUnavailable } from "../../controller/journal/retry-while-unavailable.ts";
 import { silentLogger } from "../../shared/log.ts";
 import { agentSubject, CONTROLLER_HEARTBEAT } from "../../shared/subjects.ts";
+import { writeJournalFiles } from "../support/long-history.ts";
 import { createNatsHosts, type NatsHosts } from "../support/nats-hosts.ts";
 
 const ROUNDS = { event: 101, reports: 5 };
 const REPORTS = 2_000;
-const signal = AbortSignal.timeout(200_000);
+const signal = AbortSignal.timeout(600_000);
 
 async function prepareWork(hosts: NatsHosts, replicas: 1 | 3) {
   await hosts.start();
@@ -45,4 +49,28 @@ for (const count of [1, 3] as const) {
     );
   }
   await Promise.all(sides.map((side) => side.close()));
+}
+
+console.log("\n| servers | events | restored and verified in | against one by one |\n|---|---|---|---|");
+for (const count of [1, 3] as const) {
+  const singleMs = (await timeRestore(count, 500, false)) / 500;
+  for (const events of [10_000, 100_000]) {
+    const ms = await timeRestore(count, events, true);
+    console.log(
+      `| ${count} | ${events} | ${(ms / 1000).toFixed(1)} s | ${((singleMs * events) / ms).toFixed(0)} times as fast |`,
+    );
+  }
+}
+
+async function timeRestore(replicas: 1 | 3, events: number, takesBatches: boolean): Promise<number> {
+  await using hosts = await createNatsHosts(replicas);
+  await hosts.start();
+  const bus = await hosts.connect();
+  if (!takesBatches) bus.createAll = async () => false;
+  const files = await writeJournalFiles(hosts.dir, events);
+  const journal = await openJournal({ bus, directory: hosts.dir, replicas, log: silentLogger(), signal });
+  const began = performance.now();
+  await journal.begin(2);
+  deepStrictEqual(await compareCopy({ bus, ...files, signal }), { behind: [], ahead: [], gaps: [] });
+  return performance.now() - began;
 }

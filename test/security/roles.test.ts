@@ -143,6 +143,8 @@ const CALLS: Readonly<Record<FleetMethod, readonly Row[]>> = {
   SetRole: [[FLEET_ADMINS, { name: "nobody", role: "viewer", scope: clusters }]],
   ListTokens: [[FLEET_ADMINS]],
   WithdrawToken: [[FLEET_ADMINS, { id: "nothing" }]],
+  Replicate: [[FLEET_ADMINS]],
+  ExchangeReports: [[FLEET_ADMINS]],
   Backup: [[FLEET_ADMINS]],
   // Last, because it removes the caller.
   Logout: [[MEMBERS]],

@@ -7,6 +7,7 @@ import { closeSync, openSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { findNatsServer } from "../../controller/rehearsal/find-nats-server.ts";
+import { formatGroupSettings } from "../../controller/replication/local-nats.ts";
 import { freePorts } from "../support/nats.ts";
 import { PATIENTLY, TestFleet } from "./fleet.ts";
 
@@ -38,12 +39,11 @@ async function start(name: string, settings: string): Promise<void> {
   await vi.waitFor(() => expect(logOf(name)).toContain("Listening for route connections"), PATIENTLY);
 }
 
-/** The installed file with its group of servers, which is there as a comment. */
+/** The installed file with the settings of a group. */
 function installed(name: string, port: number | undefined): string {
-  return fleet
-    .natsSettings(HOST)
-    .replace(/^#cluster \{[\s\S]*?^#\}/m, (block) => block.replaceAll(/^#/gm, ""))
-    .replace(/^#server_name: .*/m, `server_name: "${name}"`)
+  const group = { generation: 1, id: "0", controllers: [HOST, HOST, HOST] };
+  return (fleet.natsSettings(HOST) + formatGroupSettings(name, group, fleet.certificateOf(HOST)))
+    .replace(`${name}:6222`, `${HOST}:${port}`)
     .replace(/routes: .*/, `routes: ${JSON.stringify(routes())}`)
     .replace("0.0.0.0:6222", `127.0.0.1:${port}`)
     .replace(/^listen: .*/m, "listen: 127.0.0.1:-1")
@@ -57,7 +57,7 @@ test("controllers' servers join each other, and a host's does not", async () => 
   await start("n2", installed("n2", ports[1]));
   const { ca, cert, key } = fleet.certificateOf("h1");
   const tls = `tls { cert_file: "${cert}", key_file: "${key}", ca_file: "${ca}" }`;
-  const attack = `cluster { name: muster, listen: "127.0.0.1:${ports[2]}", routes: ["${routes()[0]}"], ${tls} }`;
+  const attack = `cluster { name: muster-0, listen: "127.0.0.1:${ports[2]}", routes: ["${routes()[0]}"], ${tls} }`;
   await start("attacker", `server_name: attacker\nlisten: 127.0.0.1:-1\n${attack}`);
   await vi.waitFor(() => expect(logOf("n1")).toContain("authentication error"), PATIENTLY);
   await vi.waitFor(async () => {

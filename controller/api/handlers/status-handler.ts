@@ -1,6 +1,7 @@
 /** Returns the status, once or as a stream, and handles calls about the UPS. */
 
 import { isLarge } from "../../../shared/cluster/cluster.ts";
+import { NotLeaderError } from "../../../shared/errors.ts";
 import { yieldIfLarge } from "../../../shared/slices.ts";
 import type { ArmUpsRequest } from "../../../shared/wire/generated/muster/controller/v1/ArmUpsRequest.ts";
 import type { StatusInput } from "../../../shared/wire/generated/muster/controller/v1/Status.ts";
@@ -34,7 +35,12 @@ export function statusCalls(context: ApiContext): Pick<Answers, "GetStatus" | "W
     return kept.view;
   };
   return {
-    GetStatus: async ({ cluster, fresh, ...shown }) => {
+    GetStatus: async ({ cluster, fresh, preferLeader, ...shown }) => {
+      const lead = orchestrator.leading();
+      const reachesLeader = orchestrator
+        .redundancy()
+        ?.controllers.some(({ votes, state }) => votes && state === "leading");
+      if (preferLeader && !lead.leads && lead.leader !== null && reachesLeader) throw new NotLeaderError(lead.leader);
       // Who names a cluster wants to know how it is now. For all of them, every host of the fleet would have to be asked.
       if (cluster !== "") await refreshCluster(orchestrator, cluster, fresh);
       else if (shown.summary && getNodeTable(orchestrator).isUpdatedInBackground) return summarizeFleet(shown.selector);

@@ -23,10 +23,13 @@ export function statusView(
   const drained = cluster === "" ? orchestrator.drainedHosts() : orchestrator.facts(cluster).drained;
   const ups = orchestrator.ups.describe();
   const isFed = cluster === "" || ups.clusters.includes(cluster);
+  const redundancy = orchestrator.redundancy();
   return {
+    ...(redundancy && { redundancy }),
     ...(isFed && ups.name !== "" && { ups }),
     clusters: current.map((now) => clusterView(orchestrator, now, lastSeen, wallMs, summary)),
     attention: [
+      ...(redundancy?.alarms ?? []),
       ...(isFed ? ups.alarms : []),
       ...listUnusable(orchestrator).filter((one) => cluster === "" || one.cluster === cluster),
       ...(cluster === "" && selector === "" ? reportMissingClusters(orchestrator) : []),
@@ -52,6 +55,7 @@ export function attentionNow(orchestrator: OrchestratorApi, wallMs: number): Att
     .concat(
       listUnusable(orchestrator).filter(({ cluster }) => cluster !== ""),
       reportMissingClusters(orchestrator),
+      orchestrator.redundancy()?.alarms ?? [],
     );
 }
 

@@ -2,6 +2,7 @@
  * A session with the controller. If a standby answers, the call is repeated once at its leader. All other failures are
  * errors of the catalogue; `controller-away` names the address.
  */
+import { setTimeout as sleep } from "node:timers/promises";
 import {
   type ClientReadableStream,
   connectivityState,
@@ -11,11 +12,13 @@ import {
 import type { TlsConfig } from "../../../shared/config/parts.ts";
 import { MusterError, NotLeaderError } from "../../../shared/errors.ts";
 import { BUSY_TIMEOUT_MS, channel, fromServiceError } from "../../../shared/grpc/channel.ts";
+import { decodeAddresses } from "../../../shared/grpc/status.ts";
 import { isSocket } from "../../../shared/grpc/unix-socket.ts";
 import { Certificates } from "../../../shared/identity/certificates.ts";
 import { LIMITS } from "../../../shared/limits.ts";
 import { FleetClient } from "../../../shared/wire/fleet-client.ts";
 import type { RequestOf, ResponseOf, StreamMethod, UnaryMethod } from "../../../shared/wire/fleet-methods.ts";
+import type { AddressBook } from "../login-files.ts";
 
 export interface FleetSession {
   /** The configured address. */
@@ -28,6 +31,8 @@ export interface FleetSession {
 
 /** A controller on the same network connects within milliseconds; longer means that nothing answers. */
 const CONNECT_MS = 5_000;
+/** Of each known controller over the next. */
+const HEAD_START_MS = 300;
 /** For calls that only read the controller's memory. */
 const READ_MS = 15_000;
 /** Planning probes every node, perhaps twice, and a probe may take minutes. A controller that hangs fails the keepalive long before. */
@@ -49,6 +54,7 @@ const SLOW: ReadonlySet<UnaryMethod> = new Set([
   "Abort",
   "Discover",
   "Diagnose",
+  "Replicate",
 ]);
 
 /** `own`: with what root on a controller's host, who needs no login there, follows to a leader elsewhere. */
@@ -56,9 +62,11 @@ export function openSession(
   address: string,
   tls: TlsConfig | undefined,
   own: () => Promise<TlsConfig | undefined> = async () => (await import("./this-controller.ts")).thisController(),
+  book?: AddressBook,
 ): FleetSession {
   const clients = new Map<string, InstanceType<typeof FleetClient>>();
-  let current = address;
+  /** Null: whichever answers first. */
+  let current: string | null = null;
   const securedBy = (files: TlsConfig | undefined) =>
     files && { certificates: new Certificates(files), expected: { kind: "controller" } as const };
   const secured = securedBy(tls);
@@ -75,6 +83,25 @@ export function openSession(
     clients.set(at, client);
     return client;
   };
+  /** Only connections race. A call is sent to one controller, so nothing is asked for twice. */
+  const findClient = async (): Promise<Client> => {
+    const candidates = [...new Set([...(book?.read() ?? []), address])];
+    const tryAddress = async (at: string, i: number): Promise<string> => {
+      await sleep(i * HEAD_START_MS, null, { signal: found.signal });
+      const client = await clientAt(at);
+      await reach(client);
+      if (client.getChannel().getConnectivityState(false) !== connectivityState.READY) throw new Error(at);
+      return at;
+    };
+    const found = new AbortController();
+    current ??= candidates.length > 1 ? await Promise.any(candidates.map(tryAddress)).catch(() => address) : address;
+    found.abort();
+    return await clientAt(current);
+  };
+  const learn = (metadata: Metadata): void => {
+    const addresses = decodeAddresses(metadata);
+    if (addresses.length > 0) book?.write(addresses);
+  };
   /** The error to throw, or null to repeat the call at the leader. */
   const refusal = (thrown: unknown, followed: boolean): MusterError | null => {
     const error = fromServiceError(thrown, "controller-away");
@@ -82,9 +109,9 @@ export function openSession(
       current = error.leader;
       return null;
     }
-    const at = current;
-    // The leader may be gone. The configured controller knows the next one.
-    current = address;
+    const at = current ?? address;
+    // The leader may be gone. Any other controller knows the next one.
+    current = null;
     return named(error, at);
   };
   return {
@@ -92,7 +119,7 @@ export function openSession(
     call: async (method, request) => {
       for (const followed of [false, true]) {
         try {
-          return await unary(await clientAt(current), method, request);
+          return await unary(await findClient(), method, request, learn);
         } catch (error) {
           const refused = refusal(error, followed);
           if (refused) throw refused;
@@ -103,7 +130,7 @@ export function openSession(
     watch: async function* (method, request, signal) {
       for (const followed of [false, true]) {
         try {
-          yield* streaming(await clientAt(current), method, request, signal);
+          yield* streaming(await findClient(), method, request, signal);
           return;
         } catch (error) {
           if (signal.aborted) return;
@@ -124,20 +151,28 @@ type ClientMethodDefinition<Request, Response> = Pick<
   "path" | "requestSerialize" | "responseDeserialize"
 >;
 
-async function unary<M extends UnaryMethod>(client: Client, method: M, request: RequestOf<M>): Promise<ResponseOf<M>> {
+async function unary<M extends UnaryMethod>(
+  client: Client,
+  method: M,
+  request: RequestOf<M>,
+  onMetadata: (metadata: Metadata) => void,
+): Promise<ResponseOf<M>> {
   await reach(client);
   const { path, requestSerialize, responseDeserialize } = methodOf(method);
   const deadline = Date.now() + (SLOW.has(method) ? PROBE_MS : READ_MS);
   return new Promise((resolve, reject) => {
-    client.makeUnaryRequest(
-      path,
-      requestSerialize,
-      responseDeserialize,
-      request,
-      new Metadata(),
-      { deadline },
-      (error, value) => (error || !value ? reject(error ?? new TypeError(`${method}: empty answer`)) : resolve(value)),
-    );
+    client
+      .makeUnaryRequest(
+        path,
+        requestSerialize,
+        responseDeserialize,
+        request,
+        new Metadata(),
+        { deadline },
+        (error, value) =>
+          error || !value ? reject(error ?? new TypeError(`${method}: empty answer`)) : resolve(value),
+      )
+      .on("metadata", onMetadata);
   });
 }
 

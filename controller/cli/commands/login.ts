@@ -6,7 +6,7 @@ import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import { type CliContext, type MusterCommand, printResult } from "../context/cli-context.ts";
 import { currentUser } from "../context/current-user.ts";
 import { EXIT, UsageError } from "../context/exit-codes.ts";
-import { loginFiles, readLogin } from "../login-files.ts";
+import { loginFiles, openAddressBook, readLogin } from "../login-files.ts";
 
 /** A token has 53 characters. */
 const MOST_TOKEN_BYTES = 1_000;
@@ -32,8 +32,9 @@ async function login({ terminal, settings }: CliContext, controller: string): Pr
   const question = "Token (from `muster user add`): ";
   const token = terminal.interactive ? await terminal.ask(question) : await terminal.readAll(MOST_TOKEN_BYTES);
   const files = loginFiles(terminal.env);
-  const { name } = await joinFleet({ controller, token, kind: "user", name: "", files: files.tls });
+  const { name, controllers } = await joinFleet({ controller, token, kind: "user", name: "", files: files.tls });
   replaceFileSync(files.controller, `${controller}\n`);
+  openAddressBook(terminal.env).write(controllers.length > 1 ? controllers : []);
   terminal.out(settings.output === "json" ? JSON.stringify({ name, controller }) : `You are ${name} at ${controller}.`);
   return EXIT.done;
 }
@@ -54,7 +55,7 @@ async function logOut(context: CliContext): Promise<number> {
   if (stored) {
     const { openSession } = await import("../client/session.ts");
     try {
-      const session = openSession(settings.controller, stored.tls);
+      const session = openSession(settings.controller, stored.tls, undefined, settings.book);
       const { warnings } = await session.call("Logout", {}).finally(session.close);
       for (const warning of warnings) terminal.err(sanitize(`! ${warning}`));
       revoked = true;
@@ -62,8 +63,8 @@ async function logOut(context: CliContext): Promise<number> {
       terminal.err(sanitize(`! The certificate was not revoked: ${(error as Error).message}`));
       terminal.err("  Copies of it and console sessions end with: muster user remove NAME");
     }
-    for (const file of [...Object.values(stored.tls), loginFiles(terminal.env).controller])
-      rmSync(file, { force: true });
+    const { controller, controllers } = loginFiles(terminal.env);
+    for (const file of [...Object.values(stored.tls), controller, controllers]) rmSync(file, { force: true });
   }
   return printResult(context, { controller: stored?.controller ?? "", revoked }, () =>
     stored ? `Logged out of ${stored.controller}.` : "You are not logged in.",

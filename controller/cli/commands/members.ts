@@ -27,7 +27,15 @@ export function addMembers(program: MusterCommand): void {
 
 /** `muster controller add|remove NAME`: further controllers, which take over if the leading one is lost. */
 export function addController(program: MusterCommand): void {
-  const command = program.command("controller").summary("add or remove a controller");
+  const command = program.command("controller").summary("add or remove a controller; replicate to three");
   command.examples([["muster controller add db-admin-2", "prints what to type on db-admin-2, and a token"]]);
   addMemberCommands(command, "controller", "its name in controller.yaml; by default its host's");
+  command
+    .command("replicate")
+    .summary("form a NATS group, so that Muster survives the loss of a host")
+    .option("-y, --yes", "do it; otherwise it only checks")
+    .examples([["muster controller replicate --yes", "after two more controllers have joined; safe to repeat"]])
+    .perform(async (context, flags: { readonly yes?: boolean }) =>
+      (await import("./replicate.ts")).replicateControllers(context, flags.yes === true),
+    );
 }

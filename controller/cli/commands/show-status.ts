@@ -22,7 +22,7 @@ export async function showStatus(context: CliContext, cluster: string, flags: St
   const fleet = await context.fleet();
   const { selector = "" } = flags;
   if (flags.watch) return followStatus(context, fleet, cluster, selector);
-  const now = await fleet.call("GetStatus", { cluster, selector });
+  const now = await fleet.call("GetStatus", { cluster, selector, preferLeader: !context.settings.isNamed });
   printResult(context, now, (style) =>
     selector !== "" && now.clusters.length === 0 ? "No cluster matches." : renderStatus(now, cluster !== "", style),
   );

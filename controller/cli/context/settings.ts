@@ -2,7 +2,7 @@
 import { type Command, Option } from "commander";
 import { ENDPOINT } from "../../../shared/config/endpoint.ts";
 import type { TlsConfig } from "../../../shared/config/parts.ts";
-import { readLogin } from "../login-files.ts";
+import { type AddressBook, openAddressBook, readLogin } from "../login-files.ts";
 import { UsageError } from "./exit-codes.ts";
 
 type Output = "table" | "json" | "runbook" | "markdown" | "wide";
@@ -12,6 +12,9 @@ export interface Settings {
   readonly controller: string;
   readonly output: Output;
   readonly tls: TlsConfig | undefined;
+  /** Only with a login, and if no controller was named. */
+  readonly book?: AddressBook | undefined;
+  readonly isNamed?: boolean;
 }
 
 /** Where root on the controller's host is always let in. */
@@ -61,7 +64,9 @@ export function readSettings(flags: Flags, env: Env, verb: string): Settings {
       `"${controller}" is not a controller address`,
       "write HOST:PORT, e.g. --controller db-admin:7410",
     );
-  return { controller, output: flags.output, tls: tlsOf(flags, env) ?? login?.tls };
+  const isNamed = Boolean(flags.controller ?? env.MUSTER_CONTROLLER);
+  const book = login && !isNamed ? openAddressBook(env) : undefined;
+  return { isNamed, book, controller, output: flags.output, tls: tlsOf(flags, env) ?? login?.tls };
 }
 
 function tlsOf(flags: Flags, env: Env): TlsConfig | undefined {

@@ -20,9 +20,10 @@ import { wrap, wrapInTone, wrapUnder } from "./text/wrap.ts";
 /** `detailed`: also shows every node. `mayReassure`: false where the caller knows of something to do. */
 export function renderStatus(message: Status, detailed: boolean, style: TextStyle, mayReassure = true): string {
   const status = sanitizeMessage(message);
+  const isIncomplete = status.attention.some(({ reason }) => reason === "journal-gap");
   return [
     ...(status.degraded === "" ? [] : wrapInTone(style, "bad", "", `! ${status.controller}: ${status.degraded}`)),
-    ...(status.clusters.length === 0 ? [NO_CLUSTERS] : table(status.clusters, style)),
+    ...(status.clusters.length === 0 ? (isIncomplete ? [] : [NO_CLUSTERS]) : table(status.clusters, style)),
     ...(detailed
       ? status.clusters.flatMap((cluster) => ["", ...details(cluster, style)])
       : status.clusters.flatMap((cluster) => [...autostartLines(cluster, style), ...pendingLines(cluster, style)])),

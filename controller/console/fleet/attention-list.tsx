@@ -27,7 +27,7 @@ export function AttentionList({ attention, status }: AttentionListProps) {
         const { cluster, reason, message, command } = first;
         const [label, href] = findNextStep(first, status) ?? [];
         const clusters = [first, ...others].map((one) => one.cluster);
-        const subject = reason.startsWith("ups-") ? "UPS" : nameSome(clusters, "clusters");
+        const subject = reason.startsWith("ups-") ? "UPS" : nameSome(clusters, "clusters") || "Muster";
         const error = reason === "run-paused" ? status.clusters.find(({ name }) => name === cluster)?.runError : null;
         return (
           <li key={`${index} ${cluster} ${reason}`}>

@@ -8,7 +8,7 @@ import { ClusterState } from "../fleet/cluster-state.tsx";
 import { DrainedHosts } from "../fleet/drained-hosts.tsx";
 import { findAutostart } from "../fleet/node-table.tsx";
 import { useStatus } from "../live/status.ts";
-import type { ClusterStatus } from "../messages.ts";
+import type { ClusterStatus, Status } from "../messages.ts";
 import { Ago, Command, Loading, PageFoot, Title } from "../parts/page-parts.tsx";
 import { toneOf } from "../parts/state.tsx";
 import { type Column, Table } from "../parts/table.tsx";
@@ -18,7 +18,7 @@ import { OpenOrders } from "../run/run-list.tsx";
 export function Overview() {
   const status = useStatus();
   if (!status) return <Loading what="the clusters" />;
-  const { attention, clusters, degraded, ups } = status;
+  const { attention, clusters, degraded, ups, redundancy } = status;
   const matters = groupAttention(attention).length;
   return (
     <>
@@ -35,7 +35,7 @@ export function Overview() {
       <OpenOrders />
       <DrainedHosts drained={status.drained} />
       <h2>Clusters</h2>
-      {clusters.length === 0 && (
+      {clusters.length === 0 && !attention.some(({ reason }) => reason === "journal-gap") && (
         <p>
           None yet. Add the first: <Command text="muster apply -f FILE" />
         </p>
@@ -51,10 +51,28 @@ export function Overview() {
         />
       )}
       {clusters.length > 1 && <SeveralClusters names={clusters.map(({ name }) => name)} />}
+      {redundancy && redundancy.controllers.length > 1 && (
+        <>
+          <h2>Controllers</h2>
+          <p class={`note ${redundancy.survivesHostLoss ? "good" : "warn"}`}>{redundancy.sentence}</p>
+          <Table
+            of="controllers"
+            columns={CONTROLLER_COLUMNS}
+            rows={redundancy.controllers}
+            keyOf={({ name }) => name}
+          />
+        </>
+      )}
       <PageFoot command="muster status" path="/v1/status" />
     </>
   );
 }
+
+const CONTROLLER_COLUMNS: readonly Column<NonNullable<Status["redundancy"]>["controllers"][number]>[] = [
+  { heading: "Controller", cell: ({ name }) => name },
+  { heading: "State", cell: ({ state, problem }) => (problem ? `${state}: ${problem}` : state) },
+  { heading: "Copy of the journal", cell: ({ copyVerified }) => (copyVerified ? "verified" : "not verified") },
+];
 
 const COLUMNS: readonly Column<ClusterStatus>[] = [
   {

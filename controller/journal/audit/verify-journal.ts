@@ -27,13 +27,14 @@ export function verifyJournal(stored: readonly StoredEvent[], seals: readonly Se
     logs: logs.size,
     events: stored.length,
     notChained: [...logs].flatMap(([log, links]) => notChained(log, links)),
-    findings: inOrder([
-      ...missingRuns(logs),
-      ...[...logs].flatMap(([log, links]) => [...verifyLog(log, links), ...verifyBeginning(log, logs)]),
-      ...verifySeals(logs, seals),
-    ]),
+    findings: inOrder([...verifyChains(logs), ...verifySeals(logs, seals)]),
   };
 }
+
+export const verifyChains = (logs: ReadonlyMap<string, readonly Link[]>): Finding[] => [
+  ...missingRuns(logs),
+  ...[...logs].flatMap(([log, links]) => [...verifyLog(log, links), ...verifyBeginning(log, logs)]),
+];
 
 export const inOrder = <T extends { readonly log: string; readonly n: number | null }>(found: readonly T[]): T[] =>
   found.toSorted((a, b) => compareLogs(a.log, b.log) || (a.n ?? 0) - (b.n ?? 0));

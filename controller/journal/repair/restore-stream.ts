@@ -1,5 +1,5 @@
 /** Creates the events again that this controller's files have and the stream lacks. Starts over whenever the stream loses more. */
-import type { Bus } from "../../../shared/bus/bus.ts";
+import type { Bus, BusMessage } from "../../../shared/bus/bus.ts";
 import type { Logger } from "../../../shared/log.ts";
 import { ALL_JOURNAL, journalSubject, logSubject } from "../../../shared/subjects.ts";
 import { mustStillHold, readBody, readMessage, writeEvent } from "../append-event.ts";
@@ -8,17 +8,20 @@ import { decodeBody, type Entry, type StoredEvent } from "../journal-entry.ts";
 import type { JournalFiles } from "../journal-files.ts";
 import { parseLines } from "../journal-format.ts";
 import { readEvents } from "../read-events.ts";
-import { type RetryOptions, retryWhileUnavailable } from "../retry-while-unavailable.ts";
-import { type ReadJournal, readJournal } from "../snapshots/read-journal.ts";
+import { isUnavailable, type RetryOptions, retryWhileUnavailable } from "../retry-while-unavailable.ts";
+import { type ReadJournal, readJournal, readWithoutSnapshot } from "../snapshots/read-journal.ts";
 import { isOver } from "../snapshots/snapshot.ts";
 import { type Reconciliation, reconcile } from "./reconcile.ts";
 import { Watermark } from "./watermark.ts";
+import { sortAsWritten } from "./written-order.ts";
 
 export interface RestoreSources {
   readonly bus: Bus;
   readonly files: JournalFiles;
   readonly journalId: string;
   readonly log: Logger;
+  /** Also compares the runs that a snapshot covers. */
+  readonly comparesAll?: boolean;
 }
 
 interface Comparison {
@@ -44,10 +47,15 @@ export async function restoreStream(
     const compared = await compareWithStream(sources, retryOptions);
     if (!compared) continue;
     if (compared.isOverruled && ifOverruled === "stop") return { ...compared, recreated };
+    const lost = listLostEvents(compared.logs);
+    const batched = await createInBatches(bus, lost, retryOptions.signal);
+    recreated += batched ?? 0;
+    // The next comparison reads them back.
+    if (batched !== 0) continue;
     const { watermark } = compared;
     const mend = async () => ((await watermark.verify()) ? "whole" : "stale");
     let isIntact = true;
-    for (const entry of listLostEvents(compared.logs)) {
+    for (const entry of lost) {
       const isWritten = (await writeEvent(bus, { log: entry.log, entry, journalId, mend }, retryOptions)) === "written";
       if (isWritten) recreated += 1;
       isIntact = isWritten && (await watermark.verify([entry]));
@@ -57,15 +65,42 @@ export async function restoreStream(
   }
 }
 
+/** Fewer events are created one by one, which spares reading the stream again. */
+const FEW = 50;
+const BATCH = { events: 1_000, bytes: 2 * 1024 ** 2 };
+
+/** Returns how many were created before a batch was refused. Null if NATS went away. */
+async function createInBatches(bus: Bus, lost: readonly StoredEvent[], signal: AbortSignal): Promise<number | null> {
+  let created = 0;
+  while (lost.length > FEW && created < lost.length) {
+    signal.throwIfAborted();
+    const batch: BusMessage[] = [];
+    let bytes = 0;
+    for (const { log, n, body } of lost.slice(created, created + BATCH.events)) {
+      batch.push({ subject: journalSubject(log, n), bytes: Buffer.from(body) });
+      bytes += body.length;
+      if (bytes > BATCH.bytes) break;
+    }
+    try {
+      if (!(await bus.createAll?.(batch))) break;
+    } catch (error) {
+      if (!isUnavailable(error)) throw error;
+      return created || null;
+    }
+    created += batch.length;
+  }
+  return created;
+}
+
 /** Null if the stream lost its tail while it was read. */
 async function compareWithStream(
-  { bus, files, journalId, log }: RestoreSources,
+  { bus, files, journalId, log, comparesAll }: RestoreSources,
   retryOptions: RetryOptions,
 ): Promise<Comparison | null> {
   const retry = <T>(work: () => Promise<T>): Promise<T> => retryWhileUnavailable(work, retryOptions);
   const mark = await retry(() => readMessage(bus, ALL_JOURNAL));
   await retry(() => mustStillHold(bus, journalId));
-  const read = await retry(() => readJournal(bus, journalId, log));
+  const read = await retry(() => (comparesAll ? readWithoutSnapshot(bus, log) : readJournal(bus, journalId, log)));
   const { snapshot } = read;
   const texts = await files.readAll((name) => !snapshot || !isOver(snapshot, name));
   const local = new Map([...texts].map(([name, text]) => [name, parseLines(text)]));
@@ -153,32 +188,7 @@ function followsOverruled(lost: Entry | undefined, { overruled }: Reconciliation
   return overruled.some(({ body }) => hashOf(body) === after);
 }
 
-/**
- * The events to create again. The files do not record the order across logs, so it is taken from each event's epoch and time. Within a log,
- * and across the runs of a cluster, the order is kept whatever the clock did. An order that ends in the same millisecond as its run ends after it.
- */
+/** The events to create again. */
 export function listLostEvents(logs: ReadonlyMap<string, Reconciliation>): StoredEvent[] {
-  const latest = new Map<string, WrittenAt>();
-  const lost = [...logs].flatMap(([log, { recreate }]) => {
-    const series = isRunLog(log) ? numberOf(log).series : log;
-    return recreate.map(({ n, body }) => {
-      const { by, event } = decodeBody(body);
-      const { atMs = 0, type } = event as { atMs?: number; type?: string };
-      const own = { epoch: by.epoch, atMs, endsOrder: type === "order-ended" };
-      const before = latest.get(series) ?? own;
-      const at = compareTimes(before, own) > 0 ? before : own;
-      latest.set(series, at);
-      return { log, n, body, at };
-    });
-  });
-  return lost.toSorted((a, b) => compareTimes(a.at, b.at));
+  return sortAsWritten([...logs].flatMap(([log, { recreate }]) => recreate.map(({ n, body }) => ({ log, n, body }))));
 }
-
-interface WrittenAt {
-  readonly epoch: number;
-  readonly atMs: number;
-  readonly endsOrder: boolean;
-}
-
-const compareTimes = (a: WrittenAt, b: WrittenAt): number =>
-  a.epoch - b.epoch || a.atMs - b.atMs || Number(a.endsOrder) - Number(b.endsOrder);

@@ -23,10 +23,15 @@ export async function readJournal(bus: Bus, journal: string, log: Logger): Promi
   const snapshot = await usable(bus, journal, log);
   if (snapshot) {
     const [last, ...events] = await readEvents(bus, ALL_JOURNAL, log, snapshot.until.sequence);
-    const open = isUntil(snapshot, last) ? await openRuns(bus, snapshot) : null;
+    const missesRuns = events.some((event) => event.n === 1 && isOver(snapshot, event.log));
+    const open = isUntil(snapshot, last) && !missesRuns ? await openRuns(bus, snapshot) : null;
     if (open && !(await hidesEvents(bus, snapshot, events))) return { snapshot, open, events };
     log.warn({ until: snapshot.until }, "the journal has changed since its newest snapshot: all of it is read");
   }
+  return await readWithoutSnapshot(bus, log);
+}
+
+export async function readWithoutSnapshot(bus: Bus, log: Logger): Promise<ReadJournal> {
   return { snapshot: null, open: [], events: await readEvents(bus, ALL_JOURNAL, log) };
 }
 

@@ -18,7 +18,7 @@ import { refuseUnreadClusters } from "../planning/reboot-check.ts";
 import type { Attempt } from "./begin-step.ts";
 import { refuse } from "./begin-step.ts";
 import type { OrderContext } from "./inspect-hosts.ts";
-import { inspectHost } from "./inspect-hosts.ts";
+import { inspectHost, refuseOwnMajority } from "./inspect-hosts.ts";
 
 /** Throws run-open, in-order, and planning errors. */
 export async function attemptCommand(context: OrderContext, order: Order, step: CommandStep): Promise<Attempt> {
@@ -26,6 +26,7 @@ export async function attemptCommand(context: OrderContext, order: Order, step: 
   // Before the probes: the agent refuses the command if it has rebooted since.
   const { agent, refused } = await inspectHost(context.agents, host, [action]);
   refused.push(...refuseUnreadClusters(context.clusters, order.options.overrides));
+  if (action === "reboot") refused.push(...refuseOwnMajority(context, [host], order.options));
   const command = agent?.hostCommands.find((one) => one.action === action);
   if (!agent || !command?.argv.length || refused.length > 0)
     return {

@@ -5,6 +5,7 @@ import type { HostAction } from "../../../shared/config/patching.ts";
 import { isHostAction, PATCHING_KEYS } from "../../../shared/config/patching.ts";
 import { describeError } from "../../../shared/text.ts";
 import type { DescribeResponse } from "../../../shared/wire/generated/muster/agent/v1/DescribeResponse.ts";
+import type { Redundancy } from "../../../shared/wire/generated/muster/controller/v1/Redundancy.ts";
 import type { Agents } from "../../agents/agents.ts";
 import type { PowerReading, PowerSetup } from "../../agents/power-devices.ts";
 import type { FleetIdentity } from "../../identity/fleet-identity.ts";
@@ -15,6 +16,8 @@ import { listHostPower } from "../../orders/steps.ts";
 import { applyOverrides } from "../../plan/checks/overrides.ts";
 import type { PowerObstacle } from "../../plan/hosts-down/host-power.ts";
 import type { Facts, PlanOptions, Refusal } from "../../plan/plan-types.ts";
+import { refuseMajorityLoss } from "../../replication/judge-redundancy.ts";
+import { isSameHost } from "../../replication/local-nats.ts";
 import type { ClusterRegistry } from "../../store/cluster-registry.ts";
 import { checkHostPower } from "../planning/check-host-power.ts";
 import type { Planner } from "../planning/planner.ts";
@@ -35,6 +38,7 @@ export interface OrderContext {
   readonly power: PowerSetup;
   readonly observations: ObservationStore;
   readonly fleet?: Pick<FleetIdentity, "members"> | null;
+  readonly redundancy?: (() => Redundancy) | undefined;
   readonly clock: Clock;
   /** Real time, even in a rehearsal. */
   readonly technical: Clock;
@@ -74,10 +78,25 @@ export function isControlHost(
   const controllers = [...(fleet?.members.all.values() ?? [])].filter(
     ({ kind, removed }) => kind === "controller" && !removed,
   );
-  const isHost = (other: string) => `${other}.`.startsWith(`${host}.`) || host.startsWith(`${other}.`);
+  const isHost = (other: string) => isSameHost(host, other);
   return (
     Boolean(agent?.controlUnits.length) || [name, ...power.last, ...controllers.map((one) => one.name)].some(isHost)
   );
+}
+
+/** For a drain of these hosts, or their reboot. */
+export function refuseOwnMajority(
+  context: OrderContext,
+  hosts: readonly string[],
+  { overrides }: PlanOptions,
+): Refusal[] {
+  const redundancy = context.redundancy?.();
+  if (!redundancy?.controllers.some(({ name, votes }) => votes && hosts.some((host) => isSameHost(host, name))))
+    return [];
+  const drained = context.clusters
+    .all()
+    .flatMap(({ cluster }) => [...(context.facts(cluster.name).drained?.keys() ?? [])]);
+  return refuseMajorityLoss(redundancy, hosts, drained, overrides);
 }
 
 /** Empty if it can. */

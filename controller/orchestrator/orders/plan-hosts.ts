@@ -28,7 +28,7 @@ import { listed } from "../../run/model/truncate-evidence.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
 import { needsAmong, type Planner } from "../planning/planner.ts";
 import { refuseStopped, refuseUnreadClusters } from "../planning/reboot-check.ts";
-import { inspectHost, type OrderContext } from "./inspect-hosts.ts";
+import { inspectHost, type OrderContext, refuseOwnMajority } from "./inspect-hosts.ts";
 
 /** `scope` is resolved. Throws needs-cycle, and planning errors. */
 export async function planHostOrder(
@@ -48,7 +48,7 @@ export async function planHostOrder(
   const ofHosts =
     verb === "return"
       ? await refuseBusyHosts(context, scope)
-      : refuseUnreadClusters(context.clusters, scope.options.overrides);
+      : [...refuseUnreadClusters(context.clusters, scope.options.overrides), ...refuseControlHosts(context, scope)];
   return {
     id,
     verb,
@@ -56,6 +56,13 @@ export async function planHostOrder(
     plans: plans.map((plan) => ({ ...plan, refused: [...ofHosts, ...plan.refused] })),
     warnings: [...warnings, ...unknown],
   };
+}
+
+/** A patch takes Muster's own hosts one at a time. */
+function refuseControlHosts(context: OrderContext, { verb, options }: OrderScope): Refusal[] {
+  const { hosts = [], reboot } = options;
+  if (verb === "drain") return refuseOwnMajority(context, hosts, options);
+  return reboot === "never" ? [] : hosts.flatMap((host) => refuseOwnMajority(context, [host], options)).slice(0, 1);
 }
 
 /** An aborted or skipped patch may still be running, and an accepted reboot may still come. */

@@ -4,13 +4,14 @@ import { needsOf } from "../../orders/needs.ts";
 import type { StopVerdict } from "../../orders/ok-to-stop.ts";
 import { decideOkToStop, findClustersOn } from "../../orders/ok-to-stop.ts";
 import { describeObstacle } from "../../plan/hosts-down/host-power.ts";
+import { refuseMajorityLoss } from "../../replication/judge-redundancy.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
 import type { OrchestratorApi } from "../orchestrator-api.ts";
 import { checkHostPower, type HostPowerDependencies } from "./check-host-power.ts";
 
 type Fleet = Pick<
   OrchestratorApi,
-  "clusters" | "listUnusable" | "observations" | "facts" | "occupied" | "drainedHosts"
+  "clusters" | "listUnusable" | "observations" | "facts" | "occupied" | "drainedHosts" | "redundancy"
 >;
 
 /**
@@ -22,7 +23,10 @@ export async function checkOkToStop(
   hosts: readonly string[],
 ): Promise<StopVerdict> {
   const all = fleet.clusters();
-  const affected = findClustersOn(all, hosts, fleet.observations.agents);
+  const controllers = fleet.redundancy()?.controllers.filter(({ votes }) => votes) ?? [];
+  const known = new Map<string, unknown>(fleet.observations.agents);
+  for (const { name } of controllers) known.set(name, null);
+  const affected = findClustersOn(all, hosts, known);
   // A run that ends while the probes run may have changed a node that had already answered.
   const wereDrained = [...fleet.drainedHosts().keys()];
   const observed = await Promise.all(
@@ -38,6 +42,7 @@ export async function checkOkToStop(
     hosts,
     drained: new Set([...wereDrained, ...fleet.drainedHosts().keys()]),
     needs,
+    ofMuster: refuseMajorityLoss(fleet.redundancy(), hosts, wereDrained),
     clusters: observed.map(({ cluster, definition, readObservation, wasBusy }) => ({
       cluster,
       definition,

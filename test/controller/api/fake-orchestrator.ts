@@ -186,6 +186,8 @@ export class FakeOffice implements OrchestratorApi {
   degraded = () => this.trouble;
   collecting = () => false;
   awaySince: number | null = null;
+  redundancy: OrchestratorApi["redundancy"] = () => null;
+  listMovingRuns = () => [];
   natsAwaySince = () => this.awaySince;
   local = false;
   busIsLocal = () => this.local;

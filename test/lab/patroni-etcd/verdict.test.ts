@@ -11,9 +11,11 @@ test("only the stop of both says SAFE TO POWER OFF", { timeout: 600_000 }, async
   expect(await expectExit(hosts, 0, `stop pg-prod ${STORE} --yes`)).toContain("SAFE TO POWER OFF");
 
   // A server that no cluster file declares, until the site exempts it.
-  const urls =
-    "--listen-client-urls http://127.0.0.1:3379 --advertise-client-urls http://127.0.0.1:3379 --listen-peer-urls http://127.0.0.1:3380";
-  await hosts.run("pg-1", `systemd-run --unit cache etcd --data-dir /run/cache ${urls}`.split(" "));
+  await hosts.run("pg-1", [
+    "sh",
+    "-ec",
+    "cp /bin/sleep /opt/redis-server; systemd-run --unit cache /opt/redis-server 600",
+  ]);
   expect(await expectExit(hosts, 3, "ok-to-stop pg-1 --power-off")).toContain("systemctl stop cache");
   const exempt = "echo 'power: { ignoreServers: [cache] }' >>/etc/muster/agent.yaml; systemctl restart muster-agent";
   await hosts.run("pg-1", ["sh", "-ec", exempt]);

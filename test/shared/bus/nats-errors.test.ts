@@ -2,7 +2,7 @@
 import { connect } from "nats";
 import { expect, onTestFinished, test } from "vitest";
 import { stateStream } from "../../../controller/journal/streams.ts";
-import { createMessage, ensureStream } from "../../../shared/bus/nats.ts";
+import { createMessage, ensureStream } from "../../../shared/bus/nats-write.ts";
 import { natsScene } from "../../support/nats.ts";
 
 const refusal = (err_code: number, description: string) => ({ error: { code: 400, err_code, description } });

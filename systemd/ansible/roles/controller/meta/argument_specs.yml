@@ -5,6 +5,9 @@ argument_specs:
       muster_controller_config:
         type: dict
         description: What /etc/muster/controller.yaml shall hold. Without it, the file stays as it is.
+      muster_replicate:
+        type: bool
+        description: Forms a NATS group of the controllers. By default true for three controllers whose configuration sets neither nats nor tls.
       muster_packages:
         type: path
         description: Folder with the packages of one version, on the machine that runs Ansible. Without it, they come from the repositories that the host has.

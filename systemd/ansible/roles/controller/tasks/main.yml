@@ -57,3 +57,15 @@
   register: controller_started
   changed_when: controller_started is changed or controller_started is failed
   failed_when: controller_started is failed and not ansible_check_mode
+
+- name: Restart what has changed, before the group is checked
+  ansible.builtin.meta: flush_handlers
+
+- name: Form the NATS group, and verify the copies
+  ansible.builtin.command: muster controller replicate --yes -o json
+  register: controller_group
+  until: controller_group is success
+  retries: 3
+  delay: 5
+  changed_when: (controller_group.stdout | default('{}', true) | from_json).changed | default(false)
+  when: muster_replicate | bool and inventory_hostname == ansible_play_hosts_all | last and not ansible_check_mode

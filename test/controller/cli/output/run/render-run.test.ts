@@ -201,6 +201,7 @@ describe("the status", () => {
     epoch: 3,
     drained: [],
     ups: null,
+    redundancy: null,
     picture: null,
     degraded: "",
   };

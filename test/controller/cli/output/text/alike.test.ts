@@ -77,6 +77,7 @@ test("the status shows how many are up, and who is not", () => {
       epoch: 1,
       drained: [],
       ups: null,
+      redundancy: null,
       picture: null,
       degraded: "",
     },

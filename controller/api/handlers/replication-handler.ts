@@ -1,0 +1,25 @@
+/** Answers the calls about the controllers' group. Every controller does, without NATS and without a leader. */
+import { MusterError } from "../../../shared/errors.ts";
+import { unary } from "../../../shared/grpc/handlers.ts";
+import type { FleetHandlers } from "../../../shared/wire/generated/muster/controller/v1/Fleet.ts";
+import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
+import type { Peers } from "../../replication/peers.ts";
+import { replicate } from "../../replication/replicate.ts";
+
+export function createReplicationCalls(
+  peers: Peers | null,
+  getOrchestrator: () => OrchestratorApi | null,
+): Pick<FleetHandlers, "Replicate" | "ExchangeReports"> {
+  const requirePeers = (): Peers => {
+    if (peers) return peers;
+    throw new MusterError("not-allowed", "a rehearsal has no group of controllers");
+  };
+  const logError = (err: unknown): void => peers?.log.warn({ err }, "a call about the NATS group failed");
+  return {
+    Replicate: unary(
+      (request) => replicate(requirePeers(), request, getOrchestrator()?.listMovingRuns() ?? []),
+      logError,
+    ),
+    ExchangeReports: unary((request) => requirePeers().answer(request), logError),
+  };
+}

@@ -1,0 +1,112 @@
+/** Says what Muster itself would survive, from the controllers' reports. Pure. */
+import { sanitize } from "../../shared/parsers/sanitize.ts";
+import type { Attention } from "../../shared/wire/generated/muster/controller/v1/Attention.ts";
+import type { ControllerReport } from "../../shared/wire/generated/muster/controller/v1/ControllerReport.ts";
+import type { ControllerState } from "../../shared/wire/generated/muster/controller/v1/ControllerState.ts";
+import type { Redundancy } from "../../shared/wire/generated/muster/controller/v1/Redundancy.ts";
+import { applyOverrides } from "../plan/checks/overrides.ts";
+import type { Refusal } from "../plan/plan-types.ts";
+import { isSameHost } from "./local-nats.ts";
+import { GROUP_SIZE } from "./site-record.ts";
+
+export type RedundancyAlarm = "journal-gap" | "redundancy-lost" | "store-filling";
+
+/** A controller of the fleet, with its report or the reason why there is none. */
+export type Peer = { readonly name: string } & (
+  | { readonly report: ControllerReport }
+  | { readonly report: null; readonly error: string }
+);
+
+export interface RedundancyFacts {
+  readonly peers: readonly Peer[];
+  /** The controllers whose hosts form a NATS group of three. Empty without one. */
+  readonly voters: readonly string[];
+  /** Just after a start, what is not known yet raises no alarm. */
+  readonly isSettling: boolean;
+  /** How full the store of NATS is, once that is near its limit. */
+  readonly storeUse: string | null;
+}
+
+export function judgeRedundancy({ peers, voters, isSettling, storeUse }: RedundancyFacts): Redundancy {
+  const removed = voters.filter((voter) => !peers.some(({ name }) => name === voter));
+  const controllers: ControllerState[] = [
+    ...peers.map((peer) => ({
+      name: peer.name,
+      state: peer.report?.state ?? "unreachable",
+      copyVerified: peer.report?.copyProblem === "",
+      votes: voters.includes(peer.name),
+      problem: sanitize(findProblem(peer, voters.includes(peer.name))),
+    })),
+    ...removed.map((name) => ({
+      name,
+      state: "removed",
+      copyVerified: false,
+      votes: true,
+      problem: "removed, and not replaced yet",
+    })),
+  ];
+  const verifiedCopies = controllers.filter(({ copyVerified }) => copyVerified).length;
+  const survivesHostLoss = controllers.filter(({ votes, problem }) => votes && problem === "").length === GROUP_SIZE;
+  const copies = `${verifiedCopies} verified ${verifiedCopies === 1 ? "copy" : "copies"} of the journal`;
+  const atRisk =
+    voters.length > 0
+      ? "Muster would not survive the loss of another controller's host"
+      : "Muster stops if it loses NATS";
+  const sentence = `${survivesHostLoss ? "Muster survives the loss of any one host" : atRisk}; ${copies}.`;
+  const alarms: Attention[] = [];
+  const raise = (reason: RedundancyAlarm, message: string, command: string): void =>
+    void alarms.push({ cluster: "", reason, message: sanitize(message), command });
+  const [gap] = peers.flatMap(({ report }) => report?.gaps ?? []);
+  const unwell = controllers.flatMap(({ name, problem }) => (problem === "" ? [] : `Controller ${name}: ${problem}.`));
+  if (gap !== undefined) {
+    const remedy = "Start every controller: one with a whole copy repairs it. Otherwise restore a backup";
+    raise(
+      "journal-gap",
+      `The journal is incomplete, so clusters and runs may be missing: ${gap}. ${remedy}`,
+      "muster audit verify",
+    );
+  } else if (controllers.length > 1 && unwell.length > 0 && !isSettling)
+    raise(
+      "redundancy-lost",
+      `${unwell.join(" ")} ${sentence}`,
+      removed.length > 0 ? "muster controller replicate" : "muster doctor",
+    );
+  if (storeUse !== null)
+    raise(
+      "store-filling",
+      `NATS has used ${storeUse}. Raise max_file_store in /etc/muster/nats.conf, one host at a time`,
+      "systemctl restart muster-nats",
+    );
+  return { controllers, verifiedCopies, survivesHostLoss, sentence, alarms };
+}
+
+function findProblem(peer: Peer, votes: boolean): string {
+  if (!peer.report) return peer.error;
+  const { nats, waitsFor, state, copyProblem } = peer.report;
+  if (votes && nats !== "serving") return "muster-nats does not run there";
+  if (waitsFor !== "") return `waits: ${waitsFor}`;
+  return state === "starting" ? "waits for NATS" : copyProblem;
+}
+
+/** Refuses to take hosts down if fewer than two of Muster's three would be left. `down`: hosts that may go at any moment. */
+export function refuseMajorityLoss(
+  redundancy: Redundancy | null | undefined,
+  hosts: readonly string[],
+  down: readonly string[],
+  overrides: readonly string[] = [],
+): Refusal[] {
+  const isAmong = (names: readonly string[], name: string): boolean => names.some((host) => isSameHost(host, name));
+  const voters = redundancy?.controllers.filter(({ votes }) => votes) ?? [];
+  const going = voters.filter(({ name }) => isAmong(hosts, name));
+  const lost = voters.filter((one) => !going.includes(one) && (one.problem !== "" || isAmong(down, one.name)));
+  if (going.length === 0 || going.length + lost.length < 2) return [];
+  const others = lost.map(({ name, problem }) => `; ${name}: ${problem || "drained"}`).join("");
+  const refusal = {
+    rule: "muster-majority",
+    message: `Muster needs 2 of its 3 controllers' hosts, and would lose ${going.map(({ name }) => name).join(", ")}${others}`,
+    passesWhen: "two others are healthy",
+    override: "muster-majority",
+    risk: "leaves Muster unable to act while they are down",
+  };
+  return applyOverrides([refusal], overrides).refused;
+}
