@@ -6,6 +6,7 @@ import { lstat, rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { MusterError } from "../../../shared/errors.ts";
+import { privateFiles } from "../../../shared/replace-file.ts";
 import { formatCount } from "../../../shared/text.ts";
 import { type CliContext, catchInterrupt, type MusterCommand, printResult } from "../context/cli-context.ts";
 import { currentUser } from "../context/current-user.ts";
@@ -25,7 +26,6 @@ export function addBackup(program: MusterCommand): void {
 
 async function saveBackup(context: CliContext, file: string): Promise<number> {
   const { readBackup } = await import("../../backup/backup-file.ts");
-  const { privateFiles } = await import("../../../shared/replace-file.ts");
   if (file === "-" || (await lstat(file).catch(() => null))?.isFile() === false)
     throw new UsageError(`${file} is not a regular file`, "name the file to write");
   const draft = `${file}.${randomUUID()}.part`;

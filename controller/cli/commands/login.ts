@@ -3,6 +3,7 @@
 import { rmSync } from "node:fs";
 import { ENDPOINT } from "../../../shared/config/endpoint.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
+import { replaceFileSync } from "../../../shared/replace-file.ts";
 import { type CliContext, type MusterCommand, printResult } from "../context/cli-context.ts";
 import { currentUser } from "../context/current-user.ts";
 import { EXIT, UsageError } from "../context/exit-codes.ts";
@@ -28,7 +29,6 @@ async function login({ terminal, settings }: CliContext, controller: string): Pr
   if (!ENDPOINT.test(controller) || controller.startsWith("unix:"))
     throw new UsageError(`"${controller}" is not a controller address`, "write HOST:PORT, e.g. db-admin:7410");
   const { joinFleet } = await import("../../../shared/identity/join-fleet.ts");
-  const { replaceFileSync } = await import("../../../shared/replace-file.ts");
   const question = "Token (from `muster user add`): ";
   const token = terminal.interactive ? await terminal.ask(question) : await terminal.readAll(MOST_TOKEN_BYTES);
   const files = loginFiles(terminal.env);
