@@ -118,6 +118,7 @@ export async function openController(setup: ControllerSetup): Promise<Controller
     onLost,
     thread: new JobThread(signal, log),
     probeScheduler: new ProbeScheduler({ agents, observations, clock, log, speed, onLost }),
+    siteChecks: config.rehearsal ? undefined : Object.keys(config.checks),
     askSite:
       config.rehearsal && Object.keys(config.checks).length === 0 ? passInRehearsal : connectSiteChecks(config.checks),
     ups: config.ups && { config: config.ups, port: new NutClient(config.ups) },

@@ -1,6 +1,6 @@
 /**
  * The options of a plan, each declared once. Its flag, its types, its JSON schema, the console's address and the commands
- * that Muster suggests follow from its row. A new option needs a row here and a field of the same name in fleet.proto.
+ * that Muster suggests follow from its row. A new option needs a row here and in verbs.ts, and a field of the same name in fleet.proto.
  * `set` is not here: the definitions declare what it holds.
  */
 import { formatDuration } from "./duration-text.ts";
@@ -21,8 +21,7 @@ export interface PlanOption {
   readonly flag?: string;
   /** Left out: the commands that take the flag declare it. */
   readonly help?: string;
-  /** Where it has an effect; left out: everywhere. Other commands accept the flag but hide it, unless `isExclusive`. */
-  readonly verbs?: readonly string[];
+  /** Commands that do not honour it reject the flag. Otherwise they accept it, and hide it in their help. */
   readonly isExclusive?: true;
   /** A run of one cluster takes it, so the commands that Muster suggests repeat it. */
   readonly isOfRun?: true;
@@ -63,7 +62,6 @@ export const PLAN_OPTIONS = {
     says: "The order stop: shut hosts down once their nodes are seen stopped.",
     flag: "--power-off",
     help: "stop: then shut down each host whose nodes are all seen stopped",
-    verbs: ["stop"],
     isExclusive: true,
   },
   powerOn: {
@@ -71,7 +69,6 @@ export const PLAN_OPTIONS = {
     says: "The order start: first power the hosts on.",
     flag: "--power-on",
     help: "start: first power the hosts on, in order",
-    verbs: ["start"],
     isExclusive: true,
     label: "First power the hosts on",
   },
@@ -80,7 +77,6 @@ export const PLAN_OPTIONS = {
     says: "With powerOff: hosts that stay on.",
     flag: "--keep-on <host,...>",
     help: "stop: with --power-off, leave these hosts on",
-    verbs: ["stop"],
     isExclusive: true,
   },
   wholeSite: { kind: "switch", says: "With every cluster named: switch controllers' own hosts too.", query: "site" },
@@ -94,7 +90,6 @@ export const PLAN_OPTIONS = {
     says: "drain, return: the host. patch: only these.",
     flag: "--hosts <host,...>",
     help: "patch: only these",
-    verbs: ["patch"],
     isExclusive: true,
     query: "host",
     most: LIMITS.hostsPerOrder,
@@ -104,7 +99,6 @@ export const PLAN_OPTIONS = {
     says: "patch: when to reboot. Default: if-needed.",
     flag: "--reboot <when>",
     help: "patch: when to reboot; default: if-needed",
-    verbs: ["patch"],
     isExclusive: true,
     choices: REBOOT_POLICIES,
   },
@@ -113,7 +107,6 @@ export const PLAN_OPTIONS = {
     says: "patch: clusters that are stopped, patched and started instead of rolled.",
     flag: "--outage <cluster,...>",
     help: "patch: stop, patch and start these instead of rolling them",
-    verbs: ["patch"],
     isExclusive: true,
   },
   parallel: {
@@ -121,7 +114,6 @@ export const PLAN_OPTIONS = {
     says: "patch: hosts at once; 0: the default.",
     flag: "--parallel <n>",
     help: "patch: at most so many unrelated hosts at once; default: 10",
-    verbs: ["patch"],
     isExclusive: true,
     most: LIMITS.hostsPerOrder,
   },
@@ -130,7 +122,6 @@ export const PLAN_OPTIONS = {
     says: "Only for orders that stop: the deadline; 0: none.",
     flag: "--within <duration>",
     help: "stop: by this deadline, with the product's shortcuts if needed",
-    verbs: ["stop"],
     query: "minutes",
     most: LIMITS.withinSeconds,
   },
@@ -139,7 +130,6 @@ export const PLAN_OPTIONS = {
     says: "Only for orders: wait for maintenance windows.",
     flag: "--in-window",
     help: "wait for maintenance windows, and rest between them",
-    verbs: ["stop", "restart", "roll", "patch", "drain"],
     label: "Wait for maintenance windows",
   },
   nodes: {
@@ -147,7 +137,6 @@ export const PLAN_OPTIONS = {
     says: "Only these nodes, if the procedure handles nodes one by one.",
     flag: "--nodes <node,...>",
     help: "roll, quiesce: only these",
-    verbs: ["roll"],
     isOfRun: true,
     query: "node",
   },
@@ -156,7 +145,6 @@ export const PLAN_OPTIONS = {
     says: "roll: only nodes that need a restart, or of which that is unknown.",
     flag: "--if-needed",
     help: "roll: only nodes with a pending setting or a replaced program",
-    verbs: ["roll"],
     isExclusive: true,
     isOfRun: true,
     label: "Only nodes that need a restart",
@@ -166,7 +154,6 @@ export const PLAN_OPTIONS = {
     says: "Only for runs: show each command for a person to run, and send none.",
     flag: "--manual",
     help: "send no command: show each one for you to run, and check the result",
-    verbs: ["stop", "start", "restart", "roll", "quiesce"],
     isExclusive: true,
     isOfRun: true,
     label: "Manual: I run the commands, and Muster checks",
@@ -176,7 +163,6 @@ export const PLAN_OPTIONS = {
     says: "Only for runs: pause for a go-ahead before each phase that runs a command.",
     flag: "--step",
     help: "wait for your go-ahead before each phase that runs a command",
-    verbs: ["stop", "start", "restart", "roll", "quiesce"],
     isExclusive: true,
     isOfRun: true,
     label: "Step by step: ask me before each phase",
@@ -186,7 +172,6 @@ export const PLAN_OPTIONS = {
     says: "roll: restart a whole group of nodes at once, such as an availability group.",
     flag: "--by-group",
     help: "roll: one availability group at a time, instead of one leaf",
-    verbs: ["roll"],
     isExclusive: true,
     isOfRun: true,
     label: "One availability group at a time, if the product has them",
@@ -195,8 +180,7 @@ export const PLAN_OPTIONS = {
     kind: "switch",
     says: "restart: first restart one node that the cluster can spare. patch: pause at another release series.",
     flag: "--canary",
-    help: "restart, patch: try the change on one node first",
-    verbs: ["restart", "patch"],
+    help: "try the change on one node first, and remember a failure",
     isOfRun: true,
     label: "Canary: try it on one node first",
   },
@@ -204,8 +188,7 @@ export const PLAN_OPTIONS = {
     kind: "switch",
     says: "No canary, although the cluster file asks for one.",
     flag: "--no-canary",
-    help: "restart, patch: no canary, whatever the cluster file says",
-    verbs: ["restart", "patch"],
+    help: "no canary, whatever the cluster file says",
     isOfRun: true,
     label: "No canary, whatever the cluster file says",
   },
@@ -214,15 +197,13 @@ export const PLAN_OPTIONS = {
     says: "How long the first node of each role must stay healthy, such as 2m. 0s: no soak. Default: as in the cluster file.",
     flag: "--soak <time>",
     help: "roll, patch, canary: watch the first node of each role this long; 0s: not at all",
-    verbs: ["roll", "restart", "patch"],
     isOfRun: true,
   },
   siteChecks: {
     kind: "list",
     says: "The checks of controller.yaml that must pass, instead of the cluster file's. The name none stands for no check.",
     flag: "--site-checks <name,...>",
-    help: "roll, patch, canary: these checks instead of the cluster file's, or none",
-    verbs: ["roll", "restart", "patch"],
+    help: "these checks instead of the cluster file's, or none",
     isOfRun: true,
     most: 20,
   },

@@ -93,6 +93,7 @@ test("the web console is a client of the HTTP API: of the rest it has only types
       "shared/plan-options.ts",
       "shared/plan-text.ts",
       "shared/text.ts",
+      "shared/verbs.ts",
       "shared/order-progress.ts",
       "shared/timeline/spans.ts",
       "shared/shorten-text.ts",

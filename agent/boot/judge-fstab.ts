@@ -10,7 +10,9 @@ const OPTIONAL = /^(nofail|_netdev|(x-|comment=)systemd\.automount|x-systemd\.(w
 /** systemd creates a missing mount point. The driver of ext4 mounts its predecessors too. */
 const STOPS_BOOT = [
   /^unreachable on boot required source/,
-  /^unreachable source: \/dev\/.*: No such file/,
+  /^unreachable source: \/.*: No such file/,
+  /^unsupported source tag/,
+  /^(?!ext\d.*on-disk ext)\S+ does not match with on-disk (xfs|btrfs|ext\d)/,
   /^(xfs|btrfs|ext\d(?!.*on-disk ext)) does not match with on-disk/,
 ];
 
@@ -27,7 +29,9 @@ export async function judgeFstab(host: BootHost): Promise<BootFinding[]> {
   // One line at a time: findmnt touches each mount point that it verifies, and a remote one may hang.
   for (const target of new Set(required.map((entry) => entry.target))) {
     const messages = [...(await host.verifyMount(target)).matchAll(/^ +\[[EW]\] (.*)$/gm)].map(([, text = ""]) => text);
-    const fatal = messages.find((text) => STOPS_BOOT.some((pattern) => pattern.test(text)));
+    const fatal =
+      messages.find((text) => STOPS_BOOT.some((pattern) => pattern.test(text))) ??
+      findMisspelling(required.filter((entry) => entry.target === target));
     if (fatal)
       findings.push({
         check: "mounted-at-boot",
@@ -36,4 +40,17 @@ export async function judgeFstab(host: BootHost): Promise<BootFinding[]> {
       });
   }
   return findings;
+}
+
+const COMMON_WORDS =
+  "defaults noatime nodiratime relatime nofail noexec nosuid nodev discard _netdev ext4 xfs btrfs".split(" ");
+const sortLetters = (word: string): string => [...word].sort().join("");
+
+/** findmnt judges no options, and only a mount could judge them all. Swapped letters in a common one are a certain mistake. */
+function findMisspelling(entries: BootHost["fstab"]): string | undefined {
+  for (const word of entries.flatMap(({ type, options }) => [type, ...options])) {
+    const meant = COMMON_WORDS.find((one) => one !== word && sortLetters(one) === sortLetters(word));
+    if (meant) return `${word} should be ${meant}`;
+  }
+  return undefined;
 }

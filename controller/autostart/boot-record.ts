@@ -1,5 +1,6 @@
 import { numberOf } from "../journal/chain.ts";
 import type { PlannedNode, Refusal } from "../plan/plan-types.ts";
+import { isCausedBy } from "../run/model/pause-reasons.ts";
 import type { RunEvent } from "../run/model/run-events.ts";
 import type { BootEvent, BootRecord, Tries, WantedRecord, WantedRecords } from "./wanted-record.ts";
 import {
@@ -66,12 +67,10 @@ export const countTry = (before: Tries | undefined, boot: string, atMs: number):
     ? { ...before, count: before.count + 1, isStart: false, atMs }
     : { boot, count: 1, starts: 0, isStart: false, boots: before?.boots ?? 0, atMs };
 
-/** The pauses that say nothing about the cluster. */
-const INTERRUPTIONS = ["asked", "resume-gap", "journal-behind"];
-
 /** A try becomes a start of a node with its first command, or when the run fails on that node or as a whole. */
 export function countStarts(record: WantedRecord, event: RunEvent): WantedRecord {
-  if (event.type !== "command-issued" && (event.type !== "paused" || INTERRUPTIONS.includes(event.rule))) return record;
+  if (event.type !== "command-issued" && (event.type !== "paused" || isCausedBy(event, "person", "controller")))
+    return record;
   const started = record.tried?.due.filter((one) => event.node === null || event.node === one) ?? [];
   return changeNodes(record, started, (intent) => {
     const { ranIn } = intent;

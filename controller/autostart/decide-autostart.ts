@@ -6,6 +6,7 @@ import type { Definition } from "../../shared/definition/schema.ts";
 import { isRollHalf } from "../plan/drain/roll-halves.ts";
 import type { Plan } from "../plan/plan-types.ts";
 import type { RunOutline } from "../run/earlier/run-outline.ts";
+import { isCausedBy } from "../run/model/pause-reasons.ts";
 import type { Run } from "../run/model/run.ts";
 import { listed } from "../run/model/truncate-evidence.ts";
 import type { AutostartView, NodeView } from "./autostart-view.ts";
@@ -138,7 +139,7 @@ export const isLeftToAutostart = (
 ): boolean =>
   run?.approval?.is === "autostart" &&
   run.life.is === "paused" &&
-  run.life.rule !== "asked" &&
+  !isCausedBy(run.life, "person") &&
   run.life.atMs - run.startedAtMs < QUIET_FOR_MS &&
   (decision?.state === "starting" || decision?.state === "waiting");
 
@@ -152,7 +153,7 @@ function findOtherWork(
   const { run, order, record } = view;
   const open = run?.life.is === "ended" ? null : run;
   // The next order aborts it.
-  const isLeftOver = open?.isUnattended && open.life.is === "paused" && open.life.rule !== "asked";
+  const isLeftOver = open?.isUnattended && open.life.is === "paused" && !isCausedBy(open.life, "person");
   if (order?.isOwn && open?.verb === "stop" && open.life.is === "running")
     return {
       state: "starting",

@@ -8,7 +8,7 @@ import type { Order } from "../orders/order.ts";
 import { INTERRUPTED_RULE } from "../orders/order.ts";
 import type { DrainedHost } from "../plan/plan-types.ts";
 import type { RunOutline } from "../run/earlier/run-outline.ts";
-import { GO_AHEAD } from "../run/model/run.ts";
+import { isCausedBy } from "../run/model/pause-reasons.ts";
 import { listed } from "../run/model/truncate-evidence.ts";
 import type { AutostartView, NodeView } from "./autostart-view.ts";
 import { OWN_START_MS } from "./autostart-view.ts";
@@ -73,7 +73,7 @@ function findCause(
   const pause = [run?.life, order?.life].find((life) => life?.is === "paused");
   if (pause?.is === "paused" && (run?.life.is !== "running" || pause.rule === INTERRUPTED_RULE)) {
     // A person who has paused the work may be rebooting the hosts that it has taken down.
-    const isAttended = pause.rule === "asked" || pause.rule === GO_AHEAD;
+    const isAttended = isCausedBy(pause, "person", "step");
     const wanted = nodes.filter(({ node }) => readIntent(intents, node).wanted === "up");
     return !isAttended || due.length > 0 || wanted.every(hasRebooted) ? rebooted : [];
   }

@@ -4,9 +4,11 @@ import type { OptionValue } from "../../shared/cluster/cluster.ts";
 import { findLayoutProblems } from "../../shared/cluster/layout.ts";
 import { readCluster } from "../../shared/cluster/load-cluster.ts";
 import { missingKeys } from "../../shared/cluster/missing-keys.ts";
-import { InputError } from "../../shared/errors.ts";
+import { InputError, tryOr } from "../../shared/errors.ts";
 import type { Definitions } from "../../shared/products/load-products.ts";
 import { sameValue } from "../../shared/state/same-value.ts";
+import { plan } from "../plan/create-plan.ts";
+import { canSpareNode } from "../plan/rollout/canary.ts";
 import type { DiscoveredCluster, DiscoveredHost, DiscoveredNode } from "./discovered-site.ts";
 
 export interface ClusterFile {
@@ -28,7 +30,7 @@ export function writeClusterFile(
   extras: FileExtras,
   definitions: Definitions | null,
 ): ClusterFile {
-  const body = listLines(cluster, extras).join("\n");
+  const body = dropUselessRollout(listLines(cluster, extras).join("\n"), definitions);
   const open = [...cluster.nodes, ...extras.others.map((one) => ({ ...one, asks: [] }))].flatMap(
     ({ host, unknown, asks }) =>
       // What is unknown without a login says nothing more.
@@ -47,6 +49,14 @@ export function writeClusterFile(
     ...cluster.notes.flatMap((note) => comment("", `Note: ${note}`)),
   ];
   return { text: `${heading.join("\n")}\n${body}`, problems };
+}
+
+const ROLLOUT_LINE = "rollout: { canary: true, soak: 1m }";
+
+/** A layout that can never spare a node gets no canary. An incomplete file keeps it. */
+function dropUselessRollout(text: string, definitions: Definitions | null): string {
+  const maySpare = !definitions || tryOr(() => canSpareNode(readCluster("", text, definitions), plan), true);
+  return maySpare ? text : text.replace(`${ROLLOUT_LINE}\n`, "");
 }
 
 function validate(file: string, text: string, definitions: Definitions): string[] {
@@ -70,7 +80,7 @@ function listLines(cluster: DiscoveredCluster, extras: FileExtras): string[] {
   return [
     `cluster: ${scalar(name)}`,
     `product: ${scalar(product)}`,
-    "rollout: { canary: true, soak: 1m }",
+    ROLLOUT_LINE,
     ...(needs.length > 0 ? [`needs: ${flow(needs)}`] : []),
     ...(Object.keys(options).length > 0 ? [`options: ${flow(options)}`] : []),
     nodes.length > 0 ? "nodes:" : "nodes: {}",

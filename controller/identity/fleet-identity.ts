@@ -2,10 +2,10 @@
  * What a controller keeps of its fleet: the authority with which it admits others, its own certificate, the list of members, and open
  * invitations. Made at the first start.
  */
-import { generateKeyPairSync, hash, randomBytes, X509Certificate } from "node:crypto";
+import { createPublicKey, generateKeyPairSync, hash, randomBytes, X509Certificate } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { MusterError } from "../../shared/errors.ts";
+import { MusterError, tryOr } from "../../shared/errors.ts";
 import { keyFingerprint } from "../../shared/identity/caller.ts";
 import { type Identity, identityIn, identityUri } from "../../shared/identity/identity.ts";
 import { authorityHash, tokenText } from "../../shared/identity/join-token.ts";
@@ -123,7 +123,10 @@ export class FleetIdentity {
       return { token: "", untilMs: 0, identity: identityUri({ fleet: this.#vouchedFor.fleet, kind, name }) };
     }
     const authority = new X509Certificate(this.#authority().certificate);
-    const { secret, untilMs } = this.#invitations.create((untilMs) => ({ ...about, untilMs }), nowMs);
+    const { secret, untilMs } = this.#invitations.create(
+      (untilMs) => ({ ...about, untilMs, isNew: !this.members.all.has(memberId(about)) }),
+      nowMs,
+    );
     this.#record("invite", about, { who: about.who, atMs: nowMs });
     return { token: tokenText({ authority: authorityHash(authority), secret }), untilMs, identity: "" };
   }
@@ -153,11 +156,18 @@ export class FleetIdentity {
     const { secret, kind, publicKey } = joining;
     const authority = this.#authority();
     const { issueCertificate } = await import("./issue-certificate.ts");
+    if (!tryOr(() => createPublicKey({ key: publicKey, format: "der", type: "spki" }), null))
+      throw new MusterError("bad-input", "the public key cannot be read; the token was not used");
     const invitation = this.#redeem(joining, nowMs);
     this.#mustNotTakeName(invitation, nowMs);
     const { role, clusters, who } = invitation;
     const identity = { fleet: this.#fleet(), kind, name: invitation.name };
     const before = this.members.all.get(memberId(identity));
+    if (before && invitation.isNew)
+      throw new MusterError(
+        "not-allowed",
+        `${identity.name} has joined since this token was made; an admin can make another`,
+      );
     const certificate = await issueCertificate(authority, identity, publicKey);
     if (this.members.all.get(memberId(identity)) !== before)
       throw new MusterError(
@@ -243,7 +253,7 @@ export class FleetIdentity {
   /** An older token must neither undo the change of a member, nor outlast the rights of the admin who made it. */
   #withdrawOutdated(changed: readonly Member[]): void {
     for (const member of changed) {
-      // Thousands of hosts may join at once, and that takes nothing from anybody.
+      // Thousands of hosts may join at once. A spare token of such a host is refused when it is used.
       if (member.kind !== "user" && member.version === 1) continue;
       const lostRights =
         member.kind === "user" && (member.removed || member.role !== "admin" || member.clusters !== null);

@@ -18,6 +18,8 @@ const schema = z.object({
   clusters: z.array(z.string()).readonly().nullable(),
   who: z.string(),
   untilMs: z.number(),
+  /** Nobody had the name when the token was made, so it must not replace a key. */
+  isNew: z.boolean().optional(),
   /** Of a token for many hosts, whose `name` is a pattern: how many it admits, and the name and key of each that has used it. */
   count: z.number().optional(),
   uses: z.array(z.tuple([z.string(), z.string()])).optional(),

@@ -13,7 +13,8 @@ import { switchesPower } from "../orders/plans/scope.ts";
 import { judgeOrderResult, judgeRunResult } from "../orders/results.ts";
 import type { RedundancyAlarm } from "../replication/judge-redundancy.ts";
 import type { RunOutline } from "../run/earlier/run-outline.ts";
-import { GO_AHEAD, type Run } from "../run/model/run.ts";
+import { isCausedBy } from "../run/model/pause-reasons.ts";
+import type { Run } from "../run/model/run.ts";
 import { listed } from "../run/model/truncate-evidence.ts";
 import type { KnownCluster } from "../store/cluster-registry.ts";
 import type { UpsAlarm } from "../ups/describe-ups.ts";
@@ -33,7 +34,7 @@ export function pausedNotices({
 
 function pausedRun({ id, life, pauses, cluster, plan }: Run): Notice[] {
   if (life.is !== "paused") return [];
-  const asked = life.rule === "asked" || life.rule === GO_AHEAD;
+  const asked = isCausedBy(life, "person", "step");
   return [
     {
       ...{ id: `${id}/paused/${pauses}`, event: "paused", cluster: cluster.name, run: id, over: false },
@@ -59,7 +60,7 @@ function pausedOrder(order: Order): Notice[] {
   return [
     {
       ...{ id: `${id}/paused/${life.atMs}`, event: "paused", cluster: first, run: id, over: false },
-      severity: life.rule === "asked" ? "info" : "critical",
+      severity: isCausedBy(life, "person") ? "info" : "critical",
       title: `${id}, ${verb} of ${clusters.length === 1 ? first : `${clusters.length} clusters`}, paused`,
       text: sanitize(life.reason),
       command: `muster why ${id}`,
@@ -180,6 +181,7 @@ const SEVERITIES: Readonly<Record<AttentionReason | RedundancyAlarm, Severity | 
   "nats-unreachable": "warning",
   debt: "warning",
   "binding-disputed": "warning",
+  "trial-failed": "warning",
   "member-undeclared": "warning",
   "layout-differs": "warning",
   "definition-differs": "warning",

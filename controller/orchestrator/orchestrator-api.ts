@@ -147,6 +147,7 @@ export interface OrchestratorApi {
   redundancy(): Redundancy | null;
   /** Open, and not paused. */
   listMovingRuns(): string[];
+  hasSiteCheck?(name: string): boolean;
   /** What hinders the controller now, empty if nothing. */
   degraded(): string;
   /** Facts about these hosts, without those whose agent does not answer within some seconds. */

@@ -81,6 +81,8 @@ export interface OrchestratorDependencies {
   /** Milliseconds since 1970, null while NATS answers. */
   readonly natsAwaySince: () => number | null;
   readonly redundancy?: (() => Redundancy) | undefined;
+  /** The names in controller.yaml. Left out in a rehearsal, which plays any. */
+  readonly siteChecks?: readonly string[] | undefined;
   readonly leader: () => string | null;
   readonly signal: AbortSignal;
   /** Called when another controller leads: this one must stop. */

@@ -158,6 +158,7 @@ export class Orchestrator implements OrchestratorApi {
   redundancy: OrchestratorApi["redundancy"] = () => this.#dependencies.redundancy?.() ?? null;
   listMovingRuns = (): string[] =>
     this.#parts.runs.allOpen().flatMap(({ id, life }) => (life.is === "paused" ? [] : id));
+  hasSiteCheck = (name: string): boolean => this.#dependencies.siteChecks?.includes(name) ?? true;
   degraded = (): string => this.#dependencies.degraded();
   collecting = (): boolean => this.#dependencies.presence?.collecting ?? false;
   leading = (): ReturnType<OrchestratorApi["leading"]> =>

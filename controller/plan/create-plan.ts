@@ -38,8 +38,10 @@ import type { Facts, Part, Plan, PlannedNode, PlannedPhase, PlanRequest, Refusal
 import { planProxySteps } from "./proxies/proxy-steps.ts";
 import { probesOf } from "./required-probes.ts";
 import { addCanary } from "./rollout/canary.ts";
-import { describeSiteChecks, planRollout } from "./rollout/rollout.ts";
+import { describeSiteChecks, planRollout, warnOfUnseenCrashes } from "./rollout/rollout.ts";
 import { addSoaks } from "./rollout/soak-phases.ts";
+import { listOpenTrials, refuseOpenTrials } from "./rollout/trials.ts";
+import { warnOfUnusedOptions } from "./run-options.ts";
 import { recordLimits } from "./server-limits.ts";
 
 export function plan(request: PlanRequest): Plan {
@@ -82,6 +84,7 @@ function planProcedure(request: PlanRequest): Plan {
     ...(procedure === undefined ? [unknownVerb(request)] : []),
     ...(procedure && "refused" in procedure ? [noSuchProcedure(verb, procedure.refused)] : []),
     ...bound.refused,
+    ...refuseOpenTrials(request, allPhases),
     ...ofLayout.refused,
     ...(parts.length > 0 ? refusals(request, snapshot, nodes, allPhases, bound.boundNodes) : []),
     ...checked.refused,
@@ -99,6 +102,7 @@ function planProcedure(request: PlanRequest): Plan {
   const found = listFoundOptions(snapshot);
   const rollout = planRollout(request, snapshot);
   const soakMs = verb === "drain" ? 0 : (rollout?.soakMs ?? 0);
+  const trials = listOpenTrials(request);
   const draft = {
     cluster: cluster.name,
     product: cluster.product,
@@ -120,6 +124,8 @@ function planProcedure(request: PlanRequest): Plan {
       // Last, because a confirmation shows only the first warning.
       ...warnOfUncheckedRules({ request, snapshot, boundNodes: bound.boundNodes }, nodes, allPhases),
       ...ofLayout.unchecked,
+      ...warnOfUnseenCrashes(request, rollout),
+      ...warnOfUnusedOptions(request),
     ].filter((text) => !isRepetition(text)),
     outageWarning: vendorWarnings(request, phases, bound.bindings, proxied.pausesPooler)[0],
     notes: [
@@ -132,7 +138,8 @@ function planProcedure(request: PlanRequest): Plan {
     ].filter((text) => !isRepetition(text)),
     rollCall: rollCallSummary(withFound(cluster, found), definition, phases, request.readObservation),
     refused,
-    phases: addSoaks(snapshot, phases, soakMs, options.earlierTurns?.soaked ?? []),
+    phases: addSoaks(snapshot, phases, soakMs, options.earlierTurns?.soaked ?? [], trials),
+    ...(Object.keys(trials).length > 0 && { trials }),
     ...(rollout && { rollout }),
     bindings: bound.bindings,
     nodes,

@@ -11,8 +11,9 @@ import { sanitize } from "../../shared/parsers/sanitize.ts";
 import { nodeScope } from "../observations/node-evaluation.ts";
 import type { Reading } from "../observations/observation-reader.ts";
 import { type ClusterSnapshot, nodeStateNow } from "./node-states.ts";
-import type { PlannedNode, PlanRequest, Release } from "./plan-types.ts";
+import type { PlannedNode, PlanRequest } from "./plan-types.ts";
 import { probesReadBy } from "./required-probes.ts";
+import type { Release } from "./rollout/rollout-types.ts";
 
 export interface PendingRestart {
   /** Empty if unknown. */

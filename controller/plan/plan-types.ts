@@ -12,6 +12,7 @@ import type { Copy } from "../observations/furthest.ts";
 import type { ListedMember } from "../observations/layout/read-layout.ts";
 import type { ObservationReader } from "../observations/observation-reader.ts";
 import type { ObservedProxy } from "./proxies/proxy-state.ts";
+import type { PlannedRollout, RolloutMemory, Trials } from "./rollout/rollout-types.ts";
 
 export type Part = "stop" | "start" | "roll";
 
@@ -26,6 +27,8 @@ export interface PlanOptions extends Partial<Omit<OptionValues, "leader" | "with
   readonly unattended?: true;
   /** Set by the controller for the steps of a drain, return or patch. */
   readonly ofHost?: true;
+  /** Set by the controller for the steps of an order that restarts. */
+  readonly ofRestart?: true;
   /** Set by the controller for an order's stop. `refuse`: a start follows, as in a restart. `skip`: it must not wait. */
   readonly checks?: "refuse" | "skip";
   /** Set by the controller for the runs of a patch: the nodes whose hosts it may reboot. */
@@ -61,6 +64,8 @@ export interface Facts {
   readonly limits?: LimitsByNode;
   /** The members that the product last listed, and that the cluster file lacked then. */
   readonly undeclared?: readonly ListedMember[];
+  /** The trials that have failed, or that a run has left unfinished. */
+  readonly trials?: Trials;
   /** What runs switched off and have not yet restored. */
   readonly debts: readonly Debt[];
   /** A stop has begun, and no start has finished since: the current state is not the normal one. */
@@ -302,6 +307,8 @@ export interface Plan {
   readonly mode?: "manual" | "step";
   /** Missing if there is nothing of it to do. */
   readonly rollout?: PlannedRollout;
+  /** The open trials of earlier runs that bind this one. */
+  readonly trials?: Trials;
   /** Other clusters on the hosts that it reboots. */
   readonly neighbours?: readonly string[];
   /** The members that the cluster file lacks. Missing if there are none. */
@@ -340,32 +347,4 @@ function markOlderTurns(phases: readonly PlannedPhase[]): PlannedPhase[] {
     return { ...phase, turn: node };
   });
   return marked.reverse();
-}
-
-/** By unit probe, the PID of its main process; and the value of the definition's `instance`. Only what is known and running. */
-export type Instance = Readonly<Record<string, string>>;
-
-export interface PlannedRollout {
-  readonly soakMs: number;
-  readonly checks: readonly string[];
-  /** Of a restart: the node that goes first. */
-  readonly canary?: string;
-  /** Of a patch, by node: what it ran before. */
-  readonly releases?: Readonly<Record<string, Release>>;
-}
-
-/** What one run of an order passes on to its next run of the same cluster. */
-export interface RolloutMemory {
-  readonly soaked: readonly string[];
-  /** Of the nodes that have had their turn. */
-  readonly instances: Readonly<Record<string, Instance>>;
-  readonly releases: Readonly<Record<string, Release>>;
-  /** The series that a node has come back with, and with which the order went on. */
-  readonly acceptedSeries: readonly string[];
-}
-
-export interface Release {
-  readonly version: string;
-  /** A patch may change the version within it. */
-  readonly series: string;
 }

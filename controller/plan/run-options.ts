@@ -7,7 +7,9 @@ import { resolveNodeName } from "../../shared/cluster/names.ts";
 import { readOptionValues, resolveOptions } from "../../shared/definition/options.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { InputError } from "../../shared/errors.ts";
-import type { PlanOptions } from "./plan-types.ts";
+import { warnOfIgnoredOptions } from "../../shared/verbs.ts";
+import { partsOf } from "./phases/phases.ts";
+import type { PlanOptions, PlanRequest } from "./plan-types.ts";
 
 /** Throws InputError if the definition has no such option, or it cannot be set for one run. */
 export function withRunOptions(
@@ -48,4 +50,20 @@ export function resolvePlanOptions(cluster: Cluster, definition: Definition, typ
     ...(typed.nodes && { nodes: typed.nodes.map(resolve) }),
     ...(typed.set && { set: readOptionValues(definition, typed.set) }),
   };
+}
+
+/** An order says it once for all its steps. A flag of the definition is unused if only the phases of other procedures depend on it. */
+export function warnOfUnusedOptions({ definition, verb, options }: PlanRequest): string[] {
+  if (options.ofHost || options.ofRestart) return [];
+  const isReadBy = (name: string, part: unknown): boolean => new RegExp(`\\b${name}\\b`).test(JSON.stringify(part));
+  const own = [verb, ...partsOf(definition, verb).filter((part) => part !== "roll")].map(
+    (one) => definition.procedures[one],
+  );
+  const unused = Object.keys(options.set ?? {}).filter(
+    (name) => isReadBy(name, definition.procedures) && !isReadBy(name, own),
+  );
+  return [
+    ...warnOfIgnoredOptions(verb, options),
+    ...unused.map((name) => `The option ${name} changes no phase of a ${verb}.`),
+  ];
 }

@@ -13,19 +13,12 @@ import type { PlanOptions } from "../plan/plan-types.ts";
 import { ROLL_CALL_ACTION } from "../plan/roll-call.ts";
 import { typedCommand, typedHostCommand } from "../plan/typed-flags.ts";
 import { CANARY, isInCanary } from "./model/evolve-rollout.ts";
-import { currentPhase, GO_AHEAD, type Run, type RunPhase } from "./model/run.ts";
+import { listLastingTrials } from "./model/evolve-trials.ts";
+import { isCausedBy } from "./model/pause-reasons.ts";
+import { currentPhase, type Run, type RunPhase } from "./model/run.ts";
 import { listRunTurns } from "./model/run-turns.ts";
 import { skippedIn } from "./model/skipped-nodes.ts";
 import { listed } from "./model/truncate-evidence.ts";
-
-/** Pauses that say nothing against a new plan. */
-const WITHOUT_FAULT: ReadonlySet<string> = new Set([
-  "asked",
-  GO_AHEAD,
-  "resume-gap",
-  "roles-changed",
-  "journal-behind",
-]);
 
 /** What comes after an abort: what a new plan needs first, if anything, and the commands in their order. */
 export function describeNextSteps(run: Run, definition: Definition): string {
@@ -56,7 +49,8 @@ export function describeWorkLeft(run: Run, definition: Definition): string {
 }
 
 const isExpected = (run: Run, definition: Definition, rule: string): boolean =>
-  WITHOUT_FAULT.has(rule) || (currentPhase(run)?.phase.plan.part === "stop" && isBrokenByStop(definition, rule));
+  !isCausedBy({ rule }, "node", "cluster") ||
+  (currentPhase(run)?.phase.plan.part === "stop" && isBrokenByStop(definition, rule));
 
 function listRepairs(run: Run, definition: Definition): string[] {
   const { life } = run;
@@ -149,9 +143,12 @@ function listTurns(run: Run, definition: Definition): Turn[] {
     definition.actions[plan.action]?.ends === "reboot";
   return members.map(({ node, own }) => {
     const isDone = ({ state, skips }: RunPhase): boolean => state === "done" && !skips?.has(node);
-    const isFinished = own.every(isDone);
-    const wasStopped = own.some(takesDown) && own.filter(takesDown).every(isDone);
-    return { node, isFinished, isHalfway: run.issued.has(node) && !isFinished, wasStopped };
+    // Only a whole turn ends an open trial.
+    const needsTurn = Object.hasOwn(listLastingTrials(run), node);
+    const isFinished = !needsTurn && own.every(isDone);
+    const isBack = own.every((phase) => isDone(phase) || phase.plan.soakMs !== undefined);
+    const wasStopped = !needsTurn && own.some(takesDown) && own.filter(takesDown).every(isDone);
+    return { node, isFinished, isHalfway: run.issued.has(node) && !isBack, wasStopped };
   });
 }
 

@@ -7,6 +7,7 @@ import { confirmCommand, isConfirmation } from "./attended/person-word.ts";
 import type { UnstampedEvent } from "./decide/decision.ts";
 import { isOnDeadHost } from "./model/evolve-host-dead.ts";
 import { findSoak, SOAK } from "./model/evolve-rollout.ts";
+import { mayRepeatTurn } from "./model/evolve-trials.ts";
 import { isOver, type Run } from "./model/run.ts";
 import { whyNotSkippable } from "./skippable.ts";
 
@@ -88,6 +89,8 @@ function onStep(
   definition: Definition,
 ): UnstampedEvent {
   if (run.life.is !== "paused") throw refused(run, "it is not paused; pause it first");
+  if (request.do === "retry" && mayRepeatTurn(run, request.node))
+    return { type: "retry-asked", who: request.who, node: request.node };
   const step = run.phases.find((phase) => phase.state === "begun")?.steps.get(request.node);
   const needing = request.do === "skip" ? whyNotSkippable(run, request.node, definition) : null;
   if (needing !== null) {
@@ -107,7 +110,6 @@ function onStep(
     if (request.reason === "") throw refused(run, "a skip needs --reason");
     return { type: "skipped", who: request.who, node: request.node, reason: request.reason };
   }
-  if (findSoak(run)) return { type: "retry-asked", who: request.who, node: request.node };
   if (step.is !== "ended")
     throw refused(
       run,

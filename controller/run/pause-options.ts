@@ -3,7 +3,7 @@
 import type { Definition } from "../../shared/definition/schema.ts";
 import { agentPresence } from "../observations/agent-presence.ts";
 import { emptyObservations } from "../observations/observation-store.ts";
-import { isRolling } from "../plan/phases/turns.ts";
+import { isRolling, isStartAction } from "../plan/phases/turns.ts";
 import { describeNextSteps, turnBackCommand } from "./advice.ts";
 import { offerOverruling } from "./attended/person-word.ts";
 import type { Choice } from "./choice.ts";
@@ -13,15 +13,17 @@ import { differs } from "./decide/phase/phase-start.ts";
 import { listRemediesLeft } from "./decide/step/holders.ts";
 import { freshTimers } from "./decide/timers.ts";
 import { isOnDeadHost } from "./model/evolve-host-dead.ts";
-import { CRASHED, SOAK_FAILED } from "./model/evolve-rollout.ts";
 import { evolve } from "./model/evolve-run.ts";
+import { mayRepeatTurn } from "./model/evolve-trials.ts";
+import { type ChoiceName, describePause, isCausedBy } from "./model/pause-reasons.ts";
 import type { Run, Step } from "./model/run.ts";
-import { currentPhase, GO_AHEAD, getActingNode } from "./model/run.ts";
+import { currentPhase, getActingNode } from "./model/run.ts";
 import type { RefusedNow } from "./model/run-events.ts";
 import { skippedIn } from "./model/skipped-nodes.ts";
 import { listed } from "./model/truncate-evidence.ts";
-import { offerRepeatedTurn, offerRestartOfAll } from "./rollout/rollout-choices.ts";
+import { offerNewTrial, offerRestartOfAll } from "./rollout/rollout-choices.ts";
 import { whyNotSkippable } from "./skippable.ts";
+import { readNodeState } from "./turns/replan-turns.ts";
 
 /** The current observations, and the monotonic time of the fleet's clock. */
 type Sight = Pick<DecisionInput, "observations" | "now">;
@@ -32,16 +34,13 @@ export function choicesOf(run: Run, definition: Definition, sight: Sight = NOTHI
   if (run.life.is !== "paused") return [];
   const input = { ...sight, definition, speed: sight.observations.speed, timers: freshTimers };
   const ongoing = listOngoingCosts(run, definition, begunOn(run));
-  const isAsked = [GO_AHEAD, "roles-changed", "journal-behind", "resume-gap"].includes(run.life.rule);
-  const choices = [...ownChoices(run, run.life, input), ...(isAsked ? [] : offerRestartOfAll(run))].map((choice) => {
-    if (ongoing.length === 0 || choice.asks === "host-dead") return choice;
+  const isAsked = isCausedBy(run.life, "step", "controller", "roles");
+  return [...ownChoices(run, run.life, input), ...(isAsked ? [] : offerRestartOfAll(run))].map((choice) => {
+    if (ongoing.length === 0 || !choice.asks || choice.asks === "host-dead") return choice;
     const own = { says: choice.follows, codes: choice.risks ?? [] };
     // The text of an abort ends with a command.
     return { ...choice, ...joinCosts(run, choice.asks === "abort" ? [...ongoing, own] : [own, ...ongoing]) };
   });
-  const { support } = definition;
-  const lost = run.life.rule === "hopeless" || run.life.rule === "stalled";
-  return lost && support !== undefined ? [call(run, support), ...choices] : choices;
 }
 
 function ownChoices(run: Run, pause: Paused, input: DecisionInput): Choice[] {
@@ -57,32 +56,52 @@ function ownChoices(run: Run, pause: Paused, input: DecisionInput): Choice[] {
       ? [end, ...regardless]
       : [goOnOnce(run, refusal), ...regardless, ...(rule === "blocked" ? overruling : []), end];
   }
-  if (rule === "roles-changed") return [acceptRoles(run), end];
-  if (rule === GO_AHEAD) return [{ ...goOn(run), does: "go ahead", follows: "everything is checked again first" }, end];
-  if (rule === "journal-behind") return [end];
-  if (rule === SOAK_FAILED && node !== null) {
-    const watch = { ...goOn(run), does: `soak ${node} again as it is`, follows: "it gets no command, and must be up" };
-    return [offerRepeatedTurn(run, node), watch, end];
-  }
-  if (rule === CRASHED) {
-    const follows = "if the change has caused this, it reaches the next node too";
-    return [end, { ...goOn(run), does: `continue once the cause is removed and ${node} is up`, follows }];
-  }
-  const remedies = offerRemedies(run, definition, pause);
-  if (rule === "asked")
-    return [{ ...goOn(run), does: "resume", follows: "every node is checked first" }, ...remedies, end];
-  if (rule === "resume-gap" || rule === "changed" || rule === "held") return [goOn(run), ...remedies, end];
-  if (rule === "host-dead") return [...(node === null ? [goOn(run)] : offerSkip(run, input, node)), end];
+  const offered = describePause(rule).choices.flatMap((name) => OFFERS[name](run, pause, input));
+  // The first choice is never a waiver.
+  return offered[0]?.risks?.includes("outage") ? [end, ...offered] : [...offered, end];
+}
+
+const OFFERS: Readonly<Record<ChoiceName, (run: Run, pause: Paused, input: DecisionInput) => Choice[]>> = {
+  "ways-on": offerWaysOn,
+  "check-again": (run, pause, input) =>
+    run.trials[pause.node ?? ""]?.is === "failed" && mayRepeatTurn(run, pause.node ?? "")
+      ? offerNewTrial(run, pause, input)
+      : [goOn(run)],
+  resume: (run) => [{ ...goOn(run), does: "resume", follows: "every node is checked first" }],
+  "go-ahead": (run) => [{ ...goOn(run), does: "go ahead", follows: "everything is checked again first" }],
+  "accept-roles": (run) => [acceptRoles(run)],
+  remedies: (run, pause, { definition }) => offerRemedies(run, definition, pause),
+  "new-trial": offerNewTrial,
+  "leave-out": (run, { node }, input) => (node === null ? [goOn(run)] : offerSkip(run, input, node)),
+  support: (run, _pause, { definition: { support } }) => (support === undefined ? [] : [call(run, support)]),
+};
+
+function offerWaysOn(run: Run, pause: Paused, input: DecisionInput): Choice[] {
+  const { rule, node } = pause;
+  const { definition } = input;
   const may = run.phases.some((phase) => phase.state === "begun" && phase.plan.waivable?.includes(rule));
-  return [
+  const retry = node === null ? [] : offerRetry(run, node);
+  const others = [
     goOn(run),
-    ...remedies,
+    ...offerRemedies(run, definition, pause),
     ...(may ? [accept(run, definition, pause, rule)] : []),
-    ...(node === null ? [] : [...offerRetry(run, node), ...offerSkip(run, input, node)]),
-    ...overruling,
-    ...listSilentHosts(run, pause, input).map(hostIsDead),
-    end,
   ];
+  return [
+    ...(node !== null && retry.length > 0 && needsCommand(run, input, node)
+      ? [...retry, ...others]
+      : [...others, ...retry]),
+    ...(node === null ? [] : offerSkip(run, input, node)),
+    ...offerOverruling(run, input, (gate) => gate.node === (node ?? gate.node)),
+    ...listSilentHosts(run, pause, input).map(hostIsDead),
+  ];
+}
+
+/** Checking again cannot help if only the exit code counts, or if the node is down after its start. */
+function needsCommand(run: Run, input: DecisionInput, node: string): boolean {
+  const { until = null, action = "" } = currentPhase(run)?.phase.plan ?? {};
+  if (until === null) return true;
+  if (!isStartAction(input.definition, action, until)) return false;
+  return readNodeState(run, input, node, 0) === "stopped" || run.trials[node]?.is === "failed";
 }
 
 /** At every pause, the holders that were listed can be ended. A check whose time has run out can also be given up. */
@@ -185,8 +204,7 @@ function listSilentHosts(run: Run, { rule, node }: Paused, { observations, now }
     rule === "unsettled" ? command.unsettled : command.node === node,
   );
   const about = rule === "unsettled" || rule === "deadline" ? open.map(({ id }) => getActingNode(id)) : [node];
-  const waits = rule === "unsettled" || rule === "deadline" || rule === "unseen" || rule === "command-unknown";
-  if (!waits) return [];
+  if (!describePause(rule).awaitsHost) return [];
   const hosts = new Set(run.cluster.nodes.flatMap(({ name, host }) => (about.includes(name) ? [host] : [])));
   return [...hosts].filter((host) => agentPresence(observations, host, now).is !== "present");
 }

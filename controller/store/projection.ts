@@ -205,7 +205,10 @@ function applyRunEvent(state: StoredState, log: string, event: RunEvent, evolved
   const known = state.facts.get(name) ?? noFacts;
   const facts = learnFromRun(known, run, event);
   const isNewest = numberOf(log).number === state.newest.get(name);
-  state.facts.set(name, isNewest ? facts : { ...facts, debts: known.debts });
+  state.facts.set(
+    name,
+    isNewest ? facts : { ...facts, debts: known.debts, ...(known.trials && { trials: known.trials }) },
+  );
   learnDrains(state.drained, run, event, readWanted(state, name));
   const orderVerb = state.orders.open.get(run.order?.id ?? "")?.verb;
   learnWantedFromRun(state.wanted, { run, event, life: before?.life, orderVerb });

@@ -12,11 +12,12 @@ const MOST_CHARACTERS = 1_000;
 
 export const labelsSchema = z
   .record(
-    z.string().regex(new RegExp(`^${KEY}$`), "use letters, digits and . _ / -, at most 100"),
-    z.string().regex(new RegExp(`^${VALUE}$`), "use letters, digits and . _ -, at most 63"),
+    z.string().regex(new RegExp(`^${KEY}$`), "use a-z, A-Z, digits and . _ / -, at most 100"),
+    z.string().regex(new RegExp(`^${VALUE}$`), "use a-z, A-Z, digits and . _ -, at most 63"),
   )
   .refine((labels) => Object.keys(labels).length <= MOST_LABELS, `write at most ${MOST_LABELS} labels`);
 
+const BETWEEN_TERMS = /,(?![^(]*\))/;
 const EXISTS = new RegExp(`^(!?)(${KEY})$`);
 const COMPARES = new RegExp(`^(${KEY}) *(==?|!=) *(${VALUE})$`);
 const AMONG = new RegExp(`^(${KEY}) +(in|notin) *\\(([\\w., -]+)\\)$`);
@@ -25,7 +26,7 @@ const AMONG = new RegExp(`^(${KEY}) +(in|notin) *\\(([\\w., -]+)\\)$`);
 export function parseSelector(text: string): (labels: Labels | undefined) => boolean {
   if (text.length > MOST_CHARACTERS)
     throw new MusterError("bad-input", `the selector has over ${MOST_CHARACTERS} characters`);
-  const terms = text === "" ? [] : text.split(/,(?![^(]*\))/).map((term) => parseTerm(term.trim()));
+  const terms = text === "" ? [] : text.split(BETWEEN_TERMS).map((term) => parseTerm(term.trim()));
   return (labels = {}) => terms.every((holds) => holds(labels));
 }
 
@@ -52,7 +53,28 @@ export function selectForChange(
   const matches = parseSelector(selector);
   const names = clusters.flatMap(({ name, labels }) => (matches(labels) ? name : []));
   if (names.length === 0) throw new MusterError("not-found", `no cluster has labels that match ${selector}`);
+  for (const term of selector.split(BETWEEN_TERMS))
+    refuseTypo(
+      term.trim(),
+      clusters.map(({ labels = {} }) => labels),
+    );
   return names;
+}
+
+/** A mistyped negation excludes nothing, and so widens the change. */
+function refuseTypo(term: string, all: readonly Labels[]): void {
+  const [, key = EXISTS.exec(term)?.[2] ?? "", operator, list = ""] = COMPARES.exec(term) ?? AMONG.exec(term) ?? [];
+  const known = [...new Set(all.flatMap((labels) => (Object.hasOwn(labels, key) ? (labels[key] ?? []) : [])))];
+  if (known.length === 0)
+    throw new MusterError("bad-input", `no cluster has the label ${key}, so ${term} excludes none`);
+  const values = operator === "!=" || operator === "notin" ? list.split(",").map((value) => value.trim()) : [];
+  const meant = known.find(
+    (one) => !values.includes(one) && values.some((value) => value.toLowerCase() === one.toLowerCase()),
+  );
+  if (meant !== undefined)
+    throw new MusterError("bad-input", `${term} does not exclude ${key}=${meant}, which differs only in case`);
+  if (values.length > 0 && !values.some((value) => known.includes(value)))
+    throw new MusterError("bad-input", `${term} excludes no cluster; the values of ${key} are: ${known.join(", ")}`);
 }
 
 export const formatLabels = (labels: Labels): string =>

@@ -8,6 +8,9 @@ interface Offered {
 /** Moves the first choice that adds no risk of its own to the front. An abort never adds one. */
 export function recommendFirst<Pause extends { readonly choices: readonly Offered[] }>(pause: Pause): Pause {
   const { choices } = pause;
+  // The controller puts a retry first only where nothing else can work.
+  const isRetryFirst = choices.find(({ asks }) => asks)?.asks === "retry";
+  if (isRetryFirst) return pause;
   const unavoidable = choices.find(({ asks }) => asks === "abort")?.risks ?? [];
   const safest = choices.find(
     ({ asks, risks = [] }) =>

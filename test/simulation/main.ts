@@ -1,10 +1,11 @@
 /**
- * npm run -s simulate -- [--nights | --power | --product P | --definition FILE] [--reboots | --proxies] [--cluster FILE]
+ * npm run -s simulate -- [--nights | --power | --product P | --definition FILE] [--reboots | --proxies | --rollouts] [--cluster FILE]
  *   --seeds A..B [--upgrades] [--manual | --step] | --seed N --trace | --bugs | --bug NAME [--seeds A..B] | --excuses | --pace
  */
 
 import { resolve } from "node:path";
 import { parseArgs } from "node:util";
+import { canDrain } from "../../controller/plan/drain/roll-halves.ts";
 import { loadCluster } from "../../shared/cluster/load-cluster.ts";
 import { loadDefinition } from "../../shared/definition/load-definition.ts";
 import { MusterError } from "../../shared/errors.ts";
@@ -13,6 +14,7 @@ import type { Flaws } from "./bugs/flaws.ts";
 import { powerBugs } from "./bugs/power-bugs.ts";
 import { proxyBugs } from "./bugs/proxy-bugs.ts";
 import { rebootBugs } from "./bugs/reboot-bugs.ts";
+import { rolloutBugs } from "./bugs/rollout-bugs.ts";
 import { EXCUSES } from "./excuses/catalogue.ts";
 import { ExcuseTally } from "./excuses/tally.ts";
 import { simulateNight } from "./nights/simulate-night.ts";
@@ -23,6 +25,7 @@ import { modelDefinition } from "./products/any-product.ts";
 import { loadBundled, type ProductModel } from "./products/model.ts";
 import { PROXIED_PRODUCTS, simulateProxies } from "./proxies/simulate-proxies.ts";
 import { simulateReboots } from "./reboots/simulate-reboots.ts";
+import { simulateRollouts } from "./rollouts/simulate-rollouts.ts";
 import { type Simulated, type SimulateOptions, simulate } from "./simulate.ts";
 
 const BAD_USAGE = 2;
@@ -45,6 +48,7 @@ const { values } = parseArgs({
     power: { type: "boolean", default: false },
     reboots: { type: "boolean", default: false },
     proxies: { type: "boolean", default: false },
+    rollouts: { type: "boolean", default: false },
     pace: { type: "boolean", default: false },
     trace: { type: "boolean", default: false },
     upgrades: { type: "boolean", default: false },
@@ -66,6 +70,7 @@ async function main(): Promise<number> {
       ...powerBugs,
       ...rebootBugs,
       ...proxyBugs,
+      ...rolloutBugs,
     }))
       console.log(name);
     return 0;
@@ -74,7 +79,9 @@ async function main(): Promise<number> {
   const flaws =
     values.bug === undefined
       ? undefined
-      : { ...bugs, ...attendedBugs, ...nightBugs, ...powerBugs, ...rebootBugs, ...proxyBugs }[values.bug];
+      : { ...bugs, ...attendedBugs, ...nightBugs, ...powerBugs, ...rebootBugs, ...proxyBugs, ...rolloutBugs }[
+          values.bug
+        ];
   const named = range === null || (values.bug !== undefined && !flaws) ? [] : await selectProducts();
   if (named.length === 0 || range === null) {
     console.error(
@@ -83,8 +90,17 @@ async function main(): Promise<number> {
     return BAD_USAGE;
   }
   if (values.pace) return await pace(named);
+  return await runStorms(named, range, flaws);
+}
+
+async function runStorms(
+  named: readonly ProductModel[],
+  range: readonly [number, number],
+  flaws: Flaws | undefined,
+): Promise<number> {
   if (values.power || (values.bug ?? "") in powerBugs) return await run([simulatePower], range, flaws);
   if (values.nights || (values.bug ?? "") in nightBugs) return await run([simulateNight], range, flaws);
+  if (values.rollouts || (values.bug ?? "") in rolloutBugs) return await run(listRolloutStorms(named), range, flaws);
   const isProxied = values.proxies || (values.bug ?? "") in proxyBugs;
   const storm = isProxied
     ? simulateProxies
@@ -98,6 +114,12 @@ async function main(): Promise<number> {
     range,
     flaws,
   );
+}
+
+function listRolloutStorms(products: readonly ProductModel[]) {
+  return products
+    .filter(({ definition }) => canDrain(definition))
+    .map((product) => (seed: number, options: SimulateOptions) => simulateRollouts(seed, product, options));
 }
 
 function listExcuses(): number {
@@ -148,12 +170,13 @@ async function run(
   const options = values.trace ? { ...quiet, tell: print } : quiet;
   const tally = new ExcuseTally();
   let violations = 0;
-  let [runs, done, commands] = [0, 0, 0];
+  let [runs, done, commands, failedTrials] = [0, 0, 0, 0];
   for (let seed = first; seed <= last; seed += 1) {
     for (const storm of storms) {
       const one = await storm(seed, options);
       tally.addStorm(one);
       runs += one.runs;
+      failedTrials += Number(one.hasFailedTrial ?? false);
       done += one.done;
       commands += one.commands;
       if (one.faults.length === 0) continue;
@@ -169,7 +192,9 @@ async function run(
   for (const line of [...tally.describeUses(), ...excesses]) print(line);
   violations += excesses.length;
   const seconds = ((performance.now() - beganMs) / 1000).toFixed(1);
-  console.error(`${done} runs ended done; hosts started ${commands} commands`);
+  console.error(
+    `${done} runs ended done; hosts started ${commands} commands; ${failedTrials} storms had a failed trial`,
+  );
   console.log(`${last - first + 1} seeds, ${violations} violations, ${runs} runs, ${seconds} s`);
   return violations > 0 ? 1 : 0;
 }
@@ -186,6 +211,7 @@ function sayFailed({ seed, product, faults }: Simulated): void {
       : ({ "patch nights": "--nights", "power cuts": "--power" }[product] ?? `--product ${product}`),
     ...(values.reboots ? ["--reboots"] : []),
     ...(values.proxies ? ["--proxies"] : []),
+    ...(values.rollouts ? ["--rollouts"] : []),
     ...(values.cluster ? [`--cluster ${values.cluster}`] : []),
     ...(values.bug ? [`--bug ${values.bug}`] : []),
     ...(values.upgrades ? ["--upgrades"] : []),

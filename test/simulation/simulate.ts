@@ -31,6 +31,7 @@ export interface Simulated {
   /** Runs that ended done, and commands that hosts started. */
   readonly done: number;
   readonly commands: number;
+  readonly hasFailedTrial?: boolean;
 }
 
 export interface SimulateOptions {

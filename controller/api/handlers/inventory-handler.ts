@@ -100,7 +100,11 @@ export function inventoryCalls({
         lastApply = applying.catch(() => undefined);
         const { known, changed } = await applying;
         const needs = needsOf(orchestrator.clusters().map(({ cluster }) => cluster));
-        const says = [...describeAutostartChange(before, known, "is"), ...listWarnings(known, needs)];
+        const says = [
+          ...describeAutostartChange(before, known, "is"),
+          ...listWarnings(known, needs),
+          ...warnOfUnknownChecks(orchestrator, known),
+        ];
         return { cluster: clusterInfo(known), changed, says };
       }),
     PreviewApply: ({ file, text, together, ...expected }) =>
@@ -115,7 +119,11 @@ export function inventoryCalls({
         return {
           cluster: clusterInfo(known),
           changed,
-          says: [...describeAutostartChange(before, known, "would be"), ...listWarnings(known, needs)],
+          says: [
+            ...describeAutostartChange(before, known, "would be"),
+            ...listWarnings(known, needs),
+            ...warnOfUnknownChecks(orchestrator, known),
+          ],
           differences: changed ? compareClusterFiles(storedText, text) : [],
           allNeeds: [...allNeedsOf(needs, known.cluster.name)],
         };
@@ -134,9 +142,17 @@ function mustBeExpected(
   if (name !== "" && name !== cluster)
     throw new MusterError("bad-input", `the file is of the cluster ${cluster}, not of ${name}`);
   const stored = orchestrator.clusters().find((known) => known.cluster.name === cluster)?.version ?? 0;
-  if (ifVersion !== "" && ifVersion !== String(stored) && !(ifVersion === "*" && stored > 0))
+  if (ifVersion !== "" && !ifVersion.split(",").includes(String(stored)) && !(ifVersion === "*" && stored > 0))
     throw new MusterError("version-differs", `the stored file of ${cluster} has version ${stored}, not ${ifVersion}`);
 }
+
+const warnOfUnknownChecks = (orchestrator: OrchestratorApi, { cluster }: KnownCluster): string[] =>
+  (cluster.rollout?.checks ?? [])
+    .filter((name) => orchestrator.hasSiteCheck?.(name) === false)
+    .map(
+      (name) =>
+        `controller.yaml has no site check ${name}, so every restart, roll and patch of ${cluster.name} is refused.`,
+    );
 
 function describeAutostartChange(
   before: readonly KnownCluster[],

@@ -28,6 +28,7 @@ import type { CurrentCluster } from "./cluster-state.ts";
 import { isExpectedDown } from "./hosts-message.ts";
 import { meanwhile, ongoingWorkNow } from "./run-message.ts";
 import { isOnItsWayUp } from "./starting-nodes.ts";
+import { reportTrials } from "./trial-alarm.ts";
 
 /** What kind of matter needs a person. Alerts and scripts go by it, so it never changes. */
 const ATTENTION_REASONS = [
@@ -44,6 +45,7 @@ const ATTENTION_REASONS = [
   "cluster-stopped",
   "debt",
   "binding-disputed",
+  "trial-failed",
   "member-undeclared",
   "layout-differs",
   "definition-differs",
@@ -93,6 +95,7 @@ export function attention(
     ...(isComingBack
       ? []
       : (reportLeftRunning(orchestrator, now) ?? nodes(now, hosts, away, orchestrator.observations.speed))),
+    ...reportTrials(orchestrator, now),
     ...reportLogins(now),
     ...reportProxies(orchestrator, now),
     ...(autostart?.state === "blocked"

@@ -39,6 +39,7 @@ export function clusterView(
     product: cluster.product,
     state: now.state,
     up: now.nodes.filter((node) => node.isNow === "up").length,
+    fileVersion: now.known.version,
     declared: now.nodes.length,
     nodes,
     bindings,

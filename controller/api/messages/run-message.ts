@@ -28,6 +28,7 @@ import { freshTimers } from "../../run/decide/timers.ts";
 import type { RunOutline } from "../../run/earlier/run-outline.ts";
 import { leftMs, typicalDuration, typicalPhaseMs } from "../../run/earlier/typical-duration.ts";
 import { listShown } from "../../run/model/evolve-manual.ts";
+import { findSoak } from "../../run/model/evolve-rollout.ts";
 import { currentPhase, type Run, type RunPhase } from "../../run/model/run.ts";
 import { listUnfinished } from "../../run/model/run-summary.ts";
 import { shortList } from "../../run/model/truncate-evidence.ts";
@@ -236,6 +237,20 @@ export function hindrancesOf(orchestrator: OrchestratorApi, { run, definition, s
     run.life.is === "running" ? active.slice(0, MOST_SAID).flatMap(({ name }) => quoteErrors(run, input, name)) : [];
   return [
     ...[...new Set(active.map(({ host }) => host))].flatMap((host) => silent(orchestrator, host)),
+    ...orchestrator.orders
+      .all()
+      .filter(
+        ({ id, life, deadline, verb, clusters }) =>
+          deadline &&
+          verb === "stop" &&
+          life.is === "running" &&
+          id !== run.order?.id &&
+          clusters.includes(run.cluster.name),
+      )
+      .map(({ id }) => `${id}, a stop with a deadline, waits for this run. To let it begin: muster abort ${run.id}.`),
+    ...(findSoak(run)?.phase.soak?.setbacks && !findSoak(run)?.phase.soak?.healthyMs
+      ? ["The soak has had a setback."]
+      : []),
     ...holdUps.slice(0, MOST_SAID).map(sanitize),
     ...new Set(logged.map(sanitize)),
   ];

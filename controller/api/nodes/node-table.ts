@@ -102,9 +102,20 @@ class NodeTable {
           const known = this.#clusters.get(cluster.name)?.known;
           return known ? this.#listSteps(known) : [];
         });
-      await visitInSlices(clock, steps, (step) => step()).catch((err: unknown) =>
-        log.error({ err }, "cannot evaluate the nodes; trying again"),
+      let failure: unknown;
+      // A fault in one cluster must not leave the later ones with old states.
+      const attempt = (step: () => void): void => {
+        try {
+          step();
+        } catch (error) {
+          failure = error;
+        }
+      };
+      const err = await visitInSlices(clock, steps, attempt).then(
+        () => failure,
+        (error: unknown) => error,
       );
+      if (err) log.error({ err }, "cannot evaluate some nodes; trying again");
       await clock.sleep(REST_MS, signal).catch(() => undefined);
     }
   }

@@ -10,6 +10,7 @@ import {
   type PlanOption,
 } from "../../../shared/plan-options.ts";
 import { capitalize } from "../../../shared/text.ts";
+import { isHonoured } from "../../../shared/verbs.ts";
 import type { PlanOptions } from "../../plan/plan-types.ts";
 import { UsageError } from "../context/exit-codes.ts";
 import { suggestCommand } from "../suggest-command.ts";
@@ -37,8 +38,16 @@ export function addPlanFlags(command: Command, verb?: Procedure | "patch"): Comm
   const hasEffect = (verbs?: readonly string[]) => verb === undefined || (verbs?.includes(verb) ?? true);
   const only = (verbs: readonly string[] | undefined, option: Option) =>
     command.addOption(option.hideHelp(!hasEffect(verbs)));
-  for (const [, option] of OPTION_ROWS)
-    if (option.help && (!option.isExclusive || hasEffect(option.verbs))) only(option.verbs, buildFlag(option));
+  for (const [name, option] of OPTION_ROWS) {
+    const isShown = verb === undefined || isHonoured(name, verb);
+    if (option.help && (isShown || !option.isExclusive)) command.addOption(buildFlag(option).hideHelp(!isShown));
+  }
+  // Commander would let the last of the two win.
+  const given = new Set<string>();
+  for (const flag of ["canary", "no-canary"])
+    command.on(`option:${flag}`, () => {
+      if (given.add(flag).size > 1) throw new UsageError("both --canary and --no-canary", "give one of them");
+    });
   only(STOPS, new Option("--graceful", "stop: let running work finish first, if supported"));
   only(STOPS, new Option("--no-snapshot", "stop: skip the snapshot, if the product takes one"));
   only(STOPS, new Option("--hold-autostart", "stop: disable the product's start at boot until the next start"));
@@ -60,7 +69,8 @@ function buildFlag(option: PlanOption): Option {
   if (choices) return built.choices(choices);
   if (kind === "count") return built.argParser(flag.endsWith("<duration>") ? parseDeadline : parseCount);
   if (kind !== "list") return built;
-  return built.argParser(flag.endsWith("<host,...>") ? parseHosts : isCommaList(option) ? commaListed : listed);
+  const narrows = /^--(?:hosts|keep-on|nodes) <(\w+)/.exec(flag)?.[1];
+  return built.argParser(narrows ? parseSome(narrows) : isCommaList(option) ? commaListed : listed);
 }
 
 export const planOptions = (flags: PlanFlags): PlanOptions => ({
@@ -92,11 +102,13 @@ function setOf(flags: PlanFlags): Record<string, unknown> {
   };
 }
 
-/** An empty variable in a script must not mean all hosts. */
-function parseHosts(text: string, previous?: readonly string[]): string[] {
-  if (commaListed(text).length === 0) throw new InvalidArgumentError("name a host");
-  return commaListed(text, previous);
-}
+/** An empty variable in a script must not mean all hosts or nodes. */
+const parseSome =
+  (what: string) =>
+  (text: string, previous?: readonly string[]): string[] => {
+    if (commaListed(text).length === 0) throw new InvalidArgumentError(`name a ${what}`);
+    return commaListed(text, previous);
+  };
 
 export function parseWait(text: string): number {
   const duration = readDuration(text);

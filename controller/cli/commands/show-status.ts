@@ -26,7 +26,7 @@ export async function showStatus(context: CliContext, cluster: string, flags: St
   printResult(context, now, (style) =>
     selector !== "" && now.clusters.length === 0 ? "No cluster matches." : renderStatus(now, cluster !== "", style),
   );
-  return flags.check && needsAPerson(now) ? EXIT.ended : EXIT.done;
+  return flags.check && (needsAPerson(now) || (selector !== "" && now.clusters.length === 0)) ? EXIT.ended : EXIT.done;
 }
 
 const needsAPerson = ({ attention, degraded }: Status) => attention.length > 0 || degraded !== "";

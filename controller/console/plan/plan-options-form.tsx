@@ -1,6 +1,7 @@
 import { useState } from "preact/hooks";
 import { DURATION_FIX, formatDuration } from "../../../shared/duration-text.ts";
-import { OPTION_ROWS, type OptionName, type OptionValues, PLAN_OPTIONS } from "../../../shared/plan-options.ts";
+import { OPTION_ROWS, type OptionName, type OptionValues } from "../../../shared/plan-options.ts";
+import { isHonoured } from "../../../shared/verbs.ts";
 import type { KnownNames } from "./known-names.ts";
 import { NamePicker } from "./name-picker.tsx";
 import { isHostVerb, nameField, optionsIn, type PlanRequest, readDeadline } from "./plan-options.ts";
@@ -55,7 +56,7 @@ export function PlanOptionsForm({ request: { verb, clusters, options }, known, e
           {(verb === "roll" || verb === "quiesce") && (
             <Picker name="nodes" label="Only these nodes" names={known.nodes} options={options} />
           )}
-          {PLAN_OPTIONS.soak.verbs.some((one) => one === verb) && (
+          {isHonoured("soak", verb) && (
             <>
               <Field
                 name="soak"
@@ -87,7 +88,7 @@ export function PlanOptionsForm({ request: { verb, clusters, options }, known, e
             options={options}
           />
         </div>
-        {OPTION_ROWS.filter(([, { label, verbs }]) => label && verbs?.includes(verb)).map(([name, { label }]) => (
+        {OPTION_ROWS.filter(([name, { label }]) => label && isHonoured(name, verb)).map(([name, { label }]) => (
           <label key={name} class="check">
             <input type="checkbox" name={nameField(name)} defaultChecked={options[name] === true} /> {label}
           </label>

@@ -1,6 +1,7 @@
 /** What changes something: plans that are run, what people ask of a run, cluster files, the UPS. */
 
 import { z } from "zod";
+import { MusterError } from "../../../shared/errors.ts";
 import { LIMITS } from "../../../shared/limits.ts";
 import { PlanRefusedError } from "../problem.ts";
 import { KEY_HEADER, keyIn, name, planOptions, startShape, words } from "./inputs.ts";
@@ -28,6 +29,7 @@ export const CHANGE_ROUTES: readonly Route[] = [
     body: z.strictObject({ text: z.string() }),
     takesFile: true,
     headers: {
+      "If-None-Match": "Only *: there must be no stored file. Otherwise the answer is 412.",
       "If-Match":
         'The version of the stored file, as in its ETag; "0" if there must be none. Otherwise the answer is 412.',
     },
@@ -40,7 +42,7 @@ export const CHANGE_ROUTES: readonly Route[] = [
           file: `${cluster}.yaml`,
           text: String(text),
           who,
-          ifVersion: header("if-match").replace(/^"(.+)"$/, "$1"),
+          ifVersion: readVersionCondition(header("if-match"), header("if-none-match")),
         };
         const body = await calls.call(dryRun ? "PreviewApply" : "Apply", request, caller);
         return { status: 200, body, headers: dryRun ? {} : { etag: `"${body.cluster?.version}"` } };
@@ -145,3 +147,14 @@ export const UPS_ROUTES: readonly Route[] = [
     body,
   }),
 ];
+
+/** The versions that the stored file may have, with commas. A condition that is not supported is never ignored. */
+function readVersionCondition(ifMatch: string, ifNoneMatch: string): string {
+  if (ifNoneMatch === "")
+    return ifMatch
+      .split(",")
+      .map((tag) => tag.trim().replace(/^"(.+)"$/, "$1"))
+      .join();
+  if (ifNoneMatch.trim() === "*" && ifMatch === "") return "0";
+  throw new MusterError("bad-input", "If-None-Match takes only *, and no If-Match beside it");
+}

@@ -51,6 +51,10 @@ export const NODE_ROUTES: readonly Route[] = [
       },
     },
   },
-  callRoute("GET", "/v1/clusters/{cluster}", { says: "One cluster. Its nodes are checked first.", rpc: "GetCluster" }),
+  callRoute("GET", "/v1/clusters/{cluster}", {
+    says: "One cluster. Its nodes are checked first.",
+    rpc: "GetCluster",
+    reply: (body) => ({ body, headers: { etag: `"${body.fileVersion}"` } }),
+  }),
   callRoute("GET", "/v1/hosts/{host}", { says: "One host, and whether its agent answers.", rpc: "GetHost" }),
 ];

@@ -167,7 +167,7 @@ export class RunStarter {
     const { debts, lastLostRun } = facts(cluster.name);
     const { id, ...gap } = runs.nextId(cluster.name, lastLostRun);
     const { canary, soakMs, checks = [] } = plan.rollout ?? {};
-    const isGuarded = canary || soakMs || checks.length > 0;
+    const isGuarded = plan.rollout?.isTrial || canary || soakMs || checks.length > 0;
     if (plan.mode || isGuarded) {
       const type = isGuarded ? "rollout-announced" : "attended-run-announced";
       const event: FactEvent = { type, atMs: this.#dependencies.clock.wall(), run: id };

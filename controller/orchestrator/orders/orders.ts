@@ -26,6 +26,7 @@ import { plan as createPlan } from "../../plan/create-plan.ts";
 import { clusterState } from "../../plan/node-states.ts";
 import type { Plan, PlanOptions } from "../../plan/plan-types.ts";
 import { withRunOptions } from "../../plan/run-options.ts";
+import type { Run } from "../../run/model/run.ts";
 import type { ClusterRegistry } from "../../store/cluster-registry.ts";
 import { validateWindowOptions } from "../../windows/window-rule.ts";
 import { type RequestedBefore, RequestKeys } from "../execution/run-starter.ts";
@@ -247,7 +248,7 @@ async function planWithin(context: OrderContext, scope: OrderScope): Promise<Pla
   const forecast = forecastStop(
     { ...estimate(stopped), clusters: Object.fromEntries(shown) },
     withinMs,
-    [...held].map(([cluster, reason]) => ({ cluster, reason })),
+    [...held].map(([cluster, reason]) => ({ cluster, ...describeHold(runs.openOf(cluster), reason) })),
     (name, rule) => overridesOf({ overridden: plans.get(name)?.overridden ?? [] }).some((one) => one.rule === rule),
   );
   const isRefused = refusals.size === names.length;
@@ -261,6 +262,14 @@ async function planWithin(context: OrderContext, scope: OrderScope): Promise<Pla
     forecast,
     deadline: { clusters: Object.fromEntries(shown), unread },
   };
+}
+
+/** `soakMs`: the soaks that the open run has ahead, which is the least that it will take. */
+function describeHold(open: Run | null | undefined, reason: string): { reason: string; soakMs: number } {
+  if (!open) return { reason, soakMs: 0 };
+  const left = open.phases.filter(({ state }) => state !== "done");
+  const soakMs = left.reduce((sum, { plan, soak }) => sum + (plan.soakMs ?? 0) - (soak?.healthyMs ?? 0), 0);
+  return { reason: `${reason}. To stop at once: muster abort ${open.id}`, soakMs };
 }
 
 /** Without the clusters that cannot be read, unless no other is left. */

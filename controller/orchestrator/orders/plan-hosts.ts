@@ -1,6 +1,7 @@
 /** Plans a drain, a return or a patch from new observations, and from what each agent says that it may run. Changes nothing. */
 
 import { findNode } from "../../../shared/cluster/cluster.ts";
+import { warnOfIgnoredOptions } from "../../../shared/verbs.ts";
 import { noObservations } from "../../observations/observation-reader.ts";
 import { unknownNeeds } from "../../orders/needs.ts";
 import type { HostOrderVerb, PlannedStep } from "../../orders/order-events.ts";
@@ -23,6 +24,7 @@ import { applyOverrides } from "../../plan/checks/overrides.ts";
 import { canDrain } from "../../plan/drain/roll-halves.ts";
 import { clusterState } from "../../plan/node-states.ts";
 import type { Plan, PlannedPhase, Refusal } from "../../plan/plan-types.ts";
+import { resolveRollout } from "../../plan/rollout/rollout.ts";
 import { addSoaks } from "../../plan/rollout/soak-phases.ts";
 import { listed } from "../../run/model/truncate-evidence.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
@@ -54,7 +56,7 @@ export async function planHostOrder(
     verb,
     steps,
     plans: plans.map((plan) => ({ ...plan, refused: [...ofHosts, ...plan.refused] })),
-    warnings: [...warnings, ...unknown],
+    warnings: [...warnings, ...unknown, ...warnOfIgnoredOptions(verb, scope.options)],
   };
 }
 
@@ -130,6 +132,10 @@ async function planPatch(context: OrderContext, scope: OrderScope): Promise<Draf
     refused: [...one.plan.refused, ...one.hosts.flatMap((host) => byHost.get(host)?.refused ?? [])],
   }));
   const warnings = previews.flatMap(({ mode, cluster }) => (mode === "roll" ? [] : WARNINGS[mode](cluster.name)));
+  for (const { mode, cluster } of previews) {
+    const { canary, soakMs } = resolveRollout(cluster, scope.options);
+    if (mode === "outage" && (canary || soakMs > 0)) warnings.push(WARNINGS.untried(cluster.name));
+  }
   if (control.length > 0 && reboot !== "never") warnings.push(WARNINGS.control(listed(control)));
   return { steps, plans, warnings };
 }
@@ -137,6 +143,8 @@ async function planPatch(context: OrderContext, scope: OrderScope): Promise<Draf
 const WARNINGS = {
   outage: (name: string) =>
     `OUTAGE: this patch will stop ${name}. It will serve nothing until all its hosts are patched, one after the other.`,
+  untried: (name: string) =>
+    `NO CANARY and no soak for ${name}: in an outage, every host is patched before any start is tried.`,
   stopped: (name: string) => `${name} is stopped, and stays so.`,
   control: (hosts: string) =>
     `A controller or NATS runs on ${hosts}. During that reboot Muster may not answer, and no other host is patched; the order continues if both start at boot.`,
@@ -156,10 +164,11 @@ async function previewCluster(
   const plan = await planner.plan(cluster.name, verb, options, new Set(outage));
   const nodes = plan.phases.flatMap(({ kind, part, nodes }) => (kind === "act" && part !== "stop" ? nodes : []));
   const ordered = [...nodes.flatMap((node) => findNode(cluster, node) ?? []), ...cluster.nodes];
+  const leader = plan.bindings[rolling?.each?.last ?? ""]?.node ?? "";
   const about = {
     cluster,
     hosts: [...new Set(ordered.map(({ host }) => host))],
-    leaderHost: findNode(cluster, plan.bindings[rolling?.each?.last ?? ""]?.node ?? "")?.host ?? null,
+    leaderHost: plan.trials?.[leader] ? null : (findNode(cluster, leader)?.host ?? null),
     isNoticed: (rolling?.warns.length ?? 0) > 0,
   };
   if (clusterState(plan.nodes) === "stopped") {

@@ -192,7 +192,7 @@ export async function probeForPlan(
   dependencies: LivePlannerDependencies,
   cluster: Cluster,
   definition: Definition,
-  { baseline }: Facts,
+  { baseline, trials }: Facts,
   { without, verb, ...options }: Pick<PlanOptions, "without"> & Partial<PlanOptions> & { readonly verb: string },
   mode: ProbeMode = USUAL,
   floor?: number,
@@ -201,7 +201,7 @@ export async function probeForPlan(
   // A volume that hangs must not hold up a stop with a deadline.
   const isSkipped = (probe: string) =>
     verb === "stop" && options.checks === "skip" && "needs" in (definition.probes[probe] ?? {});
-  const verbs = verb === "restart" && resolveRollout(cluster, options).canary ? [verb, "roll"] : [verb];
+  const verbs = verb === "restart" && resolveRollout(cluster, options, trials).canary ? [verb, "roll"] : [verb];
   const isWanted = (probe: string) =>
     !isSkipped(probe) && (definition.probes[probe]?.verbs?.some((one) => verbs.includes(one)) ?? true);
   const checks = verbs.flatMap((one) => listChecks({ cluster, definition, verb: one, options }));

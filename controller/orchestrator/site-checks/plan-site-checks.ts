@@ -15,7 +15,7 @@ export async function addSiteAnswers(plan: Plan, askSite: AskSite): Promise<Plan
       "it stands under `checks` in controller.yaml and the controller was restarted, or --site-checks names others";
     if (isMissing) refused.push({ rule: SITE_CHECK_RULE, message, passesWhen, override: null });
     else if (isRehearsed) warnings.push(`The site check ${name} is not asked in a rehearsal.`);
-    else if (failure !== null) warnings.push(`The ${message}. No turn begins until it passes.`);
+    else if (failure !== null) warnings.push(`The ${message}. No node goes down until it passes.`);
   }
   return { ...plan, refused, warnings };
 }

@@ -138,6 +138,7 @@ export function mustFitRun(verb: string, options: PlanOptions): void {
 /** A stop that ignored `hosts` would take the whole cluster. Throws bad-input. */
 function mustFitVerb(verb: string, options: PlanOptions): void {
   const { hosts, reboot, outage, parallel } = options;
+  if (options.keepOn?.length && verb !== "stop") throw new MusterError("bad-input", "--keep-on needs --power-off");
   if (verb !== "patch" && (reboot || parallel || outage?.length || (hosts?.length && !isHostOrder(verb))))
     throw new MusterError("bad-input", `the options hosts, reboot, outage and parallel are for patch, not for ${verb}`);
 }
@@ -148,7 +149,8 @@ export function selectRunOptions(
   cluster: Cluster,
   nodes?: readonly string[],
 ): PlanOptions {
-  if (!isHostOrder(verb)) return { ...omitPower(options), ...(nodes && { nodes }) };
+  if (!isHostOrder(verb))
+    return { ...omitPower(options), ...(nodes && { nodes }), ...(verb === "restart" && { ofRestart: true }) };
   const { hosts = [], reboot, outage: _outage, parallel: _parallel, ...shared } = options;
   return {
     ...shared,

@@ -3,6 +3,7 @@
 import { isEnabledHere } from "../../../shared/definition/feature-flags.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { isStanding } from "../../approvals/approval.ts";
+import { isCausedBy } from "../../run/model/pause-reasons.ts";
 import type { Run, Step } from "../../run/model/run.ts";
 import { currentPhase } from "../../run/model/run.ts";
 import { isResting } from "../occupancy.ts";
@@ -38,7 +39,7 @@ function endIfOutdated(order: Order, { findAutostartChange, findOpenRun }: Situa
   const run = findOpenRun(cluster);
   // The run ends first, so that none is left without its order.
   if (run?.order?.id !== order.id) return [append(endOrder(order, "failed", `Given up, because ${reason}`))];
-  if (run.life.is === "aborting" || (run.life.is === "paused" && run.life.rule === "asked")) return [];
+  if (run.life.is === "aborting" || (run.life.is === "paused" && isCausedBy(run.life, "person"))) return [];
   return [{ do: "ask-run", run: run.id, request: { do: "abort", who: order.who, reason } }];
 }
 
@@ -71,7 +72,7 @@ function answerRuns(order: Order, situation: Situation): OrderEffect[] {
 function answerPause(order: Order, { index, runs, cluster }: RunStep, run: Run, situation: Situation): OrderEffect[] {
   const { id, life } = run;
   const definition = situation.clusters.get(cluster)?.definition;
-  if (life.is !== "paused" || life.rule === "asked" || !definition) return [];
+  if (life.is !== "paused" || isCausedBy(life, "person") || !definition) return [];
   const silent = order.verb === "stop" ? listSilentNodes(situation, cluster, true) : [];
   const dropped = listDroppedPhases(order, run, definition);
   const unproven = listUnproven(run, dropped, situation.wallMs);
@@ -134,7 +135,8 @@ function mustYield(
     isStanding(approval) || openOrders.some(({ id, options }) => id === order?.id && options.unattended);
   if (own?.is === "autostart" && !isUnattended) return false;
   // An unattended stop lets a person's stop go on, and the loss of power then pauses that.
-  if (life.is === "paused") return verb === "stop" || ((isUnattended || plan.verb === "stop") && life.rule !== "asked");
+  if (life.is === "paused")
+    return verb === "stop" || ((isUnattended || plan.verb === "stop") && !isCausedBy(life, "person"));
   return life.is === "running" && verb === "stop" && plan.verb !== "stop";
 }
 

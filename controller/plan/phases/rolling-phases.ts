@@ -8,6 +8,7 @@ import { checksWholeCluster, isRollHalf } from "../drain/roll-halves.ts";
 import { type ClusterSnapshot, evaluateState, nodeStateNow } from "../node-states.ts";
 import { findPendingRestart } from "../pending-restart.ts";
 import { type Debt, isDebtOf, type PlannedPhase, type PlanRequest } from "../plan-types.ts";
+import { listNodesOnTrial } from "../rollout/trials.ts";
 import { goalOf, showsGoal } from "./build-phase.ts";
 import type { TurnNodes } from "./group-turns.ts";
 import { buildGroupPhases, findGroup, groupIntoTurns } from "./group-turns.ts";
@@ -24,8 +25,9 @@ export function buildRollingPhases(
 ): PlannedPhase[] {
   const rolled = listRolledNodes(snapshot, request, each, boundNodes);
   const { steps } = selectFirstSteps(snapshot, request, boundNodes);
+  const onTrial = listNodesOnTrial(request);
   const isTaken = (node: ClusterNode): boolean => {
-    if (!request.options.ifNeeded) return true;
+    if (!request.options.ifNeeded || onTrial.includes(node.name)) return true;
     const { needed, programs, unknown } = findPendingRestart(snapshot, node);
     const isLoaded = steps.some(({ phase, nodes }) => phase.loadsSettings && nodes.includes(node.name));
     return needed !== "no" && !(isLoaded && programs.length === 0 && unknown === "");
@@ -36,7 +38,7 @@ export function buildRollingPhases(
   const all = snapshot.cluster.nodes.map((node) => node.name).filter((name) => !away.includes(name));
   const readState = (node: ClusterNode) => nodeStateNow(snapshot, node).isNow;
   const unsorted = groupIntoTurns(snapshot, request, each, rolled.filter(isTaken));
-  const turns = sortTurns(unsorted, ({ nodes }) => nodes, { each, boundNodes, readState });
+  const turns = sortTurns(unsorted, ({ nodes }) => nodes, { each, boundNodes, readState, onTrial });
   return [
     ...whole.flatMap((phase) =>
       phasesWithHooks(snapshot, request.probing, phase, { part: "roll", nodes: all, already: [] }, true),

@@ -12,6 +12,8 @@ import type { BoundNodes } from "./select.ts";
 export interface OrderInput {
   readonly each: RollDefinition;
   readonly boundNodes: BoundNodes;
+  /** These go before all others, even if one of them leads. */
+  readonly onTrial?: readonly string[];
   readonly readState: (node: ClusterNode) => PlannedNode["isNow"];
 }
 
@@ -22,20 +24,23 @@ export interface OrderInput {
 export function sortTurns<T>(
   turns: readonly T[],
   listNodes: (turn: T) => readonly ClusterNode[],
-  { each, boundNodes, readState }: OrderInput,
+  { each, boundNodes, readState, onTrial = [] }: OrderInput,
 ): T[] {
   const ranked = turns.map((turn) => {
     const nodes = listNodes(turn);
     const states = nodes.map(readState);
     return {
       turn,
+      waits: Number(!nodes.some(({ name }) => onTrial.includes(name))),
       leads: Number(nodes.some(({ name }) => name === boundNodes[each.last ?? ""])),
       runs: Number(!states.includes("stopped")),
       role: Math.max(...nodes.flatMap(({ roles }) => roles.map((role) => each.order.indexOf(role)))),
       isHealthy: Number(!states.includes("partial")),
     };
   });
-  ranked.sort((a, b) => a.leads - b.leads || a.runs - b.runs || a.role - b.role || a.isHealthy - b.isHealthy);
+  ranked.sort(
+    (a, b) => a.waits - b.waits || a.leads - b.leads || a.runs - b.runs || a.role - b.role || a.isHealthy - b.isHealthy,
+  );
   return ranked.map(({ turn }) => turn);
 }
 

@@ -2,11 +2,15 @@
 
 import { hash } from "node:crypto";
 import { findNode, nodeNamed } from "../../../shared/cluster/cluster.ts";
+import { candidates as listLeadCandidates } from "../../observations/bindings.ts";
+import { noObservations } from "../../observations/observation-reader.ts";
 import { findPendingRestart } from "../pending-restart.ts";
 import { partsOf } from "../phases/phases.ts";
 import type { Plan, PlannedPhase, PlanRequest } from "../plan-types.ts";
+import { noFacts } from "../plan-types.ts";
 import { ROLL_CALL_ACTION } from "../roll-call.ts";
-import { describeSiteChecks, resolveRollout } from "./rollout.ts";
+import { resolveRollout, warnOfUnseenCrashes } from "./rollout.ts";
+import { listNodesOnTrial, TRIAL_FAILED } from "./trials.ts";
 
 /** Each costs a plan. A roll that refuses these has a reason that concerns the whole cluster. */
 const MOST_CANDIDATES = 5;
@@ -17,7 +21,7 @@ type Planner = (request: PlanRequest) => Plan;
 export function addCanary(request: PlanRequest, restart: Plan, makePlan: Planner): Plan {
   const { cluster, definition, options } = request;
   const warn = (text: string): Plan => ({ ...restart, warnings: [...restart.warnings, text] });
-  const { canary: isWanted, soakMs } = resolveRollout(cluster, options);
+  const { canary: isWanted, soakMs } = resolveRollout(cluster, options, restart.trials);
   const candidates = partsOf(definition, "roll")[0] === "roll" ? listCandidates(request, restart) : null;
   if (!isWanted) {
     if (options.soak && soakMs > 0) return warn("This restart has no canary, so nothing is soaked. Add --canary.");
@@ -25,15 +29,65 @@ export function addCanary(request: PlanRequest, restart: Plan, makePlan: Planner
     const advice = "With --canary, one node restarts first, so a bad change cannot keep the whole cluster down.";
     return isUndecided && candidates?.length ? { ...restart, notes: [...restart.notes, advice] } : restart;
   }
-  if (restart.refused.length > 0) return restart;
-  let obstacle = candidates ? "no node can be spared" : `${definition.title} has no rolling restart`;
-  for (const node of candidates?.slice(0, MOST_CANDIDATES) ?? []) {
-    const roll = makePlan({ ...request, verb: "roll", options: { ...options, nodes: [node] } });
-    if (roll.refused[0]) obstacle = `no node can be spared (${roll.refused[0].message})`;
-    else if (!isBound(roll, node) && roll.phases.some(({ turn }) => turn === node))
-      return joinPlans(restart, roll, node, planWithDebts(request, roll, node, makePlan) ?? restart.phases);
+  const onTrial = listNodesOnTrial(request);
+  if (onTrial.length > 1 || restart.refused.some(({ rule }) => rule !== TRIAL_FAILED)) return restart;
+  const found = findCanary(request, onTrial.length > 0 ? onTrial : (candidates ?? []), makePlan);
+  if ("roll" in found) {
+    const { roll, node } = found;
+    return joinPlans(
+      request,
+      { ...restart, refused: [] },
+      roll,
+      node,
+      planWithDebts(request, roll, node, makePlan) ?? restart.phases,
+    );
   }
-  return warn(`NO CANARY: ${obstacle}. Every node is stopped, in the usual order, before any start is tried.`);
+  if (onTrial.length > 0) return restart;
+  const obstacle = candidates ? found.obstacle : `${definition.title} has no rolling restart`;
+  // With every node stopped, there is no service to protect.
+  if (restart.nodes.every(({ isNow }) => isNow === "stopped") || !canSpareNode(request, makePlan))
+    return warn(`NO CANARY: ${obstacle}. Every node is stopped, in the usual order, before any start is tried.`);
+  const passesWhen =
+    "a node can be spared, or --no-canary accepts that every node is stopped before any start is tried";
+  return {
+    ...restart,
+    refused: [{ rule: "no-canary", message: `a canary is wanted, but ${obstacle}`, passesWhen, override: null }],
+  };
+}
+
+function findCanary(
+  request: PlanRequest,
+  candidates: readonly string[],
+  makePlan: Planner,
+): { readonly node: string; readonly roll: Plan } | { readonly obstacle: string } {
+  let obstacle = "no node can be spared";
+  for (const node of candidates.slice(0, MOST_CANDIDATES)) {
+    const roll = makePlan({ ...request, verb: "roll", options: { ...request.options, nodes: [node] } });
+    if (roll.refused[0]) obstacle = `no node can be spared (${roll.refused[0].message})`;
+    else if (!isBound(roll, node) && roll.phases.some(({ turn }) => turn === node)) return { node, roll };
+  }
+  return { obstacle };
+}
+
+/** By the cluster file alone, whatever the nodes' health. */
+export function canSpareNode(
+  { cluster, definition }: Pick<PlanRequest, "cluster" | "definition">,
+  makePlan: Planner,
+): boolean {
+  if (partsOf(definition, "roll")[0] !== "roll") return false;
+  const [binding] = Object.values(definition.bindings);
+  const leader = (binding && listLeadCandidates(cluster, binding)[0]?.name) ?? null;
+  const options = { overrides: [], without: [], leader };
+  const request = {
+    cluster,
+    definition,
+    options,
+    verb: "stop",
+    facts: noFacts,
+    readObservation: noObservations,
+    probing: "none",
+  } as const;
+  return "roll" in findCanary(request, listCandidates(request, makePlan(request)), makePlan);
 }
 
 const isBound = ({ bindings }: Plan, name: string): boolean =>
@@ -72,7 +126,7 @@ function planWithDebts(request: PlanRequest, roll: Plan, node: string, makePlan:
     : makePlan({ ...request, facts: { ...facts, debts: [...facts.debts, ...debts] } }).phases;
 }
 
-function joinPlans(restart: Plan, roll: Plan, canary: string, phases: Plan["phases"]): Plan {
+function joinPlans(request: PlanRequest, restart: Plan, roll: Plan, canary: string, phases: Plan["phases"]): Plan {
   const at = phases[0]?.action === ROLL_CALL_ACTION ? 1 : 0;
   const turn = roll.phases.filter(({ action }) => at === 0 || action !== ROLL_CALL_ACTION).map(markAsCanary);
   return {
@@ -80,10 +134,10 @@ function joinPlans(restart: Plan, roll: Plan, canary: string, phases: Plan["phas
     id: hash("sha256", `${restart.id} ${roll.id}`).slice(0, 8),
     phases: phases.toSpliced(at, 0, ...turn),
     bindings: { ...roll.bindings, ...restart.bindings },
+    warnings: [...restart.warnings, ...warnOfUnseenCrashes(request, roll.rollout)],
     overridden: [...new Set([...restart.overridden, ...roll.overridden])],
     notes: [
       `${canary} restarts first, as the canary. If it does not come back healthy, the run pauses while the others serve.`,
-      ...describeSiteChecks(roll.rollout),
       ...restart.notes,
     ],
     rollout: { soakMs: 0, checks: [], ...roll.rollout, canary },

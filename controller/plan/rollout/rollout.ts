@@ -2,24 +2,37 @@
 
 import type { Cluster, ClusterNode } from "../../../shared/cluster/cluster.ts";
 import { LONGEST_SOAK_MS, NO_SITE_CHECKS } from "../../../shared/cluster/rollout.ts";
+import type { Definition } from "../../../shared/definition/schema.ts";
 import { readDuration } from "../../../shared/duration-text.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { PATCH_JOB } from "../drain/drained-nodes.ts";
+import { isRollHalf } from "../drain/roll-halves.ts";
 import type { ClusterSnapshot } from "../node-states.ts";
+import { goalOf } from "../node-states.ts";
 import { readRelease } from "../pending-restart.ts";
-import type { PlannedRollout, PlanOptions, PlanRequest } from "../plan-types.ts";
+import type { PlanOptions, PlanRequest } from "../plan-types.ts";
+import { probesOn } from "../required-probes.ts";
+import type { PlannedRollout, Trials } from "./rollout-types.ts";
+import { isChange, isWaivedBy, listOpenTrials } from "./trials.ts";
 
 interface RolloutSettings extends Pick<PlannedRollout, "soakMs" | "checks"> {
   readonly canary: boolean;
 }
 
-/** Throws MusterError("bad-input"). */
-export function resolveRollout({ rollout }: Cluster, options: Partial<PlanOptions>): RolloutSettings {
+/** A command that is typed again without its flags keeps the safeguards of the open `trials`. Throws MusterError("bad-input"). */
+export function resolveRollout(
+  { rollout }: Cluster,
+  options: Partial<PlanOptions>,
+  trials: Trials = {},
+): RolloutSettings {
+  const open = Object.entries(trials).flatMap(([node, trial]) =>
+    isWaivedBy(options.overrides ?? [], node) ? [] : trial,
+  );
   if (options.canary && options.noCanary) throw new MusterError("bad-input", "ask either for a canary or for none");
   const checks = options.siteChecks?.length ? options.siteChecks : (rollout?.checks ?? []);
   return {
-    canary: !options.noCanary && (options.canary || rollout?.canary) === true,
-    soakMs: options.soak ? parseSoak(options.soak) : (rollout?.soak ?? 0),
+    canary: !options.noCanary && (options.canary || rollout?.canary || open.length > 0),
+    soakMs: options.soak ? parseSoak(options.soak) : Math.max(rollout?.soak ?? 0, ...open.map(({ soakMs }) => soakMs)),
     checks: [...new Set(checks)].filter((name) => name !== NO_SITE_CHECKS),
   };
 }
@@ -36,19 +49,22 @@ function parseSoak(text: string): number {
 /** Without a canary, which is planned as a roll of its own. */
 export function planRollout(request: PlanRequest, snapshot: ClusterSnapshot): PlannedRollout | undefined {
   const { cluster, options, verb } = request;
-  const settings = resolveRollout(cluster, options);
+  const trials = listOpenTrials(request);
+  const settings = resolveRollout(cluster, options, trials);
   const isOfPatch = options.job === PATCH_JOB;
-  const hasTurns = verb === "roll" || verb === "drain" || (verb === "return" && isOfPatch);
-  const soakMs = verb === "roll" || (hasTurns && isOfPatch) ? settings.soakMs : 0;
-  const checks = hasTurns ? settings.checks : [];
-  if (!isOfPatch) return soakMs > 0 || checks.length > 0 ? { soakMs, checks } : undefined;
+  const hasTurns = verb === "roll" || (isOfPatch && isRollHalf(verb));
+  const soakMs = hasTurns ? settings.soakMs : 0;
+  const checks = hasTurns || isChange(verb, options) ? settings.checks : [];
+  const isTrial = hasTurns && (soakMs > 0 || settings.canary || Object.keys(trials).length > 0);
+  const planned = { soakMs, checks, ...(isTrial && { isTrial }) };
+  if (!isOfPatch) return isTrial || checks.length > 0 ? planned : undefined;
   const going = verb === "drain" || verb === "stop" ? listOwnNodes(cluster, options) : [];
   const found = going.flatMap((node) => {
     const release = readRelease(snapshot, node);
     return release ? [[node.name, release] as const] : [];
   });
   // A stop that is repeated finds the server that the package has started.
-  return { soakMs, checks, releases: { ...Object.fromEntries(found), ...options.earlierTurns?.releases } };
+  return { ...planned, releases: { ...Object.fromEntries(found), ...options.earlierTurns?.releases } };
 }
 
 const listOwnNodes = ({ nodes }: Cluster, options: PlanOptions | null): ClusterNode[] =>
@@ -56,5 +72,28 @@ const listOwnNodes = ({ nodes }: Cluster, options: PlanOptions | null): ClusterN
 
 export const describeSiteChecks = (rollout: PlannedRollout | undefined): string[] =>
   rollout?.checks.length
-    ? [`These site checks must pass before each turn and throughout a soak: ${rollout.checks.join(", ")}.`]
+    ? [`These site checks must pass before a node goes down, and throughout a soak: ${rollout.checks.join(", ")}.`]
     : [];
+
+/** The unit probes whose main process tells one start of a node's server from the next. */
+export function listInstanceUnits(definition: Definition, node: ClusterNode): string[] {
+  const stopped = definition.conditions[goalOf(definition, "stop") ?? ""];
+  return (stopped ? probesOn(definition, node, stopped) : []).filter(
+    (probe) => "unit" in (definition.probes[probe] ?? {}),
+  );
+}
+
+export function warnOfUnseenCrashes(
+  { cluster, definition }: PlanRequest,
+  rollout: PlannedRollout | undefined,
+): string[] {
+  if (
+    !rollout?.isTrial ||
+    definition.instance ||
+    cluster.nodes.every((node) => listInstanceUnits(definition, node).length > 0)
+  )
+    return [];
+  return [
+    `A crash between two probes goes unnoticed: the definition of ${definition.title} has no unit probe and no \`instance\`.`,
+  ];
+}

@@ -1,4 +1,4 @@
-/** Adds a soak to the first turn of each role. Pure. */
+/** Adds a soak to the first turn of each role, and to that of a node that has failed. Pure. */
 
 import { findNode } from "../../../shared/cluster/cluster.ts";
 import { phaseSchema } from "../../../shared/definition/schema/phase-schema.ts";
@@ -8,6 +8,7 @@ import type { ClusterSnapshot } from "../node-states.ts";
 import { goalOf } from "../node-states.ts";
 import { buildPhase } from "../phases/build-phase.ts";
 import type { PlannedPhase } from "../plan-types.ts";
+import type { Trials } from "./rollout-types.ts";
 
 export const sumSoaks = (phases: readonly PlannedPhase[]): number =>
   phases.reduce((sum, { soakMs = 0 }) => sum + soakMs, 0);
@@ -18,6 +19,7 @@ export function addSoaks(
   planned: readonly PlannedPhase[],
   soakMs: number,
   soaked: readonly string[],
+  trials: Trials = {},
 ): readonly PlannedPhase[] {
   const up = goalOf(snapshot.definition, "start");
   if (soakMs === 0 || up === null) return planned;
@@ -32,7 +34,8 @@ export function addSoaks(
     const own = turns.get(turn) ?? [];
     if (turn === undefined || own.at(-1) !== phase) return phase;
     const nodes = [...new Set(own.flatMap((one) => [...one.nodes, ...one.already]))];
-    if (listRoles(nodes).every((role) => tried.has(role))) return phase;
+    const hasFailed = nodes.some((node) => trials[node]?.is === "failed");
+    if (!hasFailed && listRoles(nodes).every((role) => tried.has(role))) return phase;
     for (const role of listRoles(nodes)) tried.add(role);
     const why = "a bad change shows here before it reaches another node";
     const written = phaseSchema.parse({ phase: `Soak ${time}, ${turn}`, on: "all", do: SOAK_ACTION, until: up, why });

@@ -11,6 +11,7 @@ import { awaitGoAhead } from "../attended/await-go-ahead.ts";
 import { decideManual } from "../attended/decide-manual.ts";
 import { plannedOnDeadHost, saysDead } from "../model/evolve-host-dead.ts";
 import { describeLimits } from "../model/limits-report.ts";
+import { isCausedBy } from "../model/pause-reasons.ts";
 import { currentPhase, getActingNode, type Run } from "../model/run.ts";
 import { summaryOf } from "../model/run-summary.ts";
 import { shortList } from "../model/truncate-evidence.ts";
@@ -48,7 +49,7 @@ export function decide(run: Run, input: DecisionInput): Decision {
 function decideNext(run: Run, input: DecisionInput): Decision {
   if (run.life.is === "ended") return rest(input, run.life.verdict);
   // Paused by a controller that died right after, or by a takeover.
-  if (run.life.is === "paused" && run.onPause === "abort" && run.life.rule !== "asked")
+  if (run.life.is === "paused" && run.onPause === "abort" && !isCausedBy(run.life, "person"))
     return abortInstead(run.life.reason, { sentence: "", timers: input.timers, effects: [] });
   const unsettled = [...run.open.values()].filter((command) => command.unsettled);
   if (unsettled.length > 0) {

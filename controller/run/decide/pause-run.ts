@@ -1,5 +1,6 @@
 /** Pauses a run: no command is issued until a person decides, or aborts it if it was told to. */
 
+import type { PauseRule } from "../model/pause-reasons.ts";
 import type { BoundNow } from "../model/run.ts";
 import type { RefusedNow } from "../model/run-events.ts";
 import type { Decision, DecisionInput } from "./decision.ts";
@@ -8,9 +9,9 @@ export interface SeenInstead extends BoundNow {
   readonly binding: string;
 }
 
-export function pause(
+export function pause<Rule extends string>(
   input: DecisionInput,
-  rule: string,
+  rule: Rule & PauseRule<Rule>,
   reason: string,
   node: string | null,
   seen: SeenInstead | null = null,

@@ -33,7 +33,11 @@ export interface Timers {
   /** In a manual run: since when a shown command would not be sent, and since when something speaks against it. */
   readonly objection?: { readonly sinceMs: number; readonly objectedMs: number | undefined } | undefined;
   /** In a soak: the healthy time up to `atMs`, and since when something has failed or is unknown. */
-  readonly soak?: { readonly healthyMs: number; readonly atMs: number; readonly troubledSinceMs: number | null };
+  readonly soak?: {
+    readonly healthyMs: number;
+    readonly atMs: number;
+    readonly troubledSinceMs: ReadonlyMap<string, number>;
+  };
   /** By key: since when something about a proxy is waited for. */
   readonly proxies?: ReadonlyMap<string, number>;
 }
@@ -152,7 +156,7 @@ function allRepeated(before: string, now: string): boolean {
 
 export type PreconditionName =
   | "turn"
-  | "done-nodes"
+  | "trials"
   | "starting"
   | "site"
   | "checks"

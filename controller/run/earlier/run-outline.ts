@@ -4,7 +4,8 @@
 
 import { isStanding } from "../../approvals/approval.ts";
 import { numberOf } from "../../journal/chain.ts";
-import type { Plan, RolloutMemory } from "../../plan/plan-types.ts";
+import type { Plan } from "../../plan/plan-types.ts";
+import type { RolloutMemory } from "../../plan/rollout/rollout-types.ts";
 import { rememberRollout } from "../model/evolve-rollout.ts";
 import { currentPhase, type Life, type Run, type RunPhase } from "../model/run.ts";
 import type { OfOrder } from "../model/run-events.ts";

@@ -4,6 +4,7 @@
  */
 
 import { itemOf } from "./evolve-command.ts";
+import { describePause } from "./pause-reasons.ts";
 import { getActingNode, isOver, type Life, type OpenCommand, type Run, type Step } from "./run.ts";
 import type { Ended, RunEvent } from "./run-events.ts";
 import { withPhase, withStep } from "./update-run.ts";
@@ -72,12 +73,9 @@ function closedAs(run: Run, command: OpenCommand, ended: Ended): Run {
   return withStep(run, phase, node, step);
 }
 
-/** Pauses caused only by the silence of the host. Others remain. */
-const OF_SILENCE: ReadonlySet<string> = new Set(["unsettled", "unseen", "deadline", "command-unknown", "host-dead"]);
-
 function lifeWithout(run: Run, host: string, nodes: readonly string[]): Life {
   const { life } = run;
-  if (life.is !== "paused" || !OF_SILENCE.has(life.rule)) return life;
+  if (life.is !== "paused" || !describePause(life.rule).awaitsHost) return life;
   if (life.node !== null && !nodes.includes(life.node)) return life;
   const reason = saysDead(run, host);
   return { ...life, rule: "host-dead", reason, node: plannedOnDeadHost(run)?.node ?? null };

@@ -6,9 +6,12 @@ import { bindingOf, select } from "../../plan/phases/select.ts";
 import { isRolling } from "../../plan/phases/turns.ts";
 import { itemOf } from "./evolve-command.ts";
 import { isOnDeadHost } from "./evolve-host-dead.ts";
-import { CANARY, findSoak, isInCanary, resumeRollout } from "./evolve-rollout.ts";
-import { type BoundNow, currentPhase, GO_AHEAD, getActingNode, type Run, type RunPhase, type Step } from "./run.ts";
+import { CANARY, isInCanary, resumeRollout } from "./evolve-rollout.ts";
+import { mayRepeatTurn } from "./evolve-trials.ts";
+import { isCausedBy } from "./pause-reasons.ts";
+import { type BoundNow, currentPhase, getActingNode, type Run, type RunPhase, type Step } from "./run.ts";
 import type { RunEvent } from "./run-events.ts";
+import { listRunTurns } from "./run-turns.ts";
 import { skippedIn } from "./skipped-nodes.ts";
 import { withPhase, withStep } from "./update-run.ts";
 
@@ -21,7 +24,7 @@ export function resumed(run: Run, event: EventOf<"resumed">): Run {
 
 /** Only the answer to its own question is a go-ahead. */
 function clearPhase(run: Run): Run {
-  if (run.life.is !== "paused" || run.life.rule !== GO_AHEAD) return run;
+  if (run.life.is !== "paused" || !isCausedBy(run.life, "step")) return run;
   const cleared = [currentPhase(run)?.index ?? 0, ...(run.life.covers ?? [])];
   return {
     ...run,
@@ -30,8 +33,11 @@ function clearPhase(run: Run): Run {
 }
 
 export function retryAsked(run: Run, { node, token, who }: EventOf<"retry-asked">): Run {
-  const repeatedTurn = findSoak(run)?.phase.plan.turn;
-  if (repeatedTurn !== undefined) return reverifying({ ...resumeRollout(run, who, []), repeatedTurn }, token);
+  const turn = mayRepeatTurn(run, node) ? listRunTurns(run).find(({ nodes }) => nodes.includes(node)) : undefined;
+  if (turn) {
+    const achieved = new Map([...run.achieved].filter(([name]) => !turn.nodes.includes(name)));
+    return reverifying({ ...resumeRollout(run, who, []), achieved, repeatedTurn: turn.name }, token);
+  }
   const index = run.phases.findIndex((phase) => phase.state === "begun");
   const step = run.phases[index]?.steps.get(node);
   if (step?.is !== "ended") return reverifying(run, token);

@@ -1,8 +1,9 @@
 /** What events change in a run's canary and soaks. Pure. */
 
-import type { RolloutMemory } from "../../plan/plan-types.ts";
+import type { RolloutMemory } from "../../plan/rollout/rollout-types.ts";
+import { describePause } from "./pause-reasons.ts";
 import type { Run, RunPhase } from "./run.ts";
-import { currentPhase, GO_AHEAD } from "./run.ts";
+import { currentPhase } from "./run.ts";
 import type { RunEvent } from "./run-events.ts";
 import { withPhase } from "./update-run.ts";
 
@@ -11,6 +12,9 @@ export const CANARY = "canary";
 export const SOAK = "soak";
 export const SOAK_FAILED = "soak-failed";
 export const CRASHED = "crashed";
+
+export const hasTrials = ({ plan: { rollout } }: Run): boolean =>
+  Boolean(rollout?.isTrial || rollout?.soakMs || rollout?.canary);
 
 export const isInCanary = (run: Run): boolean => currentPhase(run)?.phase.plan.isCanary === true;
 
@@ -26,7 +30,7 @@ export function findSoak(run: Run): { phase: RunPhase; index: number } | null {
 export function leaveCanary(before: Run, after: Run): Run {
   if (!before.plan.rollout?.canary || !isInCanary(before) || isInCanary(after)) return after;
   const waited = { issuedAtMs: null, beforeMs: 0, asked: false };
-  return { ...after, waited, achieved: new Map(), issued: new Map(), marks: new Map(), instances: {} };
+  return { ...after, waited, achieved: new Map(), issued: new Map(), marks: new Map() };
 }
 
 export function noteSoak(
@@ -40,22 +44,23 @@ export function noteSoak(
   return { ...run, phases, floor: token, instances: { ...run.instances, ...instances } };
 }
 
-/** A person who answers a pause may have restarted any node to repair it. A soak then begins again, unless they cut it short. */
+/** After a repair, a soak begins again with whichever server runs then, unless the person cuts it short. Other nodes stay watched. */
 export function resumeRollout(run: Run, who: string, accept: readonly string[]): Run {
-  if (!run.plan.rollout?.soakMs) return run;
-  const index = findSoak(run)?.index ?? -1;
-  const isRepair = run.life.is === "paused" && !["asked", GO_AHEAD, "resume-gap"].includes(run.life.rule);
+  const { phase, index = 0 } = findSoak(run) ?? {};
+  const isRepair = run.life.is === "paused" && describePause(run.life.rule).resets === "soak";
   const soak = accept.includes(SOAK) ? { healthyMs: 0, setbacks: 0, cutBy: who } : undefined;
+  if (!phase || !(isRepair || soak)) return run;
+  const repaired = Object.fromEntries(isRepair ? phase.plan.nodes.map((node) => [node, {}]) : []);
   return {
     ...run,
-    ...(isRepair && { instances: Object.fromEntries(Object.keys(run.instances ?? {}).map((node) => [node, {}])) }),
-    ...(index >= 0 && (isRepair || soak) && { phases: withPhase(run, index, (phase) => ({ ...phase, soak })) }),
+    instances: { ...run.instances, ...repaired },
+    phases: withPhase(run, index, (own) => ({ ...own, soak })),
   };
 }
 
-export const listSoaked = ({ phases, options }: Run): string[] => [
+export const listSoaked = ({ trials, options }: Run): string[] => [
   ...(options?.earlierTurns?.soaked ?? []),
-  ...phases.flatMap(({ plan, state }) => (plan.soakMs !== undefined && state === "done" ? plan.nodes : [])),
+  ...Object.entries(trials).flatMap(([node, trial]) => ("wasSoaked" in trial && trial.wasSoaked ? node : [])),
 ];
 
 export function rememberRollout(run: Run): RolloutMemory {

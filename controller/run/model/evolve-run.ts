@@ -9,6 +9,7 @@ import { evolveManual, withdrawShown } from "./evolve-manual.ts";
 import { evolveProxies, noteCommand, noteTakeover } from "./evolve-proxies.ts";
 import { rebind, resumed, retryAsked, skipped } from "./evolve-request.ts";
 import { leaveCanary, noteSoak } from "./evolve-rollout.ts";
+import { beginTrials, evolveTrials } from "./evolve-trials.ts";
 import type { Achieved, Run, Step } from "./run.ts";
 import type { RunEvent } from "./run-events.ts";
 import { applyNewPlan, createPhase } from "./run-turns.ts";
@@ -23,6 +24,10 @@ export function fold(events: readonly RunEvent[]): Run | null {
 
 /** `edit`: for a series of events, shared by their calls. Only the run after the last one may be kept then. */
 export function evolve(run: Run, event: RunEvent, edit: EditMap = copyAlways): Run {
+  return evolveTrials(applyEvent(run, event, edit), event);
+}
+
+function applyEvent(run: Run, event: RunEvent, edit: EditMap): Run {
   const next = { ...run, events: run.events + 1, lastAtMs: event.atMs };
   if (event.seenIn) next.boots = edit(run.boots ?? new Map<string, string>()).set(event.seenIn.node, event.seenIn.boot);
   switch (event.type) {
@@ -246,6 +251,7 @@ export function begin(event: Extract<RunEvent, { type: "run-created" }>): Run {
     ...(event.key === undefined ? {} : { key: event.key }),
     approval: event.approval ?? null,
     overrides: overridesOf(plan),
+    trials: beginTrials(plan, who),
     life: { is: "running" },
     phases: plan.phases.map(createPhase),
     open: new Map(),

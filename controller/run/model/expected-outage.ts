@@ -3,8 +3,9 @@
 import type { Definition } from "../../../shared/definition/schema.ts";
 import type { PlannedNode } from "../../plan/plan-types.ts";
 import { listPending } from "./evolve-manual.ts";
+import { isCausedBy } from "./pause-reasons.ts";
 import type { Achieved, Run } from "./run.ts";
-import { currentPhase, GO_AHEAD } from "./run.ts";
+import { currentPhase } from "./run.ts";
 import { findTurn, hasIssued } from "./run-turns.ts";
 import { skippedIn } from "./skipped-nodes.ts";
 
@@ -32,7 +33,7 @@ export function createOutageFilter(run: Run, definition: Definition): (node: Pla
   const taken = run.plan.verb === "roll" ? [] : run.issued.keys();
   const inTurn = new Set([...(hasBegun ? (turn?.nodes ?? current.plan.nodes) : []), ...taken]);
   // A turn affects other nodes that keep running, such as its donor, or the replicas after a hand-over.
-  const isAtWork = hasBegun && (run.life.is !== "paused" || run.life.rule === GO_AHEAD);
+  const isAtWork = hasBegun && (run.life.is !== "paused" || isCausedBy(run.life, "step"));
   return ({ node, isNow }) =>
     (inTurn.has(node) && !leftOut.has(node)) || (isAtWork && (isNow === "partial" || isNow === "unknown"));
 }

@@ -7,6 +7,7 @@ import { findNode } from "../../../shared/cluster/cluster.ts";
 import type { ListedMember } from "../../observations/layout/read-layout.ts";
 import { halfOf } from "../../plan/drain/roll-halves.ts";
 import type { BindingFact, Facts } from "../../plan/plan-types.ts";
+import { listLastingTrials } from "./evolve-trials.ts";
 import { listReturnedNodes } from "./returned-nodes.ts";
 import type { Run } from "./run.ts";
 import type { RunEvent } from "./run-events.ts";
@@ -56,7 +57,10 @@ export function applyFact(facts: Facts, event: FactEvent): Facts {
 
 /** `run`: its state after the event. */
 export function learnFromRun(known: Facts, run: Run, event: RunEvent): Facts {
-  const facts = trackLimits(known.debts === run.debts ? known : { ...known, debts: run.debts }, run, event);
+  const facts = trackTrials(
+    trackLimits(known.debts === run.debts ? known : { ...known, debts: run.debts }, run, event),
+    run,
+  );
   // Such a stop is part of a recovery: the cluster is meant to run, and what it finds running is less than what must come back.
   if (run.approval?.is === "autostart" && run.plan.verb === "stop") return facts;
   switch (event.type) {
@@ -92,6 +96,9 @@ export function learnFromRun(known: Facts, run: Run, event: RunEvent): Facts {
       return facts;
   }
 }
+
+const trackTrials = (facts: Facts, run: Run): Facts =>
+  run.plan.rollout?.isTrial || run.plan.trials ? { ...facts, trials: listLastingTrials(run) } : facts;
 
 const noteCommand = (facts: Facts, run: Run, phase: number, node: string): Facts =>
   run.phases[phase]?.plan.part === "stop" ? setTakenDown(facts, true) : doubtBoundNodes(facts, run, node);

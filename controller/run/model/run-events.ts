@@ -10,7 +10,8 @@ import type { RawOutput } from "../../../shared/state/observation.ts";
 import type { GivenApproval } from "../../approvals/approval.ts";
 import type { Copy } from "../../observations/furthest.ts";
 import type { PowerObstacle } from "../../plan/hosts-down/host-power.ts";
-import type { Debt, Instance, JournalledPlan, PlannedPhase, PlanOptions } from "../../plan/plan-types.ts";
+import type { Debt, JournalledPlan, PlannedPhase, PlanOptions } from "../../plan/plan-types.ts";
+import type { Instance } from "../../plan/rollout/rollout-types.ts";
 import type { TypedAction } from "../../plan/runbook/typed-command.ts";
 import type { LimitsFinding } from "./limits-report.ts";
 

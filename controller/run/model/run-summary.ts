@@ -11,8 +11,8 @@ import { isHandOver } from "../../plan/phases/turns.ts";
 import { describeNextSteps, describeWorkLeft, repeatHalfCommand } from "../advice.ts";
 import { findQuotedError } from "../decide/step/last-error.ts";
 import { listPending } from "./evolve-manual.ts";
-import { CRASHED, SOAK_FAILED } from "./evolve-rollout.ts";
 import { summarizeManual } from "./manual-summary.ts";
+import { isCausedBy } from "./pause-reasons.ts";
 import type { Run, RunPhase, Step } from "./run.ts";
 import { AUTOSTART_ACTOR } from "./run.ts";
 import { skippedIn } from "./skipped-nodes.ts";
@@ -35,6 +35,9 @@ export function summaryOf(
     ...leaders,
     ...(how === "done" ? describeWriteGap(run, definition) : []),
     ...remarked(run),
+    ...Object.entries(run.trials).flatMap(([node, trial]) =>
+      trial.is === "waived" && !trial.wasSoaked ? `The trial of ${node} was waived by ${trial.who}` : [],
+    ),
     ...listStillDrained(run),
     ...summarizeManual(run, definition),
   ].join(". ");
@@ -107,20 +110,10 @@ function summarizeStop(run: Run, obstacles: readonly PowerObstacle[] | undefined
   return `${obstacles?.length === 0 ? SAFE_TO_POWER_OFF : "Stopped"}: ${goal(run)} on ${hosts(run, counts.reached)}, ${timeOf(run)}`;
 }
 
-const NODE_FAULTS: readonly string[] = [
-  "hopeless",
-  "command-failed",
-  "command-refused",
-  "deadline",
-  "stalled",
-  SOAK_FAILED,
-  CRASHED,
-];
-
 /** The pause that the abort answered, if a node's command or its server caused it. */
 function findFailure(run: Run): Extract<Run["life"], { is: "paused" }> | undefined {
   const pause = run.life.is === "aborting" ? run.life.pause : undefined;
-  return pause?.node && NODE_FAULTS.includes(pause.rule) ? pause : undefined;
+  return pause?.node && isCausedBy(pause, "node") ? pause : undefined;
 }
 
 /** Without the pause's advice, which is about a run that is still open. */
@@ -221,6 +214,7 @@ function stands(run: Run, definition: Definition, shows: Shows): string {
   for (const { command } of listPending(run)) states.set(command.node, `${command.action} shown but not seen`);
   const failure = findFailure(run);
   if (failure?.node && failure.rule === "hopeless") states.set(failure.node, "failed");
+  for (const [node, { is }] of Object.entries(run.trials)) if (is === "failed") states.set(node, "failed");
   for (const node of skippedIn(run)) states.set(node, "skipped");
   const groups = Map.groupBy(states, ([, state]) => state);
   return [...groups].map(([state, nodes]) => `${nodes.map(([node]) => node).join(", ")} ${state}`).join("; ");

@@ -8,7 +8,8 @@ import type { Copy } from "../../observations/furthest.ts";
 import type { Override } from "../../plan/checks/overrides.ts";
 import type { PowerObstacle } from "../../plan/hosts-down/host-power.ts";
 import type { BoundNodes } from "../../plan/phases/select.ts";
-import type { Debt, Instance, Plan, PlannedPhase, PlanOptions } from "../../plan/plan-types.ts";
+import type { Debt, Plan, PlannedPhase, PlanOptions } from "../../plan/plan-types.ts";
+import type { Instance, Trials } from "../../plan/rollout/rollout-types.ts";
 import type { TypedAction } from "../../plan/runbook/typed-command.ts";
 import type { LimitsFinding } from "./limits-report.ts";
 import type { Ended, Holder, ManualEvent, OfOrder, RefusedNow } from "./run-events.ts";
@@ -244,7 +245,8 @@ export interface Run {
   readonly replans?: number;
   /** The last phase that was retired because the lead had moved. */
   readonly leadMovedAt?: number;
-  /** With a soak, by node: the server that has run since its turn. */
+  readonly trials: Trials;
+  /** With trials, by node: the server that has run since its turn. */
   readonly instances?: Readonly<Record<string, Instance>> | undefined;
   /** A turn that a person wants to be taken again. */
   readonly repeatedTurn?: string | undefined;

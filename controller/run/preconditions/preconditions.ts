@@ -5,7 +5,7 @@ import type { Decision, DecisionInput, Effect } from "../decide/decision.ts";
 import { checkCopiesBeforeCommand, findFirstBinding } from "../decide/phase/copies-recheck.ts";
 import type { PreconditionName, Timers } from "../decide/timers.ts";
 import type { Run, RunPhase } from "../model/run.ts";
-import { checkDoneNodes } from "../rollout/done-nodes.ts";
+import { checkTrials, precedesChange } from "../rollout/done-nodes.ts";
 import { beginsTurn, checkSite } from "../rollout/site-checks.ts";
 import { checkTurn, precedesStopInRoll } from "../turns/check-turn.ts";
 import { recheckAchieved } from "./achieved-precondition.ts";
@@ -36,7 +36,7 @@ const always = (): boolean => true;
 
 const PRECONDITIONS: readonly Precondition[] = [
   { name: "turn", appliesTo: precedesStopInRoll, check: checkTurn, precedesStep: true, isProbedEarly: true },
-  { name: "done-nodes", appliesTo: precedesStopInRoll, check: checkDoneNodes },
+  { name: "trials", appliesTo: precedesChange, check: checkTrials },
   {
     name: "starting",
     appliesTo: (run, ...rest) => !run.options?.manual && precedesStopInRoll(run, ...rest),

@@ -3,7 +3,8 @@
  * run and the request for a go-ahead, each for a limited time. A start never does. Pure.
  */
 import type { Decision, DecisionInput, Effect } from "../decide/decision.ts";
-import { GO_AHEAD, type Run } from "../model/run.ts";
+import { isCausedBy } from "../model/pause-reasons.ts";
+import type { Run } from "../model/run.ts";
 import { drainNodes, restoreNodes } from "./drain-nodes.ts";
 import { findLeaderNode, followLeader, isPausing, pausePoolers } from "./follow-leader.ts";
 import { NEEDED_WITHIN_MS, ProxyTurn } from "./proxy-turn.ts";
@@ -19,7 +20,7 @@ export function decideProxies(run: Run, input: DecisionInput, own: Decision): De
   const nodes = issued.map(({ node }) => node);
   const interrupts = duty?.interrupts === true && nodes.includes(findLeaderNode(run) ?? "");
   const ends = events.some(({ type }) => type === "run-ended");
-  const asks = events.some((event) => event.type === "paused" && event.rule === GO_AHEAD);
+  const asks = events.some((event) => event.type === "paused" && isCausedBy(event, "step"));
   const mayWait = ends || asks || interrupts || duty?.drains === true;
   const turn = new ProxyTurn(run, input, input.proxies);
 

@@ -19,7 +19,7 @@ import type { Run, RunPhase } from "../model/run.ts";
 import { isOver } from "../model/run.ts";
 import { listed, shortList, truncateEvidence } from "../model/truncate-evidence.ts";
 import { checkDoneNodes, describeCrash } from "./done-nodes.ts";
-import { judgeSite, pauseForSite } from "./site-checks.ts";
+import { announcePause, judgeSite, pauseForSite } from "./site-checks.ts";
 
 const UNHEALTHY_FOR_MS = 15_000;
 const MOST_SETBACKS = 2;
@@ -30,6 +30,8 @@ const LONGEST_TICK_MS = 5_000;
 
 /** What keeps the time from counting. */
 interface Trouble {
+  /** Each concern has a clock of its own. */
+  readonly concern: string;
   readonly says: string;
   /** Otherwise something is only unknown. */
   readonly isFailure: boolean;
@@ -51,7 +53,7 @@ export function decideSoak(run: Run, given: DecisionInput, phase: RunPhase, inde
   }
   return (
     checkDoneNodes(run, input, phase) ??
-    countTime(run, input, { phase, index, nodes }, findTrouble(run, input, phase, nodes, fail))
+    countTime(run, input, { phase, index, nodes }, listTroubles(run, input, phase, nodes, fail))
   );
 }
 
@@ -61,13 +63,19 @@ interface Soak {
   readonly nodes: readonly string[];
 }
 
-function countTime(run: Run, input: DecisionInput, { phase, index, nodes }: Soak, trouble: Trouble | null): Decision {
+function countTime(
+  run: Run,
+  input: DecisionInput,
+  { phase, index, nodes }: Soak,
+  troubles: readonly Trouble[],
+): Decision {
+  const trouble = troubles.find(({ isFailure }) => isFailure) ?? troubles[0];
   const { now, speed } = input;
   const { soakMs = 0, until } = phase.plan;
   const noted = phase.soak;
-  const soak = advanceClock(input, noted?.healthyMs ?? 0, trouble);
+  const soak = advanceClock(input, noted?.healthyMs ?? 0, troubles);
   const progress = `healthy for ${inTwoUnits(Math.floor(Math.min(soak.healthyMs, soakMs) / 1000) * 1000)} of ${inTwoUnits(soakMs)}`;
-  const sentence = `Soaking ${shortList(nodes)}: ${progress}${trouble?.isFailure ? `; ${trouble.says}` : ""}.`;
+  const sentence = `Soaking ${shortList(nodes)}: ${progress}${trouble?.isFailure ? `; ${trouble.says}. ${announcePause(trouble.limitMs)}` : "."}`;
   const timers = { ...input.timers, soak };
   const append = (...events: UnstampedEvent[]): Decision => ({
     sentence,
@@ -81,10 +89,11 @@ function countTime(run: Run, input: DecisionInput, { phase, index, nodes }: Soak
   const waiting = { sentence, timers, effects: [...requests, ...judgeSite(run, input).requests] };
 
   if (trouble) {
-    const troubledMs = now - (soak.troubledSinceMs ?? now);
-    if (troubledMs >= scaledDeadline(trouble.limitMs, speed)) return trouble.pause(trouble.says);
+    const countMs = ({ concern }: Trouble): number => now - (soak.troubledSinceMs.get(concern) ?? now);
+    const overdue = troubles.find((one) => countMs(one) >= scaledDeadline(one.limitMs, speed));
+    if (overdue) return overdue.pause(overdue.says);
     if (!trouble.isFailure)
-      return troubledMs > LONGEST_TICK_MS * speed
+      return countMs(trouble) > LONGEST_TICK_MS * speed
         ? { ...waiting, sentence: `${sentence} The time does not count: ${trouble.says}.` }
         : waiting;
     if (!noted || (input.timers.soak?.healthyMs ?? noted.healthyMs) === 0) return waiting;
@@ -116,23 +125,27 @@ function passNode({ plan, soak }: RunPhase, phase: number, node: string): Unstam
 function advanceClock(
   { timers, now, speed }: DecisionInput,
   notedMs: number,
-  trouble: Trouble | null,
+  troubles: readonly Trouble[],
 ): NonNullable<Timers["soak"]> {
-  const { healthyMs = notedMs, atMs = now, troubledSinceMs = null } = timers.soak ?? {};
-  if (trouble)
-    return { healthyMs: trouble.isFailure ? 0 : healthyMs, atMs: now, troubledSinceMs: troubledSinceMs ?? now };
-  const passedMs = troubledSinceMs === null ? Math.min(now - atMs, LONGEST_TICK_MS * speed) : 0;
-  return { healthyMs: healthyMs + passedMs, atMs: now, troubledSinceMs: null };
+  const { healthyMs = notedMs, atMs = now, troubledSinceMs: before } = timers.soak ?? {};
+  const troubledSinceMs = new Map(troubles.map(({ concern }) => [concern, before?.get(concern) ?? now]));
+  const passedMs = troubles.length > 0 || before?.size ? 0 : Math.min(now - atMs, LONGEST_TICK_MS * speed);
+  return {
+    healthyMs: troubles.some(({ isFailure }) => isFailure) ? 0 : healthyMs + passedMs,
+    atMs: now,
+    troubledSinceMs,
+  };
 }
 
-function findTrouble(
+function listTroubles(
   run: Run,
   input: DecisionInput,
   { plan, soak }: RunPhase,
   nodes: readonly string[],
   fail: (node: string, reason: string) => Decision,
-): Trouble | null {
+): Trouble[] {
   const describeUnknown = (node: string | null, says: string): Trouble => ({
+    concern: node ?? "the site",
     says,
     isFailure: false,
     limitMs: REVERIFY_WITHIN_MS,
@@ -144,6 +157,7 @@ function findTrouble(
     if (isSeenFalse(evaluation))
       return [
         {
+          concern: node,
           says: `${node} is not healthy (${evidence})`,
           isFailure: true,
           limitMs: UNHEALTHY_FOR_MS,
@@ -157,6 +171,7 @@ function findTrouble(
   if (soak?.cutBy === undefined) {
     if (failed)
       troubles.push({
+        concern: `the check ${failed.name}`,
         says: failed.says,
         isFailure: true,
         limitMs: failed.waitsMs,
@@ -165,5 +180,5 @@ function findTrouble(
     if (unanswered.length > 0)
       troubles.push(describeUnknown(null, `the site check ${listed(unanswered)} has not answered`));
   }
-  return troubles.find(({ isFailure }) => isFailure) ?? troubles[0] ?? null;
+  return troubles;
 }

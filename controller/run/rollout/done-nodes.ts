@@ -1,9 +1,11 @@
-/** With a soak, the nodes that have had their turn stay watched. A crash counts even if no probe saw the server down. Pure. */
+/** With trials, the nodes that have had their turn stay watched. A crash counts even if no probe saw the server down. Pure. */
 
 import { findNode } from "../../../shared/cluster/cluster.ts";
+import type { Definition } from "../../../shared/definition/schema.ts";
 import { halfOf } from "../../plan/drain/roll-halves.ts";
 import { goalOf } from "../../plan/node-states.ts";
-import type { Instance } from "../../plan/plan-types.ts";
+import type { Instance } from "../../plan/rollout/rollout-types.ts";
+import { describeTrial, isChange, isOpen, TRIAL_FAILED } from "../../plan/rollout/trials.ts";
 import { REVERIFY_WITHIN_MS, scaledDeadline } from "../decide/deadlines.ts";
 import type { Decision, DecisionInput } from "../decide/decision.ts";
 import { pause } from "../decide/pause-run.ts";
@@ -12,12 +14,14 @@ import { pauseWithError } from "../decide/step/last-error.ts";
 import { listRestarts, readInstance } from "../decide/step/read-instance.ts";
 import { watching } from "../decide/timers.ts";
 import { copyAlways } from "../edit-maps.ts";
-import { CRASHED } from "../model/evolve-rollout.ts";
+import { CRASHED, hasTrials } from "../model/evolve-rollout.ts";
+import { hasBegunOutage, listUnresolved } from "../model/evolve-trials.ts";
 import type { Run, RunPhase } from "../model/run.ts";
 import { currentPhase } from "../model/run.ts";
 import { findTurn } from "../model/run-turns.ts";
 import { skippedIn } from "../model/skipped-nodes.ts";
 import { shortList, truncateEvidence } from "../model/truncate-evidence.ts";
+import { precedesStopInRoll } from "../turns/check-turn.ts";
 
 /** For the event that ends a phase: the servers of the nodes that are back, and of done nodes that a person may have repaired. */
 export function recordInstances(
@@ -26,17 +30,25 @@ export function recordInstances(
   phase: RunPhase,
 ): { instances?: Record<string, Instance> } {
   const turn = findTurn(run, phase);
-  if (!run.plan.rollout?.soakMs || !turn) return {};
-  const unknown = listDoneNodes(run).filter((node) => Object.keys(run.instances?.[node] ?? {}).length === 0);
+  if (!hasTrials(run) || !turn) return {};
+  const readNow = (node: string): Instance => readInstance(run, input, node, 0).instance;
+  // A part may have been unknown when the turn ended.
+  const completed = listDoneNodes(run).flatMap((node) => {
+    const known = run.instances?.[node] ?? {};
+    const whole = { ...readNow(node), ...known };
+    return Object.keys(whole).length > Object.keys(known).length ? [[node, whole] as const] : [];
+  });
   const isBack = halfOf(run) !== "drain" && turn.phases.at(-1) === phase && phase.plan.soakMs === undefined;
-  const nodes = [...unknown, ...(isBack ? turn.nodes : [])];
-  return nodes.length === 0
-    ? {}
-    : { instances: Object.fromEntries(nodes.map((node) => [node, readInstance(run, input, node, 0).instance])) };
+  const found = [...completed, ...(isBack ? turn.nodes : []).map((node) => [node, readNow(node)] as const)];
+  return found.length === 0 ? {} : { instances: Object.fromEntries(found) };
 }
 
 function listDoneNodes(run: Run): string[] {
+  if (hasBegunOutage(run)) return [];
   const away = new Set([
+    ...Object.entries(run.trials).flatMap(([node, trial]) =>
+      trial.is === "failed" || (trial.is === "waived" && !trial.wasSoaked) ? node : [],
+    ),
     ...skippedIn(run),
     ...run.plan.without,
     ...(findTurn(run, currentPhase(run)?.phase)?.nodes ?? []),
@@ -72,7 +84,15 @@ export function checkDoneNodesAtEnd(run: Run, input: DecisionInput): Decision | 
   const last = run.phases.at(-1);
   const unread = listDoneNodes(run).filter((node) => !readInstance(run, input, node).isAnswered);
   if (!last || halfOf(run) === "drain") return null;
-  if (unread.length === 0) return checkDoneNodes(run, input, last);
+  if (unread.length === 0)
+    return (
+      checkDoneNodes(run, input, last) ??
+      pauseForTrial(
+        run,
+        input,
+        listUnresolved(run).find((node) => run.trials[node]?.run === run.id),
+      )
+    );
   const timers = watching(input.timers, `outcome/${run.floor}`, input.now);
   if (input.now - timers.sinceMs > scaledDeadline(REVERIFY_WITHIN_MS, input.speed))
     return pause(
@@ -87,4 +107,27 @@ export function checkDoneNodesAtEnd(run: Run, input: DecisionInput): Decision | 
     timers,
     effects,
   };
+}
+
+/** The commands of a change up to the one that takes a node down: in each turn, and before the outage of a restart or a patch. */
+export function precedesChange(run: Run, definition: Definition, phase: RunPhase): boolean {
+  if (phase.plan.part !== "stop") return precedesStopInRoll(run, definition, phase);
+  return isChange(run.plan.verb, run.options) && !hasBegunOutage(run);
+}
+
+/** While a trial is unresolved, only nodes that are on trial themselves may go down. */
+export function checkTrials(run: Run, input: DecisionInput, phase: RunPhase): Decision | null {
+  const isOwnTurn = findTurn(run, phase)?.nodes.every(
+    (node) => listUnresolved(run).includes(node) || isRetried(run, phase, node),
+  );
+  return checkDoneNodes(run, input, phase) ?? (isOwnTurn ? null : pauseForTrial(run, input, listUnresolved(run)[0]));
+}
+
+/** The node shares the turn of a group with one that has failed. */
+const isRetried = (run: Run, phase: RunPhase, node: string): boolean =>
+  isOpen(run.trials[node]) && findTurn(run, phase)?.nodes.some((other) => run.trials[other]?.is === "failed") === true;
+
+function pauseForTrial({ trials }: Run, input: DecisionInput, node = ""): Decision | null {
+  const trial = trials[node];
+  return trial ? { ...pause(input, TRIAL_FAILED, describeTrial(node, trial), node), objects: true } : null;
 }

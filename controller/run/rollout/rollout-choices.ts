@@ -1,12 +1,14 @@
 /** What a person can do about a canary or a soak, and what the run then does. Pure. */
 
 import { halfOf } from "../../plan/drain/roll-halves.ts";
+import { TRIAL_FAILED } from "../../plan/rollout/trials.ts";
 import type { Choice } from "../choice.ts";
 import type { Decision, DecisionInput } from "../decide/decision.ts";
 import { CANARY, findSoak, isInCanary, SOAK } from "../model/evolve-rollout.ts";
+import { mayRepeatTurn } from "../model/evolve-trials.ts";
 import type { Run } from "../model/run.ts";
 import { isOverridden } from "../preconditions/requirements-precondition.ts";
-import { listPhasesAfterTurns } from "../turns/replan-turns.ts";
+import { listPhasesAfterTurns, readNodeState } from "../turns/replan-turns.ts";
 
 /** While the run is soaking. */
 export function offerSoakEnd(run: Run): Choice[] {
@@ -24,8 +26,32 @@ export function offerSoakEnd(run: Run): Choice[] {
   ];
 }
 
-export const offerRepeatedTurn = (run: Run, node: string): Choice => ({
-  does: `once the cause is removed, ${halfOf(run) ? `start ${node} if it is down` : `restart ${node}`}, and soak it again`,
+export function offerNewTrial(run: Run, { node }: { readonly node: string | null }, input: DecisionInput): Choice[] {
+  if (node === null) return [];
+  const repeat = mayRepeatTurn(run, node) ? [offerRepeatedTurn(run, node)] : [];
+  const resume = { command: `muster resume ${run.id}`, asks: "resume" } as const;
+  if (findSoak(run)?.phase.plan.nodes.includes(node)) {
+    const isDown = readNodeState(run, input, node, 0) === "stopped";
+    return isDown
+      ? repeat
+      : [...repeat, { ...resume, does: `soak ${node} again as it is`, follows: "it gets no command, and must be up" }];
+  }
+  const waiver = `${TRIAL_FAILED}:${node}`;
+  return [
+    ...repeat,
+    {
+      ...resume,
+      does: `waive the trial of ${node}, and continue`,
+      command: `${resume.command} --accept ${waiver}`,
+      accept: [waiver],
+      follows: "if the change has caused this, it reaches the next node too; recorded with your name",
+      risks: ["outage"],
+    },
+  ];
+}
+
+const offerRepeatedTurn = (run: Run, node: string): Choice => ({
+  does: `once the cause is removed, ${halfOf(run) ? `start ${node} if it is down` : `restart ${node}`}, and ${run.plan.rollout?.soakMs ? "soak" : "check"} it again`,
   command: `muster retry ${run.id} ${node}`,
   asks: "retry",
   node,

@@ -1,8 +1,10 @@
 /** The site's own checks in a run. They must pass before a turn takes its node down, and throughout a soak. Pure. */
 
 import type { Definition } from "../../../shared/definition/schema.ts";
+import { inTwoUnits } from "../../../shared/duration-text.ts";
 import type { Decision, DecisionInput, Effect } from "../decide/decision.ts";
 import { pause } from "../decide/pause-run.ts";
+import { listUnresolved } from "../model/evolve-trials.ts";
 import type { Run, RunPhase } from "../model/run.ts";
 import { findTurn, hasIssued } from "../model/run-turns.ts";
 import { listed } from "../model/truncate-evidence.ts";
@@ -10,7 +12,7 @@ import { countHeldMs, holdBack } from "../preconditions/holds.ts";
 import { isOverridden } from "../preconditions/requirements-precondition.ts";
 import { holdsClients } from "../proxies/follow-leader.ts";
 import { ProxyTurn } from "../proxies/proxy-turn.ts";
-import { precedesStopInRoll } from "../turns/check-turn.ts";
+import { precedesChange } from "./done-nodes.ts";
 
 export const SITE_CHECK_RULE = "site-check";
 /** In real time. Longer than the pause between two calls, and than the deadline of one. */
@@ -49,7 +51,10 @@ export const pauseForSite = (input: DecisionInput, { name, says }: FailedCheck):
 
 /** Once a turn has begun, it may fail the checks itself. A pooler that holds its clients would, too. */
 export const beginsTurn = (run: Run, definition: Definition, phase: RunPhase): boolean =>
-  precedesStopInRoll(run, definition, phase) && !(findTurn(run, phase)?.phases ?? [phase]).some(hasIssued);
+  precedesChange(run, definition, phase) &&
+  !(findTurn(run, phase)?.phases ?? [phase]).some(hasIssued) &&
+  // The new turn of a node that has failed may be what repairs the site.
+  !findTurn(run, phase)?.nodes.every((node) => listUnresolved(run).includes(node));
 
 export function checkSite(run: Run, input: DecisionInput, phase: RunPhase): Decision | null {
   const { failed, unanswered, requests: effects } = judgeSite(run, input);
@@ -57,6 +62,8 @@ export function checkSite(run: Run, input: DecisionInput, phase: RunPhase): Deci
     return null;
   if (!failed && unanswered.length === 0) return null;
   if (failed && countHeldMs(input, "site") >= failed.waitsMs * input.speed) return pauseForSite(input, failed);
-  const sentence = `Before ${phase.plan.name}: ${failed?.says ?? `asking the site check ${listed(unanswered)}`}.`;
+  const sentence = `Before ${phase.plan.name}: ${failed ? `${failed.says}. ${announcePause(failed.waitsMs)}` : `asking the site check ${listed(unanswered)}.`}`;
   return { sentence, timers: holdBack(input, "site"), effects, objects: failed !== undefined };
 }
+
+export const announcePause = (limitMs: number): string => `The run pauses if that lasts ${inTwoUnits(limitMs)}.`;

@@ -8,6 +8,7 @@ import type {
   PhaseDefinition,
   RollDefinition,
 } from "../../../shared/definition/schema.ts";
+import { takesDown } from "../../plan/checks/stop-checks.ts";
 import { checksWholeCluster, halfOf, procedureOf } from "../../plan/drain/roll-halves.ts";
 import { nodeStateNow } from "../../plan/node-states.ts";
 import { addGivenValues } from "../../plan/phases/given-values.ts";
@@ -28,8 +29,9 @@ import type { SeenInstead } from "../decide/pause-run.ts";
 import { pause } from "../decide/pause-run.ts";
 import { evaluateNode, isStopped } from "../decide/step/evaluate-node.ts";
 import { findRulingVerb, isInCanary, listSoaked } from "../model/evolve-rollout.ts";
+import { listUnresolved } from "../model/evolve-trials.ts";
 import type { Run } from "../model/run.ts";
-import { currentPhase, listBoundNodes } from "../model/run.ts";
+import { currentPhase, listBoundNodes, type RunPhase } from "../model/run.ts";
 import type { RunTurn } from "../model/run-turns.ts";
 import { describeNewPlan, hasIssued, listRunTurns } from "../model/run-turns.ts";
 import { skippedIn } from "../model/skipped-nodes.ts";
@@ -81,7 +83,7 @@ export function replanTurns(run: Run, input: DecisionInput, { reason, moved, cha
     return addDetails(whole.filter(({ action }, index) => index >= stop || !ran.includes(action)));
   });
   const soakMs = halfOf(run) === "drain" ? 0 : (run.plan.rollout?.soakMs ?? 0);
-  const rolled = [...addDetails(first), ...addSoaks(snapshot, ofTurns, soakMs, listSoaked(run))];
+  const rolled = [...addDetails(first), ...addSoaks(snapshot, ofTurns, soakMs, listSoaked(run), run.trials)];
   const event = {
     type: "turns-replanned",
     reason,
@@ -104,17 +106,22 @@ export const listPhasesAfterTurns = ({ phases }: Run): PlannedPhase[] =>
 export function sortRemainingTurns(run: Run, input: DecisionInput, boundNodes: BoundNodes, floor: number): RunTurn[] {
   const { definition } = input;
   const remaining = listRunTurns(run)
-    .filter(({ isFinished }) => !isFinished)
+    .filter(({ name, isFinished }) => !isFinished || name === run.repeatedTurn)
     .map((turn) => ({ ...turn, nodes: turn.nodes.filter((node) => !skippedIn(run).includes(node)) }))
     .filter(({ nodes }) => nodes.length > 0);
-  const { begun = [], waiting = [] } = Object.groupBy(remaining, ({ phases }) =>
-    phases.some((phase) => phase.state === "done" && hasIssued(phase) && !isHandOver(definition, phase.plan))
+  const onTrial = listUnresolved(run);
+  // While a trial is open, only a node that is already down may finish its turn first.
+  const commits = ({ plan }: RunPhase): boolean =>
+    onTrial.length > 0 ? takesDown(definition, plan) : !isHandOver(definition, plan);
+  const { begun = [], waiting = [] } = Object.groupBy(remaining, ({ name, phases }) =>
+    name !== run.repeatedTurn && phases.some((phase) => phase.state === "done" && hasIssued(phase) && commits(phase))
       ? "begun"
       : "waiting",
   );
   const order: OrderInput = {
     each: readRoll(run, definition).each,
     boundNodes,
+    onTrial: [...onTrial, ...(remaining.find(({ name }) => name === run.repeatedTurn)?.nodes ?? [])],
     readState: ({ name }) => readNodeState(run, input, name, floor),
   };
   return [...begun, ...sortTurns(waiting, ({ nodes }) => nodes.map((node) => nodeNamed(run.cluster, node)), order)];

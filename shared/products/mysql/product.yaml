@@ -181,6 +181,10 @@ probes:
       backups: { file: backups.sql }
       running: { file: long-work.sql }
       transactions: { file: open-transactions.sql }
+      untracked: >-
+        SELECT name FROM performance_schema.setup_instruments WHERE name = 'transaction' AND 'NO' IN (enabled, timed)
+        UNION SELECT name FROM performance_schema.setup_consumers WHERE enabled = 'NO'
+        AND name IN ('events_transactions_current', 'global_instrumentation', 'thread_instrumentation')
       channels: { file: channels.sql }
       settings: { file: group-wide.sql }
       shutdown: SELECT @@innodb_fast_shutdown AS fast
@@ -220,6 +224,7 @@ probes:
   stored: { needs: { user: "{user}", data: "{data}" } }
 
 values:
+  isUntracked: has(work.untracked) && size(work.untracked) > 0
   set: found.db.settings
   # The server changes into its data folder before it listens.
   dataFolder: 'has(@set.data) ? @set.data : size(found.db.sockets) > 0 ? found.db.folder : unknown("it does not listen")'
@@ -593,7 +598,8 @@ checks:
     interrupts: true
     waits: "{transactionsWithin}"
     passes: >-
-      unit.active != "active" || !@handsOver || (has(work.transactions) ? size(work.transactions) == 0 : unknown(work.failed.transactions))
+      unit.active != "active" || !@handsOver || (@isUntracked ? unknown("performance_schema has " + work.untracked[0].name + " off") :
+      has(work.transactions) ? size(work.transactions) == 0 : unknown(work.failed.transactions))
     says: >-
       "has an open transaction, for which its hand-over would block all writes: " +
       work.transactions.map(w, "connection " + string(int(w.id)) + " of " + w.login + ", open for " + inWords(double(w.seconds))).join("; ")

@@ -962,6 +962,8 @@ notes:
   failed:
     says: 'rolehostd.active == "failed" && rolehostd.result == "signal" ? ["was killed (SIGKILL), which is how the system is stopped"] : []'
 
+instance: 'rolehostd.mainPid == 0 ? unknown("it does not run") : "pid " + string(int(rolehostd.mainPid))'
+
 layout:
   toldBy: [sql]
   members:

@@ -607,7 +607,11 @@ conditions:
         else: '"it has not replayed the lower limits yet"'
 
 # Patroni starts a crashed PostgreSQL again, and the unit shows nothing of that.
-instance: patroni.json.postmaster_start_time
+# After a backend's crash the postmaster stays, and starts all its children again.
+instance:
+  let:
+    writers: processes.processes.filter(p, p.contains.backgroundWriter && p.unit == unit.unit)
+  is: '[string(patroni.json.postmaster_start_time), size(@writers) == 1 ? "background writer " + string(int(@writers[0].pid)) : ""]'
 
 bindings:
   leader:

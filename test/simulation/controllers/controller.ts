@@ -18,6 +18,7 @@ import {
 } from "../../../controller/observations/observation-store.ts";
 import { assignNodesOnRestart } from "../../../controller/orchestrator/node-assignment.ts";
 import { Orchestrator } from "../../../controller/orchestrator/orchestrator.ts";
+import type { AskSite } from "../../../controller/orchestrator/site-checks/ask-site.ts";
 import type { UpsSetup } from "../../../controller/orchestrator/ups/ups-monitor.ts";
 import { decide } from "../../../controller/run/decide/decide-run.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
@@ -68,6 +69,7 @@ export class SimController {
   /** The definitions that it has, the installed one first. */
   onDisk: OnDisk;
   process: SimProcess;
+  askSite: AskSite | undefined;
   /** Gives each new process its power devices. */
   connectPower: ((process: SimProcess) => PowerSetup) | null = null;
   /** Null: there are no members, and no rights to lose. */
@@ -189,6 +191,7 @@ export class SimController {
     };
     const orchestrator = new Orchestrator({
       fleet: this.fleet,
+      askSite: this.askSite,
       ...(this.connectPower && { power: this.connectPower(process) }),
       ...{
         name,

@@ -3,9 +3,9 @@
 import { nodeNamed } from "../../../../shared/cluster/cluster.ts";
 import type { UnitShown } from "../../../../shared/parsers/systemctl-show.ts";
 import { hasEnded } from "../../../observations/observation-reader.ts";
-import { goalOf } from "../../../plan/node-states.ts";
-import type { Instance } from "../../../plan/plan-types.ts";
-import { probesOn, probesReadBy } from "../../../plan/required-probes.ts";
+import { probesReadBy } from "../../../plan/required-probes.ts";
+import { listInstanceUnits } from "../../../plan/rollout/rollout.ts";
+import type { Instance } from "../../../plan/rollout/rollout-types.ts";
 import type { Run } from "../../model/run.ts";
 import { truncateEvidence } from "../../model/truncate-evidence.ts";
 import { currentObservations } from "../current-observations.ts";
@@ -24,10 +24,7 @@ export interface InstanceReading {
 export function readInstance(run: Run, input: DecisionInput, node: string, floor = run.floor): InstanceReading {
   const { definition } = input;
   const declared = nodeNamed(run.cluster, node);
-  const stopped = definition.conditions[goalOf(definition, "stop") ?? ""];
-  const units = (stopped ? probesOn(definition, declared, stopped) : []).filter(
-    (probe) => "unit" in (definition.probes[probe] ?? {}),
-  );
+  const units = listInstanceUnits(definition, declared);
   const read = currentObservations(run, input, floor);
   const instance: Record<string, string> = {};
   for (const probe of units) {
@@ -36,7 +33,9 @@ export function readInstance(run: Run, input: DecisionInput, node: string, floor
     if (pid) instance[probe] = `pid ${pid}`;
   }
   const own = definition.instance ? readExpression(run, input, node, definition.instance, floor) : null;
-  if (own?.known) instance[OF_DEFINITION] = truncateEvidence([String(own.value)]);
+  for (const [i, part] of (own?.known ? [own.value].flat() : []).entries())
+    if (part !== "")
+      instance[i === 0 ? OF_DEFINITION : `${OF_DEFINITION} process ${i}`] = truncateEvidence([String(part)]);
   const probes = [
     ...new Set([...units, ...(definition.instance ? probesReadBy(definition, declared, [definition.instance]) : [])]),
   ];

@@ -32,9 +32,11 @@ export const step = stepBy<World, Due>({
       if (starts !== hostOf(scene.world, node).starts && hasFault(scene.world, node, "crashes-later"))
         schedule(scene, CRASHES_MS, { kind: "crashes", node });
     },
-    crashes: ({ world }, { node }) => {
-      const host = hostOf(world, node);
-      if (hasFault(world, node, "crashes-later")) host.starts = (host.starts ?? 0) + 1;
+    crashes: (scene, { node }) => {
+      const host = hostOf(scene.world, node);
+      if (!hasFault(scene.world, node, "crashes-later")) return;
+      host.starts = (host.starts ?? 0) + 1;
+      schedule(scene, CRASHES_MS, { kind: "crashes", node });
     },
     "takes-over": ({ world }, { node }) => takeOver(world, node),
     elects: ({ world }) => elect(world),

@@ -9,16 +9,16 @@ test.for([
   [
     "roll",
     [
-      "stop: turn done-nodes starting site checks layout rules requirements achieved leader",
+      "stop: turn trials starting site checks layout rules requirements achieved leader",
       "start: checks rules requirements cluster-runs achieved",
-      "hand-over: turn done-nodes starting site checks layout rules requirements achieved leader",
+      "hand-over: turn trials starting site checks layout rules requirements achieved leader",
     ],
   ],
   [
     "restart",
     [
-      "take-checkpoint: checks rules requirements achieved",
-      "stop: checks layout roles rules requirements achieved leader",
+      "take-checkpoint: trials site checks rules requirements achieved",
+      "stop: trials site checks layout roles rules requirements achieved leader",
       "start: rules requirements achieved copies",
       "start: rules requirements achieved",
     ],

@@ -135,6 +135,7 @@ describe("the status", () => {
     product: "atscale",
     state: "partial",
     up: 3,
+    fileVersion: 1,
     declared: 5,
     quorums: [],
     nodes: [

@@ -59,6 +59,7 @@ test("the status shows how many are up, and who is not", () => {
       title: "P",
       state: "partial",
       up: 999,
+      fileVersion: 1,
       declared: 1_000,
       nodes,
       bindings: [],

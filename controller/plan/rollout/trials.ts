@@ -1,0 +1,58 @@
+/** What the trials of earlier runs mean for a plan. Pure. */
+import { findNode } from "../../../shared/cluster/cluster.ts";
+import { describeVerb } from "../../../shared/verbs.ts";
+import type { PlannedPhase, PlanOptions, PlanRequest, Refusal } from "../plan-types.ts";
+import type { Trial, Trials } from "./rollout-types.ts";
+
+export const TRIAL_FAILED = "trial-failed";
+
+type TrialRequest = Pick<PlanRequest, "cluster" | "verb" | "options" | "facts">;
+
+export const isOpen = (trial: Trial | undefined): boolean => trial?.is === "failed" || trial?.is === "on-trial";
+
+/** The stop of a restart or of a patch is one too. A plain stop, a start and whatever the UPS or autostart does are none. */
+export const isChange = (verb: string, options: Partial<PlanOptions> | null): boolean =>
+  !options?.unattended && (describeVerb(verb).isChange || (verb === "stop" && options?.checks === "refuse"));
+
+/** The failed and the unfinished trials. Their nodes must pass before any other goes down. */
+export function listOpenTrials({ cluster, verb, options, facts }: TrialRequest): Trials {
+  if (!isChange(verb, options) && verb !== "return") return {};
+  return Object.fromEntries(Object.entries(facts.trials ?? {}).filter(([node]) => findNode(cluster, node)));
+}
+
+export const isWaivedBy = (words: readonly string[], node: string): boolean =>
+  words.includes(TRIAL_FAILED) || words.includes(`${TRIAL_FAILED}:${node}`);
+
+export const listNodesOnTrial = (request: TrialRequest): string[] =>
+  Object.keys(listOpenTrials(request)).filter((node) => !isWaivedBy(request.options.overrides, node));
+
+export const describeTrial = (node: string, trial: Trial): string =>
+  trial.is === "failed"
+    ? `${node} failed its trial in ${trial.run}: ${trial.reason}`
+    : `${trial.run} ended before ${node} had passed its trial`;
+
+export const formatNewTrial = (cluster: string, nodes: readonly string[]): string =>
+  `muster roll ${cluster} --nodes ${nodes.join(",")}`;
+
+/** Refuses a plan that acts on another node before those with an open trial have had their turn. */
+export function refuseOpenTrials(request: TrialRequest, phases: readonly PlannedPhase[]): Refusal[] {
+  const { verb, cluster, options } = request;
+  const open = verb === "return" ? {} : listOpenTrials(request);
+  if (Object.keys(open).length === 0) return [];
+  const first = phases.findIndex(
+    ({ kind, nodes }) => kind === "act" && nodes.some((node) => !Object.hasOwn(open, node)),
+  );
+  const before = phases
+    .slice(0, first)
+    .filter(({ turn }) => verb === "roll" && turn !== undefined && turn !== phases[first]?.turn);
+  const tried = new Set(before.flatMap(({ nodes, already }) => [...nodes, ...already]));
+  return Object.entries(open)
+    .filter(([node]) => isWaivedBy(options.overrides, node) || (first >= 0 && !tried.has(node)))
+    .map(([node, trial]) => ({
+      rule: TRIAL_FAILED,
+      message: describeTrial(node, trial),
+      passesWhen: `it has passed a new one (${formatNewTrial(cluster.name, Object.keys(open))})`,
+      override: `${TRIAL_FAILED}:${node}`,
+      risk: "lets a change that may be bad reach the other nodes",
+    }));
+}

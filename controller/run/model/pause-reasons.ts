@@ -1,0 +1,74 @@
+/** What each reason for a pause means, for runs and orders. A new reason needs a row with every answer. The names are stored in journals. */
+
+/** Each is offered only where it can work. `ways-on`: check again, end holders, waive, retry, skip, overrule, or declare a host dead. */
+export type ChoiceName =
+  | "ways-on"
+  | "check-again"
+  | "resume"
+  | "go-ahead"
+  | "accept-roles"
+  | "remedies"
+  | "new-trial"
+  | "leave-out"
+  | "support";
+
+interface PauseReason {
+  /**
+   * `person`: somebody asked for it, and only a person ends it. `step`: the run awaits its go-ahead. `controller`: Muster was away.
+   * `roles`: the lead has moved. `node`: the server of the named node, or its command, has failed. `cluster`: anything else that needs a repair.
+   */
+  readonly cause: "person" | "step" | "controller" | "roles" | "node" | "cluster";
+  /** A silent host can cause it, so declaring that host dead answers it. */
+  readonly awaitsHost: boolean;
+  /** What begins again at a resume. */
+  readonly resets: "nothing" | "soak";
+  /** In their order. The abort follows them. */
+  readonly choices: readonly ChoiceName[];
+}
+
+// biome-ignore format: a table
+const PAUSE_REASONS = {
+  asked:                { cause: "person",     awaitsHost: false, resets: "nothing", choices: ["resume", "remedies"] },
+  "go-ahead":           { cause: "step",       awaitsHost: false, resets: "nothing", choices: ["go-ahead"] },
+  "resume-gap":         { cause: "controller", awaitsHost: false, resets: "nothing", choices: ["check-again", "remedies"] },
+  "journal-behind":     { cause: "controller", awaitsHost: false, resets: "soak",    choices: [] },
+  "roles-changed":      { cause: "roles",      awaitsHost: false, resets: "soak",    choices: ["accept-roles"] },
+  "lead-moved":         { cause: "roles",      awaitsHost: false, resets: "soak",    choices: [] },
+  "lead-unstable":      { cause: "cluster",    awaitsHost: false, resets: "soak",    choices: ["check-again"] },
+  "command-failed":     { cause: "node",       awaitsHost: false, resets: "soak",    choices: ["ways-on"] },
+  "command-refused":    { cause: "node",       awaitsHost: false, resets: "soak",    choices: ["ways-on"] },
+  deadline:             { cause: "node",       awaitsHost: true,  resets: "soak",    choices: ["ways-on"] },
+  hopeless:             { cause: "node",       awaitsHost: false, resets: "soak",    choices: ["support", "ways-on"] },
+  stalled:              { cause: "node",       awaitsHost: false, resets: "soak",    choices: ["support", "ways-on"] },
+  "soak-failed":        { cause: "node",       awaitsHost: false, resets: "soak",    choices: ["new-trial"] },
+  crashed:              { cause: "node",       awaitsHost: false, resets: "soak",    choices: ["new-trial"] },
+  "trial-failed":       { cause: "node",       awaitsHost: false, resets: "soak",    choices: ["new-trial"] },
+  changed:              { cause: "node",       awaitsHost: false, resets: "soak",    choices: ["check-again", "remedies"] },
+  held:                 { cause: "cluster",    awaitsHost: false, resets: "soak",    choices: ["check-again", "remedies"] },
+  blocked:              { cause: "cluster",    awaitsHost: false, resets: "soak",    choices: ["ways-on"] },
+  unseen:               { cause: "cluster",    awaitsHost: true,  resets: "soak",    choices: ["ways-on"] },
+  unsettled:            { cause: "cluster",    awaitsHost: true,  resets: "soak",    choices: ["ways-on"] },
+  "command-unknown":    { cause: "cluster",    awaitsHost: true,  resets: "soak",    choices: ["ways-on"] },
+  "host-dead":          { cause: "cluster",    awaitsHost: true,  resets: "soak",    choices: ["leave-out"] },
+  "host-rebooted":      { cause: "cluster",    awaitsHost: false, resets: "soak",    choices: ["ways-on"] },
+  "stopped-meanwhile":  { cause: "cluster",    awaitsHost: false, resets: "soak",    choices: ["ways-on"] },
+  "cluster-down":       { cause: "cluster",    awaitsHost: false, resets: "soak",    choices: ["ways-on"] },
+  "definition-changed": { cause: "cluster",    awaitsHost: false, resets: "soak",    choices: ["ways-on"] },
+  "out-of-turn":        { cause: "cluster",    awaitsHost: false, resets: "soak",    choices: ["ways-on"] },
+  "proxy-unusable":     { cause: "cluster",    awaitsHost: false, resets: "soak",    choices: ["ways-on"] },
+  "site-check":         { cause: "cluster",    awaitsHost: false, resets: "soak",    choices: ["ways-on"] },
+  "version-changed":    { cause: "cluster",    awaitsHost: false, resets: "soak",    choices: ["ways-on"] },
+} as const satisfies Record<string, PauseReason>;
+
+/** The rules, requirements and bindings of definitions, and the refusals that hold up an order. */
+const OF_DEFINITION: PauseReason = { cause: "cluster", awaitsHost: false, resets: "soak", choices: ["ways-on"] };
+
+/** A literal must have its row. A name that is only known at run time comes from a definition. */
+export type PauseRule<Rule extends string> =
+  Record<never, never> extends Record<Rule, true> ? Rule : Rule & keyof typeof PAUSE_REASONS;
+
+export const describePause = (rule: string): PauseReason =>
+  Object.hasOwn(PAUSE_REASONS, rule) ? PAUSE_REASONS[rule as keyof typeof PAUSE_REASONS] : OF_DEFINITION;
+
+export const isCausedBy = ({ rule }: { readonly rule: string }, ...causes: PauseReason["cause"][]): boolean =>
+  causes.includes(describePause(rule).cause);

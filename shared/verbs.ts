@@ -1,0 +1,74 @@
+/** What each verb does with each option. A new verb or option does not compile until every cell is answered. */
+import type { Procedure } from "./definition/procedures.ts";
+import { dropUnset, nameFlag, type OptionName, PLAN_OPTIONS } from "./plan-options.ts";
+
+export type Verb = Procedure | "patch" | "drain" | "return";
+
+interface VerbTraits {
+  /** It takes nodes down so that something can change, so a failed trial holds it. */
+  readonly isChange: boolean;
+  /** Its cell in each row of the options. */
+  readonly column: Exclude<keyof Row, keyof unknown[]>;
+}
+
+export const VERBS: Readonly<Record<Verb, VerbTraits>> = {
+  stop: { isChange: false, column: "0" },
+  start: { isChange: false, column: "1" },
+  restart: { isChange: true, column: "2" },
+  roll: { isChange: true, column: "3" },
+  quiesce: { isChange: true, column: "4" },
+  patch: { isChange: true, column: "5" },
+  drain: { isChange: true, column: "6" },
+  return: { isChange: false, column: "7" },
+};
+
+const YES = "honoured";
+/** Accepted with a warning. */
+const NONE = "no-effect";
+/** Ignoring it would do more than was asked for, so it is bad input or a refusal. */
+const ERROR = "refused";
+type Cell = typeof YES | typeof NONE | typeof ERROR;
+type Row = readonly [Cell, Cell, Cell, Cell, Cell, Cell, Cell, Cell];
+
+// biome-ignore format: a table
+const OPTIONS_BY_VERB: Readonly<Record<OptionName, Row>> = {
+  //              stop     start    restart  roll     quiesce  patch    drain    return
+  overrides:     [YES,     YES,     YES,     YES,     YES,     YES,     YES,     YES],
+  without:       [YES,     YES,     YES,     YES,     YES,     YES,     YES,     YES],
+  leader:        [YES,     YES,     YES,     YES,     YES,     YES,     YES,     YES],
+  powerOff:      [YES,     ERROR,   ERROR,   ERROR,   ERROR,   ERROR,   ERROR,   ERROR],
+  powerOn:       [ERROR,   YES,     ERROR,   ERROR,   ERROR,   ERROR,   ERROR,   ERROR],
+  keepOn:        [YES,     ERROR,   ERROR,   ERROR,   ERROR,   ERROR,   ERROR,   ERROR],
+  wholeSite:     [YES,     YES,     NONE,    NONE,    NONE,    NONE,    NONE,    NONE],
+  job:           [NONE,    NONE,    NONE,    NONE,    NONE,    NONE,    YES,     YES],
+  hosts:         [ERROR,   ERROR,   ERROR,   ERROR,   ERROR,   YES,     YES,     YES],
+  reboot:        [ERROR,   ERROR,   ERROR,   ERROR,   ERROR,   YES,     ERROR,   ERROR],
+  outage:        [ERROR,   ERROR,   ERROR,   ERROR,   ERROR,   YES,     ERROR,   ERROR],
+  parallel:      [ERROR,   ERROR,   ERROR,   ERROR,   ERROR,   YES,     ERROR,   ERROR],
+  withinSeconds: [YES,     ERROR,   ERROR,   ERROR,   ERROR,   ERROR,   ERROR,   ERROR],
+  inWindow:      [YES,     NONE,    YES,     YES,     NONE,    YES,     YES,     NONE],
+  nodes:         [ERROR,   ERROR,   ERROR,   YES,     YES,     ERROR,   ERROR,   ERROR],
+  ifNeeded:      [ERROR,   ERROR,   ERROR,   YES,     NONE,    NONE,    NONE,    NONE],
+  manual:        [YES,     YES,     YES,     YES,     YES,     ERROR,   ERROR,   ERROR],
+  step:          [YES,     YES,     YES,     YES,     YES,     ERROR,   ERROR,   ERROR],
+  byGroup:       [ERROR,   ERROR,   ERROR,   YES,     ERROR,   ERROR,   ERROR,   ERROR],
+  canary:        [NONE,    NONE,    YES,     YES,     NONE,    YES,     NONE,    NONE],
+  noCanary:      [NONE,    NONE,    YES,     YES,     NONE,    YES,     NONE,    NONE],
+  soak:          [NONE,    NONE,    YES,     YES,     NONE,    YES,     NONE,    NONE],
+  siteChecks:    [NONE,    NONE,    YES,     YES,     YES,     YES,     YES,     NONE],
+};
+
+/** A definition's own procedure counts as a quiesce. */
+export const describeVerb = (verb: string): VerbTraits =>
+  VERBS[Object.hasOwn(VERBS, verb) ? (verb as Verb) : "quiesce"];
+
+export const findEffect = (option: OptionName, verb: string): Cell =>
+  OPTIONS_BY_VERB[option][describeVerb(verb).column];
+
+export const isHonoured = (option: OptionName, verb: string): boolean => findEffect(option, verb) === YES;
+
+export function warnOfIgnoredOptions(verb: string, options: Parameters<typeof dropUnset>[0]): string[] {
+  return (Object.keys(dropUnset(options)) as OptionName[])
+    .filter((name) => findEffect(name, verb) === NONE)
+    .map((name) => `--${nameFlag(PLAN_OPTIONS[name]) || name} has no effect on a ${verb}.`);
+}
