@@ -16,3 +16,6 @@ process.exitCode = await runCommandLine(words, terminal, async (settings, comman
     fleet.close();
   }
 });
+
+// gRPC cannot cancel a connection attempt, and one that a firewall drops would keep the process for two minutes.
+process.stdout.write("", () => setTimeout(() => process.exit(), 1_000).unref());

@@ -176,6 +176,7 @@ export async function simulateRollouts(
   const canary = !hasSoak || draw.chance(0.7);
   const checks = kind === "fails the site" || draw.chance(0.3) ? ["shop"] : [];
   const rollout = { canary, checks, ...(hasSoak && { soak: isGeneric ? "45s" : "4m" }) };
+  if (isGeneric) Object.assign(world.world.setup, { hasCanary: canary });
   // A restart without a canary stops every node, as it was asked to.
   const verbs = VERBS.filter((verb) => canary || verb !== "restart");
   const isLate = kind === "crashes during another's pause";
@@ -199,6 +200,9 @@ export async function simulateRollouts(
   judgeTrials(stage, allowed);
   repair();
   if (stage.witness.faults.length === 0) await finishJob(desk);
-  for (const { message } of world.harms) stage.witness.fault(`harm: ${message}`);
+  // The injected crash of the tried leaf makes SingleStore fail over, whatever a controller does.
+  const isOfCrash = (message: string) =>
+    kind === "crashes" && message.endsWith(`were promoted because ${node} went away`);
+  for (const { message } of world.harms) if (!isOfCrash(message)) stage.witness.fault(`harm: ${message}`);
   return { ...(await summarizeStage(stage, seed)), hasFailedTrial };
 }
