@@ -136,3 +136,24 @@ export function testPausedRoll(database: Database, commit: string): void {
     await expectNoLoss(hosts, database);
   });
 }
+
+export function testPausedSoak(database: Database, commit: string): void {
+  const hosts = sharedCluster(database);
+
+  test(`a roll that ${commit} left paused in its soak is finished`, { timeout: 4 * WITHIN_MS }, async () => {
+    const cluster = await installRelease(hosts, database, commit);
+    const sinceMs = Date.now();
+    const roll = `roll ${cluster} --canary --soak 15s --yes --detach`;
+    await expect.poll(async () => (await muster(hosts, roll)).exitCode, SOON).toBe(130);
+    await expect
+      .poll(async () => (await muster(hosts, `audit export ${cluster}`)).stdout, SOON)
+      .toContain("soak-noted");
+    await expectExit(hosts, 0, `pause ${cluster}`);
+    expect(await listStops(hosts, database, sinceMs)).toHaveLength(1);
+    await installPart(hosts, ADMIN, "controller", await packagesOf(REPOSITORY));
+    await expect.poll(async () => (await muster(hosts, `resume ${cluster}`)).exitCode, SOON).toBe(0);
+    await expectExit(hosts, 0, `watch ${cluster}`);
+    expect((await listStops(hosts, database, sinceMs)).toSorted()).toEqual(database.nodes);
+    await expectNoLoss(hosts, database);
+  });
+}
