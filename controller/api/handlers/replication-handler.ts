@@ -12,7 +12,7 @@ export function createReplicationCalls(
 ): Pick<FleetHandlers, "Replicate" | "ExchangeReports"> {
   const requirePeers = (): Peers => {
     if (peers) return peers;
-    throw new MusterError("not-allowed", "a rehearsal has no group of controllers");
+    throw new MusterError("bad-input", "a rehearsal has no group of controllers");
   };
   const logError = (err: unknown): void => peers?.log.warn({ err }, "a call about the NATS group failed");
   return {

@@ -1,5 +1,6 @@
 /** Pages of earlier releases, and the page and section that replace each. Messages in journals and installed files still name them. */
 export const MOVED_PAGES: Readonly<Record<string, string>> = {
+  "backup.md": "controllers.md",
   "adding-a-product.md": "definitions/tutorial.md",
   "approvals.md": "runs.md#approvals",
   "audit.md": "security.md#audit",

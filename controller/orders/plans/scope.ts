@@ -9,6 +9,7 @@ import { MusterError } from "../../../shared/errors.ts";
 import { LIMITS } from "../../../shared/limits.ts";
 import type { OrderNeed } from "../../../shared/order-need.ts";
 import { findOrderNeed } from "../../../shared/order-need.ts";
+import { isHonoured } from "../../../shared/verbs.ts";
 import { PATCH_JOB } from "../../plan/drain/drained-nodes.ts";
 import type { Plan, PlanOptions } from "../../plan/plan-types.ts";
 import type { Deadline, OrderVerb, PlannedStep } from "../order-events.ts";
@@ -57,6 +58,8 @@ export function resolveScope<T extends OrderScope>(request: T, fleet: readonly {
     );
   if ((options.powerOff && verb !== "stop") || (options.powerOn && verb !== "start"))
     throw new MusterError("bad-input", `--power-off is for stop and --power-on for start; this is a ${verb}`);
+  if (options.byGroup && !isHonoured("byGroup", verb))
+    throw new MusterError("bad-input", `--by-group is for a roll; this is a ${verb}`);
   const unnamed = options.wholeSite && fleet.find(({ cluster }) => !request.clusters.includes(cluster.name));
   if (unnamed)
     throw new MusterError("bad-input", `the whole site includes ${unnamed.cluster.name}: ask again with --all`);

@@ -57,10 +57,12 @@ export function testFailedTrial(database: Database): void {
     await until("the printed choices finish the job", 180_000, async () => {
       const { state, pause } = await readRun();
       if (pause) await type(pause.choices.find(({ asks }) => asks)?.command.replace("muster ", "") ?? "");
-      if (state !== "done" && state !== "aborted") return false;
+      if (!["done", "aborted", "failed"].includes(state)) return false;
       if ((await listTouched()).length === nodes.length) return (await muster(hosts, "status --check")).exitCode === 0;
       const { attention } = JSON.parse((await muster(hosts, "status -o json")).stdout);
-      const advice = /muster ((?:return|start|roll) [^"]+)"/.exec(JSON.stringify(attention))?.[1];
+      const order = /(order\.\d+) paused/.exec(JSON.stringify(attention))?.[1];
+      if (order) return await type(`resume ${order}`).then(() => false);
+      const advice = /muster ((?:host return|start|roll) [^"]+)"/.exec(JSON.stringify(attention))?.[1];
       await type(`${advice ?? `roll ${cluster}`} --yes`);
       return false;
     });
