@@ -10,7 +10,7 @@ import { connect } from "../shared/bus/nats.ts";
 import { type Clock, compressedClock, systemClock, trySleep } from "../shared/clock.ts";
 import type { AgentConfig } from "../shared/config/agent.ts";
 import { MusterError } from "../shared/errors.ts";
-import { reachedAt, serve } from "../shared/grpc/server.ts";
+import { formatEveryAddress, reachedAt, serve } from "../shared/grpc/server.ts";
 import { isSocket } from "../shared/grpc/unix-socket.ts";
 import { learnNatsServers, listServersToTry, natsOf } from "../shared/identity/nats-servers.ts";
 import { joinedFiles, ownCertificates } from "../shared/identity/own-certificates.ts";
@@ -58,7 +58,7 @@ interface Ready {
 }
 
 /** Where the controllers reach it. */
-const ANYWHERE = "0.0.0.0:7420";
+const ANYWHERE = formatEveryAddress(7420);
 /** How often the agent checks output that a daemon still writes after its start command has ended. */
 const SWEEP_MS = 60_000;
 /** How old the line in `systemctl status` may be, which people read first when an agent is silent. */

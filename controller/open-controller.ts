@@ -17,6 +17,7 @@ import { judgeRefusal } from "./agents/judge-refusal.ts";
 import { connectPower } from "./agents/power-devices.ts";
 import { PresenceCollector } from "./agents/presence-collector.ts";
 import { ProbeScheduler } from "./agents/probe-scheduler.ts";
+import { provePaths } from "./agents/prove-paths.ts";
 import { tellRemovals } from "./agents/tell-removals.ts";
 import type { FleetIdentity } from "./identity/fleet-identity.ts";
 import { removedControllerKeys } from "./identity/members.ts";
@@ -83,8 +84,9 @@ export async function openController(setup: ControllerSetup): Promise<Controller
   await markJournalFormat(`${config.state}/journal`);
   const speed = config.rehearsal?.speed ?? 1;
   const observations = emptyObservations(askerOf(journal.id, config.name), speed);
+  const addressOf = (host: string): string => config.agents.addresses[host] ?? `${host}:${config.agents.port}`;
   const agents = connectAgents({
-    addressOf: (host) => config.agents.addresses[host] ?? `${host}:${config.agents.port}`,
+    addressOf,
     certificates,
     fence: () => ({
       journal: journal.id,
@@ -99,6 +101,8 @@ export async function openController(setup: ControllerSetup): Promise<Controller
   const tellOfRemovals = tellRemovals({ hasGroup, members, agents, observations, leads: () => status.epoch > 0 });
   const presence = new PresenceCollector({ bus, observations, clock: systemClock, signal });
   const clock = compressedClock(speed);
+  if (!config.rehearsal)
+    void provePaths({ agents, addressOf, observations, leads: () => status.epoch > 0, clock, signal });
   const onLost = (reason: unknown) => stopping.abort(reason);
   const natsHosts = natsOf(config).servers.map(readServerHost);
   const orchestrator = new Orchestrator({

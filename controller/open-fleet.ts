@@ -7,6 +7,7 @@ import { dirname } from "node:path";
 import type { Bus } from "../shared/bus/bus.ts";
 import { systemClock } from "../shared/clock.ts";
 import { type ControllerConfig, DEFAULT_NATS_USERS } from "../shared/config/controller.ts";
+import { formatEveryAddress } from "../shared/grpc/server.ts";
 import { Certificates } from "../shared/identity/certificates.ts";
 import { natsOf } from "../shared/identity/nats-servers.ts";
 import { ownCertificates } from "../shared/identity/own-certificates.ts";
@@ -21,7 +22,7 @@ import { keepNatsUsers, knowsUser } from "./identity/nats-users-file.ts";
 import { Peers } from "./replication/peers.ts";
 
 /** Where other hosts reach the controller. */
-const ANYWHERE = "0.0.0.0:7410";
+const ANYWHERE = formatEveryAddress(7410);
 
 export interface OpenFleet {
   readonly api: Api;

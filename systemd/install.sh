@@ -33,6 +33,8 @@ install_agent() {
   install_file "$source/systemd/muster-commands.slice" "$units/muster-commands.slice"
   install_config "$source/systemd/etc/muster/agent.yaml" "$dest/etc/muster/agent.yaml"
   install_config "$source/systemd/etc/default/muster-agent" "$dest/etc/default/muster-agent"
+  install_config "$source/systemd/etc/needrestart.conf" "$dest/etc/needrestart/conf.d/muster-agent.conf"
+  install_firewall muster-agent
   install_command muster-agent
 }
 
@@ -42,6 +44,7 @@ install_controller() {
   install_config "$source/systemd/etc/muster/controller.yaml" "$dest/etc/muster/controller.yaml"
   install_config "$source/systemd/nats/muster-nats.conf" "$dest/etc/muster/nats.conf"
   install_config "$source/systemd/etc/default/muster-controller" "$dest/etc/default/muster-controller"
+  install_firewall muster-controller
   install_command muster-controller
   install_command muster
 }
@@ -88,6 +91,12 @@ install_file() { install -D -m 644 "$1" "$2"; }
 install_config() {
   if [ ! -e "$2" ]; then install -D -m 644 "$1" "$2"
   elif ! cmp -s "$1" "$2"; then install -D -m 644 "$1" "$2.sample"; fi
+}
+
+# These only name the ports, and open none.
+install_firewall() {
+  install_file "$source/systemd/firewall/$1.xml" "$dest/usr/lib/firewalld/services/$1.xml"
+  install_file "$source/systemd/firewall/$1.ufw" "$dest/etc/ufw/applications.d/$1"
 }
 
 install_command() { install -D -m 755 "$source/systemd/bin/$1" "$dest/usr/bin/$1"; }

@@ -34,12 +34,16 @@ function check(file: string, user: ExecutingUser | null): string | null {
     const stat = statSync(file, { throwIfNoEntry: false });
     if (!stat) return `${file} is not there`;
     if (!stat.isFile()) return `${file} is not a file`;
-    if (user !== null) return withheld(realpathSync(file), stat, user);
+    const denied = user && withheld(realpathSync(file), stat, user);
+    if (denied) return denied;
+    // Only the kernel knows of a noexec mount.
     accessSync(file, constants.X_OK);
     return null;
   } catch (error) {
     const code = (error as NodeJS.ErrnoException).code ?? String(error);
     if (code === "ENOENT" || code === "ENOTDIR") return `${file} is not there`;
+    if (code === "EACCES" && user)
+      return `${file} may not be executed although its mode allows it: check its mount for noexec`;
     return code === "EACCES" ? `${file} may not be executed by the agent's user` : `${file}: ${code}`;
   }
 }

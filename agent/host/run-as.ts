@@ -45,23 +45,22 @@ export function argvAs(
   environment: CommandEnvironment = {},
 ): Argv {
   const argv = addVariables(command, environment);
-  const kept = Object.keys(environment.secrets ?? {});
   switch (who.kind) {
     case "self":
       return login ? ownLoginArgv(argv) : argv;
     case "switch":
-      return login ? loginArgv(who.account.name, argv, kept) : switchedArgv(who.account, argv);
+      return login ? loginArgv(who.account.name, argv) : switchedArgv(who.account, argv);
   }
 }
 
+const ENTER_LOGIN_SHELL = `cd 2>/dev/null; exec "$SHELL" -l -c 'exec "$@"' muster "$@"`;
+
 /**
- * Runs the command in a login session of the account (PAM limits, profile). The wrapper is constant; argv is passed as positional
- * parameters. `--session-command` instead of `-c` keeps the caller's session and process group, so that a kill reaches all of it.
- * `kept`: variables that the session inherits.
+ * Runs the command in a login shell of the account, with PAM's limits. `runuser --login` would open a session of logind, which may kill
+ * the database when it ends. `--session-command` instead of `-c` keeps the caller's process group, so that a kill reaches all of it.
  */
-export function loginArgv(user: string, argv: readonly string[], kept: readonly string[] = []): Argv {
-  const keep = kept.length === 0 ? [] : [`--whitelist-environment=${kept.join(",")}`];
-  return ["runuser", "--login", ...keep, "--session-command", 'exec "$@"', "--", user, "muster", ...argv];
+export function loginArgv(user: string, argv: readonly string[]): Argv {
+  return ["runuser", "--session-command", ENTER_LOGIN_SHELL, "--", user, "muster", ...argv];
 }
 
 /** A login shell of the agent's own user, for its profile; argv is passed as positional parameters. */

@@ -3,6 +3,7 @@
  * Nothing in this folder may ever start a command of a product.
  */
 
+import { networkInterfaces } from "node:os";
 import type { Bus } from "../../shared/bus/bus.ts";
 import { type Clock, systemClock } from "../../shared/clock.ts";
 import type { AgentConfig } from "../../shared/config/agent.ts";
@@ -10,6 +11,7 @@ import { listWrongSettings } from "../../shared/config/find-mistakes.ts";
 import { listBootUnits } from "../../shared/definition/boot-setup.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { resolveTemplate, templateContext } from "../../shared/definition/template.ts";
+import { tryOr } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/log.ts";
 import { definitionName, type HeldDefinitions, INVALID_DIGEST } from "../../shared/products/held-definitions.ts";
 import type { LoadedProducts } from "../../shared/products/load-products.ts";
@@ -175,6 +177,7 @@ export function createReporting(options: ReportingOptions): Reporting {
       nodes: nodes.all().map(({ cluster, node }) => `${cluster}/${node}`),
       degraded: degraded(),
       observeOnly: config.observeOnly,
+      hostAddress: findHostAddress(),
     });
     try {
       bus.publish(agentSubject(config.host), heartbeat);
@@ -337,4 +340,9 @@ function listProductUnits(
       return [];
     }
   });
+}
+
+function findHostAddress(): string {
+  const addresses = Object.values(tryOr(networkInterfaces, {})).flat();
+  return addresses.find((one) => one && !one.internal && !one.scopeid)?.address ?? "";
 }

@@ -128,9 +128,9 @@ function properties(
   ];
 }
 
-/** SELinux labels Muster's own scripts as libraries, and would run them in systemd's confined domain. env leaves that domain. */
+/** Under SELinux, systemd may not execute files of a home or data folder, but env may. env would take a path with = for a variable. */
 function describeExec(argv: readonly string[]): [program: string, argv: string[], mayFail: boolean] {
-  const words = argv[0]?.startsWith("/usr/lib/muster/patch-") ? ["/usr/bin/env", ...argv] : [...argv];
+  const words = /^(\/usr)?\/s?bin\/|=/.test(argv[0] ?? "") ? [...argv] : ["/usr/bin/env", ...argv];
   return [words[0] ?? "", words, false];
 }
 

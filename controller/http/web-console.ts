@@ -2,7 +2,7 @@
 import { hostname } from "node:os";
 import { systemClock } from "../../shared/clock.ts";
 import type { ControllerConfig } from "../../shared/config/controller.ts";
-import { reachedAt } from "../../shared/grpc/server.ts";
+import { formatEveryAddress, reachedAt } from "../../shared/grpc/server.ts";
 import type { Certificates } from "../../shared/identity/certificates.ts";
 import type { Logger } from "../../shared/log.ts";
 import type { Api } from "../api/api-server.ts";
@@ -13,7 +13,7 @@ import { ConsoleAccess } from "./sessions/console-access.ts";
 import { certificateSigner, rehearsalSigner } from "./sessions/signer.ts";
 
 /** Where people on other hosts open it. */
-const ANYWHERE = "0.0.0.0:7411";
+const ANYWHERE = formatEveryAddress(7411);
 /** In a rehearsal, which serves plain HTTP. */
 const LOOPBACK = "127.0.0.1:0";
 

@@ -178,6 +178,8 @@ const SEVERITIES: Readonly<Record<AttentionReason | RedundancyAlarm, Severity | 
   "host-drained": "warning",
   "host-removed": "warning",
   "agent-hindered": "warning",
+  "agent-unreachable": "warning",
+  "agent-duplicate": "warning",
   "nats-unreachable": "warning",
   debt: "warning",
   "binding-disputed": "warning",

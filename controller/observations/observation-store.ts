@@ -36,6 +36,12 @@ export interface ReceivedHeartbeat {
   readonly retained: boolean;
   /** When its last pulse was received. Undefined: none ever arrived from this instance, so none is missed. */
   pulsedAt?: number;
+  /** Why the controller cannot call this instance, although it reports. */
+  callFailure?: string | undefined;
+  /** The instance that reported before this one, and since when the two are known. */
+  other?: { readonly heartbeat: AgentBeat; readonly sinceMs: number } | undefined;
+  /** When an instance that had been replaced last reported again. */
+  sharedAt?: number | undefined;
 }
 
 /** What all observations of one node have in common. */
@@ -120,9 +126,30 @@ export function recordHeartbeat(observations: ObservationStore, received: Receiv
   if (known && received.retained && !known.retained) return;
   if (known?.pulsedAt !== undefined && known.heartbeat.start === received.heartbeat.start)
     received.pulsedAt = known.pulsedAt;
+  if (known && !known.retained) Object.assign(received, compareInstances(known, received));
   observations.agents.set(received.heartbeat.host, received);
   forgetExcess(observations);
 }
+
+/** The last heartbeat of an agent that was restarted may arrive this late. */
+const OVERTAKEN_MS = 5_000;
+
+function compareInstances(
+  known: ReceivedHeartbeat,
+  { heartbeat, receivedAt }: ReceivedHeartbeat,
+): Partial<ReceivedHeartbeat> {
+  const { other, sharedAt, callFailure } = known;
+  if (known.heartbeat.start === heartbeat.start) return { other, sharedAt, callFailure };
+  const isBack = other?.heartbeat.start === heartbeat.start && heartbeat.sequence > other.heartbeat.sequence;
+  const isLate = isBack && receivedAt - other.sinceMs <= OVERTAKEN_MS;
+  // The return of the present instance after a late heartbeat proves nothing either.
+  if (isLate && sharedAt === undefined) return {};
+  return { other: { heartbeat: known.heartbeat, sinceMs: receivedAt }, sharedAt: isBack ? receivedAt : sharedAt };
+}
+
+/** Two agents report under one name. Each does so at least once in an idle interval. */
+export const isNameShared = ({ sharedAt }: ReceivedHeartbeat, now: number): boolean =>
+  sharedAt !== undefined && now - sharedAt < 1.5 * UNHEARD_HEARTBEAT_MS;
 
 /** A host that has sent no heartbeat yet is not known by its pulses alone. */
 export function recordPulse({ agents }: ObservationStore, host: string, receivedAt: number): void {
@@ -178,6 +205,7 @@ function checkObserver(
   const { host, boot } = received.observation;
   const agent = agents.get(host);
   if (!agent) return null;
+  if (isNameShared(agent, now)) return stale(`two agents report as ${host}`);
   // An observation is a sign of life too. Its age counts in real time, which the processes of a rehearsal need to answer.
   if (now - received.receivedAt > silentAfterMs(agent) * speed && isUnheard(agent, now))
     return stale(`the agent on ${host} is silent`);
@@ -214,6 +242,7 @@ export function latestObservations(
     const agent = observations.agents.get(received.observation.host);
     if (received.observation.token < floor) return stale(`no new result from ${node} yet`);
     if (received.retained) return stale(`${node} was not checked since this controller started (${probe})`);
+    if (agent && isNameShared(agent, now)) return stale(`two agents report as ${received.observation.host}`);
     // An observation is a sign of life too.
     if (agent && ageMs > silentAfterMs(agent) && isUnheard(agent, now))
       return stale(`the agent on ${received.observation.host} is silent`);

@@ -269,6 +269,8 @@ export function dialOptions({ servers }: NatsConfig, name: string, certificates:
     servers,
     name,
     reconnect: false,
+    // The library would ask DNS before /etc/hosts, and without a deadline.
+    resolve: false,
     noAsyncTraces: true,
     timeout: DIAL_WITHIN_MS,
     pingInterval: PING_EVERY_MS,

@@ -101,7 +101,7 @@ const mayBeUnset = (option: OptionDefinition): boolean =>
 
 /** Absolute, without `..`, because definitions append file names to it. */
 const PATH = /^\/[A-Za-z0-9._/-]+$/;
-const USER = /^[a-z_][a-z0-9_-]*$/;
+const USER = /^[A-Za-z_][A-Za-z0-9_.@-]*$/;
 const ADDRESS = /^[A-Za-z0-9:][A-Za-z0-9.:-]{0,252}$/;
 /** A name in a list, such as a service or database. Printable, and never an option of a command. */
 const NAME = /^[A-Za-z0-9_][A-Za-z0-9._:@/-]*$/;
@@ -112,7 +112,7 @@ function whatIsWrong(declaration: OptionDefinition, value: unknown): string | nu
     case "path":
       return isText(value, PATH) && !value.split("/").includes("..") ? null : "write an absolute path without `..`";
     case "user":
-      return unlessText(value, USER, "write a user name: lower-case letters, digits, `_` and `-`");
+      return unlessText(value, USER, "write a user name: letters, digits, `_`, `-`, `.` and `@`");
     case "port":
       return Number.isInteger(value) && Number(value) >= 1 && Number(value) <= 65535
         ? null

@@ -23,7 +23,11 @@ export const BUSY_TIMEOUT_MS = 20_000;
 /** Finds a restarted daemon within this time; the library's own back-off grows to two minutes. */
 const MAX_RECONNECT_MS = 1_000;
 
+/** No web proxy of the environment, and no TXT lookup, which a silent DNS server would hold up. */
+export const DIRECT: ChannelOptions = { "grpc.enable_http_proxy": 0, "grpc.service_config_disable_resolution": 1 };
+
 const OPTIONS: ChannelOptions = {
+  ...DIRECT,
   "grpc.keepalive_time_ms": KEEPALIVE_TIME_MS,
   "grpc.keepalive_timeout_ms": KEEPALIVE_TIMEOUT_MS,
   "grpc.keepalive_permit_without_calls": 1,

@@ -2,6 +2,8 @@
  * The gRPC server of both daemons: TLS, or a Unix socket that only root can open. Never plain text on a TCP port, because any
  * user of the host could call it there.
  */
+
+import { existsSync } from "node:fs";
 import {
   Server,
   ServerCredentials,
@@ -155,3 +157,7 @@ export function reachedAt(address: string, host: string): string {
   const colon = address.lastIndexOf(":");
   return EVERY_ADDRESS.has(address.slice(0, colon)) ? `${host}${address.slice(colon)}` : address;
 }
+
+/** `[::]` includes IPv4, but cannot be bound where IPv6 is off. */
+export const formatEveryAddress = (port: number): string =>
+  `${existsSync("/proc/net/if_inet6") ? "[::]" : "0.0.0.0"}:${port}`;

@@ -10,7 +10,7 @@ import { ChannelCredentials } from "@grpc/grpc-js";
 import { ENDPOINT } from "../config/endpoint.ts";
 import type { TlsConfig } from "../config/parts.ts";
 import { MusterError } from "../errors.ts";
-import { fromServiceError } from "../grpc/channel.ts";
+import { DIRECT, fromServiceError } from "../grpc/channel.ts";
 import { isSocket } from "../grpc/unix-socket.ts";
 import { replaceFileSync } from "../replace-file.ts";
 import type { JoinResponse } from "../wire/generated/muster/controller/v1/JoinResponse.ts";
@@ -125,7 +125,10 @@ function callJoin(
   const checkServerIdentity = (_: string, { subjectaltname }: PeerCertificate) =>
     identityIn(subjectaltname)?.kind === "controller" ? undefined : new Error("the server is not a controller");
   const credentials = ChannelCredentials.createSsl(authority, null, null, { checkServerIdentity });
-  const client = new JoiningClient(controller, credentials, { "grpc.ssl_target_name_override": "muster.invalid" });
+  const client = new JoiningClient(controller, credentials, {
+    ...DIRECT,
+    "grpc.ssl_target_name_override": "muster.invalid",
+  });
   return new Promise<JoinResponse>((resolve, reject) => {
     client.join(request, { deadline: Date.now() + JOIN_WITHIN_MS }, (error, response) =>
       response ? resolve(response) : reject(fromServiceError(error, "controller-away")),

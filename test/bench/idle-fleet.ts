@@ -52,6 +52,7 @@ export function reportOf(
       earlier: [],
       degraded: "",
       observeOnly: false,
+      hostAddress: "",
       digests: { atscale: atscale.digest },
     },
   };

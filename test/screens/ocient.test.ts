@@ -112,6 +112,7 @@ function hear({ observations }: FakeOffice, host: string, boot: string, now: num
     beatMs: 30_000,
     pulseMs: 0,
     observeOnly: false,
+    hostAddress: "",
     runs: [],
     ...life,
     ...about,

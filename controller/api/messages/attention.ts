@@ -7,6 +7,7 @@ import { VERSION } from "../../../shared/version.ts";
 import type { AttentionInput } from "../../../shared/wire/generated/muster/controller/v1/Attention.ts";
 import { isLeftToAutostart } from "../../autostart/decide-autostart.ts";
 import { readIntent } from "../../autostart/wanted-record.ts";
+import { listAgentFaults } from "../../observations/agent-faults.ts";
 import { type AgentPresence, agentPresence } from "../../observations/agent-presence.ts";
 import { holdsDefinition } from "../../observations/held-by-host.ts";
 import { listAlarms } from "../../observations/layout/compare-layout.ts";
@@ -41,6 +42,8 @@ const ATTENTION_REASONS = [
   "host-removed",
   "host-drained",
   "agent-hindered",
+  "agent-unreachable",
+  "agent-duplicate",
   "node-differs",
   "cluster-stopped",
   "debt",
@@ -78,6 +81,7 @@ export function attention(
   for (const drain of drains)
     if (isExpectedDown(drain, wallMs) && hosts.get(drain.host)?.is !== "present") hosts.delete(drain.host);
   const unreached = [...hosts.keys()].filter((host) => unreachable.has(host)).sort();
+  const faults = listAgentFaults(orchestrator.observations, hosts.keys(), orchestrator.now());
   const { autostart } = now;
   const isComingBack = autostart !== null && autostart.state !== "ready" && !autostart.waitsForPerson;
   const found = [
@@ -87,6 +91,10 @@ export function attention(
     ...unapproved(orchestrator, now, wallMs),
     ...cannotReport(unreached),
     ...reportRemoved(removed),
+    ...[...Map.groupBy(faults, ({ rule }) => rule)].map(([reason, same]) => {
+      const texts = same.map(({ message }) => message);
+      return { reason, message: list(texts, "; "), command: "muster doctor" };
+    }),
     // Agents report through NATS: without it, their silence says nothing.
     ...(orchestrator.natsAwaySince() === null
       ? [...silentAgents(hosts, unreached, orchestrator.observations.speed), ...degradedAgents(hosts)]

@@ -76,6 +76,8 @@ function findNextStep({ cluster, reason, command }: Attention, status: Status): 
     }
     case "agent-silent":
     case "agent-hindered":
+    case "agent-unreachable":
+    case "agent-duplicate":
     case "host-removed":
     case "nats-unreachable":
     case "version-differs":

@@ -12,6 +12,7 @@ import { VERSION } from "../../../shared/version.ts";
 import type { PresenceCollector } from "../../agents/presence-collector.ts";
 import type { ProbeScheduler } from "../../agents/probe-scheduler.ts";
 import type { DiscoveredSite } from "../../discovery/discovered-site.ts";
+import { listAgentFaults } from "../../observations/agent-faults.ts";
 import { agentPresence } from "../../observations/agent-presence.ts";
 import { noObservations, type ObservationReader } from "../../observations/observation-reader.ts";
 import type { ObservationStore } from "../../observations/observation-store.ts";
@@ -154,6 +155,9 @@ export class Planner {
     const { product, file, warnings = [] } = known.definition;
     const used = known.cluster.nodes.flatMap((node) => (plan.without.includes(node.name) ? [] : node.host));
     const invalid = refuseInvalidDefinition(product, this.#dependencies.definitions, observations, used);
+    const faults = options.unattended || options.checks === "skip" ? [] : listAgentFaults(observations, used, beganMs);
+    // Its own refusals and warnings rest on what these agents could not be asked.
+    if (faults.length > 0 && plan.refused.length > 0) return { ...plan, warnings: [], notes: [], refused: faults };
     const observing = refuseObservingHosts(observations, known.cluster, plan, options);
     return {
       ...plan,

@@ -3,7 +3,8 @@ after_install() {
   systemd-sysusers muster.conf
   # Earlier packages began with this list, which admits everybody.
   if grep -qsxF 'authorization { users: [] }' /var/lib/muster/nats-users.conf; then rm /var/lib/muster/nats-users.conf; fi
-  systemd-tmpfiles --create muster.conf
+  # It fails in an image build without /proc. The first boot then makes the folders.
+  systemd-tmpfiles --create muster.conf || [ ! -e /proc/self ]
 }
 
 after_upgrade() { after_install; }

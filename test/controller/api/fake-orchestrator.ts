@@ -101,7 +101,17 @@ export function fleetOf(
       digests: { atscale: atscale.digest },
     };
     recordHeartbeat(observations, {
-      heartbeat: { host, beatMs: 30_000, pulseMs: 0, observeOnly: false, runs: [], ...life, ...about, ...beat },
+      heartbeat: {
+        host,
+        beatMs: 30_000,
+        pulseMs: 0,
+        observeOnly: false,
+        hostAddress: "",
+        runs: [],
+        ...life,
+        ...about,
+        ...beat,
+      },
       receivedAt: NOW - agentAgeMs,
       retained,
     });

@@ -140,6 +140,7 @@ export async function beginAgent(ports: AgentPorts): Promise<AgentLife> {
       beatMs: beats.everyMs,
       pulseMs: 0,
       observeOnly: false,
+      hostAddress: "",
       runs: commands.listRuns(),
     };
     const held = {
