@@ -45,8 +45,9 @@ export function testFailedTrial(database: Database): void {
     const [canary] = await listTouched();
     const changes = ["restart", "roll", "patch --reboot never"].map((verb) => `${verb} ${cluster} --yes --detach`);
     const commands = [...changes, `resume ${cluster}`, `retry ${cluster} ${canary}`, `abort ${cluster}`];
-    for (let round = 0; round < 10; round += 1) {
-      const line = commands[randomInt(commands.length)] ?? "";
+    const drawn = Array.from({ length: 10 }, () => commands[randomInt(commands.length)] ?? "");
+    // The last two leave the most to clean up: a drained host and a paused order.
+    for (const line of [...drawn, ...changes.slice(-1), `abort ${cluster}`]) {
       // An open run would refuse every change by its lock alone.
       if (changes.includes(line)) await muster(hosts, `abort ${cluster}`);
       await type(line);
@@ -56,6 +57,7 @@ export function testFailedTrial(database: Database): void {
     await runOnAll(hosts, database, `systemctl reset-failed ${unit}`);
     await until("the printed choices finish the job", 180_000, async () => {
       const { state, pause } = await readRun();
+      console.log(state, await listTouched());
       if (pause) await type(pause.choices.find(({ asks }) => asks)?.command.replace("muster ", "") ?? "");
       if (!["done", "aborted", "failed"].includes(state)) return false;
       if ((await listTouched()).length === nodes.length) return (await muster(hosts, "status --check")).exitCode === 0;
