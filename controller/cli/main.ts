@@ -18,4 +18,5 @@ process.exitCode = await runCommandLine(words, terminal, async (settings, comman
 });
 
 // gRPC cannot cancel a connection attempt, and one that a firewall drops would keep the process for two minutes.
-process.stdout.write("", () => setTimeout(() => process.exit(), 1_000).unref());
+if (process.getActiveResourcesInfo().includes("ConnectWrap"))
+  process.stdout.write("", () => setTimeout(() => process.exit(), 1_000).unref());

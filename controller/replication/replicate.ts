@@ -3,11 +3,15 @@
  * an empty store, and its first leader fills that from its files.
  */
 import { randomBytes } from "node:crypto";
+import { systemClock } from "../../shared/clock.ts";
 import type { ReplicateRequest } from "../../shared/wire/generated/muster/controller/v1/ReplicateRequest.ts";
 import type { ReplicateResponse } from "../../shared/wire/generated/muster/controller/v1/ReplicateResponse.ts";
 import type { Peer } from "./judge-redundancy.ts";
 import type { Peers } from "./peers.ts";
 import { GROUP_SIZE, HOST_NAME } from "./site-record.ts";
+
+/** A controller that has just joined needs this long to report, and to verify its copy. */
+const STARTING_MS = 30_000;
 
 /** `moving`: the runs that are under way. */
 export async function replicate(
@@ -16,7 +20,14 @@ export async function replicate(
   moving: readonly string[],
 ): Promise<ReplicateResponse> {
   const names = peers.list().map(({ name }) => name);
-  await Promise.all(names.map((name) => peers.ask(name)));
+  const askAll = (): Promise<unknown> => Promise.all(names.map((name) => peers.ask(name)));
+  const isStarting = (): boolean =>
+    names.length === GROUP_SIZE &&
+    !peers.record.group &&
+    peers.list().some(({ report }) => !report || report.copyProblem);
+  const untilMs = systemClock.now() + STARTING_MS;
+  await askAll();
+  while (isStarting() && systemClock.now() < untilMs) await systemClock.sleep(1_000).then(askAll);
   const { group } = peers.record;
   const respond = (state: string, reasons: string[] = []): ReplicateResponse => ({
     state,

@@ -1,8 +1,7 @@
 /** A controller and agents of this version open the journal and ledgers that 9ecb3e5 left: see test/fixtures/released/README.md. */
 import { readFileSync } from "node:fs";
 import { brotliDecompressSync } from "node:zlib";
-import { expect, test, vi } from "vitest";
-import * as powerMessage from "../../controller/api/messages/power-message.ts";
+import { expect, test } from "vitest";
 import { callAt, openSite, RECORDING, type Recording, showOrder } from "./order-site.ts";
 
 const { wallMs, streams, disks }: Recording = JSON.parse(
@@ -25,7 +24,16 @@ const SCREENS = new Map(
     .map((part) => [part.slice(0, part.indexOf("\n")), part.slice(part.indexOf("\n") + 1)]),
 );
 
-const unpad = (screen = "") => screen.replace(/ {2,}/g, "  ");
+/** The release did not say that a stop had been undone. */
+const dropUndoing = (text: string) =>
+  text
+    .replaceAll("SAFE TO POWER OFF", "Stopped")
+    .replace(
+      /\. Since then: (started again by \w+\.\d+|\S+ is no longer drained|\S+ has started nodes on its hosts)/g,
+      "",
+    );
+const unpad = (screen = "") => dropUndoing(screen.replace(/\s+/g, " "));
+const parse = (json = "") => JSON.parse(dropUndoing(json));
 
 /** The simulated disk has written before its promise is returned, so agents find everything when they start. */
 function openRecording() {
@@ -46,20 +54,16 @@ test("a drain, a deadline, a power cut, a waiting window and a patch show the sa
   const { world, desk } = openRecording();
   // No agent answers, so nothing changes.
   for (const host of world.stage.hosts.values()) host.switchOff();
-  const present = await callAt(desk, wallMs, "ListOrders", {});
-  expect(present.runs.find(({ id }) => id === "order.5")?.undone).toBe("started again by app.4");
-  // The release did not say that a stop had been undone. Everything else is the same.
-  vi.spyOn(powerMessage, "describeOrderPower").mockReturnValue({});
-  vi.spyOn(powerMessage, "describeRunPower").mockReturnValue({});
   const { runs } = await callAt(desk, wallMs, "ListOrders", {});
-  expect(runs).toMatchObject(JSON.parse(SCREENS.get("list") ?? ""));
+  expect(runs.find(({ id }) => id === "order.5")?.undone).toBe("started again by app.4");
+  expect(parse(JSON.stringify(runs))).toMatchObject(parse(SCREENS.get("list")));
   expect(runs).toHaveLength(9);
   for (const { id } of runs) {
     const [screens, json] = (await showOrder(desk, wallMs, id)).split(/\n(?=\{)/);
     const [recorded, recordedJson] = (SCREENS.get(id) ?? "").split(/\n(?=\{)/);
     expect(unpad(screens)).toBe(unpad(recorded));
     // Later versions may add keys.
-    expect(JSON.parse(json ?? "")).toMatchObject(JSON.parse(recordedJson ?? ""));
+    expect(parse(json)).toMatchObject(parse(recordedJson));
   }
 });
 

@@ -93,9 +93,12 @@ describe.runIf(process.env.LAB_CONTROLLERS)("three controllers", { timeout: WITH
     await expectHistory("pg-1");
   });
 
-  test("each host in turn is lost", async () => {
+  test("the group is formed", async () => {
     await runMuster(ADMIN, REPLICATE);
     await awaitHealthy(ADMIN);
+  });
+
+  test("each host in turn is lost", async () => {
     expect(await runShell(ADMIN, "muster doctor -o json || true")).toContain("redundancy-whole");
     expect(await runShell("pg-1", "journalctl -u muster-nats --since -20s")).not.toContain("handshake");
     await loseEachHost(FIRST, expectHistory);
