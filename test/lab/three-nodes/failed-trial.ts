@@ -57,9 +57,8 @@ export function testFailedTrial(database: Database): void {
     await runOnAll(hosts, database, `systemctl reset-failed ${unit}`);
     await until("the printed choices finish the job", 180_000, async () => {
       const { state, pause } = await readRun();
-      console.log(state, await listTouched());
       if (pause) await type(pause.choices.find(({ asks }) => asks)?.command.replace("muster ", "") ?? "");
-      if (!["done", "aborted", "failed"].includes(state)) return false;
+      if (!["done", "aborted", "waiting"].includes(state)) return false;
       if ((await listTouched()).length === nodes.length) return (await muster(hosts, "status --check")).exitCode === 0;
       const { attention } = JSON.parse((await muster(hosts, "status -o json")).stdout);
       const order = /(order\.\d+) paused/.exec(JSON.stringify(attention))?.[1];
