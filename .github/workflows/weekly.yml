@@ -1,0 +1,35 @@
+name: Weekly
+on:
+  schedule:
+    - cron: "17 2 * * 0"
+  workflow_dispatch:
+permissions:
+  contents: read
+jobs:
+  tables:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    steps:
+      - uses: actions/checkout@v4
+      - run: npm run long -- test/long/changes.test.ts test/long/choices.test.ts
+  storms:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    strategy:
+      fail-fast: false
+      matrix:
+        mode: ["", --nights, --power, --reboots, --proxies, --rollouts]
+    steps:
+      - uses: actions/checkout@v4
+      - run: |
+          first=$(shuf -i 1-100000000 -n 1)
+          npm run -s simulate -- --seeds "$first..$((first + 299))" ${{ matrix.mode }}
+  lab:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+      - run: sudo apt-get update && sudo apt-get install -y debootstrap debian-archive-keyring
+      - run: sudo env "PATH=$PATH" npm run lab -- test etcd --release 12
