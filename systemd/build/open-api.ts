@@ -65,6 +65,7 @@ const STATES: Readonly<Record<string, readonly string[]>> = {
     ...listAll<Exclude<OrderStepState, RunState>>()("waiting", "beginning", "skipped", "unneeded", "untouched"),
   ],
   "Approval.state": listAll<ApprovalLife["is"]>()("waiting", "approved", "declined", "expired", "outdated", "replaced"),
+  "ControllerState.state": ["leading", "standby", "starting", "unreachable", "removed"],
   "ClusterStatus.state": CLUSTER_STATES,
   "RelatedCluster.state": CLUSTER_STATES,
   "DiagnosedCluster.state": CLUSTER_STATES,

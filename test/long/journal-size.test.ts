@@ -1,4 +1,4 @@
-/** Backs up and restores a long journal, and prints the figures of docs/backup.md. */
+/** Backs up and restores a long journal, and prints the figures of docs/controllers.md. */
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";

@@ -1,11 +1,10 @@
 /** With trials, the nodes that have had their turn stay watched. A crash counts even if no probe saw the server down. Pure. */
 
 import { findNode } from "../../../shared/cluster/cluster.ts";
-import type { Definition } from "../../../shared/definition/schema.ts";
 import { halfOf } from "../../plan/drain/roll-halves.ts";
 import { goalOf } from "../../plan/node-states.ts";
 import type { Instance } from "../../plan/rollout/rollout-types.ts";
-import { describeTrial, isChange, isOpen, TRIAL_FAILED } from "../../plan/rollout/trials.ts";
+import { describeTrial, isOpen, TRIAL_FAILED } from "../../plan/rollout/trials.ts";
 import { REVERIFY_WITHIN_MS, scaledDeadline } from "../decide/deadlines.ts";
 import type { Decision, DecisionInput } from "../decide/decision.ts";
 import { pause } from "../decide/pause-run.ts";
@@ -21,7 +20,6 @@ import { currentPhase } from "../model/run.ts";
 import { findTurn } from "../model/run-turns.ts";
 import { skippedIn } from "../model/skipped-nodes.ts";
 import { shortList, truncateEvidence } from "../model/truncate-evidence.ts";
-import { precedesStopInRoll } from "../turns/check-turn.ts";
 
 /** For the event that ends a phase: the servers of the nodes that are back, and of done nodes that a person may have repaired. */
 export function recordInstances(
@@ -107,12 +105,6 @@ export function checkDoneNodesAtEnd(run: Run, input: DecisionInput): Decision | 
     timers,
     effects,
   };
-}
-
-/** The commands of a change up to the one that takes a node down: in each turn, and before the outage of a restart or a patch. */
-export function precedesChange(run: Run, definition: Definition, phase: RunPhase): boolean {
-  if (phase.plan.part !== "stop") return precedesStopInRoll(run, definition, phase);
-  return isChange(run.plan.verb, run.options) && !hasBegunOutage(run);
 }
 
 /** While a trial is unresolved, only nodes that are on trial themselves may go down. */

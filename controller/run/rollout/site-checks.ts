@@ -12,7 +12,7 @@ import { countHeldMs, holdBack } from "../preconditions/holds.ts";
 import { isOverridden } from "../preconditions/requirements-precondition.ts";
 import { holdsClients } from "../proxies/follow-leader.ts";
 import { ProxyTurn } from "../proxies/proxy-turn.ts";
-import { precedesChange } from "./done-nodes.ts";
+import { precedesChange } from "../turns/check-turn.ts";
 
 export const SITE_CHECK_RULE = "site-check";
 /** In real time. Longer than the pause between two calls, and than the deadline of one. */

@@ -11,6 +11,7 @@ import { halfOf } from "../../plan/drain/roll-halves.ts";
 import { goalOf } from "../../plan/node-states.ts";
 import { bindingOf } from "../../plan/phases/select.ts";
 import { findStopIndex, isHandOver } from "../../plan/phases/turns.ts";
+import { isChange } from "../../plan/rollout/trials.ts";
 import { currentObservations } from "../decide/current-observations.ts";
 import { ROLES_WITHIN_MS, scaledDeadline } from "../decide/deadlines.ts";
 import type { Decision, DecisionInput, Effect } from "../decide/decision.ts";
@@ -20,6 +21,7 @@ import { describeBound } from "../decide/phase/copies-recheck.ts";
 import { differs } from "../decide/phase/phase-start.ts";
 import { evaluateNode, isStopped } from "../decide/step/evaluate-node.ts";
 import { listPending } from "../model/evolve-manual.ts";
+import { hasBegunOutage } from "../model/evolve-trials.ts";
 import type { Run, RunPhase } from "../model/run.ts";
 import { listBoundNodes } from "../model/run.ts";
 import { findTurn, hasIssued } from "../model/run-turns.ts";
@@ -45,6 +47,12 @@ export function precedesStopInRoll(run: Run, definition: Definition, phase: RunP
   // In a group, an earlier node of the same phase may be down already.
   const hasStopped = turn.phases[stop]?.steps.values().some(({ is }) => is === "seen");
   return !hasStopped && plans.findLastIndex((plan) => plan.name === name) <= stop;
+}
+
+/** The commands of a change up to the one that takes a node down: in each turn, and before the outage of a restart or a patch. */
+export function precedesChange(run: Run, definition: Definition, phase: RunPhase): boolean {
+  if (phase.plan.part !== "stop") return precedesStopInRoll(run, definition, phase);
+  return isChange(run.plan.verb, run.options) && !hasBegunOutage(run);
 }
 
 /** Null if the turn goes on as planned. */

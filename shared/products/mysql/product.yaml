@@ -181,10 +181,7 @@ probes:
       backups: { file: backups.sql }
       running: { file: long-work.sql }
       transactions: { file: open-transactions.sql }
-      untracked: >-
-        SELECT name FROM performance_schema.setup_instruments WHERE name = 'transaction' AND 'NO' IN (enabled, timed)
-        UNION SELECT name FROM performance_schema.setup_consumers WHERE enabled = 'NO'
-        AND name IN ('events_transactions_current', 'global_instrumentation', 'thread_instrumentation')
+      untracked: { file: untracked.sql }
       channels: { file: channels.sql }
       settings: { file: group-wide.sql }
       shutdown: SELECT @@innodb_fast_shutdown AS fast

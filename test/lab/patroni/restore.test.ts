@@ -1,4 +1,4 @@
-/** The controller's host is lost with its NATS. The admin has only a backup that is several runs old, and follows docs/backup.md. */
+/** The controller's host is lost with its NATS. The admin has only a backup that is several runs old, and follows docs/controllers.md. */
 import { beforeEach, expect, test } from "vitest";
 import { REPOSITORY } from "../hosts.ts";
 import { installPart } from "../install-muster.ts";
