@@ -17,7 +17,7 @@ const WITHIN_MS = 3_600_000;
 const scenes = new WeakMap<ProductModel, ReturnType<typeof chooseScene>>();
 
 /** The person at the controls. */
-export class RolloutDesk extends ChangedRun {
+class RolloutDesk extends ChangedRun {
   siteFailure: string | null = null;
   /** The models of the three named products have its `fault` too. */
   readonly world = this.stage.world as AnyHosts;
@@ -146,7 +146,7 @@ async function actAtRandom(desk: RolloutDesk, draw: Dice, verbs: readonly Verb[]
 }
 
 /** After the repair, choice 1 and a roll must lead to a healthy cluster without an alarm. */
-export async function finishJob(desk: RolloutDesk): Promise<void> {
+async function finishJob(desk: RolloutDesk): Promise<void> {
   const { stage, operator } = desk;
   for (let round = 0; round < 4 && operator.open; round += 1) {
     await desk.takeFirstChoice();
