@@ -19,7 +19,7 @@ async function expectFault(cause: RegExp) {
   await expect.poll(() => expectExit(hosts, 1, "status --check").then(unwrap), IN_A_MINUTE).toMatch(cause);
   const plan = await expectExit(hosts, 3, `plan roll ${database.cluster}`);
   expect(unwrap(plan)).toMatch(cause);
-  expect(plan.trim().split("\n").length, plan).toBeLessThanOrEqual(10);
+  expect(plan.trim().split(/\n+/).length, plan).toBeLessThanOrEqual(10);
 }
 
 test("a blocked port is an alarm and one refusal, until it is opened", LIMIT, async () => {

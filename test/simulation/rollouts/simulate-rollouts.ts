@@ -156,6 +156,12 @@ async function finishJob(desk: RolloutDesk): Promise<void> {
   await desk.abortAll();
   const refused = await desk.returnHosts();
   if (desk.listAlarms().length > 0) refused.push(...(await desk.type("roll")));
+  // An abort that leaves a node down advises a start, and Ocient allows no roll before that.
+  if (refused.some((text) => text.startsWith("segments-whole"))) {
+    refused.push(...(await desk.type("start")));
+    await desk.settle(30_000);
+    refused.push(...(await desk.type("roll")));
+  }
   await desk.settle(30_000);
   const left = [...desk.listAlarms(), ...desk.nodes.filter((node) => !desk.isRunning(node))];
   if (left.length > 0) stage.witness.fault(`after the repair: ${[...refused, ...left].join("; ")}`);
