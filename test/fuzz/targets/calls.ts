@@ -8,6 +8,7 @@ import type protobuf from "protobufjs";
 import { joiningService } from "../../../controller/api/api-server.ts";
 import { fleetHandlers } from "../../../controller/api/fleet-service.ts";
 import { consoleCalls, memberCalls } from "../../../controller/api/handlers/member-handler.ts";
+import { createReplicationCalls } from "../../../controller/api/handlers/replication-handler.ts";
 import { Doctor } from "../../../controller/doctor/doctor.ts";
 import { FleetIdentity } from "../../../controller/identity/fleet-identity.ts";
 import { systemClock } from "../../../shared/clock.ts";
@@ -64,6 +65,7 @@ const fleet = async (): Promise<Handlers> => {
   const handlers = {
     Diagnose: answerUnary(doctor.diagnose.bind(doctor), () => {}),
     ...fleetHandlers(office, log, stopping),
+    ...createReplicationCalls(null, () => office),
     ...memberCalls(await newFleet(), () => "ctl-1:7410", systemClock),
     ...consoleCalls(({ who, identity }) => ({ link: `https://ctl-1:7411/#link=${who}${identity}`, untilMs: 1 })),
   };

@@ -156,8 +156,8 @@ async function finishJob(desk: RolloutDesk): Promise<void> {
   await desk.abortAll();
   const refused = await desk.returnHosts();
   if (desk.listAlarms().length > 0) refused.push(...(await desk.type("roll")));
-  // An abort that leaves a node down advises a start, and Ocient allows no roll before that.
-  if (refused.some((text) => text.startsWith("segments-whole"))) {
+  // An abort in the middle of a turn advises a start. Ocient and SingleStore allow no roll before that.
+  if (refused.some((text) => /^(segments-whole|partitions-balanced)/.test(text))) {
     refused.push(...(await desk.type("start")));
     await desk.settle(30_000);
     refused.push(...(await desk.type("roll")));
