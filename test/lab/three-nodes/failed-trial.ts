@@ -58,7 +58,7 @@ export function testFailedTrial(database: Database): void {
     await until("the printed choices finish the job", 180_000, async () => {
       const { state, pause } = await readRun();
       if (pause) await type(pause.choices.find(({ asks }) => asks)?.command.replace("muster ", "") ?? "");
-      if (!["done", "aborted", "waiting"].includes(state)) return false;
+      if (["running", "paused", "aborting"].includes(state)) return false;
       if ((await listTouched()).length === nodes.length) return (await muster(hosts, "status --check")).exitCode === 0;
       const { attention } = JSON.parse((await muster(hosts, "status -o json")).stdout);
       const order = /(order\.\d+) paused/.exec(JSON.stringify(attention))?.[1];
