@@ -36,6 +36,8 @@ export const DEFERRED = [
   "test/console/",
   "test/screens/screens.test.ts",
   "test/fuzz/",
+  "test/scenarios/safeguards/options-by-verb.test.ts",
+  "test/simulation/drift/",
   "test/simulation/crash-points.test.ts",
   "test/lab/agent.test.ts",
   "test/lab/transient-units.test.ts",

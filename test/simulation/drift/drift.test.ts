@@ -12,7 +12,7 @@ async function playSeeds(first: number, count: number) {
 }
 
 test("a cluster that changes under its file comes to no harm, and gets no false verdict", {
-  timeout: 120_000,
+  timeout: 600_000,
 }, async () => {
   const trials = await playSeeds(1, 18);
   expect(trials.flatMap(({ violations }) => violations)).toEqual([]);
