@@ -53,7 +53,7 @@ describe("options", () => {
 
   test.each([
     ["root", ["opt", "/", "/a/../b", "/a b", "/a\n", "/a;b", "/a$b", 7]],
-    ["user", ["Root", "", "-x", "a b", "a\n", "root;id"]],
+    ["user", ["-root", "", "-x", "a b", "a\n", "root;id"]],
     ["web", [0, 65536, 1.5, "80", null]],
     ["limit", [1, Number.NaN, Number.POSITIVE_INFINITY, "5"]],
     ["strict", ["true", 1, null]],
