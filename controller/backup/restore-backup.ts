@@ -137,7 +137,11 @@ function removeMembers(draft: string, ids: readonly string[], controller: string
       throw new MusterError("bad-input", `--without ${id}: name another member of the backup, as --check lists them`);
     list.merge([remove(member, { who, atMs: Date.now() })]);
   }
-  return [...list.all.values()].filter(({ removed }) => !removed);
+  const members = [...list.all.values()].filter(({ removed }) => !removed);
+  // A controller that once joined would go on waiting for the NATS of a host that is gone.
+  if (members.filter(({ kind }) => kind === "controller").length === 1)
+    fs.rmSync(join(draft, "identity/nats-servers"), { force: true });
+  return members;
 }
 
 function describeBackup(backup: BackupHeader & { readonly events: number }, members: readonly Member[]): string[] {
