@@ -33,18 +33,20 @@ export function groupByHost<Step extends PatchStep>(steps: readonly Step[]): Pat
   const rows = new Map<string, Step[]>();
   let stops: Step[] = [];
   let stopped: Step[][] = [];
-  for (const [i, step] of steps.entries()) {
-    if (step.verb !== "start" && steps[i - 1]?.verb === "start") [stops, stopped] = [[], []];
+  // The drain and the return of a group are in the row of each of its hosts.
+  const placed = steps.flatMap((step) => step.host.split(", ").map((host) => ({ step, host })));
+  for (const [i, { step, host }] of placed.entries()) {
+    if (step.verb !== "start" && placed[i - 1]?.step.verb === "start") [stops, stopped] = [[], []];
     if (step.verb === "stop") stops.push(step);
     else if (step.verb === "start") for (const row of stopped) row.push(step);
     else {
-      const row = rows.get(step.host) ?? [];
+      const row = rows.get(host) ?? [];
       if (stops.length > 0 && !stopped.includes(row)) {
         row.push(...stops);
         stopped.push(row);
       }
       row.push(step);
-      rows.set(step.host, row);
+      rows.set(host, row);
     }
   }
   return [...rows].map(([host, own]) => ({ host, steps: own }));

@@ -159,6 +159,33 @@ test("AtScale: the configurator runs on every node in the outage, and a failure 
   expect(await exits(0, "status --check")).toContain("5/5");
 });
 
+test("a patch by group names who goes down together, and a failed host can be skipped", async () => {
+  const { exits, fleet } = await open({}, "singlestore");
+  const patched: string[] = [];
+  fleet.stage.world.runOnHost = async (host) => Number(patched.push(host) > 0 && host === "l1");
+  expect(await exits(5, "patch db --by-group --hosts l1,l2,l3,l4 --reboot never --yes")).toMatch(
+    /1 +l1, l3 together +at once +drain db, patch, return db\n2 +l2, l4 together +after 1/,
+  );
+  await exits(0, "skip order.1 l1 --reason later");
+  expect(await exits(0, "watch order.1")).toContain("3 of 4 hosts patched");
+  expect(patched.toSorted()).toEqual(["l1", "l2", "l3", "l4"]);
+  await exits(0, "status --check");
+});
+
+test("a host of a group cannot be skipped while its patch hangs, and gets no start", async () => {
+  const { exits, fleet, commands, pass } = await open({}, "singlestore");
+  fleet.stage.world.runOnHost = async (host) => (host === "l1" ? await new Promise<number>(() => {}) : 0);
+  await exits(130, "patch db --by-group --reboot never --yes --detach");
+  await pass(3_700_000);
+  expect(await exits(3, "skip order.1 l1 --reason later")).toContain("patch l1 has no result yet");
+  await pass(600_000);
+  expect(
+    commands()
+      .filter((line) => /-node$/.test(line))
+      .sort(),
+  ).toEqual(["l1 stop-node", "l3 stop-node"]);
+});
+
 async function timePatch(leaves: number, flags: string) {
   const nodes = Object.fromEntries(Array.from({ length: leaves }, (_, i) => [`l${i + 1}`, ["leaf"]]));
   const text = writeCluster("wh", "singlestore", { m1: ["master-aggregator"], c1: ["child-aggregator"], ...nodes });

@@ -8,6 +8,14 @@ export function groupByHost<T extends { readonly host: string }>(steps: readonly
   return [...Map.groupBy(steps, ({ host }, i) => host || i).values()];
 }
 
+/** The same, but the hosts that are drained together share an entry. */
+export function groupByTurn<T extends { readonly host: string }>(steps: readonly T[]): T[][] {
+  const groups = new Map(
+    steps.flatMap(({ host }) => (host.includes(", ") ? host.split(", ").map((one) => [one, host] as const) : [])),
+  );
+  return [...Map.groupBy(steps, ({ host }, i) => groups.get(host) ?? (host || i)).values()];
+}
+
 /** When a step begins that follows no other. */
 export const describeBegin = ({ waitsForWindow }: OrderPlan): string => (waitsForWindow ? "in its window" : "at once");
 
@@ -25,7 +33,9 @@ export function condensePatch(order: Order, most: number): OrderStep[] {
   const reached = new Set(listReachedSteps(order));
   const rows = groupByHost(order.steps).flatMap((steps): OrderStep[] => {
     const patch = steps.find(({ verb }) => verb === "patch");
-    if (!patch) return steps;
+    // Of a group's drain and return, only the one that is due.
+    if (!patch)
+      return steps[0]?.host.includes(", ") ? steps.filter((step) => reached.has(step) && !isOver(step)) : steps;
     const current = steps.find((step) => !isOver(step));
     if (current) return [reached.has(current) ? current : { ...patch, sentence: "" }];
     const elapsedMs = steps.reduce((sum, step) => sum + Math.max(0, step.elapsedMs), 0);

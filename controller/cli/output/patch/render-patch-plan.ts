@@ -1,4 +1,6 @@
 /** The plan of a patch: one row for each host, the commands, then what matters of each cluster. */
+
+import { parseTaskAction } from "../../../../shared/tasks.ts";
 import { formatCount } from "../../../../shared/text.ts";
 import type { OrderPlan } from "../../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
 import { shortList } from "../../../run/model/truncate-evidence.ts";
@@ -10,11 +12,11 @@ import { columns } from "../text/columns.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";
 import { paint, type TextStyle } from "../text/style.ts";
 import { wrapInTone, wrapUnder } from "../text/wrap.ts";
-import { describeBegin, groupByHost } from "./patch-steps.ts";
+import { describeBegin, groupByTurn } from "./patch-steps.ts";
 
 export function renderPatchPlan(message: OrderPlan, footer: readonly string[], style: TextStyle): string {
   const { steps, plans } = sanitizeMessage(message);
-  const groups = groupByHost(steps.filter(({ asks }) => !asks));
+  const groups = groupByTurn(steps.filter(({ asks }) => !asks));
   const rowOf = new Map(groups.flatMap((group, row) => group.map((step) => [step, row + 1] as const)));
   const asked = new Set(steps.flatMap(({ asks, host }) => (asks ? host : [])));
   const rows = groups.map((group, row) => {
@@ -23,7 +25,12 @@ export function renderPatchPlan(message: OrderPlan, footer: readonly string[], s
     const earlier = after.flatMap((i) => (steps[i] && rowOf.get(steps[i])) ?? []);
     const begins = earlier.length === 0 ? describeBegin(message) : `after ${earlier.join(" and ")}`;
     return {
-      cells: [String(row + 1), host || "-", begins, `${asked.has(host) ? "if needed: " : ""}${does.join(", ")}`],
+      cells: [
+        String(row + 1),
+        nameHosts(host),
+        begins,
+        `${asked.has(host) ? "if needed: " : ""}${[...new Set(does)].join(", ")}`,
+      ],
     };
   });
   // A host's refusal is in the plan of each of its clusters.
@@ -67,6 +74,9 @@ export function renderPatchPlan(message: OrderPlan, footer: readonly string[], s
   ].join("\n");
 }
 
+const nameHosts = (host: string): string =>
+  host.includes(", ") ? `${shortList(host.split(", "))} together` : host || "-";
+
 /** Each command once. Those that differ only in the name of their host share a line, with HOST for it. */
 function listHostCommands(steps: OrderPlan["steps"]): string[] {
   const all = steps.flatMap(({ verb, argv, host }) =>
@@ -88,7 +98,8 @@ export function summarizePatchPlan(message: OrderPlan, style: TextStyle): string
   const count = (verb: string) => steps.filter((step) => step.verb === verb).length;
   const reboot = count("reboot-needed") > 0 ? "if needed" : count("reboot") > 0 ? "always" : "never";
   const hosts = formatCount(count("patch"), "host");
-  const title = `PATCH ${hosts} of ${shortList(plans.map(({ cluster }) => cluster))} · reboot: ${reboot}`;
+  const isUndo = plans.some(({ phases }) => phases.some(({ action }) => parseTaskAction(action)?.isUndo));
+  const title = `${isUndo ? "UNDO the tasks" : `PATCH ${hosts}`} of ${shortList(plans.map(({ cluster }) => cluster))} · reboot: ${reboot}`;
   const all = [
     ...warnings,
     ...plans.flatMap((plan) =>
