@@ -18,7 +18,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        mode: ["", --nights, --power, --reboots, --proxies, --rollouts]
+        mode: ["", --nights, --power, --reboots, --proxies, --rollouts, --tasks]
     steps:
       - uses: actions/checkout@v4
       - run: |
