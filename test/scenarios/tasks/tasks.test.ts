@@ -196,9 +196,9 @@ async function timePatch(leaves: number, flags: string) {
     patched.push(`${host} ${scene.hosts.isRunning(host) ? "up" : "down"}`);
     return await clock.sleep(120_000).then(() => 0);
   };
-  const { exits, pass, office } = await openCli(scene.fleet);
+  const { exits, office } = await openCli(scene.fleet);
   await exits(130, `patch wh --reboot never --yes --detach${flags}`);
-  while (office().orders.find("order.1")?.life.is === "running") await pass(10_000);
+  await scene.fleet.until(() => office().orders.find("order.1")?.life.is !== "running", "the patch ends", 86_400_000);
   await exits(0, "watch order.1");
   expect(patched.toSorted()).toEqual([...stage.hosts.keys()].map((host) => `${host} down`).sort());
   clean(scene);
