@@ -92,6 +92,7 @@ describe.skipIf(whySkipped !== "")(`a patch night in the console${whySkipped}`, 
       .waitFor();
     await start("etcd-lab", "Roll etcd-lab");
     await reach("done");
+    await page.getByText("Log", { exact: true }).click();
     await page.getByLabel("Search the log").fill("overrode window");
     await see("1 matching entry.");
   });

@@ -51,7 +51,7 @@ test.skipIf(whySkipped !== "")(
     await start("wh-prod", "");
     await page.getByRole("button", { name: "End the soak now" }).waitFor();
     await see("risks an outage");
-    await review("by-group", "table.turns tbody tr:nth-child(2)");
+    await review("by-group", "table.turns tbody:nth-of-type(2)");
     expect(faults).toEqual([]);
   },
 );
