@@ -29,6 +29,8 @@ export function describeOverdueWait(
   const { run, movedAt, speed = 1 } = record;
   const current = currentPhase(run);
   if (run.life.is !== "running" || !current || listShown(run).length > 0 || findSoak(run)) return "";
+  // No probe shows the progress of a task, and it has its own deadline.
+  if (current.phase.plan.task) return "";
   const elapsedMs = wallMs - (current.phase.beganAtMs ?? run.lastAtMs);
   const usualMs = typicalPhaseMs(run, current.index, earlier);
   if (elapsedMs < Math.max(WORTH_CHECKING_MS, usualMs ?? 0)) return "";

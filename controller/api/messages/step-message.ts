@@ -102,7 +102,7 @@ function begun(context: StepViewInput, phase: RunPhase, index: number, node: str
         return step(node, "ahead", "not verified: a person chose to continue");
       if (!isActive(phase, node)) return step(node, "ahead", "");
       if (listShown(context.run).some(({ command }) => command.node === node))
-        return { ...step(node, "shown", ""), ...(phase.plan.until !== null && seen(context, phase, node)) };
+        return { ...step(node, "shown", ""), ...seen(context, phase, node) };
       return {
         ...step(node, context.run.life.is === "running" ? "looking" : "ahead", ""),
         ...(describeAwaited(context, phase, index) ?? seen(context, phase, node, phase.plan.kind === "act")),
@@ -146,6 +146,7 @@ type StepEvidence = Pick<RunStepInput, "says" | "lookAgeMs"> & { readonly progre
  * `holdsBack`: no command is given while the goal is unknown, so a person must see since when it is.
  */
 function seen(context: StepViewInput, phase: RunPhase, node: string, holdsBack = false): StepEvidence {
+  if (phase.plan.until === null) return { says: "", lookAgeMs: NO_AGE };
   const evaluation = evaluateGoal(context, phase, node);
   if (!evaluation) return { says: `the definition has no condition ${phase.plan.until} any more`, lookAgeMs: NO_AGE };
   if (evaluation.verdict.holds === "unknown" && evaluation.movement.untold !== null)

@@ -6,6 +6,7 @@ import type { DriftingCluster, DriftingProduct } from "../../simulation/drift/dr
 import { openDrifting } from "../../simulation/drift/play-drift.ts";
 import { SiteTasks } from "../../simulation/hosts/site-tasks.ts";
 import { loadBundled, writeCluster } from "../../simulation/products/model.ts";
+import type { SingleStoreHosts } from "../../simulation/products/singlestore.ts";
 import { modelFleet, openCli } from "../drain/virtual-cli.ts";
 
 const PATRONI = writeCluster("db", "patroni", { a: ["member"], b: ["member"], c: ["member"] });
@@ -147,13 +148,32 @@ test("SingleStore: the vendor's tool restarts the nodes, and the verdict names t
   expect(commands()).toEqual(["m1 task.upgrade"]);
 });
 
+test("SingleStore: after the vendor's upgrade, the verdict names the versions", { tags: ["long"] }, async () => {
+  const { exits, tasks, fleet, session } = await open({ upgrade: { within: "1h" } }, "singlestore");
+  const hosts = (fleet.hosts as DriftingCluster).members as SingleStoreHosts;
+  const { phases } = await session.call("MakePlan", { cluster: "db", verb: "restart" });
+  tasks.perform = async () => {
+    for (const { action, does } of phases.filter(({ action }) => action.endsWith("-node"))) {
+      for (const { node, argv } of does) {
+        if (action === "start-node" && node !== "l4") hosts.versions.set(node, "8.7.1");
+        await hosts.run(node, action, argv);
+      }
+      await fleet.clock.sleep(action === "start-node" && does.length === 4 ? 420_000 : 20_000);
+    }
+  };
+  const screen = await exits(0, "restart db --by-task upgrade --yes");
+  expect(screen).not.toMatch(/Running the task.*no progress/);
+  expect(screen).toContain("m1, c1, c2, l1, l2, l3 (8.5.14 to 8.7.1). LEFT BEHIND on 8.5.14: l4.");
+});
+
 test("AtScale: the configurator runs on every node in the outage, and a failure is undone by a restart", async () => {
-  const { exits, tasks, fleet } = await open({ configure: {} }, "atscale");
+  const { exits, tasks, fleet, session } = await open({ configure: {} }, "atscale");
   await exits(0, "restart db --while-down configure --yes");
   expect(tasks.begun.toSorted()).toEqual(fleet.cluster.nodes.map(({ name }) => `${name} task.configure down`).sort());
   tasks.changes.clear();
   tasks.perform = () => Number(tasks.begun.length === 7);
   await exits(5, "restart db --while-down configure --yes");
+  expect(JSON.stringify(await session.call("GetRun", { run: "db.2" }))).not.toContain("no condition");
   await exits(0, "abort db --undo");
   expect([...tasks.changes]).toEqual([]);
   expect(await exits(0, "status --check")).toContain("5/5");

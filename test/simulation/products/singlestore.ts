@@ -49,6 +49,8 @@ const SHARED = { ...FOUR, l3: { ...SIX.l3, host: "l1", port: 3307 } };
 const WITH_MASTER = { ...FOUR, l1: { ...FOUR.l1, host: "m1", port: 3307 } };
 
 export class SingleStoreHosts extends ModelHosts<World, OwnEffect> {
+  /** Of the nodes that were upgraded. */
+  readonly versions = new Map<string, string>();
   readonly faults = [
     ...HOST_FAULTS,
     ...["not-connectable", "slow-recovery=60", "stuck-recovery", "recovery-failed", "crash-loop", "stop-lingers"],
@@ -164,7 +166,7 @@ export class SingleStoreHosts extends ModelHosts<World, OwnEffect> {
     const processes = Object.entries(world.setup.nodes).flatMap(([name, { host, config }], i) =>
       (host === this.#findHost(node) ? processesOf(world, name) : []).map(({ program, service: { run } }) => {
         const pid = 20_000 + 1_000 * i + 2 * run + (program === "memsqld" ? 1 : 0);
-        const exe = `/opt/memsql-server-8.5.14/${program}`;
+        const exe = `/opt/memsql-server-${this.versions.get(name) ?? "8.5.14"}/${program}`;
         const argv = [exe, ...programArguments(program, config)];
         return seenProcess({ pid, name: program, exe, argv, tty: "?" }, "memsql", options);
       }),
