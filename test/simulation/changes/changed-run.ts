@@ -105,6 +105,20 @@ export class ChangedRun {
     if (refused.length > 0) throw new Error(`the ${verb} is refused: ${JSON.stringify(refused)}`);
   }
 
+  async abortAll(): Promise<void> {
+    for (const { id } of this.office.orders.all().filter(({ life }) => life.is !== "ended"))
+      await this.desk.call((office) => office.orders.request(id, { do: "abort", who: "ann", reason: "" }));
+    if (this.operator.open) await this.operator.ask({ do: "abort", who: "ann", reason: "" });
+    await this.settle(0);
+  }
+
+  async returnHosts(): Promise<string[]> {
+    const hosts = [...this.office.drainedHosts().keys()];
+    const refused = hosts.length > 0 ? await this.desk.start([], { hosts }, "return") : [];
+    await this.settle(0);
+    return refused;
+  }
+
   killNode(node: string): void {
     const { world } = this.stage;
     // Only the server dies. No boot follows that would start an enabled unit.

@@ -1,6 +1,7 @@
 /** The table of changes: before and after every command, the lead moves to each other node, another node dies, or all hosts lose power. */
 
 import { namesNode } from "../judge/waivers.ts";
+import type { Dice } from "../kernel/dice.ts";
 import { AnyHosts } from "../products/any-product.ts";
 import type { ProductModel } from "../products/model.ts";
 import { findObstacle } from "../reboots/obstacles.ts";
@@ -20,14 +21,38 @@ interface Row {
   readonly planned: readonly string[];
 }
 
+interface Rollout {
+  readonly canary: boolean;
+  readonly soak?: string;
+  readonly checks: readonly string[];
+}
+
+export function drawRollout(draw: Dice): Rollout {
+  const canary = draw.chance(0.7);
+  return { canary, ...((!canary || draw.chance(0.7)) && { soak: "45s" }), checks: draw.chance(0.5) ? ["shop"] : [] };
+}
+
+async function beginRun(run: ChangedRun, host: string, rollout?: Rollout): Promise<void> {
+  const { controllers, world } = run.stage;
+  for (const controller of controllers) controller.askSite = async () => ({ failure: null, waitsMs: 20_000 });
+  if (rollout && world instanceof AnyHosts) Object.assign(world.world.setup, { hasCanary: rollout.canary });
+  await run.begin(host, undefined, rollout && `rollout: ${JSON.stringify(rollout)}\n`);
+}
+
 /** Returns the number of rows, and what went wrong in them. `TRACE` names a row to print. */
-export async function playTable(model: ProductModel, verb: Verb, change: Change, options: SimulateOptions = {}) {
+export async function playTable(
+  model: ProductModel,
+  verb: Verb,
+  change: Change,
+  options: SimulateOptions = {},
+  rollout?: Rollout,
+) {
   const drawScene = chooseScene(model);
   const faults: string[] = [];
   let rows = 0;
   for (const host of verb === "drain" ? listHostKinds(new ChangedRun(model, drawScene(), verb)) : [""]) {
     const calm = new ChangedRun(model, drawScene(), verb);
-    await calm.begin(host);
+    await beginRun(calm, host, rollout);
     await calm.settle(0);
     if (!isDone(calm)) throw new Error(`the undisturbed ${verb} has not finished: ${calm.pauses}`);
     for (const row of listRows(calm, change)) {
@@ -37,7 +62,7 @@ export async function playTable(model: ProductModel, verb: Verb, change: Change,
         ...options,
         ...(process.env.TRACE && { tell: console.log }),
       });
-      faults.push(...(await playRow(run, host, row)).map((fault) => `${name}: ${fault}`));
+      faults.push(...(await playRow(run, host, row, rollout)).map((fault) => `${name}: ${fault}`));
       rows += 1;
       await new Promise((resolve) => setImmediate(resolve));
     }
@@ -67,7 +92,7 @@ function listRows({ points, nodes, stopped: planned, stage }: ChangedRun, change
   });
 }
 
-async function playRow(run: ChangedRun, host: string, row: Row): Promise<string[]> {
+async function playRow(run: ChangedRun, host: string, row: Row, rollout?: Rollout): Promise<string[]> {
   const { world, witness, clock } = run.stage;
   let hasDied = false;
   run.onResult = (results) => {
@@ -81,9 +106,11 @@ async function playRow(run: ChangedRun, host: string, row: Row): Promise<string[
       world.moveLead(row.node);
     }
   };
-  await run.begin(host);
+  await beginRun(run, host, rollout);
   await run.settle(row.change === "lead" ? 0 : undefined);
-  const faults = listRepeated(run.stopped).map((node) => `${node} was stopped twice`);
+  // A restart stops its canary twice.
+  const canaries = rollout?.canary && run.verb === "restart" ? 1 : 0;
+  const faults = listRepeated(run.stopped.slice(canaries)).map((node) => `${node} was stopped twice`);
   if (row.change === "lead" && run.verb !== "restart" && !isDone(run)) faults.push(`it needs a person: ${run.pauses}`);
   if (hasDied) faults.push(...judgeDeath(run, row.node));
   if (row.change === "blackout") faults.push(...(await judgeBlackout(run, host, row)));
@@ -98,7 +125,9 @@ async function playRow(run: ChangedRun, host: string, row: Row): Promise<string[
 /** A restart has every node down anyway, so its pause is alarm enough. */
 function judgeDeath(run: ChangedRun, node: string): string[] {
   const alarms = run.listAlarms();
-  const isNamed = (alarm: string) => alarm.startsWith("node-differs") && namesNode(alarm, node);
+  const isNamed = (alarm: string) =>
+    (alarm.startsWith("node-differs") && namesNode(alarm, node)) ||
+    alarm.includes(`${node} has stopped without a command`);
   const isOwnTurn = (alarm: string) => alarm.startsWith("run-paused") && namesNode(alarm, node);
   const hasCommand = run.operator.open?.run.phases.some(({ state, steps }) => state === "begun" && steps.has(node));
   const isReported = alarms.some(
@@ -140,6 +169,7 @@ async function judgeBlackout(run: ChangedRun, host: string, { point, planned }: 
 async function resumePatch(run: ChangedRun, startsAtBoot: boolean): Promise<string[]> {
   if (run.life?.is === "paused") await run.desk.ask("resume");
   await run.settle(0);
+  if (!isDone(run) && /^(crashed|soak-failed|trial-failed)/.test(run.pauses.at(-1) ?? "")) return await patchAgain(run);
   const hosts = [...run.stage.hosts.keys()];
   const isComplete = isDone(run) && run.patched.toSorted().join() === hosts.toSorted().join();
   // Units that start at boot undo a drain, and can leave partitions to rebalance. That is a person's decision.
@@ -148,6 +178,17 @@ async function resumePatch(run: ChangedRun, startsAtBoot: boolean): Promise<stri
     listRepeated(run.patched).length === 0 &&
     run.listAlarms().some((alarm) => /^\w+-paused/.test(alarm));
   return isComplete || isReported ? [] : [`the resumed patch has patched ${run.patched}: ${run.pauses.at(-1)}`];
+}
+
+/** The patch may be what brought a host down, so its node needs a new trial. The same command must give it one. */
+async function patchAgain(run: ChangedRun): Promise<string[]> {
+  await run.abortAll();
+  const refused = await run.returnHosts();
+  refused.push(...(await run.desk.start([run.stage.scene.cluster], { reboot: "never" })));
+  await run.settle(0);
+  const patched = run.stage.witness.starts.flatMap(({ id, host }) => (id.includes("/host/patch/") ? host : []));
+  const unpatched = [...run.stage.hosts.keys()].filter((host) => !patched.includes(host));
+  return [...refused, ...unpatched, ...run.listAlarms()].map((left) => `after a second patch: ${left}`);
 }
 
 const isDone = ({ life }: ChangedRun): boolean => life?.is === "ended" && life.how === "done";

@@ -45,13 +45,6 @@ export class RolloutDesk extends ChangedRun {
     }
   }
 
-  async abortAll(): Promise<void> {
-    for (const { id } of this.office.orders.all().filter(({ life }) => life.is !== "ended"))
-      await this.desk.call((office) => office.orders.request(id, { do: "abort", who: "ann", reason: "" }));
-    if (this.operator.open) await this.operator.ask({ do: "abort", who: "ann", reason: "" });
-    await this.settle(0);
-  }
-
   async takeFirstChoice(): Promise<void> {
     const { run, definition } = this.operator.open ?? {};
     if (!run || !definition) return;
@@ -70,13 +63,6 @@ export class RolloutDesk extends ChangedRun {
       ...choice,
     } as OperatorRequest);
     if (is === "refused") this.stage.witness.fault(`choice 1 was refused: ${choice.command}`);
-  }
-
-  async returnHosts(): Promise<string[]> {
-    const hosts = [...this.office.drainedHosts().keys()];
-    const refused = hosts.length > 0 ? await this.desk.start([], { hosts }, "return") : [];
-    await this.settle(0);
-    return refused;
   }
 
   /** The injected crash of a leaf makes SingleStore fail over, whatever a controller does. */
