@@ -44,7 +44,10 @@ export function describeWorkLeft(run: Run, definition: Definition): string {
       ...given,
       nodes: left.length < turns.length ? left : (given.nodes ?? []),
     });
-    return `Not restarted by this roll: ${listed(left)}. When ${cluster} is up, continue with: ${command}`;
+    const onTrial = listLastingTrials(run);
+    const groups = Map.groupBy(left, (node) => (onTrial[node] ? "Trial not passed" : "Not restarted by this roll"));
+    const lists = [...groups].map(([title, nodes]) => `${title}: ${listed(nodes)}.`);
+    return `${lists.join(" ")} When ${cluster} is up, continue with: ${command}`;
   }
   if (currentPhase(run)?.phase.plan.part !== "stop" && !isInCanary(run))
     return `That start completes this ${verb}; follow it with: muster status ${cluster}`;

@@ -160,7 +160,10 @@ async function judgeBlackout(run: ChangedRun, host: string, { point, planned }: 
     const [, command = "", named] = /(muster roll \w+)(?: --nodes ([\w,-]+))?/.exec(life.verdict) ?? [];
     const left = command ? (named?.split(",") ?? planned) : [];
     const forgotten = planned.filter((node) => ![...run.stopped, ...left, point.subject].includes(node));
-    const twice = left.filter((node) => run.stopped.includes(node) && node !== point.subject);
+    const [, onTrial = ""] = /Trial not passed: (.*?)\./.exec(life.verdict) ?? [];
+    const mayRepeat = (node: string) =>
+      node === point.subject || (namesNode(onTrial, node) && run.pauses.some((pause) => namesNode(pause, node)));
+    const twice = left.filter((node) => run.stopped.includes(node) && !mayRepeat(node));
     return forgotten.length + twice.length > 0 ? [`${run.stopped} were stopped, and it says: ${life.verdict}`] : [];
   }
   return run.verb === "patch" ? await resumePatch(run, startsAtBoot) : [];
