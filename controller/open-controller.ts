@@ -19,6 +19,7 @@ import { PresenceCollector } from "./agents/presence-collector.ts";
 import { ProbeScheduler } from "./agents/probe-scheduler.ts";
 import { provePaths } from "./agents/prove-paths.ts";
 import { tellRemovals } from "./agents/tell-removals.ts";
+import { announceRuns } from "./announce-runs.ts";
 import type { FleetIdentity } from "./identity/fleet-identity.ts";
 import { removedControllerKeys } from "./identity/members.ts";
 import { type Journal, openJournal } from "./journal/journal.ts";
@@ -136,6 +137,7 @@ export async function openController(setup: ControllerSetup): Promise<Controller
     natsAwaySince: status.natsAwaySince,
     leader: () => status.leaderAddress,
   });
+  if (config.rehearsal?.worlds) announceRuns(orchestrator, config.rehearsal.worlds);
   return { ...setup, bus, clock, status, journal, agents, presence, orchestrator, tellOfRemovals };
 }
 

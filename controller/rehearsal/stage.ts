@@ -302,7 +302,7 @@ async function startController(
     agents: { addresses },
     power: { devices: Object.fromEntries(devices) },
     products: [PRODUCTS, productsIn(dir)],
-    rehearsal: { speed },
+    rehearsal: { speed, worlds: Object.fromEntries(scenes.map(({ cluster, worldDir }) => [cluster.name, worldDir])) },
     logLevel: "info",
     ...more,
   };

@@ -22,6 +22,8 @@ export const files = {
   program: "program",
   pid: "world.pid",
   ready: "world.ready",
+  /** What kind of run the commands belong to. */
+  run: "run.json",
   fault: "fault",
   commands: "commands.jsonl",
   probes: "probes.jsonl",

@@ -2,7 +2,7 @@
  * Runs one simulated cluster: a product's pure model with a clock, real processes, ports and the product's commands around it.
  */
 
-import { rmSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { type Clock, systemClock } from "../../shared/clock.ts";
@@ -85,6 +85,7 @@ class Shell<W extends AnyWorld, C extends AnyConfig, X extends AnyEffect> implem
   readonly #startedMs: number;
   readonly #machine: Machine<W, X>;
   #world: W;
+  #announced = "";
   #desk: Desk | null = null;
   #due: NodeJS.Timeout | undefined;
   #stateWrite: NodeJS.Timeout | undefined;
@@ -170,6 +171,7 @@ class Shell<W extends AnyWorld, C extends AnyConfig, X extends AnyEffect> implem
 
   #handle(event: WorldEvent): void {
     if (this.#stopped) return;
+    if (event.type === "called") this.#followRun();
     this.#step(event);
     this.#machine
       .see(this.#world)
@@ -179,6 +181,15 @@ class Shell<W extends AnyWorld, C extends AnyConfig, X extends AnyEffect> implem
       writeState(this.dir, this.#simulator.summarize(this.#world));
     }, STATE_WRITE_MS);
     this.#wakeWhenDue();
+  }
+
+  /** The drains and returns of a patch are announced alike, and so judged as one roll. */
+  #followRun(): void {
+    const file = join(this.dir, files.run);
+    if (!this.#simulator.beginRun || !existsSync(file)) return;
+    const text = readFileSync(file, "utf8");
+    if (text !== this.#announced) this.#world = this.#simulator.beginRun(this.#world, JSON.parse(text));
+    this.#announced = text;
   }
 
   #step(event: WorldEvent, nowMs: number = this.#simNow()): void {

@@ -15,6 +15,8 @@ export interface Simulator<W extends AnyWorld, C extends AnyConfig, X extends An
   prepare(config: C): Promise<void>;
   begin(config: C, epochMs: number): W;
   step(world: W, event: WorldEvent, nowMs: number): { readonly world: W; readonly effects: readonly (Effect | X)[] };
+  /** For a model whose judge depends on the procedure. */
+  beginRun?(world: W, run: AnnouncedRun): W;
   /** The call by which a host reboots, if the model knows reboots. */
   readonly reboot?: Pick<Request, "command" | "argv">;
   /** Whether anything of the product runs on this node. */
@@ -23,6 +25,12 @@ export interface Simulator<W extends AnyWorld, C extends AnyConfig, X extends An
   summarize(world: W): object;
   /** `world` returns the current world. */
   machine(config: C, world: () => W, news: ProcessNews): Machine<W, X>;
+}
+
+export interface AnnouncedRun {
+  readonly procedure: string;
+  readonly leftOut: readonly string[];
+  readonly hasCanary: boolean;
 }
 
 export interface AnyEffect {

@@ -46,6 +46,8 @@ export const rehearsalSchema = z.strictObject({
   sysroot: z.string().startsWith("/").optional(),
   /** By cluster: its own `sysroot`, on a host that several simulators share. */
   sysroots: z.record(z.string(), z.string().startsWith("/")).optional(),
+  /** By cluster: the directory of the simulator that the controller tells of its runs. */
+  worlds: z.record(z.string(), z.string().startsWith("/")).optional(),
   /** Address of the simulated host's ports, instead of 127.0.0.1. */
   address: z.string().optional(),
 });

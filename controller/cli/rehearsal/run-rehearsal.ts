@@ -123,19 +123,13 @@ function announcement({ speed, flags }: RehearseOptions, site: Site): string {
   ].join("\n");
 }
 
-/** Tells its simulator by which procedure to judge. */
-function stageCluster({ verb, flags }: RehearseOptions, rehearsed: RehearsedCluster): StagedCluster {
-  const { cluster, text } = rehearsed;
+function stageCluster({ verb }: RehearseOptions, rehearsed: RehearsedCluster): StagedCluster {
+  const { text } = rehearsed;
   const isBlackout = verb === BLACKOUT;
-  const ofHosts = flags.outage?.includes(cluster.name) ? "restart" : "roll";
-  const procedure = isBlackout ? "start" : verb === "patch" || isRollHalf(verb) ? ofHosts : verb;
-  const hasCanary = verb === "restart" && (flags.canary ?? cluster.rollout?.canary) === true;
   return {
     ...rehearsed,
     start: verb === "start" ? "stopped" : "up",
-    simulator: hasOwnSimulator(cluster.product)
-      ? { procedure }
-      : { procedure, leftOut: flags.without ?? [], hasCanary },
+    simulator: {},
     // Its faults begin while the power is off.
     ...(isBlackout && { faults: [], text: stringify({ ...parse(text), autostart: true }) }),
   };

@@ -17,7 +17,6 @@ export const worldSchema = z
     boundNodes: z.record(z.string(), z.string()).default({}),
     /** Nodes that it leaves out. */
     leftOut: z.array(z.string()).default([]),
-    hasCanary: z.boolean().optional(),
   })
   .superRefine(checkFaults(faults));
 

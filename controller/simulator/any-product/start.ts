@@ -21,6 +21,11 @@ export const simulator: Simulator<World, FullWorldConfig> = {
   step,
   summarize,
   isRunning: (world, node) => !holds(world, node, standing(world.setup.definition, "stop") ?? ""),
+  beginRun: (world, run) => ({
+    ...world,
+    setup: { ...world.setup, ...run },
+    hosts: Object.fromEntries(Object.entries(world.hosts).map(([node, host]) => [node, { ...host, commands: 0 }])),
+  }),
   prepare: async ({ dir, nodes }) => {
     for (const node of Object.keys(nodes))
       installScript(join(sysroot(dir, node), PROGRAM), commandScript(dir, node, "simulated"));

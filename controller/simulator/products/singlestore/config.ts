@@ -74,7 +74,6 @@ export function setupOf(config: FullWorldConfig, epochMs: number): Setup {
     attachDelaySeconds,
     nodes: nodesOf(config),
     keepsServing: keepsServing(config.procedure),
-    infersProcedure: config.procedure !== undefined,
     redundancy: asked === 1 || asked === 2 ? asked : leaves > 1 ? 2 : 1,
     databases: config.databases ?? { sales: 2 * leaves, hr: leaves },
     // After a prepared stop; a running cluster has had no snapshot for days.

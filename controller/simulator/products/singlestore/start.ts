@@ -11,7 +11,7 @@ import { installScript, linkProgram } from "../../install.ts";
 import { startWaiting } from "../../processes.ts";
 import { createStarter } from "../../shell.ts";
 import type { Machine, ProcessNews, Simulator } from "../../simulator.ts";
-import { type FullWorldConfig, setupOf, type WorldConfig, worldSchema } from "./config.ts";
+import { type FullWorldConfig, keepsServing, setupOf, type WorldConfig, worldSchema } from "./config.ts";
 import { COMMAND_NAMES, commandPath, logPath, nodeHome, programPath, settingsPath, waitingShell } from "./paths.ts";
 import { silentPort, sqlPort } from "./sql-port.ts";
 import { beginWorld } from "./world/begin.ts";
@@ -31,6 +31,7 @@ export const simulatorOn = (keep: typeof keepHosts): Simulator<World, FullWorldC
   step,
   summarize,
   isRunning: (world, node) => world.nodes[node]?.phase !== "off",
+  beginRun: (world, { procedure }) => ({ ...world, setup: { ...world.setup, keepsServing: keepsServing(procedure) } }),
   prepare: prepareHosts,
   machine: (config, world, news) => machineOf(config, world, news, keep),
   begin: (config, epochMs) => beginWorld(setupOf(config, epochMs)),

@@ -25,14 +25,12 @@ export function judgeStop(scene: Scene, node: string): void {
     return;
   }
   if (world.metadata.master === node) judgeWork(scene, node, `stop-node of ${node}`);
-  if (world.procedure === "roll or canary" && !isLeaf(world.setup, node))
-    world.procedure = node === world.metadata.master ? "stop" : "roll";
   const above = aggregatorsOf(world.setup).filter((other) => other !== node && runs(world, other));
   if (isLeaf(world.setup, node)) {
     const guarded = world.metadata.variables.leaf_failure_detection === "OFF" || isDetached(world, node);
     if (above.length > 0 && !guarded)
       harm(scene, "leaf-stopped-under-aggregator", node, `${node} was stopped while ${above.join(", ")} still ran`);
-  } else if (isRolled(world)) {
+  } else if (world.setup.keepsServing) {
     if (!above.some((other) => nodeOf(world, other).online))
       harm(scene, "last-aggregator-stopped", node, `${node} was stopped while no other aggregator answered queries`);
     if (world.metadata.master === node) judgeDelay(scene, node, `stop-node of ${node}`);
@@ -44,9 +42,6 @@ export function judgeStop(scene: Scene, node: string): void {
       `${node} was stopped while the Master ${world.metadata.master} still ran`,
     );
 }
-
-const isRolled = ({ setup, procedure }: World): boolean =>
-  setup.infersProcedure && procedure ? procedure === "roll" : setup.keepsServing === true;
 
 /** `by`: who starts it, if not a command. */
 export function judgeStart(scene: Scene, node: string, by = "start-node"): void {
@@ -61,7 +56,7 @@ export function judgeStart(scene: Scene, node: string, by = "start-node"): void 
     return;
   }
   const role = roleNow(world, node);
-  const serves = isRolled(world) && aggregatorsOf(world.setup).some((other) => nodeOf(world, other).online);
+  const serves = world.setup.keepsServing && aggregatorsOf(world.setup).some((other) => nodeOf(world, other).online);
   if (role === "Leaf" || serves) return;
   const late = leavesOf(world.setup).filter((leaf) => !isRecovered(world, leaf));
   const who = role === "Master" ? "master" : "child";
@@ -99,7 +94,6 @@ export function judgeMove(scene: Scene, node: string, what: string): void {
 export function judgeDetach(scene: Scene, leaf: string): void {
   const { world } = scene;
   const { setup, metadata } = world;
-  if (!isRolled(world)) world.procedure = "roll or canary";
   if (isDetached(world, leaf)) harm(scene, "repeated", leaf, `DETACH LEAF of ${leaf}, which is already detached`);
   judgeDelay(scene, leaf, `DETACH LEAF of ${leaf}`);
   judgeWork(scene, leaf, `DETACH LEAF of ${leaf}`);

@@ -13,8 +13,6 @@ export interface Setup extends AnySetup {
   readonly nodes: Readonly<Record<string, NodeSetup>>;
   /** Aggregators are judged by whether clients are served, and not by the order of a full stop and start. */
   readonly keepsServing?: boolean;
-  /** In a rehearsal, a person may run other procedures than the announced one. Their commands tell which. */
-  readonly infersProcedure?: boolean;
   /** 2: every partition has a replica on the leaf's pair. */
   readonly redundancy: 1 | 2;
   /** leaf_failover_fanout. `load_balanced`: the replicas of a leaf are spread over the other availability group, and leaves have no pairs. */
@@ -50,8 +48,6 @@ export interface NodeSetup {
 }
 
 export interface World extends AnyWorld<Due, Call> {
-  /** What the last commands belong to. A leaf is detached in a roll, and for the canary of a restart. */
-  procedure?: "stop" | "roll" | "roll or canary";
   readonly setup: Setup;
   readonly nodes: Record<string, Node>;
   readonly hosts: Record<string, { autostart: boolean }>;

@@ -21,7 +21,6 @@ export function beginSql(
   if (isDead(world, node) || hasFault(world, node, "sql-silent")) return;
   const { command } = sqlCommand(world.setup, sql);
   const isSnapshot = command.startsWith("snapshot ") || command.startsWith("sync-snapshot ");
-  if (isSnapshot) world.procedure = "stop";
   const n = world.calls[id]?.n ?? 0;
   const slowerMs = 1_000 * (faultOf(world, node, "slow-snapshot")?.value ?? 0);
   const afterMs = isSnapshot ? between(world.setup.seed, SNAPSHOT_MS, command, n) + slowerMs : QUERY_MS;
