@@ -18,6 +18,7 @@ import { digestPlan, resolveScope } from "../../orders/plans/scope.ts";
 import { addCanarySteps, sequenceClusters } from "../../orders/plans/sequence-clusters.ts";
 import { loadCapture, loadClusterFileIn } from "../../plan/capture-file.ts";
 import { captureReader } from "../../plan/capture-reader.ts";
+import { foldUnknowns } from "../../plan/checks/fold-unknowns.ts";
 import { plan } from "../../plan/create-plan.ts";
 import { noFacts, type Plan, type PlanOptions, type PlanRequest } from "../../plan/plan-types.ts";
 import { listProxyTargets } from "../../plan/proxies/proxy-target.ts";
@@ -133,7 +134,8 @@ function planFile(request: OfflineRequest): { readonly made: Plan; readonly mess
     options: resolvePlanOptions(cluster, definition, request.options),
   };
   validateTaskOptions(asked.verb, asked.options);
-  const planned = hasTasks(asked.options) ? addTasks(asked, plan(asked), () => UNREAD_TASK) : plan(asked);
+  const whole = hasTasks(asked.options) ? addTasks(asked, plan(asked), () => UNREAD_TASK) : plan(asked);
+  const planned = capture ? foldUnknowns(whole, () => "when it was captured") : whole;
   const replayed = capture ? replayDisagreements(capture, cluster, definition) : [];
   const made = { ...planned, warnings: [...replayed.map(({ sentence }) => sentence), ...planned.warnings] };
   const byHand = request.byHand ? { byHand: runbookWork(made, asked) } : {};
