@@ -4,7 +4,7 @@ import type { OrderPlan } from "../../../../shared/wire/generated/muster/control
 import type { OrderStep } from "../../../../shared/wire/generated/muster/controller/v1/OrderStep.ts";
 
 /** The stop and the start of a whole cluster each stand alone. */
-export function groupByHost<T extends { readonly host: string }>(steps: readonly T[]): T[][] {
+function groupByHost<T extends { readonly host: string }>(steps: readonly T[]): T[][] {
   return [...Map.groupBy(steps, ({ host }, i) => host || i).values()];
 }
 
