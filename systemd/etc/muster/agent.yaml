@@ -87,6 +87,8 @@
 #  sysroot: /tmp/rehearsal/db-01
 # The same by cluster, on a shared host. Default: none.
 #  sysroots: {}
+# By cluster, the folder of the simulator that the controller tells of its runs. Default: none.
+#  worlds: {}
 # Address of the simulated host's ports. Default: 127.0.0.1.
 #  address: 127.0.0.2
 

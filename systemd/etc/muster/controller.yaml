@@ -131,6 +131,8 @@
 #  sysroot: /tmp/rehearsal
 # The same by cluster, on a shared host. Default: none.
 #  sysroots: {}
+# By cluster, the folder of the simulator that the controller tells of its runs. Default: none.
+#  worlds: {}
 # Address of the simulated hosts' ports. Default: 127.0.0.1.
 #  address: 127.0.0.2
 
