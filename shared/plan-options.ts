@@ -241,11 +241,16 @@ export const PLAN_OPTIONS = {
   },
   undo: {
     kind: "text",
-    says: "An ended run or order, whose tasks are undone on the nodes that got them.",
+    says: "A run or order whose tasks are undone on the nodes that got them.",
     flag: "--undo <run>",
     help: "undo the tasks of this ended run or order",
     isExclusive: true,
     isOfRun: true,
+  },
+  taskClusters: {
+    kind: "list",
+    says: "patch: the clusters whose nodes get its tasks. Default: those that the request names.",
+    query: "task-cluster",
   },
 } as const satisfies Record<string, PlanOption>;
 

@@ -41,3 +41,33 @@ export const listTaskVariables = (
   MUSTER_ROLES: roles.join(","),
   MUSTER_RUN: run,
 });
+
+interface ListedTask {
+  readonly description: string;
+  readonly once: boolean;
+  readonly hasUndo: boolean;
+}
+
+export const listTaskTraits = ({ description, once, hasUndo }: ListedTask): string[] =>
+  [once ? "once for the cluster" : "", hasUndo ? "has an undo" : "no undo", description].filter(Boolean);
+
+interface TaskResult {
+  readonly job: string;
+  readonly atMs: number;
+}
+
+/** Nodes with the same result share a row, unless `isByNode`. */
+export function groupTaskResults(
+  nodes: readonly (TaskResult & Record<"node" | "offered" | "says", string>)[],
+  isByNode = false,
+): (TaskResult & { readonly nodes: string[]; readonly result: string })[] {
+  const groups = Map.groupBy(nodes, ({ node, offered, says, job }) =>
+    isByNode ? node : `${offered === "no"} ${says} ${job}`,
+  );
+  return [...groups.values()].map((same) => ({
+    nodes: same.map(({ node }) => node),
+    result: `${same[0]?.says}${same[0]?.offered === "no" ? "; not in agent.yaml" : ""}`,
+    job: same[0]?.job ?? "",
+    atMs: Math.min(...same.map(({ atMs }) => atMs)),
+  }));
+}

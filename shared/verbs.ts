@@ -61,6 +61,7 @@ const OPTIONS_BY_VERB: Readonly<Record<OptionName, Row>> = {
   after:         [ERROR,   ERROR,   YES,     YES,     ERROR,   YES,     ERROR,   ERROR],
   byTask:        [ERROR,   ERROR,   YES,     ERROR,   ERROR,   ERROR,   ERROR,   ERROR],
   undo:          [ERROR,   ERROR,   YES,     YES,     ERROR,   YES,     ERROR,   ERROR],
+  taskClusters:  [NONE,    NONE,    NONE,    NONE,    NONE,    YES,     NONE,    NONE],
 };
 
 /** A definition's own procedure counts as a quiesce. */

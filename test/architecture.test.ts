@@ -118,6 +118,20 @@ test("the simulation's judges use no code of the models", () => {
   );
 });
 
+test("only the record's own module reads the fields behind what is unfinished", () => {
+  const fields = "drained|trials|patches|commands|openJobs";
+  const reads = [
+    /\b(halfChanged|taskRecords)\b/,
+    new RegExp(`\\bfacts(\\([^()]*\\))?\\??\\.(${fields})\\b`),
+    new RegExp(`\\{[^{}]*\\b(${fields})\\b[^{}]*\\}(: Facts\\b| = [\\w.]*facts\\b)`),
+    new RegExp(`\\bfacts: \\{[^{}]*\\b(${fields})\\b`),
+  ];
+  const others = sources.filter(
+    (file) => file.startsWith("controller/") && !file.startsWith("controller/plan/unfinished/"),
+  );
+  expect(others.filter((file) => reads.some((pattern) => pattern.test(read(file))))).toEqual([]);
+});
+
 test("no files import each other in a circle", () => {
   expect(cycles(graph)).toEqual([]);
 });

@@ -23,7 +23,7 @@ import type { Command, Outcome } from "../commands/command-outcome.ts";
 import type { Commands } from "../commands/commands.ts";
 import type { Fence, FenceToken } from "../commands/fence.ts";
 import { describeHostCommand } from "../commands/host-commands.ts";
-import { inspectTask } from "../commands/tasks.ts";
+import { inspectTask, listOfferedTasks } from "../commands/tasks.ts";
 import { decodeNode } from "../node-ref.ts";
 import type { TryLaunch } from "../probes/probe-dependencies.ts";
 import type { AgentIdentity, ProbeRequest, ProbeService } from "./api-types.ts";
@@ -67,6 +67,7 @@ export function agentService(dependencies: AgentServiceDependencies): Service {
         tasks: await Promise.all(
           tasks.map((action) => inspectTask(commands.patching, action, cluster, dependencies.tryLaunch)),
         ),
+        offered: { tasks: listOfferedTasks(commands.patching) },
         ...identity,
         digests: { ...identity.digests },
         journal,

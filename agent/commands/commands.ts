@@ -24,7 +24,7 @@ import { type Ledger, summarizeLedger } from "./ledger/ledger.ts";
 import type { Ending, Intent } from "./ledger/record.ts";
 import { KeyedLock, type NodeGuard, WHOLE_HOST } from "./node-guard.ts";
 import { PauseMonitor, tookTooLong } from "./pause-monitor.ts";
-import { type CommandRequest, type HostRules, resolveCommand } from "./resolve-command.ts";
+import { type CommandRequest, type HostRules, isOfStop, resolveCommand } from "./resolve-command.ts";
 import { type CommandUpdate, watch } from "./watch-command.ts";
 
 export interface CommandsDependencies {
@@ -107,7 +107,7 @@ export class Commands {
       this.#pauseMonitor.assertAwake();
       const { guard } = this.#dependencies;
       const node = "node" in request ? request.node : WHOLE_HOST;
-      guard?.assertUnblocked(node);
+      guard?.assertUnblocked(node, () => "node" in request && isOfStop(request, this.#dependencies.rules));
       guard?.beginCommand(node, request.id);
       try {
         return await this.#begin(token, request, askedMs);

@@ -9,7 +9,7 @@ export interface NodeName {
   readonly node: string;
 }
 
-/** Stands for the node in a patch or a reboot. Nothing else starts while one of those runs. */
+/** Stands for the node in a patch or a reboot. Nothing but a stop starts while one of those runs. */
 export const WHOLE_HOST: NodeName = { cluster: "", node: "" };
 
 interface Activity {
@@ -35,10 +35,12 @@ export class NodeGuard {
   }
 
   /** Throws MusterError: observe-only, node-busy. A command does not wait: the observations behind it would be outdated. */
-  assertUnblocked(node: NodeName): void {
+  assertUnblocked(node: NodeName, isOfStop: () => boolean = () => false): void {
     this.assertMayChange("the command");
     const [patch] = this.#of(WHOLE_HOST).commands;
-    if (patch !== undefined) throw new MusterError("node-busy", `${patch} is still running on this host`);
+    // A package may have started a server, and the power may be failing.
+    if (patch !== undefined && !isOfStop())
+      throw new MusterError("node-busy", `${patch} is still running on this host`);
     const [reason] = this.#of(node).probes.values();
     if (reason !== undefined) throw new MusterError("node-busy", reason);
   }

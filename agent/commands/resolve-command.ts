@@ -104,3 +104,9 @@ function actionOf(definition: Definition, name: string): ActionDefinition {
   if (!action) throw new MusterError("unknown-action", `${definition.product} defines no action "${name}"`);
   return action;
 }
+
+/** Whether the product's stop has this action. */
+export function isOfStop({ node, action }: CommandRequest, rules: HostRules): boolean {
+  const { stop } = definitionOf(node, rules).procedures;
+  return stop !== undefined && "phases" in stop && stop.phases.some((phase) => phase.do === action);
+}

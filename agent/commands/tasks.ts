@@ -4,6 +4,7 @@ import { listNames } from "../../shared/document/nearest.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { listTaskVariables, parseTaskAction } from "../../shared/tasks.ts";
 import type { HostTask } from "../../shared/wire/generated/muster/agent/v1/HostTask.ts";
+import type { OfferedTask } from "../../shared/wire/generated/muster/agent/v1/OfferedTask.ts";
 import type { NodeRef } from "../node-ref.ts";
 import type { Launch, TryLaunch } from "../probes/probe-dependencies.ts";
 import { runOf } from "./command-id.ts";
@@ -30,6 +31,15 @@ function describeTask(patching: Patching | undefined, action: string, cluster: s
   const digest = hash("sha256", JSON.stringify([argv, user, once])).slice(0, 16);
   return { ...NO_TASK, action, argv, user, withinMs, once, hasUndo: undo !== undefined, digest, problem };
 }
+
+export const listOfferedTasks = (patching: Patching | undefined): OfferedTask[] =>
+  Object.entries(patching?.tasks ?? {}).map(([name, { description = "", once, undo, clusters = [] }]) => ({
+    name,
+    description,
+    once,
+    hasUndo: undo !== undefined,
+    clusters,
+  }));
 
 /** With its user's limits, because a vendor's tool may start the database. */
 const chooseLaunch = ({ user }: HostTask): Launch => ({ user: user || null, login: false, limits: true });

@@ -66,8 +66,8 @@ export interface Agents {
     routine?: boolean,
     asked?: { readonly tasks: string[]; readonly cluster: string },
   ): Promise<Description>;
-  /** Null from an agent that is too old to search. */
-  findServers(host: string): Promise<Description["servers"]>;
+  /** What runs on a host. `servers` is null from an agent that is too old to search. */
+  findServers(host: string): Promise<Pick<Description, "servers" | "open">>;
   probe(host: string, order: ProbeRequest): Promise<{ readonly watching: boolean } | undefined>;
   hostFacts(host: string): Promise<HostFacts>;
   execute(host: string, request: CommandRequest): Promise<WireCommand>;
@@ -125,7 +125,7 @@ export function connectAgents({
     findServers: async (host) => {
       const ask: Ask<Description> = (c, deadline, done) =>
         c.describe({ fence: fence(), withServers: true }, { deadline }, done);
-      return (await call(host, ask)).servers;
+      return await call(host, ask);
     },
     probe: async (host, { looks, light = false, routine, ...order }) => {
       const named = looks.map(({ node, probes }) => ({ node, probes: [...probes] }));

@@ -126,7 +126,7 @@ async function follow(delivery: CommandDelivery, first: WireCommand): Promise<Ou
 }
 
 /** Null while the command runs. */
-function endedOf(command: WireCommand): Ended | null {
+export function endedOf(command: WireCommand): Ended | null {
   switch (command.outcome) {
     case "RUNNING":
     case "OUTCOME_UNSPECIFIED":

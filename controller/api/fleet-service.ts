@@ -12,6 +12,7 @@ import { FleetClient } from "../../shared/wire/fleet-client.ts";
 import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
 import type { Answers, ApiContext } from "./context.ts";
 import { approvalCalls } from "./handlers/approval-handler.ts";
+import { followUpCalls } from "./handlers/follow-up-handler.ts";
 import { inventoryCalls } from "./handlers/inventory-handler.ts";
 import { logCalls } from "./handlers/log-handler.ts";
 import type { consoleCalls, memberCalls } from "./handlers/member-handler.ts";
@@ -21,6 +22,7 @@ import { planCalls } from "./handlers/plan-handler.ts";
 import { surveyCalls } from "./handlers/probe-all-handler.ts";
 import { runCalls } from "./handlers/run-handler.ts";
 import { statusCalls, upsCalls } from "./handlers/status-handler.ts";
+import { taskCalls } from "./handlers/task-handler.ts";
 
 /** Answered also before there is an orchestrator. */
 type EarlyMethod = keyof ReturnType<typeof memberCalls> | keyof ReturnType<typeof consoleCalls>;
@@ -50,6 +52,8 @@ export function fleetHandlers(
     ...approvalCalls(context),
     ...surveyCalls(context),
     ...upsCalls(context),
+    ...taskCalls(context),
+    ...followUpCalls(context),
   };
   return Object.fromEntries(
     Object.entries(answers).map(([method, answer]) => [

@@ -2,6 +2,7 @@
 
 import type { Order } from "../orders/order.ts";
 import type { PlannedNode, Refusal } from "../plan/plan-types.ts";
+import type { Unfinished } from "../plan/unfinished/unfinished.ts";
 import type { RunOutline } from "../run/earlier/run-outline.ts";
 import type { BootRecord, WantedRecord } from "./wanted-record.ts";
 
@@ -13,9 +14,11 @@ export interface NodeView extends Pick<PlannedNode, "node" | "host" | "isNow"> {
   readonly roles: readonly string[];
   /** Null unless its agent is heard. `isNow` rests on observations of this boot alone. */
   readonly boot: string | null;
-  /** Its host is drained, and no order has released it; or a task is half done there. `isReturning`: the host's return has begun. */
+  /** Its host is drained, and no order has released it; or it is down and has a `hold`. `isReturning`: the host's return has begun. */
   readonly isDrained: boolean;
   readonly isReturning: boolean;
+  /** The unfinished change that forbids its start. */
+  readonly hold?: Unfinished;
   /** `personsOrder` could give it up. */
   readonly isReleasable: boolean;
   /** Since it was first seen in this state: until now, and until its newest observation. */

@@ -5,6 +5,7 @@
 import type { Definition } from "../../shared/definition/schema.ts";
 import { isRollHalf } from "../plan/drain/roll-halves.ts";
 import type { Plan } from "../plan/plan-types.ts";
+import { describeUnfinished } from "../plan/unfinished/describe-unfinished.ts";
 import type { RunOutline } from "../run/earlier/run-outline.ts";
 import { isCausedBy } from "../run/model/pause-reasons.ts";
 import type { Run } from "../run/model/run.ts";
@@ -297,6 +298,8 @@ const nameHosts = (nodes: readonly NodeView[]): string => listed([...new Set(nod
 function describeReady({ nodes, intents, run }: AutostartView, wanted: readonly NodeView[]): string {
   const isInRun = ({ node }: NodeView): boolean =>
     run !== null && !run.isManual && readIntent(intents, node).heldBy === run.id;
+  const held = nodes.filter(({ hold }) => hold);
+  if (held[0]?.hold) return `Muster does not start ${nameNodes(held)}, because ${describeUnfinished(held[0].hold)}`;
   const names = new Set([...wanted, ...nodes.filter(isInRun)].map(({ node }) => node));
   if (names.size === 0) return "Muster starts no node after a reboot until it has seen it up";
   const others = nodes.filter(({ node }) => !names.has(node));

@@ -3,7 +3,6 @@
  * paused, its run is aborted, and the nodes that they held are owed a start. A stop and a manual run never give way. Pure.
  */
 
-import { isQuestion } from "../../shared/config/patching.ts";
 import type { Order } from "../orders/order.ts";
 import { INTERRUPTED_RULE } from "../orders/order.ts";
 import type { DrainedHost } from "../plan/plan-types.ts";
@@ -22,11 +21,11 @@ export type Interruption =
 
 export const mayYield = ({ verb, options }: Order): boolean => YIELDING_VERBS.includes(verb) && !options.unattended;
 
-/** Whether the order could give up a node on this host. Not while a patch there has no good result, or after a person's finished drain. */
+/** Whether the order could give up a node on this host. Not while its reboot is open or has failed, or after a person's finished drain. */
 export function mayRelease(order: Order, cluster: string, host: string, drain: DrainedHost | undefined): boolean {
   if (drain && (drain.by !== order.id || (order.verb === "drain" && drain.clusters[cluster]?.down))) return false;
   return order.steps.every((step) => {
-    if (step.kind !== "command" || step.host !== host || isQuestion(step.verb) || !step.work) return true;
+    if (step.verb !== "reboot" || step.host !== host || !step.work) return true;
     return step.work.life.is === "ended" && step.work.life.how === "done";
   });
 }

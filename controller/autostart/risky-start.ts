@@ -1,25 +1,63 @@
-/** Keeps autostart from taking a risk that a run would ask a person to accept. Pure. */
-import type { Cluster } from "../../shared/cluster/cluster.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { select } from "../plan/phases/select.ts";
-import type { Refusal } from "../plan/plan-types.ts";
+import { isDebtOf, type Refusal } from "../plan/plan-types.ts";
+import { type ClusterFacts, listUnfinished } from "../plan/unfinished/unfinished.ts";
 import { listed } from "../run/model/truncate-evidence.ts";
-import type { AutostartView } from "./autostart-view.ts";
+import type { AutostartView, NodeView } from "./autostart-view.ts";
 import type { StartRequest } from "./decide-autostart.ts";
+import { readIntent } from "./wanted-record.ts";
 
 /**
  * For the node of a role that exists only once: it must not start before a node that ran and is not back.
  * While it runs, it has already reacted to that absence, and other nodes may join.
  */
 export function refuseRiskyStart(
-  { record, nodes }: AutostartView,
-  cluster: Cluster,
-  { risks = {}, roles }: Definition,
+  { record, nodes, intents }: AutostartView,
+  known: KnownFacts,
   { due, without }: StartRequest,
 ): Refusal[] {
-  const missing = nodes.flatMap(({ node, isDrained }) =>
-    without.includes(node) && Object.hasOwn(record.nodes, node) && !isDrained ? node : [],
+  const isMissing = ({ node, isDrained }: NodeView): boolean => {
+    if (Object.hasOwn(record.nodes, node) && !isDrained) return true;
+    return readIntent(intents, node).wanted === "up" && !hasLeftCluster(known, node);
+  };
+  const missing = nodes.filter((one) => without.includes(one.node) && isMissing(one));
+  return listStartRisks(
+    known,
+    missing.map(({ node }) => node),
+    due,
   );
+}
+
+/** Whether a start of all the others needs a person while this node stays down. */
+export const isNeededAtStart = (known: KnownFacts, node: string): boolean =>
+  !hasLeftCluster(known, node) &&
+  listStartRisks(
+    known,
+    [node],
+    known.cluster.nodes.map(({ name }) => name),
+  ).length > 0;
+
+type KnownFacts = ClusterFacts & { readonly definition: Definition };
+
+/** A drain, or its turn in a roll, has told the cluster not to count on it. */
+function hasLeftCluster(known: KnownFacts, node: string): boolean {
+  const {
+    procedures: { roll },
+    actions,
+  } = known.definition;
+  const owed = roll && "phases" in roll ? roll.phases.map((phase) => actions[phase.do]?.owes?.what) : [];
+  return listUnfinished(known, { node }).some((one) => {
+    if (one.kind === "drain") return one.drain.clusters[known.cluster.name]?.down;
+    return one.kind === "debt" && owed.some((what) => isDebtOf(one.debt, what));
+  });
+}
+
+function listStartRisks(
+  { cluster, definition }: KnownFacts,
+  missing: readonly string[],
+  due: readonly string[],
+): Refusal[] {
+  const { risks = {}, roles } = definition;
   return Object.entries(risks).flatMap(([rule, { skipping, before, during, confirm, says }]) => {
     if (!confirm || !skipping || !during.includes("start")) return [];
     const awaited = select(cluster, skipping, {}).flatMap(({ name }) => (missing.includes(name) ? name : []));

@@ -33,6 +33,7 @@ import { addRehearse } from "./commands/rehearse.ts";
 import { addRuns } from "./commands/runs.ts";
 import { addStatus } from "./commands/status.ts";
 import { addAbort, addPause, addResume, addRetry, addSkip } from "./commands/steer-run.ts";
+import { addTaskList } from "./commands/tasks.ts";
 import { addToken } from "./commands/token.ts";
 import { addTrace } from "./commands/trace.ts";
 import { addUps } from "./commands/ups.ts";
@@ -51,7 +52,7 @@ const changes: readonly Add[] = PROCEDURES.map((verb) =>
 
 /** In the order in which a new user needs them. */
 const GROUPS: readonly (readonly [heading: string, commands: readonly Add[]])[] = [
-  ["Status:", [addStatus, addNodes, addHosts, addRuns, addWait, addWindows, addUps, addDoctor]],
+  ["Status:", [addStatus, addNodes, addHosts, addRuns, addTaskList, addWait, addWindows, addUps, addDoctor]],
   ["Plan and practise (no host is changed):", [addPlan, addOkToStop, addRehearse]],
   ["Bring a cluster down or up:", [...changes, (program) => addChange(program, "patch")]],
   ["Approvals:", [addApprovals, addApprove, addDecline]],

@@ -8,6 +8,7 @@ export type { BindingStatus } from "../../shared/wire/generated/muster/controlle
 export type { Choice } from "../../shared/wire/generated/muster/controller/v1/Choice.ts";
 export type { ClusterStatus } from "../../shared/wire/generated/muster/controller/v1/ClusterStatus.ts";
 export type { DrainedHost } from "../../shared/wire/generated/muster/controller/v1/DrainedHost.ts";
+export type { FollowUp } from "../../shared/wire/generated/muster/controller/v1/FollowUp.ts";
 export type { Gate } from "../../shared/wire/generated/muster/controller/v1/Gate.ts";
 export type { HostFacts } from "../../shared/wire/generated/muster/controller/v1/HostFacts.ts";
 export type { HostInfo } from "../../shared/wire/generated/muster/controller/v1/HostInfo.ts";
@@ -36,6 +37,8 @@ export type { RunInfo } from "../../shared/wire/generated/muster/controller/v1/R
 export type { RunNode } from "../../shared/wire/generated/muster/controller/v1/RunNode.ts";
 export type { RunStep } from "../../shared/wire/generated/muster/controller/v1/RunStep.ts";
 export type { Status } from "../../shared/wire/generated/muster/controller/v1/Status.ts";
+export type { TaskInfo } from "../../shared/wire/generated/muster/controller/v1/TaskInfo.ts";
+export type { TaskList } from "../../shared/wire/generated/muster/controller/v1/TaskList.ts";
 export type { Tier } from "../../shared/wire/generated/muster/controller/v1/Tier.ts";
 export type { Timeline } from "../../shared/wire/generated/muster/controller/v1/Timeline.ts";
 export type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.ts";

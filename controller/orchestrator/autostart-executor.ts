@@ -28,6 +28,7 @@ import type { Order } from "../orders/order.ts";
 import { INTERRUPTED_RULE } from "../orders/order.ts";
 import { nodeStateNow } from "../plan/node-states.ts";
 import type { Facts, PlanOptions, Refusal } from "../plan/plan-types.ts";
+import { findHostDrain, findStartHold } from "../plan/unfinished/unfinished.ts";
 import { AUTOSTART_ACTOR } from "../run/model/run.ts";
 import type { KnownCluster } from "../store/cluster-registry.ts";
 import type { EventStore } from "../store/event-store.ts";
@@ -201,10 +202,11 @@ export class AutostartExecutor implements AutostartApi {
   /** The next run on the way to this start. */
   async #plan(name: string, start: StartRequest): Promise<NextRun> {
     const { planner, clusters, facts, store } = this.#dependencies;
-    const [{ drained }, startable] = [facts(name), selectStartable(readWanted(store.state, name))];
+    const recorded = { ...clusters.get(name), facts: facts(name) };
+    const startable = selectStartable(readWanted(store.state, name));
     // A node on a drained host is only included if its order has released it.
     const released = Object.entries(startable.nodes).filter(
-      ([node, { host }]) => drained?.has(host) && !start.without.includes(node),
+      ([node, { host }]) => findHostDrain(recorded, host) && !start.without.includes(node),
     );
     const plain = { overrides: released.map(([node]) => `host-drained:${node}`), without: start.without, leader: null };
     const plan = await planner.plan(name, "start", plain);
@@ -217,7 +219,7 @@ export class AutostartExecutor implements AutostartApi {
     }
     const overrides = [...plain.overrides, ...listAllowances(view, known.definition, plan)];
     const refused = plan.refused.filter(({ override }) => !overrides.includes(override ?? ""));
-    const risks = refuseRiskyStart(view, known.cluster, known.definition, start);
+    const risks = refuseRiskyStart(view, recorded, start);
     return { verb: "start", options: { ...plain, overrides }, refused: [...refused, ...risks] };
   }
 
@@ -298,8 +300,9 @@ export class AutostartExecutor implements AutostartApi {
   #viewNodes(
     { cluster, definition }: KnownCluster,
     { run, record, personsOrder }: Pick<AutostartView, "run" | "record" | "personsOrder">,
-    { baseline, drained, halfChanged = {} }: Facts,
+    facts: Facts,
   ): NodeView[] {
+    const { baseline } = facts;
     const { observations, clock } = this.#dependencies;
     const [now, { states }] = [clock.now(), this.#remember(cluster.name)];
     // What was seen before a run took nodes down must not show them up.
@@ -329,8 +332,9 @@ export class AutostartExecutor implements AutostartApi {
       }
       const { isNow, firstMs, observedMs } = state;
       const roles = declared.roles.filter((role) => (definition.roles[role]?.min ?? 0) > 0);
-      const drain = drained?.get(host);
-      const isHalfChanged = Object.hasOwn(halfChanged, node) && isNow !== "up";
+      const drain = findHostDrain({ cluster, facts }, host);
+      const hold = findStartHold({ cluster, facts }, node);
+      const isHalfChanged = hold !== undefined && isNow !== "up";
       const isReleasable =
         !isHalfChanged && personsOrder !== null && mayRelease(personsOrder, cluster.name, host, drain);
       const isDrained = drain !== undefined && !(isReleasable && record.nodes[node]?.boot === START_OWED);
@@ -341,6 +345,7 @@ export class AutostartExecutor implements AutostartApi {
         boot,
         isNow,
         isDrained: isDrained || isHalfChanged,
+        ...(hold && { hold }),
         isReleasable,
         isReturning: drain?.verb === "return",
         sinceMs: now - firstMs,

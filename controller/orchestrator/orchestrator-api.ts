@@ -2,6 +2,7 @@
 
 import type { Definition } from "../../shared/definition/schema.ts";
 import type { MusterError } from "../../shared/errors.ts";
+import type { OfferedTask } from "../../shared/wire/generated/muster/agent/v1/OfferedTask.ts";
 import type { Redundancy } from "../../shared/wire/generated/muster/controller/v1/Redundancy.ts";
 import type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.ts";
 import type { HostFacts } from "../agents/agents.ts";
@@ -18,7 +19,8 @@ import type { StopVerdict } from "../orders/ok-to-stop.ts";
 import type { Order } from "../orders/order.ts";
 import type { OperatorOrderRequest } from "../orders/order-request.ts";
 import type { PlannedOrder } from "../orders/plans/scope.ts";
-import type { DrainedHost, Facts, Plan, PlanOptions } from "../plan/plan-types.ts";
+import type { DrainedHost, Facts, Plan, PlannedNode, PlanOptions } from "../plan/plan-types.ts";
+import type { Unfinished } from "../plan/unfinished/unfinished.ts";
 import type { RunOutline, RunSearch } from "../run/earlier/run-outline.ts";
 import type { Run } from "../run/model/run.ts";
 import type { OfOrder } from "../run/model/run-events.ts";
@@ -128,6 +130,12 @@ export interface HostDeadRequest {
 }
 
 export interface OrchestratorApi {
+  /** The state of each node, from new observations. */
+  observeNodes(cluster: string): Promise<readonly PlannedNode[]>;
+  /** Closes what a job has left unfinished in a cluster, and returns that. Throws not-found, wrong-run-state. */
+  acceptChange(cluster: string, job: string, who: string, reason: string): Promise<readonly Unfinished[]>;
+  /** By host. One whose agent is silent, or too old to list them, is left out. */
+  listOfferedTasks(hosts: readonly string[]): Promise<ReadonlyMap<string, readonly OfferedTask[]>>;
   readonly name: string;
   readonly observations: ObservationStore;
   /** Monotonic milliseconds, the clock of `observations`. */
@@ -164,7 +172,7 @@ export interface OrchestratorApi {
   listMissingClusters(): ReadonlyMap<string, ReadonlySet<string>>;
   facts(cluster: string): Facts;
   readWanted(cluster: string): WantedRecord;
-  drainedHosts(): ReadonlyMap<string, DrainedHost>;
+  drainedHosts(cluster?: string): ReadonlyMap<string, DrainedHost>;
   apply(file: string, text: string, who: string): Promise<{ readonly known: KnownCluster; readonly changed: boolean }>;
   /** Stores nothing. `needs`: of all clusters, as they would be. Throws InputError where `apply` would. */
   previewApply(file: string, text: string, needs: Needs): FilePreview;

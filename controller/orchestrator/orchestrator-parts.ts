@@ -15,12 +15,13 @@ import type { Journal } from "../journal/journal.ts";
 import { hostsWithout } from "../observations/held-by-host.ts";
 import { ROLL_CALL_PROBE } from "../observations/node-evaluation.ts";
 import type { ObservationStore } from "../observations/observation-store.ts";
-import { type Facts, noFacts } from "../plan/plan-types.ts";
+import type { Facts } from "../plan/plan-types.ts";
 import { ClusterRegistry } from "../store/cluster-registry.ts";
 import { listDrainedHosts } from "../store/drained-hosts.ts";
 import { EventStore } from "../store/event-store.ts";
 import { Approvals, approvalCheck } from "./approvals.ts";
 import { AutostartExecutor } from "./autostart-executor.ts";
+import { ChangeKeeper } from "./change-keeper.ts";
 import { closeRun } from "./execution/command-deliveries.ts";
 import { ExecutorRegistry } from "./execution/executor-registry.ts";
 import type { RunExecutorDependencies } from "./execution/run-executor.ts";
@@ -37,7 +38,8 @@ import { checkHostPower } from "./planning/check-host-power.ts";
 import { spareObservingHosts } from "./planning/observing-hosts.ts";
 import { Planner } from "./planning/planner.ts";
 import { findRebootObstacle } from "./planning/reboot-check.ts";
-import { addLostRuns, findOpenRun, RunRegistry } from "./run-registry.ts";
+import { readFacts } from "./read-facts.ts";
+import { findOpenRun, RunRegistry } from "./run-registry.ts";
 import type { AskSite } from "./site-checks/ask-site.ts";
 import type { JobThread } from "./thread/job-thread.ts";
 import { UpsExecutor } from "./ups/ups-executor.ts";
@@ -125,20 +127,9 @@ export function connectParts(given: OrchestratorDependencies) {
     },
   });
   const runs = new RunRegistry({ ...dependencies, store, executors, clusters });
-  const drainedHosts = () => listDrainedHosts(store.state, clusters.known);
-  const facts = (cluster: string): Facts => {
-    const stored = store.state.facts.get(cluster) ?? noFacts;
-    const known = clusters.known.get(cluster);
-    const journal = {
-      id: dependencies.journal.id,
-      newest: store.state.newest.get(cluster) ?? 0,
-      skipTo: store.state.restored?.skipTo ?? 0,
-      isCutOff: store.state.restored !== null && runs.last(cluster)?.isCutOff === true,
-    };
-    const all = known ? addLostRuns(stored, known, journal, observations.agents) : stored;
-    const drained = listDrainedHosts(store.state, clusters.known, cluster);
-    return drained.size > 0 ? { ...all, drained } : all;
-  };
+  const drainedHosts = (cluster?: string) => listDrainedHosts(store.state, clusters.known, cluster);
+  const sources = { ...dependencies, store, clusters, runs };
+  const facts = (cluster: string): Facts => readFacts(sources, cluster);
   const shared = {
     ...dependencies,
     power: spareObservingHosts(given.power ?? connectPower(powerSchema.parse({})), observations),
@@ -156,7 +147,8 @@ export function connectParts(given: OrchestratorDependencies) {
   const planner = new Planner({ ...shared, orderRegistry });
   const context = { ...shared, planner, orderRegistry, mayIssue, announce, mustLead: () => leadership.mustLead() };
   const approved = approvalCheck(shared);
-  const starter = new RunStarter({ ...context, mustBeApproved: approved.ofRun });
+  const changes = new ChangeKeeper(context);
+  const starter = new RunStarter({ ...context, changes, mustBeApproved: approved.ofRun });
   const executor = new OrderExecutor({
     ...context,
     checkHosts: (order) => checkOrderHosts(context, order),
@@ -203,7 +195,7 @@ export function connectParts(given: OrchestratorDependencies) {
   const refresher = new NodeRefresher(shared);
   const ups = new UpsExecutor({ ...context, orders });
   const autostart = new AutostartExecutor({ ...context, orders, ups });
-  return { ...context, ups, autostart, starter, orders, executor, approvals, bindings, refresher };
+  return { ...context, ups, autostart, starter, orders, executor, approvals, bindings, refresher, changes };
 }
 
 /** Calls the handlers that want to know of every change: an observation, an event, a sentence. */

@@ -7,7 +7,8 @@
 import type { Definition } from "../../shared/definition/schema.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { VERSION } from "../../shared/version.ts";
-import type { Agents, HostFacts } from "../agents/agents.ts";
+import type { Agents } from "../agents/agents.ts";
+import { askHosts } from "../agents/ask-hosts.ts";
 import type { WantedRecord } from "../autostart/wanted-record.ts";
 import type { AuditEntry } from "../identity/audit-queue.ts";
 import { memberId } from "../identity/members.ts";
@@ -115,6 +116,7 @@ export class Orchestrator implements OrchestratorApi {
       executor.turn();
       try {
         if (leadership.mayIssue()) await store.secure();
+        if (leadership.mayIssue()) this.#parts.changes.settleCommands();
         if (leadership.mayIssue()) await bindings.record();
         if (leadership.mayIssue()) await recordSightings(this.#parts);
         if (leadership.mayIssue()) await store.keepSnapshot();
@@ -184,7 +186,7 @@ export class Orchestrator implements OrchestratorApi {
   products = (): readonly Definition[] => [...this.#dependencies.definitions.values()];
   facts = (cluster: string): Facts => this.#parts.facts(cluster);
   readWanted = (cluster: string): WantedRecord => readWanted(this.#parts.store.state, cluster);
-  drainedHosts: OrchestratorApi["drainedHosts"] = () => this.#parts.drainedHosts();
+  drainedHosts: OrchestratorApi["drainedHosts"] = (cluster) => this.#parts.drainedHosts(cluster);
   warnOf = (cluster: string, warning: string): void => this.#parts.clusters.warn(cluster, warning);
 
   prepareFile = (text: string): Promise<void> => prepareClusterFiles(this.#parts, text);
@@ -229,7 +231,7 @@ export class Orchestrator implements OrchestratorApi {
 
   hostFacts: OrchestratorApi["hostFacts"] = (hosts) => {
     this.#parts.leadership.mustLead();
-    return askHostFacts(this.#dependencies.agents, hosts);
+    return askHosts(hosts, (host) => this.#dependencies.agents.hostFacts(host));
   };
   refresh: OrchestratorApi["refresh"] = (...request) => this.#parts.refresher.refresh(...request);
   plan = (cluster: string, verb: string, options: PlanOptions): Promise<Plan> =>
@@ -240,6 +242,7 @@ export class Orchestrator implements OrchestratorApi {
     if (powerOff) return checkOkToPowerOff(this, this.#parts, hosts);
     return checkOkToStop(this, this.#parts.planner.observe, hosts);
   };
+  observeNodes: OrchestratorApi["observeNodes"] = (cluster) => this.#parts.planner.observeNodes(cluster);
   capture: OrchestratorApi["capture"] = (cluster) => this.#parts.planner.capture(cluster);
   discover: OrchestratorApi["discover"] = (request) => this.#parts.planner.discover(request);
 
@@ -282,30 +285,15 @@ export class Orchestrator implements OrchestratorApi {
     return await this.run(run.id);
   }
 
-  hostDead: OrchestratorApi["hostDead"] = (request) => declareHostDead(this, this.#dependencies.agents, request);
-}
-
-/** Each call holds a connection, which a controller otherwise opens to the hosts of a run only. */
-const AT_ONCE = 64;
-
-/**
- * Asks agents for facts about their hosts, some at a time.
- * Each call has a deadline of its own. A host that does not answer is left out.
- */
-async function askHostFacts(
-  agents: Pick<Agents, "hostFacts">,
-  hosts: readonly string[],
-): Promise<ReadonlyMap<string, HostFacts>> {
-  const known = new Map<string, HostFacts>();
-  const waiting = [...hosts];
-  const ask = async () => {
-    for (let host = waiting.shift(); host !== undefined; host = waiting.shift()) {
-      const facts = await agents.hostFacts(host).catch(() => null);
-      if (facts) known.set(host, facts);
-    }
+  acceptChange: OrchestratorApi["acceptChange"] = (...request) => this.#parts.changes.accept(...request);
+  listOfferedTasks: OrchestratorApi["listOfferedTasks"] = (hosts) => {
+    this.#parts.leadership.mustLead();
+    return askHosts(
+      hosts,
+      async (host) => (await this.#dependencies.agents.describe(host, true)).offered?.tasks ?? null,
+    );
   };
-  await Promise.all(Array.from({ length: AT_ONCE }, ask));
-  return known;
+  hostDead: OrchestratorApi["hostDead"] = (request) => declareHostDead(this, this.#dependencies.agents, request);
 }
 
 type HostDeadContext = Pick<OrchestratorApi, "observations" | "now" | "clusters" | "openRuns" | "request">;

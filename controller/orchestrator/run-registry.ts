@@ -8,10 +8,12 @@ import type { Definition } from "../../shared/definition/schema.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { LIMITS } from "../../shared/limits.ts";
 import type { HeldDefinitions } from "../../shared/products/held-definitions.ts";
+import { parseTaskAction } from "../../shared/tasks.ts";
 import { numberNext, numberOf } from "../journal/chain.ts";
 import type { Journal } from "../journal/journal.ts";
 import type { ObservationStore } from "../observations/observation-store.ts";
 import type { Facts } from "../plan/plan-types.ts";
+import { addLostTask, type LostTask } from "../plan/unfinished/update-changes.ts";
 import type { RunSearch } from "../run/earlier/run-outline.ts";
 import { compareNewestFirst, outlineOf, type RunOutline } from "../run/earlier/run-outline.ts";
 import { fold } from "../run/model/evolve-run.ts";
@@ -200,6 +202,7 @@ export function addLostRuns(
 ): Facts {
   let last = journal.newest;
   const debts = [...facts.debts];
+  const lostTasks: LostTask[] = [];
   for (const { name, host } of cluster.nodes) {
     const heartbeat = agents.get(host)?.heartbeat;
     const runs = heartbeat?.journal === journal.id && heartbeat.runs.find((one) => one.cluster === cluster.name);
@@ -208,14 +211,20 @@ export function addLostRuns(
     last = Math.max(last, runs.newest);
     for (const { run, node, action, atMs } of runs.started) {
       const isLost = run > journal.newest || (run === journal.newest && journal.isCutOff);
+      const task = isLost && node === name && parseTaskAction(action);
+      if (task) lostTasks.push({ ...task, run: `${cluster.name}.${run}`, node, host, atMs });
       const owes = isLost && node === name && definition.actions[action]?.owes;
       if (!owes || debts.some((debt) => debt.node === node && debt.what === owes.what)) continue;
       debts.push({ node, what: owes.what, was: "", paidBy: owes.paidBy, run: `${cluster.name}.${run}`, atMs });
     }
   }
-  if (last === journal.newest && debts.length === facts.debts.length) return facts;
+  const known =
+    lostTasks.length === 0
+      ? facts
+      : { ...facts, lostTasks, changes: lostTasks.reduce(addLostTask, facts.changes ?? []) };
+  if (last === journal.newest && debts.length === facts.debts.length) return known;
   const unconfirmed = Object.values(facts.bindings).map(
     (fact) => [fact.binding, { ...fact, standing: "seen" }] as const,
   );
-  return { ...facts, bindings: Object.fromEntries(unconfirmed), debts, lastLostRun: last };
+  return { ...known, bindings: Object.fromEntries(unconfirmed), debts, lastLostRun: last };
 }

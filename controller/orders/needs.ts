@@ -6,7 +6,8 @@ import { inspectDocument } from "../../shared/document/read.ts";
 import type { Problem } from "../../shared/errors.ts";
 import { LIMITS } from "../../shared/limits.ts";
 import { applyOverrides } from "../plan/checks/overrides.ts";
-import type { Facts, Plan, PlannedNode, Refusal } from "../plan/plan-types.ts";
+import type { Plan, PlannedNode, Refusal } from "../plan/plan-types.ts";
+import { type ClusterFacts, findHostDrain } from "../plan/unfinished/unfinished.ts";
 
 /** By cluster: the clusters it reads from, known or not. */
 export type Needs = ReadonlyMap<string, readonly string[]>;
@@ -91,9 +92,9 @@ export interface RelatedCluster {
 }
 
 /** Apart from drained hosts, most nodes of each role are up and the rest is stopped, and no stop has begun. */
-export function servesWithoutSome(nodes: readonly PlannedNode[], { drained, takenDown }: Facts): boolean {
-  const counted = nodes.filter(({ host }) => !drained?.has(host));
-  if (takenDown || counted.some(({ isNow }) => isNow !== "up" && isNow !== "stopped")) return false;
+export function servesWithoutSome(nodes: readonly PlannedNode[], known: ClusterFacts): boolean {
+  const counted = nodes.filter(({ host }) => !findHostDrain(known, host));
+  if (known.facts.takenDown || counted.some(({ isNow }) => isNow !== "up" && isNow !== "stopped")) return false;
   return [...new Set(nodes.flatMap(({ roles }) => roles))].every((role) => {
     const own = counted.filter(({ roles }) => roles.includes(role));
     return 2 * own.filter(({ isNow }) => isNow === "up").length > own.length;

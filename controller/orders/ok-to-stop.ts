@@ -5,6 +5,9 @@ import { listNames, nearest } from "../../shared/document/nearest.ts";
 import { InputError } from "../../shared/errors.ts";
 import { findStopRefusals, type StopRequest } from "../plan/hosts-down/stop-refusals.ts";
 import type { Refusal } from "../plan/plan-types.ts";
+import { describeUnfinished } from "../plan/unfinished/describe-unfinished.ts";
+import { HOST_BUSY } from "../plan/unfinished/judge-unfinished.ts";
+import { listUnfinished } from "../plan/unfinished/unfinished.ts";
 import { allNeedsOf, type Needs } from "./needs.ts";
 
 export interface ObservedCluster extends Omit<StopRequest, "verb"> {
@@ -62,6 +65,14 @@ export function decideOkToStop({
     const cluster = observed.cluster.name;
     if (observed.busy !== null)
       reasons.push({ cluster, rule: "run-open", message: observed.busy, passesWhen: "it has ended" });
+    for (const one of new Set(hosts.flatMap((host) => listUnfinished(observed, { kind: "command", host }))))
+      if (one.command.boot === undefined)
+        reasons.push({
+          cluster,
+          rule: HOST_BUSY,
+          message: describeUnfinished(one),
+          passesWhen: "that command has ended",
+        });
     const found = findStopRefusals({ ...observed, verb: "ok-to-stop" }, going, drained);
     for (const { rule, message, passesWhen } of found.refused) reasons.push({ cluster, rule, message, passesWhen });
     for (const note of found.notes) notes.push(`${cluster}: ${note}`);

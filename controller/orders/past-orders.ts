@@ -21,9 +21,6 @@ interface UnitSample {
 }
 
 interface HostTrace {
-  /** Of the newest order that acted on the host: its number, and its last command there if that has no result. */
-  readonly order: number;
-  readonly unfinished: HostCommand | null;
   /** The newest command that may have changed its power. */
   readonly switched: HostCommand | null;
 }
@@ -47,8 +44,7 @@ export function learnFromOrder({ samples, hosts }: PastOrders, order: Order): vo
     samples.set(group, kept.slice(0, MOST_SAMPLES));
   }
   for (const step of order.steps)
-    if (step.kind !== "run" && step.work && !step.asks)
-      hosts.set(step.host, traceStep(hosts.get(step.host), order, step));
+    if (step.kind !== "run" && step.work && !step.asks) hosts.set(step.host, traceStep(hosts.get(step.host), step));
 }
 
 /** What all orders, open ones too, have last done to a host. */
@@ -56,19 +52,17 @@ export function traceHost(past: PastOrders, openOrders: readonly Order[], host: 
   let trace = past.hosts.get(host);
   for (const order of openOrders.toReversed())
     for (const step of order.steps)
-      if (step.kind !== "run" && step.host === host && step.work && !step.asks) trace = traceStep(trace, order, step);
+      if (step.kind !== "run" && step.host === host && step.work && !step.asks) trace = traceStep(trace, step);
   return trace;
 }
 
-function traceStep(before: HostTrace | undefined, { id }: Order, step: OrderStep): HostTrace {
-  const order = readOrderNumber(id);
+function traceStep(before: HostTrace | undefined, step: OrderStep): HostTrace {
   const command = findCommand(step);
   const hasFailed = command?.life.is === "ended" && command.life.how === "failed";
   const isSwitch = command && step.kind === "power" && command.action !== "await-agent" && !hasFailed;
   const earlier = before?.switched ?? null;
   const switched = isSwitch && command.startedAtMs >= (earlier?.startedAtMs ?? 0) ? command : earlier;
-  if (before && before.order > order) return { ...before, switched };
-  return { order, unfinished: command?.life.is === "running" ? command : null, switched };
+  return { switched };
 }
 
 /** The longer of the unit's own median and that of this order so far, whose patch may be larger than last month's. */

@@ -43,7 +43,8 @@ import { addSoaks } from "./rollout/soak-phases.ts";
 import { listOpenTrials, refuseOpenTrials } from "./rollout/trials.ts";
 import { warnOfUnusedOptions } from "./run-options.ts";
 import { recordLimits } from "./server-limits.ts";
-import { refuseHalfChanged } from "./tasks/unfinished-tasks.ts";
+import { judgeUnfinished } from "./unfinished/judge-unfinished.ts";
+import { findHostDrain } from "./unfinished/unfinished.ts";
 
 export function plan(request: PlanRequest): Plan {
   const made = planProcedure(request);
@@ -82,12 +83,13 @@ function planProcedure(request: PlanRequest): Plan {
   const ofLayout = judgeLayout(request, snapshot, nodes, allPhases);
   const baseline = baselines(snapshot, nodes, request.facts);
   const ofStart = judgeStartEvidence(request, { ...snapshot, baseline }, nodes, allPhases, bound.boundNodes);
+  const unfinished = judgeUnfinished(request, nodes, allPhases);
   const all = [
     ...(procedure === undefined ? [unknownVerb(request)] : []),
     ...(procedure && "refused" in procedure ? [noSuchProcedure(verb, procedure.refused)] : []),
     ...bound.refused,
     ...refuseOpenTrials(request, allPhases),
-    ...refuseHalfChanged(request, nodes, allPhases),
+    ...unfinished.refused,
     ...ofLayout.refused,
     ...(parts.length > 0 ? refusals(request, snapshot, nodes, allPhases, bound.boundNodes) : []),
     ...checked.refused,
@@ -125,6 +127,7 @@ function planProcedure(request: PlanRequest): Plan {
       ...warnOfUnchecked(snapshot, request, bound.boundNodes),
       ...planWarnings(request, nodes, phases, bound.bindings, refused, proxied.pausesPooler),
       // Last, because a confirmation shows only the first warning.
+      ...unfinished.warnings,
       ...warnOfUncheckedRules({ request, snapshot, boundNodes: bound.boundNodes }, nodes, allPhases),
       ...ofLayout.unchecked,
       ...warnOfUnseenCrashes(request, rollout),
@@ -163,18 +166,15 @@ function planProcedure(request: PlanRequest): Plan {
 }
 
 /** What the stop found on each node that was not stopped yet. For stopped nodes, what an earlier stop found. */
-function baselines(
-  snapshot: ClusterSnapshot,
-  nodes: readonly PlannedNode[],
-  { takenDown, drained }: Facts,
-): Record<string, Baseline> {
+function baselines(snapshot: ClusterSnapshot, nodes: readonly PlannedNode[], facts: Facts): Record<string, Baseline> {
   const kept: Record<string, Baseline> = { ...snapshot.baseline };
   const states = new Map(nodes.map((one) => [one.node, one]));
   for (const node of snapshot.cluster.nodes) {
     const now = states.get(node.name);
     if (now?.isNow !== "up" && now?.isNow !== "partial") continue;
     // An earlier run stopped it halfway: what still runs there is less than what must come back.
-    const wasStopped = takenDown || drained?.get(node.host)?.clusters[snapshot.cluster.name] !== undefined;
+    const drain = findHostDrain({ cluster: snapshot.cluster, facts }, node.host);
+    const wasStopped = facts.takenDown || drain?.clusters[snapshot.cluster.name] !== undefined;
     if (wasStopped && Object.keys(snapshot.definition.baseline).some((name) => name in (kept[node.name] ?? {})))
       continue;
     const found = baselineOf(snapshot, node);

@@ -13,7 +13,9 @@ import type { ListedMember } from "../observations/layout/read-layout.ts";
 import type { ObservationReader } from "../observations/observation-reader.ts";
 import type { ObservedProxy } from "./proxies/proxy-state.ts";
 import type { PlannedRollout, RolloutMemory, Trials } from "./rollout/rollout-types.ts";
-import type { PlannedTask, TaskJob, TaskRecords } from "./tasks/task-types.ts";
+import type { PlannedTask, TaskJob } from "./tasks/task-types.ts";
+import type { PatchChange, RunningCommand, TaskChanges } from "./unfinished/changes.ts";
+import type { LostTask } from "./unfinished/update-changes.ts";
 
 export type Part = "stop" | "start" | "roll";
 
@@ -59,6 +61,17 @@ export interface BindingFact {
   readonly copies?: readonly Copy[];
 }
 
+/** An open run or order. */
+export interface OpenJob {
+  readonly id: string;
+  readonly verb: string;
+  /** The job whose tasks it does or undoes. */
+  readonly job: string;
+  /** An order that is paused, or waits for a window. It leaves its clusters to others. */
+  readonly isIdle: boolean;
+}
+
+/** Ask `listUnfinished` about its trials, drains, patches, commands and open jobs. */
 export interface Facts {
   readonly bindings: Readonly<Record<string, BindingFact>>;
   /** By node: what the last stop found there. */
@@ -69,9 +82,13 @@ export interface Facts {
   readonly undeclared?: readonly ListedMember[];
   /** The trials that have failed, or that a run has left unfinished. */
   readonly trials?: Trials;
-  readonly tasks?: TaskRecords;
-  /** By node: the task that has failed while it was down. It has not been started since. */
-  readonly halfChanged?: Readonly<Record<string, string>>;
+  readonly changes?: TaskChanges;
+  /** These three are stored apart from the facts. */
+  readonly patches?: readonly PatchChange[];
+  readonly commands?: readonly RunningCommand[];
+  readonly openJobs?: readonly OpenJob[];
+  /** Those of `changes` that only the hosts know. Never stored. */
+  readonly lostTasks?: readonly LostTask[];
   /** What runs switched off and have not yet restored. */
   readonly debts: readonly Debt[];
   /** A stop has begun, and no start has finished since: the current state is not the normal one. */
@@ -321,7 +338,7 @@ export interface Plan {
   readonly trials?: Trials;
   readonly tasks?: readonly PlannedTask[];
   /** Where those tasks ran before. */
-  readonly taskRecords?: TaskRecords;
+  readonly changes?: TaskChanges;
   /** Other clusters on the hosts that it reboots. */
   readonly neighbours?: readonly string[];
   /** The members that the cluster file lacks. Missing if there are none. */

@@ -12,13 +12,14 @@ import { halfOf } from "../plan/drain/roll-halves.ts";
 import { goalOf } from "../plan/node-states.ts";
 import type { PlanOptions } from "../plan/plan-types.ts";
 import { ROLL_CALL_ACTION } from "../plan/roll-call.ts";
-import { listChanges } from "../plan/tasks/wanted-tasks.ts";
 import { typedCommand, typedHostCommand } from "../plan/typed-flags.ts";
+import { isUnresolved, listApplied, listUndoable } from "../plan/unfinished/changes.ts";
+import { nameJob } from "./model/evolve-changes.ts";
 import { CANARY, isInCanary } from "./model/evolve-rollout.ts";
-import { isTaskOver, nameJob } from "./model/evolve-tasks.ts";
 import { listLastingTrials } from "./model/evolve-trials.ts";
 import { isCausedBy } from "./model/pause-reasons.ts";
 import { currentPhase, type Run, type RunPhase } from "./model/run.ts";
+import { isTaskOver } from "./model/run-tasks.ts";
 import { listRunTurns } from "./model/run-turns.ts";
 import { skippedIn } from "./model/skipped-nodes.ts";
 import { listed } from "./model/truncate-evidence.ts";
@@ -60,8 +61,10 @@ const isExpected = (run: Run, definition: Definition, rule: string): boolean =>
 
 /** A server must not start on what such a task has left. */
 const listHalfDoneTasks = (run: Run): string[] =>
-  listChanges(run.tasks, nameJob(run)).flatMap(({ is, moment, name, node }) =>
-    is === "failed" && moment === "whileDown" && !run.options?.undo ? `finish or undo the task ${name} on ${node}` : [],
+  listApplied(run.changes, nameJob(run)).flatMap(({ change, attempt, node }) =>
+    attempt.wasDown && isUnresolved(attempt) && !run.options?.undo
+      ? `finish or undo the task ${change.task} on ${node}`
+      : [],
   );
 
 function listRepairs(run: Run, definition: Definition): string[] {
@@ -121,8 +124,7 @@ const typeStart = (run: Run): string =>
 function listNextCommands(run: Run, definition: Definition, followsRepair: boolean): string[] {
   const { verb, cluster } = run.plan;
   const given = { ...optionsOf(run), overrides: [], leader: findNewLeader(run) ?? optionsOf(run).leader };
-  if (given.undo && listChanges(run.tasks, given.undo).some(({ hasUndo }) => hasUndo))
-    return [`muster abort ${run.id} --undo`];
+  if (given.undo && listUndoable(run.changes, given.undo).length > 0) return [`muster abort ${run.id} --undo`];
   if (halfOf(run)) return [repeatHalfCommand(run)];
   const start = typeStart(run);
   // Another restart would stop what has just come back.

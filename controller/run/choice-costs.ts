@@ -8,6 +8,7 @@ import type { DecisionInput } from "./decide/decision.ts";
 import { isOnDeadHost } from "./model/evolve-host-dead.ts";
 import { evolve } from "./model/evolve-run.ts";
 import { currentPhase, type Run } from "./model/run.ts";
+import { NODES_SKIPPED } from "./model/run-tasks.ts";
 import { skippedIn } from "./model/skipped-nodes.ts";
 import { listed } from "./model/truncate-evidence.ts";
 import {
@@ -90,7 +91,7 @@ function deriveTakeOver(run: Run, { bindings }: Definition, node: string): Cost[
 export function listAcceptCosts(run: Run, definition: Definition, pause: Paused): Cost[] {
   const { rule, node, refusal } = pause;
   if (rule === OUT_OF_TURN) return [{ says: refusal?.risk ?? "", codes: ["failover", "quorum-lost"] }];
-  if (rule === VERSION_RULE) return [{ says: refusal?.risk ?? "", codes: ["outage"] }];
+  if (rule === VERSION_RULE || rule === NODES_SKIPPED) return [{ says: refusal?.risk ?? "", codes: ["outage"] }];
   // Muster's own rules bring their risk with them. They are about a proxy, or about the copy that starts first.
   if (refusal?.risk) return [{ says: refusal.risk, codes: rule === PROXY_RULE ? ["clients-fail"] : OLDER_COPY_LEADS }];
   const part = currentPhase(run)?.phase.plan.part;

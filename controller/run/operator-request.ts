@@ -15,6 +15,8 @@ export type OperatorRequest =
   | { readonly do: "pause"; readonly who: string; readonly reason?: string }
   | { readonly do: "resume"; readonly who: string; readonly accept: readonly string[]; readonly reason?: string }
   | { readonly do: "abort"; readonly who: string; readonly reason: string }
+  /** For a run that is being aborted: it ends at once, and its commands go on. */
+  | { readonly do: "leave-commands"; readonly who: string; readonly reason: string }
   | { readonly do: "retry"; readonly who: string; readonly node: string }
   | { readonly do: "skip"; readonly who: string; readonly node: string; readonly reason: string }
   | { readonly do: "host-dead"; readonly who: string; readonly host: string; readonly reason: string }
@@ -47,6 +49,9 @@ export function validateRequest(run: Run, request: OperatorRequest, definition: 
       };
     case "abort":
       return run.life.is === "aborting" ? null : { type: "abort-asked", who: request.who, reason: request.reason };
+    case "leave-commands":
+      if (run.life.is !== "aborting" || run.life.leavesCommands) return null;
+      return { type: "abort-asked", who: request.who, reason: request.reason, leavesCommands: true };
     case "host-dead":
       return ofDeadHost(run, request);
     case "retry":

@@ -14,12 +14,12 @@ import { listRemediesLeft } from "./decide/step/holders.ts";
 import { freshTimers } from "./decide/timers.ts";
 import { isOnDeadHost } from "./model/evolve-host-dead.ts";
 import { evolve } from "./model/evolve-run.ts";
-import { hasUnansweredTask } from "./model/evolve-tasks.ts";
 import { mayRepeatTurn } from "./model/evolve-trials.ts";
 import { type ChoiceName, describePause, isCausedBy } from "./model/pause-reasons.ts";
 import type { Run, Step } from "./model/run.ts";
 import { currentPhase, getActingNode } from "./model/run.ts";
 import type { RefusedNow } from "./model/run-events.ts";
+import { hasUnansweredTask, NODES_SKIPPED } from "./model/run-tasks.ts";
 import { skippedIn } from "./model/skipped-nodes.ts";
 import { listed } from "./model/truncate-evidence.ts";
 import { offerNewTrial, offerRestartOfAll } from "./rollout/rollout-choices.ts";
@@ -37,16 +37,14 @@ export function choicesOf(run: Run, definition: Definition, sight: Sight = NOTHI
   const input = { ...sight, definition, speed: sight.observations.speed, timers: freshTimers };
   const ongoing = listOngoingCosts(run, definition, begunOn(run));
   const isAsked = isCausedBy(run.life, "step", "controller", "roles");
-  return [
-    ...ownChoices(run, run.life, input),
-    ...offerUndo(run, definition),
-    ...(isAsked ? [] : offerRestartOfAll(run)),
-  ].map((choice) => {
-    if (ongoing.length === 0 || !choice.asks || choice.asks === "host-dead") return choice;
-    const own = { says: choice.follows, codes: choice.risks ?? [] };
-    // The text of an abort ends with a command.
-    return { ...choice, ...joinCosts(run, choice.asks === "abort" ? [...ongoing, own] : [own, ...ongoing]) };
-  });
+  return [...ownChoices(run, run.life, input), ...offerUndo(run), ...(isAsked ? [] : offerRestartOfAll(run))].map(
+    (choice) => {
+      if (ongoing.length === 0 || !choice.asks || choice.asks === "host-dead") return choice;
+      const own = { says: choice.follows, codes: choice.risks ?? [] };
+      // The text of an abort ends with a command.
+      return { ...choice, ...joinCosts(run, choice.asks === "abort" ? [...ongoing, own] : [own, ...ongoing]) };
+    },
+  );
 }
 
 function ownChoices(run: Run, pause: Paused, input: DecisionInput): Choice[] {
@@ -57,7 +55,7 @@ function ownChoices(run: Run, pause: Paused, input: DecisionInput): Choice[] {
   if (refusal) {
     const regardless = refusal.override ? [accept(run, definition, pause, refusal.override)] : [];
     // A skip cannot be taken back, so checking again would only pause again.
-    const isOfSkip = node !== null && skippedIn(run).includes(node);
+    const isOfSkip = rule === NODES_SKIPPED || (node !== null && skippedIn(run).includes(node));
     return isOfSkip
       ? [end, ...regardless]
       : [goOnOnce(run, refusal), ...regardless, ...(rule === "blocked" ? overruling : []), end];

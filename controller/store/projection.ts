@@ -30,6 +30,7 @@ import type { RunEvent } from "../run/model/run-events.ts";
 import { evolveUps, NO_UPS_STATE, UPS_LOG, type UpsEvent, type UpsState } from "../ups/ups-state.ts";
 import { learnDrains } from "./drained-hosts.ts";
 import { FLEET_LOG, type FleetEvent } from "./fleet-events.ts";
+import { type HostChanges, learnChangesFromFact, learnChangesFromOrder, learnChangesFromRun } from "./host-changes.ts";
 import { isKnown, newerType } from "./known-events.ts";
 import { applyNotified, type Notified, type NotifiedEvent } from "./notified.ts";
 import { applyOrderEvent, applyRunChange, emptyOrders, findOrder, type StoredOrders } from "./order-projection.ts";
@@ -48,7 +49,7 @@ export const RUNS_REMEMBERED = 50;
 /** Each node's drain and return is a kind of its own. */
 const EXAMPLES_OF_HALVES = 3;
 
-export interface StoredState {
+export interface StoredState extends HostChanges {
   /** The open runs. */
   readonly runs: Map<string, Run>;
   /** The newest ended runs of each cluster. */
@@ -95,6 +96,8 @@ export const emptyState = (): StoredState => ({
   results: new Map(),
   facts: new Map(),
   drained: new Map(),
+  patches: new Map(),
+  commands: new Map(),
   wanted: new Map(),
   notified: new Map(),
   files: new Map(),
@@ -155,8 +158,7 @@ export function applyEvent(
     else if (kind === "boots")
       applyBootEvent(state.wanted, cluster, event as BootEvent, state.newest.get(cluster) ?? 0);
     else if (kind === "approvals") applyApprovalEvent(state.approvals, event as ApprovalEvent);
-    else if (kind === "facts")
-      state.facts.set(cluster, applyFact(state.facts.get(cluster) ?? noFacts, event as FactEvent));
+    else if (kind === "facts") applyFactEvent(state, cluster, event as FactEvent);
     else if (kind === "inventory") applyFileEvent(state, cluster, event as InventoryEvent);
     else if (kind === "notified")
       state.notified.set(cluster, applyNotified(state.notified.get(cluster) ?? [], event as NotifiedEvent));
@@ -164,6 +166,11 @@ export function applyEvent(
   } catch (error) {
     logger.error({ log, n, err: error }, "cannot apply an event of the journal");
   }
+}
+
+function applyFactEvent(state: StoredState, cluster: string, event: FactEvent): void {
+  state.facts.set(cluster, applyFact(state.facts.get(cluster) ?? noFacts, event));
+  learnChangesFromFact(state, event);
 }
 
 function applyUpsEvent(state: StoredState, event: UpsEvent): void {
@@ -175,7 +182,9 @@ function applyToOrder(state: StoredState, log: string, event: OrderEvent): void 
   for (const id of applyOrderEvent(state.orders, log, event, state.ups.outage)) state.heads.delete(id);
   if ("steps" in event) approved(state, log, event);
   const order = findOrder(state.orders, log);
-  if (order) learnWantedFromOrder(state.wanted, order, event, state.ups);
+  if (!order) return;
+  learnWantedFromOrder(state.wanted, order, event, state.ups);
+  learnChangesFromOrder(state, order, event);
 }
 
 /** The steps of an order carry its approval too. By then it has ended. */
@@ -210,6 +219,7 @@ function applyRunEvent(state: StoredState, log: string, event: RunEvent, evolved
     isNewest ? facts : { ...facts, debts: known.debts, ...(known.trials && { trials: known.trials }) },
   );
   learnDrains(state.drained, run, event, readWanted(state, name));
+  learnChangesFromRun(state, run, event, before?.life);
   const orderVerb = state.orders.open.get(run.order?.id ?? "")?.verb;
   learnWantedFromRun(state.wanted, { run, event, life: before?.life, orderVerb });
   if (run.life.is !== "ended") return;

@@ -1,8 +1,12 @@
 /** Decides what follows from the state of the power: one event or order at a time, so that a new leader can continue anywhere. Pure. */
+
+import { listNames } from "../../shared/document/nearest.ts";
 import { numberOf } from "../journal/chain.ts";
 import { listOpenCommands, type Order } from "../orders/order.ts";
 import { clusterState } from "../plan/node-states.ts";
 import type { PlannedNode } from "../plan/plan-types.ts";
+import { describeUnfinished } from "../plan/unfinished/describe-unfinished.ts";
+import type { Unfinished } from "../plan/unfinished/unfinished.ts";
 import type { RunOutline } from "../run/earlier/run-outline.ts";
 import { type Battery, findRuntimeLeft, findStartObstacle, findStopReason, isMainsBack } from "./judge-battery.ts";
 import { isPowerCut } from "./nut-protocol.ts";
@@ -30,6 +34,9 @@ export interface ClusterView {
     readonly isHeld?: boolean;
     /** The other nodes are managed through it (`via`), and none can take its place. */
     readonly isEssential?: boolean;
+    /** The unfinished change that forbids its start, and whether the others must then wait for a person too. */
+    readonly hold?: Unfinished;
+    readonly isNeeded?: boolean;
     /** Its host was powered on after the last run and has not reported yet: the node may have started at boot. */
     readonly isBooting?: boolean;
   })[];
@@ -214,9 +221,14 @@ function continueStart(site: Site, outage: Outage): UpsAction | null {
       : "failed",
   );
   const others = site.clusters.filter((view) => !owed.some(({ name }) => name === view.name));
-  const causes = failed.flatMap((view) => {
+  const causes = owed.flatMap((view) => {
+    const held = view.nodes.filter(({ hold, isNow }) => hold && isNow !== "up");
+    if (held[0]?.hold)
+      return `. Held in ${view.name}: ${listNames(held.map(({ node }) => node))}, because ${describeUnfinished(held[0].hold)}`;
     const node = findLackingNode(view);
-    return node ? `. ${view.name} cannot start without ${node}, which was drained or stopped before the power cut` : [];
+    return node && failed.includes(view)
+      ? `. ${view.name} cannot start without ${node}, which was drained or stopped before the power cut`
+      : [];
   });
   return append({
     type: "ups-outage-ended",
@@ -226,9 +238,12 @@ function continueStart(site: Site, outage: Outage): UpsAction | null {
   });
 }
 
-/** A node that stays down, and without which a start could only wait for its deadline. */
-const findLackingNode = ({ nodes, without }: ClusterView & Pick<StoppedCluster, "without">): string | undefined =>
-  nodes.find(({ node, isNow, isEssential }) => isEssential && isNow !== "up" && without.includes(node))?.node;
+/** A node that stays down, and without which a start would fail over, have nothing to do, or only wait for its deadline. */
+function findLackingNode({ nodes, without }: ClusterView & Pick<StoppedCluster, "without">): string | undefined {
+  const down = nodes.filter(({ node, isNow }) => isNow !== "up" && without.includes(node));
+  const areAllHeld = nodes.every(({ hold }) => hold);
+  return down.find(({ isEssential, isNeeded }) => isEssential || isNeeded || areAllHeld)?.node;
+}
 
 function abandonOutage(site: Site): UpsAction | null {
   const [open] = listOpenOrders(site.orders);
@@ -251,7 +266,9 @@ export function listOwed({ state, clusters }: Site): (ClusterView & Pick<Stopped
     return {
       ...view,
       draining: known.draining,
-      without: known.without.filter((name) => view.nodes.some(({ node }) => node === name)),
+      without: view.nodes.flatMap(({ node, hold, isNow }) =>
+        known.without.includes(node) || (hold && isNow !== "up") ? node : [],
+      ),
     };
   });
 }

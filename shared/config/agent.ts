@@ -21,6 +21,8 @@ const taskCommandSchema = hostCommandSchema
   .unwrap()
   .refine(([program]) => !program?.includes("="), "use a path without =");
 const taskSchema = z.strictObject({
+  /** For `muster tasks` and the console. */
+  description: z.string().max(200).optional(),
   run: taskCommandSchema,
   /** For `muster abort --undo`. It must work while the node is down, and after `run` has failed halfway. */
   undo: taskCommandSchema.optional(),

@@ -194,7 +194,7 @@ const unused = {
   hostFacts: () => Promise.reject(new Error("not used")),
   settle: () => Promise.reject(new Error("not used")),
   closeRun: () => Promise.resolve(),
-  findServers: async () => null,
+  findServers: async () => ({ servers: null, open: [] }),
   end: () => undefined,
 };
 const command: WireCommand = {

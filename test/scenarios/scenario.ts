@@ -88,7 +88,7 @@ async function simulateScene({ text, start = "up", faults = [], leader = "e1" }:
 }
 
 /** Time passes while the test waits for something, also for several things at once. A wait rejects at a fault that the witness finds. */
-export function runClockWhileWaiting(fleet: Fleet): <T>(work: Promise<T>) => Promise<T> {
+export function runClockWhileWaiting(fleet: Pick<Fleet, "until">): <T>(work: Promise<T>) => Promise<T> {
   const waiting = new Set<(error: unknown) => void>();
   let isRunning = false;
   const runClock = async () => {

@@ -51,7 +51,7 @@ test.for(EXAMPLES)("why has at most 12 lines throughout a restart of %s", { tags
 });
 
 async function followRun(
-  { fleet, session }: Pick<Awaited<ReturnType<typeof openCli>>, "fleet" | "session">,
+  { fleet, session }: Pick<Awaited<ReturnType<typeof openCli<Fleet>>>, "fleet" | "session">,
   verb: string,
 ) {
   await fleet.start(verb);

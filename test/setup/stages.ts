@@ -38,6 +38,7 @@ export const DEFERRED = [
   "test/fuzz/",
   "test/scenarios/safeguards/options-by-verb.test.ts",
   "test/scenarios/tasks/",
+  "test/scenarios/unfinished/",
   "test/simulation/drift/",
   "test/simulation/crash-points.test.ts",
   "test/lab/agent.test.ts",

@@ -15,6 +15,7 @@ import type { Order } from "../../orders/order.ts";
 import type { OperatorOrderRequest } from "../../orders/order-request.ts";
 import type { PlannedOrder } from "../../orders/plans/scope.ts";
 import { hasDeadline, resolveScope } from "../../orders/plans/scope.ts";
+import type { PlanOptions } from "../../plan/plan-types.ts";
 import { type Answers, type ApiContext, leading, namingLeader, requireFields } from "../context.ts";
 import { NO_AGE } from "../messages/age.ts";
 import { orderInfo, orderView } from "../messages/order-message.ts";
@@ -83,6 +84,7 @@ async function planNow(
   return orderPlanView(
     context,
     await namingLeader(orchestrator, () => orchestrator.orders.plan(scope.clusters, verb, scope.options)),
+    scope.options,
   );
 }
 
@@ -90,9 +92,10 @@ async function start(context: ApiContext, request: StartOrder): Promise<StartOrd
   const { orchestrator } = context;
   const { clusters, all, verb, pin, who, reason, ticket, key } = request;
   requireFields({ verb, who });
+  const options = decodePlanOptions(request.options, all);
   const { order, plan } = await orchestrator.orders.start({
     clusters: namesOf(orchestrator, clusters, all),
-    options: decodePlanOptions(request.options, all),
+    options,
     onPause: onPauseOf(request.onPause),
     ...withoutApproval(request),
     verb,
@@ -102,7 +105,7 @@ async function start(context: ApiContext, request: StartOrder): Promise<StartOrd
     ticket,
     ...keyOf(key),
   });
-  const planned = orderPlanView(context, plan, order !== null);
+  const planned = orderPlanView(context, plan, options, order !== null);
   return order ? { order: view(context, order), plan: planned } : { plan: planned };
 }
 
@@ -118,6 +121,7 @@ export function namesOf(orchestrator: OrchestratorApi, clusters: readonly string
 function orderPlanView(
   context: ApiContext,
   { id, verb, steps, plans, warnings, waitsForWindow = false, forecast }: PlannedOrder,
+  options: PlanOptions,
   hasStarted = false,
 ): OrderPlanInput {
   const { orchestrator } = context;
@@ -140,7 +144,7 @@ function orderPlanView(
       asks,
     })),
     plans: plans.map((made) => {
-      const plan = hasStarted || forecast ? made : refusedWhileOccupied(orchestrator, made);
+      const plan = hasStarted || forecast ? made : refusedWhileOccupied(orchestrator, made, options);
       const known = orchestrator.cluster(plan.cluster);
       return planView(plan, known.cluster, known.definition, aboutPlan(context, plan));
     }),

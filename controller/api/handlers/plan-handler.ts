@@ -9,6 +9,7 @@ import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import type { Plan, PlanOptions } from "../../plan/plan-types.ts";
 import { resolvePlanOptions, withRunOptions } from "../../plan/run-options.ts";
 import { runbookWork } from "../../plan/runbook/runbook-work.ts";
+import { isAttended } from "../../plan/unfinished/unfinished.ts";
 import { typicalDuration } from "../../run/earlier/typical-duration.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
 import { type Answers, type ApiContext, leading, namingLeader, requireFields } from "../context.ts";
@@ -16,6 +17,7 @@ import { type AboutPlan, planView } from "../messages/plan-message.ts";
 import { decodePlanOptions } from "../messages/plan-options.ts";
 import { describeRunPower } from "../messages/power-message.ts";
 import { runView } from "../messages/run-message.ts";
+import { describeUndo } from "./follow-up-handler.ts";
 
 export function planCalls(context: ApiContext): Pick<Answers, "MakePlan" | "StartRun"> {
   const { orchestrator } = context;
@@ -28,7 +30,7 @@ export function planCalls(context: ApiContext): Pick<Answers, "MakePlan" | "Star
       const known = orchestrator.cluster(cluster);
       const beganAt = orchestrator.now();
       const plan = await namingLeader(orchestrator, () => orchestrator.plan(cluster, verb, options));
-      const refusal = refusedWhileOccupied(orchestrator, plan);
+      const refusal = refusedWhileOccupied(orchestrator, plan, options);
       if (refusal === plan) noteRefusal(context, plan, options, known.definition.title);
       const view = viewOf(context, known, refusal, options, byHand ? beganAt : null);
       await yieldIfLarge(context.clock, known.cluster);
@@ -47,9 +49,14 @@ export function mustBeFree(orchestrator: OrchestratorApi, clusters: readonly str
 }
 
 /** Reports only the other run as the reason. Other refusals may come from that run, or be gone when it ends. */
-export function refusedWhileOccupied(orchestrator: OrchestratorApi, plan: Plan): Plan {
+export function refusedWhileOccupied(orchestrator: OrchestratorApi, plan: Plan, { undo }: PlanOptions): Plan {
   const refusal = orchestrator.occupied(plan.cluster);
-  if (!refusal) return plan;
+  // An undo is read before its job is aborted.
+  if (
+    !refusal ||
+    (undo && isAttended({ ...orchestrator.cluster(plan.cluster), facts: orchestrator.facts(plan.cluster) }, undo))
+  )
+    return plan;
   const { code: rule, message } = refusal;
   return { ...plan, refused: [{ rule, message, passesWhen: "that has ended", override: null }] };
 }
@@ -133,7 +140,7 @@ async function start(context: ApiContext, request: StartRunRequest): Promise<Sta
   await yieldIfLarge(clock, known.cluster);
   // A repeated key returns a run that may have ended long ago.
   const power = describeRunPower(orchestrator, { ...run.run, cluster, verb });
-  return { run: { ...started, ...power }, plan: planned };
+  return { run: { ...started, ...power, undo: describeUndo(orchestrator, run.run) }, plan: planned };
 }
 
 /** Who may set it is checked in access.ts. */

@@ -18,6 +18,7 @@ import { hindrancesOf, refusedView, runView } from "../messages/run-message.ts";
 import { statusView } from "../messages/status-message.ts";
 import { onlyExceptions } from "../messages/step-message.ts";
 import { streamView } from "../stream-view.ts";
+import { describeUndo } from "./follow-up-handler.ts";
 import { listHistory } from "./list-history.ts";
 import { ofRun } from "./log-handler.ts";
 import { refreshCluster } from "./status-handler.ts";
@@ -143,6 +144,7 @@ function view({ orchestrator, clock }: ApiContext, record: RunRecord): RunMessag
   return {
     ...shown,
     ...describeRunPower(orchestrator, { ...record.run, cluster: record.run.cluster.name, verb: record.run.plan.verb }),
+    undo: describeUndo(orchestrator, record.run),
     hindrances: hindrancesOf(orchestrator, record),
     ...(old ? { sentence: `Before that: ${shown.sentence}` } : {}),
   };

@@ -20,6 +20,8 @@ import { describeDrain, returnCommand } from "../../plan/drain/drained-nodes.ts"
 import { isRollHalf } from "../../plan/drain/roll-halves.ts";
 import { readDrift } from "../../plan/found-options.ts";
 import type { DrainedHost } from "../../plan/plan-types.ts";
+import { describeUnfinished } from "../../plan/unfinished/describe-unfinished.ts";
+import { type ClusterFacts, listHostDrains, listUnfinished } from "../../plan/unfinished/unfinished.ts";
 import { compareNewestFirst } from "../../run/earlier/run-outline.ts";
 import { createOutageFilter } from "../../run/model/expected-outage.ts";
 import { reportLogins, reportProxies } from "./access-alarms.ts";
@@ -29,7 +31,7 @@ import type { CurrentCluster } from "./cluster-state.ts";
 import { isExpectedDown } from "./hosts-message.ts";
 import { meanwhile, ongoingWorkNow } from "./run-message.ts";
 import { isOnItsWayUp } from "./starting-nodes.ts";
-import { reportTrials } from "./trial-alarm.ts";
+import { reportUnfinished } from "./unfinished-alarms.ts";
 
 /** What kind of matter needs a person. Alerts and scripts go by it, so it never changes. */
 const ATTENTION_REASONS = [
@@ -49,6 +51,9 @@ const ATTENTION_REASONS = [
   "debt",
   "binding-disputed",
   "trial-failed",
+  "change-unfinished",
+  "change-incomplete",
+  "host-busy",
   "member-undeclared",
   "layout-differs",
   "definition-differs",
@@ -76,7 +81,8 @@ export function attention(
   const hosts = hostsOf(orchestrator, now);
   const removed = [...hosts.keys()].filter(orchestrator.isRemoved);
   for (const host of removed) hosts.delete(host);
-  const drains = [...(orchestrator.facts(now.known.cluster.name).drained?.values() ?? [])];
+  const recorded = { cluster: now.known.cluster, facts: orchestrator.facts(now.known.cluster.name) };
+  const drains = listHostDrains(recorded);
   const away = new Set(drains.map(({ host }) => host));
   for (const drain of drains)
     if (isExpectedDown(drain, wallMs) && hosts.get(drain.host)?.is !== "present") hosts.delete(drain.host);
@@ -99,17 +105,18 @@ export function attention(
     ...(orchestrator.natsAwaySince() === null
       ? [...silentAgents(hosts, unreached, orchestrator.observations.speed), ...degradedAgents(hosts)]
       : []),
+    ...reportUnfinished(recorded, now),
     ...drains.flatMap((drain) => reportDrain(drain, wallMs)),
     ...(isComingBack
       ? []
       : (reportLeftRunning(orchestrator, now) ?? nodes(now, hosts, away, orchestrator.observations.speed))),
-    ...reportTrials(orchestrator, now),
+
     ...reportLogins(now),
     ...reportProxies(orchestrator, now),
     ...(autostart?.state === "blocked"
       ? [{ reason: "autostart-blocked" as const, message: autostart.sentence, command: autostart.command }]
       : []),
-    ...(isComingBack ? [] : [...fallen(orchestrator, now), ...owed(orchestrator, now, away)]),
+    ...(isComingBack ? [] : [...fallen(orchestrator, now), ...owed(recorded, now, away)]),
     ...reportDrift(now),
     ...disagreement(now),
     ...reportLayout(orchestrator, now),
@@ -305,16 +312,12 @@ function fallen(orchestrator: OrchestratorApi, { known, state }: CurrentCluster)
 }
 
 /** Debts that no open run will pay. On a stopped cluster they wait for the start, on a drained host for its return. */
-function owed(
-  orchestrator: OrchestratorApi,
-  { open, known, state }: CurrentCluster,
-  away: ReadonlySet<string>,
-): Found[] {
-  const debts = orchestrator
-    .facts(known.cluster.name)
-    .debts.filter(({ node }) => !away.has(findNode(known.cluster, node)?.host ?? ""));
+function owed(recorded: ClusterFacts, { open, known, state }: CurrentCluster, away: ReadonlySet<string>): Found[] {
+  const debts = listUnfinished(recorded, { kind: "debt" }).filter(
+    ({ debt }) => !away.has(findNode(known.cluster, debt.node)?.host ?? ""),
+  );
   if (open || state === "stopped" || debts.length === 0) return [];
-  const texts = debts.map(({ node, what, run }) => `${node}: ${what} (run ${run})`);
+  const texts = debts.map(describeUnfinished);
   return [
     {
       reason: "debt",

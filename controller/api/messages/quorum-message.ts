@@ -8,9 +8,10 @@ import { judgeTolerance } from "../../plan/checks/tolerance.ts";
 import { type ClusterSnapshot, evaluateState } from "../../plan/node-states.ts";
 import { bindingOf, select } from "../../plan/phases/select.ts";
 import type { Facts, PlannedNode } from "../../plan/plan-types.ts";
+import { listUnfinished } from "../../plan/unfinished/unfinished.ts";
 
-export const listDrainedNodes = ({ cluster }: ClusterSnapshot, { drained }: Facts): string[] =>
-  drained ? cluster.nodes.flatMap(({ name, host }) => (drained.has(host) ? name : [])) : [];
+export const listDrainedNodes = ({ cluster }: ClusterSnapshot, facts: Facts): string[] =>
+  listUnfinished({ cluster, facts }, { kind: "drain" }).flatMap(({ nodes }) => nodes);
 
 /** For the status: "admins 3/3, 1 spare", "admins 1/3 of 2 needed", or "admins 1/3 ?" if a node is unknown. */
 export function describeQuorums(snapshot: ClusterSnapshot, facts: Facts): string[] {

@@ -30,10 +30,10 @@ import { leftMs, typicalDuration, typicalPhaseMs } from "../../run/earlier/typic
 import { listShown } from "../../run/model/evolve-manual.ts";
 import { findSoak } from "../../run/model/evolve-rollout.ts";
 import { currentPhase, type Run, type RunPhase } from "../../run/model/run.ts";
-import { listUnfinished } from "../../run/model/run-summary.ts";
+import { listUnreached } from "../../run/model/run-summary.ts";
 import { shortList } from "../../run/model/truncate-evidence.ts";
 import { choicesOf } from "../../run/pause-options.ts";
-import { describeUndo } from "../../run/tasks/undo.ts";
+
 import { natsAway, type RefusedPlan } from "../context.ts";
 import { NO_AGE, wireAge } from "./age.ts";
 import { runBindings } from "./bindings-message.ts";
@@ -84,7 +84,7 @@ export function runView(
     overdue: overdue !== "",
     ...(life.is === "paused" ? { pause: pauseView(seeing, life, going) } : {}),
     verdict: life.is === "ended" ? life.verdict : "",
-    ...judgeRunResult({ verb: run.plan.verb, life, order: run.order, unverified: listUnfinished(run) }),
+    ...judgeRunResult({ verb: run.plan.verb, life, order: run.order, unverified: listUnreached(run) }),
     bindings: runBindings(run, definition, readObservation, speed),
     debts: debtsOf(run.debts),
     events: run.events,
@@ -101,7 +101,7 @@ export function runView(
     mode: run.plan.mode ?? "",
     ...manualView(seeing, wallMs),
     hindrances: [],
-    undo: describeUndo(run, definition),
+
     turnBack: turnBackCommand(run) ?? "",
     approvedBy: run.approval?.is === "given" ? run.approval.who : "",
   };

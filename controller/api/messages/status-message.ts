@@ -20,7 +20,7 @@ export function statusView(
   const current = known.map((one) => currentCluster(orchestrator, one));
   const lastSeen = lastSeenMs(orchestrator.observations, orchestrator.now());
   const unreachable = new Set(unreachableHosts(orchestrator));
-  const drained = cluster === "" ? orchestrator.drainedHosts() : orchestrator.facts(cluster).drained;
+  const drained = orchestrator.drainedHosts(cluster);
   const ups = orchestrator.ups.describe();
   const isFed = cluster === "" || ups.clusters.includes(cluster);
   const redundancy = orchestrator.redundancy();
@@ -35,7 +35,7 @@ export function statusView(
       ...(cluster === "" && selector === "" ? reportMissingClusters(orchestrator) : []),
       ...current.flatMap((now) => attention(orchestrator, now, unreachable, wallMs)),
     ],
-    drained: [...(drained?.values() ?? [])]
+    drained: [...drained.values()]
       .filter(({ clusters }) => selector === "" || known.some((one) => one.cluster.name in clusters))
       .map(drainedHostView),
     controller: orchestrator.name,

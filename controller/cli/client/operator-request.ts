@@ -19,13 +19,18 @@ export type OperatorRequest =
 
 export async function sendRequest(context: CliContext, name: string, request: OperatorRequest): Promise<number> {
   const { terminal } = context;
-  const now = await answered(await context.fleet(), name, request, currentUser(terminal.env));
+  const now = await askRunOrOrder(await context.fleet(), name, request, currentUser(terminal.env));
   printResult(context, now.document, (style) => now.answer(terminal.clock.wall(), style));
   const mayBePaused = request.what === "pause" || request.what === "abort";
   return now.state === "paused" && !mayBePaused ? EXIT.paused : EXIT.done;
 }
 
-async function answered(fleet: FleetSession, name: string, request: OperatorRequest, who: string): Promise<RunOrOrder> {
+export async function askRunOrOrder(
+  fleet: FleetSession,
+  name: string,
+  request: OperatorRequest,
+  who: string,
+): Promise<RunOrOrder> {
   if (!isOrderId(name)) return shownRun(await askRun(fleet, name, request, who));
   const reason = "reason" in request ? request.reason : "";
   const cluster = "node" in request ? request.node : "";

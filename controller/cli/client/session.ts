@@ -39,6 +39,8 @@ const READ_MS = 15_000;
 const PROBE_MS = 30 * 60_000;
 const SLOW: ReadonlySet<UnaryMethod> = new Set([
   "MakePlan",
+  "GetUndo",
+  "ListTasks",
   // With the word for a gate, it waits for that gate's probes.
   "Resume",
   "OkToStop",

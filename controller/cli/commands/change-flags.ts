@@ -15,6 +15,8 @@ export interface ChangeFlags extends PlanFlags {
   readonly withoutApproval?: boolean;
 }
 
+export type FollowUpFlags = Pick<ChangeFlags, "reason" | "yes" | "override">;
+
 export interface DrainFlags extends ChangeFlags {
   readonly job?: string;
   /** Milliseconds. */

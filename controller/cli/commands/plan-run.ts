@@ -26,8 +26,11 @@ export async function planRun(
   return await planRunOf(fleet, { ...request, needsRole: "operator" });
 }
 
-export const planRunOf = async (fleet: FleetSession, request: RequestOf<"MakePlan">): Promise<PlannedChange> =>
-  plannedRun(fleet, request, await fleet.call("MakePlan", { ...request, toRun: true }));
+export const planRunOf = async (
+  fleet: FleetSession,
+  request: RequestOf<"MakePlan">,
+  toRun = true,
+): Promise<PlannedChange> => plannedRun(fleet, request, await fleet.call("MakePlan", { ...request, toRun }));
 
 function plannedRun(fleet: FleetSession, request: RequestOf<"MakePlan">, plan: Plan): PlannedChange {
   if ((request.options?.manual || request.options?.step) && plan.mode === "")

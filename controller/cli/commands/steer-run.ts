@@ -2,6 +2,7 @@
 import type { OperatorRequest } from "../client/operator-request.ts";
 import type { CliContext, MusterCommand } from "../context/cli-context.ts";
 import { UsageError } from "../context/exit-codes.ts";
+import type { FollowUpFlags } from "./change-flags.ts";
 import { listed } from "./plan-flags.ts";
 
 async function send(context: CliContext, run: string, request: OperatorRequest): Promise<number> {
@@ -84,11 +85,13 @@ export function addAbort(program: MusterCommand): void {
     .summary("end a run; nothing is undone")
     .argument("<run>", "CLUSTER.42, or the cluster; or an order, order.7")
     .option("--reason <text>", "why, recorded with the run", "")
-    .option("--undo", "then undo its tasks, and restart the nodes that got them")
+    .option("--undo", "undo its tasks, and restart the nodes that got them; shows that plan first")
+    .option("-y, --yes", "with --undo: do not ask, even before an outage")
+    .option("--override <rule[:node]>", "with --undo: continue although this rule refuses; repeatable", listed)
     .examples([["muster abort bi-prod", "running commands finish, the lock is released, nothing is undone"]])
-    .perform(async (context, run: string, { reason, undo }: { readonly reason: string; readonly undo?: boolean }) =>
-      undo
-        ? (await import("./undo-run.ts")).undoRun(context, run, reason)
-        : send(context, run, { what: "abort", reason }),
+    .perform(async (context, run: string, flags: FollowUpFlags & { readonly undo?: boolean }) =>
+      flags.undo
+        ? (await import("./undo-run.ts")).undoRun(context, run, flags)
+        : send(context, run, { what: "abort", reason: flags.reason }),
     );
 }

@@ -1,62 +1,75 @@
-/** `muster abort --undo`: ends a run, and starts the one that undoes its tasks. Repeating it continues with what is left. */
-import type { Run } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
-import { isOrderId } from "../../orders/order-events.ts";
+/** `muster abort --undo`: shows the plan that undoes a job's tasks, and only then ends its run. Repeating it continues with what is left. */
+
+import { MusterError } from "../../../shared/errors.ts";
+import type { FollowUp } from "../../../shared/wire/generated/muster/controller/v1/FollowUp.ts";
+import { askRunOrOrder } from "../client/operator-request.ts";
 import type { FleetSession } from "../client/session.ts";
 import type { CliContext } from "../context/cli-context.ts";
 import { currentUser } from "../context/current-user.ts";
-import { EXIT, UsageError } from "../context/exit-codes.ts";
+import { EXIT } from "../context/exit-codes.ts";
 import { wrap } from "../output/text/wrap.ts";
-import { change } from "./change.ts";
-import { procedureNamed } from "./plan-flags.ts";
+import type { FollowUpFlags } from "./change-flags.ts";
+import { confirmAndStart } from "./confirm-and-start.ts";
+import { planOrderOf } from "./plan-order.ts";
+import { planRunOf } from "./plan-run.ts";
+import type { PlannedChange } from "./planned-change.ts";
 
 const ENDS_WITHIN_MS = 15 * 60_000;
-const POLL_MS = 500;
+const POLL_MS = 2_000;
 
-export async function undoRun(context: CliContext, name: string, reason: string): Promise<number> {
+export async function undoRun(context: CliContext, name: string, flags: FollowUpFlags): Promise<number> {
   const { terminal } = context;
   const fleet = await context.fleet();
   const say = (text: string): void => terminal.err(wrap(text, terminal.style().width).join("\n"));
-  let run = await findRun(fleet, name);
-  if (!run.undo)
-    throw new UsageError(`${run.id || name} has no task to undo`, "name the run that had one, or leave out --undo");
-  const who = currentUser(terminal.env);
-  if (run.order && (await fleet.call("GetOrder", { order: run.order })).endedMs === 0)
-    await fleet.call("AskOrder", { order: run.order, what: "abort", who, reason });
-  if (run.endedMs === 0) run = await fleet.call("Abort", { run: run.id, who, reason });
-  if (run.endedMs === 0) say(`Aborting ${run.id}. The undo begins once its commands have ended.`);
-  for (const untilMs = terminal.clock.now() + ENDS_WITHIN_MS; run.endedMs === 0 && terminal.clock.now() < untilMs; ) {
-    await terminal.clock.sleep(POLL_MS);
-    run = await fleet.call("GetRun", { run: run.id });
-  }
-  const { verb = "", job = "" } = run.undo ?? {};
-  const flags = {
-    undo: job,
-    reason: reason || `undo of ${job}`,
-    ticket: run.ticket,
-    manual: run.mode === "manual",
-    step: run.mode === "step",
+  let undo = await fleet.call("GetUndo", { run: name });
+  const reason = flags.reason || `undo of ${undo.options?.undo}`;
+  const askOpenWork = async (what: "pause" | "abort", isOver: () => boolean): Promise<void> => {
+    for (const id of undo.open) await askUnlessEnded(fleet, id, { what, reason }, currentUser(terminal.env));
+    for (const untilMs = terminal.clock.now() + ENDS_WITHIN_MS; ; await terminal.clock.sleep(POLL_MS)) {
+      undo = await fleet.call("GetUndo", { run: name });
+      if (isOver()) return;
+      if (terminal.clock.now() > untilMs)
+        throw new MusterError(
+          "run-open",
+          `a command of ${undo.open.at(-1)} still runs, so the undo has not begun; repeat this once it has ended`,
+        );
+    }
   };
-  const exit = await change(context, verb === "patch" ? verb : procedureNamed(verb), [run.cluster], {
-    ...flags,
-    yes: true,
-    onPause: "ask",
-  });
-  if (exit === EXIT.refused)
-    say(`${run.id} has ended. To plan its undo with other flags: muster ${verb} ${run.cluster} --undo ${job}`);
-  return exit;
+  if (undo.isMoving) {
+    say(`Pausing ${undo.open.join(" and ")}. The undo is planned once its commands have ended.`);
+    await askOpenWork("pause", () => !undo.isMoving);
+  }
+
+  const chosen = undo;
+  const planNow = async (): Promise<PlannedChange> => {
+    const planned = await planFollowUp(fleet, chosen, flags);
+    const start: PlannedChange["start"] = async (asked) => {
+      if (undo.open.length > 0) await askOpenWork("abort", () => undo.open.length === 0);
+      return await planned.start(asked);
+    };
+    return { ...planned, start };
+  };
+  const yes = flags.yes || (!terminal.interactive && !chosen.stopsService);
+  const exit = await confirmAndStart(context, fleet, planNow, { reason, ticket: chosen.ticket, onPause: "ask", yes });
+  if (exit === EXIT.refused && undo.open.length > 0) say(`${undo.open.at(-1)} was not aborted.`);
+  return exit === EXIT.done && chosen.hasMore ? await undoRun(context, name, flags) : exit;
 }
 
-/** Of an order, its last run. */
-async function findRun(fleet: FleetSession, name: string): Promise<Run> {
-  if (!isOrderId(name)) return await fleet.call("GetRun", { run: name });
-  const { steps } = await fleet.call("GetOrder", { order: name });
-  const last = new Map(steps.flatMap(({ cluster, run }) => (cluster && run ? [[cluster, run] as const] : [])));
-  const runs = await Promise.all(last.values().map((run) => fleet.call("GetRun", { run })));
-  const [run, ...others] = runs.filter(({ undo }) => undo);
-  if (!run) throw new UsageError(`${name} has no task to undo`, "leave out --undo");
-  if (others.length === 0) return run;
-  throw new UsageError(
-    `${name} has tasks in several clusters`,
-    `undo them one by one: ${[run, ...others].map(({ id }) => `muster abort ${id} --undo`).join(", ")}`,
-  );
+async function askUnlessEnded(...request: Parameters<typeof askRunOrOrder>): Promise<void> {
+  try {
+    await askRunOrOrder(...request);
+  } catch (error) {
+    if (!(error instanceof MusterError && error.code === "wrong-run-state")) throw error;
+  }
+}
+
+/** Its job may still be open, so the plan is not asked for as one that runs at once. */
+function planFollowUp(
+  fleet: FleetSession,
+  { verb, clusters, options }: FollowUp,
+  flags: FollowUpFlags,
+): Promise<PlannedChange> {
+  const request = { verb, options: { ...options, overrides: [...(flags.override ?? [])] }, needsRole: "operator" };
+  if (verb === "patch") return planOrderOf(fleet, { ...request, clusters }, false);
+  return planRunOf(fleet, { ...request, cluster: clusters[0] ?? "" }, false);
 }

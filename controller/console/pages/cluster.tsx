@@ -5,6 +5,7 @@ import { to } from "../app/router.ts";
 import { useRead } from "../app/use-read.ts";
 import { AttentionList } from "../fleet/attention-list.tsx";
 import { ClusterState } from "../fleet/cluster-state.tsx";
+import { ClusterTasks } from "../fleet/cluster-tasks.tsx";
 import { DrainedHosts } from "../fleet/drained-hosts.tsx";
 import { NodeTable } from "../fleet/node-table.tsx";
 import { encoded } from "../live/api.ts";
@@ -54,6 +55,7 @@ export function ClusterPage({ name }: { readonly name: string }) {
       <DrainedHosts drained={status.drained.filter(({ clusters }) => clusters.includes(name))} />
       <h2>Nodes</h2>
       <NodeTable cluster={cluster} />
+      <ClusterTasks cluster={name} />
       {runs && runs.runs.length > 0 && (
         <>
           <h2>Earlier runs</h2>

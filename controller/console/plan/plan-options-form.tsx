@@ -3,6 +3,9 @@ import { DURATION_FIX, formatDuration } from "../../../shared/duration-text.ts";
 import { OPTION_ROWS, type OptionName, type OptionValues } from "../../../shared/plan-options.ts";
 import { TASK_OPTIONS } from "../../../shared/tasks.ts";
 import { isHonoured } from "../../../shared/verbs.ts";
+import { useRead } from "../app/use-read.ts";
+import { encoded } from "../live/api.ts";
+import type { TaskList } from "../messages.ts";
 import type { KnownNames } from "./known-names.ts";
 import { NamePicker } from "./name-picker.tsx";
 import { isHostVerb, nameField, optionsIn, type PlanRequest, readDeadline } from "./plan-options.ts";
@@ -30,6 +33,11 @@ export function PlanOptionsForm({ request: { verb, clusters, options }, known, e
     const typed = optionsIn(new FormData(event.currentTarget as HTMLFormElement));
     change(isHostVerb(verb) ? { ...typed, hosts: options.hosts } : typed);
   };
+  const only = clusters.length === 1 ? clusters.join() : "";
+  const listed = useRead<TaskList>(isHonoured("before", verb) ? `/v1/tasks?cluster=${encoded(only)}` : null).value;
+  const tasks = (listed?.tasks ?? []).filter(({ cluster }) => known.clusters.includes(cluster));
+  const offered = tasks.filter(({ nodes }) => nodes.some((node) => node.offered === "yes"));
+  const undoable = tasks.flatMap(({ hasUndo, nodes }) => (hasUndo ? nodes.flatMap(({ job }) => job || []) : []));
   const isSet = Object.values({ ...options, hosts: "" })
     .flat()
     .some(Boolean);
@@ -89,7 +97,7 @@ export function PlanOptionsForm({ request: { verb, clusters, options }, known, e
               name={name}
               label={TASK_LABELS[name]}
               example={name === "undo" ? "CLUSTER.7" : "its name in agent.yaml"}
-              names={[]}
+              names={[...new Set(name === "undo" ? undoable : offered.map((task) => task.name))]}
               options={options}
             />
           ))}

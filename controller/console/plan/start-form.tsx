@@ -5,10 +5,11 @@ import { useMemo } from "preact/hooks";
 import { capitalize, quoteForShell } from "../../../shared/text.ts";
 import { RehearsalNote } from "../app/rehearsal.tsx";
 import { go, to } from "../app/router.ts";
-import { ApiError, type Problem, send } from "../live/api.ts";
+import { ApiError, encoded, type Problem, read, send } from "../live/api.ts";
 import { renewSession } from "../live/session.ts";
-import type { Approval, Order, OrderPlan, Plan, Run } from "../messages.ts";
+import type { Approval, FollowUp, Order, OrderPlan, Plan, Run } from "../messages.ts";
 import { Command, ProblemNote } from "../parts/page-parts.tsx";
+import { isOrderId } from "../run/ask-button.tsx";
 import { addressRequest, isOrder, namePower, nameSubjects, type PlanRequest, typeRequest } from "./plan-options.ts";
 import { listPlans } from "./plan-view.tsx";
 
@@ -52,6 +53,7 @@ export function StartForm({ plan, request, isEdited, changed }: StartFormProps) 
     busy.value = true;
     problem.value = null;
     try {
+      if (options.undo) await abortJob(options.undo, reason.value);
       const [path, asked] = addressRequest(request, "runs");
       const body = { ...asked, plan: id, reason: reason.value, ticket: ticket.value };
       if (needsApproval) {
@@ -82,6 +84,7 @@ export function StartForm({ plan, request, isEdited, changed }: StartFormProps) 
           approves it, within an hour. <a href="/approvals">What waits already</a>
         </p>
       )}
+      {options.undo && <p>If {options.undo} is still open, it is aborted first.</p>}
       {options.inWindow && <p>Once started, it waits for a maintenance window and checks the clusters again.</p>}
       <label class="field">
         {needsApproval ? "Reason, for the second person and the log" : "Reason, for the log"}
@@ -118,6 +121,18 @@ export function StartForm({ plan, request, isEdited, changed }: StartFormProps) 
       <Command text={`muster ${typeRequest(request)} --plan ${id}${also}`} />
     </form>
   );
+}
+
+const ABORT_CHECKS = 10;
+const ABORT_CHECK_MS = 500;
+
+/** If a command keeps its run open, the start that follows is refused, and says so. */
+async function abortJob(job: string, reason: string): Promise<void> {
+  const listOpen = async (): Promise<string[]> => (await read<FollowUp>(`/v1/runs/${encoded(job)}/undo`)).open;
+  for (const id of await listOpen())
+    await send(`/v1/${isOrderId(id) ? "orders" : "runs"}/${encoded(id)}/abort`, { reason });
+  for (let checks = 0; checks < ABORT_CHECKS && (await listOpen()).length > 0; checks += 1)
+    await new Promise((resolve) => setTimeout(resolve, ABORT_CHECK_MS));
 }
 
 const randomKey = (): string =>

@@ -1,9 +1,9 @@
 /** A button that asks something of a run. */
 
 import { go } from "../app/router.ts";
-import { encoded, send } from "../live/api.ts";
+import { encoded, read, send } from "../live/api.ts";
 import { mayActOn } from "../live/session.ts";
-import type { Run } from "../messages.ts";
+import type { FollowUp } from "../messages.ts";
 import { type ButtonLook, ConfirmButton } from "../parts/confirm-button.tsx";
 import { linkPlan } from "../plan/plan-options.ts";
 
@@ -25,7 +25,7 @@ interface Ask extends AskTarget {
 
 function askRun({ does, run, accept, node, host }: Ask, reason: string): Promise<unknown> {
   if (does === "host-dead") return send(`/v1/hosts/${encoded(host ?? "")}/dead`, { reason });
-  if (does === "undo") return planUndo(run, reason);
+  if (does === "undo") return planUndo(run);
   if (isOrderId(run)) return send(`/v1/orders/${run}/${does}`, { reason, cluster: node });
   const path = `/v1/runs/${encoded(run)}/${does}`;
   if (does === "resume") return send(path, { accept: accept ?? [] });
@@ -34,12 +34,10 @@ function askRun({ does, run, accept, node, host }: Ask, reason: string): Promise
   return send(path, { reason });
 }
 
-/** Ends the run, and shows the plan of its undo. */
-async function planUndo(id: string, reason: string): Promise<void> {
-  const { undo, cluster, order } = await send<Run>(`/v1/runs/${encoded(id)}/abort`, { reason });
-  // If the order stays open, the plan is refused and says so.
-  if (order) await send(`/v1/orders/${order}/abort`, { reason }).catch(() => undefined);
-  if (undo) go(linkPlan(undo.verb, [cluster], { undo: undo.job }));
+/** Shows the plan of its undo. The run is aborted only when that plan is started. */
+async function planUndo(id: string): Promise<void> {
+  const { verb, clusters, options } = await read<FollowUp>(`/v1/runs/${encoded(id)}/undo`);
+  go(linkPlan(verb, clusters, options ?? {}));
 }
 
 /** Without a reason the controller refuses these. */
@@ -63,7 +61,7 @@ const DOES: Readonly<Record<Ask["does"], string>> = {
   pause: "Pause",
   resume: "Resume",
   abort: "Abort",
-  undo: "Abort, and plan the undo",
+  undo: "Show the plan of the undo",
   retry: "Run it again",
   skip: "Continue without it",
   "host-dead": "It is dead",

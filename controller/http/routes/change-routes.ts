@@ -121,6 +121,14 @@ export const CHANGE_ROUTES: readonly Route[] = [
     rpc: "Skip",
     body: z.strictObject({ node: name.min(1), reason }),
   }),
+  callRoute("POST", "/v1/clusters/{cluster}/accepted-changes", {
+    says: "Closes the unfinished tasks or patches of a run or order as they are. Autostart may then start their nodes.",
+    rpc: "AcceptChange",
+    body: z.strictObject({
+      job: name.min(1),
+      reason: words.min(1).describe("What you have checked, for the journal."),
+    }),
+  }),
   callRoute("POST", "/v1/hosts/{host}/dead", {
     says: "Declares a host dead: open runs continue without it.",
     rpc: "HostDead",

@@ -34,6 +34,11 @@ export const READ_ROUTES: readonly Route[] = [
     rpc: "ListWindows",
     query: z.strictObject({ from: z.string().default("").describe("An ISO time, instead of now.") }),
   }),
+  callRoute("GET", "/v1/tasks", {
+    says: "The tasks that the hosts offer, how each last ended on each node, and the changes that are unfinished.",
+    rpc: "ListTasks",
+    query: ofCluster,
+  }),
   callRoute("GET", "/v1/hosts", {
     says: "The hosts, and whether their agents answer.",
     rpc: "ListHosts",
@@ -115,6 +120,10 @@ export const RUN_ROUTES: readonly Route[] = [
   callRoute("GET", "/v1/runs/{run}/nodes/{node}", {
     says: "One node in a run: its step in each phase, and its entries of the log.",
     rpc: "GetRunNode",
+  }),
+  callRoute("GET", "/v1/runs/{run}/undo", {
+    says: "The request that would undo the tasks of a run or order now. Plan it, abort what is open, then start it.",
+    rpc: "GetUndo",
   }),
   callRoute("GET", "/v1/runs/{run}/timeline", {
     says: "Where the time of a run or order went. docs/reference.md defines the kinds of time.",

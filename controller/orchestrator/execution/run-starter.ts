@@ -21,6 +21,7 @@ import type { ClusterRegistry, KnownCluster } from "../../store/cluster-registry
 import { type EventStore, stampEvent } from "../../store/event-store.ts";
 import { factsLog, readWanted } from "../../store/projection.ts";
 import { validateWindowOptions, WINDOW_RULE } from "../../windows/window-rule.ts";
+import type { ChangeKeeper } from "../change-keeper.ts";
 import type { Leadership } from "../leadership.ts";
 import type { RunRecord, StartRunRequest } from "../orchestrator-api.ts";
 import type { OrderRegistry } from "../orders/order-registry.ts";
@@ -40,6 +41,7 @@ export interface RunStarterDependencies {
   readonly clock: Pick<Clock, "wall">;
   readonly facts: (cluster: string) => Facts;
   readonly planner: Planner;
+  readonly changes: Pick<ChangeKeeper, "recordLostTasks">;
   readonly orderRegistry: OrderRegistry;
   /** Null if the run needs no second person. Throws approval-needed, own-approval, approval-over. */
   readonly mustBeApproved: (request: StartRunRequest) => GivenApproval | null;
@@ -164,12 +166,13 @@ export class RunStarter {
     const { store, runs, executors, facts, log } = this.#dependencies;
     const { cluster, text, definition } = known;
     const { who, reason, ticket, onPause, options, order, key, approval } = request;
-    const { debts, lastLostRun } = facts(cluster.name);
+    const { debts, lastLostRun, lostTasks } = facts(cluster.name);
+    if (lostTasks) await this.#dependencies.changes.recordLostTasks(cluster.name);
     const { id, ...gap } = runs.nextId(cluster.name, lastLostRun);
     const { canary, soakMs, checks = [] } = plan.rollout ?? {};
     const isGuarded = plan.rollout?.isTrial || canary || soakMs || checks.length > 0;
     if (plan.mode || isGuarded || plan.tasks) {
-      const type = plan.tasks ? "tasks-announced" : isGuarded ? "rollout-announced" : "attended-run-announced";
+      const type = plan.tasks ? "changes-announced" : isGuarded ? "rollout-announced" : "attended-run-announced";
       const event: FactEvent = { type, atMs: this.#dependencies.clock.wall(), run: id };
       await store.write(factsLog(cluster.name), event);
     }

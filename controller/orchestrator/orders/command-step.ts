@@ -10,6 +10,7 @@ import { sendCommand } from "../../agents/command-delivery.ts";
 import type { CommandStep, HostCommand, Order } from "../../orders/order.ts";
 import { nameAttempt } from "../../orders/order.ts";
 import type { OrderEventBody } from "../../orders/order-events.ts";
+import { listLeftOut } from "../../orders/plans/order-tasks.ts";
 import { selectRunOptions } from "../../orders/plans/scope.ts";
 import { repeatStops, STILL_STARTING } from "../../orders/policies/hosts.ts";
 import type { PlannedNode } from "../../plan/plan-types.ts";
@@ -77,7 +78,7 @@ async function findRunningNodes({ clusters, planner, orderRegistry }: OrderConte
     const { start } = definition.procedures;
     const isDrained = order.steps.some((one) => one.unit === step.unit && one.verb === "drain" && one.cluster === name);
     const isWhole = !isDrained && !(start && "adopts" in start && start.adopts);
-    const { without } = selectRunOptions(order, cluster);
+    const without = [...selectRunOptions(order, cluster).without, ...listLeftOut(order, name).map(({ node }) => node)];
     // The other hosts of a group may be rebooting.
     const nodes = await planner.observeNodes(name, isDrained && order.options.byGroup ? [host] : undefined);
     orderRegistry.mustBeFree(name, { order: order.id });

@@ -16,6 +16,7 @@ import { listHostPower } from "../../orders/steps.ts";
 import { applyOverrides } from "../../plan/checks/overrides.ts";
 import type { PowerObstacle } from "../../plan/hosts-down/host-power.ts";
 import type { Facts, PlanOptions, Refusal } from "../../plan/plan-types.ts";
+import { listHostDrains } from "../../plan/unfinished/unfinished.ts";
 import { refuseMajorityLoss } from "../../replication/judge-redundancy.ts";
 import { isSameHost } from "../../replication/local-nats.ts";
 import type { ClusterRegistry } from "../../store/cluster-registry.ts";
@@ -95,7 +96,8 @@ export function refuseOwnMajority(
     return [];
   const drained = context.clusters
     .all()
-    .flatMap(({ cluster }) => [...(context.facts(cluster.name).drained?.keys() ?? [])]);
+    .flatMap(({ cluster }) => listHostDrains({ cluster, facts: context.facts(cluster.name) }))
+    .map(({ host }) => host);
   return refuseMajorityLoss(redundancy, hosts, drained, overrides);
 }
 
@@ -112,7 +114,8 @@ export async function refusePowerOff(
   toBeStopped: readonly string[] = [],
 ): Promise<Refusal[]> {
   const findState = (cluster: string) => (toBeStopped.includes(cluster) ? "to-be-stopped" : undefined);
-  const refusals = (await checkHostPower(context, { hosts: [host], findState }))
+  const counts = toBeStopped.length > 0 ? "none" : undefined;
+  const refusals = (await checkHostPower(context, { hosts: [host], findState, counts }))
     // Unread clusters are refused once for all hosts. Before a deadline, a shutdown is better than the loss of power.
     .filter(({ rule }) => rule !== "cluster-unread" && (rule !== "host-unsearched" || withinMs === undefined))
     .map(({ rule, what, remedy }) => ({

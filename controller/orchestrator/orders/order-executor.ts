@@ -97,7 +97,7 @@ export class OrderExecutor {
       if (effect.do === "append") await this.write(order.id, effect.event);
       else if (effect.do === "conclude") this.#conclude(order, effect.event);
       else if (effect.do === "begin") this.#begin(order, effect.step);
-      else if (effect.do === "abort-order") await this.#answer(effect.order, effect.request);
+      else if (effect.do === "ask-order") await this.#answer(effect.order, effect.request);
       else if (effect.do === "decide-again") await this.#carryOut(order, decide);
       // Not awaited: one run must not hold up the order.
       else

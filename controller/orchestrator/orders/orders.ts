@@ -253,7 +253,7 @@ async function planWithin(context: OrderContext, scope: OrderScope): Promise<Pla
   const forecast = forecastStop(
     { ...estimate(stopped), clusters: Object.fromEntries(shown) },
     withinMs,
-    [...held].map(([cluster, reason]) => ({ cluster, ...describeHold(runs.openOf(cluster), reason) })),
+    [...held].map(([cluster, reason]) => ({ cluster, reason: describeHold(runs.openOf(cluster), reason) })),
     (name, rule) => overridesOf({ overridden: plans.get(name)?.overridden ?? [] }).some((one) => one.rule === rule),
   );
   const isRefused = refusals.size === names.length;
@@ -269,12 +269,10 @@ async function planWithin(context: OrderContext, scope: OrderScope): Promise<Pla
   };
 }
 
-/** `soakMs`: the soaks that the open run has ahead, which is the least that it will take. */
-function describeHold(open: Run | null | undefined, reason: string): { reason: string; soakMs: number } {
-  if (!open) return { reason, soakMs: 0 };
-  const left = open.phases.filter(({ state }) => state !== "done");
-  const soakMs = left.reduce((sum, { plan, soak }) => sum + (plan.soakMs ?? 0) - (soak?.healthyMs ?? 0), 0);
-  return { reason: `${reason}. To stop at once: muster abort ${open.id}`, soakMs };
+function describeHold(open: Run | null | undefined, reason: string): string {
+  if (!open) return reason;
+  const interruption = open.plan.verb === "stop" ? "" : " It is aborted at the last moment, and its commands go on.";
+  return `${reason}.${interruption} To stop at once: muster abort ${open.id}`;
 }
 
 /** Without the clusters that cannot be read, unless no other is left. */

@@ -28,6 +28,7 @@ import type { Plan, PlannedPhase, Refusal } from "../../plan/plan-types.ts";
 import { resolveRollout } from "../../plan/rollout/rollout.ts";
 import { addSoaks } from "../../plan/rollout/soak-phases.ts";
 import { findMoment, listPhaseNodes } from "../../plan/tasks/task-phases.ts";
+import { HOST_BUSY } from "../../plan/unfinished/judge-unfinished.ts";
 import { listed } from "../../run/model/truncate-evidence.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
 import type { Planner } from "../planning/planner.ts";
@@ -53,7 +54,7 @@ export async function planHostOrder(
   const unknown = unknownNeeds(needsAmong(context.clusters.known), scope.clusters);
   const ofHosts =
     verb === "return"
-      ? await refuseBusyHosts(context, scope)
+      ? []
       : [...refuseUnreadClusters(context.clusters, scope.options.overrides), ...refuseControlHosts(context, scope)];
   return {
     id,
@@ -69,29 +70,6 @@ function refuseControlHosts(context: OrderContext, { verb, options }: OrderScope
   const { hosts = [], reboot } = options;
   if (verb === "drain") return refuseOwnMajority(context, hosts, options);
   return reboot === "never" ? [] : hosts.flatMap((host) => refuseOwnMajority(context, [host], options)).slice(0, 1);
-}
-
-/** An aborted or skipped patch may still be running, and an accepted reboot may still come. */
-async function refuseBusyHosts(
-  { orderRegistry, agents }: OrderContext,
-  { options }: OrderScope,
-): Promise<readonly Refusal[]> {
-  const refusals = (options.hosts ?? []).map(async (host) => {
-    const last = orderRegistry.traceHost(host)?.unfinished;
-    if (!last) return [];
-    const agent = await agents.describe(host).catch(() => null);
-    const isOpen =
-      last.action === "reboot" || last.action === "power-off" || agent?.open.some(({ id }) => id === last.id);
-    if (agent && (agent.boot !== last.boot || !isOpen)) return [];
-    return {
-      rule: "host-busy",
-      message: `${last.action} on ${host} (${last.id}) has no result yet`,
-      passesWhen: last.action === "reboot" ? "the host has rebooted" : "that command has ended",
-      override: `host-busy:${host}`,
-      risk: "its nodes count as up, and may go down at any moment",
-    };
-  });
-  return applyOverrides((await Promise.all(refusals)).flat(), options.overrides).refused;
 }
 
 type Draft = Pick<PlannedOrder, "steps" | "plans" | "warnings">;
@@ -225,10 +203,9 @@ async function previewCluster(
     isNoticed: (rolling?.warns.length ?? 0) > 0,
   };
   if (clusterState(plan.nodes) === "stopped") {
+    const ofBoot = [refuseStopped(cluster.name), ...plan.refused.filter(({ rule }) => isBootCheck(rule))];
     const judged = applyOverrides(
-      scope.options.reboot === "never"
-        ? []
-        : [refuseStopped(cluster.name), ...plan.refused.filter(({ rule }) => isBootCheck(rule))],
+      [...plan.refused.filter(({ rule }) => rule === HOST_BUSY), ...(scope.options.reboot === "never" ? [] : ofBoot)],
       options.overrides,
     );
     const ofTasks = plan.tasks?.length

@@ -8,6 +8,7 @@ import { isPower, nameAttempt, pickSteps } from "../../orders/order.ts";
 import type { IssuedCommand, OrderEventBody, Power } from "../../orders/order-events.ts";
 import { STILL_STARTING } from "../../orders/policies/hosts.ts";
 import { endPowerCommand, withdrawCommand } from "../../orders/steps.ts";
+import { listOngoingWork } from "../../plan/hosts-down/host-power.ts";
 import { outcomeOf } from "../../run/log/command-entry.ts";
 import type { Ended } from "../../run/model/run-events.ts";
 import { refuseUnreadClusters } from "../planning/reboot-check.ts";
@@ -64,8 +65,9 @@ export async function attemptPowerOff(context: OrderContext, order: Order, step:
   if (unfinished) return conclude(step, "failed", "on", `left on: Muster is still needed for ${unfinished.host}`);
   const refused = refuseUnreadClusters(clusters, order.options.overrides);
   if (refused.length > 0) return { refused };
-  const busy = agent.open.find(({ id }) => !id.startsWith(`${order.id}/`));
-  if (busy) return refuseStep("host-busy", `${busy.id} is still running there`, "that command has ended");
+  // Before a deadline, a search that fails refuses nothing.
+  const [busy] = listOngoingWork({ host, unfinished: [], commands: agent.open.map(({ id }) => id) });
+  if (busy) return refuseStep(busy.rule, `${busy.what} there`, "that command has ended");
   const here = clusters.listOn(host);
   const running = await refusePowerOff(context, host, order.options);
   if (running.length > 0) return { refused: running };

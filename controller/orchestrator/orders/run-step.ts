@@ -45,10 +45,15 @@ export async function attemptRun(
   return isPatch ? reviewPatchRefusals(order, step, plan.refused) : { refused: plan.refused };
 }
 
+function selectStepOptions(clusters: OrderContext["clusters"], order: Order, step: RunStep): PlanOptions {
+  const { cluster } = clusters.get(step.cluster);
+  return addTaskJob(selectRunOptions(order, cluster, step.nodes), order, step, cluster);
+}
+
 function chooseOptions({ clusters, clock, orderRegistry }: OrderContext, order: Order, step: RunStep): PlanOptions {
   const { deadline } = order;
-  const { cluster, verb, nodes, waiting, overrides = [] } = step;
-  let options = addTaskJob(selectRunOptions(order, clusters.get(cluster).cluster, nodes), order, step);
+  const { cluster, verb, waiting, overrides = [] } = step;
+  let options = selectStepOptions(clusters, order, step);
   const earlierTurns = listRuns(order)
     .filter((run) => run.cluster === cluster && run.rollout)
     .sort(compareNewestFirst)[0]?.rollout;
@@ -77,8 +82,8 @@ async function recheckUnit({ planner, clusters }: OrderContext, order: Order, { 
     // The drains of a patch are checked with its host.
     .filter(({ verb, state }) => (verb === "stop" || order.verb === "drain") && state !== "skipped")
     .map((step) => {
-      const { cluster, verb, nodes } = step;
-      const options = addTaskJob(selectRunOptions(order, clusters.get(cluster).cluster, nodes), order, step);
+      const { cluster, verb } = step;
+      const options = selectStepOptions(clusters, order, step);
       return planner.plan(cluster, order.verb === "restart" ? order.verb : verb, options, new Set(unit.clusters));
     });
   return (await Promise.all(plans)).flatMap(({ refused }) => refused);
@@ -97,9 +102,9 @@ async function checkPatchUnit(
     if (step.verb === "patch")
       return (await inspectHost(agents, step.host, ACTIONS_FOR[order.options.reboot ?? "if-needed"])).refused;
     if (step.verb !== "drain" || step === first) return [];
-    const { cluster, verb, nodes } = step;
+    const { cluster, verb } = step;
     orderRegistry.mustBeFree(cluster, { order: order.id });
-    const options = addTaskJob(selectRunOptions(order, clusters.get(cluster).cluster, nodes), order, step);
+    const options = selectStepOptions(clusters, order, step);
     // The order checks windows itself, and not for a drain that is repeated.
     return (await planner.plan(cluster, verb, { ...options, inWindow: true }, new Set(order.clusters))).refused;
   });

@@ -2,20 +2,22 @@
 import type { Clock } from "../../../shared/clock.ts";
 import { estimateCallQueueMs, listNodesOn } from "../../../shared/cluster/cluster.ts";
 import { describeError } from "../../../shared/text.ts";
-import type { RunningServers } from "../../../shared/wire/generated/muster/agent/v1/RunningServers.ts";
 import type { Agents } from "../../agents/agents.ts";
 import { Turns } from "../../agents/turns.ts";
 import { agentPresence } from "../../observations/agent-presence.ts";
 import { compareLayout, listUndeclared } from "../../observations/layout/compare-layout.ts";
 import { sameHost } from "../../observations/match-member.ts";
 import { latestObservations, type ObservationStore } from "../../observations/observation-store.ts";
+import { judgesHostPower } from "../../orders/results.ts";
 import {
   describeUndeclaredMember,
+  type HostEvidence,
   type HostedNode,
   judgeHostPower,
   type PowerObstacle,
 } from "../../plan/hosts-down/host-power.ts";
 import type { Facts, PlannedNode } from "../../plan/plan-types.ts";
+import { listUnfinished } from "../../plan/unfinished/unfinished.ts";
 import type { ClusterRegistry } from "../../store/cluster-registry.ts";
 
 /** Longer than a round of probes usually waits for a host. */
@@ -41,6 +43,8 @@ export interface PowerQuestion {
   readonly wholeClusters?: readonly string[];
   /** The state of a node that the caller knows, so that it is not probed. */
   readonly findState?: (cluster: string, node: string) => HostedNode["state"] | undefined;
+  /** Which open work counts. Default: all but stops and drains, which start nothing. `none`: for a plan, which will wait for it. */
+  readonly counts?: "all" | "none" | undefined;
   /** What has not answered by then is unknown. */
   readonly withinMs?: number | undefined;
 }
@@ -71,7 +75,7 @@ export async function checkHostPower(
     ))
       states.set(`${cluster}/${node}`, isNow);
   });
-  const searches = new Map<string, RunningServers>();
+  const searches = new Map<string, HostSearch>();
   const turns = new Turns(HOSTS_AT_ONCE);
   const searching = hosts.map((host) =>
     turns.take(async () => searches.set(host, await searchHost(dependencies, host))),
@@ -83,29 +87,48 @@ export async function checkHostPower(
   const unread = clusters
     .listUnusable()
     .flatMap(({ cluster }) => (cluster && !clusters.known.has(cluster) ? cluster : []));
+  const names = new Set(declared.map(({ cluster }) => cluster));
+  const records = new Map(
+    [...names].flatMap((name) => {
+      const cluster = clusters.known.get(name)?.cluster;
+      return cluster ? [[name, { cluster, facts: dependencies.facts(name) }] as const] : [];
+    }),
+  );
   const ofHosts = hosts.flatMap((host) => {
     const nodes = (byHost.get(host) ?? []).map(({ cluster, node, products }) => {
       const state = findState?.(cluster, node) ?? states.get(`${cluster}/${node}`) ?? "unknown";
       return { cluster, products, state };
     });
-    return judgeHostPower({ host, nodes, unread, servers: searches.get(host) ?? failSearch("no answer in time") });
+    const { servers, commands } = searches.get(host) ?? failSearch("no answer in time");
+    if (question.counts === "none")
+      return judgeHostPower({ host, nodes, unread, servers, commands: [], unfinished: [] });
+    const unfinished = clusters
+      .listOn(host)
+      .flatMap((name) => records.get(name) ?? [])
+      .flatMap((known) =>
+        listUnfinished(known, { effect: "forbidsPowerOff", host }).map((one) => ({
+          ...one,
+          cluster: known.cluster.name,
+        })),
+      )
+      .filter((one) => question.counts === "all" || one.kind !== "open-work" || !judgesHostPower(one.work));
+    return judgeHostPower({ host, nodes, unread, servers, commands, unfinished });
   });
   return [...ofHosts, ...listUndeclaredMembers(dependencies, question)];
 }
 
-const failSearch = (error: string): RunningServers => ({ found: [], error });
+type HostSearch = Pick<HostEvidence, "servers" | "commands">;
 
-async function searchHost(
-  { agents, observations, clock }: HostPowerDependencies,
-  host: string,
-): Promise<RunningServers> {
+const failSearch = (error: string): HostSearch => ({ servers: { found: [], error }, commands: [] });
+
+async function searchHost({ agents, observations, clock }: HostPowerDependencies, host: string): Promise<HostSearch> {
   const isSilent = (): boolean => agentPresence(observations, host, clock.now()).is === "silent";
   try {
     // A connection from before says nothing about the host now.
-    const servers = await agents
+    const { servers, open } = await agents
       .findServers(host)
       .catch((error: unknown) => (isSilent() ? Promise.reject(error) : agents.findServers(host)));
-    return servers ?? failSearch("its agent must be upgraded");
+    return { servers: servers ?? failSearch("its agent must be upgraded").servers, commands: open.map(({ id }) => id) };
   } catch (error) {
     return failSearch(isSilent() ? "its agent is silent" : describeError(error));
   }

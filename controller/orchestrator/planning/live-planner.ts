@@ -22,6 +22,7 @@ import { partsOf } from "../../plan/phases/phases.ts";
 import type { Facts, Plan, PlannedNode, PlanOptions, PlanRequest } from "../../plan/plan-types.ts";
 import { probesOf } from "../../plan/required-probes.ts";
 import { resolveRollout } from "../../plan/rollout/rollout.ts";
+import { listTrials } from "../../plan/unfinished/unfinished.ts";
 import type { JobThread } from "../thread/job-thread.ts";
 import { observeProxies } from "./observe-proxies.ts";
 import { type ProbeAllDependencies, probeAll } from "./probe-all.ts";
@@ -192,11 +193,13 @@ export async function probeForPlan(
   dependencies: LivePlannerDependencies,
   cluster: Cluster,
   definition: Definition,
-  { baseline, trials }: Facts,
+  facts: Facts,
   { without, verb, ...options }: Pick<PlanOptions, "without"> & Partial<PlanOptions> & { readonly verb: string },
   mode: ProbeMode = USUAL,
   floor?: number,
 ): Promise<ObservationReader> {
+  const { baseline } = facts;
+  const trials = listTrials({ cluster, facts });
   const listings = Object.values(definition.bindings).map((binding) => binding.probe);
   // A volume that hangs must not hold up a stop with a deadline.
   const isSkipped = (probe: string) =>

@@ -65,18 +65,12 @@ export async function checkOkToPowerOff(
   const clusters = findClustersOn(fleet.clusters(), hosts, fleet.observations.agents).map(
     ({ cluster }) => cluster.name,
   );
-  const obstacles = await checkHostPower(dependencies, { hosts: [...new Set(hosts)] });
-  const reasons = [
-    ...obstacles.map((one) => ({
-      cluster: one.cluster,
-      rule: one.rule,
-      message: describeObstacle(one),
-      passesWhen: `that is resolved (${one.remedy})`,
-    })),
-    ...clusters.flatMap((cluster) => {
-      const message = fleet.occupied(cluster)?.message;
-      return message ? { cluster, rule: "run-open", message, passesWhen: "it has ended" } : [];
-    }),
-  ];
+  const obstacles = await checkHostPower(dependencies, { hosts: [...new Set(hosts)], counts: "all" });
+  const reasons = obstacles.map((one) => ({
+    cluster: one.cluster,
+    rule: one.rule,
+    message: describeObstacle(one),
+    passesWhen: `that is resolved (${one.remedy})`,
+  }));
   return { ok: reasons.length === 0, reasons, notes: [], clusters, powerOff: true };
 }

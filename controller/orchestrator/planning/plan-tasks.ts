@@ -9,13 +9,17 @@ import { listWantedTasks, type TaskRequest } from "../../plan/tasks/wanted-tasks
 export async function planTasks(agents: Pick<Agents, "describe">, request: TaskRequest, plan: Plan): Promise<Plan> {
   if (!hasTasks(request.options)) return plan;
   const wanted = listWantedTasks(request);
-  const tasks = wanted.map(formatTaskAction);
+  // The record keeps the digest of each undo. Agents of version 0.4 answer for only four actions in one call.
+  const undos = wanted.map(({ name }) => formatTaskAction({ name, isUndo: true }));
+  const calls = request.options.undo ? [undos] : [wanted.map(formatTaskAction), undos];
   const hosts = new Set(wanted.flatMap((task) => listCandidates(request, task)).map(({ host }) => host));
-  const askHost = (host: string): Promise<readonly TaskAnswer[]> =>
+  const describe = (host: string, tasks: string[]): Promise<readonly TaskAnswer[]> =>
     agents.describe(host, false, { tasks, cluster: plan.cluster }).then(
       (agent) => agent.tasks,
       (error: unknown) => tasks.map((action) => ({ action, problem: describeError(error) })),
     );
+  const askHost = async (host: string): Promise<TaskAnswer[]> =>
+    (await Promise.all(calls.map((tasks) => describe(host, tasks)))).flat();
   const answers = new Map(await Promise.all([...hosts].map(async (host) => [host, await askHost(host)] as const)));
   return addTasks(
     request,

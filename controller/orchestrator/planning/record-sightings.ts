@@ -5,6 +5,7 @@ import { compareLayout, listUndeclared } from "../../observations/layout/compare
 import { latestObservations } from "../../observations/observation-store.ts";
 import { type ClusterSnapshot, evaluateState, goalOf } from "../../plan/node-states.ts";
 import { noFacts } from "../../plan/plan-types.ts";
+import { findHostDrain } from "../../plan/unfinished/unfinished.ts";
 import { factsLog, readWanted } from "../../store/projection.ts";
 import type { BindingRecorderDependencies } from "./binding-recorder.ts";
 
@@ -54,7 +55,7 @@ async function recordServing(
     // A node that the stop has left out is still meant to go down.
     if (!wasStopped || last?.stop?.unverified.includes(node.name)) return false;
     const isUp = evaluateState(snapshot, node, goalOf(definition, "start")).verdict.holds === "yes";
-    return isUp && !facts(cluster.name).drained?.has(node.host);
+    return isUp && !findHostDrain({ cluster, facts: facts(cluster.name) }, node.host);
   });
   if (serving.length === 0) return;
   await store.write(bootsLog(cluster.name), {

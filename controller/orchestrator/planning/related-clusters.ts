@@ -100,7 +100,7 @@ async function relatedCluster(
 ): Promise<RelatedCluster> {
   const nodes = await liveNodes(dependencies, cluster, definition, dependencies.facts(cluster.name));
   const state = clusterState(nodes);
-  if (state !== "up" && servesWithoutSome(nodes, dependencies.facts(cluster.name)))
+  if (state !== "up" && servesWithoutSome(nodes, { cluster, facts: dependencies.facts(cluster.name) }))
     return { cluster: cluster.name, state: "partial", serves: true, run: dependencies.openRun(cluster.name) };
   switch (state) {
     case "up":

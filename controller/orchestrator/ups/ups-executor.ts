@@ -9,6 +9,7 @@ import { describeError } from "../../../shared/text.ts";
 import type { Ups } from "../../../shared/wire/generated/muster/controller/v1/Ups.ts";
 import type { Agents } from "../../agents/agents.ts";
 import type { PowerSetup } from "../../agents/power-devices.ts";
+import { isNeededAtStart } from "../../autostart/risky-start.ts";
 import { findHoldingWork, readIntent } from "../../autostart/wanted-record.ts";
 import { agentPresence } from "../../observations/agent-presence.ts";
 import { latestObservations, type ObservationStore } from "../../observations/observation-store.ts";
@@ -16,6 +17,7 @@ import { estimateStop } from "../../orders/plans/estimate-stop.ts";
 import { type PowerObstacle, warnOfObstacles } from "../../plan/hosts-down/host-power.ts";
 import { nodeStateNow } from "../../plan/node-states.ts";
 import type { Facts } from "../../plan/plan-types.ts";
+import { findHostDrain, findStartHold } from "../../plan/unfinished/unfinished.ts";
 import type { RunOutline } from "../../run/earlier/run-outline.ts";
 import type { ClusterRegistry } from "../../store/cluster-registry.ts";
 import type { EventStore } from "../../store/event-store.ts";
@@ -295,7 +297,8 @@ export class UpsExecutor implements UpsApi {
     const known = clusters.known.get(name);
     if (!known) return [];
     const { cluster, definition } = known;
-    const { baseline, drained } = facts(name);
+    const recorded = { ...known, facts: facts(name) };
+    const { baseline } = recorded.facts;
     const readObservation = latestObservations(observations, name, clock.now(), definition);
     // Its last observation may still be young enough to be shown.
     const isLost = (node: ClusterNode) => {
@@ -307,10 +310,12 @@ export class UpsExecutor implements UpsApi {
       const isNow = isLost(node)
         ? "unknown"
         : nodeStateNow({ cluster, definition, readObservation, baseline }, node).isNow;
+      const hold = findStartHold(recorded, node.name);
       return {
         node: node.name,
         isNow,
-        isDrained: drained?.has(node.host) ?? false,
+        isDrained: findHostDrain(recorded, node.host) !== undefined,
+        ...(hold && { hold, isNeeded: isNeededAtStart(recorded, node.name) }),
         isHeld: findHoldingWork(readIntent(readWanted(store.state, name), node.name)) !== undefined,
         isEssential: node.roles.some((role) => managing.has(role) && definition.roles[role]?.max === 1),
         // Reads the open orders, and only the account of a stop needs it.

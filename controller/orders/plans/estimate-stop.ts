@@ -172,7 +172,7 @@ export interface Forecast {
   readonly sentence: string;
   /** One that is not `taken` is taken if the cluster's turn shows that it is needed. */
   readonly shortcuts: { cluster: string; name: string; cost: string; taken: boolean }[];
-  readonly held: { cluster: string; reason: string; soakMs?: number }[];
+  readonly held: { cluster: string; reason: string }[];
 }
 
 /** `overrides`: whether a cluster's plan passes only because this rule is overridden. */
@@ -183,9 +183,8 @@ export function forecastStop(
   overrides: (cluster: string, rule: string) => boolean,
 ): Forecast {
   const isShort = (name: string) => needsShortcuts(clusters[name], withinMs);
-  const findWaitMs = (name: string): number => held.find(({ cluster }) => cluster === name)?.soakMs ?? 0;
-  const leastMs =
-    sum(({ name, fullMs, shortestMs }) => findWaitMs(name) + ((isShort(name) ? shortestMs : fullMs) ?? 0)) ?? 0;
+
+  const leastMs = sum(({ name, fullMs, shortestMs }) => (isShort(name) ? shortestMs : fullMs) ?? 0) ?? 0;
   const doubts = [
     ...(unmeasured.length > 0 ? [`no comparable stop or restart of ${listed(unmeasured)} is on record`] : []),
     ...(held.length > 0 ? [`${listed(held.map(({ cluster }) => cluster))} cannot begin now`] : []),
@@ -193,7 +192,7 @@ export function forecastStop(
   const verdict = leastMs > withinMs ? "does-not-fit" : doubts.length > 0 ? "unknown" : "fits";
   const limit = inTwoUnits(withinMs);
   const hosts = sum(() => 0) ? `, with ${inTwoUnits(POWER_OFF_MS)} assumed for the power-off` : "";
-  const takes = `${held.some(({ soakMs }) => soakMs) ? "with the soak of the open run" : "by the slowest recent stops"} it takes ${doubts.length > 0 ? "at least " : ""}${inTwoUnits(leastMs)}${hosts}`;
+  const takes = `by the slowest recent stops it takes ${doubts.length > 0 ? "at least " : ""}${inTwoUnits(leastMs)}${hosts}`;
   const sentence = {
     fits: `FITS in ${limit}: ${takes}.`,
     "does-not-fit": `DOES NOT FIT in ${limit}: ${takes}.`,

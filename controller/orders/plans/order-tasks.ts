@@ -1,9 +1,13 @@
 /** Carries the tasks of an order from its plan to its runs, so that each runs the command that was approved. Pure. */
+
+import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import { hasTasks, TASK_MOMENTS } from "../../../shared/tasks.ts";
 import type { PlanOptions } from "../../plan/plan-types.ts";
 import { FOR_OTHER_CLUSTERS, NOTHING_TO_UNDO } from "../../plan/tasks/add-tasks.ts";
-import { narrowTask } from "../../plan/tasks/wanted-tasks.ts";
-import { isRun, type Order, type RunStep } from "../order.ts";
+import { listTaskNodes, narrowTask } from "../../plan/tasks/wanted-tasks.ts";
+import type { LeftOutNode } from "../../run/model/run-tasks.ts";
+import { isRun, listRuns, type Order, type RunStep } from "../order.ts";
+import { listInState } from "../steps.ts";
 import type { PlannedOrder } from "./scope.ts";
 
 /** A task that is limited to some of the order's clusters leaves the others out. */
@@ -30,10 +34,40 @@ export function pinTasks(planned: PlannedOrder, options: PlanOptions): PlannedOr
   return { ...planned, steps, plans };
 }
 
-export function addTaskJob(options: PlanOptions, order: Order, { tasks, cluster, index }: RunStep): PlanOptions {
+export function addTaskJob(
+  options: PlanOptions,
+  order: Order,
+  { tasks, cluster, index }: RunStep,
+  declared: Cluster,
+): PlanOptions {
   if (!tasks) return options;
-  const isLast = !order.steps
-    .filter(isRun)
-    .some((step) => step.cluster === cluster && step.index > index && step.state === "ahead");
-  return { ...options, taskJob: { order: order.id, approved: tasks, isLast } };
+  const own = order.steps.filter(isRun).filter((step) => step.cluster === cluster);
+  const isLast = !own.some((step) => step.index > index && step.state === "ahead");
+  const perNode = own.flatMap((step) => step.tasks ?? []).filter(({ isOnce }) => !isOnce);
+  const skippedSteps = listInState(order, "skipped");
+  const leftOut = listLeftOut(order, cluster);
+  const isLeftOut = (node: string): boolean => leftOut.some((one) => one.node === node);
+  const skipped = declared.nodes.filter(
+    ({ name, host }) => isLeftOut(name) || skippedSteps.some((step) => step.host === host),
+  );
+  const taskJob = {
+    order: order.id,
+    approved: tasks.map((task) => narrowTask(task, (node) => task.isOnce || !isLeftOut(node))),
+    isLast,
+    nodes: [...new Set(perNode.flatMap(listTaskNodes))],
+    skipped: skipped.map(({ name }) => name),
+  };
+  if (!options.nodes?.length)
+    return { ...options, taskJob, without: [...options.without, ...leftOut.map(({ node }) => node)] };
+  // One that still runs is returned, which takes no command.
+  return {
+    ...options,
+    taskJob,
+    nodes: options.nodes.filter((node) => !leftOut.some((one) => one.node === node && one.isDown)),
+  };
+}
+
+/** The nodes that a person has skipped at a task, in any run of the order. */
+export function listLeftOut(order: Order, cluster?: string): LeftOutNode[] {
+  return listRuns(order).flatMap((run) => ((cluster ?? run.cluster) === run.cluster && run.leftOut) || []);
 }

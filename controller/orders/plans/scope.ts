@@ -9,6 +9,7 @@ import { MusterError } from "../../../shared/errors.ts";
 import { LIMITS } from "../../../shared/limits.ts";
 import type { OrderNeed } from "../../../shared/order-need.ts";
 import { findOrderNeed } from "../../../shared/order-need.ts";
+import { hasTasks, omitTasks } from "../../../shared/tasks.ts";
 import { isHonoured } from "../../../shared/verbs.ts";
 import { PATCH_JOB } from "../../plan/drain/drained-nodes.ts";
 import type { Plan, PlanOptions } from "../../plan/plan-types.ts";
@@ -94,7 +95,14 @@ export function resolveScope<T extends OrderScope>(request: T, fleet: readonly {
       "bad-input",
       `"${stranger}" is not part of this ${verb}, which affects ${listNames(clusters)}`,
     );
-  return { ...request, clusters, options: { ...options, hosts: [...hosts], ...(options.undo && { reboot: "never" }) } };
+  // A cluster that only shares these hosts is drained, but gets no task.
+  const hasNeighbours = named.length > 0 && clusters.some((name) => !request.clusters.includes(name));
+  const ofTasks = hasNeighbours && hasTasks(options) && !options.undo && { taskClusters: request.clusters };
+  return {
+    ...request,
+    clusters,
+    options: { ...ofTasks, ...options, hosts: [...hosts], ...(options.undo && { reboot: "never" }) },
+  };
 }
 
 /** Throws bad-input. */
@@ -167,9 +175,9 @@ export function selectRunOptions(
 ): PlanOptions {
   if (!isHostOrder(verb))
     return { ...omitPower(options), ...(nodes && { nodes }), ...(verb === "restart" && { ofRestart: true }) };
-  const { hosts = [], reboot, outage: _outage, parallel: _parallel, ...shared } = options;
+  const { hosts = [], reboot, outage: _outage, parallel: _parallel, taskClusters, ...shared } = options;
   return {
-    ...shared,
+    ...(taskClusters && !taskClusters.includes(cluster.name) ? omitTasks(shared) : shared),
     ofHost: true,
     ...(verb === "patch" && { job: PATCH_JOB }),
     ...(verb === "patch" && reboot !== "never" && { rebooted: nodes?.length ? nodes : listNodesOn(cluster, hosts) }),

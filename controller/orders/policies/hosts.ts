@@ -1,14 +1,16 @@
 /** The policies of orders that work on hosts: how many at once, how long a boot is waited for, and what a skip leaves out. Pure. */
 
 import { MusterError } from "../../../shared/errors.ts";
+import { hasTasks } from "../../../shared/tasks.ts";
 import { listed } from "../../run/model/truncate-evidence.ts";
-import type { Order, OrderStep } from "../order.ts";
+import type { Order, OrderStep, RunStep } from "../order.ts";
 import { hasWork, isRun, listRuns } from "../order.ts";
 import type { OrderEventBody } from "../order-events.ts";
 import { nameStep } from "../order-events.ts";
+import { listLeftOut } from "../plans/order-tasks.ts";
 import { listInState, nameSubject } from "../steps.ts";
-import type { Policy } from "./policy.ts";
-import { describeOpen } from "./policy.ts";
+import { append, describeOpen, type OrderEffect, type Policy } from "./policy.ts";
+import { WINDOW_POLICY } from "./windows.ts";
 
 /** Bounds how many hosts a bad patch reaches before its first failure pauses the order. */
 const HOSTS_AT_ONCE = 10;
@@ -32,6 +34,7 @@ export const DRAIN_POLICY: Partial<Policy> = {
 };
 
 export const PATCH_POLICY: Partial<Policy> = {
+  decisions: [skipLeftOutHosts, ...(WINDOW_POLICY.decisions ?? [])],
   admit: admitUnits,
   skip: skipHost,
   describeProgress: (order) => [summarizePatch(order)],
@@ -109,6 +112,21 @@ function skipHost({ id, steps, life }: Order, host: string): { step: number; als
   const also = [...questions.filter(({ state }) => state !== "done"), ...others, ...(isPointless ? rest : [])];
   return { step: first.index, also: also.map(({ index }) => index) };
 }
+
+/** A node that a person has skipped at its task takes its host out of the patch. If the task has left it down, it stays drained. */
+function skipLeftOutHosts(order: Order): OrderEffect[] {
+  const leftOut = order.life.is === "running" && hasTasks(order.options) ? listLeftOut(order) : [];
+  for (const { host, who, reason } of leftOut) {
+    const [step, ...also] = listInState(order, "ahead")
+      .filter((one) => one.host === host && (one.verb !== "return" || returnsNoNode(order, one)))
+      .map(({ index }) => index);
+    if (step !== undefined) return [append({ type: "order-skipped", who, reason, step, also }), { do: "decide-again" }];
+  }
+  return [];
+}
+
+const returnsNoNode = (order: Order, { cluster, nodes = [] }: RunStep): boolean =>
+  nodes.every((name) => listLeftOut(order, cluster).some(({ node, isDown }) => node === name && isDown));
 
 const isLeftOut = ({ state }: OrderStep): boolean => state === "skipped" || state === "unneeded";
 

@@ -25,9 +25,9 @@ export type OrderEffect =
   | { readonly do: "begin"; readonly step: number }
   | { readonly do: "ask-run"; readonly run: string; readonly request: OperatorRequest }
   | {
-      readonly do: "abort-order";
+      readonly do: "ask-order";
       readonly order: Order;
-      readonly request: { readonly do: "abort"; readonly who: string; readonly reason: string };
+      readonly request: { readonly do: "abort" | "pause"; readonly who: string; readonly reason: string };
     }
   /** The same decision is made again, on what was written. */
   | { readonly do: "decide-again" };

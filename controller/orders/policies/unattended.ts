@@ -12,6 +12,7 @@ import { isRun } from "../order.ts";
 import { mergeFlags } from "../plans/estimate-stop.ts";
 import { endOrder } from "../steps.ts";
 import { decideDeadline } from "./deadline.ts";
+import { makeWay } from "./make-way.ts";
 import type { OrderEffect, Policy, Situation } from "./policy.ts";
 import { append } from "./policy.ts";
 
@@ -22,7 +23,9 @@ const REFUSAL_RESTS_MS = 30_000;
 /** Runs of one step. */
 const MOST_RUNS = 3;
 
-export const UNATTENDED_POLICY: Partial<Policy> = { decisions: [decideDeadline, abortOtherOrders, answerRuns] };
+export const UNATTENDED_POLICY: Partial<Policy> = {
+  decisions: [decideDeadline, abortOtherOrders, answerRuns, makeWay],
+};
 
 /** The nodes that autostart has chosen are right only for the facts of that moment. It chooses again once its order has ended. */
 export const AUTOSTART_POLICY: Partial<Policy> = {
@@ -49,7 +52,7 @@ function abortOtherOrders({ id, verb, who, clusters, life }: Order, { openOrders
     .filter((other) => !(other.options.unattended && other.verb === "stop") && !isResting(other))
     .filter((other) => other.clusters.some((name) => clusters.includes(name)))
     .map((other) => ({
-      do: "abort-order",
+      do: "ask-order",
       order: other,
       request: { do: "abort", who, reason: `${id} stops its clusters` },
     }));

@@ -15,9 +15,11 @@ import type { BoundNodes } from "../phases/select.ts";
 import { findProcedureOfPart } from "../phases/turns.ts";
 import type { Part, PlannedNode, PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
 import { rollCallAbout, rollCallCondition } from "../roll-call.ts";
+import { listHostDrains } from "../unfinished/unfinished.ts";
 import { evaluateRule } from "./evaluate-rule.ts";
 import { requirementRefusals } from "./requirement-refusals.ts";
 import { isInCapture } from "./rule-scope.ts";
+import { refuseEarlyStarts } from "./start-order.ts";
 import { takesDown } from "./stop-checks.ts";
 
 export function refusals(
@@ -44,7 +46,11 @@ export function refusals(
     ...ruleRefusals(request, snapshot, nodes, own.filter(isJudgedNow), boundNodes),
   ];
   if (request.probing === "none") return always;
+  const early = refuseEarlyStarts(request, nodes, own);
+  // Every other refusal would only follow from that.
+  if (early.some(({ override }) => override === null)) return early;
   const found = [
+    ...early,
     // Covers all parts: a restart whose start is not possible is refused before its stop.
     ...callTheRoll(request, snapshot, phases),
     // A node that is starting may not answer yet. A return waits for it, and gives no command before it is seen.
@@ -72,9 +78,9 @@ function createTurnFilter(
 
 /** What `muster ok-to-stop` finds beyond the roll's checks of each single node. */
 function refuseUnsafeStop(request: PlanRequest, found: readonly Refusal[]): Refusal[] {
-  const { cluster, options, facts } = request;
+  const { cluster, options } = request;
   const hostsOf = (names: readonly string[] = []) => names.flatMap((name) => findNode(cluster, name)?.host ?? []);
-  const down = new Set([...(facts.drained?.keys() ?? []), ...hostsOf(options.without)]);
+  const down = new Set([...listHostDrains(request).map(({ host }) => host), ...hostsOf(options.without)]);
   const { refused } = findStopRefusals(request, new Set(hostsOf(options.nodes)), down);
   const isSaid = ({ rule }: Refusal) => found.some((one) => one.rule === rule);
   // The plan resolves its own bindings, and takes --leader into account.

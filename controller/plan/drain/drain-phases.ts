@@ -17,6 +17,7 @@ import { type BoundNodes, select } from "../phases/select.ts";
 import { isStartAction } from "../phases/turns.ts";
 import type { PlannedPhase, PlanRequest } from "../plan-types.ts";
 import { ROLL_CALL_ACTION } from "../roll-call.ts";
+import { findHostDrain } from "../unfinished/unfinished.ts";
 import { startsLeaderFirst, staysStopped } from "./drained-nodes.ts";
 import { checksWholeCluster, stopsNode } from "./roll-halves.ts";
 
@@ -30,7 +31,7 @@ export function buildDrainPhases(
   phases: readonly PhaseDefinition[],
   boundNodes: BoundNodes,
 ): PlannedPhase[] {
-  const { cluster, definition, facts, options, verb } = request;
+  const { cluster, definition, options, verb } = request;
   const isIdle = staysStopped(request, snapshot);
   const nodes = listRolledNodes(snapshot, request, isIdle ? { ...each, on: "all" } : each, boundNodes);
   const check = (phase: PhaseDefinition, on: readonly ClusterNode[]) => {
@@ -55,7 +56,7 @@ export function buildDrainPhases(
   };
   if (verb === "drain") {
     const present = cluster.nodes.filter(
-      ({ name, host }) => !options.without.includes(name) && !facts.drained?.has(host),
+      ({ name, host }) => !options.without.includes(name) && !findHostDrain(request, host),
     );
     const whole = phases.filter((phase) => checksWholeCluster(phase) && phase.do !== ROLL_CALL_ACTION);
     return [...rollCall, ...whole.map((phase) => check(phase, present)), ...turns.flatMap(stepsOf)];
@@ -85,7 +86,7 @@ function selectDrainSteps(
   const stops = phases.filter((phase) => stopsNode(definition, phase));
   const { isNow } = nodeStateNow(snapshot, node);
   if (stops.length === 0 || isNow === "stopped") return stops;
-  if (isNow === "up" || !facts.drained?.get(node.host)?.clusters[cluster.name]?.down) return phases;
+  if (isNow === "up" || !findHostDrain({ cluster, facts }, node.host)?.clusters[cluster.name]?.down) return phases;
   return phases.filter((phase) => stops.includes(phase) || showsUndone(snapshot, phase, node));
 }
 
@@ -100,7 +101,7 @@ function selectReturnSteps(
 ): readonly PhaseDefinition[] {
   const isNow = probing === "none" ? "stopped" : nodeStateNow(snapshot, node).isNow;
   const start = phases.findIndex((phase) => startsNode(definition, phase));
-  const isBack = isNow === "up" && !facts.drained?.get(node.host)?.clusters[cluster.name];
+  const isBack = isNow === "up" && !findHostDrain({ cluster, facts }, node.host)?.clusters[cluster.name];
   return phases.flatMap((phase, index) => {
     const pays = facts.debts.some((debt) => debt.node === node.name && debt.paidBy === goalOf(definition, phase));
     // What a roll does between stop and start must not hit a node that has started by itself.

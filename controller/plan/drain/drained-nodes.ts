@@ -5,6 +5,7 @@ import { type ClusterSnapshot, nodeStateNow } from "../node-states.ts";
 import { bindingOf } from "../phases/select.ts";
 import type { DrainedHost, PlannedNode, PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
 import { typedHostCommand } from "../typed-flags.ts";
+import { findHostDrain } from "../unfinished/unfinished.ts";
 import { isRollHalf } from "./roll-halves.ts";
 
 /** The job of `muster patch`. While its order is open that keeps others away; afterwards anybody may take over. */
@@ -14,34 +15,35 @@ const listNamed = ({ cluster, options }: PlanRequest): ClusterNode[] =>
   cluster.nodes.filter(({ name }) => options.nodes?.includes(name));
 
 /** The undo of a patch takes back the hosts that the patch has left drained. */
-function findDrain({ facts, options, verb }: PlanRequest, host: string): DrainedHost | undefined {
-  const drain = facts.drained?.get(host);
+function findDrain(request: PlanRequest, host: string): DrainedHost | undefined {
+  const { options, verb } = request;
+  const drain = findHostDrain(request, host);
   return options.undo && verb === "roll" && options.job === PATCH_JOB && drain?.job === PATCH_JOB ? undefined : drain;
 }
 
 /** Those go first. */
 export const listTakenBack = (request: PlanRequest): string[] =>
   request.cluster.nodes.flatMap(({ name, host }) =>
-    request.facts.drained?.has(host) && !findDrain(request, host) ? name : [],
+    findHostDrain(request, host) && !findDrain(request, host) ? name : [],
   );
 
 /** The nodes that count as down whatever is observed. Stops, starts and returns go by observations alone. */
 export function listDrainedNodes(request: PlanRequest): string[] {
-  const { cluster, facts, verb, options } = request;
-  if (!facts.drained || ["stop", "start", "restart", "return"].includes(verb)) return [];
+  const { cluster, verb, options } = request;
+  if (["stop", "start", "restart", "return"].includes(verb)) return [];
   const own = verb === "drain" ? (options.nodes ?? []) : [];
   return cluster.nodes.flatMap(({ name, host }) => (findDrain(request, host) && !own.includes(name) ? name : []));
 }
 
 /** Whether a drain finds its nodes stopped, or a return belongs to a cluster that is meant to be stopped. */
 export function staysStopped(request: PlanRequest, snapshot: ClusterSnapshot): boolean {
-  const { verb, cluster, facts } = request;
+  const { verb, cluster } = request;
   if (!isRollHalf(verb)) return false;
   const isStopped = (node: ClusterNode) => nodeStateNow(snapshot, node).isNow === "stopped";
   const named = listNamed(request);
   if (verb === "drain") return named.every(isStopped);
-  const wasRunning = named.some(({ host }) => facts.drained?.get(host)?.clusters[cluster.name]?.stopped === false);
-  const isAway = (node: ClusterNode) => !named.includes(node) && facts.drained?.has(node.host) === true;
+  const wasRunning = named.some(({ host }) => findHostDrain(request, host)?.clusters[cluster.name]?.stopped === false);
+  const isAway = (node: ClusterNode) => !named.includes(node) && findHostDrain(request, node.host) !== undefined;
   return !wasRunning && cluster.nodes.every((node) => isStopped(node) || isAway(node));
 }
 

@@ -7,6 +7,8 @@ import { splitEntry } from "../../observations/is-at.ts";
 import { UNDECLARED_NODE } from "../../observations/layout/differences.ts";
 import type { ListedMember } from "../../observations/layout/read-layout.ts";
 import type { PlannedNode } from "../plan-types.ts";
+import { describeUnfinished, nameCommand } from "../unfinished/describe-unfinished.ts";
+import type { Unfinished } from "../unfinished/unfinished.ts";
 
 export const SAFE_TO_POWER_OFF = "SAFE TO POWER OFF";
 
@@ -25,11 +27,22 @@ export interface HostEvidence {
   readonly servers: RunningServers;
   /** Clusters whose files cannot be read, so their hosts are unknown. */
   readonly unread: readonly string[];
+  /** What forbids a power-off, in each cluster on it. */
+  readonly unfinished: readonly (Unfinished & { readonly cluster: string })[];
+  /** The ids of the commands that its agent is running. The journal may have lost one. */
+  readonly commands: readonly string[];
 }
 
 export interface PowerObstacle {
   readonly host: string;
-  readonly rule: "not-stopped" | "undeclared-server" | "host-unsearched" | "cluster-unread" | typeof UNDECLARED_NODE;
+  readonly rule:
+    | "not-stopped"
+    | "undeclared-server"
+    | "host-unsearched"
+    | "cluster-unread"
+    | "host-busy"
+    | "run-open"
+    | typeof UNDECLARED_NODE;
   /** Empty if it is about none. */
   readonly cluster: string;
   /** "on HOST" follows it. */
@@ -38,8 +51,9 @@ export interface PowerObstacle {
   readonly remedy: string;
 }
 
-/** Empty if the host may lose power: every node on it was seen stopped, and its agent finds no other server. */
-export function judgeHostPower({ host, nodes, servers, unread }: HostEvidence): PowerObstacle[] {
+/** Empty if the host may lose power: every node on it was seen stopped, no work goes on there, and its agent finds no other server. */
+export function judgeHostPower(evidence: HostEvidence): PowerObstacle[] {
+  const { host, nodes, servers, unread } = evidence;
   const unstopped = nodes.filter(({ state }) => state !== "stopped");
   const ofNodes = unstopped.flatMap(({ cluster, state }): PowerObstacle[] => {
     if (state === "to-be-stopped") return [];
@@ -62,6 +76,7 @@ export function judgeHostPower({ host, nodes, servers, unread }: HostEvidence): 
     remedy: "muster doctor",
   };
   return [
+    ...listOngoingWork(evidence),
     ...ofNodes,
     ...ofServers,
     ...(servers.error !== "" && ofNodes.length === 0 ? [unsearched] : []),
@@ -75,6 +90,43 @@ export function judgeHostPower({ host, nodes, servers, unread }: HostEvidence): 
       }),
     ),
   ];
+}
+
+export function listOngoingWork({
+  host,
+  unfinished,
+  commands,
+}: Pick<HostEvidence, "host" | "unfinished" | "commands">): PowerObstacle[] {
+  // A host that was told to go down needs no protection from a power-off.
+  const recorded = unfinished.flatMap((one) =>
+    one.kind === "command" && one.command.boot === undefined ? one.command.id : [],
+  );
+  const running = [...new Set([...recorded, ...commands])].flatMap((id): PowerObstacle[] => {
+    const [job = "", , , action = ""] = sanitize(id).split("/");
+    if (action === "power-off") return [];
+    return [
+      {
+        host,
+        rule: "host-busy",
+        cluster: "",
+        what: `${nameCommand({ job, action })} is still at work`,
+        remedy: "wait for its end",
+      },
+    ];
+  });
+  const open = unfinished.flatMap((one): PowerObstacle[] => {
+    if (one.kind !== "open-work" || one.work.isIdle) return [];
+    return [
+      {
+        host,
+        rule: "run-open",
+        cluster: one.cluster,
+        what: describeUnfinished(one),
+        remedy: `muster why ${one.work.id}`,
+      },
+    ];
+  });
+  return [...running, ...open];
 }
 
 /** No stop of its cluster has reached such a member. */

@@ -5,6 +5,7 @@ import { takesDown } from "../checks/stop-checks.ts";
 import { nodeStateNow } from "../node-states.ts";
 import { isHandOver } from "../phases/turns.ts";
 import type { PlannedPhase, PlannedProxy, PlanRequest, ProxyDuty, Refusal } from "../plan-types.ts";
+import { findHostDrain } from "../unfinished/unfinished.ts";
 import { type Judgement, judgeDrains, judgeRoutes, listSuccessors, type Switchover } from "./judge-proxy.ts";
 import { isFixedRoute, listPausable, NO_OBSTACLES, type ObservedProxy, type ProxyServer } from "./proxy-state.ts";
 
@@ -39,12 +40,12 @@ export function planProxySteps(
   phases: readonly PlannedPhase[],
   leader: string | undefined,
 ): ProxySteps {
-  const { cluster, options, facts, verb } = request;
+  const { cluster, options, verb } = request;
   const observed = usesProxies(verb, options) ? (request.proxies ?? []) : [];
   if (observed.length === 0) return { phases, proxies: [], refused: [], warnings: [], pausesPooler: false };
   const leftOut = cluster.nodes.flatMap(({ name, host }) => (options.without.includes(name) ? [host] : []));
   const isOptional = ({ proxy: { host } }: ObservedProxy): boolean =>
-    onlyStarts(verb) || leftOut.includes(host) || facts.drained?.get(host)?.state === "drained";
+    onlyStarts(verb) || leftOut.includes(host) || findHostDrain(request, host)?.state === "drained";
   const duties = phases.map((_, index) => findDuty(request, phases, index, leader));
   const interrupting = phases.find((_, index) => duties[index]?.interrupts);
   const switchover = interrupting && describeSwitchover(request, interrupting, leader);

@@ -47,6 +47,8 @@ export function addCanary(request: PlanRequest, restart: Plan, makePlan: Planner
   // With every node stopped, there is no service to protect.
   if (restart.nodes.every(({ isNow }) => isNow === "stopped") || !canSpareNode(request, makePlan))
     return warn(`NO CANARY: ${obstacle}. Every node is stopped, in the usual order, before any start is tried.`);
+  if (request.probing === "none")
+    return warn("A canary goes first, and is not shown: the controller chooses it by the nodes' roles and health.");
   const passesWhen =
     "a node can be spared, or --no-canary accepts that every node is stopped before any start is tried";
   return {

@@ -1,7 +1,6 @@
-/** What the trials of earlier runs mean for a plan. Pure. */
-import { findNode } from "../../../shared/cluster/cluster.ts";
 import { describeVerb } from "../../../shared/verbs.ts";
 import type { PlannedPhase, PlanOptions, PlanRequest, Refusal } from "../plan-types.ts";
+import { listTrials } from "../unfinished/unfinished.ts";
 import type { Trial, Trials } from "./rollout-types.ts";
 
 export const TRIAL_FAILED = "trial-failed";
@@ -17,7 +16,9 @@ export const isChange = (verb: string, options: Partial<PlanOptions> | null): bo
 /** The failed and the unfinished trials. Their nodes must pass before any other goes down. */
 export function listOpenTrials({ cluster, verb, options, facts }: TrialRequest): Trials {
   if (!isChange(verb, options) && verb !== "return") return {};
-  return Object.fromEntries(Object.entries(facts.trials ?? {}).filter(([node]) => findNode(cluster, node)));
+  // An undo takes the failed change away from every node that it restarts.
+  if (verb === "restart" && options.undo && !options.canary) return {};
+  return listTrials({ cluster, facts });
 }
 
 export const isWaivedBy = (words: readonly string[], node: string): boolean =>

@@ -5,18 +5,13 @@ import { listNames } from "../../../shared/document/nearest.ts";
 import { formatTaskAction, nameTask } from "../../../shared/tasks.ts";
 import { capitalize, formatArgv } from "../../../shared/text.ts";
 import type { HostTask } from "../../../shared/wire/generated/muster/agent/v1/HostTask.ts";
+import { applyOverrides } from "../checks/overrides.ts";
 import type { Plan, Refusal } from "../plan-types.ts";
+import { findLastAttempts, hasHadTask, isApplied, listApplied, type TaskChanges } from "../unfinished/changes.ts";
 import { findMoment, insertTasks, isOfVerb, listPhaseNodes, replaceByTask } from "./task-phases.ts";
 import type { PlannedTask, TaskCommand, WantedTask } from "./task-types.ts";
-import {
-  findTaskCommand,
-  hasHadTask,
-  listChanges,
-  listTaskNodes,
-  listWantedTasks,
-  narrowTask,
-  type TaskRequest,
-} from "./wanted-tasks.ts";
+import { refuseUnfitUndo } from "./undo-refusals.ts";
+import { findTaskCommand, listTaskNodes, listWantedTasks, type TaskRequest } from "./wanted-tasks.ts";
 
 export const FOR_OTHER_CLUSTERS = "task-of-other-cluster";
 export const NOTHING_TO_UNDO = "nothing-to-undo";
@@ -37,11 +32,11 @@ export function listCandidates({ cluster, options, facts }: TaskRequest, task: W
   const job = options.undo || options.taskJob?.order;
   return cluster.nodes
     .filter(({ name }) => !options.without.includes(name) && (!approved || findTaskCommand(approved, name)))
-    .filter(({ name }) => !hasHadTask(facts.tasks, job, task, name));
+    .filter(({ name }) => !hasHadTask(facts.changes, job, task, name));
 }
 
 export function addTasks(request: TaskRequest, plan: Plan, ask: AskHost): Plan {
-  const { definition, verb, options, facts } = request;
+  const { definition, verb, options } = request;
   const resolved = listWantedTasks(request).map((wanted) => resolveTask(request, plan, wanted, ask));
   const tasks = resolved.flatMap(({ task }) => task ?? []);
   const tool = tasks.find(({ moment, commands }) => moment === "byTask" && commands.length > 0);
@@ -63,17 +58,20 @@ export function addTasks(request: TaskRequest, plan: Plan, ask: AskHost): Plan {
     `${options.undo} has left no task on ${plan.cluster} that can be undone`,
     "--undo names the last run that ran a task with an undo",
   );
+  const ofUndo = applyOverrides(refuseUnfitUndo(request, tasks), options.overrides);
   return {
     ...plan,
     ...(ofTool && { outageWarning: ofTool, proxies: [], rollCall: [] }),
     id: hash("sha256", JSON.stringify([plan.id, tasks])).slice(0, 8),
     phases,
     tasks,
-    taskRecords: facts.tasks ?? {},
+    changes: selectChanges(request, tasks),
+    overridden: [...plan.overridden, ...ofUndo.overridden],
     refused: [
       ...(isEmptyUndo ? [nothing] : []),
       ...resolved.flatMap(({ refused }) => refused),
       ...unplaced,
+      ...ofUndo.refused,
       ...plan.refused,
     ],
     warnings: [
@@ -82,6 +80,14 @@ export function addTasks(request: TaskRequest, plan: Plan, ask: AskHost): Plan {
     ],
     notes: [...tasks.flatMap(describeCommands), ...(tool ? [] : plan.notes)],
   };
+}
+
+/** The part of the record that a run needs: its own job, and the last time that each node had one of its tasks. */
+function selectChanges({ options, facts: { changes = [] } }: TaskRequest, tasks: readonly PlannedTask[]): TaskChanges {
+  const last = new Set(
+    tasks.flatMap(({ name }) => [...findLastAttempts(changes, name).values()].map(({ change }) => change)),
+  );
+  return changes.filter((change) => last.has(change) || change.job === (options.undo || options.taskJob?.order));
 }
 
 function resolveTask(
@@ -94,6 +100,7 @@ function resolveTask(
   const answers = listCandidates(request, wanted).map((node) => ({
     node,
     ...ask(node.host, formatTaskAction(wanted)),
+    undoDigest: ask(node.host, formatTaskAction({ name, isUndo: true })).digest ?? "",
   }));
   const having = answers.filter(({ argv }) => argv?.length);
   const approved = request.options.taskJob?.approved.find((one) => one.name === name);
@@ -123,12 +130,13 @@ function resolveTask(
     );
   if (refused.length > 0) return { refused };
   const commands = [
-    ...Map.groupBy(chosen, ({ digest, withinMs, hasUndo }) => `${digest} ${withinMs} ${hasUndo}`).values(),
+    ...Map.groupBy(chosen, ({ digest, withinMs, undoDigest }) => `${digest} ${withinMs} ${undoDigest}`).values(),
   ].map((same): TaskCommand => {
-    const { argv = [], user = "", digest = "", withinMs = 0, hasUndo = false } = same[0] ?? {};
-    return { nodes: same.map(({ node }) => node.name), argv, user, digest, withinMs, hasUndo };
+    const { argv = [], user = "", digest = "", withinMs = 0, hasUndo = false, undoDigest = "" } = same[0] ?? {};
+    return { nodes: same.map(({ node }) => node.name), argv, user, digest, withinMs, hasUndo, undoDigest };
   });
-  return { task: { name, moment, isUndo, isOnce, commands }, refused };
+  const precedesTool = isUndo && listWantedTasks(request).some((task) => task.moment === "byTask");
+  return { task: { name, moment, isUndo, isOnce, commands, ...(precedesTool && { precedesTool }) }, refused };
 }
 
 /** A task or a canary that cannot be honoured is never left out. */
@@ -169,16 +177,18 @@ function describeCommands(task: PlannedTask): string[] {
 
 function warnOfEarlierRuns({ options, facts }: TaskRequest, tasks: readonly PlannedTask[]): string[] {
   if (options.undo) {
-    const lasting = listChanges(facts.tasks, options.undo).filter(({ hasUndo }) => !hasUndo);
-    return [...Map.groupBy(lasting, ({ name }) => name)].map(
+    const lasting = listApplied(facts.changes, options.undo).filter(({ attempt }) => !attempt.hasUndo);
+    return [...Map.groupBy(lasting, ({ change }) => change.task)].map(
       ([name, same]) => `The task ${name} has no undo, and stays on ${listNames(same.map(({ node }) => node))}.`,
     );
   }
   return tasks.flatMap((task) => {
-    const records = facts.tasks?.[task.name] ?? {};
-    const again = listTaskNodes(narrowTask(task, (node) => (records[node]?.is ?? "undone") !== "undone"));
-    return [...Map.groupBy(again, (node) => records[node]?.job)].map(
-      ([job, nodes]) => `The task ${task.name} already ran for ${listNames(nodes)} in ${job}, and runs there again.`,
+    const again = [...findLastAttempts(facts.changes, task.name).values()].filter(
+      ({ node, attempt }) => isApplied(attempt) && findTaskCommand(task, node),
+    );
+    return [...Map.groupBy(again, ({ change }) => change.job)].map(
+      ([job, same]) =>
+        `The task ${task.name} already ran for ${listNames(same.map(({ node }) => node))} in ${job}, and runs there again.`,
     );
   });
 }

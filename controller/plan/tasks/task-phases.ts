@@ -20,9 +20,9 @@ const BACK_WITHIN_MS = 15 * 60_000;
 const PLAIN = { on: "all", mode: "serial", staggerMs: 0, already: [], remembers: null } as const;
 
 /** An undo comes before the start that loads its result. */
-export function findMoment({ moment, isUndo, isOnce }: PlannedTask): TaskMoment {
+export function findMoment({ moment, isUndo, isOnce, precedesTool }: PlannedTask): TaskMoment {
   if (!isUndo || moment === "whileDown" || moment === "byTask") return moment;
-  return moment === "after" || isOnce ? "before" : "whileDown";
+  return moment === "after" || isOnce || precedesTool ? "before" : "whileDown";
 }
 
 export const listPhaseNodes = (phases: readonly PlannedPhase[]): Set<string> =>

@@ -7,6 +7,8 @@ export interface WantedTask extends TaskAction {
 }
 
 export interface PlannedTask extends WantedTask {
+  /** Of an undo beside that of a vendor's tool. Muster holds no node stopped then. */
+  readonly precedesTool?: true;
   readonly isOnce: boolean;
   /** Nodes whose hosts have the same command share an entry. */
   readonly commands: readonly TaskCommand[];
@@ -19,21 +21,9 @@ export interface TaskCommand {
   readonly digest: string;
   readonly withinMs: number;
   readonly hasUndo: boolean;
+  /** Of a task with an undo. Missing in older logs. */
+  readonly undoDigest?: string;
 }
-
-/** The last time that a task ran for a node. */
-export interface TaskRecord {
-  /** The run, or its order. */
-  readonly job: string;
-  /** After a failure the node may have a part of the change. */
-  readonly is: "done" | "failed" | "undone" | "undo-failed";
-  readonly moment: TaskMoment;
-  readonly isOnce: boolean;
-  readonly hasUndo: boolean;
-}
-
-/** By task and node. */
-export type TaskRecords = Readonly<Record<string, Readonly<Record<string, TaskRecord>>>>;
 
 /** What an order tells each of its runs. */
 export interface TaskJob {
@@ -42,4 +32,7 @@ export interface TaskJob {
   readonly approved: readonly PlannedTask[];
   /** No other run of this cluster follows. */
   readonly isLast: boolean;
+  /** The nodes that the whole order takes down, and those of them on hosts that a person has skipped. Missing in older logs. */
+  readonly nodes?: readonly string[];
+  readonly skipped?: readonly string[];
 }

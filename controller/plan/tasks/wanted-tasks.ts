@@ -5,7 +5,9 @@ import { nameFlag, PLAN_OPTIONS } from "../../../shared/plan-options.ts";
 import { TASK_MOMENTS, TASK_NAME, TASK_NAME_FIX, TASK_OPTIONS } from "../../../shared/tasks.ts";
 import { isHonoured } from "../../../shared/verbs.ts";
 import type { PlanOptions, PlanRequest } from "../plan-types.ts";
-import type { PlannedTask, TaskCommand, TaskRecord, TaskRecords, WantedTask } from "./task-types.ts";
+import { listUndoable } from "../unfinished/changes.ts";
+import { listTrials } from "../unfinished/unfinished.ts";
+import type { PlannedTask, TaskCommand, WantedTask } from "./task-types.ts";
 
 export type TaskRequest = Pick<PlanRequest, "cluster" | "definition" | "verb" | "options" | "facts">;
 
@@ -28,27 +30,15 @@ function findProblem(verb: string, options: PlanOptions): string | null {
   return isCombined ? "--undo takes no other task, no --if-needed and no reboot" : null;
 }
 
-/** What a job has left on nodes. */
-export function listChanges(
-  records: TaskRecords = {},
-  job = "",
-): (TaskRecord & { readonly name: string; readonly node: string })[] {
-  return Object.entries(records).flatMap(([name, byNode]) =>
-    Object.entries(byNode).flatMap(([node, record]) =>
-      record.job === job && record.is !== "undone" ? { ...record, name, node } : [],
-    ),
-  );
-}
-
 /** In the order in which they run. An undo reverses it. */
 export function listWantedTasks({ options, facts }: TaskRequest): readonly WantedTask[] {
   if (options.taskJob) return options.taskJob.approved;
   if (!options.undo)
     return TASK_MOMENTS.flatMap((moment) => (options[moment] ? { name: options[moment], moment, isUndo: false } : []));
-  const changes = listChanges(facts.tasks, options.undo);
+  const undoable = listUndoable(facts.changes, options.undo);
   return TASK_MOMENTS.toReversed().flatMap((moment) => {
-    const change = changes.find((one) => one.moment === moment && one.hasUndo);
-    return change ? { name: change.name, moment, isUndo: true } : [];
+    const found = undoable.find(({ change }) => change.moment === moment);
+    return found ? { name: found.change.task, moment, isUndo: true } : [];
   });
 }
 
@@ -56,24 +46,14 @@ export function listWantedTasks({ options, facts }: TaskRequest): readonly Wante
 export function narrowToUndo({ cluster, verb, options, facts }: TaskRequest): PlanOptions {
   if (!options.undo || options.taskJob) return options;
   if (verb !== "roll") return { ...options, noCanary: !options.canary };
-  const changes = listChanges(facts.tasks, options.undo).filter(({ hasUndo }) => hasUndo);
+  const changes = listUndoable(facts.changes, options.undo);
   const isNamed = (node: string): boolean => !options.nodes?.length || options.nodes.includes(node);
-  const nodes = [...new Set([...changes.map(({ node }) => node), ...Object.keys(facts.trials ?? {})])].filter(
-    (node) => findNode(cluster, node) && isNamed(node) && !options.without.includes(node),
-  );
-  return nodes.length === 0 || changes.some(({ isOnce }) => isOnce) ? options : { ...options, nodes };
-}
-
-/** Whether the node needs no command for it any more. */
-export function hasHadTask(
-  records: TaskRecords | undefined,
-  job: string | undefined,
-  { name, isUndo }: WantedTask,
-  node: string,
-): boolean {
-  const record = records?.[name]?.[node];
-  const own = record?.job === job ? record : undefined;
-  return isUndo ? !own?.hasUndo || own.is === "undone" : own?.is === "done";
+  const nodes = [
+    ...new Set([...changes.map(({ node }) => node), ...Object.keys(listTrials({ cluster, facts }))]),
+  ].filter((node) => findNode(cluster, node) && isNamed(node) && !options.without.includes(node));
+  return nodes.length === 0 || changes.some(({ change }) => change.scope === "cluster")
+    ? options
+    : { ...options, nodes };
 }
 
 export const listTaskNodes = ({ commands }: PlannedTask): string[] => commands.flatMap(({ nodes }) => nodes);

@@ -51,7 +51,8 @@ function decideNext(run: Run, input: DecisionInput): Decision {
   // Paused by a controller that died right after, or by a takeover.
   if (run.life.is === "paused" && run.onPause === "abort" && !isCausedBy(run.life, "person"))
     return abortInstead(run.life.reason, { sentence: "", timers: input.timers, effects: [] });
-  const unsettled = [...run.open.values()].filter((command) => command.unsettled);
+  const awaited = run.life.is === "aborting" && run.life.leavesCommands ? [] : [...run.open.values()];
+  const unsettled = awaited.filter((command) => command.unsettled);
   if (unsettled.length > 0) {
     const ids = unsettled.map((command) => command.id);
     const sentence = `Asking for the result of ${shortList(ids)} before anything else.`;
@@ -70,7 +71,7 @@ function decideNext(run: Run, input: DecisionInput): Decision {
   if (run.life.is === "paused")
     return rest(input, `Paused: ${run.life.reason}. Nothing new is started.${stillRunning(run)}`);
   if (run.life.is === "aborting") {
-    if (run.open.size > 0) return rest(input, `Aborting: waiting for running commands.${stillRunning(run)}`);
+    if (awaited.length > 0) return rest(input, `Aborting: waiting for running commands.${stillRunning(run)}`);
     const event = findLostDebt(run, input);
     if (event)
       return { ...rest(input, "Aborting: recording what must be restored."), effects: [{ do: "append", event }] };

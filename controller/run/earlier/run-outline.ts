@@ -7,10 +7,10 @@ import { numberOf } from "../../journal/chain.ts";
 import type { Plan } from "../../plan/plan-types.ts";
 import type { RolloutMemory } from "../../plan/rollout/rollout-types.ts";
 import { rememberRollout } from "../model/evolve-rollout.ts";
-import { summarizeTasks } from "../model/evolve-tasks.ts";
 import { currentPhase, type Life, type Run, type RunPhase } from "../model/run.ts";
 import type { OfOrder } from "../model/run-events.ts";
-import { listUnfinished, listUnverified } from "../model/run-summary.ts";
+import { listUnreached, listUnverified } from "../model/run-summary.ts";
+import { type LeftOutNode, listSkippedAtTask, summarizeTasks } from "../model/run-tasks.ts";
 import { countShownBefore } from "../model/run-turns.ts";
 
 export interface RunOutline {
@@ -52,6 +52,7 @@ export interface RunOutline {
   readonly rollout?: RolloutMemory;
   /** Of a step of an order, for its verdict: which nodes have had its tasks. */
   readonly tasks?: readonly string[];
+  readonly leftOut?: readonly LeftOutNode[];
   /** Once it has ended, if there are any: the nodes that it did not see in their target state. */
   readonly unverified?: readonly string[];
   /** Of a stop or restart that ended done. */
@@ -73,7 +74,7 @@ export function outlineOf(run: Run): RunOutline {
   const about = { id, cluster: cluster.name, verb: plan.verb, who, reason, ticket, order, life, pauses };
   const first = plan.phases[0]?.kind === "check" ? 0 : 1;
   const last = run.phases.length - 1;
-  const unverified = listUnfinished(run);
+  const unverified = listUnreached(run);
   return {
     ...about,
     ...(unverified.length > 0 && { unverified }),
@@ -90,7 +91,7 @@ export function outlineOf(run: Run): RunOutline {
     phaseMs: run.phases.map(spanOf),
     ...(life.is === "ended" && life.how === "done" && plan.phases[0]?.part === "stop" && { stop: outlineStop(run) }),
     ...(order && plan.rollout && { rollout: rememberRollout(run) }),
-    ...(order && run.tasks && { tasks: summarizeTasks(run) }),
+    ...(order && run.plan.tasks && { tasks: summarizeTasks(run), leftOut: listSkippedAtTask(run) }),
     ...(run.key === undefined ? {} : { key: run.key }),
   };
 }

@@ -2,14 +2,15 @@
 
 import { overridesOf } from "../../plan/checks/overrides.ts";
 import { planFromJournal } from "../../plan/plan-types.ts";
+import { readPlannedChanges } from "../../plan/unfinished/update-changes.ts";
 import { copyAlways, copyOnce, type EditMap } from "../edit-maps.ts";
+import { evolveChanges } from "./evolve-changes.ts";
 import { commandEnded, commandIssued } from "./evolve-command.ts";
 import { hostDead } from "./evolve-host-dead.ts";
 import { evolveManual, withdrawShown } from "./evolve-manual.ts";
 import { evolveProxies, noteCommand, noteTakeover } from "./evolve-proxies.ts";
 import { rebind, resumed, retryAsked, skipped } from "./evolve-request.ts";
 import { leaveCanary, noteSoak } from "./evolve-rollout.ts";
-import { evolveTasks } from "./evolve-tasks.ts";
 import { beginTrials, evolveTrials } from "./evolve-trials.ts";
 import type { Achieved, Run, Step } from "./run.ts";
 import type { RunEvent } from "./run-events.ts";
@@ -26,7 +27,8 @@ export function fold(events: readonly RunEvent[]): Run | null {
 /** `edit`: for a series of events, shared by their calls. Only the run after the last one may be kept then. */
 export function evolve(run: Run, event: RunEvent, edit: EditMap = copyAlways): Run {
   const next = applyEvent(event.clockStepMs ? shiftTimes(run, event.clockStepMs) : run, event, edit);
-  return evolveTasks(evolveTrials(next, event), event);
+  const tried = evolveTrials(next, event);
+  return tried.changes ? { ...tried, changes: evolveChanges(tried.changes, tried, event) } : tried;
 }
 
 /** Restates the run's times on a clock that was set, so that durations and estimates stay true. */
@@ -165,6 +167,8 @@ function applyEvent(run: Run, event: RunEvent, edit: EditMap): Run {
     case "host-dead":
       return hostDead(next, event);
     case "abort-asked": {
+      if (event.leavesCommands && run.life.is === "aborting")
+        return { ...next, life: { ...run.life, leavesCommands: true }, floor: event.token };
       const pause = run.life.is === "paused" && { pause: run.life };
       return {
         ...next,
@@ -272,7 +276,7 @@ export function begin(event: Extract<RunEvent, { type: "run-created" }>): Run {
     approval: event.approval ?? null,
     overrides: overridesOf(plan),
     trials: beginTrials(plan, who),
-    ...(plan.taskRecords && { tasks: plan.taskRecords }),
+    ...(plan.tasks && { changes: readPlannedChanges(plan) }),
     life: { is: "running" },
     phases: plan.phases.map(createPhase),
     open: new Map(),

@@ -7,10 +7,10 @@ import type { Plan } from "../../plan/plan-types.ts";
 import type { Trial, Trials } from "../../plan/rollout/rollout-types.ts";
 import { isOpen, isWaivedBy } from "../../plan/rollout/trials.ts";
 import { CANARY, findSoak, hasTrials, isInCanary } from "./evolve-rollout.ts";
-import { hasUnansweredTask } from "./evolve-tasks.ts";
 import { isCausedBy } from "./pause-reasons.ts";
 import { currentPhase, type Run } from "./run.ts";
 import type { RunEvent } from "./run-events.ts";
+import { hasUnansweredTask } from "./run-tasks.ts";
 import { findTurn, listRunTurns } from "./run-turns.ts";
 import { skippedIn } from "./skipped-nodes.ts";
 

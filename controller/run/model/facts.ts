@@ -7,11 +7,13 @@ import { findNode } from "../../../shared/cluster/cluster.ts";
 import type { ListedMember } from "../../observations/layout/read-layout.ts";
 import { halfOf } from "../../plan/drain/roll-halves.ts";
 import type { BindingFact, Facts } from "../../plan/plan-types.ts";
-import { trackTasks } from "./evolve-tasks.ts";
+import type { TaskChanges } from "../../plan/unfinished/changes.ts";
+import { acceptJob, addLostTask, endAttempt, type LostTask } from "../../plan/unfinished/update-changes.ts";
+import { evolveChanges, judgeEnding } from "./evolve-changes.ts";
 import { listLastingTrials } from "./evolve-trials.ts";
 import { listReturnedNodes } from "./returned-nodes.ts";
 import type { Run } from "./run.ts";
-import type { RunEvent } from "./run-events.ts";
+import type { Ended, RunEvent } from "./run-events.ts";
 
 /** Events of CLUSTER.facts. */
 export type FactEvent =
@@ -30,6 +32,32 @@ export type FactEvent =
   | { readonly type: "rollout-announced"; readonly atMs: number; readonly run: string }
   /** The same for a run with tasks. */
   | { readonly type: "tasks-announced"; readonly atMs: number; readonly run: string }
+  /** The same for a run with tasks, whose record version 0.4 cannot read. */
+  | { readonly type: "changes-announced"; readonly atMs: number; readonly run: string }
+  /** A command has ended after its run or order. */
+  | {
+      readonly type: "command-settled";
+      readonly atMs: number;
+      readonly ignorable: true;
+      readonly id: string;
+      readonly ended: Ended;
+    }
+  /** A person takes what this job has left as it is. `hosts`: those that it has left half patched. */
+  | {
+      readonly type: "change-accepted";
+      readonly atMs: number;
+      readonly ignorable: true;
+      readonly job: string;
+      readonly hosts: readonly string[];
+      readonly who: string;
+      readonly reason: string;
+    }
+  | {
+      readonly type: "lost-tasks-found";
+      readonly atMs: number;
+      readonly ignorable: true;
+      readonly tasks: readonly LostTask[];
+    }
   /** The members that the product lists and the cluster file lacks. A stopped product lists none, and they may still run. */
   | {
       readonly type: "members-compared";
@@ -48,6 +76,13 @@ export function applyFact(facts: Facts, event: FactEvent): Facts {
     }
     case "members-compared":
       return { ...facts, undeclared: event.undeclared };
+    case "command-settled":
+      return updateChanges(facts, (changes) => endAttempt(changes, event.id, judgeEnding(event.ended)));
+    case "change-accepted":
+      return updateChanges(facts, (changes) => acceptJob(changes, event.job, event.who));
+    case "lost-tasks-found":
+      return updateChanges(facts, (changes) => event.tasks.reduce(addLostTask, changes));
+    case "changes-announced":
     case "attended-run-announced":
     case "rollout-announced":
     case "tasks-announced":
@@ -59,10 +94,16 @@ export function applyFact(facts: Facts, event: FactEvent): Facts {
   }
 }
 
+export function updateChanges(facts: Facts, update: (changes: TaskChanges) => TaskChanges): Facts {
+  const changes = update(facts.changes ?? []);
+  return changes.length === 0 || changes === facts.changes ? facts : { ...facts, changes };
+}
+
 /** `run`: its state after the event. */
 export function learnFromRun(known: Facts, run: Run, event: RunEvent): Facts {
   const owing = known.debts === run.debts ? known : { ...known, debts: run.debts };
-  const facts = trackTrials(trackLimits(trackTasks(owing, run, event), run, event), run);
+  const changed = updateChanges(owing, (changes) => evolveChanges(changes, run, event));
+  const facts = trackTrials(trackLimits(changed, run, event), run);
   // Such a stop is part of a recovery: the cluster is meant to run, and what it finds running is less than what must come back.
   if (run.approval?.is === "autostart" && run.plan.verb === "stop") return facts;
   switch (event.type) {

@@ -310,7 +310,14 @@ export type RunEventBody =
       readonly reason: string;
       readonly token: number;
     }
-  | { readonly type: "abort-asked"; readonly who: string; readonly reason: string; readonly token: number }
+  | {
+      readonly type: "abort-asked";
+      readonly who: string;
+      readonly reason: string;
+      readonly token: number;
+      /** Of a second abort: the run no longer waits for its commands. An older version goes on waiting. */
+      readonly leavesCommands?: true;
+    }
   | {
       readonly type: "run-ended";
       /** Of a patch: the release series that nodes have changed to. */

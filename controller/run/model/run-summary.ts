@@ -11,11 +11,11 @@ import { isHandOver } from "../../plan/phases/turns.ts";
 import { describeNextSteps, describeWorkLeft, repeatHalfCommand } from "../advice.ts";
 import { findQuotedError } from "../decide/step/last-error.ts";
 import { listPending } from "./evolve-manual.ts";
-import { summarizeTasks } from "./evolve-tasks.ts";
 import { summarizeManual } from "./manual-summary.ts";
 import { isCausedBy } from "./pause-reasons.ts";
 import type { Run, RunPhase, Step } from "./run.ts";
 import { AUTOSTART_ACTOR } from "./run.ts";
+import { summarizeTasks } from "./run-tasks.ts";
 import { listRunTurns } from "./run-turns.ts";
 import { skippedIn } from "./skipped-nodes.ts";
 import { shortList } from "./truncate-evidence.ts";
@@ -76,7 +76,7 @@ export const listUnverified = (run: Run, { skipped, unverified } = count(run)): 
 ];
 
 /** Of a run that has ended: the nodes that it did not see where it was to bring them. */
-export function listUnfinished(run: Run): string[] {
+export function listUnreached(run: Run): string[] {
   if (run.life.is !== "ended") return [];
   const isOwn = (node: string): boolean => !halfOf(run) || run.options?.nodes?.includes(node) === true;
   const left = run.phases.flatMap(({ state, plan, steps }) =>

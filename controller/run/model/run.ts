@@ -11,7 +11,7 @@ import type { BoundNodes } from "../../plan/phases/select.ts";
 import type { Debt, Plan, PlannedPhase, PlanOptions } from "../../plan/plan-types.ts";
 import type { Instance, Trials } from "../../plan/rollout/rollout-types.ts";
 import type { TypedAction } from "../../plan/runbook/typed-command.ts";
-import type { TaskRecords } from "../../plan/tasks/task-types.ts";
+import type { TaskChanges } from "../../plan/unfinished/changes.ts";
 import type { LimitsFinding } from "./limits-report.ts";
 import type { Ended, Holder, ManualEvent, OfOrder, RefusedNow } from "./run-events.ts";
 
@@ -33,6 +33,8 @@ export type Life =
       readonly who: string;
       readonly atMs: number;
       readonly reason?: string;
+      /** A stop with a deadline needs the cluster, so the run ends without waiting for its commands. */
+      readonly leavesCommands?: true;
       /** The pause that the abort answered. */
       readonly pause?: Extract<Life, { is: "paused" }>;
     }
@@ -248,7 +250,7 @@ export interface Run {
   readonly leadMovedAt?: number;
   readonly trials: Trials;
   /** Missing if it has no tasks. With those of earlier runs. */
-  readonly tasks?: TaskRecords;
+  readonly changes?: TaskChanges;
   /** With trials, by node: the server that has run since its turn. */
   readonly instances?: Readonly<Record<string, Instance>> | undefined;
   /** A turn that a person wants to be taken again. */

@@ -166,7 +166,7 @@ export function mustLast(run: Run, definition: Definition, { phase }: Achieved):
   if (plan?.turn !== undefined && plan.turn === findSoak(run)?.phase.plan.turn) return false;
   // The task's own step checks that the node is down, and a person may accept that it is not.
   const isBeforeTask =
-    run.tasks &&
+    run.plan.tasks &&
     plan &&
     takesDown(definition, plan) &&
     findTurn(run, run.phases[phase])?.phases.some(

@@ -209,7 +209,7 @@ function listGuardedNodes(
 ): string[] {
   // What a task has changed is checked before the command that follows it.
   const hasRunOnlyTasks =
-    run.tasks && !run.phases.some((one) => one.plan.part === "stop" && !one.plan.task && hasIssued(one));
+    run.plan.tasks && !run.phases.some((one) => one.plan.part === "stop" && !one.plan.task && hasIssued(one));
   if (phase.plan.part === "stop")
     return run.waited.issuedAtMs === null || hasRunOnlyTasks ? run.plan.nodes.map(({ node }) => node) : [];
   const earlier = findTurn(run, phase)?.phases.filter(({ state, plan }) => state === "done" && !plan.task) ?? [];

@@ -5,9 +5,9 @@ import { TRIAL_FAILED } from "../../plan/rollout/trials.ts";
 import type { Choice } from "../choice.ts";
 import type { Decision, DecisionInput } from "../decide/decision.ts";
 import { CANARY, findSoak, isInCanary, SOAK } from "../model/evolve-rollout.ts";
-import { hasUnansweredTask } from "../model/evolve-tasks.ts";
 import { mayRepeatTurn } from "../model/evolve-trials.ts";
 import type { Run } from "../model/run.ts";
+import { hasUnansweredTask } from "../model/run-tasks.ts";
 import { isOverridden } from "../preconditions/requirements-precondition.ts";
 import { listPhasesAfterTurns, readNodeState } from "../turns/replan-turns.ts";
 
@@ -56,7 +56,7 @@ const offerRepeatedTurn = (run: Run, node: string): Choice => ({
   command: `muster retry ${run.id} ${node}`,
   asks: "retry",
   node,
-  follows: `its turn is repeated under the same rules${run.tasks ? ", without the tasks that it has had" : ""}; no other node is touched before it has passed`,
+  follows: `its turn is repeated under the same rules${run.plan.tasks ? ", without the tasks that it has had" : ""}; no other node is touched before it has passed`,
   risks: ["repeated"],
 });
 

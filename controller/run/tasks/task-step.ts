@@ -1,5 +1,6 @@
 /** Decides one node's step in the phase of a task. No probe shows a task's effect, so only a person repeats it. Pure. */
 import { nodeNamed } from "../../../shared/cluster/cluster.ts";
+import { listNames } from "../../../shared/document/nearest.ts";
 import { nameTask } from "../../../shared/tasks.ts";
 import { goalOf } from "../../plan/node-states.ts";
 import { findMoment } from "../../plan/tasks/task-phases.ts";
@@ -11,8 +12,9 @@ import { evaluateNode } from "../decide/step/evaluate-node.ts";
 import type { Context } from "../decide/step/failed-node.ts";
 import { overdue, waited } from "../decide/step/step-deadline.ts";
 import { outcomeOf } from "../log/command-entry.ts";
-import { isTaskOver, TASK_STARTED_NODE } from "../model/evolve-tasks.ts";
 import { commandId, type Step } from "../model/run.ts";
+import { isTaskOver, NODES_SKIPPED, TASK_STARTED_NODE } from "../model/run-tasks.ts";
+import { skippedIn } from "../model/skipped-nodes.ts";
 import { truncateEvidence } from "../model/truncate-evidence.ts";
 import { isOverridden } from "../preconditions/requirements-precondition.ts";
 import { describeToolProgress, readServers } from "./follow-tool.ts";
@@ -38,7 +40,7 @@ function beginTask(context: Context, task: PlannedTask, attempt: number): StepDe
     const evidence = `no command needed: the ${nameTask(task)} has already run`;
     return append(context, `${node}: ${evidence}.`, { type: "step-already", phase: index, node, evidence });
   }
-  const held = checkStopped(context, task, false);
+  const held = askIfSkipped(context, task) ?? checkStopped(context, task, false);
   if (held) return held;
   const servers = task.moment === "byTask" ? readServers(run, view) : null;
   if (servers?.awaited.length) return waitUntilSeen(context, "which server runs on each node", servers.awaited);
@@ -55,6 +57,20 @@ function beginTask(context: Context, task: PlannedTask, attempt: number): StepDe
     ...(servers && attempt === 1 && { marks: { servers: servers.instances } }),
   };
   return { ...append(context, `Running the ${nameTask(task)} on ${node}.`, event), issues: true };
+}
+
+/** A last task for the whole cluster may finalize an upgrade that the skipped nodes lack. */
+function askIfSkipped({ run, view, node }: Context, task: PlannedTask): StepDecision | null {
+  const skipped = [...skippedIn(run), ...(run.options?.taskJob?.skipped ?? [])];
+  if (!task.isOnce || findMoment(task) !== "after" || skipped.length === 0 || isOverridden(run, NODES_SKIPPED, node))
+    return null;
+  const refusal = {
+    passesWhen: `${listNames(skipped)} has had the change too`,
+    override: NODES_SKIPPED,
+    risk: `if the task finalizes an upgrade, ${listNames(skipped)} may be unable to stay in the cluster`,
+  };
+  const reason = `the ${nameTask(task)} is for the whole cluster, but the change has skipped ${listNames(skipped)}`;
+  return toStep(pause(view, NODES_SKIPPED, reason, null, null, refusal));
 }
 
 function awaitTask(context: Context, task: PlannedTask, id: string): StepDecision {

@@ -208,6 +208,9 @@ export class FakeOffice implements OrchestratorApi {
   facts = (_cluster: string): Facts => this.remembered;
   wanted = NO_WANTED_RECORD;
   readWanted = (_cluster: string) => this.wanted;
+  observeNodes: OrchestratorApi["observeNodes"] = async () => [];
+  acceptChange: OrchestratorApi["acceptChange"] = async () => [];
+  listOfferedTasks: OrchestratorApi["listOfferedTasks"] = async () => new Map();
   drainedHosts: OrchestratorApi["drainedHosts"] = () => this.remembered.drained ?? new Map();
 
   orders: OrderApi = noOrders;

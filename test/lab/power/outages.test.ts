@@ -3,7 +3,7 @@ import { setTimeout } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import type { Ups } from "../../../shared/wire/generated/muster/controller/v1/Ups.ts";
 import { MEMBERS, SCOPE } from "../patroni/hosts.ts";
-import { hosts } from "../patroni/operator.ts";
+import { database, hosts } from "../patroni/operator.ts";
 import { STORE } from "../patroni-etcd/cluster.ts";
 import { ADMIN } from "../three-nodes/database.ts";
 import { LIMIT } from "../three-nodes/patching.ts";
@@ -106,6 +106,37 @@ test("unattended: the site stops on battery, loses all power, and is back after 
   await expectSiteBack();
   await checkAccount(start);
   await expectOrderlyStop();
+});
+
+test.for(["--before", "--while-down"])("the mains fail during a task under %s", LIMIT, async (flag) => {
+  const readRecord = await installTask(hosts, database, "sleep 3600");
+  await arm();
+  await expectExit(hosts, 130, `roll ${SCOPE} ${flag} change --yes --detach`);
+  const busy = await until("the task runs", WITHIN_MS, async () => (await readRecord())[0]?.split(" ")[1]);
+  const emptyAtMs = Date.now() + SHORT.runtime * 1000;
+  await setBattery(hosts, SHORT);
+  const { sentence } = await waitForUps("the stop has ended", ({ phase }) => phase === "stopped");
+  expect(Date.now()).toBeLessThan(emptyAtMs);
+  expect(await listRunning()).toEqual({ [SCOPE]: [], [STORE]: [] });
+  expect(sentence).toMatch(new RegExp(`Do not power off: the task change of .* on ${busy}`));
+  expect(await listHostsOff(hosts)).toEqual(MEMBERS.filter((host) => host !== busy));
+  await hosts.run(busy, ["pgrep", "-fx", "sleep 3600"]);
+  await cutAllPower();
+
+  await restartNut(hosts, CHARGED);
+  await hosts.start(ADMIN);
+  await waitForUps("the outage has ended", ({ phase }) => phase === "idle");
+  const isHeld = flag === "--while-down";
+  expect(await listRunning()).toEqual({
+    [SCOPE]: MEMBERS.filter((host) => !isHeld || host !== busy),
+    [STORE]: MEMBERS,
+  });
+  const stopped = await listLogTimes(STOPPED, "UNIT=patroni.service");
+  expect(Math.max(...stopped)).toBeLessThan(Math.min(...(await listLogTimes(STOPPING, "UNIT=etcd.service"))));
+  const status = (await expectExit(hosts, 1, "status --check")).replaceAll(/\s+/g, " ");
+  console.log(status);
+  expect(status).toContain(isHeld ? `may be half done on ${busy}` : `failed on ${busy}`);
+  await expectExit(hosts, 0, `abort ${/task change of (\S+)/.exec(status)?.[1]} --undo`);
 });
 
 test("power returns half-way: only what was stopped is started", LIMIT, async () => {
@@ -245,6 +276,8 @@ class Handler(socketserver.StreamRequestHandler):
             self.wfile.write(next(answers) if line.startswith((b"GET", b"LIST")) else b"OK\n")
 socketserver.ThreadingTCPServer.allow_reuse_address = True
 socketserver.ThreadingTCPServer(("${RACK}", 3493), Handler).serve_forever()`;
+
+import { installTask } from "../three-nodes/tasks.ts";
 
 test("upsd answers garbage: an alarm, and nothing is stopped", LIMIT, async () => {
   const stopGarbage = async () => void (await hosts.exec(RACK, ["systemctl", "stop", "garbage"]));

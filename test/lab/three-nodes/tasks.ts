@@ -60,6 +60,18 @@ export function testTasks(database: Database, file: string, fatal: string): void
     },
   );
 
+  test("the undo of a finished restart is a roll, and loses no write", LIMIT, async () => {
+    const readRecord = await installTask(hosts, database, "true");
+    await expectExit(hosts, 0, `restart ${cluster} --while-down change --yes`);
+    const sinceMs = Date.now();
+    expect(await expectExit(hosts, 0, `abort ${cluster} --undo`)).toContain(`ROLL ${cluster}`);
+    expect((await listStops(hosts, database, sinceMs)).sort()).toEqual(nodes);
+    expect(await readRecord()).toEqual(nodes.flatMap((node) => [`run ${node}`, `undo ${node}`]));
+    expect(await expectExit(hosts, 0, `tasks ${cluster}`)).toMatch(new RegExp(`${nodes.join(", ")} +undone`));
+    await expectExit(hosts, 0, "status --check");
+    await expectNoLoss(hosts, database);
+  });
+
   test("a good task reaches each node once, although controller and agent are killed during it", LIMIT, async () => {
     const readRecord = await installTask(hosts, database, 'sleep 8; echo "settings of $MUSTER_CLUSTER written"');
     await expectExit(hosts, 130, `roll ${cluster} --while-down change --yes --detach`);

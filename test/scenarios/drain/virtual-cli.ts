@@ -10,8 +10,10 @@ import { MusterError } from "../../../shared/errors.ts";
 import { LOCAL } from "../../../shared/identity/caller.ts";
 import { silentLogger } from "../../../shared/log.ts";
 import { Fleet } from "../../simulation/cases/fleet.ts";
+import type { SimController } from "../../simulation/controllers/controller.ts";
 import { modelDefinition } from "../../simulation/products/any-product.ts";
 import type { ModelHosts } from "../../simulation/products/model-hosts.ts";
+import type { Stage } from "../../simulation/stage.ts";
 import { runClockWhileWaiting } from "../scenario.ts";
 
 const REAL = processTerminal(true);
@@ -25,7 +27,17 @@ export function modelFleet(written: Definition, text: string): Fleet {
   return fleet;
 }
 
-export async function openCli(fleet: Fleet) {
+type CliFleet = Pick<Fleet, "controller" | "clock" | "stage" | "hosts" | "until">;
+
+/** For a stage that was built without a `Fleet`, such as one with several clusters. */
+export function wrapStage(stage: Stage): CliFleet {
+  const until = async (condition: () => boolean, what: string, withinMs = 4 * 3_600_000) => {
+    if (!(await stage.clock.until(condition, withinMs))) throw new Error(`never came: ${what}`);
+  };
+  return { stage, until, clock: stage.clock, hosts: stage.world, controller: stage.controllers[0] as SimController };
+}
+
+export async function openCli<F extends CliFleet = Fleet>(fleet: F) {
   const { controller, clock } = fleet;
   const wait = runClockWhileWaiting(fleet);
   const office = () => {
@@ -57,10 +69,11 @@ export async function openCli(fleet: Fleet) {
     },
   };
   const pass = (ms: number) => wait(clock.sleep(ms));
-  const muster = async (line: string, { user = "ann", onMessage = (_: string) => {} } = {}) => {
+  const muster = async (line: string, { user = "ann", answer = "", onMessage = (_: string) => {} } = {}) => {
     const said = { out: "", err: "" };
     const terminal: Terminal = {
       ...{ ...REAL, redraws: false, interactive: false, env: { USER: user }, onInterrupt: () => () => {} },
+      ...(answer && { interactive: true, ask: async () => answer }),
       clock: { now: () => clock.nowMs, wall: () => controller.process.clock.wall(), sleep: pass },
       style: () => ({ ...REAL.style(), width: 300 }),
       show: (text, to) => terminal[to](text),
@@ -80,9 +93,9 @@ export async function openCli(fleet: Fleet) {
   const apply = (text: string) => session.call("Apply", { file: "cluster.yaml", text, who: "ann" });
   await fleet.until(() => controller.leads, "the controller leads");
   await apply(fleet.stage.scene.text);
-  await fleet.until(() => fleet.view.agents.size === fleet.stage.hosts.size, "every agent has reported");
+  await fleet.until(() => office().observations.agents.size === fleet.stage.hosts.size, "every agent has reported");
   return {
-    ...{ fleet, session, office, pass, muster, apply },
+    ...{ fleet, session, office, pass, wait, muster, apply },
     /** Returns what it printed; throws at another exit code. */
     exits: async (code: number, line: string) => {
       const { exit, out, err } = await muster(line);

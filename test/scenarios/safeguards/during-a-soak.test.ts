@@ -13,11 +13,9 @@ async function beginSoak() {
   return { ...cli, site };
 }
 
-test("a stop with a deadline says that it does not fit, and what to abort", async () => {
+test("a stop with a deadline says that it will abort the soak, and how to stop at once", async () => {
   const { muster, exits } = await beginSoak();
-  expect((await muster("plan stop db --within 5m")).out).toMatch(
-    /DOES NOT FIT.*muster abort db\.1|muster abort db\.1.*DOES NOT FIT/s,
-  );
+  expect((await muster("plan stop db --within 5m")).out).toMatch(/aborted at the last moment.*muster abort db\.1/s);
   await exits(130, "stop db --within 5m --yes --detach");
   expect((await muster("why db")).out).toContain("order.1");
 });

@@ -40,7 +40,7 @@ export function simAgents(ports: CallPorts): Agents {
     process.call(`agent.${method}`, () => reach<T>(ports, host, method, { fence: fence(), ...request }));
   return {
     describe: (host, _routine, asked) => call(host, "Describe", { ...asked }),
-    findServers: async (host) => (await call<DescribeResponse>(host, "Describe", { withServers: true })).servers,
+    findServers: (host) => call<DescribeResponse>(host, "Describe", { withServers: true }),
     hostFacts: () => Promise.reject(new MusterError("internal", "the simulation asks for no facts")),
     probe: (host, { looks, watch, ...order }) => {
       const floorMs = ports.hosts.get(host)?.watchFloorMs ?? null;

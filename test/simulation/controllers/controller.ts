@@ -21,6 +21,7 @@ import { Orchestrator } from "../../../controller/orchestrator/orchestrator.ts";
 import type { AskSite } from "../../../controller/orchestrator/site-checks/ask-site.ts";
 import type { UpsSetup } from "../../../controller/orchestrator/ups/ups-monitor.ts";
 import { decide } from "../../../controller/run/decide/decide-run.ts";
+import type { Restore } from "../../../controller/store/fleet-events.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { silentLogger } from "../../../shared/log.ts";
@@ -100,6 +101,8 @@ export class SimController {
     return this.process.alive && !this.process.frozen && (this.office?.leading().leads ?? false);
   }
 
+  /** Its next process takes the journal for that of this backup. */
+  restore: Restore | null = null;
   findUnrestored = (): string | null => findUnrestored(this.#disk.files, this.#ports.nats);
 
   /** Its process is dead: nothing that it started continues. */
@@ -243,7 +246,7 @@ export class SimController {
     witness.leads(life, taken.epoch);
     taken.lost.addEventListener("abort", () => stopping.abort(taken.lost.reason), { once: true });
     await journal.begin(taken.epoch, taken.lost);
-    await orchestrator.lead(taken);
+    await orchestrator.lead(taken, this.restore);
     for (const { cluster } of orchestrator.clusters()) orchestrator.assignNodes(cluster.name);
     this.office = flaws.office(orchestrator);
     this.lease = taken;

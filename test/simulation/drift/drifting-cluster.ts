@@ -110,6 +110,8 @@ export class DriftingCluster implements ProductWorld {
       .probe(node, probe)
       .catch(() => this.#left.probe(node, probe));
   beginRun = (verb: string) => (this.members as ProductWorld).beginRun?.(verb);
+  killed = (node: string) => this.#select(node).killed(node);
+  revived = (node: string) => this.#select(node).revived(node);
   isRunning = (node: string) => this.#select(node).isRunning(node);
   findServers = (host: string) => [
     ...this.#select(host).findServers(host),

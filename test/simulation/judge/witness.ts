@@ -344,6 +344,8 @@ export class Witness {
 
   /** The following phase may have started before this one ends; all earlier ones are over. */
   #judgeSettled(log: Log, event: Extract<RunEvent, { type: "phase-ended" | "run-ended" }>): void {
+    // A stop with a deadline takes the cluster from a run whose commands go on.
+    if (event.type === "run-ended" && log.events().some((one) => "leavesCommands" in one)) return;
     const last = event.type === "phase-ended" ? event.phase : Number.POSITIVE_INFINITY;
     for (const [id, { event: issued }] of log.issued) {
       if (log.ended.has(id) || ("phase" in issued && issued.phase > last)) continue;

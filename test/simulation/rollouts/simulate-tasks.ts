@@ -1,5 +1,6 @@
 /** A change by drawn tasks, of which one fails, hangs, starts the server or makes it crash. A person then finishes the job or undoes it. */
-import { describeUndo } from "../../../controller/run/tasks/undo.ts";
+
+import { describeUndo } from "../../../controller/api/handlers/follow-up-handler.ts";
 import { SiteTasks } from "../hosts/site-tasks.ts";
 import { judgeTrials, listTakenDown } from "../judge/trials.ts";
 import { type Dice, dice } from "../kernel/dice.ts";
@@ -61,7 +62,7 @@ async function answerPause(desk: RolloutDesk, job: Job, node: string): Promise<s
   const { run, definition } = desk.operator.open ?? {};
   if (run?.life.is !== "paused" || !definition) return [`no pause, although the task ${job.fault}`];
   if (job.isUndone) {
-    const undo = describeUndo(run, definition);
+    const undo = describeUndo(desk.office, run);
     await desk.abortAll();
     return await desk.type(undo?.verb as Verb, { undo: undo?.job ?? "", overrides: job.options.overrides });
   }

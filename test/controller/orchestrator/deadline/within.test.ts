@@ -73,9 +73,7 @@ describe("a stop with a deadline", () => {
   test("a refused cluster is named beforehand, and a person may stop it meanwhile", async () => {
     const { desk, stage, begin, finish, ran, forecast, startRun } = await stageSite(CLOSED);
     expect(await desk.start(["db"], WITHIN, "stop")).toEqual([expect.stringMatching(/^window/)]);
-    expect((await forecast(120_000))?.held).toEqual([
-      { cluster: "db", reason: expect.stringMatching(/^window/), soakMs: 0 },
-    ]);
+    expect((await forecast(120_000))?.held).toEqual([{ cluster: "db", reason: expect.stringMatching(/^window/) }]);
     await begin(WITHIN);
     await stage.pass(20_500);
     expect(ran).toEqual(["stop other-h3"]);

@@ -91,7 +91,7 @@ test("exit code 0 proves no reboot, and the host is not returned while one may c
   await desk.until(() => ran.includes("reboot h1"));
   await world.stage.pass(10_000);
   await desk.ask("abort");
-  expect(await desk.start([], { hosts: ["h1"] }, "return")).toEqual([expect.stringMatching(/^host-busy: reboot/)]);
+  expect(await desk.start([], { hosts: ["h1"] }, "return")).toEqual([expect.stringMatching(/^host-busy: the reboot/)]);
   expect(ran).toEqual(ONE_HOST.slice(0, 3));
 });
 
@@ -99,7 +99,7 @@ test("after an abort, a host is returned only when its patch has ended", async (
   const { world, desk, ran } = await patchFirstHost();
   await desk.until(() => ran.includes("patch h1"));
   await desk.ask("abort");
-  expect(await desk.start([], { hosts: ["h1"] }, "return")).toEqual([expect.stringMatching(/^host-busy: patch/)]);
+  expect(await desk.start([], { hosts: ["h1"] }, "return")).toEqual([expect.stringMatching(/^host-busy: the patch/)]);
   await world.stage.pass(2 * world.patchMs);
   expect(await desk.start([], { hosts: ["h1"] }, "return")).toEqual([]);
 });

@@ -47,7 +47,7 @@ test("a forgotten order is read whole, and what followed from it is still known,
   expect((await orders.list("old")).map(({ id }) => id)).toEqual(["order.3", "order.2", "order.1"]);
   expect(orders.findIdByKey("key-1")).toBe("order.1");
   expect(orders.nextId()).toEqual({ id: `order.${last + 1}` });
-  expect(orders.traceHost("old-2")?.unfinished?.id).toBe("order.2/2/host/patch/1");
+  expect([...next.store.state.commands.keys()]).toEqual(["order.2/2/host/patch/1"]);
   const unit = { name: "old-1", steps: [], clusters: ["old"], hosts: [] };
   expect(estimateUnit({ id: "", verb: "patch" }, unit, next.store.state.orders, [])).toBe(1_000);
   await expect(orders.read(`order.${last + 1}`)).rejects.toMatchObject({ code: "not-found" });

@@ -1,0 +1,101 @@
+/** Finds the request that undoes a run or an order. Changes nothing. */
+
+import { MusterError } from "../../../shared/errors.ts";
+import { hasTasks } from "../../../shared/tasks.ts";
+import type { FollowUpInput } from "../../../shared/wire/generated/muster/controller/v1/FollowUp.ts";
+import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
+import { needsOf } from "../../orders/needs.ts";
+import { isOrderId } from "../../orders/order-events.ts";
+import { sequenceClusters } from "../../orders/plans/sequence-clusters.ts";
+import { NOTHING_TO_UNDO } from "../../plan/tasks/add-tasks.ts";
+import { listUndoRequests, type PresentCluster, type UndoRequest } from "../../plan/tasks/choose-undo.ts";
+import { listUndoable } from "../../plan/unfinished/changes.ts";
+import { listUnfinished } from "../../plan/unfinished/unfinished.ts";
+import { nameJob } from "../../run/model/evolve-changes.ts";
+import type { Run } from "../../run/model/run.ts";
+import type { Answers } from "../context.ts";
+import { type ApiContext, leading, requireFields } from "../context.ts";
+import { currentCluster } from "../messages/cluster-state.ts";
+import { encodePlanOptions } from "../messages/plan-options.ts";
+
+export function followUpCalls({ orchestrator }: ApiContext): Pick<Answers, "GetUndo"> {
+  return {
+    GetUndo: ({ run }) => leading(orchestrator, () => findUndo(orchestrator, run)),
+  };
+}
+
+async function findUndo(orchestrator: OrchestratorApi, name: string): Promise<FollowUpInput> {
+  requireFields({ run: name });
+  const work = isOrderId(name) ? await orchestrator.orders.read(name) : (await orchestrator.run(name)).run;
+  if (!hasTasks(work.options))
+    throw new MusterError(
+      "bad-input",
+      `${work.id} has no task to undo; name the run that had one, or leave out --undo`,
+    );
+  const job = nameJob({ order: null, ...work });
+  const names = "clusters" in work ? work.clusters : [work.cluster.name];
+  const needs = needsOf(orchestrator.clusters().map(({ cluster }) => cluster));
+  const [cluster, ...later] = sequenceClusters("start", names, needs)
+    .map((step) => step.cluster)
+    .filter((one) => listUndoable(orchestrator.facts(one).changes, job).length > 0);
+  if (cluster === undefined)
+    throw new MusterError(
+      "wrong-run-state",
+      `${NOTHING_TO_UNDO}: ${job} has left no task that has an undo. Nothing was aborted`,
+    );
+  const nodes = await orchestrator.observeNodes(cluster);
+  const present = { ...orchestrator.cluster(cluster), facts: orchestrator.facts(cluster), nodes };
+  const { verb, options } = await chooseAccepted(orchestrator, cluster, listUndoRequests(present, job));
+  const open = listUnfinished(present, { kind: "open-work" }).filter((one) => one.job === job);
+  const run = orchestrator.openRuns(cluster).find((record) => nameJob(record.run) === job)?.run;
+  return {
+    verb,
+    clusters: [cluster],
+    options: encodePlanOptions({
+      ...options,
+      manual: work.options?.manual ?? false,
+      step: work.options?.step ?? false,
+    }),
+    ticket: work.ticket,
+    // An order goes first, so that it begins no other run.
+    open: open.map((one) => one.work.id).reverse(),
+    isMoving: run ? run.life.is !== "paused" || run.open.size > 0 : open.some((one) => !one.work.isIdle),
+    stopsService: verb === "restart" && nodes.some(({ isNow }) => isNow === "up") && isServing(present),
+    hasMore: later.length > 0 && verb !== "patch",
+  };
+}
+
+/** The first nodes of an unfinished start, such as a coordinator, serve nobody yet. */
+function isServing({ cluster, definition, nodes }: PresentCluster): boolean {
+  const running = cluster.nodes.filter(({ name }) =>
+    nodes.some(({ node, isNow }) => node === name && isNow !== "stopped"),
+  );
+  return Object.entries(definition.roles).every(
+    ([role, { min = 0 }]) => min === 0 || running.some(({ roles }) => roles.includes(role)),
+  );
+}
+
+/** The last one is not planned here: the caller shows its plan, with any refusals. */
+async function chooseAccepted(
+  orchestrator: OrchestratorApi,
+  cluster: string,
+  [first, second]: readonly [UndoRequest, ...UndoRequest[]],
+): Promise<UndoRequest> {
+  if (!second) return first;
+  const { plans } = await orchestrator.orders.plan([cluster], first.verb, first.options);
+  return plans.every(({ refused }) => refused.length === 0) ? first : second;
+}
+
+/** For the message of a run: by the newest observations, without a plan. */
+export function describeUndo(orchestrator: OrchestratorApi, run: Run): { verb: string; job: string } | null {
+  const known =
+    run.plan.tasks?.length && orchestrator.clusters().find(({ cluster }) => cluster.name === run.cluster.name);
+  if (!known) return null;
+  const present = {
+    ...known,
+    facts: orchestrator.facts(run.cluster.name),
+    nodes: currentCluster(orchestrator, known).nodes,
+  };
+  const [first, safest = first] = listUndoRequests(present, nameJob(run));
+  return { verb: safest.verb, job: nameJob(run) };
+}

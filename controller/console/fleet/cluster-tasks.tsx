@@ -1,0 +1,50 @@
+/** The tasks that a cluster's hosts offer, and how each last ended on its nodes. */
+
+import { groupTaskResults, listTaskTraits } from "../../../shared/tasks.ts";
+import { to } from "../app/router.ts";
+import { useRead } from "../app/use-read.ts";
+import { encoded } from "../live/api.ts";
+import type { TaskInfo, TaskList } from "../messages.ts";
+import { dateAndTime } from "../parts/sentence.ts";
+import { type Column, Table } from "../parts/table.tsx";
+
+/** Each reading asks every host of the cluster. */
+const AGAIN_MS = 30_000;
+
+type Row = ReturnType<typeof groupTaskResults>[number];
+
+const COLUMNS: Column<Row>[] = [
+  { heading: "Nodes", cell: ({ nodes }) => nodes.join(", ") },
+  { heading: "Last result", cell: ({ result }) => result },
+  { heading: "In", cell: ({ job }) => job && <a href={to("runs", job)}>{job}</a> },
+  { heading: "Began", cell: ({ atMs }) => (atMs === 0 ? "" : dateAndTime(atMs)) },
+];
+
+export function ClusterTasks({ cluster }: { readonly cluster: string }) {
+  const { value } = useRead<TaskList>(`/v1/tasks?cluster=${encoded(cluster)}`, AGAIN_MS);
+  if (!value?.tasks.length) return null;
+  return (
+    <>
+      <h2>Tasks</h2>
+      {value.tasks.map((task) => (
+        <Task key={task.name} task={task} />
+      ))}
+    </>
+  );
+}
+
+function Task({ task }: { readonly task: TaskInfo }) {
+  return (
+    <>
+      <p>
+        <strong>{task.name}</strong> <span class="dim">{listTaskTraits(task).join(" · ")}</span>
+      </p>
+      <Table
+        of={`results of ${task.name}`}
+        columns={COLUMNS}
+        rows={groupTaskResults(task.nodes)}
+        keyOf={({ nodes }) => nodes.join()}
+      />
+    </>
+  );
+}

@@ -1,0 +1,99 @@
+/** Writes what becomes of a change after its run or order: the late result of a command, a task that the journal has lost, a person's acceptance. */
+
+import type { Clock } from "../../shared/clock.ts";
+import { listNames } from "../../shared/document/nearest.ts";
+import { MusterError } from "../../shared/errors.ts";
+import type { Logger } from "../../shared/log.ts";
+import type { Agents } from "../agents/agents.ts";
+import { endedOf } from "../agents/command-delivery.ts";
+import { agentPresence } from "../observations/agent-presence.ts";
+import type { ObservationStore } from "../observations/observation-store.ts";
+import { listOpenCommands } from "../orders/order.ts";
+import type { Facts } from "../plan/plan-types.ts";
+import type { RunningCommand } from "../plan/unfinished/changes.ts";
+import { describeUnfinished } from "../plan/unfinished/describe-unfinished.ts";
+import { isAttended, isUnfinishedChange, listUnfinished, type Unfinished } from "../plan/unfinished/unfinished.ts";
+import type { FactEvent } from "../run/model/facts.ts";
+import type { ClusterRegistry } from "../store/cluster-registry.ts";
+import type { EventStore } from "../store/event-store.ts";
+import { factsLog } from "../store/projection.ts";
+
+interface ChangeKeeperDependencies {
+  readonly store: EventStore;
+  readonly clusters: ClusterRegistry;
+  readonly agents: Agents;
+  readonly observations: ObservationStore;
+  readonly facts: (cluster: string) => Facts;
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly mayIssue: () => boolean;
+  readonly announce: () => void;
+}
+
+export class ChangeKeeper {
+  readonly #dependencies: ChangeKeeperDependencies;
+  /** The commands whose agents are being asked. */
+  readonly #asking = new Set<string>();
+
+  constructor(dependencies: ChangeKeeperDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  /** Asks for the results of the commands that no run or order follows any more. Returns at once. */
+  settleCommands(): void {
+    const { store, observations, clock, log } = this.#dependencies;
+    for (const command of store.state.commands.values()) {
+      const { id, job, host, boot } = command;
+      const order = store.state.orders.open.get(job);
+      if (boot !== undefined || (order && listOpenCommands(order).some((one) => one.id === id))) continue;
+      if (this.#asking.has(id) || agentPresence(observations, host, clock.now()).is !== "present") continue;
+      this.#asking.add(id);
+      this.#settle(command)
+        .catch((err: unknown) => log.warn({ cmd: id, err }, "cannot learn the result of a command; trying again"))
+        .finally(() => this.#asking.delete(id));
+    }
+  }
+
+  async #settle({ id, job, host, target }: RunningCommand): Promise<void> {
+    const { store, agents, clusters, clock, mayIssue } = this.#dependencies;
+    const cluster = target?.cluster ?? clusters.listOn(host)[0];
+    if (cluster === undefined) return;
+    const [command] = await agents.settle(host, [id]);
+    const ended = command && endedOf(command);
+    if (!ended || ended.outcome === "unknown" || !mayIssue()) return;
+    await this.#write(cluster, { type: "command-settled", atMs: clock.wall(), ignorable: true, id, ended });
+    if (!store.state.orders.open.has(job)) await agents.closeRun(host, job);
+  }
+
+  /** Call it before a new run, at whose end the hosts forget the earlier ones. */
+  async recordLostTasks(cluster: string): Promise<void> {
+    const { facts, clock } = this.#dependencies;
+    const { lostTasks: tasks } = facts(cluster);
+    if (tasks) await this.#write(cluster, { type: "lost-tasks-found", atMs: clock.wall(), ignorable: true, tasks });
+  }
+
+  /** Closes what a job has left unfinished, and returns that. Throws not-found, wrong-run-state. */
+  async accept(name: string, job: string, who: string, reason: string): Promise<Unfinished[]> {
+    const { clusters, facts, clock } = this.#dependencies;
+    const known = { cluster: clusters.get(name).cluster, facts: facts(name) };
+    if (isAttended(known, job))
+      throw new MusterError("wrong-run-state", `${job} is still being worked on; finish or abort that first`);
+    const changes = listUnfinished(known).filter(isUnfinishedChange);
+    const own = changes.filter((one) => one.job === job);
+    if (own.length === 0) {
+      const others = listNames([...new Set(changes.map((one) => one.job))]) || "none";
+      throw new MusterError("not-found", `${job} has left no unfinished change in ${name}; unfinished: ${others}`);
+    }
+    const running = listUnfinished(known, { kind: "command" }).find(({ command }) => command.boot === undefined);
+    if (running) throw new MusterError("wrong-run-state", `${describeUnfinished(running)}; wait for its end`);
+    await this.recordLostTasks(name);
+    const hosts = own.flatMap((one) => (one.kind === "half-patched" ? one.patch.host : []));
+    await this.#write(name, { type: "change-accepted", atMs: clock.wall(), ignorable: true, job, hosts, who, reason });
+    return own;
+  }
+
+  async #write(cluster: string, event: FactEvent): Promise<void> {
+    await this.#dependencies.store.write(factsLog(cluster), event);
+    this.#dependencies.announce();
+  }
+}

@@ -1,0 +1,62 @@
+/** Collects all that is known of a cluster: its stored facts, what is stored about its hosts, and what only its hosts know. */
+
+import { listNodesOn } from "../../shared/cluster/cluster.ts";
+import type { ObservationStore } from "../observations/observation-store.ts";
+import { isResting } from "../orders/occupancy.ts";
+import { type Facts, noFacts, type OpenJob } from "../plan/plan-types.ts";
+import type { RunningCommand } from "../plan/unfinished/changes.ts";
+import { nameJob } from "../run/model/evolve-changes.ts";
+import type { ClusterRegistry } from "../store/cluster-registry.ts";
+import { listDrainedHosts } from "../store/drained-hosts.ts";
+import type { StoredState } from "../store/projection.ts";
+import { addLostRuns, findOpenRun, type RunRegistry } from "./run-registry.ts";
+
+interface FactSources {
+  readonly store: { readonly state: StoredState };
+  readonly journal: { readonly id: string };
+  readonly clusters: Pick<ClusterRegistry, "known">;
+  readonly runs: Pick<RunRegistry, "last">;
+  readonly observations: ObservationStore;
+}
+
+export function readFacts(
+  { store: { state }, journal, clusters, runs, observations }: FactSources,
+  name: string,
+): Facts {
+  const stored = state.facts.get(name) ?? noFacts;
+  const known = clusters.known.get(name);
+  if (!known) return stored;
+  const position = {
+    id: journal.id,
+    newest: state.newest.get(name) ?? 0,
+    skipTo: state.restored?.skipTo ?? 0,
+    isCutOff: state.restored !== null && runs.last(name)?.isCutOff === true,
+  };
+  const isOwnHost = (host: string): boolean => listNodesOn(known.cluster, host).length > 0;
+  const hasRebooted = ({ host, boot }: RunningCommand): boolean =>
+    boot !== undefined && boot !== (observations.agents.get(host)?.heartbeat.boot ?? boot);
+  const drained = listDrainedHosts(state, clusters.known, name);
+  return {
+    ...addLostRuns(stored, known, position, observations.agents),
+    ...(drained.size > 0 && { drained }),
+    patches: [...state.patches.values()].filter(({ host }) => isOwnHost(host)),
+    commands: [...state.commands.values()].filter((one) =>
+      one.target ? one.target.cluster === name : isOwnHost(one.host) && !hasRebooted(one),
+    ),
+    openJobs: listOpenJobs(state, name),
+  };
+}
+
+function listOpenJobs(state: StoredState, cluster: string): OpenJob[] {
+  const run = findOpenRun(state, cluster);
+  const orders = [...state.orders.open.values()].filter(({ clusters }) => clusters.includes(cluster));
+  return [
+    ...(run ? [{ id: run.id, verb: run.plan.verb, job: nameJob(run), isIdle: false }] : []),
+    ...orders.map((order) => ({
+      id: order.id,
+      verb: order.verb,
+      job: nameJob({ ...order, order: null }),
+      isIdle: order.life.is === "paused" || isResting(order, cluster),
+    })),
+  ];
+}

@@ -1,0 +1,83 @@
+/** Whatever verb starts a stopped node keeps the order of the product's start. Pure. */
+
+import { phaseKind } from "../../../shared/definition/procedures.ts";
+import { listNames } from "../../../shared/document/nearest.ts";
+import type { ConditionOnNode } from "../../observations/node-evaluation.ts";
+import { bindingOf, select } from "../phases/select.ts";
+import { isStartAction } from "../phases/turns.ts";
+import type { PlannedNode, PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
+import { findHostDrain } from "../unfinished/unfinished.ts";
+import { assume, evaluateRequirement } from "./requirement.ts";
+
+/** For the turns of a roll or return. The run itself checks the leader, and nodes that go down later. */
+export function refuseEarlyStarts(
+  request: PlanRequest,
+  nodes: readonly PlannedNode[],
+  phases: readonly PlannedPhase[],
+): Refusal[] {
+  const { cluster, definition, verb } = request;
+  const stopped = new Set(nodes.flatMap(({ node, isNow }) => (isNow === "stopped" ? node : [])));
+  const isStart = ({ turn, action, until, hook }: PlannedPhase): boolean =>
+    turn !== undefined && !hook && isStartAction(definition, action, until);
+  const started = new Set(phases.filter(isStart).flatMap((phase) => phase.nodes.filter((node) => stopped.has(node))));
+  if (started.size === 0 || nodes.length === 1 || !definition.procedures.start) return [];
+  if (nodes.every(({ isNow }) => isNow === "stopped" || isNow === "unknown")) {
+    const message = `no node of ${cluster.name} is seen running, and only a start knows which node goes first`;
+    // A return has its own refusal for this.
+    return verb === "return"
+      ? []
+      : [{ rule: "cluster-down", message, passesWhen: `it was started: muster start ${cluster.name}`, override: null }];
+  }
+  for (const node of started) {
+    stopped.delete(node);
+    const needed = [...listEarlierNodes(request, node, stopped), ...listManagingNodes(request, node, phases)].filter(
+      (name) => stopped.has(name),
+    );
+    if (needed.length === 0) continue;
+    return [
+      {
+        rule: "out-of-order",
+        message: `${node} would be started, but ${listNames([...new Set(needed)])} must run first`,
+        passesWhen: `the cluster was started in its own order: muster start ${cluster.name}`,
+        override: `out-of-order:${node}`,
+        risk: "starts a node against the order of the product",
+      },
+    ];
+  }
+  return [];
+}
+
+/** The nodes that a start would wait for before it starts this one. */
+function listEarlierNodes(request: PlanRequest, node: string, stopped: ReadonlySet<string>): string[] {
+  const { cluster, definition, options } = request;
+  const { start } = definition.procedures;
+  const launch =
+    start && "phases" in start
+      ? start.phases.filter((phase) => phase.on !== "all" && phaseKind(phase.do) === "act")
+      : [];
+  const tiers = launch
+    .filter(({ on }) => bindingOf(on) === null)
+    .map(({ on, enough }) => ({ members: select(cluster, on, {}), enough }));
+  const own = tiers.findIndex(({ members }) => members.some(({ name }) => name === node));
+  const evaluate = (name: string): ConditionOnNode => assume(stopped.has(name) ? "no" : "yes");
+  const question = { cluster, definition, self: null, without: [], relaxed: true, boundNodes: {}, evaluate };
+  const isMet = (name: string): boolean => {
+    const requirement = definition.requirements[name];
+    return !requirement || evaluateRequirement(question, requirement).holds !== "no";
+  };
+  return tiers
+    .slice(0, Math.max(0, own))
+    .flatMap(({ members, enough }) => (enough.length > 0 && enough.every(isMet) ? [] : members))
+    .flatMap(({ name, host }) => (options.without.includes(name) || findHostDrain(request, host) ? [] : name));
+}
+
+/** The nodes through which its turn runs commands, if no other can take their place. */
+function listManagingNodes(
+  { cluster, definition }: PlanRequest,
+  node: string,
+  phases: readonly PlannedPhase[],
+): string[] {
+  const roles = phases.flatMap(({ nodes, action }) => (nodes.includes(node) && definition.actions[action]?.via) || []);
+  const unique = roles.filter((role) => definition.roles[role]?.max === 1);
+  return cluster.nodes.flatMap((one) => (one.roles.some((role) => unique.includes(role)) ? one.name : []));
+}

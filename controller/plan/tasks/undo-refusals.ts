@@ -1,0 +1,45 @@
+/** An undo fits the state that its task has left, and no other. Pure. */
+
+import { listNames } from "../../../shared/document/nearest.ts";
+import type { Refusal } from "../plan-types.ts";
+import { listNewerChanges, listUndoable } from "../unfinished/changes.ts";
+import type { PlannedTask } from "./task-types.ts";
+import { findTaskCommand, type TaskRequest } from "./wanted-tasks.ts";
+
+export function refuseUnfitUndo(
+  { options, facts: { changes = [] } }: TaskRequest,
+  tasks: readonly PlannedTask[],
+): Refusal[] {
+  const planned = listUndoable(changes, options.undo).flatMap((one) => {
+    const command = findTaskCommand(
+      tasks.find(({ name }) => name === one.change.task),
+      one.node,
+    );
+    return command ? { ...one, digest: command.digest } : [];
+  });
+  const newer = new Set(
+    planned.flatMap((one) => [
+      ...listNewerChanges(changes, one).map(({ task, job }) => `the task ${task} of ${job}`),
+      ...(one.attempt.patchedBy ? [`the patch of ${one.attempt.patchedBy}`] : []),
+    ]),
+  );
+  const edited = planned.filter(({ attempt, digest }) => attempt.undoDigest !== "" && attempt.undoDigest !== digest);
+  const refused: Refusal[] = [];
+  if (newer.size > 0)
+    refused.push({
+      rule: "newer-change",
+      message: `these nodes have been changed again since ${options.undo}, by ${listNames([...newer])}`,
+      passesWhen: "the newer changes are undone, if they have an undo",
+      override: "newer-change",
+      risk: "runs the undo on a state that it was not written for",
+    });
+  for (const [task, same] of Map.groupBy(edited, ({ change }) => change.task))
+    refused.push({
+      rule: "undo-changed",
+      message: `agent.yaml on ${listNames([...new Set(same.map(({ attempt }) => attempt.host))])} has another undo for the task ${task} than when it ran`,
+      passesWhen: "agent.yaml has the earlier undo again",
+      override: "undo-changed",
+      risk: "runs an undo that may belong to another version of the task",
+    });
+  return refused;
+}

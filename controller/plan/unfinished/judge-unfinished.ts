@@ -1,0 +1,121 @@
+/** What unfinished changes and running commands mean for a plan. Drains and trials have rules of their own. Pure. */
+
+import { listNames } from "../../../shared/document/nearest.ts";
+import { nameFlag, PLAN_OPTIONS } from "../../../shared/plan-options.ts";
+import { capitalize } from "../../../shared/text.ts";
+import { takesDown } from "../checks/stop-checks.ts";
+import { isStartAction } from "../phases/turns.ts";
+import type { PlannedNode, PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
+import { isChange } from "../rollout/trials.ts";
+import { listPhaseNodes } from "../tasks/task-phases.ts";
+import type { WantedTask } from "../tasks/task-types.ts";
+import { listWantedTasks } from "../tasks/wanted-tasks.ts";
+import { describeUnfinished } from "./describe-unfinished.ts";
+import { findHostDrain, isAttended, isUnfinishedChange, listUnfinished, type Unfinished } from "./unfinished.ts";
+
+export const TASK_UNFINISHED = "task-unfinished";
+export const HOST_BUSY = "host-busy";
+
+export function judgeUnfinished(
+  request: PlanRequest,
+  nodes: readonly PlannedNode[],
+  phases: readonly PlannedPhase[],
+): { readonly refused: Refusal[]; readonly warnings: string[] } {
+  const { verb, options } = request;
+  const started = listStartedNodes(request, nodes, phases);
+  const changed = isChange(verb, options) ? listPhaseNodes(phases) : new Set(verb === "return" ? options.nodes : []);
+  const refused = listUnfinished(request, { effect: "holdsChange" }).flatMap((one) => {
+    const own = one.nodes.filter((node) => started.has(node));
+    if (one.kind === "command")
+      return refuseBusyHost(
+        request,
+        one,
+        own.length > 0,
+        one.nodes.some((node) => changed.has(node)),
+      );
+    if (own.length === 0) return [];
+    if (one.kind === "half-changed") return refuseHalfChanged(request, one, own);
+    return one.kind === "half-patched" ? refuseHalfPatched(request, one, own) : [];
+  });
+  const others = listUnfinished(request).filter(({ job }) => job !== options.undo && !isAttended(request, job));
+  const mentioned = refused.length > 0 ? [] : others.filter((one) => one.kind === "command" || isUnfinishedChange(one));
+  return { refused, warnings: mentioned.map((one) => `${capitalize(describeUnfinished(one))}.`) };
+}
+
+/** With those that a drain, or the stop of a restart, takes down: their start follows in another run. */
+function listStartedNodes(
+  { definition, verb, options }: PlanRequest,
+  nodes: readonly PlannedNode[],
+  phases: readonly PlannedPhase[],
+): Set<string> {
+  const up = new Set(nodes.flatMap(({ node, isNow }) => (isNow === "up" ? node : [])));
+  const started = phases.flatMap((phase) => {
+    if (takesDown(definition, phase)) return isChange(verb, options) && verb !== "quiesce" ? phase.nodes : [];
+    return isStartAction(definition, phase.action, phase.until) ? phase.nodes.filter((node) => !up.has(node)) : [];
+  });
+  return new Set(started);
+}
+
+function refuseBusyHost(
+  request: PlanRequest,
+  one: Unfinished<"command">,
+  starts: boolean,
+  changes: boolean,
+): Refusal[] {
+  const { host, boot, action } = one.command;
+  // A host that was told to reboot may go down at any moment, so it cannot count as returned.
+  const isInTheWay =
+    boot === undefined ? changes || (starts && action === "patch") : changes && request.verb === "return";
+  if (!isInTheWay) return [];
+  return [
+    {
+      rule: HOST_BUSY,
+      message: describeUnfinished(one),
+      passesWhen: boot === undefined ? "that command has ended" : "the host has rebooted",
+      override: `${HOST_BUSY}:${host}`,
+      risk: "acts on nodes that the command may still change or take down",
+    },
+  ];
+}
+
+function refuseHalfChanged(
+  request: PlanRequest,
+  one: Unfinished<"half-changed">,
+  started: readonly string[],
+): Refusal[] {
+  const { change, attempt, node, job } = one;
+  const { verb, options } = request;
+  const isRepair = ({ name, moment, isUndo }: WantedTask): boolean =>
+    name === change.task && (isUndo ? options.undo === job && attempt.hasUndo : moment !== "after");
+  if (isChange(verb, options) && listWantedTasks(request).some(isRepair)) return [];
+  const undo = attempt.hasUndo ? `, or is undone (muster abort ${change.run} --undo)` : "";
+  return [
+    {
+      rule: TASK_UNFINISHED,
+      message: `${listNames(started)} would be started, but ${describeUnfinished(one)}`,
+      passesWhen: `it has run again (--${nameFlag(PLAN_OPTIONS[change.moment])} ${change.task})${undo}`,
+      // The overrides of an order were given before its own task failed.
+      override: options.taskJob?.order === job ? null : `${TASK_UNFINISHED}:${node}`,
+      risk: "starts the server on whatever the task has left, so finish or undo it by hand first",
+    },
+  ];
+}
+
+/** Whoever returns, patches or starts a drained host has named it, and the plan warns of the patch. */
+function refuseHalfPatched(
+  request: PlanRequest,
+  one: Unfinished<"half-patched">,
+  started: readonly string[],
+): Refusal[] {
+  const { host } = one.patch;
+  if (request.options.ofHost || findHostDrain(request, host)) return [];
+  return [
+    {
+      rule: "patch-unfinished",
+      message: `${listNames(started)} would be started, but ${describeUnfinished(one)}`,
+      passesWhen: `a patch of ${host} has succeeded`,
+      override: `patch-unfinished:${host}`,
+      risk: "starts the server on whatever the patch has left, so repair the packages by hand first",
+    },
+  ];
+}
