@@ -2,7 +2,7 @@
 
 import { listNames } from "../../shared/document/nearest.ts";
 import { numberOf } from "../journal/chain.ts";
-import { listOpenCommands, type Order } from "../orders/order.ts";
+import { isRun, listOpenCommands, type Order } from "../orders/order.ts";
 import { clusterState } from "../plan/node-states.ts";
 import type { PlannedNode } from "../plan/plan-types.ts";
 import { describeUnfinished } from "../plan/unfinished/describe-unfinished.ts";
@@ -199,7 +199,9 @@ function chooseDeadline({ config, power, stopMs }: Battery): number {
 }
 
 function continueStart(site: Site, outage: Outage): UpsAction | null {
-  const ordered = new Set(site.orders.filter((one) => isOfPhase(one, outage)).flatMap(({ clusters }) => clusters));
+  // By its runs: an order also lists the clusters that only share a host which it powers on.
+  const starts = site.orders.filter((one) => isOfPhase(one, outage)).flatMap(({ steps }) => steps.filter(isRun));
+  const ordered = new Set(starts.map(({ cluster }) => cluster));
   const owed = listOwed(site);
   const left = owed.filter((view) => view.nodes.length > 0 && !ordered.has(view.name) && !findLackingNode(view));
   if (left.length > 0) {

@@ -2,6 +2,7 @@
 
 import { expect, test } from "vitest";
 import { SimUpsd } from "../../simulation/controllers/upsd.ts";
+import { SimPowerDevices } from "../../simulation/hosts/power-devices.ts";
 import type { Stage } from "../../simulation/stage.ts";
 import { hang, openSharedSite, openSite } from "./site.ts";
 
@@ -150,4 +151,23 @@ test("Ocient: a reboot does not make autostart start a cluster that has a change
   await site.cutPower(["f2"]);
   expect(site.commands()).toEqual(before);
   expect(await site.session.call("GetRun", { run: "db.1" })).toMatchObject({ state: "paused" });
+});
+
+test("after the outage, a cluster with a held node waits for the cluster that it needs", async () => {
+  let upsd: SimUpsd | undefined;
+  const site = await openSharedSite({ change: { within: "2h" } }, ["keys"], (stage) => {
+    upsd = new SimUpsd(stage.controllers, { onlineFor: "5s", onBatteryFor: "20s", powerOff: true });
+    new SimPowerDevices(stage);
+  });
+  await site.exits(0, "ups arm --reason test");
+  site.tasks.perform = hang;
+  await site.begin("roll db --while-down change");
+  await site.until(() => site.tasks.begun.length === 1);
+  Object.assign(upsd ?? {}, { status: "OB", runtimeSeconds: 900 });
+  await site.pass(600_000);
+  await site.cutPower(undefined, 30_000);
+  Object.assign(upsd ?? {}, { status: "OL", runtimeSeconds: 3600 });
+  await site.pass(300_000);
+  const starts = site.ran.filter((command) => command.startsWith("start "));
+  expect(starts).toEqual(["start keys-a", "start keys-b", "start keys-c", "start db-c", "start db-b"]);
 });

@@ -57,12 +57,20 @@ export async function openSite(setup: SiteSetup = {}) {
 }
 
 /** Patroni `db` and an etcd `keys` on the same three hosts. */
-export async function openSharedSite(tasks: Record<string, object> = { change: {} }, needs: string[] = []) {
+export async function openSharedSite(
+  tasks: Record<string, object> = { change: {} },
+  needs: string[] = [],
+  prepare?: SiteSetup["prepare"],
+) {
   const hosts = ["a", "b", "c"];
-  const { world, ran } = await stageSharedHosts([
-    { name: "keys", product: "etcd", hosts },
-    { name: "db", product: "patroni", hosts, needs },
-  ]);
+  const { world, ran } = await stageSharedHosts(
+    [
+      { name: "keys", product: "etcd", hosts },
+      { name: "db", product: "patroni", hosts, needs },
+    ],
+    1,
+    prepare,
+  );
   return { ...(await attachSite(wrapStage(world.stage), tasks)), world, ran };
 }
 
