@@ -31,6 +31,7 @@ const listValues = (node: string): Partial<Record<OptionName, unknown>> => ({
   byTask: "change",
   undo: "db.1",
   siteChecks: ["shop"],
+  taskClusters: ["other"],
 });
 
 const PATRONI = writeCluster("db", "patroni", { a: ["member"], b: ["member"], c: ["member"] });
@@ -58,6 +59,7 @@ test.for(Object.keys(VERBS))("each option of %s changes its plan, warns, or is r
     const options = {
       ...(isOfHost && { hosts: [host] }),
       ...(verb === "quiesce" && { nodes: [host] }),
+      ...(name === "taskClusters" && verb === "patch" && { before: "change" }),
       ...(name === "keepOn" && verb === "stop" && { powerOff: true }),
       ...(name === "wholeSite" && /^st/.test(verb) && (verb === "start" ? { powerOn: true } : { powerOff: true })),
       ...some,

@@ -15,6 +15,8 @@ async function open(written: Record<string, object>, product?: DriftingProduct) 
   const cli = await (product ? openDrifting(product) : openCli(modelFleet(loadBundled("patroni"), PATRONI)));
   const { stage } = cli.fleet;
   stage.world.runOnHost = async () => 0;
+  // Following a leaf through minutes of recovery would take most of a test's time.
+  if (product === "singlestore") (stage.world as DriftingCluster).members.fault("*:slow-recovery=8");
   onTestFinished(() => expect([...stage.world.harms, ...stage.witness.faults]).toEqual([]));
   return { ...cli, tasks: new SiteTasks(stage, written) };
 }

@@ -60,7 +60,7 @@ describe("stop without a terminal", () => {
       ...ofHosts,
       inWindow: false,
       ...{ byGroup: false, canary: false, noCanary: false, soak: "", siteChecks: [] },
-      ...{ before: "", whileDown: "", after: "", byTask: "", undo: "" },
+      ...{ before: "", whileDown: "", after: "", byTask: "", undo: "", taskClusters: [] },
       ifNeeded: false,
       manual: false,
       step: false,
