@@ -1,7 +1,7 @@
 /** The base of every command of Muster's programs. Commander alone would keep the last value of a repeated flag, and say nothing. */
 import { Command, type Option } from "commander";
 
-/** Repeatable flags whose values may be settings, as in `--set graceful=true` and `--accept onHeld=cancel`. */
+/** Repeatable flags whose values may be settings, as in `--set graceful=true` and `--override onHeld=cancel`. */
 const TAKES_SETTINGS = /<(name=value|rule)>/;
 
 /** A flag either collects its values in a list, or refuses a second value that differs. An instance parses one command line. */

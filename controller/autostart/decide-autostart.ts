@@ -2,6 +2,7 @@
  * Decides for one cluster what is recorded about its nodes, and whether those whose hosts have rebooted are started now. It knows no rule
  * of a start: those are the plan's. Pure.
  */
+import { formatVerb } from "../../shared/advice/format-request.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { isRollHalf } from "../plan/drain/roll-halves.ts";
 import type { Plan } from "../plan/plan-types.ts";
@@ -194,7 +195,7 @@ function findWait(
   const most = spent && !isServing(view, wanted) ? MOST_STARTS : MOST_TRIES;
   const left = due.filter((one) => explainLimit(one, wallMs, most) === null);
   if (spent && left.length === 0) {
-    const next = run?.life.is === "paused" ? `continue ${run.id}` : `run muster start ${cluster}`;
+    const next = run?.life.is === "paused" ? `continue ${run.id}` : `run ${formatVerb("start", cluster)}`;
     const sentence = `Muster no longer tries to start ${names}: ${explainLimit(spent, wallMs)}. Fix the cause, then ${next}`;
     return { state: "blocked", sentence, command: `muster why ${run?.id ?? cluster}` };
   }

@@ -1,5 +1,6 @@
 /** What the `needs:` of cluster files mean: their graph, its cycles, and the refusals of a plan whose related clusters are in the wrong state. Pure. */
 
+import { formatVerb } from "../../shared/advice/format-request.ts";
 import { clusterFileSchema } from "../../shared/cluster/schema.ts";
 import type { Procedure } from "../../shared/definition/procedures.ts";
 import { inspectDocument } from "../../shared/document/read.ts";
@@ -145,14 +146,14 @@ const settled = ({ state, run }: RelatedCluster, wanted: RelatedCluster["state"]
 const neededBy = (verb: string, cluster: string, reader: RelatedCluster): Refusal => ({
   rule: "needed-by",
   message: `${reader.cluster} reads from ${cluster} and ${stands(reader)}`,
-  passesWhen: `${reader.cluster} is stopped first (muster stop ${reader.cluster}), or both are named: muster ${verb} ${reader.cluster} ${cluster}`,
+  passesWhen: `${reader.cluster} is stopped first (${formatVerb("stop", reader.cluster)}), or both are named: ${formatVerb(verb, [reader.cluster, cluster])}`,
   override: `needed-by:${reader.cluster}`,
 });
 
 const needsDown = (verb: string, cluster: string, needed: RelatedCluster): Refusal => ({
   rule: "needs-down",
   message: `${cluster} reads from ${needed.cluster}, which ${stands(needed)}`,
-  passesWhen: `${needed.cluster} is up first (muster start ${needed.cluster}), or both are named: muster ${verb} ${needed.cluster} ${cluster}`,
+  passesWhen: `${needed.cluster} is up first (${formatVerb("start", needed.cluster)}), or both are named: ${formatVerb(verb, [needed.cluster, cluster])}`,
   override: `needs-down:${needed.cluster}`,
 });
 

@@ -2,6 +2,7 @@
  * Applies options that a person sets for one run to the cluster file's. Validates them against the definition and
  * reports all errors at once. Pure.
  */
+import { formatVerb } from "../../shared/advice/format-request.ts";
 import type { Cluster } from "../../shared/cluster/cluster.ts";
 import { resolveNodeName } from "../../shared/cluster/names.ts";
 import { readOptionValues, resolveOptions } from "../../shared/definition/options.ts";
@@ -25,7 +26,7 @@ export function withRunOptions(
     problem(
       `${definition.title} has nothing called "${name}" that is set for one run`,
       name === "withReboot"
-        ? `to reboot its hosts one by one: muster patch ${cluster.name} --reboot always`
+        ? `to reboot its hosts one by one: ${formatVerb("patch", cluster.name, { reboot: "always" })}`
         : perRun.length > 0
           ? `one of: ${perRun.join(", ")}`
           : "leave it out",

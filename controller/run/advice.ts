@@ -4,6 +4,7 @@
  * needed. Pure.
  */
 
+import { formatChange } from "../../shared/advice/format-request.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { omitTasks } from "../../shared/tasks.ts";
 import { isBrokenByStop } from "../plan/checks/requirement.ts";
@@ -11,8 +12,8 @@ import { returnCommand } from "../plan/drain/drained-nodes.ts";
 import { halfOf } from "../plan/drain/roll-halves.ts";
 import { goalOf } from "../plan/node-states.ts";
 import type { PlanOptions } from "../plan/plan-types.ts";
+import { repeatHostRequest, repeatRunRequest } from "../plan/repeat-request.ts";
 import { ROLL_CALL_ACTION } from "../plan/roll-call.ts";
-import { typedCommand, typedHostCommand } from "../plan/typed-flags.ts";
 import { isUnresolved, listApplied, listUndoable } from "../plan/unfinished/changes.ts";
 import { nameJob } from "./model/evolve-changes.ts";
 import { CANARY, isInCanary } from "./model/evolve-rollout.ts";
@@ -183,7 +184,7 @@ function listTurns(run: Run, definition: Definition): Turn[] {
 
 /** The drain or return of this run, once more. */
 export const repeatHalfCommand = (run: Run): string =>
-  typedHostCommand(run.plan.verb, hostsOfHalf(run), { ...optionsOf(run), overrides: [] });
+  formatChange(repeatHostRequest(run.plan.verb, hostsOfHalf(run), { ...optionsOf(run), overrides: [] }));
 
 /** Null if nothing reverses it. Nodes that were left out stay left out. */
 export function turnBackCommand(run: Run): string | null {
@@ -214,3 +215,6 @@ const BACK: Readonly<Record<string, string>> = { stop: "start", start: "stop" };
 /** Older logs only say which nodes were left out. */
 const optionsOf = ({ options, plan }: Run): PlanOptions =>
   options ?? { overrides: [], without: plan.without, leader: null };
+
+const typedCommand = (verb: string, cluster: string, options: PlanOptions): string =>
+  formatChange(repeatRunRequest(verb, cluster, options));

@@ -39,7 +39,7 @@ export function validateRequest(run: Run, request: OperatorRequest, definition: 
       if (run.life.is === "paused" && run.life.rule === "roles-changed" && !request.accept.includes("roles-changed"))
         throw refused(
           run,
-          "the roles changed: give --accept roles-changed to continue with the current ones, or abort",
+          "the roles changed: give --override roles-changed to continue with the current ones, or abort",
         );
       return {
         type: "resumed",

@@ -7,6 +7,7 @@ import { isRolling, isStartAction } from "../plan/phases/turns.ts";
 import { describeNextSteps, turnBackCommand } from "./advice.ts";
 import { offerOverruling } from "./attended/person-word.ts";
 import type { Choice } from "./choice.ts";
+import { askFor } from "./choice.ts";
 import { joinCosts, listAcceptCosts, listOngoingCosts, listSkipCosts, type Paused } from "./choice-costs.ts";
 import type { DecisionInput } from "./decide/decision.ts";
 import { differs } from "./decide/phase/phase-start.ts";
@@ -136,15 +137,13 @@ const call = ({ cluster }: Run, support: string): Choice => ({
 
 const goOn = (run: Run): Choice => ({
   does: "check again, and continue if the problem is gone",
-  command: `muster resume ${run.id}`,
-  asks: "resume",
+  ...askFor({ do: "resume", target: run.id }),
   follows: "every node is checked first; otherwise the run pauses again",
 });
 
 const goOnOnce = (run: Run, { passesWhen }: RefusedNow): Choice => ({
   does: `continue once ${passesWhen}`,
-  command: `muster resume ${run.id}`,
-  asks: "resume",
+  ...askFor({ do: "resume", target: run.id }),
   follows: "it is checked again first; if it still does not hold, the run pauses again",
 });
 
@@ -152,9 +151,7 @@ function accept(run: Run, definition: Definition, pause: Paused, override: strin
   const { follows, risks } = joinCosts(run, listAcceptCosts(run, definition, pause));
   return {
     does: "continue anyway, for the rest of the run",
-    command: `muster resume ${run.id} --accept ${override}`,
-    asks: "resume",
-    accept: [override],
+    ...askFor({ do: "resume", target: run.id, overrides: [override] }),
     follows: `${follows}; recorded with your name`,
     risks,
   };
@@ -162,9 +159,7 @@ function accept(run: Run, definition: Definition, pause: Paused, override: strin
 
 const remedy = (run: Run, option: string, how: string, which: string): Choice => ({
   does: `${how} the blocking work that ${which}, one item at a time`,
-  command: `muster resume ${run.id} --accept ${option}=${how}`,
-  asks: "resume",
-  accept: [`${option}=${how}`],
+  ...askFor({ do: "resume", target: run.id, overrides: [`${option}=${how}`] }),
   follows: "each item is logged first; its work is lost",
   risks: ["work-interrupted"],
 });
@@ -181,9 +176,7 @@ function offerRetry(run: Run, node: string): Choice[] {
   return [
     {
       does: acting === node ? `run the command on ${node} again` : `run the command for ${node} again, on ${acting}`,
-      command: `muster retry ${run.id} ${node}`,
-      asks: "retry",
-      node,
+      ...askFor({ do: "retry", target: run.id, node }),
       follows: hasGoal ? `unless ${node} has reached the target state by now, ${again}` : again,
       risks: ["repeated"],
     },
@@ -200,9 +193,7 @@ function offerSkip(run: Run, input: DecisionInput, node: string): Choice[] {
   return [
     {
       does: `continue without ${node}, with a reason`,
-      command: `muster skip ${run.id} ${node} --reason "..."`,
-      asks: "skip",
-      node,
+      ...askFor({ do: "skip", target: run.id, node }),
       ...joinCosts(run, costs),
     },
   ];
@@ -221,9 +212,7 @@ function listSilentHosts(run: Run, { rule, node }: Paused, { observations, now }
 
 const hostIsDead = (host: string): Choice => ({
   does: `declare ${host} dead; only if you know that nothing runs there any more`,
-  command: `muster host dead ${host} --reason "..."`,
-  asks: "host-dead",
-  host,
+  ...askFor({ do: "host-dead", host }),
   follows: "its open commands end with an unknown result, and this run leaves its nodes alone",
 });
 
@@ -234,8 +223,7 @@ function abort(run: Run, definition: Definition): Choice {
   const goesOn = begun.length === 0 ? "" : `, and what was started on ${listed(begun)} continues there`;
   return {
     does: "end the run here",
-    command: `muster abort ${run.id}`,
-    asks: "abort",
+    ...askFor({ do: "abort", target: run.id }),
     follows: `running commands finish, the lock is released, nothing is undone${goesOn}. ${describeNextSteps(run, definition)}${back}`,
   };
 }
@@ -268,9 +256,7 @@ function acceptRoles(run: Run): Choice {
   return {
     ...(hasOtherData && { risks: ["writes-lost"] }),
     does: `continue with the current roles${isRolling(run.plan) ? "" : `: ${ahead.map(listed).join(", then ")}`}`,
-    command: `muster resume ${run.id} --accept roles-changed`,
-    asks: "resume",
-    accept: ["roles-changed"],
+    ...askFor({ do: "resume", target: run.id, overrides: ["roles-changed"] }),
     follows: remembers
       ? `${now} is then remembered for the next start`
       : `${now} is then taken for ${seen?.binding ?? "it"}`,

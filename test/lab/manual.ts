@@ -66,7 +66,7 @@ function typeAlong(hosts: Hosts, admin: string, line: string, onOffer = async (_
     await Promise.all(commands.map((one) => hosts.run(one.host, type(one.line), { deadlineMs: WITHIN_MS })));
     for (const confirmation of commands.length > 0 ? findConfirmations(text) : [])
       await muster(hosts, admin, confirmation);
-    for (const [offer] of text.matchAll(/resume \S+ --accept gate:\S+/g)) await onOffer(offer);
+    for (const [offer] of text.matchAll(/resume \S+ --override gate:\S+/g)) await onOffer(offer);
   });
 }
 

@@ -114,7 +114,7 @@ test("maintenance mode that is switched on during a stop pauses it before the le
   await scene.begin("stop");
   const paused = await scene.settled();
   expect(paused.pause?.rule, paused.sentence).toBe("paused");
-  expect(paused.pause?.choices.map(({ command }) => command)).toContain("muster resume bi-pair.1 --accept paused:e2");
+  expect(paused.pause?.choices.map(({ command }) => command)).toContain("muster resume bi-pair.1 --override paused:e2");
   expect(await scene.begun()).toEqual(["e1 atscale_stop"]);
   expect((await scene.stage.judge()).harm).toEqual([]);
 });

@@ -74,6 +74,6 @@ it("prints the same in a separate process as the renderer, and --check ends 1 wh
   const lines = (screen: string) => new Set(screen.split(/\s+/).map((word) => text(word)));
   const shown = lines(night.printed.explain ?? "");
   expect(night.printed.explain).not.toContain("\u001b");
-  for (const word of ["PAUSED", "roles-changed", "Choose", "--accept"]) expect(shown).toContain(word);
+  for (const word of ["PAUSED", "roles-changed", "Choose", "--override"]) expect(shown).toContain(word);
   expect(night.printed.check).toBe("exit 1");
 });

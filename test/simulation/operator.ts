@@ -179,6 +179,6 @@ function askOf([does, , node = "", value = ""]: readonly string[]): OperatorRequ
     case "abort":
       return { do: "abort", who: WHO, reason: "enough" };
     default:
-      return { do: "resume", who: WHO, accept: node === "--accept" ? [value] : [] };
+      return { do: "resume", who: WHO, accept: node === "--override" ? [value] : [] };
   }
 }

@@ -1,4 +1,5 @@
 /** Answers who belongs to the fleet, invites and removes. Every controller answers, without NATS and without a leader; only a backup needs both. */
+import { formatSteering } from "../../../shared/advice/format-request.ts";
 import type { Clock } from "../../../shared/clock.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { streaming, unary } from "../../../shared/grpc/handlers.ts";
@@ -132,7 +133,10 @@ function warnOfWork(orchestrator: OrchestratorApi | null, members: Members, name
   const runs = orchestrator
     .openRuns(null)
     .filter(({ run }) => !run.order && isAffected({ who: run.who }, [run.cluster.name]))
-    .map(({ run }) => `${run.id}, which ${name} started, continues. To halt it: muster pause ${run.cluster.name}`);
+    .map(
+      ({ run }) =>
+        `${run.id}, which ${name} started, continues. To halt it: ${formatSteering({ do: "pause", target: run.cluster.name })}`,
+    );
   const { armed, who } = orchestrator.ups.describe();
   const rights = rightsOf(name);
   const ups =

@@ -1,5 +1,6 @@
 /** An order as a wire message: each step with its run and what it waits for. */
 
+import { formatPreview } from "../../../shared/advice/format-request.ts";
 import { inTwoUnits } from "../../../shared/duration-text.ts";
 import { isStepFinished } from "../../../shared/order-progress.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
@@ -17,7 +18,8 @@ import { findCommand, GOES_LAST, type HostCommand, isPower, type Order } from ".
 import { isHostOrder, NO_CLUSTER } from "../../orders/order-events.ts";
 import { judgeOrderResult } from "../../orders/results.ts";
 import { describeWait, listHostPower, mayCutPower } from "../../orders/steps.ts";
-import { typedFlags } from "../../plan/typed-flags.ts";
+import { selectRunFlags } from "../../plan/repeat-request.ts";
+import { askFor } from "../../run/choice.ts";
 import type { RunOutline } from "../../run/earlier/run-outline.ts";
 import { NO_AGE, wireAge } from "./age.ts";
 import { describeOrderPower } from "./power-message.ts";
@@ -198,14 +200,11 @@ function listClusterChoices({ id, options }: Order, step: RunStep | undefined): 
     ? [
         {
           does: `see why, and fix ${step.cluster} by hand`,
-          command: [
-            "muster plan",
-            step.verb,
-            step.cluster,
-            typedFlags({ ...options, ...(step.nodes && { nodes: step.nodes }), overrides: [] }),
-          ]
-            .join(" ")
-            .trim(),
+          command: formatPreview({
+            verb: step.verb,
+            clusters: [step.cluster],
+            options: selectRunFlags({ ...options, ...(step.nodes && { nodes: step.nodes }), overrides: [] }),
+          }),
           follows: "then resume",
         },
       ]
@@ -214,21 +213,18 @@ function listClusterChoices({ id, options }: Order, step: RunStep | undefined): 
     ? [
         {
           does: `leave the ${step.verb} of ${step.cluster} out`,
-          command: `muster skip ${id} ${step.cluster} --reason "..."`,
-          asks: "skip",
-          node: step.cluster,
+          ...askFor({ do: "skip", target: id, node: step.cluster }),
           follows: `${step.cluster} stays as it is now, and later steps check it like any other cluster`,
         },
       ]
     : [];
   return [
     ...about,
-    { does: "continue; a failed step is planned again", command: `muster resume ${id}`, asks: "resume", follows: "" },
+    { does: "continue; a failed step is planned again", ...askFor({ do: "resume", target: id }), follows: "" },
     ...skip,
     {
       does: "end the order here",
-      command: `muster abort ${id}`,
-      asks: "abort",
+      ...askFor({ do: "abort", target: id }),
       follows: "open runs continue; nothing is undone",
     },
   ];
@@ -240,9 +236,7 @@ const listHardOffChoices = (order: Order, { rule, step }: Pause): ChoiceInput[] 
     .filter((one) => mayCutPower(order, one) && (rule === "still-on" || step === one.index))
     .map(({ host }) => ({
       does: `cut the power of ${host}`,
-      command: `muster retry ${order.id} ${host} --hard-off --reason "..."`,
-      asks: "hard-off",
-      node: host,
+      ...askFor({ do: "hard-off", target: order.id, node: host }),
       follows: "its nodes were seen stopped, but whatever its disks have not written yet is lost",
     }));
 
@@ -250,9 +244,7 @@ function listHostChoices({ id, verb }: Order, step: OrderStep | undefined): Choi
   const isOpen = step && findCommand(step)?.life.is === "running";
   const skip = {
     does: `continue without ${step?.host}`,
-    command: `muster skip ${id} ${step?.host} --reason "..."`,
-    asks: "skip",
-    node: step?.host ?? "",
+    ...askFor({ do: "skip", target: id, node: step?.host ?? "" }),
     follows:
       step?.kind === "power"
         ? step.verb === "power-off"
@@ -270,15 +262,13 @@ function listHostChoices({ id, verb }: Order, step: OrderStep | undefined): Choi
     { does: "see what ran, and its output", command: `muster log ${id}`, follows: "" },
     {
       does: isOpen ? "wait again, with the same timeout" : "continue; a failed step is repeated",
-      command: `muster resume ${id}`,
-      asks: "resume",
+      ...askFor({ do: "resume", target: id }),
       follows: "",
     },
     ...(maySkip ? [skip] : []),
     {
       does: "end the order here",
-      command: `muster abort ${id}`,
-      asks: "abort",
+      ...askFor({ do: "abort", target: id }),
       follows:
         step?.kind === "power"
           ? "no further host is switched; nothing is undone"

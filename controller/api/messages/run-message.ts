@@ -1,5 +1,6 @@
 /** A run as a wire message: its folded log, and the current observations of each step. */
 
+import { formatPreview, formatSteering } from "../../../shared/advice/format-request.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { formatDuration } from "../../../shared/duration-text.ts";
 import { sanitize, sanitizeLines } from "../../../shared/parsers/sanitize.ts";
@@ -17,7 +18,7 @@ import type { OrchestratorApi, RunRecord } from "../../orchestrator/orchestrator
 import type { Order } from "../../orders/order.ts";
 import { judgeRunResult } from "../../orders/results.ts";
 import type { Debt } from "../../plan/plan-types.ts";
-import { typedFlags } from "../../plan/typed-flags.ts";
+import { selectRunFlags } from "../../plan/repeat-request.ts";
 import { turnBackCommand } from "../../run/advice.ts";
 import { realDeadline } from "../../run/decide/deadlines.ts";
 import { type OngoingWork, ongoingWork } from "../../run/decide/ongoing-work.ts";
@@ -249,7 +250,10 @@ export function hindrancesOf(orchestrator: OrchestratorApi, { run, definition, s
           id !== run.order?.id &&
           clusters.includes(run.cluster.name),
       )
-      .map(({ id }) => `${id}, a stop with a deadline, waits for this run. To let it begin: muster abort ${run.id}.`),
+      .map(
+        ({ id }) =>
+          `${id}, a stop with a deadline, waits for this run. To let it begin: ${formatSteering({ do: "abort", target: run.id })}.`,
+      ),
     ...(findSoak(run)?.phase.soak?.setbacks && !findSoak(run)?.phase.soak?.healthyMs
       ? ["The soak has had a setback."]
       : []),
@@ -333,7 +337,7 @@ export function refusedView({ plan, options, title, atMs }: RefusedPlan, last: s
     sentence,
     refused: plan.refused.map(refusalView),
     leftMs: NO_AGE,
-    planAgain: ["muster plan", verb, cluster, typedFlags(options)].join(" ").trim(),
+    planAgain: formatPreview({ verb, clusters: [cluster], options: selectRunFlags(options) }),
   };
 }
 

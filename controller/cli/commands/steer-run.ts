@@ -1,4 +1,5 @@
 /** The commands with which a person steers a run or an order: pause, resume, retry, skip and abort. */
+import { Option } from "commander";
 import type { OperatorRequest } from "../client/operator-request.ts";
 import type { CliContext, MusterCommand } from "../context/cli-context.ts";
 import { UsageError } from "../context/exit-codes.ts";
@@ -28,13 +29,14 @@ export function addResume(program: MusterCommand): void {
     .command("resume")
     .summary("check again and continue")
     .argument("<run>", "CLUSTER.42, or the cluster; or an order, order.7")
-    .option("--accept <rule>", "continue although this rule paused it; repeatable", listed)
+    .option("--override <rule>", "continue although this rule paused it; repeatable", listed)
+    .addOption(new Option("--accept <rule>", "the same as --override").argParser(listed).hideHelp())
     .examples([
       ["muster resume bi-prod", "check again, and continue if the problem is gone"],
-      ["muster resume bi-prod --accept roles-changed", "continue with the current roles"],
+      ["muster resume bi-prod --override roles-changed", "continue with the current roles"],
     ])
-    .perform((context, run: string, flags: { readonly accept?: string[] }) =>
-      send(context, run, { what: "resume", accept: flags.accept ?? [] }),
+    .perform((context, run: string, flags: { readonly accept?: string[]; readonly override?: string[] }) =>
+      send(context, run, { what: "resume", accept: [...(flags.override ?? []), ...(flags.accept ?? [])] }),
     );
 }
 

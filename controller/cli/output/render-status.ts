@@ -1,5 +1,6 @@
 /** All clusters or one: state, bindings, open runs, debts, and what needs a person with the next command. */
 
+import { formatVerb } from "../../../shared/advice/format-request.ts";
 import { about, age } from "../../../shared/duration-text.ts";
 import { omitState } from "../../../shared/text.ts";
 import type { Autostart } from "../../../shared/wire/generated/muster/controller/v1/Autostart.ts";
@@ -169,7 +170,7 @@ function attention({ attention, clusters, degraded, drained, ups }: Status, styl
     if (clusters.some((cluster) => listPending(cluster).length > 0)) return [];
     const stopped = clusters.filter(({ state }) => state === "stopped").map(({ name }) => name);
     if (stopped.length === 0) return ["Nothing to do."];
-    return wrap(`Nothing to do. To start what was stopped: muster start ${stopped.join(" ")}`, style.width);
+    return wrap(`Nothing to do. To start what was stopped: ${formatVerb("start", stopped)}`, style.width);
   }
   const rows = attention.map(({ cluster, message, command }) => ({ cells: [` ${cluster}`, message, command] }));
   const widest = Math.max(

@@ -3,6 +3,7 @@
 import { useSignal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef } from "preact/hooks";
+import { formatChange } from "../../../shared/advice/format-request.ts";
 import { dropUnset } from "../../../shared/plan-options.ts";
 import { go, to } from "../app/router.ts";
 import { useRead } from "../app/use-read.ts";
@@ -14,7 +15,6 @@ import { ConfirmButton } from "../parts/confirm-button.tsx";
 import { Loading, PageFoot, ProblemNote, Title, Up } from "../parts/page-parts.tsx";
 import { nameApproval, timeOfDay } from "../parts/sentence.ts";
 import { State } from "../parts/state.tsx";
-import { typeRequest } from "../plan/plan-options.ts";
 import { isRefused, PlanView } from "../plan/plan-view.tsx";
 import { RefusalList } from "../plan/refusals.tsx";
 import { usePlan } from "../plan/use-plan.ts";
@@ -187,7 +187,7 @@ function AskedCommand({ approval: { verb, clusters, options: asked } }: Pick<Wan
   const { setJson, ...options } = asked;
   return (
     <p class="note">
-      Asked for: <code>muster {typeRequest({ verb, clusters, options })}</code>
+      Asked for: <code>{formatChange({ verb, clusters, options })}</code>
       {setJson && ` with ${setJson}`}
     </p>
   );

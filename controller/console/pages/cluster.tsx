@@ -1,5 +1,6 @@
 /** One cluster: its picture, what can be done with it, its open run, its nodes, and what was run before. */
 
+import { formatVerb } from "../../../shared/advice/format-request.ts";
 import { omitState } from "../../../shared/text.ts";
 import { to } from "../app/router.ts";
 import { useRead } from "../app/use-read.ts";
@@ -77,7 +78,7 @@ function Verbs({ cluster, verbs }: { readonly cluster: string; readonly verbs: r
       {verbs.map((verb) => (
         <a key={verb} class="button" href={to("clusters", cluster, "plan", verb)}>
           <span class="verb">{verb}</span> …
-          <code>{`muster ${verb} ${cluster}${verb === "quiesce" ? " NODE" : ""}`}</code>
+          <code>{formatVerb(verb, cluster, { nodes: verb === "quiesce" ? ["NODE"] : [] })}</code>
         </a>
       ))}
       <span class="dim">

@@ -1,6 +1,7 @@
 /** The hosts: what runs on each, what is pending there, and the plans that drain, return and patch them. */
 
 import { useMemo, useState } from "preact/hooks";
+import { formatVerb } from "../../../shared/advice/format-request.ts";
 import { age } from "../../../shared/duration-text.ts";
 import type { NodeList } from "../../../shared/wire/generated/muster/controller/v1/NodeList.ts";
 import { useRead } from "../app/use-read.ts";
@@ -125,7 +126,7 @@ function OkToStop({ hosts }: OkToStopProps) {
           OK to stop?<code>muster ok-to-stop {hosts.join(" ")}</code>
         </button>
         <a class="button" href={linkPlan("patch", [], { hosts })}>
-          Patch the selected …<code>muster patch --all --hosts {hosts.join(",")}</code>
+          Patch the selected …<code>{formatVerb("patch", [], { hosts })}</code>
         </a>
       </div>
     </div>

@@ -1,5 +1,7 @@
 /** An order: a procedure over several clusters, or a drain, return or patch. Each run among its steps has its own page. */
+
 import { useEffect, useState } from "preact/hooks";
+import { isHostVerb } from "../../../shared/advice/format-request.ts";
 import { took } from "../../../shared/duration-text.ts";
 import { isStepFinished } from "../../../shared/order-progress.ts";
 import { nameResult, nameVerdictState } from "../../../shared/wire/shown-states.ts";
@@ -15,7 +17,6 @@ import { dateAndTime, nameSome, nameStep, sentence, timeOfDay, upper } from "../
 import { State, toneOf } from "../parts/state.tsx";
 import { type Column, Table } from "../parts/table.tsx";
 import { PatchProgress } from "../patch/patch-progress.tsx";
-import { isHostVerb } from "../plan/plan-options.ts";
 import { Controls } from "../run/ask-button.tsx";
 import { Paused } from "../run/paused.tsx";
 import { RunLog } from "../run/run-log.tsx";

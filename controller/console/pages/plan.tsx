@@ -1,6 +1,8 @@
 /** What a procedure would do now, and the form that starts exactly that. */
+
 import { useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
+import { formatPreview } from "../../../shared/advice/format-request.ts";
 import { announce } from "../app/announce.ts";
 import { address, go, to } from "../app/router.ts";
 import { encoded } from "../live/api.ts";
@@ -10,15 +12,7 @@ import type { OrderPlan, Plan } from "../messages.ts";
 import { PageFoot, ProblemNote, Title, Up } from "../parts/page-parts.tsx";
 import { nameSome } from "../parts/sentence.ts";
 import { listKnownNames } from "../plan/known-names.ts";
-import {
-  addressRequest,
-  isHostVerb,
-  linkPlan,
-  namePower,
-  nameSubjects,
-  optionsIn,
-  typeRequest,
-} from "../plan/plan-options.ts";
+import { addressRequest, linkPlan, namePower, nameSubjects, optionsIn } from "../plan/plan-options.ts";
 import { PlanOptionsForm } from "../plan/plan-options-form.tsx";
 import { isRefused, listPlans, PlanView } from "../plan/plan-view.tsx";
 import { RefusedPlan } from "../plan/refusals.tsx";
@@ -77,10 +71,7 @@ export function PlanPage({ cluster = "", verb }: { readonly cluster?: string; re
       {made && !mayActOn(affected) && (
         <p class="note">Starting this takes the operator role for {affected.join(", ")}.</p>
       )}
-      <PageFoot
-        command={isHostVerb(verb) ? `muster ${typeRequest(request)} --dry-run` : `muster plan ${typeRequest(request)}`}
-        path={`/v1/status?cluster=${encoded(cluster)}`}
-      />
+      <PageFoot command={formatPreview(request)} path={`/v1/status?cluster=${encoded(cluster)}`} />
     </>
   );
 }

@@ -1,8 +1,9 @@
 /** Texts and times of the API as people read them. A first word that may be a name stays as it is: bi-03, root@db. */
 
+import { isHostVerb } from "../../../shared/advice/format-request.ts";
 import { capitalize } from "../../../shared/text.ts";
 import type { Approval } from "../messages.ts";
-import { isHostVerb, namePower } from "../plan/plan-options.ts";
+import { namePower } from "../plan/plan-options.ts";
 
 export const upper = (text: string): string => (/^[a-z]+[ ,;:]/.test(text) ? capitalize(text) : text);
 

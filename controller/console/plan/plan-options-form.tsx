@@ -1,4 +1,5 @@
 import { useState } from "preact/hooks";
+import { isHostVerb } from "../../../shared/advice/format-request.ts";
 import { DURATION_FIX, formatDuration } from "../../../shared/duration-text.ts";
 import { OPTION_ROWS, type OptionName, type OptionValues } from "../../../shared/plan-options.ts";
 import { TASK_OPTIONS } from "../../../shared/tasks.ts";
@@ -8,7 +9,7 @@ import { encoded } from "../live/api.ts";
 import type { TaskList } from "../messages.ts";
 import type { KnownNames } from "./known-names.ts";
 import { NamePicker } from "./name-picker.tsx";
-import { isHostVerb, nameField, optionsIn, type PlanRequest, readDeadline } from "./plan-options.ts";
+import { nameField, optionsIn, type PlanRequest, readDeadline } from "./plan-options.ts";
 
 interface PlanOptionsFormProps {
   readonly request: PlanRequest;

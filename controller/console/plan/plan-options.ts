@@ -1,5 +1,6 @@
 /** What to plan, as the page's address holds it, the API takes it, and a person types it. */
 
+import { isHostVerb } from "../../../shared/advice/format-request.ts";
 import { readDuration } from "../../../shared/duration-text.ts";
 import { findOrderNeed } from "../../../shared/order-need.ts";
 import {
@@ -11,8 +12,6 @@ import {
   type OptionValues,
   PLAN_OPTIONS,
   type PlanOption,
-  quoteWord,
-  typeOptions,
 } from "../../../shared/plan-options.ts";
 import { encoded } from "../live/api.ts";
 
@@ -22,8 +21,6 @@ export interface PlanRequest {
   readonly clusters: readonly string[];
   readonly options: OptionValues;
 }
-
-export const isHostVerb = (verb: string): boolean => verb === "drain" || verb === "return";
 
 export const isOrder = ({ verb, clusters, options }: PlanRequest): boolean =>
   findOrderNeed({ ...options, verb, clusters, hasDeadline: options.withinSeconds !== 0 }) !== null;
@@ -84,15 +81,4 @@ export function linkPlan(verb: string, clusters: readonly string[], options: Par
     ),
   );
   return `${only ? `/clusters/${encoded(only)}` : ""}/plan/${encoded(verb)}${query.size === 0 ? "" : `?${query}`}`;
-}
-
-/** The words after `muster`. */
-export function typeRequest({ verb, clusters, options }: PlanRequest): string {
-  // The command line patches hosts only of the clusters that it names.
-  const isOfAll = options.wholeSite || (verb === "patch" && clusters.length === 0);
-  return [
-    ...(isHostVerb(verb) ? ["host", verb] : [verb]).map(quoteWord),
-    ...(isOfAll ? ["--all"] : (isHostVerb(verb) ? options.hosts : clusters).map(quoteWord)),
-    ...typeOptions(isHostVerb(verb) ? { ...options, hosts: [] } : options),
-  ].join(" ");
 }

@@ -2,6 +2,7 @@
 
 import { useSignal } from "@preact/signals";
 import { useMemo } from "preact/hooks";
+import { formatChange } from "../../../shared/advice/format-request.ts";
 import { capitalize, quoteForShell } from "../../../shared/text.ts";
 import { RehearsalNote } from "../app/rehearsal.tsx";
 import { go, to } from "../app/router.ts";
@@ -10,7 +11,7 @@ import { renewSession } from "../live/session.ts";
 import type { Approval, FollowUp, Order, OrderPlan, Plan, Run } from "../messages.ts";
 import { Command, ProblemNote } from "../parts/page-parts.tsx";
 import { isOrderId } from "../run/ask-button.tsx";
-import { addressRequest, isOrder, namePower, nameSubjects, type PlanRequest, typeRequest } from "./plan-options.ts";
+import { addressRequest, isOrder, namePower, nameSubjects, type PlanRequest } from "./plan-options.ts";
 import { listPlans } from "./plan-view.tsx";
 
 interface StartFormProps {
@@ -118,7 +119,7 @@ export function StartForm({ plan, request, isEdited, changed }: StartFormProps) 
       <button type="submit" class="main" disabled={busy.value || isEdited || typed.value !== confirmation}>
         {busy.value ? "Checking once more …" : needsApproval ? "Ask for approval" : does}
       </button>
-      <Command text={`muster ${typeRequest(request)} --plan ${id}${also}`} />
+      <Command text={`${formatChange(request)} --plan ${id}${also}`} />
     </form>
   );
 }

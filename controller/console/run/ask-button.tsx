@@ -1,5 +1,6 @@
 /** A button that asks something of a run. */
 
+import { formatSteering } from "../../../shared/advice/format-request.ts";
 import { go } from "../app/router.ts";
 import { encoded, read, send } from "../live/api.ts";
 import { mayActOn } from "../live/session.ts";
@@ -74,13 +75,17 @@ export function Controls({ target }: { readonly target: AskTarget }) {
     <div class="actions">
       <AskButton
         ask={{ ...target, does: "pause" }}
-        command={`muster pause ${target.run}`}
+        command={formatSteering({ do: "pause", target: target.run })}
         follows={follows.pause}
         keyName="p"
       >
         Pause
       </AskButton>
-      <AskButton ask={{ ...target, does: "abort" }} command={`muster abort ${target.run}`} follows={follows.abort}>
+      <AskButton
+        ask={{ ...target, does: "abort" }}
+        command={formatSteering({ do: "abort", target: target.run })}
+        follows={follows.abort}
+      >
         Abort
       </AskButton>
     </div>

@@ -1,5 +1,6 @@
 /** Plans and creates orders, and passes the API's other calls on to the registry and the executor. */
 
+import { formatSteering } from "../../../shared/advice/format-request.ts";
 import type { Clock } from "../../../shared/clock.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { hasTasks } from "../../../shared/tasks.ts";
@@ -272,7 +273,7 @@ async function planWithin(context: OrderContext, scope: OrderScope): Promise<Pla
 function describeHold(open: Run | null | undefined, reason: string): string {
   if (!open) return reason;
   const interruption = open.plan.verb === "stop" ? "" : " It is aborted at the last moment, and its commands go on.";
-  return `${reason}.${interruption} To stop at once: muster abort ${open.id}`;
+  return `${reason}.${interruption} To stop at once: ${formatSteering({ do: "abort", target: open.id })}`;
 }
 
 /** Without the clusters that cannot be read, unless no other is left. */

@@ -1,10 +1,11 @@
 /** What follows for the controller from a host whose agent only observes. The agent itself refuses every command in any case. */
+import { formatChange } from "../../../shared/advice/format-request.ts";
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import type { PowerDevices, PowerSetup } from "../../agents/power-devices.ts";
 import type { ObservationStore } from "../../observations/observation-store.ts";
 import { isRollHalf } from "../../plan/drain/roll-halves.ts";
 import type { Plan, PlanOptions, Refusal } from "../../plan/plan-types.ts";
-import { typedCommand } from "../../plan/typed-flags.ts";
+import { repeatRunRequest } from "../../plan/repeat-request.ts";
 import { shortList } from "../../run/model/truncate-evidence.ts";
 
 /** By its last heartbeat, which NATS keeps while the host is off. */
@@ -28,7 +29,7 @@ export function refuseObservingHosts(
   );
   if (hosts.length === 0) return [];
   const allowed = "observeOnly is removed from agent.yaml there and the agent is restarted";
-  const manual = typedCommand(plan.verb, cluster.name, { ...options, manual: true, step: false });
+  const manual = formatChange(repeatRunRequest(plan.verb, cluster.name, { ...options, manual: true, step: false }));
   return [
     {
       rule: "observe-only",

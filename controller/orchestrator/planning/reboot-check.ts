@@ -3,6 +3,7 @@
  * refused where a patch would drain.
  */
 
+import { formatVerb } from "../../../shared/advice/format-request.ts";
 import type { Clock } from "../../../shared/clock.ts";
 import { describeError } from "../../../shared/text.ts";
 import { findRefusal, type OpenWork } from "../../orders/occupancy.ts";
@@ -75,7 +76,7 @@ async function judgeHosts(
     if (busy) return [{ rule: busy.code, message: busy.message, passesWhen: "that has ended", override: null }];
     if (clusterState(nodes) === "stopped")
       return [{ ...refuseStopped(name), passesWhen: "its hosts are left out (--nodes)" }];
-    const passesWhen = `its host is left out (--nodes). To drain every cluster there, patch and reboot: muster patch ${own} --reboot always`;
+    const passesWhen = `its host is left out (--nodes). To drain every cluster there, patch and reboot: ${formatVerb("patch", own, { reboot: "always" })}`;
     return listRunning(
       nodes.filter(({ host }) => hosts.includes(host)),
       name,
@@ -111,7 +112,7 @@ export function refuseUnreadClusters(clusters: ClusterRegistry, overrides: reado
 export const refuseStopped = (name: string): Refusal => ({
   rule: "cluster-stopped",
   message: `${name} is stopped, and a node that starts at boot would come up alone`,
-  passesWhen: `it was started (muster start ${name}), or with --reboot never`,
+  passesWhen: `it was started (${formatVerb("start", name)}), or with --reboot never`,
   override: `cluster-stopped:${name}`,
   risk: "only if none of its services starts at boot: an older copy could take the lead",
 });

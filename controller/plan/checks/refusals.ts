@@ -1,5 +1,6 @@
 /** Collects all refusals of a plan at once, each with what would make it pass and which flag overrides it. */
 
+import { formatVerb } from "../../../shared/advice/format-request.ts";
 import { type ClusterNode, findNode } from "../../../shared/cluster/cluster.ts";
 import { suggestNodes } from "../../../shared/cluster/names.ts";
 import type { Procedure } from "../../../shared/definition/procedures.ts";
@@ -270,8 +271,8 @@ const notDrained = ({ definition, cluster, verb }: PlanRequest, name: string): R
   message: `there is no ${verb} of ${name}: ${whyNotDrainable(definition) ?? "the roll does not cover it"}`,
   passesWhen:
     verb === "drain"
-      ? `the cluster is stopped first, which is an outage: muster stop ${cluster.name}`
-      : `the node is up: muster start ${cluster.name} --override host-drained`,
+      ? `the cluster is stopped first, which is an outage: ${formatVerb("stop", cluster.name)}`
+      : `the node is up: ${formatVerb("start", cluster.name, { overrides: ["host-drained"] })}`,
   override: null,
 });
 

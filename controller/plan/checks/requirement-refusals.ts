@@ -3,6 +3,7 @@
  * more nodes than are left.
  */
 
+import { formatVerb } from "../../../shared/advice/format-request.ts";
 import { findNode, nodeNamed } from "../../../shared/cluster/cluster.ts";
 import type { RequirementDefinition } from "../../../shared/definition/schema.ts";
 import { memoizeLast } from "../../../shared/memoize-last.ts";
@@ -125,7 +126,7 @@ const createEvaluator = memoizeLast((snapshot: ClusterSnapshot) => {
 function declaredMore({ cluster, definition }: PlanRequest): string {
   const { restart } = definition.procedures;
   const whole =
-    restart && !("refused" in restart) ? `; muster restart ${cluster.name} takes all nodes down and up` : "";
+    restart && !("refused" in restart) ? `; ${formatVerb("restart", cluster.name)} takes all nodes down and up` : "";
   return `the cluster has another such node to spare, in the plan${whole}`;
 }
 

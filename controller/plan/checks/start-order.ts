@@ -1,5 +1,6 @@
 /** Whatever verb starts a stopped node keeps the order of the product's start. Pure. */
 
+import { formatVerb } from "../../../shared/advice/format-request.ts";
 import { phaseKind } from "../../../shared/definition/procedures.ts";
 import { listNames } from "../../../shared/document/nearest.ts";
 import type { ConditionOnNode } from "../../observations/node-evaluation.ts";
@@ -26,7 +27,14 @@ export function refuseEarlyStarts(
     // A return has its own refusal for this.
     return verb === "return"
       ? []
-      : [{ rule: "cluster-down", message, passesWhen: `it was started: muster start ${cluster.name}`, override: null }];
+      : [
+          {
+            rule: "cluster-down",
+            message,
+            passesWhen: `it was started: ${formatVerb("start", cluster.name)}`,
+            override: null,
+          },
+        ];
   }
   for (const node of started) {
     stopped.delete(node);
@@ -38,7 +46,7 @@ export function refuseEarlyStarts(
       {
         rule: "out-of-order",
         message: `${node} would be started, but ${listNames([...new Set(needed)])} must run first`,
-        passesWhen: `the cluster was started in its own order: muster start ${cluster.name}`,
+        passesWhen: `the cluster was started in its own order: ${formatVerb("start", cluster.name)}`,
         override: `out-of-order:${node}`,
         risk: "starts a node against the order of the product",
       },

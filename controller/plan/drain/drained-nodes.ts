@@ -1,10 +1,10 @@
 /** What drained hosts mean for a plan: which nodes count as down, what is refused, and what a person should know. Pure. */
+import { formatVerb } from "../../../shared/advice/format-request.ts";
 import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { type ClusterSnapshot, nodeStateNow } from "../node-states.ts";
 import { bindingOf } from "../phases/select.ts";
 import type { DrainedHost, PlannedNode, PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
-import { typedHostCommand } from "../typed-flags.ts";
 import { findHostDrain } from "../unfinished/unfinished.ts";
 import { isRollHalf } from "./roll-halves.ts";
 
@@ -71,14 +71,14 @@ export function warnOfDrains(request: PlanRequest, snapshot: ClusterSnapshot): s
       : `${describeDrain(drain)}. It counts as down until: ${returnCommand(drain)}`,
   );
   if (verb !== "return" || !staysStopped(request, snapshot)) return warnings;
-  return [...warnings, `${cluster.name} is stopped and stays so. To start it: muster start ${cluster.name}`];
+  return [...warnings, `${cluster.name} is stopped and stays so. To start it: ${formatVerb("start", cluster.name)}`];
 }
 
 export const describeDrain = ({ host, who, job, reason }: DrainedHost): string =>
   `${host} was drained by ${who}${job && ` for the job ${job}`}${reason && ` (${reason})`}`;
 
 export const returnCommand = ({ host, job }: Pick<DrainedHost, "host" | "job">): string =>
-  typedHostCommand("return", [host], { overrides: [], without: [], leader: null, job: job === PATCH_JOB ? "" : job });
+  formatVerb("return", [], { hosts: [host], job: job === PATCH_JOB ? "" : job });
 
 const listDrains = (request: PlanRequest, nodes: readonly ClusterNode[]): DrainedHost[] => [
   ...new Set(nodes.flatMap(({ host }) => findDrain(request, host) ?? [])),
@@ -122,7 +122,7 @@ function refuseLoneStart({ cluster, definition, options }: PlanRequest, nodes: r
     {
       rule: "cluster-down",
       message: `no node of ${cluster.name} is seen up, and a node that starts alone may lack the last writes`,
-      passesWhen: `the cluster was started in its own order: muster start ${cluster.name} --override host-drained`,
+      passesWhen: `the cluster was started in its own order: ${formatVerb("start", cluster.name, { overrides: ["host-drained"] })}`,
       override: null,
     },
   ];

@@ -1,4 +1,5 @@
 /** The one decision whether a host may lose power, and the words of the verdict. Pure. */
+import { formatVerb } from "../../../shared/advice/format-request.ts";
 import { listNames } from "../../../shared/document/nearest.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import { shortenText } from "../../../shared/shorten-text.ts";
@@ -58,7 +59,7 @@ export function judgeHostPower(evidence: HostEvidence): PowerObstacle[] {
   const ofNodes = unstopped.flatMap(({ cluster, state }): PowerObstacle[] => {
     if (state === "to-be-stopped") return [];
     const what = state === "unknown" ? `${cluster} was not seen stopped` : `${cluster} runs`;
-    return [{ host, rule: "not-stopped", cluster, what, remedy: `muster stop ${cluster}` }];
+    return [{ host, rule: "not-stopped", cluster, what, remedy: formatVerb("stop", cluster) }];
   });
   // A server that may be such a node's is judged once that node has stopped.
   const explained = new Set(unstopped.flatMap(({ products }) => products));
@@ -135,7 +136,7 @@ export const describeUndeclaredMember = (cluster: string, { name, host = name }:
   rule: UNDECLARED_NODE,
   cluster,
   what: `an undeclared member of ${cluster} may run`,
-  remedy: `add it to the cluster file, apply that, and run muster stop ${cluster}`,
+  remedy: `add it to the cluster file, apply that, and run ${formatVerb("stop", cluster)}`,
 });
 
 export const describeObstacle = ({ what, host }: PowerObstacle): string => `${what} on ${host}`;

@@ -2,6 +2,7 @@
  * Decides whether one cluster keeps serving when its nodes on some hosts are stopped cleanly and together. It applies the requirements and
  * rules of the product's roll, so it works for every definition. Pure.
  */
+import { formatVerb } from "../../../shared/advice/format-request.ts";
 import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
 import { isEnabledHere } from "../../../shared/definition/feature-flags.ts";
 import { phaseKind } from "../../../shared/definition/procedures.ts";
@@ -112,7 +113,7 @@ function findLeaders(
     const leader = going.find((node) => node.name === boundNodes[name]);
     if (leader)
       notes.push(
-        `${leader.name} is the ${name}: clients wait until another node takes over. Prefer muster host drain ${leader.host}`,
+        `${leader.name} is the ${name}: clients wait until another node takes over. Prefer ${formatVerb("drain", [], { hosts: [leader.host] })}`,
       );
   }
   return { boundNodes, refused, notes };
@@ -134,6 +135,6 @@ function checkRules(request: PlanRequest, { snapshot, going, down, boundNodes }:
 const refuseUnrolled = ({ cluster, definition }: StopRequest, nodes: readonly ClusterNode[]): Refusal => ({
   rule: "cannot-roll",
   message: `${definition.title} has no procedure that stops ${listNames(nodes.map(({ name }) => name))} without an outage`,
-  passesWhen: `the cluster is stopped: muster stop ${cluster.name}`,
+  passesWhen: `the cluster is stopped: ${formatVerb("stop", cluster.name)}`,
   override: null,
 });

@@ -1,3 +1,4 @@
+import { formatVerb } from "../../../shared/advice/format-request.ts";
 import { describeVerb } from "../../../shared/verbs.ts";
 import type { PlannedPhase, PlanOptions, PlanRequest, Refusal } from "../plan-types.ts";
 import { listTrials } from "../unfinished/unfinished.ts";
@@ -33,7 +34,7 @@ export const describeTrial = (node: string, trial: Trial): string =>
     : `${trial.run} ended before ${node} had passed its trial`;
 
 export const formatNewTrial = (cluster: string, nodes: readonly string[]): string =>
-  `muster roll ${cluster} --nodes ${nodes.join(",")}`;
+  formatVerb("roll", cluster, { nodes });
 
 /** Refuses a plan that acts on another node before those with an open trial have had their turn. */
 export function refuseOpenTrials(request: TrialRequest, phases: readonly PlannedPhase[]): Refusal[] {

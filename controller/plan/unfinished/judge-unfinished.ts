@@ -1,5 +1,6 @@
 /** What unfinished changes and running commands mean for a plan. Drains and trials have rules of their own. Pure. */
 
+import { formatSteering } from "../../../shared/advice/format-request.ts";
 import { listNames } from "../../../shared/document/nearest.ts";
 import { nameFlag, PLAN_OPTIONS } from "../../../shared/plan-options.ts";
 import { capitalize } from "../../../shared/text.ts";
@@ -88,7 +89,7 @@ function refuseHalfChanged(
   const isRepair = ({ name, moment, isUndo }: WantedTask): boolean =>
     name === change.task && (isUndo ? options.undo === job && attempt.hasUndo : moment !== "after");
   if (isChange(verb, options) && listWantedTasks(request).some(isRepair)) return [];
-  const undo = attempt.hasUndo ? `, or is undone (muster abort ${change.run} --undo)` : "";
+  const undo = attempt.hasUndo ? `, or is undone (${formatSteering({ do: "undo", target: change.run })})` : "";
   return [
     {
       rule: TASK_UNFINISHED,

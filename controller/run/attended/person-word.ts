@@ -1,9 +1,11 @@
-/** What a person tells a manual run with `resume --accept`: that they ran a command, or that a node is fine although its gate is shut. Pure. */
+/** What a person tells a manual run with `resume --override`: that they ran a command, or that a node is fine although its gate is shut. Pure. */
+
 import { routeProbes } from "../../../shared/definition/coordinator.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { spokenState } from "../../plan/node-states.ts";
 import type { Choice } from "../choice.ts";
+import { askFor } from "../choice.ts";
 import type { DecisionInput, UnstampedEvent } from "../decide/decision.ts";
 import { evaluateNode } from "../decide/step/evaluate-node.ts";
 import { listPending } from "../model/evolve-manual.ts";
@@ -73,11 +75,8 @@ const refuse = ({ id }: Run, words: readonly string[], what: string): MusterErro
     `run ${id}: ${words.join(", ")} does not name one ${what} now; see: muster why ${id}`,
   );
 
-const acceptWord = ({ id }: Run, word: string): Pick<Choice, "command" | "asks" | "accept"> => ({
-  command: `muster resume ${id} --accept ${word}`,
-  asks: "resume",
-  accept: [word],
-});
+const acceptWord = ({ id }: Run, word: string): Pick<Choice, "command" | "asks" | "accept"> =>
+  askFor({ do: "resume", target: id, overrides: [word] });
 
 /** Whether no probe shows that the command has run. */
 export const needsConfirmation = ({ phases }: Run, { phase, node, remedy }: IssuedCommand): boolean =>

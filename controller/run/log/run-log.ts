@@ -3,10 +3,11 @@
  * Pure.
  */
 
+import { formatChange } from "../../../shared/advice/format-request.ts";
 import { inTwoUnits } from "../../../shared/duration-text.ts";
 import { halfOf } from "../../plan/drain/roll-halves.ts";
 import type { Plan } from "../../plan/plan-types.ts";
-import { typedCommand, typedHostCommand } from "../../plan/typed-flags.ts";
+import { repeatHostRequest, repeatRunRequest } from "../../plan/repeat-request.ts";
 import { hostsOfHalf } from "../advice.ts";
 import type { Holder, ManualEvent, RunEvent } from "../model/run-events.ts";
 import { describeNewPlan, readWholePlan } from "../model/run-turns.ts";
@@ -191,9 +192,10 @@ function requested({
   approval,
 }: EventOf<"run-created">): EntryContent {
   const given = options ?? { overrides: [], without: plan.without, leader: null };
-  const command = halfOf({ plan, order })
-    ? typedHostCommand(plan.verb, hostsOfHalf({ cluster, options: given }), given)
-    : typedCommand(plan.verb, plan.cluster, given);
+  const request = halfOf({ plan, order })
+    ? repeatHostRequest(plan.verb, hostsOfHalf({ cluster, options: given }), given)
+    : repeatRunRequest(plan.verb, plan.cluster, given);
+  const command = formatChange(request);
   const { text, ...approved } = approvedEntry(approval);
   const says = [
     `asked for ${command}${because(reason, ticket)}`,

@@ -7,7 +7,7 @@ import { currentPhase } from "./run.ts";
 import type { RunEvent } from "./run-events.ts";
 import { withPhase } from "./update-run.ts";
 
-/** Words of `resume --accept`, and rules of pauses. */
+/** Words of `resume --override`, and rules of pauses. */
 export const CANARY = "canary";
 export const SOAK = "soak";
 export const SOAK_FAILED = "soak-failed";

@@ -30,7 +30,7 @@ export interface Holder {
 /** A rule that would refuse the plan now. */
 export interface RefusedNow {
   readonly passesWhen: string;
-  /** The value for `resume --accept`: RULE or RULE:NODE. Null if it cannot be overridden. */
+  /** The value for `resume --override`: RULE or RULE:NODE. Null if it cannot be overridden. */
   readonly override: string | null;
   /** What may happen if it is overridden. */
   readonly risk?: string;

@@ -1,5 +1,6 @@
 /** A roll or return starts a node only into a cluster that still runs. After a blackout, only a start knows which node goes first. Pure. */
 
+import { formatVerb } from "../../../shared/advice/format-request.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { goalOf, isSeenFalse } from "../../plan/node-states.ts";
 import { isStartAction } from "../../plan/phases/turns.ts";
@@ -34,7 +35,7 @@ export function checkClusterRuns(run: Run, input: DecisionInput, phase: RunPhase
   const unknown = others.filter((node) => evaluate(node).verdict.holds === "unknown");
   if (unknown.length === 0 || countHeldMs(input, "cluster-runs") > scaledDeadline(REVERIFY_WITHIN_MS, input.speed)) {
     const reason = `no other node is seen running, so ${listed([...phase.steps.keys()])} would start alone`;
-    const passesWhen = `another node runs; to start the cluster in its own order, abort and run muster start ${run.cluster.name}`;
+    const passesWhen = `another node runs; to start the cluster in its own order, abort and run ${formatVerb("start", run.cluster.name)}`;
     return pause(input, "cluster-down", reason, null, null, { passesWhen, override: null });
   }
   const likely = unknown

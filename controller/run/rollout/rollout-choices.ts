@@ -3,6 +3,7 @@
 import { halfOf } from "../../plan/drain/roll-halves.ts";
 import { TRIAL_FAILED } from "../../plan/rollout/trials.ts";
 import type { Choice } from "../choice.ts";
+import { askFor } from "../choice.ts";
 import type { Decision, DecisionInput } from "../decide/decision.ts";
 import { CANARY, findSoak, isInCanary, SOAK } from "../model/evolve-rollout.ts";
 import { mayRepeatTurn } from "../model/evolve-trials.ts";
@@ -18,9 +19,7 @@ export function offerSoakEnd(run: Run): Choice[] {
   return [
     {
       does: "end the soak now",
-      command: `muster resume ${run.id} --accept ${SOAK}`,
-      asks: "resume",
-      accept: [SOAK],
+      ...askFor({ do: "resume", target: run.id, overrides: [SOAK] }),
       follows,
       risks: ["outage"],
     },
@@ -30,7 +29,7 @@ export function offerSoakEnd(run: Run): Choice[] {
 export function offerNewTrial(run: Run, { node }: { readonly node: string | null }, input: DecisionInput): Choice[] {
   if (node === null) return [];
   const repeat = mayRepeatTurn(run, node) ? [offerRepeatedTurn(run, node)] : [];
-  const resume = { command: `muster resume ${run.id}`, asks: "resume" } as const;
+  const resume = askFor({ do: "resume", target: run.id });
   if (findSoak(run)?.phase.plan.nodes.includes(node)) {
     const isDown = readNodeState(run, input, node, 0) === "stopped";
     return isDown
@@ -41,10 +40,8 @@ export function offerNewTrial(run: Run, { node }: { readonly node: string | null
   return [
     ...repeat,
     {
-      ...resume,
       does: `waive the trial of ${node}, and continue`,
-      command: `${resume.command} --accept ${waiver}`,
-      accept: [waiver],
+      ...askFor({ do: "resume", target: run.id, overrides: [waiver] }),
       follows: "if the change has caused this, it reaches the next node too; recorded with your name",
       risks: ["outage"],
     },
@@ -53,9 +50,7 @@ export function offerNewTrial(run: Run, { node }: { readonly node: string | null
 
 const offerRepeatedTurn = (run: Run, node: string): Choice => ({
   does: `once the cause is removed, ${halfOf(run) ? `start ${node} if it is down` : `restart ${node}`}, and ${run.plan.rollout?.soakMs ? "soak" : "check"} it again`,
-  command: `muster retry ${run.id} ${node}`,
-  asks: "retry",
-  node,
+  ...askFor({ do: "retry", target: run.id, node }),
   follows: `its turn is repeated under the same rules${run.plan.tasks ? ", without the tasks that it has had" : ""}; no other node is touched before it has passed`,
   risks: ["repeated"],
 });
@@ -65,9 +60,7 @@ export function offerRestartOfAll(run: Run): Choice[] {
   return [
     {
       does: "restart the whole cluster anyway; only for a change that needs all nodes at once",
-      command: `muster resume ${run.id} --accept ${CANARY}`,
-      asks: "resume",
-      accept: [CANARY],
+      ...askFor({ do: "resume", target: run.id, overrides: [CANARY] }),
       follows: "every node is stopped. If the change is bad, none may come back; recorded with your name",
       risks: ["outage", "stays-down"],
     },

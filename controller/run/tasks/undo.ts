@@ -2,6 +2,7 @@
 
 import { isUnresolved, listApplied } from "../../plan/unfinished/changes.ts";
 import type { Choice } from "../choice.ts";
+import { askFor } from "../choice.ts";
 import { nameJob } from "../model/evolve-changes.ts";
 import type { Run } from "../model/run.ts";
 import { shortList } from "../model/truncate-evidence.ts";
@@ -19,8 +20,7 @@ export function offerUndo(run: Run): Choice[] {
   return [
     {
       does: `end the run, and undo ${tasks} on ${nodes}`,
-      command: `muster abort ${run.id} --undo`,
-      asks: "undo",
+      ...askFor({ do: "undo", target: run.id }),
       follows:
         "its plan is shown first; the nodes restart in turns if they can. Going back to an older release can lose data",
       risks: ["downgrade"],

@@ -19,6 +19,6 @@ test.each(["q1:stop-fails", "e1:leader-moves-after-stop=2"])(
 
 function typed({ asks, accept = [], node = "", host = "" }: Choice): string {
   if (asks === "host-dead") return `muster host dead ${host} --reason "..."`;
-  const rest = [...accept.flatMap((rule) => ["--accept", rule]), node].filter((word) => word !== "");
+  const rest = [...accept.flatMap((rule) => ["--override", rule]), node].filter((word) => word !== "");
   return [`muster ${asks} bi.1`, ...rest, ...(asks === "skip" ? ['--reason "..."'] : [])].join(" ");
 }

@@ -92,7 +92,7 @@ async function follow(hosts: Hosts, admin: string, cluster: string, onPhase: (in
 function answerTo({ run, pause }: RunDocument, earlier: number): string {
   const offered = (pause?.choices ?? []).map(({ command }) => command.replace(/^muster /, ""));
   const careful = offered.filter((command) =>
-    /^(resume|retry) [^ ]+( [^- ]\S*| --accept roles-changed)?$/.test(command),
+    /^(resume|retry) [^ ]+( [^- ]\S*| --override roles-changed)?$/.test(command),
   );
   return earlier < MOST_PAUSES && careful.length > 0 ? (careful[earlier % careful.length] ?? "") : `abort ${run}`;
 }

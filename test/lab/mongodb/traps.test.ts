@@ -79,7 +79,7 @@ test("a member that cannot start holds the election back until its loss is accep
     await run(`skip docs ${broken} --reason "it cannot start"`);
     expect((await untilItRests(hosts, database)).state).toBe("paused");
     expect(await send(hosts, other, HELLO, "setName")).not.toHaveProperty("primary");
-    await run(`resume docs --accept newest-left-out:${broken}`);
+    await run(`resume docs --override newest-left-out:${broken}`);
     expect((await untilItRests(hosts, database)).state).toBe("done");
     await expectAllWrites();
   }

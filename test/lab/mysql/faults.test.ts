@@ -129,7 +129,7 @@ test("after the primary's disk is replaced, rows that survive only in a relay lo
   await lock;
   await replaceDisk(hosts, primary, variant);
   expect(await runMuster("start orders --yes", PAUSED)).toContain(`the copy of ${primary} is empty`);
-  await runMuster(`resume orders --accept primary-empty:${primary}`);
+  await runMuster(`resume orders --override primary-empty:${primary}`);
   await runMuster("watch orders");
   expect(await findPrimary(hosts)).toBe(third);
 });

@@ -1,10 +1,11 @@
 /** A plan for display: the bindings, what is done on which nodes in which order, and the gates in between. */
+import { formatChange, formatPreview } from "../../../../shared/advice/format-request.ts";
 import { age, between, readDuration, spelled, took } from "../../../../shared/duration-text.ts";
 import { describePlaces, explainArguments } from "../../../../shared/plan-text.ts";
 import { formatArgv, formatCount } from "../../../../shared/text.ts";
 import type { Plan } from "../../../../shared/wire/generated/muster/controller/v1/Plan.ts";
 import type { PlanOptions } from "../../../plan/plan-types.ts";
-import { typedCommand, typedFlags } from "../../../plan/typed-flags.ts";
+import { repeatRunRequest, selectRunFlags } from "../../../plan/repeat-request.ts";
 import { shortList } from "../../../run/model/truncate-evidence.ts";
 import { alike, mergeFindings } from "../text/alike.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";
@@ -143,15 +144,13 @@ function unclearNodes(plan: Plan, style: TextStyle): string[] {
 
 /** `options`: repeated in the commands. Returns lines, the first one empty. */
 export function nextSteps(plan: Plan, options: PlanOptions): string[] {
-  const flags = typedFlags(options);
-  const given = flags === "" ? "" : ` ${flags}`;
+  const request = repeatRunRequest(plan.verb, plan.cluster, options);
+  const preview = formatPreview({ ...request, options: selectRunFlags(options) });
   const byHand = plan.phases.some(({ nodes }) => nodes.length > 0);
   return [
     "",
     `Plan ${plan.id}. Nothing was executed.`,
-    ...(plan.refused.length > 0
-      ? []
-      : [`  run      ${typedCommand(plan.verb, plan.cluster, options)} --plan ${plan.id} --reason "..."`]),
-    ...(byHand ? [`  details  muster plan ${plan.verb} ${plan.cluster}${given} -o wide    (by hand: -o runbook)`] : []),
+    ...(plan.refused.length > 0 ? [] : [`  run      ${formatChange(request)} --plan ${plan.id} --reason "..."`]),
+    ...(byHand ? [`  details  ${preview} -o wide    (by hand: -o runbook)`] : []),
   ];
 }

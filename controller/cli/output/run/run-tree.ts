@@ -3,6 +3,7 @@
  * is ahead, and what it waits for.
  */
 
+import { formatSteering } from "../../../../shared/advice/format-request.ts";
 import { phaseKind } from "../../../../shared/definition/procedures.ts";
 import { between, took } from "../../../../shared/duration-text.ts";
 import { formatNumbers } from "../../../../shared/plan-text.ts";
@@ -67,7 +68,7 @@ function turnLines(phases: readonly Numbered<Phase>[], style: TextStyle): string
 function footOf(run: Run, { away, hint: unusual }: TreeMoment, style: TextStyle): string[] {
   if (isEnded(run)) return [];
   const said = away === "" ? waitedFor(run, style) : wrapInTone(style, "bad", "", away);
-  const usual = `Ctrl-C detaches, the run continues · muster pause ${run.cluster} · muster why ${run.cluster}`;
+  const usual = `Ctrl-C detaches, the run continues · ${formatSteering({ do: "pause", target: run.cluster })} · muster why ${run.cluster}`;
   const hint = unusual ?? usual;
   return [...said, ...wrapInTone(style, "dim", "", hint)];
 }

@@ -2,6 +2,7 @@
  * Reads the copies of the data during a run: a stop records them once the last node is down, and a start checks them again right before
  * the first node's command. A disk may have been replaced, or another copy used, since the plan. Pure.
  */
+import { formatVerb } from "../../../../shared/advice/format-request.ts";
 import {
   betterThan,
   type Copies,
@@ -128,7 +129,7 @@ export function checkCopies(run: Run, input: DecisionInput, phase: RunPhase, run
   const found = running
     ? refuseRunning(binding, expected.node, evidence.copies, (node) => isStopped(run, input, node))
     : (refuseDiverged(binding, evidence.copies) ??
-      refuseDefect(evidence, expected.node, `abort and run muster start ${run.cluster.name}`) ??
+      refuseDefect(evidence, expected.node, `abort and run ${formatVerb("start", run.cluster.name)}`) ??
       (evidence.identity === null ? refuseMixed(binding, expected.node, evidence.copies) : null));
   const refusal = found && !isWaived(run, found) ? found : null;
   const failed = evidence.copies.unread.filter(({ node, is }) => refusal && node === expected.node && is === "unread");

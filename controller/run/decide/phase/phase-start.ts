@@ -2,6 +2,7 @@
  * Starts a phase. If it selects nodes by a binding ("the replica engine"), resolves that now from new observations, and
  * pauses the run if it differs from the plan.
  */
+import { formatVerb } from "../../../../shared/advice/format-request.ts";
 import { candidates, resolveBinding } from "../../../observations/bindings.ts";
 import type { ObservationReader } from "../../../observations/observation-reader.ts";
 import { isLedFromOutside } from "../../../plan/bindings/resolve-bindings.ts";
@@ -106,7 +107,7 @@ function startUnseen(run: Run, input: DecisionInput, index: number, expected: Se
   if (isUnconfirmed(run, binding) && !copiesConfirm(run, input, phase)) {
     const { verb, cluster } = run.plan;
     const why = `the last ${binding} is unknown: it was ${expected.node} when the ${verb} was planned, and every candidate had stopped before this was checked again`;
-    const reason = `${why}. Abort; the plan of muster start ${cluster} compares their copies`;
+    const reason = `${why}. Abort; the plan of ${formatVerb("start", cluster)} compares their copies`;
     return pause(input, `${binding}-unconfirmed`, reason, null);
   }
   return begun(run, input, phase, index, { ...expected, seen: false });

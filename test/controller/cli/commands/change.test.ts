@@ -259,7 +259,7 @@ describe("calling a controller", () => {
         throw new NotLeaderError(leader.address);
       },
     });
-    const ran = await muster(["resume", "bi-prod", "--accept", "roles-changed", "--controller", standby.address]);
+    const ran = await muster(["resume", "bi-prod", "--override", "roles-changed", "--controller", standby.address]);
     expect(ran.exit).toBe(0);
     expect(leader.asked).toEqual([["Resume", expect.objectContaining({ run: "bi-prod", accept: ["roles-changed"] })]]);
   });

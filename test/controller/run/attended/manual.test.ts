@@ -32,7 +32,7 @@ test("a snapshot waits for the person's word, which counts once and is recorded"
   const desk = await openDesk("singlestore");
   await desk.begin("stop db --manual");
   const screen = await desk.awaitCommand();
-  const word = /resume db.1 --accept ran:\S+/.exec(screen)?.[0] ?? "";
+  const word = /resume db.1 --override ran:\S+/.exec(screen)?.[0] ?? "";
   await desk.typeNext();
   await desk.awaitCommand();
   expect((await desk.muster(word)).err).toContain("does not name one command that it waits for");
@@ -95,7 +95,7 @@ test.for([
   await fleet.until(fleet.isSettled, "the pause", 5_000);
   const screen = await desk.why();
   expect(screen).toMatch(new RegExp(`${node}.* out of turn: its turn is .* The risk is`));
-  expect(screen).toContain(`--accept out-of-turn:${node}`);
+  expect(screen).toContain(`--override out-of-turn:${node}`);
   expect(findShownCommands(screen)).toEqual([]);
 });
 
@@ -106,7 +106,7 @@ test("a master that is stopped before its snapshots is out of turn, and no snaps
   void fleet.hosts.call("m1", "/usr/bin/memsqlctl", "stop-node", "--all", "--yes");
   await fleet.until(fleet.isSettled, "the pause", 5_000);
   expect(await desk.why()).toMatch(/m1.* out of turn: its turn is "Master aggregator", after "Snapshots"/);
-  await desk.exits(0, "resume db --accept out-of-turn:m1");
+  await desk.exits(0, "resume db --override out-of-turn:m1");
   await fleet.journalled("the next command", ({ type }) => type === "command-shown");
   expect(fleet.events().filter(({ type }) => type === "command-performed")).toEqual([]);
 });
@@ -143,7 +143,7 @@ test("a person can overrule a gate that cannot read a vendor's output, and the v
   await desk.begin("start db --manual");
   fleet.hosts.fault("l1:unknown-state");
   for (let screen = await desk.typeAll(); fleet.run.life.is === "paused"; screen = await desk.typeAll()) {
-    await desk.exits(0, /resume \S+ --accept gate:\S+/.exec(screen)?.[0] ?? screen);
+    await desk.exits(0, /resume \S+ --override gate:\S+/.exec(screen)?.[0] ?? screen);
   }
   expect(fleet.sentence).toMatch(/^NOT VERIFIED on l1.*Disagreement in .*ann\S* said that l1/);
   const event = fleet.events().find((one) => one.type === "gate-overruled");

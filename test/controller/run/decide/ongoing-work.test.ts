@@ -60,7 +60,7 @@ test("so does one that a person paused, and what holds it can be cancelled from 
   const { pause } = shown(scene);
   expect(pause?.goingOn?.map(({ node }) => node)).toEqual(["f-1"]);
   expect(Number(pause?.goingOn?.[0]?.leftMs)).toBeLessThan(LIMIT_MS - 2 * 60_000);
-  const accept = pause?.choices?.find(({ command }) => command?.endsWith("--accept onHeld=cancel"));
+  const accept = pause?.choices?.find(({ command }) => command?.endsWith("--override onHeld=cancel"));
   expect(accept, "cancelling is offered").toBeDefined();
   await scene.fleet.ask({ do: "resume", who: "test", accept: ["onHeld=cancel"] });
   expect((await scene.fleet.settled()).life, scene.fleet.sentence).toMatchObject({ is: "ended", how: "done" });

@@ -43,7 +43,7 @@ describe("maintenance mode that is switched on after the plan", () => {
     const { fleet } = scene;
     const run = await fleet.settled();
     const commands = choicesOf(run, fleet.definition).map(({ command }) => command);
-    expect(commands).toEqual(["muster resume bi.1", "muster resume bi.1 --accept paused:e2", "muster abort bi.1"]);
+    expect(commands).toEqual(["muster resume bi.1", "muster resume bi.1 --override paused:e2", "muster abort bi.1"]);
     await fleet.ask({ do: "resume", who, accept: [] });
     expect((await fleet.settled()).life).toMatchObject({ is: "paused", rule: "paused" });
     scene.hosts.fault("*:paused", false);

@@ -1,0 +1,25 @@
+/** The request that a person would make for a run, without what only its order or the controller has added. Pure. */
+
+import type { ChangeRequest, RequestOptions } from "../../shared/advice/format-request.ts";
+import { OPTION_ROWS } from "../../shared/plan-options.ts";
+import { omitTasks } from "../../shared/tasks.ts";
+import { isHonoured } from "../../shared/verbs.ts";
+import type { PlanOptions } from "./plan-types.ts";
+
+const RUN_OPTIONS = new Set(["set", ...OPTION_ROWS.flatMap(([name, { isOfRun }]) => (isOfRun ? name : []))]);
+
+export const selectRunFlags = (options: PlanOptions): RequestOptions =>
+  Object.fromEntries(Object.entries(options).filter(([name]) => RUN_OPTIONS.has(name)));
+
+export const repeatRunRequest = (verb: string, cluster: string, options: PlanOptions): ChangeRequest => ({
+  verb,
+  clusters: [cluster],
+  options: selectRunFlags(isHonoured("before", verb) ? options : omitTasks(options)),
+});
+
+/** Of a drain or a return. */
+export const repeatHostRequest = (verb: string, hosts: readonly string[], options: PlanOptions): ChangeRequest => ({
+  verb,
+  clusters: [],
+  options: { ...selectRunFlags(omitTasks(options)), nodes: [], byGroup: false, hosts, job: options.job },
+});
