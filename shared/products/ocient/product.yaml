@@ -593,9 +593,14 @@ conditions:
       - that: rolehostd.active == "active"
         says: '"rolehostd up"'
         else: '"rolehostd is " + rolehostd.active'
-    hopeless:
-      - that: lat.active == "failed" && lat.result in ["exit-code", "signal", "core-dump", "start-limit-hit"] && rolehostd.active == "active" && has(mark.lat)
+    failed:
+      - that: lat.active == "failed"
         says: '"LAT failed (" + lat.result + ")"'
+      - that: lat.active == "inactive" && lat.loaded != "not-found"
+        says: '"LAT has ended"'
+      # With Restart= its unit may never stay failed.
+      - that: lat.sub.startsWith("auto-restart") && lat.result != "success" && lat.restarts > 0
+        says: '"LAT failed again (" + lat.result + ")"'
     steady: { looks: 2, apart: 50ms }
   lat-starting: { says: LAT is starting, all: [{ that: lat.active == "activating" }] }
   lat-stopping: { says: LAT is stopping, all: [{ that: lat.active == "deactivating" }] }

@@ -108,7 +108,7 @@ export interface Pipeline {
 /** Scheduled events. Those with a `run` are cancelled once the unit has another process or none. */
 export type Due =
   | Timed<"initialised" | "crashes" | "rotates" | "segments-back", { node: string; run: number }>
-  | Timed<"may-quiesce" | "lat-stops" | "killed", { node: string; run: number }>
+  | Timed<"may-quiesce" | "lat-stops" | "lat-fails" | "killed", { node: string; run: number }>
   | Timed<"stop-times-out" | "restarts", { node: string; unit: UnitName; run: number }>
   | Timed<"lat-gone" | "boots", { node: string }>
   | Timed<"quorum-forms" | "log-grows">

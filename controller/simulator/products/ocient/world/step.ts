@@ -21,7 +21,7 @@ import type { Call, Due, UnitName, World } from "./state.ts";
 import { beginStatements, connect } from "./statements.ts";
 import { answerShow, beginSystemctl, SOME_PID } from "./systemctl.ts";
 import { LOG_GROWS_MS, SHOW_MS } from "./timings.ts";
-import { endUnit, failStart, KILLED, restartUnit } from "./units.ts";
+import { endUnit, failLat, failStart, KILLED, restartUnit } from "./units.ts";
 
 export const step = stepBy<World, Due, LogEffect>({
   scheduled: {
@@ -35,6 +35,7 @@ export const step = stepBy<World, Due, LogEffect>({
     "may-quiesce": mayQuiesce,
     "stop-times-out": stopTimesOut,
     "lat-stops": latStops,
+    "lat-fails": failLat,
     killed: (scene, { node, run }) => killUnit(scene, node, "rolehostd", run),
     "lat-gone": ({ world }, { node }) => {
       hostOf(world, node).latLingers = false;

@@ -47,6 +47,8 @@ function begin(scene: Scene, node: string, name: UnitName, unit: Unit): void {
   unit.startNext = false;
   if (name === "rolehostd" && hasFault(scene.world, node, "crashes-later"))
     schedule(scene, 180_000, { kind: "crashes", node, run: unit.run });
+  if (name === "lat" && hasFault(scene.world, node, "lat-fails"))
+    schedule(scene, 0, { kind: "lat-fails", node, run: unit.run });
   if (name === "rolehostd") rolehostdBegan(scene, node);
   else hostOf(scene.world, node).latLingers = false;
 }
@@ -78,6 +80,13 @@ export function failStart(scene: Scene, { node, run }: { node: string; run: numb
   if (unitOf(scene.world, node, "rolehostd")?.run !== run || !isAlive(scene.world, node, "rolehostd")) return;
   logError(scene, node, "storage", "cannot open the metadata store: Input/output error");
   endUnit(scene, node, "rolehostd", { result: "exit-code", code: 1, status: 1 });
+}
+
+/** A simulated host has no journal, so the error goes into its only log. */
+export function failLat(scene: Scene, { node, run }: { node: string; run: number }): void {
+  if (unitOf(scene.world, node, "lat")?.run !== run || !isAlive(scene.world, node, "lat")) return;
+  logError(scene, node, "lat", "java.net.BindException: Address already in use");
+  endUnit(scene, node, "lat", { result: "exit-code", code: 1, status: 1 });
 }
 
 /** RestartSec has passed. */

@@ -105,6 +105,11 @@ const EFFECTS: Record<string, (virtual: VirtualWorld) => void> = {
     v.pass(2_000);
     expect(told.exit).toBe(0);
   },
+  "ldr1:lat-fails": (v) => {
+    v.systemctl("ldr1", "stop", "lat");
+    expect(v.systemctl("ldr1", "start", "lat").exit).toBe(0);
+    expect(v.state("ldr1", "lat")).toBe("failed/failed exit-code");
+  },
   "ldr1:lat-missing": (v) => {
     expect(v.show("ldr1", "lat").LoadState).toBe("not-found");
     expect(v.systemctl("ldr1", "stop", "lat").exit).toBe(5);
