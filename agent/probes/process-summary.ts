@@ -2,25 +2,13 @@
  * Which processes belong to a product, and what is published of each (pure): its program, and what the definition asks for. Never its
  * command line, which may hold secrets in too many notations to recognise them.
  */
+
 import { basename, isAbsolute, join, normalize } from "node:path";
+import type { declareProcesses } from "../../shared/results/kind-results.ts";
+import type { Result } from "../../shared/results/result.ts";
 import { DENIED, type ProcessEntry } from "./process-entry.ts";
 
-export interface SeenProcess {
-  readonly pid: number;
-  readonly name: string;
-  /** The path of the executable, for people; the name if it cannot be read. */
-  readonly shown: string;
-  /** Values of the options that the definition names, from the whole command line; null if the option is not given. */
-  readonly arguments: Readonly<Record<string, string | null>>;
-  /** Whether the command line contains the texts that the definition names. */
-  readonly contains: Readonly<Record<string, boolean>>;
-  readonly user: string;
-  readonly tty: string;
-  /** Only with `named`: its systemd service or scope, or "". */
-  readonly unit?: string;
-  /** Only with `containers`: it runs in one, and uses the node's data or ports. */
-  readonly inContainer?: true;
-}
+export type SeenProcess = Result<ReturnType<typeof declareProcesses>>["processes"][number];
 
 /** The longest path in Linux. A longer value is left out, never cut. */
 const LONGEST_VALUE = 4096;

@@ -8,7 +8,7 @@ import type { RawOutput } from "../state/observation.ts";
 export type Variables = Readonly<Record<string, string>>;
 
 /** The result is published, so it must hold no secret. An error makes the probe unknown, with its message as the reason. */
-export type Inspection = (host: InspectedHost, inputs: Variables) => Promise<object>;
+export type Inspection<Value = object> = (host: InspectedHost, inputs: Variables) => Promise<Value>;
 
 export interface InspectedHost {
   readonly user: string;

@@ -2,27 +2,14 @@
  * Parses `pg_controldata`: how far one copy of a PostgreSQL database has come, running or not. Source: PostgreSQL documentation,
  * pg_controldata. The labels are those of an English locale (LC_ALL=C).
  */
+import type { FORMAT_RESULTS } from "../results/format-results.ts";
+import type { Result } from "../results/result.ts";
 import { shortenText } from "../shorten-text.ts";
 import type { RawOutput } from "../state/observation.ts";
 import type { ParseResult } from "./parser.ts";
 import { sanitizeLines } from "./sanitize.ts";
 
-export interface ControlData {
-  readonly systemId: string;
-  /** E.g. "shut down", "in production", "in archive recovery". */
-  readonly state: string;
-  /** Timeline of the location below. */
-  readonly timeline: number;
-  /**
-   * How far it certainly has come, as printed, e.g. "0/5000028": the latest checkpoint's write-ahead log location or, on a replica, its
-   * minimum recovery ending location if that is further (it replays past its leader's last checkpoint).
-   */
-  readonly location: string;
-  /** The same position in bytes, so that two copies of one database can be compared. Exact below 2^53. */
-  readonly position: number;
-  /** Only in recovery, if the latest checkpoint is that of a leader's shutdown: the position at which its record ends at the latest. */
-  readonly shutdownEnd?: number;
-}
+export type ControlData = Result<(typeof FORMAT_RESULTS)["controldata"]>;
 
 /** A checkpoint record has up to 120 bytes, and may span a page header of up to 40. */
 const CHECKPOINT_BYTES = 160;

@@ -1,6 +1,7 @@
 /** Picks the lines that say what went wrong from what a server or a command wrote. Pure. */
 
-import type { NodeActivity } from "../state/process-activity.ts";
+import type { countedError, errorsResult, excerpt } from "../results/kind-results.ts";
+import type { Result } from "../results/result.ts";
 import { groupNeighbours } from "../text.ts";
 import { sanitizeLines } from "./sanitize.ts";
 import { withoutSecrets } from "./without-secrets.ts";
@@ -15,40 +16,13 @@ export interface ErrorTexts {
   readonly always?: readonly string[] | undefined;
 }
 
-export interface Excerpt {
-  /** Set if it is from another node than the one that failed. */
-  readonly node?: string;
-  /** The unit's journal, or a file. */
-  readonly source: string;
-  readonly lines: readonly string[];
-}
+export type Excerpt = Result<typeof excerpt>;
 
-export interface Errors {
-  /** The most telling error, on one line; empty if there is none. */
-  readonly first: string;
-  readonly excerpts: readonly Excerpt[];
-}
+export type Errors = Pick<ErrorsValue, "first" | "excerpts">;
 
-export interface CountedError {
-  readonly text: string;
-  /** In the part of the log that was read. */
-  readonly count: number;
-}
+export type CountedError = Result<typeof countedError>;
 
-/** The value of an `errors` probe. */
-export interface ErrorsValue extends Errors {
-  /** The node's last command, since whose start the logs were read. Null if it has none in an open run. */
-  readonly command: string | null;
-  /** The lines of all excerpts, for expressions. */
-  readonly text: string;
-  /** Why a log is missing. */
-  readonly unread: readonly string[];
-  /** The errors since that command, and those of the last half minute. Missing from older agents. */
-  readonly counted?: readonly CountedError[];
-  readonly recent?: readonly CountedError[];
-  /** Missing soon after a command, and from older agents. */
-  readonly activity?: NodeActivity;
-}
+export type ErrorsValue = Result<typeof errorsResult>;
 
 const USUAL = ["fatal", "panic", "critical", "error", "exception", "fail", "denied", "cannot", "can't", "unable"];
 /** Together they fill a screen. */

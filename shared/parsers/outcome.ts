@@ -1,17 +1,12 @@
 /** Reads how a validator ended. Unlike in other formats a failure is a value, and its words are published without secrets. */
+import type { FORMAT_RESULTS } from "../results/format-results.ts";
+import type { Result } from "../results/result.ts";
 import type { RawOutput } from "../state/observation.ts";
 import type { ParseResult } from "./parser.ts";
 import { sanitizeLines } from "./sanitize.ts";
 import { withoutSecrets } from "./without-secrets.ts";
 
-export interface Outcome {
-  readonly ok: boolean;
-  readonly exit: number;
-  /** The last lines of its error output, or else of its output, as one. */
-  readonly says: string;
-  /** The last lines of its output, then those of its error output. */
-  readonly lines: readonly string[];
-}
+export type Outcome = Result<(typeof FORMAT_RESULTS)["outcome"]>;
 
 /** EX_TEMPFAIL: a script says so that it could not check. */
 export const CANNOT_TELL = 75;

@@ -1,5 +1,7 @@
 /** The type of all parsers. */
+
 import { LIMITS } from "../limits.ts";
+import type { Declarations, Result } from "../results/result.ts";
 import type { FailureCode } from "../state/failure-code.ts";
 import type { RawOutput, Yield } from "../state/observation.ts";
 
@@ -11,6 +13,11 @@ export type ParseResult<T> =
   | { readonly ok: true; readonly value: T; readonly doubt?: string; readonly shown?: unknown }
   | { readonly ok: false; readonly reason: string; readonly code?: FailureCode };
 export type Parser = (raw: RawOutput) => ParseResult<unknown>;
+
+/** A parser without a declared result, or one that yields something else, does not compile. */
+export type ParsersOf<Formats extends Declarations> = {
+  readonly [Name in keyof Formats]: (raw: RawOutput) => ParseResult<Result<Formats[Name]>>;
+};
 
 /** The result of a probe with this output. */
 export function yieldOf(read: ParseResult<unknown>): Yield {

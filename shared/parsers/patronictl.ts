@@ -7,21 +7,15 @@ import { parseJson } from "../document/parse-json.ts";
 import { parseYaml, toData } from "../document/parse-yaml.ts";
 import { tryOr } from "../errors.ts";
 import { LIMITS } from "../limits.ts";
+import type { FORMAT_RESULTS } from "../results/format-results.ts";
+import type { Result } from "../results/result.ts";
 import type { RawOutput } from "../state/observation.ts";
 import { type AsciiTable, columnName, type Row, readAsciiTables } from "./ascii-table.ts";
 import { firstOutputLine } from "./first-output-line.ts";
 import type { ParseResult } from "./parser.ts";
 import { sanitizeLines } from "./sanitize.ts";
 
-export interface PatroniList {
-  /** Name of the scope; empty if an empty list names none. */
-  readonly cluster: string;
-  /** Postgres's system identifier; null if not printed, or if the cluster is not initialised yet. */
-  readonly systemId: string | null;
-  /** Maintenance mode. Only the table shows it; the machine formats never do, and read as false. */
-  readonly paused: boolean;
-  readonly members: readonly PatroniMember[];
-}
+export type PatroniList = Result<(typeof FORMAT_RESULTS)["patronictl"]>;
 
 /** A complete member list, or why there is none. Never a part of one, because a missing row would look like a missing member. */
 export function readPatronictl(raw: RawOutput): ParseResult<PatroniList> {
@@ -131,20 +125,7 @@ function tsvRows(data: readonly string[]): Row[] | null {
 
 // Parses one row of a Patroni member list by column name, because columns differ between versions.
 
-export interface PatroniMember {
-  /** As printed: often a full host name. */
-  readonly member: string;
-  /** `host`, or `host:port` if the port is not 5432; empty if the member never published one. */
-  readonly host: string;
-  /** "unknown" for a word outside Patroni's set. */
-  readonly role: "leader" | "replica" | "sync_standby" | "quorum_standby" | "standby_leader" | "unknown";
-  /** As printed, e.g. "running", "streaming", "restart failed (running)". */
-  readonly state: string;
-  /** Null if the member reports none. */
-  readonly timeline: number | null;
-  /** Mebibytes behind the leader, the larger of received and replayed; null if the cell is empty, as for the leader. */
-  readonly lagMb: number | null | "unknown";
-}
+export type PatroniMember = PatroniList["members"][number];
 
 function memberOf(row: Row): PatroniMember {
   const text = (column: string) => row.get(column) ?? "";

@@ -5,19 +5,20 @@
 
 import { normalizeText } from "../document/decode-text.ts";
 import { explainTooDense } from "../document/output-size.ts";
+import type { FORMAT_RESULTS } from "../results/format-results.ts";
 import { bundledReaders } from "./bundled-readers.ts";
 import { readControldata } from "./controldata.ts";
 import { readFields, readProperties } from "./fields.ts";
 import { readJson } from "./json.ts";
 import { readOutcome } from "./outcome.ts";
-import type { Parser } from "./parser.ts";
+import type { Parser, ParsersOf } from "./parser.ts";
 import { readPatronictl } from "./patronictl.ts";
 import { readNumber, readPath, readPlainText } from "./plain-text.ts";
 import { mergeParsers } from "./product-readers.ts";
 import { readSupervisorctl } from "./supervisorctl.ts";
 import { readSystemctlShow } from "./systemctl-show.ts";
 
-const shared: Readonly<Record<string, Parser>> = {
+const shared: ParsersOf<typeof FORMAT_RESULTS> = {
   supervisorctl: readSupervisorctl,
   patronictl: readPatronictl,
   controldata: readControldata,

@@ -2,27 +2,18 @@
  * Parses `supervisorctl status`: one row per service, or that no supervisor is running. Source: Supervisor's supervisorctl and states;
  * products that wrap it print the same format.
  */
+
+import type { FORMAT_RESULTS } from "../results/format-results.ts";
+import type { Result } from "../results/result.ts";
 import { shortenText } from "../shorten-text.ts";
 import type { RawOutput } from "../state/observation.ts";
 import type { ParseResult } from "./parser.ts";
 import { sanitizeLines } from "./sanitize.ts";
+import { SERVICE_STATES } from "./state-words.ts";
 
-export interface SupervisorStatus {
-  /** "down" only if supervisorctl says that no supervisor is running; unreadable output is "unknown". */
-  readonly supervisor: "up" | "down" | "unknown";
-  readonly services: readonly SupervisedService[];
-}
+export type SupervisorStatus = Result<(typeof FORMAT_RESULTS)["supervisorctl"]>;
 
-interface SupervisedService {
-  /** `name`, or `group:name`. */
-  readonly name: string;
-  /** A state of Supervisor's own set, upper case; "UNKNOWN" for any other word. */
-  readonly state: string;
-  /** Null if the row has none. */
-  readonly pid: number | null;
-  /** The row's free text, e.g. "pid 7, uptime 12 days, 3:04:05"; empty while STARTING or STOPPING. */
-  readonly detail: string;
-}
+type SupervisedService = SupervisorStatus["services"][number];
 
 /** Always yields a value. Ignores the exit code: some versions exit 0 for STARTING, BACKOFF and STOPPING. */
 export function readSupervisorctl(raw: RawOutput): ParseResult<SupervisorStatus> {
@@ -55,11 +46,11 @@ function candidateOf(line: string): Candidate | null {
   if (!match) return null;
   const [, name = "", gap = "", word = "", detail = ""] = match;
   if (name.endsWith(":") || LOG_LEVEL.test(name) || DATE.test(name)) return null;
-  const known = STATES.has(word);
+  const state = SERVICE_STATES.find((known) => known === word);
   const pid = /^pid (\d{1,10})\b/.exec(detail)?.[1];
   return {
-    service: { name, state: known ? word : "UNKNOWN", pid: pid ? Number(pid) : null, detail: detail.trim() },
-    known,
+    service: { name, state: state ?? "UNKNOWN", pid: pid ? Number(pid) : null, detail: detail.trim() },
+    known: state !== undefined,
     padded: gap.length > 1 || gap === "\t",
   };
 }
@@ -73,8 +64,6 @@ function isCollapsed(all: readonly Candidate[]): boolean {
   return known.length > 0 && known.every((row) => !row.padded);
 }
 
-/** supervisor/states.py */
-const STATES = new Set(["STOPPED", "STARTING", "RUNNING", "BACKOFF", "STOPPING", "EXITED", "FATAL", "UNKNOWN"]);
 const LOG_LEVEL = /^\[?(?:TRACE|DEBUG|INFO|NOTICE|WARN|WARNING|ERROR|CRITICAL)\]?$/;
 const DATE = /^\[?\d{4}-\d\d-\d\d/;
 /** The supervisor answered but does not know the requested name. */

@@ -1,10 +1,14 @@
 /**
  * Parses `systemctl show UNIT`. Source: systemctl(1), org.freedesktop.systemd1(5).
  */
+
+import type { FORMAT_RESULTS } from "../results/format-results.ts";
+import type { Result } from "../results/result.ts";
 import type { RawOutput } from "../state/observation.ts";
 import { propertyPairs } from "./fields.ts";
 import { firstOutputLine } from "./first-output-line.ts";
 import type { ParseResult } from "./parser.ts";
+import { ACTIVE_STATES, LOAD_STATES } from "./state-words.ts";
 
 /** The requested properties, in this order. */
 export const UNIT_PROPERTIES = [
@@ -18,24 +22,7 @@ export const UNIT_PROPERTIES = [
   "TimeoutStopUSec",
 ] as const;
 
-export interface UnitShown {
-  /** Systemd's name for it, e.g. "db.service"; null if not printed. */
-  readonly unit: string | null;
-  /** A LoadState, e.g. "loaded", "not-found"; "unknown" for any other word, or if not printed. */
-  readonly loaded: string;
-  /** An ActiveState; "unknown" for any other word. */
-  readonly active: string;
-  /** As printed, e.g. "running", "dead", "stop-sigterm"; "unknown" if not printed. */
-  readonly sub: string;
-  /** 0 if it has none; null, not 0, if not printed (no service, or not requested). */
-  readonly mainPid: number | null;
-  /** As printed, e.g. "success", "timeout", "signal"; "unknown" if not printed. */
-  readonly result: string;
-  /** Restarts by systemd itself since the unit was started; null if not printed (before systemd 235). */
-  readonly restarts: number | null;
-  /** How long a stop may take before systemd kills the unit; null if unlimited or unreadable. */
-  readonly stopTimeoutSeconds: number | null;
-}
+export type UnitShown = Result<(typeof FORMAT_RESULTS)["systemctl-show"]>;
 
 /** One unit. A missing unit (`not-found`) is a result; output without ActiveState is unreadable. */
 export function readSystemctlShow(raw: RawOutput): ParseResult<UnitShown> {
@@ -61,21 +48,8 @@ export function readSystemctlShow(raw: RawOutput): ParseResult<UnitShown> {
   };
 }
 
-/** systemd's src/basic/unit-def.c */
-const LOAD_STATES = new Set(["stub", "loaded", "not-found", "bad-setting", "error", "merged", "masked"]);
-const ACTIVE_STATES = new Set([
-  "active",
-  "reloading",
-  "inactive",
-  "failed",
-  "activating",
-  "deactivating",
-  "maintenance",
-  "refreshing",
-]);
-
-const word = (text: string | undefined, known: ReadonlySet<string>) =>
-  text !== undefined && known.has(text) ? text : "unknown";
+const word = <Word extends string>(text: string | undefined, known: readonly Word[]): Word | "unknown" =>
+  known.find((one) => one === text) ?? "unknown";
 
 /** Null for `[not set]` and anything else that is not a number. */
 const count = (text: string | undefined) => (text !== undefined && /^\d{1,15}$/.test(text) ? Number(text) : null);

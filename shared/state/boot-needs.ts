@@ -1,4 +1,6 @@
 /** What a `needs` probe reports about volumes and the next boot, beside its outcome. */
+import type { dataFolder } from "../results/kind-results.ts";
+import type { Result } from "../results/result.ts";
 
 export const BOOT_CHECKS = ["mounted-at-boot", "created-at-boot"] as const;
 export type BootCheck = (typeof BOOT_CHECKS)[number];
@@ -10,16 +12,7 @@ export interface BootFinding {
   readonly says: string;
 }
 
-export interface DataFolder {
-  readonly path: string;
-  /** The folder has an entry other than lost+found and hidden ones. */
-  readonly present: boolean;
-  /** The mount point of its file system. */
-  readonly volume: string;
-  readonly inMemory: boolean;
-  /** The folder is empty because the node's unit mounts its volume only when it starts. */
-  readonly mountedByStart: boolean;
-}
+export type DataFolder = Result<typeof dataFolder>;
 
 export interface BootNeeds {
   /** Empty if the next boot brings every path back. Older agents leave it out. */

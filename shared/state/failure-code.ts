@@ -1,6 +1,6 @@
 /** Why a probe has no value, for decisions. The reason beside it is for people. A released code never changes its meaning. */
 
-const FAILURE_CODES = [
+export const FAILURE_CODES = [
   "tls-required",
   "tls-ca",
   "tls-name",

@@ -1,15 +1,13 @@
 /**
  * Decides how much of an HTTP response's body is published (pure).
  */
+
 import { LIMITS } from "../limits.ts";
 import { sanitizedJson } from "../parsers/sanitize.ts";
+import type { httpResult } from "../results/kind-results.ts";
+import type { Result } from "../results/result.ts";
 
-export interface HttpBody {
-  /** Left out if longer than 64 KiB, never cut: a condition might need what was cut off. */
-  readonly body?: string;
-  /** The whole body parsed, with sanitized texts; null if it is not a JSON object or array, or is longer than 256 KiB. */
-  readonly json: unknown;
-}
+export type HttpBody = Pick<Result<typeof httpResult>, "body" | "json">;
 
 export function httpBody(text: string): HttpBody {
   const bytes = Buffer.from(text);

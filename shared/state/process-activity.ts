@@ -1,29 +1,12 @@
 /** What the processes of a node are doing, for a wait that makes no progress. Pure. */
+
 import { inOneUnit } from "../duration-text.ts";
+import type { nodeActivity } from "../results/kind-results.ts";
+import type { Result } from "../results/result.ts";
 
-/** It holds nothing of the command line but the definition's own words. */
-export interface ProcessActivity {
-  readonly pid: number;
-  readonly parent: number;
-  /** The kernel's name for it. */
-  readonly name: string;
-  /** Its systemd service or scope, or "". */
-  readonly unit: string;
-  /** Those of the definition's `titles` that its title has. */
-  readonly titles: readonly string[];
-  /** `io`: one of its threads was in an uninterruptible wait at both ends of the sample. */
-  readonly state: "stopped" | "io" | "running" | "sleeping";
-  /** Of one core. */
-  readonly cpuPercent: number;
-  readonly ageSeconds: number;
-}
+export type ProcessActivity = NodeActivity["processes"][number];
 
-export interface NodeActivity {
-  /** The most telling ones first. */
-  readonly processes: readonly ProcessActivity[];
-  /** With those that are not listed. */
-  readonly count: number;
-}
+export type NodeActivity = Result<typeof nodeActivity>;
 
 /** An agent samples processes once the node's last command is this old. Most commands have reached their goal by then. */
 export const SAMPLED_AFTER_MS = 10_000;

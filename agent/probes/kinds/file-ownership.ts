@@ -7,18 +7,14 @@ import type { Stats } from "node:fs";
 import { lstat, opendir, stat } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { LIMITS } from "../../../shared/limits.ts";
+import type { ownedResult } from "../../../shared/results/kind-results.ts";
+import type { Result } from "../../../shared/results/result.ts";
 import { answerUnknown, type More, type ProbeAnswer, seen } from "../probe-answer.ts";
 import type { ProbeDependencies } from "../probe-dependencies.ts";
 
-interface FileOwnershipValue {
-  /** Files of other owners: the first 20, and how many more. */
-  readonly strangers: readonly (Stranger | More)[];
-}
+type FileOwnershipValue = Result<typeof ownedResult>;
 
-interface Stranger {
-  readonly path: string;
-  readonly owner: string;
-}
+type Stranger = Exclude<FileOwnershipValue["strangers"][number], More>;
 
 export interface FileOwnershipScan {
   /** Folders. A missing folder counts as empty. */

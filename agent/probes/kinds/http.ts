@@ -1,12 +1,15 @@
 /**
  * The http probe: one GET. A refused connection is a result (nothing listens); a timeout is unknown.
  */
+
 import type { IncomingMessage } from "node:http";
 import type { RequestOptions } from "node:https";
 import type { ConnectionOptions, TLSSocket } from "node:tls";
 import type { HttpRequest } from "../../../shared/definition/schema/probe-schema.ts";
 import { formatDuration } from "../../../shared/duration-text.ts";
 import { LIMITS } from "../../../shared/limits.ts";
+import type { httpResult } from "../../../shared/results/kind-results.ts";
+import type { Result } from "../../../shared/results/result.ts";
 import type { Failure } from "../../../shared/state/failure-code.ts";
 import { beginsLikeJson, type HttpBody, httpBody } from "../../../shared/state/http-body.ts";
 import { describeError } from "../../../shared/text.ts";
@@ -14,12 +17,7 @@ import { CannotAsk, cannotAsk, noAnswer, type ProbeAnswer, seen, unknown } from 
 import { readSecret } from "./secret.ts";
 import { explainTlsFailure, NEEDS_CERTIFICATE, readTlsOptions } from "./tls.ts";
 
-/** Invalid UTF-8 in the body becomes U+FFFD. */
-interface HttpValue extends HttpBody {
-  /** Null if the connection was refused. */
-  readonly status: number | null;
-  readonly reachable: "yes" | "refused";
-}
+type HttpValue = Result<typeof httpResult>;
 
 /** `expectsAccess`: a status that refuses the request is unknown instead of a value. */
 export async function httpProbe(

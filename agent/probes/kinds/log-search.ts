@@ -8,26 +8,11 @@ import { type FileHandle, open } from "node:fs/promises";
 import { LIMITS } from "../../../shared/limits.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import { withoutSecrets } from "../../../shared/parsers/without-secrets.ts";
+import type { linesResult } from "../../../shared/results/kind-results.ts";
+import type { Result } from "../../../shared/results/result.ts";
 import { type ProbeAnswer, seen, unknown } from "../probe-answer.ts";
 
-interface LogSearchValue {
-  readonly exists: boolean;
-  /** `DEVICE:INODE`: a change means that the log was rotated. */
-  readonly file: string | null;
-  /** Size in bytes when the search began. */
-  readonly size: number;
-  /** Offset of the newest matching line; null if there is none since `searchedFrom`. */
-  readonly lastAt: number | null;
-  /**
-   * The line without its line end, as far as it is written; invalid UTF-8 becomes U+FFFD. Left out if longer than 4 KiB, or if something in
-   * it looks like a secret.
-   */
-  readonly line?: string | null;
-  /** Then, for people: the first 4 KiB, without secrets. */
-  readonly shown?: string;
-  /** Lines that begin before this byte were not searched. */
-  readonly searchedFrom: number;
-}
+type LogSearchValue = Result<typeof linesResult>;
 
 export interface LogSearch {
   readonly file: string;

@@ -1,7 +1,10 @@
 /** Whether a host has what a start needs: the unit and its programs, files that the server's user can read, and room to write. */
+
 import { existsSync } from "node:fs";
 import type { ProbeOf } from "../../../shared/definition/schema/probe-schema.ts";
 import { CANNOT_TELL, type Outcome, toOutcome } from "../../../shared/parsers/outcome.ts";
+import type { needsResult } from "../../../shared/results/kind-results.ts";
+import type { Result } from "../../../shared/results/result.ts";
 import { BOOT_CHECKS } from "../../../shared/state/boot-needs.ts";
 import type { Yield } from "../../../shared/state/observation.ts";
 import { describeError } from "../../../shared/text.ts";
@@ -108,9 +111,10 @@ export async function needsProbe(
   if (faults.length === 0 && doubt) return { yields: doubt };
   const boot =
     typeof ofBoot === "string" ? { boot: BOOT_CHECKS.map((check) => ({ check, known: false, says: ofBoot })) } : ofBoot;
-  return { yields: seen({ ...toOutcome(faults.flatMap(({ lines }) => lines)), ...boot }) };
+  return { yields: seen({ ...toOutcome(faults.flatMap(({ lines }) => lines)), ...boot } satisfies NeedsValue) };
 }
 
+type NeedsValue = Result<typeof needsResult>;
 type Examine = (pairs: readonly string[], user?: string) => Promise<Yield[]>;
 
 const listPrograms = ({ unit }: NextStart): string[] =>

@@ -9,20 +9,16 @@ import { dirname, join, resolve } from "node:path";
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import { aborted } from "node:util";
 import { listPids } from "../../../shared/proc-stat.ts";
+import type { declareProcesses } from "../../../shared/results/kind-results.ts";
+import type { Result } from "../../../shared/results/result.ts";
 import type { AccountLookup } from "../../host/accounts.ts";
 import { readListeningSockets } from "../listening-ports.ts";
-import { answerUnknown, firstOf, type More, type ProbeAnswer, seen } from "../probe-answer.ts";
+import { answerUnknown, firstOf, type ProbeAnswer, seen } from "../probe-answer.ts";
 import type { ProbeDependencies } from "../probe-dependencies.ts";
 import { DENIED, type ProcessEntry, type Program, readProcess, readUnit } from "../process-entry.ts";
-import { isNamed, isStartedAs, matchProcess, type SeenProcess, seenProcess } from "../process-summary.ts";
+import { isNamed, isStartedAs, matchProcess, seenProcess } from "../process-summary.ts";
 
-export interface ProcessesValue {
-  /** `partial`: processes of users other than the product's could not be inspected. */
-  readonly visible: "all" | "partial";
-  readonly processes: readonly SeenProcess[];
-  /** Other processes of the product's user, such as a forgotten shell or an administrator's job: the first ones, and how many more. */
-  readonly others: readonly (SeenProcess | More)[];
-}
+export type ProcessesValue = Result<ReturnType<typeof declareProcesses>>;
 
 /** Processes read per turn of the event loop: about 3 ms. */
 const CHUNK = 64;

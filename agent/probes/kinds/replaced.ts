@@ -2,12 +2,15 @@
  * The replaced probe: which programs, libraries and files of settings have changed on disk since some processes loaded them, and which
  * resource limits these processes have.
  */
+
 import { open, readdir, readFile, readlink, realpath, stat } from "node:fs/promises";
 import { basename, isAbsolute, join, normalize } from "node:path";
 import { aborted } from "node:util";
 import { formatDuration } from "../../../shared/duration-text.ts";
 import { LIMITS } from "../../../shared/limits.ts";
 import { type ProcStat, parseProcStat } from "../../../shared/proc-stat.ts";
+import type { replacedResult } from "../../../shared/results/kind-results.ts";
+import type { Result } from "../../../shared/results/result.ts";
 import type { ProcessLimits } from "../../../shared/state/process-limits.ts";
 import { describeError } from "../../../shared/text.ts";
 import { type ProbeAnswer, seen, unknown } from "../probe-answer.ts";
@@ -23,12 +26,7 @@ export interface ReplacedSearch {
   readonly withinMs: number;
 }
 
-interface ReplacedValue {
-  readonly programs: readonly string[];
-  readonly settings: readonly string[];
-  /** Missing if they cannot be read. */
-  readonly limits?: readonly ProcessLimits[];
-}
+type ReplacedValue = Result<typeof replacedResult> & { readonly limits?: readonly ProcessLimits[] };
 
 /** Whoever names more has named a server's workers, which map what it maps. */
 const MOST_PROCESSES = 64;

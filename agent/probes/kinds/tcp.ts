@@ -2,14 +2,15 @@
  * The tcp probe: whether each port is open. "Closed" needs a refused connection that no listener of this host contradicts; anything else is
  * unknown.
  */
+
 import { createConnection, type Socket } from "node:net";
+import type { portsResult } from "../../../shared/results/kind-results.ts";
+import type { Result } from "../../../shared/results/result.ts";
 import type { Listeners, ReadListeners } from "../listening-ports.ts";
 import { type ProbeAnswer, seen } from "../probe-answer.ts";
 
-type PortState = "open" | "closed" | "unknown";
-interface PortsValue {
-  readonly ports: readonly { readonly port: number; readonly state: PortState; readonly reason?: string }[];
-}
+type PortState = PortsValue["ports"][number]["state"];
+type PortsValue = Result<typeof portsResult>;
 interface Target {
   readonly address: string;
   readonly port: number;

@@ -19,7 +19,7 @@ export function addCheck(program: MusterCommand): void {
       const { checkFiles } = await import("../offline/check-file.ts");
       const { GivenFiles } = await import("../offline/given-files.ts");
       const given = new GivenFiles(paths, (line) => context.terminal.err(line));
-      const checked = checkFiles(given);
+      const checked = await checkFiles(given);
       const lines = checked.flatMap(({ file, says, warnings }) => [
         `${sanitize(file)}: ${says}`,
         ...warnings.map((warning) => `Warning: ${warning}.`),

@@ -10,7 +10,6 @@ import { warnOfTwinHosts } from "../../../shared/cluster/names.ts";
 import { toBePinned } from "../../../shared/definition/host-options.ts";
 import { readDefinition, writtenDefinition } from "../../../shared/definition/load-definition.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
-import { findUnreadable } from "../../../shared/definition/validation/expressions.ts";
 import { normalizeText } from "../../../shared/document/decode-text.ts";
 import { listEntries, parseYaml } from "../../../shared/document/parse-yaml.ts";
 import { readText } from "../../../shared/document/read-text.ts";
@@ -38,41 +37,45 @@ interface Checked {
 }
 
 /** Throws InputError with every problem of every file. */
-export function checkFiles(given: GivenFiles): Checked[] {
+export async function checkFiles(given: GivenFiles): Promise<Checked[]> {
   const declared = given.files.flatMap(({ file, text }) => readDeclared(file, text));
   given.recordDuplicates(declared);
   const needs = needsOf([...listClustersBeside(declared.map(({ file }) => resolve(file))), ...declared]);
-  const checked = given.files.flatMap(({ file, text }) => {
+  const checked: Checked[] = [];
+  for (const { file, text } of given.files) {
     try {
-      return [checkFile(file, text, needs)];
+      checked.push(isDefinition(text) ? await checkDefinition(file, text) : checkFile(file, text, needs));
     } catch (error) {
       given.record(error);
-      return [];
     }
-  });
+  }
   given.mustBeValid();
   return checked;
 }
 
-/** `needs`: of the other clusters. Throws InputError with every problem. */
+async function checkDefinition(file: string, text: string): Promise<Checked> {
+  const definition = readDefinition(file, text);
+  // No other file and no other command needs the type checker.
+  const { findTypeFaults } = await import("../../../shared/definition/typing/find-type-faults.ts");
+  const { product, digest, procedures, roles } = definition;
+  const faults = findTypeFaults({ ...writtenDefinition(file, text), value: definition });
+  const warnings = [
+    ...(definition.warnings ?? []),
+    ...faults.map(({ line, message, fix }) => `line ${line}: ${message}; ${fix}`),
+  ];
+  const offers = definition.proxy
+    ? `a proxy that can ${Object.keys(definition.actions).join(", ")}`
+    : `${Object.keys(procedures).join(", ")} for ${Object.keys(roles).join(", ")}`;
+  const says = `valid definition of ${product}@${digest}: ${offers}`;
+  return { file, kind: "product", name: product, digest, says, warnings };
+}
+
+/** Checks a cluster file. `needs`: of the other clusters. Throws InputError with every problem. */
 export function checkFile(
   file: string,
   text = readText(file, LIMITS.clusterFile.bytes),
   needs: Needs = new Map(),
 ): Checked {
-  if (isDefinition(text)) {
-    const definition = readDefinition(file, text);
-    const { product, digest, procedures, roles } = definition;
-    const warnings = [
-      ...(definition.warnings ?? []),
-      ...findUnreadable({ ...writtenDefinition(file, text), value: definition }),
-    ];
-    const offers = definition.proxy
-      ? `a proxy that can ${Object.keys(definition.actions).join(", ")}`
-      : `${Object.keys(procedures).join(", ")} for ${Object.keys(roles).join(", ")}`;
-    const says = `valid definition of ${product}@${digest}: ${offers}`;
-    return { file, kind: "product", name: product, digest, says, warnings };
-  }
   const { cluster, definition } = readCluster(file, text, knownProducts(file));
   const problems = [
     ...missingKeys(file, text, cluster, definition),

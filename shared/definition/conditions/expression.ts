@@ -2,7 +2,7 @@
  * Compiles CEL expressions once with @marcbachmann/cel-js and evaluates them without I/O. An expression that cannot be evaluated is
  * unknown, never false.
  */
-import { Environment, type ParseResult } from "@marcbachmann/cel-js";
+import { Environment, type EnvironmentOptions, type ParseResult } from "@marcbachmann/cel-js";
 import { formatDuration, inTwoUnits } from "../../duration-text.ts";
 import { LIMITS } from "../../limits.ts";
 import { withoutSecrets } from "../../parsers/without-secrets.ts";
@@ -179,6 +179,9 @@ export function freeNames(source: string): ReadonlySet<string> {
 /** For what else reads an expression without evaluating it. */
 export const syntaxTree = (source: string): unknown => compile(source).ast;
 
+/** For checking types: the same functions, and room for declarations. */
+export const copyEnvironment = (options?: EnvironmentOptions): Environment => environment.clone(options);
+
 class Undecided extends Error {}
 
 /**
@@ -219,7 +222,7 @@ function runnable(source: string): ParseResult {
   return program;
 }
 
-interface SyntaxNode {
+export interface SyntaxNode {
   readonly op: string;
   readonly args: unknown;
   readonly start: number;
@@ -243,7 +246,7 @@ function listValues(tree: unknown): { node: SyntaxNode; bound: ReadonlySet<strin
 }
 
 /** `bound`: the variables of the loops around a node. */
-function visit(
+export function visit(
   node: unknown,
   bound: ReadonlySet<string>,
   see: (node: SyntaxNode, bound: ReadonlySet<string>) => void,

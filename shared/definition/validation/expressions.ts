@@ -38,31 +38,6 @@ export function badExpressions(document: ReadDocument<DefinitionFile>): Problem[
   });
 }
 
-/**
- * Names and fields that never have a value where they stand. They are warnings: the rest of such a definition works, and it must keep
- * loading.
- */
-export function findUnreadable(document: ReadDocument<DefinitionFile>): string[] {
-  const probes = Object.keys(document.value.probes).map(variableOf);
-  return [...listExpressions(document.value)].flatMap(({ path, source }) => {
-    const { names, nodeFields } = READABLE[findPlace(path)];
-    const known = new Set([
-      ...probes,
-      ...TYPE_NAMES,
-      ...names,
-      ...(path[0] === "values" ? ["found", "failed", "failureCode"] : []),
-      ...nodeFields.map((field) => `node.${field}`),
-    ]);
-    const fields = freeNames(source).has("node") ? [...fieldsRead(source, "node")] : [];
-    return [...freeNames(source), ...fields.map((field) => `node.${field}`)]
-      .filter((name) => !known.has(name))
-      .map(
-        (name) =>
-          `line ${document.lineOf([...path])} reads ${name}, which never has a value there. It can read probes, ${names.join(", ")}; of node: ${nodeFields.join(", ")}`,
-      );
-  });
-}
-
 /** Warnings for expressions that read the command line of a process, which the first release published. */
 export function findCommandLines({ value, lineOf }: ReadDocument<DefinitionFile>): string[] {
   const fix = "Use its name or shown, or the probe's arguments or contains";
@@ -76,7 +51,7 @@ export function findCommandLines({ value, lineOf }: ReadDocument<DefinitionFile>
     );
 }
 
-function findPlace([section, entry, key, , part]: readonly PropertyKey[]): Place {
+export function findPlace([section, entry, key, , part]: readonly PropertyKey[]): Place {
   if (section === "values") return "value";
   if (section === "options") return "found";
   if (section === "discover" || section === "discovery" || (section === "proxy" && entry === "backends"))
@@ -106,7 +81,7 @@ function unnamedValues(source: string, values: Readonly<Record<string, string>>)
 
 const TEXT = /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'/g;
 
-interface Written {
+export interface Written {
   readonly path: readonly PropertyKey[];
   readonly source: string;
   /** The only names that have a value there; left out: all. */

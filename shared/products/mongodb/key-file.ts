@@ -1,10 +1,13 @@
 /** The key file, with which the members of a set log in to each other. No key leaves the host. */
+
 import { pbkdf2 } from "node:crypto";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import type { InspectedHost } from "../../inspection/inspection.ts";
+import type { Result } from "../../results/result.ts";
 import type { Configuration } from "./configuration.ts";
 import { parseKeyFile } from "./parse-texts.ts";
+import type { logins } from "./results.ts";
 
 const KEY_LENGTH = { least: 6, most: 1024 };
 /** Even a short fingerprint would help to guess a shorter key. */
@@ -31,12 +34,7 @@ export async function findKeyFault(host: InspectedHost, { get, listPaths }: Conf
   return null;
 }
 
-interface MemberLogins {
-  /** The fingerprint of each key, "x509" and "none". Two members must have one in common. */
-  readonly accepted: readonly string[];
-  /** Whether the key file was written after the server started. */
-  readonly isNewer: boolean;
-}
+type MemberLogins = Result<typeof logins>;
 
 export async function describeLogins(
   host: InspectedHost,

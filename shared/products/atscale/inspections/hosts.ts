@@ -1,8 +1,10 @@
 /** The names of the cluster's hosts in atscale.yaml, one on each line. Nothing else is returned: the file may hold passwords. */
+
 import type { Inspection } from "../../../inspection/inspection.ts";
 import { findSetting, parseSettings, readSetting } from "../../../inspection/settings.ts";
+import type { Results } from "../results.ts";
 
-export const inspect: Inspection = async (host, { file = "" }) => {
+export const inspect: Inspection<Results["atscale/hosts"]> = async (host, { file = "" }) => {
   const content = await host.readFile(file);
   if (content === null) throw new Error(`${file} does not exist`);
   // A file without this key names no other host.

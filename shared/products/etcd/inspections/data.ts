@@ -1,12 +1,14 @@
 /** Whether etcd's next start would find the member's data. Only headers are read. `pids`: of the running server, if any. */
+
 import { join } from "node:path";
 import { type InspectedHost, type Inspection, Unreadable } from "../../../inspection/inspection.ts";
 import { isOpenIn } from "../../../inspection/is-open-in.ts";
 import { toOutcome } from "../../../parsers/outcome.ts";
 import { listLogFiles, locateData, readConfiguration } from "../configuration.ts";
 import { DATABASE_HEAD_BYTES, hasLogHeader, LOG_HEAD_BYTES, readDatabaseSize } from "../parse-files.ts";
+import type { Results } from "../results.ts";
 
-export const inspect: Inspection = async (host, { pids = "" }) => {
+export const inspect: Inspection<Results["etcd/data"]> = async (host, { pids = "" }) => {
   const { data, wal } = locateData(await readConfiguration(host));
   try {
     const fault =

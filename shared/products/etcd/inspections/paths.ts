@@ -1,8 +1,10 @@
 /** The files and folders that etcd's next start would use. */
+
 import type { Inspection } from "../../../inspection/inspection.ts";
 import { locateData, readConfiguration } from "../configuration.ts";
+import type { Results } from "../results.ts";
 
-export const inspect: Inspection = async (host) => {
+export const inspect: Inspection<Results["etcd/paths"]> = async (host) => {
   const configuration = await readConfiguration(host);
   const { command, file, get } = configuration;
   const secured = ["", "peer-"].filter((side) => /https:|unixs:/.test(get(`listen-${side || "client-"}urls`)));

@@ -1,10 +1,12 @@
 /** Whether etcd's next start would listen where the other members expect it. `urls`: its peer URLs in the member list. */
+
 import { isReachedAt, type Listener, resolveName } from "../../../inspection/addresses.ts";
 import type { Inspection } from "../../../inspection/inspection.ts";
 import { toOutcome } from "../../../parsers/outcome.ts";
 import { parseUrls, readConfiguration } from "../configuration.ts";
+import type { Results } from "../results.ts";
 
-export const inspect: Inspection = async (host, { urls = "" }) => {
+export const inspect: Inspection<Results["etcd/peer-address"]> = async (host, { urls = "" }) => {
   const configured = (await readConfiguration(host)).get("listen-peer-urls") || "http://localhost:2380";
   const listeners: (Listener & { scheme: string })[] = [];
   for (const { scheme, name, port } of parseUrls(configured)) {

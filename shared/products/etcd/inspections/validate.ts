@@ -1,4 +1,5 @@
 /** Whether etcd would accept the configuration of its next start. With --version it parses its flags, but reads neither variables nor file. */
+
 import { isIP } from "node:net";
 import { canBind } from "../../../inspection/addresses.ts";
 import { type InspectedHost, type Inspection, Unreadable } from "../../../inspection/inspection.ts";
@@ -6,12 +7,13 @@ import { InvalidSettings } from "../../../inspection/settings.ts";
 import { toOutcome } from "../../../parsers/outcome.ts";
 import { type Configuration, isOn, parseUrls, readConfiguration } from "../configuration.ts";
 import { findWrongType } from "../parse-files.ts";
+import type { Results } from "../results.ts";
 
 const REJECTION =
   /(flag provided but not defined|flag needs an argument|bad flag syntax|invalid value|invalid boolean).*|'[^'\n]*' is not a valid flag/;
 const LONGEST_ELECTION_MS = 50_000;
 
-export const inspect: Inspection = async (host) => {
+export const inspect: Inspection<Results["etcd/validate"]> = async (host) => {
   try {
     const configuration = await readConfiguration(host);
     const { command } = configuration;

@@ -1,12 +1,14 @@
 /** The files that MariaDB's next start would use, and the settings that decide whether it joins its cluster again. */
+
 import type { InspectedHost, Inspection } from "../../../inspection/inspection.ts";
 import { listValues, listWrittenPaths } from "../../mysql/ask-server.ts";
 import { isOn, parseOptions } from "../../mysql/server-options.ts";
 import { type Configuration, readConfiguration } from "../configuration.ts";
 import { listObstacles } from "../obstacles.ts";
 import { parseProviderOptions } from "../provider-options.ts";
+import type { Results } from "../results.ts";
 
-export const inspect: Inspection = async (host, inputs) => {
+export const inspect: Inspection<Results["galera/next-start"]> = async (host, inputs) => {
   const configuration = await readConfiguration(host, inputs);
   const { settings, faults } = configuration;
   if (!settings.datadir)

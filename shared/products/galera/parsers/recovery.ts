@@ -4,13 +4,11 @@ import { propertyPairs } from "../../../parsers/fields.ts";
 import { firstOutputLine } from "../../../parsers/first-output-line.ts";
 import type { ParseResult } from "../../../parsers/parser.ts";
 import { sanitizeLines } from "../../../parsers/sanitize.ts";
+import type { Result } from "../../../results/result.ts";
 import type { RawOutput } from "../../../state/observation.ts";
+import type { formats } from "../results.ts";
 
-export interface RecoveredPosition {
-  readonly "--wsrep_start_position": string;
-  readonly uuid: string;
-  readonly seqno: number;
-}
+export type RecoveredPosition = Result<(typeof formats)["galera-recovery"]>;
 
 /** With wsrep_gtid_mode, MariaDB's own GTID follows a comma. */
 const POSITION = /^([0-9a-f-]{36}):(-1|\d{1,15})(,\d+-\d+-\d+)?$/;

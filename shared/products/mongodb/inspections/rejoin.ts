@@ -2,16 +2,22 @@
  * Whether a running member would return to its set. `me` is its name in rs.conf(); `setName`, `port` and `pids` are those of the running server.
  * Each part of the result serves one check. A part that could not be read has only `unread`, with the reason.
  */
+
 import { join } from "node:path";
 import { isReachedAt, resolveName } from "../../../inspection/addresses.ts";
 import type { InspectedHost, Inspection } from "../../../inspection/inspection.ts";
 import { isOpenIn } from "../../../inspection/is-open-in.ts";
 import { type Outcome, toOutcome } from "../../../parsers/outcome.ts";
+import type { Result } from "../../../results/result.ts";
 import { describeError } from "../../../text.ts";
 import { type Configuration, listListeners, readConfiguration } from "../configuration.ts";
 import { describeLogins } from "../key-file.ts";
+import type { program, Results } from "../results.ts";
 
-export const inspect: Inspection = async (host, { me = "", setName = "", port = "", pids = "" }) => {
+export const inspect: Inspection<Results["mongodb/rejoin"]> = async (
+  host,
+  { me = "", setName = "", port = "", pids = "" },
+) => {
   const configuration = await readConfiguration(host);
   const explain = (error: unknown) => ({ unread: toOutcome([describeError(error)]).says });
   return {
@@ -48,7 +54,7 @@ async function checkData(host: InspectedHost, { dbPath }: Configuration, pids: s
 }
 
 /** A program opens data whose featureCompatibilityVersion is its own series, the one before, or the last major release. */
-async function describeProgram(host: InspectedHost, { command }: Configuration): Promise<object> {
+async function describeProgram(host: InspectedHost, { command }: Configuration): Promise<Result<typeof program>> {
   const { stdout } = await host.run([command.program, "--version"], command);
   const [major, minor] = /^db version v(\d+)\.(\d+)/m.exec(stdout)?.slice(1).map(Number) ?? [];
   if (major === undefined || minor === undefined) throw new Error("mongod --version printed no version");

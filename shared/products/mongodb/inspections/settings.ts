@@ -1,9 +1,11 @@
 /** The set and the paths of mongod's next start. A tab separates several paths. */
+
 import { dirname } from "node:path";
 import type { Inspection } from "../../../inspection/inspection.ts";
 import { readConfiguration } from "../configuration.ts";
+import type { Results } from "../results.ts";
 
-export const inspect: Inspection = async (host) => {
+export const inspect: Inspection<Results["mongodb/settings"]> = async (host) => {
   const { get, listPaths, setName, dbPath } = await readConfiguration(host);
   const hasTls = get("net.tls.mode", "net.ssl.mode") !== "disabled";
   const listTlsFiles = (...names: string[]): string[] =>

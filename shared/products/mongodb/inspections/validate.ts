@@ -1,10 +1,12 @@
 /** Whether mongod would start with its configuration: what --outputConfig rejects, and faults that mongod notices only later. */
+
 import { join } from "node:path";
 import { canBind } from "../../../inspection/addresses.ts";
 import { type InspectedHost, type Inspection, Unreadable } from "../../../inspection/inspection.ts";
 import { toOutcome } from "../../../parsers/outcome.ts";
 import { type Configuration, listListeners, Rejected, readConfiguration } from "../configuration.ts";
 import { findKeyFault } from "../key-file.ts";
+import type { Results } from "../results.ts";
 
 const METADATA_BYTES = 4096;
 /** By their names in storage.bson: the options that cannot change once a folder has data. */
@@ -13,7 +15,7 @@ const FIXED_OPTIONS = {
   directoryForIndexes: "storage.wiredTiger.engineConfig.directoryForIndexes",
 };
 
-export const inspect: Inspection = async (host) => {
+export const inspect: Inspection<Results["mongodb/validate"]> = async (host) => {
   try {
     const configuration = await readConfiguration(host);
     const fault =

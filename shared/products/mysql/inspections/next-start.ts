@@ -1,7 +1,9 @@
 /** The files that MySQL's next start would use, and the settings that decide whether it can join its group again. */
+
 import type { Inspection, Variables } from "../../../inspection/inspection.ts";
 import { listValues, listWrittenPaths } from "../ask-server.ts";
 import { findServer, readSettings } from "../configuration.ts";
+import type { Results } from "../results.ts";
 import { isOn } from "../server-options.ts";
 
 /** A member is not admitted if one of these differs from the group's. */
@@ -16,7 +18,7 @@ const GROUP_WIDE = {
   switches: ["group_replication_single_primary_mode", "group_replication_enforce_update_everywhere_checks"],
 };
 
-export const inspect: Inspection = async (host, inputs) => {
+export const inspect: Inspection<Results["mysql/next-start"]> = async (host, inputs) => {
   const server = await findServer(host, inputs);
   const settings = await readSettings(host, server);
   const secured = [

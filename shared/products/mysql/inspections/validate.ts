@@ -2,10 +2,12 @@
  * Whether MySQL would accept the configuration of its next start.
  * `installed`: the running server's plugin libraries and component variables, or "?" if it is stopped.
  */
+
 import type { InspectedHost, Inspection, ServerCommand } from "../../../inspection/inspection.ts";
 import { toOutcome } from "../../../parsers/outcome.ts";
 import { askServer, listOptions } from "../ask-server.ts";
 import { findServer, listErrors } from "../configuration.ts";
+import type { Results } from "../results.ts";
 import { findUnknownOption } from "../server-options.ts";
 
 /** The validator exits with 0 after these errors. */
@@ -15,7 +17,7 @@ const FATAL =
 const NOT_REPEATED = /^--([\w-]+\.|[^=]*(password|pwd|secret|token|secret[-_]id)=)/;
 const KEYRING_ERROR = /^Component component_keyring_file reported/;
 
-export const inspect: Inspection = async (host, inputs) => {
+export const inspect: Inspection<Results["mysql/validate"]> = async (host, inputs) => {
   const { command, keyring } = await findServer(host, inputs);
   if (keyring.fault) return { ...toOutcome([keyring.fault]), lacksKeys: true };
   const faults = await listFaults(host, command, inputs.installed ?? "?");

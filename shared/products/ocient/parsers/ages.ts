@@ -1,13 +1,12 @@
 /** Parses `ps -o pid= -o etimes= -C NAME`: how long each process of that name has run, in containers too. */
+
 import { firstOutputLine } from "../../../parsers/first-output-line.ts";
 import type { ParseResult } from "../../../parsers/parser.ts";
+import type { Result } from "../../../results/result.ts";
 import type { RawOutput } from "../../../state/observation.ts";
+import type { formats } from "../results.ts";
 
-export interface ProcessAge {
-  /** Null in captures of earlier releases, which asked only for the age. */
-  readonly pid: number | null;
-  readonly seconds: number;
-}
+export type ProcessAge = Result<(typeof formats)["ps-ages"]>["processes"][number];
 
 /** ps exits with 1 and prints nothing if there is none. */
 export function readAges(raw: RawOutput): ParseResult<{ readonly processes: readonly ProcessAge[] }> {

@@ -2,25 +2,17 @@
  * Parses running queries from pyocient's output of `SELECT ... FROM sys.queries`. The spelling of the columns is not documented, so several
  * are accepted.
  */
+
 import type { ParseResult } from "../../../parsers/parser.ts";
 import type { DataRow } from "../../../parsers/rows.ts";
+import type { Result } from "../../../results/result.ts";
 import type { RawOutput } from "../../../state/observation.ts";
+import type { formats } from "../results.ts";
 import { readRows } from "./rows.ts";
 
-interface RunningQuery {
-  /** The id for CANCEL and KILL; null if no column has it. */
-  readonly id: string | null;
-  readonly user: string | null;
-  /** Null if no column has it, or its format is unknown. */
-  readonly elapsedSeconds: number | null;
-  /** As printed; "unknown" if no column has it. */
-  readonly status: string;
-  readonly sql: string | null;
-}
+type RunningQuery = Queries["queries"][number];
 
-export interface Queries {
-  readonly queries: readonly RunningQuery[];
-}
+export type Queries = Result<(typeof formats)["pyocient-queries"]>;
 
 /** Rows without any column of a query are not a list of queries, and unreadable. */
 export function readQueries(raw: RawOutput): ParseResult<Queries> {

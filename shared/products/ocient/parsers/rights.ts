@@ -2,17 +2,14 @@
  * Parses the system-wide grants in `sys.privileges`, each with the current user as `login`. The vendor's sample shows
  * VIEW on a type of object as a privilege and a target. It shows neither of the two read here, so several spellings are accepted.
  */
+
 import type { ParseResult } from "../../../parsers/parser.ts";
+import type { Result } from "../../../results/result.ts";
 import type { RawOutput } from "../../../state/observation.ts";
+import type { formats } from "../results.ts";
 import { readRows } from "./rows.ts";
 
-/** False means that no grant to the user was seen. The user may still have the right through a role or group. */
-export interface Rights {
-  readonly queries: boolean;
-  readonly pipelines: boolean;
-  /** Why the grants could not be read. Empty if they could. */
-  readonly error: string;
-}
+export type Rights = Result<(typeof formats)["pyocient-rights"]>;
 
 /** A failure is a value too, so that a plan can say what was not checked, and why. */
 export function readRights(raw: RawOutput): ParseResult<Rights> {

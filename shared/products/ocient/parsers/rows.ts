@@ -6,15 +6,14 @@
 import { firstOutputLine } from "../../../parsers/first-output-line.ts";
 import { jsonInText } from "../../../parsers/json.ts";
 import type { ParseResult } from "../../../parsers/parser.ts";
-import { type DataRow, dataRows } from "../../../parsers/rows.ts";
+import { dataRows } from "../../../parsers/rows.ts";
 import { listLines } from "../../../parsers/sanitize.ts";
+import type { Result } from "../../../results/result.ts";
 import { shortenText } from "../../../shorten-text.ts";
 import type { RawOutput } from "../../../state/observation.ts";
+import type { formats } from "../results.ts";
 
-export interface Rows {
-  /** Column names in lower case. */
-  readonly rows: readonly DataRow[];
-}
+export type Rows = Result<(typeof formats)["pyocient-rows"]>;
 
 /**
  * All rows, or why there are none. Zero rows print nothing at all, so empty output means no rows only if nothing else was printed. The exit

@@ -3,10 +3,12 @@
  * pg_stat_archiver cannot tell a command that hangs from one that is empty or not found, and it needs a login. So this reads the
  * archiver's process and its status files, on a primary and on a standby alike.
  */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { inOneUnit } from "../../../duration-text.ts";
 import type { InspectedHost, Inspection } from "../../../inspection/inspection.ts";
 import { formatCount } from "../../../text.ts";
+import type { Results } from "../results.ts";
 
 /** Debian's unit gives the whole shutdown this long. */
 const OVERDUE_MS = 30_000;
@@ -19,14 +21,10 @@ const SUMMARISE_STATUS = String.raw`cd "/proc/$1/cwd/pg_wal/archive_status" || e
 echo "$(find . -name '*.ready' | wc -l)/$(find . -name '*.ready' -printf '%T@\n' | sort -n | head -n 1)/$(find . -name '*.done' -printf '%C@\n' | sort -n | tail -n 1)"`;
 const LIST_CHILDREN = 'cd /proc && grep -lsx "PPid:[[:space:]]*$1" [0-9]*/status';
 
-interface Verdict {
-  /** `behind`: it archives, but files are overdue. `failing`: it archives nothing, and no attempt hangs. */
-  readonly state: "off" | "current" | "behind" | "failing" | "stuck";
-  readonly says: string;
-}
+type Verdict = Results["patroni/archiver"];
 
 /** `pids`: the node's processes with the word archiver in their title, separated by commas. */
-export const inspect: Inspection = async (host, { pids = "" }): Promise<Verdict> => {
+export const inspect: Inspection<Verdict> = async (host, { pids = "" }) => {
   for (const pid of pids.match(/\d+/g) ?? [])
     if (TITLE.test(await readTitle(host, pid))) return judgeArchiver(host, pid);
   return { state: "off", says: "" };

@@ -1,13 +1,15 @@
 /** Why a member's next start would fail, or "", and the paths that it would use, one on each line. */
+
 import { dirname, join } from "node:path";
 import { type InspectedHost, type Inspection, Unreadable } from "../../../inspection/inspection.ts";
 import { findSetting } from "../../../inspection/settings.ts";
 import { requireMatchingKey } from "../certificates.ts";
 import { type Configuration, loadConfiguration, PROGRAMS, StartFault } from "../configuration.ts";
 import { examinePostgres } from "../examine-postgres.ts";
+import type { Results } from "../results.ts";
 import { addCreatedFolder, type StartPaths } from "../start-paths.ts";
 
-export const inspect: Inspection = async (host) => {
+export const inspect: Inspection<Results["patroni/paths"]> = async (host) => {
   const paths: StartPaths = { reads: [], writes: [], creates: [], certificates: [], hba: [], hbaAtStart: [] };
   let fault = "";
   try {
@@ -18,8 +20,16 @@ export const inspect: Inspection = async (host) => {
     if (!(error instanceof StartFault || error instanceof Unreadable)) throw error;
     fault = error.message;
   }
-  const lists = Object.entries(paths).map(([need, found]) => [need, found.filter(Boolean).join("\n")]);
-  return { ...Object.fromEntries(lists), fault };
+  const list = (need: keyof StartPaths): string => paths[need].filter(Boolean).join("\n");
+  return {
+    reads: list("reads"),
+    writes: list("writes"),
+    creates: list("creates"),
+    certificates: list("certificates"),
+    hba: list("hba"),
+    hbaAtStart: list("hbaAtStart"),
+    fault,
+  };
 };
 
 async function examinePatroni(host: InspectedHost, config: Configuration, paths: StartPaths): Promise<void> {

@@ -2,18 +2,14 @@
  * Parses find's listing of marker files under RABBITMQ_MNESIA_BASE, one `SECONDS NODE/FILE` per line. A node rewrites `rabbit_serial` at every
  * boot, with Mnesia and with Khepri; `rabbitmqctl force_boot` creates `force_load`.
  */
+
 import type { ParseResult } from "../../../parsers/parser.ts";
 import { listLines } from "../../../parsers/sanitize.ts";
+import type { Result } from "../../../results/result.ts";
 import type { RawOutput } from "../../../state/observation.ts";
+import type { formats } from "../results.ts";
 
-export interface NodeFolder {
-  readonly name: string;
-  /** When a node last booted from it, in seconds by its host's clock. */
-  readonly booted: number;
-  readonly forced: boolean;
-  /** The random ids of its Raft stores, Khepri's among them. A new installation has other ones. */
-  readonly stores: readonly string[];
-}
+export type NodeFolder = Result<(typeof formats)["rabbitmq-folders"]>["nodes"][number];
 
 const NEVER = -1;
 const LINE = /^(\d{1,12})(?:\.\d+)? ([^/]+)(?:\/(.+))?$/;

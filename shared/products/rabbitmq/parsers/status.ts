@@ -1,19 +1,14 @@
 /**
  * Parses `rabbitmqctl cluster_status --formatter json` of RabbitMQ 3.8 to 4.2, and explains its failures.
  */
+
 import { readJson } from "../../../parsers/json.ts";
 import type { ParseResult } from "../../../parsers/parser.ts";
+import type { Result } from "../../../results/result.ts";
 import type { RawOutput } from "../../../state/observation.ts";
+import type { formats } from "../results.ts";
 
-/** RabbitMQ's own keys, and these. */
-export interface ClusterStatus extends Readonly<Record<string, unknown>> {
-  /** False if the Erlang VM answers but RabbitMQ is stopped in it. All lists are empty then. */
-  readonly appRunning: boolean;
-  /** Disk and RAM nodes, running or not. */
-  readonly members: readonly string[];
-  readonly running_nodes: readonly string[];
-  readonly khepri: boolean;
-}
+export type ClusterStatus = Result<(typeof formats)["rabbitmq-status"]>;
 
 /** Far above any real cluster; it bounds the work of splitting joined names. */
 const MOST_MEMBERS = 256;

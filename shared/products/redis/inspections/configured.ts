@@ -1,15 +1,17 @@
 /** What the next start of a server or Sentinel needs, and how it would talk to the others. */
+
 import { dirname, resolve } from "node:path";
 import type { InspectedHost, Inspection } from "../../../inspection/inspection.ts";
 import { type Configuration, demandsLogin, readNextConfiguration } from "../configuration.ts";
 import { listCopiedLines } from "../conflicts.ts";
+import type { Results } from "../results.ts";
 
 const KEY_FILES = ["tls-key-file", "tls-client-key-file", "tls-ca-cert-file", "tls-dh-params-file"];
 const SHOWN_LINES = 3;
 
-const toWord = (holds: boolean): string => (holds ? "yes" : "no");
+const toWord = (holds: boolean): "yes" | "no" => (holds ? "yes" : "no");
 
-export const inspect: Inspection = async (host, { config = "", role }) => {
+export const inspect: Inspection<Results["redis/configured"]> = async (host, { config = "", role }) => {
   const { configuration } = await readNextConfiguration(host, config);
   const { files, folder, get, isOn, list } = configuration;
   const usesTls = Number(get("tls-port")) > 0 || isOn("tls-replication");

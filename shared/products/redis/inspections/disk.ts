@@ -1,22 +1,27 @@
 /** The role and the data that a server's next start would load. No key or value leaves the host, only 16 bits of a checksum. */
+
 import { dirname, join } from "node:path";
 import { type InspectedHost, type Inspection, Unreadable } from "../../../inspection/inspection.ts";
+import type { Result } from "../../../results/result.ts";
 import { type Configuration, mayWrite, readConfiguration } from "../configuration.ts";
 import { listLogs, readEnding, readLastWrites, readSnapshot, type Snapshot } from "../data-files.ts";
 import type { Directive } from "../parsers/directives.ts";
+import type { Results, storedData } from "../results.ts";
+
+type StoredData = Result<typeof storedData> & { readonly damage: string };
 
 /** Enough for the last command. The inspection `log` reads more, but only before a start. */
 const TAIL_BYTES = 4096;
 const DESCRIBE_FOLDER = 'cd -P -- "$1" && pwd && stat -f -c %T . && test -w .';
 
-export const inspect: Inspection = async (host, { config = "" }) => {
+export const inspect: Inspection<Results["redis/disk"]> = async (host, { config = "" }) => {
   const configuration = await readConfiguration(host, config).catch((cause: Error) => {
     throw cause instanceof Unreadable
       ? new Error(`${cause.message} (check the options config and user)`, { cause })
       : cause;
   });
   const { file, folder, get, isOn, list } = configuration;
-  const read = (): Promise<object> => readData(host, configuration);
+  const read = (): Promise<StoredData> => readData(host, configuration);
   const [data, rewritable, addresses, described] = await Promise.all([
     // The end of a rewrite replaces the files of a running server.
     read().catch(read),
@@ -45,7 +50,7 @@ function findMaster(replicaof: Directive | undefined): string | null {
   return port.toLowerCase() === "one" ? null : address;
 }
 
-async function readData(host: InspectedHost, configuration: Configuration): Promise<object> {
+async function readData(host: InspectedHost, configuration: Configuration): Promise<StoredData> {
   const path = join(configuration.folder, configuration.get("dbfilename") || "dump.rdb");
   const entry = await host.stat(path);
   const snapshot: Snapshot | null = entry?.type === "file" ? await readSnapshot(host, path, entry.size) : null;
@@ -66,7 +71,11 @@ async function readData(host: InspectedHost, configuration: Configuration): Prom
   };
 }
 
-async function readLogs(host: InspectedHost, configuration: Configuration, hasSnapshot: boolean): Promise<object> {
+async function readLogs(
+  host: InspectedHost,
+  configuration: Configuration,
+  hasSnapshot: boolean,
+): Promise<Omit<StoredData, "offset" | "history">> {
   const logs = await listLogs(host, configuration);
   const baseFile = logs.find(({ kind }) => kind === "snapshot");
   const [base, { writes, damage }] = await Promise.all([
@@ -84,7 +93,7 @@ async function readLogs(host: InspectedHost, configuration: Configuration, hasSn
   };
 }
 
-const describeTime = (writtenMs: number): object => ({
+const describeTime = (writtenMs: number): Pick<StoredData, "writtenMs" | "written"> => ({
   writtenMs,
   written: new Date(writtenMs).toISOString(),
 });

@@ -1,12 +1,14 @@
 /** Whether a server or Sentinel would accept the configuration of its next start. */
+
 import { type InspectedHost, type Inspection, Unreadable, type Variables } from "../../../inspection/inspection.ts";
 import { toOutcome } from "../../../parsers/outcome.ts";
 import { type Configuration, describePlace, mayWrite, readNextConfiguration } from "../configuration.ts";
 import { listDuplicates } from "../conflicts.ts";
+import type { Results } from "../results.ts";
 
 const LAST_LINE = "end-of-check";
 
-export const inspect: Inspection = async (host, inputs) => {
+export const inspect: Inspection<Results["redis/validate"]> = async (host, inputs) => {
   try {
     return toOutcome(await listFaults(host, inputs));
   } catch (error) {

@@ -1,13 +1,16 @@
 /** Parses the `KEY VALUE` lines that the probe `disk` of earlier definitions prints: a server's configuration, and the data files that its next start would load. */
+
 import { firstOutputLine } from "../../../parsers/first-output-line.ts";
 import type { ParseResult } from "../../../parsers/parser.ts";
 import { sanitizeLines } from "../../../parsers/sanitize.ts";
+import type { Result } from "../../../results/result.ts";
 import type { RawOutput } from "../../../state/observation.ts";
+import type { formats } from "../results.ts";
 import { type Header, parseHeader } from "./snapshot.ts";
 
 const parseHex = (hex: readonly string[]): Header | null => parseHeader(Buffer.from(hex.join(""), "hex"));
 
-export function readDisk(raw: RawOutput): ParseResult<object> {
+export function readDisk(raw: RawOutput): ParseResult<Result<(typeof formats)["redis-disk"]>> {
   const rows = sanitizeLines(raw.stdout).map((line) => line.trim().split(/\s+/));
   const find = (name: string) => rows.findLast(([key]) => key === name)?.slice(1);
   const isOn = (name: string) => find(name)?.[0]?.toLowerCase() === "yes";

@@ -1,12 +1,17 @@
 /** Parses what redis-cli prints for the commands of the probes `server` and `sentinel`. It exits 0 after errors, so only the content counts. */
+
 import { readFields } from "../../../parsers/fields.ts";
 import { firstOutputLine } from "../../../parsers/first-output-line.ts";
 import type { ParseResult } from "../../../parsers/parser.ts";
 import { sanitizeLines } from "../../../parsers/sanitize.ts";
 import { withoutSecrets } from "../../../parsers/without-secrets.ts";
+import type { Result } from "../../../results/result.ts";
 import type { FailureCode } from "../../../state/failure-code.ts";
 import type { RawOutput } from "../../../state/observation.ts";
+import type { formats } from "../results.ts";
 
+type Server = Result<(typeof formats)["redis-server"]>;
+type Sentinel = Result<(typeof formats)["redis-sentinel"]>;
 type Fields = Readonly<Record<string, string | undefined>>;
 
 const SETTINGS = [
@@ -20,7 +25,7 @@ const SETTINGS = [
   "replica-announce-ip",
 ];
 
-export function readServer(raw: RawOutput): ParseResult<object> {
+export function readServer(raw: RawOutput): ParseResult<Server> {
   const [info, lines] = [readInfo(raw), sanitizeLines(raw.stdout)];
   const offset = parseCount(info.master_repl_offset);
   const isReplica = info.role === "slave" && info.master_host !== undefined;
@@ -34,9 +39,8 @@ export function readServer(raw: RawOutput): ParseResult<object> {
     ...(settings?.savesAtStop === false ? [] : [info.rdb_last_bgsave_status]),
     ...(appendOnly ? [info.aof_last_write_status, info.aof_last_bgrewrite_status] : []),
   ];
-  const value = {
+  const value: Server = {
     role: isReplica ? "replica" : "master",
-    // Its own end of a replication link; "" without one.
     address: config?.["replica-announce-ip"] || (/ laddr=\[?([\da-f.:]{1,45})\]?:\d+ /.exec(raw.stdout)?.[1] ?? ""),
     master: info.master_host ?? null,
     linked: info.master_link_status === "up",
@@ -88,7 +92,7 @@ function parseSettings(config: Fields) {
   };
 }
 
-export function readSentinel(raw: RawOutput): ParseResult<object> {
+export function readSentinel(raw: RawOutput): ParseResult<Sentinel> {
   const [info, lines] = [readInfo(raw), sanitizeLines(raw.stdout)];
   const monitored = lines.flatMap((line) => /^master\d+:name=([^,]+),/.exec(line)?.[1] ?? []);
   if (lines.some((line) => line.startsWith("ERR No such master")))

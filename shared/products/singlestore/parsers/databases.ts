@@ -6,22 +6,16 @@
 import { firstOutputLine } from "../../../parsers/first-output-line.ts";
 import type { ParseResult } from "../../../parsers/parser.ts";
 import { sanitizeLines } from "../../../parsers/sanitize.ts";
+import type { Result } from "../../../results/result.ts";
 import type { RawOutput } from "../../../state/observation.ts";
+import type { formats } from "../results.ts";
 import { jsonRows } from "./json-rows.ts";
 import { readRuledTable } from "./ruled-table.ts";
-import { squashed, textOf } from "./words.ts";
+import { DATABASE_STATES, squashed, textOf } from "./words.ts";
 
-interface ListedDatabase {
-  readonly name: string;
-  /** Slaves are replicas, whether sync or async. "unknown" for any other word; null if the cell is empty or NULL, or the column is missing. */
-  readonly role: "master" | "replica" | "reference" | "orphan" | "unknown" | null;
-  /** "unknown" if missing or not one of the vendor's states. */
-  readonly state: string;
-}
+type ListedDatabase = DatabaseList["databases"][number];
 
-export interface DatabaseList {
-  readonly databases: readonly ListedDatabase[];
-}
+export type DatabaseList = Result<(typeof formats)["memsql-databases"]>;
 
 export function readDatabases(raw: RawOutput): ParseResult<DatabaseList> {
   if (raw.exit !== 0) return { ok: false, reason: `it exited with ${raw.exit}: ${firstOutputLine(raw)}` };
@@ -66,7 +60,7 @@ function databaseOf(cells: Cells): ListedDatabase | null {
   return {
     name,
     role: role === null ? null : (ROLES.get(squashed(role).replace(/^a?sync/, "")) ?? "unknown"),
-    state: STATES.has(state) ? state : (RENAMED_STATES.get(state) ?? "unknown"),
+    state: DATABASE_STATES.find((known) => known === state) ?? RENAMED_STATES.get(state) ?? "unknown",
   };
 }
 
@@ -77,17 +71,7 @@ const ROLES = new Map<string, NonNullable<ListedDatabase["role"]>>([
   ["reference", "reference"],
   ["orphan", "orphan"],
 ]);
-const RENAMED_STATES = new Map([
+const RENAMED_STATES = new Map<string, ListedDatabase["state"]>([
   ["transitioning", "transition"],
   ["replicationpaused", "replication-paused"],
-]);
-const STATES = new Set([
-  "recovering",
-  "pending",
-  "transition",
-  "online",
-  "replicating",
-  "provisioning",
-  "unrecoverable",
-  "offline",
 ]);

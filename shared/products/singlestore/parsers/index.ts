@@ -1,11 +1,13 @@
 /** The parsers for the output of SingleStore's own tools. */
-import type { Parser } from "../../../parsers/parser.ts";
+
+import type { ParsersOf } from "../../../parsers/parser.ts";
+import type { formats } from "../results.ts";
 import { readDatabases } from "./databases.ts";
 import { readRows } from "./json-rows.ts";
 import { readNodes } from "./nodes.ts";
 import { readNumbers } from "./numbers.ts";
 
-export const readers: Readonly<Record<string, Parser>> = {
+export const readers: ParsersOf<typeof formats> = {
   "memsql-nodes": readNodes,
   "memsql-numbers": readNumbers,
   "memsql-databases": readDatabases,

@@ -6,7 +6,9 @@ import { firstOutputLine } from "../../../parsers/first-output-line.ts";
 import { jsonInText } from "../../../parsers/json.ts";
 import type { ParseResult } from "../../../parsers/parser.ts";
 import { type DataRow, dataRows } from "../../../parsers/rows.ts";
+import type { Result } from "../../../results/result.ts";
 import type { RawOutput } from "../../../state/observation.ts";
+import type { formats } from "../results.ts";
 
 /** Null if there is no JSON in the output. `key` holds the rows; the tool writes null for an empty list. */
 export function jsonRows(stdout: string, key: string): ParseResult<DataRow[]> | null {
@@ -31,10 +33,7 @@ function listIn(value: unknown, key: string): readonly unknown[] | null {
 
 // Parses `memsqlctl query --json`.
 
-interface Rows {
-  /** Column names in lower case. */
-  readonly rows: readonly DataRow[];
-}
+type Rows = Result<(typeof formats)["memsql-rows"]>;
 
 export function readRows(raw: RawOutput): ParseResult<Rows> {
   if (raw.exit !== 0) return { ok: false, reason: `it exited with ${raw.exit}: ${firstOutputLine(raw)}` };

@@ -6,28 +6,16 @@
 import { firstOutputLine } from "../../../parsers/first-output-line.ts";
 import type { ParseResult } from "../../../parsers/parser.ts";
 import { sanitizeLines } from "../../../parsers/sanitize.ts";
+import type { Result } from "../../../results/result.ts";
 import type { RawOutput } from "../../../state/observation.ts";
+import type { formats } from "../results.ts";
 import { jsonRows } from "./json-rows.ts";
 import { readRuledTable } from "./ruled-table.ts";
 import { squashed, textOf } from "./words.ts";
 
-interface ListedNode {
-  /** Its MemSQL ID as printed: 40 hexadecimal digits; tables show the first 10. */
-  readonly id: string;
-  /** "unknown" for any other word. A stopped node may show no role, because the tool learns it by connecting. */
-  readonly role: "master" | "aggregator" | "leaf" | "unknown";
-  /** Null if the list has none: memsqlctl lists only this host. */
-  readonly host: string | null;
-  readonly port: number | null;
-  readonly process: "running" | "stopped" | "unknown";
-  /** Null if missing. */
-  readonly connectable: boolean | null;
-  readonly recovery: "online" | "recovering" | "recovery_failed" | "unknown";
-}
+type ListedNode = NodeList["nodes"][number];
 
-export interface NodeList {
-  readonly nodes: readonly ListedNode[];
-}
+export type NodeList = Result<(typeof formats)["memsql-nodes"]>;
 
 /** The complete list, or why there is none: an unreachable host makes the tool fail, and an incomplete list is unusable. */
 export function readNodes(raw: RawOutput): ParseResult<NodeList> {

@@ -5,19 +5,13 @@
 
 import { firstOutputLine } from "../../../parsers/first-output-line.ts";
 import type { ParseResult } from "../../../parsers/parser.ts";
+import type { Result } from "../../../results/result.ts";
 import type { RawOutput } from "../../../state/observation.ts";
+import type { formats } from "../results.ts";
 import { jsonRows } from "./json-rows.ts";
 import { squashed, textOf } from "./words.ts";
 
-export interface NodeNumbers {
-  readonly numbers: readonly {
-    /** Its MemSQL ID as printed. */
-    readonly id: string;
-    readonly port: number | null;
-    /** Digits; null if missing, as for a node that has never joined. */
-    readonly number: string | null;
-  }[];
-}
+export type NodeNumbers = Result<(typeof formats)["memsql-numbers"]>;
 
 /** All or none: a node without its MemSQL ID makes the list unreadable. */
 export function readNumbers(raw: RawOutput): ParseResult<NodeNumbers> {

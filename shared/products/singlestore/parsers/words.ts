@@ -11,3 +11,15 @@ export function textOf(cell: unknown): string | null {
   const text = cell.trim();
   return text === "" || text === "NULL" ? null : text;
 }
+
+/** The states of a database that keep their name. */
+export const DATABASE_STATES = [
+  "recovering",
+  "pending",
+  "transition",
+  "online",
+  "replicating",
+  "provisioning",
+  "unrecoverable",
+  "offline",
+] as const;

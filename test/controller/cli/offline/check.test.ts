@@ -16,6 +16,18 @@ test("a user's own definition is valid", async () => {
   expect(exit).toBe(0);
 });
 
+test("a misspelt state is a warning with its line, and the definition stays valid", async () => {
+  const own = join(createTemporaryFolder(), "product.yaml");
+  const text = readFileSync(file("shared/products/atscale/product.yaml"), "utf8").replace('== "open"', '== "opne"');
+  writeFileSync(own, text);
+  const line = text.split("\n").findIndex((one) => one.includes("opne")) + 1;
+  const { exit, stdout } = await muster(["check", own]);
+  expect(stdout.split("\n").slice(1)).toEqual([
+    `Warning: line ${line}: p.state is never "opne"; did you mean open? one of: open, closed, unknown.`,
+  ]);
+  expect(exit).toBe(0);
+});
+
 test("all errors of a definition are reported at once, each with its line and the valid alternatives", async () => {
   const { exit, stdout } = await muster(["check", MISTAKEN, "-o", "json"]);
   expect(exit).toBe(2);

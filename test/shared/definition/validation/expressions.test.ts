@@ -1,12 +1,11 @@
 /**
  * Expressions that compile and could never have a value: each is reported where it stands.
  */
-import { globSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { BUNDLED_PRODUCTS } from "../../../../shared/config/parts.ts";
-import { readDefinition, writtenDefinition } from "../../../../shared/definition/load-definition.ts";
-import { findUnreadable } from "../../../../shared/definition/validation/expressions.ts";
+import { readDefinition } from "../../../../shared/definition/load-definition.ts";
 import { InputError } from "../../../../shared/errors.ts";
 
 const text = readFileSync(join(BUNDLED_PRODUCTS, "atscale/product.yaml"), "utf8");
@@ -48,21 +47,4 @@ test.each([
 test("a probe that waits for its own result is an error", () => {
   const changed = text.replace(`that: services.supervisor == "up" }`, "that: postgres.paused }");
   expect(() => readDefinition("product.yaml", changed)).toThrow(/postgres needs its own result/);
-});
-
-const warningsOf = (source: string, file = "product.yaml") =>
-  findUnreadable({ ...writtenDefinition(file, source), value: readDefinition(file, source) });
-
-test.each([
-  [`that: services.supervisor == "up" }`, "that: size(node.without) == 0 }", "node.without"],
-  [`says: '"0 services"'`, "says: node.hostname", "node.hostname"],
-  [`says: '"0 services"'`, "says: string(size(peers))", "peers"],
-])("what never has a value in its place still loads, with a warning: %#", (right, wrong, name) => {
-  expect(warningsOf(text.replace(right, wrong))).toEqual([expect.stringContaining(`reads ${name}, which never has`)]);
-});
-
-test("bundled definitions read only what has a value", () => {
-  const files = globSync(join(BUNDLED_PRODUCTS, "*/product.yaml"));
-  expect(files.length).toBeGreaterThan(0);
-  expect(files.flatMap((file) => warningsOf(readFileSync(file, "utf8"), file))).toEqual([]);
 });

@@ -1,0 +1,24 @@
+/** What the inspections for Patroni yield. */
+
+import { z } from "zod";
+import type { ResultsOf } from "../../results/result.ts";
+
+export const inspections = {
+  "patroni/archiver": z.object({
+    /** `behind`: it archives, but files are overdue. `failing`: it archives nothing, and no attempt hangs. */
+    state: z.enum(["off", "current", "behind", "failing", "stuck"]),
+    says: z.string(),
+  }),
+  /** The paths are one on each line. */
+  "patroni/paths": z.object({
+    fault: z.string(),
+    reads: z.string(),
+    writes: z.string(),
+    creates: z.string(),
+    certificates: z.string(),
+    hba: z.string(),
+    hbaAtStart: z.string(),
+  }),
+};
+
+export type Results = ResultsOf<typeof inspections>;
