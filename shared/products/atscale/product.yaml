@@ -429,7 +429,15 @@ conditions:
           otherwise: row.state in ["running", "streaming"] && @lagWithinLimit && @onLeadersTimeline
         on: [database, engine]
         says: 'row.role + " " + row.state + " TL " + string(row.timeline)'
-        else: '"Postgres is " + row.role + " " + row.state + (@unelected ? " and Patroni has elected no leader" : "")'
+        else:
+          let:
+            cause:
+              cases:
+                - { when: "@unelected", then: '" and Patroni has elected no leader"' }
+                - { when: 'row.role == "leader" || !(row.state in ["running", "streaming"])', then: '""' }
+                - { when: "!@onLeadersTimeline", then: '", but not on the timeline of a leader"' }
+              otherwise: '", but its lag is not within " + string(option.lagLimitMb) + " MB"'
+          is: '"Postgres is " + row.role + " " + row.state + @cause'
         source: "roles as in postgres_nodes, S1"
       # Where it refuses the login, the listing decides as it did before: a site must not wait for good because Muster may not log in. One that
       # does not answer yet is waited for.
