@@ -35,6 +35,14 @@ export default defineConfig({
     testTimeout: 120_000,
     hookTimeout: 120_000,
     expect: { poll: { timeout: 60_000 } },
+    // Of the tests' own processes: what only a daemon that they start runs is not counted.
+    coverage: {
+      provider: "v8",
+      include: ["{agent,controller,shared}/**/*.ts"],
+      exclude: ["**/generated/**", "**/*.d.ts", "controller/{console,simulator}/**"],
+      reporter: ["text-summary", "html"],
+      reportOnFailure: true,
+    },
     reporters: ["stage-reporter", "closing-line"].map((name) =>
       fileURLToPath(new URL(`test/setup/${name}.ts`, import.meta.url)),
     ),

@@ -33,7 +33,7 @@ const CHECKS = [
   ["biome", "check", "."],
 ];
 const [target = "", ...args] = process.argv.slice(2);
-const runsTests = ["test", "guarantees", "long"].includes(target);
+const runsTests = ["test", "guarantees", "long", "coverage"].includes(target);
 /** What `npm run bench` measures when it is named: `npm run bench -- status`. */
 const benches = {
   "--peers": "test/bench/peers/main.ts",
@@ -53,6 +53,7 @@ const benches = {
 const entries = {
   muster: "controller/cli/main.ts",
   demo: "test/demo/main.ts",
+  coverage: "test/products/clauses/main.ts",
   bench: benchmark(),
   simulate: "test/simulation/main.ts",
   fuzz: "test/fuzz/main.ts",
@@ -161,7 +162,7 @@ function nodeFlags() {
 
 /** Of the muster commands only a rehearsal starts its own server; the others connect to a running one. */
 function needsNats() {
-  if (["test", "simulate", "fuzz"].includes(target)) return false;
+  if (["test", "coverage", "simulate", "fuzz"].includes(target)) return false;
   return target !== "muster" || args[0] === "rehearse";
 }
 
