@@ -3,6 +3,7 @@ import { z } from "zod";
 import * as atscale from "../../products/atscale/results.ts";
 import * as etcd from "../../products/etcd/results.ts";
 import * as galera from "../../products/galera/results.ts";
+import * as haproxy from "../../products/haproxy/results.ts";
 import * as mongodb from "../../products/mongodb/results.ts";
 import * as mysql from "../../products/mysql/results.ts";
 import * as ocient from "../../products/ocient/results.ts";
@@ -29,6 +30,7 @@ export const INSPECTIONS: Declarations = {
   ...atscale.inspections,
   ...etcd.inspections,
   ...galera.inspections,
+  ...haproxy.inspections,
   ...mongodb.inspections,
   ...mysql.inspections,
   ...patroni.inspections,

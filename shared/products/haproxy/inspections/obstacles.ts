@@ -1,15 +1,17 @@
 /** What keeps a drain or a route from having its effect in this HAProxy. */
+
 import type { ProxyObstacle } from "../../../definition/schema/proxy-schema.ts";
 import type { InspectedHost, Inspection } from "../../../inspection/inspection.ts";
 import { describeError } from "../../../text.ts";
 import { mergeServers } from "../answers.ts";
 import { readProcesses } from "../processes.ts";
 import { readConfiguration } from "../read-configuration.ts";
+import type { Results } from "../results.ts";
 
 const WITHOUT_CHECK =
   "HAProxy does not check all of its servers, so the old leader stays marked as down even if it leads again after a failover, and a reload of HAProxy sends writes to it again";
 
-export const inspect: Inspection = async (host, { socket = "" }) => {
+export const inspect: Inspection<Results["haproxy/obstacles"]> = async (host, { socket = "" }) => {
   const { reached, whyIncomplete: why } = await readProcesses(host.askSocket, socket);
   const backends = Map.groupBy(mergeServers(reached), ({ backend }) => backend);
   const obstacles = [...backends].flatMap(([backend, servers]): ProxyObstacle[] => {

@@ -20,10 +20,10 @@ test.each(products)("the bundled definition of %s has no fault", (product) => {
   expect(check(fileOf(product), readFileSync(fileOf(product), "utf8"))).toEqual([]);
 });
 
-test("every parser, and every inspection that a bundled database uses as a probe, has a declared result", () => {
+test("every parser, and every inspection that a bundled definition uses as a probe, has a declared result", () => {
   expect(Object.keys(FORMATS).sort()).toEqual(parserNames.toSorted());
-  const databases = products.map((product) => readFileSync(fileOf(product), "utf8")).filter((t) => !/^proxy:/m.test(t));
-  const used = databases.flatMap((text) => text.match(/(?<=\bname: )[a-z]+\/[a-z-]+/g) ?? []);
+  const texts = products.map((product) => readFileSync(fileOf(product), "utf8"));
+  const used = texts.flatMap((text) => text.match(/(?<=\bname: )[a-z]+\/[a-z-]+/g) ?? []);
   expect(Object.keys(INSPECTIONS).sort()).toEqual([...new Set(used)].sort());
 });
 
