@@ -31,6 +31,7 @@ import { createLaunchTrial } from "./commands/execution/launch-trial.ts";
 import { Output, sweepOutputs } from "./commands/execution/output.ts";
 import { addOwnCalls } from "./commands/execution/own-call-runner.ts";
 import { systemProcessTable } from "./commands/execution/process-table.ts";
+import { addReloadAfterTasks } from "./commands/execution/reloading-runner.ts";
 import type { Runner } from "./commands/execution/runner.ts";
 import { processesInControlGroup, systemdRunner } from "./commands/execution/systemd-runner.ts";
 import { Fence } from "./commands/fence.ts";
@@ -40,6 +41,7 @@ import { lockState, systemDisk } from "./commands/ledger/disk.ts";
 import { findLastIntent, Ledger } from "./commands/ledger/ledger.ts";
 import { NodeGuard } from "./commands/node-guard.ts";
 import type { CommandRequest } from "./commands/resolve-command.ts";
+import { UnitHolds } from "./commands/unit-holds.ts";
 import { systemAccounts } from "./host/accounts.ts";
 import { canSoftReboot, nameBoot } from "./host/boot-id.ts";
 import { IntrusiveJobs, JOB_ID_PREFIX } from "./probes/intrusive/intrusive-jobs.ts";
@@ -51,6 +53,8 @@ import { KnownNodes, nodesFile } from "./report/known-nodes.ts";
 import { createReporting, type Reporting } from "./report/reporting.ts";
 import { HostServers } from "./servers/host-servers.ts";
 import { BOOTED_BY_SYSTEMD } from "./servers/search-servers.ts";
+import { HOLD_FOLDER, openHoldFiles } from "./systemd/hold-files.ts";
+import type { UnitManager } from "./systemd/manager.ts";
 import { runTrialUnit } from "./systemd/trial-unit.ts";
 
 interface Ready {
@@ -65,6 +69,8 @@ const ANYWHERE = formatEveryAddress(7420);
 const SWEEP_MS = 60_000;
 /** How old the line in `systemctl status` may be, which people read first when an agent is silent. */
 const STATUS_MS = 10_000;
+/** The hosts of a rehearsal have no systemd. */
+const NO_UNITS: Pick<UnitManager, "reload" | "state"> = { reload: async () => {}, state: async () => null };
 
 /** Returns after `signal`. Throws MusterError if the agent cannot start: state in use, plain text exposed, address taken. */
 export async function runAgent(
@@ -117,7 +123,7 @@ async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady,
   const closed = await ClosedRuns.open(systemDisk, config.state);
   const files = new JobFiles(`${config.state}/intrusive`);
   const recordPath = (id: string) => (id.startsWith(JOB_ID_PREFIX) ? files.track(id) : ledger.path(id));
-  const runner = await pickRunner(config, recordPath, instance.boot);
+  const { runner, manager } = await pickRunner(config, recordPath, instance.boot);
   const guard = new NodeGuard(config.observeOnly);
   const intrusive = await IntrusiveJobs.open({
     files,
@@ -137,8 +143,13 @@ async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady,
   const common = { ledger, closed, fence, rules, log, outputs, disk: systemDisk, clock: systemClock };
   let reporting: Reporting | null = null;
   const markLogs = ({ node, id }: CommandRequest) => reporting?.markLogs(node, id);
+  const holdable = rehearsal
+    ? { files: openHoldFiles(`${config.state}/holds`), manager: NO_UNITS }
+    : manager && { files: openHoldFiles(HOLD_FOLDER), manager };
+  const holds = holdable && new UnitHolds({ ...holdable, rules, log, onChange: () => reporting?.announce() });
   const commands = await Commands.open({
     ...common,
+    holds,
     runner: addOwnCalls(runner, instance.boot),
     guard,
     markLogs,
@@ -183,6 +194,7 @@ async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady,
     identity,
     fence,
     commands,
+    holds,
     probes: looker,
     hostFacts,
     controlUnits,
@@ -228,6 +240,7 @@ async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady,
     attempts: { findLastCommand: (node) => findLastIntent(ledger, node), lengths: new Map() },
     following: () => fence.followed ?? { journal: "", epoch: 0 },
     runs: () => commands.listRuns(),
+    listHolds: () => holds?.list() ?? [],
   });
   log.info({ address: served.address, runner: runner.name, room: ledger.room }, "ready");
   reporting.announce();
@@ -258,7 +271,11 @@ function bootIdFile({ rehearsal }: AgentConfig): string {
  * `auto`: according to how this host was booted. Never changes at run time, because the other runner could not tell what became of a
  * command.
  */
-async function pickRunner(config: AgentConfig, recordPath: (id: string) => string, boot: string): Promise<Runner> {
+async function pickRunner(
+  config: AgentConfig,
+  recordPath: (id: string) => string,
+  boot: string,
+): Promise<{ readonly runner: Runner; readonly manager?: UnitManager }> {
   const booted = existsSync(BOOTED_BY_SYSTEMD);
   const systemd = config.runner === "systemd" || (config.runner === "auto" && booted && !config.rehearsal);
   if (systemd) {
@@ -273,9 +290,12 @@ async function pickRunner(config: AgentConfig, recordPath: (id: string) => strin
         signal,
       );
     };
-    return { ...systemdRunner({ manager, clock: systemClock, boot, processesIn: processesInControlGroup }), runTrial };
+    const runner = systemdRunner({ manager, clock: systemClock, boot, processesIn: processesInControlGroup });
+    return { runner: { ...addReloadAfterTasks(runner, manager), runTrial }, manager };
   }
-  return detachedRunner({ disk: systemDisk, clock: systemClock, processes: systemProcessTable, boot, recordPath });
+  return {
+    runner: detachedRunner({ disk: systemDisk, clock: systemClock, processes: systemProcessTable, boot, recordPath }),
+  };
 }
 
 async function keepStatus(reporting: Reporting, notifier: Notifier, signal: AbortSignal): Promise<void> {

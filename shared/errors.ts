@@ -101,6 +101,10 @@ const catalogue = {
     status: status.FAILED_PRECONDITION,
     remedy: "Correct the task in agent.yaml, and restart that agent. A changed command needs a new plan.",
   },
+  "hold-failed": {
+    status: status.FAILED_PRECONDITION,
+    remedy: "Check the node's unit with systemctl status, and that the agent can write to /etc/systemd/system.control.",
+  },
   "not-leader": { status: status.FAILED_PRECONDITION, remedy: "Ask the leading controller." },
   "definition-invalid": {
     status: status.FAILED_PRECONDITION,

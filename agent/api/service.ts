@@ -23,7 +23,9 @@ import type { Command, Outcome } from "../commands/command-outcome.ts";
 import type { Commands } from "../commands/commands.ts";
 import type { Fence, FenceToken } from "../commands/fence.ts";
 import { describeHostCommand } from "../commands/host-commands.ts";
+import { ONLY_OBSERVES } from "../commands/node-guard.ts";
 import { inspectTask, listOfferedTasks } from "../commands/tasks.ts";
+import type { UnitHolds } from "../commands/unit-holds.ts";
 import { decodeNode } from "../node-ref.ts";
 import type { TryLaunch } from "../probes/probe-dependencies.ts";
 import type { AgentIdentity, ProbeRequest, ProbeService } from "./api-types.ts";
@@ -32,6 +34,7 @@ export interface AgentServiceDependencies {
   readonly identity: AgentIdentity;
   readonly fence: Fence;
   readonly commands: Commands;
+  readonly holds?: UnitHolds | undefined;
   readonly probes: ProbeService;
   readonly hostFacts: () => Promise<HostFactsResponse>;
   readonly controlUnits?: () => string[];
@@ -44,7 +47,7 @@ export interface AgentServiceDependencies {
 }
 
 export function agentService(dependencies: AgentServiceDependencies): Service {
-  const { commands, fence, identity, probes: looker, log, onRemovedControllers } = dependencies;
+  const { commands, holds, fence, identity, probes: looker, log, onRemovedControllers } = dependencies;
   const pass = async (wire: WireFence | null): Promise<FenceToken> => {
     const { journal = "", epoch = 0, controller = "", removedControllers = [] } = wire ?? {};
     const token = { journal, epoch, controller };
@@ -65,7 +68,10 @@ export function agentService(dependencies: AgentServiceDependencies): Service {
       atMost(tasks.length, TASK_MOMENTS.length, "tasks");
       return {
         tasks: await Promise.all(
-          tasks.map((action) => inspectTask(commands.patching, action, cluster, dependencies.tryLaunch)),
+          tasks.map(async (action) => ({
+            ...(await inspectTask(commands.patching, action, cluster, dependencies.tryLaunch)),
+            canHold: holds !== undefined,
+          })),
         ),
         offered: { tasks: listOfferedTasks(commands.patching) },
         ...identity,
@@ -121,6 +127,13 @@ export function agentService(dependencies: AgentServiceDependencies): Service {
       await pass(request.fence);
       if (!request.run) throw new MusterError("bad-parameter", "the request has no run");
       return { forgotten: await commands.close(request.run) };
+    }, onError),
+    LiftHolds: unary(async (request) => {
+      await pass(request.fence);
+      atMost(request.ids.length, LIMITS.commandIds, "ids");
+      if (commands.patching?.observeOnly) throw new MusterError("observe-only", ONLY_OBSERVES);
+      await holds?.lift(request.ids);
+      return {};
     }, onError),
   };
   return { name: AGENT_SERVICE, definition: AgentClient.service, handlers };

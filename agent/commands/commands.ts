@@ -25,7 +25,8 @@ import type { Ending, Intent } from "./ledger/record.ts";
 import { KeyedLock, type NodeGuard, WHOLE_HOST } from "./node-guard.ts";
 import { PauseMonitor, tookTooLong } from "./pause-monitor.ts";
 import { type CommandRequest, type HostRules, isOfStop, resolveCommand } from "./resolve-command.ts";
-import { type CommandUpdate, watch } from "./watch-command.ts";
+import type { UnitHolds } from "./unit-holds.ts";
+import { type CommandUpdate, untilEither, watch } from "./watch-command.ts";
 
 export interface CommandsDependencies {
   readonly ledger: Ledger;
@@ -42,6 +43,8 @@ export interface CommandsDependencies {
   readonly outputs: string;
   /** Left out where no intrusive probe can run. */
   readonly guard?: NodeGuard;
+  /** Left out where systemd does not run the commands. */
+  readonly holds?: UnitHolds | undefined;
   /** Called right before a node's command. Never rejects. */
   readonly markLogs?: (request: CommandRequest) => Promise<void> | undefined;
   /** Services of the host; replaced in simulations. */
@@ -229,7 +232,7 @@ export class Commands {
   }
 
   async #begin(token: FenceToken, request: CommandRequest | HostCommandRequest, askedMs: number): Promise<Command> {
-    const { ledger, fence, rules, runner, accounts, clock, boot, log, host } = this.#dependencies;
+    const { ledger, fence, rules, runner, accounts, clock, boot, log, host, holds } = this.#dependencies;
     const resolved =
       "node" in request ? resolveCommand(request, rules) : resolveHostCommand(request, rules.patching, boot);
     const ways = {
@@ -241,6 +244,7 @@ export class Commands {
     };
     const spec = await launchSpec(resolved, ways, this.#stopping.signal);
     if ("node" in request && this.#dependencies.markLogs) await this.#dependencies.markLogs(request);
+    const unprepared = "node" in request && spec.ok && holds ? await holds.prepare(request) : null;
     const intent: Intent = {
       kind: "intent",
       id: request.id,
@@ -255,6 +259,7 @@ export class Commands {
     fence.assertCurrent(token);
     await ledger.writeIntent(intent);
     if (!spec.ok) return this.#refuse(intent, { outcome: "refused", code: spec.code, reason: spec.reason });
+    if (unprepared) return this.#refuse(intent, { outcome: "refused", code: "hold-failed", reason: unprepared });
     const stale = heardSince(fence, token);
     if (stale) return this.#refuse(intent, { outcome: "refused", code: stale.code, reason: stale.message });
     const open = this.#track(intent);
@@ -375,21 +380,3 @@ const refusedVoid = (known: Omit<Command, "is">, reason: string): Command => ({
   ...known,
   is: { outcome: "refused", code: "command-void", reason },
 });
-
-/** Both listeners are removed at the end: the agent's own signal outlives many watchers. */
-async function* untilEither<T>(
-  one: AbortSignal,
-  other: AbortSignal,
-  work: (until: AbortSignal) => AsyncIterable<T>,
-): AsyncIterable<T> {
-  const until = new AbortController();
-  const over = () => until.abort("over");
-  const signals = [one, other];
-  for (const signal of signals) signal.addEventListener("abort", over);
-  if (signals.some((signal) => signal.aborted)) over();
-  try {
-    yield* work(until.signal);
-  } finally {
-    for (const signal of signals) signal.removeEventListener("abort", over);
-  }
-}

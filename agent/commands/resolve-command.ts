@@ -4,6 +4,7 @@
  */
 
 import { type Rehearsal, selectSysroot } from "../../shared/config/parts.ts";
+import { listBootUnits } from "../../shared/definition/boot-setup.ts";
 import { type CommandEnvironment, expandEnvironment } from "../../shared/definition/command-environment.ts";
 import type { ActionDefinition, Definition } from "../../shared/definition/schema.ts";
 import {
@@ -88,7 +89,7 @@ function checkNames(request: CommandRequest): void {
     );
 }
 
-function definitionOf(node: NodeRef, rules: HostRules): Definition {
+export function definitionOf(node: NodeRef, rules: HostRules): Definition {
   const definition = nodeDefinition(node, rules);
   if (!definition) throw new MusterError("unknown-product", `this host has no definition of ${node.product}`);
   if (definition.digest !== node.digest)
@@ -109,4 +110,10 @@ function actionOf(definition: Definition, name: string): ActionDefinition {
 export function isOfStop({ node, action }: CommandRequest, rules: HostRules): boolean {
   const { stop } = definitionOf(node, rules).procedures;
   return stop !== undefined && "phases" in stop && stop.phases.some((phase) => phase.do === action);
+}
+
+/** The units that run the node on this host. Throws MusterError("bad-parameter"). */
+export function listNodeUnits(node: NodeRef, definition: Definition, rules: HostOptions): string[] {
+  const context = templateContext(definition, optionsHere(node, definition, rules), { node: node.node, ...node.keys });
+  return listBootUnits(definition, node.roles).map((unit) => resolveTemplate(unit, context));
 }

@@ -11,7 +11,18 @@ import { runOf } from "./command-id.ts";
 import type { Patching } from "./host-commands.ts";
 import { ONLY_OBSERVES } from "./node-guard.ts";
 
-const NO_TASK = { argv: [], user: "", withinMs: 0, once: false, hasUndo: false, digest: "", isForOthers: false };
+const NO_TASK = {
+  argv: [],
+  user: "",
+  withinMs: 0,
+  once: false,
+  hasUndo: false,
+  digest: "",
+  isForOthers: false,
+  canHold: false,
+  startsServer: false,
+  login: false,
+};
 
 function describeTask(patching: Patching | undefined, action: string, cluster: string): HostTask {
   const { name = "", isUndo } = parseTaskAction(action) ?? {};
@@ -20,7 +31,7 @@ function describeTask(patching: Patching | undefined, action: string, cluster: s
   if (observeOnly) return refuse(ONLY_OBSERVES);
   const task = Object.hasOwn(tasks, name) ? tasks[name] : undefined;
   if (!task) return refuse(`agent.yaml has no such task; it has ${listNames(Object.keys(tasks)) || "none"}`);
-  const { run, undo, user = "", within: withinMs, once, clusters } = task;
+  const { run, undo, user = "", within: withinMs, once, clusters, startsServer, login } = task;
   if (clusters && !clusters.includes(cluster))
     return { ...refuse(`agent.yaml limits it to ${listNames(clusters)}`), isForOthers: true };
   const argv = isUndo ? undo : run;
@@ -28,8 +39,22 @@ function describeTask(patching: Patching | undefined, action: string, cluster: s
   // Another user's program may be that user's own. A task does not begin if its undo would be refused.
   const checked = user === "" || user === "root" ? [argv, undo ?? []] : [[]];
   const problem = checked.map((one) => whyUnsafe?.(one)).find(Boolean) ?? "";
-  const digest = hash("sha256", JSON.stringify([argv, user, once])).slice(0, 16);
-  return { ...NO_TASK, action, argv, user, withinMs, once, hasUndo: undo !== undefined, digest, problem };
+  // A task that uses neither keeps the digest that earlier releases have recorded.
+  const traits = startsServer || login ? [startsServer, login] : [];
+  const digest = hash("sha256", JSON.stringify([argv, user, once, ...traits])).slice(0, 16);
+  return {
+    ...NO_TASK,
+    action,
+    argv,
+    user,
+    withinMs,
+    once,
+    hasUndo: undo !== undefined,
+    digest,
+    problem,
+    startsServer,
+    login,
+  };
 }
 
 export const listOfferedTasks = (patching: Patching | undefined): OfferedTask[] =>
@@ -42,7 +67,7 @@ export const listOfferedTasks = (patching: Patching | undefined): OfferedTask[] 
   }));
 
 /** With its user's limits, because a vendor's tool may start the database. */
-const chooseLaunch = ({ user }: HostTask): Launch => ({ user: user || null, login: false, limits: true });
+const chooseLaunch = ({ user, login }: HostTask): Launch => ({ user: user || null, login, limits: true });
 
 /** Also tries its launch, as the roll call does for a product's commands. */
 export async function inspectTask(

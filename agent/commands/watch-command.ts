@@ -50,3 +50,21 @@ export async function* watch(
     await next;
   }
 }
+
+/** Both listeners are removed at the end: the agent's own signal outlives many watchers. */
+export async function* untilEither<T>(
+  one: AbortSignal,
+  other: AbortSignal,
+  work: (until: AbortSignal) => AsyncIterable<T>,
+): AsyncIterable<T> {
+  const until = new AbortController();
+  const over = () => until.abort("over");
+  const signals = [one, other];
+  for (const signal of signals) signal.addEventListener("abort", over);
+  if (signals.some((signal) => signal.aborted)) over();
+  try {
+    yield* work(until.signal);
+  } finally {
+    for (const signal of signals) signal.removeEventListener("abort", over);
+  }
+}

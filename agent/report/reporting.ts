@@ -8,9 +8,7 @@ import type { Bus } from "../../shared/bus/bus.ts";
 import { type Clock, systemClock } from "../../shared/clock.ts";
 import type { AgentConfig } from "../../shared/config/agent.ts";
 import { listWrongSettings } from "../../shared/config/find-mistakes.ts";
-import { listBootUnits } from "../../shared/definition/boot-setup.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
-import { resolveTemplate, templateContext } from "../../shared/definition/template.ts";
 import { tryOr } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/log.ts";
 import { definitionName, type HeldDefinitions, INVALID_DIGEST } from "../../shared/products/held-definitions.ts";
@@ -20,6 +18,7 @@ import { type AgentBeat, agentHeartbeatCodec } from "../../shared/wire/codecs.ts
 import type { HostFactsResponse } from "../../shared/wire/generated/muster/agent/v1/HostFactsResponse.ts";
 import type { RunningServers } from "../../shared/wire/generated/muster/agent/v1/RunningServers.ts";
 import type { ProbeService } from "../api/api-types.ts";
+import { listNodeUnits } from "../commands/resolve-command.ts";
 import { systemAccounts } from "../host/accounts.ts";
 import { ProbeProcessGroups } from "../host/probe-process-groups.ts";
 import { nodeDefinition } from "../node-definition.ts";
@@ -70,6 +69,7 @@ export interface ReportingOptions {
   /** Journal and epoch that this agent follows now. */
   readonly following?: () => ControllerEpoch;
   readonly runs?: () => AgentBeat["runs"];
+  readonly listHolds?: () => string[];
   /** Null or left out on a host without systemd. */
   readonly watchUnits?: NodeWatchDependencies["watchUnits"];
   readonly hasCommand?: NodeWatchDependencies["hasCommand"];
@@ -173,6 +173,7 @@ export function createReporting(options: ReportingOptions): Reporting {
       ]),
       earlier: earlierDefinitions(options),
       runs: options.runs?.() ?? [],
+      holds: options.listHolds?.() ?? [],
       address: options.address ?? "",
       nodes: nodes.all().map(({ cluster, node }) => `${cluster}/${node}`),
       degraded: degraded(),
@@ -326,15 +327,7 @@ function listProductUnits(
     const definition = definitions.get(node.product);
     if (!definition) return [];
     try {
-      const context = templateContext(definition, optionsHere(node, definition, here), {
-        node: node.node,
-        ...node.keys,
-      });
-      return listBootUnits(definition, node.roles).map((unit) => ({
-        cluster: node.cluster,
-        node: node.node,
-        unit: resolveTemplate(unit, context),
-      }));
+      return listNodeUnits(node, definition, here).map((unit) => ({ cluster: node.cluster, node: node.node, unit }));
     } catch {
       // Its probes say what is wrong with the options.
       return [];

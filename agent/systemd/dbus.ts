@@ -38,6 +38,9 @@ export function systemdManager(connect?: () => MessageBus): UnitManager {
       jobs.forget(name);
     },
     resetFailed: (name) => manager("ResetFailedUnit", "s", [name]),
+    reload: async () => {
+      await manager("Reload", "", []);
+    },
     close: () => bus.close(),
   };
 }

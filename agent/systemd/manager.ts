@@ -15,6 +15,8 @@ export interface UnitManager {
   release(name: string, state: UnitState): Promise<void>;
   /** Forgets the failures of a unit, and how often it was started. */
   resetFailed?(name: string): Promise<unknown>;
+  /** Reads the files of all units again, and resolves when that is done. Starts and stops nothing. */
+  reload(): Promise<void>;
   close(): void;
 }
 

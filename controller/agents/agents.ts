@@ -75,6 +75,7 @@ export interface Agents {
   watch(host: string, id: string, offset: number, signal: AbortSignal): AsyncIterable<CommandUpdate>;
   settle(host: string, ids: readonly string[]): Promise<readonly WireCommand[]>;
   closeRun(host: string, run: string): Promise<void>;
+  liftHolds(host: string, ids: readonly string[]): Promise<void>;
   /** Closes all channels. */
   end(): void;
 }
@@ -165,6 +166,9 @@ export function connectAgents({
     },
     closeRun: async (host, run) => {
       await call(host, (c, deadline, done) => c.closeRun({ fence: fence(), run }, { deadline }, done), true);
+    },
+    liftHolds: async (host, ids) => {
+      await call(host, (c, deadline, done) => c.liftHolds({ fence: fence(), ids: [...ids] }, { deadline }, done));
     },
     end: () => {
       turns.end();

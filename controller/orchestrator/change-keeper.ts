@@ -1,15 +1,17 @@
-/** Writes what becomes of a change after its run or order: the late result of a command, a task that the journal has lost, a person's acceptance. */
+/** Writes what becomes of a change after its run or order: the late result of a command, a task that the journal has lost, a person's acceptance. Lifts the holds that it has left on units. */
 
 import type { Clock } from "../../shared/clock.ts";
 import { listNames } from "../../shared/document/nearest.ts";
 import { MusterError } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/log.ts";
+import { readNodeCommand } from "../../shared/node-command.ts";
 import type { Agents } from "../agents/agents.ts";
 import { endedOf } from "../agents/command-delivery.ts";
 import { agentPresence } from "../observations/agent-presence.ts";
 import type { ObservationStore } from "../observations/observation-store.ts";
 import { listOpenCommands } from "../orders/order.ts";
 import type { Facts } from "../plan/plan-types.ts";
+import { isHoldNeeded } from "../plan/tasks/unit-holds.ts";
 import type { RunningCommand } from "../plan/unfinished/changes.ts";
 import { describeUnfinished } from "../plan/unfinished/describe-unfinished.ts";
 import { isAttended, isUnfinishedChange, listUnfinished, type Unfinished } from "../plan/unfinished/unfinished.ts";
@@ -65,6 +67,24 @@ export class ChangeKeeper {
     if (!store.state.orders.open.has(job)) await agents.closeRun(host, job);
   }
 
+  /** Lifts each hold that these hosts report, and that nothing needs any more. Never rejects. */
+  async liftHolds(hosts: Iterable<string> = this.#dependencies.observations.agents.keys()): Promise<void> {
+    const { observations, agents, facts, clock, log } = this.#dependencies;
+    const lifting = [...hosts].flatMap((host) => {
+      const { holds = [], observeOnly } = observations.agents.get(host)?.heartbeat ?? {};
+      const ids = holds.filter((id) => !this.#asking.has(id) && !isHoldNeeded(facts(readNodeCommand(id).cluster), id));
+      if (ids.length === 0 || observeOnly || agentPresence(observations, host, clock.now()).is !== "present") return [];
+      for (const id of ids) this.#asking.add(id);
+      return agents
+        .liftHolds(host, ids)
+        .catch((err: unknown) => log.warn({ host, ids, err }, "cannot lift the hold on a unit; trying again"))
+        .finally(() => {
+          for (const id of ids) this.#asking.delete(id);
+        });
+    });
+    await Promise.all(lifting);
+  }
+
   /** Call it before a new run, at whose end the hosts forget the earlier ones. */
   async recordLostTasks(cluster: string): Promise<void> {
     const { facts, clock } = this.#dependencies;
@@ -89,6 +109,7 @@ export class ChangeKeeper {
     await this.recordLostTasks(name);
     const hosts = own.flatMap((one) => (one.kind === "half-patched" ? one.patch.host : []));
     await this.#write(name, { type: "change-accepted", atMs: clock.wall(), ignorable: true, job, hosts, who, reason });
+    await this.liftHolds(new Set(known.cluster.nodes.map(({ host }) => host)));
     return own;
   }
 

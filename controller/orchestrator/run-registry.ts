@@ -7,6 +7,7 @@ import { suggestCluster } from "../../shared/cluster/suggest-cluster.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { LIMITS } from "../../shared/limits.ts";
+import { readNodeCommand } from "../../shared/node-command.ts";
 import type { HeldDefinitions } from "../../shared/products/held-definitions.ts";
 import { parseTaskAction } from "../../shared/tasks.ts";
 import { numberNext, numberOf } from "../journal/chain.ts";
@@ -209,7 +210,10 @@ export function addLostRuns(
     // The other hosts would refuse to close a run that is further ahead.
     if (!runs || runs.newest >= Math.max(journal.newest, journal.skipTo ?? 0) + LIMITS.runsAhead) continue;
     last = Math.max(last, runs.newest);
-    for (const { run, node, action, atMs } of runs.started) {
+    // A hold outlasts the ledger's record of its task.
+    const held = heartbeat.holds.map(readNodeCommand).filter((one) => one.cluster === cluster.name);
+    const ofHolds = held.map(({ number, node, action }) => ({ run: number, node, action, atMs: heartbeat.atMs }));
+    for (const { run, node, action, atMs } of [...runs.started, ...ofHolds]) {
       const isLost = run > journal.newest || (run === journal.newest && journal.isCutOff);
       const task = isLost && node === name && parseTaskAction(action);
       if (task) lostTasks.push({ ...task, run: `${cluster.name}.${run}`, node, host, atMs });

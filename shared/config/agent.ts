@@ -34,6 +34,10 @@ const taskSchema = z.strictObject({
   within: deadlineSchema.prefault("10m"),
   /** It runs on one host for the whole run, instead of once for each node. */
   once: z.boolean().default(false),
+  /** It runs in a login shell of its user: with that user's profile and PATH, in the home folder. */
+  login: z.boolean().default(false),
+  /** Under `--while-down` it starts its node's server itself, so the unit is not held. */
+  startsServer: z.boolean().default(false),
   /** Default: every cluster on this host. */
   clusters: z.array(z.string().max(200)).min(1).max(100).optional(),
 });

@@ -52,7 +52,7 @@ export function reportOf(
       earlier: [],
       degraded: "",
       observeOnly: false,
-      hostAddress: "",
+      hostAddress: "", holds: [],
       digests: { atscale: atscale.digest },
     },
   };

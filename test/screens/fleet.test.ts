@@ -115,7 +115,7 @@ function hear({ observations }: FakeOffice, host: string, now: number, { product
     beatMs: 30_000,
     pulseMs: 0,
     observeOnly: false,
-    hostAddress: "",
+    hostAddress: "", holds: [],
     runs: [],
     ...life,
     ...about,

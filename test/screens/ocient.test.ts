@@ -112,7 +112,7 @@ function hear({ observations }: FakeOffice, host: string, boot: string, now: num
     beatMs: 30_000,
     pulseMs: 0,
     observeOnly: false,
-    hostAddress: "",
+    hostAddress: "", holds: [],
     runs: [],
     ...life,
     ...about,

@@ -1,4 +1,5 @@
 /** Adds a request's tasks to its plan, from what the hosts say of them. Pure. */
+
 import { hash } from "node:crypto";
 import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
 import { listNames } from "../../../shared/document/nearest.ts";
@@ -11,6 +12,7 @@ import { findLastAttempts, hasHadTask, isApplied, listApplied, type TaskChanges 
 import { findMoment, insertTasks, isOfVerb, listPhaseNodes, replaceByTask } from "./task-phases.ts";
 import type { PlannedTask, TaskCommand, WantedTask } from "./task-types.ts";
 import { refuseUnfitUndo } from "./undo-refusals.ts";
+import { describeHolds } from "./unit-holds.ts";
 import { findTaskCommand, listTaskNodes, listWantedTasks, type TaskRequest } from "./wanted-tasks.ts";
 
 export const FOR_OTHER_CLUSTERS = "task-of-other-cluster";
@@ -58,6 +60,7 @@ export function addTasks(request: TaskRequest, plan: Plan, ask: AskHost): Plan {
     `${options.undo} has left no task on ${plan.cluster} that can be undone`,
     "--undo names the last run that ran a task with an undo",
   );
+  const ofHolds = describeHolds(request, tasks.filter(isDue), ask);
   const ofUndo = applyOverrides(refuseUnfitUndo(request, tasks), options.overrides);
   return {
     ...plan,
@@ -77,8 +80,9 @@ export function addTasks(request: TaskRequest, plan: Plan, ask: AskHost): Plan {
     warnings: [
       ...(ofTool ? [ofTool, ...plan.warnings.filter((text) => text !== plan.outageWarning)] : plan.warnings),
       ...warnOfEarlierRuns(request, tasks),
+      ...ofHolds.warnings,
     ],
-    notes: [...tasks.flatMap(describeCommands), ...(tool ? [] : plan.notes)],
+    notes: [...tasks.flatMap(describeCommands), ...ofHolds.notes, ...(tool ? [] : plan.notes)],
   };
 }
 
@@ -133,7 +137,11 @@ function resolveTask(
     ...Map.groupBy(chosen, ({ digest, withinMs, undoDigest }) => `${digest} ${withinMs} ${undoDigest}`).values(),
   ].map((same): TaskCommand => {
     const { argv = [], user = "", digest = "", withinMs = 0, hasUndo = false, undoDigest = "" } = same[0] ?? {};
-    return { nodes: same.map(({ node }) => node.name), argv, user, digest, withinMs, hasUndo, undoDigest };
+    const traits = {
+      ...(same[0]?.startsServer && { startsServer: true as const }),
+      ...(same[0]?.login && { login: true as const }),
+    };
+    return { nodes: same.map(({ node }) => node.name), argv, user, digest, withinMs, hasUndo, undoDigest, ...traits };
   });
   const precedesTool = isUndo && listWantedTasks(request).some((task) => task.moment === "byTask");
   return { task: { name, moment, isUndo, isOnce, commands, ...(precedesTool && { precedesTool }) }, refused };
@@ -167,11 +175,11 @@ function refuseUnplaced(
 }
 
 function describeCommands(task: PlannedTask): string[] {
-  return task.commands.map(({ nodes, argv, user, hasUndo, digest }) => {
+  return task.commands.map(({ nodes, argv, user, hasUndo, digest, login }) => {
     const title = capitalize(nameTask(task));
     if (digest === "") return `${title}: only the hosts know its command, and whether it runs once or for each node.`;
     const undo = hasUndo || task.isUndo ? "" : "; it has no undo";
-    return `${title}, ${task.isOnce ? "once on" : "for"} ${listNames(nodes)}, as ${user || "the agent's user"}${undo}: ${formatArgv(argv)}`;
+    return `${title}, ${task.isOnce ? "once on" : "for"} ${listNames(nodes)}, as ${user || "the agent's user"}${login ? " in a login shell" : ""}${undo}: ${formatArgv(argv)}`;
   });
 }
 

@@ -23,6 +23,10 @@ export interface TaskCommand {
   readonly hasUndo: boolean;
   /** Of a task with an undo. Missing in older logs. */
   readonly undoDigest?: string;
+  /** It starts its node's server itself. */
+  readonly startsServer?: true;
+  /** It runs in a login shell of its user. */
+  readonly login?: true;
 }
 
 /** What an order tells each of its runs. */

@@ -19,6 +19,7 @@ import { decideProxies } from "../proxies/decide-proxies.ts";
 import { compareReleases } from "../rollout/compare-releases.ts";
 import { checkDoneNodesAtEnd } from "../rollout/done-nodes.ts";
 import { dropCanary } from "../rollout/rollout-choices.ts";
+import { replanStop } from "../tasks/stop-again.ts";
 import { replanTurns } from "../turns/replan-turns.ts";
 import { currentObservations } from "./current-observations.ts";
 import { scaledDeadline } from "./deadlines.ts";
@@ -84,6 +85,7 @@ function decideNext(run: Run, input: DecisionInput): Decision {
   if (run.reverify) return reverify(run, input);
   const { repeatedTurn: repeats } = run;
   if (repeats !== undefined) return replanTurns(run, input, { reason: `${repeats} takes its turn again`, repeats });
+  if (run.toStopAgain) return replanStop(run, input, run.toStopAgain);
   const current = currentPhase(run);
   if (!current) return checkDoneNodesAtEnd(run, input) ?? finishRun(run, input);
   return current.phase.state === "ahead"

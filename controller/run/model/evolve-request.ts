@@ -1,6 +1,7 @@
 /**
  * Applies what an operator asked for after a pause. Nothing is done before every node was probed again.
  */
+
 import { parseOverride } from "../../plan/checks/overrides.ts";
 import { bindingOf, select } from "../../plan/phases/select.ts";
 import { isRolling } from "../../plan/phases/turns.ts";
@@ -11,6 +12,7 @@ import { mayRepeatTurn } from "./evolve-trials.ts";
 import { isCausedBy } from "./pause-reasons.ts";
 import { type BoundNow, currentPhase, getActingNode, type Run, type RunPhase, type Step } from "./run.ts";
 import type { RunEvent } from "./run-events.ts";
+import { mayStopAgain } from "./run-tasks.ts";
 import { listRunTurns } from "./run-turns.ts";
 import { skippedIn } from "./skipped-nodes.ts";
 import { withPhase, withStep } from "./update-run.ts";
@@ -33,6 +35,10 @@ function clearPhase(run: Run): Run {
 }
 
 export function retryAsked(run: Run, { node, token, who }: EventOf<"retry-asked">): Run {
+  if (mayStopAgain(run, node) && currentPhase(run)?.phase.plan.turn === undefined) {
+    const achieved = new Map([...run.achieved].filter(([name]) => name !== node));
+    return reverifying({ ...run, achieved, toStopAgain: [...(run.toStopAgain ?? []), node] }, token);
+  }
   const turn = mayRepeatTurn(run, node) ? listRunTurns(run).find(({ nodes }) => nodes.includes(node)) : undefined;
   if (turn) {
     const achieved = new Map([...run.achieved].filter(([name]) => !turn.nodes.includes(name)));

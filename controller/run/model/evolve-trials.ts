@@ -10,7 +10,7 @@ import { CANARY, findSoak, hasTrials, isInCanary } from "./evolve-rollout.ts";
 import { isCausedBy } from "./pause-reasons.ts";
 import { currentPhase, type Run } from "./run.ts";
 import type { RunEvent } from "./run-events.ts";
-import { hasUnansweredTask } from "./run-tasks.ts";
+import { hasUnansweredTask, mayStopAgain } from "./run-tasks.ts";
 import { findTurn, listRunTurns } from "./run-turns.ts";
 import { skippedIn } from "./skipped-nodes.ts";
 
@@ -120,9 +120,10 @@ export function listLastingTrials(run: Run): Trials {
   );
 }
 
-/** Whether `retry` repeats the node's whole turn, rather than its last command. */
+/** Whether `retry` repeats the node's whole turn, or its stop in an outage, rather than its last command. */
 export function mayRepeatTurn(run: Run, node: string): boolean {
   if (hasUnansweredTask(run)) return false;
+  if (mayStopAgain(run, node)) return true;
   if (findSoak(run)?.phase.plan.nodes.includes(node)) return true;
   const hasHadTurn = listRunTurns(run).some(({ nodes, isFinished }) => isFinished && nodes.includes(node));
   return run.plan.verb === "roll" && run.trials[node]?.is === "failed" && hasHadTurn && run.open.size === 0;

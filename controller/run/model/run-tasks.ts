@@ -1,15 +1,15 @@
 /** Which nodes have had the tasks of a run. Pure. */
 
 import { nodeNamed } from "../../../shared/cluster/cluster.ts";
+import { findMoment } from "../../plan/tasks/task-phases.ts";
 import type { PlannedTask } from "../../plan/tasks/task-types.ts";
+import { TASK_STARTED_NODE } from "../../plan/tasks/unit-holds.ts";
 import { findLastAttempts, hasHadTask, isUnresolved, listApplied } from "../../plan/unfinished/changes.ts";
 import { describeAttempt } from "../../plan/unfinished/describe-unfinished.ts";
 import { nameJob } from "./evolve-changes.ts";
 import { currentPhase, type Run } from "./run.ts";
+import { listRunTurns } from "./run-turns.ts";
 import { shortList } from "./truncate-evidence.ts";
-
-/** The rule of the pause, and its override. */
-export const TASK_STARTED_NODE = "task-started-node";
 
 /** The rule of the pause before a last task for the whole cluster, if nodes were skipped. */
 export const NODES_SKIPPED = "nodes-skipped";
@@ -25,6 +25,17 @@ export function hasUnansweredTask(run: Run): boolean {
     task !== undefined &&
     [...(phase?.steps ?? [])].some(([node, { is }]) => is === "ended" && !isTaskOver(run, task, node))
   );
+}
+
+/** Whether `retry` stops the node again: the run has paused because it runs while a task needs it down. */
+export function mayStopAgain(run: Run, node: string): boolean {
+  const { life } = run;
+  const { task, turn } = currentPhase(run)?.phase.plan ?? {};
+  if (life.is !== "paused" || life.node !== node || (life.rule !== TASK_STARTED_NODE && life.rule !== "changed"))
+    return false;
+  if (!task || findMoment(task) !== "whileDown" || run.open.size > 0 || hasUnansweredTask(run)) return false;
+  if (turn === undefined) return run.achieved.get(node)?.part === "stop";
+  return listRunTurns(run).some(({ name, nodes }) => name === turn && nodes.includes(node));
 }
 
 /** "Task new-settings: done on a, b; not run on c". */

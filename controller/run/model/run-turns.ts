@@ -64,6 +64,7 @@ export function applyNewPlan(run: Run, event: Extract<RunEvent, { type: "turns-r
       ...event.phases.map(createPhase),
     ],
     floor: event.token,
+    ...(run.toStopAgain && { toStopAgain: undefined }),
     ...(repeated && {
       repeatedTurn: undefined,
       achieved: new Map([...run.achieved].filter(([node]) => !repeated.nodes.includes(node))),
@@ -107,7 +108,7 @@ export const describeNewPlan = ({
   readonly reason: string;
   readonly phases: readonly PlannedPhase[];
 }): string =>
-  phases.at(-1)?.part === "start"
+  phases.at(-1)?.part === "start" || phases.at(-1)?.part === "stop"
     ? reason
     : `${reason}; new order: ${shortList([...new Set(phases.flatMap(({ turn }) => turn ?? []))]) || "no node is left"}`;
 

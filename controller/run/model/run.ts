@@ -255,6 +255,8 @@ export interface Run {
   readonly instances?: Readonly<Record<string, Instance>> | undefined;
   /** A turn that a person wants to be taken again. */
   readonly repeatedTurn?: string | undefined;
+  /** Nodes that have started during the tasks of an outage, and that a person wants to be stopped again. */
+  readonly toStopAgain?: readonly string[] | undefined;
   /** Of a patch: the release series that nodes have changed to. */
   readonly newSeries?: readonly string[];
   /** What was observed instead of `bound` at a pause. */

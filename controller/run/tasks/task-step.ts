@@ -1,10 +1,12 @@
 /** Decides one node's step in the phase of a task. No probe shows a task's effect, so only a person repeats it. Pure. */
+
 import { nodeNamed } from "../../../shared/cluster/cluster.ts";
 import { listNames } from "../../../shared/document/nearest.ts";
 import { nameTask } from "../../../shared/tasks.ts";
 import { goalOf } from "../../plan/node-states.ts";
 import { findMoment } from "../../plan/tasks/task-phases.ts";
 import type { PlannedTask } from "../../plan/tasks/task-types.ts";
+import { mayStartServer, TASK_STARTED_NODE } from "../../plan/tasks/unit-holds.ts";
 import { findTaskCommand } from "../../plan/tasks/wanted-tasks.ts";
 import type { Effect, StepDecision, UnstampedEvent } from "../decide/decision.ts";
 import { pause } from "../decide/pause-run.ts";
@@ -13,7 +15,7 @@ import type { Context } from "../decide/step/failed-node.ts";
 import { overdue, waited } from "../decide/step/step-deadline.ts";
 import { outcomeOf } from "../log/command-entry.ts";
 import { commandId, type Step } from "../model/run.ts";
-import { isTaskOver, NODES_SKIPPED, TASK_STARTED_NODE } from "../model/run-tasks.ts";
+import { isTaskOver, NODES_SKIPPED } from "../model/run-tasks.ts";
 import { skippedIn } from "../model/skipped-nodes.ts";
 import { truncateEvidence } from "../model/truncate-evidence.ts";
 import { isOverridden } from "../preconditions/requirements-precondition.ts";
@@ -53,10 +55,17 @@ function beginTask(context: Context, task: PlannedTask, attempt: number): StepDe
       action,
       attempt,
     },
-    parameters: { digest: findTaskCommand(task, node)?.digest ?? "" },
+    parameters: { digest: findTaskCommand(task, node)?.digest ?? "", ...chooseHold(context, task) },
     ...(servers && attempt === 1 && { marks: { servers: servers.instances } }),
   };
   return { ...append(context, `Running the ${nameTask(task)} on ${node}.`, event), issues: true };
+}
+
+/** A task that starts the server must not find the hold of an earlier one. */
+function chooseHold({ run, node }: Context, task: PlannedTask): { readonly hold?: "yes" | "no" } {
+  if (task.moment === "byTask") return { hold: "no" };
+  if (findMoment(task) !== "whileDown") return {};
+  return { hold: mayStartServer(task, node, run.overrides) ? "no" : "yes" };
 }
 
 /** A last task for the whole cluster may finalize an upgrade that the skipped nodes lack. */
@@ -76,7 +85,12 @@ function askIfSkipped({ run, view, node }: Context, task: PlannedTask): StepDeci
 function awaitTask(context: Context, task: PlannedTask, id: string): StepDecision {
   const { run, view, node } = context;
   if (overdue(context)) {
-    const remedy = `Muster does not end it. To do so, on ${nodeNamed(run.cluster, node).host}: systemctl kill muster-${id.replaceAll("/", ":")}`;
+    const risk =
+      task.moment === "byTask"
+        ? "that can break off an upgrade halfway, so ask the vendor first. Leave out no flag, or it also ends the servers that the tool has started there"
+        : "that can leave its change half done, and the programs that it has started go on";
+    const kill = `systemctl kill --kill-who=main muster-${id.replaceAll("/", ":")}`;
+    const remedy = `Muster does not end it: ${risk}. To end it anyway, on ${nodeNamed(run.cluster, node).host}: ${kill}`;
     return toStep(
       pause(
         view,
@@ -121,7 +135,7 @@ function checkStopped(context: Context, task: PlannedTask, hasRun: boolean): Ste
   if (
     verdict.holds === "yes" ||
     findMoment(task) !== "whileDown" ||
-    (mayAccept && isOverridden(run, TASK_STARTED_NODE, node))
+    (mayAccept && mayStartServer(task, node, run.overrides))
   )
     return null;
   const refusal = {

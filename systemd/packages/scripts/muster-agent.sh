@@ -12,6 +12,7 @@ after_upgrade() {
 
 before_remove() {
   stop_and_disable muster-agent.service
+  lift_holds
   running=$(running_commands)
   if [ -n "$running" ]; then
     printf 'These commands go on; what comes of them is known only if muster-agent is installed again:\n%s\n' "$running"
@@ -29,6 +30,16 @@ after_purge() {
   fi
   rm -rf /var/lib/muster/agent
   remove_unused
+}
+
+# Without the agent, nothing would ever lift them.
+lift_holds() {
+  for hold in /etc/systemd/system.control/*.d/zz-held-by-muster-*.conf; do
+    if [ ! -e "$hold" ]; then continue; fi
+    rm -f "$hold"
+    remove_empty "${hold%/*}"
+    printf 'Removed %s. That unit can start again, although its task may be unfinished.\n' "$hold"
+  done
 }
 
 running_commands() {

@@ -106,7 +106,7 @@ export function fleetOf(
         beatMs: 30_000,
         pulseMs: 0,
         observeOnly: false,
-        hostAddress: "",
+        hostAddress: "", holds: [],
         runs: [],
         ...life,
         ...about,

@@ -32,7 +32,7 @@ export interface CallPorts {
   readonly onAnswered: (host: SimHost, fence: FenceInput) => void;
 }
 
-type Method = "Describe" | "Execute" | "Settle" | "Look" | "CloseRun";
+type Method = "Describe" | "Execute" | "Settle" | "Look" | "CloseRun" | "LiftHolds";
 
 export function simAgents(ports: CallPorts): Agents {
   const { process, fence } = ports;
@@ -61,6 +61,9 @@ export function simAgents(ports: CallPorts): Agents {
       (await call<{ commands: WireCommand[] }>(host, "Settle", { ids: [...ids] })).commands.map(whole),
     closeRun: async (host, run) => {
       await call(host, "CloseRun", { run });
+    },
+    liftHolds: async (host, ids) => {
+      await call(host, "LiftHolds", { ids: [...ids] });
     },
     watch: (host, id, offset, signal) => follow(ports, host, { fence: fence(), id, offset }, signal),
     end: () => undefined,

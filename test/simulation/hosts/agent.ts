@@ -5,11 +5,13 @@
 import { agentService } from "../../../agent/api/service.ts";
 import { Commands } from "../../../agent/commands/commands.ts";
 import type { OutputFile } from "../../../agent/commands/execution/output.ts";
+import { addReloadAfterTasks } from "../../../agent/commands/execution/reloading-runner.ts";
 import { systemdRunner } from "../../../agent/commands/execution/systemd-runner.ts";
 import { Fence } from "../../../agent/commands/fence.ts";
 import { ClosedRuns } from "../../../agent/commands/ledger/closed-runs.ts";
 import type { Disk } from "../../../agent/commands/ledger/disk.ts";
 import { findLastIntent, Ledger } from "../../../agent/commands/ledger/ledger.ts";
+import { UnitHolds } from "../../../agent/commands/unit-holds.ts";
 import type { Accounts } from "../../../agent/host/accounts.ts";
 import { nodeDefinition } from "../../../agent/node-definition.ts";
 import type { NodeRef } from "../../../agent/node-ref.ts";
@@ -17,6 +19,7 @@ import { findPace } from "../../../agent/probes/probe-pace.ts";
 import { probeNames } from "../../../agent/probes/run-probe.ts";
 import { Heartbeat } from "../../../agent/report/heartbeat.ts";
 import { Observer } from "../../../agent/report/observer.ts";
+import type { HoldFiles } from "../../../agent/systemd/hold-files.ts";
 import type { UnitManager } from "../../../agent/systemd/manager.ts";
 import type { AgentConfig } from "../../../shared/config/agent.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
@@ -40,7 +43,7 @@ export interface AgentPorts {
   readonly host: string;
   readonly process: SimProcess;
   readonly disk: Disk;
-  readonly units: UnitManager;
+  readonly units: UnitManager & { readonly holds: HoldFiles };
   readonly boot: string;
   /** Random for each process. */
   readonly start: string;
@@ -95,10 +98,11 @@ export async function beginAgent(ports: AgentPorts): Promise<AgentLife> {
   const fence = flaws.fence(await Fence.open(disk, "/state"));
   const closed = await ClosedRuns.open(disk, "/state");
   const manager = throughPorts<UnitManager>(process, ports.units, ["changed", "close"]);
+  const rules = { ...definitions, pinnedOptions: {}, patching };
+  const holds = new UnitHolds({ files: ports.units.holds, manager, rules, log, onChange: () => beat() });
   const commands = await Commands.open({
-    ...{ ledger, fence, closed, disk, clock, log, boot, accounts: users, outputs: "/state/commands" },
-    runner: systemdRunner({ manager, clock, boot, processesIn: () => [] }),
-    rules: { ...definitions, pinnedOptions: {}, patching },
+    ...{ holds, rules, ledger, fence, closed, disk, clock, log, boot, accounts: users, outputs: "/state/commands" },
+    runner: addReloadAfterTasks(systemdRunner({ manager, clock, boot, processesIn: () => [] }), manager),
     host: { output: () => noOutput, findExecutable: async (name) => name, whyUnsafe: () => null },
   });
   const beats = new Heartbeat({ clock, speed: 1, random: ports.random, beat: () => beat() }, 0);
@@ -147,6 +151,7 @@ export async function beginAgent(ports: AgentPorts): Promise<AgentLife> {
       observeOnly: false,
       hostAddress: "",
       runs: commands.listRuns(),
+      holds: holds.list(),
     };
     const held = {
       digests: Object.fromEntries([...installed].map(([product, { digest }]) => [product, digest])),
@@ -163,6 +168,7 @@ export async function beginAgent(ports: AgentPorts): Promise<AgentLife> {
     identity,
     fence,
     commands,
+    holds,
     probes: observer,
     hostFacts,
     findServers: ports.findServers,

@@ -173,7 +173,10 @@ export class SimHost {
   }
 
   /** A request reaches this host. Rejects like gRPC if no agent listens. */
-  async handle(method: "Describe" | "Execute" | "Settle" | "Look" | "CloseRun", request: unknown): Promise<unknown> {
+  async handle(
+    method: "Describe" | "Execute" | "Settle" | "Look" | "CloseRun" | "LiftHolds",
+    request: unknown,
+  ): Promise<unknown> {
     const { process } = this;
     if (!this.alive || !this.#life) throw unavailable(`${this.name}: connection refused`);
     await process.reached();

@@ -2,6 +2,7 @@
  * The systemd of a simulated host: transient units run the product's commands, outlive the agent, and vanish at a reboot. The host, not
  * Muster, records every start: this is the independent record for the judges.
  */
+import type { HoldFiles } from "../../../agent/systemd/hold-files.ts";
 import type { StartReply, TransientUnit, UnitManager, UnitState } from "../../../agent/systemd/manager.ts";
 
 export interface Unit {
@@ -21,6 +22,7 @@ export class SimUnits implements UnitManager {
   away = false;
   /** The next start's reply is lost, after the job was queued (`late`) or before. */
   losesReply: "early" | "late" | null = null;
+  readonly holds = new SimHolds();
   readonly #ports: UnitsPorts;
   readonly #units = new Map<string, Unit>();
   readonly #waiting = new Map<string, Set<() => void>>();
@@ -80,6 +82,11 @@ export class SimUnits implements UnitManager {
     this.#units.delete(name);
   }
 
+  async reload(): Promise<void> {
+    if (this.away) throw new Error("no answer");
+    this.holds.load();
+  }
+
   close(): void {}
 
   /** Somebody removes the units of running commands, which continue. */
@@ -89,6 +96,7 @@ export class SimUnits implements UnitManager {
 
   /** Nothing from before is known any more. */
   reboot(): void {
+    this.holds.load();
     this.#units.clear();
     this.#waiting.clear();
     this.away = false;
@@ -97,5 +105,23 @@ export class SimUnits implements UnitManager {
 
   #stir(name: string): void {
     for (const wake of [...(this.#waiting.get(name) ?? [])]) wake();
+  }
+}
+
+/** The drop-ins on a host's disk. One blocks a start once systemd has read it, and until it is deleted. */
+class SimHolds implements HoldFiles {
+  readonly #written = new Set<string>();
+  #loaded: string[] = [];
+
+  list = (): string[] => [...this.#written];
+  write = async (command: string): Promise<void> => void this.#written.add(command);
+  remove = async (command: string): Promise<void> => void this.#written.delete(command);
+
+  load(): void {
+    this.#loaded = this.list();
+  }
+
+  blocks(node: string): boolean {
+    return this.#loaded.some((command) => this.#written.has(command) && command.split("/")[2] === node);
   }
 }

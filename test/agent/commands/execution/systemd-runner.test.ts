@@ -54,6 +54,9 @@ class ToyManager implements UnitManager {
   async release(name: string): Promise<void> {
     this.released.push(name);
   }
+  async reload(): Promise<void> {
+    if (this.away) throw new Error("away");
+  }
   close(): void {}
 }
 

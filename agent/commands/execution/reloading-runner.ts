@@ -1,0 +1,24 @@
+/**
+ * Reloads systemd before it reports the end of a task, so that the next start has what the task wrote into a unit.
+ * It does so after every task, because NeedDaemonReload misses a unit's first drop-in.
+ */
+import { parseTaskAction } from "../../../shared/tasks.ts";
+import { describeError } from "../../../shared/text.ts";
+import type { UnitManager } from "../../systemd/manager.ts";
+import type { Runner } from "./runner.ts";
+
+export function addReloadAfterTasks(runner: Runner, manager: Pick<UnitManager, "reload">): Runner {
+  return {
+    ...runner,
+    async find(intent) {
+      const found = await runner.find(intent);
+      if (found.is === "running" || found.is === "unclear" || !parseTaskAction(intent.action)) return found;
+      try {
+        await manager.reload();
+        return found;
+      } catch (error) {
+        return { is: "unclear", reason: `it has ended, but systemctl daemon-reload fails: ${describeError(error)}` };
+      }
+    },
+  };
+}

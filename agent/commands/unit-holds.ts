@@ -1,0 +1,93 @@
+/**
+ * Keeps everything else from starting a node's units during a task that needs the node down. A hold ends with Muster's own start of
+ * the node, or when a controller lifts it. The agent never lifts one by its own decision.
+ */
+import type { Logger } from "../../shared/log.ts";
+import { readNodeCommand } from "../../shared/node-command.ts";
+import { parseTaskAction } from "../../shared/tasks.ts";
+import { describeError } from "../../shared/text.ts";
+import type { HoldFiles } from "../systemd/hold-files.ts";
+import type { UnitManager } from "../systemd/manager.ts";
+import { KeyedLock } from "./node-guard.ts";
+import { type CommandRequest, definitionOf, type HostRules, isOfStop, listNodeUnits } from "./resolve-command.ts";
+
+interface UnitHoldsDependencies {
+  readonly files: HoldFiles;
+  readonly manager: Pick<UnitManager, "reload" | "state">;
+  readonly rules: HostRules;
+  readonly log: Logger;
+  /** So that the next heartbeat is sent soon. */
+  readonly onChange: () => void;
+}
+
+/** The name becomes part of a path. */
+const UNIT_NAME = /^\w[\w:@.\\-]*$/;
+
+export class UnitHolds {
+  readonly #dependencies: UnitHoldsDependencies;
+  readonly #lock = new KeyedLock();
+
+  constructor(dependencies: UnitHoldsDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  /** The commands for which units are held. */
+  list(): string[] {
+    return this.#dependencies.files.list();
+  }
+
+  /** Holds or releases the node's units, as its next command needs them. Resolves to the reason why that must not run, or null. */
+  async prepare(request: CommandRequest): Promise<string | null> {
+    const { node, action, parameters } = request;
+    const isTask = parseTaskAction(action) !== null;
+    const holds = isTask && parameters.hold === "yes";
+    try {
+      if (holds) return await this.#change(() => this.#hold(request));
+      const own = this.list().filter((id) => {
+        const held = readNodeCommand(id);
+        return held.cluster === node.cluster && held.node === node.node;
+      });
+      if (own.length > 0 && (isTask ? parameters.hold === "no" : !isOfStop(request, this.#dependencies.rules)))
+        await this.lift(own);
+      return null;
+    } catch (error) {
+      return `its unit cannot be ${holds ? "held" : "released"}: ${describeError(error)}`;
+    }
+  }
+
+  /** Ignores commands that hold nothing. */
+  lift(commands: readonly string[]): Promise<void> {
+    const { files, manager, log } = this.#dependencies;
+    return this.#change(async () => {
+      const held = files.list().filter((id) => commands.includes(id));
+      if (held.length === 0) return;
+      for (const id of held) await files.remove(id);
+      log.info({ commands: held }, "lifted the hold on a node's units");
+      // The units can start even without it.
+      await manager.reload().catch((err: unknown) => log.warn({ err }, "cannot reload systemd"));
+    });
+  }
+
+  async #hold({ id, node }: CommandRequest): Promise<string | null> {
+    const { files, manager, rules, log } = this.#dependencies;
+    const units = listNodeUnits(node, definitionOf(node, rules), rules).map((unit) =>
+      /\.(service|target)$/.test(unit) ? unit : `${unit}.service`,
+    );
+    if (units.length === 0) return null;
+    const malformed = units.find((unit) => !UNIT_NAME.test(unit));
+    if (malformed !== undefined) return `${JSON.stringify(malformed)} is not the name of a unit`;
+    for (const unit of units) await files.write(id, unit);
+    await manager.reload();
+    log.info({ cmd: id, units }, "holding a node's units");
+    for (const unit of units.filter((one) => one.endsWith(".service"))) {
+      const state = await manager.state(unit);
+      if (state && (state.mainPid > 0 || state.activeState === "activating"))
+        return `something started ${unit} before it was held`;
+    }
+    return null;
+  }
+
+  #change<T>(work: () => Promise<T>): Promise<T> {
+    return this.#lock.run("", work).finally(this.#dependencies.onChange);
+  }
+}

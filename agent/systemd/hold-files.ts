@@ -1,0 +1,56 @@
+/** The drop-ins that keep units from starting. They are the host's only record of a hold, and survive a reboot. */
+import { globSync } from "node:fs";
+import { chmod, mkdir, rm, rmdir } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
+import { privateFiles, replaceFile } from "../../shared/replace-file.ts";
+import { commandSlug, slugId } from "../commands/command-id.ts";
+
+export interface HoldFiles {
+  /** The commands for which units are held. */
+  list(): string[];
+  /** Resolves when it is on disk. */
+  write(command: string, unit: string): Promise<void>;
+  remove(command: string): Promise<void>;
+}
+
+/** Not /etc/systemd/system, where configuration management deletes the drop-ins that it does not know. */
+export const HOLD_FOLDER = "/etc/systemd/system.control";
+/** Sorted last, because a later drop-in could reset the conditions. The agent's package removes these files by name. */
+const PREFIX = "zz-held-by-muster-";
+const SUFFIX = ".conf";
+
+/** The condition names the file itself, so deleting it lifts the hold, and `systemctl status` shows the command. */
+const formatDropIn = (command: string, path: string): string =>
+  [
+    `# Muster keeps this unit from starting, because of the task ${command}.`,
+    "# `muster tasks` shows whether that has finished. Without Muster: delete this file, and run `systemctl daemon-reload`.",
+    "[Unit]",
+    `ConditionPathExists=!${path}`,
+    "",
+  ].join("\n");
+
+export function openHoldFiles(root: string): HoldFiles {
+  const listFiles = (): string[] => globSync(`*.d/${PREFIX}*${SUFFIX}`, { cwd: root });
+  const readCommand = (file: string): string => slugId(basename(file, SUFFIX).slice(PREFIX.length));
+  return {
+    list: () => [...new Set(listFiles().map(readCommand))],
+    async write(command, unit) {
+      const folder = join(root, `${unit}.d`);
+      const path = join(folder, `${PREFIX}${commandSlug(command)}${SUFFIX}`);
+      await mkdir(folder, { recursive: true });
+      await replaceFile(path, formatDropIn(command, path), privateFiles);
+      await privateFiles.syncFolder(root);
+      // For `systemctl cat`, whatever the agent's umask is.
+      await Promise.all([chmod(folder, 0o755), chmod(path, 0o644)]);
+    },
+    async remove(command) {
+      for (const file of listFiles().filter((one) => readCommand(one) === command)) {
+        const folder = join(root, dirname(file));
+        await rm(join(root, file), { force: true });
+        await privateFiles.syncFolder(folder);
+        // It stays if it has other drop-ins.
+        await rmdir(folder).catch(() => {});
+      }
+    },
+  };
+}

@@ -1,0 +1,24 @@
+/** Stops a node again that has started while a task needs it down. In a roll, its turn is repeated instead. Pure. */
+
+import { takesDown } from "../../plan/checks/stop-checks.ts";
+import type { PlannedPhase } from "../../plan/plan-types.ts";
+import type { Decision, DecisionInput } from "../decide/decision.ts";
+import type { Run } from "../model/run.ts";
+import { shortList } from "../model/truncate-evidence.ts";
+
+/** The other nodes are down, so the roles and requirements of the first stop no longer apply. */
+const ALONE = { on: "all", already: [], remembers: null, requires: [], meanwhile: [], follows: false } as const;
+
+export function replanStop(run: Run, { definition, timers }: DecisionInput, nodes: readonly string[]): Decision {
+  const stops = run.phases.flatMap(({ state, plan, steps }): PlannedPhase[] => {
+    const own = nodes.filter((node) => steps.has(node));
+    const isOfStop =
+      state === "done" && plan.part === "stop" && !plan.task && (plan.hook || takesDown(definition, plan));
+    const { proxies: _, ...rest } = plan;
+    return isOfStop && own.length > 0 ? [{ ...rest, ...ALONE, nodes: own }] : [];
+  });
+  const reason = `${shortList(nodes)} is stopped again`;
+  const left = run.phases.flatMap(({ state, plan }) => (state === "done" ? [] : plan));
+  const event = { type: "turns-replanned", reason, bound: null, phases: [...stops, ...left] } as const;
+  return { sentence: `The plan changes: ${reason}.`, timers, effects: [{ do: "append", event }] };
+}

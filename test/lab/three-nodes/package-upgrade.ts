@@ -1,0 +1,86 @@
+/** The server's real package is installed again by a task, with its unit enabled and under writes. */
+import { mkdtempDisposable, readdir } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { execa } from "execa";
+import { expect, onTestFinished, test } from "vitest";
+import type { Hosts } from "../hosts.ts";
+import { expectNoLoss } from "./changes.ts";
+import type { Database } from "./database.ts";
+import { LIMIT } from "./patching.ts";
+import { expectExit } from "./proxied.ts";
+import { sharedCluster, untilItRests } from "./shared-cluster.ts";
+import { installTask } from "./tasks.ts";
+
+const PACKAGE_FILE = "/root/server.deb";
+const STARTS = "/root/starts";
+const SLOW = { timeout: 180_000, interval: 500 };
+const INSTALL = `DEBIAN_FRONTEND=noninteractive dpkg --force-confold --install ${PACKAGE_FILE}`;
+
+export const runOnAll = (hosts: Hosts, { nodes }: Database, script: string): Promise<string[]> =>
+  Promise.all(nodes.map((host) => hosts.run(host, ["sh", "-ec", script], { deadlineMs: 120_000 })));
+
+export const listHolds = async (hosts: Hosts, database: Database): Promise<string[]> =>
+  (await runOnAll(hosts, database, "find /etc/systemd/system.control -name '*held-by-muster*'")).filter(Boolean);
+
+/** The hosts reach no mirror, so this machine downloads the version that they have. */
+async function copyPackage(hosts: Hosts, { nodes }: Database, name: string): Promise<void> {
+  const version = await hosts.run(nodes[0] ?? "", ["dpkg-query", "--show", "--showformat=${Version}", name]);
+  await using folder = await mkdtempDisposable(join(tmpdir(), "muster-package-"));
+  await execa("apt-get", ["download", `${name}=${version}`], { cwd: folder.path });
+  const [file = ""] = await readdir(folder.path);
+  for (const host of nodes) await hosts.copy(join(folder.path, file), host, PACKAGE_FILE);
+}
+
+/** Enables the unit for this test. Returns a reader of how often each server has started since. */
+async function enableUnit(hosts: Hosts, database: Database): Promise<() => Promise<number[]>> {
+  const { unit, nodes } = database;
+  const dropIn = `/etc/systemd/system/${unit}.service.d/count.conf`;
+  for (const host of nodes) await hosts.write(host, dropIn, `[Service]\nExecStartPre=+/bin/sh -c "echo >>${STARTS}"\n`);
+  // A lab host has no links in *.wants. An alias alone makes is-enabled say "enabled", and starts nothing at boot.
+  await runOnAll(hosts, database, `: >${STARTS}; rm -f /usr/sbin/policy-rc.d; systemctl enable ${unit}`);
+  onTestFinished(async () => void (await runOnAll(hosts, database, `rm ${dropIn}; systemctl disable ${unit}`)), 120_000);
+  return async () => (await runOnAll(hosts, database, `wc -l <${STARTS}`)).map(Number);
+}
+
+export function testPackageUpgrade(database: Database, name: string): void {
+  const { cluster, nodes, unit } = database;
+  const hosts = sharedCluster(database);
+
+  test("a roll installs the server's package without a pause, and each server starts once", LIMIT, async () => {
+    await copyPackage(hosts, database, name);
+    // The start at its end stands for a watchdog.
+    await installTask(hosts, database, `${INSTALL}; systemctl start ${unit}; ! systemctl is-active ${unit}`);
+    const countStarts = await enableUnit(hosts, database);
+    console.log(await expectExit(hosts, 0, `roll ${cluster} --while-down change --yes`));
+    expect(await countStarts()).toEqual([1, 1, 1]);
+    expect(await listHolds(hosts, database)).toEqual([]);
+    await expectExit(hosts, 0, "status --check");
+    await expectNoLoss(hosts, database);
+  });
+
+  test("a host that loses power during its task keeps its server down, and a retry finishes the job", LIMIT, async () => {
+    const readRecord = await installTask(hosts, database, "while [ -e /run/hang ]; do sleep 1; done");
+    const countStarts = await enableUnit(hosts, database);
+    await runOnAll(hosts, database, "touch /run/hang");
+    await expectExit(hosts, 130, `roll ${cluster} --while-down change --yes --detach`);
+    await expect.poll(readRecord, SLOW).toHaveLength(1);
+    const node = (await readRecord())[0]?.split(" ")[1] ?? "";
+    await hosts.crash(node);
+    await hosts.start(node);
+    await runOnAll(hosts, database, "rm -f /run/hang");
+    const { pause } = await untilItRests(hosts, database);
+    console.log(JSON.stringify(pause, null, 2));
+    // That the condition was checked shows that the boot has tried to start it.
+    const { stdout: status } = await hosts.exec(node, ["systemctl", "status", "--full", unit]);
+    console.log(status);
+    expect(status).toMatch(new RegExp(`ConditionPathExists=!.*held-by-muster-${cluster}.*task.change.* was not met`));
+    expect(await countStarts()).toEqual([0, 0, 0]);
+    expect(pause?.choices[0]?.asks).toBe("retry");
+    await expectExit(hosts, 0, `retry ${cluster} ${node}`);
+    await expectExit(hosts, 0, `watch ${cluster}`);
+    expect(await countStarts()).toEqual(nodes.map(() => 1));
+    expect(await listHolds(hosts, database)).toEqual([]);
+    await expectNoLoss(hosts, database);
+  });
+}
