@@ -30,6 +30,28 @@ export function parseTaskAction(action: string): TaskAction | null {
 
 export const nameTask = ({ name, isUndo }: TaskAction): string => `${isUndo ? "undo of" : "task"} ${name}`;
 
+/** What a task is told of its node where Muster knows it. These are parameters of its command, so each must match its pattern. */
+const NODE_DETAILS = {
+  id: { variable: "MUSTER_NODE_ID", pattern: /^[A-Za-z0-9][A-Za-z0-9-]{0,63}$/ },
+  port: { variable: "MUSTER_PORT", pattern: /^[1-9]\d{0,4}$/ },
+  data: { variable: "MUSTER_DATA", pattern: /^(?=.{2,1000}$)(\/\w[\w.@+-]*)+$/ },
+} as const;
+export type NodeDetails = { readonly [Name in keyof typeof NODE_DETAILS]?: string };
+
+/** Without those that are missing, or that a script could misread. */
+export function selectNodeDetails(given: Readonly<Record<string, unknown>>): NodeDetails {
+  const fitting = Object.entries(NODE_DETAILS).flatMap(([name, { pattern }]) => {
+    const value = given[name];
+    return typeof value === "string" && pattern.test(value) ? [[name, value]] : [];
+  });
+  return Object.fromEntries(fitting);
+}
+
+export const listDetailVariables = (details: NodeDetails = {}): Record<string, string> =>
+  Object.fromEntries(
+    Object.entries(details).map(([name, value]) => [NODE_DETAILS[name as keyof NodeDetails].variable, value]),
+  );
+
 export const listTaskVariables = (
   cluster: string,
   node: string,

@@ -2,7 +2,7 @@
 import { hash } from "node:crypto";
 import { listNames } from "../../shared/document/nearest.ts";
 import { MusterError } from "../../shared/errors.ts";
-import { listTaskVariables, parseTaskAction } from "../../shared/tasks.ts";
+import { listDetailVariables, listTaskVariables, parseTaskAction, selectNodeDetails } from "../../shared/tasks.ts";
 import type { HostTask } from "../../shared/wire/generated/muster/agent/v1/HostTask.ts";
 import type { OfferedTask } from "../../shared/wire/generated/muster/agent/v1/OfferedTask.ts";
 import type { NodeRef } from "../node-ref.ts";
@@ -102,5 +102,10 @@ export function resolveTask(
   const env = listTaskVariables(node.cluster, node.node, node.roles, runOf(id));
   if (!Object.values(env).every((value) => /^\w[\w.,-]*$/.test(value)))
     throw new MusterError("task-refused", "the names of its cluster, node and roles must be plain words");
-  return { ...chooseLaunch(task), argv: [program, ...rest], env, ends: "exit" };
+  return {
+    ...chooseLaunch(task),
+    argv: [program, ...rest],
+    env: { ...env, ...listDetailVariables(selectNodeDetails(parameters)) },
+    ends: "exit",
+  };
 }

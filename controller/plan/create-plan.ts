@@ -2,6 +2,7 @@
  * Makes a plan from a cluster, a procedure and observations. Pure. A refused plan is still a plan.
  * It must never change or request anything.
  */
+
 import { createHash } from "node:crypto";
 import { type Cluster, type ClusterNode, nodeOptions } from "../../shared/cluster/cluster.ts";
 import { evaluate } from "../../shared/definition/conditions/expression.ts";
@@ -43,6 +44,7 @@ import { addSoaks } from "./rollout/soak-phases.ts";
 import { listOpenTrials, refuseOpenTrials } from "./rollout/trials.ts";
 import { warnOfUnusedOptions } from "./run-options.ts";
 import { recordLimits } from "./server-limits.ts";
+import { recordNodeDetails } from "./tasks/node-details.ts";
 import { judgeUnfinished } from "./unfinished/judge-unfinished.ts";
 import { findHostDrain } from "./unfinished/unfinished.ts";
 
@@ -152,6 +154,7 @@ function planProcedure(request: PlanRequest): Plan {
     without: options.without,
     ...(drained.length > 0 ? { drained } : {}),
     ...recordVersions(snapshot, request),
+    ...recordNodeDetails(snapshot, request),
     ...recordLimits(snapshot, request, phases),
     ...(Object.keys(found).length > 0 && { found }),
     ...(proxied.proxies.length > 0 && { proxies: proxied.proxies }),

@@ -2,11 +2,13 @@
  * A plan: the phases of a procedure for a cluster in its current state. Only data; a run stores it whole in the
  * journal.
  */
+
 import type { Cluster } from "../../shared/cluster/cluster.ts";
 import { type PhaseKind, phaseKind } from "../../shared/definition/procedures.ts";
 import type { Definition, HeldDefinition, SelectorDefinition } from "../../shared/definition/schema.ts";
 import type { OptionValues, RebootPolicy } from "../../shared/plan-options.ts";
 import type { LimitsByNode } from "../../shared/state/process-limits.ts";
+import type { NodeDetails } from "../../shared/tasks.ts";
 import type { Baseline } from "../observations/condition-input.ts";
 import type { Copy } from "../observations/furthest.ts";
 import type { ListedMember } from "../observations/layout/read-layout.ts";
@@ -324,6 +326,8 @@ export interface Plan {
   readonly drained?: readonly string[];
   /** Of a restart or roll, by node: its version before; empty if unknown. Without them the run does not check its outcome. */
   readonly versions?: Readonly<Record<string, string>>;
+  /** By node: what its tasks are told of it. */
+  readonly nodeDetails?: Readonly<Record<string, NodeDetails>>;
   /** The resource limits of its nodes before their stop. Missing if there is nothing to compare. */
   readonly limits?: LimitsByNode;
   /** By node: the options that its agent had found or pinned. Missing if there are none. */

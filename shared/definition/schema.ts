@@ -104,6 +104,10 @@ export const definitionSchema = z.strictObject({
   baseline: z.record(name, expression).default({}),
   /** What a node runs, and why it needs a restart. Left out: unknown. */
   running: runningSchema.optional(),
+  /** CEL: what a task is told of its node. Left out: the node's `id` and `port` in the cluster file, and no data folder. */
+  tellsTasks: z
+    .strictObject({ id: expression.optional(), port: expression.optional(), data: expression.optional() })
+    .optional(),
   /** Left out: a start at boot counts as unsafe if a binding compares copies. */
   boot: bootSchema.optional(),
   bindings: z.record(name, bindingSchema).default({}),

@@ -52,7 +52,8 @@ export function reportOf(
       earlier: [],
       degraded: "",
       observeOnly: false,
-      hostAddress: "", holds: [],
+      hostAddress: "",
+      holds: [],
       digests: { atscale: atscale.digest },
     },
   };

@@ -83,7 +83,12 @@ function readGiven(input: Input, action: ActionDefinition, node: ClusterNode, ab
   return { values, ...(Object.keys(unread).length > 0 && { unread }) };
 }
 
-function readValue({ snapshot, scope }: Input, node: ClusterNode, source: string, about: Scope): Evaluated {
+export function readValue(
+  { snapshot, scope }: Omit<Input, "request">,
+  node: ClusterNode,
+  source: string,
+  about: Scope = {},
+): Evaluated {
   const probes = probesReadBy(snapshot.definition, node, [source]);
   // The roll call has the options that the node's agent has found.
   const readings = [...probes, ROLL_CALL_PROBE].map((probe) => ({

@@ -1,9 +1,11 @@
 /** The commands of a phase on one node, and what to note or do before them. Pure. */
+
 import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
 import { findActingNode } from "../../../shared/definition/coordinator.ts";
 import type { ActionDefinition } from "../../../shared/definition/schema.ts";
 import type { PlannedPhase } from "../plan-types.ts";
 import { probesReadBy } from "../required-probes.ts";
+import { readNodeDetails } from "../tasks/node-details.ts";
 import { checkLines } from "./check-lines.ts";
 import { askProbe, sayElsewhere } from "./probe-lines.ts";
 import { type HandLine, type RunbookInput, say } from "./runbook-steps.ts";
@@ -18,7 +20,7 @@ export function commandLines(input: RunbookInput, phase: PlannedPhase, node: Clu
 }
 
 function listCommands(input: RunbookInput, phase: PlannedPhase, node: ClusterNode): HandLine[] {
-  const task = typeTask(input.snapshot.cluster, phase, node, "by-hand");
+  const task = typeTask(input.snapshot.cluster, phase, node, "by-hand", readNodeDetails(input.snapshot, node));
   if (task) return [{ kind: "do", text: task.line }];
   const action = input.definition.actions[phase.action];
   if (!action) return [];

@@ -17,7 +17,7 @@ import {
   resolveTemplate,
   templateContext,
 } from "../../../shared/definition/template.ts";
-import { listTaskVariables } from "../../../shared/tasks.ts";
+import { listDetailVariables, listTaskVariables, type NodeDetails } from "../../../shared/tasks.ts";
 import { quoteForShell } from "../../../shared/text.ts";
 import { findNodeOptions, ROLL_CALL_PROBE } from "../../observations/node-evaluation.ts";
 import { type ClusterSnapshot, readNow } from "../node-states.ts";
@@ -86,17 +86,15 @@ export function typeTask(
   phase: PlannedPhase | undefined,
   { name, host, roles }: ClusterNode,
   run: string,
+  details?: NodeDetails,
 ): TypedAction | null {
   const command = findTaskCommand(phase?.task, name);
   if (!command) return null;
   const user = command.user || "root";
   const [program = "", ...rest] = command.argv;
-  const words = addVariables([program, ...rest], { env: listTaskVariables(cluster.name, name, roles, run) });
-  return {
-    host,
-    user,
-    line: ["sudo", ...(user === "root" ? [] : ["runuser", "-u", user, "--"]), ...words].map(quoted).join(" "),
-  };
+  const env = { ...listTaskVariables(cluster.name, name, roles, run), ...listDetailVariables(details) };
+  const asUser = command.login ? ["-i", "-u", user] : user === "root" ? [] : ["runuser", "-u", user, "--"];
+  return { host, user, line: ["sudo", ...asUser, ...addVariables([program, ...rest], { env })].map(quoted).join(" ") };
 }
 
 /** Text for display, with the node's option values filled in. */

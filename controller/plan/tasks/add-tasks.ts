@@ -81,6 +81,7 @@ export function addTasks(request: TaskRequest, plan: Plan, ask: AskHost): Plan {
       ...(ofTool ? [ofTool, ...plan.warnings.filter((text) => text !== plan.outageWarning)] : plan.warnings),
       ...warnOfEarlierRuns(request, tasks),
       ...ofHolds.warnings,
+      ...warnOfCanary(plan, tasks),
     ],
     notes: [...tasks.flatMap(describeCommands), ...ofHolds.notes, ...(tool ? [] : plan.notes)],
   };
@@ -172,6 +173,16 @@ function refuseUnplaced(
       "a restart without a canary runs it",
     );
   });
+}
+
+/** Some settings, such as a time zone, must be the same on all nodes. */
+function warnOfCanary({ rollout }: Plan, tasks: readonly PlannedTask[]): string[] {
+  return tasks
+    .filter((task) => rollout?.canary && task.isOnce && findMoment(task) === "before")
+    .map(
+      (task) =>
+        `The ${nameTask(task)} is for the whole cluster, but ${rollout?.canary} restarts first and serves beside nodes without the change. If all must load it together, add --no-canary.`,
+    );
 }
 
 function describeCommands(task: PlannedTask): string[] {

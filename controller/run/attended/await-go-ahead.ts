@@ -90,6 +90,6 @@ function typeCommand(
 ): TypedAction[] {
   const cluster = withFound(run.cluster, run.plan.found);
   const phase = run.plan.phases.find((one) => one.action === action && one.nodes.includes(node));
-  const task = typeTask(cluster, phase, nodeNamed(cluster, node), run.id);
+  const task = typeTask(cluster, phase, nodeNamed(cluster, node), run.id, run.plan.nodeDetails?.[node]);
   return tryOr(() => [task ?? typeAction(cluster, definition, nodeNamed(cluster, node), action, parameters)], []);
 }

@@ -179,7 +179,7 @@ function show(run: Run, input: DecisionInput, command: IssuedCommand): Unstamped
   );
   try {
     const typed =
-      typeTask(cluster, run.phases[command.phase]?.plan, acting, run.id) ??
+      typeTask(cluster, run.phases[command.phase]?.plan, acting, run.id, run.plan.nodeDetails?.[acting.name]) ??
       typeAction(cluster, definition, acting, command.action, command.parameters ?? {});
     const before = mayRestartAtOnce(run, definition, command.phase) && {
       instance: readInstance(run, input, command.node, 0).instance,

@@ -55,7 +55,11 @@ function beginTask(context: Context, task: PlannedTask, attempt: number): StepDe
       action,
       attempt,
     },
-    parameters: { digest: findTaskCommand(task, node)?.digest ?? "", ...chooseHold(context, task) },
+    parameters: {
+      digest: findTaskCommand(task, node)?.digest ?? "",
+      ...chooseHold(context, task),
+      ...run.plan.nodeDetails?.[node],
+    },
     ...(servers && attempt === 1 && { marks: { servers: servers.instances } }),
   };
   return { ...append(context, `Running the ${nameTask(task)} on ${node}.`, event), issues: true };

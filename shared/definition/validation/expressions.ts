@@ -120,6 +120,7 @@ export function* listExpressions(d: DefinitionFile): Generator<Written> {
   yield* one(["proxy", "servers"], d.proxy?.servers);
   yield* one(["proxy", "obstacles"], d.proxy?.obstacles);
   yield* all(["running"], d.running ?? {});
+  yield* all(["tellsTasks"], d.tellsTasks ?? {});
   yield* ofDiscovery(d);
   yield* listLayoutExpressions(d);
   for (const [name, { probe, rows, is, identity, detail, row, about, furthest }] of Object.entries(d.bindings)) {

@@ -280,6 +280,10 @@ values:
       - { when: recovered.uuid == saved.uuid && recovered.seqno >= 0.0, then: recovered.seqno }
     otherwise: unknown("its data hold no position in the cluster that grastate.dat names")
 
+tellsTasks:
+  port: option.port
+  data: 'option.state.endsWith("/grastate.dat") ? option.state.substring(0, size(option.state) - size("/grastate.dat")) : ""'
+
 running:
   version: wsrep.variables.filter(v, v.variable_name == "version")[0].value.split("-")[0]
   settings: replaced.settings

@@ -289,6 +289,8 @@ values:
   locked: 'has(lock.state) ? "fsyncLock" in lock.state[0] : unknown(lock.failed.state)'
   work: 'has(work.kinds) ? work.kinds[0].cursor.firstBatch.map(kind, kind["_id"]) : unknown(work.failed.kinds)'
 
+tellsTasks: { port: option.port, data: option.dbPath }
+
 running:
   version: build.info[0].version
   settings: replaced.settings

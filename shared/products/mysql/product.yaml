@@ -292,6 +292,8 @@ values:
 byHand:
   successor: { what: "MEMBER_ID of an ONLINE secondary", is: "@successor" }
 
+tellsTasks: { port: option.port, data: option.data }
+
 running:
   version: sql.server[0].version.split("-")[0]
   # The server rounds some values, so a difference counts only if something was persisted since its start.

@@ -394,6 +394,8 @@ probes:
     given: { pids: { probe: rolehostd, is: '[rolehostd.mainPid] + ("loader" in node.roles ? [lat.mainPid] : [])' } }
   stored: { needs: { data: "{dataRoot}" } }
 
+tellsTasks: { data: option.dataRoot }
+
 running:
   upgradedBy: '"the upgrade procedure in its manual"'
   listedBy: listing

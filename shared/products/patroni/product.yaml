@@ -393,6 +393,8 @@ values:
 byHand:
   leaderFlag: { what: "word leader, with Patroni 2 master", is: "@leaderFlag", declared: leader }
 
+tellsTasks: { port: option.postgresPort, data: option.data }
+
 running:
   series: string(int(patroni.json.server_version) / 10000) + " " + patroni.json.patroni.version.split(".")[0]
   version:

@@ -338,6 +338,8 @@ baseline:
   stores: "@ownFolders[0].stores"
   booted: "@ownFolders[0].booted"
 
+tellsTasks: { port: option.port, data: option.data }
+
 running:
   version: >-
     has(cluster.version) ? cluster.version :

@@ -454,6 +454,8 @@ byHand:
   roles: { what: its roles, is: 'node.roles.join(",")' }
   master: { what: "the master's address, as `member` in the cluster file" }
 
+tellsTasks: { port: "@hasServer ? option.serverPort : option.sentinelPort", data: '@hasServer ? option.data : ""' }
+
 running:
   version: "@hasServer ? server.version : sentinel.version"
   # No `settings`: servers and Sentinels rewrite their own files, and list nothing as pending.

@@ -42,7 +42,10 @@ options:
   installRoot: { type: path, default: /opt, why: "memsqld and memsqld_safe run from a version's folder under it" }
   dataRoot: { type: path, default: /var/lib/memsql, why: "a memsqld in a container counts if it uses this folder" }
   dataFolder:
-    { type: path, default: "", why: "the engine variable datadir, if changed; empty: data, beside memsql.cnf" }
+    type: path
+    default: ""
+    perNode: true
+    why: "the engine variable datadir, if changed; empty: data, beside memsql.cnf"
   logFolder:
     type: path
     default: ""
@@ -154,6 +157,7 @@ values:
   found: 'size(@local) > 0 || size(nodes.nodes) == 0 ? @local : unknown("the toolbox lists no host of this name")'
   reachable: "@local.filter(n, n.connectable == true)"
   aggregators: '@reachable.filter(n, n.role == "master") + @reachable.filter(n, n.role == "aggregator")'
+  dataFolder: 'option.dataFolder != "" ? option.dataFolder : config.folder + "/data"'
   logFolder: 'option.logFolder != "" ? option.logFolder : config.folder + "/tracelogs"'
   running: '@me.process == "running" ? true : @me.process == "stopped" ? false : unknown("whether it runs is not known")'
   connectable: '@me.connectable == null ? unknown("unknown whether it accepts connections") : @me.connectable'
@@ -492,15 +496,17 @@ probes:
         probe: processes
         is: 'processes.processes.filter(p, !has(p.inContainer) && p.shown.endsWith("/memsqld")).map(p, p.shown).join("\n")'
       config: { probe: config, is: config.path }
-      data: { probe: config, is: 'option.dataFolder != "" ? option.dataFolder : config.folder + "/data"' }
+      data: { probe: config, is: "@dataFolder" }
       logs: { probe: config, is: "@logFolder" }
     needs: { user: "{user}", runs: ["{nodeTool}", "{program}"], reads: ["{config}"], writes: ["{data}", "{logs}"] }
   replaced:
     replaced: { pids: "{pids}" }
     given: { pids: { probe: processes, is: "@programs.map(p, p.pid)" } }
   stored:
-    given: { data: { probe: config, is: 'option.dataFolder != "" ? option.dataFolder : config.folder + "/data"' } }
+    given: { data: { probe: config, is: "@dataFolder" } }
     needs: { user: "{user}", data: "{data}" }
+
+tellsTasks: { id: "@me.id", port: "@me.port", data: "@dataFolder" }
 
 running:
   upgradedBy: '"sdb-deploy upgrade"'

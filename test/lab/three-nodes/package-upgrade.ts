@@ -25,7 +25,7 @@ export const listHolds = async (hosts: Hosts, database: Database): Promise<strin
 
 /** The hosts reach no mirror, so this machine downloads the version that they have. */
 async function copyPackage(hosts: Hosts, { nodes }: Database, name: string): Promise<void> {
-  const version = await hosts.run(nodes[0] ?? "", ["dpkg-query", "--show", "--showformat=${Version}", name]);
+  const [, version] = (await hosts.run(nodes[0] ?? "", ["dpkg-query", "--show", name])).split("\t");
   await using folder = await mkdtempDisposable(join(tmpdir(), "muster-package-"));
   await execa("apt-get", ["download", `${name}=${version}`], { cwd: folder.path });
   const [file = ""] = await readdir(folder.path);
@@ -39,7 +39,10 @@ async function enableUnit(hosts: Hosts, database: Database): Promise<() => Promi
   for (const host of nodes) await hosts.write(host, dropIn, `[Service]\nExecStartPre=+/bin/sh -c "echo >>${STARTS}"\n`);
   // A lab host has no links in *.wants. An alias alone makes is-enabled say "enabled", and starts nothing at boot.
   await runOnAll(hosts, database, `: >${STARTS}; rm -f /usr/sbin/policy-rc.d; systemctl enable ${unit}`);
-  onTestFinished(async () => void (await runOnAll(hosts, database, `rm ${dropIn}; systemctl disable ${unit}`)), 120_000);
+  onTestFinished(
+    async () => void (await runOnAll(hosts, database, `rm ${dropIn}; systemctl disable ${unit}`)),
+    120_000,
+  );
   return async () => (await runOnAll(hosts, database, `wc -l <${STARTS}`)).map(Number);
 }
 
@@ -52,35 +55,37 @@ export function testPackageUpgrade(database: Database, name: string): void {
     // The start at its end stands for a watchdog.
     await installTask(hosts, database, `${INSTALL}; systemctl start ${unit}; ! systemctl is-active ${unit}`);
     const countStarts = await enableUnit(hosts, database);
-    console.log(await expectExit(hosts, 0, `roll ${cluster} --while-down change --yes`));
+    await expectExit(hosts, 0, `roll ${cluster} --while-down change --yes`);
     expect(await countStarts()).toEqual([1, 1, 1]);
     expect(await listHolds(hosts, database)).toEqual([]);
     await expectExit(hosts, 0, "status --check");
     await expectNoLoss(hosts, database);
   });
 
-  test("a host that loses power during its task keeps its server down, and a retry finishes the job", LIMIT, async () => {
-    const readRecord = await installTask(hosts, database, "while [ -e /run/hang ]; do sleep 1; done");
-    const countStarts = await enableUnit(hosts, database);
-    await runOnAll(hosts, database, "touch /run/hang");
-    await expectExit(hosts, 130, `roll ${cluster} --while-down change --yes --detach`);
-    await expect.poll(readRecord, SLOW).toHaveLength(1);
-    const node = (await readRecord())[0]?.split(" ")[1] ?? "";
-    await hosts.crash(node);
-    await hosts.start(node);
-    await runOnAll(hosts, database, "rm -f /run/hang");
-    const { pause } = await untilItRests(hosts, database);
-    console.log(JSON.stringify(pause, null, 2));
-    // That the condition was checked shows that the boot has tried to start it.
-    const { stdout: status } = await hosts.exec(node, ["systemctl", "status", "--full", unit]);
-    console.log(status);
-    expect(status).toMatch(new RegExp(`ConditionPathExists=!.*held-by-muster-${cluster}.*task.change.* was not met`));
-    expect(await countStarts()).toEqual([0, 0, 0]);
-    expect(pause?.choices[0]?.asks).toBe("retry");
-    await expectExit(hosts, 0, `retry ${cluster} ${node}`);
-    await expectExit(hosts, 0, `watch ${cluster}`);
-    expect(await countStarts()).toEqual(nodes.map(() => 1));
-    expect(await listHolds(hosts, database)).toEqual([]);
-    await expectNoLoss(hosts, database);
-  });
+  test(
+    "a host that loses power during its task keeps its server down, and a retry finishes the job",
+    LIMIT,
+    async () => {
+      const readRecord = await installTask(hosts, database, "while [ -e /run/hang ]; do sleep 1; done");
+      const countStarts = await enableUnit(hosts, database);
+      await runOnAll(hosts, database, "touch /run/hang");
+      await expectExit(hosts, 130, `roll ${cluster} --while-down change --yes --detach`);
+      await expect.poll(readRecord, SLOW).toHaveLength(1);
+      const node = (await readRecord())[0]?.split(" ")[1] ?? "";
+      await hosts.crash(node);
+      await hosts.start(node);
+      await runOnAll(hosts, database, "rm -f /run/hang");
+      const { pause } = await untilItRests(hosts, database);
+        // That the condition was checked shows that the boot has tried to start it.
+      const { stdout: status } = await hosts.exec(node, ["systemctl", "status", "--full", unit]);
+        expect(status).toMatch(new RegExp(`held-by-muster-${cluster}.*task.change.*start condition failed`, "s"));
+      expect(await countStarts()).toEqual([0, 0, 0]);
+      expect(pause?.choices[0]?.asks).toBe("retry");
+      await expectExit(hosts, 0, `retry ${cluster} ${node}`);
+      await expectExit(hosts, 0, `watch ${cluster}`);
+      expect(await countStarts()).toEqual(nodes.map(() => 1));
+      expect(await listHolds(hosts, database)).toEqual([]);
+      await expectNoLoss(hosts, database);
+    },
+  );
 }
