@@ -18,6 +18,7 @@ import type { PlannedRollout, RolloutMemory, Trials } from "./rollout/rollout-ty
 import type { PlannedTask, TaskJob } from "./tasks/task-types.ts";
 import type { PatchChange, RunningCommand, TaskChanges } from "./unfinished/changes.ts";
 import type { LostTask } from "./unfinished/update-changes.ts";
+import type { VersionChange } from "./unfinished/version-changes.ts";
 
 export type Part = "stop" | "start" | "roll";
 
@@ -85,6 +86,7 @@ export interface Facts {
   /** The trials that have failed, or that a run has left unfinished. */
   readonly trials?: Trials;
   readonly changes?: TaskChanges;
+  readonly versionChanges?: readonly VersionChange[];
   /** These three are stored apart from the facts. */
   readonly patches?: readonly PatchChange[];
   readonly commands?: readonly RunningCommand[];

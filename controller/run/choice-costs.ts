@@ -3,6 +3,7 @@
 import type { Definition, RiskDefinition } from "../../shared/definition/schema.ts";
 import { candidates } from "../observations/bindings.ts";
 import { PROXY_RULE } from "../plan/proxies/proxy-steps.ts";
+import { TASK_STARTED_NODE } from "../plan/tasks/unit-holds.ts";
 import { OUT_OF_TURN } from "./attended/out-of-turn.ts";
 import type { DecisionInput } from "./decide/decision.ts";
 import { isOnDeadHost } from "./model/evolve-host-dead.ts";
@@ -20,6 +21,7 @@ import {
 } from "./preconditions/skips-precondition.ts";
 import { VERSION_RULE } from "./rollout/compare-releases.ts";
 import { findFirstPhase } from "./skippable.ts";
+import { LEFT_BEHIND } from "./tasks/follow-tool.ts";
 
 export type Paused = Extract<Run["life"], { is: "paused" }>;
 
@@ -92,6 +94,7 @@ export function listAcceptCosts(run: Run, definition: Definition, pause: Paused)
   const { rule, node, refusal } = pause;
   if (rule === OUT_OF_TURN) return [{ says: refusal?.risk ?? "", codes: ["failover", "quorum-lost"] }];
   if (rule === VERSION_RULE || rule === NODES_SKIPPED) return [{ says: refusal?.risk ?? "", codes: ["outage"] }];
+  if (rule === LEFT_BEHIND || rule === TASK_STARTED_NODE) return [{ says: refusal?.risk ?? "", codes: [] }];
   // Muster's own rules bring their risk with them. They are about a proxy, or about the copy that starts first.
   if (refusal?.risk) return [{ says: refusal.risk, codes: rule === PROXY_RULE ? ["clients-fail"] : OLDER_COPY_LEADS }];
   const part = currentPhase(run)?.phase.plan.part;

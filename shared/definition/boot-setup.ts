@@ -36,7 +36,13 @@ export function adviseBootSetup({ boot, bindings }: Definition, units: readonly 
 }
 
 /** The templates of the units that may start a node with these roles at boot. */
-export function listBootUnits({ boot, probes }: Definition, roles: readonly string[]): string[] {
-  const units = boot?.units ?? Object.values(probes).flatMap((probe) => ("unit" in probe ? probe : []));
+export function listBootUnits(definition: Definition, roles: readonly string[]): string[] {
+  const units = listDeclaredUnits(definition);
   return [...new Set(units.flatMap(({ unit, on }) => (!on || on.some((role) => roles.includes(role)) ? unit : [])))];
 }
+
+export const listDeclaredUnits = ({
+  boot,
+  probes,
+}: Pick<Definition, "boot" | "probes">): NonNullable<NonNullable<Definition["boot"]>["units"]> =>
+  boot?.units ?? Object.values(probes).flatMap((probe) => ("unit" in probe ? { unit: probe.unit, on: probe.on } : []));

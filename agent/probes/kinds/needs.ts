@@ -1,6 +1,7 @@
 /** Whether a host has what a start needs: the unit and its programs, files that the server's user can read, and room to write. */
 
-import { existsSync } from "node:fs";
+import { existsSync, globSync } from "node:fs";
+import { basename } from "node:path";
 import type { ProbeOf } from "../../../shared/definition/schema/probe-schema.ts";
 import { CANNOT_TELL, type Outcome, toOutcome } from "../../../shared/parsers/outcome.ts";
 import type { needsResult } from "../../../shared/results/kind-results.ts";
@@ -139,8 +140,14 @@ async function examineUnit(name: string, start: NextStart | string, examine: Exa
     return [seen(toOutcome([`the file of the unit ${name} is gone: ${unit.FragmentPath}`]))];
   if (unit.RootDirectory + unit.RootImage !== "") return doubts.map((doubt) => unknown(doubt));
   const results = await examine([...new Set(listPrograms(start))].flatMap((program) => ["runs", program]));
-  if (!unit.NeedDaemonReload) return results;
+  if (!unit.NeedDaemonReload && !hasUnreadDropIn(unit)) return results;
   // systemd reads the new files at a reboot, and those of a disabled unit as soon as it has stopped.
   const stale = `systemd reports that the unit ${withoutSuffix(unit.Id)} has changed on disk, and the checks read the loaded version`;
   return [...results, unknown(`${stale}: run systemctl daemon-reload`)];
 }
+
+/** NeedDaemonReload may miss the first drop-in of a unit. */
+const hasUnreadDropIn = ({ Id, DropInPaths }: NextStart["unit"]): boolean =>
+  globSync("*.conf", { cwd: `/etc/systemd/system/${Id}.d` }).some(
+    (file) => !DropInPaths.some((path) => basename(path) === file),
+  );

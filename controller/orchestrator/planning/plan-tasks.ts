@@ -1,9 +1,11 @@
 /** Asks the hosts what the tasks of a request would run. Changes nothing. */
+
 import { formatTaskAction, hasTasks } from "../../../shared/tasks.ts";
 import { describeError } from "../../../shared/text.ts";
 import type { Agents } from "../../agents/agents.ts";
 import type { Plan } from "../../plan/plan-types.ts";
-import { addTasks, listCandidates, type TaskAnswer } from "../../plan/tasks/add-tasks.ts";
+import { addTasks, listCandidates } from "../../plan/tasks/add-tasks.ts";
+import type { TaskAnswer } from "../../plan/tasks/task-types.ts";
 import { listWantedTasks, type TaskRequest } from "../../plan/tasks/wanted-tasks.ts";
 
 export async function planTasks(agents: Pick<Agents, "describe">, request: TaskRequest, plan: Plan): Promise<Plan> {

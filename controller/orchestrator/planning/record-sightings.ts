@@ -1,9 +1,12 @@
-/** Writes to the journal what must still be known once a cluster is down: members that its file lacks, and nodes that served again after a stop. */
+/** Writes to the journal what must still be known once a cluster is down: members that its file lacks, versions that have changed, and nodes that served again after a stop. */
+
+import { findNode } from "../../../shared/cluster/cluster.ts";
 import { bootsLog, readRunNumber } from "../../autostart/boot-record.ts";
 import { findHoldingWork, readIntent } from "../../autostart/wanted-record.ts";
 import { compareLayout, listUndeclared } from "../../observations/layout/compare-layout.ts";
 import { latestObservations } from "../../observations/observation-store.ts";
-import { type ClusterSnapshot, evaluateState, goalOf } from "../../plan/node-states.ts";
+import { type ClusterSnapshot, evaluateState, goalOf, nodeStateNow } from "../../plan/node-states.ts";
+import { readRelease } from "../../plan/pending-restart.ts";
 import { noFacts } from "../../plan/plan-types.ts";
 import { findHostDrain } from "../../plan/unfinished/unfinished.ts";
 import { factsLog, readWanted } from "../../store/projection.ts";
@@ -22,6 +25,7 @@ export async function recordSightings(dependencies: BindingRecorderDependencies)
     const { baseline } = open?.plan ?? store.state.facts.get(cluster.name) ?? noFacts;
     const snapshot = { cluster, definition, readObservation, baseline };
     await recordUndeclared(dependencies, snapshot);
+    if (!open) await recordReleases(dependencies, snapshot);
     // Autostart keeps its own record of the nodes that run.
     if (!cluster.autostart && !open) await recordServing(dependencies, snapshot);
   }
@@ -40,6 +44,19 @@ async function recordUndeclared(
   const names = new Set(known.map((member) => member.name));
   if (undeclared.length === known.length && undeclared.every((member) => names.has(member.name))) return;
   await store.write(factsLog(name), { type: "members-compared", atMs: clock.wall(), ignorable: true, undeclared });
+}
+
+async function recordReleases({ store, clock }: BindingRecorderDependencies, snapshot: ClusterSnapshot): Promise<void> {
+  const { cluster } = snapshot;
+  const unseen = (store.state.facts.get(cluster.name)?.versionChanges ?? []).filter(({ now }) => !now);
+  const seen = unseen.flatMap(({ node: name }) => {
+    const node = findNode(cluster, name);
+    const release = node && nodeStateNow(snapshot, node).isNow === "up" && readRelease(snapshot, node);
+    return release ? [[name, release] as const] : [];
+  });
+  if (seen.length === 0) return;
+  const releases = Object.fromEntries(seen);
+  await store.write(factsLog(cluster.name), { type: "releases-seen", atMs: clock.wall(), ignorable: true, releases });
 }
 
 async function recordServing(

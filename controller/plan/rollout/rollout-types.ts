@@ -10,7 +10,7 @@ export interface PlannedRollout {
   readonly isTrial?: true;
   /** Of a restart: the node that goes first. */
   readonly canary?: string;
-  /** Of a patch, by node: what it ran before. */
+  /** Of a patch or of tasks, by node: what it ran before. */
   readonly releases?: Readonly<Record<string, Release>>;
 }
 

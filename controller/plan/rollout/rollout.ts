@@ -13,6 +13,7 @@ import { goalOf } from "../node-states.ts";
 import { readRelease } from "../pending-restart.ts";
 import type { PlanOptions, PlanRequest } from "../plan-types.ts";
 import { probesOn } from "../required-probes.ts";
+import { listLastReleases } from "../unfinished/version-changes.ts";
 import type { PlannedRollout, Trials } from "./rollout-types.ts";
 import { isChange, isWaivedBy, listOpenTrials } from "./trials.ts";
 
@@ -58,10 +59,12 @@ export function planRollout(request: PlanRequest, snapshot: ClusterSnapshot): Pl
   const checks = hasTurns || isChange(verb, options) ? settings.checks : [];
   const isTrial = hasTurns && (soakMs > 0 || settings.canary || hasTasks(options) || Object.keys(trials).length > 0);
   const planned = { soakMs, checks, ...(isTrial && { isTrial }) };
-  if (!isOfPatch) return isTrial || checks.length > 0 ? planned : undefined;
-  const going = verb === "drain" || verb === "stop" ? listOwnNodes(cluster, options) : [];
+  if (!isOfPatch && !hasTasks(options)) return isTrial || checks.length > 0 ? planned : undefined;
+  const going = !isOfPatch ? cluster.nodes : verb === "drain" || verb === "stop" ? listOwnNodes(cluster, options) : [];
+  // For a node that an earlier job has left down.
+  const last = new Map(Object.entries(listLastReleases(request.facts.versionChanges)));
   const found = going.flatMap((node) => {
-    const release = readRelease(snapshot, node);
+    const release = readRelease(snapshot, node) ?? last.get(node.name);
     return release ? [[node.name, release] as const] : [];
   });
   // A stop that is repeated finds the server that the package has started.

@@ -5,21 +5,17 @@ import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
 import { listNames } from "../../../shared/document/nearest.ts";
 import { formatTaskAction, nameTask } from "../../../shared/tasks.ts";
 import { capitalize, formatArgv } from "../../../shared/text.ts";
-import type { HostTask } from "../../../shared/wire/generated/muster/agent/v1/HostTask.ts";
 import { applyOverrides } from "../checks/overrides.ts";
 import type { Plan, Refusal } from "../plan-types.ts";
 import { findLastAttempts, hasHadTask, isApplied, listApplied, type TaskChanges } from "../unfinished/changes.ts";
 import { findMoment, insertTasks, isOfVerb, listPhaseNodes, replaceByTask } from "./task-phases.ts";
-import type { PlannedTask, TaskCommand, WantedTask } from "./task-types.ts";
+import type { AskHost, PlannedTask, TaskCommand, WantedTask } from "./task-types.ts";
 import { refuseUnfitUndo } from "./undo-refusals.ts";
 import { describeHolds } from "./unit-holds.ts";
 import { findTaskCommand, listTaskNodes, listWantedTasks, type TaskRequest } from "./wanted-tasks.ts";
 
 export const FOR_OTHER_CLUSTERS = "task-of-other-cluster";
 export const NOTHING_TO_UNDO = "nothing-to-undo";
-
-export type TaskAnswer = Partial<HostTask> & Pick<HostTask, "problem">;
-export type AskHost = (host: string, action: string) => TaskAnswer;
 
 const refuse = (rule: string, message: string, passesWhen: string): Refusal => ({
   rule,
@@ -61,7 +57,7 @@ export function addTasks(request: TaskRequest, plan: Plan, ask: AskHost): Plan {
     "--undo names the last run that ran a task with an undo",
   );
   const ofHolds = describeHolds(request, tasks.filter(isDue), ask);
-  const ofUndo = applyOverrides(refuseUnfitUndo(request, tasks), options.overrides);
+  const ofUndo = applyOverrides(refuseUnfitUndo(request, tasks, plan), options.overrides);
   return {
     ...plan,
     ...(ofTool && { outageWarning: ofTool, proxies: [], rollCall: [] }),

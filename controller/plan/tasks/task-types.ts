@@ -1,5 +1,7 @@
 /** What plans, runs and facts record about tasks. */
+
 import type { TaskAction, TaskMoment } from "../../../shared/tasks.ts";
+import type { HostTask } from "../../../shared/wire/generated/muster/agent/v1/HostTask.ts";
 
 export interface WantedTask extends TaskAction {
   /** Of an undo: that of its task. */
@@ -40,3 +42,6 @@ export interface TaskJob {
   readonly nodes?: readonly string[];
   readonly skipped?: readonly string[];
 }
+
+export type TaskAnswer = Partial<HostTask> & Pick<HostTask, "problem">;
+export type AskHost = (host: string, action: string) => TaskAnswer;

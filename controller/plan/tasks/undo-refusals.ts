@@ -1,14 +1,17 @@
 /** An undo fits the state that its task has left, and no other. Pure. */
 
 import { listNames } from "../../../shared/document/nearest.ts";
-import type { Refusal } from "../plan-types.ts";
+import { groupNodes } from "../pending-restart.ts";
+import type { Plan, Refusal } from "../plan-types.ts";
 import { listNewerChanges, listUndoable } from "../unfinished/changes.ts";
+import { listSeriesChanges } from "../unfinished/version-changes.ts";
 import type { PlannedTask } from "./task-types.ts";
 import { findTaskCommand, type TaskRequest } from "./wanted-tasks.ts";
 
 export function refuseUnfitUndo(
-  { options, facts: { changes = [] } }: TaskRequest,
+  { options, facts: { changes = [], versionChanges } }: TaskRequest,
   tasks: readonly PlannedTask[],
+  { rollout }: Plan,
 ): Refusal[] {
   const planned = listUndoable(changes, options.undo).flatMap((one) => {
     const command = findTaskCommand(
@@ -40,6 +43,16 @@ export function refuseUnfitUndo(
       passesWhen: "agent.yaml has the earlier undo again",
       override: "undo-changed",
       risk: "runs an undo that may belong to another version of the task",
+    });
+  const upgraded = planned.length > 0 ? listSeriesChanges(versionChanges, options.undo, rollout?.releases) : [];
+  const steps = groupNodes(upgraded.map(({ node, was, now }) => [node, `from ${was.version} to ${now.version}`]));
+  if (steps.length > 0)
+    refused.push({
+      rule: "series-changed",
+      message: `${options.undo} has changed the release series: ${steps.map(([nodes, step]) => `${listNames(nodes)} ${step}`).join("; ")}`,
+      passesWhen: "the upgrade is kept, or the data are restored from a backup of the earlier release",
+      override: "series-changed",
+      risk: "starts the earlier release on data that the later one has written, which it may refuse or damage",
     });
   return refused;
 }

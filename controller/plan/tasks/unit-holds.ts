@@ -3,14 +3,10 @@
 import { nodeNamed } from "../../../shared/cluster/cluster.ts";
 import { listBootUnits } from "../../../shared/definition/boot-setup.ts";
 import { listNames } from "../../../shared/document/nearest.ts";
-import { readNodeCommand } from "../../../shared/node-command.ts";
 import { formatTaskAction, nameTask } from "../../../shared/tasks.ts";
 import { type Override, parseOverride } from "../checks/overrides.ts";
-import type { Facts } from "../plan-types.ts";
-import { isUnresolved, listAttempts } from "../unfinished/changes.ts";
-import type { AskHost } from "./add-tasks.ts";
 import { findMoment } from "./task-phases.ts";
-import type { PlannedTask } from "./task-types.ts";
+import type { AskHost, PlannedTask } from "./task-types.ts";
 import { findTaskCommand, listTaskNodes, type TaskRequest } from "./wanted-tasks.ts";
 
 /** The rule of the pause, and its override. */
@@ -20,20 +16,6 @@ export const TASK_STARTED_NODE = "task-started-node";
 export const mayStartServer = (task: PlannedTask, node: string, overrides: readonly Override[]): boolean =>
   findTaskCommand(task, node)?.startsServer === true ||
   overrides.some((one) => one.rule === TASK_STARTED_NODE && (one.node ?? node) === node);
-
-/** The hold of a command lasts while its run or order is open, and while a task is unfinished on its node. */
-export function isHoldNeeded({ openJobs = [], changes }: Facts, command: string): boolean {
-  const { run, node } = readNodeCommand(command);
-  const isOpen = (job: string): boolean => openJobs.some(({ id }) => id === job);
-  return (
-    isOpen(run) ||
-    listAttempts(changes).some(
-      ({ change, node: name, attempt }) =>
-        name === node &&
-        ((attempt.wasDown && isUnresolved(attempt)) || (attempt.command === command && isOpen(change.job))),
-    )
-  );
-}
 
 export function describeHolds(
   request: TaskRequest,

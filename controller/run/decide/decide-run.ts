@@ -16,7 +16,7 @@ import { currentPhase, getActingNode, type Run } from "../model/run.ts";
 import { summaryOf } from "../model/run-summary.ts";
 import { shortList } from "../model/truncate-evidence.ts";
 import { decideProxies } from "../proxies/decide-proxies.ts";
-import { compareReleases } from "../rollout/compare-releases.ts";
+import { compareReleases, compareReleasesAfterTurn } from "../rollout/compare-releases.ts";
 import { checkDoneNodesAtEnd } from "../rollout/done-nodes.ts";
 import { dropCanary } from "../rollout/rollout-choices.ts";
 import { replanStop } from "../tasks/stop-again.ts";
@@ -89,7 +89,8 @@ function decideNext(run: Run, input: DecisionInput): Decision {
   const current = currentPhase(run);
   if (!current) return checkDoneNodesAtEnd(run, input) ?? finishRun(run, input);
   return current.phase.state === "ahead"
-    ? addFirstStartProbes(run, input, current.phase, startPhase(run, input, current.index))
+    ? (compareReleasesAfterTurn(run, input) ??
+        addFirstStartProbes(run, input, current.phase, startPhase(run, input, current.index)))
     : pauseIfRebooted(run, input, current.phase, advancePhase(run, input, current.index));
 }
 

@@ -12,7 +12,7 @@ import { listLimitProbes } from "../../plan/server-limits.ts";
 import { describeGroups } from "../model/describe-groups.ts";
 import { listReturnedNodes } from "../model/returned-nodes.ts";
 import type { Run } from "../model/run.ts";
-import { describeLeftBehind, findToolNode, readServers } from "../tasks/follow-tool.ts";
+import { findToolNode, judgeTool, readServers } from "../tasks/follow-tool.ts";
 import { currentObservations } from "./current-observations.ts";
 import { scaledDeadline } from "./deadlines.ts";
 import type { Decision, DecisionInput, Effect } from "./decision.ts";
@@ -45,11 +45,13 @@ export function readOutcome(run: Run, input: DecisionInput): string[] | Decision
   const sentence = versions ? "Checking what still needs a restart." : "Checking the resource limits of the servers.";
   if (effects.length > 0 && input.now - timers.sinceMs < scaledDeadline(OUTCOME_WITHIN_MS, input.speed))
     return { sentence, timers, effects };
-  if (!versions) return describeLeftBehind(run, input, []);
+  if (!versions) return judgeTool(run, input, []);
   const found = nodes.map((node) => ({
     name: node.name,
     ...findPendingRestart(snapshot, node, isStopped(run, input, node.name) ? "stopped" : "up"),
   }));
+  const ofTool = judgeTool(run, input, found);
+  if (!Array.isArray(ofTool)) return ofTool;
   const changes = found.flatMap(({ name, version }) =>
     version && versions[name] && version !== versions[name] ? [[name, `${versions[name]} to ${version}`] as const] : [],
   );
@@ -61,7 +63,7 @@ export function readOutcome(run: Run, input: DecisionInput): string[] | Decision
   ];
   return [
     ...describeGroups("Version changed", changes),
-    ...describeLeftBehind(run, input, found),
+    ...ofTool,
     ...(pending.length > 0 ? pending : ["No restart is pending"]),
   ];
 }

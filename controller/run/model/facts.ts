@@ -7,9 +7,11 @@ import { findNode } from "../../../shared/cluster/cluster.ts";
 import type { ListedMember } from "../../observations/layout/read-layout.ts";
 import { halfOf } from "../../plan/drain/roll-halves.ts";
 import type { BindingFact, Facts } from "../../plan/plan-types.ts";
+import type { Release } from "../../plan/rollout/rollout-types.ts";
 import type { TaskChanges } from "../../plan/unfinished/changes.ts";
 import { acceptJob, addLostTask, endAttempt, type LostTask } from "../../plan/unfinished/update-changes.ts";
-import { evolveChanges, judgeEnding } from "./evolve-changes.ts";
+import { closeVersionChanges, openVersionChanges } from "../../plan/unfinished/version-changes.ts";
+import { evolveChanges, judgeEnding, nameJob } from "./evolve-changes.ts";
 import { listLastingTrials } from "./evolve-trials.ts";
 import { listReturnedNodes } from "./returned-nodes.ts";
 import type { Run } from "./run.ts";
@@ -65,6 +67,13 @@ export type FactEvent =
       readonly ignorable: true;
       readonly undeclared: readonly ListedMember[];
     }
+  /** What nodes run after a task or a patch. */
+  | {
+      readonly type: "releases-seen";
+      readonly atMs: number;
+      readonly ignorable: true;
+      readonly releases: Readonly<Record<string, Release>>;
+    }
   /** A candidate has been up since the stop that confirmed the binding. */
   | { readonly type: "fact-doubted"; readonly atMs: number; readonly binding: string; readonly node: string };
 
@@ -76,6 +85,8 @@ export function applyFact(facts: Facts, event: FactEvent): Facts {
     }
     case "members-compared":
       return { ...facts, undeclared: event.undeclared };
+    case "releases-seen":
+      return { ...facts, versionChanges: closeVersionChanges(facts.versionChanges ?? [], event.releases) };
     case "command-settled":
       return updateChanges(facts, (changes) => endAttempt(changes, event.id, judgeEnding(event.ended)));
     case "change-accepted":
@@ -112,7 +123,7 @@ export function learnFromRun(known: Facts, run: Run, event: RunEvent): Facts {
     case "command-issued":
     case "command-shown": {
       const { phase, node } = event.type === "command-shown" ? event.command : event;
-      return noteCommand(facts, run, phase, node);
+      return noteCommand(noteReleases(facts, run, phase, node), run, phase, node);
     }
     case "turns-replanned":
     case "phase-began": {
@@ -142,6 +153,15 @@ export function learnFromRun(known: Facts, run: Run, event: RunEvent): Facts {
 
 const trackTrials = (facts: Facts, run: Run): Facts =>
   run.plan.rollout?.isTrial || run.plan.trials ? { ...facts, trials: listLastingTrials(run) } : facts;
+
+/** From its first command on, a node may come back in another version. A task that runs once may change every node. */
+function noteReleases(facts: Facts, run: Run, phase: number, node: string): Facts {
+  const { releases = {} } = run.plan.rollout ?? {};
+  const [known, job] = [facts.versionChanges ?? [], nameJob(run)];
+  const reached = run.phases[phase]?.plan.task?.isOnce ? releases : releases[node] && { [node]: releases[node] };
+  if (!reached || Object.keys(reached).length === 0) return facts;
+  return { ...facts, versionChanges: openVersionChanges(known, job, reached) };
+}
 
 function noteCommand(facts: Facts, run: Run, phase: number, node: string): Facts {
   const { task, part } = run.phases[phase]?.plan ?? {};

@@ -1,12 +1,20 @@
 /** Follows a task that restarts the nodes itself: who is down, who is back, and who was left behind. Pure. */
+
 import { goalOf } from "../../plan/node-states.ts";
 import type { Instance } from "../../plan/rollout/rollout-types.ts";
-import type { DecisionInput, Effect } from "../decide/decision.ts";
+import { listUndoable } from "../../plan/unfinished/changes.ts";
+import type { Decision, DecisionInput, Effect } from "../decide/decision.ts";
+import { pause } from "../decide/pause-run.ts";
 import { evaluateNode } from "../decide/step/evaluate-node.ts";
 import { listRestarts, readInstance } from "../decide/step/read-instance.ts";
 import type { Run } from "../model/run.ts";
 import { skippedIn } from "../model/skipped-nodes.ts";
 import { shortList } from "../model/truncate-evidence.ts";
+import { isOverridden } from "../preconditions/requirements-precondition.ts";
+
+/** The rule of the pause, and its override. */
+export const LEFT_BEHIND = "left-behind";
+const UNKNOWN = "Unknown whether restarted";
 
 const listNodes = (run: Run): string[] =>
   run.plan.nodes.flatMap(({ node }) => (run.plan.without.includes(node) || skippedIn(run).includes(node) ? [] : node));
@@ -26,8 +34,11 @@ export function readServers(
   };
 }
 
+const readEarlierInstance = (run: Run, toolNode: string, node: string): Instance =>
+  (run.marks.get(toolNode)?.servers as Record<string, Instance> | undefined)?.[node] ?? {};
+
 function hasRestarted(run: Run, input: DecisionInput, toolNode: string, node: string): "yes" | "no" | "unknown" {
-  const before = (run.marks.get(toolNode)?.servers as Record<string, Instance> | undefined)?.[node] ?? {};
+  const before = readEarlierInstance(run, toolNode, node);
   const { instance } = readInstance(run, input, node, 0);
   if (listRestarts(before, instance).length > 0) return "yes";
   return Object.keys(before).some((part) => part in instance) ? "no" : "unknown";
@@ -52,12 +63,12 @@ export function describeToolProgress(
   };
 }
 
-/** `found`: each node's version now. */
-export function describeLeftBehind(
+/** Sentences for the verdict, or a pause if the tool has left a node behind. `found`: each node's version now. */
+export function judgeTool(
   run: Run,
   input: DecisionInput,
   found: readonly { readonly name: string; readonly version: string }[],
-): string[] {
+): string[] | Decision {
   const toolNode = findToolNode(run);
   if (toolNode === undefined) return [];
   const before = run.plan.versions ?? {};
@@ -67,9 +78,31 @@ export function describeLeftBehind(
   const groups = Map.groupBy(listNodes(run), (node) => {
     const version = found.find(({ name }) => name === node)?.version;
     if (version && newVersions.size > 0) return newVersions.has(version) ? "" : `LEFT BEHIND on ${version}`;
-    return { yes: "", no: "LEFT BEHIND, not restarted", unknown: "Unknown whether restarted" }[
-      hasRestarted(run, input, toolNode, node)
-    ];
+    return { yes: "", no: "LEFT BEHIND, not restarted", unknown: UNKNOWN }[hasRestarted(run, input, toolNode, node)];
   });
-  return [...groups].flatMap(([title, nodes]) => (title === "" ? [] : `${title}: ${shortList(nodes)}`));
+  groups.delete("");
+  const says = [...groups].map(([title, nodes]) => `${title}: ${shortList(nodes)}`);
+  // Nothing tells one start from the next if a node was down before, or its definition has no `instance`.
+  const isTraced = (node: string): boolean => Object.keys(readEarlierInstance(run, toolNode, node)).length > 0;
+  const behind = [...groups].flatMap(([title, nodes]) => (title === UNKNOWN ? nodes.filter(isTraced) : nodes));
+  if (behind.length === 0 || isOverridden(run, LEFT_BEHIND, null)) return says;
+  if (newVersions.size === 0 && isUndoOfFailedTool(run)) return says;
+  return pause(
+    input,
+    LEFT_BEHIND,
+    `the task has ended without an error, but has not reached every node. ${says.join(". ")}`,
+    null,
+    null,
+    {
+      passesWhen: `you have ${newVersions.size > 0 ? "upgraded" : "restarted"} ${shortList(behind)} with the vendor's tool`,
+      override: LEFT_BEHIND,
+      risk: "the run counts as done, although the change is not in force there",
+    },
+  );
 }
+
+/** The tool may have failed before it restarted anything. */
+const isUndoOfFailedTool = ({ plan, options }: Run): boolean =>
+  listUndoable(plan.changes, options?.undo).some(
+    ({ change, attempt }) => change.moment === "byTask" && attempt.result !== "done",
+  );

@@ -1,6 +1,6 @@
 /** Decides one node's step in the phase of a task. No probe shows a task's effect, so only a person repeats it. Pure. */
 
-import { nodeNamed } from "../../../shared/cluster/cluster.ts";
+import { listNodesOn, nodeNamed } from "../../../shared/cluster/cluster.ts";
 import { listNames } from "../../../shared/document/nearest.ts";
 import { nameTask } from "../../../shared/tasks.ts";
 import { goalOf } from "../../plan/node-states.ts";
@@ -14,7 +14,7 @@ import { evaluateNode } from "../decide/step/evaluate-node.ts";
 import type { Context } from "../decide/step/failed-node.ts";
 import { overdue, waited } from "../decide/step/step-deadline.ts";
 import { outcomeOf } from "../log/command-entry.ts";
-import { commandId, type Step } from "../model/run.ts";
+import { commandId, type Run, type Step } from "../model/run.ts";
 import { isTaskOver, NODES_SKIPPED } from "../model/run-tasks.ts";
 import { skippedIn } from "../model/skipped-nodes.ts";
 import { truncateEvidence } from "../model/truncate-evidence.ts";
@@ -89,12 +89,7 @@ function askIfSkipped({ run, view, node }: Context, task: PlannedTask): StepDeci
 function awaitTask(context: Context, task: PlannedTask, id: string): StepDecision {
   const { run, view, node } = context;
   if (overdue(context)) {
-    const risk =
-      task.moment === "byTask"
-        ? "that can break off an upgrade halfway, so ask the vendor first. Leave out no flag, or it also ends the servers that the tool has started there"
-        : "that can leave its change half done, and the programs that it has started go on";
-    const kill = `systemctl kill --kill-who=main muster-${id.replaceAll("/", ":")}`;
-    const remedy = `Muster does not end it: ${risk}. To end it anyway, on ${nodeNamed(run.cluster, node).host}: ${kill}`;
+    const remedy = describeKill(run, task, node, id);
     return toStep(
       pause(
         view,
@@ -107,9 +102,30 @@ function awaitTask(context: Context, task: PlannedTask, id: string): StepDecisio
   const progress = task.moment === "byTask" ? describeToolProgress(run, view, node) : { says: "", requests: [] };
   return wait(
     context,
-    `Running the ${nameTask(task)} on ${node} for ${waited(context)}.${progress.says}`,
+    `Running the ${nameTask(task)} on ${node} for ${waited(context)}.${progress.says}${warnOfServer(context, task)}`,
     progress.requests,
   );
+}
+
+/** The signal reaches every process in the command's unit. */
+function describeKill({ cluster, overrides }: Run, task: PlannedTask, node: string, id: string): string {
+  const { host } = nodeNamed(cluster, node);
+  const unit = `muster-${id.replaceAll("/", ":")}`;
+  const local = listNames(listNodesOn(cluster, host).map(({ name }) => name));
+  const half = task.moment === "byTask" ? "can break off an upgrade halfway" : "can leave its change half done";
+  const servers =
+    task.moment === "byTask" || mayStartServer(task, node, overrides)
+      ? `, and also ends the server of ${local} if the task has started it there (systemctl status ${unit} lists its processes)`
+      : "";
+  return `Muster does not end it, because that ${half}${servers}. To do so anyway, on ${host}: systemctl kill ${unit}`;
+}
+
+/** By heartbeats. No pause yet, because an installer may run the server's program for a moment. */
+function warnOfServer({ run, view, node }: Context, task: PlannedTask): string {
+  const stopped = goalOf(view.definition, "stop");
+  if (stopped === null || findMoment(task) !== "whileDown" || mayStartServer(task, node, run.overrides)) return "";
+  const { holds, evidence } = evaluateNode(run, view, node, stopped).verdict;
+  return holds === "no" ? ` Meanwhile ${node} is NOT STOPPED: ${truncateEvidence(evidence)}.` : "";
 }
 
 function endTask(context: Context, task: PlannedTask, step: Step & { is: "ended" }): StepDecision {

@@ -6,6 +6,7 @@ import { askFor } from "../choice.ts";
 import { nameJob } from "../model/evolve-changes.ts";
 import type { Run } from "../model/run.ts";
 import { shortList } from "../model/truncate-evidence.ts";
+import { VERSION_RULE } from "../rollout/compare-releases.ts";
 
 export function offerUndo(run: Run): Choice[] {
   const applied = listApplied(run.changes, nameJob(run));
@@ -14,7 +15,9 @@ export function offerUndo(run: Run): Choice[] {
   );
   // No undo would bring back a node that a task without one has left half changed.
   const isHeld = lasting.some(({ attempt }) => attempt.wasDown && isUnresolved(attempt));
-  if (undoable.length === 0 || isHeld || run.options?.undo) return [];
+  // Its plan would be refused.
+  const hasNewSeries = run.life.is === "paused" && run.life.rule === VERSION_RULE;
+  if (undoable.length === 0 || isHeld || hasNewSeries || run.options?.undo) return [];
   const tasks = shortList([...new Set(undoable.map(({ change }) => change.task))]);
   const nodes = shortList([...new Set(undoable.map(({ node }) => node))]);
   return [

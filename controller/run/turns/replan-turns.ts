@@ -22,7 +22,7 @@ import { noFacts } from "../../plan/plan-types.ts";
 import { planProxySteps } from "../../plan/proxies/proxy-steps.ts";
 import { markAsCanary } from "../../plan/rollout/canary.ts";
 import { addSoaks } from "../../plan/rollout/soak-phases.ts";
-import { insertTasks } from "../../plan/tasks/task-phases.ts";
+import { insertTasks, isOfVerb } from "../../plan/tasks/task-phases.ts";
 import { narrowTask } from "../../plan/tasks/wanted-tasks.ts";
 import { currentObservations } from "../decide/current-observations.ts";
 import { REVERIFY_WITHIN_MS, scaledDeadline } from "../decide/deadlines.ts";
@@ -69,7 +69,7 @@ export function replanTurns(run: Run, input: DecisionInput, { reason, moved, cha
     planProxySteps(request, addGivenValues(snapshot, request, phases, leader), leader).phases;
   const rebuilt = [changed, moved?.node, run.bound[moved?.binding ?? ""]?.node];
   const pendingTasks = (run.plan.tasks ?? []).flatMap((task) =>
-    task.isOnce ? [] : narrowTask(task, (node) => !isTaskOver(run, task, node)),
+    task.isOnce || !isOfVerb(task, run.plan.verb) ? [] : narrowTask(task, (node) => !isTaskOver(run, task, node)),
   );
   const ofTurns = turns.flatMap(({ name, nodes, phases }) => {
     const { done = [], left = [] } = Object.groupBy(phases, ({ state }) => (state === "done" ? "done" : "left"));
@@ -87,7 +87,8 @@ export function replanTurns(run: Run, input: DecisionInput, { reason, moved, cha
     const whole = buildTurnPhases(snapshot, request, written, { name, nodes: members }, boundNodes);
     const stop = findStopIndex(definition, whole);
     const own = addDetails(whole.filter(({ action }, index) => index >= stop || !ran.includes(action)));
-    return insertTasks(definition, run.plan.verb, own, pendingTasks);
+    const tasks = pendingTasks.map((task) => narrowTask(task, (node) => nodes.includes(node)));
+    return insertTasks(definition, run.plan.verb, own, tasks);
   });
   const soakMs = halfOf(run) === "drain" ? 0 : (run.plan.rollout?.soakMs ?? 0);
   const rolled = [...addDetails(first), ...addSoaks(snapshot, ofTurns, soakMs, listSoaked(run), run.trials)];

@@ -5,6 +5,7 @@
 
 import { mkdir, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import { listDeclaredUnits } from "../../../shared/definition/boot-setup.ts";
 import { freeNames } from "../../../shared/definition/conditions/expression.ts";
 import { variableOf } from "../../../shared/definition/conditions/probe-variable.ts";
 import { loadDefinition } from "../../../shared/definition/load-definition.ts";
@@ -39,6 +40,7 @@ export function rehearsedDefinition(definition: DefinitionFile): object {
     actions: each(definition.actions, actionCopy),
     probes: { simulated: { run: ["{simulatedProgram}", "{node}", LOOK], format: "json", within: "5s" } },
     instance: "simulated.starts",
+    boot: { ...definition.boot, units: listDeclaredUnits(definition) },
     conditions: each(definition.conditions, conditionCopy),
     bindings: each(definition.bindings, bindingCopy),
     requirements: each(definition.requirements, (requirement) => ({ ...requirement, waits: time(requirement.waits) })),

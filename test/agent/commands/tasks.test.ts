@@ -10,11 +10,11 @@ import { agentConfigSchema } from "../../../shared/config/agent.ts";
 const run = ["/bin/true"];
 
 /** `file` stands for agent.yaml. */
-async function resolve(config: object, file = "/bin/sh", action = "task.change") {
+async function resolve(config: object, file = "/bin/sh", action = "task.change", given = {}) {
   const patching = loadPatching(agentConfigSchema.parse(config), file);
   const { digest } = await inspectTask(patching, action, "db");
   const node = { cluster: "db", node: "a", roles: ["leaf", "sql"] };
-  return resolveTask({ id: `db.7/2/a/${action}/1`, node, action, parameters: { digest } } as never, patching);
+  return resolveTask({ id: `db.7/2/a/${action}/1`, node, action, parameters: { digest, ...given } } as never, patching);
 }
 
 test("a task is told its cluster, node, roles and run", async () => {
@@ -23,6 +23,23 @@ test("a task is told its cluster, node, roles and run", async () => {
     user: "memsql",
     env: { MUSTER_CLUSTER: "db", MUSTER_NODE: "a", MUSTER_ROLES: "leaf,sql", MUSTER_RUN: "db.7" },
   });
+});
+
+test("a task is told its node's id, port and data folder, unless a script could misread them", async () => {
+  const tell = async (given: object) =>
+    (await resolve({ tasks: { change: { run } } }, undefined, undefined, given)).env;
+  expect(await tell({ id: "A1", port: "3307", data: "/srv/leaf-1/data" })).toMatchObject({
+    MUSTER_NODE_ID: "A1",
+    MUSTER_PORT: "3307",
+    MUSTER_DATA: "/srv/leaf-1/data",
+  });
+  for (const data of ["/", "data", "/srv/../etc", "/srv/a b", "/srv/$HOME", "/srv/*", "/srv\n"])
+    expect(await tell({ data, id: "-rf", port: "0", PATH: "/tmp" }), data).toEqual(await tell({}));
+});
+
+test("a task gets a login shell only if it asks for one", async () => {
+  expect(await resolve({ tasks: { change: { run, login: true } } })).toMatchObject({ login: true });
+  expect(await resolve({ tasks: { change: { run } } })).toMatchObject({ login: false });
 });
 
 test("an observing agent runs no task, and no agent one that it does not have", async () => {

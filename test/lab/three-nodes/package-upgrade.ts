@@ -1,5 +1,5 @@
 /** The server's real package is installed again by a task, with its unit enabled and under writes. */
-import { mkdtempDisposable, readdir } from "node:fs/promises";
+import { mkdtempDisposable } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { execa } from "execa";
@@ -14,22 +14,23 @@ import { installTask } from "./tasks.ts";
 
 const PACKAGE_FILE = "/root/server.deb";
 const STARTS = "/root/starts";
+const LONG = { deadlineMs: 120_000 };
 const SLOW = { timeout: 180_000, interval: 500 };
 const INSTALL = `DEBIAN_FRONTEND=noninteractive dpkg --force-confold --install ${PACKAGE_FILE}`;
 
 export const runOnAll = (hosts: Hosts, { nodes }: Database, script: string): Promise<string[]> =>
-  Promise.all(nodes.map((host) => hosts.run(host, ["sh", "-ec", script], { deadlineMs: 120_000 })));
+  Promise.all(nodes.map((host) => hosts.run(host, ["sh", "-ec", script], LONG)));
 
 export const listHolds = async (hosts: Hosts, database: Database): Promise<string[]> =>
   (await runOnAll(hosts, database, "find /etc/systemd/system.control -name '*held-by-muster*'")).filter(Boolean);
 
-/** The hosts reach no mirror, so this machine downloads the version that they have. */
+/** The hosts reach no mirror, so this machine downloads the package that their image lists. */
 async function copyPackage(hosts: Hosts, { nodes }: Database, name: string): Promise<void> {
-  const [, version] = (await hosts.run(nodes[0] ?? "", ["dpkg-query", "--show", name])).split("\t");
+  const listed = await hosts.run(nodes[0] ?? "", ["apt-get", "download", "--print-uris", name], LONG);
   await using folder = await mkdtempDisposable(join(tmpdir(), "muster-package-"));
-  await execa("apt-get", ["download", `${name}=${version}`], { cwd: folder.path });
-  const [file = ""] = await readdir(folder.path);
-  for (const host of nodes) await hosts.copy(join(folder.path, file), host, PACKAGE_FILE);
+  const file = join(folder.path, "server.deb");
+  await execa("/usr/lib/apt/apt-helper", ["download-file", listed.split("'")[1] ?? "", file]);
+  for (const host of nodes) await hosts.copy(file, host, PACKAGE_FILE);
 }
 
 /** Enables the unit for this test. Returns a reader of how often each server has started since. */
@@ -76,9 +77,9 @@ export function testPackageUpgrade(database: Database, name: string): void {
       await hosts.start(node);
       await runOnAll(hosts, database, "rm -f /run/hang");
       const { pause } = await untilItRests(hosts, database);
-        // That the condition was checked shows that the boot has tried to start it.
+      // That the condition was checked shows that the boot has tried to start it.
       const { stdout: status } = await hosts.exec(node, ["systemctl", "status", "--full", unit]);
-        expect(status).toMatch(new RegExp(`held-by-muster-${cluster}.*task.change.*start condition failed`, "s"));
+      expect(status).toMatch(new RegExp(`held-by-muster-${cluster}.*task.change.*start condition failed`, "s"));
       expect(await countStarts()).toEqual([0, 0, 0]);
       expect(pause?.choices[0]?.asks).toBe("retry");
       await expectExit(hosts, 0, `retry ${cluster} ${node}`);

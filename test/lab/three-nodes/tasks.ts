@@ -10,8 +10,8 @@ import { restore, sharedCluster, untilItRests } from "./shared-cluster.ts";
 const RECORD = "/root/tasks-ran";
 
 /** Makes these scripts the task `change` of every host. Returns a reader of what has run since. */
-export async function installTask(hosts: Hosts, database: Database, run: string, undo = "") {
-  const config = "tasks: {change: {run: [/root/task-run], undo: [/root/task-undo]}}";
+export async function installTask(hosts: Hosts, database: Database, run: string, undo = "", keys = "") {
+  const config = `tasks: {change: {run: [/root/task-run], undo: [/root/task-undo], ${keys}}}`;
   const restart = `sed -i /^tasks:/d /etc/muster/agent.yaml; echo '${config}' >>/etc/muster/agent.yaml; systemctl restart muster-agent`;
   for (const host of database.nodes) {
     for (const [name, script] of Object.entries({ run, undo }))

@@ -132,7 +132,7 @@ test("Ocient: a canary that begins stopped gets every step of the stop that foll
   expect(commands()).toContain(`${tasks.begun[0]?.split(" ")[0]} forbid-restart`);
 });
 
-test("SingleStore: the vendor's tool restarts the nodes, and the verdict names those left behind", async () => {
+test("SingleStore: the vendor's tool restarts the nodes, and the pause names those left behind", async () => {
   const { exits, tasks, fleet, commands, session } = await open({ upgrade: {} }, "singlestore");
   const { phases } = await session.call("MakePlan", { cluster: "db", verb: "roll", options: { nodes: ["c1", "c2"] } });
   tasks.perform = async () => {
@@ -143,10 +143,10 @@ test("SingleStore: the vendor's tool restarts the nodes, and the verdict names t
         await fleet.clock.sleep(60_000);
       }
   };
-  const screen = await exits(0, "restart db --by-task upgrade --yes");
+  const screen = await exits(5, "restart db --by-task upgrade --yes");
   expect(screen).toContain("The order is that of the task upgrade");
   expect(fleet.sentences.join("\n")).toMatch(/Back: c1. Down: c2/);
-  expect(screen).toContain("LEFT BEHIND, not restarted: m1, l1");
+  expect(screen).toMatch(/LEFT\s+BEHIND,\s+not\s+restarted:\s+m1,\s+l1/);
   expect(commands()).toEqual(["m1 task.upgrade"]);
 });
 
@@ -163,12 +163,12 @@ test("SingleStore: after the vendor's upgrade, the verdict names the versions", 
       await fleet.clock.sleep(action === "start-node" && does.length === 4 ? 420_000 : 20_000);
     }
   };
-  const screen = await exits(0, "restart db --by-task upgrade --yes");
+  const screen = await exits(0, "restart db --by-task upgrade --override left-behind --yes");
   expect(screen).not.toMatch(/Running the task.*no progress/);
   expect(screen).toContain("m1, c1, c2, l1, l2, l3 (8.5.14 to 8.7.1). LEFT BEHIND on 8.5.14: l4.");
 });
 
-test("AtScale: the configurator runs on every node in the outage, and a failure is undone by a restart", async () => {
+test("AtScale: a task runs on every node in the outage, and a failure is undone by a restart", async () => {
   const { exits, tasks, fleet, session } = await open({ configure: {} }, "atscale");
   await exits(0, "restart db --while-down configure --yes");
   expect(tasks.begun.toSorted()).toEqual(fleet.cluster.nodes.map(({ name }) => `${name} task.configure down`).sort());

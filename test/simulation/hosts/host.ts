@@ -91,6 +91,8 @@ export class SimHost {
         const [, , node = "", action = ""] = idOf(unit).split("/");
         if (idOf(unit).startsWith("order.") && ports.world.runOnHost) return ports.world.runOnHost(this.name, action);
         if (parseTaskAction(action)) return this.runTask(node, action);
+        // As systemd skips the start of a held unit without an error.
+        if (/^(start|bootstrap)/.test(action) && this.units.holds.blocks(node)) return Promise.resolve(0);
         // Without the login shell and the variables that the agent puts before it.
         const ran = ports.world.run(node, action, argv.slice(-(ports.definition.actions[action]?.run.length ?? 0)));
         if (ports.definition.actions[action]?.ends === "reboot")

@@ -31,6 +31,8 @@ function drawJob(draw: Dice, product: string) {
 
       byGroup: product === "singlestore" && verb !== "restart" && draw.chance(0.5),
     },
+    /** Of a server that the task has started. */
+    isStoppedAgain: product !== "singlestore" && draw.chance(0.5),
   };
 }
 type Job = ReturnType<typeof drawJob>;
@@ -58,6 +60,15 @@ function judgeTasks({ stage, nodes }: RolloutDesk, { begun, changes }: SiteTasks
   }
 }
 
+/** A package's script, Puppet or a boot could start the unit at any time until its task has succeeded. */
+function judgeHold({ stage }: RolloutDesk, node: string, when: string): void {
+  if (!stage.hosts.get(stage.scene.hosts[node] ?? "")?.units.holds.blocks(node))
+    stage.witness.fault(`hold: the unit of ${node} could be started ${when}`);
+}
+
+const listHolds = ({ stage }: RolloutDesk): string[] =>
+  [...stage.hosts.values()].flatMap(({ units }) => units.holds.list().map((id) => `hold: ${id} was never lifted`));
+
 async function answerPause(desk: RolloutDesk, job: Job, node: string): Promise<string[]> {
   const { run, definition } = desk.operator.open ?? {};
   if (run?.life.is !== "paused" || !definition) return [`no pause, although the task ${job.fault}`];
@@ -66,7 +77,9 @@ async function answerPause(desk: RolloutDesk, job: Job, node: string): Promise<s
     await desk.abortAll();
     return await desk.type(undo?.verb as Verb, { undo: undo?.job ?? "", overrides: job.options.overrides });
   }
-  if (job.fault === "starts the server")
+  if (job.fault === "starts the server" && job.isStoppedAgain)
+    await desk.operator.ask({ do: "retry", who: "ann", node });
+  else if (job.fault === "starts the server")
     await desk.operator.ask({ do: "resume", who: "ann", accept: [`task-started-node:${node}`] });
   else await desk.takeFirstChoice();
   return [];
@@ -96,6 +109,7 @@ export async function simulateTasks(
   tasks.perform = async (node, action) => {
     if (draw.chance(0.15)) desk.restartController();
     if (draw.chance(0.15)) stage.hosts.get(stage.scene.hosts[node] ?? "")?.killAgent();
+    if (action.endsWith(".change")) judgeHold(desk, node, `during ${action}`);
     if (action === "undo.change") world.fault(`${node}:crashes-later`, false);
     if (action !== `task.${job.faulty}` || count++ !== job.spared) return 0;
     Object.assign(failure, { node, allowed: listTakenDown(stage), begun: tasks.begun.length });
@@ -119,12 +133,18 @@ export async function simulateTasks(
         .slice(failure.begun)
         .flatMap((one) => (one.startsWith(`${failure.node} `) ? [] : `trial: ${one} after the fault`)),
     );
+    if (job.faulty === "change" && (job.fault === "fails" || job.fault === "hangs"))
+      judgeHold(desk, failure.node, "while its task is unfinished");
     hang.resolve();
     await stage.pass(5_000);
     left.push(...(await answerPause(desk, job, failure.node)));
   }
   await desk.settle(30_000);
-  left.push(...desk.listAlarms(), ...desk.nodes.flatMap((node) => (desk.isRunning(node) ? [] : `${node} is down`)));
+  left.push(
+    ...listHolds(desk),
+    ...desk.listAlarms(),
+    ...desk.nodes.flatMap((node) => (desk.isRunning(node) ? [] : `${node} is down`)),
+  );
   if (left.length > 0)
     stage.witness.fault(`${job.verb}, ${job.faulty} ${job.fault}${job.isUndone ? ", undone" : ""}: ${left.join("; ")}`);
   else judgeTasks(desk, tasks, job, job.fault === "fails" && !job.isUndone ? `${failure.node} task.${job.faulty}` : "");
