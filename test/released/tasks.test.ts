@@ -10,12 +10,20 @@ import { openTaskSite, TASK_RECORDING, type TaskRecording } from "./task-site.ts
 
 const recording: TaskRecording = JSON.parse(brotliDecompressSync(readFileSync(TASK_RECORDING)).toString());
 
+/** Of the simulated etcd's definition at that time. */
+const RECORDED_DIGEST = "d5c150f9fedc";
+
 async function openRecording() {
   const { world, stage, tasks } = openTaskSite();
   world.setWall(recording.wallMs);
   for (const [stream, messages] of Object.entries(recording.streams)) {
     stage.nats.ensure(stream, false);
     for (const [subject, message] of messages) stage.nats.put(stream, subject, Buffer.from(message, "base64"));
+  }
+  // An upgraded agent still has the definitions of earlier releases.
+  for (const host of stage.hosts.values()) {
+    host.onDisk = [...host.onDisk, { ...host.onDisk[0], digest: RECORDED_DIGEST }];
+    host.killAgent();
   }
   for (const change of recording.changes) tasks.changes.add(change);
   const cli = await openCli(wrapStage(stage));
