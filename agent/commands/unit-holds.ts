@@ -6,7 +6,7 @@ import type { Logger } from "../../shared/log.ts";
 import { readNodeCommand } from "../../shared/node-command.ts";
 import { parseTaskAction } from "../../shared/tasks.ts";
 import { describeError } from "../../shared/text.ts";
-import type { HoldFiles } from "../systemd/hold-files.ts";
+import { HOLD_FOLDER, type HoldFiles } from "../systemd/hold-files.ts";
 import type { UnitManager } from "../systemd/manager.ts";
 import { KeyedLock } from "./node-guard.ts";
 import { type CommandRequest, definitionOf, type HostRules, isOfStop, listNodeUnits } from "./resolve-command.ts";
@@ -51,7 +51,7 @@ export class UnitHolds {
         await this.lift(own);
       return null;
     } catch (error) {
-      return `its unit cannot be ${holds ? "held" : "released"}: ${describeError(error)}`;
+      return `its unit cannot be ${holds ? "held" : "released"}: ${describeError(error)}. The agent must be able to write to ${HOLD_FOLDER} and to reload systemd`;
     }
   }
 

@@ -29,6 +29,7 @@ after_purge() {
     exit 1
   fi
   rm -rf /var/lib/muster/agent
+  remove_empty /etc/systemd/system.control
   remove_unused
 }
 

@@ -54,5 +54,5 @@ test("a task is refused if the hold is not in force, or came too late", async ()
   systemd.state = { mainPid: 7, activeState: "active" };
   expect(await prepare("task.up", { hold: "yes" })).toBe("something started redis-server.service before it was held");
   systemd.answers = false;
-  expect(await prepare("task.up", { hold: "yes" })).toBe("its unit cannot be held: no answer");
+  expect(await prepare("task.up", { hold: "yes" })).toContain("its unit cannot be held: no answer");
 });
