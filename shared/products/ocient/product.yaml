@@ -846,15 +846,6 @@ rules:
     passesWhen: that process has ended; SIGTERM quiesces it, on one node at a time
     byHand: no process while the unit is inactive or failed
     source: "[inferred]"
-  reboots-another:
-    verbs: [roll]
-    when: withReboot
-    passes: '!peers.exists(p, p.node.host == node.host && p.rolehostd.active != "inactive")'
-    says: '"shares its host with another node that is up, and --with reboot would take that down too"'
-    passesWhen: the other node of the host is down
-    overridable: false
-    recheck: true
-    source: "[inferred]"
   data-vanished: {}
   volume-missing: {}
 

@@ -1,0 +1,201 @@
+/** Every clause, rule and check of Ocient, on both of its sides. */
+import { OC_FOUR } from "../../scenarios/ocient-clusters.ts";
+import { ocientScene } from "../../simulation/cases/scenes.ts";
+import type { Change } from "./judge-case.ts";
+import { FAULT, listDataCases, testCases } from "./test-cases.ts";
+
+const DOWN = { active: "inactive", sub: "dead", mainPid: 0 };
+const FAILED = { active: "failed", sub: "failed", mainPid: 0, result: "exit-code" };
+const RESTARTING = { active: "activating", sub: "auto-restart", mainPid: 0, result: "exit-code" };
+const NO_UNIT = { ...DOWN, loaded: "not-found" };
+const NONE = { processes: [] };
+const CLOSED = { ports: { state: "closed" } };
+const LAT_STOPPED = { lat: DOWN, "lat-processes": NONE };
+const STOPPED = { rolehostd: DOWN, age: NONE, processes: NONE, port: CLOSED, ...LAT_STOPPED };
+const STRAY = { rolehostd: DOWN };
+
+/** The ready line is at byte 461 of the log. */
+const startedAt = (logSize: number): Change => ({ mark: { logFile: "1:0", logSize } });
+const running = (sql: string): Change => ({
+  queries: { queries: [{ id: "7", user: "ann", elapsedSeconds: 60, status: "RUNNING", sql }] },
+});
+const pipeline = (status: string, owed: string[] = []): Change => ({
+  pipelines: { rows: [{ database_name: "shop", pipeline_name: "orders", status }] },
+  node: { owed },
+});
+const OWED = ["pipeline: shop.orders"];
+const segments = (status: string): Change => ({ segments: { rows: [{ status, n: 2 }] } });
+
+await testCases("ocient", ocientScene({ text: OC_FOUR }), {
+  "conditions.ready conditions.serving": [
+    ["s-1", {}, "yes"],
+    ["f-1", startedAt(400), "yes"],
+    ["f-1", { rolehostd: { active: "deactivating" } }, "no: rolehostd is deactivating (running)"],
+    ["f-1", startedAt(877), "no: not ready yet: may be waiting for a majority of administrators"],
+    ["s-1", { port: CLOSED }, "no: SQL port closed"],
+    ["f-1", { stats: { status: 503 } }, "yes"],
+    [
+      "f-1",
+      { ...startedAt(400), stats: { status: 503 }, baseline: { statistics: true } },
+      "no: /v1/stats answers HTTP 503 although it worked before the stop",
+    ],
+    ["f-1", { sysconfig: { json: { failed_roles: ["lts"] } } }, "no: /v1/sysconfig lists failed roles: lts"],
+    ["f-1", { ...startedAt(400), rolehostd: FAILED }, "hopeless: rolehostd failed (exit-code)"],
+    ["f-1", { rolehostd: NO_UNIT }, "hopeless: this host has no unit rolehostd"],
+  ],
+  "conditions.serving": [
+    ["s-1", { queries: undefined }, "unknown: s-1 was not checked (queries)"],
+    ["f-1", STRAY, "no: rolehostd is inactive (dead); rolehostd runs outside its unit"],
+  ],
+  "conditions.starting": [
+    ["f-1", startedAt(877), "yes"],
+    ["f-1", startedAt(400), "no"],
+    ["f-1", {}, "no"],
+  ],
+  "conditions.listening": [
+    ["s-1", {}, "yes"],
+    ["s-1", { rolehostd: DOWN }, "no: rolehostd is inactive"],
+    ["s-1", { port: CLOSED }, "no: SQL port closed"],
+  ],
+  "conditions.stopped": [
+    ["s-1", STOPPED, "yes"],
+    ["l-1", { ...STOPPED, rolehostd: { ...FAILED, result: "signal" } }, "yes"],
+    ["f-1", { ...STOPPED, rolehostd: RESTARTING }, "no: rolehostd is activating (auto-restart), pid 0"],
+    ["f-1", STRAY, "no: rolehostd runs outside its unit, pid 900: end it with SIGTERM"],
+    ["l-1", { ...STOPPED, "lat-processes": {} }, "no: LAT runs outside its unit: pid 900"],
+    ["l-1", { ...STOPPED, lat: { active: "deactivating" } }, "no: LAT is deactivating"],
+    ["s-1", { ...STOPPED, port: {} }, "no: SQL port open"],
+    ["s-1", { ...STOPPED, port: { ports: { state: "unknown" } } }, "unknown: the SQL port gave no answer"],
+  ],
+  "conditions.quiescing": [
+    ["f-1", { rolehostd: { active: "deactivating" } }, "yes"],
+    ["f-1", {}, "no"],
+  ],
+  "conditions.stays-down": [
+    ["f-1", {}, "yes"],
+    ["f-1", { unit: { Restart: "always" }, rolehostd: { active: "deactivating" } }, "yes"],
+    ["f-1", { unit: { Restart: "always" } }, "no: the unit has Restart=always"],
+  ],
+  "conditions.not-failed": [
+    ["f-1", STOPPED, "yes"],
+    ["f-1", { rolehostd: FAILED }, "no: the unit is failed (exit-code)"],
+  ],
+  "conditions.lat-up": [
+    ["l-1", {}, "yes"],
+    ["l-1", { lat: NO_UNIT }, "yes"],
+    ["l-1", { lat: FAILED }, "no: LAT is failed"],
+    ["l-1", { rolehostd: DOWN }, "no: rolehostd is inactive"],
+  ],
+  "conditions.lat-up.failed": [
+    ["l-1", { lat: NO_UNIT }, "yes"],
+    ["l-1", { lat: { ...FAILED, result: "oom-kill" } }, "hopeless: LAT failed (oom-kill)"],
+    ["l-1", { lat: DOWN }, "hopeless: LAT has ended"],
+    ["l-1", { lat: RESTARTING }, "no: LAT is activating"],
+    ["l-1", { lat: { ...RESTARTING, restarts: 1 } }, "hopeless: LAT failed again (exit-code)"],
+  ],
+  "conditions.lat-starting": [
+    ["l-1", { lat: { active: "activating" } }, "yes"],
+    ["l-1", {}, "no"],
+  ],
+  "conditions.lat-stopping": [
+    ["l-1", { lat: { active: "deactivating" } }, "yes"],
+    ["l-1", {}, "no"],
+  ],
+  "conditions.lat-down": [
+    ["l-1", LAT_STOPPED, "yes"],
+    ["l-1", { "lat-processes": NONE }, "no: LAT is active"],
+    ["l-1", { lat: DOWN }, "no: LAT processes are left: pid 900 java"],
+  ],
+  "conditions.queries-ended conditions.idle": [
+    ["s-1", running("SELECT * FROM sys.queries"), "yes"],
+    ["s-1", running("SELECT * FROM orders"), 'no: query 7 (ann, 00:01:00: "SELECT * FROM orders") runs'],
+    ["s-1", { ...running("SELECT * FROM orders"), rolehostd: DOWN }, "yes"],
+  ],
+  "conditions.queries-ended": [
+    ["s-1", { rights: { queries: false } }, "yes"],
+    ["s-1", { rights: undefined }, "unknown: s-1 was not checked (rights)"],
+  ],
+  "conditions.idle": [
+    ["s-1", segments("REBUILDING"), "no: a rebuild runs"],
+    ["s-1", { rights: { queries: false } }, "no: Muster cannot see other users' queries"],
+  ],
+  "conditions.pipelines-running": [
+    ["s-1", pipeline("running"), "yes"],
+    ["s-1", pipeline("STOPPED"), "no"],
+  ],
+  "conditions.pipelines-stopped": [
+    ["s-1", pipeline("STOPPED", OWED), "yes"],
+    ["s-1", pipeline("RUNNING"), "no: shop.orders is RUNNING"],
+    ["s-1", pipeline("STOPPING", OWED), "no: shop.orders is STOPPING"],
+  ],
+  "conditions.pipelines-resumed": [
+    ["s-1", pipeline("RUNNING", OWED), "yes"],
+    ["s-1", pipeline("STOPPED"), "yes"],
+    ["s-1", pipeline("STOPPED", OWED), "no: shop.orders is STOPPED"],
+  ],
+  "conditions.segments-whole": [
+    ["s-1", {}, "yes"],
+    ["s-1", segments("DAMAGED"), "no: 2 DAMAGED"],
+  ],
+  "conditions.answering": [
+    ["s-1", {}, "yes"],
+    ["s-1", { queries: undefined }, "unknown: s-1 was not checked (queries)"],
+  ],
+
+  "rules.one-role": [
+    ["s-1", {}, "yes"],
+    [
+      "f-1",
+      { declared: { "f-1": { roles: ["foundation", "loader"] } } },
+      "no: f-1 has the roles foundation and loader",
+    ],
+  ],
+  "rules.one-node-per-host": [
+    ["f-1", {}, "yes"],
+    [
+      "f-1",
+      { declared: { "f-1": { host: "l-1" } } },
+      "no: f-1 has the same host as l-1, but a host runs one rolehostd",
+    ],
+  ],
+  "rules.parity-width": [
+    ["f-1", { option: { parityWidth: 1 } }, "yes"],
+    [
+      "f-1",
+      { option: { parityWidth: 2 } },
+      "no: f-1 is one of 1 Foundation nodes, which cannot have the parityWidth 2",
+    ],
+    [
+      "f-1",
+      { option: { parityWidth: 0.5 } },
+      "no: f-1 is one of 1 Foundation nodes, which cannot have the parityWidth 0.5",
+    ],
+  ],
+  "rules.managed-system": [
+    ["f-1", {}, "yes"],
+    ["f-1", { option: { managed: true } }, "no: f-1 belongs to a fully managed system"],
+  ],
+  "rules.no-such-unit": [
+    ["f-1", {}, "yes"],
+    ["f-1", { rolehostd: NO_UNIT }, "no: f-1 has no unit rolehostd"],
+  ],
+  "rules.quiescing": [
+    ["f-1", {}, "yes"],
+    ["f-1", { rolehostd: { active: "deactivating" } }, "no: f-1 is quiescing: SIGKILL would cut the queries"],
+  ],
+  "rules.stray-process": [
+    ["f-1", STOPPED, "yes"],
+    ["f-1", STRAY, "no: f-1 runs rolehostd outside its unit"],
+  ],
+  ...listDataCases("f-1", STOPPED, "data-vanished"),
+
+  "checks.can-start": [
+    ["f-1", {}, "yes"],
+    ["f-1", { needs: FAULT }, "no: f-1 would not start again: its program is missing"],
+  ],
+  "checks.lat-can-start": [
+    ["l-1", {}, "yes"],
+    ["l-1", { "lat-needs": FAULT, lat: DOWN }, "yes"],
+    ["l-1", { "lat-needs": FAULT }, "no: l-1 would not start LAT again: its program is missing"],
+  ],
+});
