@@ -603,7 +603,8 @@ conditions:
       # With Restart= its unit may never stay failed.
       - that: lat.sub.startsWith("auto-restart") && lat.result != "success" && lat.restarts > 0
         says: '"LAT failed again (" + lat.result + ")"'
-    steady: { looks: 2, apart: 50ms }
+    # Its unit is active as soon as Java runs, which is before LAT has read its settings or opened its port. The time is [inferred].
+    steady: { looks: 2, apart: 50ms, same: lat.mainPid, forSeconds: 'lat.loaded == "not-found" ? 0.0 : 5.0' }
   lat-starting: { says: LAT is starting, all: [{ that: lat.active == "activating" }] }
   lat-stopping: { says: LAT is stopping, all: [{ that: lat.active == "deactivating" }] }
   lat-down:

@@ -9,7 +9,8 @@ test("a LAT that fails after its start pauses the run at once with its error, an
   const { fleet, hosts } = scene;
   await fleet.start("start");
   await fleet.until(() => scene.begun().includes("l-1 start lat"), "LAT is started");
-  await fleet.pass(3_000);
+  // It fails after 2 s, and its log is read first.
+  await fleet.pass(5_000);
   expect(fleet.run.life).toMatchObject({
     is: "paused",
     rule: "hopeless",

@@ -39,7 +39,7 @@ export const faults: Readonly<Record<string, string>> = {
   "log-rotated": "rolehostd.log is rotated now, and 2 s after each start",
   "old-ready-line": "the log ends with the ready line of an earlier start, and the next start takes 60 s longer",
   "lat-slow-stop": "LAT takes all of LAT_SHUTDOWN_DURATION, 120 s, to stop",
-  "lat-fails": "LAT logs an error and exits right after each start",
+  "lat-fails": "LAT logs an error and exits 2 s after each start",
   "lat-missing": "the host has no unit lat",
   "lat-lingers": "a Java process of LAT outlives its unit by 60 s",
   "pyocient-warnings": "pyocient prints the server's warnings before its result",

@@ -48,7 +48,7 @@ function begin(scene: Scene, node: string, name: UnitName, unit: Unit): void {
   if (name === "rolehostd" && hasFault(scene.world, node, "crashes-later"))
     schedule(scene, 180_000, { kind: "crashes", node, run: unit.run });
   if (name === "lat" && hasFault(scene.world, node, "lat-fails"))
-    schedule(scene, 0, { kind: "lat-fails", node, run: unit.run });
+    schedule(scene, 2_000, { kind: "lat-fails", node, run: unit.run });
   if (name === "rolehostd") rolehostdBegan(scene, node);
   else hostOf(scene.world, node).latLingers = false;
 }

@@ -108,6 +108,8 @@ const EFFECTS: Record<string, (virtual: VirtualWorld) => void> = {
   "ldr1:lat-fails": (v) => {
     v.systemctl("ldr1", "stop", "lat");
     expect(v.systemctl("ldr1", "start", "lat").exit).toBe(0);
+    expect(v.state("ldr1", "lat")).toBe("active/running success");
+    v.pass(2_000);
     expect(v.state("ldr1", "lat")).toBe("failed/failed exit-code");
   },
   "ldr1:lat-missing": (v) => {
