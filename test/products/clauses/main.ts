@@ -12,6 +12,9 @@ import type { Definition } from "../../../shared/definition/schema.ts";
 import { listClauses } from "./list-clauses.ts";
 import type { Side, Sighting } from "./record-clauses.ts";
 
+/** These only wait for an answer, or say that it is missing. Their other side is unknown, because false would claim too much. */
+const NEVER_FALSE = /^size\([\w.]+\) >= 0$|\? true : unknown\(("[^"]*"\)$|once\()/;
+
 const folder = mkdtempSync(join(tmpdir(), "muster-clauses-"));
 try {
   const env = { MUSTER_CLAUSES: folder, NODE_OPTIONS: `--import=${join(import.meta.dirname, "record-clauses.ts")}` };
@@ -29,9 +32,6 @@ function readSightings(file: string): Sighting[] {
   const lines = readFileSync(file, "utf8").split("\n").slice(0, -1);
   return lines.map((line) => JSON.parse(line));
 }
-
-/** These only wait for an answer, or say that it is missing. Their other side is unknown, because false would claim too much. */
-const NEVER_FALSE = /^size\([\w.]+\) >= 0$|\? true : unknown\(("[^"]*"\)$|once\()/;
 
 function listSides(source: string): Side[] {
   // Such a rule refuses every node that it selects.
