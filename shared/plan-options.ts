@@ -252,6 +252,17 @@ export const PLAN_OPTIONS = {
     says: "patch: the clusters whose nodes get its tasks. Default: those that the request names.",
     query: "task-cluster",
   },
+  resumes: {
+    kind: "text",
+    says: "The run or order that this continues, as GET /v1/runs/{run}/resume gives it. Its finished tasks and patches are not repeated.",
+    query: "resumes",
+    isOfRun: true,
+  },
+  taskNodes: {
+    kind: "list",
+    says: "A start that resumes: the nodes that get its tasks. Default: all.",
+    query: "task-node",
+  },
 } as const satisfies Record<string, PlanOption>;
 
 export type OptionName = keyof typeof PLAN_OPTIONS;

@@ -62,6 +62,8 @@ const OPTIONS_BY_VERB: Readonly<Record<OptionName, Row>> = {
   byTask:        [ERROR,   ERROR,   YES,     ERROR,   ERROR,   ERROR,   ERROR,   ERROR],
   undo:          [ERROR,   ERROR,   YES,     YES,     ERROR,   YES,     ERROR,   ERROR],
   taskClusters:  [NONE,    NONE,    NONE,    NONE,    NONE,    YES,     NONE,    NONE],
+  resumes:       [YES,     YES,     YES,     YES,     YES,     YES,     YES,     YES],
+  taskNodes:     [NONE,    YES,     NONE,    NONE,    NONE,    NONE,    NONE,    NONE],
 };
 
 /** A definition's own procedure counts as a quiesce. */

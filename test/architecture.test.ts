@@ -27,6 +27,7 @@ const LAYERS = [
   "replication",
   "store",
   "agents",
+  "advice",
   "autostart",
   "ups",
   "discovery",
@@ -101,6 +102,7 @@ test("the web console is a client of the HTTP API: of the rest it has only types
       "shared/shorten-text.ts",
       "shared/wire/recommend-first.ts",
       "shared/wire/shown-states.ts",
+      "shared/wire/spare-nodes.ts",
       "shared/wire/step-states.ts",
     ].includes(to);
   expect(told(others.filter(({ from, to }) => !inside(from) || !allowed(to)))).toEqual([]);
@@ -131,6 +133,22 @@ test("only the record's own module reads the fields behind what is unfinished", 
     (file) => file.startsWith("controller/") && !file.startsWith("controller/plan/unfinished/"),
   );
   expect(others.filter((file) => reads.some((pattern) => pattern.test(read(file))))).toEqual([]);
+});
+
+test("only the renderer assembles a command that changes a cluster", () => {
+  const verbs = [...PROCEDURES, "patch", "pause", "resume", "retry", "skip", "abort", "host (drain|return|dead)"].join(
+    "|",
+  );
+  const assembles = [
+    // A value among its words. Help and usage errors, which name a placeholder or an example, are plain text.
+    new RegExp(`muster (${verbs})( --[\\w-]+)* \\$?\\{`),
+    /muster \$?\{\w*verb[^}]*\} \$\{(?!verb ===)/i,
+    /\["muster( host)?",/,
+  ];
+  const others = sources.filter(
+    (file) => /^(controller|shared)\//.test(file) && file !== "shared/advice/format-request.ts",
+  );
+  expect(others.filter((file) => assembles.some((pattern) => pattern.test(read(file))))).toEqual([]);
 });
 
 test("no files import each other in a circle", () => {

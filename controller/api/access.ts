@@ -24,6 +24,7 @@ const ROLE_FOR: Readonly<Record<FleetMethod, Role>> = {
   ListWindows: "viewer",
   ListTasks: "viewer",
   GetUndo: "viewer",
+  GetResume: "viewer",
   ListProducts: "viewer",
   GetStatus: "viewer",
   WatchStatus: "viewer",
@@ -204,6 +205,9 @@ function clustersOf(orchestrator: Orchestrator, request: ClusterFields): readonl
   if (request.kind === "agent" || request.kind === "controller") return [null];
   try {
     if (request.run) {
+      // GetUndo and GetResume also take an order.
+      const order = orchestrator.orders.find(request.run);
+      if (order) return order.clusters;
       const cluster = orchestrator.clusterOf(request.run);
       return cluster === null ? [] : [cluster, ...(orchestrator.openRuns(cluster)[0]?.run.plan.neighbours ?? [])];
     }

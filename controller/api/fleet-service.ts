@@ -20,6 +20,7 @@ import { nodeCalls } from "./handlers/node-handler.ts";
 import { orderCalls } from "./handlers/order-handler.ts";
 import { planCalls } from "./handlers/plan-handler.ts";
 import { surveyCalls } from "./handlers/probe-all-handler.ts";
+import { resumeCalls } from "./handlers/resume-handler.ts";
 import { runCalls } from "./handlers/run-handler.ts";
 import { statusCalls, upsCalls } from "./handlers/status-handler.ts";
 import { taskCalls } from "./handlers/task-handler.ts";
@@ -54,6 +55,7 @@ export function fleetHandlers(
     ...upsCalls(context),
     ...taskCalls(context),
     ...followUpCalls(context),
+    ...resumeCalls(context),
   };
   return Object.fromEntries(
     Object.entries(answers).map(([method, answer]) => [

@@ -13,8 +13,11 @@ const INCLUDES = new Map<string, readonly Procedure[]>([
 ]);
 
 /** A restart stops and starts, so it needs one where either does: else `restart` and `abort` would be a way to stop alone. */
-export const needsApproval = ({ approval = [] }: Pick<Cluster, "approval">, verb: string): boolean =>
-  approval.some((named) => named === verb || INCLUDES.get(verb)?.includes(named));
+export function needsApproval({ approval = [] }: Pick<Cluster, "approval">, verb: string, hasTasks = false): boolean {
+  // Such a start resumes a change, which may have had any verb.
+  if (verb === "start" && hasTasks) return approval.length > 0;
+  return approval.some((named) => named === verb || INCLUDES.get(verb)?.includes(named));
+}
 
 /** A change that is about to start, and the approval that its caller says it has. */
 export interface Starting {

@@ -2,7 +2,7 @@
  * Decides for one cluster what is recorded about its nodes, and whether those whose hosts have rebooted are started now. It knows no rule
  * of a start: those are the plan's. Pure.
  */
-import { formatVerb } from "../../shared/advice/format-request.ts";
+import { formatPreview, formatVerb } from "../../shared/advice/format-request.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
 import { isRollHalf } from "../plan/drain/roll-halves.ts";
 import type { Plan } from "../plan/plan-types.ts";
@@ -50,7 +50,7 @@ export interface AutostartDecision {
   readonly due: readonly string[];
   /** How many nodes it would start after a reboot. */
   readonly watched: number;
-  /** What a person types to see the choices. */
+  /** What a person types to see the choices. Empty if the next step for the cluster says enough. */
   readonly command: string;
   /** Whether it waits for something that may never come. */
   readonly isStuck: boolean;
@@ -125,7 +125,7 @@ export function decideAutostart(view: AutostartView): AutostartDecision {
   const defaults = {
     due: due.map(({ node }) => node),
     watched: wanted.length,
-    command: `muster plan start ${cluster}`,
+    command: "",
     isStuck: false,
     start: null,
   };
@@ -247,12 +247,13 @@ function chooseNodes(view: AutostartView, wanted: readonly Wanted[], due: readon
   const unrecorded = nodes.filter((one) => !isKept(one) && !one.isDrained && !view.record.nodes[one.node]);
   if (unrecorded.length > 0)
     reasons.push(
-      `Muster has no record that ${nameNodes(unrecorded)} should run. To include every node, see muster plan start ${cluster}`,
+      `Muster has no record that ${nameNodes(unrecorded)} should run. To include every node, see ${formatPlanCommand(cluster, [])}`,
     );
   return {
     state,
     sentence: `Muster cannot start ${names} yet, and keeps checking. ${reasons.join(". ")}`,
-    ...{ start, command: formatPlanCommand(cluster, start.without), isStuck: true },
+    start,
+    isStuck: true,
   };
 }
 
@@ -292,7 +293,7 @@ const isResting = ({ boot, known: { tries } }: Wanted, wallMs: number): boolean 
   tries?.boot === boot && Math.abs(wallMs - tries.atMs) < BETWEEN_TRIES_MS * Math.max(1, tries.starts);
 
 const formatPlanCommand = (cluster: string, without: readonly string[]): string =>
-  `muster plan start ${cluster}${without.length > 0 ? ` --without ${without.join(",")}` : ""}`;
+  formatPreview({ verb: "start", clusters: [cluster], options: { without } });
 
 const nameHosts = (nodes: readonly NodeView[]): string => listed([...new Set(nodes.map(({ host }) => host))]);
 

@@ -7,7 +7,7 @@ import type { Plan, PlanOptions } from "../plan/plan-types.ts";
 import type { AutostartView } from "./autostart-view.ts";
 
 /** A definition allows such a stop by a flag of this name, with a rule that refuses it while any node takes writes. */
-const LEADERLESS = "leaderless";
+export const LEADERLESS = "leaderless";
 /** A store that has its majority answers again within this time. */
 const REFUSED_FOR_MS = 10_000;
 

@@ -40,14 +40,16 @@ export const isNeededAtStart = (known: KnownFacts, node: string): boolean =>
 type KnownFacts = ClusterFacts & { readonly definition: Definition };
 
 /** A drain, or its turn in a roll, has told the cluster not to count on it. */
-function hasLeftCluster(known: KnownFacts, node: string): boolean {
+export function hasLeftCluster(known: KnownFacts, node: string): boolean {
   const {
     procedures: { roll },
     actions,
   } = known.definition;
   const owed = roll && "phases" in roll ? roll.phases.map((phase) => actions[phase.do]?.owes?.what) : [];
   return listUnfinished(known, { node }).some((one) => {
-    if (one.kind === "drain") return one.drain.clusters[known.cluster.name]?.down;
+    // The drain of a stopped cluster has told it nothing.
+    const drained = one.kind === "drain" ? one.drain.clusters[known.cluster.name] : undefined;
+    if (drained) return drained.down && !drained.stopped;
     return one.kind === "debt" && owed.some((what) => isDebtOf(one.debt, what));
   });
 }

@@ -18,6 +18,7 @@ export type { ListProductsResponse as Products } from "../../shared/wire/generat
 export type { ListRunsResponse as Runs } from "../../shared/wire/generated/muster/controller/v1/ListRunsResponse.ts";
 export type { LogEntry } from "../../shared/wire/generated/muster/controller/v1/LogEntry.ts";
 export type { LogPage } from "../../shared/wire/generated/muster/controller/v1/LogPage.ts";
+export type { NextStep } from "../../shared/wire/generated/muster/controller/v1/NextStep.ts";
 export type { NodeStatus } from "../../shared/wire/generated/muster/controller/v1/NodeStatus.ts";
 export type { OkToStopResponse } from "../../shared/wire/generated/muster/controller/v1/OkToStopResponse.ts";
 export type { Order } from "../../shared/wire/generated/muster/controller/v1/Order.ts";

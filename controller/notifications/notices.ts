@@ -227,7 +227,10 @@ export class ClusterNotices {
   }
 }
 
-function noticeOf({ cluster = "", reason = "", message = "", command = "" }: AttentionInput, wallMs: number): Notice[] {
+function noticeOf(
+  { cluster = "", reason = "", message = "", command = "", next }: AttentionInput,
+  wallMs: number,
+): Notice[] {
   const severity = SEVERITIES[reason as AttentionReason];
   if (!severity) return [];
   return [
@@ -235,7 +238,7 @@ function noticeOf({ cluster = "", reason = "", message = "", command = "" }: Att
       ...{ id: `${cluster}/${reason}`, event: "needs-person", cluster, run: null, severity, over: false },
       ...{
         title: `${cluster || "Muster"} needs a person`,
-        text: message,
+        text: [message, next?.says, next?.risk].filter(Boolean).join("\n"),
         command,
         page: cluster ? `/clusters/${cluster}` : "/",
         atMs: wallMs,

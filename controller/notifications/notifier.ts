@@ -7,6 +7,7 @@
 import type { Clock } from "../../shared/clock.ts";
 import type { NotificationsConfig } from "../../shared/config/notifications.ts";
 import type { Logger } from "../../shared/log.ts";
+import { adviseOn } from "../api/messages/next-steps.ts";
 import { attentionNow } from "../api/messages/status-message.ts";
 import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";
 import type { RunResults } from "../store/run-results.ts";
@@ -93,7 +94,11 @@ export class Notifier {
       this.#results.set(name, results);
       // A patch is told once, not twice for each host.
       const runs = orchestrator.runs(name).filter(({ order }) => !order || !patches.has(order.id));
-      return finishedNotices(runs, wallMs);
+      const isUnfinished = ({ run }: Notice): boolean => run === runs[0]?.id && runs[0].left !== undefined;
+      return finishedNotices(runs, wallMs).map((notice) => {
+        const [next] = isUnfinished(notice) ? adviseOn(orchestrator, name, wallMs) : [];
+        return next?.command ? { ...notice, command: next.command } : notice;
+      });
     });
     const known = new Map(
       [...finishedPatchNotices(orders, wallMs, orchestrator.clusters()), ...this.#finished, ...fresh].map((notice) => [

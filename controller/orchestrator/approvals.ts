@@ -5,6 +5,7 @@
 
 import type { Clock } from "../../shared/clock.ts";
 import { MusterError } from "../../shared/errors.ts";
+import { hasTasks } from "../../shared/tasks.ts";
 import {
   APPROVAL_WITHIN_MS,
   type Approval,
@@ -149,7 +150,7 @@ export interface ApprovalCheck {
  */
 export function approvalCheck({ store, clusters, clock }: ApprovalCheckDependencies): ApprovalCheck {
   const thatNeedIt = (names: readonly string[], { verb, options }: StartRunRequest | StartOrderRequest) => [
-    ...names.filter((name) => needsApproval(clusters.get(name).cluster, verb)),
+    ...names.filter((name) => needsApproval(clusters.get(name).cluster, verb, hasTasks(options))),
     ...listRebootNeighbours({ clusters: names, verb, options }, clusters.all())
       .filter((cluster) => needsApproval(cluster, "patch"))
       .map(({ name }) => name),

@@ -7,6 +7,7 @@ import { inspectDocument } from "../../shared/document/read.ts";
 import type { Problem } from "../../shared/errors.ts";
 import { LIMITS } from "../../shared/limits.ts";
 import { applyOverrides } from "../plan/checks/overrides.ts";
+import { clusterState } from "../plan/node-states.ts";
 import type { Plan, PlannedNode, Refusal } from "../plan/plan-types.ts";
 import { type ClusterFacts, findHostDrain } from "../plan/unfinished/unfinished.ts";
 
@@ -93,13 +94,21 @@ export interface RelatedCluster {
 }
 
 /** Apart from drained hosts, most nodes of each role are up and the rest is stopped, and no stop has begun. */
-export function servesWithoutSome(nodes: readonly PlannedNode[], known: ClusterFacts): boolean {
+function servesWithoutSome(nodes: readonly PlannedNode[], known: ClusterFacts): boolean {
   const counted = nodes.filter(({ host }) => !findHostDrain(known, host));
   if (known.facts.takenDown || counted.some(({ isNow }) => isNow !== "up" && isNow !== "stopped")) return false;
   return [...new Set(nodes.flatMap(({ roles }) => roles))].every((role) => {
     const own = counted.filter(({ roles }) => roles.includes(role));
     return 2 * own.filter(({ isNow }) => isNow === "up").length > own.length;
   });
+}
+
+/** `run`: its open run. */
+export function relateCluster(known: ClusterFacts, nodes: readonly PlannedNode[], run: string | null): RelatedCluster {
+  const { name: cluster } = known.cluster;
+  const state = clusterState(nodes);
+  if (state !== "up" && servesWithoutSome(nodes, known)) return { cluster, state: "partial", serves: true, run };
+  return { cluster, state: state === "up" || state === "stopped" || state === "partial" ? state : "unknown", run };
 }
 
 export interface RelatedClusters {

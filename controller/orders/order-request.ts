@@ -1,16 +1,17 @@
 /** Validates what operators ask of an order, and returns the event to record. Pure. */
 
 import { MusterError } from "../../shared/errors.ts";
-import type { Order } from "./order.ts";
-import { isPower } from "./order.ts";
+import type { Order, OrderStep } from "./order.ts";
+import { isPower, pickSteps } from "./order.ts";
 import type { OrderEventBody } from "./order-events.ts";
 import { selectPolicy } from "./policies/select-policy.ts";
-import { endOrder, listInState, mayCutPower } from "./steps.ts";
+import { endOrder, listInState, mayCutPower, nameSubject } from "./steps.ts";
 
 export type OperatorOrderRequest =
   /** `rule`: Muster itself pauses the order. */
   | { readonly do: "pause"; readonly who: string; readonly reason: string; readonly rule?: string }
   | { readonly do: "resume"; readonly who: string }
+  | { readonly do: "retry"; readonly who: string; readonly cluster: string }
   | { readonly do: "skip" | "hard-off"; readonly who: string; readonly cluster: string; readonly reason: string }
   | { readonly do: "abort"; readonly who: string; readonly reason: string };
 
@@ -29,6 +30,17 @@ export function validateOrderRequest(order: Order, request: OperatorOrderRequest
     case "resume": {
       const anew = listInState(order, "broken").flatMap(({ work }) => work?.id ?? []);
       return life.is === "running" ? null : { type: "order-resumed", who, anew };
+    }
+    case "retry": {
+      const failed =
+        life.is === "paused" ? [...listInState(order, "broken"), ...pickSteps(order, [life.step ?? -1])] : [];
+      const isNamed = (step: OrderStep): boolean => [nameSubject(step), step.host].includes(request.cluster);
+      if (!failed.some((step) => isNamed(step) && step.state !== "open"))
+        throw new MusterError(
+          "wrong-run-state",
+          `${id} has no failed step of ${request.cluster}; see: muster why ${id}`,
+        );
+      return validateOrderRequest(order, { do: "resume", who });
     }
     case "skip":
       return {

@@ -55,7 +55,7 @@ export function judgeRedundancy({ peers, voters, isSettling, storeUse }: Redunda
   const sentence = `${survivesHostLoss ? "Muster survives the loss of any one host" : atRisk}; ${copies}.`;
   const alarms: Attention[] = [];
   const raise = (reason: RedundancyAlarm, message: string, command: string): void =>
-    void alarms.push({ cluster: "", reason, message: sanitize(message), command });
+    void alarms.push({ cluster: "", reason, message: sanitize(message), command, next: null });
   const [gap] = peers.flatMap(({ report }) => report?.gaps ?? []);
   const unwell = controllers.flatMap(({ name, problem }) => (problem === "" ? [] : `Controller ${name}: ${problem}.`));
   if (gap !== undefined) {

@@ -4,7 +4,6 @@ import type { Definition } from "../../shared/definition/schema.ts";
 import { agentPresence } from "../observations/agent-presence.ts";
 import { emptyObservations } from "../observations/observation-store.ts";
 import { isRolling, isStartAction } from "../plan/phases/turns.ts";
-import { describeNextSteps, turnBackCommand } from "./advice.ts";
 import { offerOverruling } from "./attended/person-word.ts";
 import type { Choice } from "./choice.ts";
 import { askFor } from "./choice.ts";
@@ -25,6 +24,7 @@ import { skippedIn } from "./model/skipped-nodes.ts";
 import { listed } from "./model/truncate-evidence.ts";
 import { offerNewTrial, offerRestartOfAll } from "./rollout/rollout-choices.ts";
 import { whyNotSkippable } from "./skippable.ts";
+import { findStrayNodes } from "./stray-nodes.ts";
 import { offerUndo } from "./tasks/undo.ts";
 import { readNodeState } from "./turns/replan-turns.ts";
 
@@ -38,20 +38,31 @@ export function choicesOf(run: Run, definition: Definition, sight: Sight = NOTHI
   const input = { ...sight, definition, speed: sight.observations.speed, timers: freshTimers };
   const ongoing = listOngoingCosts(run, definition, begunOn(run));
   const isAsked = isCausedBy(run.life, "step", "controller", "roles");
-  return [...ownChoices(run, run.life, input), ...offerUndo(run), ...(isAsked ? [] : offerRestartOfAll(run))].map(
-    (choice) => {
-      if (ongoing.length === 0 || !choice.asks || choice.asks === "host-dead") return choice;
-      const own = { says: choice.follows, codes: choice.risks ?? [] };
-      // The text of an abort ends with a command.
-      return { ...choice, ...joinCosts(run, choice.asks === "abort" ? [...ongoing, own] : [own, ...ongoing]) };
-    },
+  const own = putWorkingFirst(run, input, ownChoices(run, run.life, input));
+  return [...own, ...offerUndo(run), ...(isAsked ? [] : offerRestartOfAll(run))].map((choice) => {
+    if (ongoing.length === 0 || !choice.asks || choice.asks === "host-dead") return choice;
+    const own = { says: choice.follows, codes: choice.risks ?? [] };
+    return { ...choice, ...joinCosts(run, choice.asks === "abort" ? [...ongoing, own] : [own, ...ongoing]) };
+  });
+}
+
+/** Checking again neither starts a node that has gone down since, nor stops one that is back. Unless a retry does, only a new plan can. */
+function putWorkingFirst(run: Run, input: DecisionInput, choices: readonly Choice[]): readonly Choice[] {
+  const { nodes, need } = findStrayNodes(run, input);
+  const end = choices.find(({ asks }) => asks === "abort");
+  if (nodes.length === 0 || !end) return choices;
+  // A stop may have several steps on the node, and a retry repeats only the last.
+  const retry = choices.find(
+    ({ asks, node }) => asks === "retry" && need === "start" && nodes.every((one) => one === node),
   );
+  const does = `end the run, because it cannot ${need} ${listed(nodes)} again; a resume then can`;
+  return [retry ?? { ...end, does }, ...choices.filter((choice) => choice !== (retry ?? end))];
 }
 
 function ownChoices(run: Run, pause: Paused, input: DecisionInput): Choice[] {
   const { rule, node, refusal } = pause;
   const { definition } = input;
-  const end = abort(run, definition);
+  const end = abort(run, pause);
   const overruling = offerOverruling(run, input, (gate) => gate.node === (node ?? gate.node));
   if (refusal) {
     const regardless = refusal.override ? [accept(run, definition, pause, refusal.override)] : [];
@@ -216,15 +227,17 @@ const hostIsDead = (host: string): Choice => ({
   follows: "its open commands end with an unknown result, and this run leaves its nodes alone",
 });
 
-function abort(run: Run, definition: Definition): Choice {
-  const turnsBack = turnBackCommand(run);
-  const back = turnsBack === null ? "" : `. To reverse it instead: ${turnsBack}`;
+function abort(run: Run, pause: Paused): Choice {
   const begun = begunOn(run);
   const goesOn = begun.length === 0 ? "" : `, and what was started on ${listed(begun)} continues there`;
+  const hasCause = isCausedBy(pause, "node", "cluster") || skippedIn(run).length > 0;
+  const next = hasCause
+    ? "First remove the cause, then take the verdict's next step"
+    : "Its verdict names the next step";
   return {
     does: "end the run here",
     ...askFor({ do: "abort", target: run.id }),
-    follows: `running commands finish, the lock is released, nothing is undone${goesOn}. ${describeNextSteps(run, definition)}${back}`,
+    follows: `running commands finish, the lock is released, nothing is undone${goesOn}. ${next}`,
   };
 }
 

@@ -8,7 +8,7 @@ import type { WantedRecord } from "../autostart/wanted-record.ts";
 import { isWatched } from "../autostart/wanted-record.ts";
 import { halfOf } from "../plan/drain/roll-halves.ts";
 import type { DrainedHost, DrainRecord } from "../plan/plan-types.ts";
-import { hostsOfHalf } from "../run/advice.ts";
+import { hostsOfHalf } from "../run/model/related-requests.ts";
 import type { Run } from "../run/model/run.ts";
 import type { RunEvent } from "../run/model/run-events.ts";
 import { skippedIn } from "../run/model/skipped-nodes.ts";

@@ -10,6 +10,8 @@ import type { OrderEvent } from "../orders/order-events.ts";
 import type { PastOrders } from "../orders/past-orders.ts";
 import { learnFromOrder, readOrderNumber } from "../orders/past-orders.ts";
 import type { RunOutline } from "../run/earlier/run-outline.ts";
+import { judgeEnding } from "../run/model/evolve-changes.ts";
+import type { FactEvent } from "../run/model/facts.ts";
 import { isByUps } from "../ups/decide-ups.ts";
 import type { Outage } from "../ups/ups-state.ts";
 
@@ -69,6 +71,20 @@ export function applyRunChange(orders: StoredOrders, run: RunOutline): void {
   const order = findOrder(orders, id);
   if (order) keepOrder(orders, recordRun(order, run));
   else if (readOrderNumber(id) > orders.forgotten) orders.earlyRuns.set(id, [...(orders.earlyRuns.get(id) ?? []), run]);
+}
+
+/** The result of a host's command that outlived its order. A resume must know whether it has succeeded. */
+export function settleOrderCommand(
+  orders: StoredOrders,
+  { id, ended, atMs }: Extract<FactEvent, { type: "command-settled" }>,
+): void {
+  const order = orders.ended.get(id.split("/")[0] ?? "");
+  const step = order?.steps.find(({ work }) => work?.id === id);
+  if (!order || !step) return;
+  const how = judgeEnding(ended) === "done" ? "done" : "failed";
+  const verdict = `it ${how === "done" ? "succeeded" : "failed"} after the end of the order`;
+  const event = { type: "host-command-ended", step: step.index, id, ended, tail: [], how, verdict, atMs } as const;
+  keepOrder(orders, { ...evolveOrder(order, event), lastAtMs: order.lastAtMs });
 }
 
 function keepOrder({ open, ended }: StoredOrders, order: Order): void {

@@ -33,7 +33,14 @@ import { FLEET_LOG, type FleetEvent } from "./fleet-events.ts";
 import { type HostChanges, learnChangesFromFact, learnChangesFromOrder, learnChangesFromRun } from "./host-changes.ts";
 import { isKnown, newerType } from "./known-events.ts";
 import { applyNotified, type Notified, type NotifiedEvent } from "./notified.ts";
-import { applyOrderEvent, applyRunChange, emptyOrders, findOrder, type StoredOrders } from "./order-projection.ts";
+import {
+  applyOrderEvent,
+  applyRunChange,
+  emptyOrders,
+  findOrder,
+  type StoredOrders,
+  settleOrderCommand,
+} from "./order-projection.ts";
 import { countResult, type RunResults } from "./run-results.ts";
 
 /** An event of CLUSTER.inventory, the log of a cluster's files. */
@@ -171,6 +178,7 @@ export function applyEvent(
 function applyFactEvent(state: StoredState, cluster: string, event: FactEvent): void {
   state.facts.set(cluster, applyFact(state.facts.get(cluster) ?? noFacts, event));
   learnChangesFromFact(state, event);
+  if (event.type === "command-settled") settleOrderCommand(state.orders, event);
 }
 
 function applyUpsEvent(state: StoredState, event: UpsEvent): void {

@@ -169,4 +169,5 @@ const raise = (reason: UpsAlarm, message: string, command = "muster ups") => ({
   reason,
   message,
   command,
+  next: null,
 });

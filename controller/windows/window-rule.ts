@@ -1,4 +1,5 @@
 /** The rule `window`: whether work may begin now, and the refusal of a disruptive plan outside the cluster's maintenance windows. Pure. */
+
 import type { Cluster } from "../../shared/cluster/cluster.ts";
 import { DAY_MS } from "../../shared/cluster/windows.ts";
 import { inTwoUnits } from "../../shared/duration-text.ts";
@@ -6,6 +7,7 @@ import { MusterError } from "../../shared/errors.ts";
 import { isDisruptive } from "../../shared/order-need.ts";
 import { applyOverrides } from "../plan/checks/overrides.ts";
 import type { Plan, PlanOptions, Refusal } from "../plan/plan-types.ts";
+import { isStartWithTasks } from "../plan/tasks/wanted-tasks.ts";
 import type { Span } from "./calendar.ts";
 import { findFreezeEnd, formatInstant, listWindows } from "./calendar.ts";
 
@@ -15,12 +17,14 @@ export const WINDOW_RULE = "window";
 export function applyWindowRule(
   plan: Plan,
   cluster: WindowedCluster,
-  { overrides, inWindow }: PlanOptions,
+  options: PlanOptions,
   usualMs: number | null,
   wallMs: number,
 ): Plan {
+  const { overrides, inWindow } = options;
   const acts = plan.phases.some(({ kind, nodes }) => kind === "act" && nodes.length > 0);
-  if (!cluster.windows || inWindow || !acts || !isDisruptive(plan.verb)) return plan;
+  const isBound = isStartWithTasks(plan.verb, options) || (acts && isDisruptive(plan.verb));
+  if (!cluster.windows || inWindow || !isBound) return plan;
   const now = judgeWindow([cluster], 0, wallMs);
   if (now.is === "open") {
     const whole = judgeWindow([cluster], usualMs ?? 0, wallMs);
@@ -53,7 +57,7 @@ export function validateWindowOptions({
   readonly reason: string;
 }): void {
   const { overrides, inWindow } = options;
-  if (!isDisruptive(verb) || !overrides.includes(WINDOW_RULE)) return;
+  if (!(isDisruptive(verb) || isStartWithTasks(verb, options)) || !overrides.includes(WINDOW_RULE)) return;
   if (inWindow)
     throw new MusterError("bad-input", "--override window acts now and --in-window waits; give one of them");
   if (reason.trim() === "")

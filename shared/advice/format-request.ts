@@ -48,6 +48,8 @@ export function formatSteering(request: SteeringRequest): string {
 
 export function formatChange(request: ChangeRequest): string {
   const { verb, clusters, options } = request;
+  if (options.resumes)
+    return formatSteering({ do: "resume", target: options.resumes, overrides: options.overrides ?? [] });
   if (verb !== "quiesce" || !options.nodes?.length) return joinWords(...listWords(request));
   return joinWords(verb, ...[...clusters, ...options.nodes].map(quoteWord), ...listFlags({ ...options, nodes: [] }));
 }
@@ -58,6 +60,7 @@ export const formatVerb = (verb: string, clusters: string | readonly string[], o
 
 /** The command that only shows the plan. */
 export function formatPreview(request: ChangeRequest): string {
+  if (request.options.resumes) return `${formatChange(request)} --dry-run`;
   const words = listWords(request);
   return isHostVerb(request.verb) ? joinWords(...words, "--dry-run") : joinWords("plan", ...words);
 }

@@ -1,12 +1,12 @@
 /** How many more nodes may fail, as the console words it, for the products without a plain majority. */
 import { expect, test } from "vitest";
 import { listQuorums, listTolerances } from "../../controller/api/messages/quorum-message.ts";
-import { describeSpare } from "../../controller/console/picture/spare-nodes.ts";
 import { nodeStateNow } from "../../controller/plan/node-states.ts";
 import { probesReadBy } from "../../controller/plan/required-probes.ts";
 import { readCluster } from "../../shared/cluster/load-cluster.ts";
 import { BUNDLED_PRODUCTS } from "../../shared/config/parts.ts";
 import { loadProducts } from "../../shared/products/load-products.ts";
+import { describeSpare } from "../../shared/wire/spare-nodes.ts";
 import { leader, listing, replica, sightOf, stoppedNode, upNode, type World } from "../support/atscale-sight.ts";
 import { observePatroni, observeService } from "../support/hosts-down.ts";
 

@@ -61,6 +61,7 @@ const CALLS: Readonly<Record<FleetMethod, readonly Row[]>> = {
   ListProducts: [[MEMBERS]],
   ListTasks: [[MEMBERS, { cluster }]],
   GetUndo: [[MEMBERS, RUN]],
+  GetResume: [[MEMBERS, RUN]],
   AcceptChange: [[OPERATORS, { cluster }]],
   GetStatus: [[MEMBERS, { cluster }]],
   WatchStatus: [[MEMBERS, { cluster }]],

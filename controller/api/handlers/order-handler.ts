@@ -2,6 +2,7 @@
 
 import { MusterError } from "../../../shared/errors.ts";
 import { LIMITS } from "../../../shared/limits.ts";
+import { hasTasks } from "../../../shared/tasks.ts";
 import type { AskOrderRequest as AskOrder } from "../../../shared/wire/generated/muster/controller/v1/AskOrderRequest.ts";
 import type { OrderInput as OrderMessage } from "../../../shared/wire/generated/muster/controller/v1/Order.ts";
 import type { OrderPlanInput } from "../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
@@ -18,11 +19,21 @@ import { hasDeadline, resolveScope } from "../../orders/plans/scope.ts";
 import type { PlanOptions } from "../../plan/plan-types.ts";
 import { type Answers, type ApiContext, leading, namingLeader, requireFields } from "../context.ts";
 import { NO_AGE } from "../messages/age.ts";
+import { addOrderAdvice } from "../messages/order-choices.ts";
 import { orderInfo, orderView } from "../messages/order-message.ts";
 import { planView } from "../messages/plan-message.ts";
 import { decodePlanOptions } from "../messages/plan-options.ts";
 import { streamView } from "../stream-view.ts";
-import { aboutPlan, keyOf, mustBeFree, onPauseOf, refusedWhileOccupied, withoutApproval } from "./plan-handler.ts";
+import {
+  aboutPlan,
+  adviseInstead,
+  keyOf,
+  mustBeFree,
+  onPauseOf,
+  pointToResume,
+  refusedWhileOccupied,
+  withoutApproval,
+} from "./plan-handler.ts";
 
 export function orderCalls(
   context: ApiContext,
@@ -125,14 +136,18 @@ function orderPlanView(
   hasStarted = false,
 ): OrderPlanInput {
   const { orchestrator } = context;
-  const needsIt = (name: string, of: string): boolean => needsApproval(orchestrator.cluster(name).cluster, of);
+  const needsIt = (name: string, of: string): boolean =>
+    needsApproval(orchestrator.cluster(name).cluster, of, hasTasks(options));
   return {
     id,
     verb,
     needsApproval: plans.some(
       ({ cluster, neighbours = [] }) => needsIt(cluster, verb) || neighbours.some((name) => needsIt(name, "patch")),
     ),
-    warnings: [...warnings],
+    warnings: [
+      ...warnings,
+      ...new Set(hasStarted ? [] : plans.flatMap(({ cluster }) => pointToResume(context, { cluster, verb }, options))),
+    ],
     waitsForWindow,
     ...(forecast && { deadline: { ...forecast, expectedMs: Math.round(forecast.expectedMs ?? NO_AGE) } }),
     steps: steps.map(({ cluster, verb, after, host = "", argv = [], asks = false }) => ({
@@ -146,7 +161,10 @@ function orderPlanView(
     plans: plans.map((made) => {
       const plan = hasStarted || forecast ? made : refusedWhileOccupied(orchestrator, made, options);
       const known = orchestrator.cluster(plan.cluster);
-      return planView(plan, known.cluster, known.definition, aboutPlan(context, plan));
+      return {
+        ...planView(plan, known.cluster, known.definition, aboutPlan(context, plan)),
+        next: adviseInstead(context, plan),
+      };
     }),
   };
 }
@@ -158,6 +176,9 @@ function askOf({ what, who, reason, cluster }: AskOrder): OperatorOrderRequest {
       return { do: what, who, reason };
     case "resume":
       return { do: "resume", who };
+    case "retry":
+      requireFields({ cluster });
+      return { do: what, who, cluster };
     case "skip":
     case "hard-off":
       requireFields({ cluster, reason });
@@ -165,10 +186,10 @@ function askOf({ what, who, reason, cluster }: AskOrder): OperatorOrderRequest {
     default:
       throw new MusterError(
         "bad-input",
-        `an order cannot be asked to "${what}"; write pause, resume, skip, hard-off or abort`,
+        `an order cannot be asked to "${what}"; write pause, resume, retry, skip, hard-off or abort`,
       );
   }
 }
 
 const view = ({ orchestrator, clock }: ApiContext, order: Order): OrderMessage =>
-  orderView(orchestrator, order, clock.wall());
+  addOrderAdvice(orchestrator, order, orderView(orchestrator, order, clock.wall()), clock.wall());

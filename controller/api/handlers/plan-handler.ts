@@ -2,8 +2,10 @@
 
 import { MusterError } from "../../../shared/errors.ts";
 import { yieldIfLarge } from "../../../shared/slices.ts";
+import type { NextStepInput } from "../../../shared/wire/generated/muster/controller/v1/NextStep.ts";
 import type { StartRunRequest } from "../../../shared/wire/generated/muster/controller/v1/StartRunRequest.ts";
 import type { StartRunResponseInput } from "../../../shared/wire/generated/muster/controller/v1/StartRunResponse.ts";
+import { warnOfRepeat } from "../../advice/choose-next.ts";
 import { freshObservations } from "../../observations/observation-store.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import type { Plan, PlanOptions } from "../../plan/plan-types.ts";
@@ -13,6 +15,7 @@ import { isAttended } from "../../plan/unfinished/unfinished.ts";
 import { typicalDuration } from "../../run/earlier/typical-duration.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
 import { type Answers, type ApiContext, leading, namingLeader, requireFields } from "../context.ts";
+import { adviseOn, readFleetState } from "../messages/next-steps.ts";
 import { type AboutPlan, planView } from "../messages/plan-message.ts";
 import { decodePlanOptions } from "../messages/plan-options.ts";
 import { describeRunPower } from "../messages/power-message.ts";
@@ -83,7 +86,25 @@ function viewOf(
           ),
         }
       : {};
-  return planView(plan, cluster, definition, { ...aboutPlan(context, plan), ...hand });
+  const noted = { ...plan, warnings: [...plan.warnings, ...pointToResume(context, plan, options)] };
+  return {
+    ...planView(noted, cluster, definition, { ...aboutPlan(context, plan), ...hand }),
+    next: adviseInstead(context, plan),
+  };
+}
+
+/** For a refused plan. Advice that only shows a plan would lead back to such a screen. */
+export function adviseInstead({ orchestrator, clock }: ApiContext, { refused, cluster }: Plan): NextStepInput[] {
+  const steps = refused.length > 0 ? adviseOn(orchestrator, cluster, clock.wall()) : [];
+  return steps.filter(({ needs, verb }) => needs !== "repair" || !verb);
+}
+
+export function pointToResume(
+  { orchestrator }: ApiContext,
+  { cluster, verb }: Pick<Plan, "cluster" | "verb">,
+  { resumes, undo }: PlanOptions,
+): string[] {
+  return resumes || undo ? [] : warnOfRepeat(readFleetState(orchestrator), cluster, verb);
 }
 
 /** Runbook work, with the values observed for the plan, however long that took. */

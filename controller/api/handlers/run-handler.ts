@@ -4,16 +4,21 @@ import { systemClock } from "../../../shared/clock.ts";
 import { isLarge } from "../../../shared/cluster/cluster.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { yieldIfLarge } from "../../../shared/slices.ts";
+import type { NextStepInput } from "../../../shared/wire/generated/muster/controller/v1/NextStep.ts";
 import type { RunInput as RunMessage } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
 import { evaluateAhead } from "../../orchestrator/execution/evaluate-ahead.ts";
-import type { RunRecord } from "../../orchestrator/orchestrator-api.ts";
+import type { OrchestratorApi, RunRecord } from "../../orchestrator/orchestrator-api.ts";
 import { freshTimers } from "../../run/decide/timers.ts";
+import type { Run } from "../../run/model/run.ts";
 import type { OperatorRequest } from "../../run/operator-request.ts";
 import { type Answers, type ApiContext, leading, requireFields } from "../context.ts";
 import { unapprovedView } from "../messages/approval-message.ts";
+import { currentCluster } from "../messages/cluster-state.ts";
 import { runNodeView } from "../messages/log-message.ts";
+import { adviseOn } from "../messages/next-steps.ts";
 import { waitingView } from "../messages/order-message.ts";
 import { describeRunPower } from "../messages/power-message.ts";
+import { describeMargin } from "../messages/quorum-message.ts";
 import { hindrancesOf, refusedView, runView } from "../messages/run-message.ts";
 import { statusView } from "../messages/status-message.ts";
 import { onlyExceptions } from "../messages/step-message.ts";
@@ -21,6 +26,7 @@ import { streamView } from "../stream-view.ts";
 import { describeUndo } from "./follow-up-handler.ts";
 import { listHistory } from "./list-history.ts";
 import { ofRun } from "./log-handler.ts";
+import { adviseInstead } from "./plan-handler.ts";
 import { refreshCluster } from "./status-handler.ts";
 
 /** Default limit of the list of runs, newest first. */
@@ -42,6 +48,8 @@ export function runCalls(
         (orchestrator.clusters().some(({ cluster }) => cluster.name === run) ||
           orchestrator.listUnusable().some(({ cluster }) => run !== "" && cluster === run));
       if (wantsPresent && isIdleCluster()) await refreshCluster(orchestrator, run);
+      // The status that follows repeats it.
+      if (wantsPresent && isIdleCluster()) adviseOn(orchestrator, run, clock.wall());
       const present = wantsPresent && isIdleCluster() ? statusView(orchestrator, run, clock.wall()) : null;
       const message =
         unapprovedView(orchestrator, run, clock.wall()) ??
@@ -50,7 +58,7 @@ export function runCalls(
         (present && orchestrator.clusterOf(run) === null
           ? { cluster: run, state: "none" }
           : shown(await viewInOwnTurn(context, await named(context, run))));
-      return { ...message, present };
+      return { ...message, present, pausedOrder: findPausedOrder(orchestrator, message.cluster ?? "") };
     },
     GetRunNode: async ({ run, node }) => {
       requireFields({ run, node });
@@ -109,11 +117,12 @@ function ask(
 }
 
 /** The newest plan of a cluster if it was refused and no run has started since. */
-function refusedNow({ orchestrator, refusals }: ApiContext, name: string): RunMessage | null {
+function refusedNow(context: ApiContext, name: string): RunMessage | null {
+  const { orchestrator, refusals } = context;
   const refused = refusals.get(name);
   const [last] = orchestrator.runs(name);
   if (!refused || (last && (last.life.is !== "ended" || last.lastAtMs > refused.atMs))) return null;
-  return refusedView(refused, last?.id ?? "");
+  return { ...refusedView(refused, last?.id ?? ""), next: adviseInstead(context, refused.plan) };
 }
 
 async function named({ orchestrator }: ApiContext, run: string): Promise<RunRecord> {
@@ -137,6 +146,26 @@ async function viewInOwnTurn(context: ApiContext, record: RunRecord): Promise<Ru
   return message;
 }
 
+function findMargin(orchestrator: OrchestratorApi, { cluster: { name } }: Run): string {
+  const known = orchestrator.clusters().find(({ cluster }) => cluster.name === name);
+  if (!known) return "";
+  const { snapshot, nodes } = currentCluster(orchestrator, known);
+  return describeMargin(snapshot, orchestrator.facts(name), nodes);
+}
+
+const findPausedOrder = (orchestrator: OrchestratorApi, cluster: string): string =>
+  orchestrator.orders.all().find(({ life, clusters }) => life.is === "paused" && clusters.includes(cluster))?.id ?? "";
+
+/** Only for the cluster's last run. One that is done has no next step, unless it only prepared the rest of a resume. */
+function adviseAfter(
+  orchestrator: OrchestratorApi,
+  { id, life, cluster, options, order }: Run,
+  wallMs: number,
+): NextStepInput[] {
+  if (life.is !== "ended" || (life.how === "done" && (!options?.resumes || order))) return [];
+  return orchestrator.runs(cluster.name)[0]?.id === id ? [...adviseOn(orchestrator, cluster.name, wallMs)] : [];
+}
+
 function view({ orchestrator, clock }: ApiContext, record: RunRecord): RunMessage {
   const moment = { now: orchestrator.now(), wallMs: clock.wall() };
   const shown = runView(record, orchestrator.observations, moment, orchestrator.runs(record.run.cluster.name));
@@ -144,8 +173,10 @@ function view({ orchestrator, clock }: ApiContext, record: RunRecord): RunMessag
   return {
     ...shown,
     ...describeRunPower(orchestrator, { ...record.run, cluster: record.run.cluster.name, verb: record.run.plan.verb }),
+    ...(shown.pause && { pause: { ...shown.pause, margin: findMargin(orchestrator, record.run) } }),
     undo: describeUndo(orchestrator, record.run),
     hindrances: hindrancesOf(orchestrator, record),
+    next: adviseAfter(orchestrator, record.run, clock.wall()),
     ...(old ? { sentence: `Before that: ${shown.sentence}` } : {}),
   };
 }

@@ -1,4 +1,6 @@
 /** Lists what needs a person: one sentence each, with the exact next command. */
+
+import { formatPreview } from "../../../shared/advice/format-request.ts";
 import { findNode } from "../../../shared/cluster/cluster.ts";
 import { inOneUnit } from "../../../shared/duration-text.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
@@ -6,7 +8,7 @@ import { INVALID_DIGEST } from "../../../shared/products/held-definitions.ts";
 import { VERSION } from "../../../shared/version.ts";
 import type { AttentionInput } from "../../../shared/wire/generated/muster/controller/v1/Attention.ts";
 import { isLeftToAutostart } from "../../autostart/decide-autostart.ts";
-import { readIntent } from "../../autostart/wanted-record.ts";
+import { type NodeIntent, readIntent } from "../../autostart/wanted-record.ts";
 import { listAgentFaults } from "../../observations/agent-faults.ts";
 import { type AgentPresence, agentPresence } from "../../observations/agent-presence.ts";
 import { holdsDefinition } from "../../observations/held-by-host.ts";
@@ -16,7 +18,7 @@ import { ROLL_CALL_PROBE } from "../../observations/node-evaluation.ts";
 import { versionGaps } from "../../observations/version-gap.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import { notNewest } from "../../orchestrator/planning/planner.ts";
-import { describeDrain, returnCommand } from "../../plan/drain/drained-nodes.ts";
+import { describeDrain } from "../../plan/drain/drained-nodes.ts";
 import { isRollHalf } from "../../plan/drain/roll-halves.ts";
 import { readDrift } from "../../plan/found-options.ts";
 import type { DrainedHost } from "../../plan/plan-types.ts";
@@ -29,6 +31,7 @@ import { waitingFor } from "./approval-message.ts";
 import { bindingNow } from "./bindings-message.ts";
 import type { CurrentCluster } from "./cluster-state.ts";
 import { isExpectedDown } from "./hosts-message.ts";
+import { findAdvice } from "./next-steps.ts";
 import { meanwhile, ongoingWorkNow } from "./run-message.ts";
 import { isOnItsWayUp } from "./starting-nodes.ts";
 import { reportUnfinished } from "./unfinished-alarms.ts";
@@ -90,7 +93,7 @@ export function attention(
   const faults = listAgentFaults(orchestrator.observations, hosts.keys(), orchestrator.now());
   const { autostart } = now;
   const isComingBack = autostart !== null && autostart.state !== "ready" && !autostart.waitsForPerson;
-  const found = [
+  const found: Found[] = [
     ...(isLeftToAutostart(now.open?.run, now.autostart) ? [] : paused(orchestrator, now, wallMs)),
     ...risen(now, hosts),
     ...orderPaused(orchestrator, now, wallMs),
@@ -106,7 +109,7 @@ export function attention(
       ? [...silentAgents(hosts, unreached, orchestrator.observations.speed), ...degradedAgents(hosts)]
       : []),
     ...reportUnfinished(recorded, now),
-    ...drains.flatMap((drain) => reportDrain(drain, wallMs)),
+    ...drains.flatMap((drain) => reportDrain(orchestrator, drain, wallMs)),
     ...(isComingBack
       ? []
       : (reportLeftRunning(orchestrator, now) ?? nodes(now, hosts, away, orchestrator.observations.speed))),
@@ -114,7 +117,13 @@ export function attention(
     ...reportLogins(now),
     ...reportProxies(orchestrator, now),
     ...(autostart?.state === "blocked"
-      ? [{ reason: "autostart-blocked" as const, message: autostart.sentence, command: autostart.command }]
+      ? [
+          {
+            reason: "autostart-blocked" as const,
+            message: autostart.sentence,
+            ...(autostart.command && { command: autostart.command }),
+          },
+        ]
       : []),
     ...(isComingBack ? [] : [...fallen(orchestrator, now), ...owed(recorded, now, away)]),
     ...reportDrift(now),
@@ -128,11 +137,12 @@ export function attention(
     })),
     ...fileDiffers(now),
   ];
+  const next = found.some(({ command }) => !command) ? findAdvice(orchestrator, now, wallMs) : undefined;
   return found.map(({ reason, message, command }) => ({
     cluster: now.known.cluster.name,
     message: sanitize(message),
-    command,
     reason,
+    ...(command ? { command } : { command: next?.command ?? "muster doctor", ...(next?.says && { next }) }),
   }));
 }
 
@@ -147,7 +157,8 @@ export function reportMissingClusters(orchestrator: OrchestratorApi): AttentionI
 interface Found {
   readonly reason: AttentionReason;
   readonly message: string;
-  readonly command: string;
+  /** Missing if it depends on the state of the whole cluster. */
+  readonly command?: string;
 }
 type Hosts = ReadonlyMap<string, AgentPresence>;
 
@@ -180,11 +191,15 @@ function risen({ open }: CurrentCluster, hosts: Hosts): Found[] {
 
 /** The order itself. A paused run of it is reported with the run. */
 function orderPaused(orchestrator: OrchestratorApi, { known }: CurrentCluster, wallMs: number): Found[] {
-  const held = orchestrator.orders.holding(known.cluster.name);
-  if (held?.order.life.is !== "paused") return [];
-  const { id, life } = held.order;
-  const message = `${id} paused for ${inOneUnit(wallMs - life.atMs)}: ${life.reason}`;
-  return [{ reason: "order-paused", message, command: `muster why ${id}` }];
+  const { cluster } = known;
+  return listUnfinished({ cluster, facts: orchestrator.facts(cluster.name) }, { kind: "open-work" }).flatMap(
+    ({ work }) => {
+      const { life } = orchestrator.orders.find(work.id) ?? {};
+      if (life?.is !== "paused") return [];
+      const message = `${work.id} paused for ${inOneUnit(wallMs - life.atMs)}: ${life.reason}`;
+      return { reason: "order-paused" as const, message, command: `muster why ${work.id}` };
+    },
+  );
 }
 
 function unapproved(orchestrator: OrchestratorApi, { known }: CurrentCluster, wallMs: number): Found[] {
@@ -197,12 +212,15 @@ function unapproved(orchestrator: OrchestratorApi, { known }: CurrentCluster, wa
   });
 }
 
-function reportDrain(drain: DrainedHost, wallMs: number): Found[] {
-  if (isExpectedDown(drain, wallMs)) return [];
+function reportDrain({ orders }: OrchestratorApi, drain: DrainedHost, wallMs: number): Found[] {
+  // Nobody is working on a host that an aborted patch has left drained.
+  const { verb, life } = orders.find(drain.by) ?? {};
+  const isAbandoned = verb === "patch" && life?.is === "ended" && life.how !== "done";
+  if (isExpectedDown(drain, wallMs) && !isAbandoned) return [];
   const how =
     drain.state === "incomplete" ? `its ${drain.verb} is incomplete, so nodes may run there` : "it has not returned";
   const message = `${describeDrain(drain)} ${inOneUnit(wallMs - drain.atMs)} ago; ${how}`;
-  return [{ reason: "host-drained", message, command: returnCommand(drain) }];
+  return [{ reason: "host-drained", message }];
 }
 
 function reportRemoved(hosts: readonly string[]): Found[] {
@@ -249,7 +267,7 @@ function degradedAgents(hosts: Hosts): Found[] {
 
 /** Nodes that differ from the others, unless an open run explains that. Silent agents and drained hosts are reported separately. */
 function nodes(now: CurrentCluster, hosts: Hosts, away: ReadonlySet<string>, speed: number): Found[] {
-  const { open, known, nodes: all, starting, state } = now;
+  const { open, nodes: all, starting, state } = now;
   if (state === "up" || state === "stopped") return [];
   const isExpected = open ? createOutageFilter(open.run, open.definition) : () => false;
   const odd = all.filter((node) => {
@@ -259,7 +277,7 @@ function nodes(now: CurrentCluster, hosts: Hosts, away: ReadonlySet<string>, spe
     return (
       node.isNow === "partial" ||
       node.isNow === "moving" ||
-      (node.isNow === "stopped" && (state === "partial" || open !== null))
+      (node.isNow === "stopped" && (state === "partial" || open !== null || starting.size > 0))
     );
   });
   if (odd.length === 0) return [];
@@ -271,7 +289,7 @@ function nodes(now: CurrentCluster, hosts: Hosts, away: ReadonlySet<string>, spe
       if (late) return `${node} is not up ${inOneUnit(late.forMs / speed)} after its start (${evidence})`;
       return isNow === "stopped" ? `${node} stopped` : `${node} ${isNow} (${evidence})`;
     });
-  return [{ reason: "node-differs", message: list(texts, "; "), command: `muster status ${known.cluster.name}` }];
+  return [{ reason: "node-differs", message: list(texts, "; ") }];
 }
 
 /** After a finished stop, the odd nodes are those that run. Null if a node that it saw stopped has been started since. */
@@ -284,7 +302,13 @@ function reportLeftRunning(
   const running = all.flatMap(({ node, isNow }) => (isNow === "stopped" || isNow === "unknown" ? [] : node));
   if (last?.verb !== "stop" || !running.every((node) => last.stop?.unverified.includes(node))) return null;
   const message = `${list(running)} still ${running.length === 1 ? "runs" : "run"} after the stop ${last.id}: do not power off`;
-  return [{ reason: "node-differs", message, command: `muster plan stop ${known.cluster.name}` }];
+  return [
+    {
+      reason: "node-differs",
+      message,
+      command: formatPreview({ verb: "stop", clusters: [known.cluster.name], options: {} }),
+    },
+  ];
 }
 
 /** What agents see on their hosts instead of what the cluster file or a pin says. */
@@ -301,14 +325,22 @@ function fallen(orchestrator: OrchestratorApi, { known, state }: CurrentCluster)
   const { name, nodes: declared } = known.cluster;
   if (state !== "stopped") return [];
   const intents = declared.map((node) => readIntent(orchestrator.readWanted(name), node.name));
-  if (intents.every(({ wanted, heldBy }) => wanted === "down" || heldBy !== undefined)) return [];
-  return [
-    {
-      reason: "cluster-stopped",
-      message: "every node is stopped, and no run of Muster stopped them",
-      command: `muster plan start ${name}`,
-    },
-  ];
+  if (intents.some(({ heldBy }) => heldBy !== undefined) && intents.every(isLeftDown)) return [];
+  const unfinished = findUnfinishedOutage(orchestrator, name);
+  if (!unfinished && intents.every(isLeftDown)) return [];
+  const cause = unfinished ? `${unfinished} has ended unfinished` : "no run of Muster stopped them";
+  return [{ reason: "cluster-stopped", message: `every node is stopped, and ${cause}` }];
+}
+
+const isLeftDown = ({ wanted, heldBy }: NodeIntent): boolean => wanted === "down" || heldBy !== undefined;
+
+/** The cluster's last run or order, if that was to bring it back. */
+function findUnfinishedOutage(orchestrator: OrchestratorApi, cluster: string): string | undefined {
+  const [run] = orchestrator.runs(cluster);
+  const work = run?.order ? orchestrator.orders.find(run.order.id) : run;
+  const isUnfinished = work?.life.is === "ended" && work.life.how !== "done";
+  const wasToReturn = work?.verb === "restart" || (work?.verb === "patch" && !run?.foundStopped);
+  return isUnfinished && wasToReturn ? work.id : undefined;
 }
 
 /** Debts that no open run will pay. On a stopped cluster they wait for the start, on a drained host for its return. */
@@ -322,7 +354,6 @@ function owed(recorded: ClusterFacts, { open, known, state }: CurrentCluster, aw
     {
       reason: "debt",
       message: `not restored yet: ${list(texts, "; ")}`,
-      command: `muster plan start ${known.cluster.name}`,
     },
   ];
 }
@@ -335,7 +366,7 @@ function disagreement({ snapshot, known }: CurrentCluster): Found[] {
       {
         reason: "binding-disputed",
         message: `the ${name} is disputed: ${bound.reason}`,
-        command: `muster status ${known.cluster.name}`,
+        command: "muster doctor",
       },
     ];
   });

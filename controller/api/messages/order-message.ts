@@ -1,27 +1,23 @@
 /** An order as a wire message: each step with its run and what it waits for. */
 
-import { formatPreview } from "../../../shared/advice/format-request.ts";
 import { inTwoUnits } from "../../../shared/duration-text.ts";
 import { isStepFinished } from "../../../shared/order-progress.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
-import type { ChoiceInput } from "../../../shared/wire/generated/muster/controller/v1/Choice.ts";
 import type { OrderInput as OrderMessage } from "../../../shared/wire/generated/muster/controller/v1/Order.ts";
 import type { OrderStepInput } from "../../../shared/wire/generated/muster/controller/v1/OrderStep.ts";
-import type { PauseInput } from "../../../shared/wire/generated/muster/controller/v1/Pause.ts";
 import type { RunInput as RunMessage } from "../../../shared/wire/generated/muster/controller/v1/Run.ts";
 import type { RunInfoInput } from "../../../shared/wire/generated/muster/controller/v1/RunInfo.ts";
 import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
 import { decideOrder } from "../../orders/decide-order.ts";
 import type { HeldStep } from "../../orders/occupancy.ts";
-import type { OrderLife, OrderStep, RunStep } from "../../orders/order.ts";
-import { findCommand, GOES_LAST, type HostCommand, isPower, type Order } from "../../orders/order.ts";
-import { isHostOrder, NO_CLUSTER } from "../../orders/order-events.ts";
+import type { OrderStep } from "../../orders/order.ts";
+import { findCommand, GOES_LAST, type HostCommand, type Order } from "../../orders/order.ts";
+import { NO_CLUSTER } from "../../orders/order-events.ts";
 import { judgeOrderResult } from "../../orders/results.ts";
-import { describeWait, listHostPower, mayCutPower } from "../../orders/steps.ts";
-import { selectRunFlags } from "../../plan/repeat-request.ts";
-import { askFor } from "../../run/choice.ts";
+import { describeWait, listHostPower } from "../../orders/steps.ts";
 import type { RunOutline } from "../../run/earlier/run-outline.ts";
 import { NO_AGE, wireAge } from "./age.ts";
+import { pauseView } from "./order-choices.ts";
 import { describeOrderPower } from "./power-message.ts";
 import { type RunState, stateOf } from "./run-message.ts";
 
@@ -174,105 +170,4 @@ function wholeState({ life, deadline, options, steps: own }: Order, steps: reado
     steps.some((step, i) => step.state === "running" || step.state === "beginning" || isDue(step, i));
   if (deadline && life.is === "running" && (options.unattended || isMoving())) return "running";
   return life.is === "paused" || steps.some(({ state }) => state === "paused") ? "paused" : "running";
-}
-
-type Pause = Extract<OrderLife, { is: "paused" }>;
-
-function pauseView(order: Order, pause: Pause): PauseInput {
-  const { rule, reason, atMs } = pause;
-  const step = order.steps[pause.step ?? -1];
-  const choices = [
-    ...(isHostOrder(order.verb) || (step && step.kind !== "run")
-      ? listHostChoices(order, step)
-      : listClusterChoices(order, step)),
-    ...(rule === "asked" ? [] : listHardOffChoices(order, pause)),
-  ];
-  return {
-    rule,
-    reason: sanitize(reason),
-    sinceMs: atMs,
-    choices: choices.map((one) => (rule === "asked" && one.asks === "resume" ? { ...one, does: "resume" } : one)),
-  };
-}
-
-function listClusterChoices({ id, options }: Order, step: RunStep | undefined): ChoiceInput[] {
-  const about = step
-    ? [
-        {
-          does: `see why, and fix ${step.cluster} by hand`,
-          command: formatPreview({
-            verb: step.verb,
-            clusters: [step.cluster],
-            options: selectRunFlags({ ...options, ...(step.nodes && { nodes: step.nodes }), overrides: [] }),
-          }),
-          follows: "then resume",
-        },
-      ]
-    : [];
-  const skip = step
-    ? [
-        {
-          does: `leave the ${step.verb} of ${step.cluster} out`,
-          ...askFor({ do: "skip", target: id, node: step.cluster }),
-          follows: `${step.cluster} stays as it is now, and later steps check it like any other cluster`,
-        },
-      ]
-    : [];
-  return [
-    ...about,
-    { does: "continue; a failed step is planned again", ...askFor({ do: "resume", target: id }), follows: "" },
-    ...skip,
-    {
-      does: "end the order here",
-      ...askFor({ do: "abort", target: id }),
-      follows: "open runs continue; nothing is undone",
-    },
-  ];
-}
-
-const listHardOffChoices = (order: Order, { rule, step }: Pause): ChoiceInput[] =>
-  order.steps
-    .filter(isPower)
-    .filter((one) => mayCutPower(order, one) && (rule === "still-on" || step === one.index))
-    .map(({ host }) => ({
-      does: `cut the power of ${host}`,
-      ...askFor({ do: "hard-off", target: order.id, node: host }),
-      follows: "its nodes were seen stopped, but whatever its disks have not written yet is lost",
-    }));
-
-function listHostChoices({ id, verb }: Order, step: OrderStep | undefined): ChoiceInput[] {
-  const isOpen = step && findCommand(step)?.life.is === "running";
-  const skip = {
-    does: `continue without ${step?.host}`,
-    ...askFor({ do: "skip", target: id, node: step?.host ?? "" }),
-    follows:
-      step?.kind === "power"
-        ? step.verb === "power-off"
-          ? "it may stay on, and whatever runs there crashes if its power is cut"
-          : "it may stay off, and then its nodes cannot be started"
-        : step?.asks
-          ? "it is not patched, and its nodes keep running"
-          : isOpen || step?.verb === "return"
-            ? "it stays drained, and counts as down"
-            : "its nodes run again, without a further patch or reboot",
-  };
-  const maySkip =
-    step?.kind === "power" || (verb === "patch" && step?.host && !(isOpen && !step.asks && step.unit !== step.host));
-  return [
-    { does: "see what ran, and its output", command: `muster log ${id}`, follows: "" },
-    {
-      does: isOpen ? "wait again, with the same timeout" : "continue; a failed step is repeated",
-      ...askFor({ do: "resume", target: id }),
-      follows: "",
-    },
-    ...(maySkip ? [skip] : []),
-    {
-      does: "end the order here",
-      ...askFor({ do: "abort", target: id }),
-      follows:
-        step?.kind === "power"
-          ? "no further host is switched; nothing is undone"
-          : "what is down stays down until muster host return, or muster start",
-    },
-  ];
 }

@@ -63,7 +63,9 @@ export function planView(
     usual: usualView(usual),
     mode: plan.mode ?? "",
     madeMs,
-    needsApproval: needsApproval(cluster, plan.verb) || neighbours.some((other) => needsApproval(other, "patch")),
+    needsApproval:
+      needsApproval(cluster, plan.verb, plan.tasks !== undefined) ||
+      neighbours.some((other) => needsApproval(other, "patch")),
   };
 }
 

@@ -3,6 +3,7 @@
 import { nodeNamed } from "../../../shared/cluster/cluster.ts";
 import type { RequirementDefinition } from "../../../shared/definition/schema.ts";
 import type { QuorumInput } from "../../../shared/wire/generated/muster/controller/v1/Quorum.ts";
+import { describeSpare, nameQuorum } from "../../../shared/wire/spare-nodes.ts";
 import { evaluateRequirement, type RequirementResult } from "../../plan/checks/requirement.ts";
 import { judgeTolerance } from "../../plan/checks/tolerance.ts";
 import { type ClusterSnapshot, evaluateState } from "../../plan/node-states.ts";
@@ -64,6 +65,22 @@ export function listTolerances(
     const counts = { members: members.length, healthy: up.length, unknown: unknown.length, needed: up.length - spare };
     return { title: tolerance.title, note: tolerance.note ?? "", whyUnknown, ...counts };
   });
+}
+
+/** For a pause: what the cluster can still bear. Groups with a node to spare are named only if all have one. */
+export function describeMargin(snapshot: ClusterSnapshot, facts: Facts, nodes: readonly PlannedNode[]): string {
+  const up = nodes.filter(({ isNow }) => isNow === "up").length;
+  const count = `${up} of ${nodes.length} nodes are seen up`;
+  if (up === 0) return "No node is seen up";
+  const leaving = listDrainedNodes(snapshot, facts);
+  const groups = [...listQuorums(snapshot, leaving), ...listTolerances(snapshot, leaving, nodes)].map((quorum) => {
+    const known = { title: "", roles: [], option: "", healthy: 0, unknown: 0, needed: 0, ...quorum };
+    return { name: nameQuorum(known), ...describeSpare(known) };
+  });
+  const tight = groups.filter(({ tone }) => tone !== "good");
+  const byText = Map.groupBy(tight.length > 0 ? tight : groups, ({ text }) => text.toLowerCase());
+  const margins = [...byText].map(([text, same]) => `${same.map(({ name }) => name).join(", ")}: ${text}`);
+  return [count, ...margins].join(". ");
 }
 
 function countNodes(

@@ -1,6 +1,6 @@
 /** A run as a wire message: its folded log, and the current observations of each step. */
 
-import { formatPreview, formatSteering } from "../../../shared/advice/format-request.ts";
+import { formatChange, formatPreview, formatSteering } from "../../../shared/advice/format-request.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { formatDuration } from "../../../shared/duration-text.ts";
 import { sanitize, sanitizeLines } from "../../../shared/parsers/sanitize.ts";
@@ -19,7 +19,6 @@ import type { Order } from "../../orders/order.ts";
 import { judgeRunResult } from "../../orders/results.ts";
 import type { Debt } from "../../plan/plan-types.ts";
 import { selectRunFlags } from "../../plan/repeat-request.ts";
-import { turnBackCommand } from "../../run/advice.ts";
 import { realDeadline } from "../../run/decide/deadlines.ts";
 import { type OngoingWork, ongoingWork } from "../../run/decide/ongoing-work.ts";
 import { findQuotedError } from "../../run/decide/step/last-error.ts";
@@ -30,6 +29,7 @@ import type { RunOutline } from "../../run/earlier/run-outline.ts";
 import { leftMs, typicalDuration, typicalPhaseMs } from "../../run/earlier/typical-duration.ts";
 import { listShown } from "../../run/model/evolve-manual.ts";
 import { findSoak } from "../../run/model/evolve-rollout.ts";
+import { findReversal } from "../../run/model/related-requests.ts";
 import { currentPhase, type Run, type RunPhase } from "../../run/model/run.ts";
 import { listUnreached } from "../../run/model/run-summary.ts";
 import { shortList } from "../../run/model/truncate-evidence.ts";
@@ -66,6 +66,7 @@ export function runView(
   const going = ongoingWorkNow({ run, definition, observations, speed }, { now, wallMs });
   const readObservation = latestObservations(observations, run.cluster.name, now, definition);
   const overdue = describeOverdueWait(record, readObservation, { now, wallMs }, earlier);
+  const reversal = findReversal(run);
   const remarks = `${overUsual(run, earlier, wallMs)}${overdue && ` ${overdue}`}${meanwhile(going)}`;
   return {
     id: run.id,
@@ -85,6 +86,7 @@ export function runView(
     overdue: overdue !== "",
     ...(life.is === "paused" ? { pause: pauseView(seeing, life, going) } : {}),
     verdict: life.is === "ended" ? life.verdict : "",
+    verdictRows: [...(run.verdictRows ?? [])],
     ...judgeRunResult({ verb: run.plan.verb, life, order: run.order, unverified: listUnreached(run) }),
     bindings: runBindings(run, definition, readObservation, speed),
     debts: debtsOf(run.debts),
@@ -103,7 +105,7 @@ export function runView(
     ...manualView(seeing, wallMs),
     hindrances: [],
 
-    turnBack: turnBackCommand(run) ?? "",
+    turnBack: reversal ? formatChange(reversal) : "",
     approvedBy: run.approval?.is === "given" ? run.approval.who : "",
   };
 }

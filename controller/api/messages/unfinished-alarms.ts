@@ -1,41 +1,30 @@
 /** The alarms for what is unfinished in a cluster, and that no run or order attends to. */
 
 import { listNames } from "../../../shared/document/nearest.ts";
-import { formatNewTrial, TRIAL_FAILED } from "../../plan/rollout/trials.ts";
+import { TRIAL_FAILED } from "../../plan/rollout/trials.ts";
 import { describeUnfinished } from "../../plan/unfinished/describe-unfinished.ts";
-import {
-  type ClusterFacts,
-  isAttended,
-  isUnfinishedChange,
-  listTrials,
-  listUnfinished,
-} from "../../plan/unfinished/unfinished.ts";
+import { type ClusterFacts, isAttended, isUnfinishedChange, listUnfinished } from "../../plan/unfinished/unfinished.ts";
 import type { CurrentCluster } from "./cluster-state.ts";
 
 interface Alarm {
   readonly reason: "host-busy" | "change-unfinished" | "change-incomplete" | typeof TRIAL_FAILED;
   readonly message: string;
-  readonly command: string;
 }
 
 export function reportUnfinished(known: ClusterFacts, now: CurrentCluster): Alarm[] {
-  const { name } = known.cluster;
-  const command = `muster tasks ${name}`;
   return listUnfinished(known, { effect: "raisesAlarm" }).flatMap((one): Alarm[] => {
     const text = describeUnfinished(one);
     if (one.kind === "trial") {
       // An open run reports it by its own pause.
       if (one.trial.is !== "failed" || now.open?.run.trials[one.node]) return [];
       const message = `${text}. No change reaches another node until it passes a new one`;
-      return [{ reason: TRIAL_FAILED, message, command: formatNewTrial(name, Object.keys(listTrials(known))) }];
+      return [{ reason: TRIAL_FAILED, message }];
     }
     if (isAttended(known, one.job)) return [];
     if (one.kind === "command" && one.command.boot === undefined)
-      return [{ reason: "host-busy", message: `${text}. Do not power that host off`, command }];
+      return [{ reason: "host-busy", message: `${text}. Do not power that host off` }];
     if (!isUnfinishedChange(one)) return [];
-    if (one.kind === "incomplete") return [{ reason: "change-incomplete", message: text, command }];
-    return [
-      { reason: "change-unfinished", message: `${text}, so Muster does not start ${listNames(one.nodes)}`, command },
-    ];
+    if (one.kind === "incomplete") return [{ reason: "change-incomplete", message: text }];
+    return [{ reason: "change-unfinished", message: `${text}, so Muster does not start ${listNames(one.nodes)}` }];
   });
 }

@@ -1,5 +1,6 @@
 /** `muster pause|resume|retry|skip|abort`: sends the operator request to a run or an order and prints the result. */
 
+import { MusterError } from "../../../shared/errors.ts";
 import type { ResponseOf } from "../../../shared/wire/fleet-methods.ts";
 import { isOrderId } from "../../orders/order-events.ts";
 import { type CliContext, printResult } from "../context/cli-context.ts";
@@ -12,17 +13,88 @@ import type { FleetSession } from "./session.ts";
 
 export type OperatorRequest =
   | { readonly what: "pause" | "abort"; readonly reason: string }
-  | { readonly what: "resume"; readonly accept: readonly string[] }
+  | { readonly what: "resume"; readonly accept: readonly string[]; readonly reason?: string }
   | { readonly what: "retry"; readonly node: string }
   /** `node`: of an order, the cluster whose next step is left out. */
   | { readonly what: "skip" | "hard-off"; readonly node: string; readonly reason: string };
 
 export async function sendRequest(context: CliContext, name: string, request: OperatorRequest): Promise<number> {
   const { terminal } = context;
-  const now = await askRunOrOrder(await context.fleet(), name, request, currentUser(terminal.env));
+  const now = await askWhatIsPaused(await context.fleet(), name, request, currentUser(terminal.env));
   printResult(context, now.document, (style) => now.answer(terminal.clock.wall(), style));
   const mayBePaused = request.what === "pause" || request.what === "abort";
   return now.state === "paused" && !mayBePaused ? EXIT.paused : EXIT.done;
+}
+
+const isOutOfPlace = (error: unknown): boolean =>
+  error instanceof MusterError && (error.code === "wrong-run-state" || error.code === "not-found");
+
+/** An order, its run and their cluster all reach the one that waits for this request. */
+async function askWhatIsPaused(
+  fleet: FleetSession,
+  name: string,
+  request: OperatorRequest,
+  who: string,
+): Promise<RunOrOrder> {
+  if (isOrderId(name)) return await askOrderOrItsRuns(fleet, name, request, who);
+  try {
+    return await askRunOrOrder(fleet, name, request, who);
+  } catch (error) {
+    const order = isOutOfPlace(error) || request.what === "hard-off" ? await findOpenOrder(fleet, name) : undefined;
+    if (!order) throw error;
+    return await askRunOrOrder(fleet, order, request, who);
+  }
+}
+
+/** The one that has this cluster or run, unless a run is open: its refusal stands. */
+async function findOpenOrder(fleet: FleetSession, name: string): Promise<string | undefined> {
+  const run = await fleet.call("GetRun", { run: name }).catch(() => null);
+  if (run?.id && run.endedMs === 0) return undefined;
+  const cluster = run?.cluster ?? name;
+  const listed = await fleet.call("ListOrders", { cluster, open: true }).catch(() => null);
+  const own = listed?.runs.filter(({ id }) => name === cluster || id === run?.order) ?? [];
+  return (own.find(({ state }) => state === "paused") ?? own[0])?.id;
+}
+
+async function askOrderOrItsRuns(
+  fleet: FleetSession,
+  name: string,
+  request: OperatorRequest,
+  who: string,
+): Promise<RunOrOrder> {
+  const askOrder = (): Promise<RunOrOrder> => askRunOrOrder(fleet, name, request, who);
+  if (request.what === "pause" || request.what === "hard-off") return await askOrder();
+  const { steps, pause, endedMs } = await fleet.call("GetOrder", { order: name });
+  const paused = steps.flatMap(({ state, run }) => (state === "paused" ? run : []));
+  if (paused.length === 0) return await askOrder();
+  if ("node" in request)
+    return await askFirstThatFits(fleet, request.what === "skip" ? [name, ...paused] : [...paused, name], request, who);
+  // An override names a rule, and the runs of other clusters may have one of the same name.
+  if (request.what === "resume" && request.accept.length > 0 && paused.length > 1)
+    throw new UsageError(`${paused.join(" and ")} are paused`, "name the run that the override is for");
+  // The order goes first, so that it begins no other run after an abort.
+  if (endedMs === 0 && (pause || request.what === "abort")) await askOrder();
+  for (const run of paused) await askRun(fleet, run, request, who);
+  return shownOrder(await fleet.call("GetOrder", { order: name }));
+}
+
+/** Throws the refusal of the first. */
+async function askFirstThatFits(
+  fleet: FleetSession,
+  names: readonly string[],
+  request: OperatorRequest,
+  who: string,
+): Promise<RunOrOrder> {
+  let refusal: unknown;
+  for (const name of names) {
+    try {
+      return await askRunOrOrder(fleet, name, request, who);
+    } catch (error) {
+      if (!isOutOfPlace(error)) throw error;
+      refusal ??= error;
+    }
+  }
+  throw refusal;
 }
 
 export async function askRunOrOrder(
@@ -32,7 +104,7 @@ export async function askRunOrOrder(
   who: string,
 ): Promise<RunOrOrder> {
   if (!isOrderId(name)) return shownRun(await askRun(fleet, name, request, who));
-  const reason = "reason" in request ? request.reason : "";
+  const reason = ("reason" in request && request.reason) || "";
   const cluster = "node" in request ? request.node : "";
   return shownOrder(await fleet.call("AskOrder", { order: name, what: request.what, who, reason, cluster }));
 }
@@ -49,7 +121,12 @@ function askRun(
     case "abort":
       return fleet.call("Abort", { run, who, reason: request.reason });
     case "resume":
-      return fleet.call("Resume", { run, who, accept: [...request.accept] });
+      return fleet.call("Resume", {
+        run,
+        who,
+        accept: [...request.accept],
+        ...(request.reason && { reason: request.reason }),
+      });
     case "retry":
       return fleet.call("Retry", { run, node: request.node, who });
     case "hard-off":

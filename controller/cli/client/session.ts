@@ -40,6 +40,7 @@ const PROBE_MS = 30 * 60_000;
 const SLOW: ReadonlySet<UnaryMethod> = new Set([
   "MakePlan",
   "GetUndo",
+  "GetResume",
   "ListTasks",
   // With the word for a gate, it waits for that gate's probes.
   "Resume",

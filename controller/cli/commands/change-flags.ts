@@ -17,6 +17,12 @@ export interface ChangeFlags extends PlanFlags {
 
 export type FollowUpFlags = Pick<ChangeFlags, "reason" | "yes" | "override">;
 
+export interface ResumeFlags extends ChangeFlags {
+  /** The released spelling of `override`. */
+  readonly accept?: readonly string[];
+  readonly dryRun?: boolean;
+}
+
 export interface DrainFlags extends ChangeFlags {
   readonly job?: string;
   /** Milliseconds. */
@@ -24,8 +30,12 @@ export interface DrainFlags extends ChangeFlags {
   readonly dryRun?: boolean;
 }
 
-export function addChangeFlags(command: Command, verb: Procedure | "patch"): Command {
-  command
+export const addChangeFlags = (command: Command, verb: Procedure | "patch"): Command =>
+  addPlanFlags(addStartFlags(command), verb);
+
+/** How a confirmed plan is started. */
+export function addStartFlags(command: Command): Command {
+  return command
     .option("-y, --yes", "do not ask; never implies --override")
     .option("--plan <id>", "run only if the plan still has this id")
     .option("--reason <text>", "why, recorded with the run", "")
@@ -35,5 +45,4 @@ export function addChangeFlags(command: Command, verb: Procedure | "patch"): Com
     .addOption(
       new Option("--on-pause <what>", "what to do if the run pauses").choices(["ask", "abort"]).default("ask"),
     );
-  return addPlanFlags(command, verb);
 }

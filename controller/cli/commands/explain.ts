@@ -10,8 +10,13 @@ export function addExplain(program: MusterCommand): void {
     .examples([["muster why bi-prod", "what it waits for, or why it paused"]])
     .perform(async (context, run: string) => {
       const { latestState } = await import("../client/states.ts");
-      const now = await latestState(await context.fleet(), run, true);
-      return printResult(context, now.document, (style) => now.explain(context.terminal.clock.wall(), style));
+      const fleet = await context.fleet();
+      const now = await latestState(fleet, run, true);
+      // The choices are with whatever is paused.
+      const paused = context.settings.output === "json" ? undefined : (now.pausedRun ?? now.pausedOrder);
+      const shown = paused ? [now, await latestState(fleet, paused)] : [now];
+      const wallMs = context.terminal.clock.wall();
+      return printResult(context, now.document, (style) => shown.map((one) => one.explain(wallMs, style)).join("\n\n"));
     });
 }
 

@@ -51,8 +51,14 @@ export function mustHaveTasks(
   { options, needsRole }: RequestOf<"MakePlan" | "PlanOrder">,
   plans: readonly Plan[],
 ): void {
-  // The options of an approval come from the controller itself.
-  if (!hasTasks(options) || needsRole === "approver" || plans.some(({ refused }) => refused.length > 0)) return;
+  // The options of an approval or a resume come from the controller itself.
+  if (
+    !hasTasks(options) ||
+    options?.resumes ||
+    needsRole === "approver" ||
+    plans.some(({ refused }) => refused.length > 0)
+  )
+    return;
   const actions = plans.flatMap(({ phases }) => phases.map(({ action }) => action));
   if (actions.some((action) => phaseKind(action) === "act") && !actions.some(parseTaskAction))
     throw new UsageError("the controller has planned no task", "upgrade it if it is older than this command");

@@ -3,7 +3,7 @@ import { Option } from "commander";
 import type { OperatorRequest } from "../client/operator-request.ts";
 import type { CliContext, MusterCommand } from "../context/cli-context.ts";
 import { UsageError } from "../context/exit-codes.ts";
-import type { FollowUpFlags } from "./change-flags.ts";
+import { addStartFlags, type FollowUpFlags, type ResumeFlags } from "./change-flags.ts";
 import { listed } from "./plan-flags.ts";
 
 async function send(context: CliContext, run: string, request: OperatorRequest): Promise<number> {
@@ -23,20 +23,26 @@ export function addPause(program: MusterCommand): void {
     );
 }
 
-/** `muster resume`: probes all nodes again and continues if everything achieved still holds. */
+/** `muster resume`: continues what is paused, or plans what is left of an aborted run or order. */
 export function addResume(program: MusterCommand): void {
-  program
+  const command = program
     .command("resume")
-    .summary("check again and continue")
-    .argument("<run>", "CLUSTER.42, or the cluster; or an order, order.7")
-    .option("--override <rule>", "continue although this rule paused it; repeatable", listed)
+    .summary("continue what is paused, aborted or interrupted")
+    .description(
+      "A paused run is checked again, and continues. Of one that has ended, what is left gets a new plan, which you confirm.",
+    )
+    .argument("<run>", "CLUSTER.42, order.7, or the cluster for its latest work")
+    .option("--override <rule>", "continue although this rule paused or refuses it; repeatable", listed)
     .addOption(new Option("--accept <rule>", "the same as --override").argParser(listed).hideHelp())
+    .option("--dry-run", "of ended work: only show the plan");
+  addStartFlags(command);
+  command
     .examples([
-      ["muster resume bi-prod", "check again, and continue if the problem is gone"],
+      ["muster resume bi-prod", "check again and continue, or show what is left and ask"],
       ["muster resume bi-prod --override roles-changed", "continue with the current roles"],
     ])
-    .perform((context, run: string, flags: { readonly accept?: string[]; readonly override?: string[] }) =>
-      send(context, run, { what: "resume", accept: [...(flags.override ?? []), ...(flags.accept ?? [])] }),
+    .perform(async (context, run: string, flags: ResumeFlags) =>
+      (await import("./resume-work.ts")).resumeWork(context, run, flags),
     );
 }
 
@@ -45,8 +51,8 @@ export function addRetry(program: MusterCommand): void {
   program
     .command("retry")
     .summary("run a node's failed command once more")
-    .argument("<run>", "CLUSTER.42, or the cluster")
-    .argument("<node>")
+    .argument("<run>", "CLUSTER.42, or the cluster; or an order, order.7")
+    .argument("<node>", "the node; for an order's own step, its host or cluster")
     .option("--hard-off", "of an order and a host whose shutdown hangs: cut its power through its device")
     .option("--reason <text>", "why, for --hard-off")
     .examples([

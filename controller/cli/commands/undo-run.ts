@@ -1,17 +1,14 @@
 /** `muster abort --undo`: shows the plan that undoes a job's tasks, and only then ends its run. Repeating it continues with what is left. */
 
 import { MusterError } from "../../../shared/errors.ts";
-import type { FollowUp } from "../../../shared/wire/generated/muster/controller/v1/FollowUp.ts";
 import { askRunOrOrder } from "../client/operator-request.ts";
-import type { FleetSession } from "../client/session.ts";
 import type { CliContext } from "../context/cli-context.ts";
 import { currentUser } from "../context/current-user.ts";
 import { EXIT } from "../context/exit-codes.ts";
 import { wrap } from "../output/text/wrap.ts";
 import type { FollowUpFlags } from "./change-flags.ts";
 import { confirmAndStart } from "./confirm-and-start.ts";
-import { planOrderOf } from "./plan-order.ts";
-import { planRunOf } from "./plan-run.ts";
+import { planFollowUp } from "./plan-follow-up.ts";
 import type { PlannedChange } from "./planned-change.ts";
 
 const ENDS_WITHIN_MS = 15 * 60_000;
@@ -42,7 +39,8 @@ export async function undoRun(context: CliContext, name: string, flags: FollowUp
 
   const chosen = undo;
   const planNow = async (): Promise<PlannedChange> => {
-    const planned = await planFollowUp(fleet, chosen, flags);
+    // Its job may still be open, so the plan is not asked for as one that runs at once.
+    const planned = await planFollowUp(fleet, chosen, flags.override ?? [], "operator");
     const start: PlannedChange["start"] = async (asked) => {
       if (undo.open.length > 0) await askOpenWork("abort", () => undo.open.length === 0);
       return await planned.start(asked);
@@ -61,15 +59,4 @@ async function askUnlessEnded(...request: Parameters<typeof askRunOrOrder>): Pro
   } catch (error) {
     if (!(error instanceof MusterError && error.code === "wrong-run-state")) throw error;
   }
-}
-
-/** Its job may still be open, so the plan is not asked for as one that runs at once. */
-function planFollowUp(
-  fleet: FleetSession,
-  { verb, clusters, options }: FollowUp,
-  flags: FollowUpFlags,
-): Promise<PlannedChange> {
-  const request = { verb, options: { ...options, overrides: [...(flags.override ?? [])] }, needsRole: "operator" };
-  if (verb === "patch") return planOrderOf(fleet, { ...request, clusters }, false);
-  return planRunOf(fleet, { ...request, cluster: clusters[0] ?? "" }, false);
 }

@@ -3,11 +3,13 @@
 import { formatVerb } from "../../../shared/advice/format-request.ts";
 import { about, age } from "../../../shared/duration-text.ts";
 import { omitState } from "../../../shared/text.ts";
+import type { Attention } from "../../../shared/wire/generated/muster/controller/v1/Attention.ts";
 import type { Autostart } from "../../../shared/wire/generated/muster/controller/v1/Autostart.ts";
 import type { ClusterStatus } from "../../../shared/wire/generated/muster/controller/v1/ClusterStatus.ts";
 import type { NodeStatus } from "../../../shared/wire/generated/muster/controller/v1/NodeStatus.ts";
 import type { Status } from "../../../shared/wire/generated/muster/controller/v1/Status.ts";
 import { nameNodeState } from "../../../shared/wire/shown-states.ts";
+import { explainNextStep } from "./next-lines.ts";
 import { bindingLines } from "./plan/binding-lines.ts";
 import { drainedLines, NO_CLUSTERS } from "./render-lists.ts";
 import { debtLines } from "./run/run-blocks.ts";
@@ -172,18 +174,24 @@ function attention({ attention, clusters, degraded, drained, ups }: Status, styl
     if (stopped.length === 0) return ["Nothing to do."];
     return wrap(`Nothing to do. To start what was stopped: ${formatVerb("start", stopped)}`, style.width);
   }
-  const rows = attention.map(({ cluster, message, command }) => ({ cells: [` ${cluster}`, message, command] }));
+  // Several alarms of a cluster share their next step, which follows the last of them.
+  const isShared = ({ cluster, command, next }: Attention, index: number): boolean =>
+    Boolean(next) && attention.slice(index + 1).some((one) => one.cluster === cluster && one.command === command);
+  const alarms = attention.map((one, index) => (isShared(one, index) ? { ...one, command: "", next: null } : one));
+  const rows = alarms.map(({ cluster, message, command }) => ({ cells: [` ${cluster}`, message, command] }));
   const widest = Math.max(
     ...rows.map(({ cells }) => cells.slice(0, 2).join("  ").length + (cells[2] ?? "").length + 2),
   );
   const title = paint(style, "warn", "Needs a person");
-  if (widest + 2 <= style.width) return ["", title, ...columns(["", "", ""], rows, style).slice(1)];
+  if (widest + 2 <= style.width && alarms.every(({ next }) => !next))
+    return ["", title, ...columns(["", "", ""], rows, style).slice(1)];
   return [
     "",
     title,
-    ...attention.flatMap(({ cluster, message, command }) => [
+    ...alarms.flatMap(({ cluster, message, command, next }) => [
       ...wrapUnder(`  ${cluster}  `, message, style.width),
-      `    ${command}`,
+      ...(command ? [`    ${command}`] : []),
+      ...(next ? wrapInTone(style, "dim", "    (", `${explainNextStep(next)})`) : []),
     ]),
   ];
 }

@@ -2,11 +2,11 @@
 
 import { to } from "../app/router.ts";
 import type { Attention, Status } from "../messages.ts";
+import { linkNextStep, NextStepText } from "../parts/next-steps.tsx";
 import { ErrorQuote, omitQuote } from "../parts/output.tsx";
 import { Command } from "../parts/page-parts.tsx";
 import { nameSome } from "../parts/sentence.ts";
 import { linkPlan } from "../plan/plan-options.ts";
-import { linkReturn } from "./drained-hosts.tsx";
 
 /** A paused order is reported for each of its clusters, and is one matter. */
 export const groupAttention = (attention: readonly Attention[]): Attention[][] => [
@@ -24,8 +24,8 @@ export function AttentionList({ attention, status }: AttentionListProps) {
     <ul class="attention" aria-label="Needs a person">
       {[...groupAttention(attention).entries()].map(([index, [first, ...others]]) => {
         if (!first) return null;
-        const { cluster, reason, message, command } = first;
-        const [label, href] = findNextStep(first, status) ?? [];
+        const { cluster, reason, message, command, next } = first;
+        const [label, href] = (next && linkNextStep(next)) ?? findPage(first, status) ?? [];
         const clusters = [first, ...others].map((one) => one.cluster);
         const subject = reason.startsWith("ups-") ? "UPS" : nameSome(clusters, "clusters") || "Muster";
         const error = reason === "run-paused" ? status.clusters.find(({ name }) => name === cluster)?.runError : null;
@@ -35,6 +35,7 @@ export function AttentionList({ attention, status }: AttentionListProps) {
             <p>
               <strong>{subject}</strong> {omitQuote(message, error)}
             </p>
+            {next && <NextStepText step={next} />}
             {href && href !== location.pathname && (
               <a data-row class="button main" href={href}>
                 {label}
@@ -50,7 +51,7 @@ export function AttentionList({ attention, status }: AttentionListProps) {
 }
 
 /** Null if the console has no page about it. */
-function findNextStep({ cluster, reason, command }: Attention, status: Status): [label: string, href: string] | null {
+function findPage({ cluster, reason, command }: Attention, status: Status): [label: string, href: string] | null {
   if (reason.startsWith("ups-")) return ["See the UPS", "/power"];
   const known = status.clusters.find(({ name }) => name === cluster);
   if (!known) return null;
@@ -58,7 +59,7 @@ function findNextStep({ cluster, reason, command }: Attention, status: Status): 
     case "run-paused":
       return ["Choose what to do", to("runs", known.run)];
     case "order-paused":
-      return ["Choose what to do", to("runs", known.order)];
+      return ["Choose what to do", to("runs", command.split(" ").at(-1) ?? known.order)];
     case "dead-host-answers":
       return ["See the run", to("runs", known.run)];
     case "approval-waiting":
@@ -67,13 +68,7 @@ function findNextStep({ cluster, reason, command }: Attention, status: Status): 
       return known.run
         ? ["Choose what to do", to("runs", known.run)]
         : ["Plan the start", linkPlan("start", [cluster])];
-    case "cluster-stopped":
-    case "debt":
-      return ["Plan the start", linkPlan("start", [cluster])];
-    case "host-drained": {
-      const drain = status.drained.find((one) => one.command === command);
-      return drain ? ["Plan the return", linkReturn(drain)] : ["See the hosts", "/hosts"];
-    }
+    case "host-drained":
     case "agent-silent":
     case "agent-hindered":
     case "agent-unreachable":

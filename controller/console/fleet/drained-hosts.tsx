@@ -8,7 +8,7 @@ import { type Column, Table } from "../parts/table.tsx";
 import { linkPlan } from "../plan/plan-options.ts";
 
 /** Anybody may return what a patch has left, without being that job. */
-export const linkReturn = ({ host, job }: DrainedHost): string =>
+const linkReturn = ({ host, job }: DrainedHost): string =>
   linkPlan("return", [], { hosts: [host], job: job === "patch" ? "" : job });
 
 export function ReturnLink({ drain }: { readonly drain: DrainedHost }) {

@@ -12,6 +12,7 @@ import { DrainedHosts } from "../fleet/drained-hosts.tsx";
 import { encoded } from "../live/api.ts";
 import { useStatus } from "../live/status.ts";
 import type { Order, OrderStep } from "../messages.ts";
+import { NextSteps } from "../parts/next-steps.tsx";
 import { Labelled, Loading, PageFoot, ProblemNote, StepProgress, Title, Up } from "../parts/page-parts.tsx";
 import { dateAndTime, nameSome, nameStep, sentence, timeOfDay, upper } from "../parts/sentence.ts";
 import { State, toneOf } from "../parts/state.tsx";
@@ -75,6 +76,7 @@ export function OrderPage({ id }: { readonly id: string }) {
       ) : (
         <p class={`sentence-box ${toneOf(nameVerdictState(order))}`}>{verdict || upper(order.sentence)}</p>
       )}
+      <NextSteps steps={order.next} />
       {steps
         .filter((step) => step.state === "paused")
         .map(({ run, sentence }) => (

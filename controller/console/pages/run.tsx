@@ -10,6 +10,7 @@ import { to } from "../app/router.ts";
 import { useRun } from "../live/run-stream.ts";
 import type { Run } from "../messages.ts";
 import { Fold } from "../parts/fold.tsx";
+import { NextSteps } from "../parts/next-steps.tsx";
 import { ErrorQuote } from "../parts/output.tsx";
 import { Labelled, Loading, PageFoot, ProblemNote, Title, Up } from "../parts/page-parts.tsx";
 import { upper } from "../parts/sentence.ts";
@@ -60,6 +61,7 @@ export function RunPage({ id }: { readonly id: string }) {
       {pause && <About run={run} />}
       <ManualCommands run={run} target={target} />
       {run.refused.length > 0 && <RefusalList refused={run.refused} />}
+      <NextSteps steps={run.next} />
       {run.state === "running" && <Controls target={target} />}
       <TurnGrid run={run} />
       {status && run.phases.find(({ state }) => state !== "done")?.part !== "roll" && run.verb !== "roll" && (
@@ -119,10 +121,18 @@ function Sentence({ run }: { readonly run: Run }) {
       : state === "failed" || state === "aborted" || run.withdrawn.length > 0
         ? "bad"
         : "";
+  const [headline, ...rows] = run.verdictRows;
+  const facts = [...Map.groupBy(rows, ({ label }) => label)].map(([label, same]) => [
+    label,
+    same.map(({ text }) => text).join(". "),
+  ]);
   return (
-    <p class={`sentence-box ${tone}`}>
-      {verdict || upper(sentence)}
-      {usually}
-    </p>
+    <>
+      <p class={`sentence-box ${tone}`}>
+        {headline?.text || verdict || upper(sentence)}
+        {usually}
+      </p>
+      <Labelled facts={Object.fromEntries(facts)} />
+    </>
   );
 }

@@ -1,9 +1,9 @@
 /** The head of the picture: how many nodes are up, who leads, and how many more may fail. */
 import type { ComponentChildren } from "preact";
+import { describeSpare, nameQuorum } from "../../../shared/wire/spare-nodes.ts";
 import type { BindingStatus, ClusterStatus, Picture, Quorum } from "../messages.ts";
 import { Ago } from "../parts/page-parts.tsx";
 import type { DrawnNode } from "./drawn-nodes.ts";
-import { describeSpare } from "./spare-nodes.ts";
 
 const STANDINGS: Readonly<Record<string, string>> = {
   planned: " for this run",
@@ -70,16 +70,11 @@ const MOST_PIPS = 15;
 
 /** `isTakenDown`: a cluster that is stopped has no quorum, and that is no alarm. */
 function QuorumFact({ quorum, isTakenDown }: { readonly quorum: Quorum; readonly isTakenDown: boolean }) {
-  const { roles, option, members, healthy, unknown, needed, title, note, whyUnknown } = quorum;
+  const { members, healthy, unknown, needed, title, note, whyUnknown } = quorum;
   const { text, tone } = describeSpare(quorum);
-  const group = roles.join(" and ") || "Cluster";
   const fill = (at: number): string => (at < healthy ? "full" : at < healthy + unknown ? "dashed" : "");
   return (
-    <Fact
-      label={title || (option === "" ? `${group} quorum` : `${group} nodes, by ${option}`)}
-      value={text}
-      tone={tone === "bad" && isTakenDown ? "calm" : tone}
-    >
+    <Fact label={nameQuorum(quorum)} value={text} tone={tone === "bad" && isTakenDown ? "calm" : tone}>
       {members <= MOST_PIPS && (
         <span class="pips" aria-hidden="true">
           {[...Array(members).keys()].map((at) => (

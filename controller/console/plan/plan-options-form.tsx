@@ -42,6 +42,8 @@ export function PlanOptionsForm({ request: { verb, clusters, options }, known, e
   const isSet = Object.values({ ...options, hosts: "" })
     .flat()
     .some(Boolean);
+  // The controller has chosen the options of a resume, and the form has no field for some of them.
+  if (options.resumes) return <p class="about">This plan does what is left of {options.resumes}.</p>;
   return (
     <details class="options" open={isSet || verb === "patch"}>
       <summary>Options</summary>

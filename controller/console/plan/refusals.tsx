@@ -3,6 +3,7 @@
 import type { OptionValues } from "../../../shared/plan-options.ts";
 import { mayActOn } from "../live/session.ts";
 import type { Plan, Refusal } from "../messages.ts";
+import { NextSteps } from "../parts/next-steps.tsx";
 import { sentence } from "../parts/sentence.ts";
 import type { PlanRequest } from "./plan-options.ts";
 
@@ -34,7 +35,11 @@ interface RefusedPlanProps {
 }
 
 /** Why the plan may not run. Where a rule can be overridden, a person may do so here, by name. */
-export function RefusedPlan({ plan: { refused, cluster }, request: { verb, options }, change }: RefusedPlanProps) {
+export function RefusedPlan({
+  plan: { refused, cluster, next },
+  request: { verb, options },
+  change,
+}: RefusedPlanProps) {
   return (
     <section class="refused" aria-label={`Refused for ${cluster}`}>
       <h2>
@@ -74,6 +79,7 @@ export function RefusedPlan({ plan: { refused, cluster }, request: { verb, optio
           </li>
         ))}
       </ul>
+      <NextSteps steps={next} />
     </section>
   );
 }

@@ -26,6 +26,7 @@ export function Paused({ target, pause, meanwhile }: PausedProps) {
       <p class="paused-title">
         Paused for {age(Math.max(0, Date.now() - pause.sinceMs))}, since {timeOfDay(pause.sinceMs)}
       </p>
+      {pause.margin !== "" && <p>{sentence(pause.margin)}</p>}
       {pause.error && <ErrorQuote error={pause.error} />}
       <p class="reason">{sentence(omitQuote(pause.reason, pause.error))}</p>
       <p>{meanwhile}</p>

@@ -52,14 +52,14 @@ export const ORDER_ROUTES: readonly Route[] = [
     rpc: "GetOrder",
   }),
   callRoute("POST", "/v1/orders/{order}/{what}", {
-    says: "Asks something of an order: pause, resume, skip, abort, or hard-off for a host whose shutdown hangs.",
+    says: "Asks something of an order: pause, resume, retry, skip, abort, or hard-off for a host whose shutdown hangs.",
     rpc: "AskOrder",
     body: z.strictObject({
       reason: words.default("").describe("Why, for the log."),
       cluster: name
         .default("")
         .describe(
-          "For skip: the cluster whose next step is skipped; of a patch or a power step, and for hard-off, the host.",
+          "For retry and skip: the cluster of the step; of a patch or a power step, and for hard-off, the host.",
         ),
     }),
   }),

@@ -125,6 +125,10 @@ export const RUN_ROUTES: readonly Route[] = [
     says: "The request that would undo the tasks of a run or order now. Plan it, abort what is open, then start it.",
     rpc: "GetUndo",
   }),
+  callRoute("GET", "/v1/runs/{run}/resume", {
+    says: "The request that would continue an ended run or order now; of a cluster, its latest work. Plan it, then start it.",
+    rpc: "GetResume",
+  }),
   callRoute("GET", "/v1/runs/{run}/timeline", {
     says: "Where the time of a run or order went. docs/reference.md defines the kinds of time.",
     rpc: "GetTimeline",

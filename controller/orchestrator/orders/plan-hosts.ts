@@ -6,6 +6,7 @@ import { warnOfIgnoredOptions } from "../../../shared/verbs.ts";
 import { noObservations } from "../../observations/observation-reader.ts";
 import { unknownNeeds } from "../../orders/needs.ts";
 import type { HostOrderVerb, PlannedStep } from "../../orders/order-events.ts";
+import { listFinishedCommands } from "../../orders/plans/patch-progress.ts";
 import {
   digestPlan,
   listNodesOn,
@@ -29,6 +30,7 @@ import { resolveRollout } from "../../plan/rollout/rollout.ts";
 import { addSoaks } from "../../plan/rollout/soak-phases.ts";
 import { findMoment, listPhaseNodes } from "../../plan/tasks/task-phases.ts";
 import { HOST_BUSY } from "../../plan/unfinished/judge-unfinished.ts";
+import { nameJob } from "../../run/model/evolve-changes.ts";
 import { listed } from "../../run/model/truncate-evidence.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
 import type { Planner } from "../planning/planner.ts";
@@ -103,7 +105,9 @@ async function planPatch(context: OrderContext, scope: OrderScope): Promise<Draf
   const findArgv = (host: string, verb: string) =>
     byHost.get(host)?.agent?.hostCommands.find(({ action }) => action === verb)?.argv;
   // A task must also reach a host without updates.
-  const askedHosts = new Set(hosts.filter((host) => !hasTasks(scope.options) && findArgv(host, "has-updates")?.length));
+  const isAsked = (host: string): boolean => !hasTasks(scope.options) && Boolean(findArgv(host, "has-updates")?.length);
+  const { finished, begun } = readProgress(context, scope);
+  const askedHosts = new Set(hosts.filter((host) => isAsked(host) && !begun.has(host)));
   const layout = {
     hosts,
     clusters: previews,
@@ -114,6 +118,7 @@ async function planPatch(context: OrderContext, scope: OrderScope): Promise<Draf
     groups,
     parallel,
     isUndo: Boolean(undo),
+    finished,
   };
   const steps = sequencePatch(layout).map((step) => {
     const argv = findArgv(step.host ?? "", step.verb);
@@ -134,6 +139,21 @@ async function planPatch(context: OrderContext, scope: OrderScope): Promise<Draf
   }
   if (control.length > 0 && reboot !== "never") warnings.push(WARNINGS.control(listed(control)));
   return { steps, plans, warnings };
+}
+
+/** What the earlier orders of a resumed patch have done. A host that they have begun must be finished, with or without updates. */
+function readProgress(
+  { orderRegistry, clusters, facts }: OrderContext,
+  scope: OrderScope,
+): { finished: ReturnType<typeof listFinishedCommands>; begun: ReadonlySet<string> } {
+  const { resumes } = scope.options;
+  const orders = resumes ? orderRegistry.all().filter((order) => nameJob({ ...order, order: null }) === resumes) : [];
+  const known = scope.clusters.map((name) => ({ cluster: clusters.get(name).cluster, facts: facts(name) }));
+  const steps = orders.flatMap((order) => order.steps).filter((step) => step.work && !step.asks);
+  return {
+    finished: listFinishedCommands(orders, known),
+    begun: new Set(steps.flatMap(({ host }) => host?.split(", ") ?? [])),
+  };
 }
 
 const listHostsOf = (cluster: Cluster, phases: readonly PlannedPhase[]): string[] => [
@@ -202,7 +222,8 @@ async function previewCluster(
     leaderHost: plan.trials?.[leader] ? null : (findNode(cluster, leader)?.host ?? null),
     isNoticed: (rolling?.warns.length ?? 0) > 0,
   };
-  if (clusterState(plan.nodes) === "stopped") {
+  const resumesOutage = scope.options.resumes && outage.includes(cluster.name);
+  if (clusterState(plan.nodes) === "stopped" && !resumesOutage) {
     const ofBoot = [refuseStopped(cluster.name), ...plan.refused.filter(({ rule }) => isBootCheck(rule))];
     const judged = applyOverrides(
       [...plan.refused.filter(({ rule }) => rule === HOST_BUSY), ...(scope.options.reboot === "never" ? [] : ofBoot)],

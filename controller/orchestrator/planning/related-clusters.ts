@@ -5,11 +5,10 @@ import {
   needsOf,
   type RelatedCluster,
   type RelatedClusters,
-  servesWithoutSome,
+  relateCluster,
   unknownNeeds,
   withNeedsRefusals,
 } from "../../orders/needs.ts";
-import { clusterState } from "../../plan/node-states.ts";
 import type { Facts, Plan, PlanOptions } from "../../plan/plan-types.ts";
 import type { KnownCluster, Unusable } from "../../store/cluster-registry.ts";
 import { type LivePlannerDependencies, liveNodes, livePlan } from "./live-planner.ts";
@@ -99,15 +98,5 @@ async function relatedCluster(
   { cluster, definition }: KnownCluster,
 ): Promise<RelatedCluster> {
   const nodes = await liveNodes(dependencies, cluster, definition, dependencies.facts(cluster.name));
-  const state = clusterState(nodes);
-  if (state !== "up" && servesWithoutSome(nodes, { cluster, facts: dependencies.facts(cluster.name) }))
-    return { cluster: cluster.name, state: "partial", serves: true, run: dependencies.openRun(cluster.name) };
-  switch (state) {
-    case "up":
-    case "stopped":
-    case "partial":
-      return { cluster: cluster.name, state, run: dependencies.openRun(cluster.name) };
-    default:
-      return { cluster: cluster.name, state: "unknown", run: dependencies.openRun(cluster.name) };
-  }
+  return relateCluster({ cluster, facts: dependencies.facts(cluster.name) }, nodes, dependencies.openRun(cluster.name));
 }

@@ -44,6 +44,8 @@ export const digestPlan = (...decisive: readonly unknown[]): string =>
   hash("sha256", JSON.stringify(decisive)).slice(0, 8);
 
 export const hasDeadline = ({ withinMs }: PlanOptions): boolean => withinMs !== undefined;
+export const needsOrder = ({ verb, clusters, options }: OrderScope): boolean =>
+  findOrderNeed({ ...options, verb, clusters, hasDeadline: hasDeadline(options) }) !== null;
 export const switchesPower = ({ powerOff, powerOn }: PlanOptions): boolean => powerOff === true || powerOn === true;
 
 /**

@@ -36,6 +36,8 @@ export interface PatchLayout {
   readonly parallel?: number | undefined;
   /** The hosts are only drained and returned. */
   readonly isUndo?: boolean;
+  /** By host: the commands that an earlier order of the same job has finished. */
+  readonly finished?: ReadonlyMap<string, ReadonlySet<string>>;
 }
 
 export const ACTIONS_FOR: Readonly<Record<RebootPolicy, readonly HostAction[]>> = {
@@ -107,13 +109,17 @@ export function sequencePatch(layout: PatchLayout): PlannedStep[] {
 
 /** `chain`: the drain, the commands of each host, and the return. Muster's own hosts wait for all before them. */
 function listAwaitedInGroup(
-  { reboot, parallel = Infinity, controlHosts }: PatchLayout,
+  { parallel = Infinity, controlHosts }: PatchLayout,
   chain: readonly ChainedStep[],
   index: number,
 ): number[] {
   const { verb, host = "" } = chain[index] ?? {};
-  if (verb === "return" || (verb === "patch" && controlHosts.has(host))) return [...chain.keys()].slice(0, index);
-  return [verb === "patch" ? Math.max(0, index - 1 - (parallel - 1) * ACTIONS_FOR[reboot].length) : index - 1];
+  const endsHost = (at: number): boolean => chain[at]?.host !== chain[at + 1]?.host;
+  const opensHost = !chain[index]?.cluster && endsHost(index - 1);
+  if (verb === "return" || (opensHost && controlHosts.has(host))) return [...chain.keys()].slice(0, index);
+  if (!opensHost) return [index - 1];
+  const lastCommands = [...chain.keys()].filter((at) => at < index && !chain[at]?.cluster && endsHost(at));
+  return [lastCommands[lastCommands.length - parallel] ?? 0];
 }
 
 /** Returns their indexes. They are asked in the host's turn, which may be days after the plan, and need no room in a window. */
@@ -136,7 +142,7 @@ function groupByHost({ clusters }: PatchLayout): ClustersByHost {
 }
 
 function listHostSteps(
-  { needs, reboot, isUndo }: PatchLayout,
+  { needs, reboot, isUndo, finished }: PatchLayout,
   hosts: readonly string[],
   clusters: readonly PatchedCluster[],
 ): ChainedStep[] {
@@ -148,7 +154,9 @@ function listHostSteps(
   }));
   return [
     ...runs.map((run): ChainedStep => ({ ...run, verb: "drain" })),
-    ...(isUndo ? [] : hosts).flatMap((host) => ACTIONS_FOR[reboot].map((verb) => ({ ...NO_CLUSTER, verb, host }))),
+    ...(isUndo ? [] : hosts).flatMap((host) =>
+      ACTIONS_FOR[reboot].flatMap((verb) => (finished?.get(host)?.has(verb) ? [] : { ...NO_CLUSTER, verb, host })),
+    ),
     ...runs.toReversed().map((run): ChainedStep => ({ ...run, verb: "return" })),
   ];
 }

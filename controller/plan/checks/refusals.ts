@@ -22,6 +22,7 @@ import { requirementRefusals } from "./requirement-refusals.ts";
 import { isInCapture } from "./rule-scope.ts";
 import { refuseEarlyStarts } from "./start-order.ts";
 import { takesDown } from "./stop-checks.ts";
+import { refuseStartWithoutManager, refuseUnreachableGates } from "./unreachable-gates.ts";
 
 export function refusals(
   request: PlanRequest,
@@ -57,6 +58,9 @@ export function refusals(
     // A node that is starting may not answer yet. A return waits for it, and gives no command before it is seen.
     ...(request.verb === "return" ? [] : unseen(snapshot, own)),
     ...blockedNodes(snapshot, own),
+    ...refuseStartWithoutManager(request, nodes),
+    // Any other verb checks these requirements before its first stop.
+    ...(request.verb === "return" ? refuseUnreachableGates(request, nodes, phases) : []),
     ...(isRollHalf(request.verb)
       ? wrongWay(snapshot, own, request.verb === "drain" ? "stop" : "start", true)
       : wrongWay(snapshot, own, first, adopts(request, first))),
@@ -66,14 +70,14 @@ export function refusals(
   return request.verb === "drain" ? [...found, ...refuseUnsafeStop(request, found)] : found;
 }
 
-/** An undo first brings its failed node back. The run judges each later turn when it begins. */
+/** An undo or a resume first brings its failed node back. The run judges each later turn when it begins. */
 function createTurnFilter(
   { verb, options }: PlanRequest,
   nodes: readonly PlannedNode[],
   phases: readonly PlannedPhase[],
 ): (phase: PlannedPhase) => boolean {
   const first = phases.find(({ turn }) => turn !== undefined)?.turn;
-  const isRepair = verb === "roll" && options.undo && nodes.some(({ isNow }) => isNow !== "up");
+  const isRepair = verb === "roll" && (options.undo || options.resumes) && nodes.some(({ isNow }) => isNow !== "up");
   return ({ turn = first }) => !isRepair || turn === first;
 }
 

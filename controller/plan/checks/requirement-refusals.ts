@@ -30,13 +30,14 @@ export function requirementRefusals(
   const gates = new Set(phases.flatMap((phase) => phase.enough ?? []));
   const counted = [...gates].flatMap((name) => gateRefusal(request, name, boundNodes));
   const returns = findReturns(request, snapshot, phases);
+  const isRepair = Boolean(request.options.undo || (request.options.resumes && returns.size > 0));
   const guards = phases.flatMap((phase, index) =>
     (phase.requires ?? [])
       .filter((name) => !isReachedByRun(request.definition, name) && !request.definition.requirements[name]?.crossedIf)
       // A stop that continues an earlier one asks at the same point as that one did.
       .filter((name) => !(phase.part === "stop" && request.facts.takenDown && isBrokenByStop(request.definition, name)))
       .flatMap((name) => {
-        const step = { phase, boundNodes, isBack: (node: string) => (returns.get(node) ?? index) < index };
+        const step = { phase, boundNodes, isRepair, isBack: (node: string) => (returns.get(node) ?? index) < index };
         return phase.nodes.flatMap((node) => guardRefusal(request, snapshot, name, node, step));
       }),
   );
@@ -61,6 +62,8 @@ function findReturns(
 interface GuardedStep {
   readonly phase: PlannedPhase;
   readonly boundNodes: BoundNodes;
+  /** The plan undoes a change, or first brings back a node that an earlier run has left down. */
+  readonly isRepair: boolean;
   /** An earlier turn brings this node back, so its present state does not count. The run checks it before the command. */
   readonly isBack: (node: string) => boolean;
 }
@@ -81,7 +84,7 @@ function guardRefusal(
   snapshot: ClusterSnapshot,
   name: string,
   self: string,
-  { phase, boundNodes, isBack }: GuardedStep,
+  { phase, boundNodes, isRepair, isBack }: GuardedStep,
 ): Refusal[] {
   const requirement = request.definition.requirements[name];
   if (!requirement) return [];
@@ -96,8 +99,8 @@ function guardRefusal(
     const refused = refusal(name, requirement, message, requirement.overridable ? `${name}:${self}` : null);
     return [never === null ? refused : { ...refused, passesWhen: declaredMore(request) }];
   };
-  // The failed node of an undo may be what spoils the cluster's health. The run checks that before each command.
-  const isDeferred = request.options.undo && requirement.overridable && requirement.self !== "down";
+  // The failed node may be what spoils the cluster's health. The run checks that before each command.
+  const isDeferred = isRepair && requirement.overridable && requirement.self !== "down";
   // The cluster file alone decides this, without probes.
   if (request.probing === "none" || isDeferred) return never === null ? [] : refuse(never);
   const evaluate = (node: string, condition: string): ConditionOnNode =>

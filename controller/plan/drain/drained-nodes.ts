@@ -14,11 +14,12 @@ export const PATCH_JOB = "patch";
 const listNamed = ({ cluster, options }: PlanRequest): ClusterNode[] =>
   cluster.nodes.filter(({ name }) => options.nodes?.includes(name));
 
-/** The undo of a patch takes back the hosts that the patch has left drained. */
+/** The undo or resume of a patch takes back the hosts that the patch has left drained. */
 function findDrain(request: PlanRequest, host: string): DrainedHost | undefined {
   const { options, verb } = request;
   const drain = findHostDrain(request, host);
-  return options.undo && verb === "roll" && options.job === PATCH_JOB && drain?.job === PATCH_JOB ? undefined : drain;
+  const takesBack = (options.undo || options.resumes) && verb === "roll" && options.job === PATCH_JOB;
+  return takesBack && drain?.job === PATCH_JOB ? undefined : drain;
 }
 
 /** Those go first. */
@@ -92,7 +93,7 @@ function refuseStarts(request: PlanRequest, acted: ReadonlySet<string>): Refusal
     return {
       rule: "host-drained",
       message: `${name} would be started, but ${describeDrain(drain)}`,
-      passesWhen: `the host is back (${returnCommand(drain)}), or the node is left out: --without ${name}`,
+      passesWhen: `the host has returned, or the node is left out: --without ${name}`,
       override: `host-drained:${name}`,
       risk: "starts it on a host that may be patched or rebooted at any moment",
     };

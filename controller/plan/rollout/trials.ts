@@ -33,8 +33,7 @@ export const describeTrial = (node: string, trial: Trial): string =>
     ? `${node} failed its trial in ${trial.run}: ${trial.reason}`
     : `${trial.run} ended before ${node} had passed its trial`;
 
-export const formatNewTrial = (cluster: string, nodes: readonly string[]): string =>
-  formatVerb("roll", cluster, { nodes });
+const formatNewTrial = (cluster: string, nodes: readonly string[]): string => formatVerb("roll", cluster, { nodes });
 
 /** Refuses a plan that acts on another node before those with an open trial have had their turn. */
 export function refuseOpenTrials(request: TrialRequest, phases: readonly PlannedPhase[]): Refusal[] {

@@ -12,7 +12,14 @@ import { findMoment, insertTasks, isOfVerb, listPhaseNodes, replaceByTask } from
 import type { AskHost, PlannedTask, TaskCommand, WantedTask } from "./task-types.ts";
 import { refuseUnfitUndo } from "./undo-refusals.ts";
 import { describeHolds } from "./unit-holds.ts";
-import { findTaskCommand, listTaskNodes, listWantedTasks, type TaskRequest } from "./wanted-tasks.ts";
+import {
+  findRequestedJob,
+  findTaskCommand,
+  isTaskNode,
+  listTaskNodes,
+  listWantedTasks,
+  type TaskRequest,
+} from "./wanted-tasks.ts";
 
 export const FOR_OTHER_CLUSTERS = "task-of-other-cluster";
 export const NOTHING_TO_UNDO = "nothing-to-undo";
@@ -27,7 +34,7 @@ const refuse = (rule: string, message: string, passesWhen: string): Refusal => (
 /** A task that runs once may be on any host. An order and an undo know theirs. */
 export function listCandidates({ cluster, options, facts }: TaskRequest, task: WantedTask): ClusterNode[] {
   const approved = options.taskJob?.approved.find(({ name }) => name === task.name);
-  const job = options.undo || options.taskJob?.order;
+  const job = findRequestedJob(options);
   return cluster.nodes
     .filter(({ name }) => !options.without.includes(name) && (!approved || findTaskCommand(approved, name)))
     .filter(({ name }) => !hasHadTask(facts.changes, job, task, name));
@@ -39,7 +46,8 @@ export function addTasks(request: TaskRequest, plan: Plan, ask: AskHost): Plan {
   const tasks = resolved.flatMap(({ task }) => task ?? []);
   const tool = tasks.find(({ moment, commands }) => moment === "byTask" && commands.length > 0);
   const isDue = (task: PlannedTask): boolean =>
-    isOfVerb(task, verb) && (!task.isOnce || findMoment(task) !== "after" || (options.taskJob?.isLast ?? true));
+    isOfVerb(task, verb, Boolean(options.resumes)) &&
+    (!task.isOnce || findMoment(task) !== "after" || (options.taskJob?.isLast ?? true));
   const phases = insertTasks(
     definition,
     verb,
@@ -88,7 +96,7 @@ function selectChanges({ options, facts: { changes = [] } }: TaskRequest, tasks:
   const last = new Set(
     tasks.flatMap(({ name }) => [...findLastAttempts(changes, name).values()].map(({ change }) => change)),
   );
-  return changes.filter((change) => last.has(change) || change.job === (options.undo || options.taskJob?.order));
+  return changes.filter((change) => last.has(change) || change.job === findRequestedJob(options));
 }
 
 function resolveTask(
@@ -110,7 +118,9 @@ function resolveTask(
   const chosen =
     isOnce && having.length > 0
       ? having.slice(0, 1)
-      : answers.filter(({ node }) => isOnce || approved || acted.has(node.name));
+      : answers.filter(
+          ({ node }) => isOnce || approved || (acted.has(node.name) && isTaskNode(request.options, node.name)),
+        );
   const findProblem = ({ node, problem, digest }: (typeof answers)[number]): string => {
     if (problem) return problem;
     if (approved && findTaskCommand(approved, node.name)?.digest !== digest)
@@ -201,9 +211,11 @@ function warnOfEarlierRuns({ options, facts }: TaskRequest, tasks: readonly Plan
     const again = [...findLastAttempts(facts.changes, task.name).values()].filter(
       ({ node, attempt }) => isApplied(attempt) && findTaskCommand(task, node),
     );
-    return [...Map.groupBy(again, ({ change }) => change.job)].map(
-      ([job, same]) =>
-        `The task ${task.name} already ran for ${listNames(same.map(({ node }) => node))} in ${job}, and runs there again.`,
+    return [...Map.groupBy(again, ({ change }) => change.job)].flatMap(([job, ofJob]) =>
+      [...Map.groupBy(ofJob, ({ attempt }) => (attempt.result === "done" ? "already ran" : "did not succeed"))].map(
+        ([how, same]) =>
+          `The task ${task.name} ${how} for ${listNames(same.map(({ node }) => node))} in ${job}, and runs there again.`,
+      ),
     );
   });
 }

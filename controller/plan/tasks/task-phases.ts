@@ -36,9 +36,12 @@ interface Slot {
   readonly nodes?: ReadonlySet<string>;
 }
 
-/** A drain or stop has only the first half of a change, and a return or start only the second. */
-export const isOfVerb = (task: PlannedTask, verb: string): boolean =>
-  !(findMoment(task) === "after" ? ["drain", "stop"] : ["return", "start"]).includes(verb);
+/** A drain or stop has only the first half of a change, and a return or start only the second. A start that resumes also catches up on stopped nodes. */
+export function isOfVerb(task: PlannedTask, verb: string, isResuming = false): boolean {
+  const moment = findMoment(task);
+  if (verb === "start" && moment === "whileDown") return isResuming;
+  return !(moment === "after" ? ["drain", "stop"] : ["return", "start"]).includes(verb);
+}
 
 export function insertTasks(
   definition: Definition,
@@ -49,10 +52,8 @@ export function insertTasks(
   const inserted = tasks.flatMap((task) => {
     const moment = findMoment(task);
     if (moment === "byTask") return [];
-    const slots =
-      task.isOnce && moment !== "whileDown"
-        ? findOuterSlot(phases, moment)
-        : findSlots(definition, phases, moment, task.isOnce);
+    const isOuter = moment === "whileDown" ? verb === "start" : task.isOnce;
+    const slots = isOuter ? findOuterSlot(phases, moment) : findSlots(definition, phases, moment, task.isOnce);
     // A drain has no turn for a node that is already stopped, nor a return for one that is up.
     const idle = listTaskNodes(task).filter((node) => !slots.some(({ nodes }) => nodes?.has(node) ?? true));
     if (isRollHalf(verb))

@@ -2,7 +2,7 @@
 import { findNode } from "../../../shared/cluster/cluster.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { nameFlag, PLAN_OPTIONS } from "../../../shared/plan-options.ts";
-import { TASK_MOMENTS, TASK_NAME, TASK_NAME_FIX, TASK_OPTIONS } from "../../../shared/tasks.ts";
+import { hasTasks, TASK_MOMENTS, TASK_NAME, TASK_NAME_FIX, TASK_OPTIONS } from "../../../shared/tasks.ts";
 import { isHonoured } from "../../../shared/verbs.ts";
 import type { PlanOptions, PlanRequest } from "../plan-types.ts";
 import { listUndoable } from "../unfinished/changes.ts";
@@ -11,6 +11,19 @@ import type { PlannedTask, TaskCommand, WantedTask } from "./task-types.ts";
 
 export type TaskRequest = Pick<PlanRequest, "cluster" | "definition" | "verb" | "options" | "facts">;
 
+const JOB_NAME = /^[\w.-]{1,200}\.\d+$/;
+
+/** The earlier job that a request works on. Undefined if it begins one. */
+export const findRequestedJob = ({ undo, resumes, taskJob }: PlanOptions): string | undefined =>
+  undo || resumes || taskJob?.order;
+
+/** A resume that finishes a change. Windows and approvals hold for it as for the change itself. */
+export const isStartWithTasks = (verb: string, options: PlanOptions): boolean =>
+  verb === "start" && !options.taskJob && hasTasks(options);
+
+export const isTaskNode = ({ taskNodes = [] }: PlanOptions, node: string): boolean =>
+  taskNodes.length === 0 || taskNodes.includes(node);
+
 /** Throws MusterError("bad-input"). */
 export function validateTaskOptions(verb: string, options: PlanOptions): void {
   const problem = options.taskJob ? null : findProblem(verb, options);
@@ -18,14 +31,18 @@ export function validateTaskOptions(verb: string, options: PlanOptions): void {
 }
 
 function findProblem(verb: string, options: PlanOptions): string | null {
-  const unfit = TASK_OPTIONS.find((name) => options[name] && !isHonoured(name, verb));
+  const isFinishing = (name: string): boolean =>
+    verb === "start" && Boolean(options.resumes) && ["whileDown", "after"].includes(name);
+  const unfit = TASK_OPTIONS.find((name) => options[name] && !isHonoured(name, verb) && !isFinishing(name));
   const names = TASK_MOMENTS.flatMap((moment) => options[moment] || []);
   if (unfit) return `a ${verb} takes no --${nameFlag(PLAN_OPTIONS[unfit])}`;
   if (!names.every((name) => TASK_NAME.test(name))) return `${TASK_NAME_FIX}, as agent.yaml does`;
   if (new Set(names).size < names.length) return "a task runs at most once in a run: name it for one moment only";
   if (options.byTask && options.whileDown) return "with --by-task Muster stops no node, so leave out --while-down";
+  if (options.resumes && (!JOB_NAME.test(options.resumes) || options.undo))
+    return "resumes takes a run or an order, such as bi-prod.7, and no undo";
   if (!options.undo) return null;
-  if (!/^[\w.-]{1,200}\.\d+$/.test(options.undo)) return "--undo takes a run or an order, such as bi-prod.7";
+  if (!JOB_NAME.test(options.undo)) return "--undo takes a run or an order, such as bi-prod.7";
   const isCombined = names.length > 0 || options.ifNeeded || (options.reboot ?? "never") !== "never";
   return isCombined ? "--undo takes no other task, no --if-needed and no reboot" : null;
 }

@@ -115,12 +115,11 @@ export function hasHadTask(
   { name, isUndo }: TaskAction,
   node: string,
 ): boolean {
-  const attempt = findAttempt(
-    changes?.find((change) => change.job === job && change.task === name),
-    node,
-  );
-  if (isUndo) return !attempt?.hasUndo || !isApplied(attempt);
-  return attempt !== undefined && !attempt.isUndo && !isUnresolved(attempt);
+  const change = changes?.find((one) => one.job === job && one.task === name);
+  const own = findAttempt(change, node);
+  if (isUndo) return !own?.hasUndo || !isApplied(own);
+  const attempts = change?.scope === "cluster" ? Object.values(change.attempts) : [own];
+  return attempts.some((attempt) => attempt !== undefined && !attempt.isUndo && !isUnresolved(attempt));
 }
 
 /** By node: the last time that the task or its undo ran, in any job. */

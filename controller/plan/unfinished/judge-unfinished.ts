@@ -1,8 +1,6 @@
 /** What unfinished changes and running commands mean for a plan. Drains and trials have rules of their own. Pure. */
 
-import { formatSteering } from "../../../shared/advice/format-request.ts";
 import { listNames } from "../../../shared/document/nearest.ts";
-import { nameFlag, PLAN_OPTIONS } from "../../../shared/plan-options.ts";
 import { capitalize } from "../../../shared/text.ts";
 import { takesDown } from "../checks/stop-checks.ts";
 import { isStartAction } from "../phases/turns.ts";
@@ -10,7 +8,7 @@ import type { PlannedNode, PlannedPhase, PlanRequest, Refusal } from "../plan-ty
 import { isChange } from "../rollout/trials.ts";
 import { listPhaseNodes } from "../tasks/task-phases.ts";
 import type { WantedTask } from "../tasks/task-types.ts";
-import { listWantedTasks } from "../tasks/wanted-tasks.ts";
+import { findRequestedJob, isTaskNode, listWantedTasks } from "../tasks/wanted-tasks.ts";
 import { describeUnfinished } from "./describe-unfinished.ts";
 import { findHostDrain, isAttended, isUnfinishedChange, listUnfinished, type Unfinished } from "./unfinished.ts";
 
@@ -38,7 +36,9 @@ export function judgeUnfinished(
     if (one.kind === "half-changed") return refuseHalfChanged(request, one, own);
     return one.kind === "half-patched" ? refuseHalfPatched(request, one, own) : [];
   });
-  const others = listUnfinished(request).filter(({ job }) => job !== options.undo && !isAttended(request, job));
+  const others = listUnfinished(request).filter(
+    ({ job }) => job !== (options.undo || options.resumes) && !isAttended(request, job),
+  );
   const mentioned = refused.length > 0 ? [] : others.filter((one) => one.kind === "command" || isUnfinishedChange(one));
   return { refused, warnings: mentioned.map((one) => `${capitalize(describeUnfinished(one))}.`) };
 }
@@ -88,15 +88,15 @@ function refuseHalfChanged(
   const { verb, options } = request;
   const isRepair = ({ name, moment, isUndo }: WantedTask): boolean =>
     name === change.task && (isUndo ? options.undo === job && attempt.hasUndo : moment !== "after");
-  if (isChange(verb, options) && listWantedTasks(request).some(isRepair)) return [];
-  const undo = attempt.hasUndo ? `, or is undone (${formatSteering({ do: "undo", target: change.run })})` : "";
+  const runsTasks = isChange(verb, options) || (verb === "start" && options.resumes && isTaskNode(options, node));
+  if (runsTasks && listWantedTasks(request).some(isRepair)) return [];
   return [
     {
       rule: TASK_UNFINISHED,
       message: `${listNames(started)} would be started, but ${describeUnfinished(one)}`,
-      passesWhen: `it has run again (--${nameFlag(PLAN_OPTIONS[change.moment])} ${change.task})${undo}`,
+      passesWhen: `that task has succeeded there${attempt.hasUndo ? ", or is undone" : ""}`,
       // The overrides of an order were given before its own task failed.
-      override: options.taskJob?.order === job ? null : `${TASK_UNFINISHED}:${node}`,
+      override: options.taskJob && findRequestedJob(options) === job ? null : `${TASK_UNFINISHED}:${node}`,
       risk: "starts the server on whatever the task has left, so finish or undo it by hand first",
     },
   ];

@@ -15,6 +15,7 @@ import { isCausedBy } from "../model/pause-reasons.ts";
 import { currentPhase, getActingNode, type Run } from "../model/run.ts";
 import { summaryOf } from "../model/run-summary.ts";
 import { shortList } from "../model/truncate-evidence.ts";
+import { joinRows, toRows } from "../model/verdict-rows.ts";
 import { decideProxies } from "../proxies/decide-proxies.ts";
 import { compareReleases, compareReleasesAfterTurn } from "../rollout/compare-releases.ts";
 import { checkDoneNodesAtEnd } from "../rollout/done-nodes.ts";
@@ -118,16 +119,19 @@ function end(
   series: readonly string[] = [],
 ): Decision {
   const limits = compareLimits(run, input, how);
-  const shows = (node: string, condition: string): boolean =>
-    evaluateNode(run, input, node, condition, 0).verdict.holds === "yes";
+  const shows = (node: string, condition: string): boolean | null => {
+    const { holds } = evaluateNode(run, input, node, condition, 0).verdict;
+    return holds === "unknown" ? null : holds === "yes";
+  };
   const leaders = how === "done" && run.plan.verb === "roll" ? describeLeaders(run, input) : [];
   const powerObstacles = how === "done" && judgesPower(run) ? input.hostPower?.obstacles : undefined;
-  const verdict = [
-    summaryOf(run, input.definition, how, shows, leaders, powerObstacles),
-    ...describeLimits(limits),
-    ...outcome,
-  ].join(". ");
+  const rows = [
+    ...summaryOf(run, input.definition, how, shows, leaders, powerObstacles),
+    ...toRows("Note", [...describeLimits(limits), ...outcome]),
+  ];
+  const verdict = joinRows(rows);
   const more = {
+    ...(rows.length > 1 && { rows }),
     ...(powerObstacles?.length && { powerObstacles }),
     ...(series.length > 0 && { series }),
     ...(limits.length > 0 && { limits }),

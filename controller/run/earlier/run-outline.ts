@@ -12,6 +12,7 @@ import type { OfOrder } from "../model/run-events.ts";
 import { listUnreached, listUnverified } from "../model/run-summary.ts";
 import { type LeftOutNode, listSkippedAtTask, summarizeTasks } from "../model/run-tasks.ts";
 import { countShownBefore } from "../model/run-turns.ts";
+import { describeWorkLeft, type WorkLeft } from "./work-left.ts";
 
 export interface RunOutline {
   readonly id: string;
@@ -55,6 +56,11 @@ export interface RunOutline {
   readonly leftOut?: readonly LeftOutNode[];
   /** Once it has ended, if there are any: the nodes that it did not see in their target state. */
   readonly unverified?: readonly string[];
+  /** Of a resume or an undo: the run or order that began the work. */
+  readonly job?: string;
+  readonly isUndo?: true;
+  /** Of a person's run that has ended unfinished. */
+  readonly left?: WorkLeft;
   /** Of a stop or restart that ended done. */
   readonly stop?: StopOutline;
 }
@@ -75,6 +81,7 @@ export function outlineOf(run: Run): RunOutline {
   const first = plan.phases[0]?.kind === "check" ? 0 : 1;
   const last = run.phases.length - 1;
   const unverified = listUnreached(run);
+  const job = run.options?.undo || run.options?.resumes;
   return {
     ...about,
     ...(unverified.length > 0 && { unverified }),
@@ -92,6 +99,9 @@ export function outlineOf(run: Run): RunOutline {
     ...(life.is === "ended" && life.how === "done" && plan.phases[0]?.part === "stop" && { stop: outlineStop(run) }),
     ...(order && plan.rollout && { rollout: rememberRollout(run) }),
     ...(order && run.plan.tasks && { tasks: summarizeTasks(run), leftOut: listSkippedAtTask(run) }),
+    ...(job && { job }),
+    ...(run.options?.undo && { isUndo: true }),
+    ...(life.is === "ended" && life.how !== "done" && !isStanding(run.approval) && { left: describeWorkLeft(run) }),
     ...(run.key === undefined ? {} : { key: run.key }),
   };
 }

@@ -8,7 +8,7 @@ import { inTwoUnits } from "../../../shared/duration-text.ts";
 import { halfOf } from "../../plan/drain/roll-halves.ts";
 import type { Plan } from "../../plan/plan-types.ts";
 import { repeatHostRequest, repeatRunRequest } from "../../plan/repeat-request.ts";
-import { hostsOfHalf } from "../advice.ts";
+import { hostsOfHalf } from "../model/related-requests.ts";
 import type { Holder, ManualEvent, RunEvent } from "../model/run-events.ts";
 import { describeNewPlan, readWholePlan } from "../model/run-turns.ts";
 import { commandEntry, type Invoked } from "./command-entry.ts";

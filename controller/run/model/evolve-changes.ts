@@ -22,9 +22,9 @@ import type { Run } from "./run.ts";
 import type { Ended, IssuedCommand, RunEvent } from "./run-events.ts";
 import { skippedIn } from "./skipped-nodes.ts";
 
-/** The run or order whose tasks this run does or undoes. */
+/** The run or order whose work this run does, continues or undoes. */
 export const nameJob = ({ id, order, options }: Pick<Run, "id" | "order" | "options">): string =>
-  options?.undo || (order?.id ?? id);
+  options?.undo || options?.resumes || (order?.id ?? id);
 
 export function judgeEnding(ended: Ended): ChangeEnding {
   if (ended.outcome === "void" || ended.outcome === "refused") return "never-began";
@@ -68,12 +68,12 @@ export function evolveChanges(changes: TaskChanges, run: Run, event: RunEvent): 
 function applyAcceptances(changes: TaskChanges, run: Run): TaskChanges {
   const { plan, overrides, approval, who } = run;
   const accepted = acceptAttempts(changes, who, ({ change, node, attempt }) => {
-    if (change.job === run.order?.id) return false;
+    if (run.order && !run.options?.undo && change.job === nameJob(run)) return false;
     if (attempt.wasDown && overrides.some((one) => one.rule === TASK_UNFINISHED && (one.node ?? node) === node))
       return true;
     return change.isLegacy === true && plan.nodes.some((one) => one.node === node && one.isNow === "up");
   });
-  if (plan.verb !== "start" || isStanding(approval)) return accepted;
+  if (plan.verb !== "start" || isStanding(approval) || run.options?.whileDown) return accepted;
   return accepted.map((change) => (change.during === "outage" ? { ...change, during: "service" } : change));
 }
 
@@ -128,6 +128,15 @@ function openJob(known: TaskChanges, run: Run): TaskChanges {
     const wanted = task.isOnce
       ? listTaskNodes(task)
       : (ofOrder ?? listTaskNodes(task)).filter((node) => !leftOut.includes(node));
+    // A start that resumes may reach only some of the nodes that the job still owes the task.
+    const earlier =
+      plan.verb === "start" && options?.resumes
+        ? known.find((one) => one.job === job && one.task === task.name)
+        : undefined;
+    const owed = new Set([
+      ...(earlier?.pending ?? []),
+      ...wanted.filter((node) => !hasHadTask(known, job, task, node)),
+    ]);
     changes = openChange(changes, {
       job,
       task: task.name,
@@ -135,9 +144,9 @@ function openJob(known: TaskChanges, run: Run): TaskChanges {
       scope: task.isOnce ? "cluster" : "node",
       run: run.id,
       isUndo: task.isUndo,
-      pending: isLegacy ? [] : wanted.filter((node) => !hasHadTask(known, job, task, node)),
-      without: plan.without,
-      during: halfOf(run) ? "drains" : "turns",
+      pending: isLegacy ? [] : [...owed],
+      without: earlier?.without ?? plan.without,
+      during: earlier?.during ?? (halfOf(run) ? "drains" : "turns"),
       ...(isLegacy && { isLegacy }),
     });
   }

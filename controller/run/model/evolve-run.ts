@@ -176,14 +176,8 @@ function applyEvent(run: Run, event: RunEvent, edit: EditMap): Run {
         floor: event.token,
       };
     }
-    case "run-ended": {
-      const { how, verdict, limits, powerObstacles, atMs } = event;
-      return {
-        ...next,
-        ...(event.series && { newSeries: event.series }),
-        life: { is: "ended", how, verdict, atMs, ...(limits && { limits }), ...(powerObstacles && { powerObstacles }) },
-      };
-    }
+    case "run-ended":
+      return endRun(next, event);
     default:
       // Of a newer version. A controller does not lead then, and shows the run without it.
       return next;
@@ -295,5 +289,15 @@ export function begin(event: Extract<RunEvent, { type: "run-created" }>): Run {
     startedAtMs: atMs,
     lastAtMs: atMs,
     events: 1,
+  };
+}
+
+function endRun(run: Run, event: Extract<RunEvent, { type: "run-ended" }>): Run {
+  const { how, verdict, limits, powerObstacles, atMs } = event;
+  return {
+    ...run,
+    ...(event.series && { newSeries: event.series }),
+    ...(event.rows && { verdictRows: event.rows }),
+    life: { is: "ended", how, verdict, atMs, ...(limits && { limits }), ...(powerObstacles && { powerObstacles }) },
   };
 }

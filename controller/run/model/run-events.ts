@@ -3,6 +3,7 @@
  * shapes never change: later versions must read the logs of this one. What earlier versions would misread is a new type of event: they do not
  * lead then (controller/store/known-events.ts).
  */
+
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import type { ProxyAction } from "../../../shared/definition/schema/proxy-schema.ts";
 import type { Excerpt } from "../../../shared/parsers/error-lines.ts";
@@ -14,6 +15,7 @@ import type { Debt, JournalledPlan, PlannedPhase, PlanOptions } from "../../plan
 import type { Instance } from "../../plan/rollout/rollout-types.ts";
 import type { TypedAction } from "../../plan/runbook/typed-command.ts";
 import type { LimitsFinding } from "./limits-report.ts";
+import type { VerdictRow } from "./verdict-rows.ts";
 
 /** Part of `run-created` if the run is a step of an order. */
 export interface OfOrder {
@@ -324,6 +326,8 @@ export type RunEventBody =
       readonly series?: readonly string[];
       readonly how: "done" | "failed" | "aborted";
       readonly verdict: string;
+      /** The same in parts. Missing in older logs. */
+      readonly rows?: readonly VerdictRow[];
       /** Of an aborted run: its nodes are still wanted up. Missing in older logs, and after a restore. */
       readonly keepsWanted?: true;
       /** Why hosts must not lose power. Missing if there is no such reason, and in older logs. */

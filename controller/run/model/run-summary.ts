@@ -1,5 +1,6 @@
 /** The summary of a run: what a person can rely on now. */
 
+import { formatChange } from "../../../shared/advice/format-request.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { inTwoUnits } from "../../../shared/duration-text.ts";
 import { isVerified } from "../../../shared/wire/step-states.ts";
@@ -8,33 +9,36 @@ import { takesDown } from "../../plan/checks/stop-checks.ts";
 import { halfOf } from "../../plan/drain/roll-halves.ts";
 import { type PowerObstacle, SAFE_TO_POWER_OFF, warnOfObstacles } from "../../plan/hosts-down/host-power.ts";
 import { isHandOver } from "../../plan/phases/turns.ts";
-import { describeNextSteps, describeWorkLeft, repeatHalfCommand } from "../advice.ts";
 import { findQuotedError } from "../decide/step/last-error.ts";
 import { listPending } from "./evolve-manual.ts";
 import { summarizeManual } from "./manual-summary.ts";
 import { isCausedBy } from "./pause-reasons.ts";
+import { repeatHalf } from "./related-requests.ts";
 import type { Run, RunPhase, Step } from "./run.ts";
-import { AUTOSTART_ACTOR } from "./run.ts";
+import { AUTOSTART_ACTOR, currentPhase } from "./run.ts";
 import { summarizeTasks } from "./run-tasks.ts";
 import { listRunTurns } from "./run-turns.ts";
 import { skippedIn } from "./skipped-nodes.ts";
 import { shortList } from "./truncate-evidence.ts";
+import { toRows, type VerdictRow } from "./verdict-rows.ts";
 
-/** Whether the newest observations show a node in a condition. */
-type Shows = (node: string, condition: string) => boolean;
+/** Whether the newest observations show a node in a condition. Null if that is unknown. */
+type Shows = (node: string, condition: string) => boolean | null;
 
 export function summaryOf(
   run: Run,
   definition: Definition,
   how: "done" | "failed" | "aborted",
-  shows: Shows = () => false,
+  shows: Shows = () => null,
   leaders: readonly string[] = [],
   powerObstacles?: readonly PowerObstacle[],
-): string {
-  const hasStopped = how === "done" && run.phases.at(-1)?.plan.part === "stop";
-  return [
-    hasStopped ? summarizeStop(run, powerObstacles) : reached(run, definition, how, shows),
-    ...(how === "done" ? summarizeTasks(run) : []),
+): VerdictRow[] {
+  const hasStopped = run.phases.at(-1)?.plan.part === "stop";
+  const opening =
+    how === "done"
+      ? toRows("", [hasStopped ? summarizeStop(run, powerObstacles) : reached(run)])
+      : summarizeUnfinished(run, definition, how, shows);
+  const notes = [
     ...leaders,
     ...(how === "done" ? describeWriteGap(run, definition) : []),
     ...remarked(run),
@@ -43,7 +47,34 @@ export function summaryOf(
     ),
     ...listStillDrained(run),
     ...summarizeManual(run, definition),
-  ].join(". ");
+  ];
+  const tasks = summarizeTasks(run).map((text) => text.replace(/^Task /, ""));
+  return [...opening, ...toRows("Task", tasks), ...toRows("Note", notes)];
+}
+
+function summarizeUnfinished(run: Run, definition: Definition, how: "failed" | "aborted", shows: Shows): VerdictRow[] {
+  const { life, plan } = run;
+  const isInterrupted = life.is === "aborting" && life.who === AUTOSTART_ACTOR && !isStanding(run.approval);
+  const headline = isInterrupted
+    ? `Interrupted: ${life.reason}`
+    : `${how === "aborted" ? "Aborted" : "Failed"}: ${nameCulprit(run) || `the ${plan.verb} is unfinished`}`;
+  // After a reboot, what the run had seen no longer holds.
+  const nodes = isInterrupted ? [] : [stands(run, definition, shows)];
+  return [...toRows("", [headline]), ...describeProgress(run), ...toRows("Nodes", nodes)];
+}
+
+/** By turns, or else by phases. */
+function describeProgress(run: Run): VerdictRow[] {
+  const turns = run.plan.verb === "restart" ? [] : listRunTurns(run);
+  const phases = run.phases.filter(({ plan, isRetired }) => plan.kind === "act" && !isRetired);
+  const describe = (isDone: boolean): string[] => {
+    const nodes = turns.flatMap((turn) => (turn.isFinished === isDone ? turn.nodes : []));
+    if (turns.length > 0) return nodes.length > 0 ? [`the ${run.plan.verb} of ${shortList(nodes)}`] : [];
+    const own = phases.filter(({ state }) => (state === "done") === isDone).map(({ plan }) => `"${plan.name}"`);
+    if (own.length < 2) return own;
+    return [`${own.length} phases, ${isDone ? `up to ${own.at(-1)}` : `from ${own[0]}`}`];
+  };
+  return [...toRows("Done", describe(true)), ...toRows("Left", describe(false))];
 }
 
 /** From the command that takes the lead away until Muster saw its result. Clients may have been served sooner. */
@@ -85,15 +116,8 @@ export function listUnreached(run: Run): string[] {
   return [...new Set([...listUnverified(run), ...left])].filter(isOwn);
 }
 
-function reached(run: Run, definition: Definition, how: "done" | "failed" | "aborted", shows: Shows): string {
+function reached(run: Run): string {
   const counts = count(run);
-  const ofTasks = summarizeTasks(run)
-    .map((text) => `${text}. `)
-    .join("");
-  if (run.life.is === "aborting" && run.life.who === AUTOSTART_ACTOR && !isStanding(run.approval))
-    return `Interrupted: ${run.life.reason}. ${ofTasks}${describeWorkLeft(run, definition)}`;
-  if (how !== "done")
-    return `${how === "aborted" ? "Aborted" : "Failed"}: ${nameCulprit(run)}${stands(run, definition, shows)}. ${ofTasks}${describeNextSteps(run, definition)}`;
   const left = listUnverified(run, counts);
   const last = run.phases.at(-1)?.plan.part;
   if (run.manual?.disagreements.length) return `NOT VERIFIED on ${left.join(", ")}, ${timeOf(run)}`;
@@ -127,7 +151,9 @@ function nameCulprit(run: Run): string {
   const pause = findFailure(run);
   if (!pause) return "";
   const quote = findQuotedError({ ...run, life: pause })?.quote ?? "";
-  return `${pause.node} failed: ${pause.reason.split(". ")[0]?.replace(`${pause.node} needs help: `, "")}${quote}. Nodes: `;
+  const cause = pause.reason.split(". ")[0]?.replace(`${pause.node} needs help: `, "");
+  // The reason of a task's failure names its node.
+  return `${currentPhase(run)?.phase.plan.task ? "" : `${pause.node} failed: `}${cause}${quote}`;
 }
 
 /** What the last check observed of the whole cluster, if one node reports it. */
@@ -150,7 +176,7 @@ function remarked(run: Run): string[] {
 
 function summarizeHalf(run: Run, { skipped }: Counts): string {
   if (skipped.length > 0)
-    return `NOT VERIFIED on ${skipped.join(", ")}: the host counts as down. Check again with: ${repeatHalfCommand(run)}`;
+    return `NOT VERIFIED on ${skipped.join(", ")}: the host counts as down. Check again with: ${formatChange(repeatHalf(run))}`;
   const word = run.plan.verb === "drain" ? "DRAINED" : "RETURNED";
   return `${word}: ${run.options?.nodes?.join(", ")}, verified: ${goal(run)}, ${timeOf(run)}`;
 }
@@ -211,10 +237,10 @@ function readReachedStates(run: Run, definition: Definition, shows: Shows): Map<
       if (phase.plan.hook && known !== undefined && known !== "not touched") continue;
       const [step, { until }] = [phase.steps.get(node), phase.plan];
       const isThere = step?.is === "ended" && until !== null && phase.plan.mode !== "serial" && shows(node, until);
-      states.set(
-        node,
-        (isThere ? bare(definition, until) : stateAfter(phase, step, definition)) ?? known ?? "not touched",
-      );
+      const hasLeft =
+        step !== undefined && isVerified({ state: step.is }) && until !== null && shows(node, until) === false;
+      const state = isThere ? bare(definition, until) : stateAfter(phase, step, definition);
+      states.set(node, hasLeft ? `no longer ${state}` : (state ?? known ?? "not touched"));
     }
   }
   return states;
@@ -224,14 +250,19 @@ function stands(run: Run, definition: Definition, shows: Shows): string {
   const states = readReachedStates(run, definition, shows);
   for (const [node, state] of states)
     if (state === "not touched" && run.issued.has(node)) states.set(node, "not stopped");
-  // The nodes of a group end with different commands, but in one state.
+  // A turn may end with a command that has no goal, and the nodes of a group with different ones.
   for (const { nodes, phases } of listRunTurns(run))
-    if (nodes.length > 1 && phases.every(({ state, plan }) => state === "done" || plan.soakMs))
+    if (
+      (nodes.length > 1 || run.plan.verb === "roll") &&
+      phases.every(({ state, plan }) => state === "done" || plan.soakMs)
+    )
       for (const node of nodes) states.set(node, "up");
   for (const { command } of listPending(run)) states.set(command.node, `${command.action} shown but not seen`);
   const failure = findFailure(run);
-  if (failure?.node && failure.rule === "hopeless") states.set(failure.node, "failed");
-  for (const [node, { is }] of Object.entries(run.trials)) if (is === "failed") states.set(node, "failed");
+  const failed = new Set(Object.entries(run.trials).flatMap(([node, { is }]) => (is === "failed" ? node : [])));
+  if (failure?.node && failure.rule === "hopeless") failed.add(failure.node);
+  // The headline says that its task has failed, and its server may be in any state.
+  if (!currentPhase(run)?.phase.plan.task) for (const node of failed) states.set(node, "failed");
   for (const node of skippedIn(run)) states.set(node, "skipped");
   const groups = Map.groupBy(states, ([, state]) => state);
   return (

@@ -14,6 +14,7 @@ import type { TypedAction } from "../../plan/runbook/typed-command.ts";
 import type { TaskChanges } from "../../plan/unfinished/changes.ts";
 import type { LimitsFinding } from "./limits-report.ts";
 import type { Ended, Holder, ManualEvent, OfOrder, RefusedNow } from "./run-events.ts";
+import type { VerdictRow } from "./verdict-rows.ts";
 
 export type Life =
   | { readonly is: "running" }
@@ -284,6 +285,8 @@ export interface Run {
    * since.
    */
   readonly gapMs: number | null;
+  /** Once it has ended: its verdict in parts. Missing in older logs. */
+  readonly verdictRows?: readonly VerdictRow[];
   /** How often the run has paused. */
   readonly pauses: number;
   readonly startedAtMs: number;

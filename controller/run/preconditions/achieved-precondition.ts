@@ -42,7 +42,11 @@ export function recheckAchieved(run: Run, input: DecisionInput, phase: RunPhase)
   const required = readKeyRequirements(run, input, phase, run.floor).flatMap(({ nodes, condition }) =>
     nodes.map((node) => ({ node, condition, isKey: true })),
   );
-  for (const { node, condition, isKey } of [...achieved, ...required, ...listOwnStarts(run, input.definition, phase)]) {
+  for (const { node, condition, isKey } of [
+    ...achieved,
+    ...required,
+    ...listOwnEarlierGoals(run, input.definition, phase),
+  ]) {
     const evaluation = evaluateNode(run, input, node, condition, isKey ? run.floor : 0);
     const { holds } = evaluation.verdict;
     const isOld = isKey && holds === "yes" && (evaluation.ageMs ?? 0) > keyMaxAgeMs;
@@ -68,15 +72,15 @@ export function recheckAchieved(run: Run, input: DecisionInput, phase: RunPhase)
 
 /**
  * A node's first command of a phase clears what the run had achieved there. Where that was its start, as with a service that runs beside
- * the server, a further attempt still depends on it.
+ * the server, a further attempt still depends on it. So does a further stop on that service being down: a reboot may have started it.
  */
-function listOwnStarts(
+function listOwnEarlierGoals(
   run: Run,
   definition: Definition,
   phase: RunPhase,
 ): { node: string; condition: string; isKey: boolean }[] {
   const { part, turn, until } = phase.plan;
-  if (takesDown(definition, phase.plan)) return [];
+  const isStop = takesDown(definition, phase.plan);
   const earlier = run.phases
     .slice(0, currentPhase(run)?.index)
     .filter(({ plan }) => plan.part === part && plan.turn === turn && plan.kind === "act" && !plan.hook && plan.until);
@@ -85,7 +89,8 @@ function listOwnStarts(
     const { plan, steps } = earlier.findLast((one) => one.steps.has(node)) ?? {};
     const wasVerified = ["seen", "already"].includes(steps?.get(node)?.is ?? "");
     if (!plan?.until || plan.until === until || !wasVerified) return [];
-    if (!isStartAction(definition, plan.action, plan.until)) return [];
+    const isOfService = definition.conditions[plan.until]?.of !== undefined;
+    if (!(isStop ? isOfService && step.attempt > 1 : isStartAction(definition, plan.action, plan.until))) return [];
     return { node, condition: plan.until, isKey: step.attempt > 1 };
   });
 }

@@ -23,6 +23,8 @@ export const requirementSchema = z.strictObject({
   lessBy: z.string().optional(),
   /** For a floor that a whole stop must go below: the requirement under which it does so without asking. */
   crossedIf: name.optional(),
+  /** It cannot hold while one of these nodes is stopped, so a return that would wait for it is refused. */
+  needsRunning: selectorSchema.optional(),
   /** How long a run waits for it before it pauses; a plan does not wait. */
   waits: timeSchema.optional(),
   /** Label in the status, with how many meet it and how many can still be lost: "admins 3/3, 1 spare". */

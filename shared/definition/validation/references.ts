@@ -116,6 +116,7 @@ function ofConditions(d: DefinitionFile, need: Need): void {
   for (const [name, requirement] of Object.entries(d.requirements)) {
     const at = ["requirements", name];
     selector(d, need, [...at, "of"], requirement.of);
+    if (requirement.needsRunning) selector(d, need, [...at, "needsRunning"], requirement.needsRunning);
     need([...at, "crossedIf"], "requirement", requirement.crossedIf, d.requirements);
     need([...at, "show"], "condition", requirement.show, d.conditions);
     time(d, need, [...at, "waits"], requirement.waits);

@@ -749,6 +749,7 @@ requirements:
     of: { roles: [sql] }
     show: segments-whole
     enough: told
+    needsRunning: { roles: [foundation] }
     overridable: true
     says: every segment INTACT and no rebuild running
     passesWhen: no segment is DAMAGED, MISSING or REBUILDING

@@ -74,7 +74,7 @@ export async function openSharedSite(
   return { ...(await attachSite(wrapStage(world.stage), tasks)), world, ran };
 }
 
-async function attachSite(fleet: ReturnType<typeof wrapStage>, written: Record<string, object>) {
+export async function attachSite(fleet: ReturnType<typeof wrapStage>, written: Record<string, object>) {
   const cli = await openCli(fleet);
   const { stage } = fleet;
   const tasks = new SiteTasks(stage, written);
@@ -97,6 +97,7 @@ async function attachSite(fleet: ReturnType<typeof wrapStage>, written: Record<s
     tasks,
     begin,
     settle,
+    isMoving,
     /** Nobody watches it, which is several times faster. */
     carryOut: (line: string) => begin(line).then(settle),
     until: (condition: () => boolean) => fleet.until(condition, String(condition)),

@@ -87,7 +87,7 @@ export class Night {
   }
 
   /** Muster does not undo a failover of SingleStore. Its refusal gives this statement. */
-  async undoFailover(): Promise<void> {
+  async #undoFailover(): Promise<void> {
     const { hosts } = this.fleet;
     if (!(hosts instanceof SingleStoreHosts) || hosts.world.metadata.failovers === 0) return;
     if (!Object.values(hosts.world.nodes).every(({ online }) => online)) return;
@@ -114,8 +114,10 @@ export class Night {
     await this.fleet.pass(REPAIR_MS);
   }
 
-  /** Only this fault ends a stop halfway. */
-  async finishHalfStop(): Promise<void> {
+  /** What a refusal can ask of a person. Only a full disk ends a stop halfway. */
+  async repairAll(): Promise<void> {
+    await this.repair();
+    await this.#undoFailover();
     if (this.#row.fault !== "disk-full") return;
     void this.fleet.hosts.run(this.#row.node, "stop");
     await this.fleet.pass(REPAIR_MS);

@@ -79,10 +79,8 @@ async function take(night: Night, choice: Choice): Promise<Night> {
 
 /** A resume or retry is tried before the repair. At a later pause only the abort is left to try. A capture changes nothing. */
 function listEndings(choice: Choice, isFirstPause: boolean): ((night: Night) => Promise<void>)[] {
-  if (choice.asks === "abort") {
-    const reverses = isFirstPause && choice.follows.includes(REVERSE);
-    return (reverses ? [CONTINUE, REVERSE] : [CONTINUE]).map((label) => (night) => abort(night, choice, label));
-  }
+  if (choice.asks === "abort")
+    return (isFirstPause ? [WAY_ON, WAY_BACK] : [WAY_ON]).map((way) => (night) => abort(night, choice, way));
   return isFirstPause && choice.asks !== "" ? [async (night) => await repairAndFinish(await take(night, choice))] : [];
 }
 
@@ -90,34 +88,31 @@ async function repairAndFinish(night: Night): Promise<void> {
   if (night.isPaused) await night.repair();
   for (const asks of ["resume", "retry", "abort"]) {
     const choice = (await listChoices(night)).find((one) => one.asks === asks && !changesCourse(one));
-    if (choice) await (asks === "abort" ? abort(night, choice, CONTINUE) : take(night, choice));
+    if (choice) await (asks === "abort" ? abort(night, choice, WAY_ON) : take(night, choice));
   }
 }
 
 /** A person reads the verdict before typing the next command. */
 const READING_MS = 30_000;
-const CONTINUE = "Continue with: ";
-const REVERSE = "To reverse it instead: ";
+/** Positions among the next steps of a verdict. */
+const WAY_ON = 0;
+const WAY_BACK = 1;
+/** A start of what is down, and then what is left. */
+const MOST_STEPS = 3;
 
-/** The fault is repaired only if the screen asks for that, or a command hangs until then. */
-async function abort(night: Night, choice: Choice, label: string): Promise<void> {
-  const isRepairedByStart = (await listChoices(night)).some(({ does }) =>
-    does.includes("muster start starts a stopped"),
-  );
+/** The fault is repaired only if a screen asks for that, or a command hangs until then. */
+async function abort(night: Night, choice: Choice, way: number): Promise<void> {
   await night.choose(choice);
-  if (/First (remove|repair|finish)/.test(choice.follows) || night.fleet.run.open.size > 0) await night.repair();
-  if (choice.follows.includes("if it is half stopped")) await night.finishHalfStop();
+  if (choice.follows.includes("First remove") || night.fleet.run.open.size > 0) await night.repair();
   await night.settle();
   await checkCounts(night);
-  const { verdict, turnBack } = await night.readRun();
-  const printed = label === CONTINUE ? (verdict.split(CONTINUE)[1]?.split(". ")[0] ?? "") : turnBack;
-  if (!choice.follows.includes(label + printed)) throw new Error(`the pause did not announce this: ${printed}`);
-  await night.fleet.pass(READING_MS);
-  const first =
-    isRepairedByStart || verdict.includes("run muster start db if a node is down") ? ["muster start db"] : [];
-  for (const command of [...first, ...printed.split(", then ")]) {
-    await night.undoFailover();
-    const refusal = await night.begin(command.replace("muster ", ""));
+  for (let typed = 0; ; typed++) {
+    await night.fleet.pass(READING_MS);
+    if ((await night.readRun()).next[0]?.needs) await night.repairAll();
+    const step = (await night.readRun()).next[typed === 0 ? way : WAY_ON];
+    if (!step) return;
+    if (step.needs || typed === MOST_STEPS) throw new Error(`no next step leads on: ${step.command} (${step.says})`);
+    const refusal = await night.begin(step.command.replace("muster ", ""));
     if (refusal !== null) throw new Error(`the printed next step is ${refusal}`);
     await night.settle();
     if (night.isPaused) throw new Error(`the printed next step does not finish: ${night.fleet.sentence}`);

@@ -4,6 +4,7 @@ import { parseTaskAction } from "../../../../shared/tasks.ts";
 import { formatCount } from "../../../../shared/text.ts";
 import type { OrderPlan } from "../../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
 import { shortList } from "../../../run/model/truncate-evidence.ts";
+import { renderNextSteps } from "../next-lines.ts";
 import { bindingLines, LABEL } from "../plan/binding-lines.ts";
 import { refusedBlock } from "../plan/refusal-lines.ts";
 import { commands } from "../plan/render-plan.ts";
@@ -68,6 +69,7 @@ export function renderPatchPlan(message: OrderPlan, footer: readonly string[], s
             style,
             plans.flatMap(({ nodes }) => nodes.map(({ node }) => node)),
           ),
+          ...renderNextSteps(plans.find(({ next }) => next?.length)?.next, style),
         ]
       : []),
     ...footer,

@@ -1,6 +1,8 @@
 /** A plan as JSON. Scripts rely on its shape: refusals and phases never change, keys may only be added at the end. */
+
 import type { BindingStatus } from "../../../../shared/wire/generated/muster/controller/v1/BindingStatus.ts";
 import type { Invocation } from "../../../../shared/wire/generated/muster/controller/v1/Invocation.ts";
+import type { NextStep } from "../../../../shared/wire/generated/muster/controller/v1/NextStep.ts";
 import type { Plan as PlanMessage } from "../../../../shared/wire/generated/muster/controller/v1/Plan.ts";
 import type { PlannedNode } from "../../../../shared/wire/generated/muster/controller/v1/PlannedNode.ts";
 
@@ -42,6 +44,8 @@ export interface PlanDocument {
   readonly needsApproval: boolean;
   /** `manual`, `step`, or empty for an automatic run. */
   readonly mode: string;
+  /** Of a refused plan, if something else leads on. */
+  readonly next: readonly NextStep[];
 }
 
 export function planDocument(plan: PlanMessage): PlanDocument {
@@ -80,5 +84,6 @@ export function planDocument(plan: PlanMessage): PlanDocument {
     nodes: plan.nodes,
     needsApproval: plan.needsApproval,
     mode: plan.mode,
+    next: plan.next ?? [],
   };
 }

@@ -1,4 +1,5 @@
 /** A plan for display: the bindings, what is done on which nodes in which order, and the gates in between. */
+
 import { formatChange, formatPreview } from "../../../../shared/advice/format-request.ts";
 import { age, between, readDuration, spelled, took } from "../../../../shared/duration-text.ts";
 import { describePlaces, explainArguments } from "../../../../shared/plan-text.ts";
@@ -7,6 +8,7 @@ import type { Plan } from "../../../../shared/wire/generated/muster/controller/v
 import type { PlanOptions } from "../../../plan/plan-types.ts";
 import { repeatRunRequest, selectRunFlags } from "../../../plan/repeat-request.ts";
 import { shortList } from "../../../run/model/truncate-evidence.ts";
+import { renderNextSteps } from "../next-lines.ts";
 import { alike, mergeFindings } from "../text/alike.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";
 import type { TextStyle } from "../text/style.ts";
@@ -39,7 +41,7 @@ export function renderPlan(message: Plan, footer: readonly string[], style: Text
     style.isWide ? [...phaseTable(plan, style), ...commands(plan, style)] : isRefused ? [] : foldPhases(plan, style),
     isOfAgents ? [] : unclearNodes(plan, style),
     notes.flatMap((note, i) => wrapUnder(i === 0 ? "Notes  " : "       ", note, style.width)),
-    isRefused ? refusedBlock(plan.refused, style, nodes) : [],
+    isRefused ? [...refusedBlock(plan.refused, style, nodes), ...renderNextSteps(plan.next, style)] : [],
   ];
   const text = blocks.flatMap((lines) => (lines.length === 0 ? [] : lines.join("\n"))).join("\n\n");
   return [text, ...footer.flatMap((line) => footerLine(line, style))].join("\n");

@@ -2,6 +2,7 @@
  * Explains the state of a run: its sentence, what is done and not done, and during a pause every option with its
  * command.
  */
+
 import { age, between } from "../../../../shared/duration-text.ts";
 import { describeRunningCommands } from "../../../../shared/text.ts";
 import type { Pause } from "../../../../shared/wire/generated/muster/controller/v1/Pause.ts";
@@ -10,6 +11,7 @@ import type { Run } from "../../../../shared/wire/generated/muster/controller/v1
 import type { Status } from "../../../../shared/wire/generated/muster/controller/v1/Status.ts";
 import { recommendFirst } from "../../../../shared/wire/recommend-first.ts";
 import { shortList } from "../../../run/model/truncate-evidence.ts";
+import { renderNextSteps } from "../next-lines.ts";
 import { bindingLines } from "../plan/binding-lines.ts";
 import { refusedBlock } from "../plan/refusal-lines.ts";
 import { renderStatus } from "../render-status.ts";
@@ -20,7 +22,7 @@ import { textWidth } from "../text/text-width.ts";
 import { timeOfDay } from "../text/times.ts";
 import { padTo, quotedReason, titleLines, wrap, wrapInTone, wrapUnder } from "../text/wrap.ts";
 import { renderConfirmations, renderManual, renderNextCommands } from "./manual-lines.ts";
-import { debtLines, hindranceLines, pauseOptionLines, runHeader } from "./run-blocks.ts";
+import { debtLines, hindranceLines, pauseOptionLines, renderVerdict, runHeader } from "./run-blocks.ts";
 import { todoOf } from "./run-line.ts";
 import { foldProgress, listProgress } from "./run-progress.ts";
 
@@ -61,12 +63,12 @@ export function renderExplain(message: Run, wallMs: number, style: TextStyle): s
   return [
     ...runHeader(run, 0, style),
     ...hindranceLines(run, style),
-    ...wrap(ended ? run.verdict : waiting(run), width),
+    ...(ended ? renderVerdict(omitProgress(run), style) : wrap(waiting(run), width)),
     ...progress,
     ...debts,
     ...renderManual(run, width),
     ...renderConfirmations(run, width),
-    ...wrap(ended ? next(run) : `${todoOf(run)} Watch it: muster watch ${run.id}`, width),
+    ...(ended ? renderEnding(run, style) : wrap(`${todoOf(run)} Watch it: muster watch ${run.id}`, width)),
   ].join("\n");
 }
 
@@ -98,6 +100,7 @@ function pausedLines(run: Run, pause: Pause, wallMs: number, style: TextStyle): 
   );
   return [
     ...wrapInTone(style, "warn", "", title),
+    ...(pause.margin ? wrap(sentence(pause.margin), style.width) : []),
     ...wrap(`${sentence(pause.reason)} ${now}`, style.width),
     ...goingOnLines(pause, style),
   ];
@@ -126,7 +129,16 @@ function waiting({ sentence: said, usual, state }: Run): string {
   return `${said}${usually}`;
 }
 
-function next({ state, verb, turnBack, debts, phases, undone, powerObstacles, cluster }: Run): string {
+/** The list of phases says it in more detail. */
+const omitProgress = (run: Run): Run => ({
+  ...run,
+  verdictRows: run.verdictRows.filter(({ label }) => label !== "Done" && label !== "Left"),
+});
+
+const renderEnding = (run: Run, style: TextStyle): string[] =>
+  run.next?.length ? renderNextSteps(run.next, style) : wrap(describeEnd(run), style.width);
+
+function describeEnd({ state, verb, turnBack, debts, phases, undone, powerObstacles, cluster }: Run): string {
   if (undone) return `For the present state: muster status ${cluster}`;
   const owed = debts.length > 0 ? " The next start or host return restores what is still disabled." : "";
   const unseen = listUnseen({ phases });
@@ -134,8 +146,7 @@ function next({ state, verb, turnBack, debts, phases, undone, powerObstacles, cl
   if (state === "done" && verb === "stop" && turnBack !== "")
     return `${powerObstacles.length > 0 ? "" : "Nothing to do. "}To start it again: ${turnBack}${owed}`;
   if (state === "done") return `Nothing to do.${owed}`;
-  const turn = turnBack === "" ? "" : ` To reverse it instead: ${turnBack}.`;
-  return `Muster does nothing more in this run.${turn}${owed}`;
+  return `Muster does nothing more in this run.${owed} For the present state: muster status ${cluster}`;
 }
 
 /** Steps of a finished run without an observation. */
@@ -151,6 +162,7 @@ function refusedLines(run: Run, style: TextStyle): string[] {
     ...titleLines([`${run.verb.toUpperCase()} ${run.cluster}`, run.title || run.product, when], style),
     ...wrap(run.sentence, style.width),
     ...refusedBlock(run.refused, style),
+    ...renderNextSteps(run.next, style),
     ...wrap("Nothing was executed. Check again, and see the whole plan:", style.width),
     `  ${run.planAgain}`,
   ];

@@ -8,6 +8,7 @@ import type { OrderPlan } from "../../../../shared/wire/generated/muster/control
 import type { OrderStep } from "../../../../shared/wire/generated/muster/controller/v1/OrderStep.ts";
 import { nameResult } from "../../../../shared/wire/shown-states.ts";
 import { isPowerStep, nameStep } from "../../../orders/order-events.ts";
+import { renderNextSteps } from "../next-lines.ts";
 import { condensePatch, describeBegin } from "../patch/patch-steps.ts";
 import { renderPlan } from "../plan/render-plan.ts";
 import { columns } from "../text/columns.ts";
@@ -81,6 +82,7 @@ export function renderOrder(
       : wrapInTone(style, "warn", "!  ", `NOT VERIFIED on ${order.unverified.join(", ")}.`)),
     ...(order.verb === "patch" && order.state === "running" ? wrap(order.sentence, style.width) : []),
     ...pausedLines(order, wallMs, style),
+    ...renderNextSteps(order.next, style),
   ].join("\n");
 }
 

@@ -1,11 +1,15 @@
 /** The blocks that the screens of a run share: its header, gates, hindrances, the options of a pause, and debts. */
+
 import { about, spelled, took } from "../../../../shared/duration-text.ts";
 import type { Debt } from "../../../../shared/wire/generated/muster/controller/v1/Debt.ts";
 import type { Pause } from "../../../../shared/wire/generated/muster/controller/v1/Pause.ts";
 import type { Run } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
 import type { RunPhase as Phase } from "../../../../shared/wire/generated/muster/controller/v1/RunPhase.ts";
+import { nameVerdictState } from "../../../../shared/wire/shown-states.ts";
 import { listed, shortList } from "../../../run/model/truncate-evidence.ts";
+import { LABEL } from "../plan/binding-lines.ts";
 import type { TextStyle } from "../text/style.ts";
+import { toneOf } from "../text/style.ts";
 import { textWidth } from "../text/text-width.ts";
 import { dateAndTime } from "../text/times.ts";
 import { padTo, quotedReason, titleLines, wrapInTone, wrapUnder } from "../text/wrap.ts";
@@ -27,6 +31,15 @@ export function runHeader(run: Run, sinceMs: number, style: TextStyle): string[]
 function soFar(run: Run, sinceMs: number): string {
   const spent = `${took(run.elapsedMs + sinceMs)} so far`;
   return run.leftMs < 0 || run.state !== "running" ? spent : `${spent} · ~${about(run.leftMs - sinceMs)} left`;
+}
+
+/** A headline and its rows. The verdict of an older controller, or of an older run, is all headline. */
+export function renderVerdict(run: Run, style: TextStyle): string[] {
+  const [headline = { text: run.verdict || `The run ended: ${run.state}.` }, ...rows] = run.verdictRows ?? [];
+  return [
+    ...wrapInTone(style, toneOf(nameVerdictState(run)), "", headline.text),
+    ...rows.flatMap(({ label, text }) => wrapUnder(label.padEnd(LABEL), text, style.width)),
+  ];
 }
 
 // What a phase waits for, and after how long it asks a person.

@@ -9,6 +9,8 @@ export interface RunOrOrder {
   readonly state: string;
   /** Of an order without a pause of its own: the first of its runs that is paused. */
   readonly pausedRun?: string | undefined;
+  /** Of a run that has no choices of its own: the paused order that has its cluster. */
+  readonly pausedOrder?: string | undefined;
   /** What a stepwise or manual run asks of the person who watches it. */
   readonly question?: Question | undefined;
   readonly commands?: readonly ManualCommand[];

@@ -1,13 +1,15 @@
 /** What `muster` prints about a run. */
+
 import { capitalize } from "../../../../shared/text.ts";
 import type { Run } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
-import { nameVerdictState } from "../../../../shared/wire/shown-states.ts";
 import { GO_AHEAD } from "../../../run/model/run.ts";
+import { renderNextSteps } from "../next-lines.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";
-import { paint, type TextStyle, toneOf } from "../text/style.ts";
+import type { TextStyle } from "../text/style.ts";
 import { wrap } from "../text/wrap.ts";
 import { listRunEvents } from "./list-run-events.ts";
 import { renderExplain } from "./render-explain.ts";
+import { renderVerdict } from "./run-blocks.ts";
 import { renderRunLine } from "./run-line.ts";
 import type { Question, RunOrOrder } from "./run-or-order.ts";
 import { renderRunTree } from "./run-tree.ts";
@@ -17,15 +19,14 @@ export function shownRun(run: Run): RunOrOrder {
     id: run.id,
     state: run.state,
     commands: run.commands,
+    pausedOrder: (!run.pause && run.pausedOrder) || undefined,
     question: findQuestion(run),
     document: runDocument(run),
     live: (moment, style) => renderRunTree(run, { ...moment, away: sentence(moment.away) }, style),
     events: () => listRunEvents(run),
     waits: (wallMs) => [renderRunLine(run, wallMs)],
     outcome: (_, wallMs, style) =>
-      run.state === "paused"
-        ? renderExplain(run, wallMs, style)
-        : paint(style, toneOf(nameVerdictState(run)), verdictOf(run)),
+      run.state === "paused" ? renderExplain(run, wallMs, style) : renderOutcome(run, style),
     answer: (_, style) => renderAnswer(run, style),
     explain: (wallMs, style) => renderExplain(run, wallMs, style),
   };
@@ -39,14 +40,14 @@ function findQuestion({ pause, commands }: Run): Question | undefined {
   return { key: `${command.id} ${command.line}`, text, accept: command.confirmation.accept };
 }
 
-const verdictOf = (run: Run) => sanitizeMessage(run).verdict || `The run ended: ${run.state}.`;
+const renderOutcome = (run: Run, style: TextStyle): string =>
+  [...renderVerdict(sanitizeMessage(run), style), ...renderNextSteps(run.next, style)].join("\n");
 
 function renderAnswer(message: Run, style: TextStyle): string {
-  const { id, state, endedMs, verdict, sentence: now } = sanitizeMessage(message);
+  const { id, state, endedMs, sentence: now } = sanitizeMessage(message);
+  if (endedMs > 0) return `${id} ${state}\n${renderOutcome(message, style)}`;
   const next = state === "paused" ? `What to choose: muster why ${id}` : `Watch it: muster watch ${id}`;
-  return [`${id} ${state}`, verdict || now, ...(endedMs > 0 ? [] : [next])]
-    .flatMap((text) => wrap(text, style.width))
-    .join("\n");
+  return [`${id} ${state}`, now, next].flatMap((text) => wrap(text, style.width)).join("\n");
 }
 
 const sentence = (text: string) => (text === "" ? "" : `${capitalize(text)}.`);

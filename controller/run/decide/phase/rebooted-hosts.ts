@@ -43,7 +43,7 @@ export function pauseIfRebooted(
   return probeRequests.length === 0 ? decided : { ...decided, effects: [...decided.effects, ...probeRequests] };
 }
 
-function hasRebooted(run: Run, { observations, now, speed }: DecisionInput, node: string): boolean {
+export function hasRebooted(run: Run, { observations, now, speed }: DecisionInput, node: string): boolean {
   const before = run.boots?.get(node);
   const present = findObservedBoot(observations, run.cluster.name, node);
   if (before === undefined || !present || present.id === before) return false;

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { buildPicture } from "../../../../controller/api/messages/picture-message.ts";
-import { describeSpare } from "../../../../controller/console/picture/spare-nodes.ts";
 import { findQuotedError } from "../../../../controller/run/decide/step/last-error.ts";
 import { loadCluster } from "../../../../shared/cluster/load-cluster.ts";
 import { BUNDLED_PRODUCTS } from "../../../../shared/config/parts.ts";
 import { loadProducts } from "../../../../shared/products/load-products.ts";
+import { describeSpare } from "../../../../shared/wire/spare-nodes.ts";
 import { StopSite } from "../../../console/support/stop-site.ts";
 import { leader, listing, replica, stoppedWorld, upWorld } from "../../../support/atscale-sight.ts";
 import { FakeOffice, fleetOf, planned, record, runOf, WALL } from "../fake-orchestrator.ts";

@@ -36,6 +36,7 @@ const step = (cluster: string, state: string, given: Partial<OrderStep> = {}): O
 });
 const order = (state: string, steps: OrderStep[], given: Partial<Order> = {}): Order => ({
   deadlineMs: 0,
+  next: [],
   unverified: [],
   safeToPowerOff: false,
   powerObstacles: [],
@@ -132,6 +133,7 @@ describe("stop of several clusters", () => {
         goingOn: [],
         commands: [],
         outputOn: "",
+        margin: "",
         error: null,
       },
     };

@@ -11,6 +11,7 @@ export const WALL_MS = Date.UTC(2026, 9, 14, 22, 4, 11);
 export function planOf(given: Partial<Plan> = {}): Plan {
   return {
     id: "9f3a2c11",
+    next: [],
     mode: "",
     cluster: "bi-prod",
     product: "atscale",
@@ -66,6 +67,9 @@ export function phaseOf(given: Partial<PlannedPhase> = {}): PlannedPhase {
 export function runOf(given: Partial<Run> = {}): Run {
   return {
     undo: null,
+    next: [],
+    verdictRows: [],
+    pausedOrder: "",
     id: "bi-prod.42",
     ...{
       mode: "",
@@ -159,6 +163,7 @@ export const pausedRun = (): Run =>
     phases: [runPhaseOf({ steps: [stepOf("bi-04", "ended", { outcome: "exited 1" })] })],
     pause: {
       excerpts: [],
+      margin: "",
       rule: "command-failed",
       reason: "atscale_stop on bi-04 exited 1",
       sinceMs: WALL_MS - 180_000,

@@ -193,6 +193,7 @@ describe("the status", () => {
       message: "leader changed bi-02 -> bi-03",
       command: "muster why bi-prod",
       reason: "run-paused",
+      next: null,
     },
   ];
   const status = {

@@ -1,5 +1,5 @@
 /** How many more nodes of a quorum may fail, in words. An unknown node never counts as healthy, nor as failed. Pure. */
-import type { Quorum } from "../messages.ts";
+import type { Quorum } from "./generated/muster/controller/v1/Quorum.ts";
 
 type Counts = Pick<Quorum, "healthy" | "unknown" | "needed"> & { readonly whyUnknown?: string };
 
@@ -12,4 +12,9 @@ export function describeSpare({ healthy, unknown, needed, whyUnknown }: Counts):
   if (spare === 0) return { text: "No more may fail", tone: "warn" };
   if (whyUnknown || spare + unknown >= 0) return { text: "Unknown", tone: "unknown" };
   return { text: "Too few are healthy", tone: "bad" };
+}
+
+export function nameQuorum({ title, roles, option }: Pick<Quorum, "title" | "roles" | "option">): string {
+  const group = roles.join(" and ") || "Cluster";
+  return title || (option === "" ? `${group} quorum` : `${group} nodes, by ${option}`);
 }

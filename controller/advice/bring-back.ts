@@ -1,0 +1,81 @@
+/** The starts that could bring back the nodes of a cluster that are down. Pure. */
+
+import type { ClusterNode } from "../../shared/cluster/cluster.ts";
+import { hasTasks } from "../../shared/tasks.ts";
+import { LEADERLESS } from "../autostart/leaderless-stop.ts";
+import { hasLeftCluster } from "../autostart/risky-start.ts";
+import { readIntent } from "../autostart/wanted-record.ts";
+import type { OrderScope } from "../orders/plans/scope.ts";
+import { select } from "../plan/phases/select.ts";
+import type { PlanOptions } from "../plan/plan-types.ts";
+import { isTaskNode } from "../plan/tasks/wanted-tasks.ts";
+import { listUnfinished } from "../plan/unfinished/unfinished.ts";
+import { type ClusterNow, readState } from "./fleet-state.ts";
+
+export const NO_OPTIONS: PlanOptions = { overrides: [], without: [], leader: null };
+
+/** Somebody who has not let Muster act alone is never given a command that does. Nodes that were left out stay so. */
+export const keepRestrictions = ({ without, manual, step }: PlanOptions): PlanOptions => ({
+  ...NO_OPTIONS,
+  without,
+  ...(manual && { manual }),
+  ...(step && { step }),
+});
+
+export const isBack = (now: ClusterNow, node: string): boolean =>
+  readState(now, node) === "up" && listUnfinished(now, { kind: "debt", node }).length === 0;
+
+export const isWantedDown = ({ wanted }: ClusterNow, node: string): boolean =>
+  readIntent(wanted, node).wanted === "down";
+
+/** Whether the definition names a risk in starting the other nodes without these. */
+function hasRisk(now: ClusterNow, missing: readonly string[]): boolean {
+  const { cluster, definition } = now;
+  const isDue = ({ name }: ClusterNode): boolean => !missing.includes(name) && readState(now, name) !== "up";
+  return Object.values(definition.risks ?? {}).some(({ skipping, during, before, confirm }) => {
+    if (!skipping || !during.includes("start") || !select(cluster, before, {}).some(isDue)) return false;
+    return select(cluster, skipping, {}).some(
+      ({ name }) => missing.includes(name) && !(confirm && hasLeftCluster(now, name)),
+    );
+  });
+}
+
+/** First of every node, then without those that a drain or an unfinished change holds. Empty if a start would do nothing. */
+export function listStarts(now: ClusterNow, options: PlanOptions = NO_OPTIONS): OrderScope[] {
+  if (!now.definition.procedures.start) return [];
+  const leftOut = options.without.filter((node) => readState(now, node) !== "up");
+  const held = listUnfinished(now, { effect: "holdsStart" })
+    .filter(({ kind, job }) => kind === "drain" || (kind !== "mixed-outage" && job !== options.resumes))
+    .flatMap(({ nodes }) => nodes)
+    .filter((node) => !leftOut.includes(node) && !isBack(now, node));
+  const maySpare = held.length > 0 && !hasRisk(now, held);
+  const choices = maySpare ? [leftOut, [...new Set([...leftOut, ...held])]] : [leftOut];
+  const hasEffect = (without: readonly string[]): boolean => {
+    const included = now.nodes.flatMap(({ node }) => (without.includes(node) ? [] : node));
+    return included.some((node) => !isBack(now, node) || (hasTasks(options) && isTaskNode(options, node)));
+  };
+  return choices
+    .filter(hasEffect)
+    .map((without) => ({ verb: "start", clusters: [now.cluster.name], options: { ...options, without } }));
+}
+
+/**
+ * Adds a way for nodes that have run on without a leader: they are stopped first, by a stop that the definition refuses while any node takes
+ * writes. Started around them, an older copy could be elected.
+ */
+export function addLeaderlessWays<Request extends OrderScope>(
+  now: ClusterNow,
+  requests: readonly Request[],
+): Request[] {
+  const [remembered] = Object.values(now.facts.bindings);
+  const isHalfUp = now.nodes.some(({ isNow }) => isNow !== "stopped") && now.nodes.some(({ isNow }) => isNow !== "up");
+  if (!now.definition.options[LEADERLESS]?.perRun || !remembered || !isHalfUp) return [...requests];
+  const ways = requests
+    .filter(({ verb, clusters }) => clusters.length === 1 && ["stop", "start", "restart", "patch"].includes(verb))
+    .map((request) => ({
+      ...request,
+      verb: request.verb === "start" ? "restart" : request.verb,
+      options: { ...request.options, leader: remembered.node, set: { ...request.options.set, [LEADERLESS]: true } },
+    }));
+  return [...requests, ...ways];
+}

@@ -1,0 +1,323 @@
+/** Chooses what a person should do next about a cluster. The planner's rules judge each candidate before it is offered. Pure. */
+
+import {
+  formatChange,
+  formatPreview,
+  formatSteering,
+  type SteeringRequest,
+} from "../../shared/advice/format-request.ts";
+import { listNames } from "../../shared/document/nearest.ts";
+import { capitalize } from "../../shared/text.ts";
+import { describeVerb } from "../../shared/verbs.ts";
+import { isResting } from "../orders/occupancy.ts";
+import type { Order } from "../orders/order.ts";
+import { isHostOrder } from "../orders/order-events.ts";
+import type { OrderScope } from "../orders/plans/scope.ts";
+import { PATCH_JOB } from "../plan/drain/drained-nodes.ts";
+import { partsOf } from "../plan/phases/phases.ts";
+import type { DrainedHost, PlannedNode, PlanOptions, Refusal } from "../plan/plan-types.ts";
+import { listUndoRequests } from "../plan/tasks/choose-undo.ts";
+import { hasHadTask, listUndoable, type TaskChange } from "../plan/unfinished/changes.ts";
+import { describeUnfinished } from "../plan/unfinished/describe-unfinished.ts";
+import {
+  findHostDrain,
+  isUnfinishedChange,
+  listHostDrains,
+  listTrials,
+  listUnfinished,
+} from "../plan/unfinished/unfinished.ts";
+import { WINDOW_RULE } from "../windows/window-rule.ts";
+import { addLeaderlessWays, isBack, isWantedDown, keepRestrictions, listStarts, NO_OPTIONS } from "./bring-back.ts";
+import { type ClusterNow, type FleetState, findJob, isDone, isOrder, listWork, type Work } from "./fleet-state.ts";
+import { findLastWork, listResumeStages } from "./resume-job.ts";
+import { listFailedTasks, type Stage } from "./resume-run.ts";
+
+export interface NextStep {
+  readonly command: string;
+  /** What it does, or what stands in the way. */
+  readonly says: string;
+  /** `override`: a rule must be waived. `repair`: somebody must work by hand first. `wait`: other work has the cluster. */
+  readonly needs: "" | "override" | "repair" | "wait";
+  readonly risk?: string;
+  /** The request that the command plans, if it plans one. */
+  readonly request?: OrderScope;
+}
+
+/** The refusals that a request would meet now. */
+export type Judge = (request: OrderScope) => readonly Refusal[];
+
+interface Candidate {
+  /** Best first. */
+  readonly requests: readonly Stage[];
+  readonly describe: (request: Stage) => string;
+  /** Missing: the request is typed as it is. */
+  readonly steering?: Extract<SteeringRequest, { do: "resume" | "undo" }>;
+  readonly risk?: string;
+}
+
+/** Waiving these is a matter of timing. Any other override may cost data, so it is named with its risk, and never made the command. */
+const ADVISABLE_OVERRIDES: readonly string[] = ["host-drained", WINDOW_RULE];
+
+/** The way on first, then the ways back. Empty if there is nothing to do. Without a judge, only a plan is advised. */
+export function listNextSteps(fleet: FleetState, now: ClusterNow, judge: Judge | null): NextStep[] {
+  const waiting = findWait(fleet, now);
+  if (waiting) return [waiting];
+  const [latest] = listWork(fleet, now);
+  const changes = listUnfinished(now).filter(isUnfinishedChange);
+  const ofPatches = listHostDrains(now).flatMap(({ job, by }) =>
+    fleet.orders.filter(({ id }) => job === PATCH_JOB && id === by),
+  );
+  const jobs = [
+    ...new Set([
+      ...(latest ? [findJob(latest)] : []),
+      ...changes.map(({ job }) => findJobOf(fleet, job)).reverse(),
+      ...ofPatches.map(findJob),
+    ]),
+  ];
+  const forward = [
+    ...jobs.map((job) => offerResume(fleet, now, job, job === (latest && findJob(latest)))),
+    offerNewTrial(now),
+    offerStart(now, latest),
+    ...listHostDrains(now).map(offerReturn),
+  ];
+  if (!judge) return forward.flatMap(offerPreview).slice(0, 1);
+  const backward = [
+    ...jobs.slice(0, 1).map((job) => offerUndo(now, job, changes.length > 0)),
+    offerReversal(now, latest),
+  ];
+  const first = chooseFirst(forward, judge) ?? offerAcceptance(now);
+  const others = first ? backward.flatMap((candidate) => findAccepted(candidate, judge) ?? []) : [];
+  return first ? [first, ...others.filter(({ command }) => command !== first.command)] : [];
+}
+
+/** For a change that begins anew although the cluster's latest work, of the same verb, could be continued. */
+export function warnOfRepeat(fleet: FleetState, cluster: string, verb: string): string[] {
+  const now = describeVerb(verb).isChange ? fleet.readCluster(cluster) : undefined;
+  const [latest] = now ? listWork(fleet, now) : [];
+  if (!now || !latest) return [];
+  const job = findJob(latest);
+  if (findLastWork(fleet, now, job)?.verb !== verb || listResumeStages(fleet, now, job).length === 0) return [];
+  const resume = formatSteering({ do: "resume", target: job });
+  return [`${job} is unfinished, and this ${verb} begins again. To do only what is left: ${resume}`];
+}
+
+/** The start of nodes that are down although the paused order does not hold them. Its next step may need them. */
+export function findPrerequisite(order: Order, clusters: readonly ClusterNow[], judge: Judge): NextStep | undefined {
+  const isOfHosts = isHostOrder(order.verb) || order.verb === "roll";
+  const fallen = clusters.filter(
+    (now) =>
+      isOfHosts &&
+      !order.options.outage?.includes(now.cluster.name) &&
+      now.runs.every(({ life }) => life.is === "ended") &&
+      listMissing(now).some(({ node }) => !isWantedDown(now, node)),
+  );
+  const step = chooseFirst(
+    fallen.map((now) => offerStart(now, order)),
+    judge,
+  );
+  return step?.needs === "repair" ? undefined : step;
+}
+
+/** A host's patch is on record under its order, which may have resumed another. */
+function findJobOf({ orders }: FleetState, id: string): string {
+  const order = orders.find((one) => one.id === id);
+  return order ? findJob(order) : id;
+}
+
+function findWait({ orders }: FleetState, now: ClusterNow): NextStep | undefined {
+  const { name } = now.cluster;
+  const run = now.runs.find(({ life }) => life.is !== "ended");
+  const open =
+    run ?? orders.find((one) => one.life.is !== "ended" && one.clusters.includes(name) && !isResting(one, name));
+  if (open?.life.is === "paused") return { command: `muster why ${open.id}`, says: `${open.id} is paused`, needs: "" };
+  if (open) return { command: `muster watch ${open.id}`, says: `Wait for the end of ${open.id}`, needs: "wait" };
+  const running = listUnfinished(now, { kind: "command" }).find(({ command }) => command.boot === undefined);
+  return running && { command: `muster tasks ${name}`, says: `Wait: ${describeUnfinished(running)}`, needs: "wait" };
+}
+
+function chooseFirst(candidates: readonly Candidate[], judge: Judge): NextStep | undefined {
+  for (const find of [findAccepted, findOverridable, explainRefusal])
+    for (const candidate of candidates) {
+      const step = find(candidate, judge);
+      if (step) return step;
+    }
+  return undefined;
+}
+
+function findAccepted(candidate: Candidate, judge: Judge): NextStep | undefined {
+  const request = candidate.requests.find((one) => judge(one).length === 0);
+  return request && buildStep(candidate, request);
+}
+
+function findOverridable(candidate: Candidate, judge: Judge): NextStep | undefined {
+  for (const request of candidate.requests) {
+    const refused = judge(request);
+    if (!refused.every(({ rule, override }) => override !== null && ADVISABLE_OVERRIDES.includes(rule))) continue;
+    const overrides = [...new Set(refused.flatMap(({ override }) => override ?? []))];
+    const waived = { ...request, options: { ...request.options, overrides } };
+    if (judge(waived).length > 0) continue;
+    const step = buildStep(candidate, waived);
+    const says = `Only an override leads on, because ${refused[0]?.message}. ${step.says}`;
+    const isOfWindow = overrides.includes(WINDOW_RULE);
+    const risks = refused.flatMap(({ rule, risk }) =>
+      rule === WINDOW_RULE ? "acts outside the maintenance windows" : (risk ?? []),
+    );
+    const command = isOfWindow ? `${step.command} --reason "..."` : step.command;
+    return { ...step, command, says, needs: "override", risk: `This ${[...new Set(risks)].join(", and ")}` };
+  }
+  return undefined;
+}
+
+/** Its command only shows the plan, with every refusal. */
+function explainRefusal(candidate: Candidate, judge: Judge): NextStep | undefined {
+  const [preview] = offerPreview(candidate);
+  const request = preview?.request;
+  const [refusal] = request ? judge(request) : [];
+  if (!request || !refusal) return undefined;
+  const { message, passesWhen } = refusal;
+  return {
+    ...preview,
+    says: `The ${request.verb} is refused for now: ${message.replace(/\.$/, "")}. It passes when ${passesWhen}`,
+    needs: "repair",
+    ...(refusal.override && refusal.risk && { risk: `Overriding ${refusal.rule} instead ${refusal.risk}` }),
+  };
+}
+
+function offerPreview({ requests: [request], steering }: Candidate): NextStep[] {
+  if (!request) return [];
+  const command = steering ? `${formatSteering(steering)} --dry-run` : formatPreview(request);
+  return [{ command, says: `Shows whether ${describeStage(request)} would pass`, needs: "", request }];
+}
+
+function buildStep({ steering, describe, risk }: Candidate, request: Stage): NextStep {
+  const { overrides } = request.options;
+  const command = steering ? formatSteering({ ...steering, overrides }) : formatChange(request);
+  return { command, says: describe(request), needs: "", request, ...(risk && { risk }) };
+}
+
+function offerResume(fleet: FleetState, now: ClusterNow, job: string, isLatest: boolean): Candidate {
+  const describe = (stage: Stage): string => {
+    const isRepeating = stage.verb !== "start" || stage.options.whileDown || stage.options.after;
+    const failed = isRepeating && !stage.options.undo ? listFailedTasks(now, job) : [];
+    const again = failed.length > 0 ? `. It runs ${failed.join(" and ")} again, so remove the cause first` : "";
+    return `Continues ${job} with ${describeStage(stage)}${again}`;
+  };
+  const target = isLatest ? now.cluster.name : job;
+  const stages = listResumeStages(fleet, now, job);
+  const wasStopped = !isLatest && now.nodes.every(({ node }) => isWantedDown(now, node));
+  return {
+    requests: wasAccepted(now, job, stages) ? [] : stages,
+    describe,
+    steering: { do: "resume", target },
+    ...(wasStopped && { risk: `This starts ${now.cluster.name}, which was stopped on purpose since` }),
+  };
+}
+
+/** A person has closed the job's change as it is: a resume would still run a task that the record no longer asks for. */
+function wasAccepted(now: ClusterNow, job: string, stages: readonly Stage[]): boolean {
+  if (listUnfinished(now).some((one) => isUnfinishedChange(one) && one.job === job)) return false;
+  const changes = now.facts.changes?.filter((change) => change.job === job && !change.isUndo) ?? [];
+  return stages.some(({ options }) => {
+    const nodes = options.nodes?.length ? options.nodes : now.nodes.map(({ node }) => node);
+    const lacks = ({ task }: TaskChange, node: string): boolean =>
+      !options.without.includes(node) && !hasHadTask(changes, job, { name: task, isUndo: false }, node);
+    const asked = changes.filter((change) => options[change.moment] === change.task && change.pending.length === 0);
+    return !options.hosts && asked.some((change) => nodes.some((node) => lacks(change, node)));
+  });
+}
+
+/** "the roll of b, c", "the start of db, then the patch" */
+export function describeStage({ verb, clusters, options, afterwards }: Stage): string {
+  const subjects = [options.nodes, options.hosts, clusters].find((names) => names?.length) ?? [];
+  const what = options.undo ? `undo, by a ${verb}` : verb;
+  return `the ${what} of ${listNames(subjects)}${afterwards ? `, then ${afterwards}` : ""}`;
+}
+
+function offerNewTrial(now: ClusterNow): Candidate {
+  const nodes = Object.entries(listTrials(now)).flatMap(([node, { is }]) => (is === "failed" ? node : []));
+  const isWanted =
+    nodes.length > 0 &&
+    partsOf(now.definition, "roll")[0] === "roll" &&
+    !nodes.every((node) => isWantedDown(now, node));
+  const options = { ...NO_OPTIONS, nodes: Object.keys(listTrials(now)) };
+  return {
+    requests: isWanted ? [{ verb: "roll", clusters: [now.cluster.name], options }] : [],
+    describe: () => `Once the cause is removed, gives ${listNames(nodes)} a new trial`,
+  };
+}
+
+const readOptions = (work: Work | undefined): PlanOptions =>
+  (work && (isOrder(work) ? work.options : work.left?.options)) ?? NO_OPTIONS;
+
+const listMissing = (now: ClusterNow): PlannedNode[] =>
+  now.nodes.filter(({ node, host }) => !isBack(now, node) && !findHostDrain(now, host));
+
+function offerStart(now: ClusterNow, latest: Work | undefined): Candidate {
+  const missing = listMissing(now);
+  const isStopped = now.nodes.every(({ node, isNow }) => isNow === "stopped" && isWantedDown(now, node));
+  // An unfinished change on a stopped cluster still needs a way on.
+  const isWanted =
+    missing.some(({ isNow }) => isNow !== "unknown") &&
+    (!isStopped || listUnfinished(now, { effect: "raisesAlarm" }).some(({ kind }) => kind !== "debt"));
+  const options = {
+    ...keepRestrictions(readOptions(latest)),
+    without: [],
+    ...(latest && "isManual" in latest && { manual: true }),
+  };
+  return {
+    requests: isWanted ? addLeaderlessWays(now, listStarts(now, options)) : [],
+    describe: (request) => {
+      const nodes = missing.filter(({ node }) => !request.options.without.includes(node));
+      const first = request.verb === "start" ? "Brings" : "Stops the nodes that run without a leader, and brings";
+      return `${first} back ${listNames(nodes.map(({ node }) => node))}`;
+    },
+  };
+}
+
+const offerReturn = ({ host, job }: Pick<DrainedHost, "host" | "job">): Candidate => ({
+  requests: [
+    {
+      verb: "return",
+      clusters: [],
+      options: { ...NO_OPTIONS, hosts: [host], ...(job && job !== PATCH_JOB && { job }) },
+    },
+  ],
+  describe: () => `Once all work on ${host} has ended, brings its nodes back`,
+});
+
+function offerUndo(now: ClusterNow, job: string, isUnfinished: boolean): Candidate {
+  const isPossible = isUnfinished && listUndoable(now.facts.changes, job).length > 0;
+  return {
+    requests: isPossible ? listUndoRequests(now, job).map((one) => ({ ...one, clusters: [now.cluster.name] })) : [],
+    describe: () => `Undoes the tasks of ${job} instead`,
+    steering: { do: "undo", target: job },
+    risk: "Going back to an older release can lose data",
+  };
+}
+
+const REVERSALS: ReadonlyMap<string, string> = new Map(
+  Object.entries({ stop: "start", start: "stop", drain: "return" }),
+);
+
+function offerReversal(now: ClusterNow, latest: Work | undefined): Candidate {
+  const verb = latest && !isDone(latest) && findJob(latest) === latest.id ? REVERSALS.get(latest.verb) : undefined;
+  const given = readOptions(latest);
+  const subject =
+    verb === "return"
+      ? { clusters: [], options: { ...NO_OPTIONS, hosts: given.hosts ?? [], job: given.job ?? "" } }
+      : { clusters: [now.cluster.name], options: keepRestrictions(given) };
+  return { requests: verb ? [{ verb, ...subject }] : [], describe: () => `Reverses the ${latest?.verb} instead` };
+}
+
+/** For a change whose job can no longer be continued. */
+function offerAcceptance(now: ClusterNow): NextStep | undefined {
+  const change = listUnfinished(now).find(isUnfinishedChange);
+  return (
+    change && {
+      command: formatSteering({ do: "accept-change", target: now.cluster.name, job: change.job }),
+      says: `${capitalize(describeUnfinished(change))}. Finish or undo that by hand first; this command then closes it`,
+      needs: "repair",
+      risk: "Its nodes may then be started on whatever was left",
+    }
+  );
+}

@@ -1,0 +1,57 @@
+/** All that advice is chosen from, and which runs and orders belong to one job. Pure. */
+
+import type { Cluster } from "../../shared/cluster/cluster.ts";
+import type { Definition } from "../../shared/definition/schema.ts";
+import { isStanding } from "../approvals/approval.ts";
+import type { WantedRecord } from "../autostart/wanted-record.ts";
+import type { ObservationReader } from "../observations/observation-reader.ts";
+import type { Order } from "../orders/order.ts";
+import type { PlannedNode } from "../plan/plan-types.ts";
+import type { ClusterFacts } from "../plan/unfinished/unfinished.ts";
+import type { RunOutline } from "../run/earlier/run-outline.ts";
+import { nameJob } from "../run/model/evolve-changes.ts";
+
+export interface ClusterNow extends ClusterFacts {
+  readonly definition: Definition;
+  readonly nodes: readonly PlannedNode[];
+  readonly readObservation: ObservationReader;
+  readonly wanted: WantedRecord;
+  /** Those that are remembered, newest first. */
+  readonly runs: readonly RunOutline[];
+}
+
+export interface FleetState {
+  readonly clusters: readonly { readonly cluster: Cluster }[];
+  /** Undefined for a cluster that was removed, or whose file cannot be used. */
+  readonly readCluster: (name: string) => ClusterNow | undefined;
+  /** Those that are remembered, newest first. */
+  readonly orders: readonly Order[];
+}
+
+export type Work = RunOutline | Order;
+
+export const isOrder = (work: Work): work is Order => "steps" in work;
+
+/** A resume and an undo belong to the job that they continue. */
+export const findJob = (work: Work): string =>
+  isOrder(work) ? nameJob({ ...work, order: null }) : (work.job ?? work.order?.id ?? work.id);
+
+export const isDone = ({ life }: Work): boolean => life.is === "ended" && life.how === "done";
+
+/** What people have asked of a cluster, newest first. An order stands for its runs. */
+export function listWork({ orders }: FleetState, { cluster, runs }: ClusterNow): Work[] {
+  const own = orders.filter(({ clusters, approval }) => clusters.includes(cluster.name) && !isStanding(approval));
+  const work: Work[] = [];
+  // Run numbers decide, because the clock may have been set.
+  for (const run of runs) {
+    const index = run.order
+      ? own.findIndex(({ id }) => id === run.order?.id)
+      : own.findLastIndex(({ startedAtMs }) => startedAtMs > run.startedAtMs);
+    work.push(...own.splice(0, index + 1));
+    if (!run.order && !run.isUnattended) work.push(run);
+  }
+  return [...work, ...own];
+}
+
+export const readState = ({ nodes }: ClusterNow, name: string): PlannedNode["isNow"] =>
+  nodes.find(({ node }) => node === name)?.isNow ?? "unknown";

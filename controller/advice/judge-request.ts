@@ -1,0 +1,69 @@
+/** What the planner's rules say of a request, on the observations at hand. What only a new probe could show refuses nothing. Pure. */
+
+import type { ObservationReader } from "../observations/observation-reader.ts";
+import { dependentsOf, needsOf, needsRefusals, relateCluster } from "../orders/needs.ts";
+import { isHostOrder } from "../orders/order-events.ts";
+import { listNodesOn, type OrderScope, omitPower, resolveScope, selectRunOptions } from "../orders/plans/scope.ts";
+import { applyOverrides } from "../plan/checks/overrides.ts";
+import { plan } from "../plan/create-plan.ts";
+import { canDrain } from "../plan/drain/roll-halves.ts";
+import type { PlanOptions, Refusal } from "../plan/plan-types.ts";
+import { resolvePlanOptions, withRunOptions } from "../plan/run-options.ts";
+import { narrowToUndo } from "../plan/tasks/wanted-tasks.ts";
+import { applyWindowRule } from "../windows/window-rule.ts";
+import type { ClusterNow, FleetState } from "./fleet-state.ts";
+
+/** Throws MusterError if the request does not fit the fleet. */
+export function judgeRequest(fleet: FleetState, request: OrderScope, wallMs: number): Refusal[] {
+  const scope = isHostOrder(request.verb) ? resolveScope(request, fleet.clusters) : request;
+  // Its hosts are off, and each start is planned once they answer.
+  if (scope.options.powerOn) return [];
+  return scope.clusters.flatMap((name) => {
+    const now = fleet.readCluster(name);
+    if (!now) return [];
+    const { verb, options } = selectRun(scope, now);
+    const ofNeeds = applyOverrides(judgeNeeds(fleet, name, verb, scope.clusters), options.overrides);
+    return [...judgeRun(now, verb, options, wallMs), ...ofNeeds.refused];
+  });
+}
+
+/** The run that stands for the request in one cluster, as in the plan of an order. */
+function selectRun(scope: OrderScope, { cluster, definition }: ClusterNow): { verb: string; options: PlanOptions } {
+  const { verb, options } = scope;
+  if (!isHostOrder(verb)) return { verb, options: omitPower(options) };
+  const isOutage = verb === "patch" && (options.outage?.includes(cluster.name) || !canDrain(definition));
+  const nodes = isOutage ? [] : listNodesOn(cluster, options.hosts ?? []);
+  const ofPatch = isOutage ? "restart" : "roll";
+  return { verb: verb === "patch" ? ofPatch : verb, options: selectRunOptions(scope, cluster, nodes) };
+}
+
+function judgeRun(now: ClusterNow, verb: string, typed: PlanOptions, wallMs: number): readonly Refusal[] {
+  const { definition, facts } = now;
+  const cluster = withRunOptions(now.cluster, definition, typed.set);
+  const request = { cluster, definition, verb, facts, options: resolvePlanOptions(cluster, definition, typed) };
+  const options = narrowToUndo(request);
+  const made = plan({ ...request, options, readObservation: forgetOldResults(now), probing: "capture", wallMs });
+  return applyWindowRule(made, cluster, options, null, wallMs).refused;
+}
+
+/** Heartbeats renew only some probes. An old result of another counts as missing, unless the whole node is unknown. */
+function forgetOldResults({ readObservation, nodes }: ClusterNow): ObservationReader {
+  const unknown = new Set(nodes.flatMap(({ node, isNow }) => (isNow === "unknown" ? node : [])));
+  return (node, probe) => {
+    const reading = readObservation(node, probe);
+    if (reading.seen || (reading.why !== "stale" && reading.why !== "not-looked")) return reading;
+    return { ...reading, why: unknown.has(node) ? "stale" : "not-looked" };
+  };
+}
+
+function judgeNeeds(fleet: FleetState, name: string, verb: string, handled: readonly string[]): Refusal[] {
+  const needs = needsOf(fleet.clusters.map(({ cluster }) => cluster));
+  const relate = (names: readonly string[]) =>
+    names
+      .flatMap((other) => (handled.includes(other) ? [] : (fleet.readCluster(other) ?? [])))
+      .map((now) => relateCluster(now, now.nodes, now.runs.find(({ life }) => life.is !== "ended")?.id ?? null));
+  return needsRefusals(verb, name, {
+    dependents: relate(dependentsOf(needs, name)),
+    needs: relate(needs.get(name) ?? []),
+  });
+}

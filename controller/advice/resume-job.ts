@@ -1,0 +1,88 @@
+/** What is left of a job, from its runs and orders and from the present state. Pure. */
+
+import { listNames } from "../../shared/document/nearest.ts";
+import { isRun, type Order } from "../orders/order.ts";
+import { isSettled } from "../orders/steps.ts";
+import { listUndoRequests } from "../plan/tasks/choose-undo.ts";
+import { listUndoable } from "../plan/unfinished/changes.ts";
+import { addLeaderlessWays, keepRestrictions, listStarts, NO_OPTIONS } from "./bring-back.ts";
+import { type ClusterNow, type FleetState, findJob, isDone, isOrder, listWork, type Work } from "./fleet-state.ts";
+import { continueOrder, listOwnClusters, wasStartedSince } from "./resume-order.ts";
+import { addAfterwards, continueRun, inheritOptions, listHalfDoneTasks, type Stage } from "./resume-run.ts";
+
+const isUndo = (work: Work): boolean => Boolean(isOrder(work) ? work.options.undo : work.isUndo);
+
+/** The job's last run or order in this cluster, apart from the starts that only brought nodes back for it. */
+export function findLastWork(fleet: FleetState, now: ClusterNow, job: string): Work | undefined {
+  const own = listWork(fleet, now).filter((work) => findJob(work) === job);
+  return own.find(({ verb }) => verb !== "start") ?? own[0];
+}
+
+/** The requests that could continue the job now, best first. Empty if nothing is left. `now`: any of its clusters. */
+export function listResumeStages(fleet: FleetState, now: ClusterNow, job: string): Stage[] {
+  const last = findLastWork(fleet, now, job);
+  if (last && isUndo(last)) return continueUndo(now, last);
+  const order = fleet.orders.findLast((one) => findJob(one) === job);
+  const stages = order?.verb === "roll" ? continueRolls(fleet, order) : continueWork(fleet, now, last);
+  if (stages.length > 0) return addLeaderlessWays(now, stages);
+  // A node that was skipped at its task is all that a finished job has left.
+  const tasks = listHalfDoneTasks(now, job);
+  return tasks.whileDown ? listStarts(now, { ...NO_OPTIONS, ...tasks, resumes: job }) : [];
+}
+
+function continueWork(fleet: FleetState, now: ClusterNow, work: Work | undefined): Stage[] {
+  if (work?.life.is !== "ended" || isDone(work)) return [];
+  if (isOrder(work)) return continueOrder(fleet, work);
+  const { verb, left } = work;
+  return left ? continueRun(now, { job: findJob(work), verb, left, wasStartedSince: wasStartedSince(now, work) }) : [];
+}
+
+function continueUndo(now: ClusterNow, work: Work): Stage[] {
+  const job = findJob(work);
+  const given = isOrder(work) ? work.options : work.left?.options;
+  if (!given || isDone(work)) return [];
+  const { without: _, ...attendance } = keepRestrictions(given);
+  const starts = wasStartedSince(now, work) ? [] : listStarts(now, { ...keepRestrictions(given), resumes: job });
+  if (listUndoable(now.facts.changes, job).length === 0) return starts;
+  const undos = listUndoRequests(now, job).map(({ verb, options }) => ({
+    verb,
+    clusters: [now.cluster.name],
+    options: { ...options, ...attendance },
+  }));
+  return [...undos, ...addAfterwards(starts, "the undo")];
+}
+
+/** `first`: the order that began the job. Each of its clusters continues alone, in the same sequence. */
+function continueRolls(fleet: FleetState, first: Order): Stage[] {
+  const [next, ...later] = listOwnClusters(first).flatMap((name) => {
+    const now = fleet.readCluster(name);
+    const last = now && findLastWork(fleet, now, first.id);
+    if (!now || !last) return [];
+    const stages = isOrder(last) ? continueRollSteps(now, last) : continueWork(fleet, now, last);
+    return stages.length > 0 ? { name, stages } : [];
+  });
+  if (!next || later.length === 0) return next?.stages ?? [];
+  return addAfterwards(next.stages, `the roll of ${listNames(later.map(({ name }) => name))}`);
+}
+
+/** An order that waits for windows has a run for each turn; any other has one for the cluster. */
+function continueRollSteps(now: ClusterNow, order: Order): Stage[] {
+  const job = findJob(order);
+  const steps = order.steps.filter(isRun).filter(({ cluster }) => cluster === now.cluster.name);
+  const unfinished = steps.filter((step) => !isSettled(step));
+  if (order.life.is !== "ended" || unfinished.length === 0) return [];
+  const begun = unfinished.flatMap(({ runs }) => runs.at(-1)?.left ?? []);
+  const turns = unfinished.flatMap(({ runs, nodes }) => runs.at(-1)?.left?.turns ?? nodes ?? []);
+  const options = inheritOptions(order.options, job);
+  if (begun.length === 0 && turns.length === 0) return [{ verb: "roll", clusters: [now.cluster.name], options }];
+  const left = {
+    options,
+    turns,
+    hasFinishedTurn: unfinished.length < steps.length || begun.some(({ hasFinishedTurn }) => hasFinishedTurn),
+    progress: Object.assign({}, ...begun.map(({ progress }) => progress)),
+    onceTasks: steps.flatMap(({ tasks = [] }) => tasks.flatMap(({ name, isOnce }) => (isOnce ? name : []))),
+    hasStopped: false,
+    hasPassedCanary: false,
+  };
+  return continueRun(now, { job, verb: "roll", left, wasStartedSince: wasStartedSince(now, order) });
+}

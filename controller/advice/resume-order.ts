@@ -1,0 +1,162 @@
+/** The requests that could continue an ended order, best first. Pure. */
+
+import { dropUnset } from "../../shared/plan-options.ts";
+import { isRun, type Order, type RunStep } from "../orders/order.ts";
+import { listFinishedCommands } from "../orders/plans/patch-progress.ts";
+import { listNodesOn } from "../orders/plans/scope.ts";
+import { isSettled } from "../orders/steps.ts";
+import type { PlanOptions } from "../plan/plan-types.ts";
+import { findHostDrain, listUnfinished } from "../plan/unfinished/unfinished.ts";
+import { keepRestrictions, listStarts } from "./bring-back.ts";
+import { type ClusterNow, type FleetState, findJob, isDone } from "./fleet-state.ts";
+import { addAfterwards, inheritOptions, listHalfDoneTasks, type Stage } from "./resume-run.ts";
+
+/** Not for a roll, which continues cluster by cluster. Empty if nothing is left. */
+export function continueOrder(fleet: FleetState, order: Order): Stage[] {
+  const job = findJob(order);
+  const options = inheritOptions(order.options, job);
+  const clusters = listOwnClusters(order).flatMap((name) => fleet.readCluster(name) ?? []);
+  const names = clusters.map(({ cluster }) => cluster.name);
+  if (clusters.length === 0) return [];
+  switch (order.verb) {
+    case "patch":
+      return continuePatch(fleet, order, clusters, options);
+    case "restart":
+      return continueRestart(order, clusters, options);
+    case "drain":
+      return addStarts({ verb: "drain", clusters: [], options }, clusters, job);
+    case "return": {
+      const hosts = options.hosts?.filter((host) => clusters.some((now) => findHostDrain(now, host))) ?? [];
+      return hosts.length > 0
+        ? addStarts({ verb: "return", clusters: [], options: { ...options, hosts } }, clusters, job)
+        : [];
+    }
+    case "start":
+      return clusters.every((now) => wasStartedSince(now, order)) ? [] : [{ verb: "start", clusters: names, options }];
+    default:
+      return [{ verb: order.verb, clusters: names, options }];
+  }
+}
+
+/** Without the neighbours that only share its hosts, and those that a person has skipped. */
+export function listOwnClusters({ steps }: Order): string[] {
+  const runs = steps.filter(isRun).filter(({ state }) => state !== "skipped");
+  return [...new Set(runs.map(({ cluster }) => cluster))];
+}
+
+/** Whether a start of every node has finished after this run or order began. */
+export function wasStartedSince({ runs }: ClusterNow, work: Pick<Order, "id" | "startedAtMs">): boolean {
+  const index = runs.findIndex(
+    ({ id, order, startedAtMs }) => id === work.id || order?.id === work.id || startedAtMs < work.startedAtMs,
+  );
+  const later = index < 0 ? runs : runs.slice(0, index);
+  return later.some((run) => (run.verb === "start" || run.verb === "restart") && isDone(run) && !run.unverified);
+}
+
+/** Nodes that are down elsewhere come back before the work on a host goes on. `hasFallen`: that work cannot go first. */
+function addStarts(stage: Stage, clusters: readonly ClusterNow[], job: string, hasFallen = false): Stage[] {
+  const options = { ...keepRestrictions(stage.options), resumes: job };
+  const starts = clusters.flatMap((now) => {
+    const without = options.without.filter((name) => now.nodes.some(({ node }) => node === name));
+    const own = listStarts(now, { ...options, without, ...listHalfDoneTasks(now, job) });
+    const isOtherDown = now.nodes.some(({ isNow, host }) => isNow === "stopped" && !findHostDrain(now, host));
+    return isOtherDown ? own : [];
+  });
+  const stages = addAfterwards(starts, `the ${stage.verb}`);
+  if (hasFallen && stages.length > 0) return stages;
+  return stage.verb === "restart" ? [stage, ...stages] : [...stages, stage];
+}
+
+const listSteps = ({ steps }: Order, { cluster }: ClusterNow, verb: string): RunStep[] =>
+  steps.filter(isRun).filter((step) => step.cluster === cluster.name && step.verb === verb);
+
+const lacksTasks = (now: ClusterNow, order: Order): boolean =>
+  listUnfinished(now, { kind: "incomplete" }).some(({ job }) => job === findJob(order));
+
+/** Those that the order was to start, and that are still down or lack a task. */
+function listUnstarted(order: Order, clusters: readonly ClusterNow[]): ClusterNow[] {
+  const isAfterDue = (now: ClusterNow): boolean =>
+    Boolean(order.options.after) &&
+    (lacksTasks(now, order) ||
+      !now.facts.changes?.some(({ job, moment }) => job === findJob(order) && moment === "after"));
+  return clusters.filter((now) => {
+    const hasStopped = listSteps(order, now, "stop").every(isSettled);
+    const isOpen = listSteps(order, now, "start").some((step) => !isSettled(step));
+    return isOpen && (!hasStopped || !wasStartedSince(now, order) || isAfterDue(now));
+  });
+}
+
+const startAgain = (clusters: readonly ClusterNow[], options: PlanOptions): Stage => ({
+  verb: "start",
+  clusters: clusters.map(({ cluster }) => cluster.name),
+  options: {
+    ...keepRestrictions(options),
+    ...(dropUnset({ after: options.after, resumes: options.resumes }) as Partial<PlanOptions>),
+  },
+});
+
+function continueRestart(order: Order, clusters: readonly ClusterNow[], options: PlanOptions): Stage[] {
+  const left = listUnstarted(order, clusters);
+  if (left.length === 0) return [];
+  if (left.every((now) => listSteps(order, now, "stop").every(isSettled))) return [startAgain(left, options)];
+  const canaries = left.flatMap((now) => listSteps(order, now, "roll"));
+  const hasPassed = canaries.length > 0 && canaries.every(isSettled);
+  const restart = {
+    verb: "restart",
+    clusters: left.map(({ cluster }) => cluster.name),
+    options: { ...options, ...(hasPassed && { canary: false, noCanary: true }) },
+  };
+  return addStarts(restart, left, findJob(order));
+}
+
+function continuePatch(fleet: FleetState, order: Order, all: readonly ClusterNow[], options: PlanOptions): Stage[] {
+  const job = findJob(order);
+  const orders = fleet.orders.filter((one) => findJob(one) === job);
+  const finished = listFinishedCommands(orders, all);
+  const hasCommandsLeft = (host: string): boolean =>
+    order.steps.some(
+      (step) =>
+        step.kind === "command" &&
+        step.host === host &&
+        !step.asks &&
+        !isSettled(step) &&
+        !finished.get(host)?.has(step.verb),
+    );
+  const isHeld = (host: string): boolean =>
+    all.some((now) => {
+      const isRolled = listSteps(order, now, "drain").length > 0;
+      const lacksTask = listUnfinished(now, { host, effect: "raisesAlarm" }).some(
+        (one) => one.job === job && (one.kind === "incomplete" || one.kind === "half-changed"),
+      );
+      return isRolled && (lacksTask || orders.some(({ id }) => id === findHostDrain(now, host)?.by));
+    });
+  const hosts = (order.options.hosts ?? []).filter((host) => hasCommandsLeft(host) || isHeld(host));
+  const clusters = all.filter(({ cluster }) => listNodesOn(cluster, hosts).length > 0);
+  const names = clusters.map(({ cluster }) => cluster.name);
+  const unstarted = listUnstarted(order, all).filter((now) => !clusters.includes(now));
+  if (unstarted.length > 0) {
+    const start = startAgain(unstarted, options);
+    return hosts.length > 0 ? addAfterwards([start], "the patch") : [start];
+  }
+  if (clusters.length === 0) return [];
+  const isKnown = (name: string): boolean => clusters.some(({ nodes }) => nodes.some(({ node }) => node === name));
+  const patch = {
+    verb: "patch",
+    clusters: names,
+    options: {
+      ...options,
+      hosts,
+      outage: options.outage?.filter((name) => names.includes(name)) ?? [],
+      without: options.without.filter(isKnown),
+      leader: null,
+    },
+  };
+  // A patch would leave such a cluster stopped.
+  const rolling = clusters.filter((now) => listSteps(order, now, "drain").some(({ work }) => !work?.foundStopped));
+  const hasFallen = rolling.some(
+    (now) =>
+      now.nodes.every(({ isNow }) => isNow !== "up") &&
+      !listSteps(order, now, "drain").some(({ work }) => work?.foundStopped),
+  );
+  return addStarts(patch, rolling, job, hasFallen);
+}

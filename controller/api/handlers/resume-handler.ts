@@ -1,0 +1,117 @@
+/** Finds the request that continues a run or an order that has ended unfinished. Changes nothing. */
+
+import { MusterError } from "../../../shared/errors.ts";
+import type { FollowUpInput } from "../../../shared/wire/generated/muster/controller/v1/FollowUp.ts";
+import { describeStage } from "../../advice/choose-next.ts";
+import { type FleetState, findJob, listWork, type Work } from "../../advice/fleet-state.ts";
+import { listResumeStages } from "../../advice/resume-job.ts";
+import { listOwnClusters } from "../../advice/resume-order.ts";
+import type { Stage } from "../../advice/resume-run.ts";
+import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
+import { isOrderId } from "../../orders/order-events.ts";
+import { needsOrder, resolveScope } from "../../orders/plans/scope.ts";
+import type { PlannedNode, Refusal } from "../../plan/plan-types.ts";
+import { type Answers, type ApiContext, leading, requireFields } from "../context.ts";
+import { adviseOn, readFleetState } from "../messages/next-steps.ts";
+import { encodePlanOptions } from "../messages/plan-options.ts";
+
+export function resumeCalls(context: ApiContext): Pick<Answers, "GetResume"> {
+  return {
+    GetResume: ({ run, overrides }) => leading(context.orchestrator, () => findResume(context, run, overrides)),
+  };
+}
+
+async function findResume(context: ApiContext, name: string, overrides: readonly string[]): Promise<FollowUpInput> {
+  const { orchestrator, clock } = context;
+  requireFields({ run: name });
+  const { work, clusters } = await findWork(orchestrator, name);
+  const job = findJob(work);
+  const open = [
+    ...orchestrator.orders.all().filter((order) => order.life.is !== "ended" && findJob(order) === job),
+    ...clusters
+      .flatMap((cluster) => orchestrator.runs(cluster))
+      .filter((run) => run.life.is !== "ended" && findJob(run) === job),
+  ];
+  if (open.length > 0) return { job, open: open.map(({ id }) => id) };
+  const fleet = await observeFleet(orchestrator, clusters);
+  const [first, ...others] =
+    clusters
+      .flatMap((cluster) => fleet.readCluster(cluster) ?? [])
+      .map((now) => listResumeStages(fleet, now, job))
+      .find((stages) => stages.length > 0)
+      ?.map((stage) => ({ ...stage, options: { ...stage.options, overrides } })) ?? [];
+  if (!first) {
+    const [next] = adviseOn(orchestrator, clusters[0] ?? "", clock.wall());
+    const subject = isOrderId(name) || name === work.id ? job : `${job}, the latest work on ${name},`;
+    throw new MusterError(
+      "wrong-run-state",
+      `${subject} has nothing left to resume${next ? `. Next: ${next.command}` : ""}`,
+    );
+  }
+  const stage = await chooseStage(orchestrator, first, others);
+  return {
+    job,
+    verb: stage.verb,
+    clusters: [...stage.clusters],
+    options: encodePlanOptions(stage.options),
+    ticket: work.ticket,
+    reason: work.reason,
+    says: describeStage(stage),
+    hasMore: stage.afterwards !== undefined,
+  };
+}
+
+/** A cluster's name means the latest work that a person has asked of it. Throws not-found, wrong-run-state. */
+async function findWork(orchestrator: OrchestratorApi, name: string): Promise<{ work: Work; clusters: string[] }> {
+  const fleet = readFleetState(orchestrator);
+  const id = isOrderId(name) ? name : await findRunOrLatest(orchestrator, fleet, name);
+  const work = isOrderId(id)
+    ? orchestrator.orders.find(id)
+    : orchestrator.runs(orchestrator.clusterOf(id)).find((run) => run.id === id);
+  if (!work) {
+    if (isOrderId(id)) await orchestrator.orders.read(id);
+    throw new MusterError("wrong-run-state", `${id} is too old to be resumed; type its command again`);
+  }
+  return { work, clusters: "steps" in work ? listOwnClusters(work) : [work.cluster] };
+}
+
+async function findRunOrLatest(orchestrator: OrchestratorApi, fleet: FleetState, name: string): Promise<string> {
+  const now = fleet.readCluster(name);
+  const [latest] = now ? listWork(fleet, now) : [];
+  if (latest) return latest.id;
+  const { run } = await orchestrator.run(name);
+  return run.order?.id ?? run.id;
+}
+
+/** What is left depends on which nodes run, so they are probed first. */
+async function observeFleet(orchestrator: OrchestratorApi, clusters: readonly string[]): Promise<FleetState> {
+  const usable = clusters.filter((name) => orchestrator.clusters().some(({ cluster }) => cluster.name === name));
+  const observe = async (name: string): Promise<[string, readonly PlannedNode[]]> => [
+    name,
+    await orchestrator.observeNodes(name),
+  ];
+  const observed = new Map(await Promise.all(usable.map(observe)));
+  const fleet = readFleetState(orchestrator);
+  const readCluster: FleetState["readCluster"] = (name) => {
+    const now = fleet.readCluster(name);
+    return now && { ...now, nodes: observed.get(name) ?? now.nodes };
+  };
+  return { ...fleet, readCluster };
+}
+
+/** The first whose plan is accepted, otherwise the first that overrides would let pass. The caller shows its plan. */
+async function chooseStage(orchestrator: OrchestratorApi, first: Stage, others: readonly Stage[]): Promise<Stage> {
+  let overridable: Stage | undefined;
+  for (const stage of others.length > 0 ? [first, ...others] : []) {
+    const refused = await listRefusals(orchestrator, stage);
+    if (refused.length === 0) return stage;
+    if (refused.every(({ override }) => override !== null)) overridable ??= stage;
+  }
+  return overridable ?? first;
+}
+
+async function listRefusals(orchestrator: OrchestratorApi, stage: Stage): Promise<readonly Refusal[]> {
+  if (!needsOrder(stage)) return (await orchestrator.plan(stage.clusters[0] ?? "", stage.verb, stage.options)).refused;
+  const { clusters, verb, options } = resolveScope(stage, orchestrator.clusters());
+  return (await orchestrator.orders.plan(clusters, verb, options)).plans.flatMap(({ refused }) => refused);
+}

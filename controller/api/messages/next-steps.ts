@@ -1,0 +1,131 @@
+/** The next steps for a cluster, judged on the observations at hand. Starts no probe. */
+
+import { isLarge } from "../../../shared/cluster/cluster.ts";
+import { MusterError } from "../../../shared/errors.ts";
+import { sanitize } from "../../../shared/parsers/sanitize.ts";
+import type { NextStepInput } from "../../../shared/wire/generated/muster/controller/v1/NextStep.ts";
+import { findPrerequisite, type Judge, listNextSteps, type NextStep } from "../../advice/choose-next.ts";
+import type { ClusterNow, FleetState } from "../../advice/fleet-state.ts";
+import { judgeRequest } from "../../advice/judge-request.ts";
+import { latestObservations } from "../../observations/observation-store.ts";
+import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
+import type { Order } from "../../orders/order.ts";
+import { listUnfinished } from "../../plan/unfinished/unfinished.ts";
+import { getNodeTable } from "../nodes/node-table.ts";
+import { type CurrentCluster, currentCluster } from "./cluster-state.ts";
+import { encodePlanOptions } from "./plan-options.ts";
+
+/** While no node and no record changes, a status repeats its advice for so long. Rules also read values, such as a lag. */
+const KEPT_MS = 10_000;
+
+interface KeptAdvice {
+  readonly key: string;
+  readonly atMs: number;
+  readonly steps: readonly NextStepInput[];
+}
+
+/** By the known cluster, which a new file replaces. */
+const kept = new WeakMap<object, KeptAdvice>();
+
+export function readFleetState(orchestrator: OrchestratorApi): FleetState {
+  const known = new Map(orchestrator.clusters().map((one) => [one.cluster.name, one]));
+  const read = new Map<string, ClusterNow>();
+  const readCluster = (name: string): ClusterNow | undefined => {
+    const one = known.get(name);
+    if (!one || read.has(name)) return read.get(name);
+    const { cluster, definition } = one;
+    const now = {
+      cluster,
+      definition,
+      facts: orchestrator.facts(name),
+      nodes: currentCluster(orchestrator, one).nodes,
+      wanted: orchestrator.readWanted(name),
+      runs: orchestrator.runs(name),
+      readObservation: latestObservations(orchestrator.observations, name, orchestrator.now(), definition),
+    };
+    read.set(name, now);
+    return now;
+  };
+  return { clusters: [...known.values()], readCluster, orders: orchestrator.orders.all() };
+}
+
+function createJudge(fleet: FleetState, wallMs: number): Judge {
+  const judged = new Map<string, ReturnType<Judge>>();
+  return (request) => {
+    const key = JSON.stringify(request);
+    if (!judged.has(key)) judged.set(key, judgeSafely(fleet, request, wallMs));
+    return judged.get(key) ?? [];
+  };
+}
+
+/** A cluster file may have changed since a job began, so that its options no longer fit. */
+function judgeSafely(...question: Parameters<typeof judgeRequest>): ReturnType<Judge> {
+  try {
+    return judgeRequest(...question);
+  } catch (error) {
+    if (!(error instanceof MusterError)) throw error;
+    return [{ rule: error.code, message: error.message, passesWhen: "the request fits the cluster", override: null }];
+  }
+}
+
+/** The way on first. Empty if there is nothing to do. */
+export function adviseOn(orchestrator: OrchestratorApi, name: string, wallMs: number): readonly NextStepInput[] {
+  const known = orchestrator.clusters().find(({ cluster }) => cluster.name === name);
+  if (!known) return [];
+  const current = currentCluster(orchestrator, known);
+  const steps = chooseSteps(orchestrator, current, wallMs).map(nextStepView);
+  kept.set(known, { key: describeSituation(orchestrator, current), atMs: orchestrator.now(), steps });
+  return steps;
+}
+
+function chooseSteps(orchestrator: OrchestratorApi, { known, autostart }: CurrentCluster, wallMs: number): NextStep[] {
+  const { name } = known.cluster;
+  const isComingBack = autostart?.state === "starting" || (autostart?.state === "waiting" && !autostart.waitsForPerson);
+  if (isComingBack) return [{ command: `muster runs ${name}`, says: `Wait: ${autostart.sentence}`, needs: "wait" }];
+  const fleet = readFleetState(orchestrator);
+  const now = fleet.readCluster(name);
+  // One plan of such a cluster would hold up every other call.
+  return now ? listNextSteps(fleet, now, isLarge(known.cluster) ? null : createJudge(fleet, wallMs)) : [];
+}
+
+/** For an alarm. The status of a large fleet plans nothing, and points to the screen that does. */
+export function findAdvice(
+  orchestrator: OrchestratorApi,
+  current: CurrentCluster,
+  wallMs: number,
+): NextStepInput | undefined {
+  const { name } = current.known.cluster;
+  const known = kept.get(current.known);
+  const isValid = known && orchestrator.now() - known.atMs < KEPT_MS;
+  if (isValid && known.key === describeSituation(orchestrator, current)) return known.steps[0];
+  if (getNodeTable(orchestrator).isUpdatedInBackground) return { command: `muster why ${name}` };
+  return adviseOn(orchestrator, name, wallMs)[0];
+}
+
+function describeSituation(orchestrator: OrchestratorApi, { known, nodes, autostart, open }: CurrentCluster): string {
+  const { cluster } = known;
+  const unfinished = listUnfinished({ cluster, facts: orchestrator.facts(cluster.name) });
+  return JSON.stringify([
+    nodes.map(({ isNow }) => isNow),
+    unfinished.map((one) => [one.kind, one.job, one.nodes.length, one.kind === "open-work" && one.work.isIdle]),
+    [autostart?.state, open?.run.life.is, orchestrator.results(cluster.name)],
+  ]);
+}
+
+/** What must be done before a paused order can go on. */
+export function adviseOnOrder(orchestrator: OrchestratorApi, order: Order, wallMs: number): NextStep | undefined {
+  const fleet = readFleetState(orchestrator);
+  const small = order.clusters
+    .flatMap((name) => fleet.readCluster(name) ?? [])
+    .filter(({ cluster }) => !isLarge(cluster));
+  return findPrerequisite(order, small, createJudge(fleet, wallMs));
+}
+
+function nextStepView({ command, says, needs, risk = "", request }: NextStep): NextStepInput {
+  const planned = request && {
+    verb: request.verb,
+    clusters: [...request.clusters],
+    options: encodePlanOptions(request.options),
+  };
+  return { command, says: sanitize(says), needs, risk: sanitize(risk), ...planned };
+}

@@ -1,0 +1,156 @@
+/** What a person can do about an order that is paused, or has ended unfinished. */
+
+import { formatPreview } from "../../../shared/advice/format-request.ts";
+import { sanitize } from "../../../shared/parsers/sanitize.ts";
+import type { ChoiceInput } from "../../../shared/wire/generated/muster/controller/v1/Choice.ts";
+import type { OrderInput as OrderMessage } from "../../../shared/wire/generated/muster/controller/v1/Order.ts";
+import type { PauseInput } from "../../../shared/wire/generated/muster/controller/v1/Pause.ts";
+import type { OrchestratorApi } from "../../orchestrator/orchestrator-api.ts";
+import type { OrderLife, OrderStep, RunStep } from "../../orders/order.ts";
+import { findCommand, isPower, listRuns, type Order } from "../../orders/order.ts";
+import { isHostOrder } from "../../orders/order-events.ts";
+import { mayCutPower } from "../../orders/steps.ts";
+import { selectRunFlags } from "../../plan/repeat-request.ts";
+import { askFor } from "../../run/choice.ts";
+import { adviseOn, adviseOnOrder } from "./next-steps.ts";
+
+type Pause = Extract<OrderLife, { is: "paused" }>;
+
+export function pauseView(order: Order, pause: Pause): PauseInput {
+  const { rule, reason, atMs } = pause;
+  const step = order.steps[pause.step ?? -1];
+  const choices = [
+    ...(isHostOrder(order.verb) || (step && step.kind !== "run")
+      ? listHostChoices(order, step)
+      : listClusterChoices(order, step)),
+    ...(rule === "asked" ? [] : listHardOffChoices(order, pause)),
+  ];
+  return {
+    rule,
+    reason: sanitize(reason),
+    sinceMs: atMs,
+    choices: choices.map((one) => (rule === "asked" && one.asks === "resume" ? { ...one, does: "resume" } : one)),
+  };
+}
+
+function listClusterChoices({ id, options }: Order, step: RunStep | undefined): ChoiceInput[] {
+  const about = step
+    ? [
+        {
+          does: `see why, and fix ${step.cluster} by hand`,
+          command: formatPreview({
+            verb: step.verb,
+            clusters: [step.cluster],
+            options: selectRunFlags({ ...options, ...(step.nodes && { nodes: step.nodes }), overrides: [] }),
+          }),
+          follows: "then resume",
+        },
+      ]
+    : [];
+  const skip = step
+    ? [
+        {
+          does: `leave the ${step.verb} of ${step.cluster} out`,
+          ...askFor({ do: "skip", target: id, node: step.cluster }),
+          follows: `${step.cluster} stays as it is now, and later steps check it like any other cluster`,
+        },
+      ]
+    : [];
+  return [
+    ...about,
+    { does: "continue; a failed step is planned again", ...askFor({ do: "resume", target: id }), follows: "" },
+    ...skip,
+    {
+      does: "end the order here",
+      ...askFor({ do: "abort", target: id }),
+      follows: "open runs continue; nothing is undone",
+    },
+  ];
+}
+
+const listHardOffChoices = (order: Order, { rule, step }: Pause): ChoiceInput[] =>
+  order.steps
+    .filter(isPower)
+    .filter((one) => mayCutPower(order, one) && (rule === "still-on" || step === one.index))
+    .map(({ host }) => ({
+      does: `cut the power of ${host}`,
+      ...askFor({ do: "hard-off", target: order.id, node: host }),
+      follows: "its nodes were seen stopped, but whatever its disks have not written yet is lost",
+    }));
+
+function listHostChoices({ id, verb }: Order, step: OrderStep | undefined): ChoiceInput[] {
+  const isOpen = step && findCommand(step)?.life.is === "running";
+  const skip = {
+    does: `continue without ${step?.host}`,
+    ...askFor({ do: "skip", target: id, node: step?.host ?? "" }),
+    follows:
+      step?.kind === "power"
+        ? step.verb === "power-off"
+          ? "it may stay on, and whatever runs there crashes if its power is cut"
+          : "it may stay off, and then its nodes cannot be started"
+        : step?.asks
+          ? "it is not patched, and its nodes keep running"
+          : isOpen || step?.verb === "return"
+            ? "it stays drained, and counts as down"
+            : "its nodes run again, without a further patch or reboot",
+  };
+  const maySkip =
+    step?.kind === "power" || (verb === "patch" && step?.host && !(isOpen && !step.asks && step.unit !== step.host));
+  return [
+    { does: "see what ran, and its output", command: `muster log ${id}`, follows: "" },
+    {
+      does: isOpen ? "wait again, with the same timeout" : "continue; a failed step is repeated",
+      ...askFor({ do: "resume", target: id }),
+      follows: "",
+    },
+    ...(maySkip ? [skip] : []),
+    {
+      does: "end the order here",
+      ...askFor({ do: "abort", target: id }),
+      follows:
+        step?.kind === "power"
+          ? "no further host is switched; nothing is undone"
+          : "what is down stays down until you resume, or return its host",
+    },
+  ];
+}
+
+/** For one order on a screen. Lists leave this out, because it makes plans. */
+export function addOrderAdvice(
+  orchestrator: OrchestratorApi,
+  order: Order,
+  shown: OrderMessage,
+  wallMs: number,
+): OrderMessage {
+  const { life, clusters } = order;
+  if (life.is === "ended") {
+    const isLatest = (cluster: string): boolean =>
+      orchestrator.orders.all().find((one) => one.clusters.includes(cluster))?.id === order.id;
+    const own = life.how === "done" ? [] : clusters.filter(isLatest);
+    const next = own
+      .values()
+      .map((cluster) => adviseOn(orchestrator, cluster, wallMs))
+      .find((steps) => steps.length > 0);
+    return { ...shown, next: [...(next ?? [])] };
+  }
+  if (shown.pause && isSuperseded(orchestrator, order)) {
+    const end = {
+      does: "end the order, because its hosts have returned since",
+      ...askFor({ do: "abort", target: order.id }),
+    };
+    return { ...shown, pause: { ...shown.pause, choices: [{ ...end, follows: "no node is touched" }] } };
+  }
+  const first = life.is === "paused" && life.rule !== "asked" ? adviseOnOrder(orchestrator, order, wallMs) : undefined;
+  if (!first || !shown.pause) return shown;
+  const follows = [first.says, first.risk, "Then resume the order"].filter(Boolean).join(". ");
+  const choice = { does: "first start the nodes that are down", command: first.command, follows: sanitize(follows) };
+  return { ...shown, pause: { ...shown.pause, choices: [choice, ...(shown.pause.choices ?? [])] } };
+}
+
+/** A drain that has begun, and of which no host is drained any more. */
+function isSuperseded(orchestrator: OrchestratorApi, order: Order): boolean {
+  const drained = orchestrator.drainedHosts("");
+  return (
+    order.verb === "drain" && listRuns(order).length > 0 && !order.options.hosts?.some((host) => drained.has(host))
+  );
+}

@@ -1,0 +1,22 @@
+/** Plans the request with which the controller would undo or resume a job. */
+
+import { findOrderNeed } from "../../../shared/order-need.ts";
+import type { FollowUp } from "../../../shared/wire/generated/muster/controller/v1/FollowUp.ts";
+import type { FleetSession } from "../client/session.ts";
+import { planOrderOf } from "./plan-order.ts";
+import { planRunOf } from "./plan-run.ts";
+import type { PlannedChange } from "./planned-change.ts";
+
+/** `toRun`: refused at once if other work has one of its clusters. */
+export function planFollowUp(
+  fleet: FleetSession,
+  { verb, clusters, options }: FollowUp,
+  overrides: readonly string[],
+  needsRole: "viewer" | "operator",
+  toRun = false,
+): Promise<PlannedChange> {
+  const request = { verb, options: { ...options, overrides: [...overrides] }, needsRole };
+  const need = findOrderNeed({ ...options, verb, clusters, hasDeadline: Boolean(options?.withinSeconds) });
+  if (need !== null) return planOrderOf(fleet, { ...request, clusters }, toRun);
+  return planRunOf(fleet, { ...request, cluster: clusters[0] ?? "" }, toRun);
+}

@@ -1,0 +1,58 @@
+/** What a run had not done when it ended. It holds no advice: that depends on the state of the cluster later. Pure. */
+
+import type { PlanOptions } from "../../plan/plan-types.ts";
+import { isInCanary } from "../model/evolve-rollout.ts";
+import { currentPhase, type Run, type RunPhase } from "../model/run.ts";
+import { listRunTurns } from "../model/run-turns.ts";
+
+export interface WorkLeft {
+  /** Without overrides, whose reason may be gone. */
+  readonly options: PlanOptions;
+  /** The nodes whose turn is unfinished. Empty unless the procedure goes node by node. */
+  readonly turns: readonly string[];
+  readonly hasFinishedTurn: boolean;
+  /** By node, if its unfinished turn has come that far. */
+  readonly progress: Readonly<Record<string, TurnProgress>>;
+  /** Of a restart: every node was seen stopped. */
+  readonly hasStopped: boolean;
+  readonly hasPassedCanary: boolean;
+  /** The tasks that run once for the cluster. */
+  readonly onceTasks: readonly string[];
+}
+
+interface TurnProgress {
+  /** The procedure's own commands that were verified. */
+  readonly done: readonly { readonly action: string; readonly until: string | null }[];
+  /** Only tasks, checks or a soak are left. */
+  readonly isBack: boolean;
+}
+
+export function describeWorkLeft(run: Run): WorkLeft {
+  const { plan, phases } = run;
+  const given = run.options ?? { overrides: [], without: plan.without, leader: null };
+  // A start that paused because another copy leads or is ahead: a new plan would begin with the recorded one again.
+  const newLeader = currentPhase(run)?.phase.plan.part === "start" ? run.seenInstead?.node : undefined;
+  const members = listRunTurns(run).flatMap(({ nodes, phases: own }) => nodes.map((node) => ({ node, own })));
+  const unfinished = members.filter(({ node, own }) => !own.every((phase) => isDoneFor(phase, node)));
+  const progress = unfinished.map(({ node, own }) => [node, measureTurn(own, node)] as const);
+  return {
+    options: { ...given, overrides: [], leader: newLeader ?? given.leader },
+    turns: unfinished.map(({ node }) => node),
+    hasFinishedTurn: unfinished.length < members.length,
+    progress: Object.fromEntries(progress.filter(([, { done }]) => done.length > 0)),
+    hasStopped: phases.every((phase) => phase.plan.part !== "stop" || phase.plan.task || phase.state === "done"),
+    hasPassedCanary: Boolean(plan.rollout?.canary) && !isInCanary(run) && unfinished.length === 0,
+    onceTasks: plan.tasks?.flatMap(({ name, isOnce }) => (isOnce ? name : [])) ?? [],
+  };
+}
+
+const isDoneFor = ({ state, skips }: RunPhase, node: string): boolean => state === "done" && !skips?.has(node);
+
+function measureTurn(phases: readonly RunPhase[], node: string): TurnProgress {
+  const commands = phases.filter(({ plan }) => plan.kind === "act" && !plan.task);
+  const done = commands.filter((phase) => isDoneFor(phase, node));
+  return {
+    done: done.map(({ plan: { action, until } }) => ({ action, until })),
+    isBack: done.length === commands.length,
+  };
+}

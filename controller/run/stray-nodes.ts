@@ -1,0 +1,70 @@
+/** The nodes that have left the state in which a paused run needs them, and that it will not bring back there by itself. Pure. */
+
+import { isVerified } from "../../shared/wire/step-states.ts";
+import { takesDown } from "../plan/checks/stop-checks.ts";
+import { goalOf, isSeenFalse } from "../plan/node-states.ts";
+import { isStartAction } from "../plan/phases/turns.ts";
+import type { DecisionInput } from "./decide/decision.ts";
+import { hasRebooted } from "./decide/phase/rebooted-hosts.ts";
+import { evaluateNode } from "./decide/step/evaluate-node.ts";
+import { createOutageFilter } from "./model/expected-outage.ts";
+import { currentPhase, type Run, type RunPhase } from "./model/run.ts";
+import { findTurn } from "./model/run-turns.ts";
+import { skippedIn } from "./model/skipped-nodes.ts";
+import { readNodeState } from "./turns/replan-turns.ts";
+
+export interface StrayNodes {
+  readonly nodes: readonly string[];
+  readonly need: "start" | "stop";
+}
+
+export function findStrayNodes(run: Run, input: DecisionInput): StrayNodes {
+  const current = currentPhase(run)?.phase;
+  if (!current) return { nodes: [], need: "start" };
+  const risen = listRisenNodes(run, input, current);
+  if (risen.length > 0 || current.plan.part === "stop") return { nodes: risen, need: "stop" };
+  return { nodes: listFallenNodes(run, input, current), need: "start" };
+}
+
+/** Those that run again although the current phase needs them down: after their stop was verified, or their host has rebooted during it. */
+function listRisenNodes(run: Run, input: DecisionInput, current: RunPhase): string[] {
+  const { definition } = input;
+  const { plan, steps } = current;
+  const stopped = goalOf(definition, "stop");
+  const isStopping = plan.part === "stop" || takesDown(definition, plan);
+  if (stopped === null || !isStopping) return [];
+  const stops = run.phases.filter((one) => one.plan.part === "stop" && one.plan.kind === "act" && !one.plan.hook);
+  const lastStops = new Map(
+    stops.flatMap((one) => [...one.plan.nodes, ...one.plan.already].map((node) => [node, one])),
+  );
+  return run.plan.nodes.flatMap(({ node }) => {
+    const wasStopped = isVerified({ state: lastStops.get(node)?.steps.get(node)?.is ?? "" });
+    const wasInterrupted = steps.get(node)?.is === "ended" && hasRebooted(run, input, node);
+    if ((!wasStopped && !wasInterrupted) || skippedIn(run).includes(node)) return [];
+    return isSeenFalse(evaluateNode(run, input, node, stopped, 0)) ? node : [];
+  });
+}
+
+function listFallenNodes(run: Run, input: DecisionInput, current: RunPhase): string[] {
+  const { definition } = input;
+  const isExpected = createOutageFilter(run, definition);
+  const leftOut = new Set([...run.plan.without, ...(run.plan.drained ?? []), ...skippedIn(run)]);
+  const turn = findTurn(run, current);
+  const wasStartedInTurn = (node: string): boolean =>
+    turn?.phases.some(
+      ({ state, plan }) =>
+        state === "done" &&
+        !plan.hook &&
+        plan.nodes.includes(node) &&
+        isStartAction(definition, plan.action, plan.until),
+    ) ?? false;
+  const awaitsOwnStart = (node: string): boolean => turn?.nodes.includes(node) === true && !wasStartedInTurn(node);
+  return run.plan.nodes.flatMap((planned) => {
+    const { node, isNow: was } = planned;
+    if (leftOut.has(node) || awaitsOwnStart(node) || readNodeState(run, input, node, 0) !== "stopped") return [];
+    if (wasStartedInTurn(node)) return node;
+    // A roll or a drain that was planned without it can do without it.
+    const wasDownBefore = current.plan.part === "roll" && was !== "up" && !run.issued.has(node);
+    return wasDownBefore || isExpected({ ...planned, isNow: "stopped" }) ? [] : node;
+  });
+}
