@@ -37,6 +37,8 @@ export const DEFERRED = [
   "test/screens/screens.test.ts",
   "test/fuzz/",
   "test/scenarios/safeguards/options-by-verb.test.ts",
+  "test/scenarios/advice/",
+  "test/simulation/histories/",
   "test/scenarios/tasks/",
   "test/scenarios/unfinished/",
   "test/simulation/drift/",
