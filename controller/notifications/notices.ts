@@ -170,6 +170,7 @@ const SEVERITIES: Readonly<Record<AttentionReason | RedundancyAlarm, Severity | 
   "cluster-stopped": "critical",
   "change-unfinished": "critical",
   "change-incomplete": "warning",
+  "versions-mixed": "warning",
   "host-busy": "warning",
   "autostart-blocked": "critical",
   "cluster-missing": "critical",

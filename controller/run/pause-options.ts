@@ -25,6 +25,7 @@ import { listed } from "./model/truncate-evidence.ts";
 import { offerNewTrial, offerRestartOfAll } from "./rollout/rollout-choices.ts";
 import { whyNotSkippable } from "./skippable.ts";
 import { findStrayNodes } from "./stray-nodes.ts";
+import { offerStopAgain } from "./tasks/stop-again.ts";
 import { offerUndo } from "./tasks/undo.ts";
 import { readNodeState } from "./turns/replan-turns.ts";
 
@@ -38,7 +39,10 @@ export function choicesOf(run: Run, definition: Definition, sight: Sight = NOTHI
   const input = { ...sight, definition, speed: sight.observations.speed, timers: freshTimers };
   const ongoing = listOngoingCosts(run, definition, begunOn(run));
   const isAsked = isCausedBy(run.life, "step", "controller", "roles");
-  const own = putWorkingFirst(run, input, ownChoices(run, run.life, input));
+  const usual = ownChoices(run, run.life, input);
+  const again = offerStopAgain(run, run.life.node);
+  const own =
+    again.length > 0 ? [...again, ...usual.filter(({ asks }) => asks !== "retry")] : putWorkingFirst(run, input, usual);
   return [...own, ...offerUndo(run), ...(isAsked ? [] : offerRestartOfAll(run))].map((choice) => {
     if (ongoing.length === 0 || !choice.asks || choice.asks === "host-dead") return choice;
     const own = { says: choice.follows, codes: choice.risks ?? [] };

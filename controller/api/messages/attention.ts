@@ -34,7 +34,7 @@ import { isExpectedDown } from "./hosts-message.ts";
 import { findAdvice } from "./next-steps.ts";
 import { meanwhile, ongoingWorkNow } from "./run-message.ts";
 import { isOnItsWayUp } from "./starting-nodes.ts";
-import { reportUnfinished } from "./unfinished-alarms.ts";
+import { reportMixedVersions, reportUnfinished } from "./unfinished-alarms.ts";
 
 /** What kind of matter needs a person. Alerts and scripts go by it, so it never changes. */
 const ATTENTION_REASONS = [
@@ -56,6 +56,7 @@ const ATTENTION_REASONS = [
   "trial-failed",
   "change-unfinished",
   "change-incomplete",
+  "versions-mixed",
   "host-busy",
   "member-undeclared",
   "layout-differs",
@@ -109,6 +110,7 @@ export function attention(
       ? [...silentAgents(hosts, unreached, orchestrator.observations.speed), ...degradedAgents(hosts)]
       : []),
     ...reportUnfinished(recorded, now),
+    ...reportMixedVersions(recorded, now),
     ...drains.flatMap((drain) => reportDrain(orchestrator, drain, wallMs)),
     ...(isComingBack
       ? []

@@ -1,9 +1,11 @@
 /** The alarms for what is unfinished in a cluster, and that no run or order attends to. */
 
 import { listNames } from "../../../shared/document/nearest.ts";
+import { groupNodes } from "../../plan/pending-restart.ts";
 import { TRIAL_FAILED } from "../../plan/rollout/trials.ts";
 import { describeUnfinished } from "../../plan/unfinished/describe-unfinished.ts";
 import { type ClusterFacts, isAttended, isUnfinishedChange, listUnfinished } from "../../plan/unfinished/unfinished.ts";
+import { listLastReleases, listMixingJobs } from "../../plan/unfinished/version-changes.ts";
 import type { CurrentCluster } from "./cluster-state.ts";
 
 interface Alarm {
@@ -27,4 +29,24 @@ export function reportUnfinished(known: ClusterFacts, now: CurrentCluster): Alar
     if (one.kind === "incomplete") return [{ reason: "change-incomplete", message: text }];
     return [{ reason: "change-unfinished", message: `${text}, so Muster does not start ${listNames(one.nodes)}` }];
   });
+}
+
+/** A node that is down counts with the version that it was last seen in. */
+export function reportMixedVersions(
+  known: ClusterFacts,
+  now: CurrentCluster,
+): { readonly reason: "versions-mixed"; readonly message: string; readonly command: string }[] {
+  const { versionChanges = [] } = known.facts;
+  if (versionChanges.length === 0) return [];
+  const last = new Map(Object.entries(listLastReleases(versionChanges.filter((change) => change.now))));
+  const versions = now.nodes.flatMap(({ node, restart }) => {
+    const version = restart.version || last.get(node)?.version;
+    return version ? [[node, version] as const] : [];
+  });
+  const job = listMixingJobs(versionChanges, new Map(versions)).at(-1);
+  // Open work may be what levels them.
+  if (job === undefined || listUnfinished(known, { kind: "open-work" }).length > 0) return [];
+  const groups = groupNodes(versions).map(([nodes, version]) => `${version} on ${listNames(nodes)}`);
+  const message = `${job} has left mixed versions: ${groups.join("; ")}. Bring all nodes to one version`;
+  return [{ reason: "versions-mixed", message, command: `muster log ${job}` }];
 }

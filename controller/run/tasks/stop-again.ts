@@ -2,8 +2,10 @@
 
 import { takesDown } from "../../plan/checks/stop-checks.ts";
 import type { PlannedPhase } from "../../plan/plan-types.ts";
+import { askFor, type Choice } from "../choice.ts";
 import type { Decision, DecisionInput } from "../decide/decision.ts";
 import type { Run } from "../model/run.ts";
+import { mayStopAgain } from "../model/run-tasks.ts";
 import { shortList } from "../model/truncate-evidence.ts";
 
 /** The other nodes are down, so the roles and requirements of the first stop no longer apply. */
@@ -21,4 +23,16 @@ export function replanStop(run: Run, { definition, timers }: DecisionInput, node
   const left = run.phases.flatMap(({ state, plan }) => (state === "done" ? [] : plan));
   const event = { type: "turns-replanned", reason, bound: null, phases: [...stops, ...left] } as const;
   return { sentence: `The plan changes: ${reason}.`, timers, effects: [{ do: "append", event }] };
+}
+
+export function offerStopAgain(run: Run, node: string | null): Choice[] {
+  if (node === null || !mayStopAgain(run, node)) return [];
+  return [
+    {
+      does: `stop ${node} again, and start it in its turn`,
+      ...askFor({ do: "retry", target: run.id, node }),
+      follows:
+        "a task that has succeeded is not repeated, so check first that the running server has not spoilt its work",
+    },
+  ];
 }

@@ -87,7 +87,8 @@ test.for(["roll db", "patch db --reboot never", "restart db"])(
     expect(said).toContain("Meanwhile b is NOT STOPPED");
     // The task's own start is out of order.
     (site.stage.world.harms as unknown[]).length = 0;
-    await site.exits(0, "retry db b");
+    const first = /^ +1 stop b again.* muster (retry \S+ b)$/m.exec(await site.exits(5, "watch db"));
+    await site.exits(0, first?.[1] ?? "no such choice");
     await site.settle();
     expect(site.commands().filter((one) => one.startsWith("b "))).toEqual([
       "b stop",

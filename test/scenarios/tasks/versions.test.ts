@@ -20,6 +20,7 @@ test("SingleStore: a task that changes the version pauses after the first node, 
   expect(tasks.begun).toEqual(["l1 task.change down"]);
   await exits(0, "abort db");
   await pass(40_000);
+  expect(await exits(1, "status --check")).toMatch(/db.1 has left mixed versions: 8.5.14 on .*9.0.1\s+on\s+l1/s);
   expect(await exits(3, "abort db.1 --undo")).toMatch(/series-changed.*l1\s+from\s+8.5.14\s+to\s+9.0.1/s);
   await exits(0, "abort db.1 --undo --override series-changed");
   await settle();
@@ -33,6 +34,18 @@ test("SingleStore: an upgrade is remembered while the cluster is down", async ()
   await exits(0, "status --check");
   await carryOut("stop db");
   expect(await exits(3, "abort db.1 --undo")).toContain("series-changed");
+});
+
+test("SingleStore: the versions that a patch has mixed stay in the status", async () => {
+  const { exits, carryOut, stage } = await openSite({ product: "singlestore" });
+  const world = stage.world as SingleStoreHosts;
+  stage.world.runOnHost = async (host) => {
+    world.versions.set(host, "8.5.20");
+    return 0;
+  };
+  await carryOut("patch db --hosts c1 --reboot never --override version-changed");
+  expect(await exits(1, "status --check")).toContain("order.1 has left mixed versions");
+  await exits(0, "log order.1");
 });
 
 test("a tool that restarts nothing pauses the run, until a person accepts that", async () => {

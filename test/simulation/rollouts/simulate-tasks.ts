@@ -32,7 +32,7 @@ function drawJob(draw: Dice, product: string) {
       byGroup: product === "singlestore" && verb !== "restart" && draw.chance(0.5),
     },
     /** Of a server that the task has started. */
-    isStoppedAgain: product !== "singlestore" && draw.chance(0.5),
+    isStoppedAgain: draw.chance(0.5),
   };
 }
 type Job = ReturnType<typeof drawJob>;
@@ -77,9 +77,7 @@ async function answerPause(desk: RolloutDesk, job: Job, node: string): Promise<s
     await desk.abortAll();
     return await desk.type(undo?.verb as Verb, { undo: undo?.job ?? "", overrides: job.options.overrides });
   }
-  if (job.fault === "starts the server" && job.isStoppedAgain)
-    await desk.operator.ask({ do: "retry", who: "ann", node });
-  else if (job.fault === "starts the server")
+  if (job.fault === "starts the server" && !job.isStoppedAgain)
     await desk.operator.ask({ do: "resume", who: "ann", accept: [`task-started-node:${node}`] });
   else await desk.takeFirstChoice();
   return [];
