@@ -138,6 +138,8 @@ function withdrawCommands(
   const isOfType = (type: UnstampedEvent["type"]) => (effect: Effect) =>
     effect.do === "append" && effect.event.type === type;
   const endsStep = (effect: Effect): boolean => isOfType("paused")(effect) || isOfType("turns-replanned")(effect);
+  const isOfEnd = (effect: Effect): boolean =>
+    endsStep(effect) || (isOfType("held-listed")(effect) && own.effects.some(endsStep));
   const hasChanged = own.effects.some(isOfType("command-issued"));
   const isObjected = own.objects === true || hasChanged || own.effects.some(endsStep);
   const { sinceMs = input.now, objectedMs = isObjected ? input.now : undefined } = input.timers.objection ?? {};
@@ -157,7 +159,7 @@ function withdrawCommands(
   return {
     sentence: (isDue || shown.length === 0) && !hasChanged ? warning : decision.sentence,
     timers: { ...decision.timers, objection: { sinceMs, objectedMs } },
-    effects: [...withdrawn, ...decision.effects.filter((effect) => mayPause || !endsStep(effect))],
+    effects: [...withdrawn, ...decision.effects.filter((effect) => mayPause || !isOfEnd(effect))],
   };
 }
 

@@ -176,3 +176,15 @@ test("with --step each phase waits for a go-ahead, and is checked again after it
   for (const flags of ["--manual --step", "--step --on-pause abort", "--manual --within 5m"])
     expect((await desk.muster(`stop db --yes ${flags}`)).err).toContain("--manual");
 });
+
+test("a cancel that has no effect ends in one pause, which lists the query once", async () => {
+  const desk = await openDesk("ocient");
+  desk.fleet.hosts.fault("s1:query-unkillable");
+  await desk.begin("stop db --graceful --manual --set onHeld=cancel");
+  const hasCancelled = () => desk.fleet.sentence.includes("cancel-query");
+  for (await desk.awaitCommand(); !hasCancelled(); await desk.awaitCommand()) await desk.typeNext();
+  const before = desk.fleet.events().length;
+  await desk.fleet.until(() => desk.fleet.isSettled() || desk.fleet.events().length > before + 50, "the run pauses");
+  expect(desk.fleet.run.life).toMatchObject({ is: "paused", rule: "held" });
+  expect(desk.fleet.events().filter(({ type }) => type === "held-listed")).toHaveLength(1);
+});
