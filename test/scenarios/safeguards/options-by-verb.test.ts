@@ -30,6 +30,8 @@ const listValues = (node: string): Partial<Record<OptionName, unknown>> => ({
   after: "change",
   byTask: "change",
   undo: "db.1",
+  resumes: "db.1",
+  taskNodes: [node],
   siteChecks: ["shop"],
   taskClusters: ["other"],
 });
@@ -60,6 +62,7 @@ test.for(Object.keys(VERBS))("each option of %s changes its plan, warns, or is r
       ...(isOfHost && { hosts: [host] }),
       ...(verb === "quiesce" && { nodes: [host] }),
       ...(name === "taskClusters" && verb === "patch" && { before: "change" }),
+      ...(name === "taskNodes" && verb === "start" && { resumes: "db.1", after: "change" }),
       ...(name === "keepOn" && verb === "stop" && { powerOff: true }),
       ...(name === "wholeSite" && /^st/.test(verb) && (verb === "start" ? { powerOn: true } : { powerOff: true })),
       ...some,
@@ -94,8 +97,9 @@ test.for(Object.keys(VERBS))("each option of %s changes its plan, warns, or is r
     expect.soft(changed.includes("has no effect"), `${name} warns`).toBe(effect === "no-effect");
     if (effect === "refused") expect.soft(isRefused, `${name} is refused`).toBe(true);
     if (effect !== "honoured") continue;
-    // It changes only the run: see the test at the end.
-    if (name !== "parallel") expect.soft(changed !== (await plan(name, {})), `${name} changes the plan`).toBe(true);
+    // These change only the run: see the test at the end, and test/scenarios/advice.
+    if (name !== "parallel" && name !== "resumes")
+      expect.soft(changed !== (await plan(name, {})), `${name} changes the plan`).toBe(true);
   }
 });
 

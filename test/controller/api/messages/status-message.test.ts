@@ -234,7 +234,7 @@ describe("needs a person", () => {
       services: services(service("engine", "FATAL", "Exited too quickly")),
     };
     expect(statusOf(officeOf(world)).attention).toEqual([
-      ["bi-04 stopped; bi-05 partial (engine FATAL, Exited too quickly)", "muster status bi-prod"],
+      ["bi-04 stopped; bi-05 partial (engine FATAL, Exited too quickly)", "muster start bi-prod"],
     ]);
   });
 
@@ -243,13 +243,13 @@ describe("needs a person", () => {
     world["bi-05"] = { "roll-call": upNode("query-engine")["roll-call"] };
     const [[message, command] = []] = statusOf(officeOf(world)).attention;
     expect(message).toMatch(/^bi-05 unknown \(.*never checked/);
-    expect(command).toBe("muster status bi-prod");
+    expect(command).toBe("muster doctor");
   });
 
   test("an open run hides no node that has stopped before its turn", () => {
     const orchestrator = officeOf({ ...upWorld(), "bi-04": stoppedNode("query-engine") });
     orchestrator.records = [record(runOf(planned("stop"), []))];
-    expect(statusOf(orchestrator).attention).toEqual([["bi-04 stopped", "muster status bi-prod"]]);
+    expect(statusOf(orchestrator).attention).toEqual([["bi-04 stopped", "muster watch bi-prod.42"]]);
   });
 
   test("a listed member that is not a declared node", () => {

@@ -60,7 +60,7 @@ describe("stop without a terminal", () => {
       ...ofHosts,
       inWindow: false,
       ...{ byGroup: false, canary: false, noCanary: false, soak: "", siteChecks: [] },
-      ...{ before: "", whileDown: "", after: "", byTask: "", undo: "", taskClusters: [] },
+      ...{ before: "", whileDown: "", after: "", byTask: "", undo: "", taskClusters: [], resumes: "", taskNodes: [] },
       ifNeeded: false,
       manual: false,
       step: false,
