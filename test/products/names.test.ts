@@ -32,13 +32,20 @@ const isOwn = (file: string, product: string) =>
 /** Quotes expressions of released definitions, to recognise users' copies of them. */
 const MIGRATION = "shared/definition/validation/earlier-forms.ts";
 
+/** Collects each product's declared results, and knows nothing else of them. */
+const isRegistration = (file: string, line: string): boolean =>
+  file === "shared/definition/typing/probe-results.ts" &&
+  /^import \* as \w+ from "[./]+products\/\w+\/results\.ts";$|^ {2}\.\.\.\w+\.(formats|inspections),$/.test(line);
+
 test("no code outside a product's own folders names it", () => {
   const named = PARTS.flatMap(filesUnder).flatMap((file) => {
     if (file === MIGRATION) return [];
     const lines = readFileSync(join(root, file), "utf8").split("\n");
     const foreign = Object.entries(NAMES).filter(([product]) => !isOwn(file, product));
     return lines.flatMap((line, i) =>
-      foreign.some(([, words]) => words.test(line)) ? [`${file}:${i + 1}: ${line.trim()}`] : [],
+      foreign.some(([, words]) => words.test(line)) && !isRegistration(file, line)
+        ? [`${file}:${i + 1}: ${line.trim()}`]
+        : [],
     );
   });
   expect(named).toEqual([]);

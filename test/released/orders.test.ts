@@ -28,6 +28,7 @@ const SCREENS = new Map(
 const dropUndoing = (text: string) =>
   text
     .replaceAll("SAFE TO POWER OFF", "Stopped")
+    .replaceAll("until muster host return, or muster start", "until you resume, or return its host")
     .replace(
       /\. Since then: (started again by \w+\.\d+|\S+ is no longer drained|\S+ has started nodes on its hosts)/g,
       "",

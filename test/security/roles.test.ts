@@ -172,6 +172,7 @@ const HTTP: Readonly<Record<string, Row>> = {
   "GET /v1/clusters/{cluster}/windows": [MEMBERS],
   "GET /v1/tasks": [MEMBERS],
   "GET /v1/runs/{run}/undo": [MEMBERS],
+  "GET /v1/runs/{run}/resume": [MEMBERS],
   "POST /v1/clusters/{cluster}/accepted-changes": [OPERATORS, { job: "bi-prod.1", reason: "seen" }],
   "GET /v1/hosts": [MEMBERS],
   "GET /v1/ok-to-stop": [MEMBERS],

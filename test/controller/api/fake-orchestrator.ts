@@ -162,7 +162,7 @@ const unexpected = () => {
 export const noOrders: OrderApi = {
   ...{ all: () => [], holding: () => null, whyRefused: () => "", isBeginning: () => false },
   ...{
-    find: unexpected,
+    find: () => undefined,
     read: unexpected,
     list: async () => [],
     plan: unexpected,

@@ -102,7 +102,6 @@ test("autostart keeps the master down until a leaf that crashed after it is back
   expect(stage.leader?.office?.autostart.describe("wh")).toMatchObject({
     state: "blocked",
     sentence: expect.stringContaining("failover: in a start without l1,"),
-    command: "muster plan start wh --without l1",
   });
   await stage.pass(120_000);
   expect(listRunning()).toEqual(NODES);

@@ -58,7 +58,7 @@ test("a task that fails before the first stop leaves everything up, and only a r
   await exits(5, "watch db");
   expect(commands()).toEqual(["a task.backup"]);
   await exits(0, "retry db a");
-  expect(await exits(0, "watch db")).toContain("Task backup, once for the cluster: done on a");
+  expect(await exits(0, "watch db")).toMatch(/Task +backup, once for the cluster: done on a/);
   expect(tasks.begun).toHaveLength(2);
 });
 
@@ -67,7 +67,7 @@ test("an undo takes the failed node first, leaves the untouched one alone, and c
   tasks.perform = () => Number(tasks.begun.length === 2);
   const pause = await exits(5, "roll db --while-down change --yes");
   expect(pause).toContain("muster abort db.1 --undo");
-  expect(pause).toContain("finish or undo the task change on c");
+  expect(pause).toContain("end the run, and undo change on b, c");
   expect(await exits(0, "abort db.1 --undo")).toContain("not run on a; undone on b, c");
   await exits(3, "abort db.1 --undo");
   expect(tasks.begun.slice(2)).toEqual(["c undo.change down", "b undo.change down"]);
@@ -165,7 +165,7 @@ test("SingleStore: after the vendor's upgrade, the verdict names the versions", 
   };
   const screen = await exits(0, "restart db --by-task upgrade --override left-behind --yes");
   expect(screen).not.toMatch(/Running the task.*no progress/);
-  expect(screen).toContain("m1, c1, c2, l1, l2, l3 (8.5.14 to 8.7.1). LEFT BEHIND on 8.5.14: l4.");
+  expect(screen).toMatch(/m1, c1, c2, l1, l2, l3 \(8.5.14 to 8.7.1\)\s+Note +LEFT BEHIND on 8.5.14: l4/);
 });
 
 test("AtScale: a task runs on every node in the outage, and a failure is undone by a restart", async () => {

@@ -18,7 +18,14 @@ const ORDER = evolveOrder(null, {
 /** bi-prod waits for app. */
 function waiting(order: Order = ORDER): FakeOffice {
   const orchestrator = new FakeOffice();
-  orchestrator.orders = { ...noOrders, all: () => [order], holding: (name) => findHolder([order], name) };
+  orchestrator.orders = {
+    ...noOrders,
+    all: () => [order],
+    holding: (name) => findHolder([order], name),
+    find: () => order,
+  };
+  const openJobs = [{ id: order.id, verb: order.verb, job: order.id, isIdle: order.life.is === "paused" }];
+  orchestrator.remembered = { ...orchestrator.remembered, openJobs };
   return orchestrator;
 }
 

@@ -38,9 +38,9 @@ test("a snapshot waits for the person's word, which counts once and is recorded"
   expect((await desk.muster(word)).err).toContain("does not name one command that it waits for");
   await desk.exits(0, "abort db");
   await desk.fleet.settled();
-  expect(desk.fleet.sentence).toMatch(
-    /Continue with: muster stop db --manual.*Confirmed but not seen: snapshot on m1 by ann/,
-  );
+  expect(desk.fleet.sentence).toContain("Confirmed but not seen: snapshot on m1 by ann");
+  const { next } = await desk.session.call("GetRun", { run: "db.1" });
+  expect(next[0]).toMatchObject({ command: "muster resume db", verb: "stop", options: { manual: true } });
   expect(desk.commands()).toEqual([]);
 });
 
