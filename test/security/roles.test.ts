@@ -282,7 +282,7 @@ function createOffice(): FakeOffice {
   const wants = { ...about, kind: "run", clusters } as const;
   const approval: Approval = { id: APPROVAL.approval, wants, askedAtMs: 0, untilMs: 1, life: { is: "waiting" } };
   office.records = [openRun()];
-  office.orders = { ...noOrders, find: () => order, read: async () => order };
+  office.orders = { ...noOrders, find: (id) => (id === order.id ? order : undefined), read: async () => order };
   office.approvals = { ...noApprovals, get: () => approval };
   return office;
 }
