@@ -35,9 +35,16 @@ export class PatchSite extends FakeOffice {
     for (let n = 1; 3 * n <= hosts; n += 1) this.#addCluster(`bi-${n}`, 3 * n - 2);
     this.factsOfHosts = new Map(Object.keys(this.world).map((host) => [host, FACTS]));
     const all = () => (this.#order ? [this.#order] : []);
+    this.facts = (cluster) => ({
+      ...this.remembered,
+      openJobs: all()
+        .filter(({ life, clusters }) => life.is !== "ended" && clusters.includes(cluster))
+        .map(({ id, verb, life }) => ({ id, verb, job: id, isIdle: life.is === "paused" })),
+    });
     this.orders = {
       ...noOrders,
       all,
+      find: (id) => all().find((order) => order.id === id),
       list: async () => all(),
       read: async () => this.#order as Order,
       holding: (name) =>
