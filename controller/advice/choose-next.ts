@@ -13,6 +13,7 @@ import { isResting } from "../orders/occupancy.ts";
 import type { Order } from "../orders/order.ts";
 import { isHostOrder } from "../orders/order-events.ts";
 import type { OrderScope } from "../orders/plans/scope.ts";
+import { CANNOT_FINISH } from "../plan/checks/unreachable-gates.ts";
 import { PATCH_JOB } from "../plan/drain/drained-nodes.ts";
 import { partsOf } from "../plan/phases/phases.ts";
 import type { DrainedHost, PlannedNode, PlanOptions, Refusal } from "../plan/plan-types.ts";
@@ -74,11 +75,15 @@ export function listNextSteps(fleet: FleetState, now: ClusterNow, judge: Judge |
       ...ofPatches.map(findJob),
     ]),
   ];
+  const resumes = jobs.map((job) => offerResume(fleet, now, job, job === (latest && findJob(latest))));
+  const hasFailedTrial = Object.values(listTrials(now)).some(({ is }) => is === "failed");
   const forward = [
-    ...jobs.map((job) => offerResume(fleet, now, job, job === (latest && findJob(latest)))),
-    offerNewTrial(now),
+    ...resumes,
+    ...(hasFailedTrial ? [offerNewTrial(now, "Once the cause is removed, gives")] : []),
     offerStart(now, latest),
     ...listHostDrains(now).map(offerReturn),
+    // A trial that was only interrupted matters if it holds what is left of a job.
+    ...(resumes.some(({ requests }) => requests.length > 0) ? [offerNewTrial(now, "Gives")] : []),
   ];
   if (!judge) return forward.flatMap(offerPreview).slice(0, 1);
   const backward = [
@@ -101,20 +106,21 @@ export function warnOfRepeat(fleet: FleetState, cluster: string, verb: string): 
   return [`${job} is unfinished, and this ${verb} begins again. To do only what is left: ${resume}`];
 }
 
-/** The start of nodes that are down although the paused order does not hold them. Its next step may need them. */
+/** What a paused order may need first: the return of a host that others have drained, or the start of nodes that it does not hold. */
 export function findPrerequisite(order: Order, clusters: readonly ClusterNow[], judge: Judge): NextStep | undefined {
   const isOfHosts = isHostOrder(order.verb) || order.verb === "roll";
+  const rule = order.life.is === "paused" ? order.life.rule : "";
+  const foreignDrains = (rule === "drained-by-other" ? clusters : [])
+    .flatMap((now) => listHostDrains(now))
+    .filter(({ by, host }) => by !== order.id && order.steps.some((step) => "host" in step && step.host === host));
   const fallen = clusters.filter(
     (now) =>
       isOfHosts &&
       !order.options.outage?.includes(now.cluster.name) &&
       now.runs.every(({ life }) => life.is === "ended") &&
-      listMissing(now).some(({ node }) => !isWantedDown(now, node)),
+      listMissing(now).some(({ node }) => rule === CANNOT_FINISH || !isWantedDown(now, node)),
   );
-  const step = chooseFirst(
-    fallen.map((now) => offerStart(now, order)),
-    judge,
-  );
+  const step = chooseFirst([...foreignDrains.map(offerReturn), ...fallen.map((now) => offerStart(now, order))], judge);
   return step?.needs === "repair" ? undefined : step;
 }
 
@@ -233,16 +239,16 @@ export function describeStage({ verb, clusters, options, afterwards }: Stage): s
   return `the ${what} of ${listNames(subjects)}${afterwards ? `, then ${afterwards}` : ""}`;
 }
 
-function offerNewTrial(now: ClusterNow): Candidate {
-  const nodes = Object.entries(listTrials(now)).flatMap(([node, { is }]) => (is === "failed" ? node : []));
+function offerNewTrial(now: ClusterNow, opening: string): Candidate {
+  const nodes = Object.keys(listTrials(now));
   const isWanted =
     nodes.length > 0 &&
     partsOf(now.definition, "roll")[0] === "roll" &&
     !nodes.every((node) => isWantedDown(now, node));
-  const options = { ...NO_OPTIONS, nodes: Object.keys(listTrials(now)) };
+  const options = { ...NO_OPTIONS, nodes };
   return {
     requests: isWanted ? [{ verb: "roll", clusters: [now.cluster.name], options }] : [],
-    describe: () => `Once the cause is removed, gives ${listNames(nodes)} a new trial`,
+    describe: () => `${opening} ${listNames(nodes)} a new trial`,
   };
 }
 

@@ -1,5 +1,6 @@
 /** What the planner's rules say of a request, on the observations at hand. What only a new probe could show refuses nothing. Pure. */
 
+import { copiesOf } from "../observations/furthest.ts";
 import type { ObservationReader } from "../observations/observation-reader.ts";
 import { dependentsOf, needsOf, needsRefusals, relateCluster } from "../orders/needs.ts";
 import { isHostOrder } from "../orders/order-events.ts";
@@ -11,7 +12,7 @@ import type { PlanOptions, Refusal } from "../plan/plan-types.ts";
 import { resolvePlanOptions, withRunOptions } from "../plan/run-options.ts";
 import { narrowToUndo } from "../plan/tasks/wanted-tasks.ts";
 import { applyWindowRule } from "../windows/window-rule.ts";
-import type { ClusterNow, FleetState } from "./fleet-state.ts";
+import { type ClusterNow, type FleetState, readState } from "./fleet-state.ts";
 
 /** Throws MusterError if the request does not fit the fleet. */
 export function judgeRequest(fleet: FleetState, request: OrderScope, wallMs: number): Refusal[] {
@@ -42,8 +43,25 @@ function judgeRun(now: ClusterNow, verb: string, typed: PlanOptions, wallMs: num
   const cluster = withRunOptions(now.cluster, definition, typed.set);
   const request = { cluster, definition, verb, facts, options: resolvePlanOptions(cluster, definition, typed) };
   const options = narrowToUndo(request);
-  const made = plan({ ...request, options, readObservation: forgetOldResults(now), probing: "capture", wallMs });
-  return applyWindowRule(made, cluster, options, null, wallMs).refused;
+  const readObservation = forgetOldResults(now);
+  const made = plan({ ...request, options, readObservation, probing: "capture", wallMs });
+  const undecided = listRulesOfUnaskedCopies(now, readObservation);
+  return applyWindowRule(made, cluster, options, null, wallMs).refused.filter(({ rule }) => !undecided.includes(rule));
+}
+
+/** Only a plan asks a stopped node for its copy of the data. Until then it is open whether that can be read. */
+function listRulesOfUnaskedCopies(now: ClusterNow, readObservation: ObservationReader): string[] {
+  return Object.keys(now.definition.bindings).flatMap((name) => {
+    const unasked = new Set<string>();
+    const noteUnasked: ObservationReader = (node, probe) => {
+      const reading = readObservation(node, probe);
+      if (!reading.seen && reading.why === "not-looked") unasked.add(node);
+      return reading;
+    };
+    copiesOf(now.cluster, now.definition, name, noteUnasked, []);
+    const isOpen = [...unasked].some((node) => readState(now, node) === "stopped");
+    return isOpen ? [`${name}-unread`, `${name}-unconfirmed`] : [];
+  });
 }
 
 /** Heartbeats renew only some probes. An old result of another counts as missing, unless the whole node is unknown. */

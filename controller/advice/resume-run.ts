@@ -135,7 +135,11 @@ function continueRestart(now: ClusterNow, work: EndedWork): Stage[] {
   const needsStop = left.options.byTask ? isOwed("byTask") : !left.hasStopped || !isChangeable;
   if (needsStop) {
     const starts = listStarts(now, { ...restrictions, ...listHalfDoneTasks(now, job) });
-    return [restart, ...addAfterwards(starts, "the restart")];
+    const down = nodes.filter((node) => readState(now, node) !== "up");
+    // A canary comes back only among nodes that run.
+    const needsOthers = options.canary && down.length > 1 && nodes.some((node) => readState(now, node) !== "stopped");
+    const first = addAfterwards(starts, "the restart");
+    return needsOthers ? [...first, restart] : [restart, ...first];
   }
   const tasks = dropUnset({
     whileDown: isOwed("whileDown") ? left.options.whileDown : "",

@@ -46,12 +46,8 @@ export function hasLeftCluster(known: KnownFacts, node: string): boolean {
     actions,
   } = known.definition;
   const owed = roll && "phases" in roll ? roll.phases.map((phase) => actions[phase.do]?.owes?.what) : [];
-  return listUnfinished(known, { node }).some((one) => {
-    // The drain of a stopped cluster has told it nothing.
-    const drained = one.kind === "drain" ? one.drain.clusters[known.cluster.name] : undefined;
-    if (drained) return drained.down && !drained.stopped;
-    return one.kind === "debt" && owed.some((what) => isDebtOf(one.debt, what));
-  });
+  // The drain of a stopped node has told the cluster nothing, and owes nothing.
+  return listUnfinished(known, { kind: "debt", node }).some(({ debt }) => owed.some((what) => isDebtOf(debt, what)));
 }
 
 function listStartRisks(

@@ -17,6 +17,7 @@ import { encodePlanOptions } from "./plan-options.ts";
 
 /** While no node and no record changes, a status repeats its advice for so long. Rules also read values, such as a lag. */
 const KEPT_MS = 10_000;
+const MISSED_WITHIN_MS = 120_000;
 
 interface KeptAdvice {
   readonly key: string;
@@ -84,8 +85,19 @@ function chooseSteps(orchestrator: OrchestratorApi, { known, autostart }: Curren
   if (isComingBack) return [{ command: `muster runs ${name}`, says: `Wait: ${autostart.sentence}`, needs: "wait" }];
   const fleet = readFleetState(orchestrator);
   const now = fleet.readCluster(name);
+  const rebooting = now && findFreshReboot(orchestrator, now, wallMs);
+  if (rebooting)
+    return [{ command: "muster hosts", says: `Wait: ${rebooting} was just told to go down`, needs: "wait" }];
   // One plan of such a cluster would hold up every other call.
   return now ? listNextSteps(fleet, now, isLarge(known.cluster) ? null : createJudge(fleet, wallMs)) : [];
+}
+
+/** A host that is going down looks as it did before, until its agent is missed. */
+function findFreshReboot({ orders }: OrchestratorApi, now: ClusterNow, wallMs: number): string | undefined {
+  return listUnfinished(now, { kind: "command" }).find(({ command: { boot, job } }) => {
+    const { life } = orders.find(job) ?? {};
+    return boot !== undefined && life?.is === "ended" && Math.abs(wallMs - life.atMs) < MISSED_WITHIN_MS;
+  })?.command.host;
 }
 
 /** For an alarm. The status of a large fleet plans nothing, and points to the screen that does. */

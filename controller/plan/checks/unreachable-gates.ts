@@ -6,21 +6,27 @@ import type { PlannedNode, PlannedPhase, PlanRequest, Refusal } from "../plan-ty
 import { listPhaseNodes } from "../tasks/task-phases.ts";
 import { findHostDrain } from "../unfinished/unfinished.ts";
 
-const CANNOT_FINISH = "cannot-finish";
+export const CANNOT_FINISH = "cannot-finish";
 
 /** No node comes up without the one node that manages the others. */
 export function refuseStartWithoutManager(request: PlanRequest, nodes: readonly PlannedNode[]): Refusal[] {
   const { cluster, definition, verb, options } = request;
-  if (verb !== "start") return [];
+  // Any other roll needs a healthy cluster.
+  const isResumedRoll = verb === "roll" && Boolean(options.resumes && options.nodes?.length);
+  if (verb !== "start" && !isResumedRoll) return [];
+  const isLeftOut = (name: string): boolean =>
+    options.without.includes(name) || (isResumedRoll && !options.nodes?.includes(name));
   // A node that is left out is not probed. While another is up, it may well run.
-  const isDown = (host: string): boolean =>
-    nodes.every(({ isNow }) => isNow !== "up") || findHostDrain(request, host)?.clusters[cluster.name]?.down === true;
+  const isDown = (name: string, host: string): boolean =>
+    nodes.some(({ node, isNow }) => node === name && isNow === "stopped") ||
+    nodes.every(({ isNow }) => isNow !== "up") ||
+    findHostDrain(request, host)?.clusters[cluster.name]?.down === true;
   const managing = Object.values(definition.actions).flatMap(({ via }) =>
     via && definition.roles[via]?.max === 1 ? via : [],
   );
   return cluster.nodes
-    .filter(({ name, roles }) => options.without.includes(name) && roles.some((role) => managing.includes(role)))
-    .filter(({ host }) => isDown(host))
+    .filter(({ name, roles }) => isLeftOut(name) && roles.some((role) => managing.includes(role)))
+    .filter(({ name, host }) => isDown(name, host))
     .map(({ name }) => ({
       rule: CANNOT_FINISH,
       message: `no node can come online without ${name}, which manages the others and is left out`,

@@ -18,11 +18,14 @@ test.for(Object.keys(MOMENTS) as Moment[])(
     const began = Date.now() / 1000;
     await abortAndResume({ hosts, admin: ADMIN, cluster: CLUSTER, nodes: HOSTS }, "restart", moment);
     const commands = await commandsSince(hosts, began);
-    for (const host of HOSTS)
-      expect(commands.filter((one) => one.host === host).map(({ name }) => name)).toEqual([
-        "atscale_stop",
-        "atscale_start",
-      ]);
+    for (const host of HOSTS) {
+      const names = commands.filter((one) => one.host === host).map(({ name }) => name);
+      // The new plan stops a node whose processes are still ending.
+      const wasHalfStopped = moment === "the first stop" && host === commands[0]?.host;
+      expect(names.join(" ")).toMatch(
+        wasHalfStopped ? /^(atscale_stop ){1,2}atscale_start$/ : /^atscale_stop atscale_start$/,
+      );
+    }
     expect(await missingRows(hosts)).toEqual([]);
   },
 );

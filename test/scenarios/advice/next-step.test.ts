@@ -1,6 +1,9 @@
 /** The first advice on the screen is accepted, and leads on. */
 
 import { expect, test } from "vitest";
+import { NO_OPTIONS } from "../../../controller/advice/bring-back.ts";
+import { judgeRequest } from "../../../controller/advice/judge-request.ts";
+import { readFleetState } from "../../../controller/api/messages/next-steps.ts";
 import { followAdvice, readAdvice } from "../../simulation/histories/follow-advice.ts";
 import { type HistorySite, openHistorySite } from "../../simulation/histories/history-site.ts";
 import { openSharedSite, openSite } from "../unfinished/site.ts";
@@ -178,4 +181,21 @@ test("a retry of Ocient's kill is held back if a reboot has started the LAT agai
   await site.settle();
   expect(site.commands().filter((one) => one === "l1 kill-rolehostd")).toHaveLength(1);
   expect(site.stage.world.harms).toEqual([]);
+});
+
+test("copies that nobody has read lately do not stand in the way of a start, but unreadable ones do", async () => {
+  const site = await openHistorySite({ product: "atscale" });
+  await site.carryOut("stop db");
+  await site.pass(120_000);
+  const fleet = readFleetState(site.stage.leader?.office ?? expect.unreachable());
+  const now = fleet.readCluster("db") ?? expect.unreachable();
+  const listRules = (why: "stale" | "unknown") => {
+    const readObservation: typeof now.readObservation = (node, probe) =>
+      probe === "controldata" ? { seen: false, why, reason: "no result" } : now.readObservation(node, probe);
+    const request = { verb: "start", clusters: ["db"], options: NO_OPTIONS };
+    const state = { ...fleet, readCluster: () => ({ ...now, readObservation }) };
+    return judgeRequest(state, request, site.stage.clock.nowMs).map(({ rule }) => rule);
+  };
+  expect(listRules("stale")).toEqual([]);
+  expect(listRules("unknown")).toEqual(["leader-unread"]);
 });

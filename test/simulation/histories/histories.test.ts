@@ -4,7 +4,15 @@ import { expect, test } from "vitest";
 import { PRODUCTS, type Product } from "./history-site.ts";
 import { playHistory } from "./play-history.ts";
 
-const cases = (Object.keys(PRODUCTS) as Product[]).flatMap((product) => [1, 2, 3].map((seed) => ({ product, seed })));
+/** Seeds that have found a fault. */
+const FOUND: Record<Product, number[]> = {
+  atscale: [],
+  ocient: [119344944, 119344974, 119345083],
+  singlestore: [119344920, 119344946, 119345021, 119345034],
+};
+const cases = (Object.keys(PRODUCTS) as Product[]).flatMap((product) =>
+  [1, 2, ...FOUND[product]].map((seed) => ({ product, seed })),
+);
 
 test.for(cases)("the advice leads on after history $seed of $product", async ({ product, seed }) => {
   const { findings, story, typed } = await playHistory(product, seed);

@@ -35,7 +35,7 @@ export async function playHistory(product: Product, seed: number): Promise<Playe
   const story = [`autostart: ${setup.autostart}, starts at boot: ${setup.startsAtBoot}`];
   const site = await openHistorySite(setup);
   const succeeded = recordSuccesses(site);
-  const isExcused = excuseDetachedLeaves(site);
+  const isExcused = excuseLeftOutNodes(site);
   try {
     const wishes = { isStopped: false, drained: new Set<string>() };
     for (let n = 0, count = dice.between(2, MOST_COMMANDS + 1); n < count; n += 1) {
@@ -76,18 +76,20 @@ function recordSuccesses({ tasks, stage }: HistorySite) {
 
 /**
  * The excuse `order-without-node` of the storms: the model wants every leaf recovered before an aggregator starts, even one that is detached and
- * left out. Such a leaf holds no master partition. A failover is never excused.
+ * left out. Such a leaf holds no master partition. The same goes for the master and a child that is left out. A failover is never excused.
  */
-function excuseDetachedLeaves({ stage }: HistorySite): (harm: Harm) => boolean {
-  const runs: { atMs: number; spared: string[] }[] = [];
+function excuseLeftOutNodes({ stage }: HistorySite): (harm: Harm) => boolean {
+  const runs: { atMs: number; spared: string[]; without: readonly string[] }[] = [];
   stage.witness.onEvent.add((_log, _n, event) => {
     if (event.type !== "run-created") return;
     const spared = event.plan.without.filter((node) => stage.world.switchedOff?.().includes(node));
-    runs.push({ atMs: stage.clock.nowMs, spared });
+    runs.push({ atMs: stage.clock.nowMs, spared, without: event.plan.without });
   });
   return ({ harm, message, atMs }) => {
     const late = harm.endsWith("-before-leaves-recovered") ? /before (.+) had recovered/.exec(message)?.[1] : undefined;
-    const { spared = [] } = runs.findLast((run) => run.atMs <= atMs) ?? {};
+    const { spared = [], without = [] } = runs.findLast((run) => run.atMs <= atMs) ?? {};
+    if (harm === "master-started-before-children")
+      return without.some((child) => message.endsWith(`before ${child} ran`));
     return late?.split(", ").every((leaf) => spared.includes(leaf)) ?? false;
   };
 }
