@@ -53,7 +53,9 @@ test.each([[[JOURNAL_STREAM, SNAPSHOT_STREAM]], [[JOURNAL_STREAM]]])(
     const { stage, desk } = openRecording(streams);
     // No agent answers, so nothing changes.
     for (const host of stage.hosts.values()) host.switchOff();
-    expect(await desk.call(describeKnown)).toMatchObject(recording.known);
+    // An alarm's command now comes from the advice.
+    const autostart = { ...Reflect.get(recording.known, "autostart"), command: "" };
+    expect(await desk.call(describeKnown)).toMatchObject({ ...recording.known, autostart });
     expect(stage.leader?.office?.cluster("db").cluster.nodes[0]?.options).toEqual({ config: "/etc/patroni/a.yml" });
   },
 );
