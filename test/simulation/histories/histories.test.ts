@@ -6,7 +6,7 @@ import { playHistory } from "./play-history.ts";
 
 /** Seeds that have found a fault. */
 const FOUND: Record<Product, number[]> = {
-  atscale: [],
+  atscale: [33528690],
   ocient: [119344944, 119344974, 119345083],
   singlestore: [119344920, 119344946, 119345021, 119345034],
 };
