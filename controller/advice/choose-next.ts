@@ -95,7 +95,7 @@ export function listNextSteps(fleet: FleetState, now: ClusterNow, judge: Judge |
   return first ? [first, ...others.filter(({ command }) => command !== first.command)] : [];
 }
 
-/** For a change that begins anew although the cluster's latest work, of the same verb, could be continued. */
+/** Warns when somebody repeats a command whose last run could be resumed instead. */
 export function warnOfRepeat(fleet: FleetState, cluster: string, verb: string): string[] {
   const now = describeVerb(verb).isChange ? fleet.readCluster(cluster) : undefined;
   const [latest] = now ? listWork(fleet, now) : [];

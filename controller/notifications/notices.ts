@@ -4,7 +4,7 @@ import { sanitize } from "../../shared/parsers/sanitize.ts";
 import type { AttentionInput } from "../../shared/wire/generated/muster/controller/v1/Attention.ts";
 import type { Ups } from "../../shared/wire/generated/muster/controller/v1/Ups.ts";
 import { nameResult } from "../../shared/wire/shown-states.ts";
-import type { AttentionReason } from "../api/messages/attention.ts";
+import type { AttentionReason } from "../api/messages/attention-reasons.ts";
 import { lifeNow } from "../approvals/approval.ts";
 import { isLeftToAutostart } from "../autostart/decide-autostart.ts";
 import type { OrchestratorApi } from "../orchestrator/orchestrator-api.ts";

@@ -28,6 +28,7 @@ import { compareNewestFirst } from "../../run/earlier/run-outline.ts";
 import { createOutageFilter } from "../../run/model/expected-outage.ts";
 import { reportLogins, reportProxies } from "./access-alarms.ts";
 import { waitingFor } from "./approval-message.ts";
+import type { AttentionReason } from "./attention-reasons.ts";
 import { bindingNow } from "./bindings-message.ts";
 import type { CurrentCluster } from "./cluster-state.ts";
 import { isExpectedDown } from "./hosts-message.ts";
@@ -35,42 +36,6 @@ import { findAdvice } from "./next-steps.ts";
 import { meanwhile, ongoingWorkNow } from "./run-message.ts";
 import { isOnItsWayUp } from "./starting-nodes.ts";
 import { reportMixedVersions, reportUnfinished } from "./unfinished-alarms.ts";
-
-/** What kind of matter needs a person. Alerts and scripts go by it, so it never changes. */
-const ATTENTION_REASONS = [
-  "run-paused",
-  "order-paused",
-  "approval-waiting",
-  "dead-host-answers",
-  "nats-unreachable",
-  "agent-silent",
-  "host-removed",
-  "host-drained",
-  "agent-hindered",
-  "agent-unreachable",
-  "agent-duplicate",
-  "node-differs",
-  "cluster-stopped",
-  "debt",
-  "binding-disputed",
-  "trial-failed",
-  "change-unfinished",
-  "change-incomplete",
-  "versions-mixed",
-  "host-busy",
-  "member-undeclared",
-  "layout-differs",
-  "definition-differs",
-  "definition-invalid",
-  "version-differs",
-  "file-differs",
-  "site-differs",
-  "autostart-blocked",
-  "cluster-missing",
-  "login-refused",
-  "proxy-failed",
-] as const;
-export type AttentionReason = (typeof ATTENTION_REASONS)[number];
 
 /** More names than this do not help; the command lists all. */
 const NAMES_SHOWN = 5;
